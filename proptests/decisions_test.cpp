@@ -45,6 +45,7 @@ Claim draw_claim(Dice& dice, std::size_t nodes) {
   const auto other = static_cast<NodeId>((index(owner) + 1 + dice.below(nodes - 1)) % nodes);
   switch (dice.any<ClaimState>()) {
     case ClaimState::none: return {};
+    case ClaimState::post_copy: return moving_by_post_copy(newest, owner, other);
     case ClaimState::moving: return moving(newest, owner, other);
     case ClaimState::released: return released(newest, owner);
     case ClaimState::condemned: return condemned(newest, owner);

@@ -131,7 +131,7 @@ std::string of_records(const std::vector<Measured>& all) {
                  {"other", c.other.value_or("")}},
                 1);
       epoch.add({resource}, c.epoch);
-      settled.add({resource}, c.state == ClaimState::moving || c.resume_owed ? 0 : 1);
+      settled.add({resource}, is_migration(c.state) || c.resume_owed ? 0 : 1);
     }
     const auto when = unix_time_of(s.exported.written);
     if (s.exported.intact && when) exported.add({resource}, *when);

@@ -66,8 +66,8 @@ std::string why_unsettled(const NewestClaimFile& newest) {
   if (newest.epoch == 0) return {};
   const auto claim = records::parse_named_claim(newest.text);
   if (!claim) return newest.name + " cannot be read: " + claim.error().text;
-  const bool settled = claim->state != ClaimState::moving &&
-                       claim->state != ClaimState::condemned && !claim->resume_owed;
+  const bool settled =
+      !is_migration(claim->state) && claim->state != ClaimState::condemned && !claim->resume_owed;
   return settled ? std::string() : "a move of the guest is not settled: xvm reconcile";
 }
 

@@ -201,7 +201,7 @@ void remark_on_claim(const Situation& s, Remarks& found) {
   if (!s.claim.trouble.empty()) {
     found.push_back("nobody can read who has the claim: " + s.claim.trouble);
   }
-  if (claim.state == ClaimState::moving || claim.resume_owed) {
+  if (is_migration(claim.state) || claim.resume_owed) {
     if (!s.copy.empty()) return;  // it is under way
     found.push_back(
         fmt::format("a migration between {} and {} is not finished: the next start, "

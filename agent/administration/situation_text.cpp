@@ -64,6 +64,10 @@ std::string claim_text(const Situation& s, std::string_view now) {
     case ClaimState::moving:
       text = fmt::format("moving from {} to {}", owner, c.other.value_or("?"));
       break;
+    case ClaimState::post_copy:
+      text = fmt::format("moving from {} to {} by post-copy, with no way back", owner,
+                         c.other.value_or("?"));
+      break;
     case ClaimState::released: text = "released by " + owner; break;
     case ClaimState::condemned: text = "the copy on " + owner + " is condemned"; break;
   }

@@ -263,7 +263,7 @@ void add_debts(Situation& s) {
 // Of a migration that runs now; a few do so at a time.
 std::string copy_under_way(const Asked& asked, const records::NamedClaim& claim,
                            Clock::time_point deadline) {
-  if (claim.state != ClaimState::moving || !claim.owner || !claim.other || asked.key.uuid.empty()) {
+  if (!is_migration(claim.state) || !claim.owner || !claim.other || asked.key.uuid.empty()) {
     return {};
   }
   const Resource& r = *asked.prepared.resource;

@@ -25,6 +25,9 @@ void put_migration(std::string& out, const MigrationSettings& m) {
   put(out, "MIGRATE_DOWNTIME", std::to_string(m.downtime_ms));
   put(out, "MIGRATE_AUTO_CONVERGE", yes_or_no(m.auto_converge));
   put(out, "MIGRATE_PARALLEL", std::to_string(m.parallel));
+  put(out, "MIGRATE_COMPRESS", yes_or_no(m.compress));
+  put(out, "MIGRATE_POST_COPY", yes_or_no(m.post_copy));
+  put(out, "MIGRATE_RESUME_FIRST", yes_or_no(m.resume_first));
   put(out, "MIGRATE_TLS", yes_or_no(m.tls));
   put(out, "MIGRATE_STALL", std::to_string(m.stall_s));
   put(out, "MIGRATE_SLOTS", std::to_string(m.slots));
@@ -314,7 +317,30 @@ constexpr std::array keys{
         .take = [](std::string_view v,
                    Config& c) { return check_number(v, 0, 16, c.migration.parallel); },
         .default_value = "0",
-        .meaning = "How many connections one migration uses. QEMU only."},
+        .meaning = "How many connections one migration uses, where both nodes can. QEMU only."},
+    Key{.name = "MIGRATE_COMPRESS",
+        .allowed = "yes, no",
+        .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.compress); },
+        .words = yes_no,
+        .default_value = "no",
+        .meaning = "Whether the guest's memory is compressed on its way, where both nodes can: by "
+                   "XBZRLE, or by zstd on several connections. QEMU only."},
+    Key{.name = "MIGRATE_POST_COPY",
+        .allowed = "yes, no",
+        .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.post_copy); },
+        .words = yes_no,
+        .default_value = "no",
+        .meaning = "Whether a guest that changes its memory faster than it can be copied runs on "
+                   "at its target and fetches its memory from there. If either node fails "
+                   "meanwhile, the guest boots anew. QEMU only."},
+    Key{.name = "MIGRATE_RESUME_FIRST",
+        .allowed = "yes, no",
+        .take = [](std::string_view v,
+                   Config& c) { return take_yes_no(v, c.migration.resume_first); },
+        .words = yes_no,
+        .default_value = "yes",
+        .meaning = "Whether a guest that has provably left its source runs on at once. Otherwise "
+                   "it stands still until its claim is written."},
     Key{.name = "MIGRATE_TLS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.tls); },

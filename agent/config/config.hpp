@@ -57,7 +57,7 @@ struct Affinity {
 // What a probe makes of a guest that the hypervisor paused because its disk failed.
 enum class OnIoError : std::uint8_t { leave, resume, restart, move };
 
-// How a guest is moved; nothing of it changes what a migration means (architecture, section 6).
+// How a guest is moved (architecture, section 6).
 struct MigrationSettings {
   std::uint32_t bandwidth_mib_s = 0;  // 0..1048576; 0: not limited
   std::uint32_t downtime_ms = 0;      // 0..600000: longest pause at the end; 0: hypervisor's own
@@ -66,6 +66,9 @@ struct MigrationSettings {
   bool tls = false;                   // encrypt the memory stream; QEMU only
   std::uint32_t stall_s = 30;         // 0..86400: aborted after no progress for so long; 0: never
   std::uint32_t slots = 2;            // 1..64 guests that leave this node at the same time
+  bool compress = false;              // QEMU only
+  bool post_copy = false;             // for a guest that outpaces its copy; QEMU only
+  bool resume_first = true;           // the copy runs on before the claim says that it has arrived
 
   friend bool operator==(const MigrationSettings&, const MigrationSettings&) = default;
 };

@@ -97,7 +97,7 @@ class Search {
   bool holds_another() const {
     const auto own = p_.names->name_of(p_.resource->self);
     const records::NamedClaim& claim = known_.last_seen;
-    const bool is_here = claim.state == ClaimState::held || claim.state == ClaimState::moving;
+    const bool is_here = claim.state == ClaimState::held || is_migration(claim.state);
     return finds_out(method_) && is_here && claim.owner == own && !known_.uuid.empty();
   }
 

@@ -84,6 +84,8 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.failover = config.failover;
   s.on_migrate_fail = config.on_migrate_fail;
   s.strict_peers = config.strict_peers;
+  s.resumes_first = config.migration.resume_first;
+  s.post_copy = config.migration.post_copy;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
   s.allow_201 = config.allow_201;
   // Who waits for the plugin gets no grace before its first 0, nor after it.

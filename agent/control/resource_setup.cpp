@@ -40,7 +40,7 @@ bool asks_admin(Method method) { return method != Method::stop && method != Meth
 
 ClaimedNodes nodes_in(const records::NamedClaim& claim) {
   ClaimedNodes nodes;
-  const bool other_counts = claim.state == ClaimState::moving || claim.resume_owed;
+  const bool other_counts = is_migration(claim.state) || claim.resume_owed;
   if (claim.owner) nodes.names.push_back(*claim.owner);
   if (claim.owner && claim.state != ClaimState::released) nodes.to_prove.push_back(*claim.owner);
   if (claim.other) nodes.names.push_back(*claim.other);

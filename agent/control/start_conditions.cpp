@@ -306,7 +306,7 @@ std::string fault_of_other_agent(const Options& o, const Prepared& p, const Call
                        other->resource);
   }
   const Claim claim = p.state->last_seen();
-  const bool is_here = claim.state == ClaimState::held || claim.state == ClaimState::moving;
+  const bool is_here = claim.state == ClaimState::held || is_migration(claim.state);
   if (is_here && claim.owner == r.self) return {};
   return fmt::format("the guest on this node is that of resource {}", other->resource);
 }

@@ -3,7 +3,7 @@ xvm_room(agent_driver
     definition_copies.cpp
     definitions.cpp
     driver.cpp
-    hypervisor_jobs.cpp
+    hypervisor_jobs.cpp migration_jobs.cpp
     job.cpp
     node_state.cpp
     production_jobs.cpp

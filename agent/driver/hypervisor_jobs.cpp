@@ -113,8 +113,8 @@ Job ProductionJobs::make(const Observe& a) {
   const bool ended = own && *ended_its_emulator_;
   const bool left = own && *clears_up_;
   return {what("observe", *tools_.resource, a.node),
-          [h, t = tools_, node = a.node, silent = silent_, hangs = hangs_here(a.node), ended, left,
-           own, ahead = facts_ahead_]() -> Answer {
+          [h, t = tools_, node = a.node, silent = silent_, hangs = hangs_here(a.node), ended,
+           left]() -> Answer {
             if (!h) return {Observed{node, {}}, "no PEER_URI"};
             // libvirt would answer only when it has removed the definition as well.
             if (left) {
@@ -128,7 +128,6 @@ Job ProductionJobs::make(const Observe& a) {
             }
             Looked looked = h->observe(t.resource->key);
             (*silent)[index(node)] = looked.seen.activity == Activity::unknown;
-            if (own && looked.seen.activity == Activity::incomplete) ahead->ask(t.facts);
             // Whose changes wait behind a call hears of its emulator's end no sooner than of them.
             if (hangs && is_active(classify(looked.seen)) && ask_witness(t, h) == Witness::gone) {
               looked.seen = {.activity = Activity::inactive, .defined = looked.seen.defined};

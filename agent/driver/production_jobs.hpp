@@ -69,26 +69,31 @@ struct Tools {
   bool sends_copies = false;
   Method method = Method::start;
   std::function<void(const std::string&)> say = [](const std::string&) {};  // a line for the log
+
+  std::int64_t until_abort_ms() const;
 };
 
 // Who is a member must be known once the copy has arrived, and the guest stands still while the
-// cluster is asked. So that question is put when the guest is paused for the end of its copy: a
-// target that is fenced after its answer loses the copy with it. Any thread.
+// cluster is asked. So that question is put while the memory flows, from the moment at which the
+// target shows the copy: a target that is fenced after its answer loses the copy with it. Any
+// thread.
 //
-//   ahead.expect(true);        // a copy begins; false: it went wrong, and the answer is void
-//   ahead.ask(facts);          // at the first sight of the pause; once
-//   Facts now = ahead.take(facts);
-class FactsAhead {
+//   ahead->follow(facts, target_has_the_copy);   // a copy begins
+//   ahead->forget();                             // it went wrong, and the answer is void
+//   Facts now = ahead->take(*facts);
+class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
  public:
-  void expect(bool copy);
-  void ask(const std::shared_ptr<ClusterFacts>& facts);
-  // What was asked ahead, a moment ago; else asks now.
+  void follow(std::shared_ptr<ClusterFacts> facts, std::function<bool()> has_copy);
+  void forget();
+  // What was asked ahead, seconds ago at most; else asks now.
   Facts take(ClusterFacts& facts);
 
  private:
+  bool ask(ClusterFacts& facts, unsigned copy);
+
   std::mutex mutex_;
-  bool is_expected_ = false;
-  std::future<Facts> answer_;
+  std::atomic<unsigned> copy_ = 0;  // counts on when one is over
+  std::shared_future<Facts> answer_;
   std::chrono::steady_clock::time_point asked_at_{};
 };
 
@@ -115,9 +120,11 @@ class ProductionJobs final : public JobMaker {
   Job make(const AbortJob& a);
   Job make(const AwaitIdle& a);
   Job make(const AskWitness& a);
+  // migration_jobs.cpp
   Job make(const CheckTarget& a);
   Job make(const AskElsewhere& a);
   Job make(const StartMigration& a);
+  // production_jobs.cpp
   Job make(const ReadClaim& a);
   Job make(const LinkClaim& a);
   Job make(const Export& a);

@@ -52,8 +52,10 @@ enum class ShutdownBy : std::uint8_t { either, power_button, guest_agent };
 // belongs to the present claim may say `resume`.
 enum class ManagedSave : std::uint8_t { refuse, resume };
 
-// One peer-to-peer migration: PERSIST_DEST | UNDEFINE_SOURCE | PAUSED, always (architecture,
-// section 6). Options of value 0 are left to the hypervisor.
+enum class PostCopy : std::uint8_t { no, begin, resume };  // resume: one whose connection broke
+
+// One peer-to-peer migration: PERSIST_DEST | UNDEFINE_SOURCE, and PAUSED unless it is a post-copy
+// (architecture, section 6). Options of value 0 are left to the hypervisor.
 struct MigrationOrder {
   std::string target_uri{};  // as the source's daemon reaches the target's: qemu+tls://node2/system
   std::string
@@ -64,6 +66,8 @@ struct MigrationOrder {
   std::uint32_t parallel = 0;         // connections
   std::uint32_t bandwidth_mib_s = 0;  // limit
   std::uint32_t downtime_ms = 0;      // longest pause that the hypervisor may choose
+  bool compress = false;
+  PostCopy post_copy = PostCopy::no;
 };
 
 // What the hypervisor says of the copy. Amounts are bytes of guest memory.

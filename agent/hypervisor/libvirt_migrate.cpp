@@ -3,6 +3,10 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
+#include <thread>
+#include <utility>
+
 namespace xvm::agent {
 
 // --- target --------------------------------------------------------------------------------------
@@ -158,13 +162,15 @@ class Parameters {
 
 // Architecture, section 6: the commit is ours, so the copy must wait for it, paused.
 unsigned flags_of(const MigrationOrder& order, bool is_xen) {
-  unsigned flags = VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_UNDEFINE_SOURCE |
-                   VIR_MIGRATE_PAUSED;
+  unsigned flags = VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_UNDEFINE_SOURCE;
+  flags |= order.post_copy == PostCopy::no ? VIR_MIGRATE_PAUSED : VIR_MIGRATE_POSTCOPY;
+  if (order.post_copy == PostCopy::resume) flags |= VIR_MIGRATE_POSTCOPY_RESUME;
   if (order.live) flags |= VIR_MIGRATE_LIVE;
   if (is_xen) return flags;             // libxl refuses flags that it does not know
   flags |= VIR_MIGRATE_ABORT_ON_ERROR;  // an I/O error ends the migration, not the guest
   if (order.auto_converge) flags |= VIR_MIGRATE_AUTO_CONVERGE;
   if (order.tls) flags |= VIR_MIGRATE_TLS;
+  if (order.compress) flags |= VIR_MIGRATE_COMPRESSED;
   if (order.parallel != 0) flags |= VIR_MIGRATE_PARALLEL;
   return flags;
 }
@@ -177,16 +183,60 @@ bool is_xen_pv(virDomainPtr domain) {
   return kind == "linux" || kind == "xen";
 }
 
+// Why it is paused; -1: it is not, or nobody knows.
+int pause_of(virDomainPtr domain) {
+  int state = 0;
+  int reason = 0;
+  if (virDomainGetState(domain, &state, &reason, 0) < 0) take_error();
+  return state == VIR_DOMAIN_PAUSED ? reason : -1;
+}
+
+// Until it shows: QEMU accepts the request too early as well, and forgets it when the copy begins.
+void switch_over(const std::stop_token& over, virDomainPtr domain) {
+  while (!over.stop_requested() && pause_of(domain) != VIR_DOMAIN_PAUSED_POSTCOPY) {
+    if (virDomainMigrateStartPostCopy(domain, 0) < 0) take_error();
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  }
+}
+
 int move_domain(virDomainPtr domain, MigrationOrder order, bool is_xen) {
   if (is_xen && is_xen_pv(domain)) order.live = false;
   Parameters parameters;
   parameters.text(VIR_MIGRATE_PARAM_URI, order.migrate_uri);
-  if (!is_xen) {
+  std::jthread switches;
+  if (order.post_copy != PostCopy::no) {
+    // A copy that ended before the switch would be set going by libvirt (R7): until then it crawls.
+    parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH, 1);
+    parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH_POSTCOPY, order.bandwidth_mib_s);
+    if (order.post_copy == PostCopy::begin) switches = std::jthread(switch_over, domain);
+  } else if (!is_xen) {
+    if (order.compress)
+      parameters.text(VIR_MIGRATE_PARAM_COMPRESSION, order.parallel == 0 ? "xbzrle" : "zstd");
     parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH, order.bandwidth_mib_s);
     parameters.small(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, order.parallel);
   }
   return virDomainMigrateToURI3(domain, order.target_uri.c_str(), parameters.list(),
                                 parameters.count(), flags_of(order, is_xen));
+}
+
+// Either libvirt, or either QEMU, does not know what it was asked for. No memory has moved then.
+bool is_unknown_option() {
+  const int code = virGetLastErrorCode();
+  return code == VIR_ERR_INVALID_ARG || code == VIR_ERR_ARGUMENT_UNSUPPORTED ||
+         code == VIR_ERR_OPERATION_UNSUPPORTED;
+}
+
+// What only makes a copy faster is left out where a side does not know it.
+int move_as_both_can(virDomainPtr domain, MigrationOrder order, bool is_xen,
+                     std::vector<std::string>& remarks) {
+  while (move_domain(domain, order, is_xen) < 0) {
+    if (is_xen || !is_unknown_option() || (!order.compress && order.parallel == 0)) return -1;
+    remarks.push_back(fmt::format("without {}: {}",
+                                  order.compress ? "compression" : "parallel connections",
+                                  take_error().text()));
+    if (!std::exchange(order.compress, false)) order.parallel = 0;
+  }
+  return 0;
 }
 
 // The statistics of a running job; what the hypervisor leaves out reads as 0.
@@ -240,6 +290,19 @@ Work ask_job(virDomainPtr domain, LibvirtError& error) {
   return is_over ? Work::idle : Work::busy;
 }
 
+// libvirt keeps the job of a post-copy that failed, and calls one failed whose daemons lost each
+// other while the emulators copy on. It is over when no memory flows.
+bool is_broken_post_copy(virDomainPtr domain) {
+  if (pause_of(domain) != VIR_DOMAIN_PAUSED_POSTCOPY_FAILED) return false;
+  const auto sent_bytes = [domain] {
+    JobStats stats;
+    return stats.ask(domain) ? stats.large(VIR_DOMAIN_JOB_MEMORY_PROCESSED) : 0;
+  };
+  const std::uint64_t before = sent_bytes();
+  std::this_thread::sleep_for(std::chrono::seconds(1));
+  return sent_bytes() == before;
+}
+
 // Short ones: a create, destroy or resume that is stuck inside the daemon.
 Work ask_control(virDomainPtr domain, LibvirtError& error) {
   virDomainControlInfo control{};
@@ -253,15 +316,16 @@ Work ask_control(virDomainPtr domain, LibvirtError& error) {
 
 Called LibvirtHypervisor::migrate(const DomainKey& key, const MigrationOrder& order) {
   const bool is_xen = connection_->address().is_xen();
-  std::string remark;
+  std::vector<std::string> remarks;
   Called called = make(Change::migrate, key, [&](virDomainPtr domain) {
     const bool limits_downtime = order.downtime_ms != 0 && !is_xen;
     if (limits_downtime && virDomainMigrateSetMaxDowntime(domain, order.downtime_ms, 0) < 0) {
-      remark = "downtime limit not set: " + take_error().text();
+      remarks.push_back("downtime limit not set: " + take_error().text());
     }
-    return move_domain(domain, order, is_xen);
+    return move_as_both_can(domain, order, is_xen, remarks);
   });
-  if (!remark.empty()) called.detail += called.detail.empty() ? remark : "; " + remark;
+  for (const std::string& remark : remarks)
+    called.detail += called.detail.empty() ? remark : "; " + remark;
   return called;
 }
 
@@ -289,6 +353,8 @@ Called LibvirtHypervisor::job_idle(const DomainKey& key) {
   }
   LibvirtError error;
   const Work job = ask_job(located.domain.get(), error);
+  if (job == Work::busy && is_broken_post_copy(located.domain.get()))
+    return {CallOutcome::ok, "its post-copy has failed"};
   if (job == Work::busy) return {CallOutcome::refused, "a job runs"};
   const Work control = ask_control(located.domain.get(), error);
   if (control == Work::busy) return {CallOutcome::refused, "the daemon works on it"};

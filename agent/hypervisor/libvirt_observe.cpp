@@ -39,6 +39,17 @@ Observation read_paused(int reason) {
   }
 }
 
+// The target of a post-copy runs only as long as its source sends what it asks for. libvirt calls
+// it "running" for good when that source has lost its power.
+Observation read_running(int reason) {
+  switch (reason) {
+    case VIR_DOMAIN_RUNNING_POSTCOPY: return incomplete(PauseReason::postcopy);
+    case VIR_DOMAIN_RUNNING_POSTCOPY_FAILED:
+      return {.activity = Activity::crashed, .pause = PauseReason::postcopy};
+    default: return {.activity = Activity::running};
+  }
+}
+
 OffReason read_off(int reason) {
   switch (reason) {
     case VIR_DOMAIN_SHUTOFF_SHUTDOWN: return OffReason::shutdown;
@@ -57,7 +68,7 @@ OffReason read_off(int reason) {
 Observation read_state(int state, int reason, bool shut_off_with_id) {
   switch (state) {
     case VIR_DOMAIN_NOSTATE: return {.activity = Activity::no_state};
-    case VIR_DOMAIN_RUNNING: return {.activity = Activity::running};
+    case VIR_DOMAIN_RUNNING: return read_running(reason);
     case VIR_DOMAIN_BLOCKED: return {.activity = Activity::blocked};
     case VIR_DOMAIN_PAUSED: return read_paused(reason);
     case VIR_DOMAIN_SHUTDOWN: return {.activity = Activity::in_shutdown};

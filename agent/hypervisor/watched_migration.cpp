@@ -15,6 +15,7 @@
 #include <mutex>
 #include <system_error>
 #include <thread>
+#include <utility>
 
 namespace xvm::agent {
 
@@ -39,6 +40,14 @@ Pace StallDetector::feed(const MigrationProgress& progress, std::int64_t now_ms)
     return Pace::moving;
   }
   return now_ms - lowest_at_ms_ >= settings_.stall_ms ? Pace::stalled : Pace::moving;
+}
+
+bool OutpaceDetector::feed(const MigrationProgress& progress, std::int64_t now_ms) {
+  if (!progress.known) return false;
+  const bool stalls = nearer_.feed(progress, now_ms) == Pace::stalled;
+  const bool flows =
+      progress.processed_bytes > std::exchange(sent_bytes_, progress.processed_bytes);
+  return flows && progress.iteration >= 3 && (stalls || now_ms >= limit_ms_ / 3);
 }
 
 std::string text_of(const MigrationProgress& progress) {
@@ -155,6 +164,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
                   const WatchSettings& settings) {
   const auto began = Clock::now();
   StallDetector detector(settings.stall);
+  OutpaceDetector outpace(settings.limit_ms);
   std::int64_t said_at_ms = 0;
   bool began_copy = false;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
@@ -163,6 +173,10 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
     const std::int64_t now_ms =
         std::chrono::duration_cast<milliseconds>(Clock::now() - began).count();
     std::string why = reason_to_abort(detector, progress, settings, now_ms);
+    if (migration.outpaced && outpace.feed(progress, now_ms)) {
+      why = "given up for a post-copy, since the guest outpaces it: " + text_of(progress);
+      migration.outpaced();
+    }
     if (!why.empty()) {
       if (!began_copy) why += fmt::format("; {}", never_began);
       if (!shared.note_abort(why)) return;

@@ -49,6 +49,20 @@ class StallDetector {
   std::int64_t lowest_at_ms_ = 0;
 };
 
+// Memory flows, all of it was sent once and what changed meanwhile as well, and the copy comes no
+// nearer to its end or has had a third of its time: the rest is for a post-copy.
+class OutpaceDetector {
+ public:
+  explicit OutpaceDetector(std::int64_t limit_ms) : limit_ms_(limit_ms) {}
+
+  bool feed(const MigrationProgress& progress, std::int64_t now_ms);
+
+ private:
+  StallDetector nearer_{{.stall_ms = 3'000}};
+  std::int64_t limit_ms_;
+  std::uint64_t sent_bytes_ = 0;
+};
+
 // "43 % of 96 MiB copied, 55 MiB remain, pass 2, 118 MiB/s"
 std::string text_of(const MigrationProgress& progress);
 
@@ -113,6 +127,8 @@ struct WatchedMigration {
   std::function<MigrationProgress()> look;
   std::function<Called()> abort;
   std::function<void(const std::string&)> say;  // a line for the log
+  // Where there is another way for a guest that outpaces its copy: called before the early abort.
+  std::function<void()> outpaced{};
 };
 
 struct WatchSettings {

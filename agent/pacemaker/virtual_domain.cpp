@@ -31,9 +31,6 @@ struct MigrateOption {
 
 constexpr std::string_view copies_disks =
     "copied the disks as well; here they must lie on storage that all nodes share";
-constexpr std::string_view no_post_copy =
-    "let the guest run at its target before its memory was there; not offered, because a guest is "
-    "lost if that fails";
 constexpr std::string_view changes_guest =
     "changed the guest's definition on the way; here it moves as it is";
 
@@ -60,14 +57,12 @@ constexpr std::array migrate_options{
     MigrateOption{"--xml", Meaning::refused, true, changes_guest},
     MigrateOption{"--persistent-xml", Meaning::refused, true, changes_guest},
     MigrateOption{"--dname", Meaning::refused, true, changes_guest},
-    MigrateOption{"--postcopy", Meaning::told, false, no_post_copy},
-    MigrateOption{"--postcopy-after-precopy", Meaning::told, false, no_post_copy},
-    MigrateOption{"--postcopy-bandwidth", Meaning::told, true, no_post_copy},
-    MigrateOption{"--timeout-postcopy", Meaning::told, false, no_post_copy},
-    MigrateOption{"--compressed", Meaning::told, false,
-                  "compressed the memory; here it is not compressed"},
+    MigrateOption{"--postcopy-after-precopy", Meaning::ours_too},
+    MigrateOption{"--timeout-postcopy", Meaning::ours_too},
+    MigrateOption{"--postcopy-bandwidth", Meaning::told, true,
+                  "limited a post-copy; here migrate_bandwidth limits every copy"},
     MigrateOption{"--comp-methods", Meaning::told, true,
-                  "chose how the memory is compressed; here it is not compressed"},
+                  "chose how the memory is compressed; here migrate_compress chooses"},
     MigrateOption{"--timeout", Meaning::told, true,
                   "suspended the guest when its copy took longer; here a busy guest is slowed "
                   "down (migrate_auto_converge)"},
@@ -113,6 +108,10 @@ MigrateWords read_migrate_options(const std::string& line) {
       found.migrate_uri = value();
     } else if (name == "--tls") {
       found.parameters["migrate_tls"] = "true";
+    } else if (name == "--compressed") {
+      found.parameters["migrate_compress"] = "true";
+    } else if (name == "--postcopy") {
+      found.parameters["migrate_post_copy"] = "true";
     } else if (name == "--parallel") {
       found.parameters.emplace("migrate_parallel", "2");  // libvirt's own number
     } else if (ours != values.end()) {

@@ -83,7 +83,8 @@ TEST(FirstFormat, IsKeptForEveryKindOfRecord) {
 }
 
 TEST(FirstFormat, IsKeptForEveryStateOfAClaim) {
-  std::set<ClaimState> states{ClaimState::none};  // no claim is no file
+  std::set<ClaimState> states{ClaimState::none,        // no claim is no file
+                              ClaimState::post_copy};  // came later
   for (std::uint32_t epoch = 1; epoch <= 7; ++epoch) {
     const auto file = first_format / "admin" / ("claim.000000000" + std::to_string(epoch));
     states.insert(parse_claim(read(file), epoch, nodes())->claim.state);

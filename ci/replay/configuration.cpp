@@ -22,6 +22,12 @@ std::string line_for(const sim::Option& o) {
 
 }  // namespace
 
+bool resumes_first(const sim::DomainLine& d) {
+  return std::any_of(d.options.begin(), d.options.end(), [](const sim::Option& o) {
+    return o.word == sim::OptionWord::resume_first && o.number == 1;
+  });
+}
+
 std::string configuration_of(const LabPlace& place, const sim::Scenario& s, unsigned domain) {
   const sim::DomainLine& d = s.domains[domain];
   std::string text = fmt::format(
@@ -35,6 +41,7 @@ std::string configuration_of(const LabPlace& place, const sim::Scenario& s, unsi
       text += line_for(o);
     }
   }
+  text += fmt::format("MIGRATE_RESUME_FIRST={}\n", resumes_first(d) ? "yes" : "no");
   // Under Xen a copy is slow by itself, and cannot be limited.
   if (const unsigned mib_s = copy_mib_s(s); mib_s != 0 && !place.is_xen()) {
     text += fmt::format("MIGRATE_BANDWIDTH={}\n", mib_s);

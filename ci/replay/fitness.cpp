@@ -42,6 +42,7 @@ bool can_set(const sim::Option& o) {
   switch (o.word) {
     case plugin:
     case allow_201:
+    case post_copy:
     case on_crash:
     case image_lock:
     case defined_on:

@@ -76,6 +76,9 @@ std::unique_ptr<ClusterEngine> resource_group_manager(const LabPlace& place,
                                                       const sim::Scenario& s);
 std::unique_ptr<ClusterEngine> pacemaker(const LabPlace& place, const sim::Scenario& s);
 
+// A scenario has to say so, where a configuration need not.
+bool resumes_first(const sim::DomainLine& domain);
+
 // FAILOVER and the other keys of a domain's configuration file.
 std::string configuration_of(const LabPlace& place, const sim::Scenario& s, unsigned domain);
 

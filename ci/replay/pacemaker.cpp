@@ -207,6 +207,7 @@ class Configuration {
                       value(d.name, "admin", place_.admin()) +
                       value(d.name, "uri", "qemu:///system") +
                       value(d.name, "peer_uri", "qemu+tcp://%n/system") +
+                      value(d.name, "migrate_resume_first", resumes_first(d) ? "true" : "false") +
                       // Files count monitors, and the simulated ones do not listen.
                       value(d.name, "wait_for_events", "false");
     if (const unsigned mib_s = copy_mib_s(s_); mib_s != 0) {

@@ -153,6 +153,10 @@ constexpr bool executing(const DomainCell& c) { return classify(observe(c)) == S
 constexpr bool migrates_away(const DomainCell& c) {
   return c.role == Role::source || c.role == Role::copied;
 }
+// The target of a post-copy: it reads "incomplete", and its processors run all the same.
+constexpr bool fetches_memory(const DomainCell& c) {
+  return c.role == Role::target && c.pause == PauseReason::postcopy;
+}
 constexpr bool has_save(const DomainCell& c) { return c.saved.incarnation != 0; }
 // QEMU would refuse to run a second copy of this domain elsewhere.
 constexpr bool image_guarded(const DomainCell& c) { return c.guest.locks_image && c.holds_image; }
@@ -183,7 +187,8 @@ constexpr DomainCell set_going(DomainCell c) {
 }
 
 constexpr DomainCell stopped(DomainCell c, PauseReason why) {
-  c.activity = why == PauseReason::migration ? Activity::incomplete : Activity::paused;
+  const bool is_half = why == PauseReason::migration || why == PauseReason::postcopy;
+  c.activity = is_half ? Activity::incomplete : Activity::paused;
   c.pause = why;
   c.off = OffReason::none;
   return c;

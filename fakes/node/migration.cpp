@@ -35,8 +35,20 @@ void end_source_job(Crossing& c) {
   c.source.domain.job = c.source.domain.abort_asked = false;
 }
 
+bool has_switched_over(const Crossing& c) { return c.source.domain.pause == PauseReason::postcopy; }
+
+// "running (post-copy failed)": it hangs at the first page that is missing.
+DomainCell without_its_memory(DomainCell t) {
+  t.activity = Activity::crashed;
+  t.guest.panicked = true;
+  t.role = Role::none;
+  t.job = false;
+  return t;
+}
+
 void drop_target_copy(Crossing& c) {
-  c.target.domain = switched_off(c.target.domain, OffReason::failed);
+  DomainCell& t = c.target.domain;
+  t = fetches_memory(t) ? without_its_memory(t) : switched_off(t, OffReason::failed);
   if (c.migration.finish == Message::travelling) c.migration.finish = Message::lost;
 }
 
@@ -85,9 +97,32 @@ Next prepare(Crossing c) {
   return at(c, Phase::perform);
 }
 
+// First the guest goes, then its memory. A target that has all of it needs no Finish.
+Next perform_post_copy(Crossing c) {
+  DomainCell& s = c.source.domain;
+  DomainCell& t = c.target.domain;
+  if (!c.wire.data) return std::nullopt;
+  if (has_switched_over(c)) {
+    t = set_going(t);
+    t.role = Role::none;
+    t.job = false;
+    t.defined = true;
+    c.migration.finish = Message::done;
+    return at(c, Phase::finish);
+  }
+  if (s.activity != Activity::running) return std::nullopt;
+  t.guest = s.guest;
+  t = stopped(set_going(t), PauseReason::postcopy);
+  s = stopped(s, PauseReason::postcopy);
+  s.role = Role::copied;
+  s.holds_image = false;
+  return c;
+}
+
 // The end of the copy. With only the data port cut this never comes: abort, or wait for good.
 Next perform(Crossing c) {
   if (!driver_works(c) || !target_has_job(c) || c.source.domain.abort_asked) return std::nullopt;
+  if (c.migration.plan.if_outpaced == Outpaced::post_copy) return perform_post_copy(c);
   const bool copy_ends = c.migration.plan.converges || !executing(c.source.domain);
   const bool guest_leaves = c.source.domain.activity == Activity::in_shutdown;
   if (!c.wire.data || !copy_ends || guest_leaves) return std::nullopt;
@@ -130,7 +165,7 @@ void take_back(Crossing& c) {
   DomainCell& s = c.source.domain;
   end_source_job(c);
   if (s.activity != Activity::incomplete && s.activity != Activity::paused) return;
-  if (!c.migration.ran) return;
+  if (!c.migration.ran || has_switched_over(c)) return;
   const bool locked_out = s.guest.locks_image && image_guarded(c.target.domain);
   if (!locked_out) s = set_going(s);
 }
@@ -172,6 +207,12 @@ Next proceed(const Crossing& c) {
 
 // --- giving up --------------------------------------------------------------------------------
 
+bool is_seen_outpaced(const Crossing& c) {
+  const Migration& m = c.migration;
+  return m.plan.if_outpaced == Outpaced::given_up && !m.plan.converges && m.client_lives &&
+         m.phase == Phase::perform && c.wire.data && executing(c.source.domain);
+}
+
 // What the driver can notice. An answer that only waits to be read is no reason.
 bool source_has_reason(const Crossing& c) {
   const Migration& m = c.migration;
@@ -180,6 +221,7 @@ bool source_has_reason(const Crossing& c) {
   if (driver_gone) return true;
   if (m.phase == Phase::confirm) return false;  // nothing is missing any more
   if (m.phase == Phase::perform && c.source.domain.abort_asked) return true;
+  if (is_seen_outpaced(c) || (has_switched_over(c) && !c.wire.data)) return true;
   const bool answered = m.finish == Message::done;
   const bool target_lost = m.phase != Phase::prepare && !answered && !target_has_job(c);
   return !wire_works(c) || !c.target.host.answers() || target_lost;
@@ -210,6 +252,7 @@ Next source_gives_up(Crossing c) {
     return std::nullopt;
   }
   const bool nothing_begun = phase == Phase::prepare && source_has_job(c);
+  c.migration.outpaced = is_seen_outpaced(c);
   leave_source(c, phase >= Phase::finish);
   tell_target(c, phase == Phase::perform);
   return over(c, nothing_begun ? CallOutcome::refused : CallOutcome::unknown);

@@ -40,6 +40,14 @@ enum class Obstacle : std::uint8_t {
   no_memory,       // the target is full: Xen's "failed to allocate memory"
 };
 
+// What becomes of a copy that its guest outpaces.
+enum class Outpaced : std::uint8_t {
+  goes_on,    // until somebody aborts it
+  given_up,   // its client watches it, and aborts it early
+  post_copy,  // it does not come to that: the guest is switched over at once, and its memory
+              // follows
+};
+
 struct Plan {
   bool persist_dest = true;     // VIR_MIGRATE_PERSIST_DEST
   bool undefine_source = true;  // VIR_MIGRATE_UNDEFINE_SOURCE
@@ -48,6 +56,7 @@ struct Plan {
   bool peer_to_peer = true;     // the source's daemon drives; else the client does
   bool converges = true;        // the guest dirties its memory more slowly than the wire carries it
   Obstacle obstacle = Obstacle::none;
+  Outpaced if_outpaced = Outpaced::goes_on;
   friend constexpr bool operator==(const Plan&, const Plan&) = default;
 };
 inline constexpr Plan plain{};
@@ -60,6 +69,7 @@ struct Migration {
   bool client_lives = true;
   bool ran = false;           // the guest executed at Begin: whoever keeps it sets it going again
   bool leave_paused = false;  // asked for, or the guest was suspended at Begin
+  bool outpaced = false;      // its client gave it up for that
   // What the caller's call returned; meaningful in Phase::over. Refused: before any memory moved.
   CallOutcome outcome = CallOutcome::unknown;
   friend constexpr bool operator==(const Migration&, const Migration&) = default;

@@ -106,7 +106,8 @@ Done managed_save_remove(DomainCell cell) {
 }
 
 Done abort_job(DomainCell cell) {
-  if (!migrates_away(cell)) return refused(cell);
+  // "cannot abort migration in post-copy mode"
+  if (!migrates_away(cell) || cell.pause == PauseReason::postcopy) return refused(cell);
   cell.abort_asked = true;
   return ok(cell);
 }

@@ -46,6 +46,13 @@ struct Field {
   M T::*member;
 };
 
+// A flag that came after texts without it were stored: written only when set, false when missing.
+template <class T>
+struct LaterFlag : Field<T, bool> {
+  constexpr LaterFlag(std::string_view flag_name, bool T::*flag)
+      : Field<T, bool>(flag_name, flag) {}
+};
+
 template <class T>
 struct Shape;  // specialised for each struct that is written as a JSON object
 
@@ -100,7 +107,7 @@ constexpr bool all_distinct(const Fields& fields) {
 template <class T>
 inline constexpr std::size_t member_count = detail::count_members<T>();
 
-// Calls visit(name, member pointer) for each field; stops at the first that returns false.
+// Calls visit(field) for each field; stops at the first that returns false.
 template <Shaped T, class Visit>
 constexpr bool for_each_field(Visit&& visit) {
   using Fields = std::remove_const_t<decltype(Shape<T>::fields)>;
@@ -110,8 +117,7 @@ constexpr bool for_each_field(Visit&& visit) {
   }
   static_assert(detail::all_distinct(Shape<T>::fields),
                 "the Shape of this struct lists a member or a name twice");
-  return std::apply([&](const auto&... field) { return (visit(field.name, field.member) && ...); },
-                    Shape<T>::fields);
+  return std::apply([&](const auto&... field) { return (visit(field) && ...); }, Shape<T>::fields);
 }
 
 using Out = nlohmann::ordered_json;  // keys stay in the order in which a person reads them
@@ -263,15 +269,22 @@ struct Codec<T> {
     return object;
   }
   static void add_fields(Out& object, const T& value) {
-    for_each_field<T>([&](std::string_view name, auto member) {
-      object[std::string(name)] = json::encode(value.*member);
+    for_each_field<T>([&]<class F>(const F& field) {
+      if constexpr (std::is_same_v<F, LaterFlag<T>>) {
+        if (!(value.*field.member)) return true;
+      }
+      object[std::string(field.name)] = json::encode(value.*field.member);
       return true;
     });
   }
   static bool decode(const In& in, T& value, Decoding& how) {
     if (!in.is_object()) return refuse(how, in, "an object");
-    const bool read = for_each_field<T>([&](std::string_view name, auto member) {
-      return decode_member(in, name, value.*member, how);
+    const bool read = for_each_field<T>([&]<class F>(const F& field) {
+      if constexpr (std::is_same_v<F, LaterFlag<T>>) {
+        value.*field.member = false;
+        if (!in.contains(field.name)) return true;
+      }
+      return decode_member(in, field.name, value.*field.member, how);
     });
     return read && (how.unknown_keys == UnknownKeys::tolerated || knows_all_keys(in, how));
   }
@@ -280,8 +293,7 @@ struct Codec<T> {
   static bool knows_all_keys(const In& in, Decoding& how) {
     for (const auto& entry : in.items()) {
       const std::string_view key = entry.key();
-      const bool unknown =
-          for_each_field<T>([&](std::string_view name, auto) { return name != key; });
+      const bool unknown = for_each_field<T>([&](const auto& field) { return field.name != key; });
       if (unknown) {
         how.expected = "unknown key";
         return at_key(how, key.substr(0, 40));

@@ -68,11 +68,11 @@ template <Shaped T>
 struct Samples<T> {
   static std::vector<T> all() {
     std::vector<T> values{T{}};
-    for_each_field<T>([&](std::string_view, auto member) {
-      using Value = std::decay_t<decltype(T{}.*member)>;
+    for_each_field<T>([&](const auto& field) {
+      using Value = std::decay_t<decltype(T{}.*field.member)>;
       for (const auto& value : samples<Value>()) {
         T varied{};
-        varied.*member = value;
+        varied.*field.member = value;
         values.push_back(varied);
       }
       return true;
@@ -85,9 +85,9 @@ struct Samples<T> {
   // All fields away from their initial value at once: a mix-up of two fields shows here.
   static T last_everywhere() {
     T value{};
-    for_each_field<T>([&](std::string_view, auto member) {
-      using Value = std::decay_t<decltype(T{}.*member)>;
-      value.*member = samples<Value>().back();
+    for_each_field<T>([&](const auto& field) {
+      using Value = std::decay_t<decltype(T{}.*field.member)>;
+      value.*field.member = samples<Value>().back();
       return true;
     });
     return value;

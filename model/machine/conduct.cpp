@@ -73,6 +73,9 @@ void Conduct::learn(const Machine& before, const Event& event) {
   if (const auto* e = std::get_if<TargetChecked>(&event)) {
     fit_ = first_fault(e->report) ? fit_.without(e->node) : fit_.with(e->node);
   }
+  if (const auto* e = std::get_if<Migrated>(&event)) {
+    arrived_ = e->outcome == CallOutcome::ok ? NodeSet::of(before.context.target) : NodeSet{};
+  }
   // Of a node that is fenced no job survives.
   if (const auto* e = std::get_if<JobIdle>(&event)) {
     const bool idle = e->outcome == CallOutcome::ok ||
@@ -105,6 +108,10 @@ void Conduct::forget(const Action& action) {
 
 bool Conduct::is_member(NodeId n) const { return members_of(setting_, facts_).contains(n); }
 
+bool Conduct::has_left(NodeId source) const {
+  return is_member(source) && known(source) == Seen::absent && !died_.contains(source);
+}
+
 // Section 6, step 4: of two copies one goes, and then the other one runs on.
 void Conduct::check_settling(const Claim& believed, const Act& act) {
   using enum ConductRule;
@@ -124,6 +131,14 @@ void Conduct::check_act(const Machine& before, const Event& event, const Act& ac
                         const Machine& after) {
   using enum ConductRule;
   const Claim& believed = before.context.claim;
+  // R7: the one act that follows a look, and no reading.
+  if (setting_.resumes_first && act.verb == Verb::resume && believed.is_moving() &&
+      arrived_.contains(act.node)) {
+    check(r6_settles_when_idle, idle_.contains(believed.owner));
+    check(r7_copy_is_evident, std::holds_alternative<Observed>(event) && has_left(believed.owner) &&
+                                  is_member(act.node) && known(act.node) == Seen::paused);
+    return;
+  }
   const Claim* read = claim_in(event);
   const bool own = act.node == setting_.self;
   if (read != nullptr) {
@@ -200,6 +215,9 @@ void Conduct::check_migration(const Machine& before, const StartMigration& r) {
     allowed = false;
   }
   check(ConductRule::r10_migration_is_allowed, allowed);
+  check(
+      ConductRule::r17_no_way_back,
+      !r.post_copy || (setting_.post_copy && before.context.claim.state == ClaimState::post_copy));
   check(ConductRule::s5_target_is_fit, fit_.contains(r.target));
 }
 
@@ -217,11 +235,13 @@ void Conduct::check_link(const Machine& before, const LinkClaim& link) {
 // Section 6, step 3: only a source that is absent and undefined proves that nothing ran past a copy
 // that waits; a copy that executes is the guest.
 void Conduct::check_commit(const Claim& believed, const LinkClaim& link) {
-  if (link.next.state != ClaimState::held || link.next.owner != believed.other) return;
   const NodeId source = believed.owner;
-  const bool is_evident =
-      is_member(source) && known(source) == Seen::absent && !died_.contains(source);
-  check(ConductRule::r7_copy_is_evident, is_evident || known(believed.other) == Seen::executing);
+  if (believed.state == ClaimState::post_copy && known(source) == Seen::incomplete) {
+    return check(ConductRule::r17_no_way_back, !link.next.held_by(source));
+  }
+  if (!link.next.held_by(believed.other)) return;
+  check(ConductRule::r7_copy_is_evident,
+        has_left(source) || known(believed.other) == Seen::executing);
 }
 
 void Conduct::check_sweep(const Claim& believed) {

@@ -45,8 +45,9 @@ enum class ConductRule : std::uint8_t {
   r4_sweep_is_proven,        // R4: reconcile destroys its copy only where another one executes
   r8_create_is_saved,        // R8: what is created was exported before, or defined from an export
   r14_undefine_is_drained,   // R14: a stop undefines only when no call for the domain waits
-  node_of_the_list,          // every request names a node of the resource's list
-  ends_with_finish,          // a method is finished exactly by one Finish, its last action
+  r17_no_way_back,   // R17: a post-copy is claimed as one, and its source never gets the guest back
+  node_of_the_list,  // every request names a node of the resource's list
+  ends_with_finish,  // a method is finished exactly by one Finish, its last action
 };
 template <>
 struct EnumText<ConductRule> {
@@ -78,6 +79,7 @@ struct EnumText<ConductRule> {
                                    "R4: swept while no other copy is seen executing"sv,
                                    "R8: create of an unsaved definition"sv,
                                    "R14: undefine while a call for the domain may wait"sv,
+                                   "R17: a post-copy that is not claimed, or is taken back"sv,
                                    "a request names no node of the list"sv,
                                    "Finish and the end of the method do not coincide"sv};
 };
@@ -114,16 +116,18 @@ class Conduct {
 
   bool is_known_inactive(NodeId n) const { return proves_inactive(known(n)); }
   bool is_member(NodeId n) const;
+  bool has_left(NodeId source) const;
   Seen known(NodeId n) const { return index(n) < max_nodes ? known_[index(n)] : Seen::unknown; }
 
   Setting setting_;
   Facts facts_;
   std::array<Seen, max_nodes>
-      known_{};         // last answer since the last act there; unknown after an act
-  NodeSet saved_ = {};  // exported, quarantined, or defined from an export
-  NodeSet fit_ = {};    // targets that passed their check, since the last migration there
-  NodeSet idle_ = {};   // nodes without a migration job, since the last one from there
-  NodeSet died_ = {};   // sources whose guest was seen dead in mid-copy
+      known_{};           // last answer since the last act there; unknown after an act
+  NodeSet saved_ = {};    // exported, quarantined, or defined from an export
+  NodeSet fit_ = {};      // targets that passed their check, since the last migration there
+  NodeSet idle_ = {};     // nodes without a migration job, since the last one from there
+  NodeSet died_ = {};     // sources whose guest was seen dead in mid-copy
+  NodeSet arrived_ = {};  // targets of a copy that this method made, and that ended well
   std::optional<ConductRule> broken_;
 };
 

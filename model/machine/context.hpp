@@ -97,6 +97,10 @@ struct Context {
   bool elsewhere_asked = false;
   bool source_died = false;  // migration: the guest was seen dead on the source while it was copied
   bool source_ran_on = false;   // settling: it was seen executing, so that its copy is stale
+  bool just_copied = false;     // settling: the copy that this method made has ended well, just now
+  bool resumed_first = false;   // ... and was resumed before its claim
+  bool outpaced = false;        // migration: the guest outpaced the first copy
+  bool post_copy = false;       // ... and this is the second one
   bool has_linked = false;      // start: a claim of its own, or ADMIN takes none
   bool asked_twice = false;     // start: the hypervisor of this node, which gave no answer
   bool shutdown_begun = false;  // stop: of the copy here

@@ -157,7 +157,9 @@ std::vector<Acted> events<Acted>() {
 
 template <>
 std::vector<Migrated> events<Migrated>() {
-  return for_each_of<Migrated, CallOutcome>();
+  std::vector<Migrated> all = for_each_of<Migrated, CallOutcome>();
+  all.push_back({CallOutcome::unknown, /*outpaced=*/true});
+  return all;
 }
 template <>
 std::vector<JobAborted> events<JobAborted>() {

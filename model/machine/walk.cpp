@@ -73,6 +73,8 @@ Setting setting_of(std::uint64_t seed) {
         plausible_claims(s.nodes, first_epoch - static_cast<std::uint32_t>(dice.below(3))));
   }
   s.starting = dice.percent(20);
+  s.resumes_first = dice.coin();
+  s.post_copy = dice.coin();
   return s;
 }
 
@@ -283,7 +285,7 @@ Event Adversary::migrate(const StartMigration& request) {
     truth(request.source) = {dice_.any<Activity>(), dice_.coin()};
     truth(request.target) = {dice_.any<Activity>(), dice_.coin()};
   }
-  return Migrated{result};
+  return Migrated{result, /*outpaced=*/result != CallOutcome::ok};
 }
 
 Event Adversary::read_facts() {

@@ -1,5 +1,5 @@
 // Two-phase migration from source to target, the commit being ours (2008 design, sections 3 and 5;
-// R6, R7, R8; architecture, section 6).
+// R6, R7, R8, R17; architecture, section 6).
 //
 //   callers set source and target and call; they get on_target, on_source, nowhere, unsettled,
 //   refused (nothing was begun) or overtaken
@@ -27,11 +27,22 @@ struct MigrationTable : TableOf<MigrationTable> {
   static void define_source(Context& c, Outbox& out) { out.push(Define{c.source}); }
   static void check_target(Context& c, Outbox& out) { out.push(CheckTarget{c.source, c.target}); }
   static void link_moving(Context& c, Outbox& out) {
-    out.push(LinkClaim{moving(c.claim, c.source, c.target)});
+    out.push(LinkClaim{(c.post_copy ? moving_by_post_copy : moving)(c.claim, c.source, c.target)});
   }
   static void start_copy(Context& c, Outbox& out) {
     const bool live = c.setting.failover == FailoverType::migrate_live;
-    out.push(StartMigration{c.source, c.target, live});
+    out.push(StartMigration{c.source, c.target, live, c.post_copy});
+  }
+  static void note_end(Context& c, Outbox&, const Migrated& e) {
+    c.just_copied = c.setting.resumes_first && e.outcome == CallOutcome::ok;
+    c.outpaced = e.outpaced;
+  }
+  static void forget_end(Context& c, Outbox&) { c.just_copied = c.outpaced = false; }
+  static void turn_to_post_copy(Context& c, Outbox&) { c.post_copy = true; }
+  // Where the second copy cannot begin, the first one has failed all the same.
+  static void refuse(Context& c, Outbox& out) {
+    c.returned = c.post_copy ? Return::on_source : Return::refused;
+    pass_on(c, out);
   }
   static void watch_source(Context& c, Outbox& out) {
     c.source_died = false;
@@ -55,6 +66,11 @@ struct MigrationTable : TableOf<MigrationTable> {
   static bool is_fit(const Context&, const TargetChecked& e) { return !first_fault(e.report); }
   static bool is_unfit(const Context& c, const TargetChecked& e) { return !is_fit(c, e); }
   static bool is_not_newest(const Context& c, const ClaimRead& e) { return !is_still_newest(c, e); }
+  static bool needs_post_copy(const Context& c) {
+    return c.setting.post_copy && c.outpaced && !c.post_copy && c.returned == Return::on_source &&
+           !is_unpaid(c) && c.survey.at(c.source) == Seen::executing;
+  }
+  static bool is_through(const Context& c) { return !needs_post_copy(c); }
 
   // clang-format off
   using transition_table = Rows<
@@ -68,16 +84,16 @@ struct MigrationTable : TableOf<MigrationTable> {
     Row<Persisting, Defined,      Done,      Do<give<Return::refused>>, When<is_not_defined>>,
     // Section 5: "determine the target host and validate it is an appropriate target host".
     Row<Checking,  TargetChecked, Claiming,  Do<link_moving>, When<is_fit>>,
-    Row<Checking,  TargetChecked, Done,      Do<give<Return::refused>>, When<is_unfit>>,
+    Row<Checking,  TargetChecked, Done,      Do<refuse>, When<is_unfit>>,
     // Section 4, NO-OP: the flag of the 2008 design is the claim; it is written before the first byte moves.
     Row<Claiming,  ClaimLinked,   Rereading, Do<keep_linked, ask_claim>, When<link_is<LinkOutcome::won>>>,
     Row<Claiming,  ClaimLinked,   Done,      Do<give<Return::overtaken>>, When<link_is_doubtful>>,
-    Row<Claiming,  ClaimLinked,   Done,      Do<give<Return::refused>>, When<link_is<LinkOutcome::failed>>>,
+    Row<Claiming,  ClaimLinked,   Done,      Do<refuse>, When<link_is<LinkOutcome::failed>>>,
     // Section 3: migrate suspends the domain and copies its memory, migrate -live copies iteratively first.
     Row<Rereading, ClaimRead,     Copying,   Do<arm<Timer::migration_limit>, watch_source, start_copy>, When<is_still_newest>>,
     Row<Rereading, ClaimRead,     Done,      Do<give<Return::overtaken>>, When<is_not_newest>>,
     // R6: after every attempt, whatever it returned, both sides are observed and settled.
-    Row<Copying,   Migrated,      Settling,  Do<unwatch_source, disarm, call<Table::settling>>>,
+    Row<Copying,   Migrated,      Settling,  Do<note_end, unwatch_source, disarm, call<Table::settling>>>,
     // R11: abort at 45 % of B, through the hypervisor; a killed client would not stop the copy.
     Row<Copying,   Expired,       Aborting,  Do<abort_job>, When<is<Timer::migration_limit>>>,
     // R10: a guest that dies in mid-copy is not carried along; settling then knows that it is dead.
@@ -88,7 +104,10 @@ struct MigrationTable : TableOf<MigrationTable> {
     Row<Aborting,  JobAborted,    Stay>,
     Row<Aborting,  Expired,       Stay,      Do<abort_job>, When<is<Timer::migration_limit>>>,
     Row<Aborting,  Migrated,      Settling,  Do<unwatch_source, disarm, call<Table::settling>>>,
-    Row<Settling,  Returned,      Done,      Do<pass_on>>
+    Row<Settling,  Returned,      Done,      Do<forget_end, pass_on>, When<is_through>>,
+    // R17: libvirt cannot let a post-copy arrive paused. So it is a migration of its own, after one that was
+    // outpaced and settled, under a claim that says so before the first byte moves.
+    Row<Settling,  Returned,      Checking,  Do<forget_end, turn_to_post_copy, check_target>, When<needs_post_copy>>
   >;
   // clang-format on
 };

@@ -81,6 +81,8 @@ Settlement settle(const SettlingView& view) {
     case Side::incomplete:
     case Side::dead:
       if (target == Side::waiting_for_fencing) return later;
+      // R17: no way back. Such a source goes, whatever has become of the guest at the target.
+      if (view.post_copy && source == Side::incomplete) return Settlement::target_owns;
       return target == Side::executing ? Settlement::target_owns : Settlement::source_owns;
     // A silent source on a member may execute: it is never condemned past (its claim must keep
     // naming it), whatever the target shows, unless the target already executes.

@@ -40,6 +40,7 @@ struct SettlingView {
   bool target_is_member = true;
   bool out_of_time = false;
   bool copy_is_stale = false;  // the guest of the source was seen dead or running on since
+  bool post_copy = false;  // by the claim: the target may have run past a source that is stopped
 };
 
 Settlement settle(const SettlingView& view);

@@ -18,6 +18,7 @@ struct SettlingTable : TableOf<SettlingTable> {
   struct AwaitingIdle : State {};    // the source's job must be idle before anything is believed
   struct Looking : State {};         // both sides
   struct Pausing : State {};
+  struct Waking : State {};      // resume the copy that is evidently the guest, ahead of its claim
   struct Claiming : State {};    // link the owner
   struct Calming : State {};     // the source keeps the guest: has a copy begun since it was asked?
   struct CallingOff : State {};  // ... it has: aborted, and a moment later it is asked again
@@ -38,6 +39,7 @@ struct SettlingTable : TableOf<SettlingTable> {
     c.target = moves ? c.claim.other : c.claim.owner;
     c.tried = false;
     c.source_ran_on = false;
+    c.resumed_first = false;
     arm<Timer::settle_limit>(c, out);
   }
   // Nothing else is believed anew: a method goes by what it was called for.
@@ -53,6 +55,7 @@ struct SettlingTable : TableOf<SettlingTable> {
     ask_about(c, out, NodeSet::of(c.source).with(c.target));
   }
   static void pause(Context& c, Outbox& out) {
+    c.just_copied = false;
     c.tried = false;
     arm<Timer::settle_poll>(c, out);
   }
@@ -61,12 +64,14 @@ struct SettlingTable : TableOf<SettlingTable> {
     const NodeSet members = members_of(c.setting, c.facts);
     // S1b: should it be gone at a later look, somebody took it elsewhere, and not to this copy.
     if (c.survey.at(c.source) == Seen::executing) c.source_ran_on = true;
-    c.move = static_cast<std::uint8_t>(settle({.source = c.survey.at(c.source),
-                                               .target = c.survey.at(c.target),
-                                               .source_is_member = members.contains(c.source),
-                                               .target_is_member = members.contains(c.target),
-                                               .out_of_time = is_over<Timer::settle_limit>(c),
-                                               .copy_is_stale = c.source_died || c.source_ran_on}));
+    c.move =
+        static_cast<std::uint8_t>(settle({.source = c.survey.at(c.source),
+                                          .target = c.survey.at(c.target),
+                                          .source_is_member = members.contains(c.source),
+                                          .target_is_member = members.contains(c.target),
+                                          .out_of_time = is_over<Timer::settle_limit>(c),
+                                          .copy_is_stale = c.source_died || c.source_ran_on,
+                                          .post_copy = c.claim.state == ClaimState::post_copy}));
     c.next = Next::judged;
   }
   static void judge_enforcement(Context& c, Outbox&) {
@@ -79,8 +84,15 @@ struct SettlingTable : TableOf<SettlingTable> {
                                                 .out_of_time = is_over<Timer::settle_limit>(c)}));
     c.next = Next::judged;
   }
+  static void wake_target(Context& c, Outbox& out) {
+    c.just_copied = false;
+    c.resumed_first = true;
+    out.push(Act{Verb::resume, c.target});
+  }
   static void own_by_target(Context& c, Outbox& out) {
-    out.push(LinkClaim{held_after_migration(c.claim, c.target, c.source, true)});
+    const bool is_done = c.resumed_first && c.survey.at(c.target) == Seen::executing &&
+                         c.survey.at(c.source) == Seen::absent;
+    out.push(LinkClaim{held_after_migration(c.claim, c.target, c.source, !is_done)});
   }
   static void own_by_source(Context& c, Outbox& out) {
     out.push(LinkClaim{held_after_migration(c.claim, c.source, c.target, true)});
@@ -135,8 +147,16 @@ struct SettlingTable : TableOf<SettlingTable> {
   }
   static bool time_left(const Context& c) { return is_not_over<Timer::settle_limit>(c); }
   static bool out_of_time(const Context& c) { return is_over<Timer::settle_limit>(c); }
+  static bool resumes_first(const Context& c) {
+    return c.just_copied && c.survey.at(c.source) == Seen::absent &&
+           c.survey.at(c.target) == Seen::paused;
+  }
+  static bool claims_first(const Context& c) { return !resumes_first(c); }
   static bool target_is_named(const Context& c, const ClaimLinked& e) {
-    return e.outcome == LinkOutcome::won && e.claim.held_by(c.target);
+    return e.outcome == LinkOutcome::won && e.claim.held_by(c.target) && e.claim.resume_owed;
+  }
+  static bool target_has_it(const Context& c, const ClaimLinked& e) {
+    return e.outcome == LinkOutcome::won && e.claim.held_by(c.target) && !e.claim.resume_owed;
   }
   static bool source_is_named(const Context& c, const ClaimLinked& e) {
     return e.outcome == LinkOutcome::won && e.claim.held_by(c.source);
@@ -174,7 +194,11 @@ struct SettlingTable : TableOf<SettlingTable> {
     Row<Looking,      Observed,    Stay,         Do<note_seen, judge>>,
     Row<Looking,      Judged,      Pausing,      Do<pause>, When<S::wait>>,
     // Section 3: "Resume the domain on the target node": the commit, and it is ours (R7).
-    Row<Looking,      Judged,      Claiming,     Do<own_by_target>, When<S::target_owns>>,
+    Row<Looking,      Judged,      Claiming,     Do<own_by_target>, When<S::target_owns, claims_first>>,
+    // R7: the guest does not stand still for the store. Nothing boots while its claim is moving, whoever
+    // replaces that claim names the copy or saw it gone, and a copy that executes owns the domain.
+    Row<Looking,      Judged,      Waking,       Do<wake_target>, When<S::target_owns, resumes_first>>,
+    Row<Waking,       Acted,       Looking,      Do<look_at_both>>,
     // R7: the source is resumed only after the claim was swapped back.
     Row<Looking,      Judged,      Claiming,     Do<own_by_source>, When<S::source_owns>>,
     // S1b: the source may have run on past the copy.
@@ -184,6 +208,7 @@ struct SettlingTable : TableOf<SettlingTable> {
 
     // R4: only whoever wins the link acts on it; whoever lost it believes nothing any more.
     Row<Claiming,     ClaimLinked, Enforcing,    Do<keep_linked, look_at_both>, When<target_is_named>>,
+    Row<Claiming,     ClaimLinked, Done,         Do<disarm, keep_linked, give_side>, When<target_has_it>>,
     // R14: look again after the link. The request of a node that stood still may have arrived since its job
     // was idle; what arrives from now on finds a newer claim.
     Row<Claiming,     ClaimLinked, Calming,      Do<keep_linked, await_idle_owner>, When<source_is_named>>,

@@ -93,7 +93,8 @@ struct Situation {
 constexpr std::size_t claim_word_at_start(const Claim& c) {
   switch (c.state) {
     case ClaimState::none: return 0;
-    case ClaimState::moving: return 3;
+    case ClaimState::moving:
+    case ClaimState::post_copy: return 3;
     case ClaimState::released: return 4;
     case ClaimState::condemned: return c.owner == self ? 5 : 6;
     case ClaimState::held: break;

@@ -58,6 +58,7 @@ struct StartMigration {  // PERSIST_DEST | UNDEFINE_SOURCE | PAUSED (| LIVE), pe
   NodeId source;
   NodeId target;
   bool live;
+  bool post_copy = false;  // in place of PAUSED: it runs at the target and fetches its memory
   friend constexpr bool operator==(const StartMigration&, const StartMigration&) = default;
 };
 struct AbortJob {  // the hypervisor's own abort, never a kill of the client
@@ -113,6 +114,7 @@ struct Acted {
 };
 struct Migrated {  // R6: whatever this says, both sides are observed afterwards
   CallOutcome outcome;
+  bool outpaced = false;  // given up early: the guest changes its memory faster than it is copied
   friend constexpr bool operator==(const Migrated&, const Migrated&) = default;
 };
 struct JobAborted {

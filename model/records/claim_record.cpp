@@ -64,7 +64,8 @@ std::string name_fault(std::string_view key, const std::optional<std::string>& n
 std::string far_end_fault(const NamedClaim& claim) {
   if (claim.other && claim.other == claim.owner) return "other: is the owner";
   switch (claim.state) {
-    case ClaimState::moving: return claim.other ? "" : "other: a moving claim needs one";
+    case ClaimState::moving:
+    case ClaimState::post_copy: return claim.other ? "" : "other: a moving claim needs one";
     case ClaimState::held: return "";
     case ClaimState::none:
     case ClaimState::released:

@@ -65,7 +65,7 @@ struct NamedClaim {
 
 // What is wrong with a claim (vocabulary/claim.hpp makes only good ones); empty: nothing.
 //   none: epoch 0 and nothing else            held: owner; other if it came by migration;
-//   moving: owner and another other             resume_owed only with other
+//   moving, post-copy: owner and other          resume_owed only with other
 //   released, condemned: owner alone
 std::string claim_fault(const NamedClaim& claim);
 

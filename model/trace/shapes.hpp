@@ -49,7 +49,9 @@ struct Shape<Setting> {
                                      Field{"reboots_in_gap"sv, &Setting::reboots_in_gap},
                                      Field{"unknown_grace_over"sv, &Setting::unknown_grace_over},
                                      Field{"release_owed"sv, &Setting::release_owed},
-                                     Field{"last_seen"sv, &Setting::last_seen}};
+                                     Field{"last_seen"sv, &Setting::last_seen},
+                                     LaterFlag{"resumes_first"sv, &Setting::resumes_first},
+                                     LaterFlag{"post_copy"sv, &Setting::post_copy}};
 };
 
 // --- events
@@ -127,7 +129,8 @@ struct Shape<Acted> {
 template <>
 struct Shape<Migrated> {
   static constexpr auto kind = "migrated"sv;
-  static constexpr std::tuple fields{Field{"outcome"sv, &Migrated::outcome}};
+  static constexpr std::tuple fields{Field{"outcome"sv, &Migrated::outcome},
+                                     LaterFlag{"outpaced"sv, &Migrated::outpaced}};
 };
 template <>
 struct Shape<JobAborted> {
@@ -253,9 +256,9 @@ struct Shape<Act> {
 template <>
 struct Shape<StartMigration> {
   static constexpr auto kind = "start-migration"sv;
-  static constexpr std::tuple fields{Field{"source"sv, &StartMigration::source},
-                                     Field{"target"sv, &StartMigration::target},
-                                     Field{"live"sv, &StartMigration::live}};
+  static constexpr std::tuple fields{
+      Field{"source"sv, &StartMigration::source}, Field{"target"sv, &StartMigration::target},
+      Field{"live"sv, &StartMigration::live}, LaterFlag{"post_copy"sv, &StartMigration::post_copy}};
 };
 template <>
 struct Shape<AbortJob> {

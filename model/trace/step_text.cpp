@@ -53,7 +53,7 @@ struct EventText {
     return fmt::format("{} on {}: {}", to_text(e.verb), name_of(e.node, names), to_text(e.outcome));
   }
   std::string operator()(const Migrated& e) const {
-    return fmt::format("migration call: {}", to_text(e.outcome));
+    return fmt::format("migration call: {}{}", to_text(e.outcome), e.outpaced ? ", outpaced" : "");
   }
   std::string operator()(const JobAborted& e) const {
     return fmt::format("abort: {}", to_text(e.outcome));
@@ -120,7 +120,8 @@ struct ActionText {
     return fmt::format("{} on {}", to_text(a.verb), name_of(a.node, names));
   }
   std::string operator()(const StartMigration& a) const {
-    return fmt::format("migrate{} from {} to {}", a.live ? " -live" : "", name_of(a.source, names),
+    return fmt::format("migrate{}{} from {} to {}", a.live ? " -live" : "",
+                       a.post_copy ? " by post-copy" : "", name_of(a.source, names),
                        name_of(a.target, names));
   }
   std::string operator()(const AbortJob& a) const {
@@ -172,8 +173,9 @@ std::string text_of(const Claim& claim, const NodeNames& names) {
                              : fmt::format(", migrated with {}", name_of(claim.other, names)),
                          claim.resume_owed ? ", resume owed" : "");
     case ClaimState::moving:
-      return fmt::format("claim {}: moving from {} to {}", claim.epoch, name_of(claim.owner, names),
-                         name_of(claim.other, names));
+    case ClaimState::post_copy:
+      return fmt::format("claim {}: {} from {} to {}", claim.epoch, to_text(claim.state),
+                         name_of(claim.owner, names), name_of(claim.other, names));
     case ClaimState::released:
       return fmt::format("claim {}: released by {}", claim.epoch, name_of(claim.owner, names));
     case ClaimState::condemned:

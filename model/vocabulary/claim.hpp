@@ -16,7 +16,12 @@ enum class ClaimState : std::uint8_t {
   moving,     // a migration runs from owner to other
   released,   // owner wrote: not active on my node any more
   condemned,  // owner's copy must be brought down and proven gone, then the domain boots anew
+  post_copy,  // moving, with no way back: the guest may run at other before its memory is there
 };
+
+constexpr bool is_migration(ClaimState state) {
+  return state == ClaimState::moving || state == ClaimState::post_copy;
+}
 
 struct Claim {
   std::uint32_t epoch = 0;  // 0 only with ClaimState::none; else 1.. without gaps
@@ -27,7 +32,7 @@ struct Claim {
 
   friend constexpr bool operator==(const Claim&, const Claim&) = default;
 
-  constexpr bool is_moving() const { return state == ClaimState::moving; }
+  constexpr bool is_moving() const { return is_migration(state); }
   constexpr bool held_by(NodeId n) const { return state == ClaimState::held && owner == n; }
   constexpr bool moving_from(NodeId n) const { return is_moving() && owner == n; }
   constexpr bool involves(NodeId n) const { return owner == n || other == n; }
@@ -46,7 +51,8 @@ struct Claim {
       case ClaimState::released: return NodeSet{};
       case ClaimState::held:
         return NodeSet::of(owner) | (resume_owed ? NodeSet::of(other) : NodeSet{});
-      case ClaimState::moving: return NodeSet::of(owner).with(other);
+      case ClaimState::moving:
+      case ClaimState::post_copy: return NodeSet::of(owner).with(other);
       case ClaimState::condemned: return NodeSet::of(owner);
     }
     return NodeSet{};
@@ -64,6 +70,9 @@ constexpr Claim renewed(Claim own) {
 }
 constexpr Claim moving(const Claim& newest, NodeId source, NodeId target) {
   return {newest.epoch + 1, ClaimState::moving, source, target, false};
+}
+constexpr Claim moving_by_post_copy(const Claim& newest, NodeId source, NodeId target) {
+  return {newest.epoch + 1, ClaimState::post_copy, source, target, false};
 }
 constexpr Claim held_after_migration(const Claim& newest, NodeId owner, NodeId other, bool owed) {
   return {newest.epoch + 1, ClaimState::held, owner, other, owed};

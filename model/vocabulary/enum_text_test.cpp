@@ -76,7 +76,7 @@ TEST(EnumTexts, OfRecordsAndTracesStayAsTheyWereWritten) {
             "unknown inactive running blocked idle paused in-shutdown crashed dying "
             "pmsuspended no-state incomplete");
   EXPECT_EQ(spelled<CallOutcome>(), "ok refused unknown");
-  EXPECT_EQ(spelled<ClaimState>(), "none held moving released condemned");
+  EXPECT_EQ(spelled<ClaimState>(), "none held moving released condemned post-copy");
   EXPECT_EQ(spelled<Debt>(), "undefine release destroy-copy");
   EXPECT_EQ(spelled<Engine>(), "gds pacemaker");
   EXPECT_EQ(spelled<ExportOutcome>(), "intact local-only failed");

@@ -70,6 +70,8 @@ struct Setting {
   bool unknown_grace_over = false;  // probe: UNKNOWN_GRACE passed since the first unknown (R2)
   bool release_owed = false;        // node-local debt: a stop could not link its release (R1)
   Claim last_seen = {};             // node-local: the newest claim this node ever read
+  bool resumes_first = false;  // R7: a copy that is evidently the guest runs on before its claim
+  bool post_copy = false;      // R17: a guest that outpaces its copy moves ahead of its memory
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };

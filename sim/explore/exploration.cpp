@@ -74,8 +74,10 @@ namespace {
 
 std::vector<ExploredPair> pairs_of(const Exploration& e) {
   std::vector<ExploredPair> pairs;
-  for (std::size_t one = 0; one < fault_count; ++one) {
-    for (std::size_t other = one; other < fault_count; ++other) {
+  const std::size_t kinds =
+      e.formation.pacemaker.cluster.keeps_claims ? fault_count : general_faults;
+  for (std::size_t one = 0; one < kinds; ++one) {
+    for (std::size_t other = one; other < kinds; ++other) {
       if (e.faults[one] == 0 || e.faults[other] == 0) continue;
       ExploredPair pair{static_cast<Fault>(one), static_cast<Fault>(other), e, {}, {}};
       pair.exploration.faults = {};

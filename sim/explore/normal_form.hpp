@@ -224,11 +224,12 @@ void forget_run(Run& run) {
 
 template <class W>
 void forget(W& w, typename W::Domain& d) {
-  d.before = {};  // only who removes the newest claim by hand reads it
+  const auto rolled_back = static_cast<std::size_t>(Fault::claim_rolled_back);
+  if (!keeps_claims(w) || w.faults_left[rolled_back] == 0) d.before = {};
   for (unsigned n = 0; n < W::node_capacity; ++n) {
     auto& place = d.places[n];
     place.notes.starts = 0;  // tells one PROBE_GRACE from the next on a clock
-    if (!w.stale_admin.contains(node_at(n))) place.cached = {};
+    if (!reads_own_copy(w, node_at(n))) place.cached = {};
     if (!fakes::active(place.cell)) {
       place.cell.guest.memory = {};
       place.ran_past = false;

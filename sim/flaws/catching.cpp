@@ -69,6 +69,9 @@ Catch catch_by_scenario(const std::string& file, std::string_view trips) {
 Catch catch_by_search(const Bounds& bounds, std::string_view trips) {
   Exploration e{.formation = alike({.nodes = bounds.nodes, .domains = 1}), .cold = bounds.is_cold};
   e.formation.engine = bounds.engine;
+  e.formation.pacemaker.cluster.keeps_claims = bounds.no_folder;
+  e.formation.domains[0].policy.resumes_first = true;
+  e.formation.domains[0].policy.post_copy = bounds.post_copy;
   allow(e, bounds.faults);
   e.any_faults = static_cast<std::uint8_t>(bounds.most);
   e.limits.memory_bytes = bounds.megabytes << 20;
@@ -78,6 +81,8 @@ Catch catch_by_search(const Bounds& bounds, std::string_view trips) {
                               to_text(bounds.engine), bounds.is_cold ? " --cold" : "",
                               bounds.faults.empty() ? "" : " --faults ", bounds.faults);
   if (bounds.most < 9) result.repeat += fmt::format(" --any-faults {}", bounds.most);
+  if (bounds.no_folder) result.repeat += " --no-folder";
+  if (bounds.post_copy) result.repeat += " --post-copy";
   result.events = found.tally.transitions;
   result.states = found.tally.states;
   result.is_complete = found.outcome == Outcome::complete;

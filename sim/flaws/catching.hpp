@@ -36,6 +36,8 @@ struct Bounds {
   unsigned nodes = 2;
   bool is_cold = false;       // begins when the nodes have just joined
   std::size_t megabytes = 8;  // about 100,000 states; then it is incomplete
+  bool no_folder = false;
+  bool post_copy = false;
   friend constexpr bool operator==(const Bounds&, const Bounds&) = default;
 };
 Catch catch_by_search(const Bounds& bounds, std::string_view trips);

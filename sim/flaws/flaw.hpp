@@ -20,6 +20,9 @@ enum class Flaw : std::uint8_t {
   boots_unclaimed,
   old_claim_believed,
   resumes_before_claim,
+  claims_without_quorum,
+  lost_write_believed,
+  stale_read_believed,
   // start
   no_peer_check,
   silent_peer_is_off,
@@ -53,6 +56,7 @@ enum class Flaw : std::uint8_t {
   sick_guest_migrates,
   giveover_migrates,
   failover_type_ignored,
+  post_copy_taken_back,
   // reconcile
   no_sweep,
   settles_under_a_method,

@@ -66,7 +66,7 @@ struct Wrong {
   }
   bool claims_afterwards(const Fed& fed) const {
     const auto* acted = outside<Acted>(fed);
-    if (table != Table::settling || acted == nullptr) return false;
+    if (table != Table::settling || acted == nullptr || name(state) != "Claiming") return false;
     const NodeId other = acted->node == c.source ? c.target : c.source;
     out.push(LinkClaim{held_after_migration(c.claim, acted->node, other, true)});
     return true;

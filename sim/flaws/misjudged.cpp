@@ -36,7 +36,10 @@ StartVerdict judge_start(const StartView& v) {
   if (planted(Flaw::refuses_running_guest) && here == Seen::executing) {
     return {StartMove::refuse, Reason::still_active, self};
   }
-  StartView seen = v;
+  Setting setting = v.setting;
+  if (planted(Flaw::stale_read_believed)) setting.last_seen = {};
+  StartView seen{setting,     v.facts,    v.claim,   v.survey,    v.may_pull,
+                 v.unretired, v.suspects, v.cleared, v.has_linked};
   if (planted(Flaw::leftovers_stay)) seen.unretired = v.setting.nodes;
   if (planted(Flaw::old_claim_believed)) seen.has_linked = true;
   const StartVerdict verdict = sound_judge_start(seen);
@@ -75,6 +78,7 @@ bool may_migrate(const Setting& setting, const Facts& facts, StopIntent intent, 
 Settlement settle(const SettlingView& view) {
   SettlingView v = view;
   if (planted(Flaw::dead_guest_committed)) v.copy_is_stale = false;
+  if (planted(Flaw::post_copy_taken_back)) v.post_copy = false;
   const Settlement settlement = sound_settle(v);
   const bool stale = settlement == Settlement::condemn && v.target == Seen::paused;
   return planted(Flaw::stale_copy_committed) && stale ? Settlement::target_owns : settlement;

@@ -66,6 +66,9 @@ struct ExploreWords {
   unsigned any_faults = 0;
   bool apart = false;
   bool voter = false;
+  bool no_folder = false;
+  bool claim_first = false;
+  bool post_copy = false;
   bool cold = false;
   bool every_order = false;
   bool repairs_between = false;
@@ -112,6 +115,11 @@ Formation formation_of(const ExploreWords& words) {
     f.domains[1].group.affinities[0] = {rgm::Affinity::strong_negative, rgm::GroupId{0}};
   }
   if (words.voter) let_last_node_vote(f);
+  f.pacemaker.cluster.keeps_claims = words.no_folder;
+  for (DomainForm& d : f.domains) {
+    d.policy.resumes_first = !words.claim_first;
+    d.policy.post_copy = words.post_copy;
+  }
   return f;
 }
 
@@ -131,12 +139,13 @@ Exploration exploration_of(const ExploreWords& words) {
 
 std::string repeat_words(const ExploreWords& words) {
   return fmt::format(
-      "{} explore --nodes {} --domains {} --engine {}{}{}{}{}{}{}{}", called_as(), words.size.nodes,
-      words.size.domains, words.engine, words.faults.empty() ? "" : " --faults ",
+      "{} explore --nodes {} --domains {} --engine {}{}{}{}{}{}{}{}{}{}{}", called_as(),
+      words.size.nodes, words.size.domains, words.engine, words.faults.empty() ? "" : " --faults ",
       fmt::join(words.faults, ","),
       words.any_faults == 0 ? std::string() : fmt::format(" --any-faults {}", words.any_faults),
       words.apart ? " --apart" : "", words.voter ? " --voter" : "", words.cold ? " --cold" : "",
-      words.repairs_between ? " --repairs-between" : "");
+      words.no_folder ? " --no-folder" : "", words.claim_first ? " --claim-first" : "",
+      words.post_copy ? " --post-copy" : "", words.repairs_between ? " --repairs-between" : "");
 }
 
 std::string text_of(const Tally& t) {
@@ -302,6 +311,10 @@ void add_explore(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(1, 9));
   command->add_flag("--apart", words->apart, "two domains never run on the same node");
   command->add_flag("--voter", words->voter, "the last node only votes: it runs no guest");
+  command->add_flag("--no-folder", words->no_folder,
+                    "Pacemaker keeps the claims: they split with the cluster, and can roll back");
+  command->add_flag("--claim-first", words->claim_first, "as with MIGRATE_RESUME_FIRST=no");
+  command->add_flag("--post-copy", words->post_copy, "as with MIGRATE_POST_COPY=yes");
   command->add_flag("--cold", words->cold,
                     "begin when the nodes have just joined, not when every domain runs");
   command->add_flag("--every-order", words->every_order,
@@ -325,7 +338,10 @@ void add_explore(CLI::App& app, int& exit_code) {
   command->add_option("--save", words->save, "folder for the way to a violation [failures]");
   command->add_option("--follow", words->follow, "go a saved way again, with the same bounds");
   command->callback([words, &exit_code] {
-    if (words->each_pair) {
+    if (words->no_folder && words->engine == "gds") {
+      fmt::print(stderr, "xvm-sim: --no-folder needs --engine pacemaker\n");
+      exit_code = 2;
+    } else if (words->each_pair) {
       exit_code = search_pairs(*words);
     } else {
       exit_code = words->follow.empty() ? search(*words) : follow(*words);

@@ -59,7 +59,8 @@ std::string claim_text(const Scenario& s, const Claim& c) {
       return fmt::format("held by {}{}", name(c.owner),
                          c.resume_owed ? fmt::format(", something owed at {}", name(c.other)) : "");
     case ClaimState::moving:
-      return fmt::format("moving from {} to {}", name(c.owner), name(c.other));
+    case ClaimState::post_copy:
+      return fmt::format("{} from {} to {}", to_text(c.state), name(c.owner), name(c.other));
     case ClaimState::released: return "released";
     case ClaimState::condemned: return fmt::format("condemned at {}", name(c.owner));
   }

@@ -83,6 +83,8 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
     case on_poweroff: p.on_poweroff = static_cast<OnPoweroff>(o.number); return;
     case strict_peers: p.strict_peers = o.number == 1; return;
     case plugin: p.has_plugin = o.number == 1; return;
+    case resume_first: p.resumes_first = o.number == 1; return;
+    case post_copy: p.post_copy = o.number == 1; return;
     case allow_201: p.allow_201 = o.number == 1; return;
     case guest: f.behaviour = static_cast<fakes::Behaviour>(o.number); return;
     case on_crash: f.on_crash = static_cast<fakes::OnCrash>(o.number); return;

@@ -23,6 +23,8 @@ constexpr std::array options{
     OptionRow{strict_peers, "strict-peers", Place::domain, choice, "no|yes", "STRICT_PEERS: a silent member refuses a start"},
     OptionRow{plugin, "plugin", Place::domain, choice, "no|yes", "PLUGIN_PROBE is set; it says 0 until a deed changes it"},
     OptionRow{allow_201, "allow-201", Place::domain, choice, "no|yes", "the plugin may ask for an immediate failover"},
+    OptionRow{resume_first, "resume-first", Place::domain, choice, "no|yes", "MIGRATE_RESUME_FIRST; a file that does not say so writes the claim first"},
+    OptionRow{post_copy, "post-copy", Place::domain, choice, "no|yes", "MIGRATE_POST_COPY: a guest that outpaces its copy moves ahead of its memory"},
     OptionRow{guest, "guest", Place::domain, choice, "graceful|slow|hung|crashing|rebooting", "what it makes of a shutdown request"},
     OptionRow{on_crash, "on-crash", Place::domain, choice, "preserve|destroy", "`<on_crash>` of its definition"},
     OptionRow{image_lock, "image-lock", Place::domain, choice, "no|yes", "QEMU locks its disk: no second copy can run"},

@@ -29,6 +29,8 @@ enum class OptionWord : std::uint8_t {
   strict_peers,
   plugin,
   allow_201,
+  resume_first,
+  post_copy,
   guest,
   on_crash,
   image_lock,

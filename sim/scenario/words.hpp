@@ -95,6 +95,7 @@ enum class DeedWord : std::uint8_t {
   admin_fresh_on,
   tear_claim,
   mend_claim,
+  roll_back_claim,
   admin_back,
   admin_lost_on,
   admin_back_on,

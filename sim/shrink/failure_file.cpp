@@ -43,6 +43,8 @@ class DomainOptions {
     set(strict_peers, p.strict_peers, 0);
     set(plugin, p.has_plugin, 0);
     set(allow_201, p.allow_201, 0);
+    set(resume_first, p.resumes_first, 0);
+    set(post_copy, p.post_copy, 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);

@@ -48,6 +48,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::obstacle:
     case Kind::outpaces:
     case Kind::claim_torn:
+    case Kind::claim_rolled_back:
     case Kind::declare_dead:
     case Kind::fencing_fails:
     case Kind::crash_host:

@@ -92,6 +92,11 @@ RunOptions draw_shape(Dice& dice, std::uint64_t seed, ClusterSize size) {
   o.formation = draw_formation(dice, size);
   constexpr std::uint64_t of_voters = 0x766f7465;
   if (size.nodes > 2 && Dice(seed ^ of_voters).percent(20)) let_last_node_vote(o.formation);
+  Dice of_moves(seed ^ 0x6d6f7665u);
+  for (DomainForm& d : o.formation.domains) {
+    d.policy.resumes_first = of_moves.percent(70);
+    d.policy.post_copy = of_moves.percent(40);
+  }
   o.eager = dice.percent(60);
   o.slow_calls = factor(dice);
   o.slow_guests = factor(dice);
@@ -113,12 +118,13 @@ std::string domain_text(const DomainForm& f) {
   const rgm::GroupConfig& g = f.group;
   return fmt::format(
       "failover={} on-migrate-fail={} strict-peers={} on-poweroff={} plugin={} allow-201={} "
-      "temper={} on-crash={} locks-image={} form={} "
+      "resume-first={} post-copy={} guest={} on-crash={} locks-image={} form={} "
       "failover-mode={} failback={} pre-evict={} stop-timeout={} start-timeout={} retry-count={}{}",
       to_text(f.policy.failover), to_text(f.policy.on_migrate_fail), f.policy.strict_peers,
-      to_text(f.policy.on_poweroff), f.policy.has_plugin, f.policy.allow_201, to_text(f.behaviour),
-      to_text(f.on_crash), f.locks_image, to_text(g.form), to_text(g.failover_mode), g.failback,
-      g.pre_evict, g.stop_timeout_s, g.start_timeout_s, g.retry_count, affinities_text(g));
+      to_text(f.policy.on_poweroff), f.policy.has_plugin, f.policy.allow_201,
+      f.policy.resumes_first, f.policy.post_copy, to_text(f.behaviour), to_text(f.on_crash),
+      f.locks_image, to_text(g.form), to_text(g.failover_mode), g.failback, g.pre_evict,
+      g.stop_timeout_s, g.start_timeout_s, g.retry_count, affinities_text(g));
 }
 
 std::string pacemaker_text(const PacemakerForm& f) {
@@ -142,7 +148,7 @@ RunOptions draw_options(std::uint64_t seed, ClusterSize size) {
   Dice dice(seed);
   RunOptions o = draw_shape(dice, seed, size);
   o.stragglers = dice.percent(10);
-  for (std::size_t f = 0; f < fault_kinds; ++f) {
+  for (std::size_t f = 0; f < general_faults; ++f) {
     const bool strikes = dice.percent(swarm_percent(static_cast<Fault>(f)));
     const std::uint32_t drawn = mean_between_faults_s(dice);
     o.mean_s[f] = strikes ? drawn : 0;
@@ -170,7 +176,12 @@ RunOptions under_pacemaker(RunOptions o) {
   form.cluster.token_ms = dice.pick(std::array<std::uint16_t, 3>{1000, 3000, 10'000});
   if (dice.percent(25)) form.cluster.migration_limit = 1;
   if (dice.percent(25)) form.cluster.no_quorum_policy = pacemaker::NoQuorumPolicy::freeze;
-  form.cluster.keeps_claims = dice.percent(50);
+  std::uint32_t& rollbacks_s = mean_of(o, Fault::claim_rolled_back);
+  form.cluster.keeps_claims = dice.percent(50) || rollbacks_s != 0;
+  const auto kinds = std::count_if(o.mean_s.begin(), o.mean_s.end(), [](auto s) { return s != 0; });
+  const bool is_swarm = kinds > 2;
+  if (form.cluster.keeps_claims && is_swarm && dice.percent(30))
+    rollbacks_s = mean_between_faults_s(dice);
   return o;
 }
 

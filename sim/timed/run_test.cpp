@@ -113,7 +113,7 @@ TEST_P(OneFault, AloneBreaksNoInvariantAndEveryDomainComesBack) {
 
 std::vector<Fault> every_fault() {
   std::vector<Fault> all;
-  for (std::size_t i = 0; i < fault_kinds; ++i) all.push_back(static_cast<Fault>(i));
+  for (std::size_t i = 0; i < general_faults; ++i) all.push_back(static_cast<Fault>(i));
   return all;
 }
 

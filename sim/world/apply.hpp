@@ -24,6 +24,7 @@ void end_journey(W& w, std::uint8_t domain) {
         if (call.asked != Asked::migrate || call.stage != Stage::working) continue;
         call.stage = Stage::landed;
         call.outcome = told(d.journey.migration.outcome);
+        call.faults = d.journey.migration.outpaced ? 1 : 0;
       }
     }
   }
@@ -135,6 +136,7 @@ struct Applier {
         return;
       case Kind::plugin: d().plugin = static_cast<Plugin>(c.detail); return;
       case Kind::claim_torn: d().torn = d().newest.epoch > 0; return;
+      case Kind::claim_rolled_back: s.deeds.claims_struck = true; return roll_back(d());
       case Kind::claim_mended: return mend_claim();
       case Kind::name_taken: return take_name(w, c.domain, c.node);
       case Kind::name_freed: return free_name(w, c.domain, c.node);

@@ -43,7 +43,8 @@ struct Ask {
   Maybe operator()(const StartMigration& a) const {
     Call c = to(Asked::migrate, a.source);
     c.other = a.target;
-    c.detail = a.live ? 1 : 0;
+    const Copying before = a.live ? Copying::live : Copying::suspended;
+    c.detail = static_cast<std::uint8_t>(a.post_copy ? Copying::post_copy : before);
     return c;
   }
   Maybe operator()(const CheckTarget& a) const {
@@ -78,7 +79,7 @@ Event answer(const Call& c, std::uint8_t outcome, const Observation& seen, std::
     case Asked::define: return Defined{c.node, called};
     case Asked::shutdown: return ShutdownSent{c.node, called};
     case Asked::act: return Acted{verb_of(c), c.node, called};
-    case Asked::migrate: return Migrated{called};
+    case Asked::migrate: return Migrated{called, faults != 0};
     case Asked::abort_job: return JobAborted{called};
     case Asked::await_idle: return JobIdle{c.node, called};
     case Asked::check_target: return TargetChecked{c.other, TargetReport{faults}};
@@ -112,7 +113,9 @@ Action action_of(const Call& c) {
     case Asked::define: return Define{c.node};
     case Asked::shutdown: return SendShutdown{c.node};
     case Asked::act: return Act{verb_of(c), c.node};
-    case Asked::migrate: return StartMigration{c.node, c.other, c.detail != 0};
+    case Asked::migrate:
+      return StartMigration{c.node, c.other, copying_of(c) != Copying::suspended,
+                            copying_of(c) == Copying::post_copy};
     case Asked::abort_job: return AbortJob{c.node};
     case Asked::await_idle: return AwaitIdle{c.node};
     case Asked::check_target: return CheckTarget{c.node, c.other};

@@ -46,13 +46,13 @@ struct Call {
   NodeId node = NodeId::none;   // whose hypervisor is asked
   NodeId other = NodeId::none;  // the far end of a migration
   Claim claim = {};             // to be linked; believed by an act; the answer of a reading
-  std::uint8_t detail = 0;      // verb, live, subject, whether ADMIN is needed
+  std::uint8_t detail = 0;      // verb, copying, subject, whether ADMIN is needed
   std::uint8_t outcome = 0;     // the answer, in the enumeration that belongs to it
   bool by_watch = false;        // nobody but a watch asked
   bool blind = false;           // an act after a claim that could not be read
   bool owner_executes = false;  // of the claim that an act believes in, as its method saw it
   std::uint8_t even = 0;        // always 0: no padding
-  std::uint16_t faults = 0;     // of a target; homes of a guest; the exit status of a plugin
+  std::uint16_t faults = 0;     // of a target; homes of a guest; a plugin's status; outpaced
   Observation seen = {};
   friend constexpr bool operator==(const Call&, const Call&) = default;
 };
@@ -70,6 +70,10 @@ constexpr bool is_for_cluster(Asked a) { return a == Asked::facts || a == Asked:
 // Nobody waits for the answer: without room for it, it is not even asked.
 constexpr bool may_be_skipped(Asked a) { return a == Asked::shutdown || a == Asked::abort_job; }
 
+// The detail of a migration.
+enum class Copying : std::uint8_t { suspended, live, post_copy };
+
+constexpr Copying copying_of(const Call& c) { return static_cast<Copying>(c.detail); }
 constexpr Verb verb_of(const Call& c) { return static_cast<Verb>(c.detail); }
 
 // nullopt: timers, watches, notes and ends, which nobody answers.

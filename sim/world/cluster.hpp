@@ -83,6 +83,29 @@ void settle_partition(W& w, const Parts& parts, Scratch& s) {
   if (!leaving.empty()) tell(w, pacemaker::Parted{leaving}, s);
 }
 
+// Where the cluster keeps the claims, a node that is cut off goes on with its own copy of them, and
+// takes it for good until it hears that it has no quorum. What it writes is lost when it is back.
+// Where it outlives all the others, what they wrote is lost.
+template <PacemakerWorld W>
+void split_records(W& w, NodeSet active, const Parts& parts, Scratch& s) {
+  const bool second_has_them =
+      parts.second.size() == parts.first.size() && parts.first.without(w.split_off).empty();
+  const NodeSet keepers = second_has_them ? parts.second : parts.first;
+  if (keepers.empty()) return;
+  const NodeSet apart = (w.split_off | active).without(keepers);
+  if (apart == w.split_off) return;
+  const bool is_outlived = keepers.without(w.split_off).empty();
+  for (auto& d : w.domains_in_use()) {
+    for (const NodeId n : apart.without(w.split_off)) d.places[index(n)].cached = d.newest;
+    if (!is_outlived) continue;
+    d.newest = d.places[index(*keepers.begin())].cached;
+    d.before = {};
+    s.deeds.claims_struck = true;
+  }
+  w.split_off = apart;
+  s.deeds.touch_all();
+}
+
 template <PacemakerWorld W>
 void settle_membership(W& w, Scratch& s) {
   for (unsigned i = 0; i < w.node_count; ++i) {
@@ -94,6 +117,7 @@ void settle_membership(W& w, Scratch& s) {
   for (const NodeId n : parts.lost) tell(w, pacemaker::NodeLost{n}, s);
   w.parted = w.parted & active.without(parts.lost);
   settle_partition(w, parts, s);
+  if (keeps_claims(w)) split_records(w, active, parts, s);
 }
 
 // --- fencing -------------------------------------------------------------------------------------

@@ -202,6 +202,11 @@ struct FaultLister {
       if (w.domains[d].newest.epoch > 0) push(Kind::claim_torn, d, NodeId::none);
     }
   }
+  void on_records() const {
+    for (unsigned d = 0; d < w.domain_count && keeps_claims(w); ++d) {
+      if (can_remove_newest(w.domains[d])) push(Kind::claim_rolled_back, d, NodeId::none);
+    }
+  }
   void on_groups() const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       list_commands(w, d, [&](auto verb, NodeId n) {
@@ -250,6 +255,7 @@ struct FaultLister {
       case Fault::name_taken: return on_names();
       case Fault::obstacle: return on_migrations();
       case Fault::guest_outpaces: return on_paces();
+      case Fault::claim_rolled_back: return on_records();
     }
   }
 };

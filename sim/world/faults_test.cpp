@@ -18,7 +18,7 @@ struct Faults : BootedWorld {
 // What waits for something to disturb, or for something odd.
 constexpr bool needs_more(Fault f) {
   return f == Fault::agent_kill || f == Fault::lost_call || f == Fault::data_cut ||
-         f == Fault::hand_resume || f == Fault::hand_abort;
+         f == Fault::hand_resume || f == Fault::hand_abort || f == Fault::claim_rolled_back;
 }
 
 TEST_F(Faults, CanStrikeAQuietClusterUnlessTheyNeedAMethodOrAPausedGuest) {

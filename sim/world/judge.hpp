@@ -160,7 +160,7 @@ class Judge {
   // was declared dead meanwhile refuses nothing: its guest starts elsewhere.
   static ClusterView as_told(const W& w, unsigned d, const Deeds& deeds, ClusterView view) {
     const bool told = deeds.at_reading == view.claim &&
-                      !w.stale_admin.contains(deeds.end.setting.self) && !w.domains[d].torn &&
+                      !reads_own_copy(w, deeds.end.setting.self) && !w.domains[d].torn &&
                       is_member(w, deeds.end.setting.self) &&
                       deeds.end.reason != Reason::admin_unreadable;
     view.admin_readable = view.admin_readable && told;

@@ -71,10 +71,11 @@ enum class Kind : std::uint8_t {
   admin_stale,    // the node reads what is there now, whatever comes
   admin_emptied,  // claims and exports are gone
   // Of Pacemaker alone.
-  stack_timer,     // of no resource: node, slot, detail: which
-  start_corosync,  // with Pacemaker; they join
-  kill_corosync,   // fault
-  respawn,         // fault: detail: the daemon of Pacemaker that is killed there and comes back
+  stack_timer,        // of no resource: node, slot, detail: which
+  start_corosync,     // with Pacemaker; they join
+  kill_corosync,      // fault
+  respawn,            // fault: detail: the daemon of Pacemaker that is killed there and comes back
+  claim_rolled_back,  // fault, of a domain: its newest claim is lost, and the one before it counts
 };
 
 // The administrative file system as all nodes share it. A node may have lost it alone.

@@ -8,6 +8,8 @@
 #include "sim/world/methods.hpp"
 #include "sim/world/nodes.hpp"
 
+#include <utility>
+
 namespace xvm::sim {
 
 // The claim files on the administrative file system, and what a node reads of them: a node whose
@@ -22,18 +24,24 @@ template <class W>
 ClaimRead read_claim(const W& w, std::uint8_t domain, NodeId n) {
   const auto& d = w.domains[domain];
   if (admin_service(w, n) == Service::errors) return {StoreOutcome::unreadable, {}};
-  if (w.stale_admin.contains(n)) return {StoreOutcome::ok, d.places[index(n)].cached};
+  if (reads_own_copy(w, n)) return {StoreOutcome::ok, d.places[index(n)].cached};
   if (d.torn) return {StoreOutcome::unreadable, {}};
   return {StoreOutcome::ok, d.newest};
 }
 
 // link(2) as agent/store/admin_folder.cpp: it goes by the names, which nobody can tear.
+constexpr LinkOutcome link_after(Claim& newest, const Claim& next) {
+  if (next.epoch <= newest.epoch) return LinkOutcome::lost;
+  if (next.epoch != newest.epoch + 1) return LinkOutcome::failed;  // epochs leave no gaps
+  newest = next;
+  return LinkOutcome::won;
+}
+
 template <class D>
 LinkOutcome link_claim(D& d, const Claim& next) {
-  if (next.epoch <= d.newest.epoch) return LinkOutcome::lost;
-  if (next.epoch != d.newest.epoch + 1) return LinkOutcome::failed;  // epochs leave no gaps
-  d.before = d.newest;
-  d.newest = next;
+  const Claim before = d.newest;
+  if (const LinkOutcome end = link_after(d.newest, next); end != LinkOutcome::won) return end;
+  d.before = before;
   d.torn = false;
   return LinkOutcome::won;
 }
@@ -47,6 +55,7 @@ void refresh_cache(D& d, NodeId n) {
 template <class W>
 void make_stale(W& w, NodeId n) {
   w.stale_admin = w.stale_admin.with(n);
+  if (w.split_off.contains(n)) return;
   for (auto& d : w.domains_in_use()) refresh_cache(d, n);
 }
 
@@ -55,13 +64,19 @@ bool can_remove_newest(const D& d) {
   return d.newest.epoch > 0 && d.before.epoch + 1 == d.newest.epoch;
 }
 
+// Nobody did that by hand, and nothing that comes of it is excused.
+template <class D>
+void roll_back(D& d) {
+  if (!can_remove_newest(d)) return;
+  d.newest = std::exchange(d.before, {});
+  d.torn = false;
+}
+
 // Who removes a claim file decides that the one before it counts: what comes of it is by hand.
 template <class D>
 void remove_newest(D& d) {
   if (!can_remove_newest(d)) return;
-  d.newest = d.before;
-  d.before = {};
-  d.torn = false;
+  roll_back(d);
   d.forged = d.excused = true;
 }
 
@@ -133,12 +148,15 @@ void land_at_store(const At<W>& at, Call& call) {
     at.run().at_reading = read.newest;
   } else {
     const bool whole = admin_service(at.w, at.node) == Service::whole;
-    const LinkOutcome end = whole ? link_claim(d, call.claim) : LinkOutcome::failed;
+    const bool is_apart = at.w.split_off.contains(at.node);
+    Claim& own_copy = at.place().cached;
+    LinkOutcome end = LinkOutcome::failed;
+    if (whole) end = is_apart ? link_after(own_copy, call.claim) : link_claim(d, call.claim);
     call.outcome = told(end);
     // It is the newest there is, also when older ones were lost and epochs begin anew.
     if (end == LinkOutcome::won) at.place().notes.last_seen = call.claim;
-    refresh_cache(d, at.node);
-    if (end != LinkOutcome::failed) at.run().at_reading = d.newest;
+    if (!is_apart) refresh_cache(d, at.node);
+    if (end != LinkOutcome::failed) at.run().at_reading = own_copy;
   }
 }
 
@@ -298,7 +316,12 @@ bool begin_journey(D& d, const Call& call, bool client_lives) {
   if (has_journey(d)) return false;
   d.journey = {};
   d.journey.migration.plan = fakes::two_phase;
-  d.journey.migration.plan.live = call.detail != 0;
+  d.journey.migration.plan.live = copying_of(call) != Copying::suspended;
+  if (d.policy.post_copy) {
+    d.journey.migration.plan.if_outpaced = copying_of(call) == Copying::post_copy
+                                               ? fakes::Outpaced::post_copy
+                                               : fakes::Outpaced::given_up;
+  }
   d.journey.migration.plan.obstacle = d.obstacle;
   d.journey.migration.client_lives = client_lives;
   d.journey.source = call.node;
@@ -401,6 +424,10 @@ void land_late(W& w, std::uint8_t domain, Late& slot) {
   const Late late = slot;
   slot = {};
   if (late.asked == Asked::link_claim) {
+    if (w.split_off.contains(late.actor)) {
+      link_after(d.places[index(late.actor)].cached, late.claim);
+      return;
+    }
     // Epochs begin anew in an ADMIN that somebody emptied: there an old claim can fit by chance.
     const bool fits_by_chance = d.places[index(late.actor)].notes.last_seen != d.newest;
     const bool won = link_claim(d, late.claim) == LinkOutcome::won;

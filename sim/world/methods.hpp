@@ -99,6 +99,8 @@ Setting setting_for(const At<W>& at) {
   s.on_poweroff = policy.on_poweroff;
   s.has_plugin = policy.has_plugin;
   s.allow_201 = policy.allow_201;
+  s.resumes_first = policy.resumes_first;
+  s.post_copy = policy.post_copy;
   s.booting = notes.booting;
   s.starting = s.method == Method::probe && start_is_not_over(at);
   s.unknown_grace_over = notes.grace_over;

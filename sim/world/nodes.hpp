@@ -85,6 +85,18 @@ bool is_lost_unclean(const W& w, NodeId n) {
   return true;
 }
 
+template <class W>
+bool keeps_claims(const W& w) {
+  if constexpr (PacemakerWorld<W>) return w.pacemaker.cluster.keeps_claims;
+  return false;
+}
+
+// It reads a claim of its own, which may not be the newest.
+template <class W>
+bool reads_own_copy(const W& w, NodeId n) {
+  return (w.stale_admin | w.split_off).contains(n);
+}
+
 // What can be asked of ADMIN from a node. The cluster's configuration may stand for it: who has no
 // quorum can neither read nor write that.
 enum class Service : std::uint8_t { whole, reads, errors, none };
@@ -108,9 +120,12 @@ void note_execution(D& d, unsigned n, const fakes::DomainCell& next) {
   auto& place = d.places[n];
   if (!fakes::active(next)) place.ran_past = false;
   d.incarnation = std::max(d.incarnation, next.guest.memory.incarnation);
-  if (!fakes::executing(next) || d.forged || place.by_hand.excuses()) return;
+  const auto runs = [](const auto& cell) {
+    return fakes::executing(cell) || fakes::fetches_memory(cell);
+  };
+  if (!runs(next) || d.forged || place.by_hand.excuses()) return;
   const fakes::Memory memory = next.guest.memory;
-  const bool goes_on = fakes::executing(place.cell) && place.cell.guest.memory == memory;
+  const bool goes_on = runs(place.cell) && place.cell.guest.memory == memory;
   if (goes_on) return;
   fakes::Memory known = memory;
   if (known.executed > 0) --known.executed;

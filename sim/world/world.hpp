@@ -193,7 +193,7 @@ struct PlaceOf {
   fakes::LateCalls late{};
   Notes notes{};
   ByHand by_hand{};
-  Claim cached{};            // what a stale ADMIN shows here
+  Claim cached{};            // what a stale ADMIN shows here, or the records of a node split off
   bool ran_past = false;     // it executes although another copy executed past it (S1b)
   bool unswept = false;      // the node joined or crashed, and no BOOT swept up since
   bool not_retired = false;  // its definition is left over for a reason (sim/world/judge.hpp)
@@ -226,6 +226,8 @@ struct Policy {
   OnPoweroff on_poweroff = OnPoweroff::restart;
   bool has_plugin = false;
   bool allow_201 = false;
+  bool resumes_first = false;
+  bool post_copy = false;
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 
@@ -304,8 +306,12 @@ enum class Fault : std::uint8_t {
   name_taken,      // somebody defines another guest of the same name
   obstacle,        // libvirt refuses to migrate a domain
   guest_outpaces,  // a migration of a guest does not end
+  // Only where the cluster itself keeps the claims.
+  claim_rolled_back,  // an older configuration takes the place of the newest
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::guest_outpaces) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::claim_rolled_back) + 1;
+// The first so many can strike any cluster.
+inline constexpr std::size_t general_faults = static_cast<std::size_t>(Fault::claim_rolled_back);
 
 template <unsigned Nodes, unsigned Domains,
           template <unsigned, unsigned> class EngineOf = RgmEngine>
@@ -321,6 +327,7 @@ struct WorldOf : EngineOf<Nodes, Domains> {
   NodeSet frozen = {};               // hosts that stand still
   NodeSet no_admin = {};             // nodes that lost ADMIN alone
   NodeSet stale_admin = {};          // nodes that read old claims
+  NodeSet split_off = {};            // nodes whose copy of the cluster's records goes its own way
   NodeSet presumed_dead = {};        // declared dead, and they go on
   NodeSet unfenceable = {};          // cannot be proven dead
   Admin admin = Admin::served;

@@ -1,0 +1,266 @@
+// The requests that move a domain: is the target fit, the copy itself, who else could boot it.
+#include "agent/driver/production_jobs.hpp"
+#include "agent/hypervisor/emulator.hpp"
+#include "agent/hypervisor/watched_migration.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <exception>
+#include <thread>
+#include <utility>
+
+namespace xvm::agent {
+
+// --- facts ahead ---------------------------------------------------------------------------------
+
+// The first answer is worth waiting for; later ones take its place when they are there.
+bool FactsAhead::ask(ClusterFacts& facts, unsigned copy) {
+  std::packaged_task<Facts()> question([&facts] { return facts.read(); });
+  const std::shared_future<Facts> answer = question.get_future();
+  const auto keep = [&, now = std::chrono::steady_clock::now()](bool is_answered) {
+    const std::scoped_lock lock(mutex_);
+    if (copy != copy_) return false;
+    if (is_answered || !answer_.valid()) std::tie(answer_, asked_at_) = std::pair(answer, now);
+    return true;
+  };
+  if (!keep(false)) return false;
+  question();
+  return keep(true);
+}
+
+void FactsAhead::follow(std::shared_ptr<ClusterFacts> facts, std::function<bool()> has_copy) {
+  std::thread([self = shared_from_this(), copy = copy_.load(), facts = std::move(facts),
+               has_copy = std::move(has_copy)] {
+    do {
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    } while (copy == self->copy_ && !has_copy());
+    while (self->ask(*facts, copy)) std::this_thread::sleep_for(std::chrono::seconds(3));
+  }).detach();
+}
+
+void FactsAhead::forget() {
+  const std::scoped_lock lock(mutex_);
+  ++copy_;
+  answer_ = {};
+}
+
+Facts FactsAhead::take(ClusterFacts& facts) {
+  constexpr auto oldest = std::chrono::seconds(5);
+  std::shared_future<Facts> answer;
+  {
+    const std::scoped_lock lock(mutex_);
+    if (std::chrono::steady_clock::now() - asked_at_ < oldest) answer = answer_;
+  }
+  forget();
+  return answer.valid() ? answer.get() : facts.read();
+}
+
+// --- the copy ------------------------------------------------------------------------------------
+
+namespace {
+
+MigrationOrder order_for(const Resource& resource, const StartMigration& a) {
+  const Config& config = resource.config;
+  const std::string target = resource.node_name(a.target);
+  MigrationOrder order{.live = a.live,
+                       .auto_converge = config.migration.auto_converge,
+                       .tls = config.migration.tls,
+                       .parallel = config.migration.parallel,
+                       .bandwidth_mib_s = config.migration.bandwidth_mib_s,
+                       .downtime_ms = config.migration.downtime_ms,
+                       .compress = config.migration.compress};
+  if (a.post_copy) {
+    order = {
+        .tls = order.tls, .bandwidth_mib_s = order.bandwidth_mib_s, .post_copy = PostCopy::begin};
+  }
+  if (!config.peer_uri.empty()) order.target_uri = uri_for_node(config.peer_uri, target);
+  if (!config.migrate_uri.empty()) order.migrate_uri = uri_for_node(config.migrate_uri, target);
+  return order;
+}
+
+// The memory is asked only where it matters: without a limited bandwidth no pass can be foretold.
+MigrationTime time_for(Hypervisor& h, const Tools& t) {
+  MigrationNeeds needs{.bandwidth_mib_s = t.resource->config.migration.bandwidth_mib_s,
+                       .until_abort_ms = t.until_abort_ms()};
+  if (needs.bandwidth_mib_s != 0) {
+    const DefinitionFacts guest = h.describe_needs(t.resource->key).needs.definition;
+    needs.memory_mib = guest.memory_kib / 1024;
+    needs.slows_down = t.resource->config.migration.auto_converge && guest.type != "xen";
+  }
+  return migration_time(needs);
+}
+
+// A slot first, so that guests which leave together do not starve each other; the wait for it must
+// leave the copy some of the time.
+Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t,
+                   const MigrationOrder& order, const std::function<void()>& outpaced) {
+  const MigrationSettings& m = t.resource->config.migration;
+  const std::int64_t left_ms = std::max<std::int64_t>(t.until_abort_ms(), 0);
+  const MigrationSlot slot = MigrationSlots(t.node_folder, m.slots).take(left_ms / 2);
+  if (!slot.may_go) return {CallOutcome::refused, slot.remark};
+  if (!slot.remark.empty()) t.say(slot.remark);
+  const DomainKey key = t.resource->key;
+  const MigrationTime time = time_for(*h, t);
+  if (!time.fits) {
+    return {CallOutcome::refused, fmt::format("one pass over the memory takes {} ms at {} MiB/s, "
+                                              "and only {} ms are left",
+                                              time.pass_ms, m.bandwidth_mib_s, time.limit_ms)};
+  }
+  const WatchedMigration migration{.migrate = [h, key, order] { return h->migrate(key, order); },
+                                   .look = [h, key] { return h->progress(key); },
+                                   .abort = [h, key] { return h->abort_job(key); },
+                                   .say = t.say,
+                                   .outpaced = outpaced};
+  const WatchSettings settings{
+      .stall = {.stall_ms = std::int64_t{m.stall_s} * 1000, .slows_down = order.auto_converge},
+      .limit_ms = time.limit_ms};
+  return run_watched(migration, settings);
+}
+
+// The guest lives on both nodes, and a post-copy cannot be aborted. So one whose connection broke
+// is taken up again for as long as there is time and both halves may be there.
+Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& target, NodeId to,
+                        const Tools& t, MigrationOrder order) {
+  const DomainKey key = t.resource->key;
+  Called end = copy_domain(source, t, order, {});
+  order.post_copy = PostCopy::resume;
+  while (end.outcome != CallOutcome::ok && t.until_abort_ms() > 0 &&
+         source->observe(key).seen.pause == PauseReason::postcopy) {
+    const Facts now = t.facts->read();
+    if ((now.readable && !now.members.contains(to)) ||
+        proves_inactive(classify(target.observe(key).seen)))
+      break;
+    t.say("the post-copy is interrupted, and is taken up again: " + end.detail);
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+    end = source->migrate(key, order);
+  }
+  return end;
+}
+
+}  // namespace
+
+Job ProductionJobs::make(const StartMigration& a) {
+  auto h = hypervisors_.at(a.source);
+  auto target = hypervisors_.at(a.target);
+  const MigrationOrder order = order_for(*tools_.resource, a);
+  const bool own = a.source == tools_.resource->self;
+  return {fmt::format("migrate {} to {}", tools_.resource->node_name(a.source),
+                      tools_.resource->node_name(a.target)),
+          [h, target, to = a.target, order, own, t = tools_, clears_up = clears_up_,
+           ahead = facts_ahead_]() -> Answer {
+            if (!h || !target || order.target_uri.empty())
+              return {Migrated{CallOutcome::refused}, "no PEER_URI"};
+            if (order.post_copy != PostCopy::no) {
+              Called end = copy_after_guest(h, *target, to, t, order);
+              return {Migrated{end.outcome}, std::move(end.detail)};
+            }
+            const DomainKey key = t.resource->key;
+            const auto is_outpaced = std::make_shared<std::atomic<bool>>(false);
+            std::function<void()> outpaced;
+            if (t.resource->config.migration.post_copy && !is_xen(t.resource->uri)) {
+              outpaced = [is_outpaced] { *is_outpaced = true; };
+            }
+            const auto has_arrived = [target, key, log = EmulatorLog(t.resource->uri, key.name)] {
+              return log.says_migrated() && classify(target->observe(key).seen) == Seen::paused;
+            };
+            const auto emulator =
+                own ? find_emulator(key, qemu_pid_folder(t.resource->uri)) : std::nullopt;
+            if (emulator) {
+              ahead->follow(t.facts, [target, key] {
+                return is_paused_copy(classify(target->observe(key).seen));
+              });
+            }
+            Called end = await_departure(
+                {.migrate = [h, t, order, outpaced] { return copy_domain(h, t, order, outpaced); },
+                 .has_arrived = has_arrived,
+                 .clears_up = clears_up},
+                Descriptor(emulator ? watch_emulator(*emulator) : -1));
+            if (end.outcome != CallOutcome::ok) ahead->forget();
+            return {Migrated{end.outcome, *is_outpaced}, std::move(end.detail)};
+          }};
+}
+
+// --- other nodes ---------------------------------------------------------------------------------
+
+namespace {
+
+struct Home {
+  NodeId node = NodeId::none;
+  std::string name{};
+  std::future<HomeAnswer> answer{};
+};
+
+// On a thread of its own, which is left behind when its node hangs.
+std::future<HomeAnswer> ask_home(const std::shared_ptr<Hypervisor>& h, const TargetNeeds& needs,
+                                 const std::string& admin_folder) {
+  std::promise<HomeAnswer> promise;
+  std::future<HomeAnswer> answer = promise.get_future();
+  std::thread([h, needs, admin_folder, promise = std::move(promise)]() mutable {
+    const HomeAnswer unknown{admin_folder.empty(), "no PEER_URI"};
+    promise.set_value(h ? h->could_boot(needs, admin_folder) : unknown);
+  }).detach();
+  return answer;
+}
+
+}  // namespace
+
+Job ProductionJobs::make(const AskElsewhere& a) {
+  std::vector<std::pair<NodeId, std::shared_ptr<Hypervisor>>> others;
+  for (const NodeId n : tools_.resource->node_set().without(a.from)) {
+    const bool is_member = !last_facts_->readable || last_facts_->members.contains(n);
+    if (is_member) others.emplace_back(n, hypervisors_.at(n));
+  }
+  return {"ask who could boot it elsewhere",
+          [own = hypervisors_.at(a.from), others, t = tools_, a]() -> Answer {
+            ElsewhereTold told = t.facts->ask_to_stay();
+            const Resource& r = *t.resource;
+            const NeedsAnswer needs = own->describe_needs(r.key);
+            if (needs.outcome != CallOutcome::ok) return {ElsewhereTold{}, needs.detail};
+            // Who is a member with quorum has what the cluster itself keeps.
+            const bool is_asked_for = a.needs_admin && !is_in_cluster(r.config.admin);
+            const std::string folder = is_asked_for ? r.config.admin + "/" + r.name : "";
+            std::vector<Home> homes;
+            for (const auto& [node, h] : others) {
+              homes.push_back({node, r.node_name(node), ask_home(h, needs.needs, folder)});
+            }
+            const auto end =
+                std::chrono::steady_clock::now() + std::chrono::milliseconds(t.bounds.question_ms);
+            std::string why = others.empty() ? "no other node is a member" : "";
+            for (Home& home : homes) {
+              const bool is_told = home.answer.wait_until(end) == std::future_status::ready;
+              const HomeAnswer answer =
+                  is_told ? home.answer.get() : HomeAnswer{!is_asked_for, "does not answer"};
+              if (answer.could_boot) told.homes = told.homes.with(home.node);
+              if (!answer.could_boot)
+                why += fmt::format("{}{}: {}", why.empty() ? "" : "; ", home.name, answer.detail);
+            }
+            return {told, std::move(why)};
+          }};
+}
+
+Job ProductionJobs::make(const CheckTarget& a) {
+  auto source = hypervisors_.at(a.source);
+  auto target = hypervisors_.at(a.target);
+  const bool member = !last_facts_->readable || last_facts_->members.contains(a.target);
+  const bool left = abandoned_.contains(a.target);
+  return {fmt::format("check target {}", tools_.resource->node_name(a.target)),
+          [source, target, member, left, key = tools_.resource->key, node = a.target]() -> Answer {
+            TargetReport report;
+            if (!member) report = report.with(TargetFault::not_a_member);
+            if (left) report = report.with(TargetFault::abandoned_call);
+            if (!source || !target) {
+              return {TargetChecked{node, report.with(TargetFault::no_answer)}, "no PEER_URI"};
+            }
+            const NeedsAnswer needs = source->describe_needs(key);
+            if (needs.outcome != CallOutcome::ok) {
+              return {TargetChecked{node, report.with(TargetFault::no_answer)}, needs.detail};
+            }
+            TargetAnswer found = target->check_target(needs.needs);
+            report.faults = static_cast<std::uint16_t>(report.faults | found.report.faults);
+            return {TargetChecked{node, report}, std::move(found.detail)};
+          }};
+}
+
+}  // namespace xvm::agent
