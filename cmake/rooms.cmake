@@ -8,8 +8,9 @@ file(WRITE ${CMAKE_BINARY_DIR}/headers.cpp "")
 add_library(xvm_headers OBJECT ${CMAKE_BINARY_DIR}/headers.cpp)
 target_link_libraries(xvm_headers PUBLIC xvm_build)
 set(xvm_often_included
-  <algorithm> <array> <chrono> <cstdint> <filesystem> <fstream> <functional> <map> <memory>
-  <optional> <set> <sstream> <string> <string_view> <thread> <variant> <vector> <fmt/format.h>)
+  <algorithm> <array> <chrono> <cstdint> <filesystem> <fstream> <functional> <future> <map>
+  <memory> <mutex> <optional> <set> <span> <sstream> <string> <string_view> <thread>
+  <variant> <vector> <fmt/format.h>)
 target_precompile_headers(xvm_headers PRIVATE ${xvm_often_included})
 
 add_library(xvm_test_build INTERFACE)

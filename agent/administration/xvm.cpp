@@ -53,14 +53,10 @@ int complain(const std::string& line) {
 
 template <class T>
 void print_json(const T& value) {
-  using nlohmann::json;
-  const auto object = xvm::json::encode(value);
-  std::string text = object.dump(2, ' ', false, json::error_handler_t::replace);
+  const auto write = [&value](xvm::json::Out& out) { xvm::json::encode(out, value); };
+  const std::string text = xvm::json::lines_of(write);
   // JSON escapes the control characters of ASCII alone.
-  if (xvm::text::many_lines(text) != text) {
-    text = object.dump(2, ' ', true, json::error_handler_t::replace);
-  }
-  print_exactly(text + "\n");
+  print_exactly(xvm::text::many_lines(text) == text ? text : xvm::json::lines_of(write, true));
 }
 
 std::int64_t patience_ms(const Orders& orders) {

@@ -18,6 +18,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <future>
 #include <memory>
 #include <optional>
@@ -27,6 +28,9 @@
 
 namespace xvm::agent {
 
+// Throws what the call threw.
+bool ends_within(std::int64_t bound_ms, std::function<void()> call);
+
 // A blocking call outside of the loop, with a bound: what is needed before a machine can be begun
 // (who is this domain?) may hang as well. `call` runs on a thread of its own that is left behind
 // when the bound is over; it may capture shared or copied state only.
@@ -34,19 +38,10 @@ namespace xvm::agent {
 //   std::optional<Resolved> r = bounded(5'000, [h, name] { return h->resolve(name); });
 template <class Call>
 auto bounded(std::int64_t bound_ms, Call call) -> std::optional<decltype(call())> {
-  auto promise = std::make_shared<std::promise<decltype(call())>>();
-  auto answer = promise->get_future();
-  std::thread([promise, call = std::move(call)] {
-    try {
-      promise->set_value(call());
-    } catch (...) {
-      promise->set_exception(std::current_exception());
-    }
-  }).detach();
-  if (answer.wait_for(std::chrono::milliseconds(bound_ms)) != std::future_status::ready) {
+  const auto answer = std::make_shared<std::optional<decltype(call())>>();
+  if (!ends_within(bound_ms, [answer, call = std::move(call)] { answer->emplace(call()); }))
     return std::nullopt;
-  }
-  return answer.get();  // throws what the call threw
+  return std::move(*answer);
 }
 
 // How long a call may take that is made outside of the driver's loop: who is this domain, the lock

@@ -2,6 +2,7 @@
 
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/json/codec.hpp"
+#include "model/json/strict_json.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/trace/vocabulary_json.hpp"
 
@@ -92,10 +93,9 @@ struct Shape<PolicyAnswer> {
 // Whose parts stand beside `detail`.
 template <>
 struct Codec<Looked> {
-  static Out encode(const Looked& value) {
-    Out object = json::encode(value.seen);
-    object["detail"] = value.detail;
-    return object;
+  static void encode(Out& out, const Looked& value) {
+    json::encode(out, value.seen);
+    encode_member(out, "detail", value.detail);
   }
   static bool decode(const In& in, Looked& value, Decoding& how) {
     return json::decode(in, value.seen, how) && decode_member(in, "detail", value.detail, how);
@@ -103,8 +103,9 @@ struct Codec<Looked> {
 };
 template <>
 struct Codec<TargetAnswer> {
-  static Out encode(const TargetAnswer& value) {
-    return {{"faults", value.report.faults}, {"detail", value.detail}};
+  static void encode(Out& out, const TargetAnswer& value) {
+    encode_member(out, "faults", value.report.faults);
+    encode_member(out, "detail", value.detail);
   }
   static bool decode(const In& in, TargetAnswer& value, Decoding& how) {
     return decode_member(in, "faults", value.report.faults, how) &&
@@ -119,11 +120,11 @@ template <>
 struct Codec<Dumped> {
   static constexpr std::string_view replaced = "\xef\xbf\xbd";
 
-  static Out encode(const Dumped& value) {
-    return {{"outcome", json::encode(value.outcome)},
-            {"definition", of_definition(value.definition)},
-            {"live", of_definition(value.live)},
-            {"detail", value.detail}};
+  static void encode(Out& out, const Dumped& value) {
+    encode_member(out, "outcome", value.outcome);
+    encode_definition(add_member(out, "definition"), value.definition);
+    encode_definition(add_member(out, "live"), value.live);
+    encode_member(out, "detail", value.detail);
   }
   static bool decode(const In& in, Dumped& value, Decoding& how) {
     return decode_member(in, "outcome", value.outcome, how) &&
@@ -133,10 +134,10 @@ struct Codec<Dumped> {
   }
 
  private:
-  static Out of_definition(const std::string& bytes) {
+  static void encode_definition(Out& out, const std::string& bytes) {
     const bool is_plain =
         text::utf8_of_bytes(bytes) == bytes && bytes.find(replaced) == std::string::npos;
-    return is_plain ? Out(bytes) : Out{{"bytes", bytes}};
+    json::encode(is_plain ? out : add_member(out, "bytes"), bytes);
   }
   static bool definition(const In& in, std::string_view key, std::string& value, Decoding& how) {
     const In* part = member(in, key, how);
@@ -156,19 +157,20 @@ namespace xvm::agent {
 
 template <class Value>
 std::string to_line(const Value& value) {
-  json::Out object = json::encode(value);
-  json::pack_texts(object);
-  return object.dump();
+  return json::line_of([&value](json::Out& out) {
+    json::encode(out, value);
+    json::pack_texts(out);
+  });
 }
 
 template <class Value>
 Checked<Value, std::string> from_line(std::string_view line) {
-  json::In object = json::In::parse(line, nullptr, /*allow_exceptions=*/false);
-  if (object.is_discarded()) return std::string("it is no JSON");
-  json::unpack_texts(object);
+  auto object = json::parse_strict(line);
+  if (!object) return std::string("it is no JSON");
+  json::unpack_texts(*object);
   Value value;
   json::Decoding how;
-  if (!json::decode(object, value, how)) return how.text();
+  if (!json::decode(*object, value, how)) return how.text();
   return value;
 }
 

@@ -2,8 +2,14 @@
 
 #include "model/text/foreign_text.hpp"
 
-namespace xvm::json {
+#include <nlohmann/json.hpp>
 
+#include <algorithm>
+
+namespace xvm::json {
+namespace {
+
+// A few characters of what stands there instead.
 std::string found(const In& in) {
   constexpr std::size_t most = 40;
   if (in.is_object() || in.is_array()) {
@@ -13,8 +19,6 @@ std::string found(const In& in) {
   if (text.size() > most) text.replace(most, std::string::npos, "...");
   return text;
 }
-
-namespace {
 
 template <class Json>
 void change_texts(Json& json, std::string (*change)(std::string_view)) {
@@ -27,6 +31,41 @@ void change_texts(Json& json, std::string (*change)(std::string_view)) {
 
 void pack_texts(Out& json) { change_texts(json, text::utf8_of_bytes); }
 void unpack_texts(In& json) { change_texts(json, text::bytes_of_utf8); }
+
+void make_object(Out& out) {
+  if (!out.is_object()) out = Out::object();
+}
+void make_list(Out& out) { out = Out::array(); }
+Out& add_member(Out& object, std::string_view key) { return object[std::string(key)]; }
+Out& add_item(Out& list) { return list.emplace_back(); }
+void encode_number(Out& out, std::uint64_t number) { out = number; }
+void encode_text(Out& out, std::string_view text) { out = std::string(text); }
+
+std::string line_of(const std::function<void(Out&)>& write) {
+  Out out;
+  write(out);
+  return out.dump(-1, ' ', /*ensure_ascii=*/false, Out::error_handler_t::replace);
+}
+
+std::string lines_of(const std::function<void(Out&)>& write, bool ascii) {
+  Out out;
+  write(out);
+  return out.dump(2, ' ', ascii, Out::error_handler_t::replace) + "\n";
+}
+
+bool refuse(Decoding& how, const In& in, std::string_view expected) {
+  how.expected = fmt::format("expected {}, found {}", expected, found(in));
+  return false;
+}
+
+bool at_key(Decoding& how, std::string_view key) {
+  how.path = how.path.empty() ? std::string(key) : fmt::format("{}.{}", key, how.path);
+  return false;
+}
+
+bool is_null(const In& in) { return in.is_null(); }
+bool is_object(const In& in) { return in.is_object(); }
+bool has_member(const In& in, std::string_view key) { return in.contains(std::string(key)); }
 
 const In* member(const In& in, std::string_view key, Decoding& how) {
   if (!in.is_object()) {
@@ -42,10 +81,56 @@ const In* member(const In& in, std::string_view key, Decoding& how) {
   return &*at;
 }
 
-Out Codec<std::map<std::string, std::string>>::encode(const Texts& value) {
-  Out object = Out::object();
-  for (const auto& [key, text] : value) object[key] = text;
-  return object;
+bool decode_number(const In& in, std::uint64_t most, std::uint64_t& number, Decoding& how) {
+  if (!in.is_number_unsigned() || in.get<std::uint64_t>() > most) {
+    return refuse(how, in, fmt::format("a whole number 0..{}", most));
+  }
+  number = in.get<std::uint64_t>();
+  return true;
+}
+
+bool decode_word(const In& in, std::span<const std::string_view> words, std::size_t& which,
+                 Decoding& how) {
+  for (which = 0; which < words.size() && in.is_string(); ++which) {
+    if (words[which] == in.get_ref<const std::string&>()) return true;
+  }
+  return refuse(how, in, fmt::format("one of {}", fmt::join(words, "|")));
+}
+
+bool decode_items(const In& in, const std::function<bool(const In&)>& take, Decoding& how) {
+  if (!in.is_array()) return refuse(how, in, "a list");
+  for (std::size_t i = 0; i < in.size(); ++i) {
+    if (!take(in[i])) return at_key(how, std::to_string(i));
+  }
+  return true;
+}
+
+bool knows_all_keys(const In& in, std::span<const std::string_view> keys, Decoding& how) {
+  for (const auto& entry : in.items()) {
+    if (std::find(keys.begin(), keys.end(), entry.key()) != keys.end()) continue;
+    how.expected = "unknown key";
+    return at_key(how, entry.key().substr(0, 40));
+  }
+  return true;
+}
+
+void Codec<bool>::encode(Out& out, bool value) { out = value; }
+
+bool Codec<bool>::decode(const In& in, bool& value, Decoding& how) {
+  if (!in.is_boolean()) return refuse(how, in, "true or false");
+  value = in.get<bool>();
+  return true;
+}
+
+bool Codec<std::string>::decode(const In& in, std::string& value, Decoding& how) {
+  if (!in.is_string()) return refuse(how, in, "a text");
+  value = in.get_ref<const std::string&>();
+  return true;
+}
+
+void Codec<std::map<std::string, std::string>>::encode(Out& out, const Texts& value) {
+  make_object(out);
+  for (const auto& [key, text] : value) encode_member(out, key, text);
 }
 
 bool Codec<std::map<std::string, std::string>>::decode(const In& in, Texts& value, Decoding& how) {

@@ -1,23 +1,26 @@
 // Values to JSON and back, type by type: numbers with their range, texts, enumerations by their one
 // spelling, lists, and every struct that has a Shape.
 //
-//   nlohmann::ordered_json out = encode(point);
+//   std::string line = dump(point);
 //   Point back; Decoding how; bool ok = decode(in, back, how);   // else how.path, how.expected
 //
-// Another type joins by specialising Codec<T>.
+// Another type joins by specialising Codec<T>. The library is only declared here: it would cost
+// seconds in every source that keeps a record.
 #pragma once
 
 #include "model/vocabulary/enum_text.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
+#include <nlohmann/json_fwd.hpp>
 
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -138,115 +141,124 @@ template <class T>
 struct Codec;
 
 template <class T>
-Out encode(const T& value) {
-  return Codec<T>::encode(value);
+void encode(Out& out, const T& value) {
+  Codec<T>::encode(out, value);
 }
 template <class T>
 bool decode(const In& in, T& value, Decoding& how) {
   return Codec<T>::decode(in, value, how);
 }
 
-// A few characters of what stands there instead.
-std::string found(const In& in);
+// --- what a codec is made of ---------------------------------------------------------------------
 
-inline bool refuse(Decoding& how, const In& in, std::string_view expected) {
-  how.expected = fmt::format("expected {}, found {}", expected, found(in));
-  return false;
-}
-// Call while returning from a failed part, innermost first.
-inline bool at_key(Decoding& how, std::string_view key) {
-  how.path = how.path.empty() ? std::string(key) : fmt::format("{}.{}", key, how.path);
-  return false;
-}
+// `out` is null at first. A part is valid until the next one is added.
+void make_object(Out& out);
+void make_list(Out& out);
+Out& add_member(Out& object, std::string_view key);
+Out& add_item(Out& list);
+void encode_number(Out& out, std::uint64_t number);
+void encode_text(Out& out, std::string_view text);
+// What `write` encodes, without blanks.
+std::string line_of(const std::function<void(Out&)>& write);
+// ... and indented; `ascii`: with every other letter escaped.
+std::string lines_of(const std::function<void(Out&)>& write, bool ascii = false);
+
+// Both are false. at_key: while returning from a failed part, innermost first.
+bool refuse(Decoding& how, const In& in, std::string_view expected);
+bool at_key(Decoding& how, std::string_view key);
+
+bool is_null(const In& in);
+bool is_object(const In& in);
+bool has_member(const In& in, std::string_view key);
+// The member `key` of the object `in`; null when it is missing (and `how` says so).
+const In* member(const In& in, std::string_view key, Decoding& how);
+bool decode_number(const In& in, std::uint64_t most, std::uint64_t& number, Decoding& how);
+bool decode_word(const In& in, std::span<const std::string_view> words, std::size_t& which,
+                 Decoding& how);
+bool decode_items(const In& in, const std::function<bool(const In&)>& take, Decoding& how);
+bool knows_all_keys(const In& in, std::span<const std::string_view> keys, Decoding& how);
 
 // Names, paths and definitions of users may be in any encoding, and JSON knows one: every text in
 // it is written such that it is read back as it was.
 void pack_texts(Out& json);
 void unpack_texts(In& json);
 
-// The member `key` of the object `in`; null when it is missing (and `how` says so).
-const In* member(const In& in, std::string_view key, Decoding& how);
-
+template <class T>
+void encode_member(Out& object, std::string_view key, const T& value) {
+  json::encode(add_member(object, key), value);
+}
 template <class T>
 bool decode_member(const In& in, std::string_view key, T& value, Decoding& how) {
   const In* part = member(in, key, how);
   return part != nullptr && (decode(*part, value, how) || at_key(how, key));
 }
 
+template <class T>
+std::string dump(const T& value) {
+  return line_of([&value](Out& out) { json::encode(out, value); });
+}
+
+// --- codecs --------------------------------------------------------------------------------------
+
 template <>
 struct Codec<bool> {
-  static Out encode(bool value) { return value; }
-  static bool decode(const In& in, bool& value, Decoding& how) {
-    if (!in.is_boolean()) return refuse(how, in, "true or false");
-    value = in.get<bool>();
-    return true;
-  }
+  static void encode(Out& out, bool value);
+  static bool decode(const In& in, bool& value, Decoding& how);
 };
 
 template <std::unsigned_integral T>
 struct Codec<T> {
-  static Out encode(T value) { return value; }
+  static void encode(Out& out, T value) { encode_number(out, value); }
   static bool decode(const In& in, T& value, Decoding& how) {
-    constexpr std::uint64_t most = std::numeric_limits<T>::max();
-    if (!in.is_number_unsigned() || in.get<std::uint64_t>() > most) {
-      return refuse(how, in, fmt::format("a whole number 0..{}", most));
-    }
-    value = static_cast<T>(in.get<std::uint64_t>());
+    std::uint64_t number = 0;
+    if (!decode_number(in, std::numeric_limits<T>::max(), number, how)) return false;
+    value = static_cast<T>(number);
     return true;
   }
 };
 
 template <>
 struct Codec<std::string> {
-  static Out encode(const std::string& value) { return value; }
-  static bool decode(const In& in, std::string& value, Decoding& how) {
-    if (!in.is_string()) return refuse(how, in, "a text");
-    value = in.get_ref<const std::string&>();
-    return true;
-  }
+  static void encode(Out& out, const std::string& value) { encode_text(out, value); }
+  static bool decode(const In& in, std::string& value, Decoding& how);
 };
 
 template <class E>
 requires requires { EnumText<E>::text; }
 struct Codec<E> {
-  static Out encode(E value) { return std::string(to_text(value)); }
+  static void encode(Out& out, E value) { encode_text(out, to_text(value)); }
   static bool decode(const In& in, E& value, Decoding& how) {
-    const auto read =
-        in.is_string() ? from_text<E>(in.get_ref<const std::string&>()) : std::nullopt;
-    if (!read) return refuse(how, in, fmt::format("one of {}", fmt::join(EnumText<E>::text, "|")));
-    value = *read;
+    std::size_t which = 0;
+    if (!decode_word(in, EnumText<E>::text, which, how)) return false;
+    value = static_cast<E>(which);
     return true;
   }
 };
 
 template <class T>
 struct Codec<std::vector<T>> {
-  static Out encode(const std::vector<T>& values) {
-    Out list = Out::array();
-    for (const T& value : values) list.push_back(json::encode(value));
-    return list;
+  static void encode(Out& out, const std::vector<T>& values) {
+    make_list(out);
+    for (const T& value : values) json::encode(add_item(out), value);
   }
   static bool decode(const In& in, std::vector<T>& values, Decoding& how) {
-    if (!in.is_array()) return refuse(how, in, "a list");
     values.clear();
-    for (std::size_t i = 0; i < in.size(); ++i) {
-      if (!json::decode(in[i], values.emplace_back(), how)) {
-        return at_key(how, fmt::format("{}", i));
-      }
-    }
-    return true;
+    const auto take = [&](const In& item) {
+      return json::decode(item, values.emplace_back(), how);
+    };
+    return decode_items(in, take, how);
   }
 };
 
 // Written as null: a key that may be missing could hide a torn or misspelt one.
 template <class T>
 struct Codec<std::optional<T>> {
-  static Out encode(const std::optional<T>& value) {
-    return value ? json::encode(*value) : Out(nullptr);
+  static void encode(Out& out, const std::optional<T>& value) {
+    if (value) json::encode(out, *value);
   }
   static bool decode(const In& in, std::optional<T>& value, Decoding& how) {
     value.reset();
-    if (in.is_null()) return true;
+    if (is_null(in)) return true;
     T item{};
     if (!json::decode(in, item, how)) return false;
     value = std::move(item);
@@ -257,49 +269,35 @@ struct Codec<std::optional<T>> {
 template <>
 struct Codec<std::map<std::string, std::string>> {
   using Texts = std::map<std::string, std::string>;
-  static Out encode(const Texts& value);
+  static void encode(Out& out, const Texts& value);
   static bool decode(const In& in, Texts& value, Decoding& how);
 };
 
+// Its fields join those that `out` has already.
 template <Shaped T>
 struct Codec<T> {
-  static Out encode(const T& value) {
-    Out object = Out::object();
-    add_fields(object, value);
-    return object;
-  }
-  static void add_fields(Out& object, const T& value) {
+  static void encode(Out& out, const T& value) {
+    make_object(out);
     for_each_field<T>([&]<class F>(const F& field) {
       if constexpr (std::is_same_v<F, LaterFlag<T>>) {
         if (!(value.*field.member)) return true;
       }
-      object[std::string(field.name)] = json::encode(value.*field.member);
+      encode_member(out, field.name, value.*field.member);
       return true;
     });
   }
   static bool decode(const In& in, T& value, Decoding& how) {
-    if (!in.is_object()) return refuse(how, in, "an object");
+    if (!is_object(in)) return refuse(how, in, "an object");
+    std::vector<std::string_view> keys;
     const bool read = for_each_field<T>([&]<class F>(const F& field) {
+      if (how.unknown_keys == UnknownKeys::refused) keys.push_back(field.name);
       if constexpr (std::is_same_v<F, LaterFlag<T>>) {
         value.*field.member = false;
-        if (!in.contains(field.name)) return true;
+        if (!has_member(in, field.name)) return true;
       }
       return decode_member(in, field.name, value.*field.member, how);
     });
-    return read && (how.unknown_keys == UnknownKeys::tolerated || knows_all_keys(in, how));
-  }
-
- private:
-  static bool knows_all_keys(const In& in, Decoding& how) {
-    for (const auto& entry : in.items()) {
-      const std::string_view key = entry.key();
-      const bool unknown = for_each_field<T>([&](const auto& field) { return field.name != key; });
-      if (unknown) {
-        how.expected = "unknown key";
-        return at_key(how, key.substr(0, 40));
-      }
-    }
-    return true;
+    return read && (how.unknown_keys == UnknownKeys::tolerated || knows_all_keys(in, keys, how));
   }
 };
 

@@ -1,6 +1,7 @@
 #include "model/json/codec.hpp"
 
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 namespace xvm::json {
 
@@ -61,7 +62,7 @@ TEST(Codec, CountsTheMembersOfAStruct) {
 
 TEST(Codec, WritesAndReadsAWholeStruct) {
   const Drawing drawing{"d", Colour::green, {{1, false}, {255, true}}, {}};
-  EXPECT_EQ(encode(drawing).dump(), drawing_text);
+  EXPECT_EQ(dump(drawing), drawing_text);
   EXPECT_EQ(Read(drawing_text).drawing, drawing);
 }
 

@@ -2,11 +2,15 @@
 #pragma once
 
 #include "model/machine/step.hpp"
-#include "model/tables/row.hpp"
 
 #include <variant>
 
 namespace xvm {
+
+// Raised by the stepper, never by an executor.
+struct Called {};    // the table was called, or its method begins
+struct Judged {};    // a verdict lies in context.move
+struct Returned {};  // the called table is through; context.returned says how
 
 // What a table can be fed: an event of an executor, or one raised by the stepper.
 using Fed = std::variant<const Event*, Called, Judged, Returned>;

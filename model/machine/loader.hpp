@@ -10,10 +10,59 @@
 #include "model/machine/step.hpp"
 #include "model/tables/row.hpp"
 
+#include <boost/mpl/back_inserter.hpp>
+#include <boost/mpl/copy.hpp>
 #include <boost/msm/back/state_machine.hpp>
 
 #include <string_view>
 #include <type_traits>
+
+namespace xvm {
+
+// A compile policy of Boost.MSM, as its favor_compile_time is one. Its own two fill a dispatch
+// table by a function for each state and event, which is much of the time that a table takes to
+// compile.
+struct ConstantDispatch : boost::msm::back::favor_runtime_speed {};
+
+}  // namespace xvm
+
+// The back-end appends the internal rows of each state to its table, by a copy of the whole. No
+// state has any here.
+template <class Rows, class Place>
+struct boost::mpl::insert_range<Rows, Place, boost::mpl::vector0<>> {
+  using type = Rows;
+};
+
+template <class Fsm, class Stt, class Event>
+struct boost::msm::back::dispatch_table<Fsm, Stt, Event, xvm::ConstantDispatch> {
+  using Cell = HandledEnum (*)(Fsm&, int, int, const Event&);
+  template <class Row>
+  using IsForEvent = std::is_same<typename Row::transition_event, Event>;
+  using Rows = mp11::mp_filter<IsForEvent,
+                               typename mpl::copy<Stt, mpl::back_inserter<mp11::mp_list<>>>::type>;
+  template <class Row>
+  static constexpr int source = xvm::state_number<Fsm, typename Row::current_state_type>;
+
+  // At most one guard of a state holds (tables/enumeration.hpp), so their order does not matter.
+  template <class... Row>
+  static constexpr Cell cell_of(mp11::mp_list<Row...>) {
+    return [](Fsm& fsm, int region, int state, const Event& event) {
+      HandledEnum end = HANDLED_FALSE;
+      (void)((source<Row> == state &&
+              (end = Row::execute(fsm, region, state, event)) == HANDLED_TRUE) ||
+             ...);
+      return end;
+    };
+  }
+  // The back-end calls entries[state + 1].
+  struct Entries {
+    constexpr Cell operator[](int) const { return cell_of(Rows{}); }
+  };
+  struct Instance {
+    Entries entries;
+  };
+  static constexpr Instance instance{};
+};
 
 namespace xvm {
 
@@ -46,7 +95,7 @@ inline constexpr bool has_row_for = boost::mp11::mp_contains<EventsOf<Table>, Ev
 
 template <class Table, class Event>
 Taken feed(std::uint8_t& state, Context& context, Outbox& out, const Event& event) {
-  boost::msm::back::state_machine<Table> machine;
+  boost::msm::back::state_machine<Table, ConstantDispatch> machine;
   machine.context = &context;
   machine.out = &out;
   StateDoor<true> load(state);

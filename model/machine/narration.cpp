@@ -14,9 +14,8 @@ std::string Narration::text() const {
   std::string text;
   for (const Line& line : lines_) {
     text += std::string(to_text(line.frame.table)) + "/" + std::string(state_name(line.frame)) +
-            "  " + json::encode(line.event).dump() + "\n";
-    for (const Action& action : line.actions)
-      text += "    -> " + json::encode(action).dump() + "\n";
+            "  " + json::dump(line.event) + "\n";
+    for (const Action& action : line.actions) text += "    -> " + json::dump(action) + "\n";
   }
   return text;
 }

@@ -51,13 +51,11 @@ Problem malformed(const Schema& schema, std::string_view what) {
 
 // Reads a key that says what the object is, and takes it out.
 template <class T>
-bool take(nlohmann::json& object, const char* key, T& value, json::Decoding& how) {
+bool take_key(nlohmann::json& object, const char* key, T& value, json::Decoding& how) {
   if (!json::decode_member(object, key, value, how)) return false;
   object.erase(key);
   return true;
 }
-
-}  // namespace
 
 Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema) {
   if (!text.ends_with('\n')) return malformed(schema, "cut off: the last line has no end");
@@ -71,7 +69,7 @@ Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema)
   json::Decoding how;
   std::string record;
   std::uint64_t format = 0;
-  if (!take(object, "record", record, how) || !take(object, "format", format, how)) {
+  if (!take_key(object, "record", record, how) || !take_key(object, "format", format, how)) {
     return malformed(schema, how.text());
   }
   if (record != schema.record) {
@@ -92,13 +90,25 @@ Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema)
   return object;
 }
 
-std::string close_record(const json::Out& object, const Schema& schema) {
-  json::Out whole = json::Out::object();
-  whole["record"] = std::string(schema.record);
-  whole["format"] = schema.format;
-  whole.update(object);
-  json::pack_texts(whole);
-  return whole.dump(2, ' ', /*ensure_ascii=*/false, json::Out::error_handler_t::strict) + "\n";
+}  // namespace
+
+std::optional<Problem> read_record(
+    std::string_view text, const Schema& schema,
+    const std::function<bool(const json::In&, json::Decoding&)>& take) {
+  const auto object = open_record(text, schema);
+  if (!object) return object.error();
+  json::Decoding how{.unknown_keys = json::UnknownKeys::refused, .path = {}, .expected = {}};
+  if (!take(*object, how)) return malformed(schema, how.text());
+  return std::nullopt;
+}
+
+std::string write_record(const Schema& schema, const std::function<void(json::Out&)>& write) {
+  return json::lines_of([&](json::Out& out) {
+    json::encode_member(out, "record", std::string(schema.record));
+    json::encode_member(out, "format", schema.format);
+    write(out);
+    json::pack_texts(out);
+  });
 }
 
 }  // namespace xvm::records

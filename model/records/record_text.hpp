@@ -75,11 +75,13 @@ Checked<T> parse_record(std::string_view text);
 //   template Checked<std::string> print_record(const LocalState&);
 //   template Checked<LocalState> parse_record(std::string_view);
 
-// The object of `text` in the newest format, without the keys "format" and "record".
-Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema);
+// `take` gets the object of `text` in the newest format, without the keys "format" and "record".
+std::optional<Problem> read_record(
+    std::string_view text, const Schema& schema,
+    const std::function<bool(const json::In&, json::Decoding&)>& take);
 
 // Texts that are no UTF-8 are written such that they are read back the same.
-std::string close_record(const json::Out& object, const Schema& schema);
+std::string write_record(const Schema& schema, const std::function<void(json::Out&)>& write);
 
 template <class T>
 Checked<std::string> print_record(const T& value) {
@@ -87,19 +89,17 @@ Checked<std::string> print_record(const T& value) {
     return Problem{Fault::malformed,
                    fmt::format("{} record not written: {}", RecordKind<T>::schema.record, fault)};
   }
-  return close_record(json::encode(value), RecordKind<T>::schema);
+  return write_record(RecordKind<T>::schema, [&](json::Out& out) { json::encode(out, value); });
 }
 
 template <class T>
 Checked<T> parse_record(std::string_view text) {
   constexpr const Schema& schema = RecordKind<T>::schema;
-  const auto object = open_record(text, schema);
-  if (!object) return object.error();
   T value;
-  json::Decoding how{.unknown_keys = json::UnknownKeys::refused, .path = {}, .expected = {}};
-  if (!json::decode(*object, value, how)) {
-    return Problem{Fault::malformed, fmt::format("{} record: {}", schema.record, how.text())};
-  }
+  const auto take = [&](const json::In& in, json::Decoding& how) {
+    return json::decode(in, value, how);
+  };
+  if (auto problem = read_record(text, schema, take)) return *std::move(problem);
   if (std::string fault = RecordKind<T>::fault_of(value); !fault.empty()) {
     return Problem{Fault::malformed, fmt::format("{} record: {}", schema.record, fault)};
   }

@@ -10,6 +10,7 @@
 
 #include "model/machine/action.hpp"
 #include "model/machine/context.hpp"
+#include "model/machine/feeds.hpp"
 
 #include <boost/mp11/algorithm.hpp>
 #include <boost/mp11/list.hpp>
@@ -22,11 +23,6 @@
 #include <type_traits>
 
 namespace xvm {
-
-// Raised by the stepper, never by an executor.
-struct Called {};    // the table was called, or its method begins
-struct Judged {};    // a verdict lies in context.move
-struct Returned {};  // the called table is through; context.returned says how
 
 template <auto... Functions>
 struct Do {

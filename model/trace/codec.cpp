@@ -58,7 +58,7 @@ using json::In;
 using json::Out;
 
 void add_text(Out& line, const char* key, const std::string& text) {
-  if (!text.empty()) line[key] = text;
+  if (!text.empty()) json::encode_member(line, key, text);
 }
 
 // A key that may be left out: the value stays as it is.
@@ -86,15 +86,15 @@ bool is_newer(const In& in) {
 }  // namespace
 
 std::string print_line(const Entry& entry) {
-  Out line = Out::object();
-  line["at_us"] = entry.at_us;
-  line["seq"] = entry.sequence;
-  add_text(line, "node", entry.node);
-  add_text(line, "domain", entry.domain);
-  add_text(line, "resource", entry.resource);
-  if (entry.method) line["method"] = std::string(to_text(*entry.method));
-  json::add_variant(line, entry.payload);
-  return line.dump(-1, ' ', /*ensure_ascii=*/false, Out::error_handler_t::replace);
+  return json::line_of([&entry](Out& line) {
+    json::encode_member(line, "at_us", entry.at_us);
+    json::encode_member(line, "seq", entry.sequence);
+    add_text(line, "node", entry.node);
+    add_text(line, "domain", entry.domain);
+    add_text(line, "resource", entry.resource);
+    if (entry.method) json::encode_member(line, "method", entry.method);
+    json::encode_variant(line, entry.payload);
+  });
 }
 
 Checked<Entry> parse_line(std::string_view line) {
@@ -118,7 +118,7 @@ namespace xvm::json {
 
 // --- action --------------------------------------------------------------------------------------
 
-Out Codec<Action>::encode(const Action& action) { return encode_variant(action); }
+void Codec<Action>::encode(Out& out, const Action& action) { encode_variant(out, action); }
 
 bool Codec<Action>::decode(const In& in, Action& action, Decoding& how) {
   return decode_variant(in, action, "action", how);
@@ -126,7 +126,7 @@ bool Codec<Action>::decode(const In& in, Action& action, Decoding& how) {
 
 // --- event ---------------------------------------------------------------------------------------
 
-Out Codec<Event>::encode(const Event& event) { return encode_variant(event); }
+void Codec<Event>::encode(Out& out, const Event& event) { encode_variant(out, event); }
 
 bool Codec<Event>::decode(const In& in, Event& event, Decoding& how) {
   return decode_variant(in, event, "event", how);

@@ -19,16 +19,16 @@ namespace xvm::json {
 
 // Events and actions of the machines as JSON, both directions (shapes.hpp lists the fields).
 //
-//   encode(Event{Begin{}}).dump() == R"({"kind":"begin"})"
+//   dump(Event{Begin{}}) == R"({"kind":"begin"})"
 template <>
 struct Codec<Event> {
-  static Out encode(const Event& event);
+  static void encode(Out& out, const Event& event);
   static bool decode(const In& in, Event& event, Decoding& how);
 };
 
 template <>
 struct Codec<Action> {
-  static Out encode(const Action& action);
+  static void encode(Out& out, const Action& action);
   static bool decode(const In& in, Action& action, Decoding& how);
 };
 

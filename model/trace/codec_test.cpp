@@ -3,6 +3,7 @@
 #include "model/trace/vocabulary_json.hpp"
 
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <set>
@@ -13,12 +14,12 @@ namespace {
 // Value to text to value, then to text again.
 template <class T>
 void expect_round_trip(const T& value) {
-  const std::string text = encode(value).dump();
+  const std::string text = dump(value);
   T back;
   Decoding how;
   ASSERT_TRUE(decode(In::parse(text), back, how)) << text << ": " << how.text();
   EXPECT_EQ(back, value) << text;
-  EXPECT_EQ(encode(back).dump(), text);
+  EXPECT_EQ(dump(back), text);
 }
 
 template <class T>
@@ -53,14 +54,14 @@ TYPED_TEST(StepText, SpellsDifferentValuesDifferently) {
   std::vector<TypeParam> values;
   for (const TypeParam& value : samples<TypeParam>()) {
     if (std::find(values.begin(), values.end(), value) == values.end()) values.push_back(value);
-    texts.insert(encode(value).dump());
+    texts.insert(dump(value));
   }
   EXPECT_EQ(texts.size(), values.size());
 }
 
 TYPED_TEST(StepText, RefusesEverySampleWithAnyKeyMissing) {
   for (const TypeParam& value : samples<TypeParam>()) {
-    const In whole = In::parse(encode(value).dump());
+    const In whole = In::parse(dump(value));
     for (const auto& [key, part] : whole.items()) {
       In torn = whole;
       torn.erase(key);

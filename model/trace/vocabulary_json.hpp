@@ -1,7 +1,7 @@
 // How the trace spells the vocabulary's own types: a node is its position or null, a set is the
 // list of what it holds.
 //
-//   encode(NodeId::none) == null;   encode(NodeSet::first(2)) == [0,1]
+//   dump(NodeId::none) == "null";   dump(NodeSet::first(2)) == "[0,1]"
 #pragma once
 
 #include "model/json/codec.hpp"
@@ -18,23 +18,16 @@ namespace xvm::json {
 // A std::variant of shaped structs as one JSON object: "kind" names the alternative, its fields
 // stand beside it.
 //
-//   encode_variant(Event{Expired{Timer::repeat}})  ->  {"kind":"expired","timer":"repeat"}
+//   encode_variant(out, Event{Expired{Timer::repeat}})  ->  {"kind":"expired","timer":"repeat"}
 template <class Variant>
-void add_variant(Out& object, const Variant& value) {
+void encode_variant(Out& object, const Variant& value) {
   std::visit(
       [&](const auto& alternative) {
         using T = std::decay_t<decltype(alternative)>;
-        object["kind"] = std::string(Shape<T>::kind);
-        Codec<T>::add_fields(object, alternative);
+        encode_text(add_member(object, "kind"), Shape<T>::kind);
+        json::encode(object, alternative);
       },
       value);
-}
-
-template <class Variant>
-Out encode_variant(const Variant& value) {
-  Out object = Out::object();
-  add_variant(object, value);
-  return object;
 }
 
 namespace detail {
@@ -71,8 +64,9 @@ bool decode_variant(const In& in, Variant& value, std::string_view what, Decodin
   const In* kind = member(in, "kind", how);
   if (kind == nullptr) return false;
   bool known = false;
-  const bool read = kind->is_string() &&
-                    detail::decode_kind(kind->get_ref<const std::string&>(), in, value, how, known);
+  std::string name;
+  const bool read =
+      json::decode(*kind, name, how) && detail::decode_kind(name, in, value, how, known);
   if (read || known) return read;
   refuse(how, *kind, fmt::format("a known kind of {}", what));
   return at_key(how, "kind");
@@ -87,26 +81,28 @@ struct Shape<Observation> {
 
 template <>
 struct Codec<NodeId> {
-  static Out encode(NodeId node) { return node == NodeId::none ? Out(nullptr) : Out(index(node)); }
+  static void encode(Out& out, NodeId node) {
+    if (node != NodeId::none) encode_number(out, index(node));
+  }
   static bool decode(const In& in, NodeId& node, Decoding& how) {
-    if (in.is_null()) {
+    if (is_null(in)) {
       node = NodeId::none;
       return true;
     }
-    if (!in.is_number_unsigned() || in.get<std::uint64_t>() >= max_nodes) {
+    std::uint64_t number = 0;
+    if (!decode_number(in, max_nodes - 1, number, how)) {
       return refuse(how, in, fmt::format("a node 0..{} or null", max_nodes - 1));
     }
-    node = static_cast<NodeId>(in.get<std::uint64_t>());
+    node = static_cast<NodeId>(number);
     return true;
   }
 };
 
 template <>
 struct Codec<NodeSet> {
-  static Out encode(NodeSet nodes) {
-    Out list = Out::array();
-    for (NodeId node : nodes) list.push_back(index(node));
-    return list;
+  static void encode(Out& out, NodeSet nodes) {
+    make_list(out);
+    for (NodeId node : nodes) json::encode(add_item(out), node);
   }
   static bool decode(const In& in, NodeSet& nodes, Decoding& how) {
     std::vector<NodeId> list;
@@ -123,13 +119,12 @@ struct Codec<NodeSet> {
 // A set of enumerators with `with(E)` and a membership test.
 template <class Set, class E, bool (Set::*Contains)(E) const>
 struct EnumSetCodec {
-  static Out encode(Set set) {
-    Out list = Out::array();
+  static void encode(Out& out, Set set) {
+    make_list(out);
     for (std::size_t i = 0; i < enum_count<E>; ++i) {
       const auto member = static_cast<E>(i);
-      if ((set.*Contains)(member)) list.push_back(std::string(to_text(member)));
+      if ((set.*Contains)(member)) json::encode(add_item(out), member);
     }
-    return list;
   }
   static bool decode(const In& in, Set& set, Decoding& how) {
     std::vector<E> list;

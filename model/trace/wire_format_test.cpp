@@ -101,7 +101,7 @@ const Spelling spellings[] = {
 
 TEST(WireFormat, SpellsEveryEventAndActionLikeThis) {
   for (const Spelling& spelling : spellings) {
-    EXPECT_EQ(std::visit([](const auto& v) { return json::encode(v).dump(); }, spelling.value),
+    EXPECT_EQ(std::visit([](const auto& v) { return json::dump(v); }, spelling.value),
               spelling.text);
   }
 }

@@ -146,7 +146,7 @@ void OpenRequests::note_requests(const Action& action) {
 namespace {
 
 std::string text_of(const trace::Step& s) {
-  return fmt::format("{} to {}, {}", s.before, s.after, json::encode(s.actions).dump());
+  return fmt::format("{} to {}, {}", s.before, s.after, json::dump(s.actions));
 }
 
 // The first difference, in words; empty: there is none.
@@ -209,7 +209,7 @@ std::string RetracedCall::gap_before(const trace::Entry& entry) const {
 
 std::optional<Refusal> RetracedCall::take(std::size_t line, const trace::Entry& entry,
                                           const trace::Step& step) {
-  Refusal refusal{line, line_, name_of(entry), {}, json::encode(step.event).dump()};
+  Refusal refusal{line, line_, name_of(entry), {}, json::dump(step.event)};
   const auto refused = [&](std::string why) {
     refusal.why = std::move(why);
     return refusal;

@@ -5,6 +5,7 @@
 #include "sim/view/trace_files.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <map>
 #include <utility>

@@ -4,6 +4,7 @@
 #include "model/trace/codec.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <utility>
 
