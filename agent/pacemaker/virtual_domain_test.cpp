@@ -96,10 +96,12 @@ TEST(VirtualDomain, TakesOverTheOptionsOfMigrations) {
   const Translation t = of({{"migration_speed", "200"},
                             {"migration_downtime", "300"},
                             {"migrate_options",
-                             "--auto-converge --tls --parallel "
+                             "--auto-converge --tls --parallel --compressed --postcopy "
                              "--parallel-connections 4 --bandwidth=100"}});
   EXPECT_THAT(t.parameters, Contains(Pair("migrate_tls", "true")));
   EXPECT_THAT(t.parameters, Contains(Pair("migrate_parallel", "4")));
+  EXPECT_THAT(t.parameters, Contains(Pair("migrate_compress", "true")));
+  EXPECT_THAT(t.parameters, Contains(Pair("migrate_post_copy", "true")));
   EXPECT_THAT(t.parameters, Contains(Pair("migrate_downtime", "300")));
   EXPECT_EQ(ours(t, "migrate_bandwidth"), "200") << "virsh migrate-setspeed comes first";
   EXPECT_THAT(t.remarks, IsEmpty());
@@ -108,7 +110,7 @@ TEST(VirtualDomain, TakesOverTheOptionsOfMigrations) {
 }
 
 TEST(VirtualDomain, SaysWhichOptionsOfMigrationsAreLost) {
-  const Translation t = of({{"migrate_options", "--compressed --timeout 60 --new-one"}});
+  const Translation t = of({{"migrate_options", "--comp-methods mt --timeout 60 --new-one"}});
   ASSERT_EQ(t.remarks.size(), 3u);
   EXPECT_THAT(t.remarks[1].text, HasSubstr("slowed down"));
   EXPECT_EQ(t.remarks[2].text, "--new-one: moves go without it");

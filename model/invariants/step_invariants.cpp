@@ -49,7 +49,9 @@ Broken forbidden_migration(const MigrationBegun& begun) {
   const Setting& s = begun.setting;
   const NodeId source = begun.request.source;
   const Broken broken{Violation::forbidden_migration, source};
-  if (s.failover == FailoverType::normal || begun.source_seen != Seen::executing) return broken;
+  const bool waits = s.method == Method::hand_over && begun.source_seen == Seen::paused;
+  if (s.failover == FailoverType::normal) return broken;
+  if (begun.source_seen != Seen::executing && !waits) return broken;
   if (s.method == Method::start) return begun.request.target == s.self ? Broken{} : broken;
   if (s.method != Method::stop && s.method != Method::hand_over) return broken;
   if (source != s.self || !begun.facts.status_ok || !begun.facts.last_plugin_ok) return broken;

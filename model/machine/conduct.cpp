@@ -196,10 +196,12 @@ void Conduct::check_destroy(const Claim& believed, NodeId node, const Machine& a
 
 void Conduct::check_migration(const Machine& before, const StartMigration& r) {
   const Facts& f = facts_;
+  const bool waits = setting_.method == Method::hand_over && known(r.source) == Seen::paused;
   bool allowed = setting_.failover != FailoverType::normal && r.source != r.target &&
                  setting_.nodes.contains(r.target) &&
                  r.live == (setting_.failover == FailoverType::migrate_live) &&
-                 known(r.source) == Seen::executing && before.context.claim.moving_from(r.source) &&
+                 (known(r.source) == Seen::executing || waits) &&
+                 before.context.claim.moving_from(r.source) &&
                  before.context.claim.other == r.target;
   if (setting_.method == Method::stop) {
     allowed = allowed && setting_.engine == Engine::gds && f.readable &&

@@ -34,7 +34,7 @@ struct MigrationTable : TableOf<MigrationTable> {
     out.push(StartMigration{c.source, c.target, live, c.post_copy});
   }
   static void note_end(Context& c, Outbox&, const Migrated& e) {
-    c.just_copied = c.setting.resumes_first && e.outcome == CallOutcome::ok;
+    c.just_copied = c.setting.resumes_first && !c.suspended && e.outcome == CallOutcome::ok;
     c.outpaced = e.outpaced;
   }
   static void forget_end(Context& c, Outbox&) { c.just_copied = c.outpaced = false; }

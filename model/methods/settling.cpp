@@ -123,6 +123,7 @@ Enforcement enforce(const EnforcementView& v) {
   if (is_active(v.other)) return once(v, Enforcement::clear_other);
   if (!other_gone) return later(v);
   if (v.owner_fenced || proves_inactive(v.owner)) return Enforcement::let_go;
+  if (v.owner == Seen::paused && v.stays_paused) return Enforcement::pay;
   if (is_paused_copy(v.owner)) return once(v, Enforcement::resume_owner);
   return later(v);
 }

@@ -81,7 +81,8 @@ struct SettlingTable : TableOf<SettlingTable> {
                                                 .other = c.survey.at(c.claim.other),
                                                 .other_fenced = is_fenced(c, c.claim.other),
                                                 .tried = c.tried,
-                                                .out_of_time = is_over<Timer::settle_limit>(c)}));
+                                                .out_of_time = is_over<Timer::settle_limit>(c),
+                                                .stays_paused = c.suspended}));
     c.next = Next::judged;
   }
   static void wake_target(Context& c, Outbox& out) {

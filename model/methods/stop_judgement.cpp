@@ -21,7 +21,10 @@ StopVerdict judge_hand_over(const StopView& v) {
   }
   const bool wanted = v.setting.failover != FailoverType::normal &&
                       v.setting.nodes.contains(target) && target != v.setting.self;
-  const bool sound = v.here == Seen::executing && v.facts.status_ok && v.facts.last_plugin_ok;
+  // R10. Only the claim tells a guest that somebody paused from a copy that was left behind.
+  const bool waits = v.suspended && v.claim.held_by(v.setting.self);
+  const bool sound =
+      (v.here == Seen::executing || waits) && v.facts.status_ok && v.facts.last_plugin_ok;
   if (wanted && sound && v.admin_readable && !v.migration_spent && !v.claim.unsettled()) {
     return {StopMove::migrate, Reason::none, target};
   }

@@ -55,11 +55,16 @@ struct StopTable : TableOf<StopTable> {
                                             .migration_spent = c.migration_spent,
                                             .settle_spent = c.settle_spent,
                                             .shutdown_begun = c.shutdown_begun,
-                                            .elsewhere = elsewhere_of(c)});
+                                            .elsewhere = elsewhere_of(c),
+                                            .suspended = c.suspended});
+    c.suspended = c.suspended && verdict.move == StopMove::migrate;
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
     c.subject = verdict.node;
     c.next = Next::judged;
+  }
+  static void note_pause(Context& c, Outbox&, const Observed& e) {
+    c.suspended = e.seen.activity == Activity::paused && e.seen.pause == PauseReason::user;
   }
   static void ask_witness(Context& c, Outbox& out) { out.push(AskWitness{c.setting.self}); }
   static void ask_elsewhere(Context& c, Outbox& out) {
@@ -212,7 +217,7 @@ struct StopTable : TableOf<StopTable> {
     // R1: an unreadable claim does not keep a stop from stopping; the last seen one has to do.
     Row<ReadingClaim, ClaimRead,   Observing,    Do<note_claim, observe_here>, When<has_looks_left>>,
     Row<ReadingClaim, ClaimRead,   Done,         Do<finish<Result::failed, Reason::looked_too_often>>, When<has_no_looks_left>>,
-    Row<Observing,    Observed,    Stay,         Do<note_seen, judge>>,
+    Row<Observing,    Observed,    Stay,         Do<note_seen, note_pause, judge>>,
 
     // Section 5: a stop that finds nothing, or that follows a migration, is a NO-OP.
     Row<Observing,    Judged,      Done,         Do<finish_for_reason<Result::success>>, When<M::finish>>,
