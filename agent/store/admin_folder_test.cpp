@@ -26,12 +26,6 @@ class ClaimFiles : public RealFolder {
   Folder folder_;
 };
 
-TEST_F(ClaimFiles, AreNoneInAnEmptyFolder) {
-  const NewestClaimFile n = newest_claim_file(folder_);
-  EXPECT_TRUE(n.status);
-  EXPECT_EQ(n.epoch, 0u);
-}
-
 TEST_F(ClaimFiles, AreReadFromTheNewestEpoch) {
   link_up_to(11);
   EXPECT_EQ(newest_claim_file(folder_).text, "text 11");
@@ -64,23 +58,6 @@ TEST_F(ClaimFiles, AreUnreadableWhenTheFolderIsGone) {
   std::filesystem::remove(path_);
   EXPECT_EQ(newest_claim_file(folder_).status.fault, FileFault::missing);
   EXPECT_EQ(link(1), LinkEnd::failed);
-}
-
-TEST_F(ClaimFiles, AreLinkedOneAfterTheOther) {
-  EXPECT_EQ(link(1), LinkEnd::linked);
-  EXPECT_EQ(link(2), LinkEnd::linked);
-  EXPECT_EQ(newest_claim_file(folder_).epoch, 2u);
-}
-
-TEST_F(ClaimFiles, AreLostToWhoeverLinkedTheEpochFirst) {
-  link_up_to(3);
-  EXPECT_EQ(link(3), LinkEnd::taken);
-  EXPECT_EQ(get(records::claim_name(3)), "text 3");
-}
-
-TEST_F(ClaimFiles, AreWonWhenTheEpochHoldsOurNonce) {
-  EXPECT_EQ(link(1, "nonce a"), LinkEnd::linked);
-  EXPECT_EQ(link(1, "nonce a"), LinkEnd::linked);
 }
 
 TEST_F(ClaimFiles, LeaveNoGaps) {

@@ -1,10 +1,12 @@
 // The same sentences on a stand-in and, with XVM_REAL_CIB=1 on a node of a cluster, on Pacemaker.
 #include "agent/store/cluster_record.hpp"
 
+#include "agent/store/admin_folder.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 
 #include <gmock/gmock.h>
 
+#include <barrier>
 #include <cstdlib>
 #include <fstream>
 #include <thread>
@@ -43,12 +45,6 @@ class Records : public RealFolder {
   std::string name_ = "web-" + random_nonce();
 };
 
-TEST_F(Records, AreNoneAtFirst) {
-  const NumberedText newest = web().newest();
-  EXPECT_TRUE(newest.status) << newest.status.text;
-  EXPECT_EQ(newest.number, 0u);
-}
-
 TEST_F(Records, AreReadAsTheyWereLinkedButForTheirLineEnds) {
   const std::string text = "{\n  \"a\": \"<&'\\\" \\u00fc  x\",\n  \"b\": [1]\n}\n";
   EXPECT_EQ(web().link(1, text).end, LinkEnd::linked);
@@ -56,47 +52,6 @@ TEST_F(Records, AreReadAsTheyWereLinkedButForTheirLineEnds) {
   EXPECT_EQ(web().link(2, "two").end, LinkEnd::linked);
   EXPECT_EQ(web().newest().number, 2u);
   EXPECT_EQ(web().newest().text, "two\n");
-}
-
-TEST_F(Records, AreLostToWhoeverLinkedTheNumberFirst) {
-  ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
-  ASSERT_EQ(web().link(2, "b").end, LinkEnd::linked);
-  const Linking late = web().link(2, "late");
-  EXPECT_EQ(late.end, LinkEnd::taken);
-  EXPECT_THAT(late.status.text, HasSubstr("has number 2 already"));
-  EXPECT_EQ(web().link(1, "later").end, LinkEnd::taken);
-  EXPECT_EQ(web().newest().text, "b\n");
-}
-
-TEST_F(Records, AreWonWhenTheNumberHoldsOurNonce) {
-  ASSERT_EQ(web().link(1, "nonce a").end, LinkEnd::linked);
-  EXPECT_EQ(web().link(1, "nonce a").end, LinkEnd::linked);
-}
-
-TEST_F(Records, LeaveNoGaps) {
-  ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
-  EXPECT_EQ(web().link(3, "c").end, LinkEnd::failed);
-  EXPECT_EQ(web().link(0, "z").end, LinkEnd::failed);
-  EXPECT_EQ(web().newest().number, 1u);
-}
-
-TEST_F(Records, HaveOneWinnerForEachNumber) {
-  constexpr std::uint32_t numbers = 10;
-  std::array<std::array<LinkEnd, numbers>, 2> ends{};
-  const auto contend = [&](std::size_t self) {
-    for (std::uint32_t n = 1; n <= numbers; ++n) {
-      ends[self][n - 1] = web().link(n, "writer " + std::to_string(self)).end;
-      while (web().newest().number < n) std::this_thread::yield();
-    }
-  };
-  std::thread other(contend, 1);
-  contend(0);
-  other.join();
-  for (std::uint32_t n = 0; n < numbers; ++n) {
-    const bool first = ends[0][n] == LinkEnd::linked;
-    const bool second = ends[1][n] == LinkEnd::linked;
-    EXPECT_NE(first, second) << n + 1;
-  }
 }
 
 TEST_F(Records, OfOneKindAreFoundTogether) {
@@ -126,6 +81,73 @@ TEST_F(Records, HaveNamesThatAClusterAccepts) {
     const ClusterRecord strange("test", name, program());
     EXPECT_EQ(strange.newest().status.fault, FileFault::wrong_kind) << name;
     EXPECT_EQ(strange.link(1, "x").end, LinkEnd::failed) << name;
+  }
+}
+
+// What the machines count on, wherever their claims are.
+enum class Store : std::uint8_t { folder, cluster };
+
+class RecordsOfEitherStore : public Records, public testing::WithParamInterface<Store> {
+ protected:
+  Linking link(std::uint32_t number, const std::string& line) const {
+    if (GetParam() == Store::cluster) return web().link(number, line + "\n");
+    return link_claim_file(open_folder(path_).folder, number, line + "\n");
+  }
+  NumberedText newest() const {
+    if (GetParam() == Store::cluster) return web().newest();
+    const NewestClaimFile file = newest_claim_file(open_folder(path_).folder);
+    return {file.status, file.epoch, file.text};
+  }
+};
+
+INSTANTIATE_TEST_SUITE_P(, RecordsOfEitherStore, testing::Values(Store::folder, Store::cluster),
+                         [](const auto& tested) { return std::string(to_text(tested.param)); });
+
+TEST_P(RecordsOfEitherStore, AreNoneAtFirst) {
+  const NumberedText none = newest();
+  EXPECT_TRUE(none.status) << none.status.text;
+  EXPECT_EQ(none.number, 0u);
+}
+
+TEST_P(RecordsOfEitherStore, AreLostToWhoeverLinkedTheNumberFirst) {
+  ASSERT_EQ(link(1, "a").end, LinkEnd::linked);
+  ASSERT_EQ(link(2, "b").end, LinkEnd::linked);
+  const Linking late = link(2, "late");
+  EXPECT_EQ(late.end, LinkEnd::taken);
+  EXPECT_EQ(late.status.fault, FileFault::exists);
+  EXPECT_EQ(link(1, "later").end, LinkEnd::taken);
+  EXPECT_EQ(newest().text, "b\n");
+}
+
+TEST_P(RecordsOfEitherStore, AreWonWhenTheNumberHoldsOurNonce) {
+  ASSERT_EQ(link(1, "nonce a").end, LinkEnd::linked);
+  EXPECT_EQ(link(1, "nonce a").end, LinkEnd::linked);
+}
+
+TEST_P(RecordsOfEitherStore, LeaveNoGaps) {
+  ASSERT_EQ(link(1, "a").end, LinkEnd::linked);
+  EXPECT_EQ(link(3, "c").end, LinkEnd::failed);
+  EXPECT_EQ(link(0, "z").end, LinkEnd::failed);
+  EXPECT_EQ(newest().number, 1u);
+}
+
+TEST_P(RecordsOfEitherStore, HaveOneWinnerForEachNumber) {
+  constexpr std::uint32_t numbers = 10;
+  std::array<std::array<LinkEnd, numbers>, 2> ends{};
+  std::barrier together(2);
+  const auto contend = [&](std::size_t self) {
+    for (std::uint32_t n = 1; n <= numbers; ++n) {
+      ends[self][n - 1] = link(n, "writer " + std::to_string(self)).end;
+      together.arrive_and_wait();
+    }
+  };
+  std::thread other(contend, 1);
+  contend(0);
+  other.join();
+  for (std::uint32_t n = 0; n < numbers; ++n) {
+    const bool first = ends[0][n] == LinkEnd::linked;
+    const bool second = ends[1][n] == LinkEnd::linked;
+    EXPECT_NE(first, second) << n + 1;
   }
 }
 

@@ -27,8 +27,8 @@ survivor() { [[ $(place) == n1 ]] && echo n2 || echo n1; }
 
 # Two writers on two nodes, and everything that a record must keep.
 records_hold() {
-  lab shell n1 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='Records.*' &
-  lab shell n2 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='Records.*'
+  lab shell n1 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='Records*' &
+  lab shell n2 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='Records*'
   wait $!
 }
 edit_reaches_others() {
