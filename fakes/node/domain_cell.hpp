@@ -157,6 +157,11 @@ constexpr bool migrates_away(const DomainCell& c) {
 constexpr bool fetches_memory(const DomainCell& c) {
   return c.role == Role::target && c.pause == PauseReason::postcopy;
 }
+// It has booted and was asked nothing: by itself it does nothing but run.
+constexpr bool is_steady(const DomainCell& c) {
+  return c.activity == Activity::running && c.guest.boot == Boot::ready &&
+         c.guest.asked == Asked::no;
+}
 constexpr bool has_save(const DomainCell& c) { return c.saved.incarnation != 0; }
 // QEMU would refuse to run a second copy of this domain elsewhere.
 constexpr bool image_guarded(const DomainCell& c) { return c.guest.locks_image && c.holds_image; }

@@ -181,8 +181,9 @@ class Course {
   RunResult result_{};
   std::int64_t now_us_ = 0;
   std::array<std::int64_t, fault_kinds> fault_due_us_{};
-  std::uint64_t pending_ = 0;  // faults that wait for something to disturb, a bit for each kind
-  std::uint64_t busy_ = 0;     // domains of which a method runs or a migration is under way
+  std::size_t next_fault_ = 0;  // the first of the earliest
+  std::uint64_t pending_ = 0;   // faults that wait for something to disturb, a bit for each kind
+  std::uint64_t busy_ = 0;      // domains of which a method runs or a migration is under way
   Domains domains_{};
   std::array<std::int64_t, W::domain_capacity> domain_due_us_{};  // of each list's first
   AgendaList<cluster_choices<W::node_capacity>> cluster_{};

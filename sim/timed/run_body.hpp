@@ -275,11 +275,10 @@ bool Course<W>::advance(std::int64_t end_us) {
       who = d;
     }
   }
-  const auto fault = std::min_element(fault_due_us_.begin(), fault_due_us_.end());
-  if (*fault <= due) {
-    if (*fault > end_us) return false;
-    now_us_ = *fault;
-    fall_due(static_cast<std::size_t>(fault - fault_due_us_.begin()));
+  if (const std::int64_t fault_us = fault_due_us_[next_fault_]; fault_us <= due) {
+    if (fault_us > end_us) return false;
+    now_us_ = fault_us;
+    fall_due(next_fault_);
     return !result_.verdict;
   }
   if (due > end_us) return false;

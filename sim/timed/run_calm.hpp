@@ -21,6 +21,8 @@ void Course<W>::draw_fault(std::size_t f) {
   const std::uint64_t span = static_cast<std::uint64_t>(2 * mean_us) + 1;
   fault_due_us_[f] = mean_us == 0 ? AgendaList<1>::never
                                   : now_us_ + static_cast<std::int64_t>(storm_.roll() % span);
+  const auto next = std::min_element(fault_due_us_.begin(), fault_due_us_.end());
+  next_fault_ = static_cast<std::size_t>(next - fault_due_us_.begin());
 }
 
 template <class W>

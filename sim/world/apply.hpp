@@ -136,7 +136,10 @@ struct Applier {
         return;
       case Kind::plugin: d().plugin = static_cast<Plugin>(c.detail); return;
       case Kind::claim_torn: d().torn = d().newest.epoch > 0; return;
-      case Kind::claim_rolled_back: s.deeds.claims_struck = true; return roll_back(d());
+      case Kind::claim_rolled_back:
+        s.deeds.claims_struck = true;
+        note_lost_claims(d());
+        return roll_back(d());
       case Kind::claim_mended: return mend_claim();
       case Kind::name_taken: return take_name(w, c.domain, c.node);
       case Kind::name_freed: return free_name(w, c.domain, c.node);
@@ -184,6 +187,15 @@ struct Applier {
   }
 };
 
+// A hypervisor was looked at, or a probe was told something and goes on.
+template <class W>
+bool only_looked(const W& w, const Choice& c, const Deeds& deeds) {
+  const bool looks = c.kind == Kind::land && static_cast<Asked>(c.more) == Asked::observe;
+  const bool thinks = c.probe == 1 && (c.kind == Kind::begin || c.kind == Kind::deliver);
+  const auto& d = w.domains[c.domain];
+  return (looks || thinks) && !deeds.ended && !deeds.migrates && !d.excused && !d.records_split;
+}
+
 template <class W>
 void apply(W& w, const Choice& choice, Scratch& s) {
   s.deeds.forget();
@@ -192,6 +204,7 @@ void apply(W& w, const Choice& choice, Scratch& s) {
   } else {
     s.deeds.touch(choice.domain);
     Applier<W>{w, choice, s}.domain_choice();
+    s.deeds.only_looked = only_looked(w, choice, s.deeds);
   }
   if (s.deeds.cluster) settle_membership(w, s);
   for (unsigned d = 0; d < w.domain_count; ++d) {

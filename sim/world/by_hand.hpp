@@ -172,6 +172,12 @@ bool should_yield(const D& d, NodeId n) {
   return another || !d.newest.held_by(n);
 }
 
+template <class Place>
+constexpr bool is_odd(const Place& place) {
+  return place.by_hand != ByHand{} || place.cell.pause == PauseReason::io_error ||
+         fakes::has_save(place.cell);
+}
+
 // What an administrator does there in the end: nothing while a migration is being settled.
 template <class D>
 std::optional<fakes::Ask> mending_hand(const D& d, NodeId n) {
@@ -179,9 +185,8 @@ std::optional<fakes::Ask> mending_hand(const D& d, NodeId n) {
   const auto& place = d.places[index(n)];
   const fakes::DomainCell& cell = place.cell;
   const bool io_error = cell.pause == PauseReason::io_error;
-  const bool is_odd = place.by_hand != ByHand{} || io_error || fakes::has_save(cell);
   const bool unsettled = d.newest.unsettled();
-  if (!is_odd || has_journey(d) || (unsettled && is_under_way(d))) return std::nullopt;
+  if (!is_odd(place) || has_journey(d) || (unsettled && is_under_way(d))) return std::nullopt;
   if (fakes::active(cell)) {
     if (is_active_beside(d, n))
       return should_yield(d, n) ? std::optional{Ask::destroy} : std::nullopt;

@@ -63,7 +63,7 @@ struct Lister {
     for (unsigned i = 0; i < run.calls.size(); ++i) {
       if (is_open(run.calls[i])) call_choices(at, i);
     }
-    for (unsigned t = 0; t < enum_count<Timer>; ++t) {
+    for (unsigned t = 0; t < enum_count<Timer> && run.armed != TimerSet{}; ++t) {
       if (run.armed.contains(static_cast<Timer>(t))) push(Kind::expire, at.node, at.probe, 0, t);
     }
     for (NodeId n : run.watched) {
@@ -94,7 +94,7 @@ struct Lister {
     }
     if (place.notes.booting) push(Kind::grace_over, n, 0, 0, place.notes.starts);
     if (place.notes.unknown && !place.notes.grace_over) push(Kind::unknown_grace_over, n);
-    if (!fakes::active(place.cell)) return;
+    if (!fakes::active(place.cell) || fakes::is_steady(place.cell)) return;
     for (const auto ask :
          {fakes::Ask::boot_done, fakes::Ask::guest_obeys, fakes::Ask::teardown_done}) {
       // libvirt keeps the emulator of a guest that has powered off until its daemon ends it.
@@ -114,7 +114,7 @@ struct Lister {
     bool registers = must_be_registered(d());
     for (unsigned i = 0; i < w.node_count; ++i) {
       const NodeId n = node_at(i);
-      if (!can_type(w, n)) continue;
+      if ((!registers && !is_odd(d().places[i])) || !can_type(w, n)) continue;
       const auto ask = mending_hand(d(), n);
       if (ask) push(Kind::by_hand, n, 0, 1, static_cast<unsigned>(*ask));
       const bool best = d().places[i].cell.defined || !is_defined_beside(d(), n);

@@ -100,6 +100,7 @@ void split_records(W& w, NodeSet active, const Parts& parts, Scratch& s) {
     if (!is_outlived) continue;
     d.newest = d.places[index(*keepers.begin())].cached;
     d.before = {};
+    note_lost_claims(d);
     s.deeds.claims_struck = true;
   }
   w.split_off = apart;

@@ -47,6 +47,7 @@ struct Deeds {
   bool acted = false;
   bool migrates = false;
   bool ended = false;
+  bool only_looked = false;    // nothing has changed that an invariant is about
   bool claims_struck = false;  // claim files went, by a fault or by hand
   ActDone act{};
   Claim at_reading{};  // the newest claim when the actor read it last (R4)
@@ -60,7 +61,7 @@ struct Deeds {
   }
   void forget() {
     touched = 0;
-    cluster = impossible = acted = migrates = ended = claims_struck = false;
+    cluster = impossible = acted = migrates = ended = claims_struck = only_looked = false;
   }
 };
 

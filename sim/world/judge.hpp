@@ -36,6 +36,9 @@ void settle_strays(W& w, std::uint8_t domain) {
     if (arrives && waits && !is_member(w, node_at(n))) place.stray = true;
     if (!arrives && !waits) place.stray = false;
   }
+  if (!d.records_split || is_under_way(d)) return;
+  const auto is_active = [](const auto& place) { return fakes::active(place.cell); };
+  d.records_split = std::count_if(d.places.begin(), d.places.end(), is_active) > 1;
 }
 
 // A stray is there beside the guest.
@@ -62,6 +65,8 @@ struct Verdict {
 };
 
 constexpr Copy copy_of(const fakes::DomainCell& cell) {
+  if (!fakes::active(cell)) return Copy::none;
+  if (cell.activity == Activity::running) return Copy::executing;
   switch (classify(fakes::observe(cell))) {
     case Seen::executing: return Copy::executing;
     case Seen::paused: return Copy::paused;
@@ -77,6 +82,7 @@ constexpr Copy copy_of(const fakes::DomainCell& cell) {
 template <class D>
 bool is_owed_copy(const D& d, unsigned n) {
   const Copy copy = copy_of(d.places[n].cell);
+  if (d.records_split && copy != Copy::none && copy != Copy::executing) return true;
   if (copy != Copy::paused && copy != Copy::incomplete) return false;
   if (d.claims_lost || d.places[n].stray) return true;
   for (const auto& place : d.places) {
@@ -133,6 +139,7 @@ class Judge {
   // After a choice: `views` still show what was before.
   Verdict check(const W& w, const Deeds& deeds) {
     if (deeds.impossible) return {{}, deeds.domain, true};
+    if (deeds.only_looked) return {};
     for (unsigned d = 0; d < w.domain_count; ++d) {
       if ((deeds.touched >> d & 1u) == 0) continue;
       const Claim was = views_[d].claim;

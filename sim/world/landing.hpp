@@ -64,7 +64,6 @@ bool can_remove_newest(const D& d) {
   return d.newest.epoch > 0 && d.before.epoch + 1 == d.newest.epoch;
 }
 
-// Nobody did that by hand, and nothing that comes of it is excused.
 template <class D>
 void roll_back(D& d) {
   if (!can_remove_newest(d)) return;
@@ -155,6 +154,7 @@ void land_at_store(const At<W>& at, Call& call) {
     call.outcome = told(end);
     // It is the newest there is, also when older ones were lost and epochs begin anew.
     if (end == LinkOutcome::won) at.place().notes.last_seen = call.claim;
+    if (is_apart && end == LinkOutcome::won) note_lost_claims(d);
     if (!is_apart) refresh_cache(d, at.node);
     if (end != LinkOutcome::failed) at.run().at_reading = own_copy;
   }

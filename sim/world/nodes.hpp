@@ -91,6 +91,13 @@ bool keeps_claims(const W& w) {
   return false;
 }
 
+// Until all is quiet, no claim need explain a copy that waits; until the next stop, none a
+// definition that is left. Nothing that executes is excused by it (S1, S1b).
+template <class D>
+void note_lost_claims(D& d) {
+  d.records_split = d.contested = true;
+}
+
 // It reads a claim of its own, which may not be the newest.
 template <class W>
 bool reads_own_copy(const W& w, NodeId n) {

@@ -173,7 +173,8 @@ NoRecovery why_not_here(const W& w, unsigned domain, NodeId n) {
   if (fakes::has_save(place.cell)) return NoRecovery::managed_save;
   if (place.cell.name_taken) return NoRecovery::name_taken;
   if (d.torn) return NoRecovery::claim_torn;
-  if (place.notes.last_seen.epoch > d.newest.epoch) return NoRecovery::claims_lost;
+  if (!keeps_claims(w) && place.notes.last_seen.epoch > d.newest.epoch)
+    return NoRecovery::claims_lost;
   if (!d.exported && !place.cell.defined) return NoRecovery::definition_lost;
   return NoRecovery::none;
 }

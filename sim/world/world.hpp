@@ -248,7 +248,8 @@ struct DomainOf {
   bool excused = false;      // some place is (ByHand::excuses), or everything is: forged
   // An administrator changed what a settling goes by: claims, or a definition in mid-migration.
   bool forged = false;
-  bool claims_lost = false;  // in mid-migration: a copy that waits is excused while it waits
+  bool claims_lost = false;    // in mid-migration: a copy that waits is excused while it waits
+  bool records_split = false;  // the cluster lost claims, or has two series of them; see the judge
   Plugin plugin = Plugin::well;
   fakes::Obstacle obstacle = fakes::Obstacle::none;  // that its migrations meet
   bool outpaces = false;  // its memory changes faster than the network carries it
