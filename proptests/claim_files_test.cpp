@@ -24,9 +24,9 @@ struct StoreStep {
   std::uint8_t node = 0;
   bool reads = false;
   Trouble trouble = Trouble::none;
-  Call at = Call::link;    // the system call that is in trouble
-  std::uint8_t other = 0;  // who links first
-  std::uint8_t error = 0;  // of errors
+  SystemCall at = SystemCall::link;  // the system call that is in trouble
+  std::uint8_t other = 0;            // who links first
+  std::uint8_t error = 0;            // of errors
 };
 // After the first three the call may have been carried out all the same.
 constexpr std::array errors{EIO, ESTALE, ETIMEDOUT, ENOSPC, EROFS};
@@ -52,8 +52,9 @@ StoreStep draw_step(Dice& dice) {
   s.node = static_cast<std::uint8_t>(dice.below(nodes));
   s.reads = dice.percent(40);
   if (dice.percent(50)) s.trouble = static_cast<Trouble>(1 + dice.below(3));
-  constexpr std::array calls{Call::link, Call::sync_file, Call::sync_folder, Call::write};
-  s.at = s.reads ? Call::read : dice.pick(calls);
+  constexpr std::array calls{SystemCall::link, SystemCall::sync_file, SystemCall::sync_folder,
+                             SystemCall::write};
+  s.at = s.reads ? SystemCall::read : dice.pick(calls);
   s.other = static_cast<std::uint8_t>((s.node + 1 + dice.below(nodes - 1)) % nodes);
   const bool unclear = s.trouble == Trouble::answer_lost;
   s.error = static_cast<std::uint8_t>(dice.below(unclear ? unclear_errors : errors.size()));

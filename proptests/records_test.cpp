@@ -145,26 +145,26 @@ using Kinds = testing::Types<ClaimRecord, ExportRecord, QuarantineRecord, Switch
 TYPED_TEST_SUITE(AnyRecord, Kinds, KindNames);
 
 TYPED_TEST(AnyRecord, ReturnsFromItsTextUnchanged) {
-  using Kind = Any<TypeParam>;
+  using Drawn = Any<TypeParam>;
   EXPECT_TRUE(holds(3'000, [] {
     Dice dice(*any_seed());
-    const TypeParam value = Kind::draw(dice);
-    const auto text = Kind::print(value);
+    const TypeParam value = Drawn::draw(dice);
+    const auto text = Drawn::print(value);
     RC_ASSERT(static_cast<bool>(text));
-    const auto back = Kind::parse(*text, value);
+    const auto back = Drawn::parse(*text, value);
     RC_ASSERT(static_cast<bool>(back));
     RC_ASSERT(*back == value);
   }));
 }
 
 TYPED_TEST(AnyRecord, TornAnywhereIsRefused) {
-  using Kind = Any<TypeParam>;
+  using Drawn = Any<TypeParam>;
   EXPECT_TRUE(holds(10'000, [] {
     Dice dice(*any_seed());
-    const TypeParam value = Kind::draw(dice);
-    std::string text = *Kind::print(value);
+    const TypeParam value = Drawn::draw(dice);
+    std::string text = *Drawn::print(value);
     text.resize(dice.below(text.size()));
-    RC_ASSERT(!Kind::parse(text, value));
+    RC_ASSERT(!Drawn::parse(text, value));
   }));
 }
 

@@ -239,7 +239,7 @@ struct LineOf {
     return fmt::format("  {:>9.3f} s  ", static_cast<double>(entry.at_us) / 1e6);
   }
   std::string operator()(const trace::Header&) const { return {}; }
-  std::string operator()(const trace::Call&) const { return {}; }
+  std::string operator()(const trace::MethodCall&) const { return {}; }
   std::string operator()(const trace::Step& s) const {
     std::string follows;
     for (const Action& action : s.actions) {
@@ -270,7 +270,7 @@ std::string last_calls(std::istream& stream, const std::vector<std::string>& nod
       continue;
     }
     if (const auto* header = std::get_if<trace::Header>(&entry->payload)) started = header->started;
-    if (std::holds_alternative<trace::Call>(entry->payload)) {
+    if (std::holds_alternative<trace::MethodCall>(entry->payload)) {
       calls.push_back(fmt::format("{} of {} on {}, begun {}\n",
                                   entry->method ? to_text(*entry->method) : "?"sv, entry->resource,
                                   entry->node, started));

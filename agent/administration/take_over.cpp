@@ -114,11 +114,11 @@ class TakeOver {
     std::string configuration{};  // empty: it is like that already, or must not be
     std::string refusal{};
   };
-  using Step = std::function<Next(const std::string& present)>;
+  using Transition = std::function<Next(const std::string& present)>;
 
   // Somebody else may write at the same time: then the step is made anew from what he wrote. Says
   // why it was not done.
-  std::string change(const Step& step) {
+  std::string change(const Transition& step) {
     std::string trouble = "Pacemaker does not answer";
     for (int i = 0; i < writes; ++i) {
       const std::string present = cluster_.configuration();

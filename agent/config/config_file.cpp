@@ -54,7 +54,7 @@ class LineCutter {
  public:
   explicit LineCutter(std::string_view line) : rest_(without_blanks(line)) {}
 
-  std::optional<Problem> cut(Entry& entry) {
+  std::optional<Problem> cut(Assignment& entry) {
     const auto control = std::find_if(rest_.begin(), rest_.end(), is_control);
     if (control != rest_.end()) {
       return Problem{fmt::format("control character in {}", in_quotes(rest_)),
@@ -71,7 +71,7 @@ class LineCutter {
   }
 
  private:
-  static std::optional<Problem> take_key(std::string_view key, Entry& entry) {
+  static std::optional<Problem> take_key(std::string_view key, Assignment& entry) {
     const bool well_formed = !key.empty() && !(key[0] >= '0' && key[0] <= '9') &&
                              std::all_of(key.begin(), key.end(), is_key_char);
     if (!well_formed) {
@@ -82,7 +82,7 @@ class LineCutter {
     return std::nullopt;
   }
 
-  std::optional<Problem> take_value(Entry& entry) {
+  std::optional<Problem> take_value(Assignment& entry) {
     if (!rest_.empty() && is_blank(rest_[0])) {
       const std::string_view after = without_blanks(rest_);
       if (after[0] == '#') return std::nullopt;  // KEY= # comment: an empty value
@@ -92,7 +92,7 @@ class LineCutter {
     return rest_[0] == '\'' || rest_[0] == '"' ? take_quoted(entry) : take_bare(entry);
   }
 
-  std::optional<Problem> take_quoted(Entry& entry) {
+  std::optional<Problem> take_quoted(Assignment& entry) {
     const char quote = rest_[0];
     const auto end = rest_.find(quote, 1);
     if (end == std::string_view::npos) {
@@ -111,7 +111,7 @@ class LineCutter {
     return std::nullopt;
   }
 
-  std::optional<Problem> take_bare(Entry& entry) {
+  std::optional<Problem> take_bare(Assignment& entry) {
     const auto end = std::find_if(rest_.begin(), rest_.end(), is_blank);
     const auto length = static_cast<std::size_t>(end - rest_.begin());
     const std::string_view value = rest_.substr(0, length);
@@ -149,7 +149,7 @@ Lines cut_lines(std::string_view text, std::string_view file_name) {
     if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
     const std::string_view content = without_blanks(line);
     if (content.empty() || content[0] == '#') continue;
-    Entry entry{"", "", number};
+    Assignment entry{"", "", number};
     if (auto bad = LineCutter(content).cut(entry)) {
       if (lines.errors.size() == max_errors) {
         ++lines.left_out;
@@ -180,7 +180,7 @@ class Parser {
     }
     result_.errors = std::move(lines.errors);
     left_out_ = lines.left_out;
-    for (const Entry& entry : lines.entries) take(entry);
+    for (const Assignment& entry : lines.entries) take(entry);
     for (const Key& key : config_keys()) {
       if (key.mandatory) require(key);
     }
@@ -190,7 +190,7 @@ class Parser {
   }
 
  private:
-  void take(const Entry& entry) {
+  void take(const Assignment& entry) {
     const auto keys = config_keys();
     const auto key =
         std::find_if(keys.begin(), keys.end(), [&](const Key& k) { return k.name == entry.key; });
@@ -248,7 +248,7 @@ class Parser {
                        near.empty() ? "" : fmt::format("did you mean '{}'? ", near), key.allowed);
   }
 
-  void complain(const Entry& entry, std::string problem, std::string remedy) {
+  void complain(const Assignment& entry, std::string problem, std::string remedy) {
     if (result_.errors.size() == max_errors) {
       ++left_out_;
       return;
@@ -379,7 +379,7 @@ bool is_one_of(const Words& words, std::string_view item) {
   });
 }
 
-void take(const Entry& entry, std::string_view file, DebugSelection& out) {
+void take(const Assignment& entry, std::string_view file, DebugSelection& out) {
   constexpr std::string_view separators = ", \t";
   std::string_view rest = entry.value;
   while (true) {
@@ -412,7 +412,7 @@ DebugSelection parse_debug(std::string_view text, std::string_view file_name) {
   DebugSelection out;
   Lines lines = cut_lines(text, file_name);
   out.errors = std::move(lines.errors);
-  for (const Entry& entry : lines.entries) {
+  for (const Assignment& entry : lines.entries) {
     if (entry.key == "DEBUG") {
       take(entry, file_name, out);
     } else {

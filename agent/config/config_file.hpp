@@ -57,14 +57,14 @@ ParseResult parse(std::string_view text, std::string_view file_name);
 // Shared by the configuration file and the debug files.
 //
 //   Lines l = cut_lines("A='x y' # why\n", "f");   // l.entries == {{"A", "x y", 1}}
-struct Entry {
+struct Assignment {
   std::string key;
   std::string value;
   unsigned line = 0;
 };
 
 struct Lines {
-  std::vector<Entry> entries;
+  std::vector<Assignment> entries;
   std::vector<ConfigError> errors;  // the first max_errors
   std::size_t left_out = 0;         // errors beyond them
 };

@@ -50,7 +50,7 @@ class Gate {
 // What the loop told, in order. The gates let a worker wait for what the loop does.
 class Remembering final : public Recorder {
  public:
-  struct Step {
+  struct SeenStep {
     Event event;
     Taken taken;
     std::vector<Action> actions;
@@ -74,7 +74,7 @@ class Remembering final : public Recorder {
   template <class E>
   std::vector<E> heard() const {
     std::vector<E> found;
-    for (const Step& s : steps) {
+    for (const SeenStep& s : steps) {
       if (const auto* e = std::get_if<E>(&s.event)) found.push_back(*e);
     }
     return found;
@@ -82,7 +82,7 @@ class Remembering final : public Recorder {
   template <class A>
   std::vector<A> asked() const {
     std::vector<A> found;
-    for (const Step& s : steps) {
+    for (const SeenStep& s : steps) {
       for (const Action& a : s.actions) {
         if (const auto* action = std::get_if<A>(&a)) found.push_back(*action);
       }
@@ -91,10 +91,10 @@ class Remembering final : public Recorder {
   }
   bool nothing_impossible() const {
     return std::none_of(steps.begin(), steps.end(),
-                        [](const Step& s) { return s.taken == Taken::impossible; });
+                        [](const SeenStep& s) { return s.taken == Taken::impossible; });
   }
 
-  std::vector<Step> steps;
+  std::vector<SeenStep> steps;
   std::vector<std::string> details, given_up, late_ones;
   std::shared_ptr<Gate> detail_told = std::make_shared<Gate>();
   std::shared_ptr<Gate> late_told = std::make_shared<Gate>();

@@ -64,7 +64,7 @@ Called LibvirtHypervisor::after_call(Change change, ConnectionLease& connection,
   return {verdict(change, error), error.text()};
 }
 
-Called LibvirtHypervisor::make(Change change, const DomainKey& key, const Call& call) {
+Called LibvirtHypervisor::make(Change change, const DomainKey& key, const LibvirtCall& call) {
   Located located = locate(key);
   Called fit = before_call(located);
   if (fit.outcome != CallOutcome::ok) return fit;

@@ -51,8 +51,8 @@ class LibvirtHypervisor final : public Hypervisor {
   Located locate(const DomainKey& key);
   // Locates, then makes the one libvirt call that changes something: 0, or -1 and libvirt's last
   // error. Everything that fails before that call is refused: nothing was begun.
-  using Call = std::function<int(virDomainPtr domain)>;
-  Called make(Change change, const DomainKey& key, const Call& call);
+  using LibvirtCall = std::function<int(virDomainPtr domain)>;
+  Called make(Change change, const DomainKey& key, const LibvirtCall& call);
   Called before_call(const Located& located) const;
   Called after_call(Change change, ConnectionLease& connection, bool succeeded);
   static CallOutcome failed_question(ConnectionLease& connection, const LibvirtError& error);

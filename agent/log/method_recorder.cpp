@@ -198,7 +198,7 @@ MethodRecorder::MethodRecorder(Log& log, trace::NodeNames names, Identity identi
 void MethodRecorder::begun(const Setting& setting) {
   method_ = setting.method;
   self_ = setting.self;
-  write(0, trace::Call{setting});
+  write(0, trace::MethodCall{setting});
 }
 
 void MethodRecorder::stepped(std::int64_t at_us, const Machine& before, const Event& event,

@@ -245,7 +245,7 @@ TEST_F(MethodRecorderTest, TheTraceIsReadBackUpToItsFinish) {
   });
   const auto entries = read_back();
   ASSERT_EQ(entries.size(), 4u);  // header, call, two steps
-  EXPECT_TRUE(std::holds_alternative<trace::Call>(entries[1].payload));
+  EXPECT_TRUE(std::holds_alternative<trace::MethodCall>(entries[1].payload));
   const auto& last = std::get<trace::Step>(entries[3].payload);
   EXPECT_EQ(last.event, Event(Observed{n1, off}));
   ASSERT_EQ(last.actions.size(), 1u);

@@ -115,7 +115,7 @@ void say_lines(const std::string& text, const Talk& talk) {
 
 // A command that failed may have done its work all the same: it was killed in the middle of it, or
 // failed at its end.
-void tell_undo(const std::vector<Step>& steps, std::size_t failed, const Talk& talk) {
+void tell_undo(const std::vector<PlannedStep>& steps, std::size_t failed, const Talk& talk) {
   const std::vector<CommandWords> undo = undo_of(steps, failed);
   if (undo.empty()) {
     talk.err("nothing was done before it");
@@ -132,7 +132,7 @@ void tell_undo(const std::vector<Step>& steps, std::size_t failed, const Talk& t
 
 }  // namespace
 
-std::vector<CommandWords> undo_of(const std::vector<Step>& steps, std::size_t done) {
+std::vector<CommandWords> undo_of(const std::vector<PlannedStep>& steps, std::size_t done) {
   std::vector<CommandWords> undo;
   for (std::size_t i = done; i-- > 0;) {
     undo.insert(undo.end(), steps[i].undo.begin(), steps[i].undo.end());
@@ -140,7 +140,7 @@ std::vector<CommandWords> undo_of(const std::vector<Step>& steps, std::size_t do
   return undo;
 }
 
-bool run_steps(const std::vector<Step>& steps, const StepBounds& bounds, const Talk& talk) {
+bool run_steps(const std::vector<PlannedStep>& steps, const StepBounds& bounds, const Talk& talk) {
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const CommandRun ended = run(steps[i].words, bounds);
     if (ended.succeeded()) {
@@ -188,7 +188,7 @@ class Registration {
     if (!plan.refusals.empty()) return refuse(plan.refusals);
     tell(plan, look.wanted);
     if (o_.dry_run) {
-      for (const Step& step : plan.steps) talk_.out(shell_text(step.words));
+      for (const PlannedStep& step : plan.steps) talk_.out(shell_text(step.words));
     } else if (!run_steps(plan.steps, {static_cast<std::uint32_t>(o_.command_timeout_s * 1000)},
                           talk_)) {
       return registration_failed;

@@ -32,10 +32,10 @@ struct StepBounds {
   std::uint32_t timeout_ms = 3'600'000;  // of each command
 };
 
-bool run_steps(const std::vector<Step>& steps, const StepBounds& bounds, const Talk& talk);
+bool run_steps(const std::vector<PlannedStep>& steps, const StepBounds& bounds, const Talk& talk);
 
 // What undoes the first `done` steps, in the order in which it must be given.
-std::vector<CommandWords> undo_of(const std::vector<Step>& steps, std::size_t done);
+std::vector<CommandWords> undo_of(const std::vector<PlannedStep>& steps, std::size_t done);
 
 // What must be right before anything is asked of the cluster: the configuration file and its keys
 // for registration, the times that contradict each other, the commands, and what `control_xvm

@@ -2,7 +2,8 @@
 // order, each with the commands that undo it; what is as it should be; what must wait.
 //
 //   RegistrationPlan plan = plan_registration(wanted, registry, facts);
-//   if (!plan.refusals.empty()) complain(); else for (const Step& s : plan.steps) run(s.words);
+//   if (!plan.refusals.empty()) complain(); else for (const PlannedStep& s : plan.steps)
+//   run(s.words);
 #pragma once
 
 #include "agent/process/command_run.hpp"
@@ -13,14 +14,14 @@
 
 namespace xvm::agent {
 
-struct Step {
+struct PlannedStep {
   CommandWords words;
   std::vector<CommandWords> undo;  // in their order; none: nothing to undo
 };
 
 struct RegistrationPlan {
   std::vector<std::string> refusals;  // not empty: nothing may be done
-  std::vector<Step> steps;
+  std::vector<PlannedStep> steps;
   std::vector<std::string> unchanged;  // "resource web-rs"
   std::vector<std::string> changes;    // "Start_timeout: 300 -> 900"
   std::vector<std::string> waiting;    // may be changed only later, with what to do

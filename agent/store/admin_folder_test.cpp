@@ -50,7 +50,7 @@ TEST_F(ClaimFiles, AreUnreadableRatherThanOldWhenTheNewestIs) {
 
 TEST_F(ClaimFiles, AreUnreadableWhenTheMediumFails) {
   link_up_to(2);
-  const InjectedFault fault(Call::read, {.error = EIO});
+  const InjectedFault fault(SystemCall::read, {.error = EIO});
   EXPECT_EQ(newest_claim_file(folder_).status.fault, FileFault::io);
 }
 
@@ -77,7 +77,7 @@ TEST_F(ClaimFiles, DoNotReviveAPrunedEpoch) {
 }
 
 TEST_F(ClaimFiles, AreLostWhenNewerOnesAppearWhileTheyAreLinked) {
-  const InjectedFault fault(Call::link,
+  const InjectedFault fault(SystemCall::link,
                             {.meanwhile = [&] { put(records::claim_name(40), "newer"); }});
   EXPECT_EQ(link(1), LinkEnd::taken);
   EXPECT_EQ(InjectedFault::strikes(), 1);
@@ -270,12 +270,12 @@ TEST_F(Claims, AreLostToAnotherActorOfTheSameEpoch) {
 }
 
 TEST_F(Claims, AreWonThoughTheAnswerOfTheServerIsLost) {
-  const InjectedFault fault(Call::link, {.error = EEXIST, .done_all_the_same = true});
+  const InjectedFault fault(SystemCall::link, {.error = EEXIST, .done_all_the_same = true});
   EXPECT_EQ(link(held({}, n1)), LinkOutcome::won);
 }
 
 TEST_F(Claims, AreUnknownWhenNobodyAnswers) {
-  const InjectedFault fault(Call::link, {.error = ETIMEDOUT});
+  const InjectedFault fault(SystemCall::link, {.error = ETIMEDOUT});
   EXPECT_EQ(link(held({}, n1)), LinkOutcome::unknown);
 }
 

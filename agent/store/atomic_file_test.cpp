@@ -69,14 +69,14 @@ TEST_F(AtomicFile, ReadSaysWhatIsWrongWithTheFile) {
 
 TEST_F(AtomicFile, IsWrittenWholeThoughEveryWriteIsShort) {
   const std::string text = "a definition";
-  const InjectedFault fault(Call::write, {});
+  const InjectedFault fault(SystemCall::write, {});
   EXPECT_TRUE(folder_.replace("f", text));
   EXPECT_EQ(InjectedFault::strikes(), static_cast<int>(text.size()));
   EXPECT_EQ(get("f"), text);
 }
 
 struct Strike {
-  Call call;
+  SystemCall call;
   int error;
   FileFault fault;
 };
@@ -92,28 +92,28 @@ TEST_P(StruckFile, KeepsItsOldContentAndLeavesNoTemporary) {
   EXPECT_EQ(entries(), 1u);
 }
 INSTANTIATE_TEST_SUITE_P(Errors, StruckFile,
-                         testing::Values(Strike{Call::write, EIO, FileFault::io},
-                                         Strike{Call::write, ENOSPC, FileFault::full},
-                                         Strike{Call::write, EDQUOT, FileFault::full},
-                                         Strike{Call::sync_file, EIO, FileFault::io},
-                                         Strike{Call::sync_file, ESTALE, FileFault::stale},
-                                         Strike{Call::rename, EACCES, FileFault::denied},
-                                         Strike{Call::rename, ETIMEDOUT, FileFault::silent}));
+                         testing::Values(Strike{SystemCall::write, EIO, FileFault::io},
+                                         Strike{SystemCall::write, ENOSPC, FileFault::full},
+                                         Strike{SystemCall::write, EDQUOT, FileFault::full},
+                                         Strike{SystemCall::sync_file, EIO, FileFault::io},
+                                         Strike{SystemCall::sync_file, ESTALE, FileFault::stale},
+                                         Strike{SystemCall::rename, EACCES, FileFault::denied},
+                                         Strike{SystemCall::rename, ETIMEDOUT, FileFault::silent}));
 
 TEST_F(AtomicFile, IsNotCalledWrittenWhenTheFolderCannotBeSynced) {
-  const InjectedFault fault(Call::sync_folder, {.error = EIO});
+  const InjectedFault fault(SystemCall::sync_folder, {.error = EIO});
   EXPECT_EQ(folder_.replace("f", "new").fault, FileFault::io);
 }
 
 TEST_F(AtomicFile, IsWrittenOnFileSystemsThatCannotSyncFolders) {
-  const InjectedFault fault(Call::sync_folder, {.error = EINVAL});
+  const InjectedFault fault(SystemCall::sync_folder, {.error = EINVAL});
   EXPECT_TRUE(folder_.replace("f", "new"));
   EXPECT_EQ(InjectedFault::strikes(), 1);
 }
 
 TEST_F(AtomicFile, ReadReportsAFailingMedium) {
   put("f", "x");
-  const InjectedFault fault(Call::read, {.error = EIO});
+  const InjectedFault fault(SystemCall::read, {.error = EIO});
   EXPECT_EQ(folder_.read("f").status.fault, FileFault::io);
 }
 
@@ -148,7 +148,7 @@ struct LostLink {
 };
 class LinkWithoutAnswer : public AtomicFile, public testing::WithParamInterface<LostLink> {};
 TEST_P(LinkWithoutAnswer, IsJudgedByWhatIsThere) {
-  const InjectedFault fault(Call::link,
+  const InjectedFault fault(SystemCall::link,
                             {.error = GetParam().error, .done_all_the_same = GetParam().done});
   EXPECT_EQ(folder_.link_new("claim", "nonce a").end, GetParam().end);
   EXPECT_EQ(InjectedFault::strikes(), 1);
@@ -166,12 +166,12 @@ INSTANTIATE_TEST_SUITE_P(Errors, LinkWithoutAnswer,
                                          LostLink{EACCES, false, LinkEnd::failed}));
 
 TEST_F(AtomicFile, LinkIsUnknownWhenTheFolderCannotBeSynced) {
-  const InjectedFault fault(Call::sync_folder, {.error = EIO});
+  const InjectedFault fault(SystemCall::sync_folder, {.error = EIO});
   EXPECT_EQ(folder_.link_new("claim", "nonce a").end, LinkEnd::unknown);
 }
 
 TEST_F(AtomicFile, LinkFailsWhenItsContentCannotBeSynced) {
-  const InjectedFault fault(Call::sync_file, {.error = EIO});
+  const InjectedFault fault(SystemCall::sync_file, {.error = EIO});
   EXPECT_EQ(folder_.link_new("claim", "nonce a").end, LinkEnd::failed);
   EXPECT_EQ(entries(), 0u);
 }

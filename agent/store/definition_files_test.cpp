@@ -93,7 +93,8 @@ TEST_F(DefinitionFiles, KeepKindsApart) {
 TEST_F(DefinitionFiles, SurviveAnyFaultOfAWriteWithOneIntactGeneration) {
   (void)write("one");
   (void)write("two");
-  for (const Call call : {Call::write, Call::sync_file, Call::rename, Call::link}) {
+  for (const SystemCall call :
+       {SystemCall::write, SystemCall::sync_file, SystemCall::rename, SystemCall::link}) {
     {
       const InjectedFault fault(call, {.error = ENOSPC});
       EXPECT_FALSE(write("three").intact);

@@ -1,7 +1,7 @@
 // For tests only: faults that no file system gives on demand (EIO, ESTALE, a lost reply). A test
 // program that links this has these system calls of its own.
 //
-//   InjectedFault fault(Call::link, {.error = ESTALE, .done_all_the_same = true});
+//   InjectedFault fault(SystemCall::link, {.error = ESTALE, .done_all_the_same = true});
 #pragma once
 
 #include "model/vocabulary/enum_text.hpp"
@@ -10,7 +10,7 @@
 
 namespace xvm::agent {
 
-enum class Call : std::uint8_t { none, link, rename, sync_file, sync_folder, write, read };
+enum class SystemCall : std::uint8_t { none, link, rename, sync_file, sync_folder, write, read };
 
 struct FaultPlan {
   int error = 0;                   // errno that the call ends with; 0: a write that takes one byte
@@ -22,7 +22,7 @@ struct FaultPlan {
 // In force while it lives; one at a time.
 class InjectedFault {
  public:
-  InjectedFault(Call call, FaultPlan plan);
+  InjectedFault(SystemCall call, FaultPlan plan);
   ~InjectedFault();
   InjectedFault(const InjectedFault&) = delete;
   InjectedFault& operator=(const InjectedFault&) = delete;

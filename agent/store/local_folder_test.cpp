@@ -161,7 +161,7 @@ TEST_F(LocalOfResource, ChangesItsState) {
 TEST_F(LocalOfResource, IsLeftAloneWhenNothingChanges) {
   (void)set("x");
   EXPECT_TRUE(local().change_state([](const FileContent&) { return std::nullopt; }));
-  const InjectedFault fault(Call::rename, {.error = EIO});
+  const InjectedFault fault(SystemCall::rename, {.error = EIO});
   EXPECT_TRUE(set("x"));
   EXPECT_FALSE(set("y"));
   EXPECT_EQ(local().read_state().text, "x");
@@ -170,7 +170,7 @@ TEST_F(LocalOfResource, IsLeftAloneWhenNothingChanges) {
 TEST_F(LocalOfResource, NeverWritesOverAStateThatCannotBeRead) {
   (void)set("debts");
   {
-    const InjectedFault fault(Call::read, {.error = EIO});
+    const InjectedFault fault(SystemCall::read, {.error = EIO});
     EXPECT_EQ(set("x").fault, FileFault::io);
   }
   EXPECT_EQ(local().read_state().text, "debts");

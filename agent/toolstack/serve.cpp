@@ -271,17 +271,17 @@ Served receive(ToolstackHypervisor& node, const Given& g) {
                    : wrong("receive: a number of bytes is missing");
 }
 
-using Call = std::function<Served(ToolstackHypervisor&, const Given&)>;
+using Service = std::function<Served(ToolstackHypervisor&, const Given&)>;
 
 template <class Ask>
-Call answering(Ask ask) {
+Service answering(Ask ask) {
   return
       [ask](ToolstackHypervisor& node, const Given& g) { return answer_with((node.*ask)(g.key)); };
 }
 
-const std::map<std::string, Call>& calls() {
+const std::map<std::string, Service>& calls() {
   using Node = ToolstackHypervisor;
-  static const std::map<std::string, Call> all{
+  static const std::map<std::string, Service> all{
       {"observe", answering(&Node::observe)},
       {"abort", answering(&Node::abort_job)},
       {"idle", answering(&Node::job_idle)},

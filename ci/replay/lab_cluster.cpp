@@ -129,12 +129,12 @@ void LabCluster::tell(const sim::Choice& choice, sim::Deeds deeds) {
 }
 
 void LabCluster::read_journal() {
-  for (Entry& e : journal_.news()) entries_.push_back(std::move(e));
+  for (StageLine& e : journal_.news()) entries_.push_back(std::move(e));
 }
 
 bool LabCluster::next_entry() {
   if (entries_.empty()) return false;
-  const Entry entry = entries_.front();
+  const StageLine entry = entries_.front();
   entries_.pop_front();
   catch_up(entry);
   sim::Deeds deeds;
@@ -147,7 +147,7 @@ bool LabCluster::next_entry() {
 
 // A method that waits is shown beside the cluster as it is at that moment; what the manager said
 // last is older. The answer that was under way does not count.
-void LabCluster::catch_up(const Entry& entry) {
+void LabCluster::catch_up(const StageLine& entry) {
   constexpr auto patience = std::chrono::seconds(20);
   std::error_code error;
   const bool waits = entry.moment == Moment::held ||
@@ -161,7 +161,7 @@ void LabCluster::catch_up(const Entry& entry) {
   }
 }
 
-void LabCluster::apply(const Entry& e, sim::Deeds& deeds, sim::Choice& choice) {
+void LabCluster::apply(const StageLine& e, sim::Deeds& deeds, sim::Choice& choice) {
   const auto d = std::find_if(s_.domains.begin(), s_.domains.end(),
                               [&e](const sim::DomainLine& line) { return line.name == e.domain; });
   const auto n = std::find(s_.nodes.begin(), s_.nodes.end(), e.node);
@@ -224,7 +224,7 @@ void LabCluster::release_held() {
     for (Place& place : d.places) {
       for (Method& m : place.methods) {
         if (m.at_begin) m.held.push_back(*m.at_begin);
-        for (const Entry& held : m.held) {
+        for (const StageLine& held : m.held) {
           const std::string go = place_.stage() + "/" + go_name(held);
           std::ofstream(go + ".new") << "on\n";
           std::filesystem::rename(go + ".new", go);

@@ -146,8 +146,8 @@ class LabCluster final : public sim::Cluster {
     sim::Work work = sim::Work::start;
     int pid = 0;
     std::vector<sim::Call> calls;
-    std::vector<Entry> held;        // to each call
-    std::optional<Entry> at_begin;  // it waits there, if it was asked to
+    std::vector<StageLine> held;        // to each call
+    std::optional<StageLine> at_begin;  // it waits there, if it was asked to
   };
   struct Place {
     fakes::DomainCell cell;
@@ -174,8 +174,8 @@ class LabCluster final : public sim::Cluster {
 
   void read_journal();
   bool next_entry();
-  void catch_up(const Entry& entry);
-  void apply(const Entry& entry, sim::Deeds& deeds, sim::Choice& choice);
+  void catch_up(const StageLine& entry);
+  void apply(const StageLine& entry, sim::Deeds& deeds, sim::Choice& choice);
   bool find_killed();
   void tell(const sim::Choice& choice, sim::Deeds deeds);
   void release_held();
@@ -216,7 +216,7 @@ class LabCluster final : public sim::Cluster {
   std::set<std::pair<unsigned, NodeId>> name_taken_;  // a definition there is another guest's
 
   JournalReader journal_;
-  std::deque<Entry> entries_;
+  std::deque<StageLine> entries_;
   std::vector<std::pair<unsigned, std::future<Ran>>> commands_;  // domain
   std::string picture_;
   bool rests_ = false;

@@ -22,31 +22,32 @@ namespace xvm::lab {
 
 namespace {
 
-std::string text_of(const std::vector<Step>& steps) {
+std::string text_of(const std::vector<EndedMethod>& steps) {
   std::string all;
-  for (const Step& s : steps) {
+  for (const EndedMethod& s : steps) {
     all += fmt::format("{}{} {}", all.empty() ? "" : ", ", s.method,
                        s.outcome.empty() ? "(goes on)" : s.outcome);
   }
   return all.empty() ? "nothing" : all;
 }
 
-bool agree(const Step& a, const Step& b) {
+bool agree(const EndedMethod& a, const EndedMethod& b) {
   return a.method == b.method && (a.outcome.empty() || b.outcome.empty() || a.outcome == b.outcome);
 }
 
-bool begins_with(const std::vector<Step>& all, const std::vector<Step>& first) {
+bool begins_with(const std::vector<EndedMethod>& all, const std::vector<EndedMethod>& first) {
   return first.size() <= all.size() && std::equal(first.begin(), first.end(), all.begin(), agree);
 }
 
-const std::vector<Step>& at(const Order& order, const std::string& place) {
-  static const std::vector<Step> none;
+const std::vector<EndedMethod>& at(const Order& order, const std::string& place) {
+  static const std::vector<EndedMethod> none;
   const auto found = order.find(place);
   return found == order.end() ? none : found->second;
 }
 
-void end_step(std::vector<Step>& steps, const std::string& method, const std::string& outcome) {
-  const auto open = std::find_if(steps.rbegin(), steps.rend(), [&method](const Step& s) {
+void end_step(std::vector<EndedMethod>& steps, const std::string& method,
+              const std::string& outcome) {
+  const auto open = std::find_if(steps.rbegin(), steps.rend(), [&method](const EndedMethod& s) {
     return s.method == method && s.outcome.empty();
   });
   if (open != steps.rend()) open->outcome = outcome;
@@ -61,7 +62,7 @@ Order order_of(const std::vector<std::string>& timeline) {
   for (const std::string& text : timeline) {
     std::smatch m;
     if (!std::regex_match(text, m, line) || m[2] == "probe" || m[2] == "monitor") continue;
-    std::vector<Step>& steps = order[m[1].str() + " " + m[3].str()];
+    std::vector<EndedMethod>& steps = order[m[1].str() + " " + m[3].str()];
     if (m[4] == "begins") {
       steps.push_back({m[2], ""});
     } else {
@@ -84,8 +85,8 @@ std::vector<std::string> differences(const Told& lab, const Told& simulated) {
   }
   std::vector<std::string> found;
   for (const std::string& place : places) {
-    const std::vector<Step>& here = at(lab.at_rest, place);
-    const std::vector<Step>& there = at(simulated.at_rest, place);
+    const std::vector<EndedMethod>& here = at(lab.at_rest, place);
+    const std::vector<EndedMethod>& there = at(simulated.at_rest, place);
     if (begins_with(here, at(simulated.by_the_end, place)) &&
         begins_with(there, at(lab.by_the_end, place))) {
       continue;

@@ -20,13 +20,13 @@ namespace xvm::lab {
 //
 //   const Told lab = told(timeline, aftermath);
 //   for (const std::string& line : differences(lab, simulated)) print(line);
-struct Step {
+struct EndedMethod {
   std::string method;
   std::string outcome;  // empty: the file was over before it ended
 };
 
 // "n1 web" -> its steps. Probes are left out: how many there are is a matter of time.
-using Order = std::map<std::string, std::vector<Step>>;
+using Order = std::map<std::string, std::vector<EndedMethod>>;
 
 Order order_of(const std::vector<std::string>& timeline);
 

@@ -37,7 +37,7 @@ bool read_number(std::istream& in, T& into) {
 
 }  // namespace
 
-std::string line_of(const Entry& e) {
+std::string line_of(const StageLine& e) {
   std::string line =
       fmt::format("{} {} {} {} {}", to_text(e.moment), e.node, e.domain, to_text(e.work), e.pid);
   if (e.moment == Moment::held) {
@@ -49,9 +49,9 @@ std::string line_of(const Entry& e) {
   return line + "\n";
 }
 
-std::optional<Entry> entry_of(const std::string& line) {
+std::optional<StageLine> entry_of(const std::string& line) {
   std::istringstream in(line);
-  Entry e;
+  StageLine e;
   const bool known = read_word(in, e.moment) && (in >> e.node >> e.domain) &&
                      read_word(in, e.work) && (in >> e.pid);
   if (!known) return std::nullopt;
@@ -65,7 +65,7 @@ std::optional<Entry> entry_of(const std::string& line) {
   return whole ? std::optional(e) : std::nullopt;
 }
 
-void append(const std::string& file, const Entry& entry) {
+void append(const std::string& file, const StageLine& entry) {
   const int descriptor = ::open(file.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
   if (descriptor < 0) return;
   const std::string line = line_of(entry);
@@ -73,8 +73,8 @@ void append(const std::string& file, const Entry& entry) {
   ::close(descriptor);
 }
 
-std::vector<Entry> JournalReader::news() {
-  std::vector<Entry> found;
+std::vector<StageLine> JournalReader::news() {
+  std::vector<StageLine> found;
   std::ifstream file(file_);
   file.seekg(read_);
   for (std::string line; std::getline(file, line) && !file.eof();) {
@@ -94,13 +94,13 @@ namespace files = std::filesystem;
 bool pass(const Stage& stage, sim::Call call, sim::Stage moment, unsigned number) {
   const bool did = moment == sim::Stage::landed;
   call.stage = moment;
-  const Entry held{.moment = Moment::held,
-                   .node = stage.node,
-                   .domain = stage.domain,
-                   .work = stage.work,
-                   .pid = ::getpid(),
-                   .number = number,
-                   .call = call};
+  const StageLine held{.moment = Moment::held,
+                       .node = stage.node,
+                       .domain = stage.domain,
+                       .work = stage.work,
+                       .pid = ::getpid(),
+                       .number = number,
+                       .call = call};
   return wait_for_go(stage, hold_name(stage.work, sim::request_of(call), did), held);
 }
 
@@ -118,12 +118,12 @@ std::string hold_name(sim::Work work, sim::Request request, bool did) {
 
 std::string hold_name(sim::Work work) { return fmt::format("hold.{}.begins", to_text(work)); }
 
-std::string go_name(const Entry& held) {
+std::string go_name(const StageLine& held) {
   const std::string what = held.moment == Moment::begin ? "begin" : fmt::format("{}", held.number);
   return fmt::format("go.{}.{}.{}", held.node, held.pid, what);
 }
 
-bool wait_for_go(const Stage& stage, const std::string& hold, const Entry& held) {
+bool wait_for_go(const Stage& stage, const std::string& hold, const StageLine& held) {
   std::error_code error;
   const files::path order = stage.folder + "/" + hold;
   const bool waits = files::exists(order, error);

@@ -28,7 +28,7 @@ namespace xvm::lab {
 //   end n1 web stop 4711 success migrated-away
 enum class Moment : std::uint8_t { begin, held, end };
 
-struct Entry {
+struct StageLine {
   Moment moment = Moment::begin;
   std::string node;
   std::string domain;
@@ -42,17 +42,17 @@ struct Entry {
   Reason reason = Reason::none;
 };
 
-std::string line_of(const Entry& entry);
-std::optional<Entry> entry_of(const std::string& line);
+std::string line_of(const StageLine& entry);
+std::optional<StageLine> entry_of(const std::string& line);
 
 // Never throws: what cannot be written is missed by the performance, not by the agent.
-void append(const std::string& file, const Entry& entry);
+void append(const std::string& file, const StageLine& entry);
 
 // The lines that came since the last call.
 class JournalReader {
  public:
   explicit JournalReader(std::string file) : file_(std::move(file)) {}
-  std::vector<Entry> news();
+  std::vector<StageLine> news();
 
  private:
   std::string file_;
@@ -69,10 +69,10 @@ struct Stage {
 std::string journal_of(const std::string& folder);
 std::string hold_name(sim::Work work, sim::Request request, bool did);
 std::string hold_name(sim::Work work);  // at its begin
-std::string go_name(const Entry& held);
+std::string go_name(const StageLine& held);
 
 // Waits when the performance asked for the moment of this entry. False: its answer is lost.
-bool wait_for_go(const Stage& stage, const std::string& hold, const Entry& held);
+bool wait_for_go(const Stage& stage, const std::string& hold, const StageLine& held);
 
 class StagedJobs final : public agent::JobMaker {
  public:
@@ -107,7 +107,7 @@ class StagedMethod {
 
  private:
   Stage stage_;
-  Entry entry_;
+  StageLine entry_;
 };
 
 std::string host_name();

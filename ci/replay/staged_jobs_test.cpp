@@ -8,16 +8,16 @@
 namespace xvm::lab {
 namespace {
 
-const Entry ended{.moment = Moment::end,
-                  .node = "n1",
-                  .domain = "web",
-                  .work = sim::Work::stop,
-                  .pid = 47,
-                  .result = Result::success,
-                  .reason = Reason::none};
+const StageLine ended{.moment = Moment::end,
+                      .node = "n1",
+                      .domain = "web",
+                      .work = sim::Work::stop,
+                      .pid = 47,
+                      .result = Result::success,
+                      .reason = Reason::none};
 
 TEST(Journal, ReadsBackWhatWasWritten) {
-  Entry held{.moment = Moment::held, .node = "n2", .domain = "web", .pid = 5, .number = 3};
+  StageLine held{.moment = Moment::held, .node = "n2", .domain = "web", .pid = 5, .number = 3};
   held.call.asked = sim::Asked::act;
   held.call.detail = 2;
   const auto read = entry_of(line_of(held));

@@ -19,17 +19,17 @@ namespace xvm::fakes::gds {
 
 // --- call ----------------------------------------------------------------------------------------
 
-int Call::refuse(int code, std::string_view text) {
+int Invocation::refuse(int code, std::string_view text) {
   err += fmt::format("{}: {}\n", name, text);
   return code;
 }
 
-int Call::refuse(SchaError error, std::string_view text) {
+int Invocation::refuse(SchaError error, std::string_view text) {
   err += fmt::format("{}: SCHA_ERR_{}: {}\n", name, to_text(error), text);
   return exit_code(error);
 }
 
-std::optional<int> parse_words(CLI::App& app, Call& call) {
+std::optional<int> parse_words(CLI::App& app, Invocation& call) {
   try {
     // CLI11 takes the words from the end.
     app.parse(std::vector<std::string>(call.words.rbegin(), call.words.rend()));
@@ -155,7 +155,7 @@ std::chrono::milliseconds longest_wait() {
 
 }  // namespace
 
-int ask_rgm(Call& call, Json request) {
+int ask_rgm(Invocation& call, Json request) {
   request["node"] = call.folder.node;
   const int socket = connect_to(call.folder.socket());
   if (socket < 0) {

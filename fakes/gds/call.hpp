@@ -1,8 +1,8 @@
 // One run of a fake command: its words in, its output and exit code out, so that tests can call a
 // command without a process.
 //
-//   Call call{.folder = folder, .name = "scha_cluster_get", .words = {"-O", "ALL_NODENAMES"}};
-//   int code = scha_cluster_get(call);       // call.out == "A\nB\n"
+//   Invocation call{.folder = folder, .name = "scha_cluster_get", .words = {"-O",
+//   "ALL_NODENAMES"}}; int code = scha_cluster_get(call);       // call.out == "A\nB\n"
 #pragma once
 
 #include "fakes/gds/state_folder.hpp"
@@ -66,7 +66,7 @@ class App;
 
 namespace xvm::fakes::gds {
 
-struct Call {
+struct Invocation {
   StateFolder folder;
   std::string name;
   std::vector<std::string> words;
@@ -79,9 +79,9 @@ struct Call {
 };
 
 // Lets CLI11 read the words; nullopt: go on, else the exit code.
-std::optional<int> parse_words(CLI::App& app, Call& call);
+std::optional<int> parse_words(CLI::App& app, Invocation& call);
 
-using Command = int (*)(Call&);
+using Command = int (*)(Invocation&);
 
 // Case does not matter in optags and property names.
 bool same_word(std::string_view a, std::string_view b);
@@ -111,6 +111,6 @@ std::optional<std::string> receive_line(int socket, std::chrono::milliseconds wa
 
 // Waits at most XVM_FAKE_WAIT_S seconds (default 900: the longest method is given up before).
 // Returns the exit code; output goes to `call`. No answer is SCHA_ERR_TIMEOUT.
-int ask_rgm(Call& call, Json request);
+int ask_rgm(Invocation& call, Json request);
 
 }  // namespace xvm::fakes::gds

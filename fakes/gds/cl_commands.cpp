@@ -52,7 +52,8 @@ std::string known(const std::map<std::string, std::string>& letters) {
 
 }  // namespace
 
-std::optional<int> ClWords::read(Call& call, const std::map<std::string, std::string>& letters) {
+std::optional<int> ClWords::read(Invocation& call,
+                                 const std::map<std::string, std::string>& letters) {
   const auto found = call.words.empty() ? letters.end() : letters.find(call.words[0]);
   if (found == letters.end()) {
     return call.refuse(exit_code(SchaError::inval), "use one of: " + known(letters));
@@ -66,7 +67,7 @@ std::optional<int> ClWords::read(Call& call, const std::map<std::string, std::st
   }
   app.add_flag("-v,--verbose", verbose, "more words");
   app.add_option("operands", operands, "names, or + for all");
-  Call rest = call;
+  Invocation rest = call;
   rest.words.erase(rest.words.begin());
   const auto code = parse_words(app, rest);
   call.out = rest.out;
@@ -113,7 +114,7 @@ std::string one_line(const Json& value) {
   return text.empty() ? "<NULL>" : text;
 }
 
-void show(Call& call, const Json& object, bool group) {
+void show(Invocation& call, const Json& object, bool group) {
   call.out += fmt::format("\n{:<40}{}\n",
                           group ? "Resource Group:" : "Resource:", object.value("name", ""));
   if (!group) {
@@ -132,7 +133,7 @@ void show(Call& call, const Json& object, bool group) {
   }
 }
 
-void status(Call& call, const Json& object, const Snapshot& cluster, bool group) {
+void status(Invocation& call, const Json& object, const Snapshot& cluster, bool group) {
   for (const std::string& node : cluster.names("nodes")) {
     const std::string state = node_text(object, "state", node, "");
     if (state.empty()) continue;
@@ -146,7 +147,7 @@ void status(Call& call, const Json& object, const Snapshot& cluster, bool group)
 
 }  // namespace
 
-int show_objects(Call& call, const ClWords& words, const char* list) {
+int show_objects(Invocation& call, const ClWords& words, const char* list) {
   const auto cluster = Snapshot::read(call.folder);
   if (!cluster) return call.refuse(static_cast<int>(ClError::internal), "no cluster runs here");
   const bool group = std::string_view(list) == "groups";
@@ -179,7 +180,7 @@ bool only_reads(const std::string& subcommand) {
   return subcommand == "list" || subcommand == "show" || subcommand == "status";
 }
 
-int ask(Call& call, const ClWords& words, const char* what) {
+int ask(Invocation& call, const ClWords& words, const char* what) {
   if (words.operands.empty()) {
     return call.refuse(static_cast<int>(ClError::inval), words.subcommand + " wants a name");
   }
@@ -189,7 +190,7 @@ int ask(Call& call, const ClWords& words, const char* what) {
 }
 
 // Reads the registration here: the file is seen by the node of the caller.
-int register_type(Call& call, const ClWords& words) {
+int register_type(Invocation& call, const ClWords& words) {
   for (const std::string& name : words.operands) {
     const auto text = words.file.empty() ? std::nullopt : read_text(words.file);
     const char* known = builtin_rtr(name);
@@ -215,7 +216,7 @@ int register_type(Call& call, const ClWords& words) {
   return 0;
 }
 
-int show_types(Call& call, const ClWords& words) {
+int show_types(Invocation& call, const ClWords& words) {
   const auto cluster = Snapshot::read(call.folder);
   if (!cluster) return call.refuse(static_cast<int>(ClError::internal), "no cluster runs here");
   const Json types = part(cluster->all(), "types");
@@ -240,7 +241,7 @@ int show_types(Call& call, const ClWords& words) {
 
 }  // namespace
 
-int clrg(Call& call) {
+int clrg(Invocation& call) {
   static const std::map<std::string, std::string> letters{
       {"create", "np"},   {"set", "np!"},      {"manage", ""},   {"unmanage", ""},
       {"online", "nMem"}, {"switch", "n!Mem"}, {"offline", "n"}, {"remaster", ""},
@@ -254,7 +255,7 @@ int clrg(Call& call) {
   return ask(call, words, "group");
 }
 
-int clrs(Call& call) {
+int clrs(Invocation& call) {
   static const std::map<std::string, std::string> letters{
       {"create", "t!g!pd"}, {"set", "p!"},    {"enable", "n"},    {"disable", "n"},
       {"clear", "f!n"},     {"monitor", "n"}, {"unmonitor", "n"}, {"delete", "F"},
@@ -265,7 +266,7 @@ int clrs(Call& call) {
   return ask(call, words, "resource");
 }
 
-int clresourcetype(Call& call) {
+int clresourcetype(Invocation& call) {
   static const std::map<std::string, std::string> letters{
       {"register", "f"}, {"unregister", ""}, {"list", ""}, {"show", ""}};
   ClWords words;
@@ -282,7 +283,7 @@ int clresourcetype(Call& call) {
   return 0;
 }
 
-int clnode(Call& call) {
+int clnode(Invocation& call) {
   ClWords words;
   if (const auto code = words.read(call, {{"evacuate", "T"}})) return *code;
   if (words.operands.size() != 1)
@@ -293,7 +294,7 @@ int clnode(Call& call) {
 }
 
 // Not a command of the cluster: tells fake-rgm what no command can.
-int fake_rgm_ctl(Call& call) {
+int fake_rgm_ctl(Invocation& call) {
   const std::string what = call.words.empty() ? "" : call.words[0];
   const std::vector<std::string> rest(
       call.words.empty() ? call.words.end() : call.words.begin() + 1, call.words.end());

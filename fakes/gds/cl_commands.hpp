@@ -1,7 +1,7 @@
 // Clrg, clrs, clresourcetype and clnode evacuate. What shows something reads cluster.json; what
 // changes something asks fake-rgm and waits for the end, as the real commands do.
 //
-//   Call call{folder, "clrg", {"switch", "-n", "B", "web-rg"}};
+//   Invocation call{folder, "clrg", {"switch", "-n", "B", "web-rg"}};
 //   int code = clrg(call);
 #pragma once
 
@@ -45,7 +45,7 @@ struct ClWords {
   bool verbose = false;                                  // -v
 
   // `letters`: subcommand -> letters it takes; "!" behind a letter: it must be given.
-  std::optional<int> read(Call& call, const std::map<std::string, std::string>& letters);
+  std::optional<int> read(Invocation& call, const std::map<std::string, std::string>& letters);
   Json json() const;
 };
 
@@ -55,12 +55,12 @@ struct ClWords {
 
 // `list` is "groups" or "resources"; no operands, or "+": all. nullopt: no list of such a word.
 // Unknown names are refused with CL_ENOENT. Returns the exit code.
-int show_objects(Call& call, const ClWords& words, const char* list);
+int show_objects(Invocation& call, const ClWords& words, const char* list);
 
-int clrg(Call& call);
-int clrs(Call& call);
-int clresourcetype(Call& call);
-int clnode(Call& call);
-int fake_rgm_ctl(Call& call);
+int clrg(Invocation& call);
+int clrs(Invocation& call);
+int clresourcetype(Invocation& call);
+int clnode(Invocation& call);
+int fake_rgm_ctl(Invocation& call);
 
 }  // namespace xvm::fakes::gds

@@ -50,7 +50,8 @@ int unknown(const std::string& name) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  Call call{.folder = StateFolder::of_environment(), .name = {}, .words = {argv, argv + argc}};
+  Invocation call{
+      .folder = StateFolder::of_environment(), .name = {}, .words = {argv, argv + argc}};
   for (int tries = 0; tries < 2 && !call.words.empty(); ++tries) {
     call.name = std::filesystem::path(call.words[0]).filename();
     call.words.erase(call.words.begin());

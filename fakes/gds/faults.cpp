@@ -88,21 +88,21 @@ std::string fault_line(const Fault& f) {
 }
 
 // The value behind -O, wherever it stands.
-std::string optag_of(const Call& call) {
+std::string optag_of(const Invocation& call) {
   for (std::size_t i = 0; i + 1 < call.words.size(); ++i) {
     if (call.words[i] == "-O") return call.words[i + 1];
   }
   return {};
 }
 
-bool fits(const Fault& f, const Call& call) {
+bool fits(const Fault& f, const Invocation& call) {
   return (f.command == "*" || f.command == call.name) && f.count != 0 &&
          (f.optag.empty() || same_word(f.optag, optag_of(call))) &&
          (f.node.empty() || f.node == call.folder.node);
 }
 
 // Takes the first fitting fault and counts it down.
-std::optional<Fault> take_fault(const Call& call, std::string& problem) {
+std::optional<Fault> take_fault(const Invocation& call, std::string& problem) {
   const FileLock lock(call.folder.faults_lock());
   std::istringstream lines(read_text(call.folder.faults()).value_or(""));
   std::optional<Fault> taken;
@@ -132,7 +132,7 @@ std::string add_fault(const StateFolder& folder, const std::string& line) {
   return {};
 }
 
-std::optional<int> suffer_fault(Call& call) {
+std::optional<int> suffer_fault(Invocation& call) {
   if (!std::filesystem::exists(call.folder.faults())) return std::nullopt;
   std::string problem;
   const auto fault = take_fault(call, problem);

@@ -17,6 +17,6 @@ namespace xvm::fakes::gds {
 std::string add_fault(const StateFolder& folder, const std::string& line);
 
 // Waits, hangs or answers as the fitting fault says; nullopt: do the work.
-std::optional<int> suffer_fault(Call& call);
+std::optional<int> suffer_fault(Invocation& call);
 
 }  // namespace xvm::fakes::gds

@@ -19,7 +19,7 @@ class Faults : public ::testing::Test {
   void add(const std::string& line) { EXPECT_EQ(add_fault(folder_, line), ""); }
   // -1: no fault.
   int suffer(const std::string& command, const std::string& optag = "RG_STATE") {
-    Call call{.folder = folder_, .name = command, .words = {"-O", optag}};
+    Invocation call{.folder = folder_, .name = command, .words = {"-O", optag}};
     return suffer_fault(call).value_or(-1);
   }
 

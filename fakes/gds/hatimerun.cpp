@@ -28,7 +28,7 @@ struct HatimerunOptions {
   std::vector<std::string> program;
 };
 
-std::optional<int> read_options(Call& call, HatimerunOptions& o) {
+std::optional<int> read_options(Invocation& call, HatimerunOptions& o) {
   CLI::App app("runs a program under a time-out");
   app.prefix_command();
   app.add_option("-t", o.limit_s, "seconds")->required()->check(CLI::PositiveNumber);
@@ -131,7 +131,7 @@ std::optional<int> signal_number(const std::string& text) {
   return std::nullopt;
 }
 
-int hatimerun(Call& call) {
+int hatimerun(Invocation& call) {
   HatimerunOptions o;
   if (const auto code = read_options(call, o)) return *code;
   const sigset_t signals = waited_signals();

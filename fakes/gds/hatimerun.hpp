@@ -10,7 +10,7 @@
 
 namespace xvm::fakes::gds {
 
-int hatimerun(Call& call);
+int hatimerun(Invocation& call);
 
 // "KILL", "SIGKILL" or "9"; nullopt: no signal.
 std::optional<int> signal_number(const std::string& text);

@@ -285,7 +285,7 @@ struct PmfadmOptions {
   std::vector<std::string> rest;  // the command, or the signal
 };
 
-std::optional<int> read_options(Call& call, PmfadmOptions& o) {
+std::optional<int> read_options(Invocation& call, PmfadmOptions& o) {
   CLI::App app("process monitor of the fake cluster");
   app.prefix_command();
   auto* forms = app.add_option_group("form");
@@ -309,17 +309,17 @@ std::optional<int> read_options(Call& call, PmfadmOptions& o) {
   return std::nullopt;
 }
 
-std::filesystem::path socket_of(const Call& call, const std::string& tag) {
+std::filesystem::path socket_of(const Invocation& call, const std::string& tag) {
   return call.folder.process_monitor() / (tag + ".sock");
 }
 
-bool is_watched(const Call& call, const std::string& tag) {
+bool is_watched(const Invocation& call, const std::string& tag) {
   const int socket = connect_to(socket_of(call, tag));
   if (socket >= 0) ::close(socket);
   return socket >= 0;
 }
 
-int tell(Call& call, const std::string& tag, const Json& request, double wait_s) {
+int tell(Invocation& call, const std::string& tag, const Json& request, double wait_s) {
   const int socket = connect_to(socket_of(call, tag));
   if (socket < 0) return call.refuse(1, "no such tag: " + tag);
   std::optional<std::string> line;
@@ -332,7 +332,7 @@ int tell(Call& call, const std::string& tag, const Json& request, double wait_s)
 }
 
 // -s and -k: a signal, and perhaps the wait for the end.
-int send_signal(Call& call, const PmfadmOptions& o) {
+int send_signal(Invocation& call, const PmfadmOptions& o) {
   const bool stop = !o.stop.empty();
   const std::string tag = stop ? o.stop : o.kill;
   int signal = stop ? 0 : 9;
@@ -357,7 +357,7 @@ int send_signal(Call& call, const PmfadmOptions& o) {
   ::_exit(0);
 }
 
-int start(Call& call, const PmfadmOptions& o) {
+int start(Invocation& call, const PmfadmOptions& o) {
   if (o.rest.empty()) return call.refuse(1, "no command is named");
   if (o.start.find('/') != std::string::npos) return call.refuse(1, "bad tag " + o.start);
   if (is_watched(call, o.start)) return call.refuse(1, "tag exists: " + o.start);
@@ -386,11 +386,11 @@ int start(Call& call, const PmfadmOptions& o) {
 
 // The answer is waited for: what fake-rgm was told, it knows.
 void tell_rgm(const StateFolder& folder, const std::string& launch, const char* what, int code) {
-  Call call{.folder = folder, .name = "pmf-watch", .words = {}};
+  Invocation call{.folder = folder, .name = "pmf-watch", .words = {}};
   (void)ask_rgm(call, {{"do", "pmf"}, {"launch", launch}, {"what", what}, {"code", code}});
 }
 
-int list_all(Call& call) {
+int list_all(Invocation& call) {
   std::error_code ignored;
   for (const auto& entry :
        std::filesystem::directory_iterator(call.folder.process_monitor(), ignored)) {
@@ -400,7 +400,7 @@ int list_all(Call& call) {
   return 0;
 }
 
-int modify(Call& call, const PmfadmOptions& o) {
+int modify(Invocation& call, const PmfadmOptions& o) {
   Json request{{"do", "modify"}};
   if (o.retries) request["retries"] = *o.retries;
   if (o.period_min) request["period_min"] = *o.period_min;
@@ -409,7 +409,7 @@ int modify(Call& call, const PmfadmOptions& o) {
 
 }  // namespace
 
-int pmfadm(Call& call) {
+int pmfadm(Invocation& call) {
   PmfadmOptions o;
   if (const auto code = read_options(call, o)) return *code;
   if (!o.start.empty()) return start(call, o);
@@ -419,7 +419,7 @@ int pmfadm(Call& call) {
   return o.list_all ? list_all(call) : modify(call, o);
 }
 
-int pmf_watch(Call& call) {
+int pmf_watch(Invocation& call) {
   if (call.words.size() < 4) return call.refuse(2, "use: LAUNCH LEVEL TAG COMMAND...");
   std::filesystem::create_directories(call.folder.process_monitor());
   PmfWatch watch{.tag = call.words[2], .command = {call.words.begin() + 3, call.words.end()}};

@@ -88,9 +88,9 @@ class PmfMonitor {
 //   pmfadm -k TAG [-w SECONDS] [SIGNAL]    send a signal (KILL)
 //   pmfadm -q TAG | -l TAG | -L | -m TAG [-n RETRIES] [-t MINUTES]
 //   exit: 0 good, 1 no such tag, tag exists, or not gone in time
-int pmfadm(Call& call);
+int pmfadm(Invocation& call);
 // For fake-rgm: pmf-watch LAUNCH LEVEL TAG COMMAND...: runs COMMAND under the tag in the foreground
 // and tells fake-rgm what becomes of it (START of SUNW.gds).
-int pmf_watch(Call& call);
+int pmf_watch(Invocation& call);
 
 }  // namespace xvm::fakes::gds

@@ -48,7 +48,7 @@ RtrToken RtrTokens::take() {
 }
 
 bool RtrTokens::looks_at(std::string_view sign) const {
-  return !end() && all_[index_].kind == RtrToken::Kind::sign && all_[index_].text == sign;
+  return !end() && all_[index_].kind == RtrToken::Sort::sign && all_[index_].text == sign;
 }
 
 bool RtrTokens::take_if(std::string_view sign) {
@@ -65,13 +65,13 @@ void RtrTokens::want(std::string_view sign) {
 
 RtrToken RtrTokens::name() {
   RtrToken token = take();
-  if (token.kind == RtrToken::Kind::word) return token;
+  if (token.kind == RtrToken::Sort::word) return token;
   fail_in_rtr(token.line, fmt::format("a name wanted, not '{}'", token.text));
 }
 
 RtrToken RtrTokens::value() {
   RtrToken token = take();
-  if (token.kind == RtrToken::Kind::word || token.kind == RtrToken::Kind::quoted) return token;
+  if (token.kind == RtrToken::Sort::word || token.kind == RtrToken::Sort::quoted) return token;
   fail_in_rtr(token.line, fmt::format("a value wanted, not '{}'", token.text));
 }
 
@@ -97,7 +97,7 @@ void RtrTokens::skip_blank() {
 RtrToken RtrTokens::quoted() {
   const auto stop = text_.find('"', at_ + 1);
   if (stop == std::string_view::npos) fail_in_rtr(line_, "a quote is not closed");
-  RtrToken token{RtrToken::Kind::quoted, std::string(text_.substr(at_ + 1, stop - at_ - 1)), line_};
+  RtrToken token{RtrToken::Sort::quoted, std::string(text_.substr(at_ + 1, stop - at_ - 1)), line_};
   line_ += static_cast<int>(std::count(token.text.begin(), token.text.end(), '\n'));
   at_ = stop + 1;
   return token;
@@ -105,10 +105,10 @@ RtrToken RtrTokens::quoted() {
 
 RtrToken RtrTokens::next() {
   if (text_[at_] == '"') return quoted();
-  if (is_sign(text_[at_])) return {RtrToken::Kind::sign, std::string(1, text_[at_++]), line_};
-  RtrToken token{.kind = RtrToken::Kind::word, .text = {}, .line = line_};
+  if (is_sign(text_[at_])) return {RtrToken::Sort::sign, std::string(1, text_[at_++]), line_};
+  RtrToken token{.kind = RtrToken::Sort::word, .text = {}, .line = line_};
   if (text_[at_] == '#') {
-    token.kind = RtrToken::Kind::directive;
+    token.kind = RtrToken::Sort::directive;
     while (at_ < text_.size() && text_[at_] != '\n') token.text += text_[at_++];
     return token;
   }
@@ -200,9 +200,9 @@ struct Attributes {
   const std::string& text(const char* key) const { return given.at(key).front(); }
 };
 
-class Entry {
+class Paragraph {
  public:
-  explicit Entry(RtrTokens& tokens) : tokens_(tokens), line_(tokens.look().line) {}
+  explicit Paragraph(RtrTokens& tokens) : tokens_(tokens), line_(tokens.look().line) {}
 
   RtrEntry read() {
     read_name();
@@ -382,7 +382,7 @@ class Entry {
 
 }  // namespace
 
-RtrEntry read_rtr_entry(RtrTokens& tokens) { return Entry(tokens).read(); }
+RtrEntry read_rtr_entry(RtrTokens& tokens) { return Paragraph(tokens).read(); }
 
 // --- rtr file ------------------------------------------------------------------------------------
 
@@ -401,8 +401,8 @@ class TypeFile {
   explicit TypeFile(std::string_view text) : tokens_(text) {}
 
   Json read() {
-    while (!tokens_.end() && tokens_.look().kind == RtrToken::Kind::word) read_property();
-    while (!tokens_.end() && tokens_.look().kind == RtrToken::Kind::directive) read_directive();
+    while (!tokens_.end() && tokens_.look().kind == RtrToken::Sort::word) read_property();
+    while (!tokens_.end() && tokens_.look().kind == RtrToken::Sort::directive) read_directive();
     for (const char* needed : {"RESOURCE_TYPE", "START", "STOP"}) {
       if (!properties_.contains(needed)) fail_in_rtr(1, std::string("no ") + needed);
     }
@@ -489,7 +489,7 @@ class TypeFile {
 
   void read_entry() {
     const RtrToken& token = tokens_.look();
-    if (token.kind == RtrToken::Kind::directive) {
+    if (token.kind == RtrToken::Sort::directive) {
       fail_in_rtr(token.line, "a directive stands between the two parts only: " + token.text);
     }
     tokens_.want("{");

@@ -20,8 +20,8 @@ namespace xvm::fakes::gds {
 //   RtrTokens tokens("Resource_type = xvm;");
 //   tokens.name().text == "Resource_type";  tokens.want("=");  tokens.value().text == "xvm";
 struct RtrToken {
-  enum class Kind { word, quoted, sign, directive };
-  Kind kind = Kind::word;
+  enum class Sort { word, quoted, sign, directive };
+  Sort kind = Sort::word;
   std::string text;  // of a directive: the line from "#$" on
   int line = 1;
 };

@@ -12,7 +12,7 @@ namespace xvm::fakes::gds {
 
 // --- question ------------------------------------------------------------------------------------
 
-std::optional<int> SchaQuestion::read(Call& call) {
+std::optional<int> SchaQuestion::read(Invocation& call) {
   CLI::App app("answers a question about the fake cluster");
   app.add_option("-O", optag, "what is asked")->required();
   app.add_option("-R", resource, "resource");
@@ -33,7 +33,7 @@ std::optional<int> SchaQuestion::read(Call& call) {
 namespace {
 
 // EXTENSION: the type, then the value or values (scha_cmds(1HA)).
-int extension(Call& call, const SchaQuestion& q, const Json& resource) {
+int extension(Invocation& call, const SchaQuestion& q, const Json& resource) {
   const Json* value = member(part(resource, "extensions"), q.argument(0));
   if (value == nullptr) return call.refuse(SchaError::prop, q.argument(0));
   const Json* type = q.cluster.type(resource.value("type", ""));
@@ -43,7 +43,7 @@ int extension(Call& call, const SchaQuestion& q, const Json& resource) {
   return 0;
 }
 
-int all_extensions(Call& call, const Json& resource) {
+int all_extensions(Invocation& call, const Json& resource) {
   for (const auto& [name, value] : part(resource, "extensions").items()) {
     call.out += name + "\n";
   }
@@ -51,14 +51,15 @@ int all_extensions(Call& call, const Json& resource) {
 }
 
 // STATUS: the name, then the message; the message's line is there even when it is empty.
-int status(Call& call, const Json& resource, const std::string& node) {
+int status(Invocation& call, const Json& resource, const std::string& node) {
   const Json all = part(resource, "status");
   const Json mine = all.value(node, Json::object());
   call.out += mine.value("status", "OFFLINE") + "\n" + mine.value("message", "") + "\n";
   return 0;
 }
 
-std::optional<int> state_of_resource(Call& call, const SchaQuestion& q, const Json& resource) {
+std::optional<int> state_of_resource(Invocation& call, const SchaQuestion& q,
+                                     const Json& resource) {
   const std::string& self = call.folder.node;
   const bool node_form = upper(q.optag).ends_with("_NODE");
   if (node_form && !q.asks("EXTENSION_NODE") && q.cluster.node(q.argument(0)) == nullptr) {
@@ -81,7 +82,7 @@ std::optional<int> state_of_resource(Call& call, const SchaQuestion& q, const Js
   return std::nullopt;
 }
 
-std::optional<int> name_of_resource(Call& call, const SchaQuestion& q, const Json& resource) {
+std::optional<int> name_of_resource(Invocation& call, const SchaQuestion& q, const Json& resource) {
   if (q.asks("TYPE") || q.asks("GROUP")) {
     call.out += resource.value(q.asks("TYPE") ? "type" : "group", "") + "\n";
     return 0;
@@ -93,7 +94,7 @@ std::optional<int> name_of_resource(Call& call, const SchaQuestion& q, const Jso
 
 }  // namespace
 
-int scha_resource_get(Call& call) {
+int scha_resource_get(Invocation& call) {
   SchaQuestion q;
   if (const auto code = q.read(call)) return *code;
   const Json* resource = q.cluster.resource(q.resource);
@@ -113,14 +114,14 @@ int scha_resource_get(Call& call) {
 
 namespace {
 
-int resource_list(Call& call, const SchaQuestion& q) {
+int resource_list(Invocation& call, const SchaQuestion& q) {
   for (const Json& resource : part(q.cluster.all(), "resources")) {
     if (resource.value("group", "") == q.group) call.out += resource.value("name", "") + "\n";
   }
   return 0;
 }
 
-int state(Call& call, const SchaQuestion& q, const Json& group) {
+int state(Invocation& call, const SchaQuestion& q, const Json& group) {
   const bool named = q.asks("RG_STATE_NODE");
   if (named && q.cluster.node(q.argument(0)) == nullptr) {
     return call.refuse(SchaError::node, q.argument(0));
@@ -131,7 +132,7 @@ int state(Call& call, const SchaQuestion& q, const Json& group) {
 }
 
 // Told only on the node that goes offline or comes online (SCHA_TARGET_NODES, 4.2 and later).
-int target_nodes(Call& call, const SchaQuestion& q, const Json& group) {
+int target_nodes(Invocation& call, const SchaQuestion& q, const Json& group) {
   if (!q.cluster.all().value("has_target_nodes", true)) {
     return call.refuse(SchaError::tag, q.optag);
   }
@@ -143,7 +144,7 @@ int target_nodes(Call& call, const SchaQuestion& q, const Json& group) {
 
 }  // namespace
 
-int scha_resourcegroup_get(Call& call) {
+int scha_resourcegroup_get(Invocation& call) {
   SchaQuestion q;
   if (const auto code = q.read(call)) return *code;
   const Json* group = q.cluster.group(q.group);
@@ -165,21 +166,21 @@ int scha_resourcegroup_get(Call& call) {
 
 namespace {
 
-int all_of_nodes(Call& call, const SchaQuestion& q, const char* key) {
+int all_of_nodes(Invocation& call, const SchaQuestion& q, const char* key) {
   for (const Json& node : part(q.cluster.all(), "nodes")) {
     call.out += value_lines(node.at(key));
   }
   return 0;
 }
 
-int of_node(Call& call, const SchaQuestion& q, const std::string& name, const char* key) {
+int of_node(Invocation& call, const SchaQuestion& q, const std::string& name, const char* key) {
   const Json* node = q.cluster.node(name);
   if (node == nullptr) return call.refuse(SchaError::node, name);
   call.out += value_lines(node->at(key));
   return 0;
 }
 
-int name_of_id(Call& call, const SchaQuestion& q) {
+int name_of_id(Invocation& call, const SchaQuestion& q) {
   for (const Json& node : part(q.cluster.all(), "nodes")) {
     if (node.at("id").dump() != q.argument(0)) continue;
     call.out += value_lines(node.at("name"));
@@ -188,7 +189,7 @@ int name_of_id(Call& call, const SchaQuestion& q) {
   return call.refuse(SchaError::node, q.argument(0));
 }
 
-int of_cluster(Call& call, const SchaQuestion& q) {
+int of_cluster(Invocation& call, const SchaQuestion& q) {
   if (q.asks("CLUSTERNAME"))
     call.out += q.cluster.all().value("cluster", "fake") + "\n";
   else if (q.asks("SYSLOG_FACILITY"))
@@ -202,7 +203,7 @@ int of_cluster(Call& call, const SchaQuestion& q) {
   return 0;
 }
 
-int node_question(Call& call, const SchaQuestion& q) {
+int node_question(Invocation& call, const SchaQuestion& q) {
   static constexpr std::array<std::array<std::string_view, 2>, 4> keys{
       {{"NODENAME", "name"},
        {"NODEID", "id"},
@@ -223,13 +224,13 @@ int node_question(Call& call, const SchaQuestion& q) {
 
 }  // namespace
 
-int scha_cluster_get(Call& call) {
+int scha_cluster_get(Invocation& call) {
   SchaQuestion q;
   if (const auto code = q.read(call)) return *code;
   return node_question(call, q);
 }
 
-int scha_resourcetype_get(Call& call) {
+int scha_resourcetype_get(Invocation& call) {
   SchaQuestion q;
   if (const auto code = q.read(call)) return *code;
   const Json* type = q.cluster.type(q.type);
@@ -257,7 +258,7 @@ constexpr std::array optags{"RESTART"sv,
 
 }  // namespace
 
-int scha_control(Call& call) {
+int scha_control(Invocation& call) {
   std::string optag, group, resource, zone;
   CLI::App app("asks the fake cluster to act on a resource");
   app.add_option("-O", optag, "what to do")->required();
@@ -272,7 +273,7 @@ int scha_control(Call& call) {
       call, {{"do", "control"}, {"optag", upper(optag)}, {"group", group}, {"resource", resource}});
 }
 
-int scha_resource_setstatus(Call& call) {
+int scha_resource_setstatus(Invocation& call) {
   std::string group, resource, status, message, zone;
   CLI::App app("sets the status of a resource on this node");
   app.add_option("-G", group, "resource group")->required();

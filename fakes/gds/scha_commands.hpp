@@ -1,7 +1,7 @@
 // The scha_* commands. The questions read cluster.json alone; scha_control and
 // scha_resource_setstatus ask fake-rgm. Formats and optags as in scha_cmds(1HA).
 //
-//   Call call{folder, "scha_resource_get", {"-O", "STATUS", "-R", "web", "-G", "web-rg"}};
+//   Invocation call{folder, "scha_resource_get", {"-O", "STATUS", "-R", "web", "-G", "web-rg"}};
 //   scha_resource_get(call);                         // call.out == "OK\nService is online.\n"
 #pragma once
 
@@ -25,17 +25,17 @@ struct SchaQuestion {
   Snapshot cluster{Json::object()};
 
   // nullopt: go on; else the exit code.
-  std::optional<int> read(Call& call);
+  std::optional<int> read(Invocation& call);
   bool asks(std::string_view word) const { return same_word(optag, word); }
   // Argument `i` of the optag, "" when it is missing.
   std::string argument(std::size_t i) const { return i < rest.size() ? rest[i] : std::string(); }
 };
 
-int scha_resource_get(Call& call);
-int scha_resourcegroup_get(Call& call);
-int scha_resourcetype_get(Call& call);
-int scha_cluster_get(Call& call);
-int scha_control(Call& call);
-int scha_resource_setstatus(Call& call);
+int scha_resource_get(Invocation& call);
+int scha_resourcegroup_get(Invocation& call);
+int scha_resourcetype_get(Invocation& call);
+int scha_cluster_get(Invocation& call);
+int scha_control(Invocation& call);
+int scha_resource_setstatus(Invocation& call);
 
 }  // namespace xvm::fakes::gds

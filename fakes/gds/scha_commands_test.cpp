@@ -37,7 +37,7 @@ class SchaCommands : public ::testing::Test {
 
   // The output, or "error NAME".
   std::string ask(Command command, std::vector<std::string> words) {
-    Call call{.folder = folder_, .name = "scha", .words = std::move(words)};
+    Invocation call{.folder = folder_, .name = "scha", .words = std::move(words)};
     const int code = command(call);
     if (code == 0) return call.out;
     return "error " + std::string(to_text(static_cast<SchaError>(code)));

@@ -34,7 +34,7 @@ struct Pass {
     unsigned at_source = 0, at_target = 0;
     for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
       const Plan& x = plan(resource_at(i));
-      if (x.migrate_to != Step::fired && x.migrate_from != Step::fired) continue;
+      if (x.migrate_to != Progress::fired && x.migrate_from != Progress::fired) continue;
       if (x.source == p.source || x.node == p.source) ++at_source;
       if (x.source == p.node || x.node == p.node) ++at_target;
     }
@@ -79,45 +79,45 @@ struct Pass {
   }
 
   void migration(ResourceId r, Plan& p) {
-    if (p.migrate_from == Step::wanted && p.migrate_to == Step::done && room() &&
+    if (p.migrate_from == Progress::wanted && p.migrate_to == Progress::done && room() &&
         migration_fits(p)) {
-      p.migrate_from = Step::fired;
+      p.migrate_from = Progress::fired;
       fire(r, p.node, Op::migrate_from, p.source);
     }
     const auto arrived = [](const Plan& first) {
-      return first.migrate_from == Step::none || first.migrate_from == Step::done;
+      return first.migrate_from == Progress::none || first.migrate_from == Progress::done;
     };
-    if (p.migrate_to == Step::wanted && probed(p) && before_all(r, arrived) && room() &&
+    if (p.migrate_to == Progress::wanted && probed(p) && before_all(r, arrived) && room() &&
         migration_fits(p)) {
-      p.migrate_to = Step::fired;
+      p.migrate_to = Progress::fired;
       fire(r, p.source, Op::migrate_to, p.node);
     }
   }
   void monitor(ResourceId r, Plan& p) {
-    const bool up = p.start == Step::none || p.start == Step::done;
-    if (p.monitor != Step::wanted || !up || !room()) return;
-    p.monitor = Step::fired;
+    const bool up = p.start == Progress::none || p.start == Progress::done;
+    if (p.monitor != Progress::wanted || !up || !room()) return;
+    p.monitor = Progress::fired;
     fire(r, p.node, Op::monitor);
   }
   void start(ResourceId r, Plan& p) {
     const auto up = [](const Plan& first) {
-      return first.start == Step::none || first.start == Step::done;
+      return first.start == Progress::none || first.start == Progress::done;
     };
-    if (p.start != Step::wanted || !stopping(p).empty() || !before_all(r, up)) return;
+    if (p.start != Progress::wanted || !stopping(p).empty() || !before_all(r, up)) return;
     if (!others_left(r, p.node)) return;
     if (p.live) {
-      if (p.migrate_from != Step::done) return;
-      p.start = Step::done;
+      if (p.migrate_from != Progress::done) return;
+      p.start = Progress::done;
       progress = true;
       return;
     }
     const bool safe = fenced() || m.v.config(r).kind == ResourceClass::stonith;
     if (p.blocked || !safe || !probed(p) || !room()) return;
-    p.start = Step::fired;
+    p.start = Progress::fired;
     fire(r, p.node, Op::start);
   }
   void stop(ResourceId r, Plan& p, NodeSet nodes) {
-    if (p.live && p.migrate_from != Step::done) return;
+    if (p.live && p.migrate_from != Progress::done) return;
     for (unsigned i = m.v.node_capacity; i-- > 0;) {
       const NodeId n = node_at(i);
       if (!nodes.contains(n)) continue;
@@ -184,11 +184,11 @@ void settle_step(Machine& m, unsigned side, ResourceId r, NodeId n, Op op, bool 
   if (op == Op::probe) p.probes_fired = p.probes_fired.without(n);
   if (!ok) return;  // what waits for it waits until the next transition
   switch (op) {
-    case Op::start: p.start = Step::done; return;
+    case Op::start: p.start = Progress::done; return;
     case Op::stop: p.stops_fired = p.stops_fired.without(n); return;
-    case Op::monitor: p.monitor = Step::done; return;
-    case Op::migrate_to: p.migrate_to = Step::done; return;
-    case Op::migrate_from: p.migrate_from = Step::done; return;
+    case Op::monitor: p.monitor = Progress::done; return;
+    case Op::migrate_to: p.migrate_to = Progress::done; return;
+    case Op::migrate_from: p.migrate_from = Progress::done; return;
     case Op::probe:
     case Op::none: return;
   }

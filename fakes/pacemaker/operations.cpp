@@ -152,7 +152,7 @@ void drop_operations(Machine& m, NodeId n) {
 
 namespace {
 
-struct Entry {
+struct HistoryLine {
   Machine& m;
   const OpEnded& e;
   Cell& cell;
@@ -242,7 +242,7 @@ bool record(Machine& m, const OpEnded& e, bool in_graph) {
   const bool ok = !e.killed && e.exit_code == ocf_success;
   const Record now{
       .order = next_order(m), .at_s = e.began_s, .result = ok ? Result::ok : Result::failed};
-  const Entry entry{m, e, m.v.cell(e.resource, e.node), now, ok};
+  const HistoryLine entry{m, e, m.v.cell(e.resource, e.node), now, ok};
   const bool foreign = !in_graph && e.op != Op::monitor;  // of a controller that is gone
   switch (e.op) {
     case Op::probe: return entry.probe() || foreign;

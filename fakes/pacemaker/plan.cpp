@@ -165,14 +165,14 @@ struct Planner {
     p.stops_last = s.failed;
   }
   void start(Plan& p, ResourceId r) const {
-    p.start = Step::wanted;
-    if (m.v.config(r).monitor_interval_s != 0) p.monitor = Step::wanted;
+    p.start = Progress::wanted;
+    if (m.v.config(r).monitor_interval_s != 0) p.monitor = Progress::wanted;
   }
-  void migrate(Plan& p, ResourceId r, NodeId source, Step migrate_to) const {
+  void migrate(Plan& p, ResourceId r, NodeId source, Progress migrate_to) const {
     p.live = true;
     p.source = source;
     p.migrate_to = migrate_to;
-    p.migrate_from = Step::wanted;
+    p.migrate_from = Progress::wanted;
     p.stops = NodeSet::of(source);
     start(p, r);
   }
@@ -185,7 +185,7 @@ struct Planner {
   void stay(Plan& p, ResourceId r) const {
     const Cell& cell = m.v.cell(r, p.node);
     const bool runs = cell.role == Role::started && !cell.monitored;
-    if (runs && m.v.config(r).monitor_interval_s != 0) p.monitor = Step::wanted;
+    if (runs && m.v.config(r).monitor_interval_s != 0) p.monitor = Progress::wanted;
   }
   // It is on its node and elsewhere, or it failed.
   void recover(Plan& p, ResourceId r) const {
@@ -208,10 +208,10 @@ struct Planner {
     const bool partial = s.partial_source != NodeId::none;
     if (partial && moving && s.partial_target == p.node && s.active.size() == 2 &&
         m.v.config(r).allow_migrate && s.failed.empty()) {
-      return migrate(p, r, current, Step::done);
+      return migrate(p, r, current, Progress::done);
     }
     if (partial) return recover(p, r);
-    if (moving && may_migrate(r, current)) return migrate(p, r, current, Step::wanted);
+    if (moving && may_migrate(r, current)) return migrate(p, r, current, Progress::wanted);
     if (moving || !s.failed.empty() || s.active.size() > 1 || s.forced.contains(p.node)) {
       return recover(p, r);
     }
@@ -242,7 +242,7 @@ struct Planner {
     if (!m.v.resource(r).managed || status(r).blocked || p.chosen == NodeId::none) return false;
     const bool up = before.chosen != NodeId::none && !before.blocked;
     const bool cold =
-        before.start == Step::wanted && !before.live && !everywhere(status(first)).empty();
+        before.start == Progress::wanted && !before.live && !everywhere(status(first)).empty();
     const bool stops = !(p.stops | p.stops_implied).empty() && !p.live;
     if (!up) {
       const NodeSet probes = p.probes;

@@ -153,7 +153,7 @@ struct Node {
   friend constexpr bool operator==(const Node&, const Node&) = default;
 };
 
-enum class Step : std::uint8_t { none, wanted, fired, done };
+enum class Progress : std::uint8_t { none, wanted, fired, done };
 
 // What the transition does with one resource.
 struct Plan {
@@ -163,10 +163,10 @@ struct Plan {
   NodeSet stops_fired = {};
   NodeSet stops_implied = {};  // done by fencing of the node
   NodeSet stops_last = {};     // of several: where the failure is
-  Step migrate_to = Step::none;
-  Step migrate_from = Step::none;
-  Step start = Step::none;
-  Step monitor = Step::none;
+  Progress migrate_to = Progress::none;
+  Progress migrate_from = Progress::none;
+  Progress start = Progress::none;
+  Progress monitor = Progress::none;
   NodeId source = NodeId::none;
   NodeId node = NodeId::none;  // target, or where it starts or is monitored
   NodeId chosen = NodeId::none;

@@ -96,7 +96,7 @@ XenGuest guest_from(const Json& json) {
   g.config = bytes_from(json, "config");
   g.on_poweroff = json.at("on_poweroff");
   g.on_reboot = json.at("on_reboot");
-  g.kind = from_text<Kind>(json.at("kind").get<std::string>()).value_or(Kind::pv);
+  g.kind = from_text<GuestType>(json.at("kind").get<std::string>()).value_or(GuestType::pv);
   g.id = json.at("id");
   g.memory_mib = json.at("memory_mib");
   g.node = node_of(json.at("node"));

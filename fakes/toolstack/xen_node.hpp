@@ -49,7 +49,7 @@ enum class Fault : std::uint8_t {
 std::optional<Fault> take_fault(const std::filesystem::path& folder, const std::string& verb);
 void add_fault(const std::filesystem::path& folder, const std::string& line);
 
-enum class Kind : std::uint8_t { pv, pvh, hvm };
+enum class GuestType : std::uint8_t { pv, pvh, hvm };
 
 struct XenGuest {
   std::string name;
@@ -57,7 +57,7 @@ struct XenGuest {
   std::string config;  // as it was created from
   std::string on_poweroff = "destroy";
   std::string on_reboot = "restart";
-  Kind kind = Kind::pv;
+  GuestType kind = GuestType::pv;
   std::uint32_t id = 0;
   std::uint64_t memory_mib = 128;
   NodeState node{};

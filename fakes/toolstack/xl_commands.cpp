@@ -118,7 +118,7 @@ XenGuest guest_of(const std::string& config) {
   guest.uuid = setting(config, "uuid");
   if (guest.uuid.empty()) guest.uuid = "aaaaaaaa-0000-4000-8000-" + std::string(12, '1');
   const std::string type = setting(config, "type");
-  guest.kind = from_text<Kind>(type).value_or(Kind::pv);
+  guest.kind = from_text<GuestType>(type).value_or(GuestType::pv);
   const std::string memory = setting(config, "memory");
   if (!memory.empty()) guest.memory_mib = std::stoull(memory);
   if (setting(config, "on_reboot") == "destroy") guest.on_reboot = "destroy";
@@ -126,8 +126,9 @@ XenGuest guest_of(const std::string& config) {
   Guest& inside = guest.node.domain.guest;
   inside.on_crash =
       setting(config, "on_crash") == "preserve" ? OnCrash::preserve : OnCrash::destroy;
-  // "temper" is no setting of xl: a test's way to choose how the guest behaves.
-  inside.behaviour = from_text<Behaviour>(setting(config, "temper")).value_or(Behaviour::graceful);
+  // "behaviour" is no setting of xl: a test's way to choose how the guest behaves.
+  inside.behaviour =
+      from_text<Behaviour>(setting(config, "behaviour")).value_or(Behaviour::graceful);
   return guest;
 }
 
@@ -217,7 +218,8 @@ int xl_shutdown(XlCall& call) {
 int xl_trigger(XlCall& call) {
   call.words.pop_back();  // "power"
   return with_guest(call, [&](NodeNow&, XenGuest& guest) {
-    return guest.kind == Kind::hvm ? 0 : call.refuse("libxl: error: no trigger for this guest");
+    return guest.kind == GuestType::hvm ? 0
+                                        : call.refuse("libxl: error: no trigger for this guest");
   });
 }
 

@@ -135,7 +135,7 @@ class Sender {
       return 1;
     }
     say("Saving to migration stream new xl format (info 0x3/0x0/1420)");
-    if (guest_.kind == Kind::pv) {
+    if (guest_.kind == GuestType::pv) {
       say("xc: error: Failed to enable logdirty: 16,0,16: Internal error");
       return resume("migration sender: libxl_domain_suspend failed (rc=-3)");
     }

@@ -79,10 +79,10 @@ struct MovesTested {
 };
 template <auto First, auto... Rest>
 struct MovesTested<When<First, Rest...>> {
-  using Kind = std::remove_const_t<decltype(First)>;
+  using Type = std::remove_const_t<decltype(First)>;
   static constexpr int count = [] {
-    if constexpr (std::is_enum_v<Kind> && !std::is_same_v<Kind, Return>) {
-      return static_cast<int>(enum_count<Kind>);
+    if constexpr (std::is_enum_v<Type> && !std::is_same_v<Type, Return>) {
+      return static_cast<int>(enum_count<Type>);
     } else {
       return 0;
     }

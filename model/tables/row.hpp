@@ -52,12 +52,12 @@ struct When {
  private:
   template <auto Function, class Event>
   static bool holds(const Context& context, const Event& event) {
-    using Kind = std::remove_const_t<decltype(Function)>;
-    if constexpr (std::is_same_v<Kind, Return>) {
+    using Type = std::remove_const_t<decltype(Function)>;
+    if constexpr (std::is_same_v<Type, Return>) {
       return context.returned == Function;
-    } else if constexpr (std::is_enum_v<Kind>) {
+    } else if constexpr (std::is_enum_v<Type>) {
       return context.move == static_cast<std::uint8_t>(Function);
-    } else if constexpr (std::is_invocable_v<Kind, const Context&, const Event&>) {
+    } else if constexpr (std::is_invocable_v<Type, const Context&, const Event&>) {
       return Function(context, event);
     } else {
       return Function(context);

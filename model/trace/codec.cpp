@@ -17,9 +17,9 @@ struct Shape<trace::Header> {
       Field{"started"sv, &trace::Header::started}};
 };
 template <>
-struct Shape<trace::Call> {
+struct Shape<trace::MethodCall> {
   static constexpr auto kind = "call"sv;
-  static constexpr std::tuple fields{Field{"setting"sv, &trace::Call::setting}};
+  static constexpr std::tuple fields{Field{"setting"sv, &trace::MethodCall::setting}};
 };
 template <>
 struct Shape<trace::Step> {

@@ -5,9 +5,9 @@
 //           .method = Method::start, .payload = Step{event, actions, "Begun", "Surveying"}};
 //   writer.write(e);
 //
-// A trace begins with a Header; a file that several method calls append to has one for each. A Call
-// comes before the first Step of each method call: with its Setting and the Events, the tables can
-// be run again and must give the recorded Actions.
+// A trace begins with a Header; a file that several method calls append to has one for each. A
+// MethodCall comes before the first Step of each method call: with its Setting and the Events, the
+// tables can be run again and must give the recorded Actions.
 #pragma once
 
 #include <cstdint>
@@ -36,10 +36,10 @@ struct Header {
   friend bool operator==(const Header&, const Header&) = default;
 };
 
-struct Call {
+struct MethodCall {
   Setting setting;
 
-  friend bool operator==(const Call&, const Call&) = default;
+  friend bool operator==(const MethodCall&, const MethodCall&) = default;
 };
 
 struct Step {
@@ -77,7 +77,7 @@ struct Fact {
   friend bool operator==(const Fact&, const Fact&) = default;
 };
 
-using Payload = std::variant<Header, Call, Step, Note, Late, Fact>;
+using Payload = std::variant<Header, MethodCall, Step, Note, Late, Fact>;
 
 struct Entry {
   std::uint64_t at_us = 0;     // microseconds since the method call or the run began

@@ -30,7 +30,7 @@ TEST(TraceEntry, ReturnsUnchangedWithEveryKindOfPayload) {
 
 TEST(TraceEntry, ReturnsEverySettingAMethodCanBeCalledWith) {
   for (const Setting& setting : json::samples<Setting>()) {
-    const Entry entry{.payload = Call{setting}};
+    const Entry entry{.payload = MethodCall{setting}};
     const auto back = parse_line(print_line(entry));
     ASSERT_TRUE(back) << back.error().text;
     EXPECT_EQ(*back, entry);

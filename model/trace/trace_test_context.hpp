@@ -29,7 +29,11 @@ inline std::vector<Entry> sample_entries() {
                   "Graceful"};
   return {
       {.payload = Header{.program = "xvm", .version = "0.1.0", .engine = "gds", .started = "now"}},
-      {.at_us = 1, .sequence = 1, .node = "n1", .method = Method::stop, .payload = Call{setting}},
+      {.at_us = 1,
+       .sequence = 1,
+       .node = "n1",
+       .method = Method::stop,
+       .payload = MethodCall{setting}},
       {.at_us = 2, .sequence = 2, .node = "n1", .domain = "web", .resource = "rs", .payload = step},
       {.at_us = 3, .sequence = 3, .payload = Note{Level::warning, "peer \"n2\" is silent\n"}},
       {.at_us = 4, .sequence = 4, .payload = Late{"destroy n2", CallOutcome::ok, "was queued"}},

@@ -314,7 +314,7 @@ void EntryWriter::step(const SteppedRun& s) {
     e.method = setting.method;
     sink_(e);
   };
-  if (begins(s.event)) write(trace::Call{s.before.context.setting});
+  if (begins(s.event)) write(trace::MethodCall{s.before.context.setting});
   write(trace::Step{s.event,
                     {s.actions.begin(), s.actions.end()},
                     trace::place_of(s.before),

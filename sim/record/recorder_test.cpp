@@ -286,7 +286,7 @@ TEST_F(RecordedRun, HoldsTheStepsThatTheTablesMake) {
   std::size_t steps = 0;
   for (const Entry& e : entries_) {
     const std::string key = e.node + (e.method == Method::probe ? "/probe" : "");
-    if (const auto* call = std::get_if<trace::Call>(&e.payload)) {
+    if (const auto* call = std::get_if<trace::MethodCall>(&e.payload)) {
       machines[key] = begin_method(call->setting);
     }
     const auto* step = std::get_if<trace::Step>(&e.payload);

@@ -48,7 +48,7 @@ inline std::vector<Entry> recorded_life(const Setting& setting, std::uint64_t se
   LifeRecorder recorder(setting.method);
   recorder.add(trace::Header{.program = "control_xvm"});
   recorder.entries.front().node = recorder.entries.front().domain = "";
-  recorder.add(trace::Call{setting});
+  recorder.add(trace::MethodCall{setting});
   Adversary adversary(setting, seed);
   Machine machine = begin_method(setting);
   Event event = Begin{};

@@ -146,7 +146,7 @@ class Retracing {
   void see(const Entry& entry, const trace::Header&) {
     if (entry.method) ++headers_[{entry.resource, *entry.method}];
   }
-  void see(const Entry& entry, const trace::Call& call) {
+  void see(const Entry& entry, const trace::MethodCall& call) {
     ++result_.calls;
     if (std::string fault = fault_of(call.setting); !fault.empty()) {
       return refuse(entry, "no executor begins a call so: " + fault);

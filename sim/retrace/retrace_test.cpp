@@ -123,12 +123,12 @@ TEST_F(TamperedTrace, ThatGoesOnAfterItsEndIsRefused) {
 }
 
 TEST_F(TamperedTrace, WithAnotherSettingIsRefused) {
-  std::get<trace::Call>(life_[1].payload).setting.method = Method::start;
+  std::get<trace::MethodCall>(life_[1].payload).setting.method = Method::start;
   EXPECT_THAT(said_of(text_of(life_)), AllOf(StartsWith("f:2: "), HasSubstr("setting.method")));
 }
 
 TEST_F(TamperedTrace, WhoseCallIsBegunOnNoNodeOfItsListIsRefused) {
-  std::get<trace::Call>(life_[1].payload).setting.self = NodeId{15};
+  std::get<trace::MethodCall>(life_[1].payload).setting.self = NodeId{15};
   EXPECT_THAT(said_of(text_of(life_)), HasSubstr("setting.self: node 15 is not in setting.nodes"));
 }
 

@@ -14,7 +14,7 @@
 
 namespace xvm::sim {
 
-struct Entry {
+struct Appointment {
   Choice choice{};
   std::int64_t due_us = 0;
 };
@@ -35,7 +35,7 @@ class AgendaList {
 
   template <class List, class Draw>
   void refresh(const List& now, Draw&& draw) {
-    std::array<Entry, Capacity>& next = buffers_[1 - current_];
+    std::array<Appointment, Capacity>& next = buffers_[1 - current_];
     std::size_t at = 0;  // both lists have the same order, so that the search hardly ever goes far
     for (std::size_t i = 0; i < now.size(); ++i) {
       next[i].choice = now[i];
@@ -53,8 +53,8 @@ class AgendaList {
   }
 
  private:
-  std::array<Entry, Capacity>& now_list() { return buffers_[current_]; }
-  const std::array<Entry, Capacity>& now_list() const { return buffers_[current_]; }
+  std::array<Appointment, Capacity>& now_list() { return buffers_[current_]; }
+  const std::array<Appointment, Capacity>& now_list() const { return buffers_[current_]; }
   std::size_t find(const Choice& c, std::size_t from) const {
     const std::uint64_t bits = c.bits();
     for (std::size_t i = from; i < size_; ++i) {
@@ -72,7 +72,7 @@ class AgendaList {
     }
   }
 
-  std::array<std::array<Entry, Capacity>, 2> buffers_{};
+  std::array<std::array<Appointment, Capacity>, 2> buffers_{};
   std::size_t current_ = 0;
   std::size_t size_ = 0;
   std::size_t first_ = 0;

@@ -116,13 +116,13 @@ class Column {
 
 const char* mark_of(const Happening& h) {
   switch (h.kind) {
-    case Kind::violation: return "!!";
-    case Kind::fault: return "*";
-    case Kind::repair: return "+";
-    case Kind::command: return ">";
-    case Kind::late: return "~";
-    case Kind::step:
-    case Kind::call: return h.is_key ? "=" : ".";
+    case Topic::violation: return "!!";
+    case Topic::fault: return "*";
+    case Topic::repair: return "+";
+    case Topic::command: return ">";
+    case Topic::late: return "~";
+    case Topic::step:
+    case Topic::call: return h.is_key ? "=" : ".";
     default: return h.is_key ? "-" : ".";
   }
 }

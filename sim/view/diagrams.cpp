@@ -79,10 +79,10 @@ class Events {
     write(e);
   }
   void add(const Happening& h, std::size_t i) {
-    if (!h.is_key || h.kind == Kind::step || h.kind == Kind::call) return;
+    if (!h.is_key || h.kind == Topic::step || h.kind == Topic::call) return;
     Out e = event("i", process(h.node), 0, h.at_us);
-    e["s"] = h.kind == Kind::violation ? "g" : "p";
-    e["name"] = h.kind == Kind::violation ? h.text : std::string(to_text(h.kind));
+    e["s"] = h.kind == Topic::violation ? "g" : "p";
+    e["name"] = h.kind == Topic::violation ? h.text : std::string(to_text(h.kind));
     e["cat"] = std::string(to_text(h.kind));
     e["args"]["text"] = h.text;
     e["args"]["domain"] = domain(h.domain);
@@ -141,7 +141,7 @@ class Sequence {
   std::vector<std::string> lines_of(std::size_t i) const {
     const Happening& h = t_.happenings[i];
     const trace::Entry& e = t_.entries[i];
-    if (std::holds_alternative<trace::Call>(e.payload)) return {call(h, e)};
+    if (std::holds_alternative<trace::MethodCall>(e.payload)) return {call(h, e)};
     if (const auto* step = std::get_if<trace::Step>(&e.payload)) return step_lines(h, e, *step);
     return {note(h)};
   }
@@ -159,13 +159,13 @@ class Sequence {
     return message(manager, "->>", actor(h.node), domain(h) + h.method);
   }
   std::string note(const Happening& h) const {
-    const bool broken = h.kind == Kind::violation;
+    const bool broken = h.kind == Topic::violation;
     const std::string place =
         broken && t_.nodes.size() > 1
             ? fmt::format("{},{}", actor(0), actor(static_cast<int>(t_.nodes.size()) - 1))
-        : h.node != nobody      ? actor(h.node)
-        : h.kind == Kind::claim ? store
-                                : manager;
+        : h.node != nobody       ? actor(h.node)
+        : h.kind == Topic::claim ? store
+                                 : manager;
     const std::string line =
         fmt::format("Note over {}: {:.3f} s {}{}", place, static_cast<double>(h.at_us) / 1e6,
                     plain(domain(h)), plain(h.text));
@@ -213,7 +213,7 @@ std::string mermaid_of(const Timeline& t, const Selection& selection, std::size_
   std::map<int, std::string> last_notes;  // by domain
   for (const std::size_t i : selected(t, story)) {
     const Happening& h = t.happenings[i];
-    const bool is_note = h.kind != Kind::call && h.kind != Kind::step;
+    const bool is_note = h.kind != Topic::call && h.kind != Topic::step;
     if (is_note && std::exchange(last_notes[h.domain], h.text) == h.text) continue;
     for (std::string& line : sequence.lines_of(i)) lines.push_back(std::move(line));
   }

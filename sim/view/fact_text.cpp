@@ -122,34 +122,34 @@ std::string cluster_text(const Fact& fact) {
 }
 
 struct Told {
-  Kind kind;
+  Topic kind;
   std::function<std::string(const Fact&)> text;
 };
 
 const std::map<std::string, Told>& known() {
   static const std::map<std::string, Told> table{
-      {"cluster", {Kind::run, cluster_text}},
+      {"cluster", {Topic::run, cluster_text}},
       {"run-over",
-       {Kind::run, [](const Fact& f) { return "the run is over: " + field_of(f, "result"); }}},
-      {"host", {Kind::host, state_text}},
-      {"daemon", {Kind::host, state_text}},
-      {"member", {Kind::host, member_text}},
-      {"network", {Kind::host, network_text}},
-      {"admin", {Kind::host, [](const Fact& f) { return "ADMIN " + field_of(f, "state"); }}},
-      {"domain", {Kind::copy, domain_text}},
-      {"group", {Kind::group, group_text}},
-      {"method", {Kind::method, method_text}},
-      {"claim", {Kind::claim, claim_text}},
-      {"export", {Kind::claim, export_text}},
-      {"migration", {Kind::migration, migration_text}},
-      {"fault", {Kind::fault, cause_text}},
-      {"fencing", {Kind::fault, cause_text}},
-      {"command", {Kind::command, cause_text}},
-      {"by-hand", {Kind::command, cause_text}},
-      {"repair", {Kind::repair, cause_text}},
-      {"late-call", {Kind::late, cause_text}},
+       {Topic::run, [](const Fact& f) { return "the run is over: " + field_of(f, "result"); }}},
+      {"host", {Topic::host, state_text}},
+      {"daemon", {Topic::host, state_text}},
+      {"member", {Topic::host, member_text}},
+      {"network", {Topic::host, network_text}},
+      {"admin", {Topic::host, [](const Fact& f) { return "ADMIN " + field_of(f, "state"); }}},
+      {"domain", {Topic::copy, domain_text}},
+      {"group", {Topic::group, group_text}},
+      {"method", {Topic::method, method_text}},
+      {"claim", {Topic::claim, claim_text}},
+      {"export", {Topic::claim, export_text}},
+      {"migration", {Topic::migration, migration_text}},
+      {"fault", {Topic::fault, cause_text}},
+      {"fencing", {Topic::fault, cause_text}},
+      {"command", {Topic::command, cause_text}},
+      {"by-hand", {Topic::command, cause_text}},
+      {"repair", {Topic::repair, cause_text}},
+      {"late-call", {Topic::late, cause_text}},
       {"violation",
-       {Kind::violation,
+       {Topic::violation,
         [](const Fact& f) { return "invariant broken: " + field_of(f, "invariant"); }}},
   };
   return table;
@@ -162,9 +162,9 @@ std::string field_of(const Fact& fact, const std::string& name) {
   return found == fact.fields.end() ? "" : found->second;
 }
 
-Kind kind_of(const Fact& fact) {
+Topic kind_of(const Fact& fact) {
   const auto found = known().find(fact.name);
-  return found == known().end() ? Kind::note : found->second.kind;
+  return found == known().end() ? Topic::note : found->second.kind;
 }
 
 std::string text_of(const Fact& fact) {

@@ -34,7 +34,7 @@ class HostWords {
 };
 
 std::string field_of(const trace::Fact& fact, const std::string& name);  // empty: it has none
-Kind kind_of(const trace::Fact& fact);
+Topic kind_of(const trace::Fact& fact);
 std::string text_of(const trace::Fact& fact);
 // "claim 4: moving from n1 to n2"
 std::string claim_text(const trace::Fact& claim);

@@ -129,7 +129,7 @@ class Builder {
   // --- what methods wrote ------------------------------------------------------------------------
 
   void tell(const Entry&, const trace::Header& header, Happening& h) {
-    h.kind = Kind::run;
+    h.kind = Topic::run;
     h.text = fmt::format("{} {}, engine {}", header.program, header.version, header.engine);
     Origin& o = t_.origin;
     if (!o.program.empty()) return;
@@ -139,8 +139,8 @@ class Builder {
     o.started = header.started;
   }
 
-  void tell(const Entry& e, const trace::Call& call, Happening& h) {
-    h.kind = Kind::call;
+  void tell(const Entry& e, const trace::MethodCall& call, Happening& h) {
+    h.kind = Topic::call;
     h.is_key = call.setting.method != Method::probe;
     h.method = std::string(to_text(call.setting.method));
     h.text = fmt::format("{} begins", h.method);
@@ -150,7 +150,7 @@ class Builder {
   }
 
   void tell(const Entry& e, const trace::Step& step, Happening& h) {
-    h.kind = Kind::step;
+    h.kind = Topic::step;
     std::string follows;
     for (const Action& action : step.actions) {
       follows += fmt::format("{}{}", follows.empty() ? "" : ", ", trace::text_of(action, names(e)));
@@ -233,16 +233,16 @@ class Builder {
   void tell(const Entry&, const trace::Fact& fact, Happening& h) {
     h.kind = kind_of(fact);
     h.text = text_of(fact);
-    h.is_key = h.at_us > 0 && h.kind != Kind::run;
+    h.is_key = h.at_us > 0 && h.kind != Topic::run;
     switch (h.kind) {
-      case Kind::run: return tell_run(fact, h);
-      case Kind::host: return tell_host(fact, h);
-      case Kind::copy: return tell_copy(fact, h);
-      case Kind::group: return tell_group(fact, h);
-      case Kind::method: return tell_method(fact, h);
-      case Kind::claim: return tell_claim(fact, h);
-      case Kind::migration: return tell_migration(fact, h);
-      case Kind::violation: return tell_violation(h);
+      case Topic::run: return tell_run(fact, h);
+      case Topic::host: return tell_host(fact, h);
+      case Topic::copy: return tell_copy(fact, h);
+      case Topic::group: return tell_group(fact, h);
+      case Topic::method: return tell_method(fact, h);
+      case Topic::claim: return tell_claim(fact, h);
+      case Topic::migration: return tell_migration(fact, h);
+      case Topic::violation: return tell_violation(h);
       default: return;
     }
   }
@@ -323,12 +323,12 @@ class Builder {
   // --------------------------------------------------------------------------------------
 
   void tell(const Entry&, const trace::Note& note, Happening& h) {
-    h.kind = Kind::note;
+    h.kind = Topic::note;
     h.is_key = note.level >= trace::Level::warning;
     h.text = note.text;
   }
   void tell(const Entry&, const trace::Late& late, Happening& h) {
-    h.kind = Kind::late;
+    h.kind = Topic::late;
     h.is_key = true;
     h.text = fmt::format("late: {}: {} {}", late.call, to_text(late.outcome), late.text);
   }

@@ -37,7 +37,7 @@ struct Bar {
   std::size_t last = 0;
 };
 
-enum class Kind : std::uint8_t {
+enum class Topic : std::uint8_t {
   run,
   call,
   step,
@@ -59,7 +59,7 @@ struct Happening {
   std::uint64_t at_us = 0;  // since the trace began
   int node = nobody;
   int domain = nobody;
-  Kind kind = Kind::note;
+  Topic kind = Topic::note;
   bool is_key = false;  // part of the story; the others are questions, answers and routine
   std::string method;
   std::string text;

@@ -45,7 +45,8 @@ class ATrace : public testing::Test {
           {"memory", "1.1"}});
   }
   void call(Method method) {
-    add("n1", "web", trace::Call{{.method = method, .self = NodeId{0}, .nodes = NodeSet::first(2)}})
+    add("n1", "web",
+        trace::MethodCall{{.method = method, .self = NodeId{0}, .nodes = NodeSet::first(2)}})
         .method = method;
   }
   void step(Method method, Event event, std::vector<Action> actions, const char* before,

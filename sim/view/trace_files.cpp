@@ -59,7 +59,7 @@ void Cast::note(const trace::Entry& e) {
     for (const std::string& name : all_) nodes_.add(name);
     for (const std::string& name : words_of(*fact, "domains")) domains_.add(name);
   }
-  const auto* call = std::get_if<trace::Call>(&e.payload);
+  const auto* call = std::get_if<trace::MethodCall>(&e.payload);
   if (call == nullptr || !all_.empty()) return;
   trace::NodeNames& names = positions_[e.resource];
   const auto room = static_cast<std::size_t>(std::bit_width(call->setting.nodes.bits()));

@@ -154,7 +154,7 @@ struct FaultLister {
       if (can_presume_dead(w, node_at(n))) push(kind, Choice::no_domain, node_at(n));
     }
   }
-  void on_tempers() const {
+  void on_behaviours() const {
     using fakes::Behaviour;
     for (unsigned d = 0; d < w.domain_count; ++d) {
       for (unsigned n = 0; n < w.node_count; ++n) {
@@ -248,7 +248,7 @@ struct FaultLister {
       case Fault::admin_stale: return on_hosts(Kind::admin_stale, false);
       case Fault::admin_torn: return on_claims();
       case Fault::admin_emptied: return push(Kind::admin_emptied, Choice::no_domain, NodeId::none);
-      case Fault::guest_temper: return on_tempers();
+      case Fault::guest_temper: return on_behaviours();
       case Fault::guest_io_error: return on_guests(fakes::Ask::guest_io_error);
       case Fault::plugin: return on_plugins();
       case Fault::hand_abort: return by_hand({fakes::Ask::abort_job});
