@@ -3,7 +3,7 @@
 // of the design and no failed migration is left out.
 #include "ci/scenarios/catalogue.hpp"
 #include "ci/scenarios/spoiling_test_context.hpp"
-#include "sim/replay/perform.hpp"
+#include "sim/replay/player.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,17 +2,6 @@
 #   xvm_room(model SOURCES a.cpp b.cpp LINKS fmt::fmt)       -> library xvm_model
 #   xvm_test(model_claim_test SOURCES claim_test.cpp LINKS xvm_model)
 
-# Headers of the language and of the test framework take most of the time of most files: compiled
-# once.
-file(WRITE ${CMAKE_BINARY_DIR}/headers.cpp "")
-add_library(xvm_headers OBJECT ${CMAKE_BINARY_DIR}/headers.cpp)
-target_link_libraries(xvm_headers PUBLIC xvm_build)
-set(xvm_often_included
-  <algorithm> <array> <chrono> <cstdint> <filesystem> <fstream> <functional> <future> <map>
-  <memory> <mutex> <optional> <set> <span> <sstream> <string> <string_view> <thread>
-  <variant> <vector> <fmt/format.h>)
-target_precompile_headers(xvm_headers PRIVATE ${xvm_often_included})
-
 add_library(xvm_test_build INTERFACE)
 target_link_libraries(xvm_test_build INTERFACE xvm_build GTest::gtest GTest::gmock)
 if(NOT XVM_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
@@ -20,10 +9,32 @@ if(NOT XVM_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
   # optimised, what asks it need not be.
   target_compile_options(xvm_test_build INTERFACE -g0 -O1)
 endif()
-add_library(xvm_test_headers OBJECT ${CMAKE_BINARY_DIR}/headers.cpp)
-target_link_libraries(xvm_test_headers PUBLIC xvm_test_build)
-target_precompile_headers(xvm_test_headers PRIVATE
-  ${xvm_often_included} <gmock/gmock.h> <gtest/gtest.h>)
+
+# Headers of the language and of the test framework take most of the time of most files: compiled
+# once. The sanitizers' build inlines nothing, so there their functions are a library as well.
+function(xvm_precompile name flags)
+  set(source ${CMAKE_BINARY_DIR}/${name}.cpp)
+  file(CONFIGURE OUTPUT ${source} CONTENT "")
+  if(XVM_SANITIZE)
+    add_library(${name} SHARED ${source})
+    target_compile_options(${name} PRIVATE -fpch-codegen)
+    set_source_files_properties(${source} PROPERTIES
+      COMPILE_OPTIONS "-Xclang;-building-pch-with-obj")
+    # Among them are some that nobody calls, and whose callees nobody has.
+    target_link_options(${name} INTERFACE LINKER:--allow-shlib-undefined)
+  else()
+    add_library(${name} STATIC ${source})
+  endif()
+  # Compiled as its users are; the test framework is an archive, and theirs to link.
+  target_link_libraries(${name} PRIVATE xvm_build INTERFACE ${flags})
+  target_compile_options(${name} PRIVATE $<TARGET_PROPERTY:${flags},INTERFACE_COMPILE_OPTIONS>)
+  target_compile_definitions(${name} PRIVATE
+    $<TARGET_PROPERTY:${flags},INTERFACE_COMPILE_DEFINITIONS>)
+  list(TRANSFORM ARGN PREPEND ${PROJECT_SOURCE_DIR}/cmake/)
+  target_precompile_headers(${name} PRIVATE ${ARGN})
+endfunction()
+xvm_precompile(xvm_headers xvm_build precompiled.hpp.in)
+xvm_precompile(xvm_test_headers xvm_test_build precompiled.hpp.in precompiled_tests.hpp.in)
 
 # Several files of a room are compiled as one (CMAKE_UNITY_BUILD), so names in their anonymous
 # namespaces differ. Only the files of xvm_schedule stay apart: other programs have them as well.
@@ -38,7 +49,7 @@ list(JOIN xvm_waits | xvm_waits)
 # Under the sanitizers little is optimised, for that takes longest; but these enumerate, search and
 # simulate, which takes them four to eight times as long then.
 set(xvm_computes xvm_model xvm_tables xvm_model_adversary xvm_fakes xvm_fakes_rgm xvm_sim_timed
-  xvm_sim_replay model_decisions_test)
+  model_decisions_test)
 function(xvm_compile name)
   if(name MATCHES "^xvm_schedule")
     set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
@@ -63,7 +74,7 @@ endif()
 function(xvm_room name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
   add_library(xvm_${name} ${xvm_kind_of_room} ${ARG_SOURCES})
-  target_link_libraries(xvm_${name} PUBLIC xvm_build ${ARG_LINKS})
+  target_link_libraries(xvm_${name} PUBLIC xvm_headers ${ARG_LINKS})
   target_precompile_headers(xvm_${name} REUSE_FROM xvm_headers)
   xvm_compile(xvm_${name})
 endfunction()
@@ -82,16 +93,21 @@ function(xvm_run_as_a_whole name)
   endforeach()
 endfunction()
 
-# OPTIMISED: it searches further, counts allocations or runs on real nodes in the optimised build,
-# so ci/test runs it there too. All other tests run once in ci/test: under the sanitizers.
-function(xvm_test name)
-  cmake_parse_arguments(ARG "OPTIMISED" "" "SOURCES;LINKS" ${ARGN})
+function(xvm_test_program name)
+  cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE xvm_test_build ${ARG_LINKS} GTest::gtest_main)
+  target_link_libraries(${name} PRIVATE xvm_test_headers ${ARG_LINKS} GTest::gtest_main)
   target_precompile_headers(${name} REUSE_FROM xvm_test_headers)
   set_target_properties(${name} PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   xvm_compile(${name})
+endfunction()
+
+# OPTIMISED: it searches further, counts allocations or runs on real nodes in the optimised build,
+# so ci/test runs it there too. All other tests run once in ci/test: under the sanitizers.
+function(xvm_test name)
+  cmake_parse_arguments(ARG "OPTIMISED" "" "SOURCES;LINKS" ${ARGN})
+  xvm_test_program(${name} SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS})
   if(XVM_WHOLE_TEST_PROGRAMS)
     xvm_run_as_a_whole(${name})
   elseif(XVM_UNIT_TESTS OR ARG_OPTIMISED)
@@ -109,10 +125,17 @@ function(xvm_real_node_tests)
     SKIP_RETURN_CODE 3 TIMEOUT ${ARG_TIMEOUT_S} RESOURCE_LOCK real-nodes PROCESSORS 2 COST 1000)
 endfunction()
 
+# A test program that a script runs on real nodes. The sanitizers' build has none of those.
+function(xvm_node_test_program name)
+  cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
+  xvm_test_program(${name} SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS})
+  set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL ${XVM_SANITIZE})
+endfunction()
+
 function(xvm_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE xvm_build ${ARG_LINKS})
+  target_link_libraries(${name} PRIVATE xvm_headers ${ARG_LINKS})
   target_precompile_headers(${name} REUSE_FROM xvm_headers)
   xvm_compile(${name})
 endfunction()

@@ -25,7 +25,6 @@ xvm_room(model
     methods/reconcile_judgement.cpp
     methods/start_judgement.cpp
     methods/time_plan.cpp
-    methods/stop_intent.cpp
     methods/stop_judgement.cpp
     machine/runner.cpp
     machine/step.cpp
@@ -44,12 +43,12 @@ target_compile_options(xvm_tables PRIVATE -g0)
 target_compile_options(xvm_model_catalogue PRIVATE -g0)
 set_target_properties(xvm_model_catalogue PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
-xvm_room(model_samples SOURCES machine/samples.cpp LINKS xvm_model)
+xvm_room(model_samples SOURCES machine/samples_test_context.cpp LINKS xvm_model)
 
 xvm_test(model_tables_test
   SOURCES
     tables/catalogue_test.cpp
-    tables/enumeration.cpp
+    tables/enumeration_test_context.cpp
     tables/enumeration_test.cpp
   LINKS xvm_model_catalogue xvm_model_samples)
 
@@ -57,8 +56,6 @@ include(machine/tests.cmake)
 include(invariants/invariants.cmake)
 include(methods/tests.cmake)
 
-add_subdirectory(diagrams)
-add_subdirectory(json)
 add_subdirectory(records)
 add_subdirectory(text)
 add_subdirectory(trace)

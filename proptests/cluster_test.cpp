@@ -1,8 +1,8 @@
 // Whatever administrators do and whatever breaks, in any order: the invariants hold after every
 // step, and once all is repaired every domain executes on exactly one node.
-#include "proptests/property.hpp"
-#include "proptests/schedule/schedule.hpp"
-#include "sim/program/world_text.hpp"
+#include "proptests/property_test_context.hpp"
+#include "proptests/schedule/schedule_test_context.hpp"
+#include "sim/program/simulator.hpp"
 
 namespace xvm {
 namespace {

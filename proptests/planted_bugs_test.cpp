@@ -1,9 +1,9 @@
 // The properties of cluster_test.cpp can fail: their schedules bring out the planted bugs that
 // sim/flaws/planted_bugs.cpp says they find.
-#include "proptests/schedule/schedule.hpp"
+#include "proptests/schedule/schedule_test_context.hpp"
 
 #include "sim/flaws/planted_bugs.hpp"
-#include "sim/program/world_text.hpp"
+#include "sim/program/simulator.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,9 @@
 // Records of every kind with drawn contents: text and back, and torn anywhere. One example of each,
 // key by key, is model/records/every_record_test.cpp's business.
-#include "proptests/property.hpp"
+#include "proptests/property_test_context.hpp"
 
 #include "model/records/claim_record.hpp"
-#include "model/records/definition_record.hpp"
-#include "model/records/local_state.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <optional>
 
@@ -168,7 +167,7 @@ TYPED_TEST(AnyRecord, TornAnywhereIsRefused) {
   }));
 }
 
-// What was left behind by an earlier owner steers nothing (model/records/definition_record.hpp).
+// What was left behind by an earlier owner steers nothing (model/records/resource_records.hpp).
 TEST(AHint, CountsForTheEpochThatItWasWrittenForAndNoOther) {
   EXPECT_TRUE(holds(5'000, [] {
     Dice dice(*any_seed());

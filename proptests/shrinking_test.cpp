@@ -1,9 +1,9 @@
 // Whatever makes a list or a scenario fail: what shrinking leaves still fails, needs every item
 // that is left, and is part of what there was.
-#include "proptests/any_scenario.hpp"
-#include "proptests/property.hpp"
+#include "proptests/any_scenario_test_context.hpp"
+#include "proptests/property_test_context.hpp"
 
-#include "sim/shrink/shrink.hpp"
+#include "sim/replay/shrink.hpp"
 
 #include <set>
 

@@ -1,22 +1,18 @@
-#include "agent/administration/by_hand.hpp"
+#include "agent/administration/orders.hpp"
 
 #include "agent/administration/host_service.hpp"
 #include "agent/administration/situation.hpp"
 #include "agent/administration/survey.hpp"
-#include "agent/config/config_file.hpp"
+#include "agent/config/config.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/find_domain.hpp"
-#include "agent/control/method_budget.hpp"
 #include "agent/control/method_call.hpp"
-#include "agent/control/method_lock.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/control/shared_definition.hpp"
-#include "agent/driver/definitions.hpp"
-#include "agent/gds/cluster_commands.hpp"
+#include "agent/driver/production_jobs.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
-#include "agent/toolstack/domain0_hypervisor.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>
 

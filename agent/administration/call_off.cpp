@@ -1,15 +1,14 @@
-#include "agent/administration/call_off.hpp"
+#include "agent/administration/orders.hpp"
 
-#include "agent/administration/leave_plan.hpp"
+#include "agent/administration/survey.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/find_domain.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/driver/definitions.hpp"
-#include "agent/gds/cluster_commands.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/gds/gds_facts.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
-#include "agent/toolstack/domain0_hypervisor.hpp"
-#include "model/records/definition_record.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "agent/administration/call_off.hpp"
+#include "agent/administration/orders.hpp"
 
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/real_folder_test_context.hpp"

@@ -1,12 +1,10 @@
-#include "agent/administration/cluster_sight.hpp"
+#include "agent/administration/situation.hpp"
 
-#include "agent/config/config_file.hpp"
-#include "agent/config/value_checks.hpp"
+#include "agent/config/config.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
 

@@ -1,4 +1,4 @@
-#include "agent/administration/cluster_sight.hpp"
+#include "agent/administration/situation.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

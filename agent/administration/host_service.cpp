@@ -1,12 +1,10 @@
 #include "agent/administration/host_service.hpp"
 
-#include "agent/administration/by_hand.hpp"
-#include "agent/administration/cluster_sight.hpp"
+#include "agent/administration/orders.hpp"
 #include "agent/administration/situation.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/pacemaker/guest_nodes.hpp"
-#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/guest_program.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/process/command_run.hpp"
 

@@ -112,7 +112,7 @@ struct KnownGuest {
   std::string node{};                    // this node, as the cluster calls it
   std::optional<Reason> failed_start{};  // why the last start here failed; none: it went well
   bool was_found = false;                // it runs here, and no start or move of ours brought it
-  bool is_held = false;  // here, because no other node could boot it (pacemaker/held_guest.hpp)
+  bool is_held = false;  // here, because no other node could boot it (pacemaker/pacemaker.hpp)
 };
 
 enum class ErrandKind : std::uint8_t {

@@ -1,6 +1,6 @@
 #include "agent/administration/host_service.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/guest_program.hpp"
 #include "agent/process/command_folder_test_context.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 #include "model/records/record_text.hpp"

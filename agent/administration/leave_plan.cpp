@@ -1,4 +1,4 @@
-#include "agent/administration/leave_plan.hpp"
+#include "agent/administration/survey.hpp"
 
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -56,9 +56,9 @@ std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
 }
 
 // `change` says why it cannot be made; empty: it was.
-using Change = std::function<std::string(pugi::xml_document&)>;
+using CibEdit = std::function<std::string(pugi::xml_document&)>;
 
-Foresight foresee(const Change& change, const HostPrograms& programs) {
+Foresight foresee(const CibEdit& change, const HostPrograms& programs) {
   const CommandRun present = run_command({.program = programs.cibadmin,
                                           .words = {"--query"},
                                           .environment = own_environment(),

@@ -1,4 +1,4 @@
-#include "agent/administration/leave_plan.hpp"
+#include "agent/administration/survey.hpp"
 #include "model/vocabulary/observation_test_context.hpp"
 
 #include <gmock/gmock.h>

@@ -1,13 +1,13 @@
-#include "agent/administration/live_pacemaker.hpp"
+#include "agent/administration/orders.hpp"
 
 #include "agent/config/config.hpp"
-#include "agent/control/method_budget.hpp"
-#include "agent/pacemaker/agent_call.hpp"
-#include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/control/method_limits.hpp"
+#include "agent/pacemaker/guest_program.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/toolstack/domain0_hypervisor.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>
 #include <pthread.h>

@@ -1,5 +1,5 @@
 // The commands of the Pacemaker that is installed, on a configuration in a file.
-#include "agent/administration/live_pacemaker.hpp"
+#include "agent/administration/orders.hpp"
 
 #include "agent/process/command_folder_test_context.hpp"
 

@@ -1,6 +1,5 @@
-#include "agent/administration/metrics.hpp"
+#include "agent/administration/situation.hpp"
 
-#include "agent/administration/situation_text.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/foreign_text.hpp"
 

@@ -1,4 +1,4 @@
-#include "agent/administration/metrics.hpp"
+#include "agent/administration/situation.hpp"
 
 #include "agent/process/command_folder_test_context.hpp"
 

@@ -1,7 +1,7 @@
 #include "agent/administration/orders.hpp"
 
-#include "agent/administration/cluster_sight.hpp"
-#include "agent/config/config_file.hpp"
+#include "agent/administration/situation.hpp"
+#include "agent/config/config.hpp"
 #include "model/text/command_line.hpp"
 
 #include <algorithm>

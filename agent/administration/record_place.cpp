@@ -1,12 +1,12 @@
-#include "agent/administration/record_place.hpp"
+#include "agent/administration/orders.hpp"
 
-#include "agent/config/value_checks.hpp"
-#include "agent/control/method_lock.hpp"
+#include "agent/config/config.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/driver/definition_copies.hpp"
+#include "agent/driver/production_jobs.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
-#include "agent/toolstack/domain0_hypervisor.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/records/claim_record.hpp"
 
 #include <fmt/format.h>

@@ -1,10 +1,8 @@
-#include "agent/administration/situation_text.hpp"
-
 #include "agent/administration/situation.hpp"
+
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/text/foreign_text.hpp"
-#include "model/trace/reader.hpp"
-#include "model/trace/step_text.hpp"
+#include "model/trace/trace.hpp"
 
 #include <fmt/format.h>
 #include <time.h>

@@ -1,4 +1,4 @@
-#include "agent/administration/situation_text.hpp"
+#include "agent/administration/situation.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

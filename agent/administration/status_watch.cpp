@@ -1,4 +1,4 @@
-#include "agent/administration/status_watch.hpp"
+#include "agent/administration/orders.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>

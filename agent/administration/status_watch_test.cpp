@@ -1,4 +1,4 @@
-#include "agent/administration/status_watch.hpp"
+#include "agent/administration/orders.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "agent/administration/switch_over.hpp"
+#include "agent/administration/orders.hpp"
 
 #include "agent/control/last_decision.hpp"
 #include "agent/store/real_folder_test_context.hpp"

@@ -1,7 +1,6 @@
-#include "agent/administration/take_over.hpp"
+#include "agent/administration/orders.hpp"
 
-#include "agent/administration/by_hand.hpp"
-#include "agent/pacemaker/first_looks.hpp"
+#include "agent/pacemaker/take_over_plan.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
 // The whole way of a take-over on a cluster in memory, which fails or dies at each of its calls.
-#include "agent/administration/take_over.hpp"
+#include "agent/administration/orders.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,29 +1,21 @@
 // xvm: what an administrator sees and does beside the cluster's own commands.
 //   xvm status
 //   xvm explain web-rs
-#include "agent/administration/by_hand.hpp"
-#include "agent/administration/call_off.hpp"
-#include "agent/administration/cluster_sight.hpp"
 #include "agent/administration/host_service.hpp"
-#include "agent/administration/leave_plan.hpp"
-#include "agent/administration/live_pacemaker.hpp"
-#include "agent/administration/metrics.hpp"
 #include "agent/administration/orders.hpp"
-#include "agent/administration/record_place.hpp"
-#include "agent/administration/situation_text.hpp"
-#include "agent/administration/status_watch.hpp"
+#include "agent/administration/situation.hpp"
 #include "agent/administration/survey.hpp"
-#include "agent/config/value_checks.hpp"
+#include "agent/config/config.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/program.hpp"
-#include "agent/driver/definitions.hpp"
-#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/control/method_call.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"
-#include "model/json/codec.hpp"
 #include "model/text/command_line.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/json.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -12,11 +12,5 @@ xvm_test(agent_config_test
     value_checks_test.cpp
   LINKS xvm_agent_config)
 
-# clang++ -DXVM_FUZZ=ON; run: bin/agent_config_fuzz -max_total_time=60
-if(XVM_FUZZ)
-  add_executable(agent_config_fuzz config_fuzz.cpp config.cpp config_file.cpp value_checks.cpp)
-  target_compile_options(agent_config_fuzz PRIVATE -fsanitize=fuzzer,address,undefined
-    -fno-sanitize-recover=all)
-  target_link_options(agent_config_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
-  target_link_libraries(agent_config_fuzz PRIVATE xvm_build fmt::fmt)
-endif()
+xvm_fuzzed(xvm_agent_config)
+xvm_fuzzer(config SECONDS 2 SOURCES config_fuzz.cpp LINKS xvm_agent_config)

@@ -1,8 +1,5 @@
 #include "agent/config/config.hpp"
 
-#include "agent/config/config_file.hpp"
-#include "agent/config/value_checks.hpp"
-
 #include <fmt/format.h>
 
 namespace xvm::agent {

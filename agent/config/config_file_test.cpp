@@ -1,4 +1,3 @@
-#include "agent/config/config_file.hpp"
 #include "agent/config/config.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,4 @@
-#include "agent/config/value_checks.hpp"
-
-#include "agent/config/config_file.hpp"
+#include "agent/config/config.hpp"
 
 #include <fmt/format.h>
 

@@ -5,13 +5,10 @@ xvm_room(agent_control
     guest_health.cpp
     inspection_jobs.cpp
     last_decision.cpp
-    method_budget.cpp
+    method_limits.cpp
     method_call.cpp
-    method_lock.cpp
     options.cpp
-    program.cpp
     resource_setup.cpp
-    shared_definition.cpp
     start_conditions.cpp
     waiting_probe.cpp
   LINKS xvm_agent_driver xvm_agent_gds xvm_agent_inspection xvm_agent_log xvm_agent_process
@@ -54,10 +51,7 @@ target_compile_definitions(agent_manual_pages_test PRIVATE XVM_SOURCE_DIR="${PRO
   CONTROL_XVM="$<TARGET_FILE:control_xvm>" PPKSSH="$<TARGET_FILE:ppkssh>" XVM="$<TARGET_FILE:xvm>")
 add_dependencies(agent_manual_pages_test control_xvm ppkssh xvm)
 
-add_executable(agent_plugin_probe_test plugin_probe_test.cpp)
-target_link_libraries(agent_plugin_probe_test PRIVATE xvm_real_sshd GTest::gmock GTest::gtest_main)
-set_target_properties(agent_plugin_probe_test PROPERTIES
-  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+xvm_test_program(agent_plugin_probe_test SOURCES plugin_probe_test.cpp LINKS xvm_real_sshd)
 target_compile_definitions(agent_plugin_probe_test PRIVATE
   CONTROL_XVM="$<TARGET_FILE:control_xvm>" PPKSSH="$<TARGET_FILE:ppkssh>")
 add_dependencies(agent_plugin_probe_test control_xvm ppkssh)

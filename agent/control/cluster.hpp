@@ -6,12 +6,12 @@
 //   tools.facts = cluster->facts(prepared, say, 10'000);
 #pragma once
 
-#include "agent/control/method_budget.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/control/options.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/driver/job.hpp"
-#include "agent/gds/resource_status.hpp"
-#include "model/text/checked.hpp"
+#include "agent/driver/driver.hpp"
+#include "agent/gds/gds_facts.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <functional>
 #include <memory>

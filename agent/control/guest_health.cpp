@@ -1,7 +1,6 @@
 #include "agent/control/guest_health.hpp"
 
-#include "agent/control/method_budget.hpp"
-#include "agent/control/method_lock.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"

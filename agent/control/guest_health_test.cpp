@@ -1,5 +1,5 @@
 #include "agent/control/guest_health.hpp"
-#include "agent/control/method_lock.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/driver/jobs_test_context.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "model/vocabulary/observation_test_context.hpp"

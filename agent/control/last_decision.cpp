@@ -1,11 +1,10 @@
 #include "agent/control/last_decision.hpp"
 
-#include "agent/config/config_file.hpp"
-#include "agent/control/method_budget.hpp"
-#include "agent/driver/definitions.hpp"
+#include "agent/config/config.hpp"
+#include "agent/control/method_limits.hpp"
+#include "agent/driver/production_jobs.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/store/definition_files.hpp"
-#include "agent/toolstack/domain0_hypervisor.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/records/record_text.hpp"
 
 #include <fcntl.h>

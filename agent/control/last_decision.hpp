@@ -11,12 +11,12 @@
 // file: the record says since when the guest is well, the file's time when that was last seen.
 #pragma once
 
-#include "agent/control/method_budget.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/control/options.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/log/method_recorder.hpp"
-#include "model/machine/action.hpp"
-#include "model/records/local_state.hpp"
+#include "agent/driver/method_recorder.hpp"
+#include "model/machine/context.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <cstdint>
 #include <optional>

@@ -1,6 +1,6 @@
 #include "agent/control/last_decision.hpp"
-#include "agent/config/config_file.hpp"
-#include "agent/log/method_recorder.hpp"
+#include "agent/config/config.hpp"
+#include "agent/driver/method_recorder.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 
 #include <fcntl.h>

@@ -1,4 +1,4 @@
-#include "agent/control/method_budget.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/gds/fake_cluster_test_context.hpp"
 
 #include <gtest/gtest.h>

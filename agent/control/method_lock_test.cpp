@@ -1,4 +1,4 @@
-#include "agent/control/method_lock.hpp"
+#include "agent/control/method_limits.hpp"
 
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/store/real_folder_test_context.hpp"

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "agent/driver/job.hpp"
-#include "model/text/checked.hpp"
+#include "agent/driver/driver.hpp"
+#include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <cstdint>
@@ -34,7 +34,7 @@ struct Options {
   std::string node;                   // this node's name in NODELIST; empty: the host name
   std::vector<std::string> joined{};  // nodes that NODELIST does not have yet
   std::string trace;                  // NDJSON file; empty: in the state folder, when debug is on
-  std::optional<std::int64_t> start_timeout_s;  // none: the cluster is asked (method_budget.hpp)
+  std::optional<std::int64_t> start_timeout_s;  // none: the cluster is asked (method_limits.hpp)
   std::optional<std::int64_t> stop_timeout_s;   // none: the same
   std::int64_t probe_timeout_s = 30;
   bool through_sunw_gds = false;  // R11: only 80 % of Stop_timeout are ours, whatever the type

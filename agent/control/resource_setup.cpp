@@ -1,17 +1,16 @@
 #include "agent/control/resource_setup.hpp"
 
-#include "agent/config/config_file.hpp"
+#include "agent/config/config.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/find_domain.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/control/method_budget.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/gds/gds_facts.hpp"
-#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/toolstack/toolstack_command.hpp"
 #include "model/records/claim_record.hpp"
-#include "model/records/local_state.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

@@ -1,10 +1,9 @@
 #include "agent/control/resource_setup.hpp"
-#include "agent/control/find_domain.hpp"
 #include "agent/control/start_conditions.hpp"
-#include "agent/driver/definitions.hpp"
 #include "agent/driver/jobs_test_context.hpp"
-#include "agent/store/definition_files.hpp"
-#include "model/records/definition_record.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/store/atomic_file.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <chrono>
 #include <future>

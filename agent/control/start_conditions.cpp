@@ -1,17 +1,15 @@
 #include "agent/control/start_conditions.hpp"
 
 #include "agent/control/cluster.hpp"
-#include "agent/control/find_domain.hpp"
-#include "agent/control/inspection_jobs.hpp"
-#include "agent/control/method_budget.hpp"
+#include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/driver/definitions.hpp"
+#include "agent/driver/production_jobs.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/local_folder.hpp"
-#include "model/methods/findings.hpp"
+#include "model/ports/inspection.hpp"
 #include "model/records/claim_record.hpp"
-#include "model/records/local_state.hpp"
 #include "model/records/record_text.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
-#include "agent/control/waiting_probe.hpp"
-#include "agent/driver/node_state.hpp"
+#include "agent/control/guest_health.hpp"
+#include "agent/driver/driver.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 
 #include <gmock/gmock.h>

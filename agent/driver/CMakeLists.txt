@@ -1,10 +1,8 @@
 xvm_room(agent_driver
   SOURCES
-    definition_copies.cpp
     definitions.cpp
     driver.cpp
     hypervisor_jobs.cpp migration_jobs.cpp
-    job.cpp
     node_state.cpp
     production_jobs.cpp
   LINKS xvm_model xvm_records xvm_agent_config xvm_agent_hypervisor
@@ -24,3 +22,14 @@ xvm_test(agent_jobs_test
     node_state_test.cpp
     production_jobs_test.cpp
   LINKS xvm_agent_driver)
+
+find_package(spdlog REQUIRED)
+xvm_room(agent_log
+  SOURCES method_recorder.cpp
+  LINKS xvm_step_text xvm_text fmt::fmt)
+# Compiled in: no other room sees it, and a node needs no library of it.
+target_link_libraries(xvm_agent_log PRIVATE spdlog::spdlog_header_only)
+
+xvm_test(agent_log_test
+  SOURCES method_recorder_test.cpp
+  LINKS xvm_agent_log)

@@ -1,4 +1,4 @@
-#include "agent/driver/definition_copies.hpp"
+#include "agent/driver/production_jobs.hpp"
 
 #include "agent/driver/jobs_test_context.hpp"
 

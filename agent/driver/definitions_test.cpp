@@ -1,5 +1,5 @@
 #include "agent/driver/jobs_test_context.hpp"
-#include "agent/store/definition_files.hpp"
+#include "agent/store/atomic_file.hpp"
 
 namespace xvm::agent {
 namespace {

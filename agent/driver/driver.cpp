@@ -240,4 +240,13 @@ bool Driver::run_out_first_timer(Clock::time_point now) {
   return first.has_value();
 }
 
+// --- job -----------------------------------------------------------------------------------------
+
+Facts StandaloneFacts::read() {
+  Facts facts;
+  facts.readable = resource_.nodes.size() == 1;
+  facts.members = resource_.node_set();
+  return facts;
+}
+
 }  // namespace xvm::agent

@@ -1,5 +1,4 @@
 // The hypervisor port's requests as calls of agent/hypervisor.
-#include "agent/driver/definitions.hpp"
 #include "agent/driver/production_jobs.hpp"
 
 #include <fmt/format.h>

@@ -5,7 +5,6 @@
 //   answer_of(Observe{n1});
 #pragma once
 
-#include "agent/driver/definitions.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/mock_hypervisor_test_context.hpp"
 #include "agent/store/real_folder_test_context.hpp"

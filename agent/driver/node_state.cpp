@@ -1,4 +1,4 @@
-#include "agent/driver/node_state.hpp"
+#include "agent/driver/driver.hpp"
 
 #include <time.h>
 

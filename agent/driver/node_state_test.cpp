@@ -1,4 +1,4 @@
-#include "agent/driver/node_state.hpp"
+#include "agent/driver/driver.hpp"
 
 #include "agent/store/real_folder_test_context.hpp"
 

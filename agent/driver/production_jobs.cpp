@@ -1,6 +1,5 @@
 #include "agent/driver/production_jobs.hpp"
 
-#include "agent/driver/definitions.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/admin_folder.hpp"
 

@@ -3,7 +3,6 @@ xvm_room(agent_gds
   SOURCES
     cluster_commands.cpp
     gds_facts.cpp
-    resource_status.cpp
   LINKS xvm_agent_process xvm_agent_store xvm_records xvm_text fmt::fmt Threads::Threads)
 
 xvm_test(agent_gds_test
@@ -13,3 +12,36 @@ xvm_test(agent_gds_test
     gds_facts_test.cpp
     resource_status_test.cpp
   LINKS xvm_agent_gds xvm_model)
+
+# The registration script of the 2008 design (section 9): the program xvm_register.
+xvm_room(agent_registration
+  SOURCES
+    cluster_registry.cpp
+    registration.cpp
+    registration_plan.cpp
+    wanted_registration.cpp
+  LINKS xvm_agent_config xvm_agent_control xvm_agent_gds xvm_agent_process xvm_command_line)
+xvm_program(xvm_register SOURCES xvm_register.cpp LINKS xvm_agent_registration)
+
+xvm_test(agent_registration_files_test
+  SOURCES config_template_test.cpp registration_file_test.cpp
+  LINKS xvm_agent_config xvm_fakes_gds_commands)
+target_compile_definitions(agent_registration_files_test
+                           PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+
+# The real program over the fake cluster.
+xvm_test(agent_registration_test OPTIMISED
+  SOURCES
+    ${PROJECT_SOURCE_DIR}/fakes/gds/cluster_test_context.cpp
+    manual_test.cpp
+    real_control_test.cpp
+    register_test.cpp
+    registration_test_context.cpp
+    repeat_test.cpp
+    trouble_test.cpp
+    wanted_registration_test.cpp
+  LINKS xvm_agent_registration xvm_fakes_gds_commands)
+target_compile_definitions(agent_registration_test
+                           PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
+                                   CONTROL_XVM="$<TARGET_FILE:control_xvm>")
+add_dependencies(agent_registration_test control_xvm xvm_register fake-cluster fake-rgm)

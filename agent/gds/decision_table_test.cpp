@@ -1,6 +1,6 @@
 // The stop decision table (facts: GDS, 7.3), from the commands' answers to the intent.
 #include "agent/gds/fake_cluster_test_context.hpp"
-#include "model/methods/stop_intent.hpp"
+#include "model/methods/stop_judgement.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,8 +1,7 @@
 #include "agent/gds/gds_facts.hpp"
 
-#include "agent/gds/resource_status.hpp"
 #include "agent/store/admin_folder.hpp"
-#include "model/records/definition_record.hpp"
+#include "model/records/resource_records.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>

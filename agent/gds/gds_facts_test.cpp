@@ -2,7 +2,7 @@
 #include "agent/gds/fake_cluster_test_context.hpp"
 #include "agent/process/command_folder_test_context.hpp"
 #include "agent/store/admin_folder.hpp"
-#include "model/records/definition_record.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

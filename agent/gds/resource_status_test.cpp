@@ -1,5 +1,5 @@
-#include "agent/gds/resource_status.hpp"
 #include "agent/gds/fake_cluster_test_context.hpp"
+#include "agent/gds/gds_facts.hpp"
 
 namespace xvm::agent {
 

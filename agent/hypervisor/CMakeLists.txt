@@ -39,12 +39,8 @@ target_compile_definitions(agent_hypervisor_contract_test PRIVATE
 add_dependencies(agent_hypervisor_contract_test fake-xen xvm_toolstack)
 
 # Needs root and the lab's packages; skipped, with the reason, where ci/node cannot make nodes.
-add_executable(agent_hypervisor_real_node_test real_node_test.cpp)
-target_link_libraries(agent_hypervisor_real_node_test PRIVATE xvm_agent_hypervisor xvm_fakes
-                                                              GTest::gtest GTest::gmock
-                                                              GTest::gtest_main)
-set_target_properties(agent_hypervisor_real_node_test PROPERTIES
-  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+xvm_node_test_program(agent_hypervisor_real_node_test SOURCES real_node_test.cpp
+  LINKS xvm_agent_hypervisor xvm_fakes)
 add_test(NAME agent.hypervisor.real_node
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real_node_test.sh ${PROJECT_SOURCE_DIR}/ci/node
           $<TARGET_FILE:agent_hypervisor_contract_test>

@@ -1,4 +1,4 @@
-#include "agent/hypervisor/definition_facts.hpp"
+#include "agent/hypervisor/hypervisor.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>

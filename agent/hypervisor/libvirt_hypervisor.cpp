@@ -1,6 +1,6 @@
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
-#include "agent/hypervisor/definition_facts.hpp"
+#include "agent/hypervisor/hypervisor.hpp"
 
 #include <fmt/format.h>
 #include <libvirt/libvirt-qemu.h>

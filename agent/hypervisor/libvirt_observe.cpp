@@ -1,7 +1,6 @@
-#include "agent/hypervisor/libvirt_observe.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include <libvirt/libvirt.h>
 

@@ -1,7 +1,6 @@
-#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include "agent/hypervisor/emulator.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -8,8 +8,8 @@
 
 #include "agent/hypervisor/contract_test_context.hpp"
 #include "agent/hypervisor/emulator.hpp"
-#include "agent/hypervisor/node_lacks.hpp"
-#include "agent/hypervisor/watch.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "model/vocabulary/observation_test_context.hpp"
 
 namespace xvm::agent {

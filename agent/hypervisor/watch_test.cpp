@@ -1,6 +1,6 @@
-#include "agent/hypervisor/watch.hpp"
 #include "agent/hypervisor/contract_test_context.hpp"
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "agent/inspection/competing_services.hpp"
+#include "agent/inspection/inspection.hpp"
 #include "agent/inspection/inspection_test_context.hpp"
 
 #include <gmock/gmock.h>

@@ -3,15 +3,12 @@ find_package(pugixml REQUIRED)
 xvm_room(agent_pacemaker
   SOURCES
     agent_call.cpp
-    attribute_sets.cpp
     cib_review.cpp
     pacemaker.cpp
     cluster_plan.cpp
-    first_looks.cpp
     guest_attribute.cpp
     guest_nodes.cpp
     guest_program.cpp
-    held_guest.cpp
     parameters.cpp
     take_over_plan.cpp
     virtual_domain.cpp

@@ -1,8 +1,8 @@
-#include "agent/pacemaker/agent_call.hpp"
+#include "agent/pacemaker/parameters.hpp"
 
-#include "agent/gds/resource_status.hpp"
-#include "model/methods/exit_code.hpp"
+#include "agent/gds/gds_facts.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/vocabulary/method.hpp"
 
 #include <fmt/format.h>
 

@@ -1,5 +1,5 @@
-#include "agent/pacemaker/agent_call.hpp"
-#include "agent/gds/resource_status.hpp"
+#include "agent/gds/gds_facts.hpp"
+#include "agent/pacemaker/parameters.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,3 @@
-#include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 
 #include <gmock/gmock.h>

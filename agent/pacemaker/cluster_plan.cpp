@@ -1,6 +1,5 @@
 #include "agent/pacemaker/cluster_plan.hpp"
 
-#include "agent/pacemaker/cib_review.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>

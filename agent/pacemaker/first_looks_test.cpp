@@ -1,4 +1,4 @@
-#include "agent/pacemaker/first_looks.hpp"
+#include "agent/pacemaker/take_over_plan.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/guest_program.hpp"
 
 #include "agent/control/cluster.hpp"
 #include "agent/gds/gds_facts.hpp"

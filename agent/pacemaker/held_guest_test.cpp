@@ -1,4 +1,4 @@
-#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/pacemaker.hpp"
 
 #include "agent/process/command_folder_test_context.hpp"
 

@@ -3,9 +3,12 @@
 #pragma once
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/method_call.hpp"
 #include "agent/control/options.hpp"
-#include "agent/driver/job.hpp"
-#include "agent/pacemaker/agent_call.hpp"
+#include "agent/driver/driver.hpp"
+#include "agent/pacemaker/parameters.hpp"
+#include "agent/store/local_folder.hpp"
+#include "model/machine/context.hpp"
 
 #include <fmt/format.h>
 
@@ -18,6 +21,8 @@
 #include <vector>
 
 namespace xvm::agent::pacemaker {
+
+// --- pacemaker -----------------------------------------------------------------------------------
 
 // The cluster as Pacemaker sees it from this node: who may be alive, and where it believes a
 // resource active. One command (crm_mon) answers both. Its XML is a documented interface, while the
@@ -92,7 +97,7 @@ PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resour
 
 PictureAnswer ask_cluster(const std::string& resource, std::uint32_t bound_ms);
 
-// The facts of ports/cluster_facts.hpp under Pacemaker, as the simulated cluster tells them
+// The facts of ports/cluster.hpp under Pacemaker, as the simulated cluster tells them
 // (sim/world/cluster_pacemaker.hpp). Nothing says why a stop is called, so none is guessed. Read()
 // on worker threads; blocks until the bound.
 //
@@ -178,5 +183,80 @@ class Pacemaker final : public Cluster {
   FactsSources sources_;
   PacemakerTold told_;
 };
+
+// --- guest attribute -----------------------------------------------------------------------------
+
+// What the agent writes into the cluster about a guest: what troubles it, and that it is to be left
+// where it is.
+
+// --- guest attribute -----------------------------------------------------------------------------
+
+// Pacemaker says "Started" of a guest that is paused by an I/O error. What is not simply well
+// stands in a node attribute as well, xvm-RESOURCE, where crm_mon -A, pcs, Hawk and exporters show
+// it. It is transient: the cluster forgets it when the node leaves. Each write makes the cluster
+// think again, so it is written only when it changes; the state folder remembers what was.
+// guest_trouble is pure; show_attribute blocks until its bound.
+//
+//   if (auto t = guest_trouble(result, Method::probe)) show_attribute(folder, "web", *t, order);
+
+// What a guest takes of its node, written into the resource's utilization attributes: cpu and
+// hv_memory (MiB), the names that VirtualDomain uses. Only on request, and by a start alone: each
+// write makes the cluster think again, and a value that fits no node keeps the guest from running.
+//
+//   Utilization u = utilization_of(definition_xml);
+//   write_utilization("vm1", u, 5'000);          // a line for the log when it could not be done
+struct Utilization {
+  std::uint64_t cpus = 0;  // 0: not known, nothing is written
+  std::uint64_t memory_mib = 0;
+  friend bool operator==(const Utilization&, const Utilization&) = default;
+};
+
+Utilization utilization_of(std::string_view definition_xml);
+
+std::string write_utilization(const std::string& resource, const Utilization& utilization,
+                              std::uint32_t bound_ms);
+
+// What a method found of the guest on this node, in a few words; empty: it is well or is not here.
+// None: the method failed. Pacemaker shows that itself, and what stood there before stays.
+std::optional<std::string> guest_trouble(const CallResult& result, Method method);
+
+struct AttributeOrder {
+  bool anew = false;  // the cluster may have forgotten what it was told
+  std::uint32_t bound_ms = 2'000;
+  std::string program = "/usr/sbin/attrd_updater";
+};
+
+// Returns a line for the log when it could not be done; it is then tried again after a minute.
+std::string show_attribute(const LocalFolder& folder, const std::string& resource,
+                           const std::string& trouble, const AttributeOrder& order);
+
+// --- held guest ----------------------------------------------------------------------------------
+
+// A sound guest whose move failed, and that no other node could boot now (R16). Pacemaker restarts
+// every resource that failed: it would shut the guest down, and it would stay off. So before it
+// hears of the failure it is told to leave the resource alone (is-managed=false). The state folder
+// remembers that the agent did that and no administrator; `xvm attend` lets go of it again. Any
+// thread; hold_guest blocks until its bound.
+//
+//   if (is_wanted_nowhere(result.finish)) log(hold_guest(folder, "web", {.bound_ms = 8'000}));
+
+bool is_wanted_nowhere(const Finish& hand_over);
+
+struct HoldOrder {
+  std::uint32_t bound_ms = 8'000;
+  std::string crm_resource = "/usr/sbin/crm_resource";
+  std::string systemctl = "/usr/bin/systemctl";
+};
+
+// A line for the log. Not where Pacemaker or the whole host stops: what is left running then loses
+// its memory, or runs where no cluster sees it.
+std::string hold_guest(const LocalFolder& folder, const std::string& resource,
+                       const HoldOrder& order);
+
+bool is_held(const LocalFolder& folder);
+void forget_hold(const LocalFolder& folder);
+
+// Whether Pacemaker stops at the moment, or is about to.
+bool pacemaker_stops(const std::string& systemctl);
 
 }  // namespace xvm::agent::pacemaker

@@ -12,8 +12,9 @@
 // give back: what is unfinished stands in a set of cluster properties, as other agents keep theirs.
 #pragma once
 
-#include "agent/pacemaker/virtual_domain.hpp"
+#include "model/vocabulary/enum_text.hpp"
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
@@ -22,6 +23,52 @@
 #include <vector>
 
 namespace xvm::agent::pacemaker {
+
+// --- virtual domain ------------------------------------------------------------------------------
+
+// What the parameters of a guest under ocf:heartbeat:VirtualDomain become under ocf:ha-xvm:guest,
+// and what has no counterpart. It goes by what that agent does, not by what its meta-data promises.
+// Pure.
+//
+//   const Translation t = translate({{"config", "/etc/libvirt/web.xml"}}, surroundings);
+//   t.parameters.at("domain")                       // "/etc/libvirt/web.xml"
+//   if (!t.obstacles.empty()) refuse(t.obstacles);  // the guest would be less safe than before
+
+using Parameters = std::map<std::string, std::string>;
+
+// What the translation depends on beside the parameters themselves.
+struct Surroundings {
+  std::string uri = "qemu:///system";   // of the hypervisor, where no parameter names it
+  std::string admin{};                  // empty: the parameter is left out
+  std::vector<std::string> nodes{};     // as the cluster calls them
+  std::uint32_t monitor_timeout_s = 0;  // 0: as Pacemaker thinks best
+  bool is_off = false;                  // the guest runs nowhere
+  bool load_counts = false;             // the cluster places resources by their utilization
+  // Parameters that the administrator gives up: as if they had never been set.
+  std::set<std::string> given_up{};
+};
+
+// A parameter of theirs that is not simply another word of ours.
+struct Remark {
+  std::string parameter{};
+  std::string text{};  // what it meant, and what happens now
+
+  friend bool operator==(const Remark&, const Remark&) = default;
+};
+
+struct Translation {
+  Parameters parameters{};          // of ocf:ha-xvm:guest
+  std::vector<Remark> remarks{};    // good to know
+  std::vector<Remark> obstacles{};  // reasons not to take the guest over
+};
+
+Translation translate(const Parameters& theirs, const Surroundings& around);
+
+// Ours, for a parameter whose value means the same in both agents; empty: there is none. Only such
+// a parameter can depend on a rule (another value at night).
+std::string_view same_value_in(std::string_view theirs);
+
+// --- take over plan ------------------------------------------------------------------------------
 
 // Where resources are active, by their names; who is off has no entry or an empty one.
 using Places = std::map<std::string, std::set<std::string>>;
@@ -68,5 +115,32 @@ std::optional<UnfinishedTakeOver> unfinished(std::string_view cib);
 // Empty where nothing is unfinished.
 std::string given_back(std::string_view cib);
 std::string concluded(std::string_view cib);
+
+// --- first looks ---------------------------------------------------------------------------------
+
+// What Pacemaker's first looks found on each node: for each resource it asks the agent there once,
+// after its history was forgotten. What another agent than the present one said does not count.
+// Pure.
+//
+//   const Looks looks = first_looks(cib, {"web"});      // of `cibadmin --query`
+//   looks.at("web").at("n1").found == Found::running
+
+enum class Found : std::uint8_t {
+  running,
+  off,
+  unable,    // the agent says that it cannot be there
+  no_agent,  // that node does not have it
+  failed,
+};
+
+struct Look {
+  Found found = Found::failed;
+  std::string reason{};  // in the agent's words
+};
+
+// By resource, then by node. Who has not answered yet has no entry.
+using Looks = std::map<std::string, std::map<std::string, Look>>;
+
+Looks first_looks(std::string_view cib, const std::set<std::string>& resources);
 
 }  // namespace xvm::agent::pacemaker

@@ -1,6 +1,5 @@
-#include "agent/pacemaker/virtual_domain.hpp"
+#include "agent/pacemaker/take_over_plan.hpp"
 
-#include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"

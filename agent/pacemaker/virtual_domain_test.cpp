@@ -1,4 +1,4 @@
-#include "agent/pacemaker/virtual_domain.hpp"
+#include "agent/pacemaker/take_over_plan.hpp"
 
 #include "agent/process/command_run.hpp"
 

@@ -1,5 +1,3 @@
-#include "agent/process/plugin_run.hpp"
-
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>

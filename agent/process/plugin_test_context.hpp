@@ -2,7 +2,7 @@
 #pragma once
 
 #include "agent/process/command_folder_test_context.hpp"
-#include "agent/process/plugin_run.hpp"
+#include "agent/process/command_run.hpp"
 
 #include <filesystem>
 #include <string>

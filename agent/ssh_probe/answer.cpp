@@ -1,4 +1,4 @@
-#include "agent/ssh_probe/answer.hpp"
+#include "agent/ssh_probe/guest_probe.hpp"
 
 #include <fmt/format.h>
 

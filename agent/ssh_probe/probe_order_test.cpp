@@ -1,4 +1,3 @@
-#include "agent/ssh_probe/probe_order.hpp"
 #include "agent/ssh_probe/guest_probe.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 

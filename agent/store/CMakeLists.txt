@@ -25,7 +25,7 @@ xvm_test(agent_store_test
     two_writers_test.cpp
   LINKS xvm_agent_store xvm_injected_fault)
 
-add_executable(cibadmin_fake cibadmin_fake.cpp)
+add_executable(cibadmin_fake cibadmin_fake_test_context.cpp)
 target_link_libraries(cibadmin_fake PRIVATE xvm_build pugixml::pugixml)
 set_target_properties(cibadmin_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 target_compile_definitions(agent_store_test PRIVATE

@@ -1,4 +1,4 @@
-#include "agent/store/cluster_record.hpp"
+#include "agent/store/admin_folder.hpp"
 
 #include "agent/process/command_run.hpp"
 

@@ -1,7 +1,6 @@
 // The same sentences on a stand-in and, with XVM_REAL_CIB=1 on a node of a cluster, on Pacemaker.
-#include "agent/store/cluster_record.hpp"
-
 #include "agent/store/admin_folder.hpp"
+
 #include "agent/store/real_folder_test_context.hpp"
 
 #include <gmock/gmock.h>

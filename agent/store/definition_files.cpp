@@ -1,4 +1,4 @@
-#include "agent/store/definition_files.hpp"
+#include "agent/store/atomic_file.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "agent/store/definition_files.hpp"
+#include "agent/store/atomic_file.hpp"
 #include "agent/store/injected_fault_test_context.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 

@@ -39,21 +39,12 @@ target_compile_definitions(agent_toolstack_control_xvm_test PRIVATE
 add_dependencies(agent_toolstack_control_xvm_test fake-xen xvm_toolstack control_xvm fake-rgm)
 
 # Runs on a real Domain-0 only: 'ci/xen-lab test'.
-add_executable(agent_toolstack_real_domain0_test real_domain0_test.cpp real_domain0_moves_test.cpp)
-target_link_libraries(agent_toolstack_real_domain0_test PRIVATE
-  xvm_agent_toolstack xvm_fakes_toolstack GTest::gtest GTest::gmock GTest::gtest_main)
+xvm_node_test_program(agent_toolstack_real_domain0_test
+  SOURCES real_domain0_test.cpp real_domain0_moves_test.cpp
+  LINKS xvm_agent_toolstack xvm_fakes_toolstack)
 target_compile_definitions(agent_toolstack_real_domain0_test PRIVATE
   FAKE_XEN="$<TARGET_FILE:fake-xen>" XVM_TOOLSTACK="$<TARGET_FILE:xvm_toolstack>")
-set_target_properties(agent_toolstack_real_domain0_test PROPERTIES
-  UNITY_BUILD OFF
-  RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+set_target_properties(agent_toolstack_real_domain0_test PROPERTIES UNITY_BUILD OFF)
 
-# clang++ -DXVM_FUZZ=ON; run: bin/agent_toolstack_fuzz -max_total_time=60
-if(XVM_FUZZ)
-  add_executable(agent_toolstack_fuzz listing_fuzz.cpp tool_output.cpp
-    listed_domain.cpp toolstack_command.cpp)
-  target_compile_options(agent_toolstack_fuzz PRIVATE -fsanitize=fuzzer,address,undefined
-    -fno-sanitize-recover=all)
-  target_link_options(agent_toolstack_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
-  target_link_libraries(agent_toolstack_fuzz PRIVATE xvm_build fmt::fmt)
-endif()
+xvm_fuzzed(xvm_agent_toolstack)
+xvm_fuzzer(toolstack SECONDS 2 SOURCES listing_fuzz.cpp LINKS xvm_agent_toolstack)

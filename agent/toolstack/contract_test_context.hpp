@@ -11,8 +11,8 @@
 
 #include "agent/hypervisor/contract_test_context.hpp"
 #include "agent/process/command_run.hpp"
-#include "agent/toolstack/domain0_hypervisor.hpp"
 #include "agent/toolstack/fake_xen_test_context.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 
 namespace xvm::agent {
 

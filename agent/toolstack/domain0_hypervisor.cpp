@@ -1,8 +1,7 @@
-#include "agent/toolstack/domain0_hypervisor.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/toolstack/remote_toolstack.hpp"
-#include "agent/toolstack/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // What libvirt says and what Xen says, put together: libvirt by a mock, Xen by the fake xl.
-#include "agent/toolstack/domain0_hypervisor.hpp"
 #include "agent/hypervisor/mock_hypervisor_test_context.hpp"
 #include "agent/toolstack/fake_xen_test_context.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/vocabulary/observation_test_context.hpp"
 
 namespace xvm::agent {

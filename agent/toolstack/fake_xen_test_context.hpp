@@ -20,7 +20,6 @@
 #include "agent/toolstack/remote_toolstack.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "fakes/toolstack/xen_node.hpp"
-#include "fakes/toolstack/xl_commands.hpp"
 
 namespace xvm::agent {
 

@@ -1,4 +1,4 @@
-#include "agent/toolstack/listed_domain.hpp"
+#include "agent/toolstack/toolstack_command.hpp"
 
 #include <gmock/gmock.h>
 

@@ -4,8 +4,6 @@
 #include <cstdint>
 #include <cstdlib>
 
-#include "agent/toolstack/listed_domain.hpp"
-#include "agent/toolstack/tool_output.hpp"
 #include "agent/toolstack/toolstack_command.hpp"
 
 namespace {

@@ -1,7 +1,7 @@
 // What the toolstack's smaller outputs mean: xl's logs, "xl info", the progress of a copy.
 #include <gmock/gmock.h>
 
-#include "agent/toolstack/tool_output.hpp"
+#include "agent/toolstack/toolstack_command.hpp"
 
 namespace xvm::agent {
 namespace {

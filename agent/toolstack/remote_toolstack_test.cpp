@@ -6,7 +6,6 @@
 
 #include "agent/process/command_run.hpp"
 #include "agent/toolstack/fake_xen_test_context.hpp"
-#include "agent/toolstack/serve.hpp"
 
 namespace xvm::agent {
 namespace {

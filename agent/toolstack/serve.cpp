@@ -1,9 +1,9 @@
-#include "agent/toolstack/serve.hpp"
+#include "agent/toolstack/remote_toolstack.hpp"
 
 #include "agent/toolstack/toolstack_hypervisor.hpp"
-#include "model/json/codec.hpp"
-#include "model/json/strict_json.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/json.hpp"
+#include "model/text/strict_json.hpp"
 #include "model/trace/vocabulary_json.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "agent/toolstack/tool_output.hpp"
+#include "agent/toolstack/toolstack_command.hpp"
 
 #include "agent/store/atomic_file.hpp"
 

@@ -11,20 +11,23 @@
 // and an answer that is not understood, leave it unknown.
 #pragma once
 
-#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/toolstack/tool_output.hpp"
+#include "agent/toolstack/remote_toolstack.hpp"
 #include "agent/toolstack/toolstack_command.hpp"
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace xvm::agent {
+
+// --- toolstack hypervisor ------------------------------------------------------------------------
 
 // What the calls of a command-line toolstack answer, and how long a whole move may last.
 //
@@ -147,5 +150,104 @@ class ToolstackHypervisor final : public Hypervisor {
   CopyProgress progress_;
   std::atomic<bool> withdrawn_ = false;
 };
+
+// --- toolstack migrate ---------------------------------------------------------------------------
+
+// Moves a domain by save, copy and restore: PV guests, which Xen without shadow paging cannot
+// migrate, moves that shall not be live, and xm, whose migration cannot leave the copy paused. The
+// memory passes a file on each node (DefinitionFolder::save_of).
+//
+//   Called end = SaveMove(here, peer, key).run(listed);
+//
+// xl keeps the source paused until the copy has been seen on the target; xm cannot, so that a copy
+// that does not arrive is restored at home, paused.
+
+// Parts of a move that both kinds share.
+bool copy_is_there(const Looked& looked);
+Looked look_for_copy(RemoteToolstack& peer, const DomainKey& key);
+
+class SaveMove {
+ public:
+  SaveMove(ToolstackHypervisor& here, RemoteToolstack& peer, DomainKey key)
+      : here_(here), peer_(peer), key_(std::move(key)) {}
+
+  Called run(const ListedDomain& source);
+
+ private:
+  bool is_asked_to_stop() const;
+  Called send();
+  Called end_source(const ListedDomain& saved);
+  Called stays(std::string why);
+  bool keeps_source() const;
+
+  ToolstackHypervisor& here_;
+  RemoteToolstack& peer_;
+  DomainKey key_;
+};
+
+// --- domain0 hypervisor --------------------------------------------------------------------------
+
+// Hypervisor over libvirt's Xen driver on this Domain-0, with Xen itself, by xl, as the second
+// witness. libvirt knows only the guests that it began, and after its own restart it takes a
+// crashed guest for a running one; Xen knows both, and can be asked while libvirtd is silent. An
+// observation starts one process, "xl list".
+//
+//   Domain0Hypervisor node(std::make_shared<LibvirtHypervisor>(LibvirtAddress{"xen:///system"}));
+//   node.observe(key);                                // what both say
+//   node.without_daemon()->act(Verb::destroy, key);   // libvirtd does not answer
+//
+//   libvirt    Xen       the observation
+//   active     crashed   crashed
+//   active     gone      libvirt's, once it had a moment to notice; then inactive
+//   incomplete executing Xen's: a migration that the target refused at once
+//   inactive   paused    incomplete: begun by libvirt this moment or on its way here; not to resume
+//   inactive   active    Xen's: begun behind libvirt's back ("xl create")
+//   no answer  any       unknown; the second witness is asked apart (R1)
+//   any        no answer libvirt's
+
+class Domain0Hypervisor final : public Hypervisor {
+ public:
+  // `notice`: how long libvirt may take to hear from Xen that a guest has ended.
+  explicit Domain0Hypervisor(std::shared_ptr<Hypervisor> libvirt, ToolstackPaths xl = {},
+                             std::chrono::milliseconds notice = std::chrono::seconds(3));
+
+  Looked observe(const DomainKey& key) override;
+  // What libvirt refuses because it does not know the guest is done by xl.
+  Called send_shutdown(const DomainKey& key, ShutdownBy by) override;
+  Called act(Verb verb, const DomainKey& key) override;
+  // Refused while Xen has the domain, whoever began it.
+  Called create(const DomainKey& key, ManagedSave save) override;
+  Resolved resolve(const std::string& name) override;
+  std::shared_ptr<Hypervisor> without_daemon() override { return xen_; }
+  void withdraw() override;
+
+  // These are libvirt's alone.
+  Called define(const DomainKey& key, const std::string& xml) override;
+  Called migrate(const DomainKey& key, const MigrationOrder& order) override;
+  MigrationProgress progress(const DomainKey& key) override;
+  Called abort_job(const DomainKey& key) override;
+  Called job_idle(const DomainKey& key) override;
+  Dumped dump_definition(const DomainKey& key) override;
+  NeedsAnswer describe_needs(const DomainKey& key) override;
+  TargetAnswer check_target(const TargetNeeds& needs) override;
+  PolicyAnswer inspect_policy(const DomainKey& key) override;
+
+ private:
+  Called destroy(const DomainKey& key);
+
+  std::shared_ptr<Hypervisor> libvirt_;
+  std::shared_ptr<Hypervisor> xen_;
+  std::chrono::milliseconds notice_;
+};
+
+// The Hypervisor that a URI means: libvirt's, or the command-line toolstack of this node or of a
+// peer. Never blocks; the objects are as hypervisor.hpp says.
+//
+//   auto h = make_hypervisor("xl+ssh://root@node2/", true);
+
+// `domain_file`: DOMAIN, when it is a file of this node (toolstack_hypervisor.hpp). A URI of the
+// toolstack that is malformed makes an object whose every answer says so, as libvirt's does.
+std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer,
+                                            const std::string& domain_file = {});
 
 }  // namespace xvm::agent

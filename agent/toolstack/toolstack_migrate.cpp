@@ -1,10 +1,9 @@
-#include "agent/toolstack/toolstack_migrate.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
 
-#include "agent/hypervisor/definition_facts.hpp"
+#include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/store/local_folder.hpp"
-#include "agent/toolstack/tool_output.hpp"
-#include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "agent/toolstack/toolstack_command.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -4,7 +4,7 @@
 
 #include <cstdio>
 
-#include "agent/toolstack/serve.hpp"
+#include "agent/toolstack/remote_toolstack.hpp"
 #include "model/text/command_line.hpp"
 
 namespace {

@@ -3,7 +3,7 @@
 //
 //   xvm-diagrams --write docs      0: written                     2: wrong use or cannot write
 //   xvm-diagrams --check docs      0: current   1: a stale file   2: wrong use
-#include "model/diagrams/pages.hpp"
+#include "model/tables/catalogue.hpp"
 
 #include <filesystem>
 #include <fstream>

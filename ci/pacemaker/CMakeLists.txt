@@ -12,10 +12,7 @@ endfunction()
 
 # xvm_agent_node_test(NAME TIMEOUT_S SOURCE...)
 function(xvm_agent_node_test name timeout_s)
-  add_executable(agent_${name}_real_node_test ${ARGN})
-  target_link_libraries(agent_${name}_real_node_test PRIVATE xvm_pacemaker_agents GTest::gtest_main)
-  set_target_properties(agent_${name}_real_node_test PROPERTIES
-    RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+  xvm_node_test_program(agent_${name}_real_node_test SOURCES ${ARGN} LINKS xvm_pacemaker_agents)
   add_dependencies(agent_${name}_real_node_test ocf_guest)
   xvm_agent_node_run(${name} ${name} ${timeout_s})
   set_tests_properties(pacemaker.${name}.real_node PROPERTIES LABELS long)

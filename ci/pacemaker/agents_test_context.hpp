@@ -7,7 +7,7 @@
 //   EXPECT_EQ(a.runs_on(), "A");
 #pragma once
 
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <functional>
 #include <map>

@@ -1,17 +1,15 @@
 # control_xvm on real nodes under the fake RGM. Needs root and the lab's packages; skipped, with the
 # reason, where ci/node cannot make nodes.
-xvm_room(real_histories SOURCES histories.cpp shell_line.cpp LINKS fmt::fmt Threads::Threads)
-add_library(xvm_real_cluster STATIC manual_certificates_test_context.cpp real_cluster.cpp
-  switch_under_fault_test_context.cpp)
+xvm_room(real_histories SOURCES histories.cpp LINKS fmt::fmt Threads::Threads)
+add_library(xvm_real_cluster STATIC manual_certificates_test_context.cpp
+  real_cluster_test_context.cpp switch_under_fault_test_context.cpp)
 set_target_properties(xvm_real_cluster PROPERTIES UNITY_BUILD OFF)  # programs share these files
 target_link_libraries(xvm_real_cluster PUBLIC xvm_real_histories GTest::gtest GTest::gmock)
 
 # xvm_real_cluster_test(NAME NODES TIMEOUT_S SOURCE...). All but a few are labelled "long": ci/test
 # runs them with --long only.
 function(xvm_real_cluster_test name nodes timeout_s)
-  add_executable(${name} ${ARGN})
-  target_link_libraries(${name} PRIVATE xvm_real_cluster GTest::gtest_main)
-  set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+  xvm_node_test_program(${name} SOURCES ${ARGN} LINKS xvm_real_cluster)
   add_dependencies(${name} control_xvm control_xvm_killed xvm fake-rgm fake-cluster)
   string(REPLACE "_real_node_test" "" short ${name})
   add_test(NAME cluster.${short}.real_node

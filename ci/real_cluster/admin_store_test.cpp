@@ -1,5 +1,5 @@
 // ADMIN full, read-only or gone while the guest is stopped, probed, switched and started.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // What administrators do behind the agent's back with virsh, and what the agent answers
 // (docs/manual/by-hand.md is the table of these answers).
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

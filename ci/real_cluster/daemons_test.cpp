@@ -1,5 +1,5 @@
 // libvirtd stopped, killed or frozen on the source or on the target, before each method.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,16 +1,24 @@
 #include "ci/real_cluster/histories.hpp"
 
+#include <fmt/format.h>
+#include <sys/wait.h>
+
+#include <array>
 #include <chrono>
+#include <cstdio>
 #include <filesystem>
 #include <fstream>
 #include <regex>
 #include <set>
 
 namespace xvm::real_cluster {
+
+// --- histories -----------------------------------------------------------------------------------
+
 namespace {
 
-// The guest ticks every 100 ms (real_cluster.cpp asks for it). In one window of 500 ms both
-// consoles may grow at a hand-over; in three windows one after the other two copies execute.
+// The guest ticks every 100 ms (real_cluster_test_context.cpp asks for it). In one window of 500 ms
+// both consoles may grow at a hand-over; in three windows one after the other two copies execute.
 constexpr auto window = std::chrono::milliseconds(500);
 constexpr int windows_that_prove = 3;
 
@@ -81,6 +89,26 @@ std::string Histories::complaint() {
   if (std::string twice = repeated_tick(); !twice.empty()) return twice;
   const std::scoped_lock lock(mutex_);
   return overlap_;
+}
+
+// --- shell line ----------------------------------------------------------------------------------
+
+Ran run(const std::string& line, int timeout_s) {
+  const auto began = std::chrono::steady_clock::now();
+  const std::string quoted = std::regex_replace(line, std::regex("'"), R"('\'')");
+  const std::string bounded =
+      fmt::format("timeout -k 1 {} bash -c '{}' 2>&1 </dev/null", timeout_s, quoted);
+  std::FILE* pipe = ::popen(bounded.c_str(), "re");
+  Ran ran;
+  if (pipe == nullptr) return ran;
+  std::array<char, 4096> piece{};
+  for (std::size_t n = 0; (n = std::fread(piece.data(), 1, piece.size(), pipe)) > 0;) {
+    ran.out.append(piece.data(), n);
+  }
+  const int status = ::pclose(pipe);
+  ran.code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+  ran.seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+  return ran;
 }
 
 }  // namespace xvm::real_cluster

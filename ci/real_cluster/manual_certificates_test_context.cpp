@@ -1,6 +1,6 @@
 #include "ci/real_cluster/manual_certificates_test_context.hpp"
 
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

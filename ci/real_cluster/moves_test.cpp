@@ -1,5 +1,5 @@
 // The 2008 design's moves on two real nodes: switch with migration, evacuation, disable, giveover.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // A node dies and comes back with the definition it had: the guest boots once elsewhere, and the
 // stale definition never becomes a second copy.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

@@ -6,7 +6,7 @@
 //   s.put_right();   s.expect_one_running_copy();
 #pragma once
 
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <optional>
 #include <string>

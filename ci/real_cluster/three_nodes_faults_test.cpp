@@ -1,6 +1,6 @@
 // What a third node adds to the faults of two: another place to boot, a bystander that is silent,
 // and a copy where the cluster expects none.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 // Three real nodes: the guest goes round by migration, and a node that crashes under it finds no
 // place for its stale definition when it comes back.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gtest/gtest.h>
 

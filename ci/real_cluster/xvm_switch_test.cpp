@@ -1,6 +1,6 @@
 // A cluster of 2008 tells a stop no target: `clrg switch` shuts the guest down, and `xvm switch`
 // tells the stop what the cluster does not.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

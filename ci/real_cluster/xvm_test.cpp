@@ -1,6 +1,6 @@
 // What an administrator sees and does with xvm while nodes are well, frozen, or have a guest that a
 // person started.
-#include "ci/real_cluster/real_cluster.hpp"
+#include "ci/real_cluster/real_cluster_test_context.hpp"
 
 #include <gmock/gmock.h>
 

@@ -5,7 +5,7 @@ xvm_room(lab_stage SOURCES staged_jobs.cpp
   LINKS xvm_agent_control xvm_sim_scenario xvm_sim_world)
 xvm_room(lab_replay
   SOURCES
-    configuration.cpp fitness.cpp lab_cluster.cpp lab_deeds.cpp lab_looks.cpp lab_node.cpp
+    fitness.cpp lab_cluster.cpp lab_deeds.cpp lab_looks.cpp lab_node.cpp
     pacemaker.cpp performance.cpp rgm.cpp
   LINKS xvm_lab_stage xvm_real_histories xvm_sim_replay xvm_agent_hypervisor xvm_agent_store
     pugixml::pugixml)

@@ -3,7 +3,6 @@
 // after its own:
 //   control_xvm_staged FOLDER DOMAIN -R web-rs -G web-rg ... start
 #include "agent/control/method_call.hpp"
-#include "agent/control/program.hpp"
 #include "ci/replay/staged_jobs.hpp"
 
 #include <cstdio>

@@ -1,4 +1,4 @@
-#include "ci/replay/fitness.hpp"
+#include "ci/replay/performance.hpp"
 
 #include "fakes/node/migration.hpp"
 #include "sim/scenario/parse.hpp"

@@ -2,7 +2,7 @@
 #include "ci/replay/lab_cluster.hpp"
 
 #include "agent/store/admin_folder.hpp"
-#include "model/invariants/state_invariants.hpp"
+#include "model/invariants/invariants.hpp"
 
 #include <fmt/format.h>
 

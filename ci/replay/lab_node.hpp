@@ -5,8 +5,8 @@
 //   node->look();   if (node->emulator("web")) ...
 #pragma once
 
-#include "ci/real_cluster/shell_line.hpp"
-#include "fakes/node/domain_cell.hpp"
+#include "ci/real_cluster/histories.hpp"
+#include "fakes/node/node.hpp"
 
 #include <cstdint>
 #include <map>

@@ -6,12 +6,10 @@
 //
 // `ci/lab do` has it do one deed to the cluster that runs there:
 //   lab_replay --lab FOLDER --ci FOLDER --programs FOLDER --do freeze n2
-#include "ci/replay/fitness.hpp"
 #include "ci/replay/lab_cluster.hpp"
 #include "ci/replay/performance.hpp"
 #include "model/text/command_line.hpp"
-#include "sim/replay/acting.hpp"
-#include "sim/replay/perform.hpp"
+#include "sim/replay/player.hpp"
 #include "sim/scenario/parse.hpp"
 
 #include <fmt/format.h>

@@ -1,9 +1,8 @@
-#include "ci/replay/pacemaker.hpp"
-
 #include "ci/replay/lab_cluster.hpp"
+
 #include "ci/replay/lab_node.hpp"
 #include "fakes/pacemaker/event.hpp"
-#include "sim/replay/perform.hpp"
+#include "sim/replay/player.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

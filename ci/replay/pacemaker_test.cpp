@@ -1,4 +1,4 @@
-#include "ci/replay/pacemaker.hpp"
+#include "ci/replay/lab_cluster.hpp"
 
 #include <gmock/gmock.h>
 

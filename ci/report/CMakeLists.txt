@@ -1,5 +1,5 @@
 # A report in a real browser: xvm-planted-run makes the trace, xvm-sim the report.
-xvm_program(xvm-planted-run SOURCES planted_run.cpp LINKS xvm_sim_record)
+xvm_program(xvm-planted-run SOURCES planted_run_test_context.cpp LINKS xvm_sim_record)
 
 add_test(NAME report.chromium
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/chromium_test.sh $<TARGET_FILE:xvm-sim>

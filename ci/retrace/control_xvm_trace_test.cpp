@@ -1,7 +1,7 @@
 // What the real control_xvm writes with --debug is retraced: the tables that ran in production are
 // those that are simulated.
 #include "agent/control/called_program_test_context.hpp"
-#include "sim/retrace/retrace.hpp"
+#include "sim/trace/retrace.hpp"
 
 namespace xvm {
 namespace {

@@ -3,12 +3,12 @@
 find_package(CLI11 REQUIRED)
 
 xvm_room(fakes_gds_commands SOURCES
-    call.cpp cl_commands.cpp faults.cpp hatimerun.cpp pmf_monitor.cpp
+    call.cpp cl_commands.cpp hatimerun.cpp pmf_monitor.cpp
     property_check.cpp rtr_file.cpp scha_commands.cpp state_folder.cpp
   LINKS CLI11::CLI11 fmt::fmt nlohmann_json::nlohmann_json)
 
 xvm_room(fakes_gds_rgm SOURCES
-    cluster.cpp executor.cpp launches.cpp requests.cpp rgm_loop.cpp
+    cluster.cpp executor.cpp launches.cpp requests.cpp
   LINKS xvm_fakes_gds_commands xvm_fakes_rgm)
 
 xvm_program(fake-cluster SOURCES fake_cluster.cpp LINKS xvm_fakes_gds_commands)

@@ -1,7 +1,6 @@
-#include "fakes/gds/cl_commands.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include "fakes/gds/call.hpp"
-#include "fakes/gds/faults.hpp"
 #include "fakes/gds/rtr_file.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,4 @@
-#include "fakes/gds/cluster.hpp"
-
-#include "fakes/gds/launches.hpp"
+#include "fakes/gds/executor.hpp"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,6 @@
 #pragma once
 
 #include "fakes/gds/call.hpp"
-#include "fakes/gds/state_folder.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,5 @@
 #include "fakes/gds/executor.hpp"
 
-#include "fakes/gds/launches.hpp"
-
 #include <fmt/format.h>
 
 namespace xvm::fakes::gds {

@@ -1,10 +1,7 @@
 // fake-cluster: one program that is every command of the cluster framework, by the name that it is
 // called by (or by its first word).
-#include "fakes/gds/cl_commands.hpp"
-#include "fakes/gds/faults.hpp"
-#include "fakes/gds/hatimerun.hpp"
-#include "fakes/gds/pmf_monitor.hpp"
-#include "fakes/gds/scha_commands.hpp"
+#include "fakes/gds/call.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include <cstdio>
 #include <map>

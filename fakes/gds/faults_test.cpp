@@ -1,4 +1,4 @@
-#include "fakes/gds/faults.hpp"
+#include "fakes/gds/call.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "fakes/gds/hatimerun.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 #include "fakes/gds/cluster_test_context.hpp"
-#include "fakes/gds/pmf_monitor.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include <chrono>
 

@@ -1,6 +1,6 @@
-#include "fakes/gds/launches.hpp"
+#include "fakes/gds/executor.hpp"
 
-#include "fakes/gds/pmf_monitor.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

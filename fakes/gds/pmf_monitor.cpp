@@ -1,8 +1,6 @@
-#include "fakes/gds/pmf_monitor.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include "fakes/gds/call.hpp"
-#include "fakes/gds/hatimerun.hpp"
-#include "fakes/gds/state_folder.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

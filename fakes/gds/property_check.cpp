@@ -1,7 +1,6 @@
-#include "fakes/gds/property_check.hpp"
+#include "fakes/gds/rtr_file.hpp"
 
 #include "fakes/gds/call.hpp"
-#include "fakes/gds/rtr_file.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

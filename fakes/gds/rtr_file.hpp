@@ -5,14 +5,17 @@
 //   if (!r.problem.empty()) refuse(r.problem);       // "line 12: PROPERTY has no name"
 #pragma once
 
-#include "fakes/gds/state_folder.hpp"
+#include "fakes/gds/call.hpp"
 
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace xvm::fakes::gds {
+
+// --- rtr file ------------------------------------------------------------------------------------
 
 // Takes a resource type registration file apart (rt_reg(4)): words, quoted texts, the signs { } ; =
 // , and the directives that begin with #$. Every other comment is dropped.
@@ -94,5 +97,25 @@ RtrResult read_rtr(std::string_view text);
 
 // The text of SUNW.gds or ORCL.gds as far as its properties are documented; nullptr: none.
 const char* builtin_rtr(std::string_view type);
+
+// --- property check ------------------------------------------------------------------------------
+
+// Turns the texts of "-p NAME=VALUE" into typed properties and refuses what the type's registration
+// does not allow: unknown names, values of a wrong type or out of range, properties that may not be
+// changed now.
+//
+//   std::string wrong = set_resource_property(type, resource, {"Stop_timeout", "600"},
+//   Moment::create);
+
+enum class Moment { create, disabled, enabled };
+using Assignment = std::pair<std::string, std::string>;
+
+// All return what is wrong, empty: done.
+std::string set_resource_property(const Json& type, Json& resource, const Assignment& assignment,
+                                  Moment moment);
+std::string set_group_property(Json& group, const Assignment& assignment);
+// Fills defaults; names a required property that has no value.
+std::string complete_resource(const Json& type, Json& resource);
+Json default_group_properties();
 
 }  // namespace xvm::fakes::gds

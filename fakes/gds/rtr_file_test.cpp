@@ -1,5 +1,4 @@
 #include "fakes/gds/rtr_file.hpp"
-#include "fakes/gds/property_check.hpp"
 
 #include <gtest/gtest.h>
 

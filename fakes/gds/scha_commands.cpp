@@ -1,4 +1,4 @@
-#include "fakes/gds/scha_commands.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include "fakes/gds/call.hpp"
 

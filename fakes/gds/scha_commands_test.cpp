@@ -1,5 +1,5 @@
-#include "fakes/gds/scha_commands.hpp"
-#include "fakes/gds/state_folder.hpp"
+#include "fakes/gds/call.hpp"
+#include "fakes/gds/commands.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,3 @@
-#include "fakes/gds/state_folder.hpp"
-
 #include "fakes/gds/call.hpp"
 
 #include <unistd.h>

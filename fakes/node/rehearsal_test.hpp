@@ -10,7 +10,7 @@
 //   no progress, stuck                                       no "proceed", no turn is possible
 //   cut both, cut replies, cut data, heal                    the wire
 //   client dies, timeout suspends, shared raw disk, B name taken
-//   A create, A create refused, B observe unknown            see requests.hpp; default: ok
+//   A create, A create refused, B observe unknown            see executor.hpp; default: ok
 #pragma once
 
 #include "fakes/node/migration.hpp"

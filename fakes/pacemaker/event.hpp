@@ -8,8 +8,8 @@
 #pragma once
 
 #include "fakes/outbox.hpp"
+#include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/enum_text.hpp"
-#include "model/vocabulary/node.hpp"
 
 #include <type_traits>
 #include <variant>

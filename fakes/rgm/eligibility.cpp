@@ -1,4 +1,4 @@
-#include "fakes/rgm/eligibility.hpp"
+#include "fakes/rgm/step.hpp"
 
 namespace xvm::fakes::rgm {
 

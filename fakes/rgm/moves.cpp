@@ -1,4 +1,3 @@
-#include "fakes/rgm/eligibility.hpp"
 #include "fakes/rgm/step.hpp"
 
 namespace xvm::fakes::rgm {

@@ -5,8 +5,8 @@
 //   to_text(RgState::pending_offline) == "PENDING_OFFLINE";
 #pragma once
 
+#include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/enum_text.hpp"
-#include "model/vocabulary/node.hpp"
 
 namespace xvm::fakes::rgm {
 

@@ -7,7 +7,6 @@
 //   EXPECT_TRUE(stage.runs(Method::stop, a));
 #pragma once
 
-#include "fakes/rgm/eligibility.hpp"
 #include "fakes/rgm/state.hpp"
 #include "fakes/rgm/step.hpp"
 

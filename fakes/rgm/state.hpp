@@ -3,7 +3,7 @@
 // and one group is a StateOf<2, 1>; State has room for 16 nodes and 64 groups.
 //
 //   State s;
-//   configure(s, GroupId{0}, config);                    // fakes/rgm/eligibility.hpp
+//   configure(s, GroupId{0}, config);                    // fakes/rgm/step.hpp
 //   step(s, NodesJoined{NodeSet::first(2)}, out);        // fakes/rgm/step.hpp
 //   rg_state(s, GroupId{0}, NodeId{1});                  // fakes/rgm/state.hpp
 #pragma once

@@ -1,7 +1,5 @@
 #include "fakes/rgm/step.hpp"
 
-#include "fakes/rgm/eligibility.hpp"
-
 namespace xvm::fakes::rgm {
 
 // --- machine -------------------------------------------------------------------------------------

@@ -1,6 +1,6 @@
 #include "fakes/toolstack/xen_node.hpp"
 
-#include "fakes/gds/state_folder.hpp"
+#include "fakes/gds/call.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>

@@ -25,6 +25,8 @@
 
 namespace xvm::fakes::toolstack {
 
+// --- xen node ------------------------------------------------------------------------------------
+
 // What goes wrong with a fake command: lines "VERB FAULT [TIMES]" in FOLDER/faults; VERB "*" is
 // every one, and without TIMES it goes on for ever. Between processes; a fault is used up under a
 // lock.
@@ -136,5 +138,61 @@ void write_node(const std::filesystem::path& file, const NodeNow& now);
 
 Json guest_json(const XenGuest& guest);
 XenGuest guest_from(const Json& json);
+
+// --- xl commands ---------------------------------------------------------------------------------
+
+// One run of the fake xl or xm: its words in, its output and exit code out.
+//
+//   XlCall call{.node = XenNode(folder), .is_xm = false, .words = {"list", "-v"}};
+//   int code = run_xl(call);
+
+struct XlCall {
+  XenNode node;
+  bool is_xm = false;
+  std::vector<std::string> words;  // verb first
+  std::string out{};
+  std::string err{};
+
+  std::string last() const { return words.size() > 1 ? words.back() : std::string(); }
+  bool has(const std::string& option) const;
+  // A line on the error output, and exit code 1.
+  int refuse(const std::string& line);
+};
+
+// With the faults of the folder.
+int run_xl(XlCall& call);
+
+// --- the verbs -----------------------------------------------------------------------------------
+
+int xl_list(XlCall& call);
+int xl_info(XlCall& call);
+int xl_create(XlCall& call);
+int xl_destroy(XlCall& call);
+int xl_pause(XlCall& call);
+int xl_unpause(XlCall& call);
+int xl_resume(XlCall& call);
+int xl_shutdown(XlCall& call);
+int xl_trigger(XlCall& call);
+int xl_save(XlCall& call);
+int xl_restore(XlCall& call);
+// These print as they go: their other half reads along.
+int xl_migrate(XlCall& call);
+int xl_migrate_receive(XlCall& call);
+
+// "xl: 'web' is an invalid domain identifier (rc=-6)"
+int no_such_domain(XlCall& call, const std::string& word);
+
+// --- fake ssh ------------------------------------------------------------------------------------
+
+// Ssh between fake nodes: the command line goes to a real shell, with the folder of the other node
+// (the sibling of one's own) in PATH, so that an expansion would show.
+//
+//   fake_ssh(folder_of_n1, {"-o", "BatchMode=yes", "root@n2", "xl", "list"})
+//
+//   FOLDER/unreachable   a file: no route to this node
+//   FOLDER/hangs         a file: it accepts and never answers
+//   FOLDER/cut           a file: commands are carried out, their answers are lost
+
+int fake_ssh(const std::filesystem::path& own_folder, const std::vector<std::string>& words);
 
 }  // namespace xvm::fakes::toolstack

@@ -1,7 +1,6 @@
-#include "fakes/toolstack/xl_commands.hpp"
-
-#include "fakes/gds/state_folder.hpp"
 #include "fakes/toolstack/xen_node.hpp"
+
+#include "fakes/gds/call.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>

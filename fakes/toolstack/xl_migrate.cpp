@@ -10,7 +10,6 @@
 #include <thread>
 
 #include "fakes/toolstack/xen_node.hpp"
-#include "fakes/toolstack/xl_commands.hpp"
 
 namespace xvm::fakes::toolstack {
 namespace {

@@ -3,8 +3,7 @@ set(invariants ${PROJECT_SOURCE_DIR}/model/invariants)
 
 xvm_room(model_invariants
   SOURCES
-    ${invariants}/state_invariants.cpp
-    ${invariants}/step_invariants.cpp
+    ${invariants}/invariants.cpp
   LINKS xvm_model)
 
 xvm_test(model_invariants_test

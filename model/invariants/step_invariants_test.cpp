@@ -1,4 +1,4 @@
-#include "model/invariants/step_invariants.hpp"
+#include "model/invariants/invariants.hpp"
 
 #include <gtest/gtest.h>
 

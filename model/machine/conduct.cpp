@@ -1,8 +1,8 @@
-#include "model/machine/conduct.hpp"
+#include "model/machine/walk.hpp"
 
 #include "model/methods/settling.hpp"
 #include "model/methods/start_judgement.hpp"
-#include "model/methods/stop_intent.hpp"
+#include "model/methods/stop_judgement.hpp"
 
 #include <algorithm>
 #include <variant>

@@ -1,8 +1,8 @@
 // Every rule of conduct can be broken: without this the walks of walk_test.cpp prove nothing.
 
-#include "model/machine/conduct.hpp"
+#include "model/machine/walk.hpp"
 
-#include "model/machine/samples.hpp"
+#include "model/machine/samples_test_context.hpp"
 
 #include <gtest/gtest.h>
 

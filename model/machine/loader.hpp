@@ -6,7 +6,6 @@
 //   Taken t = feed<StopTable>(frame.state, context, out, Observed{...});
 #pragma once
 
-#include "model/machine/feeds.hpp"
 #include "model/machine/step.hpp"
 #include "model/tables/row.hpp"
 
@@ -43,7 +42,8 @@ struct boost::msm::back::dispatch_table<Fsm, Stt, Event, xvm::ConstantDispatch> 
   template <class Row>
   static constexpr int source = xvm::state_number<Fsm, typename Row::current_state_type>;
 
-  // At most one guard of a state holds (tables/enumeration.hpp), so their order does not matter.
+  // At most one guard of a state holds (tables/enumeration_test_context.hpp), so their order does
+  // not matter.
   template <class... Row>
   static constexpr Cell cell_of(mp11::mp_list<Row...>) {
     return [](Fsm& fsm, int region, int state, const Event& event) {

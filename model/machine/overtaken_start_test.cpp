@@ -1,7 +1,7 @@
 // Starts that were overtaken by another node's claim, or by none at all. Seeds and the exhaustive
 // search found them.
 
-#include "model/machine/samples.hpp"
+#include "model/machine/samples_test_context.hpp"
 #include "model/machine/step.hpp"
 #include "model/vocabulary/observation_test_context.hpp"
 

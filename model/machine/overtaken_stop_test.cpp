@@ -1,6 +1,6 @@
 // Cases that walks found once: walk 36654 of an early adversary, and seed 904 of the simulator.
 
-#include "model/machine/samples.hpp"
+#include "model/machine/samples_test_context.hpp"
 #include "model/machine/step.hpp"
 #include "model/vocabulary/observation_test_context.hpp"
 

@@ -1,6 +1,6 @@
 // What stands between a machine and its calls, with a host that writes down what it is asked for.
 #include "model/machine/runner.hpp"
-#include "model/machine/samples.hpp"
+#include "model/machine/samples_test_context.hpp"
 #include "model/vocabulary/observation_test_context.hpp"
 
 #include <gmock/gmock.h>

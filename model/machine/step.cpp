@@ -1,7 +1,5 @@
 #include "model/machine/step.hpp"
 
-#include "model/machine/feeds.hpp"
-
 #include <cstdlib>
 
 namespace xvm {

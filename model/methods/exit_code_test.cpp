@@ -1,4 +1,4 @@
-#include "model/methods/exit_code.hpp"
+#include "model/vocabulary/method.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "model/methods/findings.hpp"
+#include "model/ports/inspection.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 //   judge_health(setting, {.activity = Activity::crashed}) -> {finish, unhealthy, guest_crashed}
 #pragma once
 
-#include "model/ports/admin_store.hpp"
+#include "model/ports/cluster.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/vocabulary/method.hpp"
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "model/methods/start_judgement.hpp"
-#include "model/ports/cluster_facts.hpp"
+#include "model/ports/cluster.hpp"
 #include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/enum_text.hpp"
 #include "model/vocabulary/method.hpp"

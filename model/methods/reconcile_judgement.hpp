@@ -5,7 +5,7 @@
 #pragma once
 
 #include "model/methods/start_judgement.hpp"
-#include "model/ports/cluster_facts.hpp"
+#include "model/ports/cluster.hpp"
 #include "model/vocabulary/method.hpp"
 
 namespace xvm {

@@ -7,9 +7,9 @@
 // but what the claim says, so a start that is killed and called again continues (R12).
 #pragma once
 
-#include "model/ports/cluster_facts.hpp"
+#include "model/ports/cluster.hpp"
+#include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/method.hpp"
-#include "model/vocabulary/node.hpp"
 #include "model/vocabulary/observation.hpp"
 
 #include <array>

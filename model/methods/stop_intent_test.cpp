@@ -1,5 +1,5 @@
-#include "model/methods/stop_intent.hpp"
 #include "model/methods/oracle_test_context.hpp"
+#include "model/methods/stop_judgement.hpp"
 
 namespace xvm::oracle {
 namespace {

@@ -4,12 +4,28 @@
 //   judge_stop(view) -> {StopMove::migrate, Reason::none, target}
 #pragma once
 
-#include "model/ports/cluster_facts.hpp"
+#include "model/ports/cluster.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/vocabulary/method.hpp"
 #include "model/vocabulary/observation.hpp"
 
 namespace xvm {
+
+// --- stop intent ---------------------------------------------------------------------------------
+
+// What does this stop mean? 2008 design, section 5: "Determine if the resource is being disabled or
+// switched to another node"; facts: GDS, decision table 7.3.
+//
+//   stop_intent(Engine::gds, facts, self) == StopIntent::switch_over
+
+// Anything unreadable means evacuate, that is: phased shutdown, never a migration. Pacemaker tells
+// a stop nothing; its hand-over is a method of its own.
+StopIntent stop_intent(Engine engine, const Facts& facts, NodeId self);
+
+// R10: only a switch of a sound, executing domain migrates, and only where FAILOVER asks for it.
+bool may_migrate(const Setting& setting, const Facts& facts, StopIntent intent, Seen here);
+
+// --- stop judgement ------------------------------------------------------------------------------
 
 enum class StopMove : std::uint8_t {
   finish,         // the method is over: success with the reason

@@ -2,7 +2,7 @@
 // findings are collected before the verdict, so that an administrator mends them in one go.
 #pragma once
 
-#include "model/methods/findings.hpp"
+#include "model/ports/inspection.hpp"
 #include "model/tables/row.hpp"
 
 namespace xvm {

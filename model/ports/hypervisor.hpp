@@ -9,8 +9,8 @@
 // A request to a node that does not answer ends as unknown; it is never dropped.
 #pragma once
 
+#include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/enum_text.hpp"
-#include "model/vocabulary/node.hpp"
 #include "model/vocabulary/observation.hpp"
 
 namespace xvm {

@@ -1,12 +1,15 @@
 // What validate asks about the node, the configuration and its surroundings, and the findings it
-// can get (2008 design, section 3; methods/findings.hpp says which are errors).
+// can get (2008 design, section 3; ports/inspection.hpp says which are errors).
 //
 //   Inspect{Subject::host} -> Inspected{Subject::host, FindingSet{}.with(Finding::not_domain0)}
 #pragma once
 
 #include "model/vocabulary/enum_text.hpp"
+#include "model/vocabulary/method.hpp"
 
 namespace xvm {
+
+// --- inspection ----------------------------------------------------------------------------------
 
 enum class Subject : std::uint8_t { host, domain, admin, policy };
 
@@ -96,5 +99,23 @@ struct Inspected {
   FindingSet findings;
   friend constexpr bool operator==(const Inspected&, const Inspected&) = default;
 };
+
+// --- findings ------------------------------------------------------------------------------------
+
+// Which findings of validate are errors and which are warnings (2008 design, section 3: "Failure
+// from the validate function will result in the resource not being registered").
+//
+//   errors_of(FindingSet{}.with(Finding::autostart)).empty() == true      // a warning
+
+// True when the finding makes the configuration unacceptable; false when it is only reported.
+bool is_error(Finding finding);
+
+Subject subject_of(Finding finding);
+
+// The errors among the findings.
+FindingSet errors_of(FindingSet findings);
+
+// Reason::valid, or the subject of the first error.
+Reason judge_findings(FindingSet findings);
 
 }  // namespace xvm

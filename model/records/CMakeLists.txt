@@ -1,6 +1,6 @@
 # What the records mean (architecture, section 4); their files are agent/store's business.
 xvm_room(records
-  SOURCES claim_record.cpp definition_record.cpp local_state.cpp record_text.cpp
+  SOURCES claim_record.cpp resource_records.cpp record_text.cpp
   LINKS xvm_json xvm_text fmt::fmt nlohmann_json::nlohmann_json)
 
 xvm_test(records_test

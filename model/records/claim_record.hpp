@@ -4,11 +4,10 @@
 //   Checked<ClaimRecord> newest = parse_claim(text, epoch_of_the_file_name, names);
 #pragma once
 
-#include "model/json/codec.hpp"
-#include "model/ports/admin_store.hpp"
-#include "model/text/checked.hpp"
+#include "model/ports/cluster.hpp"
+#include "model/text/foreign_text.hpp"
+#include "model/text/json.hpp"
 #include "model/vocabulary/claim.hpp"
-#include "model/vocabulary/node.hpp"
 
 #include <cstdint>
 #include <optional>

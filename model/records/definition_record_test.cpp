@@ -1,5 +1,5 @@
-#include "model/records/definition_record.hpp"
 #include "model/records/records_test_context.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <gtest/gtest.h>
 

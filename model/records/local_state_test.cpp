@@ -1,10 +1,10 @@
-#include "model/records/local_state.hpp"
+#include "model/records/resource_records.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "model/json/samples_test_context.hpp"
 #include "model/records/records_test_context.hpp"
+#include "model/text/samples_test_context.hpp"
 
 namespace xvm::records {
 namespace {

@@ -1,7 +1,7 @@
 #include "model/records/record_text.hpp"
 
-#include "model/json/strict_json.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/strict_json.hpp"
 
 #include <fmt/format.h>
 

@@ -11,8 +11,8 @@
 // Both are compiled once for each kind, by the file that includes record_text.hpp.
 #pragma once
 
-#include "model/json/codec.hpp"
-#include "model/text/checked.hpp"
+#include "model/text/foreign_text.hpp"
+#include "model/text/json.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
 #include <fmt/format.h>

@@ -5,8 +5,7 @@
 #pragma once
 
 #include "model/records/claim_record.hpp"
-#include "model/records/definition_record.hpp"
-#include "model/records/local_state.hpp"
+#include "model/records/resource_records.hpp"
 
 namespace xvm::records {
 

@@ -1,4 +1,4 @@
-#include "model/tables/enumeration.hpp"
+#include "model/tables/enumeration_test_context.hpp"
 
 #include <gtest/gtest.h>
 

@@ -8,9 +8,8 @@
 // or void f(Context&, Outbox&, const EventType&)
 #pragma once
 
-#include "model/machine/action.hpp"
 #include "model/machine/context.hpp"
-#include "model/machine/feeds.hpp"
+#include "model/machine/step.hpp"
 
 #include <boost/mp11/algorithm.hpp>
 #include <boost/mp11/list.hpp>

@@ -5,4 +5,12 @@ xvm_test(text_test SOURCES command_line_test.cpp foreign_text_test.cpp
   LINKS xvm_text xvm_command_line)
 
 xvm_fuzzed(xvm_text)
-xvm_fuzzer(text SECONDS 4 SOURCES foreign_text_fuzz.cpp LINKS xvm_text)
+xvm_fuzzer(text SECONDS 3 SOURCES foreign_text_fuzz.cpp LINKS xvm_text)
+
+xvm_room(json
+  SOURCES json.cpp
+  LINKS xvm_text fmt::fmt nlohmann_json::nlohmann_json)
+
+xvm_test(json_test
+  SOURCES json_test.cpp strict_json_test.cpp
+  LINKS xvm_json)

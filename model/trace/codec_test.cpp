@@ -1,4 +1,4 @@
-#include "model/trace/codec.hpp"
+#include "model/trace/trace.hpp"
 #include "model/trace/trace_test_context.hpp"
 #include "model/trace/vocabulary_json.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "model/trace/codec.hpp"
+#include "model/trace/trace.hpp"
 #include "model/trace/trace_test_context.hpp"
 
 namespace xvm::trace {

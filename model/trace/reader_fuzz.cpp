@@ -5,8 +5,7 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "model/trace/codec.hpp"
-#include "model/trace/reader.hpp"
+#include "model/trace/trace.hpp"
 
 namespace {
 

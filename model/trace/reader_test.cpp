@@ -1,5 +1,4 @@
-#include "model/trace/reader.hpp"
-#include "model/trace/codec.hpp"
+#include "model/trace/trace.hpp"
 #include "model/trace/trace_test_context.hpp"
 
 #include <gmock/gmock.h>

@@ -5,7 +5,7 @@
 //   {"kind":"acted","verb":"resume","node":1,"outcome":"ok"}
 #pragma once
 
-#include "model/machine/action.hpp"
+#include "model/machine/context.hpp"
 #include "model/trace/vocabulary_json.hpp"
 #include "model/vocabulary/method.hpp"
 

@@ -1,4 +1,4 @@
-#include "model/trace/step_text.hpp"
+#include "model/trace/trace.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "model/trace/step_text.hpp"
+#include "model/trace/trace.hpp"
 
 #include "model/trace/trace_test_context.hpp"
 #include "model/vocabulary/observation_test_context.hpp"

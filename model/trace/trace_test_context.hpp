@@ -3,9 +3,9 @@
 //   for (const Event& event : json::samples<Event>()) ...
 #pragma once
 
-#include "model/json/samples_test_context.hpp"
-#include "model/trace/entry.hpp"
+#include "model/text/samples_test_context.hpp"
 #include "model/trace/shapes.hpp"
+#include "model/trace/trace.hpp"
 
 #include <variant>
 #include <vector>

@@ -4,10 +4,10 @@
 //   dump(NodeId::none) == "null";   dump(NodeSet::first(2)) == "[0,1]"
 #pragma once
 
-#include "model/json/codec.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/ports/inspection.hpp"
-#include "model/vocabulary/node.hpp"
+#include "model/text/json.hpp"
+#include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/observation.hpp"
 
 #include <type_traits>

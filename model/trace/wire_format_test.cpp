@@ -2,7 +2,7 @@
 // a spelling must be seen here first (and may need a new format number).
 #include <gtest/gtest.h>
 
-#include "model/trace/codec.hpp"
+#include "model/trace/trace.hpp"
 
 namespace xvm::trace {
 namespace {

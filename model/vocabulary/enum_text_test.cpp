@@ -8,8 +8,8 @@
 #include "model/methods/start_judgement.hpp"
 #include "model/methods/stop_judgement.hpp"
 #include "model/methods/stop_table.hpp"
-#include "model/text/checked.hpp"
-#include "model/trace/entry.hpp"
+#include "model/text/foreign_text.hpp"
+#include "model/trace/trace.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <fmt/ranges.h>

@@ -1,4 +1,4 @@
-#include "model/vocabulary/node.hpp"
+#include "model/vocabulary/claim.hpp"
 
 #include <gtest/gtest.h>
 

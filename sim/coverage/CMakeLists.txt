@@ -8,7 +8,7 @@ set_source_files_properties(${stepper} PROPERTIES COMPILE_DEFINITIONS "${feeds}"
 add_library(xvm_coverage OBJECT reached.cpp ${stepper})
 target_link_libraries(xvm_coverage PUBLIC xvm_build xvm_model_catalogue)
 
-xvm_room(sim_coverage SOURCES campaigns.cpp matrix.cpp
+xvm_room(sim_coverage SOURCES matrix.cpp
   LINKS xvm_model_catalogue xvm_sim_explore xvm_sim_replay xvm_sim_timed)
 xvm_program(xvm-coverage SOURCES xvm_coverage.cpp
   LINKS xvm_coverage xvm_sim_coverage xvm_command_line)

@@ -1,4 +1,4 @@
-#include "sim/coverage/matrix.hpp"
+#include "sim/coverage/coverage.hpp"
 
 #include <fmt/format.h>
 

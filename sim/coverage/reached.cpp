@@ -1,4 +1,4 @@
-#include "sim/coverage/reached.hpp"
+#include "sim/coverage/coverage.hpp"
 
 #include <variant>
 

@@ -8,9 +8,9 @@
 #pragma once
 
 #include "sim/explore/search.hpp"
-#include "sim/record/recorder.hpp"
 #include "sim/scenario/scenario.hpp"
 #include "sim/timed/run.hpp"
+#include "sim/trace/recorder.hpp"
 #include "sim/world/choice.hpp"
 
 #include <cstdint>

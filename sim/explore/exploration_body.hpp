@@ -8,13 +8,13 @@
 #include "sim/explore/moves.hpp"
 #include "sim/explore/normal_form.hpp"
 #include "sim/explore/world_model.hpp"
-#include "sim/record/recorder.hpp"
-#include "sim/replay/acting.hpp"
 #include "sim/replay/cluster.hpp"
+#include "sim/replay/player.hpp"
+#include "sim/replay/shrink.hpp"
 #include "sim/replay/world_cluster.hpp"
-#include "sim/shrink/failure_file.hpp"
+#include "sim/trace/recorder.hpp"
 #include "sim/world/apply.hpp"
-#include "sim/world/form.hpp"
+#include "sim/world/cluster.hpp"
 
 namespace xvm::sim::explore {
 

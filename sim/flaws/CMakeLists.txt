@@ -8,7 +8,6 @@ set(behind_flaws
   model/methods/reconcile_judgement.cpp=judge_reconcile
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
-  model/methods/stop_intent.cpp=may_migrate
   model/methods/stop_judgement.cpp=judge_stop
   fakes/node/migration.cpp=advance)
 set(sound "")
@@ -28,7 +27,7 @@ set_source_files_properties(${stepper} ${sound} TARGET_DIRECTORY xvm_model xvm_f
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # a member of its archive each
 
 add_library(xvm_flaws OBJECT
-  flawed_feeds.cpp misjudged.cpp mistakes.cpp ${stepper} ${sound})
+  flawed_feeds.cpp misjudged.cpp ${stepper} ${sound})
 target_link_libraries(xvm_flaws PUBLIC xvm_build xvm_model xvm_fakes)
 
 # The commands of xvm-sim, without its main, and whatever it links.
@@ -36,9 +35,9 @@ set(commands $<FILTER:$<TARGET_OBJECTS:xvm-sim>,EXCLUDE,xvm_sim.cpp>)
 get_target_property(simulator xvm-sim LINK_LIBRARIES)
 list(PREPEND simulator xvm_flaws)
 xvm_room(sim_planted_bugs
-  SOURCES catching.cpp counterexamples.cpp planted_bugs.cpp
+  SOURCES counterexamples.cpp planted_bugs.cpp
   LINKS xvm_model_adversary xvm_sim_explore xvm_sim_shrink)
-xvm_program(xvm-flaws SOURCES flaws_commands.cpp xvm_flaws.cpp ${commands}
+xvm_program(xvm-flaws SOURCES xvm_flaws.cpp ${commands}
   LINKS xvm_sim_planted_bugs ${simulator})
 add_test(NAME flaws.none
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_flaws_test.sh $<TARGET_FILE:xvm-sim>

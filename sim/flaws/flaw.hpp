@@ -8,9 +8,15 @@
 //   planted(Flaw::no_peer_check);
 #pragma once
 
+#include "model/machine/context.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
+#include <optional>
+#include <string_view>
+
 namespace xvm::sim {
+
+// --- flaw ----------------------------------------------------------------------------------------
 
 // What each does wrong, and which invariant finds it: planted_bugs.cpp.
 enum class Flaw : std::uint8_t {
@@ -95,3 +101,21 @@ inline bool planted(Flaw f) { return planted_flaws.contains(f); }
 namespace xvm {
 static_assert(enum_count<sim::Flaw> <= 64);
 }  // namespace xvm
+
+namespace xvm::sim {
+
+// --- mistakes ------------------------------------------------------------------------------------
+
+// The two ways in which a table can be led astray without a change of its rows: it hears something
+// else than it was told, or it takes for answered what it should have asked.
+//
+//   const Event heard = as_heard(Table::stop, context, event);
+//   if (const auto answer = as_believed(Table::act, "Rereading", context, action)) ...
+
+Event as_heard(Table table, const Context& context, const Event& event);
+
+// `state`: where the table is once it has asked. nullopt: it is asked.
+std::optional<Event> as_believed(Table table, std::string_view state, const Context& context,
+                                 const Action& action);
+
+}  // namespace xvm::sim

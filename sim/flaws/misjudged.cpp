@@ -3,7 +3,6 @@
 #include "model/methods/reconcile_judgement.hpp"
 #include "model/methods/settling.hpp"
 #include "model/methods/start_judgement.hpp"
-#include "model/methods/stop_intent.hpp"
 #include "model/methods/stop_judgement.hpp"
 #include "sim/flaws/flaw.hpp"
 
@@ -21,7 +20,6 @@ Settlement sound_settle(const SettlingView& view);
 Enforcement sound_enforce(const EnforcementView& view);
 ReconcileVerdict sound_judge_reconcile(const ReconcileView& view);
 std::optional<Event> sound_silence_of(const Action& request);
-bool sound_may_migrate(const Setting& setting, const Facts& facts, StopIntent intent, Seen here);
 
 using sim::Flaw;
 using sim::planted;
@@ -48,7 +46,23 @@ StartVerdict judge_start(const StartView& v) {
   return verdict;
 }
 
+namespace {
+
+// With what forbids a migration left out.
+StopVerdict judge_lightly(const StopView& v) {
+  Setting s = v.setting;
+  Facts f = v.facts;
+  if (planted(Flaw::sick_guest_migrates)) f.status_ok = f.last_plugin_ok = true;
+  if (planted(Flaw::failover_type_ignored)) s.failover = FailoverType::migrate_live;
+  if (planted(Flaw::giveover_migrates)) f.giveover = false;
+  return sound_judge_stop({s, f, v.claim, v.admin_readable, v.here, v.migration_spent,
+                           v.settle_spent, v.shutdown_begun, v.elsewhere, v.suspended});
+}
+
+}  // namespace
+
 StopVerdict judge_stop(const StopView& v) {
+  if (const StopVerdict light = judge_lightly(v); light.move == StopMove::migrate) return light;
   const StopVerdict verdict = sound_judge_stop(v);
   const NodeId self = v.setting.self;
   if (planted(Flaw::moving_claim_ignored) && verdict.move == StopMove::settle) {
@@ -64,15 +78,6 @@ StopVerdict judge_stop(const StopView& v) {
     return {StopMove::finish, Reason::migrated_away, verdict.node};
   }
   return verdict;
-}
-
-bool may_migrate(const Setting& setting, const Facts& facts, StopIntent intent, Seen here) {
-  Setting s = setting;
-  Facts f = facts;
-  if (planted(Flaw::sick_guest_migrates)) f.status_ok = f.last_plugin_ok = true;
-  if (planted(Flaw::failover_type_ignored)) s.failover = FailoverType::migrate_live;
-  const bool moves = intent == StopIntent::giveover && planted(Flaw::giveover_migrates);
-  return sound_may_migrate(s, f, moves ? StopIntent::switch_over : intent, here);
 }
 
 Settlement settle(const SettlingView& view) {

@@ -1,7 +1,6 @@
 // Every planted bug is found by each engine that claims to find it; the page is what the program
 // prints.
 #include "sim/flaws/planted_bugs.hpp"
-#include "sim/flaws/counterexamples.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,13 +1,9 @@
-#include "sim/program/explore_command.hpp"
+#include "sim/program/simulator.hpp"
 
 #include "sim/explore/exploration.hpp"
-#include "sim/program/simulator.hpp"
-#include "sim/program/view_commands.hpp"
-#include "sim/program/world_text.hpp"
-#include "sim/shrink/failure_file.hpp"
-#include "sim/shrink/shrink.hpp"
-#include "sim/view/page.hpp"
+#include "sim/replay/shrink.hpp"
 #include "sim/view/timeline.hpp"
+#include "sim/view/views.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -24,7 +20,7 @@ namespace {
 
 constexpr std::uint64_t most_seeds = 300;
 
-// As sim/shrink/shrink.hpp says it.
+// As sim/replay/shrink.hpp says it.
 std::string kind_of(const RunResult& r) {
   if (r.verdict) return std::string(name_of(r.verdict));
   return r.unfit == Unfit::stands_still ? "expect all is quiet" : "L1: a domain does not come back";

@@ -1,14 +1,11 @@
-#include "sim/program/replay_command.hpp"
+#include "sim/program/simulator.hpp"
 
 #include "model/text/command_line.hpp"
 #include "model/text/foreign_text.hpp"
-#include "sim/program/run_command.hpp"
-#include "sim/program/simulator.hpp"
-#include "sim/replay/perform.hpp"
-#include "sim/retrace/retrace.hpp"
-#include "sim/scenario/input_file.hpp"
+#include "sim/replay/player.hpp"
+#include "sim/replay/shrink.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/shrink/failure_file.hpp"
+#include "sim/trace/retrace.hpp"
 
 #include <fmt/format.h>
 

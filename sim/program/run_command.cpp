@@ -1,10 +1,7 @@
-#include "sim/program/run_command.hpp"
-
-#include "model/trace/reader.hpp"
 #include "sim/program/simulator.hpp"
-#include "sim/program/view_commands.hpp"
-#include "sim/program/world_text.hpp"
-#include "sim/shrink/failure_file.hpp"
+
+#include "model/trace/trace.hpp"
+#include "sim/replay/shrink.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

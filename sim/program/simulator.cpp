@@ -1,10 +1,5 @@
 #include "sim/program/simulator.hpp"
 
-#include "sim/program/explore_command.hpp"
-#include "sim/program/replay_command.hpp"
-#include "sim/program/run_command.hpp"
-#include "sim/program/view_commands.hpp"
-
 #include <fmt/format.h>
 
 #include <cstdio>

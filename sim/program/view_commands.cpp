@@ -1,15 +1,10 @@
-#include "sim/program/view_commands.hpp"
+#include "sim/program/simulator.hpp"
 
 #include "model/text/foreign_text.hpp"
-#include "sim/program/simulator.hpp"
-#include "sim/replay/perform.hpp"
-#include "sim/scenario/input_file.hpp"
+#include "sim/replay/player.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/view/columns.hpp"
-#include "sim/view/diagrams.hpp"
-#include "sim/view/page.hpp"
 #include "sim/view/timeline.hpp"
-#include "sim/view/trace_files.hpp"
+#include "sim/view/views.hpp"
 
 #include <fmt/format.h>
 

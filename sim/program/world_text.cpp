@@ -1,4 +1,4 @@
-#include "sim/program/world_text.hpp"
+#include "sim/program/simulator.hpp"
 
 namespace xvm::sim {
 

@@ -1,4 +1,4 @@
-#include "sim/replay/acting.hpp"
+#include "sim/replay/player.hpp"
 
 #include "fakes/node/node.hpp"
 

@@ -1,6 +1,5 @@
-#include "sim/replay/diary.hpp"
-
 #include "sim/replay/cluster.hpp"
+
 #include "sim/scenario/parse.hpp"
 
 #include <fmt/format.h>

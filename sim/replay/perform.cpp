@@ -1,4 +1,4 @@
-#include "sim/replay/perform.hpp"
+#include "sim/replay/player.hpp"
 
 #include "sim/replay/world_cluster.hpp"
 #include "sim/scenario/parse.hpp"

@@ -1,4 +1,4 @@
-#include "sim/replay/truth.hpp"
+#include "sim/replay/player.hpp"
 
 #include "sim/replay/cluster.hpp"
 

@@ -4,9 +4,9 @@
 //   const auto cluster = std::make_unique<WorldCluster<World33>>(options);
 #pragma once
 
-#include "sim/record/recorder.hpp"
 #include "sim/replay/cluster.hpp"
 #include "sim/timed/run.hpp"
+#include "sim/trace/recorder.hpp"
 
 namespace xvm::sim {
 

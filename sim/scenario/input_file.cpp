@@ -1,4 +1,4 @@
-#include "sim/scenario/input_file.hpp"
+#include "sim/scenario/parse.hpp"
 
 #include "model/text/foreign_text.hpp"
 

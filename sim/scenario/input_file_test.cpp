@@ -1,4 +1,4 @@
-#include "sim/scenario/input_file.hpp"
+#include "sim/scenario/parse.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -2,7 +2,6 @@
 
 #include "fakes/node/migration.hpp"
 #include "model/text/foreign_text.hpp"
-#include "sim/scenario/reading.hpp"
 
 #include <fmt/format.h>
 

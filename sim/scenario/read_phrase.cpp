@@ -1,6 +1,5 @@
 #include "fakes/node/migration.hpp"
 #include "sim/scenario/parse.hpp"
-#include "sim/scenario/reading.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,6 @@
-#include "sim/scenario/reading.hpp"
+#include "sim/scenario/parse.hpp"
 
 #include "fakes/node/migration.hpp"
-#include "sim/scenario/parse.hpp"
 
 #include <fmt/format.h>
 

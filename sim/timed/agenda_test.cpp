@@ -1,4 +1,4 @@
-#include "sim/timed/agenda.hpp"
+#include "sim/timed/run.hpp"
 
 #include <gtest/gtest.h>
 

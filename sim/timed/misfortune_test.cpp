@@ -1,7 +1,7 @@
 // False and failing fencing, an administrative file system that is stale, torn or empty, guests
 // that hang, plugins that complain, and daemons as the lab knows them.
 #include "sim/timed/cluster_test_context.hpp"
-#include "sim/world/find_call.hpp"
+#include "sim/world/choices.hpp"
 
 namespace xvm::sim {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "model/machine/dice.hpp"
 #include "model/methods/time_plan.hpp"
-#include "model/vocabulary/node.hpp"
+#include "model/vocabulary/claim.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/formation.hpp"
 

@@ -8,7 +8,7 @@ set(constants "report_html=${report}/report.html|report_css=${report}/report.css
 string(APPEND constants "|report_js=${joined}")
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/report_files.cpp)
 add_custom_command(OUTPUT ${embedded}
-  COMMAND ${CMAKE_COMMAND} -DOUT=${embedded} -DHEADER=sim/view/page.hpp
+  COMMAND ${CMAKE_COMMAND} -DOUT=${embedded} -DHEADER=sim/view/views.hpp
     -DNAMESPACE=xvm::sim::view
     "-DCONSTANTS=${constants}"
     -P ${PROJECT_SOURCE_DIR}/cmake/embed.cmake
@@ -20,7 +20,7 @@ add_custom_command(OUTPUT ${embedded}
 set_source_files_properties(${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 xvm_room(sim_view
-  SOURCES timeline.cpp trace_files.cpp diagrams.cpp columns.cpp fact_text.cpp page.cpp
+  SOURCES timeline.cpp trace_files.cpp diagrams.cpp columns.cpp fact_text.cpp
           ${embedded}
   LINKS xvm_sim_scenario xvm_step_text xvm_trace fmt::fmt nlohmann_json::nlohmann_json)
 

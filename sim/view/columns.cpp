@@ -1,4 +1,4 @@
-#include "sim/view/columns.hpp"
+#include "sim/view/views.hpp"
 
 #include "model/text/foreign_text.hpp"
 

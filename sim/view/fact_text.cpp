@@ -1,4 +1,4 @@
-#include "sim/view/fact_text.hpp"
+#include "sim/view/timeline.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -4,12 +4,10 @@
 //   planted_double_start   the simulator; a second copy is started beside the first
 //
 //   XVM_REWRITE=1 build/release/tests/sim_view_test --gtest_filter='*Golden*'   # writes them anew
-#include "sim/view/columns.hpp"
-#include "sim/view/diagrams.hpp"
 #include "sim/view/timeline.hpp"
-#include "sim/view/trace_files.hpp"
+#include "sim/view/views.hpp"
 
-#include "model/json/strict_json.hpp"
+#include "model/text/strict_json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // The report is one file that asks nobody for anything, whatever stands in the trace.
-#include "sim/view/page.hpp"
 #include "sim/view/timeline.hpp"
+#include "sim/view/views.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,8 +1,5 @@
 #include "sim/view/timeline.hpp"
 
-#include "sim/view/fact_text.hpp"
-#include "sim/view/trace_files.hpp"
-
 #include <fmt/format.h>
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-#include "sim/view/trace_files.hpp"
+#include "sim/view/timeline.hpp"
 
 #include "model/text/foreign_text.hpp"
-#include "model/trace/reader.hpp"
+#include "model/trace/trace.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "sim/view/trace_files.hpp"
+#include "sim/view/timeline.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -6,8 +6,8 @@
 #pragma once
 
 #include "sim/world/apply.hpp"
+#include "sim/world/cluster.hpp"
 #include "sim/world/faults.hpp"
-#include "sim/world/form.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 //   it step(machine, answer_to(call, facts), out);
 #pragma once
 
-#include "model/machine/action.hpp"
+#include "model/machine/context.hpp"
 
 #include <optional>
 

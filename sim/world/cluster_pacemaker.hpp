@@ -6,7 +6,7 @@
 #pragma once
 
 #include "fakes/pacemaker/step.hpp"
-#include "sim/world/processes.hpp"
+#include "sim/world/methods.hpp"
 
 namespace xvm::sim {
 
@@ -179,7 +179,7 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
 }
 
 // A guest that could boot nowhere else: the agent has Pacemaker leave it alone before it says that
-// the move failed (agent/pacemaker/held_guest.hpp). Somebody lets go of it, as `xvm attend` does.
+// the move failed (agent/pacemaker/pacemaker.hpp). Somebody lets go of it, as `xvm attend` does.
 template <PacemakerWorld W>
 bool holds_guest(const At<W>& at) {
   const auto& run = at.run();

@@ -1,6 +1,5 @@
 #include "sim/world/cluster.hpp"
 #include "sim/world/apply.hpp"
-#include "sim/world/form.hpp"
 #include "sim/world/pacemaker_world_test_context.hpp"
 
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@
 //   if (const FormationFault fault = check(f)) refuse(text_of(fault));
 #pragma once
 
-#include "fakes/rgm/eligibility.hpp"
+#include "fakes/rgm/step.hpp"
 #include "sim/world/world.hpp"
 
 #include <optional>

@@ -1,6 +1,6 @@
 #include "sim/world/formation.hpp"
 
-#include "sim/world/form.hpp"
+#include "sim/world/cluster.hpp"
 
 #include <gtest/gtest.h>
 

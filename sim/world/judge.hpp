@@ -10,9 +10,9 @@
 // reading; acts that were overtaken in between are counted, and what they do harm to is S1 and S1b.
 #pragma once
 
-#include "model/invariants/state_invariants.hpp"
+#include "model/invariants/invariants.hpp"
 #include "sim/world/by_hand.hpp"
-#include "sim/world/deeds.hpp"
+#include "sim/world/choice.hpp"
 #include "sim/world/nodes.hpp"
 #include "sim/world/recovery.hpp"
 

@@ -4,7 +4,7 @@
 //   if (can_land(at, call)) land(at, call, scratch.deeds);
 #pragma once
 
-#include "model/ports/admin_store.hpp"
+#include "model/ports/cluster.hpp"
 #include "sim/world/methods.hpp"
 #include "sim/world/nodes.hpp"
 

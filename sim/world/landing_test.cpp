@@ -1,6 +1,6 @@
 // Requests where they arrive: hypervisors, the administrative file system, the cluster manager.
 #include "sim/world/booted_world_test_context.hpp"
-#include "sim/world/find_call.hpp"
+#include "sim/world/choices.hpp"
 
 namespace xvm::sim {
 namespace {

@@ -1,6 +1,6 @@
 #include "sim/world/nodes.hpp"
 #include "sim/world/booted_world_test_context.hpp"
-#include "sim/world/form.hpp"
+#include "sim/world/cluster.hpp"
 
 #include <gtest/gtest.h>
 

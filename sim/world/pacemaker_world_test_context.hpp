@@ -7,7 +7,7 @@
 
 #include "sim/world/apply.hpp"
 #include "sim/world/choices.hpp"
-#include "sim/world/form.hpp"
+#include "sim/world/cluster.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,8 +5,8 @@
 //   r.executing == 1 || r.why != NoRecovery::none     // else L1 is broken
 #pragma once
 
-#include "fakes/rgm/eligibility.hpp"
-#include "model/invariants/state_invariants.hpp"
+#include "fakes/rgm/step.hpp"
+#include "model/invariants/invariants.hpp"
 #include "sim/world/cluster.hpp"
 
 namespace xvm::sim {

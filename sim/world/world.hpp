@@ -2,7 +2,7 @@
 // methods with their open requests, the administrative file system, the network and the cluster
 // manager (architecture, section 9). A copy is a snapshot.
 //
-//   World33 world = form<World33>({}, scratch);      // sim/world/form.hpp
+//   World33 world = form<World33>({}, scratch);      // sim/world/cluster.hpp
 //   list_domain(world, 0, list);                     // sim/world/choices.hpp
 //   apply(world, choice, scratch);                   // sim/world/apply.hpp
 //
@@ -121,7 +121,8 @@ struct Notes {
   bool grace_over = false;     // ... and UNKNOWN_GRACE passed since
   bool plugin_failed = false;  // the last time it was asked (R10)
   std::uint8_t starts = 0;     // modulo 256: PROBE_GRACE counts from the last one
-  bool start_failed = false;   // the last start here, and no stop since (agent/control/method_lock)
+  bool start_failed =
+      false;  // the last start here, and no stop since (agent/control/method_limits)
   std::array<std::uint8_t, 3> even{};  // always 0: no padding
   friend constexpr bool operator==(const Notes&, const Notes&) = default;
 };
@@ -178,7 +179,7 @@ struct ByHand {
 
 // A START of SUNW.gds that is killed leaves its start command running, out of PMF. A method that is
 // launched then waits a few seconds for the lock that the command holds; a stop ends the command
-// after that (agent/control/method_lock).
+// after that (agent/control/method_limits).
 template <class E>
 struct QueueOf {
   typename E::EngineMethod method = E::EngineMethod::none;

@@ -1,0 +1,272 @@
+#include "agent/driver/method_recorder.hpp"
+
+#include "model/text/foreign_text.hpp"
+
+#include <fmt/format.h>
+#include <spdlog/logger.h>
+#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/sinks/syslog_sink.h>
+
+#include <algorithm>
+#include <initializer_list>
+#include <type_traits>
+#include <vector>
+
+namespace xvm::agent {
+
+// --- log -----------------------------------------------------------------------------------------
+
+namespace {
+
+// A tag is text, but spdlog takes it as a part of its pattern.
+std::string escaped(const std::string& tag) {
+  std::string pattern;
+  for (const char c : tag) pattern += c == '%' ? std::string("%%") : std::string(1, c);
+  return pattern;
+}
+
+}  // namespace
+
+Log::Log(const LogSettings& settings) {
+  std::vector<spdlog::sink_ptr> sinks;
+  if (settings.to_syslog) {
+    auto sink =
+        std::make_shared<spdlog::sinks::syslog_sink_mt>("ha-xvm", LOG_PID, LOG_DAEMON, true);
+    sink->set_pattern(escaped(settings.tag) + " %v");
+    sinks.push_back(std::move(sink));
+  }
+  if (settings.to_stderr) {
+    auto sink = std::make_shared<spdlog::sinks::stderr_sink_mt>();
+    sink->set_pattern(escaped(settings.tag) + " %l: %v");
+    if (settings.only_warnings_to_stderr) sink->set_level(spdlog::level::warn);
+    sinks.push_back(std::move(sink));
+  }
+  logger_ = std::make_shared<spdlog::logger>("ha-xvm", sinks.begin(), sinks.end());
+  logger_->set_level(settings.debug ? spdlog::level::debug : spdlog::level::info);
+  // A log that cannot be written must not stop a method.
+  logger_->set_error_handler([](const std::string&) {});
+}
+
+void Log::debug(std::string_view text) { logger_->debug(text::one_line(text)); }
+void Log::info(std::string_view text) { logger_->info(text::one_line(text)); }
+void Log::warning(std::string_view text) { logger_->warn(text::one_line(text)); }
+void Log::error(std::string_view text) { logger_->error(text::one_line(text)); }
+void Log::flush() { logger_->flush(); }
+
+// --- refusals ------------------------------------------------------------------------------------
+
+namespace {
+
+// With none, the last place.
+std::size_t column(NodeId node) { return std::min<std::size_t>(index(node), max_nodes); }
+
+// Subjects are as few as nodes: each has a column.
+NodeId column_of(Subject subject) { return static_cast<NodeId>(subject); }
+
+std::string of_copy(const Observation& seen) {
+  return is_active(classify(seen))
+             ? "it says that the guest is " + std::string(to_text(seen.activity))
+             : std::string();
+}
+
+}  // namespace
+
+Refusals::Place Refusals::place_of(const Event& event) {
+  const auto none = NodeId::none;
+  if (std::holds_alternative<ClaimRead>(event)) return {Topic::claim_read, none};
+  if (std::holds_alternative<ClaimLinked>(event)) return {Topic::claim_linked, none};
+  if (const auto* e = std::get_if<Exported>(&event)) return {Topic::exported, e->node};
+  if (const auto* e = std::get_if<Observed>(&event)) return {Topic::observed, e->node};
+  if (const auto* e = std::get_if<Defined>(&event)) return {Topic::defined, e->node};
+  if (const auto* e = std::get_if<Acted>(&event)) {
+    return {e->verb == Verb::create ? Topic::created : Topic::acted, e->node};
+  }
+  if (std::holds_alternative<Migrated>(event)) return {Topic::moved, none};
+  // Whose target is refused is not moved: one answer to one question.
+  if (std::holds_alternative<TargetChecked>(event)) return {Topic::moved, none};
+  if (std::holds_alternative<ElsewhereTold>(event)) return {Topic::elsewhere, none};
+  if (const auto* e = std::get_if<JobIdle>(&event)) return {Topic::idle, e->node};
+  if (std::holds_alternative<PluginReturned>(event)) return {Topic::plugin, none};
+  if (const auto* e = std::get_if<Inspected>(&event)) {
+    return {Topic::inspected, column_of(e->subject)};
+  }
+  return {Topic::other, none};
+}
+
+void Refusals::note(const Event& event, std::string_view words) {
+  const Place place = place_of(event);
+  std::string text = text::one_line(words);
+  const auto* observed = std::get_if<Observed>(&event);
+  if (text.empty() && observed != nullptr) text = of_copy(observed->seen);
+  Said& said = said_[static_cast<std::size_t>(place.topic)][column(place.node)];
+  said = {text.empty() ? 0 : ++turn_, std::move(text)};
+}
+
+const Refusals::Said& Refusals::at(Topic topic, NodeId node) const {
+  return said_[static_cast<std::size_t>(topic)][column(node)];
+}
+
+const Refusals::Said& Refusals::newest(Topic topic) const {
+  const auto& row = said_[static_cast<std::size_t>(topic)];
+  return *std::max_element(row.begin(), row.end(),
+                           [](const Said& a, const Said& b) { return a.turn < b.turn; });
+}
+
+std::string Refusals::behind(const Finish& finish) const {
+  const auto newest_of = [this](std::initializer_list<Topic> asked) {
+    const Said* found = &newest(*asked.begin());
+    for (const Topic topic : asked) {
+      if (newest(topic).turn > found->turn) found = &newest(topic);
+    }
+    return found->words;
+  };
+  switch (finish.reason) {
+    case Reason::admin_unreadable: return newest(Topic::claim_read).words;
+    case Reason::admin_unwritable: return newest(Topic::claim_linked).words;
+    case Reason::peer_not_proven:
+    case Reason::self_unknown:
+    case Reason::unknown_within_grace:
+    case Reason::unknown_too_long:
+    case Reason::emulator_alive:
+    case Reason::emulator_gone: return at(Topic::observed, finish.node).words;
+    case Reason::no_definition: return newest_of({Topic::defined, Topic::exported});
+    case Reason::export_failed: return newest(Topic::exported).words;
+    case Reason::not_executing: return newest(Topic::created).words;
+    case Reason::still_active: return newest(Topic::acted).words;
+    case Reason::job_busy: return newest(Topic::idle).words;
+    case Reason::migration_failed:
+    case Reason::stayed_put: return newest(Topic::moved).words;
+    case Reason::nowhere_else: return newest(Topic::elsewhere).words;
+    case Reason::unsettled:
+      return newest_of({Topic::observed, Topic::acted, Topic::idle, Topic::claim_read,
+                        Topic::claim_linked, Topic::exported});
+    case Reason::debts_left: {
+      // That the guest runs, and where, is no reason of a debt.
+      std::string words = newest_of(
+          {Topic::acted, Topic::idle, Topic::claim_read, Topic::claim_linked, Topic::exported});
+      return words.empty() ? at(Topic::observed, finish.node).words : words;
+    }
+    case Reason::plugin_broken:
+    case Reason::plugin_timed_out: return newest(Topic::plugin).words;
+    case Reason::invalid_host: return at(Topic::inspected, column_of(Subject::host)).words;
+    case Reason::invalid_domain: return at(Topic::inspected, column_of(Subject::domain)).words;
+    case Reason::invalid_admin: return at(Topic::inspected, column_of(Subject::admin)).words;
+    case Reason::invalid_policy: return at(Topic::inspected, column_of(Subject::policy)).words;
+    default: return {};
+  }
+}
+
+// --- method recorder -----------------------------------------------------------------------------
+
+using trace::place_of;
+using trace::text_of;
+
+namespace {
+
+// What an administrator wants to read even without debug: something is changed or decided. Mere
+// questions and timers are debug.
+bool is_worth_a_line(const Action& action) {
+  return std::holds_alternative<LinkClaim>(action) || std::holds_alternative<RecordDebt>(action) ||
+         std::holds_alternative<Define>(action) || std::holds_alternative<SendShutdown>(action) ||
+         std::holds_alternative<Act>(action) || std::holds_alternative<StartMigration>(action) ||
+         std::holds_alternative<AbortJob>(action) || std::holds_alternative<Quarantine>(action) ||
+         std::holds_alternative<Report>(action) || std::holds_alternative<Finish>(action);
+}
+
+// An answer without an outcome of its own is one all the same.
+CallOutcome outcome_of(const Answer& answer) {
+  if (!answer.event) return CallOutcome::ok;
+  return std::visit(
+      [](const auto& e) -> CallOutcome {
+        if constexpr (requires {
+                        { e.outcome } -> std::same_as<const CallOutcome&>;
+                      }) {
+          return e.outcome;
+        } else {
+          return CallOutcome::ok;
+        }
+      },
+      *answer.event);
+}
+
+}  // namespace
+
+MethodRecorder::MethodRecorder(Log& log, trace::NodeNames names, Identity identity,
+                               trace::Writer* trace)
+    : log_(log), names_(std::move(names)), identity_(std::move(identity)), trace_(trace) {}
+
+void MethodRecorder::begun(const Setting& setting) {
+  method_ = setting.method;
+  self_ = setting.self;
+  write(0, trace::MethodCall{setting});
+}
+
+void MethodRecorder::stepped(std::int64_t at_us, const Machine& before, const Event& event,
+                             Taken taken, const Outbox& actions, const Machine& after) {
+  move_times_.feed(at_us, event, actions);
+  std::string follows;
+  bool is_decision = false;
+  for (const Action& action : actions) {
+    follows += fmt::format("{}{}", follows.empty() ? "" : ", ", text_of(action, names_));
+    is_decision = is_decision || is_worth_a_line(action);
+  }
+  const std::string what = text_of(event, names_);
+  story_.tell(follows.empty() ? what : what + " -> " + follows);
+  const std::string line =
+      fmt::format("{} -> {} [{} to {}]", what, follows.empty() ? to_text(taken) : follows,
+                  place_of(before), place_of(after));
+  if (taken == Taken::impossible) {
+    log_.error("an answer that nobody asked for: " + line);
+  } else if (is_decision) {
+    log_.info(line);
+  } else {
+    log_.debug(line);
+  }
+  write(at_us,
+        trace::Step{event, {actions.begin(), actions.end()}, place_of(before), place_of(after)});
+}
+
+void MethodRecorder::detail(std::string_view what, std::string_view text) {
+  // A daemon that is down says so at every look; once is enough.
+  const std::string line = fmt::format("{}: {}", what, text);
+  story_.tell(line);
+  if (last_details_[std::string(what)] == text) {
+    log_.debug(line);
+  } else {
+    log_.info(line);
+  }
+  last_details_[std::string(what)] = text;
+}
+
+void MethodRecorder::answered(const Event& event, std::string_view words) {
+  refusals_.note(event, words);
+  const auto* observed = std::get_if<Observed>(&event);
+  if (observed != nullptr && observed->node == self_) seen_here_ = observed->seen;
+}
+
+void MethodRecorder::gave_up(std::string_view what, std::int64_t bound_ms) {
+  const std::string line = fmt::format(
+      "{}: no answer within {} ms; it counts as unknown and may yet happen", what, bound_ms);
+  story_.tell(line);
+  log_.warning(line);
+}
+
+void MethodRecorder::late(std::int64_t at_us, std::string_view what, const Answer& answer) {
+  const std::string said = answer.event ? text_of(*answer.event, names_) : answer.detail;
+  log_.warning(fmt::format("{}: answered after it was given up: {}", what, said));
+  write(at_us, trace::Late{std::string(what), outcome_of(answer),
+                           answer.detail.empty() ? said : answer.detail});
+}
+
+void MethodRecorder::write(std::int64_t at_us, trace::Payload payload) {
+  if (trace_ == nullptr) return;
+  trace_->write({.at_us = static_cast<std::uint64_t>(at_us),
+                 .sequence = ++sequence_,
+                 .node = identity_.node,
+                 .domain = identity_.domain,
+                 .resource = identity_.resource,
+                 .method = method_,
+                 .payload = std::move(payload)});
+}
+
+}  // namespace xvm::agent
