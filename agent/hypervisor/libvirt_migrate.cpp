@@ -182,6 +182,44 @@ bool is_xen_pv(virDomainPtr domain) {
   return kind == "linux" || kind == "xen";
 }
 
+// The statistics of a running job; what the hypervisor leaves out reads as 0.
+class JobStats {
+ public:
+  JobStats() = default;
+  JobStats(const JobStats&) = delete;
+  JobStats& operator=(const JobStats&) = delete;
+  ~JobStats() { virTypedParamsFree(list_, count_); }
+
+  // False: no answer, or no job of the kind that makes progress.
+  bool ask(virDomainPtr domain) {
+    int type = VIR_DOMAIN_JOB_NONE;
+    if (virDomainGetJobStats(domain, &type, &list_, &count_, 0) < 0) {
+      take_error();
+      return false;
+    }
+    return type == VIR_DOMAIN_JOB_BOUNDED || type == VIR_DOMAIN_JOB_UNBOUNDED;
+  }
+  std::uint64_t large(const char* name) const {
+    unsigned long long value = 0;
+    virTypedParamsGetULLong(list_, count_, name, &value);
+    return value;
+  }
+  std::uint32_t small(const char* name) const {
+    int value = 0;
+    virTypedParamsGetInt(list_, count_, name, &value);
+    return static_cast<std::uint32_t>(value);
+  }
+
+ private:
+  virTypedParameterPtr list_ = nullptr;
+  int count_ = 0;
+};
+
+std::uint64_t sent_bytes(virDomainPtr domain) {
+  JobStats stats;
+  return stats.ask(domain) ? stats.large(VIR_DOMAIN_JOB_MEMORY_PROCESSED) : 0;
+}
+
 // Why it is paused; -1: it is not, or nobody knows.
 int pause_of(virDomainPtr domain) {
   int state = 0;
@@ -190,10 +228,11 @@ int pause_of(virDomainPtr domain) {
   return state == VIR_DOMAIN_PAUSED ? reason : -1;
 }
 
-// Until it shows: QEMU accepts the request too early as well, and forgets it when the copy begins.
+// Only once memory flows: QEMU accepts the request sooner as well and forgets it when the copy
+// begins, and libvirt then waits for the switch for good.
 void switch_over(const std::stop_token& over, virDomainPtr domain) {
   while (!over.stop_requested() && pause_of(domain) != VIR_DOMAIN_PAUSED_POSTCOPY) {
-    if (virDomainMigrateStartPostCopy(domain, 0) < 0) take_error();
+    if (sent_bytes(domain) != 0 && virDomainMigrateStartPostCopy(domain, 0) < 0) take_error();
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   }
 }
@@ -238,39 +277,6 @@ int move_as_both_can(virDomainPtr domain, MigrationOrder order, bool is_xen,
   return 0;
 }
 
-// The statistics of a running job; what the hypervisor leaves out reads as 0.
-class JobStats {
- public:
-  JobStats() = default;
-  JobStats(const JobStats&) = delete;
-  JobStats& operator=(const JobStats&) = delete;
-  ~JobStats() { virTypedParamsFree(list_, count_); }
-
-  // False: no answer, or no job of the kind that makes progress.
-  bool ask(virDomainPtr domain) {
-    int type = VIR_DOMAIN_JOB_NONE;
-    if (virDomainGetJobStats(domain, &type, &list_, &count_, 0) < 0) {
-      take_error();
-      return false;
-    }
-    return type == VIR_DOMAIN_JOB_BOUNDED || type == VIR_DOMAIN_JOB_UNBOUNDED;
-  }
-  std::uint64_t large(const char* name) const {
-    unsigned long long value = 0;
-    virTypedParamsGetULLong(list_, count_, name, &value);
-    return value;
-  }
-  std::uint32_t small(const char* name) const {
-    int value = 0;
-    virTypedParamsGetInt(list_, count_, name, &value);
-    return static_cast<std::uint32_t>(value);
-  }
-
- private:
-  virTypedParameterPtr list_ = nullptr;
-  int count_ = 0;
-};
-
 enum class Work : std::uint8_t { idle, busy, unsupported, unanswered };
 
 // "Domain is not running" (55) and "no such domain" (42): nothing that could be worked on.
@@ -293,13 +299,9 @@ Work ask_job(virDomainPtr domain, LibvirtError& error) {
 // other while the emulators copy on. It is over when no memory flows.
 bool is_broken_post_copy(virDomainPtr domain) {
   if (pause_of(domain) != VIR_DOMAIN_PAUSED_POSTCOPY_FAILED) return false;
-  const auto sent_bytes = [domain] {
-    JobStats stats;
-    return stats.ask(domain) ? stats.large(VIR_DOMAIN_JOB_MEMORY_PROCESSED) : 0;
-  };
-  const std::uint64_t before = sent_bytes();
+  const std::uint64_t before = sent_bytes(domain);
   std::this_thread::sleep_for(std::chrono::seconds(1));
-  return sent_bytes() == before;
+  return sent_bytes(domain) == before;
 }
 
 // Short ones: a create, destroy or resume that is stuck inside the daemon.

@@ -76,6 +76,15 @@ TEST(DomainState, XenAndQemuWordsKeepTheirMeaning) {
   EXPECT_EQ(what(VIR_DOMAIN_PMSUSPENDED), Activity::pmsuspended);
 }
 
+TEST(TheTargetOfAPostCopy, IsHalfAGuestAndDeadWithoutTheOtherHalf) {
+  const auto seen = [](int reason) {
+    return classify(read_state(VIR_DOMAIN_RUNNING, reason, false));
+  };
+  EXPECT_EQ(seen(VIR_DOMAIN_RUNNING_POSTCOPY), Seen::incomplete);
+  EXPECT_EQ(seen(VIR_DOMAIN_RUNNING_POSTCOPY_FAILED), Seen::dead);
+  EXPECT_EQ(seen(VIR_DOMAIN_RUNNING_MIGRATED), Seen::executing);
+}
+
 }  // namespace
 
 }  // namespace xvm::agent

@@ -3,6 +3,7 @@
 # guest does is read from its consoles, which repeat the id that it drew when it booted.
 
 BASE=$(mktemp -d)
+POLL_S=0.3 # the guests want the processors
 # shellcheck source=ci/nodes/checks.sh
 . ci/nodes/checks.sh
 # shellcheck source=ci/manual.sh

@@ -32,7 +32,7 @@ within() {
   shift
   until "$@"; do
     ((SECONDS < deadline)) || { echo "not within the limit: $*" && return 1; }
-    sleep 0.02
+    sleep "${POLL_S:-0.02}"
   done
 }
 

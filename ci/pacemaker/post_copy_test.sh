@@ -18,7 +18,7 @@ switched_over() {
   from=$(home_of busy) to=$(other "$from")
   boot=$(boot_of busy "$from")
   on n1 crm_resource --quiet --resource busy --move --node "$to"
-  within 120 is busy "$to" 'running (post-copy)'
+  within 60 is busy "$to" 'running (post-copy)'
   left_at=$(console_size busy "$from")
 }
 has_arrived() {

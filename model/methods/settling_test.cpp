@@ -311,6 +311,26 @@ TEST(Enforcement, EndsWhenTimeIsOver) {
   });
 }
 
+TEST(Settle, NeverGivesAPostCopyBackToASourceThatHasStopped) {
+  for (std::size_t s = 0; s < enum_count<Seen>; ++s) {
+    for (std::size_t t = 0; t < enum_count<Seen>; ++t) {
+      SettlingView view{.source = static_cast<Seen>(s), .target = static_cast<Seen>(t)};
+      const Settlement usual = settle(view);
+      view.post_copy = true;
+      EXPECT_EQ(settle(view), view.source == Seen::incomplete ? Settlement::target_owns : usual);
+    }
+  }
+}
+
+TEST(Enforce, LeavesASuspendedGuestPausedOnceTheOtherCopyIsGone) {
+  EnforcementView view{.owner = Seen::paused, .other = Seen::paused, .stays_paused = true};
+  EXPECT_EQ(enforce(view), Enforcement::clear_other);
+  view.other = Seen::unknown;
+  EXPECT_EQ(enforce(view), Enforcement::wait);
+  view.other = Seen::absent;
+  EXPECT_EQ(enforce(view), Enforcement::pay);
+}
+
 }  // namespace
 
 }  // namespace xvm::oracle

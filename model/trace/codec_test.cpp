@@ -65,7 +65,8 @@ TYPED_TEST(StepText, RefusesEverySampleWithAnyKeyMissing) {
     for (const auto& [key, part] : whole.items()) {
       In torn = whole;
       torn.erase(key);
-      EXPECT_EQ(problem_of<TypeParam>(torn.dump()), key + ": missing");
+      const bool came_later = key == "outpaced" || key == "post_copy" || key == "resumes_first";
+      EXPECT_EQ(problem_of<TypeParam>(torn.dump()), came_later ? "" : key + ": missing");
     }
   }
 }

@@ -127,7 +127,7 @@ void add_walk(CLI::App& app, int& exit_code) {
 
 namespace {
 
-struct Words {
+struct FlawsWords {
   std::vector<std::string> names;
   std::string name;
   std::string folder = "scenarios";
@@ -153,7 +153,7 @@ bool tell(const PlantedBug& bug, std::string_view trips, const Catch& c) {
   return c.is_caught;
 }
 
-int check(const Words& words) {
+int check(const FlawsWords& words) {
   unsigned missed = 0;
   unsigned claims = 0;
   for (const PlantedBug& bug : planted_bugs()) {
@@ -182,7 +182,7 @@ void add_flaws_commands(CLI::App& app, int& exit_code) {
   app.add_option_function("--plant", plant_named, "names from the list, with commas between")
       ->delimiter(',')
       ->check(check_name);
-  const auto words = std::make_shared<Words>();
+  const auto words = std::make_shared<FlawsWords>();
   const auto folder_of = [&](CLI::App* command) {
     command->add_option("--scenarios", words->folder, "where they are [scenarios]");
     return command;
