@@ -43,8 +43,8 @@ xvm_precompile(xvm_test_headers xvm_test_build precompiled.hpp.in precompiled_te
 # world are, and is compiled sooner.
 set(xvm_waits xvm_agent_.* xvm_fakes_gds.* xvm_fakes_toolstack xvm xvm-[a-z]+ xvm_register
   xvm_toolstack control_xvm ocf_guest ppkssh xvm_command_line xvm_json xvm_records xvm_text
-  xvm_trace xvm_step_text xvm_coverage xvm_sim_record xvm_sim_replay xvm_sim_retrace
-  xvm_sim_scenario xvm_sim_shrink xvm_sim_view)
+  xvm_trace xvm_coverage xvm_sim_record xvm_sim_replay xvm_sim_retrace
+  xvm_sim_scenario xvm_sim_view)
 list(JOIN xvm_waits | xvm_waits)
 # Under the sanitizers little is optimised, for that takes longest; but these enumerate, search and
 # simulate, which takes them four to eight times as long then.
@@ -73,6 +73,9 @@ endif()
 
 function(xvm_room name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
+  if(rapidcheck IN_LIST ARG_LINKS)  # Debian's archive of it fits into no shared library
+    set(xvm_kind_of_room STATIC)
+  endif()
   add_library(xvm_${name} ${xvm_kind_of_room} ${ARG_SOURCES})
   target_link_libraries(xvm_${name} PUBLIC xvm_headers ${ARG_LINKS})
   target_precompile_headers(xvm_${name} REUSE_FROM xvm_headers)

@@ -11,10 +11,10 @@ foreach(name act migration probe reconcile settling shutdown start stop validate
   list(APPEND feeds ${CMAKE_CURRENT_BINARY_DIR}/feed_${name}.cpp)
   list(APPEND rows ${CMAKE_CURRENT_BINARY_DIR}/rows_${name}.cpp)
 endforeach()
-# Three at a time: they share Boost's headers, and whoever changes one table waits for two others.
+# Five at a time: they share Boost's headers.
 add_library(xvm_tables OBJECT ${feeds})
 target_link_libraries(xvm_tables PRIVATE xvm_build xvm_msm)
-set_target_properties(xvm_tables PROPERTIES UNITY_BUILD_BATCH_SIZE 3)
+set_target_properties(xvm_tables PROPERTIES UNITY_BUILD_BATCH_SIZE 5)
 xvm_compile(xvm_tables)
 
 xvm_room(model
@@ -57,5 +57,6 @@ include(invariants/invariants.cmake)
 include(methods/tests.cmake)
 
 add_subdirectory(records)
+add_subdirectory(tables)
 add_subdirectory(text)
 add_subdirectory(trace)

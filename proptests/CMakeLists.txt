@@ -4,7 +4,7 @@ find_package(rapidcheck REQUIRED)
 
 xvm_room(schedule SOURCES schedule/schedule_test_context.cpp
   ${PROJECT_SOURCE_DIR}/sim/program/world_text.cpp
-  LINKS xvm_sim_shrink xvm_sim_timed rapidcheck)
+  LINKS xvm_sim_replay xvm_sim_timed rapidcheck)
 xvm_room(any_scenario SOURCES any_scenario_test_context.cpp LINKS xvm_sim_scenario rapidcheck)
 
 # xvm_property_test(scenario_text LINKS xvm_sim_scenario) -> scenario_text_property_test
@@ -19,7 +19,7 @@ xvm_property_test(claim_files LINKS xvm_agent_store xvm_injected_fault)
 xvm_property_test(decisions LINKS xvm_model)
 xvm_property_test(records LINKS xvm_records)
 xvm_property_test(scenario_text LINKS xvm_any_scenario)
-xvm_property_test(shrinking LINKS xvm_any_scenario xvm_sim_shrink)
+xvm_property_test(shrinking LINKS xvm_any_scenario xvm_sim_replay)
 
 # The same schedules in front of a machine with planted bugs (sim/flaws/CMakeLists.txt).
 set(commands $<FILTER:$<TARGET_OBJECTS:xvm-sim>,EXCLUDE,xvm_sim.cpp>)

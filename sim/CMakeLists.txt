@@ -14,7 +14,7 @@ xvm_room(sim_timed SOURCES timed/options.cpp
 xvm_program(xvm-sim SOURCES
     program/explore_command.cpp program/replay_command.cpp program/run_command.cpp
     program/simulator.cpp program/view_commands.cpp program/world_text.cpp program/xvm_sim.cpp
-  LINKS xvm_sim_explore xvm_sim_record xvm_sim_replay xvm_sim_retrace xvm_sim_shrink xvm_sim_timed
+  LINKS xvm_sim_explore xvm_sim_record xvm_sim_replay xvm_sim_retrace xvm_sim_timed
         xvm_sim_view xvm_command_line)
 target_compile_definitions(xvm-sim PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 # xvm-flaws takes all objects of this program but its main.

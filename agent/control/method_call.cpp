@@ -99,7 +99,9 @@ Setting setting_for(const Options& o, const Prepared& p) {
 }
 
 TimeSettings times_for(const Options& o, const MethodBudget& budget, const Setting& s) {
-  const bool ends = s.method == Method::stop || s.method == Method::hand_over;
+  // Pacemaker's stop has no half of its time set aside for a migration: the fencing that it would
+  // wait for may be queued behind it.
+  const bool ends = s.method == (s.engine == Engine::gds ? Method::stop : Method::hand_over);
   TimeSettings times{.budget_ms = budget.ms,
                      .migrates = ends && s.failover != FailoverType::normal};
   if (o.graceful_ms) times.graceful_ms = *o.graceful_ms;

@@ -108,11 +108,13 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t,
                                               "and only {} ms are left",
                                               time.pass_ms, m.bandwidth_mib_s, time.limit_ms)};
   }
-  const WatchedMigration migration{.migrate = [h, key, order] { return h->migrate(key, order); },
-                                   .look = [h, key] { return h->progress(key); },
-                                   .abort = [h, key] { return h->abort_job(key); },
-                                   .say = t.say,
-                                   .outpaced = outpaced};
+  WatchedMigration migration{.migrate = [h, key, order] { return h->migrate(key, order); },
+                             .look = [h, key] { return h->progress(key); },
+                             .abort = [h, key] { return h->abort_job(key); },
+                             .say = t.say,
+                             .outpaced = outpaced};
+  if (order.post_copy == PostCopy::begin)
+    migration.switch_over = [h, key] { return h->switch_to_post_copy(key); };
   const WatchSettings settings{
       .stall = {.stall_ms = std::int64_t{m.stall_s} * 1000, .slows_down = order.auto_converge},
       .limit_ms = time.limit_ms};

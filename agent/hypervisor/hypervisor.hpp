@@ -240,6 +240,10 @@ class Hypervisor {
   virtual Called migrate(const DomainKey& key, const MigrationOrder& order) = 0;
   // Of the migration that runs now, on the source.
   virtual MigrationProgress progress(const DomainKey& key) = 0;
+  // Of one that was ordered with PostCopy::begin, once its memory flows.
+  virtual Called switch_to_post_copy(const DomainKey&) {
+    return {CallOutcome::refused, "this hypervisor has no post-copy"};
+  }
   virtual Called abort_job(const DomainKey& key) = 0;
   // ok: nothing works on the domain (or it is not there); refused: busy.
   virtual Called job_idle(const DomainKey& key) = 0;

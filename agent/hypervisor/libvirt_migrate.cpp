@@ -228,25 +228,14 @@ int pause_of(virDomainPtr domain) {
   return state == VIR_DOMAIN_PAUSED ? reason : -1;
 }
 
-// Only once memory flows: QEMU accepts the request sooner as well and forgets it when the copy
-// begins, and libvirt then waits for the switch for good.
-void switch_over(const std::stop_token& over, virDomainPtr domain) {
-  while (!over.stop_requested() && pause_of(domain) != VIR_DOMAIN_PAUSED_POSTCOPY) {
-    if (sent_bytes(domain) != 0 && virDomainMigrateStartPostCopy(domain, 0) < 0) take_error();
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  }
-}
-
 int move_domain(virDomainPtr domain, MigrationOrder order, bool is_xen) {
   if (is_xen && is_xen_pv(domain)) order.live = false;
   Parameters parameters;
   parameters.text(VIR_MIGRATE_PARAM_URI, order.migrate_uri);
-  std::jthread switches;
   if (order.post_copy != PostCopy::no) {
     // A copy that ended before the switch would be set going by libvirt (R7): until then it crawls.
     parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH, 1);
     parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH_POSTCOPY, order.bandwidth_mib_s);
-    if (order.post_copy == PostCopy::begin) switches = std::jthread(switch_over, domain);
   } else if (!is_xen) {
     if (order.compress)
       parameters.text(VIR_MIGRATE_PARAM_COMPRESSION, order.parallel == 0 ? "xbzrle" : "zstd");
@@ -328,6 +317,11 @@ Called LibvirtHypervisor::migrate(const DomainKey& key, const MigrationOrder& or
   for (const std::string& remark : remarks)
     called.detail += called.detail.empty() ? remark : "; " + remark;
   return called;
+}
+
+Called LibvirtHypervisor::switch_to_post_copy(const DomainKey& key) {
+  return make(Change::migrate, key,
+              [](virDomainPtr domain) { return virDomainMigrateStartPostCopy(domain, 0); });
 }
 
 MigrationProgress LibvirtHypervisor::progress(const DomainKey& key) {

@@ -167,6 +167,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   OutpaceDetector outpace(settings.limit_ms);
   std::int64_t said_at_ms = 0;
   bool began_copy = false;
+  bool has_switched = false;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
     const MigrationProgress progress = migration.look();
     began_copy = began_copy || progress.total_bytes != 0;
@@ -177,7 +178,12 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
       why = "given up for a post-copy, since the guest outpaces it: " + text_of(progress);
       migration.outpaced();
     }
-    if (!why.empty()) {
+    if (migration.switch_over && !has_switched && why.empty() && progress.processed_bytes != 0) {
+      const Called switched = migration.switch_over();
+      has_switched = switched.outcome == CallOutcome::ok;
+      if (!has_switched) why = "aborted: no switch to post-copy: " + switched.detail;
+    }
+    if (!why.empty() && !has_switched) {
       if (!began_copy) why += fmt::format("; {}", never_began);
       if (!shared.note_abort(why)) return;
       migration.say("migration " + why);

@@ -129,6 +129,9 @@ struct WatchedMigration {
   std::function<void(const std::string&)> say;  // a line for the log
   // Where there is another way for a guest that outpaces its copy: called before the early abort.
   std::function<void()> outpaced{};
+  // Of a post-copy: called when memory flows. The copy is aborted where that fails, and never
+  // after.
+  std::function<Called()> switch_over{};
 };
 
 struct WatchSettings {

@@ -3,7 +3,6 @@
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/text/json.hpp"
-#include "model/text/strict_json.hpp"
 #include "model/trace/vocabulary_json.hpp"
 
 #include <fmt/format.h>
@@ -142,7 +141,7 @@ struct Codec<Dumped> {
   static bool definition(const In& in, std::string_view key, std::string& value, Decoding& how) {
     const In* part = member(in, key, how);
     if (part == nullptr) return false;
-    if (part->is_object()) return decode_member(*part, "bytes", value, how) || at_key(how, key);
+    if (is_object(*part)) return decode_member(*part, "bytes", value, how) || at_key(how, key);
     if (!json::decode(*part, value, how)) return at_key(how, key);
     value = text::utf8_of_bytes(value);  // it was never packed
     if (value.find(replaced) == std::string::npos) return true;
@@ -167,10 +166,10 @@ template <class Value>
 Checked<Value, std::string> from_line(std::string_view line) {
   auto object = json::parse_strict(line);
   if (!object) return std::string("it is no JSON");
-  json::unpack_texts(*object);
+  json::unpack_texts(**object);
   Value value;
   json::Decoding how;
-  if (!json::decode(*object, value, how)) return how.text();
+  if (!json::decode(**object, value, how)) return how.text();
   return value;
 }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # A guest with UEFI, whose variables are on shared storage, and with a TPM, whose state is on its
 # node: a live move takes both along, and a stop keeps them. After its node's death the variables
-# are there, and the TPM is a new one, as validate says.
+# are there, and the TPM is a new one, as validate says; on shared storage it is the old one.
 # Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -75,16 +75,39 @@ fails_over() {
   within 120 is_at n1
   within 120 says n1 'note=green tpm-resets=2' # the TPM is new
 }
-restarts() {
+restart() { # CMD...: what is done while it is off
   on n1 crm_resource --resource app --set-parameter target-role --meta --parameter-value Stopped
   settled n1
+  "$@"
   on n1 crm_resource --resource app --delete-parameter target-role --meta
   settled n1
+}
+restarts() {
+  restart true
   within 120 says n1 'note=green tpm-resets=3'
+}
+# From here on both nodes have the same folder for the state of TPMs.
+share_tpm() {
+  on n1 cp -a /var/lib/libvirt/swtpm "$admin"
+  for node in n1 n2; do on "$node" mount --bind "$admin/swtpm" /var/lib/libvirt/swtpm; done
+  on n1 crm_resource --resource app --move --node n2
+}
+starts_elsewhere() {
+  on n1 crm_resource --resource app --clear
+  lab heal n2
+  within 120 on n1 sh -c 'crm_mon -1 | grep -F "Online: [ n1 n2 ]"'
+  restart share_tpm
+  within 120 says n2 'note=green tpm-resets=4'
+}
+keeps_its_tpm() {
+  lab kill n2
+  within 180 says n1 'note=green tpm-resets=5'
 }
 check 'it boots, and writes a note into its UEFI variables' start
 check 'validate says what its TPM would lose' validate_warns
 check 'a live move takes variables and TPM along' moves_alive
 check 'its node dies: it finds its variables on the other one' fails_over
 check 'and after a stop and a start' restarts
+check 'with its TPM on shared storage, both are there when it starts elsewhere' starts_elsewhere
+check 'and when that node dies' keeps_its_tpm
 exit $((FAILURES > 0))

@@ -75,6 +75,7 @@ bool is_made_by_the_vocabulary(const Claim& c) {
   for (const NodeId a : {n1, n2}) {
     if (c == held(before, a) || c == released(before, a) || c == condemned(before, a)) return true;
     const NodeId b = a == n1 ? n2 : n1;
+    if (c == moving_by_post_copy(before, a, b)) return true;
     for (const bool owed : {false, true}) {
       if (c == held_after_migration(before, a, b, owed) || c == moving(before, a, b)) return true;
     }

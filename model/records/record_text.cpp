@@ -1,7 +1,7 @@
 #include "model/records/record_text.hpp"
 
 #include "model/text/foreign_text.hpp"
-#include "model/text/strict_json.hpp"
+#include "model/text/json.hpp"
 
 #include <fmt/format.h>
 
@@ -53,11 +53,11 @@ Problem malformed(const Schema& schema, std::string_view what) {
 template <class T>
 bool take_key(nlohmann::json& object, const char* key, T& value, json::Decoding& how) {
   if (!json::decode_member(object, key, value, how)) return false;
-  object.erase(key);
+  json::remove_member(object, key);
   return true;
 }
 
-Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema) {
+Checked<std::shared_ptr<json::In>> open_record(std::string_view text, const Schema& schema) {
   if (!text.ends_with('\n')) return malformed(schema, "cut off: the last line has no end");
   auto parsed = json::parse_strict(text);
   if (!parsed) {
@@ -65,7 +65,7 @@ Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema)
     problem.column = parsed.error().column;
     return problem;
   }
-  nlohmann::json object = std::move(*parsed);
+  json::In& object = **parsed;
   json::Decoding how;
   std::string record;
   std::uint64_t format = 0;
@@ -87,7 +87,7 @@ Checked<nlohmann::json> open_record(std::string_view text, const Schema& schema)
     return malformed(schema, fmt::format("does not hold what format {} must hold", from));
   }
   json::unpack_texts(object);
-  return object;
+  return parsed;
 }
 
 }  // namespace
@@ -98,7 +98,7 @@ std::optional<Problem> read_record(
   const auto object = open_record(text, schema);
   if (!object) return object.error();
   json::Decoding how{.unknown_keys = json::UnknownKeys::refused, .path = {}, .expected = {}};
-  if (!take(*object, how)) return malformed(schema, how.text());
+  if (!take(**object, how)) return malformed(schema, how.text());
   return std::nullopt;
 }
 

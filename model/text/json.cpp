@@ -1,6 +1,5 @@
 #include "model/text/json.hpp"
 #include "model/text/foreign_text.hpp"
-#include "model/text/strict_json.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -69,6 +68,7 @@ bool at_key(Decoding& how, std::string_view key) {
   return false;
 }
 
+void remove_member(In& object, std::string_view key) { object.erase(std::string(key)); }
 bool is_null(const In& in) { return in.is_null(); }
 bool is_object(const In& in) { return in.is_object(); }
 bool has_member(const In& in, std::string_view key) { return in.contains(std::string(key)); }
@@ -242,7 +242,7 @@ Problem malformed(std::string text, std::size_t column) {
 
 }  // namespace
 
-Checked<nlohmann::json> parse_strict(std::string_view text) {
+Checked<std::shared_ptr<In>> parse_strict(std::string_view text) {
   // nlohmann takes a NUL byte for the end of the text and would not see what follows it.
   if (const auto nul = text.find('\0'); nul != text.npos) {
     return malformed("NUL byte in JSON text", nul + 1);
@@ -251,7 +251,7 @@ Checked<nlohmann::json> parse_strict(std::string_view text) {
   if (!nlohmann::json::sax_parse(text, &builder)) {
     return malformed("not JSON that can be read: " + builder.problem, builder.column);
   }
-  return std::move(builder.root);
+  return std::make_shared<In>(std::move(builder.root));
 }
 
 }  // namespace xvm::json

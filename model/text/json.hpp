@@ -8,6 +8,7 @@
 // seconds in every source that keeps a record.
 #pragma once
 
+#include "model/text/foreign_text.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
 #include <fmt/format.h>
@@ -19,6 +20,7 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <memory>
 #include <optional>
 #include <span>
 #include <string>
@@ -149,6 +151,14 @@ bool decode(const In& in, T& value, Decoding& how) {
   return Codec<T>::decode(in, value, how);
 }
 
+// Deepest nesting of arrays and objects that is read; what we write needs five.
+inline constexpr std::size_t max_depth = 32;
+
+// Text that others may have torn, edited or forged, read without a crash, a throw or a guess:
+// duplicate keys, NUL bytes, deep nesting, numbers out of range and trailing text are errors. They
+// name the column (1-based byte of `text`).
+Checked<std::shared_ptr<In>> parse_strict(std::string_view text);
+
 // --- what a codec is made of ---------------------------------------------------------------------
 
 // `out` is null at first. A part is valid until the next one is added.
@@ -170,6 +180,7 @@ bool at_key(Decoding& how, std::string_view key);
 bool is_null(const In& in);
 bool is_object(const In& in);
 bool has_member(const In& in, std::string_view key);
+void remove_member(In& object, std::string_view key);
 // The member `key` of the object `in`; null when it is missing (and `how` says so).
 const In* member(const In& in, std::string_view key, Decoding& how);
 bool decode_number(const In& in, std::uint64_t most, std::uint64_t& number, Decoding& how);

@@ -1,4 +1,4 @@
-#include "model/text/strict_json.hpp"
+#include "model/text/json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 #include "model/text/foreign_text.hpp"
-#include "model/text/strict_json.hpp"
+#include "model/text/json.hpp"
 #include "model/trace/shapes.hpp"
 #include "model/trace/trace.hpp"
 #include "model/trace/vocabulary_json.hpp"
@@ -71,7 +71,7 @@ void add_text(Out& line, const char* key, const std::string& text) {
 // A key that may be left out: the value stays as it is.
 template <class T>
 bool decode_if_present(const In& in, const char* key, T& value, Decoding& how) {
-  return !in.contains(key) || json::decode_member(in, key, value, how);
+  return !json::has_member(in, key) || json::decode_member(in, key, value, how);
 }
 
 bool decode_entry(const In& in, Entry& entry, Decoding& how) {
@@ -85,9 +85,13 @@ bool decode_entry(const In& in, Entry& entry, Decoding& how) {
 }
 
 // The format of a header, before the rest is looked at: a newer header may have other fields.
-bool is_newer(const In& in) {
-  return in.is_object() && in.contains("kind") && in["kind"] == "header" && in.contains("format") &&
-         in["format"].is_number_unsigned() && in["format"].get<std::uint64_t>() > current_format;
+std::uint64_t format_of(const In& in) {
+  Decoding how;
+  std::string kind;
+  std::uint64_t format = 0;
+  if (json::decode_member(in, "kind", kind, how) && kind == "header")
+    json::decode_member(in, "format", format, how);
+  return format;
 }
 
 }  // namespace
@@ -107,15 +111,15 @@ std::string print_line(const Entry& entry) {
 Checked<Entry> parse_line(std::string_view line) {
   const auto document = json::parse_strict(line);
   if (!document) return document.error();
-  if (is_newer(*document)) {
+  if (const std::uint64_t format = format_of(**document); format > current_format) {
     return Problem{Fault::newer_format,
                    fmt::format("trace format {} was written by a newer version; this one reads up "
                                "to format {}",
-                               (*document)["format"].get<std::uint64_t>(), current_format)};
+                               format, current_format)};
   }
   Checked<Entry> entry{Entry{}};
   Decoding how;
-  if (!decode_entry(*document, *entry, how)) return Problem{Fault::malformed, how.text()};
+  if (!decode_entry(**document, *entry, how)) return Problem{Fault::malformed, how.text()};
   return entry;
 }
 

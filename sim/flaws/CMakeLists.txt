@@ -36,7 +36,7 @@ get_target_property(simulator xvm-sim LINK_LIBRARIES)
 list(PREPEND simulator xvm_flaws)
 xvm_room(sim_planted_bugs
   SOURCES counterexamples.cpp planted_bugs.cpp
-  LINKS xvm_model_adversary xvm_sim_explore xvm_sim_shrink)
+  LINKS xvm_model_adversary xvm_sim_explore xvm_sim_replay)
 xvm_program(xvm-flaws SOURCES xvm_flaws.cpp ${commands}
   LINKS xvm_sim_planted_bugs ${simulator})
 add_test(NAME flaws.none

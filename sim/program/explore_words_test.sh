@@ -27,6 +27,6 @@ told() {
   ended 0 'ok  failures' replay failures/explored-2x1-gds.scn
 }
 found no-peer-check S2-defined-twice --faults all --any-faults 1
-told no-op-believed S4-unproven-start --faults command,guest-crash
+told no-op-believed S4-unproven-start --faults command,guest-crash --claim-first
 told plain-migration S1-two-execute --faults command,cut-one-way
 finish

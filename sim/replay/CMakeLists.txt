@@ -1,5 +1,6 @@
-# sim/replay/: a scenario performed on a simulated cluster.
-xvm_room(sim_replay SOURCES acting.cpp diary.cpp perform.cpp player.cpp truth.cpp
+# sim/replay/: a scenario performed on a simulated cluster, and a failing run as the smallest one.
+xvm_room(sim_replay
+  SOURCES acting.cpp diary.cpp failure_file.cpp perform.cpp player.cpp shrink.cpp truth.cpp
   LINKS xvm_sim_record xvm_sim_scenario xvm_sim_timed)
 xvm_test(sim_replay_test SOURCES perform_test.cpp LINKS xvm_sim_replay)
 
@@ -14,13 +15,9 @@ list(FILTER scenario_folders EXCLUDE REGEX "/(open|README.md)$")
 add_test(NAME scenarios.replay COMMAND xvm-sim replay ${scenario_folders})
 set_tests_properties(scenarios.replay PROPERTIES TIMEOUT 240)
 
-# sim/replay/: a failing run becomes the smallest scenario that fails in the same way.
-xvm_room(sim_shrink
-  SOURCES failure_file.cpp shrink.cpp
-  LINKS xvm_sim_replay xvm_sim_scenario xvm_sim_timed)
 xvm_test(sim_shrink_test OPTIMISED
   SOURCES failure_file_test.cpp shrink_test.cpp
-  LINKS xvm_sim_shrink)
+  LINKS xvm_sim_replay)
 if(XVM_SANITIZE)
   target_compile_definitions(sim_shrink_test PRIVATE XVM_SANITIZED)
 endif()

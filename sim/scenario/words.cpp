@@ -205,7 +205,7 @@ constexpr std::array deeds{
     DeedRow{admin_fresh_on, "admin fresh on NODE", "... and what it holds now again", both, is(Kind::admin_fresh), nothing, simulated},
     DeedRow{tear_claim, "tear claim of DOMAIN", "its newest claim cannot be read", both, is(Kind::claim_torn), mend_claim, simulated},
     DeedRow{mend_claim, "mend claim of DOMAIN", "... and is restored", both, is(Kind::claim_mended), nothing, simulated},
-    DeedRow{roll_back_claim, "roll back claim of DOMAIN", "its newest claim is lost and the one before it counts, as when an older configuration of the cluster wins", pacemaker, is(Kind::claim_rolled_back), nothing, simulated},
+    DeedRow{roll_back_claim, "roll back claim of DOMAIN", "the cluster loses its newest claim, and the one before counts", pacemaker, is(Kind::claim_rolled_back), nothing, simulated},
     DeedRow{admin_back, "admin back", "ADMIN serves again after silent, read-only, full or gone; where it does, stale and torn records are put right (not emptied ones)", both, is(Kind::admin_back)},
     DeedRow{admin_lost_on, "admin lost on NODE", "this node alone gets no answer from ADMIN", both, is(Kind::admin_lost_here), admin_back_on, simulated},
     DeedRow{admin_back_on, "admin back on NODE", "... and gets one again", both, is(Kind::admin_back_here), nothing, simulated},

@@ -1,6 +1,6 @@
 # What happens in a simulated run, as entries of the trace.
 xvm_room(sim_record SOURCES recorder.cpp
-  LINKS xvm_sim_timed xvm_step_text xvm_trace fmt::fmt)
+  LINKS xvm_sim_timed xvm_trace fmt::fmt)
 
 xvm_test(sim_record_test SOURCES recorder_test.cpp
   LINKS xvm_sim_record)
@@ -8,7 +8,7 @@ xvm_test(sim_record_test SOURCES recorder_test.cpp
 # sim/trace/: a recorded trace fed through the tables.
 xvm_room(sim_retrace
   SOURCES retrace.cpp retraced_call.cpp
-  LINKS xvm_model xvm_sim_scenario xvm_trace xvm_step_text)
+  LINKS xvm_model xvm_sim_scenario xvm_trace)
 
 xvm_test(sim_retrace_test SOURCES retrace_test.cpp LINKS xvm_sim_retrace xvm_model_adversary)
 

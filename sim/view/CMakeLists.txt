@@ -22,7 +22,7 @@ set_source_files_properties(${embedded} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
 xvm_room(sim_view
   SOURCES timeline.cpp trace_files.cpp diagrams.cpp columns.cpp fact_text.cpp
           ${embedded}
-  LINKS xvm_sim_scenario xvm_step_text xvm_trace fmt::fmt nlohmann_json::nlohmann_json)
+  LINKS xvm_sim_scenario xvm_trace fmt::fmt nlohmann_json::nlohmann_json)
 
 xvm_test(sim_view_test
   SOURCES timeline_test.cpp golden_test.cpp page_test.cpp trace_files_test.cpp

@@ -7,7 +7,7 @@
 #include "sim/view/timeline.hpp"
 #include "sim/view/views.hpp"
 
-#include "model/text/strict_json.hpp"
+#include "model/text/json.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
