@@ -256,8 +256,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   CallResult result;
   const MethodBudget budget = method_budget(o);
   const CallTime time = call_time_for(o, budget, began);
-  // What the cluster knows of the guest is read once until the machine asks, which goes by nothing
-  // that is older than its question.
+  // What the cluster knows of the guest is read once, up to the machine's first reading: whatever
+  // that leads to is a link, or an act with a reading of its own (R4).
   std::optional<ClusterPicture> records(std::in_place);
   Prepared p = prepare_resource(o, time, finds_out(o.method));
   result.errors = p.errors;
@@ -331,7 +331,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   Tools tools = tools_for(o, p, log, time);
   tools.migrate_until =
       began + std::chrono::milliseconds(migration_phases(times.budget_ms).abort_at_ms);
-  records.reset();
+  if (Clock::now() - began > std::chrono::milliseconds(500)) records.reset();
   ProductionJobs jobs(std::move(tools));
   const std::unique_ptr<JobMaker> inserted = between ? between(jobs) : nullptr;
   Driver driver(setting, inserted ? *inserted : jobs, times, recorder, began);

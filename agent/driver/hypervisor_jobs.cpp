@@ -165,8 +165,7 @@ Job ProductionJobs::make(const Act& a) {
   const bool is_silent_destroy = a.verb == Verb::destroy && hangs_here(a.node);
   auto h = hypervisors_.at(a.node);
   return {name,
-          [h, t = tools_, a, own, is_silent_destroy, ended_it = ended_its_emulator_,
-           clears_up = clears_up_]() -> Answer {
+          [h, t = tools_, a, own, is_silent_destroy, ended_it = ended_its_emulator_]() -> Answer {
             if (is_silent_destroy) {
               if (auto ended = destroy_without_daemon(t, h, a.node)) {
                 *ended_it = ended->event == Event(Acted{a.verb, a.node, CallOutcome::ok});
@@ -181,8 +180,6 @@ Job ProductionJobs::make(const Act& a) {
             Called end = h->act(a.verb, t.resource->key);
             if (starts && end.outcome != CallOutcome::unknown) t.state->end_call(call);
             if (starts && end.outcome == CallOutcome::ok) remember_started(t);
-            // The guest runs on: from here on there is time to hear what became of the source.
-            if (!own && a.verb == Verb::resume) *clears_up = false;
             return {Acted{a.verb, a.node, end.outcome}, std::move(end.detail)};
           }};
 }

@@ -149,6 +149,7 @@ class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
 class ProductionJobs final : public JobMaker {
  public:
   explicit ProductionJobs(Tools tools);
+  ~ProductionJobs() override;
 
   Job job_for(const Action& action) override;
   void gave_up(const Action& action) override;
@@ -192,6 +193,7 @@ class ProductionJobs final : public JobMaker {
   std::shared_ptr<Facts> last_facts_ = std::make_shared<Facts>();
   std::shared_ptr<FactsAhead> facts_ahead_ = std::make_shared<FactsAhead>();
   NodeSet abandoned_;
+  bool has_read_ = false;  // a claim
   // Nodes whose hypervisor let a call run out, or whose last observation was unknown: a daemon that
   // is dead is as silent as one that hangs. Workers write it.
   std::shared_ptr<std::array<std::atomic<bool>, max_nodes>> silent_ =

@@ -10,6 +10,8 @@
 #include <memory>
 #include <mutex>
 #include <sstream>
+#include <thread>
+#include <utility>
 
 namespace xvm::agent {
 
@@ -119,15 +121,17 @@ NumberedText text_of(const pugi::xml_node& set) {
 struct Picture {
   std::once_flag taken;
   Sets sets;
+  bool is_ahead = false;
+
+  void take(const std::string& program) {
+    std::call_once(taken, [&] {
+      sets = read_sets(program, fmt::format(R"(starts-with(@id,"{}"))", record_prefix));
+    });
+  }
 };
 
 std::mutex picture_mutex;
 std::shared_ptr<Picture> picture;  // none: each question is asked
-
-void forget_picture() {
-  const std::scoped_lock lock(picture_mutex);
-  picture.reset();
-}
 
 NumberedText newest_in(const Sets& sets, const std::string& id) {
   if (!sets.status) return {sets.status, 0, ""};
@@ -140,10 +144,22 @@ NumberedText newest_in(const Sets& sets, const std::string& id) {
 
 ClusterPicture::ClusterPicture() {
   const std::scoped_lock lock(picture_mutex);
-  picture = std::make_shared<Picture>();
+  if (!picture || !std::exchange(picture->is_ahead, false)) picture = std::make_shared<Picture>();
 }
 
-ClusterPicture::~ClusterPicture() { forget_picture(); }
+void ClusterPicture::take_ahead() {
+  const std::scoped_lock lock(picture_mutex);
+  picture = std::make_shared<Picture>();
+  picture->is_ahead = true;
+  std::thread([shared = picture] { shared->take(cibadmin); }).detach();
+}
+
+void ClusterPicture::forget() {
+  const std::scoped_lock lock(picture_mutex);
+  picture.reset();
+}
+
+ClusterPicture::~ClusterPicture() { forget(); }
 
 ClusterRecord::ClusterRecord(std::string_view kind, const std::string& name, std::string program)
     : id_(fmt::format("{}{}.{}", record_prefix, kind, name)), program_(std::move(program)) {
@@ -163,9 +179,7 @@ NumberedText ClusterRecord::newest() const {
     shared = picture;
   }
   if (!shared) return newest_in(read_sets(program_, fmt::format(R"(@id="{}")", id_)), id_);
-  std::call_once(shared->taken, [&] {
-    shared->sets = read_sets(program_, fmt::format(R"(starts-with(@id,"{}"))", record_prefix));
-  });
+  shared->take(program_);
   return newest_in(shared->sets, id_);
 }
 
@@ -194,7 +208,7 @@ FileStatus ClusterRecord::make_place(std::uint32_t before) const {
 Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   if (!refusal_) return {LinkEnd::failed, refusal_};
   if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "records begin with 1"}};
-  forget_picture();
+  ClusterPicture::forget();
   if (number == 1) {
     if (FileStatus made = make_place(0); !made) return {LinkEnd::failed, std::move(made)};
   }

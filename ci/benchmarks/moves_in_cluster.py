@@ -149,10 +149,10 @@ def move(cluster: Cluster, guest: str, target: str, pauses: list[float]) -> tupl
     began = second_of_day()
     cluster.on_node(target, "crm_resource", "--resource", guest, "--move", "--node", target)
     watcher.join()
-    # The last action of a move is a stop on the source.
-    times = follow(cluster, began, [guest], "stop", left)
+    # It ends with a stop on the source; or with a start, where Pacemaker planned anew meanwhile.
+    runs_on, stopped = follow(cluster, began, [guest], "stop", left)[guest]
     time.sleep(1)
-    return times[guest]
+    return runs_on, max(stopped, (cluster.told("start", guest) or 0) - began)
 
 
 def one_run(cluster: Cluster, run: int, times: Times, pauses: dict[str, list[float]]) -> None:

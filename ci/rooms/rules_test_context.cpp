@@ -347,14 +347,19 @@ Complaints check_leftovers(const SourceFile& file) {
   static const std::regex skip(R"(\bGTEST_SKIP\s*\(\s*\)\s*(<<)?)");
   Complaints found;
   if (!is_source(file)) return found;
+  // Expressions are slow, and few lines have what they look for.
+  const auto has = [](const std::string& text, const char* part) {
+    return text.find(part) != std::string::npos;
+  };
   std::size_t number = 0;
   for (const std::string& line : lines_of(file.text)) {
     ++number;
-    if (std::regex_search(line, later)) {
+    if ((has(line, "ODO") || has(line, "XME") || has(line, "XX")) &&
+        std::regex_search(line, later)) {
       found.push_back(complaint(file, number, "something is left to do: do it or drop it"));
     }
   }
-  const std::string code = is_cpp(file) ? code_of(file.text) : "";
+  const std::string code = is_cpp(file) && has(file.text, "_SKIP") ? code_of(file.text) : "";
   for (std::sregex_iterator at(code.begin(), code.end(), skip), end; at != end; ++at) {
     if ((*at)[1].matched) continue;
     const auto lines = std::count(code.begin(), code.begin() + at->position(), '\n');

@@ -2,6 +2,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include <string>
 
@@ -18,7 +19,7 @@ std::string problem_of(std::string_view text) {
 TEST(StrictJson, ReadsEveryKindOfValue) {
   const auto document = parse_strict(R"({"a":[1,-2,0.5,true,null,"x",{"b":[[]]}],"c":{}})");
   ASSERT_TRUE(document);
-  EXPECT_EQ(document->dump(), R"({"a":[1,-2,0.5,true,null,"x",{"b":[[]]}],"c":{}})");
+  EXPECT_EQ((*document)->dump(), R"({"a":[1,-2,0.5,true,null,"x",{"b":[[]]}],"c":{}})");
 }
 
 TEST(StrictJson, RefusesTheSameKeyTwiceAtAnyDepth) {

@@ -11,6 +11,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 #include <cstdlib>
 #include <fstream>
@@ -54,7 +55,7 @@ TEST_P(Golden, ChromeTrace) { expect_file(name() + ".chrome.json", chrome_of(tim
 TEST_P(Golden, ChromeTraceIsJsonWithEveryFieldThatItsFormatAsksFor) {
   const auto document = json::parse_strict(chrome_of(timeline));
   ASSERT_TRUE(document);
-  for (const auto& event : *document) {
+  for (const auto& event : **document) {
     for (const char* key : {"ph", "pid", "tid", "ts", "name"}) EXPECT_TRUE(event.contains(key));
     EXPECT_TRUE(event["ph"] != "X" || event.contains("dur"));
   }
