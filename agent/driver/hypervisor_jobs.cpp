@@ -61,6 +61,12 @@ std::optional<Answer> destroy_without_daemon(const Tools& t, const Shared& h, No
   return Answer{Acted{Verb::destroy, node, end.outcome}, "emulator: " + end.detail};
 }
 
+// The guest runs on, so there is time to hear what became of its source. Half-way that is "shut off
+// and defined", which would tell of a copy that it ran past.
+void await_clearing_up(const std::atomic<bool>& clears_up) {
+  for (int ms = 0; clears_up && ms < 2'000; ms += 2) std::this_thread::sleep_for(milliseconds(2));
+}
+
 std::string what(std::string_view deed, const Resource& r, NodeId node) {
   return fmt::format("{} {}", deed, r.node_name(node));
 }
@@ -165,7 +171,8 @@ Job ProductionJobs::make(const Act& a) {
   const bool is_silent_destroy = a.verb == Verb::destroy && hangs_here(a.node);
   auto h = hypervisors_.at(a.node);
   return {name,
-          [h, t = tools_, a, own, is_silent_destroy, ended_it = ended_its_emulator_]() -> Answer {
+          [h, t = tools_, a, own, is_silent_destroy, ended_it = ended_its_emulator_,
+           clears_up = clears_up_]() -> Answer {
             if (is_silent_destroy) {
               if (auto ended = destroy_without_daemon(t, h, a.node)) {
                 *ended_it = ended->event == Event(Acted{a.verb, a.node, CallOutcome::ok});
@@ -180,6 +187,7 @@ Job ProductionJobs::make(const Act& a) {
             Called end = h->act(a.verb, t.resource->key);
             if (starts && end.outcome != CallOutcome::unknown) t.state->end_call(call);
             if (starts && end.outcome == CallOutcome::ok) remember_started(t);
+            if (!own && a.verb == Verb::resume) await_clearing_up(*clears_up);
             return {Acted{a.verb, a.node, end.outcome}, std::move(end.detail)};
           }};
 }

@@ -50,12 +50,6 @@ std::int64_t Tools::until_abort_ms() const {
 ProductionJobs::ProductionJobs(Tools tools)
     : tools_(std::move(tools)), hypervisors_(*tools_.resource, tools_.make_hypervisor) {}
 
-// The next method here is not to meet what is left of a guest that has gone.
-ProductionJobs::~ProductionJobs() {
-  for (int waited_ms = 0; *clears_up_ && waited_ms < 2'000; ++waited_ms)
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-}
-
 Job ProductionJobs::job_for(const Action& action) {
   Job job = std::visit([this](const auto& a) { return make(a); }, action);
   Callee callee{.until_abort_ms = tools_.until_abort_ms()};

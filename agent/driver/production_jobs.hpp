@@ -149,7 +149,6 @@ class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
 class ProductionJobs final : public JobMaker {
  public:
   explicit ProductionJobs(Tools tools);
-  ~ProductionJobs() override;
 
   Job job_for(const Action& action) override;
   void gave_up(const Action& action) override;

@@ -2,7 +2,7 @@
 """ci/benchmarks/moves_in_cluster.py LAB CI RUNS LIMIT_MS: in a lab that is up ('ci/lab up'), the
 guest 'ours' under ocf:ha-xvm:guest beside 'theirs' under Debian's VirtualDomain, on the same nodes.
 
-In each run both are moved alive to one node, one after the other, then that node loses power. Each
+In each run both are moved alive from node to node in turn, then their node loses power. Each
 is timed from the command until its console goes on elsewhere, and until Pacemaker was told so.
 A guest that moves alive stands still for a moment, and its clock with it: that pause is from the
 last tick on the old console to the first on the new one. Prints medians. Exit 0: ours takes at most
@@ -24,6 +24,7 @@ from lab_nodes import nodes_of
 WHO = ("ours", "theirs")
 PATIENCE_S = 180
 PAUSE_LIMIT_MS = 30
+MOVES = 5  # in a run: single pauses differ by more than that limit
 Found = TypeVar("Found")
 Times = dict[tuple[str, str], list[tuple[float, float]]]  # (what, guest): a pair of each run
 RESULT = re.compile(r"^\w+ +\d+ (\d+):(\d+):([\d.]+) .*Result of (\w+) operation for (\w+) on "
@@ -156,10 +157,11 @@ def move(cluster: Cluster, guest: str, target: str, pauses: list[float]) -> tupl
 
 
 def one_run(cluster: Cluster, run: int, times: Times, pauses: dict[str, list[float]]) -> None:
-    homes = {cluster.place(guest) for guest in WHO}
-    target = next(name for name in sorted(cluster.nodes) if name not in homes)
-    for guest in WHO if run % 2 else reversed(WHO):
-        times["move", guest].append(move(cluster, guest, target, pauses[guest]))
+    for turn in range(MOVES):
+        homes = {cluster.place(guest) for guest in WHO}
+        target = next(name for name in sorted(cluster.nodes) if name not in homes)
+        for guest in WHO if (run + turn) % 2 else reversed(WHO):
+            times["move", guest].append(move(cluster, guest, target, pauses[guest]))
     for guest in WHO:
         cluster.on_node(target, "crm_resource", "--resource", guest, "--clear")
     time.sleep(2)
@@ -197,7 +199,8 @@ def main() -> int:
     print(f"{'move: the guest stands still':<36}{ours:6.0f} ms{theirs:12.0f} ms"
           f"{ours - theirs:+9.0f} ms  {'good' if is_short else 'TOO LONG'}")
     load = " ".join(f"{load:.1f}" for load in os.getloadavg())
-    print(f"medians of {runs}; limit {limit_ms} ms, pause {PAUSE_LIMIT_MS} ms; load average {load}")
+    print(f"medians of {runs} recoveries and {len(pauses[WHO[0]]) - 1} moves; "
+          f"limit {limit_ms} ms, pause {PAUSE_LIMIT_MS} ms; load average {load}")
     return 0 if worst <= limit_ms and is_short else 1
 
 
