@@ -33,7 +33,7 @@ class AgentKilledAtEveryAction : public ::testing::TestWithParam<Death> {
     std::cout << method << ": killed at each of " << action - 1 << " actions\n";
   }
 
-  // The copy on B is whole and paused, the claim is B's, and the agent died before it resumed it.
+  // The copy on B is whole and paused, and the agent died before it resumed it.
   void put_resume_owed() {
     const std::size_t before = c_.log().size();
     c_.kill_next("stop", "before resume 0");

@@ -14,6 +14,8 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <array>
+#include <bit>
 #include <map>
 #include <sstream>
 #include <stdexcept>
@@ -61,7 +63,6 @@ inline Column yes_no(std::string name) { return {std::move(name), {"no", "yes"}}
 using Combination = std::vector<std::size_t>;
 
 struct Row {
-  std::vector<std::uint32_t> masks;  // per column, a bit for each word that matches
   std::string verdict;
   std::string text;
   mutable bool used = false;
@@ -69,7 +70,8 @@ struct Row {
 
 class Table {
  public:
-  Table(std::vector<Column> columns, const std::string& text) : columns_(std::move(columns)) {
+  Table(std::vector<Column> columns, const std::string& text)
+      : columns_(std::move(columns)), rows_with_(columns_.size()) {
     std::istringstream lines(text);
     for (std::string line; std::getline(lines, line);) read_line(line);
   }
@@ -79,12 +81,12 @@ class Table {
   const Row& row(const Combination& c) const { return rows_[row_number(c)]; }
 
   std::size_t row_number(const Combination& c) const {
-    for (std::size_t r = 0; r < rows_.size(); ++r) {
-      if (!matches(rows_[r], c)) continue;
-      rows_[r].used = true;
-      return r;
-    }
-    throw std::runtime_error("no row for " + describe(c));
+    std::uint64_t matching = ~std::uint64_t{0};
+    for (std::size_t i = 0; i < c.size(); ++i) matching &= rows_with_[i][c[i]];
+    if (matching == 0) throw std::runtime_error("no row for " + describe(c));
+    const auto first = static_cast<std::size_t>(std::countr_zero(matching));
+    rows_[first].used = true;
+    return first;
   }
 
   const std::vector<Row>& rows() const { return rows_; }
@@ -107,13 +109,6 @@ class Table {
   }
 
  private:
-  static bool matches(const Row& row, const Combination& c) {
-    for (std::size_t i = 0; i < c.size(); ++i) {
-      if (!(row.masks[i] >> c[i] & 1u)) return false;
-    }
-    return true;
-  }
-
   void read_line(const std::string& line) {
     std::istringstream words(line.substr(0, line.find(';')));
     std::vector<std::string> cells;
@@ -130,9 +125,13 @@ class Table {
     }
     if (!after_arrow) return read_heading(cells);
     if (cells.size() != columns_.size()) throw std::runtime_error("cells missing in: " + line);
-    Row row{{}, verdict, line};
-    for (std::size_t i = 0; i < cells.size(); ++i) row.masks.push_back(mask(columns_[i], cells[i]));
-    rows_.push_back(row);
+    if (rows_.size() == 64) throw std::runtime_error("more than 64 rows: " + line);
+    for (std::size_t i = 0; i < cells.size(); ++i) {
+      const std::uint64_t words_of_cell = mask(columns_[i], cells[i]);
+      for (std::size_t w = 0; w < 32; ++w)
+        rows_with_[i][w] |= (words_of_cell >> w & 1u) << rows_.size();
+    }
+    rows_.push_back({verdict, line});
   }
 
   void read_heading(const std::vector<std::string>& cells) {
@@ -166,6 +165,7 @@ class Table {
 
   std::vector<Column> columns_;
   std::vector<Row> rows_;
+  std::vector<std::array<std::uint64_t, 32>> rows_with_;  // by column and word: a bit for each row
   std::map<std::string, std::string> lets_;
 };
 
