@@ -232,8 +232,8 @@ int take_over(const TakeOverOrder& order, TakeOverCluster& cluster, const TellPe
 
 // --- live pacemaker ------------------------------------------------------------------------------
 
-// The Pacemaker of this node, through its own commands, as a take-over needs it
-// (agent/administration/orders.hpp). Main thread. From its making on, signals that would end
+// The Pacemaker of this node, through its own commands, as a take-over needs it.
+// Main thread. From its making on, signals that would end
 // this process wait: whoever changes a cluster must be able to give back.
 //
 //   LivePacemaker cluster({.state_folder = "/var/lib/ha-xvm"});

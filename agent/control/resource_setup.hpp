@@ -26,7 +26,7 @@ namespace xvm::agent {
 // --- resource setup ------------------------------------------------------------------------------
 
 // From options to a Resource: the configuration is read and checked, the node is found in the node
-// list (resource_setup.hpp then finds the domain). Everything that is wrong is one clear line, and
+// list. Everything that is wrong is one clear line, and
 // nothing was changed. A stop and a probe go on without what is wrong. Main
 // thread; waits for the hypervisor, ADMIN and the cluster at most a few seconds each, and less when
 // the method's time is short.

@@ -1,5 +1,5 @@
 // For tests: nodes on which contract_test.cpp says the same sentences: libvirt's test driver, the
-// fake node, and a real QEMU node (contract_test_context.hpp has more). If a sentence holds on
+// fake node, and a real QEMU node. If a sentence holds on
 // the real node, the fake must let it hold as well: then what is proven with the fake is true.
 //
 //   template <class Node> concept: a node with at most one domain, absent at first

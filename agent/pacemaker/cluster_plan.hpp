@@ -19,7 +19,7 @@ namespace xvm::agent::pacemaker {
 // --- cluster plan --------------------------------------------------------------------------------
 
 // The configuration of one guest in a Pacemaker cluster as plain data, made from the policy and
-// from what an administrator wants. It is printed as XML, for pcs and for crmsh (cluster_plan.hpp),
+// from what an administrator wants. It is printed as XML, for pcs and for crmsh,
 // so that the three cannot differ.
 //
 //   ClusterPlan plan = make_plan({.resource = "web", .domain = "web", .nodes = {"n1", "n2"}});
@@ -174,7 +174,7 @@ pugi::xml_node with_id(pugi::xml_node below, std::string_view id);
 
 // --- cib review ----------------------------------------------------------------------------------
 
-// Where a live cluster deviates from the policy (cluster_plan.hpp), in words for people: the
+// Where a live cluster deviates from the policy, in words for people: the
 // cluster's options, the guest's meta attributes and the times of its operations, as Pacemaker
 // itself finds them: set at the resource, at its group or template, in the defaults, or built in.
 //

@@ -207,7 +207,7 @@ SplitWords split_words(std::string_view command_line);
 //   run.returned == PluginReturned{PluginEnd::exited, 0}; for (auto& line : run.output_lines)
 //   log(line);
 //
-// The plugin gets: the words of the command (command_run.hpp; no shell), its own process group,
+// The plugin gets: the words of the command (no shell), its own process group,
 // /dev/null as stdin, / as working directory, no descriptor of ours, and no environment but PATH,
 // LC_ALL=C and the given one. At the time-out the group gets SIGTERM, then SIGKILL. What a plugin
 // leaves running in its group when it ends is killed: probes repeat for ever, leftovers would pile

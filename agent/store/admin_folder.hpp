@@ -5,7 +5,7 @@
 // block as long as the file system does.
 //
 // Where the nodes share no folder, ADMIN is admin_in_cluster(FOLDER): claims are records of the
-// cluster itself (admin_folder.hpp), and FOLDER on each node has the rest, which is small and is
+// cluster itself (ClusterRecord), and FOLDER on each node has the rest, which is small and is
 // sent to the others (agent/driver/production_jobs.hpp).
 //
 //   AdminFolder admin("/global/xvm", "web-rs");

@@ -96,7 +96,7 @@ class RemoteToolstack final : public Hypervisor {
 
  private:
   struct Request {
-    std::string call;  // as in remote_toolstack.hpp
+    std::string call;  // as the other end names it
     DomainKey key;
     std::string more{};  // a further plain word
     std::string text{};  // standard input, unless `input` is given

@@ -245,7 +245,7 @@ class Domain0Hypervisor final : public Hypervisor {
 //
 //   auto h = make_hypervisor("xl+ssh://root@node2/", true);
 
-// `domain_file`: DOMAIN, when it is a file of this node (toolstack_hypervisor.hpp). A URI of the
+// `domain_file`: DOMAIN, when it is a file of this node. A URI of the
 // toolstack that is malformed makes an object whose every answer says so, as libvirt's does.
 std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer,
                                             const std::string& domain_file = {});

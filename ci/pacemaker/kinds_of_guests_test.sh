@@ -48,12 +48,12 @@ work_switch() {
   for guest in "${guests[@]}"; do
     on "$to" crm_resource --quiet --resource "$guest" --move --node "$to"
   done
-  settled "$to"
+  settled
   for guest in "${guests[@]}"; do on "$to" crm_resource --quiet --resource "$guest" --clear; done
 }
 work_standby() {
   on "$to" crm_standby --node "$from" --update on
-  settled "$to"
+  settled
   on "$to" crm_standby --node "$from" --delete
 }
 work_evacuation() {
@@ -122,7 +122,7 @@ for work in "${works[@]}"; do
   "work_$work" >/dev/null </dev/null
   within 180 both_are_members
   equip "$from"
-  settled "$to"
+  settled
   look "$work"
   echo "$work: done after $SECONDS s"
 done

@@ -193,7 +193,7 @@ class PmfMonitor {
   std::vector<int> waiting_;  // connections to answer when the tree is gone
 };
 
-// Pmfadm(1M). Every tag is one small monitor process (commands.hpp) with the socket TAG.sock in
+// Pmfadm(1M). Every tag is one small monitor process with the socket TAG.sock in
 // STATE/pmf/NODE; what a started program prints goes to TAG.out beside it. Only in a program of its
 // own: -c forks.
 //

@@ -5,7 +5,7 @@
 //   State s;
 //   configure(s, GroupId{0}, config);                    // fakes/rgm/step.hpp
 //   step(s, NodesJoined{NodeSet::first(2)}, out);        // fakes/rgm/step.hpp
-//   rg_state(s, GroupId{0}, NodeId{1});                  // fakes/rgm/state.hpp
+//   rg_state(s, GroupId{0}, NodeId{1});
 #pragma once
 
 #include "fakes/rgm/names.hpp"

@@ -74,7 +74,7 @@ struct Broken {
 
 // A plain snapshot of a whole cluster as far as one domain is concerned: what really is, not what
 // anybody believes. The simulator, the explorer and the labs fill it; the predicates
-// below and those of invariants.hpp judge it (architecture, section 7).
+// below judge it (architecture, section 7).
 //
 //   ClusterView view{.node_count = 2, .claim = held(Claim{}, NodeId{0})};
 //   view.at(NodeId{0}).guest = {.kind = Copy::executing, .memory = {.incarnation = 1, .executed =

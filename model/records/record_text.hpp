@@ -7,8 +7,6 @@
 // Reading is strict, because a record that is misread can start a domain twice: unknown, missing or
 // repeated keys, wrong types, a missing line end (a torn write) are errors. A format number above
 // ours is Fault::newer_format; below, the kind's upgrade functions bring the object up first.
-//
-// Both are compiled once for each kind, by the file that includes record_text.hpp.
 #pragma once
 
 #include "model/text/foreign_text.hpp"
@@ -69,7 +67,7 @@ Checked<std::string> print_record(const T& value);
 template <class T>
 Checked<T> parse_record(std::string_view text);
 
-// What a kind of record needs once to be printed and parsed; its users include record_text.hpp. A
+// What a kind of record needs once to be printed and parsed. A
 // kind that several files use names itself here for the linker.
 //
 //   template Checked<std::string> print_record(const LocalState&);

@@ -242,7 +242,7 @@ class DeedWatch final : public RunWatch<W> {
 
 struct SavedRun {
   Scenario scenario;
-  std::string kind;          // what fails, as sim/replay/shrink.hpp says it
+  std::string kind;          // what fails, as in a Failure
   std::size_t unspoken = 0;  // deeds for which the language has no words: they are left out
 };
 

@@ -2,7 +2,7 @@
 // when (one happening for each entry), what crossed from node to node, and which invariant was
 // broken. Every view is made from this value.
 //
-//   const Timeline t = timeline_of(entries);            // sim/view/timeline.hpp
+//   const Timeline t = timeline_of(entries);
 //   t.bars[0].begin_us;  t.happenings[7].text;  t.violations.empty();
 #pragma once
 
