@@ -41,7 +41,7 @@ xvm_precompile(xvm_test_headers xvm_test_build precompiled.hpp.in precompiled_te
 #
 # What waits for hypervisors, files and people need not be as fast as the machine and the simulated
 # world are, and is compiled sooner.
-set(xvm_waits xvm_agent_.* xvm_fakes_gds.* xvm_fakes_toolstack xvm xvm-[a-z]+ xvm_register
+set(xvm_waits xvm_agent_.* xvm_fakes_gds.* xvm xvm-[a-z]+ xvm_register
   xvm_toolstack control_xvm ocf_guest ppkssh xvm_command_line xvm_json xvm_records xvm_text
   xvm_trace xvm_coverage xvm_sim_record xvm_sim_replay xvm_sim_retrace
   xvm_sim_scenario xvm_sim_view)
