@@ -96,8 +96,9 @@ TEST(ClaimRecord, IsWrittenAndReadBackExactlyForTheClaimsThatExist) {
     ASSERT_TRUE(back) << back.error().text;
     EXPECT_EQ(back->claim, claim);
   }
-  // Two owners: held, held after a migration with and without debt, moving, released, condemned.
-  EXPECT_EQ(written, 3 * 2 * 6);
+  // Two owners: held, held after a migration with and without debt, moving, post-copy, released,
+  // condemned.
+  EXPECT_EQ(written, 3 * 2 * 7);
 }
 
 TEST(ClaimRecord, NamesNodesSoThatAnEditedNodeListDoesNotSwapOwners) {
