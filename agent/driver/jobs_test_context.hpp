@@ -18,11 +18,7 @@ namespace xvm::agent {
 class FixedFacts final : public ClusterFacts {
  public:
   Facts facts;
-  std::atomic<int> reads = 0;
-  Facts read() override {
-    ++reads;
-    return facts;
-  }
+  Facts read() override { return facts; }
   CallOutcome silence_process_monitor() override { return CallOutcome::ok; }
   ElsewhereTold ask_to_stay() override { return {.may_stay = true}; }
 };

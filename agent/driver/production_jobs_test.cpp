@@ -511,26 +511,33 @@ TEST_F(JobsTest, MigratesWithTheOptionsOfTheConfiguration) {
   expect_that_the_watcher_goes();
 }
 
-// The cluster is asked while the guest stands still for the end of its copy, and not after it.
-TEST_F(JobsTest, KnowsTheMembersWhenTheCopyHasArrived) {
-  const auto pause = [](const DomainKey&) {
-    return Looked{{.activity = Activity::incomplete, .pause = PauseReason::migration}, {}};
-  };
-  ON_CALL(*here, observe).WillByDefault(pause);
-  ProductionJobs jobs(tools());
-  const auto members_after = [&](CallOutcome outcome) {
-    ON_CALL(*here, migrate).WillByDefault(Return(Called{outcome, {}}));
-    facts->facts.members = NodeSet::first(2);
-    const Job copy = jobs.job_for(StartMigration{n1, n2, true});
-    jobs.job_for(Observe{n1}).call();
-    while (facts->reads == 0) std::this_thread::sleep_for(std::chrono::milliseconds(1));
-    copy.call();
-    facts->facts.members = NodeSet::first(1);
-    facts->reads = 0;
-    return std::get<FactsRead>(*jobs.job_for(ReadFacts{}).call().event).facts.members;
-  };
-  EXPECT_EQ(members_after(CallOutcome::ok), NodeSet::first(2));
-  EXPECT_EQ(members_after(CallOutcome::unknown), NodeSet::first(1));  // who knows for how long
+// Has two members when it is first asked, and one from then on.
+struct ShrinkingCluster final : ClusterFacts {
+  std::atomic<bool> was_asked = false;
+  std::promise<void> asked;
+  Facts read() override {
+    const bool is_first = !was_asked.exchange(true);
+    if (is_first) asked.set_value();
+    Facts facts;
+    facts.members = NodeSet::first(is_first ? 2 : 1);
+    return facts;
+  }
+  CallOutcome silence_process_monitor() override { return CallOutcome::ok; }
+  ElsewhereTold ask_to_stay() override { return {}; }
+};
+
+// The cluster is asked during the copy, and not while the guest stands still after it.
+TEST(FactsAhead, ServeOnceAndOnlyAfterACopyThatWentWell) {
+  for (const bool went_well : {true, false}) {
+    const auto cluster = std::make_shared<ShrinkingCluster>();
+    const auto ahead = std::make_shared<FactsAhead>();
+    const std::future<void> asked = cluster->asked.get_future();
+    ahead->follow(cluster, [] { return true; });
+    ASSERT_EQ(asked.wait_for(std::chrono::seconds(30)), std::future_status::ready);
+    if (!went_well) ahead->forget();
+    EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(went_well ? 2 : 1));
+    EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(1));
+  }
 }
 
 TEST_F(JobsTest, RefusesAMigrationWhileAllSlotsOfTheNodeAreTaken) {
