@@ -308,7 +308,8 @@ constexpr std::array keys{
         .words = yes_no,
         .default_value = "yes",
         .meaning = "Whether a guest that changes its memory faster than it can be copied is slowed "
-                   "down until it arrives; else it is shut down. QEMU only."},
+                   "down until it arrives; else it is shut down. Where that is not enough and no "
+                   "longest pause is set, it may pause for 5 s. QEMU only."},
     Key{.name = "MIGRATE_PARALLEL",
         .allowed = "0 to 16 (connections; 0: one)",
         .take = [](std::string_view v,

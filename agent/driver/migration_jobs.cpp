@@ -115,6 +115,8 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t,
                              .outpaced = outpaced};
   if (order.post_copy == PostCopy::begin)
     migration.switch_over = [h, key] { return h->switch_to_post_copy(key); };
+  if (order.downtime_ms == 0)
+    migration.allow_pause = [h, key](std::uint32_t ms) { return h->allow_pause(key, ms); };
   const WatchSettings settings{
       .stall = {.stall_ms = std::int64_t{m.stall_s} * 1000, .slows_down = order.auto_converge},
       .limit_ms = time.limit_ms};

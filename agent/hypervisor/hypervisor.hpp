@@ -244,6 +244,10 @@ class Hypervisor {
   virtual Called switch_to_post_copy(const DomainKey&) {
     return {CallOutcome::refused, "this hypervisor has no post-copy"};
   }
+  // Of the one that runs now: it ends as soon as the rest can be copied in that time.
+  virtual Called allow_pause(const DomainKey&, std::uint32_t /*pause_ms*/) {
+    return {CallOutcome::refused, "this hypervisor chooses the pause itself"};
+  }
   virtual Called abort_job(const DomainKey& key) = 0;
   // ok: nothing works on the domain (or it is not there); refused: busy.
   virtual Called job_idle(const DomainKey& key) = 0;

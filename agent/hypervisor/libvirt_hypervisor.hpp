@@ -34,6 +34,7 @@ class LibvirtHypervisor final : public Hypervisor {
   Called migrate(const DomainKey& key, const MigrationOrder& order) override;
   MigrationProgress progress(const DomainKey& key) override;
   Called switch_to_post_copy(const DomainKey& key) override;
+  Called allow_pause(const DomainKey& key, std::uint32_t pause_ms) override;
   Called abort_job(const DomainKey& key) override;
   Called job_idle(const DomainKey& key) override;
   Resolved resolve(const std::string& name) override;

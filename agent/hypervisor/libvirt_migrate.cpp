@@ -324,6 +324,12 @@ Called LibvirtHypervisor::switch_to_post_copy(const DomainKey& key) {
               [](virDomainPtr domain) { return virDomainMigrateStartPostCopy(domain, 0); });
 }
 
+Called LibvirtHypervisor::allow_pause(const DomainKey& key, std::uint32_t pause_ms) {
+  return make(Change::migrate, key, [pause_ms](virDomainPtr domain) {
+    return virDomainMigrateSetMaxDowntime(domain, pause_ms, 0);
+  });
+}
+
 MigrationProgress LibvirtHypervisor::progress(const DomainKey& key) {
   const Located located = locate(key);
   if (!located.domain) return {};

@@ -21,6 +21,8 @@ namespace xvm::agent {
 
 // --- progress ------------------------------------------------------------------------------------
 
+constexpr std::uint32_t most_slowed_percent = 99;  // of QEMU, which never stops a guest
+
 Pace StallDetector::feed(const MigrationProgress& progress, std::int64_t now_ms) {
   if (!progress.known || settings_.stall_ms == 0) return Pace::moving;
   const std::uint64_t step = std::max<std::uint64_t>(progress.total_bytes / 100, 1);
@@ -28,7 +30,6 @@ Pace StallDetector::feed(const MigrationProgress& progress, std::int64_t now_ms)
   const std::uint64_t remaining_bytes = progress.total_bytes == 0
                                             ? std::numeric_limits<std::uint64_t>::max()
                                             : progress.remaining_bytes;
-  constexpr std::uint32_t most_slowed_percent = 99;  // of QEMU, which never stops a guest
   const bool is_another_try = settings_.slows_down && progress.iteration != pass_ &&
                               progress.slowed_percent < most_slowed_percent;
   pass_ = progress.iteration;
@@ -160,6 +161,14 @@ std::string reason_to_abort(StallDetector& detector, const MigrationProgress& pr
                      text_of(progress));
 }
 
+void allow_long_pause(const WatchedMigration& migration) {
+  constexpr std::uint32_t pause_ms = 5'000;
+  const Called end = migration.allow_pause(pause_ms);
+  migration.say("migration: slowing the guest down is not enough: " +
+                (end.outcome == CallOutcome::ok ? fmt::format("it may pause for {} ms", pause_ms)
+                                                : end.detail));
+}
+
 void keep_looking(Shared& shared, const WatchedMigration& migration,
                   const WatchSettings& settings) {
   const auto began = Clock::now();
@@ -168,6 +177,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   std::int64_t said_at_ms = 0;
   bool began_copy = false;
   bool has_switched = false;
+  bool may_pause_long = false;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
     const MigrationProgress progress = migration.look();
     began_copy = began_copy || progress.total_bytes != 0;
@@ -189,6 +199,10 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
       migration.say("migration " + why);
       migration.abort();
       return;  // what comes of it the migration's own call will tell
+    }
+    if (migration.allow_pause && progress.slowed_percent >= most_slowed_percent &&
+        !std::exchange(may_pause_long, true)) {
+      allow_long_pause(migration);
     }
     if (now_ms - said_at_ms < settings.say_every_ms) continue;
     said_at_ms = now_ms;

@@ -279,6 +279,21 @@ TEST(WatchedMigration, IsAbortedAtItsLimitAlthoughItMoves) {
   EXPECT_EQ(copy.aborts, 1);
 }
 
+TEST(WatchedMigration, MayEndWithALongPauseWhenTheGuestCannotBeSlowedDownFurther) {
+  for (const std::uint32_t percent : {90U, 99U}) {
+    Copy copy;
+    std::vector<std::uint32_t> allowed_ms;
+    WatchedMigration functions = copy.functions();
+    functions.look = [=] { return MigrationProgress{.known = true, .slowed_percent = percent}; };
+    functions.allow_pause = [&](std::uint32_t ms) {
+      allowed_ms.push_back(ms);
+      return Called{CallOutcome::ok, {}};
+    };
+    run_watched(functions, quick);
+    EXPECT_EQ(allowed_ms, std::vector<std::uint32_t>(percent == 99 ? 1 : 0, 5'000));
+  }
+}
+
 TEST(WatchedMigration, ThatNeverBeganNamesWhatDoesThat) {
   Copy copy;
   WatchedMigration functions = copy.functions();

@@ -46,7 +46,7 @@ Sentence about(Reason reason, const std::string& node) {
     case Reason::unsettled: return {"a migration could not be settled in time"};
     case Reason::migration_failed: return {"the migration to " + node + " failed"};
     case Reason::nowhere_else: return {"no other node could boot the guest"};
-    case Reason::nowhere: return {"the guest does not run here, so it cannot be migrated"};
+    case Reason::nowhere: return {"the guest had ended before its move, or ended during it"};
     case Reason::overlap:
       return {"the guest runs here and on " + node, "decide which copy is good, destroy the other"};
     default: return {};
