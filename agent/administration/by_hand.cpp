@@ -32,7 +32,7 @@ std::string who_is_in_the_way(const Options& o) {
 // Under Pacemaker its crm_mon says who is a member. Where nobody does, every node counts as one.
 void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   Config config = o.settings ? *o.settings : load(o.config).config;
-  config.nodelist.insert(config.nodelist.end(), o.joined.begin(), o.joined.end());
+  add_joined(config.nodelist, o.joined);
   if (config.nodelist.size() > max_nodes) config.nodelist.resize(max_nodes);
   const NodeId self = node_called(o.node, config.nodelist);
   if (cluster_commands_present(o.cluster_commands) || self == NodeId::none) return;

@@ -4,6 +4,7 @@
 #include "agent/administration/situation.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/control/resource_setup.hpp"
 #include "agent/pacemaker/guest_program.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/process/command_run.hpp"
@@ -75,11 +76,20 @@ std::string text_at(pugi::xml_node element, const char* name) {
 GuestSight read_guest(pugi::xml_node resource) {
   GuestSight guest{.managed = resource.attribute("managed").as_bool(true),
                    .blocked = resource.attribute("blocked").as_bool(),
-                   .pending = pacemaker::is_under_way(text_at(resource, "role"))};
+                   .pending = pacemaker::is_under_way(text_at(resource, "role")),
+                   .given_back = text_at(resource, "resource_agent").ends_with(":VirtualDomain")};
   for (const pugi::xml_node node : resource.children("node")) {
     guest.nodes.insert(text_at(node, "name"));
   }
   return guest;
+}
+
+std::string ask_crm_mon(const HostPrograms& programs) {
+  const CommandRun run = run_command({.program = programs.crm_mon,
+                                      .words = {"--one-shot", "--inactive", "--output-as=xml"},
+                                      .environment = own_environment(),
+                                      .kept_bytes = std::size_t{16} * 1024 * 1024});
+  return run.succeeded() ? run.output : std::string();
 }
 
 // Pacemaker writes infinity as 1000000; a threshold of 0 stands for none.
@@ -118,11 +128,7 @@ std::optional<PacemakerSight> read_sight(std::string_view crm_mon_xml) {
 }
 
 std::optional<PacemakerSight> look_at_pacemaker(const HostPrograms& programs) {
-  const CommandRun run = run_command({.program = programs.crm_mon,
-                                      .words = {"--one-shot", "--inactive", "--output-as=xml"},
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{16} * 1024 * 1024});
-  return run.succeeded() ? read_sight(run.output) : std::nullopt;
+  return read_sight(ask_crm_mon(programs));
 }
 
 // --- joined nodes --------------------------------------------------------------------------------
@@ -150,6 +156,15 @@ std::vector<std::string> JoinedNodes::of(const Options& o) const {
   return joined;
 }
 
+void JoinedNodes::remember(const Options& o) const {
+  const std::vector<std::string> joined = of(o);
+  if (joined.empty()) return;
+  const LocalFolder folder(o.state_folder, o.resource);
+  std::vector<std::string> nodes = pacemaker::recall_nodes(folder);
+  add_joined(nodes, joined);
+  pacemaker::remember_nodes(folder, nodes);
+}
+
 // --- attendance ----------------------------------------------------------------------------------
 
 namespace {
@@ -158,7 +173,7 @@ constexpr std::int64_t look_every_s = 10;
 constexpr std::int64_t ask_every = 6;               // looks, while no start waits for permission
 constexpr int sweeps = 3;                           // after each change of place
 constexpr std::int64_t look_ahead_every_s = 3'600;  // what this node lacks for a guest changes
-constexpr std::int64_t adopt_every_s = 300;
+constexpr std::int64_t adopt_every_s = 30;
 constexpr std::int64_t first_pause_s = 10;
 constexpr std::int64_t longest_pause_s = 60;
 
@@ -204,6 +219,13 @@ void adopt(const Options& common, const HostPrograms& programs, const Errand& e,
   constexpr std::int64_t bound_ms = 120'000;
   run_errand(programs.xvm, {"adopt", e.guest.resource, "--state-folder", common.state_folder},
              bound_ms, tell);
+}
+
+void remember_joined(Options o, const std::vector<KnownGuest>& guests, const JoinedNodes& joined) {
+  for (const KnownGuest& guest : guests) {
+    o.resource = guest.resource;
+    joined.remember(o);
+  }
 }
 
 // The count of failures is all that bans a node. The history of the resource stays as it is:
@@ -269,7 +291,7 @@ std::vector<Errand> what_to_do(const PacemakerSight& sight, const std::vector<Kn
     const auto seen = sight.guests.find(guest.resource);
     const bool takes_part =
         sight.members.count(guest.node) > 0 && sight.leaving.count(guest.node) == 0;
-    if (seen == sight.guests.end() || !takes_part) continue;
+    if (seen == sight.guests.end() || seen->second.given_back || !takes_part) continue;
     Swept& swept = memory.swept[guest.resource];
     const std::string runs_on = fmt::format("{}", fmt::join(seen->second.nodes, " "));
     const bool sweeps_now = wants_sweeping(seen->second, guest.node);
@@ -346,7 +368,9 @@ void attend(const Options& common, const HostPrograms& programs, std::int64_t ro
              (guest.failed_start && may_pass(*guest.failed_start));
     });
     quiet = waits ? 0 : std::max<std::int64_t>(quiet - 1, 0);
-    const auto sight = guests.empty() || quiet > 0 ? std::nullopt : look_at_pacemaker(programs);
+    const std::string told = guests.empty() || quiet > 0 ? "" : ask_crm_mon(programs);
+    const auto sight = read_sight(told);
+    remember_joined(common, guests, JoinedNodes(told));
     if (sight && sight->members.count(guests.front().node) > 0) quiet = ask_every;
     const std::int64_t now_s = std::chrono::duration_cast<std::chrono::seconds>(
                                    std::chrono::steady_clock::now().time_since_epoch())

@@ -64,8 +64,9 @@ struct GuestSight {
   std::set<std::string> nodes{};   // where it is active
   std::set<std::string> banned{};  // where it failed too often to be started again
   bool managed = true;
-  bool blocked = false;  // after a failure with on-fail=block, or a stop that failed
-  bool pending = false;  // an action for it runs
+  bool blocked = false;     // after a failure with on-fail=block, or a stop that failed
+  bool pending = false;     // an action for it runs
+  bool given_back = false;  // to VirtualDomain: not ours to claim or to sweep
 
   friend bool operator==(const GuestSight&, const GuestSight&) = default;
 };
@@ -83,7 +84,7 @@ std::optional<PacemakerSight> look_at_pacemaker(const HostPrograms& programs);
 // A person's commands go by the configuration that the last method on this node left behind. It
 // names the nodes of that time; others joined the cluster since, and may have the guest.
 //
-//   options.joined = joined_nodes(options, crm_mon.text());
+//   options.joined = JoinedNodes(crm_mon.text()).of(options);
 
 // Of the nodes that the cluster has now, those that a resource did not know when a method last ran.
 class JoinedNodes {
@@ -91,6 +92,8 @@ class JoinedNodes {
   explicit JoinedNodes(std::string crm_mon_xml);
   // Those that can run its guest. None where an administrator lists the nodes.
   std::vector<std::string> of(const Options& resource) const;
+  // For its monitor, which asks no cluster and sends the definition to the nodes that it knows.
+  void remember(const Options& resource) const;
 
  private:
   std::string crm_mon_xml_;

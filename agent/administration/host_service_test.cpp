@@ -32,6 +32,7 @@ constexpr const char* two_nodes = R"(<pacemaker-result api-version="2.25">
     <group id="g">
       <resource id="db" blocked="false" managed="true" role="Starting"/>
     </group>
+    <resource id="theirs" resource_agent="ocf:heartbeat:VirtualDomain"/>
   </resources>
   <node_history>
     <node name="n1">
@@ -56,6 +57,7 @@ TEST(PacemakerSight, TellsWhatItDoesWithEachGuest) {
   EXPECT_EQ(guests.at("web"),
             (GuestSight{.nodes = {"n1", "n2"}, .managed = false, .blocked = true}));
   EXPECT_EQ(guests.at("db"), (GuestSight{.banned = {"n1"}, .pending = true}));
+  EXPECT_EQ(guests.at("theirs"), (GuestSight{.given_back = true}));
 }
 
 TEST(PacemakerSight, IsNoneWithoutNodes) {
@@ -91,6 +93,8 @@ TEST_F(NodesThatJoined, AreThoseThatTheLastMethodDidNotKnow) {
   pacemaker::remember_nodes(folder, {"n1", "n2"});
   EXPECT_THAT(JoinedNodes(crm_mon).of(options), ElementsAre("n3"));
   EXPECT_THAT(JoinedNodes("").of(options), IsEmpty());
+  JoinedNodes(crm_mon).remember(options);
+  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
 }
 
 TEST_F(NodesThatJoined, AreNoneWhereAnAdministratorListsTheNodes) {
@@ -187,9 +191,12 @@ TEST_F(AttendanceTest, ClaimsAGuestThatWasFoundHere) {
   seen.managed = false;
   EXPECT_EQ(at(10), "") << "somebody works on it, or gives it back";
   seen.managed = true;
+  seen.given_back = true;
+  EXPECT_EQ(at(15), "");
+  seen.given_back = false;
   EXPECT_EQ(at(20), "adopt");
   EXPECT_EQ(at(30), "");
-  EXPECT_EQ(at(330), "adopt") << "it was not done";
+  EXPECT_EQ(at(50), "adopt") << "it was not done";
   seen.nodes = {"n1", "n2"};
   EXPECT_EQ(at(1'000), "");
 }

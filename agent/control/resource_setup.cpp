@@ -62,6 +62,13 @@ ClaimedNodes claimed_nodes(const AdminFolder& admin, const LocalFolder& local, M
   return nodes_in(last_read(local));
 }
 
+void add_joined(std::vector<std::string>& nodes, const std::vector<std::string>& joined) {
+  for (const std::string& name : joined) {
+    const bool has_place = !nodes.empty() && nodes.size() < max_nodes;
+    if (has_place && node_called(name, nodes) == NodeId::none) nodes.push_back(name);
+  }
+}
+
 NodeSet add_claimed(std::vector<std::string>& nodes, const ClaimedNodes& claimed, NodeId self) {
   NodeSet added;
   for (const std::string& name : claimed.names) {
@@ -217,10 +224,7 @@ std::string find_nodes(const Options& o, const CallTime& time, bool goes_on, Res
   std::string own = o.node;
   if (own.empty()) own = o.method == Method::probe ? host_name() : cluster->own_name(time);
   r.nodes = r.config.nodelist;
-  for (const std::string& name : o.joined) {
-    const bool has_place = !r.nodes.empty() && r.nodes.size() < max_nodes;
-    if (has_place && node_called(name, r.nodes) == NodeId::none) r.nodes.push_back(name);
-  }
+  add_joined(r.nodes, o.joined);
   if (r.nodes.empty()) {
     Checked<std::vector<std::string>, std::string> found = cluster->node_list(time);
     if (found) {

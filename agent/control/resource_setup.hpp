@@ -31,6 +31,9 @@ namespace xvm::agent {
 // thread; waits for the hypervisor, ADMIN and the cluster at most a few seconds each, and less when
 // the method's time is short.
 
+// Each once, while there is room. An empty list stays so: the cluster is asked for all of them.
+void add_joined(std::vector<std::string>& nodes, const std::vector<std::string>& joined);
+
 // The nodes that the newest claim names. One that has left the node list since (a host was retired,
 // renamed, or is left out by mistake) must be in it for one method more: what the claim says of it
 // is still to be proven (R3), and a claim with a name that nobody knows cannot be read. Main

@@ -15,7 +15,8 @@ xvm_room(agent_store
 add_library(xvm_injected_fault STATIC injected_fault_test_context.cpp)
 target_link_libraries(xvm_injected_fault PRIVATE xvm_build)
 
-xvm_test(agent_store_test
+# ci/pacemaker/no_shared_folder_test.sh runs it on real nodes.
+xvm_test(agent_store_test OPTIMISED
   SOURCES
     admin_folder_test.cpp
     atomic_file_test.cpp
