@@ -117,7 +117,7 @@ active proctype Libvirt() {
 
 /* --- settling (section 6, steps 3 and 4) ------------------------------------------------------- */
 
-/* Who settles knows the members that there were when its method began. */
+/* Who settles knows the members that there were when its method began, or its copy ended. */
 #define fenced(n, s) (!known[n] && !active(s))
 
 inline settle(me) {
@@ -164,6 +164,7 @@ proctype Stop(byte me) {
   bool known[2];
   bool settled, gave_up;
   bool spent = false;
+  byte end = ok;
   byte s, t;
   {
     phase[me] = stopping;
@@ -177,11 +178,14 @@ proctype Stop(byte me) {
           link(moving, SOURCE, TARGET, false);
           copying = asked;
           copying == over;
+          known[TARGET] = member[TARGET];
           settle(me)
        :: !up[TARGET] -> skip
        fi;
        phase[me] = stopping
-    :: copy[me] == executing && (spent || !known[TARGET]) ->
+    /* a sound guest that no other node could boot stays, and the stop fails */
+    :: copy[me] == executing && spent && !up[TARGET] -> end = failed; break
+    :: copy[me] == executing && (spent && up[TARGET] || !spent && !known[TARGET]) ->
        /* the phased shutdown, then the undefine */
        set_copy(me, shut_off);
        set_copy(me, absent)
@@ -189,7 +193,7 @@ proctype Stop(byte me) {
     :: copy[me] == absent && !(claim == held && owner == me) -> break
     od;
     skip;
-    d_step { phase[me] = idle; order[me] = ok }
+    d_step { phase[me] = idle; order[me] = end }
   } unless { !up[me] }
 }
 
