@@ -56,11 +56,11 @@ constexpr std::string_view one_timer = "no other timer is armed in that state";
 constexpr std::string_view debt =
     "a leftover elsewhere, and a job or a change here between two looks: start_pays_debts_test";
 constexpr std::string_view unwritable =
-    "ADMIN unwritable since the guest came here, and it is gone a moment later: adversary_test";
+    "ADMIN unwritable since the guest came here, and it is gone a moment later: walk_test";
 constexpr std::string_view resumed =
-    "a copy resumed by hand, and a claim lost or refused at that moment: adversary_test";
+    "a copy resumed by hand, and a claim lost or refused at that moment: walk_test";
 constexpr std::string_view together =
-    "another settlement would have to link between a look here and the act: adversary_test";
+    "another settlement would have to link between a look here and the act: walk_test";
 constexpr std::string_view no_xen = "simulated guests reboot without a gap: reboot_gap_test";
 constexpr std::string_view sound = "simulated configurations are sound: findings_test";
 
@@ -91,19 +91,16 @@ constexpr std::array list{
     Unreachable{"settling.Holding: JobAborted -> stays",
                 "the answer to an abort would have to outlast two looks at both sides"},
     Unreachable{"settling.Calming: JobIdle [is busy and out of time] -> Done",
-                "a copy would have to begin late, and outlast its abort: adversary_test"},
+                "a copy would have to begin late, and outlast its abort: walk_test"},
     Unreachable{"start.Settling: Returned [is unpaid elsewhere] -> Done",
                 "ADMIN read-only, and a claim with something owed elsewhere: unpaid_claim_test"},
-    Unreachable{"no: start.Fetching: Exported [is saved Exported] -> Surveying",
-                "the only definition is on another node: definition_elsewhere_test"},
-    Unreachable{"start.Fetching: Exported [is not saved Exported] -> Done",
-                "the same, and that node is silent: definition_elsewhere_test"},
+    Unreachable{"no: start.Calming: JobIdle [is calm] -> Confirming",
+                "a failed migration would have to begin after all, during a start: walk_test"},
+    Unreachable{"start.Calming: JobIdle [is not calm] -> Surveying", "the same"},
     Unreachable{"no: settling.Swapping: ClaimLinked [link is won] -> Enforcing", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is doubtful] -> Done", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is failed] -> Done", resumed},
     Unreachable{"settling.Clearing: Returned [overtaken] -> Done", together},
-    Unreachable{"settling.Resuming: Returned [overtaken] -> Done", together},
-    Unreachable{"no: settling.Resuming: Returned [is not overtaken] -> Enforcing", together},
     Unreachable{"validate ends: invalid-domain", sound},
     Unreachable{"validate ends: invalid-admin", sound},
     Unreachable{"validate ends: invalid-policy", sound}};

@@ -112,7 +112,7 @@ TEST_F(Records, LinkThatWouldLeaveAGapFails) {
   EXPECT_EQ(link_claim(domain(), held(held(claim(), n2), n2)), LinkOutcome::failed);
 }
 
-// agent/store/claim_store_test: AreUnreadableWhenTheNewestIsTornAndNotTakenFromTheOneBefore.
+// agent/store/admin_folder_test: AreUnreadableWhenTheNewestIsTornAndNotTakenFromTheOneBefore.
 TEST_F(Records, TornClaimIsUnreadableForEverybodyUntilItIsRestored) {
   on_domain(Kind::claim_torn, NodeId::none);
   EXPECT_EQ(read(n1).outcome, StoreOutcome::unreadable);
