@@ -30,12 +30,13 @@ CommandRun run(const std::string& program, std::vector<std::string> words) {
 // could not do this, and the guest would be restarted. Empty: it will not be.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
   constexpr int no_such_object = 105;
+  // No double quotes: Pacemaker 2.1.5 does not escape them behind an umlaut.
   const CommandRun found =
       run(programs.cibadmin,
           {"--query", "--xpath",
-           fmt::format(R"(//lrm_resource[@id="{}"]/lrm_rsc_op[@operation="start" or )"
-                       R"(@operation="migrate_from" or @operation="monitor"][@rc-code="0"])"
-                       R"([contains(@op-force-restart," admin ")])",
+           fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
+                       "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
+                       "[contains(@op-force-restart,' admin ')]",
                        resource)});
   if (found.end == CommandEnd::exited && found.number == no_such_object) return {};
   if (!found.succeeded()) return "Pacemaker does not tell whether it would restart the guest";

@@ -72,6 +72,15 @@ int main(int argc, char** argv) {
   pugi::xml_document given;
   given.load_string(after(words, "--xml-text").c_str());
   const std::string path = after(words, "--xpath");
+  // 2.1.5 cannot read its own message then, and never answers.
+  for (const std::string& text :
+       {path, std::string(given.first_child().attribute("value").value())}) {
+    bool is_escaped = true;
+    for (const unsigned char c : text) {
+      is_escaped = is_escaped && c < 0x80;
+      if (c == '"' && !is_escaped) return fail("a quote behind a character beyond ASCII", 1);
+    }
+  }
   if (words.at(0) == "--query") return query(cib, path);
   int end = 1;
   if (words.at(0) == "--create") end = create(cib, given.first_child());

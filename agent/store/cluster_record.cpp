@@ -31,7 +31,7 @@ constexpr std::string_view always_there = "/configuration/nodes";
 // Pacemaker 2 writes 1, and true where it writes truth values anew. A node that has just booted has
 // the configuration from before on its disk, with the quorum of then; members are never on a disk.
 constexpr std::string_view quorate =
-    R"(/cib[(@have-quorum="1" or @have-quorum="true") and status/node_state[@join="member"]])";
+    "/cib[(@have-quorum='1' or @have-quorum='true') and status/node_state[@join='member']]";
 
 // Names of elements are NCNames, as the ids of resources are; quotes would end the path early.
 bool is_id(std::string_view name) {
@@ -39,6 +39,25 @@ bool is_id(std::string_view name) {
          std::all_of(name.begin(), name.end(), [](unsigned char c) {
            return c >= 0x80 || std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
          });
+}
+
+// Pacemaker 2.1.5 escapes nothing in an attribute behind its first character beyond ASCII, and then
+// cannot read its own message. So records use JSON's escapes, and paths have no double quotes
+// behind a name.
+std::string in_ascii(const std::string& json) {
+  std::string text;
+  for (const wchar_t wide : pugi::as_wide(json)) {
+    const auto c = static_cast<std::uint32_t>(std::char_traits<wchar_t>::to_int_type(wide));
+    if (c < 0x7f) {
+      text += static_cast<char>(c);
+    } else if (c < 0x10000) {
+      text += fmt::format("\\u{:04x}", c);
+    } else {
+      text +=
+          fmt::format("\\u{:04x}\\u{:04x}", 0xd800 + ((c - 0x10000) >> 10), 0xdc00 + (c & 0x3ff));
+    }
+  }
+  return text;
 }
 
 // The configuration keeps no line ends in values. Those of a record, and the blanks behind them,
@@ -50,7 +69,7 @@ std::string in_one_line(std::string_view text) {
     line += text.substr(at, end - at);
     at = std::min(text.find_first_not_of(" \n", end), text.size());
   }
-  return line;
+  return in_ascii(line);
 }
 
 CommandRun ask(const std::string& program, std::vector<std::string> words) {
@@ -178,7 +197,7 @@ NumberedText ClusterRecord::newest() const {
     const std::scoped_lock lock(picture_mutex);
     shared = picture;
   }
-  if (!shared) return newest_in(read_sets(program_, fmt::format(R"(@id="{}")", id_)), id_);
+  if (!shared) return newest_in(read_sets(program_, fmt::format("@id='{}'", id_)), id_);
   shared->take(program_);
   return newest_in(shared->sets, id_);
 }
@@ -214,8 +233,8 @@ Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   }
   const CommandRun run =
       ask(program_, {"--replace", "--xpath",
-                     fmt::format(R"({}{}/cluster_property_set[@id="{}"]/nvpair[@id="{}.{}"])",
-                                 quorate, section, id_, id_, number - 1),
+                     fmt::format("{}{}/cluster_property_set[@id='{}']/nvpair[@id='{}.{}']", quorate,
+                                 section, id_, id_, number - 1),
                      "--xml-text", element(number, text)});
   if (run.succeeded()) return {LinkEnd::linked, {}};
   if (surely_not_done(fault_of(run))) return {LinkEnd::failed, failed(run)};
@@ -249,7 +268,7 @@ FileStatus ClusterRecord::remove() const {
   if (!refusal_) return refusal_;
   const CommandRun run =
       ask(program_, {"--delete", "--xpath",
-                     fmt::format(R"({}{}/cluster_property_set[@id="{}"])", quorate, section, id_)});
+                     fmt::format("{}{}/cluster_property_set[@id='{}']", quorate, section, id_)});
   return run.succeeded() ? FileStatus{} : failed(run);
 }
 

@@ -53,6 +53,14 @@ TEST_F(Records, AreReadAsTheyWereLinkedButForTheirLineEnds) {
   EXPECT_EQ(web().newest().text, "two\n");
 }
 
+TEST_F(Records, MayHaveUmlautsInTheirNamesAndTexts) {
+  name_ = "büro-" + name_;
+  EXPECT_EQ(web().link(1, R"({"a": "büro 𝄞", "b": 1})").end, LinkEnd::linked);
+  EXPECT_EQ(web().newest().text, "{\"a\": \"b\\u00fcro \\ud834\\udd1e\", \"b\": 1}\n");
+  EXPECT_TRUE(web().remove());
+  EXPECT_EQ(web().newest().number, 0u);
+}
+
 TEST_F(Records, OfOneKindAreFoundTogether) {
   ASSERT_EQ(web().link(1, "mine").end, LinkEnd::linked);
   std::string found;
