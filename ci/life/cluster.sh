@@ -99,6 +99,8 @@ step_migrate() {
   lab shell "$target" crm_resource --resource web --move --node "$target"
   check 'web runs on' "$target" "$(until_is "$PATIENCE_S" "$target" place)"
   memory_went_on "$home" "$target" "$boot"
+  # The guest runs there before Pacemaker knows, which restarts one whose move it no longer wants.
+  lab shell "$target" timeout "$PATIENCE_S" crm_resource --wait
   lab shell "$target" crm_resource --resource web --clear >/dev/null 2>&1
   home=$target
 }
