@@ -76,8 +76,8 @@ int main(int argc, char** argv) {
   for (const std::string& text :
        {path, std::string(given.first_child().attribute("value").value())}) {
     bool is_escaped = true;
-    for (const unsigned char c : text) {
-      is_escaped = is_escaped && c < 0x80;
+    for (const char c : text) {
+      is_escaped = is_escaped && static_cast<unsigned char>(c) < 0x80;
       if (c == '"' && !is_escaped) return fail("a quote behind a character beyond ASCII", 1);
     }
   }
