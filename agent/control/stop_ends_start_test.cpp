@@ -15,8 +15,8 @@ class StartThatHangs : public CalledProgram {
   void SetUp() override {
     configure();
     std::filesystem::create_directory(path_ + "/none");  // the cluster's commands
-    script("none/pmfadm",
-           "[ -e " + path_ + "/asked ] && exit 1; >" + path_ + "/asked; exec sleep 1000");
+    script("none/pmfadm", "[ -e " + path_ + "/asked ] && exit 1; >" + path_ + "/asked\n" +
+                              "while [ -e " + path_ + "/asked ]; do sleep 0.2; done");
     start_.emplace([this] {
       ::close(STDERR_FILENO);  // what it logs must not get into the lock, which it opens first
       return start() ? 0 : 1;

@@ -40,7 +40,7 @@ TEST_F(Pmfadm, StopsWatchingWithoutASignal) {
   t.good("pmfadm -s tag");
   EXPECT_EQ(code("-q tag"), 1);
   EXPECT_EQ(code("-s tag"), 1);
-  t.good("kill -0 $(cat $RUN/pid)");
+  t.good("kill -9 $(cat $RUN/pid)");  // it was still there
 }
 
 TEST_F(Pmfadm, StopsWatchingWithASignalWhenOneIsNamed) {
@@ -71,8 +71,9 @@ TEST_F(Pmfadm, RestartsOnlyWhenTheLastProcessIsGone) {
 }
 
 TEST_F(Pmfadm, WatchesTheProcessAloneAtLevelZero) {
-  t.good("pmfadm -c tag -C 0 sh -c 'sleep 3000 & exit 0'");
+  t.good("pmfadm -c tag -C 0 sh -c 'sleep 3000 & echo $! >$RUN/pid'");
   until_gone("tag");
+  t.good("kill -9 $(cat $RUN/pid)");  // its child was still there
 }
 
 TEST_F(Pmfadm, AsksTheActionProgramWhenTheRetriesAreUsedUp) {
