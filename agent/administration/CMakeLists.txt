@@ -2,6 +2,7 @@
 find_package(pugixml REQUIRED)
 xvm_room(agent_administration
   SOURCES
+    attendance.cpp
     by_hand.cpp
     call_off.cpp
     cluster_sight.cpp
@@ -23,6 +24,7 @@ xvm_program(xvm SOURCES xvm.cpp LINKS xvm_agent_administration xvm_command_line)
 xvm_test(agent_administration_test
   SOURCES
     advised_commands_test.cpp
+    attendance_test.cpp
     call_off_test.cpp
     cluster_sight_test.cpp
     host_service_test.cpp

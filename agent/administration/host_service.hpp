@@ -79,6 +79,7 @@ struct PacemakerSight {
 
 std::optional<PacemakerSight> read_sight(std::string_view crm_mon_xml);
 
+inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
 std::optional<PacemakerSight> look_at_pacemaker(const HostPrograms& programs);
 
 // A person's commands go by the configuration that the last method on this node left behind. It

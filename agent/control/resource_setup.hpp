@@ -31,9 +31,6 @@ namespace xvm::agent {
 // thread; waits for the hypervisor, ADMIN and the cluster at most a few seconds each, and less when
 // the method's time is short.
 
-// Each once, while there is room. An empty list stays so: the cluster is asked for all of them.
-void add_joined(std::vector<std::string>& nodes, const std::vector<std::string>& joined);
-
 // The nodes that the newest claim names. One that has left the node list since (a host was retired,
 // renamed, or is left out by mistake) must be in it for one method more: what the claim says of it
 // is still to be proven (R3), and a claim with a name that nobody knows cannot be read. Main
@@ -57,6 +54,10 @@ ClaimedNodes claimed_nodes(const AdminFolder& admin, const LocalFolder& local, M
 // Gives the claimed nodes their places in the list, behind the others; in a full one they take the
 // place of the last that is not `self`. Returns those that the list did not have.
 NodeSet add_claimed(std::vector<std::string>& nodes, const ClaimedNodes& claimed, NodeId self);
+
+// The same for nodes that joined the cluster later. Each once, while there is room. An empty list
+// stays so: the cluster is asked for all of them.
+void add_joined(std::vector<std::string>& nodes, const std::vector<std::string>& joined);
 
 // The names that records have for these nodes: a claim may spell one otherwise than the node list
 // does now (short, with its domain, in other letters).

@@ -99,6 +99,13 @@ TEST(Hypervisor, OfAnotherKindOrAnotherHostIsNotThisOne) {
   }
 }
 
+TEST(NodesThatJoinedLater, AreListedOnceHoweverOftenTheyAreAdded) {
+  std::vector<std::string> nodes{"n1", "n2"};
+  add_joined(nodes, {"n3"});
+  add_joined(nodes, {"N3", "n4"});
+  EXPECT_THAT(nodes, ElementsAre("n1", "n2", "n3", "n4"));
+}
+
 TEST(ClaimedNodes, ThatLeftTheListHaveTheirPlaceInItAgain) {
   std::vector<std::string> nodes{"n1", "n2"};
   const ClaimedNodes claimed =
