@@ -4,7 +4,7 @@ xvm_room(sim_world SOURCES world/call.cpp world/formation.cpp
   LINKS xvm_model xvm_model_invariants xvm_fakes xvm_fakes_pacemaker xvm_fakes_rgm fmt::fmt)
 # A run is compiled for each capacity of a world.
 set(courses)
-foreach(world World21 World33 World58 World1664 PacemakerWorld33 PacemakerWorld1664)
+foreach(world World33 World1664 PacemakerWorld33 PacemakerWorld1664)
   configure_file(timed/capacity.cpp.in timed/${world}.cpp @ONLY)
   list(APPEND courses ${CMAKE_CURRENT_BINARY_DIR}/timed/${world}.cpp)
 endforeach()

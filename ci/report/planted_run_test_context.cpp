@@ -11,7 +11,7 @@
 namespace xvm::sim {
 namespace {
 
-using Run = Course<World21>;
+using Run = Course<World33>;
 
 void pass(Run& run, std::int64_t seconds) {
   const std::int64_t end_us = run.now_us() + seconds * second;
@@ -43,7 +43,7 @@ RunOptions quiet() {
 int write(const char* path) {
   std::ofstream file(path, std::ios::binary);
   trace::Writer writer(file);
-  Recorder<World21> recorder({{"n1", "n2"}, {"web"}},
+  Recorder<World33> recorder({{"n1", "n2"}, {"web"}},
                              {.version = "test", .name = "a planted double start"},
                              [&](const trace::Entry& e) { writer.write(e); });
   const auto run = std::make_unique<Run>(quiet());

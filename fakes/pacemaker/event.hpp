@@ -7,9 +7,9 @@
 //   Event e = OpEnded{.resource = ResourceId{0}, .node = NodeId{1}, .op = Op::stop};
 #pragma once
 
-#include "fakes/outbox.hpp"
 #include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/enum_text.hpp"
+#include "model/vocabulary/fixed_list.hpp"
 
 #include <type_traits>
 #include <variant>
@@ -273,7 +273,7 @@ struct Log {
 using Action = std::variant<Launch, Kill, Arm, Cancel, Fence, Answer, Log>;
 static_assert(std::is_trivially_copyable_v<Action>);
 
-using Outbox = OutboxOf<Action, std::size_t{4} * max_resources * max_nodes>;
+using Outbox = FixedList<Action, std::size_t{4} * max_resources * max_nodes>;
 
 }  // namespace xvm::fakes::pacemaker
 

@@ -8,8 +8,8 @@
 //                     .node = NodeId{1}};
 #pragma once
 
-#include "fakes/outbox.hpp"
 #include "fakes/rgm/names.hpp"
+#include "model/vocabulary/fixed_list.hpp"
 
 #include <type_traits>
 #include <variant>
@@ -233,7 +233,7 @@ struct Log {
 using Action = std::variant<Launch, Kill, KillTag, Arm, Cancel, RebootNode, Answer, Log>;
 static_assert(std::is_trivially_copyable_v<Action>);
 
-using Outbox = OutboxOf<Action, std::size_t{64} * max_groups>;
+using Outbox = FixedList<Action, std::size_t{64} * max_groups>;
 
 }  // namespace xvm::fakes::rgm
 

@@ -11,6 +11,7 @@
 #include "model/ports/cluster.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/ports/inspection.hpp"
+#include "model/vocabulary/fixed_list.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <array>
@@ -77,26 +78,9 @@ using Action =
                  Inspect, ArmTimer, DisarmTimers, Report, Finish>;
 static_assert(std::is_trivially_copyable_v<Action>);
 
-class Outbox {
- public:
-  // A survey asks every node; a step adds at most a few more.
-  static constexpr std::size_t capacity = max_nodes + 8;
-
-  void push(const Action& action) {
-    if (size_ == capacity) std::abort();  // the enumeration tests show that no step gets here
-    actions_[size_++] = action;
-  }
-  void clear() { size_ = 0; }
-  std::size_t size() const { return size_; }
-  bool empty() const { return size_ == 0; }
-  const Action& operator[](std::size_t i) const { return actions_[i]; }
-  const Action* begin() const { return actions_.data(); }
-  const Action* end() const { return actions_.data() + size_; }
-
- private:
-  std::array<Action, capacity> actions_{};
-  std::size_t size_ = 0;
-};
+// A survey asks every node; a step adds at most a few more. No alias: that would put every kind of
+// action into the name of every row.
+class Outbox : public FixedList<Action, max_nodes + 8> {};
 
 // --- context -------------------------------------------------------------------------------------
 

@@ -73,9 +73,6 @@ struct Explorer {
   static std::vector<Statement> tell(const Exploration& e, const std::vector<Choice>& path);
 };
 
-using World31 = WorldOf<3, 1>;
-using World32 = WorldOf<3, 2>;
-using PacemakerWorld32 = WorldOf<3, 2, PacemakerEngine>;
 extern template struct Explorer<World21>;
 extern template struct Explorer<World31>;
 extern template struct Explorer<World32>;

@@ -39,6 +39,18 @@ TEST_F(AnAgenda, DrawsAnotherMomentForWhatWasDone) {
   EXPECT_EQ(agenda.first(), on(1));
 }
 
+TEST_F(AnAgenda, ReplacesTheStepsOfOneRunAndKeepsTheRest) {
+  const auto step = [](Kind kind) { return Choice{.kind = kind, .node = NodeId{1}}; };
+  refresh({step(Kind::land), step(Kind::give_up)}, 10);
+  refresh({step(Kind::land), step(Kind::give_up), on(1)}, 50);
+  agenda.drop_first();
+  Choices next;
+  next.push(step(Kind::deliver));
+  agenda.refresh_run(next, [](const Choice&) { return 70; });
+  EXPECT_EQ(agenda.first(), on(1));
+  EXPECT_EQ(agenda.due_us(), 50);
+}
+
 TEST_F(AnAgenda, TakesOfTwoAtOneMomentTheOneListedFirst) {
   refresh({on(2), on(1)}, 50);
   EXPECT_EQ(agenda.first(), on(2));

@@ -7,8 +7,10 @@ namespace {
 
 using fakes::Ask;
 
-struct HandOfAnAdministrator : OneDomain<World21> {};
-struct HandOfAnAdministratorOnThreeNodes : OneDomain<World33> {};
+struct HandOfAnAdministrator : OneDomain {};
+struct HandOfAnAdministratorOnThreeNodes : OneDomain {
+  HandOfAnAdministratorOnThreeNodes() : OneDomain({}, 3) {}
+};
 
 TEST_F(HandOfAnAdministrator, SecondCopyIsAnOverlapThatCountsApart) {
   by_hand(n2, Ask::create_transient);

@@ -1,7 +1,7 @@
 // For tests only: a cluster of two or three nodes whose one domain has booted on node 0, and which
 // is then touched by one choice after the other.
 //
-//   class Overlaps : public OneDomain<World21> { ... };
+//   class Overlaps : public OneDomain { ... };
 //   by_hand(NodeId{1}, fakes::Ask::create_transient);  settle_for(600);
 #pragma once
 
@@ -18,28 +18,28 @@ inline constexpr NodeId n2{1};
 inline constexpr NodeId n3{2};
 
 // How methods ended.
-template <class W>
-struct Endings : RunWatch<W> {
+struct Endings : RunWatch<World33> {
   void stepped(const SteppedRun&) override {}
-  void before(std::int64_t, const Choice&, const W&) override {}
-  void after(std::int64_t, const Choice&, const W&, const Deeds& deeds, const Verdict&) override {
+  void before(std::int64_t, const Choice&, const World33&) override {}
+  void after(std::int64_t, const Choice&, const World33&, const Deeds& deeds,
+             const Verdict&) override {
     if (deeds.ended) last[static_cast<std::size_t>(deeds.end.setting.method)] = deeds.end;
   }
   std::array<MethodEnded, enum_count<Method>> last{};
 };
 
-template <class W>
 class OneDomain : public testing::Test {
  protected:
-  explicit OneDomain(const DomainForm& form = {}) : run_(std::make_unique<Course<W>>(plan(form))) {
+  explicit OneDomain(const DomainForm& form = {}, std::uint8_t nodes = 2)
+      : run_(std::make_unique<Course<World33>>(plan(form, nodes))) {
     run_->watch(&endings_);
     settle_for(300);
   }
 
-  static RunOptions plan(const DomainForm& form) {
+  static RunOptions plan(const DomainForm& form, std::uint8_t nodes) {
     RunOptions o;
     o.seed = 1;
-    o.formation = alike({.nodes = W::node_capacity, .domains = 1}, form);
+    o.formation = alike({.nodes = nodes, .domains = 1}, form);
     o.formation.faults_of_a_kind = 255;
     return o;
   }
@@ -84,12 +84,12 @@ class OneDomain : public testing::Test {
   }
   Reason reconcile(NodeId n) { return call(n, rgm::Method::boot); }
   const MethodEnded& last(Method method) { return endings_.last[static_cast<std::size_t>(method)]; }
-  W& world() { return run_->world(); }
-  auto& domain() { return world().domains[0]; }
+  World33& world() { return run_->world(); }
+  World33::Domain& domain() { return world().domains[0]; }
   const fakes::DomainCell& cell(NodeId n) { return domain().places[index(n)].cell; }
   bool runs(NodeId n) { return fakes::executing(cell(n)); }
   bool runs_only(NodeId n) {
-    for (unsigned i = 0; i < W::node_capacity; ++i) {
+    for (unsigned i = 0; i < World33::node_capacity; ++i) {
       if (runs(node_at(i)) != (node_at(i) == n)) return false;
     }
     return true;
@@ -97,8 +97,8 @@ class OneDomain : public testing::Test {
   const Claim& claim() { return domain().newest; }
   std::uint64_t boots() { return domain().incarnation; }
 
-  Endings<W> endings_;
-  std::unique_ptr<Course<W>> run_;
+  Endings endings_;
+  std::unique_ptr<Course<World33>> run_;
 };
 
 }  // namespace xvm::sim

@@ -8,23 +8,23 @@ namespace {
 
 using fakes::Ask;
 
-struct Fencing : OneDomain<World21> {};
-struct Records : OneDomain<World21> {
+struct Fencing : OneDomain {};
+struct Records : OneDomain {
   ClaimRead read(NodeId n) { return read_claim(world(), 0, n); }
 };
-struct Guests : OneDomain<World21> {};
-struct Daemons : OneDomain<World21> {};
-struct PoweredOffStays : OneDomain<World21> {
+struct Guests : OneDomain {};
+struct Daemons : OneDomain {};
+struct PoweredOffStays : OneDomain {
   PoweredOffStays() : OneDomain({.policy = {.on_poweroff = OnPoweroff::stay}}) {}
 };
-struct CrashDestroys : OneDomain<World21> {
+struct CrashDestroys : OneDomain {
   CrashDestroys() : OneDomain({.on_crash = fakes::OnCrash::destroy}) {}
 };
-struct Plugins : OneDomain<World21> {
+struct Plugins : OneDomain {
   Plugins() : OneDomain({.policy = {.has_plugin = true, .allow_201 = true}}) {}
   void plugin(Plugin state) { on_domain(Kind::plugin, NodeId::none, static_cast<unsigned>(state)); }
 };
-struct Calls : OneDomain<World21> {
+struct Calls : OneDomain {
   const Wanted destroy{.asked = Asked::act, .detail = detail_of(Verb::destroy), .at = n1};
   const Wanted export_it{.asked = Asked::save, .method = rgm::Method::stop};
 };
@@ -249,7 +249,7 @@ TEST_F(Daemons, CrashOfTheHostLeavesTheDefinitionAndNoReason) {
 TEST_F(Daemons, EmulatorOfAGuestThatPoweredOffWaitsForItsDaemon) {
   on_cluster(Kind::kill_daemon, n1);
   on_domain(Kind::life, n1, static_cast<unsigned>(Ask::guest_powers_off));
-  DomainChoices<2> list;
+  DomainChoices<3> list;
   list_domain(world(), 0, list);
   const auto tears_down = [](const Choice& c) {
     return c.kind == Kind::life && c.detail == static_cast<std::uint8_t>(Ask::teardown_done);

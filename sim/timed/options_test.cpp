@@ -52,9 +52,9 @@ TEST(Capacity, IsTheSmallestThatTheClusterFits) {
   const auto nodes = [](ClusterSize size) {
     return with_capacity(size, [](auto capacity) { return nodes_of(capacity); });
   };
-  EXPECT_EQ(nodes({1, 1}), 2u);
-  EXPECT_EQ(nodes({2, 2}), 3u);
-  EXPECT_EQ(nodes({3, 4}), 5u);
+  EXPECT_EQ(nodes({1, 1}), 3u);
+  EXPECT_EQ(nodes({3, 3}), 3u);
+  EXPECT_EQ(nodes({3, 4}), 16u);
   EXPECT_EQ(nodes({6, 1}), 16u);
   EXPECT_EQ(nodes({16, 64}), 16u);
 }

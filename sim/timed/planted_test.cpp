@@ -9,7 +9,6 @@
 namespace xvm::sim {
 namespace {
 
-using TwoNodes = World21;
 constexpr ClusterSize small{.nodes = 2, .domains = 1};
 
 RunOptions quiet() {
@@ -44,7 +43,7 @@ class PlantedNonsense : public testing::Test {
   }
   Violation found() { return run_->result().verdict.broken.violation; }
 
-  std::unique_ptr<Course<TwoNodes>> run_ = std::make_unique<Course<TwoNodes>>(quiet());
+  std::unique_ptr<Course<World33>> run_ = std::make_unique<Course<World33>>(quiet());
 };
 
 TEST_F(PlantedNonsense, ASecondCopyStartedBesideTheFirstIsS1) {
@@ -94,7 +93,7 @@ TEST_F(PlantedNonsense, AClaimThatSkipsAnEpochIsFound) {
 }
 
 TEST_F(PlantedNonsense, AnActOfAnOldEpochIsS7) {
-  run_ = std::make_unique<Course<TwoNodes>>(quiet());
+  run_ = std::make_unique<Course<World33>>(quiet());
   Call* act = nullptr;
   while (act == nullptr) {
     ASSERT_TRUE(run_->advance(300 * second)) << "nothing was created";
@@ -108,7 +107,7 @@ TEST_F(PlantedNonsense, AnActOfAnOldEpochIsS7) {
 }
 
 TEST_F(PlantedNonsense, AStartThatIsToldAnythingButExecutingAndSaysSuccessIsS4) {
-  run_ = std::make_unique<Course<TwoNodes>>(quiet());
+  run_ = std::make_unique<Course<World33>>(quiet());
   auto& run = domain().places[0].runs[0];
   while (run.seen[0] != Seen::executing) ASSERT_TRUE(run_->advance(300 * second));
   run.seen[0] = Seen::paused;

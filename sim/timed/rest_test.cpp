@@ -4,14 +4,14 @@
 namespace xvm::sim {
 namespace {
 
-class AtRest : public OneDomain<World21> {
+class AtRest : public OneDomain {
  protected:
-  explicit AtRest(const DomainForm& form = {}) : OneDomain<World21>(form) {}
+  explicit AtRest(const DomainForm& form = {}) : OneDomain(form) {}
 
   NoRecovery why() { return recovery_of(world(), 0).why; }
   unsigned executing() { return recovery_of(world(), 0).executing; }
   Violation found() {
-    RestJudge<World21> rest(world());
+    RestJudge<World33> rest(world());
     return rest.check(world()).broken.violation;
   }
   rgm::Group& group() { return world().rgm.groups[0]; }
@@ -219,7 +219,7 @@ TEST_F(SunwGds, GivesAStopEightyPercent) {
 struct StartOutOfPmf : SunwGds {
   auto& run() { return domain().places[0].runs[0]; }
   auto& queue() { return domain().places[0].queue; }
-  At<World21> here() { return {world(), 0, n1, 0}; }
+  At<World33> here() { return {world(), 0, n1, 0}; }
   StartOutOfPmf() {
     order(rgm::Verb::offline);
     settle_for(900);
@@ -231,7 +231,7 @@ struct StartOutOfPmf : SunwGds {
   }
   void launch_next(rgm::Method method) {
     cell_of(n1).running = method;
-    const RgmActions<World21> rgm_asks{world(), scratch_};
+    const RgmActions<World33> rgm_asks{world(), scratch_};
     rgm_asks(rgm::Launch{rgm::GroupId{0}, n1, method, 600, 480});
   }
 };
@@ -269,7 +269,7 @@ TEST_F(StartOutOfPmf, IsNotEndedByAStopThatIsKilledItself) {
 }
 
 TEST_F(StartOutOfPmf, IsSeenByTheProbeWhileItRuns) {
-  At<World21> probe = here();
+  At<World33> probe = here();
   probe.probe = 1;
   probe.run().method = rgm::Method::probe;
   EXPECT_TRUE(setting_for(probe).starting);
@@ -279,7 +279,7 @@ TEST_F(StartOutOfPmf, IsSeenByTheProbeWhileItRuns) {
 }
 
 TEST_F(StartOutOfPmf, IsSeenByTheProbeAfterItFailedUntilTheNextMethod) {
-  At<World21> probe = here();
+  At<World33> probe = here();
   probe.probe = 1;
   probe.run().method = rgm::Method::probe;
   finish_run(here(), {Result::failed, Reason::unsettled, n1}, scratch_.deeds);

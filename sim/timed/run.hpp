@@ -27,8 +27,7 @@ namespace xvm::sim {
 // one.
 //
 //   list.refresh(choices, [&](const Choice& c) { return due_us; });
-//   list.due_us();  list.first();          // the earliest; of two at one moment the one listed
-//   first
+//   list.due_us();  list.first();          // the earliest; of two such, the one listed first
 
 struct Appointment {
   Choice choice{};
@@ -40,56 +39,65 @@ class AgendaList {
  public:
   static constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
 
-  std::int64_t due_us() const { return size_ == 0 ? never : now_list()[first_].due_us; }
-  const Choice& first() const { return now_list()[first_].choice; }
+  std::int64_t due_us() const { return size_ == 0 ? never : list_[first_].due_us; }
+  const Choice& first() const { return list_[first_].choice; }
 
-  // The choice is done: should it be possible again, that is another time.
-  void drop_first() {
-    for (std::size_t i = first_ + 1; i < size_; ++i) now_list()[i - 1] = now_list()[i];
-    --size_;
-  }
+  // The choice is done: should it be possible again, that is another time. It holds its place until
+  // the next refresh.
+  void drop_first() { list_[first_].choice.even = 1; }
 
   template <class List, class Draw>
   void refresh(const List& now, Draw&& draw) {
-    std::array<Appointment, Capacity>& next = buffers_[1 - current_];
-    std::size_t at = 0;  // both lists have the same order, so that the search hardly ever goes far
-    for (std::size_t i = 0; i < now.size(); ++i) {
-      next[i].choice = now[i];
-      const std::size_t found = find(now[i], at);
-      if (found < size_) {
-        next[i].due_us = now_list()[found].due_us;
-        at = found + 1;
-      } else {
-        next[i].due_us = draw(now[i]);
-      }
-    }
-    size_ = now.size();
-    current_ = 1 - current_;
-    choose_first();
+    replace(0, size_, now, draw);
+  }
+
+  // Only the run of the first has new choices. They are listed side by side.
+  template <class List, class Draw>
+  void refresh_run(const List& now, Draw&& draw) {
+    std::size_t begin = first_;
+    std::size_t end = first_ + 1;
+    while (begin > 0 && is_of_same_run(list_[begin - 1].choice, first())) --begin;
+    while (end < size_ && is_of_same_run(list_[end].choice, first())) ++end;
+    replace(begin, end, now, draw);
   }
 
  private:
-  std::array<Appointment, Capacity>& now_list() { return buffers_[current_]; }
-  const std::array<Appointment, Capacity>& now_list() const { return buffers_[current_]; }
-  std::size_t find(const Choice& c, std::size_t from) const {
+  template <class List, class Draw>
+  void replace(std::size_t begin, std::size_t end, const List& now, Draw& draw) {
+    std::size_t at = begin;  // both have the same order, so that the search hardly ever goes far
+    for (std::size_t i = 0; i < now.size(); ++i) {
+      const Appointment* known = find(now[i], at, end);
+      if (known == nullptr) known = find(now[i], begin, at);
+      if (known != nullptr) at = static_cast<std::size_t>(known - list_.data()) + 1;
+      moments_us_[i] = known != nullptr ? known->due_us : draw(now[i]);
+    }
+    const std::size_t behind = size_ - end;
+    size_ = begin + now.size() + behind;
+    if (behind != 0 && begin + now.size() != end) {
+      std::memmove(&list_[begin + now.size()], &list_[end], behind * sizeof(Appointment));
+    }
+    for (std::size_t i = 0; i < now.size(); ++i) list_[begin + i] = {now[i], moments_us_[i]};
+    choose_first();
+  }
+  const Appointment* find(const Choice& c, std::size_t begin, std::size_t end) const {
     const std::uint64_t bits = c.bits();
-    for (std::size_t i = from; i < size_; ++i) {
-      if (now_list()[i].choice.bits() == bits) return i;
+    for (std::size_t i = begin; i < end; ++i) {
+      if (list_[i].choice.bits() == bits) return &list_[i];
     }
-    for (std::size_t i = 0; i < from && i < size_; ++i) {
-      if (now_list()[i].choice.bits() == bits) return i;
-    }
-    return size_;
+    return nullptr;
   }
   void choose_first() {
-    first_ = 0;
-    for (std::size_t i = 1; i < size_; ++i) {
-      if (now_list()[i].due_us < now_list()[first_].due_us) first_ = i;
+    std::size_t first = 0;
+    std::int64_t earliest_us = never;
+    for (std::size_t i = 0; i < size_; ++i) {
+      first = list_[i].due_us < earliest_us ? i : first;
+      earliest_us = std::min(earliest_us, list_[i].due_us);
     }
+    first_ = first;
   }
 
-  std::array<std::array<Appointment, Capacity>, 2> buffers_{};
-  std::size_t current_ = 0;
+  std::array<Appointment, Capacity> list_{};
+  std::array<std::int64_t, Capacity> moments_us_{};
   std::size_t size_ = 0;
   std::size_t first_ = 0;
 };
@@ -120,13 +128,11 @@ constexpr bool is_possible(ClusterSize size) {
 // The size must be a possible one.
 template <class F>
 auto with_capacity(ClusterSize size, F&& use) {
-  if (CapacityOf<World21>::fits(size)) return use(CapacityOf<World21>{});
   if (CapacityOf<World33>::fits(size)) return use(CapacityOf<World33>{});
-  if (CapacityOf<World58>::fits(size)) return use(CapacityOf<World58>{});
   return use(CapacityOf<World1664>{});
 }
 
-// Under that cluster manager. Few capacities are compiled for Pacemaker.
+// Under that cluster manager.
 template <class F>
 auto with_world(Engine engine, ClusterSize size, F&& use) {
   if (engine == Engine::gds) return with_capacity(size, use);
@@ -230,7 +236,10 @@ class Course {
   MethodTimes& times_of(const Choice& c) { return times_[c.domain][index(c.node)][c.probe]; }
   Timing timing_of(const Choice& c);
   void begin_clock(const Choice& c);
+  void carry_out(const Choice& choice);
   void refresh(std::uint8_t domain);
+  void refresh_run(const Choice& step);
+  void note_agenda(std::uint8_t domain);
   void refresh_cluster();
   void refresh_all();
   void refresh_touched();
@@ -277,9 +286,7 @@ class Course {
   std::array<Happened, ring_size> ring_{};
 };
 
-extern template class Course<World21>;
 extern template class Course<World33>;
-extern template class Course<World58>;
 extern template class Course<World1664>;
 extern template class Course<PacemakerWorld33>;
 extern template class Course<PacemakerWorld1664>;

@@ -62,7 +62,7 @@ class Limits : public benchmark::ConsoleReporter {
       all = all && held;
     };
     const double events = of("swarm_3x3", "items_per_second");
-    expect(events >= 1e6, "events a second, 3 nodes, 3 domains, at least", events, 1e6);
+    expect(events >= 2e6, "events a second, 3 nodes, 3 domains, at least", events, 2e6);
     const double ratio = of("swarm_3x3", "simulated_to_real");
     expect(ratio >= 1e5, "simulated to real time, at least", ratio, 1e5);
     const double growth = of("swarm_16x64", "cpu_per_event") / of("swarm_1x1", "cpu_per_event");

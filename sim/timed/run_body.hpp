@@ -179,6 +179,18 @@ template <class W>
 void Course<W>::refresh(std::uint8_t domain) {
   list_domain(world_, domain, domain_list_);
   domains_[domain].refresh(domain_list_, [this](const Choice& c) { return due_us(c); });
+  note_agenda(domain);
+}
+
+template <class W>
+void Course<W>::refresh_run(const Choice& step) {
+  list_run(world_, step, domain_list_);
+  domains_[step.domain].refresh_run(domain_list_, [this](const Choice& c) { return due_us(c); });
+  note_agenda(step.domain);
+}
+
+template <class W>
+void Course<W>::note_agenda(std::uint8_t domain) {
   domain_due_us_[domain] = domains_[domain].due_us();
   const std::uint64_t bit = std::uint64_t{1} << domain;
   busy_ = is_busy(domain) ? busy_ | bit : busy_ & ~bit;
@@ -247,7 +259,7 @@ Timing Course<W>::timing_of(const Choice& c) {
 }
 
 template <class W>
-void Course<W>::happen(const Choice& choice) {
+void Course<W>::carry_out(const Choice& choice) {
   if (choice.kind == Kind::begin) begin_clock(choice);
   if (watch_ != nullptr) watch_->before(now_us_, choice, world_);
   const Timing timing = timing_of(choice);
@@ -261,6 +273,11 @@ void Course<W>::happen(const Choice& choice) {
   if (!v && timing != Timing::kept) v = {{}, choice.domain, false, timing};
   if (v) result_.verdict = v;
   if (watch_ != nullptr) watch_->after(now_us_, choice, world_, scratch_.deeds, v);
+}
+
+template <class W>
+void Course<W>::happen(const Choice& choice) {
+  carry_out(choice);
   refresh_touched();
 }
 
@@ -291,7 +308,12 @@ bool Course<W>::advance(std::int64_t end_us) {
     choice = domains_[who].first();
     domains_[who].drop_first();
   }
-  happen(choice);
+  carry_out(choice);
+  if (scratch_.deeds.stays_in_run) {
+    refresh_run(choice);
+  } else {
+    refresh_touched();
+  }
   return !result_.verdict;
 }
 

@@ -10,7 +10,6 @@
 namespace xvm::sim {
 namespace {
 
-using TwoNodes = World21;
 constexpr ClusterSize two_nodes{.nodes = 2, .domains = 1};
 
 template <class W = World33>
@@ -66,7 +65,7 @@ class TouchedCluster : public testing::Test {
   const fakes::DomainCell& cell(std::size_t n) { return run_->world().domains[0].places[n].cell; }
   const Claim& claim() { return run_->world().domains[0].newest; }
 
-  std::unique_ptr<Course<TwoNodes>> run_ = std::make_unique<Course<TwoNodes>>(no_faults(two_nodes));
+  std::unique_ptr<Course<World33>> run_ = std::make_unique<Course<World33>>(no_faults(two_nodes));
 };
 
 TEST_F(TouchedCluster, MigratesOnASwitchWithoutASecondBoot) {
@@ -146,6 +145,47 @@ TEST(Swarm, HoldsInClustersOfAnySize) {
           with_capacity(s.size, [&]<class W>(CapacityOf<W>) { return run_of<W>(options); });
       ASSERT_TRUE(r.ok()) << what(r, options);
     }
+  }
+}
+
+// What a step that stays in its run is spared: the judge's look, and the list of all choices.
+struct SecondLook : RunWatch<World33> {
+  void stepped(const SteppedRun&) override {}
+  void before(std::int64_t, const Choice& c, const World33& w) override {
+    if (c.domain != Choice::no_domain) was = sight_of(c, w);
+  }
+  void after(std::int64_t, const Choice& c, const World33& w, const Deeds& deeds,
+             const Verdict&) override {
+    if (!deeds.stays_in_run) return;
+    ++spared;
+    if (was != sight_of(c, w)) ++missed;
+  }
+
+  using Sight = std::pair<ClusterView, std::vector<Choice>>;
+  Sight sight_of(const Choice& step, World33 w) {
+    Sight sight;
+    look_at(w, step.domain, false, sight.first);
+    list_domain(w, step.domain, list);
+    for (const Choice& c : list) {
+      if (!is_of_same_run(c, step)) sight.second.push_back(c);
+    }
+    return sight;
+  }
+
+  DomainChoices<3> list;
+  Sight was;
+  unsigned spared = 0;
+  unsigned missed = 0;
+};
+
+TEST(AStepThatStaysInItsRun, ChangesNeitherWhatIsJudgedNorOtherChoices) {
+  for (unsigned seed = 1; seed <= 5 * depth * depth; ++seed) {
+    SecondLook look;
+    const auto run = std::make_unique<Course<World33>>(draw_options(seed));
+    run->watch(&look);
+    run->go();
+    ASSERT_GT(look.spared, 0u) << seed;
+    ASSERT_EQ(look.missed, 0u) << seed;
   }
 }
 

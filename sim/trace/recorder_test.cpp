@@ -209,7 +209,7 @@ class RecordedRun : public testing::Test {
   RecordedRun() {
     RunOptions o = draw_quiet(1, {2, 1});
     o.formation = alike({2, 1}, {});
-    run_ = std::make_unique<Course<World21>>(o);
+    run_ = std::make_unique<Course<World33>>(o);
     recorder_.begin(run_->world());
     run_->watch(&recorder_);
     pass(300);
@@ -238,9 +238,9 @@ class RecordedRun : public testing::Test {
 
   std::int64_t switched_us_ = 0;
   std::vector<Entry> entries_;
-  Recorder<World21> recorder_{
+  Recorder<World33> recorder_{
       numbered_names(2, 1), {}, [this](const Entry& e) { entries_.push_back(e); }};
-  std::unique_ptr<Course<World21>> run_;
+  std::unique_ptr<Course<World33>> run_;
 };
 
 TEST_F(RecordedRun, BeginsWithAHeaderAndTheCluster) {
@@ -303,9 +303,9 @@ TEST_F(RecordedRun, HoldsTheStepsThatTheTablesMake) {
 
 TEST(Recorder, ChangesNothingInTheRun) {
   for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-    const auto plain = std::make_unique<Course<World21>>(draw_options(seed, {2, 1}));
-    const auto watched = std::make_unique<Course<World21>>(draw_options(seed, {2, 1}));
-    Recorder<World21> recorder(numbered_names(2, 1), {}, [](const Entry&) {});
+    const auto plain = std::make_unique<Course<World33>>(draw_options(seed, {2, 1}));
+    const auto watched = std::make_unique<Course<World33>>(draw_options(seed, {2, 1}));
+    Recorder<World33> recorder(numbered_names(2, 1), {}, [](const Entry&) {});
     recorder.begin(watched->world());
     watched->watch(&recorder);
     EXPECT_EQ(plain->go().hash, watched->go().hash) << seed;

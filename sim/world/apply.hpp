@@ -187,13 +187,18 @@ struct Applier {
   }
 };
 
-// A hypervisor was looked at, or a probe was told something and goes on.
+// Something was read, or a method was told something and goes on. Most events are such.
 template <class W>
-bool only_looked(const W& w, const Choice& c, const Deeds& deeds) {
-  const bool looks = c.kind == Kind::land && static_cast<Asked>(c.more) == Asked::observe;
-  const bool thinks = c.probe == 1 && (c.kind == Kind::begin || c.kind == Kind::deliver);
+bool stays_in_run(const W& w, const Choice& c, const Deeds& deeds) {
+  const auto asked = static_cast<Asked>(c.more);
+  const bool reads = c.kind == Kind::land && (asked == Asked::observe || asked == Asked::facts ||
+                                              asked == Asked::read_claim || asked == Asked::plugin);
+  const bool thinks = c.kind == Kind::begin || c.kind == Kind::deliver || c.kind == Kind::expire ||
+                      c.kind == Kind::audit;
+  // Excuses can end beside a probe, but not while another method runs.
   const auto& d = w.domains[c.domain];
-  return (looks || thinks) && !deeds.ended && !deeds.migrates && !d.excused && !d.records_split;
+  const bool may_settle = c.probe == 1 && (d.excused || d.records_split);
+  return (reads || thinks) && !deeds.ended && !deeds.migrates && !deeds.debts && !may_settle;
 }
 
 template <class W>
@@ -204,7 +209,8 @@ void apply(W& w, const Choice& choice, Scratch& s) {
   } else {
     s.deeds.touch(choice.domain);
     Applier<W>{w, choice, s}.domain_choice();
-    s.deeds.only_looked = only_looked(w, choice, s.deeds);
+    s.deeds.stays_in_run = stays_in_run(w, choice, s.deeds);
+    if (s.deeds.stays_in_run) return;
   }
   if (s.deeds.cluster) settle_membership(w, s);
   for (unsigned d = 0; d < w.domain_count; ++d) {

@@ -43,6 +43,11 @@ constexpr std::uint16_t number_of(const Choice& c) {
 }
 static_assert(sizeof(Choice) == 8 && std::has_unique_object_representations_v<Choice>);
 
+// Among the choices of a domain: `a` is a step of the same run of a method as the step `b`.
+constexpr bool is_of_same_run(const Choice& a, const Choice& b) {
+  return a.node == b.node && a.probe == b.probe && a.kind <= Kind::tell_end;
+}
+
 // What an administrator does, or time, to put something right that is broken.
 constexpr bool is_repair(const Choice& c) {
   switch (c.kind) {
@@ -69,23 +74,7 @@ constexpr bool is_repair(const Choice& c) {
 }
 
 template <std::size_t Capacity>
-class ChoiceListOf {
- public:
-  void push(const Choice& c) {
-    if (size_ == Capacity) std::abort();  // the capacities below are the largest that can happen
-    list_[size_++] = c;
-  }
-  void clear() { size_ = 0; }
-  std::size_t size() const { return size_; }
-  bool empty() const { return size_ == 0; }
-  const Choice& operator[](std::size_t i) const { return list_[i]; }
-  const Choice* begin() const { return list_.data(); }
-  const Choice* end() const { return list_.data() + size_; }
-
- private:
-  std::array<Choice, Capacity> list_;
-  std::size_t size_ = 0;
-};
+using ChoiceListOf = FixedList<Choice, Capacity>;
 
 // All choices about one domain: two runs on each node with their requests, timers and watches.
 template <unsigned Nodes>
@@ -141,7 +130,8 @@ struct Deeds {
   bool acted = false;
   bool migrates = false;
   bool ended = false;
-  bool only_looked = false;    // nothing has changed that an invariant is about
+  bool debts = false;          // were noted or settled
+  bool stays_in_run = false;   // no invariant is about it, and only that run has new choices
   bool claims_struck = false;  // claim files went, by a fault or by hand
   ActDone act{};
   Claim at_reading{};  // the newest claim when the actor read it last (R4)
@@ -155,7 +145,7 @@ struct Deeds {
   }
   void forget() {
     touched = 0;
-    cluster = impossible = acted = migrates = ended = claims_struck = only_looked = false;
+    cluster = impossible = acted = migrates = ended = claims_struck = debts = stays_in_run = false;
   }
 };
 

@@ -172,6 +172,13 @@ void list_domain(W& w, std::uint8_t domain, DomainChoices<W::node_capacity>& lis
   Lister<W>{w, list, domain}.all();
 }
 
+// The part of that which is about the run of this step.
+template <class W>
+void list_run(W& w, const Choice& step, DomainChoices<W::node_capacity>& list) {
+  list.clear();
+  Lister<W>{w, list, step.domain}.run_choices({w, step.domain, step.node, step.probe});
+}
+
 // What the cluster manager waits for, of no domain. Calls push(kind, node, slot, detail).
 template <RgmWorld W, class Push>
 void list_waits(const W& w, Push&& push) {

@@ -12,7 +12,9 @@ namespace {
 struct Forming : testing::Test {
   Formation f = alike({.nodes = 2, .domains = 2});
   std::unique_ptr<Scratch> scratch = std::make_unique<Scratch>();
-  std::unique_ptr<World58> world() { return std::make_unique<World58>(form<World58>(f, *scratch)); }
+  std::unique_ptr<World1664> world() {
+    return std::make_unique<World1664>(form<World1664>(f, *scratch));
+  }
 };
 
 TEST_F(Forming, DefinesEachDomainOnTheNodeThatItsGroupPrefers) {
@@ -27,7 +29,7 @@ TEST_F(Forming, DefinesEachDomainOnTheNodeThatItsGroupPrefers) {
 TEST_F(Forming, LetsNodesBeyondItsNumberNeitherRunNorJoin) {
   const auto w = world();
   EXPECT_EQ(rgm::members(w->rgm), NodeSet::first(2));
-  for (unsigned n = 2; n < World58::node_capacity; ++n) EXPECT_FALSE(w->hosts[n].up);
+  for (unsigned n = 2; n < World1664::node_capacity; ++n) EXPECT_FALSE(w->hosts[n].up);
 }
 
 TEST_F(Forming, MakesNoGroupOfADomainBeyondItsNumber) {
@@ -41,7 +43,7 @@ TEST_F(Forming, TellsAMethodTheNodeListOfItsDomainAlone) {
   f.domains[0].group.node_count = 2;
   f.domains[0].group.node_list = {NodeId{2}, NodeId{0}};
   const auto w = world();
-  const At<World58> at{*w, 0, NodeId{2}, 0};
+  const At<World1664> at{*w, 0, NodeId{2}, 0};
   EXPECT_EQ(setting_for(at).nodes, NodeSet::of(NodeId{0}).with(NodeId{2}));
 }
 

@@ -139,7 +139,7 @@ class Judge {
   // After a choice: `views` still show what was before.
   Verdict check(const W& w, const Deeds& deeds) {
     if (deeds.impossible) return {{}, deeds.domain, true};
-    if (deeds.only_looked) return {};
+    if (deeds.stays_in_run) return {};
     for (unsigned d = 0; d < w.domain_count; ++d) {
       if ((deeds.touched >> d & 1u) == 0) continue;
       const Claim was = views_[d].claim;

@@ -348,8 +348,11 @@ class RunHost {
   }
 
   void ask(const Action& action, Asker asker) {
-    if (const auto* a = std::get_if<RecordDebt>(&action)) return note_debt(at_, *a);
-    if (std::holds_alternative<SettleDebts>(action)) return settle_debts(at_);
+    const auto* debt = std::get_if<RecordDebt>(&action);
+    if (debt != nullptr || std::holds_alternative<SettleDebts>(action)) {
+      s_.deeds.debts = true;
+      return debt != nullptr ? note_debt(at_, *debt) : settle_debts(at_);
+    }
     std::optional<Call> call = call_for(action);
     if (!call) return;
     if (const auto* a = std::get_if<StartMigration>(&action)) note_migration(at_, *a, s_.deeds);

@@ -343,12 +343,15 @@ struct WorldOf : EngineOf<Nodes, Domains> {
   friend constexpr bool operator==(const WorldOf&, const WorldOf&) = default;
 };
 // The capacities that are compiled (sim/timed/run.hpp): a cluster takes the smallest that it fits.
-using World21 = WorldOf<2, 1>;
 using World33 = WorldOf<3, 3>;
-using World58 = WorldOf<5, 8>;
 using World1664 = WorldOf<16, 64>;
 using PacemakerWorld33 = WorldOf<3, 3, PacemakerEngine>;
 using PacemakerWorld1664 = WorldOf<16, 64, PacemakerEngine>;
+// A search copies a world at each step, so it has smaller ones (sim/explore/exploration.hpp).
+using World21 = WorldOf<2, 1>;
+using World31 = WorldOf<3, 1>;
+using World32 = WorldOf<3, 2>;
+using PacemakerWorld32 = WorldOf<3, 2, PacemakerEngine>;
 static_assert(std::is_trivially_copyable_v<World33>);
 static_assert(std::is_trivially_copyable_v<PacemakerWorld33>);
 
