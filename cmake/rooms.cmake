@@ -33,8 +33,12 @@ function(xvm_precompile name flags)
   list(TRANSFORM ARGN PREPEND ${PROJECT_SOURCE_DIR}/cmake/)
   target_precompile_headers(${name} PRIVATE ${ARGN})
 endfunction()
-xvm_precompile(xvm_headers xvm_build precompiled.hpp.in)
-xvm_precompile(xvm_test_headers xvm_test_build precompiled.hpp.in precompiled_tests.hpp.in)
+set(xvm_precompiled precompiled.hpp.in)
+if(CMAKE_UNITY_BUILD)  # whoever edits a file at a time is told of an include that is missing
+  list(APPEND xvm_precompiled precompiled_model.hpp.in)
+endif()
+xvm_precompile(xvm_headers xvm_build ${xvm_precompiled})
+xvm_precompile(xvm_test_headers xvm_test_build ${xvm_precompiled} precompiled_tests.hpp.in)
 
 # Several files of a room are compiled as one (CMAKE_UNITY_BUILD), so names in their anonymous
 # namespaces differ. Only the files of xvm_schedule stay apart: other programs have them as well.

@@ -28,9 +28,10 @@ if(XVM_LLD)
 endif()
 if(XVM_SANITIZE)
   # Without the checks of each pointer: the address sanitizer reports what is null or too small, and
-  # they are a sixth of the time to compile and a third of the size.
+  # they are a sixth of the time to compile and a third of the size. Nor that of a function's type,
+  # which gives each function a symbol that every process has to look up at its start.
   target_compile_options(xvm_build INTERFACE
-    -fsanitize=address,undefined -fno-sanitize=null,alignment,object-size
+    -fsanitize=address,undefined -fno-sanitize=null,alignment,object-size,function
     -fno-sanitize-recover=all -fno-omit-frame-pointer)
   target_link_options(xvm_build INTERFACE -fsanitize=address,undefined)
   # Programs and the libraries that they share here use the same precompiled headers.

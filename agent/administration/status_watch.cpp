@@ -1,6 +1,5 @@
 #include "agent/administration/orders.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <pthread.h>
 #include <sys/ioctl.h>
@@ -49,7 +48,12 @@ std::string summary(const std::vector<Block>& blocks, std::string_view time) {
                        : fmt::format("{}  {} of {} need attention", time, troubled, blocks.size());
 }
 
-std::string time_of_day() { return fmt::format("{:%H:%M:%S}", fmt::localtime(std::time(nullptr))); }
+std::string time_of_day() {
+  const std::time_t now = std::time(nullptr);
+  std::tm parts{};
+  ::localtime_r(&now, &parts);
+  return fmt::format("{:02}:{:02}:{:02}", parts.tm_hour, parts.tm_min, parts.tm_sec);
+}
 
 std::size_t rows_of_terminal() {
   constexpr std::size_t usual = 24;

@@ -8,7 +8,6 @@
 #include "model/records/record_text.hpp"
 
 #include <fcntl.h>
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -153,7 +152,7 @@ void write(const Options& o, const Prepared& p, Decision d, const CallTime& time
 std::string time_of(const std::string& path) {
   struct stat st {};
   if (::stat(path.c_str(), &st) != 0) return {};
-  return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(st.st_mtime));
+  return wall_time_text(st.st_mtime);
 }
 
 }  // namespace

@@ -4,7 +4,6 @@
 #include "model/records/record_text.hpp"
 #include "model/records/resource_records.hpp"
 
-#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 
@@ -75,8 +74,11 @@ Answer send_to(const std::vector<CopyKeeper>& others, const Tools& t, NodeId nod
 
 }  // namespace
 
-std::string wall_time_text() {
-  return fmt::format("{:%Y-%m-%dT%H:%M:%SZ}", fmt::gmtime(std::time(nullptr)));
+std::string wall_time_text(std::time_t moment) {
+  std::tm parts{};
+  ::gmtime_r(&moment, &parts);
+  std::array<char, 32> text{};
+  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
 }
 
 Answer export_definition(Hypervisor* hypervisor, const Tools& t, NodeId node,

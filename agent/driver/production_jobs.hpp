@@ -18,6 +18,7 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <ctime>
 #include <functional>
 #include <future>
 #include <memory>
@@ -238,6 +239,6 @@ void take_as_applied(const std::string& path, const AdminFolder& admin);
 std::string best_definition(const Tools& tools, std::string* why = nullptr);
 
 // For people: "2026-11-23T01:30:00Z". Nothing is ever computed from it.
-std::string wall_time_text();
+std::string wall_time_text(std::time_t moment = std::time(nullptr));
 
 }  // namespace xvm::agent

@@ -57,9 +57,9 @@ struct Shape<MigrationOrder> {
                                      Field{"live"sv, &MigrationOrder::live}};
 };
 template <>
-struct Shape<Called> {
-  static constexpr std::tuple fields{Field{"outcome"sv, &Called::outcome},
-                                     Field{"detail"sv, &Called::detail}};
+struct Shape<agent::Called> {
+  static constexpr std::tuple fields{Field{"outcome"sv, &agent::Called::outcome},
+                                     Field{"detail"sv, &agent::Called::detail}};
 };
 template <>
 struct Shape<Resolved> {

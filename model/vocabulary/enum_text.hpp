@@ -26,38 +26,45 @@ using namespace std::string_view_literals;
 
 namespace detail {
 
-// As both compilers print it: "[with auto value = xvm::Colour::red; ..." or "= (xvm::Colour)7]"
-// for a number that is no enumerator, which gives an empty name.
-template <auto value>
-consteval std::string_view enumerator_name() {
-  std::string_view text = __PRETTY_FUNCTION__;
-  text.remove_prefix(text.find("value = ") + 8);
-  text = text.substr(0, text.find_first_of(";]"));
-  text = text.substr(text.find_last_of(":)") + 1);
-  return text.front() >= '0' && text.front() <= '9' ? std::string_view() : text;
+struct Spelling {
+  char letters[40] = {};
+  std::size_t size = 0;
+};
+
+// Both compilers end a signature with "value = xvm::Colour::red]", or with "7]" for a number that
+// is no enumerator, which gives an empty name. Bare loops: most files evaluate this hundreds of
+// times, and string_view is slow at compile time.
+consteval Spelling last_name_in(const char* signature, std::size_t size) {
+  const char* const end = signature + size - sizeof "]";
+  const char* at = end;
+  while (at[-1] != ':' && at[-1] != ')' && at[-1] != ' ') --at;
+  Spelling name;
+  if (*at >= '0' && *at <= '9') return name;
+  for (; at != end; ++at) name.letters[name.size++] = *at == '_' ? '-' : *at;
+  return name;
 }
+
+template <auto value>
+consteval Spelling spell() {
+  return last_name_in(__PRETTY_FUNCTION__, sizeof __PRETTY_FUNCTION__);
+}
+
+template <auto value>
+inline constexpr Spelling spelling = spell<value>();
 
 template <class E, std::size_t from = 0>
 consteval std::size_t count_enumerators() {
-  if constexpr (enumerator_name<static_cast<E>(from)>().empty()) {
+  if constexpr (spelling<static_cast<E>(from)>.size == 0) {
     return from;
   } else {
     return count_enumerators<E, from + 1>();
   }
 }
 
-template <auto value>
-inline constexpr auto spelling = [] {
-  constexpr std::string_view name = enumerator_name<value>();
-  std::array<char, name.size()> text{};
-  std::replace_copy(name.begin(), name.end(), text.begin(), '_', '-');
-  return text;
-}();
-
 template <class E, std::size_t... i>
 consteval std::array<std::string_view, sizeof...(i)> spellings(std::index_sequence<i...>) {
   return {
-      std::string_view(spelling<static_cast<E>(i)>.data(), spelling<static_cast<E>(i)>.size())...};
+      std::string_view(spelling<static_cast<E>(i)>.letters, spelling<static_cast<E>(i)>.size)...};
 }
 
 }  // namespace detail
