@@ -73,6 +73,7 @@ class AgendaList {
     }
     const std::size_t behind = size_ - end;
     size_ = begin + now.size() + behind;
+    if (size_ > Capacity) std::abort();  // as a list of choices does
     if (behind != 0 && begin + now.size() != end) {
       std::memmove(&list_[begin + now.size()], &list_[end], behind * sizeof(Appointment));
     }

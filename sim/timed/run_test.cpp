@@ -158,7 +158,7 @@ struct SecondLook : RunWatch<World33> {
              const Verdict&) override {
     if (!deeds.stays_in_run) return;
     ++spared;
-    if (was != sight_of(c, w)) ++missed;
+    if (deeds.acted || deeds.migrates || deeds.ended || was != sight_of(c, w)) ++missed;
   }
 
   using Sight = std::pair<ClusterView, std::vector<Choice>>;

@@ -28,7 +28,7 @@ struct Choice {
   std::uint8_t slot = 0;
   std::uint8_t detail = 0;
   std::uint8_t more = 0;  // what was asked, and by which method: another one is another choice
-  std::uint8_t even = 0;
+  std::uint8_t even = 0;  // but in an agenda, which marks with it what is done
 
   std::uint64_t bits() const {
     std::uint64_t all = 0;
