@@ -180,6 +180,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   bool may_pause_long = false;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
     const MigrationProgress progress = migration.look();
+    if (!shared.wait(milliseconds(0))) return;  // a late answer may be of the next copy
     began_copy = began_copy || progress.total_bytes != 0;
     const std::int64_t now_ms =
         std::chrono::duration_cast<milliseconds>(Clock::now() - began).count();

@@ -260,6 +260,7 @@ struct Copy {
 };
 
 constexpr WatchSettings quick{.stall = {.stall_ms = 60}, .look_every_ms = 5, .say_every_ms = 20};
+constexpr WatchSettings talkative{.stall = quick.stall, .look_every_ms = 5, .say_every_ms = 0};
 
 TEST(WatchedMigration, IsAbortedOnceWhenItStalls) {
   Copy copy;
@@ -305,7 +306,7 @@ TEST(WatchedMigration, ThatNeverBeganNamesWhatDoesThat) {
 
 TEST(WatchedMigration, TellsItsProgress) {
   Copy copy;
-  run_watched(copy.functions(), quick);
+  run_watched(copy.functions(), talkative);
   const std::scoped_lock lock(copy.mutex);
   EXPECT_THAT(copy.said, HasSubstr("migration: 0 % of 100 MiB copied, 100 MiB remain"));
 }
@@ -313,29 +314,39 @@ TEST(WatchedMigration, TellsItsProgress) {
 TEST(WatchedMigration, ThatEndsByItselfIsNotAborted) {
   Copy copy;
   copy.end.set_value({CallOutcome::ok, {}});
-  const Called end = run_watched(copy.functions(), quick);
+  const Called end = run_watched(copy.functions(), {.look_every_ms = 3'600'000});
   EXPECT_EQ(end.outcome, CallOutcome::ok);
   EXPECT_EQ(end.detail, "");
   EXPECT_EQ(copy.aborts, 0);
 }
 
-TEST(WatchedMigration, DoesNotWaitForALookThatHangs) {
+TEST(WatchedMigration, NeitherWaitsForALookThatHangsNorActsOnItsLateAnswer) {
   Copy copy;
-  auto release = std::make_shared<std::promise<void>>();
-  auto looking = std::make_shared<std::promise<void>>();
+  std::promise<void> looking, release;
+  // Broken when the looking thread, which holds it last, has ended.
+  auto alive = std::make_shared<std::promise<void>>();
+  const std::future<void> ended = alive->get_future();
   WatchedMigration functions = copy.functions();
-  functions.look = [release, looking] {
-    looking->set_value();
-    release->get_future().wait();
-    return MigrationProgress{};
+  functions.look = [&, alive = std::move(alive)] {
+    looking.set_value();
+    release.get_future().wait();
+    return MigrationProgress{.known = true, .slowed_percent = 99};
   };
-  functions.migrate = [looking]() -> Called {
-    looking->get_future().wait();
+  functions.migrate = [&]() -> Called {
+    looking.get_future().wait();
     return {CallOutcome::ok, {}};
   };
-  EXPECT_EQ(run_watched(functions, quick).outcome, CallOutcome::ok);
-  release->set_value();
-  std::this_thread::sleep_for(milliseconds(20));  // the looker ends before its promises do
+  int pauses_allowed = 0;
+  functions.allow_pause = [&](std::uint32_t) -> Called {
+    ++pauses_allowed;
+    return {CallOutcome::ok, {}};
+  };
+  EXPECT_EQ(run_watched(functions, talkative).outcome, CallOutcome::ok);
+  functions = {};
+  release.set_value();
+  ended.wait();
+  EXPECT_EQ(pauses_allowed, 0);
+  EXPECT_EQ(copy.said, "");
 }
 
 }  // namespace
