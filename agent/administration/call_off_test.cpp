@@ -7,7 +7,6 @@
 
 #include <fstream>
 #include <future>
-#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -65,7 +64,10 @@ class CallOff : public RealFolder {
   // While the method that runs the copy settles.
   SwitchEnd call_off_while_it_settles(NodeId owner, NodeId other) const {
     auto end = std::async(std::launch::async, [this] { return call_off(order); });
-    std::this_thread::sleep_for(std::chrono::milliseconds(300));
+    // Its first word to the cluster shows that it has found the move.
+    while (said().empty() &&
+           end.wait_for(std::chrono::milliseconds(5)) != std::future_status::ready) {
+    }
     claim({3, ClaimState::held, owner, other, false});
     return end.get();
   }

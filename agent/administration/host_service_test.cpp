@@ -200,10 +200,13 @@ TEST_F(HostShutdownTest, AHostThatRunsDoesNotGoDown) {
 }
 
 TEST_F(HostShutdownTest, GuestsAreShutDownSideBySide) {
-  programs.xvm = script("xvm", "sleep 1; [ $2 != bad ]");
-  const TimeTaken time;
+  // None ends before all three have begun.
+  programs.xvm =
+      script("xvm", "cd " + path_ +
+                        "; touch begun-$2\n"
+                        "until [ -e begun-a -a -e begun-b -a -e begun-c ]; do sleep 0.05; done\n"
+                        "[ $2 != bad ]");
   EXPECT_TRUE(shut_down({"a", "b", "c"}, common, programs, 10, tell));
-  EXPECT_LT(time.ms(), 2'900);
   EXPECT_FALSE(shut_down({"a", "bad"}, common, programs, 10, tell));
 }
 

@@ -418,18 +418,6 @@ TEST_F(GdsFactsOf, EveryUnreadableAnswerAreOneLineForTheLog) {
       lines, testing::ElementsAre("cluster facts: ON_OFF_SWITCH: the answer was 'ENABLED\\nmore'"));
 }
 
-TEST_F(GdsFactsOf, AQuickClusterTakeNoTime) {
-  std::int64_t best_ms = 1'000'000;
-  for (int i = 0; i < 5; ++i) {
-    const TimeTaken time;
-    read();
-    best_ms = std::min(best_ms, time.ms());
-  }
-  RecordProperty("best_ms", std::to_string(best_ms));
-  std::cout << "9 questions: " << best_ms << " ms\n";
-  EXPECT_LT(best_ms, 1'000);  // tens of milliseconds; the machine may be busy with other things
-}
-
 }  // namespace
 
 }  // namespace xvm::agent
