@@ -314,7 +314,7 @@ TEST(WatchedMigration, TellsItsProgress) {
 TEST(WatchedMigration, ThatEndsByItselfIsNotAborted) {
   Copy copy;
   copy.end.set_value({CallOutcome::ok, {}});
-  const Called end = run_watched(copy.functions(), {.look_every_ms = 3'600'000});
+  const Called end = run_watched(copy.functions(), {.stall = {}, .look_every_ms = 3'600'000});
   EXPECT_EQ(end.outcome, CallOutcome::ok);
   EXPECT_EQ(end.detail, "");
   EXPECT_EQ(copy.aborts, 0);
