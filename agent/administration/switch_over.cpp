@@ -115,6 +115,19 @@ std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
   return answer.picture ? std::optional(answer.picture->active_on) : std::nullopt;
 }
 
+// `crm_resource --wait` returns once nothing more is planned. For a guest that became unmanaged
+// meanwhile, as by --cancel, that is before its method has ended. False: it still runs at `end`.
+bool await_method(const SwitchOrder& order, std::chrono::steady_clock::time_point end) {
+  HostPrograms programs;
+  programs.crm_mon = order.pacemaker_commands + "/crm_mon";
+  for (;;) {
+    auto sight = look_at_pacemaker(programs);
+    if (!sight || !sight->guests[order.common.resource].pending) return true;
+    if (std::chrono::steady_clock::now() >= end) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  }
+}
+
 // Of all nodes. Without a shared folder each is asked for its own.
 std::vector<KeptDecision> all_decisions(const Prepared& p) {
   const Resource& r = *p.resource;
@@ -207,8 +220,10 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const CommandRun move =
       run_command(ask_pacemaker(order, {"--move", "--resource", resource, "--node", order.target}));
   if (!move.succeeded()) return {.error = "nothing was switched: " + move.note};
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
   const CommandRun wait = run_and_tell(ask_pacemaker(order, {"--wait"}, order.timeout_s), order);
-  if (wait.succeeded() && would_go_back(order)) {
+  const bool is_over = wait.succeeded() && await_method(order, deadline);
+  if (is_over && would_go_back(order)) {
     SwitchEnd end = judge_move(order, p, began);
     end.output += fmt::format(
         "{0} prefers another node, so this one holds it: to let it go home, "
@@ -223,6 +238,10 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
                                  order.target, clear.note, resource)};
   }
   if (!wait.succeeded()) return {.error = wait.note};
+  if (!is_over) {
+    return {.error = fmt::format("{0} is still on its way after {1} s; xvm status {0}", resource,
+                                 order.timeout_s)};
+  }
   return judge_move(order, p, began);
 }
 

@@ -159,6 +159,34 @@ TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
   EXPECT_EQ(switch_over(order).error, "web-rs stays where it runs: somebody called the move off");
 }
 
+// As Pacemaker 2.1.5 does once the guest is unmanaged: --wait returns while the copy runs.
+class WaitThatEndsEarly : public SwitchByPacemaker {
+ protected:
+  void migrates_for_looks(int looks) const {
+    crm_resource("exit 0");
+    runs_on("n2");
+    command(
+        "crm_mon",
+        "cd " + path_ + "; echo >>looks\n[ $(wc -l <looks) -le " + std::to_string(looks) +
+            " ] || exec cat now\n"
+            "sed \"s/'web-rs'><node name='n2'/'web-rs' role='Migrating'><node name='n1'/\" now");
+  }
+};
+
+TEST_F(WaitThatEndsEarly, IsNotTakenForTheEndOfTheMove) {
+  migrates_for_looks(3);
+  const SwitchEnd end = switch_over(order);
+  EXPECT_EQ(end.error, "");
+  EXPECT_EQ(end.exit_code, 0);
+}
+
+TEST_F(WaitThatEndsEarly, KeepsTheTimeout) {
+  migrates_for_looks(1'000);
+  order.timeout_s = 2;
+  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is still on its way after 2 s"));
+  EXPECT_THAT(content("said"), HasSubstr("--clear"));
+}
+
 TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
   crm_resource("case $1 in --wait) cp " + path_ + "/there " + path_ + "/now;; esac");
   runs_on("n2");
