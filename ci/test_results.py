@@ -5,10 +5,12 @@
 
 A ctest entry named whole.* ran a whole test program: its tests are in a file of GoogleTest.
 """
+import re
 import sys
 import xml.etree.ElementTree as xml
 
 WHOLE = "whole."
+PLACE = re.compile(r"\.[ch]pp:\d+$|Skipped$")  # what GoogleTest puts before the reason
 
 
 def reason(case: xml.Element) -> str:
@@ -21,7 +23,7 @@ def reason(case: xml.Element) -> str:
             return lines[at + 1]
     if "SKIP" in message and lines:
         return lines[-1]
-    said = [line for line in message.splitlines() if line and not line.endswith("Skipped")]
+    said = [line for line in message.splitlines() if line and not PLACE.search(line)]
     return said[0] if said else "no reason given"
 
 
