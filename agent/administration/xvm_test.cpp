@@ -6,7 +6,6 @@
 #include "agent/store/local_folder.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -25,7 +24,6 @@ class XvmTest : public CalledProgram {
     int code = -1;
     std::string out;
     std::string errors;
-    double seconds = 0;
   };
   // `words`: the subcommand and what follows; this test's folders are added.
   Said xvm(Words words, bool has_places = true) const {
@@ -35,12 +33,10 @@ class XvmTest : public CalledProgram {
         words.push_back(word);
       }
     }
-    const auto begun = std::chrono::steady_clock::now();
     const CommandRun run =
         run_command({.program = XVM, .words = std::move(words), .timeout_ms = 60'000});
     EXPECT_EQ(run.end, CommandEnd::exited) << run.note;
-    const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
-    return {run.number, run.output, run.errors, took.count()};
+    return {run.number, run.output, run.errors};
   }
 };
 
@@ -131,7 +127,8 @@ TEST_F(XvmTest, RefusesToWorkBesideAMethod) {
   }
 }
 
-TEST_F(XvmTest, AnswersInTimeWhileAHypervisorIsFrozen) {
+// How soon is held on real nodes: ci/real_cluster/xvm_test.cpp.
+TEST_F(XvmTest, AnswersWhileAHypervisorIsFrozen) {
   call({"start"});
   SilentDaemon frozen;
   frozen.fall_silent();
@@ -141,7 +138,6 @@ TEST_F(XvmTest, AnswersInTimeWhileAHypervisorIsFrozen) {
   EXPECT_EQ(said.code, 3);
   EXPECT_THAT(said.out, HasSubstr("n1  unknown: no answer in 2 s"));
   EXPECT_THAT(said.out, HasSubstr("nobody can say whether it runs"));
-  EXPECT_LT(said.seconds, 4);
 }
 
 TEST_F(XvmTest, ReconcilesByHand) {

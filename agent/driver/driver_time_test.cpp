@@ -38,7 +38,7 @@ TEST_F(DriverTest, TheGracefulPhaseIsNotCutShort) {
     guest->set(off);
     return answer(Acted{a.verb, a.node, CallOutcome::ok});
   });
-  EXPECT_EQ(run(stop(), {.budget_ms = 600, .audit_ms = 60'000}).reason, Reason::stopped);
+  EXPECT_EQ(run(stop(), {.audit_ms = 60'000, .graceful_ms = 420}).reason, Reason::stopped);
   EXPECT_GE(*destroyed, 420);
 }
 
@@ -82,7 +82,7 @@ TEST_F(DriverTest, AStormOfNudgesDoesNotHoldTimersUp) {
     *over = true;
     return std::nullopt;
   });
-  const Finish end = run(stop(), {.budget_ms = 500, .audit_ms = 60'000});
+  const Finish end = run(stop(), {.audit_ms = 60'000, .graceful_ms = 350});
   *over = true;
   for (std::thread& t : storm) t.join();
   EXPECT_TRUE(has(recorder.asked<Act>(), Verb::destroy)) << to_text(end.reason);
@@ -238,7 +238,7 @@ class AuditThatOutlivesItsWatch : public DriverTest {
       return {event};
     };
   }
-  static constexpr TimeSettings quick{.budget_ms = 1'000, .audit_ms = 30};
+  static constexpr TimeSettings quick{.audit_ms = 30, .graceful_ms = 1'500};
 
   int observations_ = 0;
   std::shared_ptr<Gate> answers_ = std::make_shared<Gate>();

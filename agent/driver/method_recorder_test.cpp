@@ -272,8 +272,7 @@ TEST_F(MethodRecorderTest, WithoutATraceTheLogGoesOn) {
   EXPECT_NE(logged([&] { blind.late(7, "observe n1", {Observed{n1, off}}); }), "");
 }
 
-// --- what is kept
-// ---------------------------------------------------------------------------------
+// --- what is kept --------------------------------------------------------------------------------
 
 // What QEMU says has its reason at the end, after the whole option that it did not like.
 TEST(MethodStory, KeepsTheReasonAndCutsNoLetter) {

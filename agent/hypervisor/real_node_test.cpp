@@ -229,8 +229,7 @@ TEST_F(OnRealNodes, CallThatWasGivenUpTooLateStillActsWhenTheDaemonThaws) {
   EXPECT_EQ(node->observe().off, OffReason::destroyed);
 }
 
-// --- the emulator as second witness
-// ---------------------------------------------------------------
+// --- the emulator as second witness --------------------------------------------------------------
 
 TEST_F(OnRealNodes, EmulatorIsAliveWhileTheDomainIsActiveAndGoneAfterwards) {
   const Emulator recorded = emulator();
@@ -255,8 +254,7 @@ TEST_F(OnRealNodes, StopOfADomainWhoseDaemonIsSilentEndsTheEmulatorItself) {
   EXPECT_EQ(node->observe().off, OffReason::crashed);
 }
 
-// --- watching
-// -------------------------------------------------------------------------------------
+// --- watching ------------------------------------------------------------------------------------
 
 struct Diary {
   std::mutex mutex;

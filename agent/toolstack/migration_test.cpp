@@ -113,8 +113,7 @@ TEST_F(XmMoves, CopyThatDoesNotArriveIsRestoredAtHomePaused) {
   EXPECT_EQ(there(), absent);
 }
 
-// --- before it begins
-// -----------------------------------------------------------------------------
+// --- before it begins ----------------------------------------------------------------------------
 
 TEST_F(Moves, TargetThatCannotBeReachedRefusesAndNothingChanges) {
   start();
@@ -146,8 +145,7 @@ TEST_F(Moves, GuestThatIsOffOrDeadIsNotMoved) {
   EXPECT_EQ(move().outcome, CallOutcome::refused);
 }
 
-// --- while it runs
-// --------------------------------------------------------------------------------
+// --- while it runs -------------------------------------------------------------------------------
 
 TEST_F(Moves, TargetWithoutMemoryLeavesTheGuestAtHome) {
   start();
@@ -224,8 +222,7 @@ TEST_F(Moves, SecondMoveOfTheSameGuestIsRefused) {
   mover.join();
 }
 
-// --- at its end
-// -----------------------------------------------------------------------------------
+// --- at its end ----------------------------------------------------------------------------------
 
 // What xl leaves to people: its own last step is done for it, since the copy is complete.
 TEST_F(Moves, LostReportOfTheTargetIsMadeUpForByLooking) {

@@ -128,8 +128,7 @@ TEST_F(OnAPeer, WithdrawnCallsBeginNothing) {
   EXPECT_EQ(xen.hypervisor("n2")->observe(web).seen.defined, false);
 }
 
-// --- the program
-// ----------------------------------------------------------------------------------
+// --- the program ---------------------------------------------------------------------------------
 
 std::string complaint(const std::string& call, std::vector<std::string> words) {
   return serve({.call = call, .words = std::move(words)}, -1).error().text;

@@ -18,12 +18,22 @@ struct OnXl : testing::Test {
   OnXl() {
     ToolstackSettings settings{.paths = read_toolstack_uri(xen.own_uri("n1"))->paths};
     settings.domain_file = xen.at("n1") + "/domain.cfg";
-    settings.bounds = {.question_ms = 700, .act_ms = 700, .create_ms = 700};
     node = std::make_shared<ToolstackHypervisor>(settings);
   }
   void start() {
     ASSERT_EQ(node->define(web, definition_of_web()).outcome, CallOutcome::ok);
     ASSERT_EQ(node->act(Verb::create, web).outcome, CallOutcome::ok);
+  }
+  // For the one call that meets this fault. Only a hang is given up early: on a busy machine short
+  // bounds would end sound commands too.
+  ToolstackHypervisor with_fault(const std::string& fault) {
+    xen.fault("n1", fault);
+    ToolstackBounds bounds;
+    if (fault.starts_with("list hang")) bounds.question_ms = 3'000;
+    if (fault.starts_with("create hang")) bounds.create_ms = 3'000;
+    if (fault.starts_with("destroy hang")) bounds.act_ms = 3'000;
+    return ToolstackHypervisor(
+        {.paths = read_toolstack_uri(xen.own_uri("n1"))->paths, .bounds = bounds});
   }
   Called act(Verb verb) { return node->act(verb, web); }
   Observation seen() { return node->observe(web).seen; }
@@ -36,15 +46,13 @@ struct OnXl : testing::Test {
   std::shared_ptr<ToolstackHypervisor> node;
 };
 
-// --- answers that are none
-// ------------------------------------------------------------------------
+// --- answers that are none -----------------------------------------------------------------------
 
 TEST_F(OnXl, NoiseAHungListAndADeadOneAreUnknownAndNeverAbsent) {
   start();
   for (const char* fault : {"list garbage 1", "list hang 1", "list die 1", "list lie 1",
                             "list fail 1", "list down 1"}) {
-    xen.fault("n1", fault);
-    const Looked looked = node->observe(web);
+    const Looked looked = with_fault(fault).observe(web);
     EXPECT_EQ(looked.seen, Observation{}) << fault;
     EXPECT_NE(looked.detail, "") << fault;
   }
@@ -54,8 +62,8 @@ TEST_F(OnXl, NoiseAHungListAndADeadOneAreUnknownAndNeverAbsent) {
 TEST_F(OnXl, ActsBeginNothingWhileTheListIsUnknown) {
   start();
   for (const Verb verb : {Verb::create, Verb::resume, Verb::destroy}) {
-    xen.fault("n1", "list hang 1");
-    EXPECT_EQ(act(verb).outcome, CallOutcome::refused) << to_text(verb);
+    EXPECT_EQ(with_fault("list hang 1").act(verb, web).outcome, CallOutcome::refused)
+        << to_text(verb);
   }
   EXPECT_EQ(classify(seen()), Seen::executing);
 }
@@ -70,18 +78,15 @@ TEST_F(OnXl, ToolThatIsNotThereRefusesActsAndAnswersNothing) {
   EXPECT_EQ(lost.job_idle(web).outcome, CallOutcome::unknown);
 }
 
-// --- acts that end badly
-// --------------------------------------------------------------------------
+// --- acts that end badly -------------------------------------------------------------------------
 
 TEST_F(OnXl, CreateThatHangsOrDiesIsUnknownWhetherItWasDoneOrNot) {
   node->define(web, definition_of_web());
   for (const char* fault : {"create hang 1", "create die 1"}) {
-    xen.fault("n1", fault);
-    EXPECT_EQ(act(Verb::create).outcome, CallOutcome::unknown) << fault;
+    EXPECT_EQ(with_fault(fault).act(Verb::create, web).outcome, CallOutcome::unknown) << fault;
     EXPECT_EQ(classify(seen()), Seen::defined) << fault;
   }
-  xen.fault("n1", "create hang-after 1");
-  EXPECT_EQ(act(Verb::create).outcome, CallOutcome::unknown);
+  EXPECT_EQ(with_fault("create hang-after 1").act(Verb::create, web).outcome, CallOutcome::unknown);
   EXPECT_EQ(classify(seen()), Seen::executing);
 }
 
@@ -108,8 +113,7 @@ TEST_F(OnXl, CreateThatFailsIsUnknownWhenTheListDoesNotTellWhatCameOfIt) {
 TEST_F(OnXl, DestroyThatFailsIsNeverRefused) {
   start();
   for (const char* fault : {"destroy fail 1", "destroy hang 1", "destroy die-after 1"}) {
-    xen.fault("n1", fault);
-    EXPECT_EQ(act(Verb::destroy).outcome, CallOutcome::unknown) << fault;
+    EXPECT_EQ(with_fault(fault).act(Verb::destroy, web).outcome, CallOutcome::unknown) << fault;
   }
   EXPECT_EQ(classify(seen()), Seen::defined);
 }
@@ -123,8 +127,7 @@ TEST_F(OnXl, ToolThatLiesIsFoundOutByTheNextLook) {
 
 TEST_F(OnXl, HungCommandIsKilledAndNothingWorksOnTheDomainThen) {
   start();
-  xen.fault("n1", "destroy hang 1");
-  act(Verb::destroy);
+  with_fault("destroy hang 1").act(Verb::destroy, web);
   EXPECT_EQ(node->job_idle(web).outcome, CallOutcome::ok);
 }
 
@@ -132,17 +135,17 @@ TEST_F(OnXl, HungCommandIsKilledAndNothingWorksOnTheDomainThen) {
 TEST_F(OnXl, CommandOfAnAgentThatWasKilledIsStillFoundAtWork) {
   start();
   xen.fault("n1", "destroy hang 1");
-  ToolstackHypervisor patient(
-      {.paths = read_toolstack_uri(xen.own_uri("n1"))->paths, .bounds = {.act_ms = 3'000}});
-  std::thread killed([&] { patient.act(Verb::destroy, web); });
-  EXPECT_TRUE(soon([this] { return node->job_idle(web).outcome == CallOutcome::refused; }));
-  EXPECT_THAT(node->job_idle(web).detail, HasSubstr("xl (process"));
+  std::thread killed([&] { xen.hypervisor("n1")->act(Verb::destroy, web); });
+  Called idle;
+  EXPECT_TRUE(soon([&] { return (idle = node->job_idle(web)).outcome == CallOutcome::refused; }));
+  EXPECT_THAT(idle.detail, HasSubstr("xl (process"));
+  const ToolstackCommand tools(read_toolstack_uri(xen.own_uri("n1"))->paths, {});
+  end_copy(tools.mark_of(web.uuid), 0);
   killed.join();
   EXPECT_EQ(node->job_idle(web).outcome, CallOutcome::ok);
 }
 
-// --- definitions
-// ----------------------------------------------------------------------------------
+// --- definitions ---------------------------------------------------------------------------------
 
 TEST_F(OnXl, DefinitionRoundTripsAndBelongsToTheOwnerAlone) {
   node->define(web, definition_of_web());
@@ -181,8 +184,7 @@ TEST_F(OnXl, DefinitionFileOfAnotherGuestIsNotAdopted) {
   EXPECT_EQ(node->dump_definition(web).outcome, CallOutcome::unknown);
 }
 
-// --- identity
-// -------------------------------------------------------------------------------------
+// --- identity ------------------------------------------------------------------------------------
 
 TEST_F(OnXl, NameLeadsToTheUuidOfWhatRunsOrIsDefined) {
   EXPECT_EQ(node->resolve("web").outcome, CallOutcome::refused);
@@ -233,8 +235,7 @@ TEST_F(OnXl, WithdrawnCallsBeginNothing) {
   EXPECT_EQ(classify(seen()), Seen::defined);
 }
 
-// --- what a target lacks
-// --------------------------------------------------------------------------
+// --- what a target lacks -------------------------------------------------------------------------
 
 TEST_F(OnXl, TargetIsFitForWhatItHas) {
   start();

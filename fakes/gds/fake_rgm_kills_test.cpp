@@ -120,7 +120,8 @@ TEST_F(Kills, SunwGdsWatchesWhatItsStartLeaves) {
 
 TEST_F(Kills, StartOfSunwGdsThatLeavesNothingUnderPmfFails) {
   t.create("SUNW.gds", "-p Start_timeout=300");
-  EXPECT_NE(t.run("clrg online -M rg").code, 0);
+  t.method("probe", "exit 100");  // else a slow start is taken for the service
+  EXPECT_NE(t.run("timeout 200 clrg online -M rg").code, 0);  // not by Start_timeout
   EXPECT_NE(t.traced("trace").find("start B"), std::string::npos);
 }
 

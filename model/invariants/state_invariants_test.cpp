@@ -31,8 +31,7 @@ TEST(EmptyCluster, BreaksNothing) {
   EXPECT_EQ(find_violation(ClusterView{.had_definition = false}), Broken{});
 }
 
-// --- S1
-// -------------------------------------------------------------------------------------------
+// --- S1 ------------------------------------------------------------------------------------------
 
 TEST(OneExecutes, IsBrokenByASecondExecutingNode) {
   ClusterView view = sound();
@@ -82,8 +81,7 @@ TEST(ExcusedOverlap, IsNoneWhileTheExcusedNodeIsAlone) {
   EXPECT_EQ(count_excused_overlaps(view), 0);
 }
 
-// --- S1b
-// ------------------------------------------------------------------------------------------
+// --- S1b -----------------------------------------------------------------------------------------
 
 TEST(FreshMemory, IsBrokenByACopyThatResumesBehindItsSource) {
   ClusterView view = sound();
@@ -143,8 +141,7 @@ TEST(PausedCopyBesideAnother, MayBeAloneOrBesideTheDead) {
   EXPECT_FALSE(paused_beside_another(view));
 }
 
-// --- S2, S3
-// ---------------------------------------------------------------------------------------
+// --- S2, S3 --------------------------------------------------------------------------------------
 
 TEST(OneDefinition, IsBrokenAtQuiescenceByASecondMember) {
   ClusterView view = sound();
@@ -194,8 +191,7 @@ TEST(Definition, IsNotMissedWhenFaultsDestroyedItOrNoneEverWas) {
   EXPECT_FALSE(definition_lost(view));
 }
 
-// --- S8, S9
-// ---------------------------------------------------------------------------------------
+// --- S8, S9 --------------------------------------------------------------------------------------
 
 TEST(OnlineResource, IsBrokenByAMemberWithoutTheDomain) {
   ClusterView view = sound();

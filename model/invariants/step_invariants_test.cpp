@@ -12,8 +12,7 @@ ClusterView view_of(const Claim& claim) { return {.node_count = 2, .claim = clai
 
 const Claim held_here = held(Claim{}, self);
 
-// --- S4
-// -------------------------------------------------------------------------------------------
+// --- S4 ------------------------------------------------------------------------------------------
 
 MethodEnded success_of(Method method, Seen here, Reason reason = Reason::stopped) {
   MethodEnded ended{.setting = {.method = method, .self = self, .nodes = NodeSet::first(2)},
@@ -74,8 +73,7 @@ TEST(StartSuccess, ToleratesAPausedCopyOnlyUnderThatName) {
   EXPECT_TRUE(judge(success_of(Method::start, Seen::incomplete, Reason::paused_tolerated)));
 }
 
-// --- S5
-// -------------------------------------------------------------------------------------------
+// --- S5 ------------------------------------------------------------------------------------------
 
 class Migrations : public testing::Test {
  protected:
@@ -158,8 +156,7 @@ TEST_F(Migrations, OfProbeAndJanitorAreForbidden) {
   }
 }
 
-// --- S7, R4
-// ---------------------------------------------------------------------------------------
+// --- S7, R4 --------------------------------------------------------------------------------------
 
 Broken judge(const Claim& newest, const ActDone& done) {
   return find_violation(view_of(newest), done, view_of(newest));
@@ -231,8 +228,7 @@ TEST(OwnDestroy, IsNoBusinessOfTheClaimsOwner) {
                      {.act = {Verb::destroy, self}, .actor = self, .epoch_of_actor = 1}));
 }
 
-// --- section 4: claims
-// ----------------------------------------------------------------------------
+// --- section 4: claims ---------------------------------------------------------------------------
 
 TEST(Claims, GrowByOneEpochAtATime) {
   const Claim next = held(held_here, peer);
@@ -250,8 +246,7 @@ TEST(Claims, NeverChange) {
             (Broken{Violation::claim_changed, peer}));
 }
 
-// --- S8b
-// ------------------------------------------------------------------------------------------
+// --- S8b -----------------------------------------------------------------------------------------
 
 class GoodMigratedCopy : public testing::Test {
  protected:

@@ -166,8 +166,7 @@ Scenario read(const std::string& text) {
   return *parsed;
 }
 
-// --- planted: a judge of its own, which knows nothing of clusters
-// ---------------------------------
+// --- planted: a judge of its own, which knows nothing of clusters --------------------------------
 
 bool says(const Scenario& s, const std::string& deed) {
   return print(s).find(": " + deed + "\n") != std::string::npos;
@@ -235,8 +234,7 @@ TEST(Shrink, OfWhatDoesNotFailSaysSo) {
   EXPECT_EQ(none.kind, "");
 }
 
-// --- on the simulated cluster
-// ---------------------------------------------------------------------
+// --- on the simulated cluster --------------------------------------------------------------------
 
 // The sanitizers' build, which is not optimised, stops half-way.
 #ifdef XVM_SANITIZED

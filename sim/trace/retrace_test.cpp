@@ -146,8 +146,7 @@ TEST_F(TamperedTrace, ExitsWithOne) {
   EXPECT_EQ(exit_code_of(text_of(life_)), 1);
 }
 
-// --- several processes, one file
-// ------------------------------------------------------------------
+// --- several processes, one file -----------------------------------------------------------------
 
 // Line by line in turns, each in its own order.
 std::string interleaved(const std::vector<Entry>& a, const std::vector<Entry>& b, unsigned turn) {
@@ -187,8 +186,7 @@ TEST(InterleavedTraces, OfAKilledCallAndTheNextOnePass) {
   EXPECT_EQ(r.finished, 1u);
 }
 
-// --- what is no whole trace
-// -----------------------------------------------------------------------
+// --- what is no whole trace ----------------------------------------------------------------------
 
 class BrokenTrace : public testing::Test {
  protected:
