@@ -16,7 +16,7 @@ node() { XVM_LAB=$(lab folder) ci/node "$@"; }
 down_at_the_end lab down
 
 code=0
-lab up --engine "$ENGINE" || code=$?
+lab up --engine "$ENGINE" --records folder || code=$?
 case $code in
   0) ;;
   3) echo 'skipped: see the reason above' && exit 3 ;;

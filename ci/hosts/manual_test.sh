@@ -30,7 +30,14 @@ cmake --build --preset release --target deb=as above
 rpm -U sunwscxvm-*.x86_64.rpm=a Debian has no packages for rpm to look at: ci/package/rpm.sh does it
 rpm -e sunwscxvm=as above
 crm_resource --resource web --validate=ci/cluster/manual_test.sh does it
+xvm records web --in cluster=it needs Pacemaker: ci/pacemaker/no_shared_folder_test.sh does it
+xvm records web --in /global/xvm=as above
+cibadmin --delete --xpath '//cluster_property_set[@id=\"ha-xvm-claim.web\"]'=as above
+virsh secret-list=as above
+xvm status=as above
 dpkg=a name only, like the next
+certtool=a name only
+virsh edit=a name only
 virsh=a name only
 apt=a name only
 man=a name only
@@ -58,7 +65,7 @@ type_line() {
 nothing_is_left_out() {
   local line left=0
   while read -r line; do
-    grep -qxF -- "$line" "$BASE/typed" || grep -qF -- "$line=" <<<"$NOT_TYPED" ||
+    grep -qxF -- "$line" "$BASE/typed" || grep -qF -- "${line%%  *}=" <<<"$NOT_TYPED" ||
       { echo "nobody types: $line" && left=1; }
   done <"$BASE/told"
   return "$left"
@@ -181,7 +188,7 @@ check '... the guest runs on' runs_on
 
 check 'no command of these pages is left out' nothing_is_left_out
 echo "not typed here, and why:"
-sed 's/^/  /; s/=/: /' <<<"$NOT_TYPED"
+sed -E 's/^(.*)=/  \1: /' <<<"$NOT_TYPED"
 if ((FAILURES > 0)); then
   echo "$FAILURES checks failed" && exit 1
 fi

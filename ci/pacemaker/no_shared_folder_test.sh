@@ -93,6 +93,13 @@ survives_its_node() {
   lab heal "$home"
   within 90 all_are_members
 }
+a_claim_outlives_its_resource() {
+  lab shell n1 cibadmin --delete --xml-text '<primitive id="web"/>'
+  lab shell n1 timeout 120 crm_resource --wait
+  claim n1
+  lab shell n1 cibadmin --delete --xpath '//cluster_property_set[@id="ha-xvm-claim.web"]'
+  fails claim n1
+}
 all_are_members() { lab shell n2 crm_mon -1 | grep -F 'Online: [ n1 n2 n3 ]'; }
 
 check 'the guest runs' within 60 runs
@@ -104,6 +111,7 @@ check 'the records go to a folder and back while it runs' goes_to_a_folder_and_b
 check 'the guest moves alive' moves_alive "$first"
 check 'its node dies, and it boots elsewhere as it was edited' survives_its_node
 check 'a node without its definition is named' a_missing_definition_is_told
+check 'the claim of a deleted resource is removed as the manual says' a_claim_outlives_its_resource
 
 if ((FAILURES > 0)); then
   echo "$FAILURES checks failed" && exit 1
