@@ -52,7 +52,10 @@ Act take_ports(int first, int last) {
   return [=](RealCluster& c) {
     const std::string listen =
         "use Socket; for my $p (" + std::to_string(first) + ".." + std::to_string(last) +
-        ") { my $s; socket($s, PF_INET, SOCK_STREAM, 0); bind($s, sockaddr_in($p, INADDR_ANY)); "
+        ") { my $s; socket($s, PF_INET, SOCK_STREAM, 0); "
+        "setsockopt($s, SOL_SOCKET, SO_REUSEADDR, 1); "  // as libvirt: an earlier copy's port
+                                                         // lingers
+        "bind($s, sockaddr_in($p, INADDR_ANY)); "
         "listen($s, 1); push @all, $s; } open(F, \">" +
         taken() +
         "\"); close(F); "

@@ -28,7 +28,7 @@ TEST(Switch, SlowsAGuestDownThatDirtiesMoreThanIsSentUntilItArrives) {
       {.configuration = "MIGRATE_BANDWIDTH=256\n", .guest = "--dirty 96", .stop_timeout_s = 300});
   c.online();
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg").code, 0);
-  EXPECT_THAT(c.log(), HasSubstr("success: migrated-away (B)"));
+  EXPECT_THAT(c.log(), HasSubstr("-> resume on B"));
 }
 
 TEST(Switch, WithFailoverMigrateSuspendsTheGuestForTheCopy) {

@@ -277,8 +277,12 @@ bool LabCluster::is_as_told(unsigned domain, unsigned node) const {
   return fakes::executing(cell) && cell.guest.boot == fakes::Boot::ready;
 }
 
-// Somebody may still be about to start what runs nowhere.
+// Somebody may still be about to start what runs nowhere. And a silent member that is never fenced
+// is missed all the same, after Corosync's token and an election.
 std::int64_t LabCluster::patience_us() const {
+  for (unsigned n = 0; n < node_count(); ++n) {
+    if (is_member(sim::node_at(n)) && !is_heard(sim::node_at(n))) return 2 * quiet_us;
+  }
   for (unsigned d = 0; d < domain_count(); ++d) {
     bool runs = false;
     for (unsigned n = 0; n < node_count(); ++n) {
