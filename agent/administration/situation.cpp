@@ -104,6 +104,12 @@ constexpr std::array reason_words{
     ReasonWords{"boot: another method works on it; probe: a start here is not over (see probes)",
                 "nothing; or look in its log what it waits for"},
     ReasonWords{"two nodes run the guest", "see repairs, two copies: at once"},
+    ReasonWords{"a newer definition exists, and this node cannot fetch it",
+                "bring back the node that has it, or choose one with xvm definition"},
+    ReasonWords{"a node failed during xvm change, so the guest's disks are not known",
+                "bring that node back, or choose with xvm definition"},
+    ReasonWords{"another image may hold the guest's last writes",
+                "choose the image with xvm definition"},
 };
 static_assert(reason_words.size() == enum_count<Reason>);
 

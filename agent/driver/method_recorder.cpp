@@ -129,6 +129,9 @@ std::string Refusals::behind(const Finish& finish) const {
     case Reason::unknown_too_long:
     case Reason::emulator_alive:
     case Reason::emulator_gone: return at(Topic::observed, finish.node).words;
+    case Reason::definition_outdated:
+    case Reason::change_unconfirmed:
+    case Reason::disk_in_doubt:
     case Reason::no_definition: return newest_of({Topic::defined, Topic::exported});
     case Reason::export_failed: return newest(Topic::exported).words;
     case Reason::not_executing: return newest(Topic::created).words;

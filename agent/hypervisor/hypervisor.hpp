@@ -164,6 +164,20 @@ struct Dumped {
   std::string detail;
 };
 
+// What libvirt knows of one snapshot or checkpoint. The data itself is in the images.
+struct Snapshot {
+  bool is_checkpoint = false;
+  std::string name{};
+  std::string xml{};
+  bool is_current = false;
+  friend bool operator==(const Snapshot&, const Snapshot&) = default;
+};
+struct ListedSnapshots {
+  CallOutcome outcome = CallOutcome::unknown;
+  std::vector<Snapshot> all{};  // parents first, and the same order for the same snapshots
+  std::string detail{};
+};
+
 // What a migration target must offer (section 6, step 1); asked of the source.
 struct TargetNeeds {
   DomainKey key;
@@ -254,6 +268,13 @@ class Hypervisor {
 
   virtual Resolved resolve(const std::string& name) = 0;
   virtual Dumped dump_definition(const DomainKey& key) = 0;
+  virtual ListedSnapshots list_snapshots(const DomainKey&) { return {CallOutcome::ok}; }
+  // Adds the metadata that the domain lacks.
+  virtual Called redefine_snapshots(const DomainKey&, const std::vector<Snapshot>&) {
+    return {CallOutcome::refused, "this hypervisor has no snapshots"};
+  }
+  // Removes all metadata of snapshots and checkpoints, and touches no image.
+  virtual Called forget_snapshots(const DomainKey&) { return {CallOutcome::ok, {}}; }
   virtual NeedsAnswer describe_needs(const DomainKey& key) = 0;
   virtual TargetAnswer check_target(const TargetNeeds& needs) = 0;
   // `admin_folder`: must be seen there as well, unless it is empty.

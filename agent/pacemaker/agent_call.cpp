@@ -41,6 +41,9 @@ Sentence about(Reason reason, const std::string& node) {
     case Reason::managed_save:
       return {node + " keeps memory of the guest that somebody saved",
               "start it there by hand, or virsh managedsave-remove"};
+    case Reason::definition_outdated: return {"the definition here is outdated", "see xvm status"};
+    case Reason::change_unconfirmed: return {"a disk change was interrupted", "see xvm status"};
+    case Reason::disk_in_doubt: return {"another image may be newer", "see xvm status"};
     case Reason::still_active: return {"the guest could not be brought down"};
     case Reason::job_busy: return {"a call for this guest has not ended yet"};
     case Reason::unsettled: return {"a migration could not be settled in time"};

@@ -42,6 +42,7 @@ enum class Violation : std::uint8_t {
   good_copy_destroyed,    // S8b
   good_copy_refused,      // S8b
   affinity_broken,        // S9
+  superseded_boot,        // S10
 };
 template <>
 struct EnumText<Violation> {
@@ -61,9 +62,10 @@ struct EnumText<Violation> {
                                    "S8-online-without-domain"sv,
                                    "S8b-good-copy-destroyed"sv,
                                    "S8b-good-copy-refused"sv,
-                                   "S9-affinity-broken"sv};
+                                   "S9-affinity-broken"sv,
+                                   "S10-superseded-boot"sv};
 };
-static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::affinity_broken) + 1);
+static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::superseded_boot) + 1);
 
 struct Broken {
   Violation violation = Violation::none;

@@ -117,7 +117,9 @@ std::vector<ClaimLinked> events<ClaimLinked>() {
 
 template <>
 std::vector<Exported> events<Exported>() {
-  return for_nodes<Exported, ExportOutcome>();
+  std::vector<Exported> all = for_nodes<Exported, ExportOutcome>();
+  all.push_back({NodeId{0}, ExportOutcome::intact, /*not_for_boot=*/true});
+  return all;
 }
 template <>
 std::vector<Quarantined> events<Quarantined>() {
@@ -139,7 +141,9 @@ std::vector<Witnessed> events<Witnessed>() {
 }
 template <>
 std::vector<Defined> events<Defined>() {
-  return for_nodes<Defined, CallOutcome>();
+  std::vector<Defined> all = for_nodes<Defined, CallOutcome>();
+  all.push_back({NodeId{0}, CallOutcome::refused, Reason::definition_outdated});
+  return all;
 }
 template <>
 std::vector<ShutdownSent> events<ShutdownSent>() {

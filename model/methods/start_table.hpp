@@ -106,6 +106,7 @@ struct StartTable : TableOf<StartTable> {
     c.unretired = c.unretired.without(c.subject);
     out.push(Export{c.subject});
   }
+  static void note_veto(Context& c, Outbox&, const Defined& e) { c.reason = e.veto; }
   static void note_started(Context& c, Outbox&) { c.reason = Reason::started; }
   static void note_migrated(Context& c, Outbox&) { c.reason = Reason::migrated_here; }
   static void note_named(Context& c, Outbox&) { c.suspects = c.suspects | c.claim.named(); }
@@ -142,8 +143,11 @@ struct StartTable : TableOf<StartTable> {
   static bool is_kept_nowhere(const Context& c) { return !is_kept_elsewhere(c); }
   template <CallOutcome Value>
   static bool define_is(const Context&, const Defined& e) {
-    return e.outcome == Value;
+    return e.outcome == Value && e.veto == Reason::none;
   }
+  static bool is_vetoed(const Context&, const Defined& e) { return e.veto != Reason::none; }
+  static bool is_for_boot(const Context&, const Exported& e) { return !e.not_for_boot; }
+  static bool is_not_for_boot(const Context&, const Exported& e) { return e.not_for_boot; }
   static bool has_acted(const Context& c) {
     return c.returned == Return::ok || c.returned == Return::refused ||
            c.returned == Return::unknown;
@@ -277,8 +281,11 @@ struct StartTable : TableOf<StartTable> {
     Row<Fetching,         Exported,    Done,             Do<finish<Result::failed, Reason::no_definition>>, When<is_not_saved<Exported>>>,
     Row<Defining,         Defined,     Done,             Do<finish<Result::failed, Reason::self_unknown>>, When<define_is<CallOutcome::unknown>>>,
     // R8: export before create; a crash in between must not leave the only definition on a dead node.
-    Row<ExportingBefore,  Exported,    Creating,         Do<create>, When<is_saved<Exported>>>,
+    Row<ExportingBefore,  Exported,    Creating,         Do<create>, When<is_saved<Exported>, is_for_boot>>,
     Row<ExportingBefore,  Exported,    Done,             Do<finish<Result::failed, Reason::export_failed>>, When<is_not_saved<Exported>>>,
+    // R18: only the current definition boots, and none where that is in doubt.
+    Row<ExportingBefore,  Exported,    Defining,         Do<define_here>, When<is_saved<Exported>, is_not_for_boot>>,
+    Row<Defining,         Defined,     Done,             Do<note_veto, finish_for_reason<Result::failed>>, When<is_vetoed>>,
     // Section 4: "Start the guest domain using xm or virsh commands."
     Row<Creating,         Returned,    ProvingRun,       Do<observe_here>, When<has_acted>>,
     Row<Creating,         Returned,    ReadingClaim,     Do<look_again>, When<R::overtaken>>,

@@ -136,6 +136,7 @@ enum class ExportOutcome : std::uint8_t {
 struct Exported {
   NodeId node;
   ExportOutcome outcome;
+  bool not_for_boot = false;  // R18: the guest must not be created from that definition as it is
   friend constexpr bool operator==(const Exported&, const Exported&) = default;
 };
 struct Quarantined {

@@ -11,6 +11,7 @@
 
 #include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/enum_text.hpp"
+#include "model/vocabulary/method.hpp"
 #include "model/vocabulary/observation.hpp"
 
 namespace xvm {
@@ -41,7 +42,8 @@ struct Unwatch {
   NodeId node;
   friend constexpr bool operator==(const Unwatch&, const Unwatch&) = default;
 };
-struct Define {  // from the newest intact export; on an active transient domain: make it persistent
+struct Define {  // from the current version (R18); on an active transient domain: make it
+                 // persistent
   NodeId node;
   friend constexpr bool operator==(const Define&, const Define&) = default;
 };
@@ -98,7 +100,8 @@ struct Observed {
 };
 struct Defined {
   NodeId node;
-  CallOutcome outcome;  // refused also when there is no intact export to define from
+  CallOutcome outcome;         // refused also when there is no intact export to define from
+  Reason veto = Reason::none;  // R18: why no definition may be booted
   friend constexpr bool operator==(const Defined&, const Defined&) = default;
 };
 struct ShutdownSent {

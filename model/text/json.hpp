@@ -51,11 +51,11 @@ struct Field {
   M T::*member;
 };
 
-// A flag that came after texts without it were stored: written only when set, false when missing.
-template <class T>
-struct LaterFlag : Field<T, bool> {
-  constexpr LaterFlag(std::string_view flag_name, bool T::*flag)
-      : Field<T, bool>(flag_name, flag) {}
+// A field that came after texts without it were stored: written only when set, zero when missing.
+template <class T, class M>
+struct LaterField : Field<T, M> {
+  constexpr LaterField(std::string_view field_name, M T::*field_member)
+      : Field<T, M>(field_name, field_member) {}
 };
 
 template <class T>
@@ -290,8 +290,8 @@ struct Codec<T> {
   static void encode(Out& out, const T& value) {
     make_object(out);
     for_each_field<T>([&]<class F>(const F& field) {
-      if constexpr (std::is_same_v<F, LaterFlag<T>>) {
-        if (!(value.*field.member)) return true;
+      if constexpr (std::is_same_v<F, LaterField<T, typename F::Value>>) {
+        if (value.*field.member == typename F::Value{}) return true;
       }
       encode_member(out, field.name, value.*field.member);
       return true;
@@ -302,8 +302,8 @@ struct Codec<T> {
     std::vector<std::string_view> keys;
     const bool read = for_each_field<T>([&]<class F>(const F& field) {
       if (how.unknown_keys == UnknownKeys::refused) keys.push_back(field.name);
-      if constexpr (std::is_same_v<F, LaterFlag<T>>) {
-        value.*field.member = false;
+      if constexpr (std::is_same_v<F, LaterField<T, typename F::Value>>) {
+        value.*field.member = {};
         if (!has_member(in, field.name)) return true;
       }
       return decode_member(in, field.name, value.*field.member, how);

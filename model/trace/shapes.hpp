@@ -49,8 +49,8 @@ struct Shape<Setting> {
                                      Field{"unknown_grace_over"sv, &Setting::unknown_grace_over},
                                      Field{"release_owed"sv, &Setting::release_owed},
                                      Field{"last_seen"sv, &Setting::last_seen},
-                                     LaterFlag{"resumes_first"sv, &Setting::resumes_first},
-                                     LaterFlag{"post_copy"sv, &Setting::post_copy}};
+                                     LaterField{"resumes_first"sv, &Setting::resumes_first},
+                                     LaterField{"post_copy"sv, &Setting::post_copy}};
 };
 
 // --- events --------------------------------------------------------------------------------------
@@ -86,7 +86,8 @@ template <>
 struct Shape<Exported> {
   static constexpr auto kind = "exported"sv;
   static constexpr std::tuple fields{Field{"node"sv, &Exported::node},
-                                     Field{"outcome"sv, &Exported::outcome}};
+                                     Field{"outcome"sv, &Exported::outcome},
+                                     LaterField{"not_for_boot"sv, &Exported::not_for_boot}};
 };
 template <>
 struct Shape<Quarantined> {
@@ -110,7 +111,8 @@ template <>
 struct Shape<Defined> {
   static constexpr auto kind = "defined"sv;
   static constexpr std::tuple fields{Field{"node"sv, &Defined::node},
-                                     Field{"outcome"sv, &Defined::outcome}};
+                                     Field{"outcome"sv, &Defined::outcome},
+                                     LaterField{"veto"sv, &Defined::veto}};
 };
 template <>
 struct Shape<ShutdownSent> {
@@ -128,7 +130,7 @@ template <>
 struct Shape<Migrated> {
   static constexpr auto kind = "migrated"sv;
   static constexpr std::tuple fields{Field{"outcome"sv, &Migrated::outcome},
-                                     LaterFlag{"outpaced"sv, &Migrated::outpaced}};
+                                     LaterField{"outpaced"sv, &Migrated::outpaced}};
 };
 template <>
 struct Shape<JobAborted> {
@@ -253,9 +255,10 @@ struct Shape<Act> {
 template <>
 struct Shape<StartMigration> {
   static constexpr auto kind = "start-migration"sv;
-  static constexpr std::tuple fields{
-      Field{"source"sv, &StartMigration::source}, Field{"target"sv, &StartMigration::target},
-      Field{"live"sv, &StartMigration::live}, LaterFlag{"post_copy"sv, &StartMigration::post_copy}};
+  static constexpr std::tuple fields{Field{"source"sv, &StartMigration::source},
+                                     Field{"target"sv, &StartMigration::target},
+                                     Field{"live"sv, &StartMigration::live},
+                                     LaterField{"post_copy"sv, &StartMigration::post_copy}};
 };
 template <>
 struct Shape<AbortJob> {

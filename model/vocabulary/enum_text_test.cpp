@@ -103,7 +103,8 @@ TEST(EnumTexts, OfRecordsAndTracesStayAsTheyWereWritten) {
             "too-long emulator-alive emulator-gone shut-off guest-crashed absent-here "
             "powered-off claimed-elsewhere plugin-said plugin-timed-out plugin-broken still-"
             "booting valid invalid-host invalid-domain invalid-admin invalid-policy nothing-"
-            "to-do settled swept debts-left method-running overlap");
+            "to-do settled swept debts-left method-running overlap definition-outdated "
+            "change-unconfirmed disk-in-doubt");
   EXPECT_EQ(spelled<Result>(), "success failed unhealthy not-running degraded plugin");
   EXPECT_EQ(spelled<Return>(),
             "ok refused unknown overtaken blind stopped failed on-target on-source nowhere "

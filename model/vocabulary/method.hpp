@@ -149,6 +149,10 @@ enum class Reason : std::uint8_t {
   debts_left,
   method_running,
   overlap,  // executing here and at the claim's owner
+  // start, R18
+  definition_outdated,  // a newer definition exists, and cannot be fetched
+  change_unconfirmed,   // a change was announced, and its node died before it was confirmed
+  disk_in_doubt,        // another image may hold the guest's last writes
 };
 
 // --- exit code -----------------------------------------------------------------------------------

@@ -1,0 +1,222 @@
+#include "model/definitions/ruling.hpp"
+
+#include <tuple>
+#include <utility>
+
+namespace xvm::definitions {
+namespace {
+
+const Found& found_on(const Census& c, NodeId n) { return c.found[index(n)]; }
+
+NodeSet nodes_where(const Census& c, Seen seen) {
+  NodeSet nodes;
+  for (const NodeId n : c.nodes) {
+    if (found_on(c, n).seen == seen) nodes = nodes.with(n);
+  }
+  return nodes;
+}
+
+NodeId silent_peer(const Census& c) {
+  for (const NodeId n : c.nodes.without(c.self)) {
+    if (!c.kept[index(n)].answered) return n;
+  }
+  return NodeId::none;
+}
+
+bool is_owner(const Census& c) { return c.claim.held_by(c.node) || c.claim.moving_from(c.node); }
+
+bool is_superseded(const Version& v, const Mark& m) {
+  return v.supersedes_text(m) || v.supersedes_disks(m);
+}
+
+Number next_run(const Census& c) {
+  return {std::max({c.now_ms, newest(c).number.stamp + 1, c.notice.number.stamp + 1}), 0};
+}
+
+void change_to(Version& v, const Mark& mark) {
+  if (mark == v.mark) return;
+  // A backup goes back and forth between two definitions, and must not push out the older ones.
+  Mark carried = std::exchange(v.mark, mark);
+  for (Mark& place : v.former) {
+    std::swap(place, carried);
+    if (carried == mark) break;
+  }
+}
+
+void bring_home(Version& v, const Census& c) {
+  v.home = c.node;
+  v.phase = c.is_announced ? Phase::changing : Phase::running;
+  v.clear = {};
+}
+
+// An active domain may also be what a migration left, or what somebody started from an old file.
+bool is_the_guest(const Census& c, const Version& v) {
+  const Found& here = found_on(c, c.node);
+  const bool executes = here.seen == Seen::executing;
+  const NodeSet rivals = nodes_where(c, Seen::executing).without(c.node);
+  if (!v.exists()) return true;
+  if (!rivals.empty()) return executes && is_owner(c) && !rivals.contains(v.home);
+  if (is_owner(c)) return true;
+  if (v.is_at_home() && v.home == c.node) return executes || c.claim.state != ClaimState::held;
+  return executes && !is_superseded(v, here.mark);
+}
+
+void follow_guest(Ruling& r, const Census& c) {
+  Version& v = r.current;
+  const bool is_away = v.exists() && (v.home != c.node || v.snapshots_away);
+  r.source = Source::hypervisor;
+  r.from = c.node;
+  r.snapshots = is_away ? Snapshots::both : Snapshots::found;
+  // A migration may be about to begin, which the metadata would make libvirt refuse.
+  r.restores_snapshots = is_away && c.occasion == Occasion::save;
+  v.snapshots_away = (is_away && !r.restores_snapshots) || c.occasion == Occasion::migrate;
+  change_to(v, found_on(c, c.node).mark);
+  bring_home(v, c);
+  if (v != newest(c) || c.details_changed || v.number < c.notice.number) v.number = next_run(c);
+}
+
+// The node whose shut-off definition is at least as new as the version: the one where the guest
+// ran, or one where it was defined since the stop.
+NodeId heir_of(const Census& c, const Version& v) {
+  NodeSet heirs = nodes_where(c, Seen::defined);
+  if (v.is_at_home()) return heirs.contains(v.home) ? v.home : NodeId::none;
+  if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
+  if (!nodes_where(c, Seen::executing).empty()) return NodeId::none;
+  heirs = heirs & v.clear;
+  for (const NodeId n : NodeSet(heirs)) {
+    const Mark& mark = found_on(c, n).mark;
+    if (mark == v.mark || is_superseded(v, mark)) heirs = heirs.without(n);
+  }
+  if (heirs.contains(c.self)) return c.self;
+  return heirs.empty() ? NodeId::none : *heirs.begin();
+}
+
+// A boot has linked a claim of its own by now.
+bool may_have_run(const Census& c) { return c.claim.epoch > (c.claim.held_by(c.self) ? 1U : 0U); }
+
+void inherit(Ruling& r, const Census& c, NodeId heir) {
+  Version& v = r.current;
+  const Mark& mark = found_on(c, heir).mark;
+  const bool is_doubtful = v.exists()
+                               ? v.phase == Phase::changing || v.phase == Phase::interrupted ||
+                                     mark.disks != v.mark.disks
+                               : may_have_run(c);
+  r.source = Source::hypervisor;
+  r.from = heir;
+  r.snapshots = v.snapshots_away ? Snapshots::both : Snapshots::found;
+  change_to(v, mark);
+  v.phase = is_doubtful ? Phase::interrupted : Phase::stopped;
+  v.snapshots_away = true;
+  v.clear = nodes_where(c, Seen::absent).with(heir);
+  v.number = {std::max<std::uint64_t>(v.number.stamp, 1), v.number.amendment + 1};
+}
+
+std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
+  const NodeId silent = c.has_directory ? NodeId::none : silent_peer(c);
+  // Stamp 1 was made of whatever was found, and not of a guest that ran.
+  const bool is_blank = r.current.number.stamp <= 1;
+  if (c.has_directory && !c.directory.answered) return {Reason::admin_unreadable, NodeId::none};
+  // Where every node says that it has nothing, a notice is what a deleted resource left.
+  const bool is_void = is_blank && !c.has_directory && silent == NodeId::none;
+  if (!is_void && newest(c).number < c.notice.number && c.notice.text != r.current.mark.text) {
+    return {Reason::definition_outdated, c.notice.holder};
+  }
+  if (is_blank && may_have_run(c) && silent != NodeId::none && r.source != Source::nothing) {
+    return {Reason::definition_outdated, silent};
+  }
+  if (r.current.phase == Phase::changing) return {Reason::change_unconfirmed, r.current.home};
+  return {Reason::none, NodeId::none};
+}
+
+void prepare_boot(Ruling& r, const Census& c) {
+  Version& v = r.current;
+  if (r.source == Source::nothing && c.file != Mark{}) {
+    r.source = Source::file;
+    v.mark = c.file;
+    v.phase = may_have_run(c) ? Phase::interrupted : Phase::stopped;
+  }
+  std::tie(r.veto, r.holder) = veto_of(r, c);
+  if (r.veto != Reason::none || r.source == Source::nothing) return;
+  // A node that does not answer may have run the guest since the stop that is known here.
+  const bool is_complete = c.has_directory || silent_peer(c) == NodeId::none;
+  r.inspects_storage = v.phase != Phase::chosen && (v.phase != Phase::stopped || !is_complete);
+  r.restores_snapshots = true;
+  v.snapshots_away = false;
+  bring_home(v, c);
+  v.number = next_run(c);
+}
+
+Standing standing_of(const Ruling& r, const Census& c) {
+  const Mark& mark = found_on(c, c.node).mark;
+  if (mark == Mark{} || mark == r.current.mark) return Standing::current;
+  const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
+  return r.current.supersedes_text(mark) && !is_made_since ? Standing::leftover : Standing::edit;
+}
+
+}  // namespace
+
+const Version& newest(const Census& c) {
+  const Version* best = &c.directory.version;
+  for (const NodeId n : c.nodes) {
+    if (c.kept[index(n)].version.number > best->number) best = &c.kept[index(n)].version;
+  }
+  return *best;
+}
+
+bool must_ask_peers(const Census& c) {
+  const bool owns_it = is_active(found_on(c, c.node).seen) && is_owner(c);
+  return !(c.has_directory && c.directory.version.home == c.node && owns_it);
+}
+
+Ruling rule(const Census& c) {
+  const Version& known = newest(c);
+  Ruling r{.current = known, .source = known.exists() ? Source::store : Source::nothing};
+  if (is_active(found_on(c, c.node).seen)) {
+    if (is_the_guest(c, known)) follow_guest(r, c);
+  } else if (const NodeId heir = heir_of(c, known); heir != NodeId::none) {
+    // Between a start's define and its create the domain is off, and has not been stopped.
+    const bool is_due = heir == c.node ? c.occasion != Occasion::watch
+                                       : c.occasion == Occasion::boot || c.claim.held_by(c.self);
+    if (is_due) inherit(r, c, heir);
+  }
+  if (c.occasion == Occasion::boot) prepare_boot(r, c);
+  r.standing = standing_of(r, c);
+  r.is_change =
+      known.exists() && notice_of(known, c.self).text != notice_of(r.current, c.self).text;
+  return r;
+}
+
+Ruling rule_by_choice(const Census& c, const Mark& chosen) {
+  Ruling r{.current = newest(c), .source = Source::file, .is_change = true};
+  change_to(r.current, chosen);
+  r.current.number = next_run(c);
+  r.current.phase = Phase::chosen;
+  r.current.snapshots_away = true;
+  r.current.clear = nodes_where(c, Seen::absent);
+  return r;
+}
+
+NodeSet recipients(const Census& c, const Version& version, bool is_in_directory) {
+  if (is_in_directory) return {};
+  NodeSet nodes = NodeSet::of(c.self);
+  for (const NodeId n : c.nodes) {
+    if (c.kept[index(n)].version.number < version.number) nodes = nodes.with(n);
+  }
+  return nodes;
+}
+
+bool needs_notice(const Census& c, bool is_change, NodeSet missed) {
+  return !c.has_directory && is_change && !missed.without(c.self).empty();
+}
+
+ExportOutcome outcome_of(const Census& c, Method method, const Delivery& d) {
+  if (d.is_in_directory) return ExportOutcome::intact;
+  if (!d.is_here) return ExportOutcome::failed;
+  if (c.has_directory) return ExportOutcome::local_only;
+  const NodeSet peers = c.nodes.without(c.self);
+  if (peers.empty() || !peers.without(d.missed).empty()) return ExportOutcome::intact;
+  // A stop leaves the guest defined where no other node has a copy.
+  return method == Method::stop ? ExportOutcome::failed : ExportOutcome::local_only;
+}
+
+}  // namespace xvm::definitions

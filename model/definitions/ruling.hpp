@@ -1,0 +1,109 @@
+// Which definition of a guest is the current one, and who must be sent it (R18). Every executor of
+// Export, Quarantine, Define and an undefine takes a census, asks here, and does as it is told:
+//
+//   const Ruling r = rule(census);
+//   at a boot: refuse for r.veto or for what r.inspects_storage finds; else define r's text
+//   store r.current: on this node, in the directory, then on recipients(census, ...)
+//   if (needs_notice(...)) tell the cluster
+#pragma once
+
+#include "model/definitions/version.hpp"
+#include "model/ports/cluster.hpp"
+#include "model/vocabulary/method.hpp"
+#include "model/vocabulary/observation.hpp"
+
+namespace xvm::definitions {
+
+enum class Occasion : std::uint8_t {
+  save,      // a method exports or quarantines the definition on `node`
+  watch,     // it may have changed; a method may be at work meanwhile
+  boot,      // the guest is about to be created on `node`
+  migrate,   // snapshot metadata is about to be removed from `node`, as libvirt demands
+  undefine,  // the definition is about to be removed from `node`
+};
+
+// Of an Export or a Define.
+constexpr Occasion occasion_of(Method method, bool on_self, Seen seen) {
+  return method == Method::start && on_self && proves_inactive(seen) ? Occasion::boot
+                                                                     : Occasion::save;
+}
+
+// What a store has.
+struct Kept {
+  bool answered = false;
+  Version version{};
+};
+
+// What a hypervisor has.
+struct Found {
+  Seen seen = Seen::unknown;
+  Mark mark{};  // where the domain is defined or active
+};
+
+struct Census {
+  Occasion occasion = Occasion::save;
+  NodeId self = NodeId::none;
+  NodeId node = NodeId::none;
+  NodeSet nodes{};
+  Claim claim{};             // the newest that this node has seen
+  std::uint64_t now_ms = 0;  // read before anything else
+  bool has_directory = false;
+  Kept directory{};
+  std::array<Kept, max_nodes> kept{};
+  std::array<Found, max_nodes> found{};
+  Notice notice{};
+  Mark file{};                   // of the file that DOMAIN names, if any
+  bool is_announced = false;     // `xvm change` runs on `node`
+  bool details_changed = false;  // snapshots, checkpoints or block jobs on `node`
+};
+
+enum class Source : std::uint8_t { nothing, store, hypervisor, file };
+
+// What the definition on Census::node is.
+enum class Standing : std::uint8_t {
+  current,   // or there is none
+  leftover,  // an earlier version: quarantined before it is removed
+  edit,      // somebody's work that does not apply: quarantined, and reported until they decide
+};
+
+// Whose snapshot and checkpoint metadata the version has.
+enum class Snapshots : std::uint8_t { stored, found, both };
+
+struct Ruling {
+  Version current{};
+  Source source = Source::nothing;  // of its text; the store is the one with newest()
+  NodeId from = NodeId::none;       // whose hypervisor
+  Standing standing = Standing::current;
+  Snapshots snapshots = Snapshots::stored;
+  bool restores_snapshots = false;  // on `node`; where that fails they are stored as away
+  bool is_change = false;           // whoever misses this version must not boot an older one
+  Reason veto = Reason::none;       // of a boot; nothing is stored then
+  NodeId holder = NodeId::none;     // who has the answer to the veto
+  bool inspects_storage = false;    // before the boot (storage_doubt.hpp)
+};
+
+const Version& newest(const Census& census);
+
+// Whether the other nodes matter, given what the directory and Census::node have answered.
+bool must_ask_peers(const Census& census);
+
+Ruling rule(const Census& census);
+
+// An administrator's explicit choice for a guest that is off.
+Ruling rule_by_choice(const Census& census, const Mark& chosen);
+
+// The nodes to send the version to, this one included, so that others can fetch it here.
+NodeSet recipients(const Census& census, const Version& version, bool is_in_directory);
+
+// `missed`: recipients that did not confirm. `is_change`: this version, or an earlier one whose
+// notice could not be written.
+bool needs_notice(const Census& census, bool is_change, NodeSet missed);
+
+struct Delivery {
+  bool is_here = false;
+  bool is_in_directory = false;
+  NodeSet missed{};
+};
+ExportOutcome outcome_of(const Census& census, Method method, const Delivery& delivery);
+
+}  // namespace xvm::definitions
