@@ -8,6 +8,7 @@
 #include "agent/control/method_call.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/shared_definition.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"

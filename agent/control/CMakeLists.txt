@@ -9,6 +9,7 @@ xvm_room(agent_control
     method_call.cpp
     options.cpp
     resource_setup.cpp
+    shared_definition.cpp
     start_conditions.cpp
     waiting_probe.cpp
   LINKS xvm_agent_driver xvm_agent_gds xvm_agent_inspection xvm_agent_log xvm_agent_process

@@ -6,6 +6,7 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/shared_definition.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/driver/driver.hpp"
 #include "agent/driver/method_recorder.hpp"
