@@ -15,6 +15,7 @@ xvm_room(agent_hypervisor
     node_lacks.cpp
     watch.cpp
     watched_migration.cpp
+    xl_config.cpp
   LINKS xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
 
 xvm_test(agent_hypervisor_test
@@ -29,7 +30,11 @@ xvm_test(agent_hypervisor_test
     silent_daemon_test.cpp
     watch_test.cpp
     watched_migration_test.cpp
+    xl_config_test.cpp
   LINKS xvm_agent_hypervisor xvm_fakes)
+
+xvm_fuzzed(xvm_agent_hypervisor)
+xvm_fuzzer(xl_config SECONDS 2 SOURCES xl_config_fuzz.cpp LINKS xvm_agent_hypervisor)
 
 # The same sentences on the test driver, the fake and, under real_node_test.sh, a real QEMU node.
 xvm_test(agent_hypervisor_contract_test OPTIMISED SOURCES contract_test.cpp

@@ -47,6 +47,25 @@ TEST(DefinitionFacts, MemoryIsInTheUnitThatIsWrittenAndKibibytesByDefault) {
   EXPECT_EQ(memory_kib("<memory unit='MB'>1024</memory>"), 1000000U);
 }
 
+TEST(DefinitionFacts, UnitsAreReadAsLibvirtReadsThem) {
+  const std::vector<std::pair<std::string, std::uint64_t>> kib_in_three{{"gib", 3U << 20},
+                                                                        {"GIB", 3U << 20},
+                                                                        {"g", 3U << 20},
+                                                                        {"K", 3},
+                                                                        {"", 3},
+                                                                        {"Byte", 1},
+                                                                        {"mb", 2930},
+                                                                        {"TB", 2'929'687'500},
+                                                                        {"PiB", 3ULL << 40},
+                                                                        {"e", 3ULL << 50},
+                                                                        {"Gi", 0},
+                                                                        {"x", 0}};
+  for (const auto& [unit, kib] : kib_in_three) {
+    EXPECT_EQ(memory_kib("<memory unit='" + unit + "'>3</memory>"), kib) << unit;
+  }
+  EXPECT_EQ(memory_kib("<memory unit='EiB'>17</memory>"), 0U);
+}
+
 TEST(DefinitionFacts, BalloonCountsRatherThanTheMaximum) {
   EXPECT_EQ(memory_kib("<memory>4096</memory><currentMemory>1024</currentMemory>"), 1024U);
 }
@@ -142,6 +161,17 @@ TEST(XlConfig, TellsTheBridgesImagesAndKernelsThatANodeMustHave) {
       "vif=['mac=00:16:3e:00:00:01, bridge=xenbr0','script=x','bridge=br1']\n");
   EXPECT_THAT(f.paths, ElementsAre("/dev/vg/a", "/img", "/i,j", "/boot/k", "/boot/i"));
   EXPECT_THAT(f.bridges, ElementsAre("xenbr0", "br1"));
+}
+
+TEST(XlConfig, AppendedDevicesAreNeededAsWellAsTheFirst) {
+  const DefinitionFacts f = xl_facts(
+      "name='a'\ndisk=['/a,,xvda']\ndisk += ['/b,,xvdb']\nvif=['bridge=x']\nvif+=['bridge=y']");
+  EXPECT_THAT(f.paths, ElementsAre("/a", "/b"));
+  EXPECT_THAT(f.bridges, ElementsAre("x", "y"));
+}
+
+TEST(XlConfig, MemoryMayBeHexadecimal) {
+  EXPECT_EQ(xl_facts("name='a'\nmemory=0x200").memory_kib, 512U * 1024);
 }
 
 TEST(XlConfig, HasTheDefaultsOfXl) {
