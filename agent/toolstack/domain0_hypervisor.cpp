@@ -140,6 +140,11 @@ TargetAnswer Domain0Hypervisor::check_target(const TargetNeeds& needs) {
 PolicyAnswer Domain0Hypervisor::inspect_policy(const DomainKey& key) {
   return libvirt_->inspect_policy(key);
 }
+Called Domain0Hypervisor::keep_text(const std::string& uuid, const std::string& about,
+                                    const std::string& text) {
+  return libvirt_->keep_text(uuid, about, text);
+}
+KeptText Domain0Hypervisor::kept_text(const std::string& uuid) { return libvirt_->kept_text(uuid); }
 
 // --- hypervisor choice ---------------------------------------------------------------------------
 

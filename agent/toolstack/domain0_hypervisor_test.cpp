@@ -145,6 +145,16 @@ TEST_F(OnDomain0, SilentXlLeavesLibvirtsWordAndSilentLibvirtLeavesNone) {
   EXPECT_EQ(classify(node->without_daemon()->observe(web).seen), Seen::executing);
 }
 
+// Peers send them to libvirt, so the node itself must look there.
+TEST(Domain0Texts, AreKeptByLibvirt) {
+  const FakeXen xen;
+  const std::shared_ptr<Hypervisor> as_libvirt = xen.hypervisor("n2");
+  Domain0Hypervisor node(as_libvirt, read_toolstack_uri(xen.own_uri("n1"))->paths);
+  EXPECT_EQ(node.keep_text(web.uuid, "", "text").outcome, ok);
+  EXPECT_EQ(as_libvirt->kept_text(web.uuid).text, "text");
+  EXPECT_EQ(node.kept_text(web.uuid).text, "text");
+}
+
 }  // namespace
 
 }  // namespace xvm::agent

@@ -152,5 +152,19 @@ TEST_F(SilentLibvirtd, XenTellsAndEndsTheGuest) {
   EXPECT_EQ(seen().activity, Activity::inactive);
 }
 
+TEST_F(OnDomain0, TextThatAPeerSendsIsFoundByTheNodeItself) {
+  const std::vector<std::pair<std::string, std::string>> ways{
+      {"xen+tcp://localhost/system", "xen:///system"}, {Domain0::xl_peer("localhost"), "xl:///"}};
+  Domain0::type("ssh localhost true");  // the first login is slow under emulation
+  for (const auto& [from_outside, own] : ways) {
+    const std::string sent = own + '\0' + "\xff\n" + std::to_string(::getpid());
+    const auto peer = make_hypervisor(from_outside, true);
+    const Called called = peer->keep_text(node->key.uuid, "test", sent);
+    EXPECT_EQ(called.outcome, ok) << called.detail;
+    EXPECT_EQ(peer->kept_text(node->key.uuid).text, sent);
+    EXPECT_EQ(make_hypervisor(own, false)->kept_text(node->key.uuid).text, sent);
+  }
+}
+
 }  // namespace
 }  // namespace xvm::agent

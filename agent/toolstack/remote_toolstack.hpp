@@ -29,6 +29,8 @@ namespace xvm::agent {
 //   check                                          TargetNeeds as JSON
 //   migrate                                        MigrationOrder as JSON
 //   receive   number of bytes                      a saved guest
+//   keep      number of bytes                      the text to keep under UUID
+//   kept
 
 // What the agents of two nodes say to each other of a guest, each value as one line of JSON. Nodes
 // of other versions take part: a line keeps its keys, and unknown ones are passed over.
@@ -36,8 +38,8 @@ namespace xvm::agent {
 //   std::string line = to_line(Called{CallOutcome::ok, ""});    // {"detail":"","outcome":"ok"}
 //   Checked<Called, std::string> back = from_line<Called>(line);
 
-// Of Called, Looked, Resolved, Dumped, TargetNeeds, NeedsAnswer, TargetAnswer, PolicyAnswer and
-// MigrationOrder.
+// Of Called, Looked, Resolved, Dumped, TargetNeeds, NeedsAnswer, TargetAnswer, PolicyAnswer,
+// KeptText and MigrationOrder.
 template <class Value>
 std::string to_line(const Value& value);
 
@@ -89,6 +91,9 @@ class RemoteToolstack final : public Hypervisor {
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   PolicyAnswer inspect_policy(const DomainKey& key) override;
+  Called keep_text(const std::string& uuid, const std::string& about,
+                   const std::string& text) override;
+  KeptText kept_text(const std::string& uuid) override;
   void withdraw() override { withdrawn_ = true; }
 
   // See ToolstackHypervisor::receive: `bytes` of the file `input` go over.
@@ -107,6 +112,7 @@ class RemoteToolstack final : public Hypervisor {
     CallOutcome outcome = CallOutcome::unknown;  // ok: `answer` is one
     std::string answer{};                        // one line
     std::string detail{};
+    bool lacks_call = false;  // the peer runs an older release
   };
   Reply ask(const Request& request) const;
   std::uint32_t bound_of(const Request& request) const;

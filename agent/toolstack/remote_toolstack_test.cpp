@@ -128,6 +128,58 @@ TEST_F(OnAPeer, WithdrawnCallsBeginNothing) {
   EXPECT_EQ(xen.hypervisor("n2")->observe(web).seen.defined, false);
 }
 
+// --- kept texts ----------------------------------------------------------------------------------
+
+struct TextOnAPeer : OnAPeer {
+  CallOutcome keep(const std::string& text) { return peer->keep_text(web.uuid, "", text).outcome; }
+  std::string file = xen.at("n2") + "/definitions/" + web.uuid + ".text";
+};
+
+TEST_F(TextOnAPeer, IsReplacedAndReadBackByteForByte) {
+  EXPECT_EQ(peer->kept_text(web.uuid).outcome, CallOutcome::refused);
+  std::string bytes = in_latin1 + text::utf8_of_bytes("\xfc");
+  for (int byte = 0; byte < 256; ++byte) bytes += static_cast<char>(byte);
+  for (const std::string& sent : {bytes, std::string(), std::string(1U << 20, '\0')}) {
+    ASSERT_EQ(keep(sent), CallOutcome::ok);
+    const KeptText kept = peer->kept_text(web.uuid);
+    EXPECT_EQ(kept.outcome, CallOutcome::ok) << kept.detail;
+    EXPECT_TRUE(kept.text == sent) << sent.size();
+    EXPECT_TRUE(xen.hypervisor("n2")->kept_text(web.uuid).text == sent) << sent.size();
+  }
+}
+
+TEST_F(TextOnAPeer, IsPrivateAndDefinesNoGuest) {
+  ASSERT_EQ(keep(definition_of_web()), CallOutcome::ok);
+  EXPECT_EQ(std::filesystem::status(file).permissions(), std::filesystem::perms(0600));
+  EXPECT_EQ(peer->resolve("web").outcome, CallOutcome::refused);
+}
+
+TEST_F(TextOnAPeer, StaysWhenTheNextIsTruncatedOrTooLong) {
+  ASSERT_EQ(keep("first"), CallOutcome::ok);
+  const auto cut = peer_with("head -c 3 | " XVM_TOOLSTACK " \"$@\"");
+  EXPECT_THAT(cut->keep_text(web.uuid, "", "second").detail, HasSubstr("incomplete"));
+  EXPECT_EQ(keep(std::string((1U << 20) + 1, 'x')), CallOutcome::refused);
+  EXPECT_EQ(peer->kept_text(web.uuid).text, "first");
+}
+
+TEST_F(TextOnAPeer, IsNotMissingWhenItCannotBeRead) {
+  for (const char* script : {"exit 2", "exit 127", "echo '{}'"}) {
+    EXPECT_EQ(peer_with(script)->kept_text(web.uuid).outcome, CallOutcome::unknown) << script;
+  }
+  xen.mark("n1", "unreachable");
+  EXPECT_EQ(xen.peer_of("n2", "n1")->kept_text(web.uuid).outcome, CallOutcome::unknown);
+  std::filesystem::create_directories(file);
+  EXPECT_EQ(peer->kept_text(web.uuid).outcome, CallOutcome::unknown);
+}
+
+TEST_F(TextOnAPeer, AnOlderReleaseTakesNoneAndHasNone) {
+  peer = peer_with(R"(echo "xvm_toolstack: '$9' is no call" >&2; exit 2)");
+  EXPECT_EQ(keep("text"), CallOutcome::refused);
+  const KeptText kept = peer->kept_text(web.uuid);
+  EXPECT_EQ(kept.outcome, CallOutcome::refused);
+  EXPECT_THAT(kept.detail, HasSubstr("upgrade it"));
+}
+
 // --- the program ---------------------------------------------------------------------------------
 
 std::string complaint(const std::string& call, std::vector<std::string> words) {

@@ -88,6 +88,12 @@ struct Shape<PolicyAnswer> {
                                      Field{"managed_save"sv, &PolicyAnswer::managed_save},
                                      Field{"detail"sv, &PolicyAnswer::detail}};
 };
+template <>
+struct Shape<KeptText> {
+  static constexpr std::tuple fields{Field{"outcome"sv, &KeptText::outcome},
+                                     Field{"text"sv, &KeptText::text},
+                                     Field{"detail"sv, &KeptText::detail}};
+};
 
 // Whose parts stand beside `detail`.
 template <>
@@ -184,10 +190,9 @@ XVM_LINES_OF(TargetNeeds)
 XVM_LINES_OF(NeedsAnswer)
 XVM_LINES_OF(TargetAnswer)
 XVM_LINES_OF(PolicyAnswer)
+XVM_LINES_OF(KeptText)
 XVM_LINES_OF(MigrationOrder)
 #undef XVM_LINES_OF
-
-// --- serve ---------------------------------------------------------------------------------------
 
 // --- serve ---------------------------------------------------------------------------------------
 
@@ -270,6 +275,13 @@ Served receive(ToolstackHypervisor& node, const Given& g) {
                    : wrong("receive: a number of bytes is missing");
 }
 
+// A broken connection looks like the end of the input: only the length tells them apart.
+Served keep(ToolstackHypervisor& node, const Given& g) {
+  const auto text = read_input(g.input);
+  if (!text || std::to_string(text->size()) != g.more) return wrong("keep: the text is incomplete");
+  return answer_with(node.keep_text(g.key.uuid, {}, *text));
+}
+
 using Service = std::function<Served(ToolstackHypervisor&, const Given&)>;
 
 template <class Ask>
@@ -288,6 +300,8 @@ const std::map<std::string, Service>& calls() {
       {"needs", answering(&Node::describe_needs)},
       {"policy", answering(&Node::inspect_policy)},
       {"resolve", [](Node& node, const Given& g) { return answer_with(node.resolve(g.key.name)); }},
+      {"kept", [](Node& node, const Given& g) { return answer_with(node.kept_text(g.key.uuid)); }},
+      {"keep", keep},
       {"define", define},
       {"shutdown", shut_down},
       {"act", act},

@@ -23,17 +23,22 @@ StoredFile damaged(std::string why) { return {{FileFault::io, std::move(why)}, {
 
 }  // namespace
 
-StoredFile DefinitionFolder::read(const std::string& uuid) const {
+StoredFile DefinitionFolder::read_file(const std::string& name) const {
   const OpenedFolder opened = open_folder(path_);
   if (!opened.status) return {opened.status, {}};
-  FileContent file = opened.folder.read(uuid + std::string(ending));
-  if (!file.status) return {file.status, {}};
+  FileContent file = opened.folder.read(name);
+  return {file.status, std::move(file.text)};
+}
+
+StoredFile DefinitionFolder::read(const std::string& uuid) const {
+  StoredFile file = read_file(uuid + std::string(ending));
+  if (!file.status) return file;
   const DefinitionReading reading = read_any_definition(file.text);
   if (!reading) return damaged(fmt::format("{}: {}", file_of(uuid), reading.error()));
   if (reading->uuid != uuid) {
     return damaged(fmt::format("{} is of the domain '{}'", file_of(uuid), reading->uuid));
   }
-  return {{}, std::move(file.text)};
+  return file;
 }
 
 FileStatus DefinitionFolder::make() const {
@@ -43,10 +48,14 @@ FileStatus DefinitionFolder::make() const {
 }
 
 FileStatus DefinitionFolder::write(const std::string& uuid, const std::string& text) const {
+  return write_file(uuid + std::string(ending), text);
+}
+
+FileStatus DefinitionFolder::write_file(const std::string& name, const std::string& text) const {
   if (FileStatus made = make(); !made) return made;
   const OpenedFolder opened = open_folder(path_);
   if (!opened.status) return opened.status;
-  return opened.folder.replace(uuid + std::string(ending), text);
+  return opened.folder.replace(name, text);
 }
 
 FileStatus DefinitionFolder::remove(const std::string& uuid) const {
@@ -195,6 +204,8 @@ MigrationProgress ToolstackHypervisor::progress(const DomainKey&) { return progr
 namespace {
 
 constexpr int patience_with_xl_ms = 6'000;  // to take the guest back after a copy was ended
+// JSON takes up to six bytes for one, and a peer must be able to read the text back.
+constexpr std::size_t longest_text = std::size_t{1} << 20;
 
 Called ok() { return {CallOutcome::ok, {}}; }
 Called nothing_begun(const std::string& why) { return refused("nothing begun: " + why); }
@@ -356,6 +367,27 @@ Called ToolstackHypervisor::abort_job(const DomainKey& key) {
   }
   if (end_copy(mark, patience_with_xl_ms)) return ok();
   return {CallOutcome::unknown, "the copy was killed and has not ended yet"};
+}
+
+// --- kept texts ----------------------------------------------------------------------------------
+
+Called ToolstackHypervisor::keep_text(const std::string& uuid, const std::string&,
+                                      const std::string& text) {
+  if (!is_uuid_text(uuid)) return refused(fmt::format("invalid UUID '{}'", uuid));
+  if (text.size() > longest_text) {
+    return refused(
+        fmt::format("cannot store {} bytes: the limit is {}", text.size(), longest_text));
+  }
+  if (withdrawn_) return refused(given_up);
+  return of_file(folder_.write_text(uuid, text));
+}
+
+KeptText ToolstackHypervisor::kept_text(const std::string& uuid) {
+  if (!is_uuid_text(uuid))
+    return {CallOutcome::unknown, {}, fmt::format("invalid UUID '{}'", uuid)};
+  StoredFile file = folder_.read_text(uuid);
+  if (file.status) return {CallOutcome::ok, std::move(file.text), {}};
+  return {file.is_missing() ? CallOutcome::refused : CallOutcome::unknown, {}, file.status.text};
 }
 
 }  // namespace xvm::agent

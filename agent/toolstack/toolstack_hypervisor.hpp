@@ -44,7 +44,8 @@ inline Called unknown(std::string why) { return {CallOutcome::unknown, std::move
 // The definitions of a node without libvirt: xl keeps none, so that a domain is defined exactly
 // when its file UUID.cfg (xl.cfg(5), mode 0600) is in a folder of the agent. Beside it: UUID.lock,
 // held by who moves the domain; UUID.abort, asks him to stop; UUID.save, a guest's memory on its
-// way. Blocks as the local file system does; any number at a time.
+// way; UUID.text, what Hypervisor::keep_text was given. Blocks as the local file system does; any
+// number at a time.
 //
 //   DefinitionFolder folder("/var/lib/ha-xvm/toolstack");
 //   StoredFile here = folder.read(uuid);     // here.is_missing(): answered, not defined
@@ -72,6 +73,10 @@ class DefinitionFolder {
   FileStatus remove(const std::string& uuid) const;
   StoredNames all() const;
   FileStatus make() const;
+  StoredFile read_text(const std::string& uuid) const { return read_file(uuid + ".text"); }
+  FileStatus write_text(const std::string& uuid, const std::string& text) const {
+    return write_file(uuid + ".text", text);
+  }
 
   std::string file_of(const std::string& uuid) const { return path_ + "/" + uuid + ".cfg"; }
   std::string lock_of(const std::string& uuid) const { return path_ + "/" + uuid + ".lock"; }
@@ -80,6 +85,9 @@ class DefinitionFolder {
   const std::string& path() const { return path_; }
 
  private:
+  StoredFile read_file(const std::string& name) const;
+  FileStatus write_file(const std::string& name, const std::string& text) const;
+
   std::string path_;
 };
 
@@ -111,6 +119,9 @@ class ToolstackHypervisor final : public Hypervisor {
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   PolicyAnswer inspect_policy(const DomainKey& key) override;
+  Called keep_text(const std::string& uuid, const std::string& about,
+                   const std::string& text) override;
+  KeptText kept_text(const std::string& uuid) override;
   void withdraw() override { withdrawn_ = true; }
 
   // The target's half of a move by save and restore: `bytes` of a saved guest are read from the
@@ -231,6 +242,9 @@ class Domain0Hypervisor final : public Hypervisor {
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   PolicyAnswer inspect_policy(const DomainKey& key) override;
+  Called keep_text(const std::string& uuid, const std::string& about,
+                   const std::string& text) override;
+  KeptText kept_text(const std::string& uuid) override;
 
  private:
   Called destroy(const DomainKey& key);
