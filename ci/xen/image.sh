@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # ci/xen/image.sh: what the nodes boot, built from Debian packages once and kept in a cache:
 #   IMAGE-KEY/{xen,vmlinux,initrd,root.img,key,key.pub}      KEY changes with what it is built from
+#   debian-KEY/                 the installed packages alone: a new test guest does not repeat that
 # It is built aside and renamed, by one builder at a time, which removes what was not used for days:
 # the disks of another checkout's nodes may stand on an older image.
 
@@ -30,18 +31,25 @@ image_ensure() {
 }
 
 image_build() {
-  local work=$1 started=$SECONDS
+  local work=$1 started=$SECONDS debian
   warn "building the image of Domain-0 from Debian packages (about a minute, once)"
   mkdir -p "$work/image"
-  image_debian "$work/root" >"$work/log" 2>&1 ||
-    { tail -n 20 "$work/log" >&2 && impossible "no Debian can be installed into $work/root"; }
+  debian=$(declare -f image_debian | cat - "$XEN_ROOM/dom0/packages" | sha256sum | cut -c1-12)
+  debian=$XEN_CACHE/debian-$debian
+  if [[ ! -e $debian ]]; then
+    image_debian "$work/root" >"$work/log" 2>&1 ||
+      { tail -n 20 "$work/log" >&2 && impossible "no Debian can be installed into $work/root"; }
+    mv -T "$work/root" "$debian"
+  fi
+  cp -a "$debian" "$work/root"
   ssh-keygen -q -t ed25519 -N '' -C xen-lab -f "$work/image/key"
   "$XEN_ROOM/dom0/configure.sh" "$work/root" "$work/image/key"
   image_kernels "$work/root" "$work/image"
   image_guest "$work/guest" "$work/root/srv/guest" "$work/image/vmlinux"
   truncate -s "$ROOT_SIZE" "$work/image/root.img"
   mkfs.ext4 -q -m 0 -J size=16 -d "$work/root" "$work/image/root.img"
-  find "$XEN_CACHE" -maxdepth 1 -name 'image-*' -mtime +3 -exec rm -rf --one-file-system {} +
+  find "$XEN_CACHE" -maxdepth 1 \( -name 'image-*' -o -name 'debian-*' \) -mtime +3 \
+    -exec rm -rf --one-file-system {} +
   mv -T "$work/image" "$IMAGE"
   warn "... built in $((SECONDS - started)) s"
 }

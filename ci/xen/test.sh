@@ -7,7 +7,9 @@ TEST_PROGRAMS=(agent_hypervisor_contract_test agent_toolstack_real_domain0_test)
 TEST_ROOM=cluster/test # below the lab's folder: this machine and the nodes write there
 
 lab_test() {
-  local program fresh=no kind started=$SECONDS
+  local program fresh=no kind started=$SECONDS parts=" ${XVM_XEN_PARTS:-pvh pv validate} "
+  [[ $parts =~ ^\ +((pvh|pv|validate)\ +)+$ ]] ||
+    refuse "XVM_XEN_PARTS='$XVM_XEN_PARTS': use one or more of pvh, pv and validate"
   for program in "${TEST_PROGRAMS[@]}"; do
     [[ -x $BUILD/tests/$program ]] || impossible "missing: $BUILD/tests/$program: build it first"
   done
@@ -24,13 +26,14 @@ lab_test() {
   printf '| guests | what | tests | time |\n|---|---|---|---|\n' >"$BASE/table"
   for kind in pvh pv; do
     test_guest "$kind"
+    [[ $parts == *" $kind "* ]] || continue
     for program in "${TEST_PROGRAMS[@]}"; do test_program "$kind" "$program"; done
   done
-  if ! grep -qE '[1-9][0-9]* (passed|failed)' "$BASE/table"; then
+  if [[ $parts == *pv* ]] && ! grep -qE '[1-9][0-9]* (passed|failed)' "$BASE/table"; then
     warn "no test matches XVM_XEN_TESTS='${XVM_XEN_TESTS:-}'"
     FAILURES=$((FAILURES + 1))
   fi
-  test_validate
+  [[ $parts != *validate* ]] || test_validate
   printf '\n'
   cat "$BASE/table"
   printf '\n%d s, %d failed\n' $((SECONDS - started)) "$FAILURES"
