@@ -12,6 +12,7 @@ xvm_room(agent_hypervisor
     libvirt_hypervisor.cpp
     libvirt_migrate.cpp
     libvirt_observe.cpp
+    libvirt_snapshots.cpp
     node_lacks.cpp
     watch.cpp
     watched_migration.cpp
@@ -24,6 +25,7 @@ xvm_test(agent_hypervisor_test
     emulator_test.cpp
     libvirt_hypervisor_test.cpp
     libvirt_observe_test.cpp
+    libvirt_snapshots_test.cpp
     libvirt_connection_test.cpp
     node_lacks_test.cpp
     silent_daemon_test_context.cpp

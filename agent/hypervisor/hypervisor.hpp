@@ -15,6 +15,7 @@
 // will happen later; unknown, it may have happened or may yet (R14); ok, the hypervisor says so.
 #pragma once
 
+#include "model/methods/migration_facts.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -262,14 +263,21 @@ class Hypervisor {
   virtual Called allow_pause(const DomainKey&, std::uint32_t /*pause_ms*/) {
     return {CallOutcome::refused, "this hypervisor chooses the pause itself"};
   }
+  // These two pass over backups and block jobs, which neither start, stop nor move a guest.
   virtual Called abort_job(const DomainKey& key) = 0;
   // ok: nothing works on the domain (or it is not there); refused: busy.
   virtual Called job_idle(const DomainKey& key) = 0;
+  virtual MigrationFacts migration_facts(const DomainKey& key) { return {observe(key).seen}; }
+  // ok: asked for; the job ends a little later. Never pivots: the guest keeps the image it uses.
+  virtual Called cancel_job(const DomainKey&, const GuestJob&) {
+    return {CallOutcome::refused, "this hypervisor has no such jobs"};
+  }
 
   virtual Resolved resolve(const std::string& name) = 0;
   virtual Dumped dump_definition(const DomainKey& key) = 0;
   virtual ListedSnapshots list_snapshots(const DomainKey&) { return {CallOutcome::ok}; }
-  // Adds the metadata that the domain lacks.
+  // Adds the metadata that the domain lacks. This and the next may have done a part when they fail,
+  // and may be repeated.
   virtual Called redefine_snapshots(const DomainKey&, const std::vector<Snapshot>&) {
     return {CallOutcome::refused, "this hypervisor has no snapshots"};
   }
@@ -308,6 +316,8 @@ class Hypervisor {
     (void)uuid;
     return {CallOutcome::refused, {}, "this hypervisor keeps no texts"};
   }
+  // ok also when there was none.
+  virtual Called forget_text(const std::string& /*uuid*/) { return {CallOutcome::ok, {}}; }
 
   // Whether it would define this; nothing is defined. Refused: its own sentence (the line of the
   // XML, the machine type). ok also where it can only tell by doing.

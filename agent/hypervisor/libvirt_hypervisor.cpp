@@ -360,4 +360,14 @@ KeptText LibvirtHypervisor::kept_text(const std::string& uuid) {
   return {is_none ? CallOutcome::refused : CallOutcome::unknown, {}, error.text()};
 }
 
+Called LibvirtHypervisor::forget_text(const std::string& uuid) {
+  LibvirtConnection::Opened opened = connection_->open();
+  if (!opened.lease) return refused("nothing begun: " + opened.error.text());
+  const SecretHandle secret(virSecretLookupByUUIDString(opened.lease.get(), uuid.c_str()));
+  if (connection_->is_withdrawn()) return refused(given_up);
+  const bool is_gone = (secret && virSecretUndefine(secret.get()) == 0) ||
+                       virGetLastErrorCode() == VIR_ERR_NO_SECRET;
+  return after_call(Change::undefine, opened.lease, is_gone);
+}
+
 }  // namespace xvm::agent

@@ -39,6 +39,9 @@ class LibvirtHypervisor final : public Hypervisor {
   Called job_idle(const DomainKey& key) override;
   Resolved resolve(const std::string& name) override;
   Dumped dump_definition(const DomainKey& key) override;
+  ListedSnapshots list_snapshots(const DomainKey& key) override;
+  Called redefine_snapshots(const DomainKey& key, const std::vector<Snapshot>& wanted) override;
+  Called forget_snapshots(const DomainKey& key) override;
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   HomeAnswer could_boot(const TargetNeeds& needs, const std::string& admin_folder) override;
@@ -49,6 +52,7 @@ class LibvirtHypervisor final : public Hypervisor {
   Called keep_text(const std::string& uuid, const std::string& about,
                    const std::string& text) override;
   KeptText kept_text(const std::string& uuid) override;
+  Called forget_text(const std::string& uuid) override;
   void withdraw() override { connection_->withdraw(); }
 
  private:
@@ -69,6 +73,9 @@ class LibvirtHypervisor final : public Hypervisor {
 
   std::shared_ptr<LibvirtConnection> connection_;
 };
+
+// By virDomainBackupBegin, push or pull. Waits for no job; false also when nobody can say.
+bool is_being_backed_up(virDomainPtr domain);
 
 // --- libvirt observe -----------------------------------------------------------------------------
 

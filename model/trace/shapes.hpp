@@ -32,25 +32,28 @@ struct Shape<Facts> {
 };
 template <>
 struct Shape<Setting> {
-  static constexpr std::tuple fields{Field{"method"sv, &Setting::method},
-                                     Field{"engine"sv, &Setting::engine},
-                                     Field{"self"sv, &Setting::self},
-                                     Field{"nodes"sv, &Setting::nodes},
-                                     Field{"failover"sv, &Setting::failover},
-                                     Field{"on_migrate_fail"sv, &Setting::on_migrate_fail},
-                                     Field{"hand_over_to"sv, &Setting::hand_over_to},
-                                     Field{"strict_peers"sv, &Setting::strict_peers},
-                                     Field{"has_plugin"sv, &Setting::has_plugin},
-                                     Field{"allow_201"sv, &Setting::allow_201},
-                                     Field{"booting"sv, &Setting::booting},
-                                     Field{"starting"sv, &Setting::starting},
-                                     Field{"on_poweroff"sv, &Setting::on_poweroff},
-                                     Field{"reboots_in_gap"sv, &Setting::reboots_in_gap},
-                                     Field{"unknown_grace_over"sv, &Setting::unknown_grace_over},
-                                     Field{"release_owed"sv, &Setting::release_owed},
-                                     Field{"last_seen"sv, &Setting::last_seen},
-                                     LaterField{"resumes_first"sv, &Setting::resumes_first},
-                                     LaterField{"post_copy"sv, &Setting::post_copy}};
+  static constexpr std::tuple fields{
+      Field{"method"sv, &Setting::method},
+      Field{"engine"sv, &Setting::engine},
+      Field{"self"sv, &Setting::self},
+      Field{"nodes"sv, &Setting::nodes},
+      Field{"failover"sv, &Setting::failover},
+      Field{"on_migrate_fail"sv, &Setting::on_migrate_fail},
+      Field{"hand_over_to"sv, &Setting::hand_over_to},
+      Field{"strict_peers"sv, &Setting::strict_peers},
+      Field{"has_plugin"sv, &Setting::has_plugin},
+      Field{"allow_201"sv, &Setting::allow_201},
+      Field{"booting"sv, &Setting::booting},
+      Field{"starting"sv, &Setting::starting},
+      Field{"on_poweroff"sv, &Setting::on_poweroff},
+      Field{"reboots_in_gap"sv, &Setting::reboots_in_gap},
+      Field{"unknown_grace_over"sv, &Setting::unknown_grace_over},
+      Field{"release_owed"sv, &Setting::release_owed},
+      Field{"last_seen"sv, &Setting::last_seen},
+      LaterField{"resumes_first"sv, &Setting::resumes_first},
+      LaterField{"post_copy"sv, &Setting::post_copy},
+      LaterField{"migrates_on_io_error"sv, &Setting::migrates_on_io_error},
+      LaterField{"retries_io"sv, &Setting::retries_io}};
 };
 
 // --- events --------------------------------------------------------------------------------------

@@ -73,6 +73,8 @@ struct Setting {
   Claim last_seen = {};             // node-local: the newest claim this node ever read
   bool resumes_first = false;  // R7: a copy that is evidently the guest runs on before its claim
   bool post_copy = false;      // R17: a guest that outpaces its copy moves ahead of its memory
+  bool migrates_on_io_error = false;  // R10: a guest that its disk paused migrates as it is
+  bool retries_io = false;  // ... and then tries its disk again: ON_IO_ERROR is not "leave"
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };
