@@ -203,7 +203,11 @@ DefinitionReading read_xl_config(std::string_view text) {
   facts.type = "xen";
   facts.name = config->text("name");
   if (facts.name.empty()) return std::string("no xl configuration: it has no name");
-  facts.os_type = os_type_of(config->text("type"), config->text("builder"));
+  const std::string type = lower(config->text("type"));
+  if (!type.empty() && type != "pv" && type != "pvh" && type != "hvm") {
+    return std::string("invalid type in the xl configuration: use 'pv', 'pvh' or 'hvm'");
+  }
+  facts.os_type = os_type_of(type, config->text("builder"));
   facts.uuid = lower(config->text("uuid"));
   facts.on_crash = config->text("on_crash", "destroy");
   facts.on_reboot = config->text("on_reboot", "restart");

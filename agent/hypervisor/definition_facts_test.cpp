@@ -186,6 +186,7 @@ TEST(XlConfig, KnowsOldAndNewWordsForTheKind) {
   EXPECT_EQ(xl_facts("name='a'\nbuilder='hvm'").os_type, "hvm");
   EXPECT_EQ(xl_facts("name='a'\ntype='HVM'").os_type, "hvm");
   EXPECT_EQ(xl_facts("name='a'\ntype='pv'").os_type, "linux");
+  EXPECT_THAT(error("name='a'\ntype='pvh.'"), HasSubstr("invalid type"));
 }
 
 TEST(XlConfig, AVtpmIsATpm) {

@@ -21,6 +21,9 @@ class XlParser {
         text_.starts_with("\xfe\xff")) {
       fail("xl cannot read a byte order mark: save the file as UTF-8 without one");
     }
+    if (text_.find('\n') == std::string_view::npos && text_.find('\r') != std::string_view::npos) {
+      fail("lines end with CR: save the file with Unix line endings");
+    }
     for (skip_gaps(); error_.empty() && at_ < text_.size(); skip_gaps()) pair();
     if (!error_.empty()) return error_;
     return std::move(config_);
@@ -185,6 +188,7 @@ class XlDiskParser {
       has_vdev_ = true;
       format_ = format_.value_or("");
       if (value.ends_with(":cdrom")) is_cdrom_ = true;
+      if (value.ends_with(":disk")) is_cdrom_ = false;
     } else {
       access_ = value;
     }

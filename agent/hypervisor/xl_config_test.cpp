@@ -29,7 +29,8 @@ TEST(XlSyntax, ListsAndStringsCannotBeJoined) {
   EXPECT_EQ(parse_xl_config("a='1'\na+=[]").error(), "line 2: expected a string after a +=");
 }
 
-TEST(XlSyntax, AByteOrderMarkIsNamedAsTheCause) {
+TEST(XlSyntax, InvisibleCausesAreNamed) {
+  EXPECT_THAT(parse_xl_config("# web\rname='a'\r").error(), testing::HasSubstr("line endings"));
   EXPECT_THAT(parse_xl_config("\xef\xbb\xbfname='a'").error(), testing::HasSubstr("order mark"));
 }
 
@@ -40,8 +41,8 @@ TEST(XlDisks, EverySpellingGivesTheSameDisk) {
         "tap:qcow2:/a,xvda,w", "qcow2:/a,xvda:disk,w", "backend=0,/a,qcow2,xvda"}) {
     EXPECT_EQ(parse_xl_disk(spec), (XlDisk{"/a", "qcow2"})) << spec;
   }
-  for (const char* spec :
-       {"/a,,xvda", "phy:/a,xvda,w!", "tap:aio:/a,ioemu:hda,w", "vdev=xvda,/a"}) {
+  for (const char* spec : {"/a,,xvda", "phy:/a,xvda,w!", "tap:aio:/a,ioemu:hda,w", "vdev=xvda,/a",
+                           "cdrom,/a,,xvda:disk"}) {
     EXPECT_EQ(parse_xl_disk(spec), (XlDisk{"/a", "raw"})) << spec;
   }
 }
