@@ -112,6 +112,12 @@ Resolved Domain0Hypervisor::resolve(const std::string& name) {
   return by_xl.outcome == CallOutcome::ok ? by_xl : by_libvirt;
 }
 
+MigrationFacts Domain0Hypervisor::migration_facts(const DomainKey& key) {
+  MigrationFacts facts = libvirt_->migration_facts(key);
+  if (facts.seen.activity != Activity::unknown) facts.seen = observe(key).seen;
+  return facts;
+}
+
 void Domain0Hypervisor::withdraw() {
   libvirt_->withdraw();
   xen_->withdraw();
@@ -145,6 +151,9 @@ Called Domain0Hypervisor::keep_text(const std::string& uuid, const std::string& 
   return libvirt_->keep_text(uuid, about, text);
 }
 KeptText Domain0Hypervisor::kept_text(const std::string& uuid) { return libvirt_->kept_text(uuid); }
+Called Domain0Hypervisor::forget_text(const std::string& uuid) {
+  return libvirt_->forget_text(uuid);
+}
 
 // --- hypervisor choice ---------------------------------------------------------------------------
 

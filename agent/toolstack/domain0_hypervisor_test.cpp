@@ -145,6 +145,12 @@ TEST_F(OnDomain0, SilentXlLeavesLibvirtsWordAndSilentLibvirtLeavesNone) {
   EXPECT_EQ(classify(node->without_daemon()->observe(web).seen), Seen::executing);
 }
 
+TEST_F(OnDomain0, MigrationFactsHoldWhatXenSees) {
+  libvirt_sees(off);
+  xen_runs_it();
+  EXPECT_EQ(classify(node->migration_facts(web).seen), Seen::executing);
+}
+
 // Peers send them to libvirt, so the node itself must look there.
 TEST(Domain0Texts, AreKeptByLibvirt) {
   const FakeXen xen;
@@ -153,6 +159,8 @@ TEST(Domain0Texts, AreKeptByLibvirt) {
   EXPECT_EQ(node.keep_text(web.uuid, "", "text").outcome, ok);
   EXPECT_EQ(as_libvirt->kept_text(web.uuid).text, "text");
   EXPECT_EQ(node.kept_text(web.uuid).text, "text");
+  EXPECT_EQ(node.forget_text(web.uuid).outcome, ok);
+  EXPECT_EQ(as_libvirt->kept_text(web.uuid).outcome, CallOutcome::refused);
 }
 
 }  // namespace

@@ -232,4 +232,15 @@ KeptText RemoteToolstack::kept_text(const std::string& uuid) {
   return {reply.lacks_call ? CallOutcome::refused : CallOutcome::unknown, {}, reply.detail};
 }
 
+Called RemoteToolstack::forget_text(const std::string& uuid) {
+  if (withdrawn_) return refused(given_up);
+  const Reply reply = ask({.call = "forget", .key = {uuid, uuid}});
+  if (reply.outcome == CallOutcome::ok) return read_or(reply.answer, Called{}, "forget");
+  return {reply.lacks_call ? CallOutcome::ok : reply.outcome, reply.detail};
+}
+
+MigrationFacts RemoteToolstack::migration_facts(const DomainKey& key) {
+  return toolstack_migration_facts(*this, address_.paths.tool, key);
+}
+
 }  // namespace xvm::agent

@@ -30,7 +30,7 @@ namespace xvm::agent {
 //   migrate                                        MigrationOrder as JSON
 //   receive   number of bytes                      a saved guest
 //   keep      number of bytes                      the text to keep under UUID
-//   kept
+//   kept, forget
 
 // What the agents of two nodes say to each other of a guest, each value as one line of JSON. Nodes
 // of other versions take part: a line keeps its keys, and unknown ones are passed over.
@@ -94,6 +94,8 @@ class RemoteToolstack final : public Hypervisor {
   Called keep_text(const std::string& uuid, const std::string& about,
                    const std::string& text) override;
   KeptText kept_text(const std::string& uuid) override;
+  Called forget_text(const std::string& uuid) override;
+  MigrationFacts migration_facts(const DomainKey& key) override;
   void withdraw() override { withdrawn_ = true; }
 
   // See ToolstackHypervisor::receive: `bytes` of the file `input` go over.

@@ -45,6 +45,14 @@ TEST_F(OnAPeer, EveryQuestionIsAnsweredAsOnTheNodeItself) {
   EXPECT_EQ(peer->abort_job(web).outcome, CallOutcome::refused);
 }
 
+TEST_F(OnAPeer, MigrationFactsTellThatAPvGuestIsCopiedSuspended) {
+  start();
+  EXPECT_FALSE(peer->migration_facts(web).copies_suspended);
+  EXPECT_EQ(peer->migration_facts(web).memory_mib, 64U);
+  ASSERT_EQ(peer->define(web, definition_of_web("type='pv'")).outcome, CallOutcome::ok);
+  EXPECT_TRUE(peer->migration_facts(web).copies_suspended);
+}
+
 // "Büro" as an editor saves it in Latin-1: xl takes it, and the disk has that name.
 const std::string in_latin1 = definition_of_web(
     "type=\"pvh\"\ndisk=[\"file:/srv/vm/B\xfcro.img,xvda,w\"]\n# Gast f\xfcr M\xfcller "
@@ -148,6 +156,13 @@ TEST_F(TextOnAPeer, IsReplacedAndReadBackByteForByte) {
   }
 }
 
+TEST_F(TextOnAPeer, CanBeForgottenTwice) {
+  ASSERT_EQ(keep("text"), CallOutcome::ok);
+  EXPECT_EQ(peer->forget_text(web.uuid).outcome, CallOutcome::ok);
+  EXPECT_EQ(peer->kept_text(web.uuid).outcome, CallOutcome::refused);
+  EXPECT_EQ(peer->forget_text(web.uuid).outcome, CallOutcome::ok);
+}
+
 TEST_F(TextOnAPeer, IsPrivateAndDefinesNoGuest) {
   ASSERT_EQ(keep(definition_of_web()), CallOutcome::ok);
   EXPECT_EQ(std::filesystem::status(file).permissions(), std::filesystem::perms(0600));
@@ -175,6 +190,7 @@ TEST_F(TextOnAPeer, IsNotMissingWhenItCannotBeRead) {
 TEST_F(TextOnAPeer, AnOlderReleaseTakesNoneAndHasNone) {
   peer = peer_with(R"(echo "xvm_toolstack: '$9' is no call" >&2; exit 2)");
   EXPECT_EQ(keep("text"), CallOutcome::refused);
+  EXPECT_EQ(peer->forget_text(web.uuid).outcome, CallOutcome::ok);
   const KeptText kept = peer->kept_text(web.uuid);
   EXPECT_EQ(kept.outcome, CallOutcome::refused);
   EXPECT_THAT(kept.detail, HasSubstr("upgrade it"));

@@ -301,6 +301,8 @@ const std::map<std::string, Service>& calls() {
       {"policy", answering(&Node::inspect_policy)},
       {"resolve", [](Node& node, const Given& g) { return answer_with(node.resolve(g.key.name)); }},
       {"kept", [](Node& node, const Given& g) { return answer_with(node.kept_text(g.key.uuid)); }},
+      {"forget",
+       [](Node& node, const Given& g) { return answer_with(node.forget_text(g.key.uuid)); }},
       {"keep", keep},
       {"define", define},
       {"shutdown", shut_down},

@@ -59,9 +59,13 @@ FileStatus DefinitionFolder::write_file(const std::string& name, const std::stri
 }
 
 FileStatus DefinitionFolder::remove(const std::string& uuid) const {
+  return remove_file(uuid + std::string(ending));
+}
+
+FileStatus DefinitionFolder::remove_file(const std::string& name) const {
   const OpenedFolder opened = open_folder(path_);
   if (!opened.status) return opened.status;
-  return opened.folder.remove(uuid + std::string(ending));
+  return opened.folder.remove(name);
 }
 
 StoredNames DefinitionFolder::all() const {
@@ -193,6 +197,20 @@ PolicyAnswer ToolstackHypervisor::inspect_policy(const DomainKey& key) {
   if (dumped.outcome != CallOutcome::ok) return answer;
   answer.definition = read_any_definition(dumped.definition).value_or({});
   return answer;
+}
+
+MigrationFacts toolstack_migration_facts(Hypervisor& node, Tool tool, const DomainKey& key) {
+  MigrationFacts facts{node.observe(key).seen};
+  if (!is_active(classify(facts.seen))) return facts;
+  const PolicyAnswer policy = node.inspect_policy(key);
+  facts.copies_suspended = tool == Tool::xm || policy.definition.is_xen_pv();
+  facts.is_partly_known = policy.outcome != CallOutcome::ok;
+  facts.memory_mib = policy.definition.memory_kib / 1024;
+  return facts;
+}
+
+MigrationFacts ToolstackHypervisor::migration_facts(const DomainKey& key) {
+  return toolstack_migration_facts(*this, tools_.paths().tool, key);
 }
 
 MigrationProgress ToolstackHypervisor::progress(const DomainKey&) { return progress_.now(); }
@@ -388,6 +406,13 @@ KeptText ToolstackHypervisor::kept_text(const std::string& uuid) {
   StoredFile file = folder_.read_text(uuid);
   if (file.status) return {CallOutcome::ok, std::move(file.text), {}};
   return {file.is_missing() ? CallOutcome::refused : CallOutcome::unknown, {}, file.status.text};
+}
+
+Called ToolstackHypervisor::forget_text(const std::string& uuid) {
+  if (!is_uuid_text(uuid)) return refused(fmt::format("invalid UUID '{}'", uuid));
+  if (withdrawn_) return refused(given_up);
+  const FileStatus removed = folder_.remove_text(uuid);
+  return removed.fault == FileFault::missing ? ok() : of_file(removed);
 }
 
 }  // namespace xvm::agent

@@ -77,6 +77,7 @@ class DefinitionFolder {
   FileStatus write_text(const std::string& uuid, const std::string& text) const {
     return write_file(uuid + ".text", text);
   }
+  FileStatus remove_text(const std::string& uuid) const { return remove_file(uuid + ".text"); }
 
   std::string file_of(const std::string& uuid) const { return path_ + "/" + uuid + ".cfg"; }
   std::string lock_of(const std::string& uuid) const { return path_ + "/" + uuid + ".lock"; }
@@ -87,9 +88,13 @@ class DefinitionFolder {
  private:
   StoredFile read_file(const std::string& name) const;
   FileStatus write_file(const std::string& name, const std::string& text) const;
+  FileStatus remove_file(const std::string& name) const;
 
   std::string path_;
 };
+
+// Of this node or a peer, from questions that every release answers.
+MigrationFacts toolstack_migration_facts(Hypervisor& node, Tool tool, const DomainKey& key);
 
 class RemoteToolstack;
 
@@ -122,6 +127,8 @@ class ToolstackHypervisor final : public Hypervisor {
   Called keep_text(const std::string& uuid, const std::string& about,
                    const std::string& text) override;
   KeptText kept_text(const std::string& uuid) override;
+  Called forget_text(const std::string& uuid) override;
+  MigrationFacts migration_facts(const DomainKey& key) override;
   void withdraw() override { withdrawn_ = true; }
 
   // The target's half of a move by save and restore: `bytes` of a saved guest are read from the
@@ -229,6 +236,7 @@ class Domain0Hypervisor final : public Hypervisor {
   // Refused while Xen has the domain, whoever began it.
   Called create(const DomainKey& key, ManagedSave save) override;
   Resolved resolve(const std::string& name) override;
+  MigrationFacts migration_facts(const DomainKey& key) override;
   std::shared_ptr<Hypervisor> without_daemon() override { return xen_; }
   void withdraw() override;
 
@@ -245,6 +253,7 @@ class Domain0Hypervisor final : public Hypervisor {
   Called keep_text(const std::string& uuid, const std::string& about,
                    const std::string& text) override;
   KeptText kept_text(const std::string& uuid) override;
+  Called forget_text(const std::string& uuid) override;
 
  private:
   Called destroy(const DomainKey& key);
