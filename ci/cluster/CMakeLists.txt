@@ -17,3 +17,5 @@ add_test(NAME lab.manual COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.sh)
 xvm_real_node_tests(lab.manual TIMEOUT_S 1800)
 set_tests_properties(lab.manual PROPERTIES
   LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
+
+add_test(NAME lab.writes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/writes_test.py)

@@ -21,8 +21,8 @@ cluster_forget() {
     clearing+=("$!")
   done
   for node in "${clearing[@]}"; do wait "$node" || fail "a node cannot be cleared"; done
-  find "$LAB/shared/admin" -mindepth 1 -delete
-  rm -rf "$LAB"/cluster/{guests,stage} "$LAB"/nodes/*/agent/*
+  find "$LAB"/{shared/admin,storage} -mindepth 1 -delete
+  rm -rf "$LAB"/cluster/{guests,stage} "$LAB"/nodes/*/agent/{*,.definitions}
   mkdir -p "$LAB/cluster/guests"
 }
 
@@ -39,6 +39,6 @@ clear_node() {
     return
   fi
   "$CI_NODE" power-off "$1"
-  rm -rf "$LAB/nodes/$1"/{etc/qemu,lib/qemu/save} "$LAB/nodes/$1/log"/*.console
+  rm -rf "$LAB/nodes/$1"/{etc/qemu,lib/qemu/{save,snapshot,checkpoint},log/*.console}
   "$CI_NODE" power-on "$1"
 }

@@ -13,7 +13,8 @@ for ((i = 0; i < 100; i++)); do
   ((${#domains[@]} > 0)) || exit 0
   for domain in "${domains[@]}"; do
     # Of a domain that runs only the definition goes, and the rest of it with its emulator.
-    virsh -q -c qemu:///system undefine "$domain" --managed-save || true
+    virsh -q -c qemu:///system undefine "$domain" --managed-save --snapshots-metadata \
+      --checkpoints-metadata || true
   done
 done
 echo "still there: ${domains[*]}" >&2

@@ -12,9 +12,10 @@ need_number() {
 }
 
 # domain_xml NAME [--mode M] [--memory-mib N] [--uuid U] [--dirty MB] [--tick MS] [--uefi FILE]
+#   [--disk IMAGE]
 domain_xml() {
   (($# > 0)) || refuse "domain: name the domain, e.g. 'ci/node domain web'"
-  local name=$1 mode=normal memory='' uuid='' dirty=0 tick=500 variables=''
+  local name=$1 mode=normal memory='' uuid='' dirty=0 tick=500 variables='' image=''
   shift
   while (($# > 0)); do
     (($# > 1)) || refuse "domain $name: $1 wants a value"
@@ -25,6 +26,7 @@ domain_xml() {
       --dirty) need_number "$1" "$2" && dirty=$2 ;;
       --tick) need_number "$1" "$2" && tick=$2 ;;
       --uefi) [[ $2 == /* ]] || refuse "--uefi '$2': use a whole path" && variables=$2 ;;
+      --disk) [[ $2 == /* ]] || refuse "--disk '$2': use an absolute path" && image=$2 ;;
       *) refuse "domain $name: unknown option '$1'" ;;
     esac
     shift 2
@@ -40,10 +42,10 @@ domain_xml() {
   domain_text "guest.name=$name guest.mode=$mode guest.dirty=$dirty guest.tick=$tick"
 }
 
-# domain_text GUEST: with the name, uuid, memory and variables of domain_xml; GUEST is what the
-# kernel is told.
+# domain_text GUEST: with the name, uuid, memory, variables and image of domain_xml; GUEST is what
+# the kernel is told.
 domain_text() {
-  local type accel='' machine=pc-i440fx-7.2 kernel firmware='' tpm=''
+  local type accel='' machine=pc-i440fx-7.2 kernel firmware='' tpm='' disk=''
   kernel=$(guest_kernel)
   if [[ -n $variables ]]; then
     machine=pc-q35-7.2 kernel=${kernel%/*}/vmlinuz
@@ -51,6 +53,15 @@ domain_text() {
     <loader readonly='yes' type='pflash'>/usr/share/OVMF/OVMF_CODE_4M.fd</loader>
     <nvram template='/usr/share/OVMF/OVMF_VARS_4M.fd'>$variables</nvram>"
     tpm="<tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm>"
+  fi
+  if [[ -n $image ]]; then
+    set -- "$1 guest.records=yes"
+    disk="
+    <disk type='file' device='disk'>
+      <driver name='qemu' type='qcow2' cache='none'/>
+      <source file='$image'/>
+      <target dev='vda' bus='virtio'/>
+    </disk>"
   fi
   type=$(accelerator)
   if [[ $type == tcg ]]; then
@@ -73,7 +84,7 @@ domain_text() {
   <on_reboot>restart</on_reboot>
   <on_crash>preserve</on_crash>
   <devices>
-    <emulator>/usr/bin/qemu-system-x86_64</emulator>
+    <emulator>/usr/bin/qemu-system-x86_64</emulator>$disk
     <controller type='usb' model='none'/>
     <serial type='pty'>
       <log file='/var/log/libvirt/$name.console' append='on'/>

@@ -25,7 +25,7 @@ cgroup_mount "$root" "$(cat "$lab/cgroups" 2>/dev/null || echo here)"
 mount -t tmpfs -o mode=0755 tmpfs "$root/run"
 mount -t tmpfs -o mode=0755 tmpfs "$root/dev"
 mkdir "$root"/dev/{net,pts,shm}
-for device in null zero full random urandom tty kvm net/tun; do
+for device in null zero full random urandom tty kvm fuse net/tun; do
   [[ -c /dev/$device ]] || continue
   : >"$root/dev/$device"
   mount --bind "/dev/$device" "$root/dev/$device"
@@ -64,6 +64,12 @@ wait_for_file "$dir/wired" 60
 cd "$root"
 pivot_root . mnt
 umount -l /mnt
+# libvirt migrates no guest whose image is on a local file system, so FUSE plays GlusterFS. Each
+# host has its own mount, and so its own locks: QEMU's must not hide a guest that runs twice.
+mkdir /run/brick
+mount --move "$lab/storage" /run/brick # libvirt judges a path by its first mount
+# A host boots without it too: 'ci/node disk' reports that.
+bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0 /run/brick "$lab/storage" || true
 words=()
 # systemd takes hierarchies of version 1 only when told so, a newer one only when told twice.
 [[ ! -d /sys/fs/cgroup/systemd ]] || words=(systemd.unified_cgroup_hierarchy=0)

@@ -19,7 +19,7 @@ chmod +x "$root/usr/sbin/policy-rc.d"
 install_packages() {
   chroot "$root" env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends \
     -o Dir::Cache::archives=/tmp/archives install \
-    systemd systemd-sysv dbus systemd-container libvirt-daemon-system
+    systemd systemd-sysv dbus systemd-container libvirt-daemon-system qemu-utils bindfs
 }
 install_packages || { chroot "$root" apt-get -qq update && install_packages; }
 rm "$root/usr/sbin/policy-rc.d"

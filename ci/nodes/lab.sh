@@ -9,6 +9,7 @@
 #   $LAB/system         root folder of the system that its hosts run (image.sh)
 #   $LAB/cgroups        what control groups they have: as this machine, or version 2 alone: here, v2
 #   $LAB/tmp            where hosts and this machine see the same files
+#   $LAB/storage        for the disks of guests: shared storage to the hosts (host_init.sh)
 #   $LAB/complete       written last by the set-up; without it the lab is torn down and made again
 #   $REGISTRY/NUMBER    symbolic link to the folder: claims the number, finds the lab
 
@@ -69,6 +70,8 @@ lab_ensure() {
   mkdir -p "$LAB/nodes"
   # Thousands of small files, which some disks take long to remove.
   mount -t tmpfs -o mode=0755 xvm-nodes "$LAB/nodes"
+  mkdir "$LAB/storage"
+  mount -t tmpfs -o mode=0755 xvm-storage "$LAB/storage"
   mkdir -m 1777 "$LAB/tmp"
   printf '%s\n' "$SYSTEM" >"$LAB/system"
   printf '%s\n' "${XVM_LAB_CGROUPS:-here}" >"$LAB/cgroups"

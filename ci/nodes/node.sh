@@ -153,6 +153,22 @@ node_fetch() {
     fail "apt cannot fetch for node $name: see the lines above"
 }
 
+# disk_create NAME: an empty image on the shared storage, unless it exists; prints its path.
+disk_create() {
+  local node image=$LAB/storage/$1.qcow2
+  [[ $1 =~ ^[A-Za-z0-9][A-Za-z0-9._-]*$ ]] || refuse "disk '$1': use a name like web"
+  for node in $(node_names); do
+    node_is_up "$node" || continue
+    in_node "$node" findmnt --types fuse.glusterfs "$LAB/storage" >/dev/null ||
+      impossible "node $node has no shared storage, which needs /dev/fuse:" \
+        "$(grep -am1 -e fuse -e bindfs "$LAB/nodes/$node/console")"
+    [[ -e $image ]] || in_node "$node" qemu-img create -q -f qcow2 "$image" 256M
+    printf '%s\n' "$image"
+    return
+  done
+  fail "disk $1: all nodes are powered off"
+}
+
 # node_signal NAME SIGNAL: to every process on the node; again, until no new one has turned up.
 node_signal() {
   local init pid before=-1 seen=()

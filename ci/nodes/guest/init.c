@@ -11,6 +11,9 @@
  *   guest.mode=slow:SEC   the power button powers off after SEC seconds
  *   guest.dirty=MB        rewrites that much memory all the time: a live migration cannot converge
  *   guest.tick=MS         period of the ticks, 10 ms or more (default 500)
+ *   guest.records=yes     appends numbered records to /dev/vda: one before a tick, at most five a
+ *                         second. It says "found COUNT records" at its boot, and "wrote record
+ *                         NUMBER" once the disk has acknowledged the flush
  * Lines typed on the console: crash | off | reboot | mode MODE | dirty MB
  * agent stop | agent cont | disk busy | disk idle | note WORD
  *
@@ -50,6 +53,7 @@
 #include <unistd.h>
 
 enum { kPageBytes = 4096, kMaxButtons = 8, kTextBytes = 64, kMinTickMs = 10 };
+enum { kRecordBytes = 512, kMinRecordMs = 200 };
 
 struct guest {
   char name[kTextBytes];
@@ -62,6 +66,10 @@ struct guest {
   double power_off_at_s; /* 0: not asked to */
   pid_t agent;           /* qemu-ga, or 0 */
   int disk;              /* that is written to, or -1 */
+  bool keeps_records;
+  int records; /* the disk that has them, or -1 */
+  long record_count;
+  double next_record_s;
 };
 
 static const char kAgent[] = "/usr/sbin/qemu-ga";
@@ -161,6 +169,40 @@ static void use_disk(struct guest* guest, bool busy) {
 static void write_sector(const struct guest* guest) {
   static char sector[512];
   if (guest->disk >= 0 && pwrite(guest->disk, sector, sizeof sector, 0) < 0) say(guest, "no write");
+}
+
+/* With the name, so that the disk of another guest has none of ours. */
+static void make_record(const struct guest* guest, long number, char* record) {
+  memset(record, 0, kRecordBytes);
+  snprintf(record, kRecordBytes, "record %ld of %s\n", number, guest->name);
+}
+
+/* Counts up to the first one that is missing or damaged. */
+static void find_records(struct guest* guest) {
+  char expected[kRecordBytes];
+  char found[kRecordBytes];
+  guest->records = open("/dev/vda", O_RDWR | O_CLOEXEC);
+  if (guest->records < 0) say(guest, "/dev/vda: %s", strerror(errno));
+  while (read(guest->records, found, sizeof found) == kRecordBytes) {
+    make_record(guest, guest->record_count + 1, expected);
+    if (memcmp(found, expected, sizeof found) != 0) break;
+    guest->record_count++;
+  }
+  say(guest, "found %ld records", guest->record_count);
+}
+
+static void append_record(struct guest* guest) {
+  char record[kRecordBytes];
+  if (guest->records < 0 || uptime_s() < guest->next_record_s) return;
+  guest->next_record_s = uptime_s() + kMinRecordMs / 1000.0;
+  make_record(guest, guest->record_count + 1, record);
+  off_t at = guest->record_count * kRecordBytes;
+  if (pwrite(guest->records, record, sizeof record, at) != kRecordBytes ||
+      fdatasync(guest->records) != 0) {
+    say(guest, "cannot write record %ld: %s", guest->record_count + 1, strerror(errno));
+    return;
+  }
+  say(guest, "wrote record %ld", ++guest->record_count);
 }
 
 /* Big-endian, at byte 26 of the answer to TPM2_ReadClock; 0: there is no TPM. */
@@ -288,6 +330,7 @@ static void configure(struct guest* guest) {
   read_file("/proc/sys/kernel/random/uuid", guest->boot_id, sizeof guest->boot_id);
   option(command_line, "name", guest->name, sizeof guest->name);
   option(command_line, "mode", guest->mode, sizeof guest->mode);
+  guest->keeps_records = strstr(command_line, "guest.records=yes") != NULL;
   option(command_line, "dirty", number, sizeof number);
   set_dirty(guest, atoi(number));
   snprintf(number, sizeof number, "%d", guest->tick_ms);
@@ -299,16 +342,16 @@ static void configure(struct guest* guest) {
 static void load_modules(const struct guest* guest) {
   static const char* const kModules[] = {"evdev", "button", "pvpanic", "pvpanic-mmio",
                                          "pvpanic-pci"};
-  static const char* const kOfAgent[] = {
+  static const char* const kVirtio[] = {
       "virtio_ring",    "virtio",    "virtio_pci_legacy_dev", "virtio_pci_modern_dev", "virtio_pci",
       "virtio_console", "virtio_blk"};
   bool has_modules = access("/modules", F_OK) == 0;
   for (size_t i = 0; has_modules && i < sizeof kModules / sizeof *kModules; i++) {
     load_module(guest, kModules[i]);
   }
-  bool has_agent = has_modules && access(kAgent, X_OK) == 0;
-  for (size_t i = 0; has_agent && i < sizeof kOfAgent / sizeof *kOfAgent; i++) {
-    load_module(guest, kOfAgent[i]);
+  bool has_virtio = has_modules && (guest->keeps_records || access(kAgent, X_OK) == 0);
+  for (size_t i = 0; has_virtio && i < sizeof kVirtio / sizeof *kVirtio; i++) {
+    load_module(guest, kVirtio[i]);
   }
   if (has_modules && access(kVariables, F_OK) == 0) {
     load_module(guest, "efivarfs");
@@ -363,6 +406,7 @@ static void run(struct guest* guest, struct pollfd* inputs, nfds_t count) {
     if (uptime_s() >= next_tick_s) {
       start_agent(guest);
       write_sector(guest);
+      append_record(guest);
       say(guest, "tick %lu", ticks++);
       next_tick_s = uptime_s() + guest->tick_ms / 1000.0;
     }
@@ -383,7 +427,7 @@ int main(int argc, char** argv) {
   if (argc > 0 && strcmp(argv[0], "/sbin/poweroff") == 0) return tell(SIGUSR2);
   if (argc > 0 && strcmp(argv[0], "/sbin/reboot") == 0) return tell(SIGTERM);
   struct guest guest = {
-      .name = "guest", .mode = "normal", .console = -1, .tick_ms = 500, .disk = -1};
+      .name = "guest", .mode = "normal", .console = -1, .tick_ms = 500, .disk = -1, .records = -1};
   struct pollfd inputs[1 + kMaxButtons];
   signal(SIGUSR2, hear);
   signal(SIGTERM, hear);
@@ -396,5 +440,6 @@ int main(int argc, char** argv) {
   say(&guest, "READY mode=%s dirty=%zu buttons=%d", guest.mode, guest.dirty_bytes >> 20,
       (int)count - 1);
   tell_note(&guest);
+  if (guest.keeps_records) find_records(&guest);
   run(&guest, inputs, count);
 }
