@@ -57,6 +57,7 @@ include(machine/tests.cmake)
 include(invariants/invariants.cmake)
 include(methods/tests.cmake)
 
+add_subdirectory(identity)
 add_subdirectory(records)
 add_subdirectory(tables)
 add_subdirectory(text)

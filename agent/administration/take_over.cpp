@@ -151,7 +151,7 @@ class TakeOver {
       return {.refusal = "even in maintenance mode Pacemaker would " + to_words(then.deeds)};
     }
     if (is_interrupted()) return {.refusal = "interrupted"};
-    const std::string kept = cluster_.save(present);
+    const std::string kept = cluster_.save(way_back(present, plan));
     if (kept.empty()) return {.refusal = "the resources as they are could not be saved"};
     tell_(
         fmt::format("The resources as they were: {}\nThe cluster is in maintenance mode while "

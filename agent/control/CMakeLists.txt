@@ -5,15 +5,18 @@ xvm_room(agent_control
     guest_health.cpp
     inspection_jobs.cpp
     last_decision.cpp
+    libvirt_file.cpp
     method_limits.cpp
     method_call.cpp
     options.cpp
     resource_setup.cpp
     shared_definition.cpp
     start_conditions.cpp
+    stored_guests.cpp
+    succession.cpp
     waiting_probe.cpp
   LINKS xvm_agent_driver xvm_agent_gds xvm_agent_inspection xvm_agent_log xvm_agent_process
-        xvm_agent_toolstack xvm_command_line)
+        xvm_agent_toolstack xvm_command_line xvm_model_identity)
 target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 xvm_program(control_xvm SOURCES control_xvm.cpp LINKS xvm_agent_control)
@@ -22,6 +25,7 @@ xvm_test(agent_control_test
   SOURCES
     guest_health_test.cpp
     last_decision_test.cpp
+    libvirt_file_test.cpp
     method_budget_test.cpp
     method_call_test.cpp
     method_lock_test.cpp
@@ -60,3 +64,7 @@ add_test(NAME agent.plugin_probe.test_driver
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plugin_probe_test.sh
           ${PROJECT_SOURCE_DIR}/ci/life/with_test_driver.sh $<TARGET_FILE:agent_plugin_probe_test>)
 set_tests_properties(agent.plugin_probe.test_driver PROPERTIES SKIP_RETURN_CODE 3 TIMEOUT 300)
+
+add_test(NAME agent.succession.test_driver
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/succession_test.sh $<TARGET_FILE:control_xvm>)
+set_tests_properties(agent.succession.test_driver PROPERTIES SKIP_RETURN_CODE 3 TIMEOUT 600)

@@ -28,6 +28,13 @@ std::string Cluster::log_tag(const Options& o) const {
   return fmt::format("SC[xvm,{},{},{}]", o.group, o.resource, to_text(o.method));
 }
 
+// xvm_config.RESOURCE beside our own.
+std::string Cluster::domain_of(const std::string& resource, const Options& o) const {
+  if (!o.config.ends_with("." + o.resource)) return {};
+  return load(o.config.substr(0, o.config.size() - o.resource.size()) + resource)
+      .config.domain.text;
+}
+
 MethodBudget Cluster::budget(const Options& o) const { return judge_budget(o, false, {}, {}); }
 
 std::shared_ptr<ClusterFacts> Cluster::facts(const Prepared& prepared, const Say&,

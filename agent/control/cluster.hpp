@@ -53,6 +53,10 @@ class Cluster {
 
   // Whether it answers that it has no resource of that name.
   virtual bool is_no_resource(const std::string&) const { return false; }
+  // Whether it stops a resource that is no longer configured.
+  virtual bool is_deleted(const std::string&) const { return false; }
+  // DOMAIN of another resource than that of `o`; empty: not known.
+  virtual std::string domain_of(const std::string& resource, const Options& o) const;
   virtual std::vector<OtherGuest> other_guests() const { return {}; }
 
   // All questions together end before `call_bound_ms` does, so that what was told counts although

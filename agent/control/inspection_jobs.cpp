@@ -27,11 +27,12 @@ constexpr std::string_view lacks_prefix = "lacks.";
 constexpr std::int64_t patience_ms = 3'000;
 
 // Nothing: nobody can tell at the moment, and what was found before still counts.
-std::optional<std::vector<std::string>> look(const AdminFolder& admin, const std::string& uri) {
+std::optional<std::vector<std::string>> look(const AdminFolder& admin, const std::string& uri,
+                                             const std::string& uuid) {
   const StoredDefinition exported = admin.read_export(DefinitionKind::persistent_xml);
-  if (!exported.intact) return std::nullopt;
+  if (!check_export(exported, uuid)) return std::nullopt;
   const StoredDefinition live = admin.read_export(DefinitionKind::live_xml);
-  return lacks_here(uri, {exported.text, live.intact ? live.text : std::string()});
+  return lacks_here(uri, {exported.text, check_export(live, uuid) ? live.text : std::string()});
 }
 
 std::optional<KeptLacks> read(const Folder& folder, const std::string& name) {
@@ -58,8 +59,8 @@ std::vector<std::string> keep_lacks(const Prepared& p, const CallTime& time) {
   // Xen's own toolstack is asked by nobody but the migration itself.
   if (r.nodes.size() < 2 || is_toolstack(r.uri)) return {};
   const auto look_and_keep = [admin = AdminFolder(r.config.admin, r.name), uri = r.uri,
-                              resource = r.name, node = r.node_name(r.self)] {
-    const auto lacks = look(admin, uri);
+                              uuid = r.key.uuid, resource = r.name, node = r.node_name(r.self)] {
+    const auto lacks = look(admin, uri, uuid);
     if (!lacks) return std::vector<std::string>();
     keep(admin.path(),
          {.resource = resource, .node = node, .lacks = *lacks, .looked = wall_time_text()});
@@ -88,10 +89,13 @@ std::map<std::string, std::vector<std::string>> read_lacks(const std::string& fo
 
 namespace {
 
-Export read_export(const AdminFolder& admin) {
+// The export of a former guest is none. `found`: what is stored of this one elsewhere.
+Export read_export(const AdminFolder& admin, const std::string& uuid, const std::string& found) {
   const StoredDefinition stored = admin.read_export(DefinitionKind::persistent_xml);
-  if (stored.intact) return {CallOutcome::ok, stored.text, ""};
-  const bool none = stored.status.fault == FileFault::missing;
+  if (stored.intact && (uuid.empty() || check_export(stored, uuid)))
+    return {CallOutcome::ok, stored.text, ""};
+  if (!found.empty()) return {CallOutcome::ok, found, ""};
+  const bool none = stored.intact || stored.status.fault == FileFault::missing;
   return {none ? CallOutcome::refused : CallOutcome::unknown, "", stored.status.text};
 }
 
@@ -117,6 +121,7 @@ InspectionInput inspection_input(const Prepared& p, const Hypervisors::Make& mak
   in.resource = p.resource->name;
   in.uri = uri;
   in.domain = config.domain;
+  in.is_identified = !p.resource->key.uuid.empty();
   in.failover = std::string(to_text(config.failover));
   in.plugin_probe = config.plugin_probe;
   in.admin = config.admin;
@@ -145,7 +150,9 @@ InspectionInput inspection_input(const Prepared& p, const Hypervisors::Make& mak
            }});
     }
   }
-  in.read_export = [admin] { return read_export(*admin); };
+  in.read_export = [admin, uuid = p.resource->key.uuid, found = p.definition] {
+    return read_export(*admin, uuid, found);
+  };
   in.read_file = [admin, path = config.domain.text] { return read_domain_file(path, *admin); };
   in.read_formats = [admin, names = *p.names] { return read_formats(*admin, names); };
   return in;

@@ -8,6 +8,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/start_conditions.hpp"
+#include "agent/control/succession.hpp"
 #include "agent/driver/driver.hpp"
 #include "agent/driver/method_recorder.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -226,12 +227,13 @@ bool proves_nothing_here(const Options& o, const LocalFolder& notes, const std::
 }
 
 // Why this method must not touch the domain that was found, or none was found; empty: it may.
-std::string why_refused(const Options& o, const Prepared& p, const FoundDomain& found,
+std::string why_refused(const Options& o, const Prepared& p, FoundDomain& found,
                         const CallTime& time, Log& log) {
   if (found.key.uuid.empty()) return "DOMAIN: " + found.why;
   const std::string rival = fault_of_other_agent(o, p, time);
   if (!rival.empty()) return "DOMAIN: " + rival;
-  const std::string owner = o.has_no_name ? std::string() : fault_of_owner(o, p, time, log);
+  const std::string owner =
+      o.has_no_name ? std::string() : fault_of_owner(o, p, time, log, found.silence);
   if (!owner.empty()) return "DOMAIN: " + owner;
   return o.method == Method::start ? fault_of_start(p, maker_for(p), time) : std::string();
 }
@@ -284,15 +286,16 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   MethodLock lock;
   if (p.state->folder().is_there() && !take_lock(lock, o, p, time, *log, result)) return result;
   take_definition(o.method, p, maker_for(p), time, *log);
-  const FoundDomain found = find_domain(p, maker_for(p), time, o.method);
+  FoundDomain found = find_domain(p, maker_for(p), time, o.method, &o);
   p.resource->key = found.key;
+  p.definition = found.stored.definition;
   const std::string refusal = why_refused(o, p, found, time, *log);
   if (!refusal.empty() && o.method != Method::validate) {
     const bool is_known = !found.key.uuid.empty();
     result.errors.push_back(refusal);
-    result.obstacle = is_known                        ? Obstacle::settings
-                      : found.silence != Reason::none ? Obstacle::silence
-                                                      : Obstacle::domain;
+    result.obstacle = found.silence != Reason::none ? Obstacle::silence
+                      : is_known                    ? Obstacle::settings
+                                                    : Obstacle::domain;
     result.nothing_is_here =
         finds_out(o.method) &&
         (is_known || found.absent || proves_nothing_here(o, p.state->folder(), p.resource->uri));
@@ -300,19 +303,20 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
     // guest on each node of a cluster.
     const bool is_looked_for = o.method == Method::probe && o.first_look;
     if (o.method == Method::start || is_looked_for) p.state->folder().create();
+    if (is_looked_for) note_first_look(p.state->folder());
     leave_refusal(o, p, refusal, time, found.silence);
     tell_refusal(o, p, refusal, time);
     return result;
   }
   if (!lock.lock.held() && !take_lock(lock, o, p, time, *log, result)) return result;
-  if (o.method == Method::start || o.method == Method::take_over)
-    p.state->remember_domain(p.resource->config.domain.text, found.key.uuid);
+  const std::string former = make_way(o, p, found, maker_for(p), time, *log);
   if (o.method == Method::start || o.method == Method::validate) {
     const std::string note = note_on_file(p, time);
     if (!note.empty()) log->warning(note);
   }
   if (o.method == Method::start) {
-    const OtherNodes others = ask_other_nodes(o, p, maker_for(p), time);
+    const OtherNodes others = former.empty() ? ask_other_nodes(o, p, maker_for(p), time)
+                                             : OtherNodes{Reason::peer_not_proven, former};
     if (others.fault != Reason::none) {
       result.finish = {Result::failed, others.fault, NodeId::none};
       result.because = others.because;
@@ -360,6 +364,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       is_probed && o.method == Method::start && result.finish.result == Result::failed;
   if (start_failed) lock.leave_failed_start();
   note_decision(o, p, result, recorder.story().lines(), time, began, recorder.move());
+  note_end(o, p, time, *log);
   if (o.method == Method::probe) note_unknown(p, result.finish);
   if (o.method == Method::probe && o.first_look) lend_file(p, time);
   const bool brings = o.method == Method::start || o.method == Method::stop;

@@ -26,11 +26,13 @@ namespace xvm::agent {
 
 namespace {
 
-records::NamedClaim last_read(const LocalFolder& local) {
+// None if it was of another guest than the claim `beside` is: their epochs do not compare.
+records::NamedClaim last_read(const LocalFolder& local, const std::string& beside = {}) {
   const FileContent content = local.read_state();
   if (!content.status) return {};
   const auto state = records::parse_record<records::LocalState>(content.text);
-  return state ? state->last_seen : records::NamedClaim{};
+  const bool counts = state && (beside.empty() || beside.find(state->uuid) != std::string::npos);
+  return counts ? state->last_seen : records::NamedClaim{};
 }
 
 bool asks_admin(Method method) { return method != Method::stop && method != Method::probe; }
@@ -55,7 +57,7 @@ ClaimedNodes claimed_nodes(const AdminFolder& admin, const LocalFolder& local, M
     if (newest && newest->status) {
       const auto claim = records::parse_named_claim(newest->text);
       ClaimedNodes claimed = claim ? nodes_in(*claim) : ClaimedNodes{};
-      claimed.is_behind = newest->epoch < last_read(local).epoch;
+      claimed.is_behind = newest->epoch < last_read(local, newest->text).epoch;
       return claimed;
     }
   }

@@ -5,6 +5,7 @@
 #include "agent/config/config.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/options.hpp"
+#include "agent/control/stored_guests.hpp"
 #include "agent/driver/driver.hpp"
 #include "agent/driver/method_recorder.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -107,6 +108,7 @@ struct Prepared {
   std::shared_ptr<NodeState> state;
   std::vector<std::string> errors;
   std::vector<std::string> notes{};  // for the log: what is wrong and did not matter
+  std::string definition{};          // of the guest, as find_domain() found it stored
 };
 
 // `goes_on`: in spite of wrong settings, as a stop and a probe must.
@@ -115,10 +117,9 @@ Prepared prepare_resource(const Options& options, const CallTime& time = CallTim
 
 // --- find domain ---------------------------------------------------------------------------------
 
-// Which domain a method is about. DOMAIN is a name, a UUID or a file; a method needs the UUID. It
-// is known by this node's notes, the file, the export in ADMIN, the hypervisor or a peer: what one
-// of them knows is enough. A start and a validate also see that it is one guest only. Main thread;
-// waits at most a few seconds for each, and less when the time is short.
+// Which domain a method is about. DOMAIN is a name, a UUID or a file; a method needs the UUID.
+// model/identity/naming.hpp decides, from this node's notes, the claim, stored definitions and the
+// hypervisors. Main thread; waits at most a few seconds for each, and less when the time is short.
 //
 //   const FoundDomain found = find_domain(prepared, make, time, Method::start);
 //   if (found.key.uuid.empty()) refuse(found.why);
@@ -152,10 +153,18 @@ struct FoundDomain {
   bool absent = false;  // no key, but the hypervisor answered: no domain here has that name
   // No key, and somebody who may know it gave no answer: what a start would fail of for that.
   Reason silence = Reason::none;
+  ClaimedGuest claimed{};  // may be another guest; not read where this node's notes were enough
+  StoredGuest stored{};    // of this guest, if any
+  bool fits = true;        // false: DOMAIN names another than the guest that is in service
 };
 
-// Makes this node's state folder once the domain is known, and nothing before.
+// Whether the newest claim in these notes gives the guest to this node.
+bool holds_here(const Prepared& prepared, const records::LocalState& known);
+
+// Makes this node's state folder once the domain is known, and nothing before. Without `options`
+// every node counts as a member.
 FoundDomain find_domain(const Prepared& prepared, const Hypervisors::Make& make,
-                        const CallTime& time = CallTime(), Method method = Method::start);
+                        const CallTime& time = CallTime(), Method method = Method::start,
+                        const Options* options = nullptr);
 
 }  // namespace xvm::agent

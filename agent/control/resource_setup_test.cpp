@@ -331,7 +331,7 @@ class FindDomain : public ResourceSetup {
     EXPECT_EQ(state.remember_domain(domain, our_uuid), "");
   }
   void export_it(const std::string& name) const {
-    const std::string xml = definition_of(our_uuid);
+    const std::string xml = with_uuid("<domain><name>" + name + "</name></domain>", our_uuid);
     std::filesystem::create_directory(path_ + "/admin");
     const AdminFolder admin(path_ + "/admin", "web-rs");
     EXPECT_TRUE(admin.create());
@@ -356,9 +356,9 @@ TEST_F(FindDomain, AsksTheHypervisorForAName) {
   EXPECT_EQ(found("web").key.uuid, our_uuid);
 }
 
-TEST_F(FindDomain, RemembersANameWithoutAskingAgain) {
+TEST_F(FindDomain, RemembersANameThatNobodyElseKnows) {
   remember("web");
-  nobody_asks_the_hypervisor();
+  here_says(CallOutcome::refused);
   EXPECT_EQ(found("web").key.uuid, our_uuid);
 }
 

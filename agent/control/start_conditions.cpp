@@ -1,11 +1,15 @@
 #include "agent/control/start_conditions.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/libvirt_file.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/succession.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/store/admin_folder.hpp"
+#include "agent/store/former_guests.hpp"
 #include "agent/store/local_folder.hpp"
+#include "model/identity/succession.hpp"
 #include "model/ports/inspection.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/records/record_text.hpp"
@@ -16,6 +20,7 @@
 #include <algorithm>
 #include <charconv>
 #include <future>
+#include <thread>
 
 namespace xvm::agent {
 
@@ -152,6 +157,25 @@ std::string other_in(const Owners& owners, const Owned& owned, const GuestOwner&
   return counts ? name : std::string();
 }
 
+bool holds_it_here(const std::string& state_folder, const GuestOwner& who,
+                   const std::string& node) {
+  const FileContent content = LocalFolder(state_folder, who.resource).read_state();
+  if (content.text.find(who.uuid) == std::string::npos) return false;
+  const auto state = records::parse_record<records::LocalState>(content.text);
+  return state && state->uuid == who.uuid && holds(state->last_seen) &&
+         state->last_seen.owner == node;
+}
+
+std::string other_holder(const std::string& state_folder, const GuestOwner& own,
+                         const std::string& node) {
+  const OpenedFolder opened = open_followed_folder(state_folder);
+  if (!opened.status) return {};
+  for (const std::string& name : opened.folder.list().names) {
+    if (name != own.resource && holds_it_here(state_folder, {name, own.uuid}, node)) return name;
+  }
+  return {};
+}
+
 }  // namespace
 
 std::string other_owner(const std::string& admin, const GuestOwner& own, const IsGone& is_gone) {
@@ -187,22 +211,25 @@ std::string take_guest(const std::string& admin, GuestOwner own, const IsGone& i
   return "another";
 }
 
+std::optional<std::string> owner_of(const std::string& admin, const std::string& uuid) {
+  const GuestOwner owner = owners_in(admin)->newest(uuid).owner;
+  return owner.uuid == uuid ? std::optional(owner.resource) : std::nullopt;
+}
+
+std::string free_guest(const std::string& admin, const GuestOwner& own) {
+  const auto owners = owners_in(admin);
+  const Owned owned = owners->newest(own.uuid);
+  if (owned.owner.resource != own.resource) return {};
+  const auto text = records::print_record(GuestOwner{"", own.uuid, random_nonce()});
+  if (!text) return text.error().text;
+  const Linking linked = owners->link(own.uuid, owned.last + 1, *text);
+  return linked.end == LinkEnd::taken ? std::string() : linked.status.text;
+}
+
 std::string held_here_by(const std::string& state_folder, const GuestOwner& own,
                          const std::string& node) {
-  const OpenedFolder opened = open_followed_folder(state_folder);
-  if (!opened.status) return {};
-  const auto holds_it = [&](const std::string& resource) {
-    const FileContent content = LocalFolder(state_folder, resource).read_state();
-    if (!content.status) return false;
-    const auto state = records::parse_record<records::LocalState>(content.text);
-    return state && state->uuid == own.uuid && holds(state->last_seen) &&
-           state->last_seen.owner == node;
-  };
-  if (holds_it(own.resource)) return {};
-  for (const std::string& name : opened.folder.list().names) {
-    if (name != own.resource && check_plain_name(name) && holds_it(name)) return name;
-  }
-  return {};
+  return holds_it_here(state_folder, own, node) ? std::string()
+                                                : other_holder(state_folder, own, node);
 }
 
 // --- start conditions ----------------------------------------------------------------------------
@@ -212,7 +239,79 @@ namespace {
 struct Asked {
   std::string other;
   std::string note;
+  bool must_wait = false;
+  bool was_anothers = false;
 };
+
+// Only where it is certain: a file that cannot be read may define any guest.
+bool names_another(const std::string& text, const Prepared& p, const CallTime& time) {
+  DomainRef domain;
+  if (text.empty() || !check_domain(text, domain).empty()) return false;
+  domain = without_libvirts_file(domain);
+  DomainKey named;
+  (domain.naming == DomainNaming::uuid ? named.uuid : named.name) = domain.text;
+  if (domain.naming == DomainNaming::file) named = read_definition_file(text, time).key;
+  const DomainKey& own = p.resource->key;
+  if (!named.uuid.empty()) return named.uuid != own.uuid;
+  return !named.name.empty() && own.name != own.uuid && named.name != own.name;
+}
+
+identity::Owner look_at_owner(const std::string& name, const Options& o, const Prepared& p,
+                              const CallTime& time) {
+  const Resource& r = *p.resource;
+  const auto cluster = cluster_of(o);
+  if (cluster->is_no_resource(name)) return {.is_gone = true};
+  const ClaimedGuest theirs = claimed_guest(r.config.admin, name);
+  identity::Owner owner{.claims_another = !theirs.uuid.empty() && theirs.uuid != r.key.uuid,
+                        .is_leaving = cluster->is_deleted(name) ||
+                                      names_another(cluster->domain_of(name, o), p, time),
+                        .holds_it = !theirs.is_read};
+  if (!owner.is_leaving) return owner;
+  const NodeSet members = members_now(o, p, time);
+  for (const std::string& node : nodes_in(theirs.claim).to_prove) {
+    const NodeId id = node_called(node, r.nodes);
+    if (id == NodeId::none || members.contains(id)) owner.holds_it = true;
+  }
+  return owner;
+}
+
+// Nothing: ADMIN does not answer, which the start itself will say.
+std::optional<Asked> ask_for_guest(const Options& o, const Prepared& p, const CallTime& time) {
+  const GuestOwner own{.resource = p.resource->name, .uuid = p.resource->key.uuid};
+  const auto ask = [&](const std::string& gone) {
+    return bounded(time.bound_ms(5'000), [own, gone, takes = o.method == Method::start,
+                                          admin = p.resource->config.admin] {
+      const IsGone is_gone = [&](const std::string& name) { return name == gone; };
+      Asked answer;
+      answer.was_anothers = owner_of(admin, own.uuid).value_or(own.resource) != own.resource;
+      answer.other =
+          takes ? take_guest(admin, own, is_gone, answer.note) : other_owner(admin, own, is_gone);
+      return answer;
+    });
+  };
+  std::optional<Asked> asked = ask("");
+  if (!asked || asked->other.empty()) return asked;
+  const auto owner = bounded(time.bound_ms(15'000), [o, p, time, name = asked->other] {
+    return look_at_owner(name, o, p, time);
+  });
+  const identity::Transfer transfer = identity::judge_transfer(owner.value_or(identity::Owner{}));
+  asked->must_wait = transfer == identity::Transfer::wait;
+  return transfer == identity::Transfer::take ? ask(asked->other).value_or(*asked) : *asked;
+}
+
+// Notes of a resource that is gone, or has lost the guest to ours, must not hide it from us.
+std::string fault_of_holder(const Options& o, const Resource& r, const CallTime& time) {
+  const GuestOwner own{.resource = r.name, .uuid = r.key.uuid};
+  const std::string holder = (o.method == Method::start ? other_holder : held_here_by)(
+      o.state_folder, own, r.node_name(r.self));
+  if (holder.empty()) return {};
+  const auto is_outdated = bounded(time.bound_ms(5'000), [o, own, holder, admin = r.config.admin] {
+    return cluster_of(o)->is_no_resource(holder) || owner_of(admin, own.uuid) == own.resource;
+  });
+  if (is_outdated != true) return "the guest on this node is that of resource " + holder;
+  (void)set_notes_aside(LocalFolder(o.state_folder, holder).path(), own.uuid);
+  return {};
+}
 
 OtherNodes judge_other(const std::string& node, const Looked& looked) {
   const Seen seen = classify(looked.seen);
@@ -259,26 +358,32 @@ OtherNodes ask_other_nodes(const Options& o, const Prepared& p, const Hypervisor
   return found;
 }
 
-std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& time, Log& log) {
+std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& time, Log& log,
+                           Reason& passing) {
   const Resource& r = *p.resource;
-  const GuestOwner own{.resource = r.name, .uuid = r.key.uuid};
-  if (o.method != Method::start && o.method != Method::validate) {
-    const std::string holder = held_here_by(o.state_folder, own, r.node_name(r.self));
-    if (holder.empty()) return {};
-    return fmt::format("the guest on this node is that of resource {}", holder);
+  const bool starts = o.method == Method::start;
+  if (!starts && o.method != Method::validate) return fault_of_holder(o, r, time);
+  std::optional<Asked> asked = ask_for_guest(o, p, time);
+  // Not for long: Pacemaker may have queued that stop behind this start.
+  const auto until = Clock::now() + std::chrono::milliseconds(time.bound_ms(10'000));
+  while (starts && asked && asked->must_wait && Clock::now() < until) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(time.bound_ms(1'000)));
+    ClusterPicture::forget();
+    asked = ask_for_guest(o, p, time).value_or(*asked);
   }
-  const bool takes = o.method == Method::start;
-  const auto asked = bounded(time.bound_ms(5'000), [o, own, takes, admin = r.config.admin] {
-    const auto cluster = cluster_of(o);
-    const IsGone is_gone = [&](const std::string& name) { return cluster->is_no_resource(name); };
-    Asked answer;
-    answer.other =
-        takes ? take_guest(admin, own, is_gone, answer.note) : other_owner(admin, own, is_gone);
-    return answer;
-  });
   if (!asked) return {};
   if (!asked->note.empty()) log.warning(asked->note);
+  if (asked->other.empty() && starts) {
+    // Our claim does not tell where the guest ran under another resource.
+    if (asked->was_anothers) p.resource->config.strict_peers = true;
+    (void)fault_of_holder(o, r, time);
+  }
   if (asked->other.empty()) return {};
+  if (asked->must_wait) {
+    passing = Reason::peer_not_proven;
+    return fmt::format("{} is the guest of resource {} until that has stopped: start {} again then",
+                       r.key.uuid, asked->other, r.name);
+  }
   return fmt::format("{0} is the guest of resource {1}: name another one for {2}{3}", r.key.uuid,
                      asked->other, r.name,
                      is_in_cluster(r.config.admin)
@@ -313,14 +418,16 @@ std::string note_on_file(const Prepared& p, const CallTime& time) {
   const Resource& r = *p.resource;
   const std::string& path = r.config.domain.text;
   if (r.config.domain.naming != DomainNaming::file) return {};
+  if (!guest_of_libvirts_file(path).empty())
+    return warning_of_removal(path, p.state->folder().path());
   const auto edited = bounded(
       time.bound_ms(2'000),
       [path, admin = AdminFolder(r.config.admin, r.name)] { return was_edited(path, admin); });
   if (!edited.value_or(false)) return {};
   return fmt::format(
-      "{0} was edited, and the guest goes on with its definition in {1}: to change it, virsh "
-      "define {0} and xvm adopt {2} on one node",
-      path, AdminFolder(r.config.admin, r.name).path(), r.name);
+      "{0} was edited, but the guest keeps its stored definition; apply the file with: xvm "
+      "definition {1} --use {0}",
+      path, r.name);
 }
 
 std::string fault_of_start(const Prepared& p, const Hypervisors::Make& make, const CallTime& time) {

@@ -43,7 +43,7 @@ struct GuestOwner {
   friend bool operator==(const GuestOwner&, const GuestOwner&) = default;
 };
 
-// Whether the cluster has no resource of that name any more. Unknown is not gone.
+// Whether that resource is gone, or has given the guest up. Unknown is not gone.
 using IsGone = std::function<bool(const std::string& resource)>;
 
 // The other resource that the guest belongs to; empty: none. A resource whose folder in ADMIN was
@@ -54,6 +54,12 @@ std::string other_owner(const std::string& admin, const GuestOwner& own, const I
 // that could not be written.
 std::string take_guest(const std::string& admin, GuestOwner own, const IsGone& is_gone,
                        std::string& note);
+
+// The resource that is recorded for the guest; empty: it was deleted; nothing: there is no record.
+std::optional<std::string> owner_of(const std::string& admin, const std::string& uuid);
+
+// Records that the guest's resource was deleted. Says what failed.
+std::string free_guest(const std::string& admin, const GuestOwner& own);
 
 // The other resource that brought the domain up on this node and holds it here, by the node's own
 // notes: what a stop or a probe of this one finds running is not its own.
@@ -77,16 +83,18 @@ struct xvm::json::Shape<xvm::agent::GuestOwner> {
 
 namespace xvm::agent {
 
-// Why this resource must leave the domain alone; empty: it is its own, or nobody can tell.
+// Why this resource must leave the domain alone; empty: it is its own, or nobody can tell. A start
+// waits briefly for the stop of a resource that gives the guest up; then `passing` is set, so that
+// it is tried again.
 std::string fault_of_owner(const Options& options, const Prepared& prepared, const CallTime& time,
-                           Log& log);
+                           Log& log, Reason& passing);
 
 // The same, where the cluster runs the guest by VirtualDomain or its like, which starts it beside
 // ours: it asks nobody.
 std::string fault_of_other_agent(const Options& options, const Prepared& prepared,
                                  const CallTime& time);
 
-// What a person who edited the definition file has to know; empty: it is as it was.
+// What a user has to know of DOMAIN's file: an edit does not apply, or libvirt will remove it.
 std::string note_on_file(const Prepared& prepared, const CallTime& time);
 
 // What validate refuses, in its words; empty: nothing, or the guest is here already and a start has

@@ -96,6 +96,7 @@ std::string NodeState::change(const std::function<bool(records::LocalState&)>& e
 std::string NodeState::remember_domain(const std::string& domain, const std::string& uuid) const {
   return change([&](records::LocalState& s) {
     if (s.domain == domain && s.uuid == uuid) return false;
+    if (!s.uuid.empty() && s.uuid != uuid) s = empty_state(resource_);
     s.domain = domain;
     s.uuid = uuid;
     return true;

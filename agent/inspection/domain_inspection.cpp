@@ -50,6 +50,7 @@ void compare_identities(const InspectionInput& input, const DomainSources& sourc
                         Report& report) {
   const std::vector<NamedDomain> all = identities(input, sources);
   for (std::size_t i = 1; i < all.size(); ++i) {
+    if (input.is_identified && (all.front().uuid.empty() || all[i].uuid.empty())) continue;
     if (!disagree(all.front(), all[i])) continue;
     report.add(
         Finding::domain_uuid_mismatch,

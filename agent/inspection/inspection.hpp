@@ -53,6 +53,7 @@ struct InspectionInput {
   std::string resource;  // empty: it has no name yet
   std::string uri;       // of the own node's hypervisor; "xen..." makes this a matter of Domain-0
   DomainRef domain;
+  bool is_identified = false;  // its UUID is known, so its name may have changed
   std::string failover;        // as written: normal, migrate, migrate -live
   std::string plugin_probe;    // command line; empty: none
   std::string admin;           // ADMIN

@@ -122,6 +122,7 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   PacemakerTold told{.other_nodes = nodes.without_place};
   if (nodes.picture && nodes.picture->picture) {
     told.resources = nodes.picture->picture->resources;
+    told.deleted = nodes.picture->picture->deleted;
     told.other_guests = ask_other_agents(nodes.picture->picture->of_other_agents,
                                          static_cast<std::uint32_t>(time.bound_ms(4'000)));
   }

@@ -135,6 +135,10 @@ PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resour
   if (picture.nodes.empty()) return without("crm_mon names no nodes");
   for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
     picture.resources.emplace_back(found.node().attribute("id").value());
+    if (found.node().attribute("orphaned").as_bool() ||
+        found.node().attribute("removed").as_bool()) {
+      picture.deleted.push_back(picture.resources.back());
+    }
     if (is_served_by_another_agent(found.node())) {
       picture.of_other_agents.push_back(picture.resources.back());
     }
@@ -163,6 +167,22 @@ PictureAnswer ask_cluster(const std::string& resource, std::uint32_t bound_ms) {
       is_missing || (run.end == CommandEnd::exited && run.number == not_connected);
   return {std::nullopt, no_cluster,
           no_cluster && !is_missing ? "Pacemaker does not run on this node" : run.note};
+}
+
+bool Pacemaker::is_no_resource(const std::string& name) const {
+  std::vector<std::string> all = told_.resources;
+  if (all.empty() && sources_.ask)
+    all = sources_.ask().picture.value_or(ClusterPicture{}).resources;
+  return !all.empty() && std::ranges::count(all, name) == 0;
+}
+
+std::string Pacemaker::domain_of(const std::string& resource, const Options&) const {
+  const CommandRun run =
+      run_command({.program = "/usr/sbin/crm_resource",
+                   .words = {"--resource", resource, "--get-parameter", "domain"},
+                   .timeout_ms = 4'000,
+                   .environment = own_environment()});
+  return run.succeeded() ? run.output.substr(0, run.output.find('\n')) : std::string();
 }
 
 // --- pacemaker facts -----------------------------------------------------------------------------

@@ -81,6 +81,7 @@ struct ClusterPicture {
   bool action_runs = false;              // ... that starts, stops or moves it
   // Resources that the cluster is to run by another agent for guests.
   std::vector<std::string> of_other_agents{};
+  std::vector<std::string> deleted{};  // of `resources`: listed only until they have stopped
 };
 
 struct PictureAnswer {
@@ -153,6 +154,7 @@ struct PacemakerTold {
   std::vector<std::string> other_nodes{};  // may run the guest as well; the list had no place
   std::vector<std::string> resources{};    // all of the cluster; empty: not told
   std::vector<OtherGuest> other_guests{};  // none for a repeated monitor
+  std::vector<std::string> deleted{};
 };
 
 class Pacemaker final : public Cluster {
@@ -166,10 +168,11 @@ class Pacemaker final : public Cluster {
     return fmt::format("guest({},{})", o.resource, to_text(o.method));
   }
   std::vector<std::string> other_nodes() const override { return told_.other_nodes; }
-  bool is_no_resource(const std::string& name) const override {
-    const auto& all = told_.resources;
-    return !all.empty() && std::find(all.begin(), all.end(), name) == all.end();
+  bool is_no_resource(const std::string& name) const override;
+  bool is_deleted(const std::string& name) const override {
+    return std::ranges::count(told_.deleted, name) > 0;
   }
+  std::string domain_of(const std::string& resource, const Options&) const override;
   std::vector<OtherGuest> other_guests() const override { return told_.other_guests; }
   std::shared_ptr<ClusterFacts> facts(const Prepared& prepared, const Say&,
                                       std::int64_t) const override {

@@ -1,5 +1,7 @@
 #include "agent/pacemaker/take_over_plan.hpp"
+#include "agent/control/libvirt_file.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/store/local_folder.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -92,6 +94,26 @@ bool is_virtual_domain(pugi::xml_node resource) {
   return value(resource, "provider") == "heartbeat" && value(resource, "type") == "VirtualDomain";
 }
 
+std::string state_directory_of(const PlannedGuest& guest) {
+  return fmt::format("{}/{}", default_state_folder, guest.resource);
+}
+
+std::string file_of(const PlannedGuest& guest) {
+  const auto file = guest.before.find("config");
+  return file == guest.before.end() ? std::string() : file->second;
+}
+
+void remark_on_file(PlannedGuest& guest) {
+  const std::string removal = warning_of_removal(file_of(guest), state_directory_of(guest));
+  if (!removal.empty()) {
+    guest.remarks.push_back({"config", removal + ", which the saved resources name instead"});
+  }
+  guest.remarks.push_back(
+      {"config", fmt::format("a restart no longer applies edits of the file: use xvm definition {} "
+                             "--use {}, or virsh edit on the running guest",
+                             guest.resource, removal.empty() ? file_of(guest) : "FILE")});
+}
+
 class Planner {
  public:
   Planner(pugi::xml_document& cib, const TakeOverWishes& wishes, const Places& places)
@@ -167,6 +189,7 @@ class Planner {
     guest.uri = uri == guest.after.end() ? wishes_.uri : uri->second;
     guest.remarks = std::move(translation.remarks);
     guest.obstacles = std::move(translation.obstacles);
+    remark_on_file(guest);
     refuse_by_place(primitive, values, guest);
     refuse_by_rule(sets, guest);
     return guest;
@@ -377,6 +400,21 @@ TakeOverPlan plan_take_over(std::string_view cib, const TakeOverWishes& wishes,
   pugi::xml_document document;
   if (!load(document, cib)) return {.trouble = "the cluster's configuration cannot be read"};
   return Planner(document, wishes, places).run(cib);
+}
+
+std::string way_back(std::string_view cib, const TakeOverPlan& plan) {
+  pugi::xml_document document;
+  if (!load(document, cib)) return {};
+  const auto files = configuration_of(document).select_nodes("resources//nvpair[@name='config']");
+  for (const PlannedGuest& guest : plan.guests) {
+    if (!guest.obstacles.empty() || guest_of_libvirts_file(file_of(guest)).empty()) continue;
+    for (const pugi::xpath_node& pair : files) {
+      if (value(pair.node(), "value") != file_of(guest)) continue;
+      write(pair.node(), "value",
+            fmt::format("{}/{}", state_directory_of(guest), copy_of_libvirts_file));
+    }
+  }
+  return to_xml(document);
 }
 
 std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {

@@ -103,6 +103,10 @@ TakeOverPlan plan_take_over(std::string_view cib, const TakeOverWishes& wishes,
 // For people: what becomes of each guest, and each parameter that goes (-) and comes (+).
 std::string to_text(const TakeOverPlan& plan);
 
+// The configuration from which VirtualDomain can run these guests again later: as it is, but with
+// the agent's copies in place of the files that libvirt will remove.
+std::string way_back(std::string_view cib, const TakeOverPlan& plan);
+
 // A take-over that somebody began.
 struct UnfinishedTakeOver {
   bool gives_back = false;

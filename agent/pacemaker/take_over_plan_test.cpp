@@ -276,7 +276,22 @@ TEST(TakeOverPlan, TellsEachParameter) {
             "  - migration_transport=ssh\n"
             "  + admin=/global/xvm\n"
             "  + domain=/etc/libvirt/qemu/web.xml\n"
-            "  + peer_uri=qemu+ssh://%n/system\n");
+            "  + peer_uri=qemu+ssh://%n/system\n"
+            "  * config: libvirt removes its own file /etc/libvirt/qemu/web.xml when the guest "
+            "stops or leaves a node; each node keeps a copy in /var/lib/ha-xvm/web/domain.xml, "
+            "which the saved resources name instead\n"
+            "  * config: a restart no longer applies edits of the file: use xvm definition web "
+            "--use FILE, or virsh edit on the running guest\n");
+}
+
+TEST(TakeOverPlan, LeavesAWayBackThatNeedsNoFileOfLibvirt) {
+  const std::string before = cib(by_pcs("web") + by_pcs("db"));
+  const std::string back =
+      way_back(before, plan_take_over(before, {.resources = {"web"}}, web_on_n1));
+  const TakeOverPlan again = plan_take_over(back, {}, web_on_n1);
+  ASSERT_EQ(again.guests.size(), 2U);
+  EXPECT_EQ(again.guests[0].before.at("config"), "/var/lib/ha-xvm/web/domain.xml");
+  EXPECT_EQ(again.guests[1].before.at("config"), "/etc/libvirt/qemu/db.xml");
 }
 
 }  // namespace

@@ -9,6 +9,7 @@ xvm_room(agent_store
     atomic_file.cpp
     cluster_record.cpp
     definition_files.cpp
+    former_guests.cpp
     local_folder.cpp
   LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt)
 
