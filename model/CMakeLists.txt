@@ -23,6 +23,7 @@ xvm_room(model
     methods/settling.cpp
     methods/findings.cpp
     methods/health.cpp
+    methods/migration_judgement.cpp
     methods/reconcile_judgement.cpp
     methods/start_judgement.cpp
     methods/time_plan.cpp

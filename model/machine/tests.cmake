@@ -18,6 +18,7 @@ xvm_test(model_machine_test
   SOURCES
     ${machine}/conduct_test.cpp
     ${machine}/definition_elsewhere_test.cpp
+    ${machine}/full_disk_test.cpp
     ${machine}/guest_dies_in_migration_test.cpp
     ${machine}/late_migration_test.cpp
     ${machine}/overtaken_start_test.cpp

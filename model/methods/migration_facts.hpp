@@ -41,7 +41,8 @@ struct MigrationFacts {
   Observation seen{};  // unknown: nothing below is known either
   std::vector<GuestJob> jobs{};
   std::vector<HostTie> ties{};
-  bool has_snapshots = false;     // or checkpoints
+  bool has_snapshots = false;
+  bool has_checkpoints = false;
   bool copies_suspended = false;  // the hypervisor cannot track its writes to memory (Xen PV)
   bool is_partly_known = false;   // the hypervisor left a question unanswered
   std::uint64_t memory_mib = 0;   // 0: not known

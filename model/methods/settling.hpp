@@ -68,7 +68,7 @@ struct EnforcementView {
   bool other_fenced = false;
   bool tried = false;  // an act was tried since the last pause
   bool out_of_time = false;
-  bool stays_paused = false;  // it was so before it was copied
+  bool stays_paused = false;  // it was so before it was copied, or its disk has paused it
 };
 
 Enforcement enforce(const EnforcementView& view);

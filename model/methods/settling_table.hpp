@@ -6,6 +6,7 @@
 //   overtaken
 #pragma once
 
+#include "model/methods/migration_judgement.hpp"
 #include "model/methods/settling.hpp"
 #include "model/methods/start_judgement.hpp"
 #include "model/tables/row.hpp"
@@ -73,6 +74,11 @@ struct SettlingTable : TableOf<SettlingTable> {
                                           .copy_is_stale = c.source_died || c.source_ran_on,
                                           .post_copy = c.claim.state == ClaimState::post_copy}));
     c.next = Next::judged;
+  }
+  // A resume would only meet the same error, until the time is over.
+  static void note_io_error(Context& c, Outbox&, const Observed& e) {
+    if (c.setting.migrates_on_io_error && e.node == c.claim.owner && is_paused_by_io_error(e.seen))
+      c.suspended = true;
   }
   static void judge_enforcement(Context& c, Outbox&) {
     if (!c.survey.complete()) return;
@@ -228,7 +234,7 @@ struct SettlingTable : TableOf<SettlingTable> {
     Row<Claiming,     ClaimLinked, Done,         Do<disarm, give<Return::unsettled>>, When<link_is<LinkOutcome::failed>, out_of_time>>,
 
     // R7: the claim names an owner: the other copy goes, is proven gone, then the owner's is resumed.
-    Row<Enforcing,    Observed,    Stay,         Do<note_seen, judge_enforcement>>,
+    Row<Enforcing,    Observed,    Stay,         Do<note_seen, note_io_error, judge_enforcement>>,
     Row<Enforcing,    Judged,      Clearing,     Do<clear_other>, When<E::clear_other>>,
     Row<Enforcing,    Judged,      Resuming,     Do<resume_owner>, When<E::resume_owner>>,
     Row<Enforcing,    Judged,      Paying,       Do<link_paid>, When<E::pay>>,

@@ -41,6 +41,18 @@ bool must_settle(const StopView& v) {
          !v.settle_spent;
 }
 
+// R10. Nothing is wrong with its memory. The probe calls it degraded, so the status says nothing.
+bool is_sound_but_for_disk(const StopView& v) {
+  return v.waits_for_disk && v.claim.held_by(v.setting.self) && v.facts.last_plugin_ok;
+}
+
+bool is_switched_alive(const StopView& v, StopIntent intent) {
+  if (!is_sound_but_for_disk(v)) return may_migrate(v.setting, v.facts, intent, v.here);
+  Facts sound = v.facts;
+  sound.status_ok = true;
+  return may_migrate(v.setting, sound, intent, Seen::executing);
+}
+
 StopVerdict judge_hand_over(const StopView& v) {
   const NodeId target = v.setting.hand_over_to;
   const bool moved = v.claim.migrated_away_from(v.setting.self) && !v.claim.unsettled();
@@ -50,7 +62,7 @@ StopVerdict judge_hand_over(const StopView& v) {
   const bool wanted = v.setting.failover != FailoverType::normal &&
                       v.setting.nodes.contains(target) && target != v.setting.self;
   // R10. Only the claim tells a guest that somebody paused from a copy that was left behind.
-  const bool waits = v.suspended && v.claim.held_by(v.setting.self);
+  const bool waits = (v.suspended || v.waits_for_disk) && v.claim.held_by(v.setting.self);
   const bool sound =
       (v.here == Seen::executing || waits) && v.facts.status_ok && v.facts.last_plugin_ok;
   if (wanted && sound && v.admin_readable && !v.migration_spent && !v.claim.unsettled()) {
@@ -88,7 +100,8 @@ StopVerdict judge_inactive(const StopView& v, StopIntent intent) {
 // counts only while ADMIN is away: then not even the administrator could bring the guest back.
 bool may_stay(const StopView& v, StopIntent intent) {
   const Facts& f = v.facts;
-  const bool is_sound = v.here == Seen::executing && f.status_ok && f.last_plugin_ok;
+  const bool is_sound =
+      (v.here == Seen::executing && f.status_ok && f.last_plugin_ok) || is_sound_but_for_disk(v);
   if (!is_sound || v.shutdown_begun || v.claim.unsettled() || !v.claim.held_by(v.setting.self)) {
     return false;
   }
@@ -111,7 +124,7 @@ StopVerdict judge_stop(const StopView& v) {
   if (proves_inactive(v.here)) return judge_inactive(v, intent);
   // No migration while another is unsettled or without a claim to write, nor of a guest that was
   // asked to shut down.
-  if (may_migrate(v.setting, v.facts, intent, v.here) && !v.migration_spent && !v.shutdown_begun &&
+  if (is_switched_alive(v, intent) && !v.migration_spent && !v.shutdown_begun &&
       !v.claim.unsettled()) {
     if (v.admin_readable) return {StopMove::migrate, Reason::none, v.facts.target};
     // Off, it could start nowhere either (R3).

@@ -64,7 +64,8 @@ struct StopView {
   bool settle_spent;            // a settle ended without a result
   bool shutdown_begun = false;  // of the copy here: its time is running, and it may be half down
   Elsewhere elsewhere = Elsewhere::not_asked;
-  bool suspended = false;  // paused by a person, not by a fault
+  bool suspended = false;       // paused by a person, not by a fault
+  bool waits_for_disk = false;  // paused by an I/O error
 };
 
 StopVerdict judge_stop(const StopView& view);

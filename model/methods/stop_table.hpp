@@ -5,6 +5,7 @@
 // nothing in mind that a second call after a kill would miss (R12).
 #pragma once
 
+#include "model/methods/migration_judgement.hpp"
 #include "model/methods/stop_judgement.hpp"
 #include "model/tables/row.hpp"
 
@@ -46,7 +47,9 @@ struct StopTable : TableOf<StopTable> {
     if (c.elsewhere.called_off) return Elsewhere::called_off;
     return c.elsewhere.homes.empty() ? Elsewhere::nobody : Elsewhere::somebody;
   }
-  static void judge(Context& c, Outbox&) {
+  static void decide(Context& c, const Observation& seen) {
+    const bool suspended = is_paused_by_user(seen);
+    const bool waits_for_disk = c.setting.migrates_on_io_error && is_paused_by_io_error(seen);
     const StopVerdict verdict = judge_stop({.setting = c.setting,
                                             .facts = c.facts,
                                             .claim = c.claim,
@@ -56,16 +59,18 @@ struct StopTable : TableOf<StopTable> {
                                             .settle_spent = c.settle_spent,
                                             .shutdown_begun = c.shutdown_begun,
                                             .elsewhere = elsewhere_of(c),
-                                            .suspended = c.suspended});
-    c.suspended = c.suspended && verdict.move == StopMove::migrate;
+                                            .suspended = suspended,
+                                            .waits_for_disk = waits_for_disk});
+    // At the target only a new error tells ON_IO_ERROR that the pause is not an administrator's.
+    const bool stays_paused = suspended || (waits_for_disk && !c.setting.retries_io);
+    c.suspended = stays_paused && verdict.move == StopMove::migrate;
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
     c.subject = verdict.node;
     c.next = Next::judged;
   }
-  static void note_pause(Context& c, Outbox&, const Observed& e) {
-    c.suspended = e.seen.activity == Activity::paused && e.seen.pause == PauseReason::user;
-  }
+  static void judge(Context& c, Outbox&) { decide(c, {}); }
+  static void judge_seen(Context& c, Outbox&, const Observed& e) { decide(c, e.seen); }
   static void ask_witness(Context& c, Outbox& out) { out.push(AskWitness{c.setting.self}); }
   static void ask_elsewhere(Context& c, Outbox& out) {
     out.push(AskElsewhere{c.setting.self, !c.admin_readable});
@@ -217,7 +222,7 @@ struct StopTable : TableOf<StopTable> {
     // R1: an unreadable claim does not keep a stop from stopping; the last seen one has to do.
     Row<ReadingClaim, ClaimRead,   Observing,    Do<note_claim, observe_here>, When<has_looks_left>>,
     Row<ReadingClaim, ClaimRead,   Done,         Do<finish<Result::failed, Reason::looked_too_often>>, When<has_no_looks_left>>,
-    Row<Observing,    Observed,    Stay,         Do<note_seen, note_pause, judge>>,
+    Row<Observing,    Observed,    Stay,         Do<note_seen, judge_seen>>,
 
     // Section 5: a stop that finds nothing, or that follows a migration, is a NO-OP.
     Row<Observing,    Judged,      Done,         Do<finish_for_reason<Result::success>>, When<M::finish>>,
