@@ -1,7 +1,11 @@
 # sim/: the simulated cluster, its seeded runs on a virtual clock, and the program xvm-sim.
 
+xvm_room(sim_definitions
+  SOURCES definitions/changes.cpp definitions/history.cpp definitions/stores.cpp
+  LINKS xvm_model xvm_fakes)
 xvm_room(sim_world SOURCES world/call.cpp world/formation.cpp
-  LINKS xvm_model xvm_model_invariants xvm_fakes xvm_fakes_pacemaker xvm_fakes_rgm fmt::fmt)
+  LINKS xvm_sim_definitions xvm_model xvm_model_invariants xvm_fakes xvm_fakes_pacemaker
+        xvm_fakes_rgm fmt::fmt)
 # A run is compiled for each capacity of a world.
 set(courses)
 foreach(world World33 World1664 PacemakerWorld33 PacemakerWorld1664)

@@ -31,8 +31,11 @@ bool can_do(const sim::Deed& deed, Platform platform) {
   return row_of(deed.word).where != sim::Where::simulated;
 }
 
-// Phases of a migration but its copy are over before anybody looks.
+// Phases of a migration but its copy are over before anybody looks. Real images and edits
+// have no numbers.
 bool can_see(const sim::Condition& c) {
+  using enum sim::ConditionWord;
+  if (c.word == uses_image || c.word == has_edit || c.word == edit_reported) return false;
   return c.word != sim::ConditionWord::migrates_phase ||
          static_cast<fakes::Phase>(c.with.word) == fakes::Phase::perform;
 }

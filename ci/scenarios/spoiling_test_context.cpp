@@ -41,7 +41,8 @@ std::optional<ConditionWord> opposite(ConditionWord word) {
 
 bool counts(ConditionWord word) {
   return word == ConditionWord::booted_times || word == ConditionWord::method_ran_on ||
-         word == ConditionWord::method_ran;
+         word == ConditionWord::method_ran || word == ConditionWord::uses_image ||
+         word == ConditionWord::has_edit || word == ConditionWord::edit_reported;
 }
 bool tells_an_end(ConditionWord word) {
   return word == ConditionWord::method_ended || word == ConditionWord::method_ended_because;

@@ -58,7 +58,9 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (!rivals.empty()) return executes && is_owner(c) && !rivals.contains(v.home);
   if (is_owner(c)) return true;
   if (v.is_at_home() && v.home == c.node) return executes || c.claim.state != ClaimState::held;
-  return executes && !is_superseded(v, here.mark);
+  // It has migrated here, and a commit may have brought an earlier definition back since.
+  const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
+  return executes && (has_left_home || !is_superseded(v, here.mark));
 }
 
 void follow_guest(Ruling& r, const Census& c) {
@@ -72,16 +74,32 @@ void follow_guest(Ruling& r, const Census& c) {
   v.snapshots_away = (is_away && !r.restores_snapshots) || c.occasion == Occasion::migrate;
   change_to(v, found_on(c, c.node).mark);
   bring_home(v, c);
-  if (v != newest(c) || c.details_changed || v.number < c.notice.number) v.number = next_run(c);
+  const bool is_outranked = v.number.amendment != 0 || v.number < c.notice.number;
+  if (v != newest(c) || c.details_changed || is_outranked) v.number = next_run(c);
+}
+
+// A boot has linked a claim of its own by now.
+bool may_have_run(const Census& c) { return c.claim.epoch > (c.claim.held_by(c.self) ? 1U : 0U); }
+
+// A newer version may exist, which would silently outrank an edit that is adopted now.
+bool is_blind(const Census& c, const Version& v) {
+  if (c.has_directory) return !c.directory.answered;
+  if (c.occasion == Occasion::boot || silent_peer(c) == NodeId::none) return false;
+  return v.number < c.notice.number || (!v.exists() && may_have_run(c));
 }
 
 // The node whose shut-off definition is at least as new as the version: the one where the guest
 // ran, or one where it was defined since the stop.
 NodeId heir_of(const Census& c, const Version& v) {
   NodeSet heirs = nodes_where(c, Seen::defined);
-  if (v.is_at_home()) return heirs.contains(v.home) ? v.home : NodeId::none;
-  if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
   if (!nodes_where(c, Seen::executing).empty()) return NodeId::none;
+  if (v.is_at_home()) {
+    const bool has_left =
+        is_blind(c, v) ? !c.claim.named().contains(v.home) : c.claim.migrated_away_from(v.home);
+    return heirs.contains(v.home) && !has_left ? v.home : NodeId::none;
+  }
+  if (is_blind(c, v)) return NodeId::none;
+  if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
   heirs = heirs & v.clear;
   for (const NodeId n : NodeSet(heirs)) {
     const Mark& mark = found_on(c, n).mark;
@@ -90,9 +108,6 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (heirs.contains(c.self)) return c.self;
   return heirs.empty() ? NodeId::none : *heirs.begin();
 }
-
-// A boot has linked a claim of its own by now.
-bool may_have_run(const Census& c) { return c.claim.epoch > (c.claim.held_by(c.self) ? 1U : 0U); }
 
 void inherit(Ruling& r, const Census& c, NodeId heir) {
   Version& v = r.current;
@@ -128,6 +143,19 @@ std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
   return {Reason::none, NodeId::none};
 }
 
+// Whether the guest may have run since the stop that is known here: a node does not answer, has
+// other disks, or a store has lost what it had.
+bool may_hide_a_run(const Census& c, const Version& v) {
+  if (c.has_directory && c.directory.version.number < newest(c).number) return true;
+  for (const NodeId n : c.nodes) {
+    const Kept& kept = c.kept[index(n)];
+    const Mark& mark = found_on(c, n).mark;
+    if (!kept.answered || (!c.has_directory && !kept.version.exists())) return true;
+    if (mark != Mark{} && mark.disks != v.mark.disks) return true;
+  }
+  return false;
+}
+
 void prepare_boot(Ruling& r, const Census& c) {
   Version& v = r.current;
   if (r.source == Source::nothing && c.file != Mark{}) {
@@ -137,13 +165,13 @@ void prepare_boot(Ruling& r, const Census& c) {
   }
   std::tie(r.veto, r.holder) = veto_of(r, c);
   if (r.veto != Reason::none || r.source == Source::nothing) return;
-  // A node that does not answer may have run the guest since the stop that is known here.
-  const bool is_complete = c.has_directory || silent_peer(c) == NodeId::none;
-  r.inspects_storage = v.phase != Phase::chosen && (v.phase != Phase::stopped || !is_complete);
+  const bool is_clean = v.phase == Phase::stopped || v.phase == Phase::chosen;
+  r.inspects_storage = !is_clean || may_hide_a_run(c, v);
   r.restores_snapshots = true;
   v.snapshots_away = false;
   bring_home(v, c);
-  v.number = next_run(c);
+  // A boot that comes to nothing must not outrank a change on a node that is unreachable now.
+  v.number = v.number.stamp > 1 ? Number{v.number.stamp, v.number.amendment + 1} : next_run(c);
 }
 
 Standing standing_of(const Ruling& r, const Census& c) {
@@ -181,8 +209,9 @@ Ruling rule(const Census& c) {
   }
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
-  r.is_change =
-      known.exists() && notice_of(known, c.self).text != notice_of(r.current, c.self).text;
+  // A node that has lost its versions cannot tell what the others have.
+  r.is_change = known.exists() ? notice_of(known, c.self).text != notice_of(r.current, c.self).text
+                               : is_active(found_on(c, c.node).seen);
   return r;
 }
 

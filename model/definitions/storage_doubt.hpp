@@ -20,10 +20,11 @@ struct Relative {
 };
 
 // `confirmed_ns`: when the guest was last known to use the definition's image. What an old backup
-// left, and a base that guests share, were not written since.
+// left, and a base that guests share, were not written since. A pull backup's scratch file can
+// have the same time as the disk.
 constexpr bool may_be_newer(const Relative& r, std::int64_t confirmed_ns) {
   return r.kinship == Kinship::copy ||
-         (r.modified_ns >= r.disk_modified_ns && r.modified_ns > confirmed_ns);
+         (r.modified_ns > r.disk_modified_ns && r.modified_ns > confirmed_ns);
 }
 
 }  // namespace xvm::definitions

@@ -165,12 +165,16 @@ Broken forbidden_migration(const MigrationBegun& begun) {
   const Setting& s = begun.setting;
   const NodeId source = begun.request.source;
   const Broken broken{Violation::forbidden_migration, source};
-  const bool waits = s.method == Method::hand_over && begun.source_seen == Seen::paused;
+  const bool is_paused = begun.source_seen == Seen::paused;
+  // The probe calls a guest degraded that an I/O error has paused.
+  const bool waits_for_disk = is_paused && s.method == Method::stop && s.migrates_on_io_error;
+  const bool waits = waits_for_disk || (is_paused && s.method == Method::hand_over);
   if (s.failover == FailoverType::normal) return broken;
   if (begun.source_seen != Seen::executing && !waits) return broken;
   if (s.method == Method::start) return begun.request.target == s.self ? Broken{} : broken;
   if (s.method != Method::stop && s.method != Method::hand_over) return broken;
-  if (source != s.self || !begun.facts.status_ok || !begun.facts.last_plugin_ok) return broken;
+  if (!begun.facts.status_ok && !waits_for_disk) return broken;
+  if (source != s.self || !begun.facts.last_plugin_ok) return broken;
   const bool asked = s.method == Method::stop ? begun.intent == StopIntent::switch_over &&
                                                     begun.facts.target == begun.request.target
                                               : s.hand_over_to == begun.request.target;

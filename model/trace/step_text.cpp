@@ -32,7 +32,8 @@ struct EventText {
     return fmt::format("link of {}: {}", text_of(e.claim, names), to_text(e.outcome));
   }
   std::string operator()(const Exported& e) const {
-    return fmt::format("export from {}: {}", name_of(e.node, names), to_text(e.outcome));
+    return fmt::format("export from {}: {}{}", name_of(e.node, names), to_text(e.outcome),
+                       e.not_for_boot ? ", not for a boot" : "");
   }
   std::string operator()(const Quarantined& e) const {
     return fmt::format("quarantine from {}: {}", name_of(e.node, names), to_text(e.outcome));
@@ -44,7 +45,8 @@ struct EventText {
     return fmt::format("second witness on {}: {}", name_of(e.node, names), to_text(e.witness));
   }
   std::string operator()(const Defined& e) const {
-    return fmt::format("define on {}: {}", name_of(e.node, names), to_text(e.outcome));
+    const std::string veto = e.veto == Reason::none ? "" : fmt::format(" ({})", to_text(e.veto));
+    return fmt::format("define on {}: {}{}", name_of(e.node, names), to_text(e.outcome), veto);
   }
   std::string operator()(const ShutdownSent& e) const {
     return fmt::format("shutdown request to {}: {}", name_of(e.node, names), to_text(e.outcome));

@@ -15,12 +15,26 @@ using R = Reason;
 
 constexpr std::array validate{R::valid, R::invalid_host, R::invalid_domain, R::invalid_admin,
                               R::invalid_policy};
-constexpr std::array start{R::started,          R::already_running,  R::migrated_here,
-                           R::paused_tolerated, R::admin_unreadable, R::admin_unwritable,
-                           R::peer_not_proven,  R::online_elsewhere, R::self_unknown,
-                           R::no_definition,    R::export_failed,    R::not_executing,
-                           R::managed_save,     R::overlap,          R::unsettled,
-                           R::still_active,     R::looked_too_often};
+constexpr std::array start{R::started,
+                           R::already_running,
+                           R::migrated_here,
+                           R::paused_tolerated,
+                           R::admin_unreadable,
+                           R::admin_unwritable,
+                           R::peer_not_proven,
+                           R::online_elsewhere,
+                           R::self_unknown,
+                           R::no_definition,
+                           R::export_failed,
+                           R::not_executing,
+                           R::managed_save,
+                           R::overlap,
+                           R::unsettled,
+                           R::still_active,
+                           R::looked_too_often,
+                           R::definition_outdated,
+                           R::change_unconfirmed,
+                           R::disk_in_doubt};
 constexpr std::array take_over{R::migrated_here, R::nothing_arrived};
 constexpr std::array stop{R::stopped,          R::not_here,     R::migrated_away,   R::still_active,
                           R::job_busy,         R::stayed_put,   R::unsettled,       R::self_unknown,

@@ -74,11 +74,13 @@ namespace {
 
 std::vector<ExploredPair> pairs_of(const Exploration& e) {
   std::vector<ExploredPair> pairs;
-  const std::size_t kinds =
-      e.formation.pacemaker.cluster.keeps_claims ? fault_count : general_faults;
-  for (std::size_t one = 0; one < kinds; ++one) {
-    for (std::size_t other = one; other < kinds; ++other) {
-      if (e.faults[one] == 0 || e.faults[other] == 0) continue;
+  const auto can_strike = [&e](std::size_t f) {
+    const bool needs_records = static_cast<Fault>(f) == Fault::claim_rolled_back;
+    return e.faults[f] != 0 && (!needs_records || e.formation.pacemaker.cluster.keeps_claims);
+  };
+  for (std::size_t one = 0; one < fault_count; ++one) {
+    for (std::size_t other = one; other < fault_count; ++other) {
+      if (!can_strike(one) || !can_strike(other)) continue;
       ExploredPair pair{static_cast<Fault>(one), static_cast<Fault>(other), e, {}, {}};
       pair.exploration.faults = {};
       ++pair.exploration.faults[one];

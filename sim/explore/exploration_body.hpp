@@ -157,7 +157,10 @@ inline RunResult result_of(const Failure& f) {
 template <class W>
 W Explorer<W>::first_world(const Exploration& e) {
   Scratch scratch;
-  W w = form<W>(e.formation, scratch);
+  Formation formation = e.formation;
+  formation.has_versions = std::any_of(e.faults.begin() + first_definition_fault, e.faults.end(),
+                                       [](std::uint8_t count) { return count != 0; });
+  W w = form<W>(formation, scratch);
   w.faults_left = e.faults;
   for (std::uint8_t& left : w.faults_left) left = std::min(left, e.any_faults);
   return e.cold ? w : settled(w);

@@ -84,6 +84,7 @@ Haste haste_of(W& w, const Choice& c) {
     case Kind::turn: return haste_of_turn(c);
     case Kind::late:
     case Kind::vanish:
+    case Kind::change_saved:
     case Kind::fence:
     case Kind::join: return Haste::any_time;
     case Kind::give_up: return is_served(w, c) ? Haste::never : Haste::in_time;

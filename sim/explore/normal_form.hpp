@@ -307,6 +307,7 @@ void put_in_normal_form(W& w) {
     rank_memories(d);
     sort_late(d);
   }
+  for (unsigned d = 0; d < w.domain_count && w.has_versions; ++d) rank_times(scene_of(w, d));
   rank_records(w);
   padding.clear(w);
 }

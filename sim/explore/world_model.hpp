@@ -37,6 +37,10 @@ class Parts {
   explicit Parts(const W& w) : origin_(address(w)) {
     for (const auto& d : w.domains) {
       cut(d);
+      if (w.has_versions) {
+        cut(d.definitions.history);
+        for (const auto& node : d.definitions.nodes) cut(node);
+      }
       for (const auto& place : d.places) {
         cut(place);
         for (const auto& run : place.runs) cut(run);

@@ -4,6 +4,7 @@
 # objects of xvm_flaws gets no second copy of them: the linker takes no member of an archive whose
 # symbols are all there, and refuses two of a kind.
 set(behind_flaws
+  model/definitions/ruling.cpp=rule,recipients
   model/machine/runner.cpp=silence_of
   model/methods/reconcile_judgement.cpp=judge_reconcile
   model/methods/settling.cpp=enforce,settle

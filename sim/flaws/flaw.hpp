@@ -69,6 +69,14 @@ enum class Flaw : std::uint8_t {
   sweeps_without_proof,
   // what stands between the machine and its calls
   given_up_is_off,
+  // definitions
+  local_definition_wins,
+  no_storage_check,
+  notice_ignored,
+  version_not_sent,
+  no_save_before_undefine,
+  edit_not_reported,
+  unclean_end_vetoes,
 };
 
 class FlawSet {

@@ -1,4 +1,5 @@
 #include "fakes/node/migration.hpp"
+#include "model/definitions/ruling.hpp"
 #include "model/machine/runner.hpp"
 #include "model/methods/reconcile_judgement.hpp"
 #include "model/methods/settling.hpp"
@@ -120,6 +121,38 @@ std::optional<Event> silence_of(const Action& request) {
 }
 
 }  // namespace xvm
+
+namespace xvm::definitions {
+
+// --- definitions ---------------------------------------------------------------------------------
+
+Ruling sound_rule(const Census& census);
+NodeSet sound_recipients(const Census& census, const Version& version, bool is_in_directory);
+
+Ruling rule(const Census& census) {
+  Census c = census;
+  Found& here = c.found[index(c.node)];
+  const bool boots = c.occasion == Occasion::boot;
+  if (planted(Flaw::local_definition_wins) && boots && here.seen == Seen::defined) {
+    return rule_by_choice(c, here.mark);
+  }
+  if (planted(Flaw::notice_ignored)) c.notice = {};
+  if (planted(Flaw::no_save_before_undefine) && c.occasion == Occasion::undefine) here = {};
+  Ruling r = sound_rule(c);
+  if (planted(Flaw::no_storage_check)) r.inspects_storage = false;
+  if (planted(Flaw::unclean_end_vetoes) && r.inspects_storage) r.veto = Reason::disk_in_doubt;
+  if (planted(Flaw::edit_not_reported) && r.standing == Standing::edit) {
+    r.standing = Standing::leftover;
+  }
+  return r;
+}
+
+NodeSet recipients(const Census& census, const Version& version, bool is_in_directory) {
+  const NodeSet nodes = sound_recipients(census, version, is_in_directory);
+  return planted(Flaw::version_not_sent) ? nodes & NodeSet::of(census.self) : nodes;
+}
+
+}  // namespace xvm::definitions
 
 namespace xvm::fakes {
 

@@ -160,6 +160,8 @@ constexpr PlantedBug harmless(Flaw f, std::string_view rule, std::string_view mi
 
 using F = Flaw;
 
+constexpr std::string_view s10 = "S10-superseded-boot";
+
 constexpr std::array bugs{
     PlantedBug{"design-2008",
                design_2008,
@@ -373,7 +375,28 @@ constexpr std::array bugs{
     bug(F::given_up_is_off, "R2", "takes a look that it gave up for one at a guest that is off",
         {.seeds = {.trips = "S1-two-execute", .size = two_nodes, .last = 60},
          .scenario = {"S1-two-execute", "cluster/frozen-daemon-is-stopped-by-its-emulator.scn"},
-         .search = {"S1-two-execute", {.faults = "all", .most = 1}}})};
+         .search = {"S1-two-execute", {.faults = "all", .most = 1}}}),
+    // --- definitions -----------------------------------------------------------------------------
+    bug(F::local_definition_wins, "R18", "boots whatever definition its own node has",
+        {.seeds = {.trips = s10, .last = 200},
+         .scenario = {s10, "disks/a-leftover-definition-does-not-win.scn"},
+         .properties = {s10}}),
+    bug(F::no_storage_check, "R18", "boots after an unclean end without a look at the storage",
+        {.scenario = {s10, "disks/power-loss-right-after-a-snapshot.scn"},
+         .search = {s10, {.faults = "disk-change,host-crash"}}}),
+    bug(F::notice_ignored, "R18", "boots its own version although the cluster knows of a newer one",
+        {.scenario = {s10, "disks/a-node-that-missed-a-change-refuses.scn"}}),
+    bug(F::version_not_sent, "R18", "keeps a new version of the definition to itself",
+        {.seeds = {.trips = s10, .engine = Engine::pacemaker, .last = 200},
+         .scenario = {s10, "disks/a-pivot-reaches-the-other-nodes.scn"}}),
+    bug(F::no_save_before_undefine, "R18", "undefines a guest that changed during its shutdown",
+        {.scenario = {s10, "disks/a-pivot-during-the-shutdown-is-saved.scn"},
+         .search = {s10, {.faults = "disk-change,command"}}}),
+    bug(F::edit_not_reported, "R18", "silently removes an edit that does not apply",
+        {.seeds = {.trips = s10},
+         .scenario = {s10, "disks/an-edit-on-another-node-is-reported.scn"}}),
+    bug(F::unclean_end_vetoes, "R18", "refuses every boot after an unclean end",
+        {.seeds = {.trips = "L1-needless-veto"}})};
 
 }  // namespace
 

@@ -78,7 +78,7 @@ struct ExploreWords {
   std::string follow;
 };
 
-// "host-crash=2", "host-crash", or "all=1". False: no such fault or number.
+// "host-crash=2", "host-crash", "all=1" or "definitions=1". False: no such fault or number.
 bool take_faults(const std::string& word, std::array<std::uint8_t, fault_count>& faults) {
   const std::size_t equals = word.find('=');
   const std::string kind = word.substr(0, equals);
@@ -86,7 +86,11 @@ bool take_faults(const std::string& word, std::array<std::uint8_t, fault_count>&
   if (number.size() != 1 || number[0] < '0' || number[0] > '9') return false;
   const auto count = static_cast<std::uint8_t>(number[0] - '0');
   if (kind == "all") {
-    faults.fill(count);
+    std::fill_n(faults.begin(), first_definition_fault, count);
+    return true;
+  }
+  if (kind == "definitions") {
+    std::fill(faults.begin() + first_definition_fault, faults.end(), count);
     return true;
   }
   for (std::size_t f = 0; f < fault_count; ++f) {
@@ -300,7 +304,8 @@ void add_explore(CLI::App& app, int& exit_code) {
       ->check(CLI::IsMember({"gds", "pacemaker"}));
   command
       ->add_option("--faults", words->faults,
-                   "KIND=COUNT,...: how many of each kind can strike; all=1 is one of every kind")
+                   "KIND=COUNT,...: how many of each kind can strike; definitions=1 is one of each "
+                   "kind from edit to state-lost, all=1 one of every other kind")
       ->delimiter(',')
       ->check(check_fault);
   command->add_option("--any-faults", words->any_faults, "at most so many of all kinds together")

@@ -43,6 +43,7 @@ void Totals::add(const RunResult& r) {
   overtaken_acts += r.overtaken_acts;
   excused_overlaps += r.excused_overlaps;
   migrations += r.migrations;
+  add_to(boots, r.boots);
   add_to(ended, r.ended);
   add_to(failed, r.failed);
   add_to(struck, r.struck);
@@ -62,6 +63,7 @@ std::string text_of(const Totals& t) {
   }
   text += "\n";
   text += counts_text<Fault>("faults", t.struck);
+  text += counts_text<BootFinding>("boots, current or with their excuse (S10)", t.boots);
   text += counts_text<NoRecovery>("executed nowhere when left alone, because", t.left_alone);
   text += counts_text<NoRecovery>("executes nowhere in the end, because", t.unrecovered);
   return text;

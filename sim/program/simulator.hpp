@@ -55,6 +55,7 @@ struct Totals {
   std::uint64_t hash = 0;  // of every event of every run, and its moment
   std::uint64_t overtaken_acts = 0;
   std::uint64_t excused_overlaps = 0;
+  std::array<std::uint64_t, enum_count<BootFinding>> boots{};
   std::uint64_t migrations = 0;
   std::array<std::uint64_t, enum_count<Method>> ended{};
   std::array<std::uint64_t, enum_count<Method>> failed{};

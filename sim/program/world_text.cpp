@@ -19,6 +19,9 @@ std::string line_of(const Happened& h, Engine engine) {
                   domain_name(c.domain), node_text(c.node), to_text(c.kind));
   if (c.kind == Kind::life || c.kind == Kind::by_hand)
     return text + std::string(to_text(static_cast<fakes::Ask>(c.detail)));
+  if (c.kind == Kind::change || c.kind == Kind::announced_change) {
+    return text + std::string(to_text(static_cast<Alteration>(c.detail)));
+  }
   if (c.kind == Kind::expire) return text + std::string(to_text(static_cast<Timer>(c.detail)));
   if (c.kind == Kind::turn) return text + std::string(to_text(static_cast<fakes::Turn>(c.detail)));
   if (c.kind == Kind::rgm_timer || c.kind == Kind::stack_timer) {

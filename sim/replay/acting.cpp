@@ -85,6 +85,10 @@ class Act {
 
   // Why the choice cannot happen now; empty: it can.
   std::string obstacle() {
+    if (is_of_definitions(choice_.kind)) {
+      return unless(c_.allows(choice_), fmt::format("the state of {} on {} does not allow it",
+                                                    domain(), name(f_.node)));
+    }
     switch (choice_.kind) {
       case Kind::command: return obstacle_to_command();
       case Kind::by_hand:

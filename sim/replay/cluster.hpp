@@ -117,6 +117,10 @@ class Cluster {
   virtual NoRecovery why_not_running(unsigned domain) = 0;
   // Everything that is broken, as what repairs it.
   virtual std::vector<Choice> repairs() = 0;
+  // Of definitions, which only a simulated cluster numbers (sim/definitions).
+  virtual bool allows(const Choice&) const { return false; }
+  virtual Xml live_xml(unsigned /*domain*/, NodeId) const { return {}; }
+  virtual unsigned reported_edit(unsigned /*domain*/) const { return 0; }
 };
 
 // --- diary ---------------------------------------------------------------------------------------

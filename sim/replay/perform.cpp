@@ -142,6 +142,7 @@ RunOptions options_for(const Scenario& s, EngineWord engine, std::uint64_t seed)
   o.formation.node_count = static_cast<std::uint8_t>(s.nodes.size());
   o.formation.domains.clear();
   o.formation.faults_of_a_kind = 255;
+  o.formation.has_versions = true;
   if (engine == EngineWord::pacemaker) o.formation.engine = Engine::pacemaker;
   // As in the recordings, whose machine was busy: one action at a time (facts: load and
   // batch-limit).

@@ -179,6 +179,10 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::name_taken:
     case Kind::obstacle:
     case Kind::outpaces:
+    case Kind::change:
+    case Kind::announced_change:
+    case Kind::kill_watcher:
+    case Kind::state_lost:
     case Kind::claim_torn:
     case Kind::claim_rolled_back:
     case Kind::declare_dead:

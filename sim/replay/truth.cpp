@@ -248,6 +248,12 @@ bool Truth::holds(const Condition& c) const {
     case sequence_of:
     case sequence: return is_sequence(c);
     case all_quiet: return under_way().empty();
+    case uses_image:
+    case has_edit: {
+      const Xml xml = cluster_.live_xml(c.with.domain, c.with.node);
+      return xml != Xml{} && (c.word == uses_image ? xml.image : xml.edit) == c.with.number;
+    }
+    case edit_reported: return cluster_.reported_edit(c.with.domain) == c.with.number;
     case no_recovery: return executing(c.with.domain) == 0;
     default: break;
   }
@@ -348,6 +354,13 @@ std::string Truth::found(const Condition& c) const {
     case sequence:
     case sequence_of: return sequence_text(c);
     case all_quiet: return under_way();
+    case uses_image:
+    case has_edit: {
+      const Xml xml = cluster_.live_xml(domain, c.with.node);
+      if (xml == Xml{}) return places_text(domain);
+      return fmt::format("image {} and edit {}", xml.image, xml.edit);
+    }
+    case edit_reported: return fmt::format("edit {} reported", cluster_.reported_edit(domain));
     default: break;
   }
   if (c.word <= node_gone) return node_text(c.with.node);

@@ -153,6 +153,13 @@ class WorldCluster final : public Cluster, private RunWatch<W> {
   }
   NoRecovery why_not_running(unsigned domain) override { return why_nowhere(world(), domain); }
   std::vector<Choice> repairs() override;
+  bool allows(const Choice& choice) const override { return can_befall(world(), choice); }
+  Xml live_xml(unsigned domain, NodeId n) const override {
+    return world().domains[domain].definitions.nodes[index(n)].live;
+  }
+  unsigned reported_edit(unsigned domain) const override {
+    return world().domains[domain].definitions.history.reported_edit;
+  }
 
  private:
   // RunWatch

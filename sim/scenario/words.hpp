@@ -122,6 +122,21 @@ enum class DeedWord : std::uint8_t {
   cut_migration,
   mend_migration,
   meet_obstacle,
+  // definitions and disks
+  virsh_edit,
+  restore_image,
+  virsh_snapshot,
+  virsh_blockcommit,
+  virsh_blockcopy,
+  announce_snapshot,
+  announce_blockcommit,
+  announce_blockcopy,
+  finish_change,
+  kill_watcher,
+  start_watcher,
+  lose_versions,
+  choose_image,
+  choose_stored,
   nothing,
 };
 
@@ -176,6 +191,10 @@ enum class ConditionWord : std::uint8_t {
   claim_released,
   claim_moving,
   claim_condemned,
+  // definitions and disks
+  uses_image,
+  has_edit,
+  edit_reported,
   // all
   all_quiet,
   no_recovery,

@@ -83,6 +83,7 @@ Formation draw_formation(Dice& dice, ClusterSize size) {
     set_affinities(f, rgm::Affinity::strong_positive);
   }
   f.faults_of_a_kind = 255;
+  f.has_versions = true;
   return f;
 }
 
@@ -148,12 +149,14 @@ RunOptions draw_options(std::uint64_t seed, ClusterSize size) {
   Dice dice(seed);
   RunOptions o = draw_shape(dice, seed, size);
   o.stragglers = dice.percent(10);
-  for (std::size_t f = 0; f < general_faults; ++f) {
+  const auto draw_rate = [&](std::size_t f) {
     const bool strikes = dice.percent(swarm_percent(static_cast<Fault>(f)));
     const std::uint32_t drawn = mean_between_faults_s(dice);
     o.mean_s[f] = strikes ? drawn : 0;
-  }
+  };
+  for (std::size_t f = 0; f < general_faults; ++f) draw_rate(f);
   if (dice.percent(80)) mean_of(o, Fault::command) = 120;
+  for (std::size_t f = first_definition_fault; f < fault_count; ++f) draw_rate(f);
   return o;
 }
 

@@ -155,8 +155,9 @@ struct RunResult {
   std::uint64_t excused_overlaps = 0;  // made by hand or by a false fencing (section 7)
   std::int64_t simulated_us = 0;
   std::array<std::uint32_t, fault_kinds> struck{};
-  std::array<std::uint32_t, enum_count<Method>> ended{};   // methods, by kind
-  std::array<std::uint32_t, enum_count<Method>> failed{};  // of these
+  std::array<std::uint32_t, enum_count<Method>> ended{};       // methods, by kind
+  std::array<std::uint32_t, enum_count<Method>> failed{};      // of these
+  std::array<std::uint32_t, enum_count<BootFinding>> boots{};  // by the agent (S10)
   std::uint32_t migrations = 0;
   std::uint32_t migrated = 0;  // a migration that came to its commit
   // Domains that executed nowhere for a reason: left alone, and after administrators had helped.

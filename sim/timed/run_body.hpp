@@ -116,6 +116,8 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::turn:
       return now_us_ + latency_.of_turn(static_cast<fakes::Turn>(c.detail),
                                         static_cast<fakes::Phase>(c.slot));
+    // No dice: the watcher must not shift the latencies that a saved scenario draws.
+    case Kind::change_saved: return now_us_ + 20 * ms + now_us_ % (280 * ms);
     case Kind::late: return now_us_ + latency_.of_late();
     case Kind::vanish: return now_us_ + latency_.between(ms, 60 * second);
     case Kind::evacuated:
@@ -222,6 +224,8 @@ void Course<W>::refresh_touched() {
 template <class W>
 void Course<W>::note_end() {
   const Deeds& deeds = scratch_.deeds;
+  if (deeds.stays_in_run) return;
+  for (std::size_t i = 0; i < result_.boots.size(); ++i) result_.boots[i] += deeds.booted.boots[i];
   if (deeds.migrates) ++result_.migrations;
   if (!deeds.ended) return;
   const auto method = static_cast<std::size_t>(deeds.end.setting.method);

@@ -33,6 +33,7 @@ bool is_progress(Kind kind) {
     case Kind::turn:
     case Kind::rgm_timer:
     case Kind::vanish:
+    case Kind::change_saved:
     case Kind::join:
     case Kind::evacuated:
     case Kind::stack_timer: return true;
@@ -50,6 +51,8 @@ const char* name_for(const Choice& c) {
   switch (c.kind) {
     case Kind::command: return "command";
     case Kind::by_hand:
+    case Kind::change:
+    case Kind::announced_change:
     case Kind::hand_migrate: return "by-hand";
     case Kind::late: return "late-call";
     case Kind::fence: return "fencing";
@@ -90,6 +93,9 @@ void add_details(const Choice& c, const Names& names, Engine engine,
       return;
     case Kind::obstacle: fields["which"] = word_of<fakes::Obstacle>(c.detail); return;
     case Kind::behaviour: fields["guest"] = word_of<fakes::Behaviour>(c.detail); return;
+    case Kind::change:
+    case Kind::announced_change: fields["how"] = word_of<Alteration>(c.detail); return;
+    case Kind::definition_chosen: fields["which"] = word_of<Chosen>(c.detail); return;
     case Kind::claim_mended: fields["how"] = word_of<Mending>(c.detail); return;
     case Kind::agent_killed:
       fields["method"] = c.probe != 0 ? "probe" : "the one that runs";

@@ -106,6 +106,7 @@ struct Applier {
   }
 
   void domain_choice() const {
+    if (is_of_definitions(c.kind)) return befall(w, c);
     switch (c.kind) {
       case Kind::begin: return begin_run(at(), s);
       case Kind::land:
@@ -123,7 +124,7 @@ struct Applier {
       case Kind::grace_over: notes().booting = false; return;
       case Kind::unknown_grace_over: notes().grace_over = true; return;
       case Kind::turn: return turn();
-      case Kind::late: return land_late(w, c.domain, d().late[c.slot]);
+      case Kind::late: return land_late(w, c.domain, d().late[c.slot], s.deeds);
       case Kind::vanish: d().late[c.slot] = {}; return;
       case Kind::rgm_timer: return expire_timer(w, c.domain, c.node, c.detail, c.slot, s);
       case Kind::data_cut: d().journey.data = false; return;
@@ -139,6 +140,7 @@ struct Applier {
       case Kind::claim_rolled_back:
         s.deeds.claims_struck = true;
         note_lost_claims(d());
+        if (keeps_claims(w)) lose_shared_version(d());
         return roll_back(d());
       case Kind::claim_mended: return mend_claim();
       case Kind::name_taken: return take_name(w, c.domain, c.node);
@@ -215,6 +217,7 @@ void apply(W& w, const Choice& choice, Scratch& s) {
   if (s.deeds.cluster) settle_membership(w, s);
   for (unsigned d = 0; d < w.domain_count; ++d) {
     if ((s.deeds.touched >> d & 1u) == 0) continue;
+    follow_definitions(w, d, s.deeds);
     end_journey(w, static_cast<std::uint8_t>(d));
     settle_excuses(w, static_cast<std::uint8_t>(d));
     settle_strays(w, static_cast<std::uint8_t>(d));

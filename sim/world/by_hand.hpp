@@ -12,6 +12,7 @@
 // from then on whoever starts another one could have known of it.
 #pragma once
 
+#include "sim/world/definitions.hpp"
 #include "sim/world/nodes.hpp"
 
 #include <optional>
@@ -145,6 +146,7 @@ void register_again(W& w, std::uint8_t domain, NodeId n) {
   if (ask_node(w, d, n, fakes::Ask::define).outcome != CallOutcome::ok) return;
   auto& place = d.places[index(n)];
   place.by_hand.defined = place.by_hand.defined || !was_defined;
+  if (w.has_versions) register_version(scene_at(w, domain, n));
   d.exported = true;
   d.export_lost = d.destroyed = false;
 }
@@ -207,6 +209,7 @@ bool needs_mending(const W& w, unsigned domain) {
   const auto& d = w.domains[domain];
   if (must_be_registered(d) || d.torn || d.plugin != Plugin::well) return true;
   if (d.obstacle != fakes::Obstacle::none || d.outpaces) return true;
+  if (chooser_of(w, domain) != NodeId::none) return true;
   for (unsigned i = 0; i < w.node_count; ++i) {
     if (d.places[i].cell.name_taken) return true;
     if (can_type(w, node_at(i)) && mending_hand(d, node_at(i))) return true;

@@ -72,11 +72,11 @@ Event answer(const Call& c, std::uint8_t outcome, const Observation& seen, std::
     case Asked::silence: return ProcessMonitorSilenced{called};
     case Asked::read_claim: return ClaimRead{static_cast<StoreOutcome>(outcome), c.claim};
     case Asked::link_claim: return ClaimLinked{static_cast<LinkOutcome>(outcome), c.claim};
-    case Asked::save: return Exported{c.node, static_cast<ExportOutcome>(outcome)};
+    case Asked::save: return Exported{c.node, static_cast<ExportOutcome>(outcome), faults != 0};
     case Asked::quarantine: return Quarantined{c.node, static_cast<ExportOutcome>(outcome)};
     case Asked::observe: return Observed{c.node, seen};
     case Asked::witness: return Witnessed{c.node, static_cast<Witness>(outcome)};
-    case Asked::define: return Defined{c.node, called};
+    case Asked::define: return Defined{c.node, called, static_cast<Reason>(faults)};
     case Asked::shutdown: return ShutdownSent{c.node, called};
     case Asked::act: return Acted{verb_of(c), c.node, called};
     case Asked::migrate: return Migrated{called, faults != 0};

@@ -59,6 +59,9 @@ constexpr bool is_repair(const Choice& c) {
     case Kind::register_again:
     case Kind::name_freed:
     case Kind::keeps_pace:
+    case Kind::change_confirmed:
+    case Kind::start_watcher:
+    case Kind::definition_chosen:
     case Kind::boot_host:
     case Kind::start_daemon:
     case Kind::thaw_daemon:
@@ -79,7 +82,7 @@ using ChoiceListOf = FixedList<Choice, Capacity>;
 // All choices about one domain: two runs on each node with their requests, timers and watches.
 template <unsigned Nodes>
 inline constexpr std::size_t domain_choices = std::size_t{Nodes} *
-                                                  (2 * (3 * (Nodes + 5) + 10 + Nodes) + 16) +
+                                                  (2 * (3 * (Nodes + 5) + 10 + Nodes) + 18) +
                                               160;
 // All choices about the cluster.
 template <unsigned Nodes>
@@ -137,6 +140,7 @@ struct Deeds {
   Claim at_reading{};  // the newest claim when the actor read it last (R4)
   MigrationBegun begun{};
   MethodEnded end{};
+  BootDeeds booted{};
 
   void touch(std::size_t d) { touched |= std::uint64_t{1} << d; }
   void touch_all() {
@@ -145,6 +149,7 @@ struct Deeds {
   }
   void forget() {
     touched = 0;
+    booted = {};
     cluster = impossible = acted = migrates = ended = claims_struck = debts = stays_in_run = false;
   }
 };

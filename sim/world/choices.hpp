@@ -133,6 +133,23 @@ struct Lister {
     if (!d().torn) return;
     push(Kind::claim_mended, NodeId::none, 0, 0, static_cast<unsigned>(Mending::restore));
   }
+  void definition_choices() const {
+    for (const NodeId n : d().node_list) {
+      const NodeDefinitions& node = d().definitions.nodes[index(n)];
+      if ((node.has_watcher && !node.wakes_watcher && !node.is_announced) || !can_type(w, n))
+        continue;
+      if (!node.has_watcher) push(Kind::start_watcher, n);
+      if (node.has_watcher && node.wakes_watcher) push(Kind::change_saved, n);
+      if (node.is_announced) push(Kind::change_confirmed, n);
+    }
+    const NodeId chooser = chooser_of(w, domain);
+    if (chooser == NodeId::none) return;
+    for (std::uint8_t chosen = 0; chosen < enum_count<Chosen>; ++chosen) {
+      const Choice c{
+          .kind = Kind::definition_chosen, .domain = domain, .node = chooser, .detail = chosen};
+      if (can_befall(w, c)) list.push(c);
+    }
+  }
   void journey_choices() const {
     const fakes::Crossing now = crossing(w, d());
     for (const auto turn :
@@ -150,6 +167,7 @@ struct Lister {
     }
     if (has_journey(d())) journey_choices();
     mending_choices();
+    if (w.has_versions) definition_choices();
     for (unsigned i = 0; i < d().late.size(); ++i) {
       const Late& late = d().late[i];
       if (late.asked == Asked::nothing) continue;

@@ -7,6 +7,7 @@
 
 #include "sim/world/cluster_pacemaker.hpp"
 #include "sim/world/cluster_rgm.hpp"
+#include "sim/world/definitions.hpp"
 #include "sim/world/formation.hpp"
 
 namespace xvm::sim {
@@ -103,6 +104,7 @@ void split_records(W& w, NodeSet active, const Parts& parts, Scratch& s) {
     if (!is_outlived) continue;
     d.newest = d.places[index(*keepers.begin())].cached;
     d.before = {};
+    lose_shared_version(d);
     note_lost_claims(d);
     s.deeds.claims_struck = true;
   }
@@ -321,6 +323,9 @@ void form_domain(W& w, unsigned domain, const DomainForm& form, const rgm::Group
     ask_node(w, d, n, defined ? fakes::Ask::create : fakes::Ask::create_transient);
     ask_node(w, d, n, fakes::Ask::boot_done);
   }
+  if (w.has_versions && form.exported) store_first_version(scene_of(w, domain));
+  Deeds unjudged;
+  follow_definitions(w, domain, unjudged);
 }
 
 // The formation must pass check() and fit the capacities.
@@ -330,6 +335,7 @@ W form(const Formation& f, Scratch& s) {
   if (size.nodes > W::node_capacity || size.domains > W::domain_capacity) std::abort();
   W w;
   w.node_count = f.node_count;
+  w.has_versions = f.has_versions;
   w.domain_count = static_cast<std::uint8_t>(size.domains);
   for (unsigned i = w.node_count; i < W::node_capacity; ++i)
     w.hosts[i] = {false, fakes::Daemon::down};

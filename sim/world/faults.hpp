@@ -21,7 +21,9 @@ namespace xvm::sim {
 constexpr unsigned swarm_percent(Fault fault) {
   constexpr unsigned of_the_cluster = 30;
   constexpr unsigned by_hand_and_rare = 12;
-  return fault <= Fault::command ? of_the_cluster : by_hand_and_rare;
+  constexpr unsigned everyday_work = 50;
+  if (fault == Fault::edit || fault == Fault::disk_change) return everyday_work;
+  return fault <= Fault::command || fault > Fault::disk_change ? of_the_cluster : by_hand_and_rare;
 }
 
 template <unsigned Nodes, unsigned Domains>
@@ -207,6 +209,19 @@ struct FaultLister {
       if (can_remove_newest(w.domains[d])) push(Kind::claim_rolled_back, d, NodeId::none);
     }
   }
+  void on_definitions(Kind kind, std::initializer_list<Alteration> ways = {Alteration{}}) const {
+    for (unsigned d = 0; d < w.domain_count && w.has_versions; ++d) {
+      for (const NodeId n : w.domains[d].node_list) {
+        const Scene s = view_at(w, d, n);
+        for (const Alteration way : ways) {
+          if (can_befall(s, kind, told(way))) push(kind, d, n, 0, 0, told(way));
+        }
+      }
+    }
+  }
+  void on_disks(Kind kind) const {
+    on_definitions(kind, {Alteration::snapshot, Alteration::commit, Alteration::pivot});
+  }
   void on_groups() const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       list_commands(w, d, [&](auto verb, NodeId n) {
@@ -256,6 +271,12 @@ struct FaultLister {
       case Fault::obstacle: return on_migrations();
       case Fault::guest_outpaces: return on_paces();
       case Fault::claim_rolled_back: return on_records();
+      case Fault::edit:
+        return on_definitions(Kind::change, {Alteration::edit, Alteration::restore});
+      case Fault::disk_change: return on_disks(Kind::change);
+      case Fault::announced_change: return on_disks(Kind::announced_change);
+      case Fault::watcher_kill: return on_definitions(Kind::kill_watcher);
+      case Fault::state_lost: return on_definitions(Kind::state_lost);
     }
   }
 };

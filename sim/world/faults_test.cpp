@@ -15,10 +15,10 @@ struct Faults : BootedWorld {
   }
 };
 
-// What waits for something to disturb, or for something odd.
+// What waits for something to disturb, for something odd, or for other stores.
 constexpr bool needs_more(Fault f) {
   return f == Fault::agent_kill || f == Fault::lost_call || f == Fault::data_cut ||
-         f == Fault::hand_resume || f == Fault::hand_abort || f == Fault::claim_rolled_back;
+         f == Fault::hand_resume || f == Fault::hand_abort || f >= Fault::claim_rolled_back;
 }
 
 TEST_F(Faults, CanStrikeAQuietClusterUnlessTheyNeedAMethodOrAPausedGuest) {

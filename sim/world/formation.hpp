@@ -55,6 +55,8 @@ struct Formation {
   std::uint8_t faults_of_a_kind = 0;                             // that may still strike, each
   Engine engine = Engine::gds;
   PacemakerForm pacemaker{};
+  // False: no definition ever changes, and a store only has a copy or has none.
+  bool has_versions = false;
 };
 
 // All domains alike.

@@ -59,10 +59,18 @@ struct Verdict {
   std::uint8_t domain = 0;
   bool impossible = false;  // the world told a machine what it never asked for
   Timing timing = Timing::kept;
+  bool is_needless_veto = false;  // L1: a boot was refused although nothing was in doubt
   explicit operator bool() const {
-    return impossible || timing != Timing::kept || static_cast<bool>(broken);
+    return impossible || is_needless_veto || timing != Timing::kept || static_cast<bool>(broken);
   }
 };
+
+constexpr Verdict verdict_of(const BootDeeds& b) {
+  const bool is_superseded = b.boots[static_cast<std::size_t>(BootFinding::superseded)] != 0;
+  return {.broken = {is_superseded ? Violation::superseded_boot : Violation::none, b.node},
+          .domain = b.domain,
+          .is_needless_veto = b.is_needless_veto};
+}
 
 constexpr Copy copy_of(const fakes::DomainCell& cell) {
   if (!fakes::active(cell)) return Copy::none;
@@ -140,6 +148,7 @@ class Judge {
   Verdict check(const W& w, const Deeds& deeds) {
     if (deeds.impossible) return {{}, deeds.domain, true};
     if (deeds.stays_in_run) return {};
+    if (const Verdict v = verdict_of(deeds.booted)) return v;
     for (unsigned d = 0; d < w.domain_count; ++d) {
       if ((deeds.touched >> d & 1u) == 0) continue;
       const Claim was = views_[d].claim;
@@ -219,6 +228,7 @@ namespace xvm::sim {
 // The invariant that is broken, in a word.
 constexpr std::string_view name_of(const Verdict& v) {
   if (v.impossible) return "impossible-event";
+  if (v.is_needless_veto) return "L1-needless-veto";
   return v.timing != Timing::kept ? to_text(v.timing) : to_text(v.broken.violation);
 }
 

@@ -13,7 +13,8 @@ struct Stray : BootedWorld {
     late.actor = late.node = n1;
     late.other = n2;
     late.detail = 1;
-    land_late(*w_, 0, late);
+    Deeds deeds;
+    land_late(*w_, 0, late, deeds);
   }
   Violation violation_until_the_copy_waits() {
     Judge<World21> judge(*w_);

@@ -76,7 +76,29 @@ enum class Kind : std::uint8_t {
   kill_corosync,      // fault
   respawn,            // fault: detail: the daemon of Pacemaker that is killed there and comes back
   claim_rolled_back,  // fault, of a domain: its newest claim is lost, and the one before it counts
+  // The definition of a domain, on a node (sim/definitions).
+  change,            // fault: detail: Alteration
+  announced_change,  // fault: the same inside `xvm change`
+  change_confirmed,  // ... which ends
+  change_saved,      // by the watcher
+  kill_watcher,      // fault
+  start_watcher,
+  state_lost,         // fault: the versions that the node keeps
+  definition_chosen,  // detail: Chosen
 };
+
+constexpr bool is_of_definitions(Kind kind) { return kind >= Kind::change; }
+
+enum class Alteration : std::uint8_t {
+  edit,      // of anything but its disk
+  restore,   // an edit of a domain that is off, which names an image from a backup
+  snapshot,  // external: the guest goes on in an overlay
+  commit,    // ... and returns to the image beneath
+  pivot,     // to a copy of its image
+};
+
+// How an administrator answers a boot that was refused.
+enum class Chosen : std::uint8_t { last_written, stored };
 
 // The administrative file system as all nodes share it. A node may have lost it alone.
 enum class Admin : std::uint8_t { served, silent, read_only, full, gone };

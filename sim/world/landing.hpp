@@ -5,6 +5,7 @@
 #pragma once
 
 #include "model/ports/cluster.hpp"
+#include "sim/world/definitions.hpp"
 #include "sim/world/methods.hpp"
 #include "sim/world/nodes.hpp"
 
@@ -85,6 +86,7 @@ void empty_admin(W& w) {
     if (d.newest.unsettled()) d.claims_lost = d.excused = true;
     d.newest = d.before = {};
     d.torn = d.exported = false;
+    lose_shared_version(d);
     d.export_lost = true;
     d.destroyed = !is_kept_somewhere(d);
   }
@@ -189,6 +191,58 @@ ExportOutcome quarantine(const At<W>& at, NodeId n) {
   at.place().notes.local_copy = true;  // of the export
   return admin_service(at.w, at.node) == Service::whole ? ExportOutcome::intact
                                                         : ExportOutcome::local_only;
+}
+
+template <class W>
+void land_export(const At<W>& at, Call& call) {
+  const bool saves = call.asked == Asked::save;
+  if (!at.w.has_versions || !can_dump(at, call.node)) {
+    call.outcome = told(saves ? save_definition(at, call.node) : quarantine(at, call.node));
+    return;
+  }
+  const Scene s = scene_at(at.w, at.domain, at.node, call.node);
+  const Method method = method_for(at.run().method);
+  const Exported e = saves ? export_version(s, method, call.node)
+                           : Exported{call.node, quarantine_version(s, method, call.node)};
+  call.outcome = told(e.outcome);
+  call.faults = e.not_for_boot ? 1 : 0;
+}
+
+template <class W>
+Defined define_current(const At<W>& at, Method method, NodeId n, Deeds& deeds) {
+  const auto will_end = fakes::apply(node_state(at.w, at.d(), n), {fakes::Ask::define}).outcome;
+  const Defined e =
+      define_version(scene_at(at.w, at.domain, at.node, n), method, n, will_end, deeds.booted);
+  if (e.outcome != CallOutcome::refused) ask_node(at.w, at.d(), n, fakes::Ask::define);
+  return e;
+}
+
+template <class W>
+void land_define(const At<W>& at, Call& call, Deeds& deeds) {
+  Defined e{call.node, CallOutcome::refused};
+  if (at.w.has_versions) {
+    e = define_current(at, method_for(at.run().method), call.node, deeds);
+  } else if (has_export(at)) {
+    e.outcome = ask_node(at.w, at.d(), call.node, fakes::Ask::define).outcome;
+  }
+  call.outcome = told(e.outcome);
+  call.faults = told(e.veto);
+  // What is fetched from where a person started it was his to define.
+  auto& there = at.d().places[index(call.node)];
+  if (call.node != at.node && there.by_hand.started) there.by_hand.defined = true;
+}
+
+// An undefine removes a definition, and a migration replaces that of its target. False: the call
+// is not made.
+template <class W>
+bool save_what_goes(const At<W>& at, const Call& call) {
+  if (!at.w.has_versions) return true;
+  if (call.asked == Asked::migrate) {
+    save_before_migration(scene_at(at.w, at.domain, at.node, call.other), call.node, call.other);
+  } else if (call.asked == Asked::act && verb_of(call) == Verb::undefine) {
+    return save_before_undefine(scene_at(at.w, at.domain, at.node, call.node), call.node);
+  }
+  return true;
 }
 
 // --- hypervisors ---------------------------------------------------------------------------------
@@ -332,6 +386,10 @@ bool begin_journey(D& d, const Call& call, bool client_lives) {
 template <class W>
 void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
   auto& d = at.d();
+  if (!save_what_goes(at, call)) {
+    call.outcome = told(CallOutcome::refused);
+    return;
+  }
   switch (call.asked) {
     case Asked::observe: call.seen = ask_node(at.w, d, call.node, fakes::Ask::observe).seen; break;
     case Asked::witness:
@@ -341,16 +399,9 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
     case Asked::act: land_act(at, call, deeds); break;
     case Asked::await_idle: land_await(at, call, is_busy(d, at.node, call.node)); break;
     case Asked::check_target: land_check(at, call); break;
-    case Asked::save: call.outcome = told(save_definition(at, call.node)); break;
-    case Asked::quarantine: call.outcome = told(quarantine(at, call.node)); break;
-    case Asked::define: {
-      call.outcome = told(has_export(at) ? ask_node(at.w, d, call.node, fakes::Ask::define).outcome
-                                         : CallOutcome::refused);
-      // What is fetched from where a person started it was his to define.
-      auto& there = d.places[index(call.node)];
-      if (call.node != at.node && there.by_hand.started) there.by_hand.defined = true;
-      break;
-    }
+    case Asked::save:
+    case Asked::quarantine: land_export(at, call); break;
+    case Asked::define: land_define(at, call, deeds); break;
     case Asked::migrate:
       call.stage = begin_journey(d, call, true) ? Stage::working : Stage::landed;
       call.outcome = told(CallOutcome::refused);
@@ -419,7 +470,7 @@ bool can_land_late(const W& w, const Late& late) {
 }
 
 template <class W>
-void land_late(W& w, std::uint8_t domain, Late& slot) {
+void land_late(W& w, std::uint8_t domain, Late& slot, Deeds& deeds) {
   auto& d = w.domains[domain];
   const Late late = slot;
   slot = {};
@@ -439,12 +490,16 @@ void land_late(W& w, std::uint8_t domain, Late& slot) {
   call.node = late.node;
   call.other = late.other;
   call.detail = late.detail;
+  const At<W> at{w, domain, late.actor, 0};
+  if (!save_what_goes(at, call)) return;
   if (late.asked == Asked::migrate) {
     if (begin_journey(d, call, false)) d.places[index(late.other)].stray = true;
+  } else if (late.asked == Asked::define && w.has_versions) {
+    define_current(at, Method::start, late.node, deeds);
   } else {
     ask_node(w, d, late.node, ask_for(call));
-    if (late.asked == Asked::define) d.places[index(late.node)].not_retired = true;
   }
+  if (late.asked == Asked::define) d.places[index(late.node)].not_retired = true;
 }
 
 }  // namespace xvm::sim

@@ -141,7 +141,8 @@ TEST_F(Landing, OfALateCallStillTakesEffect) {
   late.asked = Asked::act;
   late.actor = late.node = n1;
   late.detail = detail_of(Verb::destroy);
-  land_late(*w_, 0, late);
+  Deeds deeds;
+  land_late(*w_, 0, late, deeds);
   EXPECT_FALSE(fakes::active(cell(n1)));
   EXPECT_EQ(late.asked, Asked::nothing);
 }

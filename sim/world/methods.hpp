@@ -103,6 +103,7 @@ Setting setting_for(const At<W>& at) {
   s.allow_201 = policy.allow_201;
   s.resumes_first = policy.resumes_first;
   s.post_copy = policy.post_copy;
+  s.migrates_on_io_error = true;
   s.booting = notes.booting;
   s.starting = s.method == Method::probe && start_is_not_over(at);
   s.unknown_grace_over = notes.grace_over;

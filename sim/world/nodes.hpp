@@ -158,11 +158,13 @@ void set_cell(D& d, NodeId n, const fakes::DomainCell& next) {
   if (boots) place.cell.guest.behaviour = d.nature;
 }
 
-// A definition, or a node's own copy of it, on any disk.
+// A definition, or a node's own copy of it, on any disk. What a frozen daemon is going to undefine
+// is as good as gone.
 template <class D>
 bool is_kept_somewhere(const D& d) {
   return std::any_of(d.places.begin(), d.places.end(), [](const auto& place) {
-    return place.cell.defined || place.notes.local_copy;
+    const bool goes = std::ranges::count(place.late.asks, fakes::Ask::undefine) != 0;
+    return (place.cell.defined && !goes) || place.notes.local_copy;
   });
 }
 

@@ -21,6 +21,7 @@
 #include "fakes/rgm/state.hpp"
 #include "model/machine/context.hpp"
 #include "model/vocabulary/method.hpp"
+#include "sim/definitions/state.hpp"
 #include "sim/world/call.hpp"
 #include "sim/world/kind.hpp"
 
@@ -263,6 +264,7 @@ struct DomainOf {
   // Of the cluster manager; the first timer_count, oldest first.
   std::array<typename E::ArmedTimer, E::timer_capacity> timers{};
   std::uint8_t timer_count = 0;
+  DefinitionsOf<E::node_capacity> definitions{};
   friend constexpr bool operator==(const DomainOf&, const DomainOf&) = default;
 };
 
@@ -310,8 +312,15 @@ enum class Fault : std::uint8_t {
   guest_outpaces,  // a migration of a guest does not end
   // Only where the cluster itself keeps the claims.
   claim_rolled_back,  // an older configuration takes the place of the newest
+  // Only where definitions have versions.
+  edit,
+  disk_change,  // a snapshot, a commit, a pivot
+  announced_change,
+  watcher_kill,
+  state_lost,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::claim_rolled_back) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::state_lost) + 1;
+inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
 // The first so many can strike any cluster.
 inline constexpr std::size_t general_faults = static_cast<std::size_t>(Fault::claim_rolled_back);
 
@@ -333,6 +342,7 @@ struct WorldOf : EngineOf<Nodes, Domains> {
   NodeSet presumed_dead = {};        // declared dead, and they go on
   NodeSet unfenceable = {};          // cannot be proven dead
   Admin admin = Admin::served;
+  bool has_versions = false;  // Formation::has_versions
   std::uint16_t last_command = 0;
   std::array<std::uint8_t, fault_count> faults_left{};  // by Fault
   std::array<DomainOf<OfEngine>, Domains> domains{};
