@@ -54,6 +54,8 @@ xvm_test(model_tables_test
     tables/enumeration_test.cpp
   LINKS xvm_model_catalogue xvm_model_samples)
 
+xvm_test(model_definitions_test SOURCES definitions/ruling_test.cpp LINKS xvm_model)
+
 include(machine/tests.cmake)
 include(invariants/invariants.cmake)
 include(methods/tests.cmake)

@@ -9,11 +9,20 @@ namespace {
 
 constexpr std::size_t least_steps = 500;
 
-void holds_for_every_schedule(Engine engine, int cases) {
+// The first seed from `seed` on in whose schedules all of `kinds` can strike.
+std::uint64_t seed_with(std::uint64_t seed, Engine engine, const std::vector<sim::Fault>& kinds) {
+  for (;; ++seed) {
+    const std::vector<sim::Fault> drawn = kinds_of({seed, engine, {}});
+    const auto is_drawn = [&](sim::Fault f) { return std::ranges::count(drawn, f) != 0; };
+    if (std::ranges::all_of(kinds, is_drawn)) return seed;
+  }
+}
+
+void holds_for_every_schedule(Engine engine, int cases, const std::vector<sim::Fault>& kinds = {}) {
   // Shrinking only goes on from what fails: the last one is the smallest.
   std::optional<Schedule> smallest;
   EXPECT_TRUE(holds(cases, [&] {
-    const Schedule schedule{*any_seed(), engine, *any_steps(least_steps)};
+    const Schedule schedule{seed_with(*any_seed(), engine, kinds), engine, *any_steps(least_steps)};
     const sim::RunResult result = perform(schedule);
     RC_LOG() << (result.ok() ? "" : what_failed(result));
     if (!result.ok()) smallest = schedule;
@@ -28,6 +37,15 @@ TEST(ACluster, KeepsItsInvariantsAndRecoversUnderGds) {
 
 TEST(ACluster, KeepsItsInvariantsAndRecoversUnderPacemaker) {
   holds_for_every_schedule(Engine::pacemaker, 400);
+}
+
+// Steps follow each other within a few events, so that power is often lost before a change is
+// saved.
+TEST(AGuest, NeverBootsFromASupersededDefinition) {
+  using enum sim::Fault;
+  for (const Engine engine : {Engine::gds, Engine::pacemaker}) {
+    holds_for_every_schedule(engine, 300, {edit, disk_change, host_crash});
+  }
 }
 
 }  // namespace

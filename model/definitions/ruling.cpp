@@ -54,9 +54,12 @@ bool is_the_guest(const Census& c, const Version& v) {
   const Found& here = found_on(c, c.node);
   const bool executes = here.seen == Seen::executing;
   const NodeSet rivals = nodes_where(c, Seen::executing).without(c.node);
+  // Until a migration has finished, its target shows whatever definition it had before.
+  if (here.seen == Seen::incomplete) return false;
   if (!v.exists()) return true;
   if (!rivals.empty()) return executes && is_owner(c) && !rivals.contains(v.home);
-  if (is_owner(c)) return true;
+  // The claim may be one from before this node was fenced.
+  if (is_owner(c)) return executes || v.home == c.node || !is_superseded(v, here.mark);
   if (v.is_at_home() && v.home == c.node) return executes || c.claim.state != ClaimState::held;
   // It has migrated here, and a commit may have brought an earlier definition back since.
   const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
@@ -83,9 +86,9 @@ bool may_have_run(const Census& c) { return c.claim.epoch > (c.claim.held_by(c.s
 
 // A newer version may exist, which would silently outrank an edit that is adopted now.
 bool is_blind(const Census& c, const Version& v) {
-  if (c.has_directory) return !c.directory.answered;
+  if (c.has_directory && !c.directory.answered) return true;
   if (c.occasion == Occasion::boot || silent_peer(c) == NodeId::none) return false;
-  return v.number < c.notice.number || (!v.exists() && may_have_run(c));
+  return v.number < c.notice.number || (!v.exists() && may_have_run(c) && c.node == c.self);
 }
 
 // The node whose shut-off definition is at least as new as the version: the one where the guest
@@ -93,6 +96,8 @@ bool is_blind(const Census& c, const Version& v) {
 NodeId heir_of(const Census& c, const Version& v) {
   NodeSet heirs = nodes_where(c, Seen::defined);
   if (!nodes_where(c, Seen::executing).empty()) return NodeId::none;
+  if (nodes_where(c, Seen::paused).contains(c.claim.owner) && c.claim.held_by(c.claim.owner))
+    return NodeId::none;
   if (v.is_at_home()) {
     const bool has_left =
         is_blind(c, v) ? !c.claim.named().contains(v.home) : c.claim.migrated_away_from(v.home);

@@ -10,4 +10,5 @@ xvm_test(model_invariants_test
   SOURCES
     ${invariants}/state_invariants_test.cpp
     ${invariants}/step_invariants_test.cpp
+    ${invariants}/superseded_boot_test.cpp
   LINKS xvm_model_invariants)

@@ -84,8 +84,10 @@ void Conduct::learn(const Machine& before, const Event& event) {
   }
   if (const auto* e = std::get_if<Defined>(&event)) {
     if (e->outcome == CallOutcome::ok) saved_ = saved_.with(e->node);
+    if (e->outcome == CallOutcome::ok) not_for_boot_ = not_for_boot_.without(e->node);
   }
   if (const auto* e = std::get_if<Exported>(&event)) {
+    not_for_boot_ = e->not_for_boot ? not_for_boot_.with(e->node) : not_for_boot_.without(e->node);
     saved_ = e->outcome == ExportOutcome::failed ? saved_.without(e->node) : saved_.with(e->node);
   }
   if (const auto* e = std::get_if<Quarantined>(&event)) {
@@ -153,7 +155,7 @@ void Conduct::check_act(const Machine& before, const Event& event, const Act& ac
   switch (act.verb) {
     case Verb::create:
       check(r4_create_is_held, own && believed.held_by(act.node));
-      check(r8_create_is_saved, saved_.contains(act.node));
+      check(r8_create_is_saved, saved_.without(not_for_boot_).contains(act.node));
       break;
     case Verb::resume:
       check(r4_resume_is_owed, believed.held_by(act.node) && believed.resume_owed);
@@ -196,7 +198,10 @@ void Conduct::check_destroy(const Claim& believed, NodeId node, const Machine& a
 
 void Conduct::check_migration(const Machine& before, const StartMigration& r) {
   const Facts& f = facts_;
-  const bool waits = setting_.method == Method::hand_over && known(r.source) == Seen::paused;
+  const bool is_paused = known(r.source) == Seen::paused;
+  const bool waits_for_disk =
+      is_paused && setting_.method == Method::stop && setting_.migrates_on_io_error;
+  const bool waits = waits_for_disk || (is_paused && setting_.method == Method::hand_over);
   bool allowed = setting_.failover != FailoverType::normal && r.source != r.target &&
                  setting_.nodes.contains(r.target) &&
                  r.live == (setting_.failover == FailoverType::migrate_live) &&
@@ -206,8 +211,9 @@ void Conduct::check_migration(const Machine& before, const StartMigration& r) {
   if (setting_.method == Method::stop) {
     allowed = allowed && setting_.engine == Engine::gds && f.readable &&
               f.on_off == OnOffSwitch::enabled && f.rg_state == RgState::pending_offline &&
-              f.targets == TargetNodes::one && f.target == r.target && f.status_ok &&
-              f.last_plugin_ok && !f.giveover && r.source == setting_.self;
+              f.targets == TargetNodes::one && f.target == r.target &&
+              (f.status_ok || waits_for_disk) && f.last_plugin_ok && !f.giveover &&
+              r.source == setting_.self;
   } else if (setting_.method == Method::hand_over) {
     allowed = allowed && r.source == setting_.self && r.target == setting_.hand_over_to &&
               f.status_ok && f.last_plugin_ok;

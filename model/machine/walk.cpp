@@ -75,6 +75,8 @@ Setting setting_of(std::uint64_t seed) {
   s.starting = dice.percent(20);
   s.resumes_first = dice.coin();
   s.post_copy = dice.coin();
+  s.migrates_on_io_error = dice.coin();
+  s.retries_io = dice.coin();
   return s;
 }
 
@@ -166,7 +168,7 @@ Event Adversary::answer(const Action& request) {
           [this](const ReadClaim&) { return read_claim(); },
           [this](const LinkClaim& r) { return link_claim(r.next); },
           [this](const Export& r) {
-            return Event{Exported{r.node, exported()}};
+            return Event{Exported{r.node, exported(), dice_.percent(15)}};
           },
           [this](const Quarantine& r) {
             return Event{Quarantined{r.node, quarantined()}};
@@ -178,7 +180,8 @@ Event Adversary::answer(const Action& request) {
           [this](const Define& r) {
             const CallOutcome result = bare_ ? CallOutcome::refused : outcome();
             if (result == CallOutcome::ok) truth(r.node).defined = true;
-            return Event{Defined{r.node, result}};
+            const bool is_vetoed = result == CallOutcome::refused && dice_.percent(15);
+            return Event{Defined{r.node, result, is_vetoed ? Reason::disk_in_doubt : Reason::none}};
           },
           [this](const SendShutdown& r) {
             if (dice_.coin()) truth(r.node).activity = Activity::inactive;

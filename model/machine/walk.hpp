@@ -135,12 +135,13 @@ class Conduct {
   Setting setting_;
   Facts facts_;
   std::array<Seen, max_nodes>
-      known_{};           // last answer since the last act there; unknown after an act
-  NodeSet saved_ = {};    // exported, quarantined, or defined from an export
-  NodeSet fit_ = {};      // targets that passed their check, since the last migration there
-  NodeSet idle_ = {};     // nodes without a migration job, since the last one from there
-  NodeSet died_ = {};     // sources whose guest was seen dead in mid-copy
-  NodeSet arrived_ = {};  // targets of a copy that this method made, and that ended well
+      known_{};                // last answer since the last act there; unknown after an act
+  NodeSet saved_ = {};         // exported, quarantined, or defined from an export
+  NodeSet not_for_boot_ = {};  // says an export, and nothing was defined there since
+  NodeSet fit_ = {};           // targets that passed their check, since the last migration there
+  NodeSet idle_ = {};          // nodes without a migration job, since the last one from there
+  NodeSet died_ = {};          // sources whose guest was seen dead in mid-copy
+  NodeSet arrived_ = {};       // targets of a copy that this method made, and that ended well
   std::optional<ConductRule> broken_;
 };
 

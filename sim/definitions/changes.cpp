@@ -18,7 +18,8 @@ NodeSet active_nodes(const Scene& s) {
 // Of two copies that people made, neither is the guest.
 bool runs_the_guest(const Scene& s) {
   const History& h = s.history;
-  const bool has_rival = s.is_excused && active_nodes(s).size() > 1;
+  const bool has_rival = (s.is_excused && active_nodes(s).size() > 1) ||
+                         (h.forked_images >> h.current.image & 1U) != 0;
   return h.host == s.self && s.cell(s.self).activity == Activity::running && !has_rival &&
          s.on(s.self).live == h.current && s.dump(s.self) == h.current;
 }

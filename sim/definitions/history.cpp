@@ -100,7 +100,11 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
     node.has_edit = false;
     if (!s.started_manually.contains(n)) return judge_agents_boot(s, n, deeds);
     if (n == s.history.host) arrive(s.history, n);
-    if (node.live.edit < s.history.due_edit) note_fork(s.history, node.live);
+    const auto has_later_edit = [&](const NodeDefinitions& other) {
+      return other.has_edit && other.defined.edit > node.live.edit;
+    };
+    if (node.live.edit < s.history.due_edit || std::ranges::any_of(s.nodes, has_later_edit))
+      note_fork(s.history, node.live);
   }
 }
 
@@ -163,6 +167,9 @@ void note_removal(const Scene& s, NodeId n) {
   if (!std::exchange(s.on(n).has_edit, false)) return;
   const std::uint8_t edit = s.on(n).defined.edit;
   s.history.due_edit = std::max(s.history.due_edit, edit);
+  s.history.saved.add({.edit = edit});
+  // With the record of the last run lost, nobody can order the edit and that run.
+  if (s.history.has_lost_records && reachable_knowledge(s).as_of < s.history.arrived) return;
   tell_stores(s, {.edit = edit}, false);
 }
 

@@ -1,0 +1,202 @@
+#include "model/definitions/ruling.hpp"
+
+#include "model/definitions/storage_doubt.hpp"
+
+#include <gtest/gtest.h>
+
+namespace xvm::definitions {
+namespace {
+
+constexpr NodeId n1{0};
+constexpr NodeId n2{1};
+constexpr NodeId n3{2};
+constexpr Mark base{10, 1};
+constexpr Mark overlay{20, 2};
+constexpr Mark edited{21, 2};
+
+// n1 is about to boot a guest that moved from `base` to `overlay` and was stopped on n2.
+class ARuling : public testing::Test {
+ protected:
+  ARuling() {
+    c.directory = {true, {{100, 1}, overlay, n2, Phase::stopped, true, c.nodes, {base}}};
+    c.kept.fill({.answered = true});
+    c.found.fill({.seen = Seen::absent});
+  }
+  Version& stored() { return c.directory.version; }
+  void runs_on(NodeId n) { stored() = {{100, 0}, overlay, n, Phase::running, false, {}, {base}}; }
+  void has(NodeId n, Seen seen, Mark mark) { c.found[index(n)] = {seen, mark}; }
+  void silence(NodeId n) {
+    c.kept[index(n)] = {};
+    c.found[index(n)] = {};
+  }
+  void keep_on_nodes() {
+    c.kept.fill(c.directory);
+    c.directory = {};
+    c.has_directory = false;
+  }
+
+  Census c{.occasion = Occasion::boot,
+           .self = n1,
+           .node = n1,
+           .nodes = NodeSet::first(3),
+           .claim = {5, ClaimState::held, n1},
+           .now_ms = 200,
+           .has_directory = true};
+};
+
+TEST_F(ARuling, BootsTheStoredVersionAndNotALeftover) {
+  stored().clear = NodeSet::of(n2);
+  has(n1, Seen::defined, base);
+  const Ruling r = rule(c);
+  EXPECT_EQ(r.current.mark, overlay);
+  EXPECT_EQ(r.source, Source::store);
+  EXPECT_EQ(r.standing, Standing::leftover);
+  EXPECT_EQ(r.veto, Reason::none);
+}
+
+TEST_F(ARuling, AppliesAnEditOfAStoppedGuestOnAnyNode) {
+  has(n3, Seen::defined, edited);
+  const Ruling r = rule(c);
+  EXPECT_EQ(r.current.mark, edited);
+  EXPECT_EQ(r.from, n3);
+  EXPECT_TRUE(r.is_change);
+}
+
+TEST_F(ARuling, ReportsAnEditThatNamesASupersededDisk) {
+  has(n1, Seen::defined, {11, base.disks});
+  EXPECT_EQ(rule(c).current.mark, overlay);
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+}
+
+TEST_F(ARuling, ReportsAnEditOnTheNodeThatTheGuestHasJustLeft) {
+  c.occasion = Occasion::save;
+  runs_on(n1);
+  has(n1, Seen::defined, edited);
+  EXPECT_EQ(rule(c).current.mark, edited) << "it ended here";
+  has(n2, Seen::executing, overlay);
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+  silence(n2);
+  c.claim = held_after_migration(c.claim, n2, n1, false);
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+}
+
+TEST_F(ARuling, AdoptsNoEditAndBootsNothingWithoutItsDirectory) {
+  c.kept[0] = c.directory;
+  c.directory = {};
+  has(n1, Seen::defined, edited);
+  EXPECT_EQ(rule(c).veto, Reason::admin_unreadable);
+  c.occasion = Occasion::undefine;
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+}
+
+TEST_F(ARuling, GivesANewStampToARunAndNotToABoot) {
+  stored() = rule(c).current;
+  EXPECT_EQ(stored().number, (Number{100, 2}));
+  c.occasion = Occasion::watch;
+  has(n1, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).current, stored()) << "between define and create";
+  has(n1, Seen::executing, overlay);
+  stored() = rule(c).current;
+  EXPECT_EQ(stored().number, (Number{200, 0}));
+  EXPECT_EQ(rule(c).current, stored()) << "nothing has changed";
+  EXPECT_FALSE(must_ask_peers(c));
+}
+
+TEST_F(ARuling, FollowsACommitThoughTheClockIsBehind) {
+  c.occasion = Occasion::watch;
+  c.now_ms = 7;
+  runs_on(n1);
+  has(n1, Seen::executing, base);
+  const Version v = rule(c).current;
+  EXPECT_GT(v.number, stored().number);
+  EXPECT_TRUE(v.supersedes_disks(overlay));
+  EXPECT_FALSE(v.supersedes_disks(base));
+}
+
+TEST_F(ARuling, DoesNotFollowACopyThatWasStartedFromAnOldFile) {
+  c.occasion = Occasion::watch;
+  c.claim = released(c.claim, n2);
+  has(n1, Seen::executing, base);
+  EXPECT_EQ(rule(c).current, stored());
+  runs_on(n2);
+  EXPECT_EQ(rule(c).current.mark, base) << "n2 has nothing: it migrated";
+}
+
+TEST_F(ARuling, DoesNotFollowTheLeftoverOnTheTargetOfAMigration) {
+  c.occasion = Occasion::watch;
+  runs_on(n2);
+  silence(n2);
+  for (const Seen seen : {Seen::incomplete, Seen::dead}) {
+    has(n1, seen, base);
+    EXPECT_EQ(rule(c).current, stored()) << to_text(seen);
+  }
+}
+
+TEST_F(ARuling, InspectsTheStorageUnlessTheLastEndIsKnownToBeClean) {
+  EXPECT_FALSE(rule(c).inspects_storage);
+  const Census clean = c;
+  runs_on(n2);
+  EXPECT_TRUE(rule(c).inspects_storage);
+  c = clean;
+  silence(n3);
+  EXPECT_TRUE(rule(c).inspects_storage);
+  c = clean;
+  std::swap(c.kept[0], c.directory);
+  EXPECT_TRUE(rule(c).inspects_storage) << "the directory was emptied";
+}
+
+TEST_F(ARuling, RefusesAnOutdatedVersionUntilSomebodyChooses) {
+  keep_on_nodes();
+  silence(n2);
+  c.notice = {{300, 0}, edited.text, n2};
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  EXPECT_EQ(rule(c).holder, n2);
+  c.kept[0].version = rule_by_choice(c, overlay).current;
+  EXPECT_EQ(rule(c).veto, Reason::none);
+}
+
+TEST_F(ARuling, RefusesAnUnconfirmedChangeUntilItsNodeIsBack) {
+  runs_on(n2);
+  stored().phase = Phase::changing;
+  silence(n2);
+  EXPECT_EQ(rule(c).veto, Reason::change_unconfirmed);
+  has(n2, Seen::defined, base);
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  EXPECT_EQ(rule(c).current.mark, base);
+}
+
+TEST_F(ARuling, SendsAVersionToWhoLacksItAndGivesNoticeForWhoMissesIt) {
+  const Version v = stored();
+  EXPECT_TRUE(recipients(c, v, true).empty());
+  EXPECT_FALSE(needs_notice(c, true, NodeSet::of(n3)));
+  keep_on_nodes();
+  silence(n3);
+  EXPECT_EQ(recipients(c, v, false), NodeSet::of(n1).with(n3));
+  EXPECT_TRUE(needs_notice(c, true, NodeSet::of(n3)));
+  EXPECT_FALSE(needs_notice(c, false, NodeSet::of(n3)));
+}
+
+TEST_F(ARuling, TakesARunningGuestForChangedWhereAllVersionsAreLost) {
+  c.occasion = Occasion::watch;
+  stored() = {};
+  has(n1, Seen::executing, overlay);
+  EXPECT_TRUE(rule(c).is_change);
+}
+
+TEST_F(ARuling, FailsTheExportOfAStopThatReachesNoOtherNode) {
+  keep_on_nodes();
+  const Delivery alone{.is_here = true, .missed = NodeSet::of(n2).with(n3)};
+  EXPECT_EQ(outcome_of(c, Method::stop, alone), ExportOutcome::failed);
+  EXPECT_EQ(outcome_of(c, Method::start, alone), ExportOutcome::local_only);
+  EXPECT_EQ(outcome_of(c, Method::stop, {true, false, NodeSet::of(n2)}), ExportOutcome::intact);
+}
+
+TEST(ARelative, MayBeNewerOnlyIfWrittenAfterTheDiskAndTheConfirmation) {
+  EXPECT_TRUE(may_be_newer({Kinship::overlay, 9, 8}, 5));
+  EXPECT_FALSE(may_be_newer({Kinship::overlay, 8, 8}, 5));
+  EXPECT_FALSE(may_be_newer({Kinship::backing, 4, 3}, 5));
+  EXPECT_TRUE(may_be_newer({Kinship::copy, 1, 8}, 5));
+}
+
+}  // namespace
+}  // namespace xvm::definitions
