@@ -105,6 +105,7 @@ NodeId heir_of(const Census& c, const Version& v) {
   }
   if (is_blind(c, v)) return NodeId::none;
   if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
+  if (!(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) return NodeId::none;
   heirs = heirs & v.clear;
   for (const NodeId n : NodeSet(heirs)) {
     const Mark& mark = found_on(c, n).mark;

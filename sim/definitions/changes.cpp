@@ -55,8 +55,7 @@ void alter(const Scene& s, Alteration how) {
   if (node.has_edit || node.defined != Xml{}) node.defined = xml;
   if (node.has_edit) return;
   node.live = xml;
-  make_current(s, xml);
-  h.is_news = true;
+  note_change(s, xml);
 }
 
 // Whoever has heard the announcement knows that the old image may be superseded.

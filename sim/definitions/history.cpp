@@ -153,6 +153,18 @@ void make_current(const Scene& s, Xml xml) {
   for_each_knowledge(s, [&](Knowledge& k) { k.edit = std::min<std::uint32_t>(k.edit, xml.edit); });
 }
 
+void note_change(const Scene& s, Xml xml) {
+  History& h = s.history;
+  const auto knows_host = [&](const VersionStore& store) { return store.told.as_of >= h.arrived; };
+  bool is_known = true;
+  for (const NodeId n : s.node_list) {
+    is_known = is_known && knows_host(s.has_directory ? s.shared : s.on(n).secret);
+  }
+  if (s.started_manually.contains(s.self) && !is_known) note_fork(h, h.current);
+  make_current(s, xml);
+  h.is_news = true;
+}
+
 void note_known(const Scene& s) {
   History& h = s.history;
   tell_stores(s, {h.changed, h.current.edit}, std::exchange(h.is_news, false));
@@ -168,8 +180,10 @@ void note_removal(const Scene& s, NodeId n) {
   const std::uint8_t edit = s.on(n).defined.edit;
   s.history.due_edit = std::max(s.history.due_edit, edit);
   s.history.saved.add({.edit = edit});
-  // With the record of the last run lost, nobody can order the edit and that run.
-  if (s.history.has_lost_records && reachable_knowledge(s).as_of < s.history.arrived) return;
+  // Without any record of the last run, nobody can tell that the edit will not apply.
+  const bool is_hidden =
+      s.history.has_lost_records || (s.reads_shared && !s.answering.contains(s.history.host));
+  if (is_hidden && reachable_knowledge(s).as_of < s.history.arrived) return;
   tell_stores(s, {.edit = edit}, false);
 }
 

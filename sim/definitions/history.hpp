@@ -12,6 +12,10 @@ bool lies_on(const History& h, std::uint8_t image, std::uint8_t base);
 // From now on this is what the guest is, whatever it was.
 void make_current(const Scene& s, Xml xml);
 
+// The running guest changes. If a person started it there and the stores do not know that yet, it
+// looks like a copy from another file: a fork.
+void note_change(const Scene& s, Xml xml);
+
 // What `s.self` does. Each is a chance to tell every store that it can reach.
 void note_look(const Scene& s, NodeId n);     // it reads the definition on `n`
 void note_removal(const Scene& s, NodeId n);  // ... and is about to remove or replace it
