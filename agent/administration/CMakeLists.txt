@@ -10,6 +10,7 @@ xvm_room(agent_administration
     leave_plan.cpp
     live_pacemaker.cpp
     metrics.cpp
+    migration_outlook.cpp
     orders.cpp
     record_place.cpp
     situation.cpp
@@ -31,6 +32,7 @@ xvm_test(agent_administration_test
     leave_plan_test.cpp
     live_pacemaker_test.cpp
     metrics_test.cpp
+    migration_outlook_test.cpp
     record_place_test.cpp
     situation_test.cpp
     situation_text_test.cpp

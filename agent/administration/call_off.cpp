@@ -5,6 +5,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/gds_facts.hpp"
+#include "agent/hypervisor/job_wait.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
@@ -41,7 +42,7 @@ class MoveUnderWay {
     return is_read ? std::optional(answer->read.newest) : std::nullopt;
   }
 
-  // A copy that waits for its turn has no job yet, so it is aborted until its method has settled.
+  // A copy that waits has no job yet: it is left a request, and aborted until its method settled.
   // What libvirt said last, where that did not come in time.
   std::string abort(const Claim& moving) const {
     const auto make = [](const std::string& uri, bool is_peer) {
@@ -54,10 +55,22 @@ class MoveUnderWay {
     std::string said = "no PEER_URI leads to " + node(moving.owner);
     while (!uri.empty() && Clock::now() < end_) {
       const std::optional<Claim> now = newest_claim();
-      if (now && now->epoch != moving.epoch && !now->unsettled()) return {};
+      if (now && now->epoch != moving.epoch && !now->unsettled()) {
+        (void)bounded(store_patience_ms, [uri, is_peer, key = found.key] {
+          return make_hypervisor(uri, is_peer)->forget_text(cancel_request_uuid(key));
+        });
+        return {};
+      }
       if (now && now->epoch == moving.epoch) {
-        const auto called = bounded(abort_patience_ms, [uri, is_peer, key = found.key] {
-          return make_hypervisor(uri, is_peer)->abort_job(key);
+        const auto called = bounded(abort_patience_ms, [uri, is_peer, moving, key = found.key] {
+          const auto source = make_hypervisor(uri, is_peer);
+          Called end = source->abort_job(key);
+          if (end.outcome == CallOutcome::refused) {
+            source->keep_text(cancel_request_uuid(key),
+                              "ha-xvm: cancelled migration of " + key.name,
+                              std::to_string(moving.epoch));
+          }
+          return end;
         });
         said = called ? called->detail : node(moving.owner) + " does not answer";
       }

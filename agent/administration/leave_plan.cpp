@@ -191,7 +191,8 @@ void by_node_list(const Situation& s, LeavingGuest& guest) {
 
 std::string fate_of(const LeavingGuest& g) {
   switch (g.how) {
-    case Leaving::moves: return "moves to " + g.to + " while it runs";
+    case Leaving::moves:
+      return "moves to " + g.to + (g.paused ? " while it is paused" : " while it runs");
     case Leaving::boots: return "is shut down, and boots on " + g.to;
     case Leaving::ends: return "is shut down, and stays off";
     case Leaving::stays: break;
@@ -235,7 +236,9 @@ std::string to_text(const LeavePlan& plan) {
   for (const LeavingGuest& g : plan.guests) {
     text += fmt::format("{:<{}}  {}{}{}{}\n", text::one_line(g.resource), width,
                         g.from == plan.node ? "" : "on " + g.from + " makes room: ", fate_of(g),
-                        g.because.empty() ? "" : ": ", g.because);
+                        g.because.empty() ? "" : ": ", text::one_line(g.because));
+    if (!g.warning.empty())
+      text += fmt::format("{:<{}}  ! {}\n", "", width, text::one_line(g.warning));
     if (g.lacks.empty()) continue;
     text += fmt::format("{:<{}}  ! it cannot run there: {}\n", "", width,
                         text::one_line(fmt::format("{}", fmt::join(g.lacks, "; "))));

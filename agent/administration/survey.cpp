@@ -15,6 +15,7 @@
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "model/methods/migration_judgement.hpp"
 
 #include <fmt/format.h>
 
@@ -268,11 +269,14 @@ std::string copy_under_way(const Asked& asked, const records::NamedClaim& claim,
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now());
   const std::int64_t patience_ms = std::clamp<std::int64_t>(left.count(), 0, 500);
   const auto now = bounded(patience_ms, [uri, is_peer = source != r.self, key = asked.key] {
-    return make_hypervisor(uri, is_peer)->progress(key);
+    const auto there = make_hypervisor(uri, is_peer);
+    const MigrationProgress copy = there->progress(key);
+    if (copy.known) return copy.total_bytes == 0 ? "begins" : text_of(copy);
+    const std::string jobs = describe_jobs(there->migration_facts(key).jobs);
+    return jobs.empty() ? jobs : "waits for " + jobs;
   });
-  if (!now || !now->known) return {};
-  return fmt::format("from {} to {}: {}", *claim.owner, *claim.other,
-                     now->total_bytes == 0 ? "begins" : text_of(*now));
+  if (!now || now->empty()) return {};
+  return fmt::format("from {} to {}: {}", *claim.owner, *claim.other, *now);
 }
 
 Situation collect(Asked& asked, Clock::time_point deadline, const std::string& no_answer) {

@@ -117,7 +117,7 @@ Foresight foresee_without_wish(const std::string& resource, const HostPrograms& 
 Foresight foresee_managed(const std::string& resource, const HostPrograms& programs);
 
 enum class Leaving : std::uint8_t {
-  moves,  // while it runs
+  moves,  // with its memory
   boots,  // is shut down, and boots on another node
   ends,   // is shut down, and no other node runs it
   stays,
@@ -131,6 +131,8 @@ struct LeavingGuest {
   std::string to{};
   std::string because{};
   std::vector<std::string> lacks{};  // why it could not run there
+  bool paused = false;               // while it moves
+  std::string warning{};
 };
 
 struct LeavePlan {
@@ -157,7 +159,9 @@ struct xvm::json::Shape<xvm::agent::LeavingGuest> {
                                      Field{"from"sv, &T::from},
                                      Field{"to"sv, &T::to},
                                      Field{"because"sv, &T::because},
-                                     Field{"lacks"sv, &T::lacks}};
+                                     Field{"lacks"sv, &T::lacks},
+                                     Field{"paused"sv, &T::paused},
+                                     Field{"warning"sv, &T::warning}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::LeavePlan> {

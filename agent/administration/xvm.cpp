@@ -2,6 +2,7 @@
 //   xvm status
 //   xvm explain web-rs
 #include "agent/administration/host_service.hpp"
+#include "agent/administration/migration_outlook.hpp"
 #include "agent/administration/orders.hpp"
 #include "agent/administration/situation.hpp"
 #include "agent/administration/survey.hpp"
@@ -167,7 +168,8 @@ int plan(const Orders& orders) {
   if (!is_pacemaker && std::none_of(all.begin(), all.end(), names_it)) {
     return complain(orders.left_node + " is in no node list");
   }
-  const LeavePlan found = plan_leaving(orders.left_node, all, is_pacemaker ? &foresight : nullptr);
+  LeavePlan found = plan_leaving(orders.left_node, all, is_pacemaker ? &foresight : nullptr);
+  foresee_migrations(found, *wanted, patience_ms(orders));
   if (orders.as_json) {
     print_json(found);
   } else {

@@ -82,6 +82,8 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.strict_peers = config.strict_peers;
   s.resumes_first = config.migration.resume_first;
   s.post_copy = config.migration.post_copy;
+  s.migrates_on_io_error = true;
+  s.retries_io = config.on_io_error != OnIoError::leave;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
   s.allow_201 = config.allow_201;
   // Who waits for the plugin gets no grace before its first 0, nor after it.

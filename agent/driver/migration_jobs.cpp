@@ -1,6 +1,7 @@
 // The requests that move a domain: is the target fit, the copy itself, who else could boot it.
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/hypervisor/job_wait.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
 
 #include <fmt/format.h>
@@ -92,15 +93,9 @@ MigrationTime time_for(Hypervisor& h, const Tools& t) {
   return migration_time(needs);
 }
 
-// A slot first, so that guests which leave together do not starve each other; the wait for it must
-// leave the copy some of the time.
-Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t,
-                   const MigrationOrder& order, const std::function<void()>& outpaced) {
+Called watch_copy(const std::shared_ptr<Hypervisor>& h, const Tools& t, const MigrationOrder& order,
+                  const std::function<void()>& outpaced) {
   const MigrationSettings& m = t.resource->config.migration;
-  const std::int64_t left_ms = std::max<std::int64_t>(t.until_abort_ms(), 0);
-  const MigrationSlot slot = MigrationSlots(t.node_folder, m.slots).take(left_ms / 2);
-  if (!slot.may_go) return {CallOutcome::refused, slot.remark};
-  if (!slot.remark.empty()) t.say(slot.remark);
   const DomainKey key = t.resource->key;
   const MigrationTime time = time_for(*h, t);
   if (!time.fits) {
@@ -123,12 +118,57 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t,
   return run_watched(migration, settings);
 }
 
+// R4: the table read the claim before the wait.
+std::string objection_to(const StartMigration& a, Hypervisor& source, const Tools& t) {
+  const ClaimRead read = ClaimStore(*t.admin, t.names, {t.resource->name, {}, {}}).read().read;
+  if (read.outcome != StoreOutcome::ok) return {};
+  const Claim& claim = read.newest;
+  if (!claim.is_moving() || claim.owner != a.source || claim.other != a.target)
+    return fmt::format("claim {} has ended this migration", claim.epoch);
+  if (source.kept_text(cancel_request_uuid(t.resource->key)).text != std::to_string(claim.epoch))
+    return {};
+  return fmt::format("{} by xvm switch --cancel", to_text(Reason::called_off));
+}
+
+// What has to be out of the way of a copy.
+struct Clearance {
+  JobWait jobs;
+};
+
+// Jobs first: who waits for one holds no slot. Then a slot, so that guests which leave together do
+// not starve each other; the wait for it must leave the copy some of the time.
+Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t, const Clearance& clear,
+                   const MigrationOrder& order, const std::function<void()>& outpaced) {
+  constexpr int most_attempts = 5;
+  const DomainKey& key = t.resource->key;
+  const MigrationSlots slots(t.node_folder, t.resource->config.migration.slots);
+  for (int attempt = 1;; ++attempt) {
+    Called end = await_jobs(*h, key, clear.jobs);
+    if (end.outcome != CallOutcome::ok) return end;
+    MigrationSlot slot = slots.take(0);
+    if (!slot.may_go) {
+      slot = slots.take(std::max<std::int64_t>(t.until_abort_ms(), 0) / 2);
+      end =
+          slot.may_go ? await_jobs(*h, key, clear.jobs) : Called{CallOutcome::refused, slot.remark};
+      if (end.outcome != CallOutcome::ok) return end;
+    }
+    if (!slot.remark.empty()) t.say(slot.remark);
+    end = watch_copy(h, t, order, outpaced);
+    if (end.outcome == CallOutcome::ok) return end;
+    // Neither a job nor a snapshot can begin during a copy: a backup script was quicker.
+    const MigrationFacts now = h->migration_facts(key);
+    const bool was_forestalled = !now.jobs.empty();
+    if (!was_forestalled || attempt == most_attempts || t.until_abort_ms() <= 0) return end;
+    t.say("migration: trying again after: " + end.detail);
+  }
+}
+
 // The guest lives on both nodes, and a post-copy cannot be aborted. So one whose connection broke
 // is taken up again for as long as there is time and both halves may be there.
 Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& target, NodeId to,
-                        const Tools& t, MigrationOrder order) {
+                        const Tools& t, const Clearance& clear, MigrationOrder order) {
   const DomainKey key = t.resource->key;
-  Called end = copy_domain(source, t, order, {});
+  Called end = copy_domain(source, t, clear, order, {});
   order.post_copy = PostCopy::resume;
   while (end.outcome != CallOutcome::ok && t.until_abort_ms() > 0 &&
          source->observe(key).seen.pause == PauseReason::postcopy) {
@@ -150,14 +190,19 @@ Job ProductionJobs::make(const StartMigration& a) {
   auto target = hypervisors_.at(a.target);
   const MigrationOrder order = order_for(*tools_.resource, a);
   const bool own = a.source == tools_.resource->self;
+  const Clearance clear{.jobs = {.whole_ms = tools_.until_abort_ms(),
+                                 .bandwidth_mib_s = order.bandwidth_mib_s,
+                                 .left_ms = [t = tools_] { return t.until_abort_ms(); },
+                                 .objection = [a, h, t = tools_] { return objection_to(a, *h, t); },
+                                 .say = tools_.say}};
   return {fmt::format("migrate {} to {}", tools_.resource->node_name(a.source),
                       tools_.resource->node_name(a.target)),
-          [h, target, to = a.target, order, own, t = tools_, clears_up = clears_up_,
+          [h, target, to = a.target, order, own, clear, t = tools_, clears_up = clears_up_,
            ahead = facts_ahead_]() -> Answer {
             if (!h || !target || order.target_uri.empty())
               return {Migrated{CallOutcome::refused}, "no PEER_URI"};
             if (order.post_copy != PostCopy::no) {
-              Called end = copy_after_guest(h, *target, to, t, order);
+              Called end = copy_after_guest(h, *target, to, t, clear, order);
               return {Migrated{end.outcome}, std::move(end.detail)};
             }
             const DomainKey key = t.resource->key;
@@ -177,7 +222,8 @@ Job ProductionJobs::make(const StartMigration& a) {
               });
             }
             Called end = await_departure(
-                {.migrate = [h, t, order, outpaced] { return copy_domain(h, t, order, outpaced); },
+                {.migrate = [h, t, clear, order,
+                             outpaced] { return copy_domain(h, t, clear, order, outpaced); },
                  .has_arrived = has_arrived,
                  .clears_up = clears_up},
                 Descriptor(emulator ? watch_emulator(*emulator) : -1));

@@ -8,21 +8,26 @@ xvm_room(agent_hypervisor
   SOURCES
     definition_facts.cpp
     emulator.cpp
+    host_ties.cpp
+    job_wait.cpp
     libvirt_connection.cpp
     libvirt_hypervisor.cpp
     libvirt_migrate.cpp
+    libvirt_migration_facts.cpp
     libvirt_observe.cpp
     libvirt_snapshots.cpp
     node_lacks.cpp
     watch.cpp
     watched_migration.cpp
     xl_config.cpp
-  LINKS xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
+  LINKS xvm_model xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
 
 xvm_test(agent_hypervisor_test
   SOURCES
     definition_facts_test.cpp
     emulator_test.cpp
+    host_ties_test.cpp
+    job_wait_test.cpp
     libvirt_hypervisor_test.cpp
     libvirt_observe_test.cpp
     libvirt_snapshots_test.cpp

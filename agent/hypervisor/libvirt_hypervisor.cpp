@@ -125,7 +125,12 @@ Called LibvirtHypervisor::act(Verb verb, const DomainKey& key) {
 }
 
 Called LibvirtHypervisor::abort_job(const DomainKey& key) {
-  return make(Change::abort_job, key, virDomainAbortJob);
+  Located located = locate(key);
+  if (located.domain && is_being_backed_up(located.domain.get()))
+    return refused("no migration runs, and its backup is left alone");
+  if (Called fit = before_call(located); fit.outcome != CallOutcome::ok) return fit;
+  return after_call(Change::abort_job, located.connection,
+                    virDomainAbortJob(located.domain.get()) == 0);
 }
 
 // --- pulse ---------------------------------------------------------------------------------------

@@ -37,6 +37,8 @@ class LibvirtHypervisor final : public Hypervisor {
   Called allow_pause(const DomainKey& key, std::uint32_t pause_ms) override;
   Called abort_job(const DomainKey& key) override;
   Called job_idle(const DomainKey& key) override;
+  MigrationFacts migration_facts(const DomainKey& key) override;
+  Called cancel_job(const DomainKey& key, const GuestJob& job) override;
   Resolved resolve(const std::string& name) override;
   Dumped dump_definition(const DomainKey& key) override;
   ListedSnapshots list_snapshots(const DomainKey& key) override;

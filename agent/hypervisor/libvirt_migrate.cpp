@@ -160,13 +160,14 @@ class Parameters {
 };
 
 // Architecture, section 6: the commit is ours, so the copy must wait for it, paused.
+// No ABORT_ON_ERROR: libvirt would refuse a guest that its disk has paused. QEMU takes the failed
+// request along, and repeats it when the guest is resumed.
 unsigned flags_of(const MigrationOrder& order, bool is_xen) {
   unsigned flags = VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_UNDEFINE_SOURCE;
   flags |= order.post_copy == PostCopy::no ? VIR_MIGRATE_PAUSED : VIR_MIGRATE_POSTCOPY;
   if (order.post_copy == PostCopy::resume) flags |= VIR_MIGRATE_POSTCOPY_RESUME;
   if (order.live) flags |= VIR_MIGRATE_LIVE;
-  if (is_xen) return flags;             // libxl refuses flags that it does not know
-  flags |= VIR_MIGRATE_ABORT_ON_ERROR;  // an I/O error ends the migration, not the guest
+  if (is_xen) return flags;  // libxl refuses flags that it does not know
   if (order.auto_converge) flags |= VIR_MIGRATE_AUTO_CONVERGE;
   if (order.tls) flags |= VIR_MIGRATE_TLS;
   if (order.compress) flags |= VIR_MIGRATE_COMPRESSED;
@@ -281,7 +282,7 @@ Work ask_job(virDomainPtr domain, LibvirtError& error) {
   if (virDomainGetJobInfo(domain, &job) < 0) return work_after(error = take_error());
   const bool is_over = job.type == VIR_DOMAIN_JOB_NONE || job.type == VIR_DOMAIN_JOB_COMPLETED ||
                        job.type == VIR_DOMAIN_JOB_FAILED || job.type == VIR_DOMAIN_JOB_CANCELLED;
-  return is_over ? Work::idle : Work::busy;
+  return is_over || is_being_backed_up(domain) ? Work::idle : Work::busy;
 }
 
 // libvirt keeps the job of a post-copy that failed, and calls one failed whose daemons lost each
@@ -333,6 +334,7 @@ Called LibvirtHypervisor::allow_pause(const DomainKey& key, std::uint32_t pause_
 MigrationProgress LibvirtHypervisor::progress(const DomainKey& key) {
   const Located located = locate(key);
   if (!located.domain) return {};
+  if (is_being_backed_up(located.domain.get())) return {};
   JobStats stats;
   if (!stats.ask(located.domain.get())) return {};
   MigrationProgress now{.known = true};

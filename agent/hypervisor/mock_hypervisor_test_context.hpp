@@ -20,6 +20,8 @@ class MockHypervisor : public Hypervisor {
   MOCK_METHOD(MigrationProgress, progress, (const DomainKey&), (override));
   MOCK_METHOD(Called, abort_job, (const DomainKey&), (override));
   MOCK_METHOD(Called, job_idle, (const DomainKey&), (override));
+  MOCK_METHOD(MigrationFacts, migration_facts, (const DomainKey&), (override));
+  MOCK_METHOD(Called, cancel_job, (const DomainKey&, const GuestJob&), (override));
   MOCK_METHOD(Resolved, resolve, (const std::string&), (override));
   MOCK_METHOD(Dumped, dump_definition, (const DomainKey&), (override));
   MOCK_METHOD(NeedsAnswer, describe_needs, (const DomainKey&), (override));

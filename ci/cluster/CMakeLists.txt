@@ -13,6 +13,14 @@ foreach(engine pacemaker gds)
     LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
 endforeach()
 
+foreach(run pacemaker gds pacemaker.debian13)
+  string(REPLACE . ";" words ${run})
+  add_test(NAME lab.drain.${run} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/drain_test.sh ${words})
+  xvm_real_node_tests(lab.drain.${run} TIMEOUT_S 1800)
+  set_tests_properties(lab.drain.${run} PROPERTIES
+    LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
+endforeach()
+
 add_test(NAME lab.manual COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.sh)
 xvm_real_node_tests(lab.manual TIMEOUT_S 1800)
 set_tests_properties(lab.manual PROPERTIES

@@ -176,7 +176,7 @@ cloned() {
   [[ $(boot_of web) == "$boot" ]]
 }
 
-# What keeps snapshots on a node is told, and the advice helps.
+# Its snapshots follow a guest, also one that boots anew, and nothing stays behind.
 snapshots() {
   local home
   truncate -s 1M "$ADMIN/snap.img" && chmod a+rw "$ADMIN/snap.img"
@@ -188,11 +188,7 @@ snapshots() {
   home=$(place snap)
   lab shell "$home" virsh snapshot-create-as snap before --disk-only
   on_n1 /opt/SUNWscxvm/bin/xvm switch snap --to "$(other_than "$home")" || true
-  lab shell "$home" /opt/SUNWscxvm/bin/xvm reconcile snap 2>&1 | tee "$BASE/said" || true
-  says 'cannot delete inactive domain with 1 snapshots'
-  says 'virsh snapshot-delete --metadata'
-  lab shell "$home" virsh snapshot-delete snap before --metadata
-  lab shell "$home" /opt/SUNWscxvm/bin/xvm reconcile snap
+  lab shell "$(place snap)" virsh snapshot-info snap before
   fails lab shell "$home" virsh dominfo snap
   clean snap
 }

@@ -1,0 +1,34 @@
+// Makes way for a migration: waits for the guest's backup or block jobs, and cancels them when
+// judge_drain says so. Blocks its worker, at most until no time is left.
+//
+//   const Called way = await_jobs(hypervisor, key, {.left_ms = ..., .objection = ..., .say = ...});
+//   if (way.outcome == CallOutcome::ok) hypervisor.migrate(key, order);
+#pragma once
+
+#include "agent/hypervisor/hypervisor.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+namespace xvm::agent {
+
+struct JobWait {
+  std::int64_t whole_ms = 0;  // what the migration had when it began
+  std::uint32_t bandwidth_mib_s = 0;
+  std::function<std::int64_t()> left_ms;
+  // Why the migration is no longer wanted; empty: it is. Not asked where there is no job.
+  std::function<std::string()> objection;
+  std::function<void(const std::string&)> say;  // a line for the log
+  std::chrono::milliseconds pause{1000};
+};
+
+// ok: the copy may begin. Otherwise refused, and why.
+Called await_jobs(Hypervisor& hypervisor, const DomainKey& key, const JobWait& wait);
+
+// A migration that waits has no job to abort. So `xvm switch --cancel` has the source keep a text
+// under this UUID: the epoch of the moving claim.
+std::string cancel_request_uuid(const DomainKey& key);
+
+}  // namespace xvm::agent
