@@ -24,7 +24,7 @@ define() {
 }
 is_on() { on "$1" virsh list --state-running --uuid | grep "$(uuid "$2")"; }
 runs() { is_on n1 "$1" || is_on n2 "$1"; }
-is_well() { rest && on n1 crm_mon -1 -r | tee /dev/stderr | fails grep Failed; }
+is_well() { rest && on n1 crm_mon -1 >"$BASE/board" && fails grep -A9 Failed "$BASE/board"; }
 primitive() { # RESOURCE PROVIDER TYPE PARAMETER=VALUE...
   local p
   echo "<primitive id='$1' class='ocf' provider='$2' type='$3'><instance_attributes id='$1-p'>"
@@ -111,6 +111,8 @@ node_was_down() {
   within 200 is_on n1 3
   configure
   remove_claim u
+  # A stop leaves the guest defined if no other place has a copy.
+  ! on n1 virsh dominfo "$(uuid 3)" || on n1 virsh undefine "$(uuid 3)"
   define n1 web 5
   configure u=web
   is_on n1 5
