@@ -279,6 +279,7 @@ class Search {
       bond.written = shared.exported.front().written;
     }
     identity::Records found{.service = service_of(bond, shared.is_disowned), .claimed = bond.uuid};
+    found.is_held = !nodes_in(bond.claim).to_prove.empty();
     const bool has_ended = found.service == identity::Service::ended;
     if (!file_.error.empty() && bond.is_read && bond.uuid.empty() &&
         (is_shared() || stored_.empty())) {

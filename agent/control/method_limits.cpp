@@ -209,17 +209,21 @@ std::optional<Holder> proven_holder(const LocalFolder& folder) {
   return proven ? holder : std::nullopt;
 }
 
-bool gives_way_to_stop(const Holder& holder) {
-  return holder.method == to_text(Method::start) || holder.method == to_text(Method::reconcile);
+// A sweep may be waiting for the very node whose death this start is to make up for.
+bool gives_way(const Holder& holder, Method to) {
+  if (holder.method == to_text(Method::reconcile)) return to != Method::reconcile;
+  return holder.method == to_text(Method::start) && to == Method::stop;
 }
 
 // Only that process. What it has begun, a call to a daemon or a command of the toolstack, goes on
 // and is waited for like that of any method that was killed (R14).
-std::string end(const Holder& holder, std::int64_t patience_ms) {
+std::string end(const Holder& holder, Method by, std::int64_t patience_ms) {
   const Called ended = end_emulator(holder.process, std::chrono::milliseconds(patience_ms));
   std::string how = "could not be ended: " + ended.detail;
-  if (ended.outcome == CallOutcome::ok) how = "was ended for this stop";
-  if (ended.outcome == CallOutcome::unknown) how = "was killed for this stop, but is still there";
+  if (ended.outcome == CallOutcome::ok) how = fmt::format("was ended for this {}", to_text(by));
+  if (ended.outcome == CallOutcome::unknown) {
+    how = fmt::format("was killed for this {}, but is still there", to_text(by));
+  }
   return fmt::format("the {} that still ran here (pid {}) {}", holder.method, holder.process.pid,
                      how);
 }
@@ -243,11 +247,9 @@ MethodLock take_method_lock(const LocalFolder& folder, Method method, const Call
     taken.lock = folder.take_method_lock(static_cast<int>(patience_ms));
   };
   wait(method == Method::reconcile ? 0 : time.bound_ms(usual_patience_ms));
-  const auto holder = is_held_by_another(taken.lock) && method == Method::stop
-                          ? proven_holder(folder)
-                          : std::nullopt;
-  if (holder && gives_way_to_stop(*holder)) {
-    taken.note = end(*holder, time.bound_ms(usual_patience_ms));
+  const auto holder = is_held_by_another(taken.lock) ? proven_holder(folder) : std::nullopt;
+  if (holder && gives_way(*holder, method)) {
+    taken.note = end(*holder, method, time.bound_ms(usual_patience_ms));
     wait(time.bound_ms(usual_patience_ms));
   }
   if (!taken.lock.held()) {

@@ -153,9 +153,9 @@ MethodBudget judge_budget(const Options& options, bool has_cluster, const Timeou
 // (R14). A stop ends a start or a reconcile that still holds it: under SUNW.gds a start command out
 // of PMF outlives its START, and a STOP that could not get the lock counts for a good one; the next
 // node would then start beside this one. A method that is killed anywhere does no harm (R12), and
-// the stop decides from what it sees afterwards (R14). Nobody but a stop ends anybody, and only a
-// process of which the kernel says that it holds this lock. Any thread; blocks as long as said
-// below.
+// the stop decides from what it sees afterwards (R14). A start or a migration ends a reconcile,
+// too. They end only a process of which the kernel says that it holds this lock. Any thread; blocks
+// as long as said below.
 //
 //   const MethodLock lock = take_method_lock(state.folder(), Method::stop, time);
 //   if (!lock.trouble.empty()) return fail(lock.trouble);

@@ -68,7 +68,7 @@ TEST_F(MethodsOfAResource, AStartDoesNotBeginBesideAnotherStart) {
   EXPECT_TRUE(other_lives());
 }
 
-TEST_F(MethodsOfAResource, NobodyButAStopEndsAnother) {
+TEST_F(MethodsOfAResource, NobodyButAStopEndsAStart) {
   run_elsewhere(Method::start);
   for (const Method method : {Method::start, Method::reconcile, Method::probe, Method::validate}) {
     take(method);
@@ -88,6 +88,12 @@ TEST_F(MethodsOfAResource, AStopEndsTheStartThatStillRuns) {
 TEST_F(MethodsOfAResource, AStopEndsTheReconcileThatStillRuns) {
   run_elsewhere(Method::reconcile);
   EXPECT_TRUE(take(Method::stop).lock.held());
+}
+
+TEST_F(MethodsOfAResource, ASweepDoesNotPreventAFailover) {
+  run_elsewhere(Method::reconcile);
+  EXPECT_FALSE(take(Method::reconcile).lock.held());
+  EXPECT_TRUE(take(Method::start).lock.held());
 }
 
 TEST_F(MethodsOfAResource, AStopLeavesAnotherStopAlone) {

@@ -151,7 +151,8 @@ std::string make_way(const Options& o, const Prepared& p, const FoundDomain& fou
   if (starts && found.claimed.is_read && !is_claimed) succession.replace_export(found.stored);
   const bool sweeps = o.method == Method::reconcile && is_claimed && obstacle.empty();
   // Pacemaker tells a new DOMAIN only to the node that starts the guest.
-  if (sweeps && !found.fits) r.config.domain = {DomainNaming::uuid, r.key.uuid};
+  const bool is_outdated = !found.fits && (sweeps || (o.method == Method::stop && is_claimed));
+  if (is_outdated) r.config.domain = {DomainNaming::uuid, r.key.uuid};
   // A sweep notes claims and debts, too, and they must say whose they are.
   if (brings || (sweeps && !found.stored.key.uuid.empty()))
     p.state->remember_domain(r.config.domain.text, r.key.uuid);

@@ -122,6 +122,13 @@ domain_changes() { # TO
   resource r web
   serves n2 $OLD
 }
+stop_with_outdated_domain() {
+  call n2 start
+  define n1 mail $NEW && v n1 start mail
+  resource r mail
+  call n1 stop
+  runs n1 $NEW
+}
 file_changes_under_a_guest() {
   xml web $OLD >"$BASE/web.xml"
   resource r "$BASE/web.xml"
@@ -200,6 +207,7 @@ check 'a node that was down sweeps up the old guest' afresh node_was_down boot
 check 'a stranger is neither started nor stopped' afresh stranger
 check 'DOMAIN changes to another name and back' afresh domain_changes mail
 check 'DOMAIN changes to another UUID and back' afresh domain_changes $NEW
+check 'a stop with an outdated DOMAIN leaves that guest alone' afresh stop_with_outdated_domain
 check 'a new file does not hide the running guest' afresh file_changes_under_a_guest
 check 'two resources swap their guests' afresh swap
 check 'a disabled resource is renamed' afresh resource_renamed

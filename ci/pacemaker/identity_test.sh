@@ -1,6 +1,7 @@
 #!/bin/bash
 # identity: under Pacemaker, resources are deleted, created again, renamed and given other guests,
 # with the records in the cluster and in a directory. Exit codes as ci/lab.
+# STORES=cluster or STORES=directory runs one half.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -139,7 +140,7 @@ back_to_virtual_domain() {
 }
 
 on n1 crm_attribute --type rsc_defaults --name resource-stickiness --update 100
-for STORE in cluster directory; do
+for STORE in ${STORES:-cluster directory}; do
   check "$STORE: a new guest follows one that was deleted as it ran" deleted_while_running
   check "$STORE: one that was disabled and deleted does not come back" deleted_while_disabled
   check "$STORE: a resource is renamed, running and disabled" renamed

@@ -102,8 +102,10 @@ Naming identify(const Evidence& e) {
   const Records& r = *e.records;
   const bool binds =
       !r.claimed.empty() && (r.service == Service::continues || r.service == Service::questioned);
-  // A node that only sweeps may not have heard that DOMAIN changed.
-  const bool follows = e.method == Method::reconcile || e.method == Method::take_over;
+  // A node that only sweeps may not have heard that DOMAIN changed, and Pacemaker may give the stop
+  // after a migration the parameters of an earlier start.
+  const bool follows = e.method == Method::reconcile || e.method == Method::take_over ||
+                       (e.method == Method::stop && r.is_held);
   if (binds && follows) return by_claim(e);
   if (e.stated.empty() && !e.here) return ask(Question::here);
   if (binds && r.fits) return by_claim(e);

@@ -43,8 +43,9 @@ enum class Service : std::uint8_t {
 struct Records {
   Service service = Service::unknown;
   Uuid claimed{};
-  bool fits = false;  // DOMAIN may mean the claimed guest: no record gives it another name
-  Uuid stored{};      // of the newest stored definition that fits DOMAIN
+  bool is_held = false;  // by some node
+  bool fits = false;     // DOMAIN may mean the claimed guest: no record gives it another name
+  Uuid stored{};         // of the newest stored definition that fits DOMAIN
   // Signs of a claim that was rolled back.
   bool stored_later = false;  // than the claim was written
   bool was_replaced = false;  // the claimed guest has made way for another before

@@ -54,6 +54,7 @@ Records any_records(Choices& c) {
   Records r{c.of({Service::unknown, Service::continues, Service::questioned, Service::ended})};
   if (r.service != Service::unknown)
     r.claimed = r.service == Service::ended ? c.guest() : c.of({"a", "b"});
+  r.is_held = r.service == Service::continues && c.flag();
   r.stored = c.guest();
   r.fits = !r.claimed.empty() && c.flag();
   r.stored_later = !r.claimed.empty() && !r.stored.empty() && c.flag();
@@ -111,6 +112,8 @@ auto rules(const Evidence& e, const Naming& n) {
        is("a") && !e.records},
       {"unknown is not stopped", looks && may_run && r.claimed != "b", is("a")},
       {"a stop leaves a stranger alone", looks && serves, is(r.claimed)},
+      {"a stop with an outdated DOMAIN touches no other guest",
+       e.method == Method::stop && r.is_held && !r.stored_later, is(r.claimed)},
       {"a stranger replaces nobody", starts && serves, refuses || is(r.claimed)},
       {"a failover needs no peer and no memory",
        starts && serves && r.service == Service::continues && here.namesake.empty(),
