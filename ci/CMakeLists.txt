@@ -2,6 +2,7 @@
 if(NOT XVM_SANITIZE)
   add_subdirectory(nodes)
   add_subdirectory(cluster)
+  add_subdirectory(disks)
   add_subdirectory(hosts)
   add_subdirectory(torture)
   add_subdirectory(benchmarks)
