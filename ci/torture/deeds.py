@@ -6,6 +6,7 @@ import subprocess
 import time
 from collections.abc import Callable
 
+from changes import DEED, Changes
 from engine import Engine
 from lab_nodes import Node
 
@@ -36,6 +37,7 @@ class Deeds:
         self.lab, self.engine, self.ci, self.programs = lab, engine, ci, programs
         self.random = random.Random(seed)  # moments only: the plan does not depend on it
         self.nodes = {node.name: node for node in engine.nodes}
+        self.changes = Changes(lab, engine, self.call)
 
     def call(self, program: str, *words: str) -> tuple[bool, str]:
         """Whether it went well, and its last line."""
@@ -58,6 +60,9 @@ class Deeds:
             if not homes:
                 return False, "it runs nowhere"
             deed = deed.replace("*", homes[0])
+        if change := DEED.fullmatch(deed):
+            is_done, said = self.changes.do(*change.groups())
+            return is_done, deed if is_done else said
         return self.call("lab", "do", *deed.split())
 
     def kill_agent(self, guest: str) -> tuple[bool, str]:

@@ -6,8 +6,6 @@ a counter; the consoles of all nodes together are one history, or more than one 
 """
 import re
 
-from log_file import LogFile
-
 TICK = re.compile(r"\[\S+ ([0-9a-f]{8}) up=[0-9.]+\] tick (\d+)\r*")
 
 
@@ -34,12 +32,7 @@ class History:
         return None
 
 
-class Console:
-    """The ticks that a console's log got since the last look; a line that is torn is none."""
-
-    def __init__(self, path: str) -> None:
-        self.log = LogFile(path)
-
-    def news(self) -> list[tuple[str, int]]:
-        found = (TICK.fullmatch(line) for line in self.log.news().split("\n"))
-        return [(tick[1], int(tick[2])) for tick in found if tick]
+def ticks_in(console: str) -> list[tuple[str, int]]:
+    """A line that is torn is none."""
+    found = (TICK.fullmatch(line) for line in console.split("\n"))
+    return [(tick[1], int(tick[2])) for tick in found if tick]

@@ -5,7 +5,8 @@ import tempfile
 import unittest
 
 import plan
-from history import Console, History
+from history import History, ticks_in
+from log_file import LogFile
 
 
 class OneHistory(unittest.TestCase):
@@ -35,15 +36,15 @@ class ConsoleLog(unittest.TestCase):
     def test_torn_lines_are_no_ticks(self):
         with tempfile.TemporaryDirectory() as folder:
             path = os.path.join(folder, "console")
-            console = Console(path)
-            self.assertEqual(console.news(), [])
+            console = LogFile(path)
+            self.assertEqual(ticks_in(console.news()), [])
             with open(path, "ab") as file:
                 file.write(b"[web 2b7049af up=1.50] tick 3\r\r\n[web 2b7049af up=2.0")
-            self.assertEqual(console.news(), [("2b7049af", 3)])
+            self.assertEqual(ticks_in(console.news()), [("2b7049af", 3)])
             with open(path, "ab") as file:
                 file.write(b"0] tick 4\r\r\n[web 2b7049af up=2.50] tick 1[web 2b7049af up=9.00] "
                            b"tick 12\r\r\n")
-            self.assertEqual(console.news(), [("2b7049af", 4)])
+            self.assertEqual(ticks_in(console.news()), [("2b7049af", 4)])
 
 
 class Plan(unittest.TestCase):
@@ -61,6 +62,12 @@ class Plan(unittest.TestCase):
         self.assertIn("\nstorm: yes\n", text)
         self.assertIn("\nat 5.0 s: freeze n2\n", text)
         self.assertEqual(plan.from_scenario(text), [(0.5, "freeze n2"), (1.75, "thaw n2")])
+
+    def test_an_announced_change_is_finished_in_the_scenario_and_done_once(self):
+        done = [(0.5, "announce blockcopy of web on n1")]
+        text = plan.to_scenario("storm 1", "gds", ["n1", "n2"], ["web"], done)
+        self.assertIn("\nat 5.0 s: finish change of web on n1\n", text)
+        self.assertEqual(plan.from_scenario(text), done)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 """ci/torture/plan.py: the faults of a torture, drawn from a seed alone, as deeds of the scenario
 language (docs/scenarios.md). What is drawn depends on nothing that is seen of the cluster, so the
 same seed gives the same plan. What came of it is written as a scenario that is a storm, which
-'ci/lab torture --plan', 'ci/lab replay' and 'xvm-sim replay' perform again.
+'ci/lab torture --plan' and 'xvm-sim replay' perform again.
 
 A step is (seconds to wait before it, deed): (0.4, "freeze libvirtd on n2"). A node that only the
 moment of the deed can tell is "*": "guest web on * crashes".
@@ -9,7 +9,7 @@ moment of the deed can tell is "*": "guest web on * crashes".
 import random
 import re
 
-STEPS = 14  # of a storm: about a minute
+STEPS = 18  # of a storm: about a minute
 PACE = 10  # a scenario's time passes so much faster on real nodes (docs/lab.md)
 Steps = list[tuple[float, str]]
 
@@ -26,6 +26,7 @@ class Storm:
         self.random = random.Random(f"{seed}/{number}")
         self.nodes, self.guests, self.engine = nodes, guests, engine
         self.ailing: dict[str, str] = {}  # what ails -> the deed that did it
+        self.overlaid: list[str] = []  # a guest for each overlay of this storm
         self.steps: Steps = []
 
     def draw(self) -> Steps:
@@ -34,6 +35,8 @@ class Storm:
         while len(self.steps) < STEPS:
             if self.ailing and self.random.random() < 0.35:
                 self.add("undo " + self.ailing.pop(self.random.choice(sorted(self.ailing))))
+            elif self.random.random() < 0.35:
+                self.add(self.change())
             elif self.random.random() < 0.5:
                 guest, order = self.order()
                 if self.random.random() < 0.3:
@@ -55,6 +58,18 @@ class Storm:
         guest, node = self.random.choice(self.guests), self.random.choice(self.nodes)
         words = self.random.choice([MOVES[self.engine]] * 9 + ORDERS[self.engine])
         return guest, words.format(guest=guest, node=node)
+
+    def change(self) -> str:
+        """Of a definition or a disk, or of what a node knows of them (changes.py)."""
+        if self.overlaid and self.random.random() < 0.4:
+            return f"virsh blockcommit {self.overlaid.pop()} on *"
+        guest, node = self.random.choice(self.guests), self.random.choice(self.nodes)
+        if self.random.random() < 0.4:
+            self.overlaid.append(guest)
+            return f"virsh snapshot {guest} on *"
+        return self.random.choice([f"virsh edit {guest} on *",
+                                   f"announce blockcopy of {guest} on *",
+                                   f"lose versions of {guest} on {node}"])
 
     def fault(self, sufferers: int) -> None:
         guest = self.random.choice(self.guests)
@@ -96,7 +111,10 @@ def to_scenario(name: str, engine: str, nodes: list[str], guests: list[str],
              "its moment.", "origin: ci/lab torture", f"engine: {engine}",
              "nodes: " + " ".join(nodes), *(f"domain: {guest}" for guest in guests), "storm: yes",
              ""]
-    lines += [f"at {round(at_s * PACE, 1)} s: {deed}" for at_s, deed in done]
+    for at_s, deed in done:
+        lines.append(f"at {round(at_s * PACE, 1)} s: {deed}")
+        if deed.startswith("announce"):  # one command here, two deeds in a scenario
+            lines.append(re.sub(r"announce \w+", "finish change", lines[-1]))
     return "\n".join(lines) + "\n"
 
 
@@ -104,7 +122,7 @@ def from_scenario(text: str) -> Steps:
     """The deeds of such a file, at the pace of real nodes."""
     steps, before_s = [], 0.0
     for line in text.splitlines():
-        if found := re.fullmatch(r"at ([\d.]+) s: (.+)", line.strip()):
+        if found := re.fullmatch(r"at ([\d.]+) s: (?!finish change)(.+)", line.strip()):
             at_s = float(found[1]) / PACE
             steps.append((round(max(at_s - before_s, 0), 2), found[2]))
             before_s = at_s

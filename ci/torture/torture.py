@@ -52,7 +52,7 @@ class Torture:
         self.names = [f"n{i + 1}" for i in range(wanted.nodes)]
         nodes = nodes_of(wanted.lab)
         self.engine: Engine = (Pacemaker(wanted.lab, nodes) if wanted.engine == "pacemaker"
-                               else ResourceGroupManager(wanted.lab, nodes))
+                               else ResourceGroupManager(wanted.lab, nodes, wanted.programs))
         self.deeds = Deeds(wanted.lab, self.engine, wanted.ci, wanted.programs, wanted.seed)
         self.witness = Witness(wanted.lab, self.engine, self.guests)
         self.began_s = time.time()
@@ -136,6 +136,8 @@ class Torture:
         if not self.witness.complaints:
             self.note(f"all guests run again after {time.time() - began_s:.0f} s")
             self.sweep()
+        if not self.witness.complaints:
+            self.judge_edits()
 
     def sweep(self) -> None:
         for guest in self.guests:
@@ -145,6 +147,12 @@ class Torture:
         wrong = self.wait_for(self.defined_twice)
         if wrong and not self.witness.complaints:
             self.witness.say("S2: " + wrong)
+
+    def judge_edits(self) -> None:
+        for guest in self.guests:
+            for home in self.witness.lives_on(guest)[0]:
+                dropped = self.deeds.changes.dropped_edit(guest, home)
+                self.witness.say(self.witness.wrong("edit", guest, dropped))
 
     def defined_twice(self) -> str:
         for guest in self.guests:
@@ -195,17 +203,19 @@ class Torture:
         print(f"{(time.time() - self.began_s) / 60:.1f} minutes, {sum(self.counts.values())} faults"
               f" and orders ({', '.join(f'{k} {n}' for k, n in self.counts.most_common())}); "
               f"{sum(h.moves for h in histories)} live migrations, "
-              f"{sum(len(h.boots) for h in histories)} boots, {self.witness.looks} looks")
+              f"{sum(len(h.boots) for h in histories)} boots, "
+              f"{sum(w.count() for w in self.witness.writes.values())} acknowledged writes, "
+              f"{self.witness.looks} looks")
         for when_s, wrong in self.witness.complaints[:5]:
             self.note("VIOLATION " + wrong, when_s)
         if not self.witness.complaints:
-            print(f"no violation of S1, S2, S3, S4 and L1 (seed {self.wanted.seed})")
+            print(f"no violation of S1, S2, S3, S4, S10 and L1 (seed {self.wanted.seed})")
             return
         folder = self.keep_evidence(storm)
         print(f"What happened is in {folder}. Repeat this storm, or what was done in it, with\n"
               f"  ci/lab torture --seed {self.wanted.seed} --storm {storm} --minutes 1\n"
               f"  ci/lab torture --plan {folder}/storm.scn\n"
-              f"  ci/lab replay {folder}/storm.scn")
+              f"  xvm-sim replay {folder}/storm.scn")
 
     def save_storm(self, path: str, storm: int) -> None:
         with open(path, "w", encoding="utf-8") as file:
@@ -237,7 +247,8 @@ def main() -> int:
     up = subprocess.run(
         [wanted.ci + "/lab", "up", "--nodes", str(wanted.nodes), "--guests", wanted.guests,
          "--engine", wanted.engine, "--agent", "ha-xvm", "--trace", "yes"],
-        env={**os.environ, "XVM_LAB": wanted.lab, "XVM_LAB_TICK_MS": "200"}, check=False)
+        env={**os.environ, "XVM_LAB": wanted.lab, "XVM_LAB_TICK_MS": "200",
+             "XVM_LAB_DISKS": "yes"}, check=False)
     if up.returncode != 0:
         return up.returncode
     return Torture(wanted).run()

@@ -11,8 +11,8 @@ RESULT = re.compile(r"^([\d.]+) end node=(\S+) \S+ resource=(\S+)-rs method=(sta
 
 
 class ResourceGroupManager:
-    def __init__(self, lab: str, nodes: list[Node]) -> None:
-        self.lab, self.nodes = lab, nodes
+    def __init__(self, lab: str, nodes: list[Node], programs: str) -> None:
+        self.lab, self.nodes, self.programs = lab, nodes, programs
         self.log = LogFile(lab + "/cluster/rgm/rgm.log")
         # Its times are seconds since it began, and the first it does is to make this file.
         born = subprocess.run(["stat", "-c", "%.6W", self.log.path], check=True,
@@ -36,6 +36,16 @@ class ResourceGroupManager:
     @staticmethod
     def stays_down(_: Node) -> bool:
         return False
+
+    def state_directory(self, node: str) -> str:
+        return f"{self.lab}/cluster/state/{node}"
+
+    def xvm(self, command: str, guest: str, node: str) -> list[str]:
+        """The lab registers no resource with the package, so xvm is told where everything is."""
+        return ["xvm", command, self.resource(guest), "-G", guest + "-rg",
+                "--config", f"{self.lab}/cluster/guests/{guest}.config",
+                "--etc", self.lab + "/cluster/etc", "--state-folder", self.state_directory(node),
+                "--cluster-commands", self.programs + "/fake-cluster-commands"]
 
     def traces(self) -> str:
         """Pattern of the files in which our agent recorded its steps (ci/lab up --trace)."""

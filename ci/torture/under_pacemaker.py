@@ -40,6 +40,13 @@ class Pacemaker:
         except OSError:
             return False
 
+    def state_directory(self, node: str) -> str:
+        return f"{self.lab}/nodes/{node}/agent"
+
+    @staticmethod
+    def xvm(command: str, guest: str, _: str) -> list[str]:
+        return ["xvm", command, guest]
+
     def traces(self) -> str:
         """Pattern of the files in which our agent recorded its steps (ci/lab up --trace)."""
         return self.lab + "/nodes/*/agent/*/trace.ndjson"

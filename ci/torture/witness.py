@@ -4,6 +4,7 @@ the invariants (docs/architecture.md, section 7). It asks neither the agent nor 
   S1, S1b  the consoles of a guest are one history (history.py)
   S3       its export is in ADMIN, or a node has its definition
   S4       when a stop is said to have gone well, no emulator is left; after a start there is one
+  S10      each boot finds every write that was acknowledged before it (ci/cluster/writes.py)
   alarm    no monitor finds a guest ill that goes on ticking
 """
 import os
@@ -12,8 +13,10 @@ import threading
 import time
 
 from engine import Engine
-from history import Console, History
+from history import History, ticks_in
 from lab_nodes import Node
+from log_file import LogFile
+from writes import Writes
 
 PERIOD_S = 0.15
 ALARM_S = 3  # so long a guest ticks on after an alarm that was none
@@ -57,7 +60,8 @@ class Witness(threading.Thread):
         self.lab, self.engine, self.guests = lab, engine, guests
         self.nodes = engine.nodes
         self.histories = {guest: History() for guest in guests}
-        self.consoles = {(node.name, guest): Console(f"{node.folder}/log/{guest}.console")
+        self.writes = {guest: Writes() for guest in guests}
+        self.consoles = {(node.name, guest): LogFile(f"{node.folder}/log/{guest}.console")
                          for node in self.nodes for guest in guests}
         self.emulators = Emulators()
         # (node, guest, pid) -> (began, first seen, last seen)
@@ -96,7 +100,9 @@ class Witness(threading.Thread):
             self.seen[(node, guest, pid)] = (began_s, first_s, now_s)
         self.running = running
         for (node, guest), console in self.consoles.items():
-            for boot, number in console.news():
+            news = console.news()
+            self.writes[guest].read(node, news)
+            for boot, number in ticks_in(news):
                 self.ticked[(guest, node)] = now_s
                 self.say(self.wrong("S1", guest,
                                     self.histories[guest].tick(self.looks, node, boot, number)))
@@ -108,6 +114,8 @@ class Witness(threading.Thread):
         self.judge_alarms(now_s)
         for guest in self.guests:
             self.say(self.wrong("S3", guest, self.is_lost(guest)))
+            if not self.complaints:  # its numbers change with every write
+                self.say(self.wrong("S10", guest, self.writes[guest].loss()))
         self.last_look_s = now_s
 
     @staticmethod
