@@ -70,6 +70,9 @@ mkdir /run/brick
 mount --move "$lab/storage" /run/brick # libvirt judges a path by its first mount
 # A host boots without it too: 'ci/node disk' reports that.
 bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0 /run/brick "$lab/storage" || true
+# As on an installed Debian: without this target, a shutdown unmounts the storage under the guests.
+mkdir -p /etc/systemd/system/multi-user.target.wants
+ln -sf /lib/systemd/system/remote-fs.target /etc/systemd/system/multi-user.target.wants/
 words=()
 # systemd takes hierarchies of version 1 only when told so, a newer one only when told twice.
 [[ ! -d /sys/fs/cgroup/systemd ]] || words=(systemd.unified_cgroup_hierarchy=0)
