@@ -6,7 +6,10 @@
 namespace xvm::definitions {
 namespace {
 
-const Found& found_on(const Census& c, NodeId n) { return c.found[index(n)]; }
+// A version's home may have left the node list.
+Found found_on(const Census& c, NodeId n) {
+  return n == NodeId::none ? Found{} : c.found[index(n)];
+}
 
 NodeSet nodes_where(const Census& c, Seen seen) {
   NodeSet nodes;
@@ -51,7 +54,7 @@ void bring_home(Version& v, const Census& c) {
 
 // An active domain may also be what a migration left, or what somebody started from an old file.
 bool is_the_guest(const Census& c, const Version& v) {
-  const Found& here = found_on(c, c.node);
+  const Found here = found_on(c, c.node);
   const bool executes = here.seen == Seen::executing;
   const NodeSet rivals = nodes_where(c, Seen::executing).without(c.node);
   // Until a migration has finished, its target shows whatever definition it had before.
@@ -108,7 +111,7 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (!(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) return NodeId::none;
   heirs = heirs & v.clear;
   for (const NodeId n : NodeSet(heirs)) {
-    const Mark& mark = found_on(c, n).mark;
+    const Mark mark = found_on(c, n).mark;
     if (mark == v.mark || is_superseded(v, mark)) heirs = heirs.without(n);
   }
   if (heirs.contains(c.self)) return c.self;
@@ -117,7 +120,7 @@ NodeId heir_of(const Census& c, const Version& v) {
 
 void inherit(Ruling& r, const Census& c, NodeId heir) {
   Version& v = r.current;
-  const Mark& mark = found_on(c, heir).mark;
+  const Mark mark = found_on(c, heir).mark;
   const bool is_doubtful = v.exists()
                                ? v.phase == Phase::changing || v.phase == Phase::interrupted ||
                                      mark.disks != v.mark.disks
@@ -130,6 +133,13 @@ void inherit(Ruling& r, const Census& c, NodeId heir) {
   v.snapshots_away = true;
   v.clear = nodes_where(c, Seen::absent).with(heir);
   v.number = {std::max<std::uint64_t>(v.number.stamp, 1), v.number.amendment + 1};
+}
+
+// The stopped guest was defined as it is stored, to take a snapshot of it.
+bool has_new_snapshots(const Census& c, const Version& v) {
+  const Found here = found_on(c, c.node);
+  return c.details_changed && c.occasion != Occasion::watch && v.clear.contains(c.node) &&
+         here.seen == Seen::defined && here.mark == v.mark && !is_blind(c, v);
 }
 
 std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
@@ -155,7 +165,7 @@ bool may_hide_a_run(const Census& c, const Version& v) {
   if (c.has_directory && c.directory.version.number < newest(c).number) return true;
   for (const NodeId n : c.nodes) {
     const Kept& kept = c.kept[index(n)];
-    const Mark& mark = found_on(c, n).mark;
+    const Mark mark = found_on(c, n).mark;
     if (!kept.answered || (!c.has_directory && !kept.version.exists())) return true;
     if (mark != Mark{} && mark.disks != v.mark.disks) return true;
   }
@@ -181,7 +191,7 @@ void prepare_boot(Ruling& r, const Census& c) {
 }
 
 Standing standing_of(const Ruling& r, const Census& c) {
-  const Mark& mark = found_on(c, c.node).mark;
+  const Mark mark = found_on(c, c.node).mark;
   if (mark == Mark{} || mark == r.current.mark) return Standing::current;
   const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
   return r.current.supersedes_text(mark) && !is_made_since ? Standing::leftover : Standing::edit;
@@ -212,6 +222,10 @@ Ruling rule(const Census& c) {
     const bool is_due = heir == c.node ? c.occasion != Occasion::watch
                                        : c.occasion == Occasion::boot || c.claim.held_by(c.self);
     if (is_due) inherit(r, c, heir);
+  } else if (has_new_snapshots(c, known)) {
+    r.from = c.node;
+    r.snapshots = Snapshots::both;
+    ++r.current.number.amendment;
   }
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
@@ -229,6 +243,21 @@ Ruling rule_by_choice(const Census& c, const Mark& chosen) {
   r.current.snapshots_away = true;
   r.current.clear = nodes_where(c, Seen::absent);
   return r;
+}
+
+Version with_export(const Version& kept, const PlainExport& e) {
+  constexpr std::uint64_t ms_per_s = 1'000;
+  const bool is_later = !e.had_version && (e.written_s + 1) * ms_per_s > kept.number.stamp;
+  if (kept.exists() && (!is_later || e.mark == kept.mark)) return kept;
+  Version v = kept;
+  change_to(v, e.mark);
+  // The time of an export beside a version is that of its delivery, which may have been late.
+  v.number = {std::max(e.had_version ? 0 : e.written_s * ms_per_s, kept.number.stamp + 1), 0};
+  v.home = e.writer;
+  v.phase = Phase::running;
+  v.snapshots_away = kept.exists();
+  v.clear = {};
+  return v;
 }
 
 NodeSet recipients(const Census& c, const Version& version, bool is_in_directory) {

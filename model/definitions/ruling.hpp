@@ -92,6 +92,17 @@ Ruling rule(const Census& census);
 // An administrator's explicit choice for a guest that is off.
 Ruling rule_by_choice(const Census& census, const Mark& chosen);
 
+// An export in format 1, which has no version of its own.
+struct PlainExport {
+  Mark mark{};
+  std::uint64_t written_s = 0;
+  NodeId writer = NodeId::none;
+  bool had_version = false;  // written beside one, and not by a node that is not upgraded yet
+};
+
+// What a store knows that has both.
+Version with_export(const Version& kept, const PlainExport& exported);
+
 // The nodes to send the version to, this one included, so that others can fetch it here.
 NodeSet recipients(const Census& census, const Version& version, bool is_in_directory);
 

@@ -62,6 +62,43 @@ TEST_F(ARuling, AppliesAnEditOfAStoppedGuestOnAnyNode) {
   EXPECT_TRUE(r.is_change);
 }
 
+TEST_F(ARuling, KeepsASnapshotOfAStoppedGuest) {
+  c.occasion = Occasion::undefine;
+  has(n1, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).current, stored());
+  c.details_changed = true;
+  EXPECT_EQ(rule(c).snapshots, Snapshots::both);
+  EXPECT_GT(rule(c).current.number, stored().number);
+  stored().clear = NodeSet::of(n2);  // a leftover, whose snapshots may have been deleted since
+  EXPECT_EQ(rule(c).snapshots, Snapshots::stored);
+}
+
+TEST_F(ARuling, FollowsAGuestWhoseHomeHasLeftTheNodeList) {
+  runs_on(NodeId::none);
+  c.occasion = Occasion::watch;
+  c.claim = {};
+  has(n1, Seen::executing, edited);
+  EXPECT_EQ(rule(c).current.home, n1);
+}
+
+TEST(AnExportOfFormat1, CountsWhereItIsLaterThanTheVersion) {
+  const Version kept{{5'500, 2}, base, n1, Phase::stopped};
+  const Version later = with_export(kept, {overlay, 5, n2});
+  EXPECT_GT(later.number, kept.number);
+  EXPECT_EQ(later.mark, overlay);
+  EXPECT_EQ(later.home, n2);
+  EXPECT_TRUE(later.supersedes_disks(base));
+  EXPECT_EQ(with_export(kept, {overlay, 4, n2}), kept);
+  EXPECT_EQ(with_export(kept, {base, 9, n2}), kept);
+  EXPECT_EQ(with_export({}, {base, 9, n2}).number, (Number{9'000, 0}));
+}
+
+TEST(AnExportOfFormat1, OutranksNothingIfItWasWrittenBesideAVersion) {
+  const Version kept{{5'500, 2}, base, n1, Phase::stopped};
+  EXPECT_EQ(with_export(kept, {overlay, 9, n2, true}), kept);
+  EXPECT_EQ(with_export({}, {overlay, 9, n2, true}).number, (Number{1, 0}));
+}
+
 TEST_F(ARuling, ReportsAnEditThatNamesASupersededDisk) {
   has(n1, Seen::defined, {11, base.disks});
   EXPECT_EQ(rule(c).current.mark, overlay);
