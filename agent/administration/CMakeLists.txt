@@ -5,7 +5,10 @@ xvm_room(agent_administration
     attendance.cpp
     by_hand.cpp
     call_off.cpp
+    change_command.cpp
     cluster_sight.cpp
+    definition_command.cpp
+    guest_places.cpp
     host_service.cpp
     leave_plan.cpp
     live_pacemaker.cpp
@@ -51,3 +54,9 @@ target_compile_definitions(agent_xvm_test PRIVATE
   CONTROL_XVM="$<TARGET_FILE:control_xvm>" XVM="$<TARGET_FILE:xvm>"
   XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 add_dependencies(agent_xvm_test control_xvm xvm)
+
+xvm_test(agent_definition_commands_test SOURCES definition_command_test.cpp
+  LINKS xvm_agent_administration)
+target_compile_definitions(agent_definition_commands_test PRIVATE
+  XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>")
+add_dependencies(agent_definition_commands_test cibadmin_fake)

@@ -28,7 +28,8 @@ constexpr std::int64_t longest_pause_s = 60;
 bool may_pass(Reason reason) {
   return reason == Reason::admin_unreadable || reason == Reason::admin_unwritable ||
          reason == Reason::export_failed || reason == Reason::peer_not_proven ||
-         reason == Reason::self_unknown;
+         reason == Reason::self_unknown || reason == Reason::definition_outdated ||
+         reason == Reason::change_unconfirmed || reason == Reason::disk_in_doubt;
 }
 
 // Only while another node runs it and nothing is under way: a method of the cluster would have to

@@ -9,6 +9,8 @@
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
+#include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
@@ -19,8 +21,6 @@
 
 namespace xvm::agent {
 namespace {
-
-constexpr std::int64_t export_patience_ms = 20'000;
 
 HandEnd refuse(const std::string& why) { return {refused_or_failed, why + "\n"}; }
 
@@ -116,12 +116,16 @@ HandEnd export_here(const Options& o) {
   const MethodLock lock = take_method_lock(p.state->folder(), Method::reconcile, CallTime());
   if (!lock.trouble.empty()) return refuse(lock.trouble + "; nothing was done");
   p.resource->key = found.key;
-  const auto answer =
-      bounded(export_patience_ms, [p, make] { return export_own_definition(p, make); });
-  if (!answer) return refuse("the definition could not be exported: no answer");
-  const auto* exported = answer->event ? std::get_if<Exported>(&*answer->event) : nullptr;
-  if (exported == nullptr || exported->outcome != ExportOutcome::intact) {
-    return refuse("the definition could not be exported to ADMIN: " + answer->detail);
+  const Saved saved = export_definition(places_of(p, make), Method::reconcile, p.resource->self);
+  if (saved.outcome != ExportOutcome::intact) {
+    return refuse("the definition could not be exported to ADMIN: " + saved.trouble);
+  }
+  if (!saved.is_current) {
+    return refuse(
+        fmt::format("{0}: the definition on this node is not the guest's current one, "
+                    "which xvm definition {0} prints. To replace that: xvm definition "
+                    "{0} --use FILE",
+                    o.resource));
   }
   return {all_is_well, fmt::format("{}: its definition is exported; the cluster can start it on "
                                    "any node\n",

@@ -130,6 +130,30 @@ void add_take_over(CLI::App& app, Orders& orders) {
       ->capture_default_str();
 }
 
+void add_definition(CLI::App& app, Orders& orders) {
+  DefinitionOrder& d = orders.definition;
+  CLI::App* command = add_command(app, orders, "definition",
+                                  "Prints the guest's current definition, or replaces it");
+  const std::vector<CLI::Option*> choices{
+      command->add_option("--use", d.file, "file with the definition to use from now on"),
+      command->add_option("--use-image", d.images, "after a refused start: boot from this image")
+          ->allow_extra_args(false),
+      command->add_flag("--use-stored", d.uses_stored,
+                        "after a refused start: boot the stored definition as it is"),
+      command->add_flag("--show-edit", d.shows_edit, "print the edit that does not apply"),
+      command->add_flag("--use-edit", d.uses_edit, "apply that edit"),
+      command->add_flag("--discard-edit", d.discards_edit, "stop reporting that edit")};
+  for (std::size_t i = 0; i < choices.size(); ++i) {
+    for (std::size_t j = 0; j < i; ++j) choices[i]->excludes(choices[j]);
+  }
+  command->add_flag("--force", d.forces, "even if it names a disk that the guest has left");
+  CLI::App* change =
+      add_command(app, orders, "change",
+                  "Runs a command that changes the guest's disks, safely against a node failure");
+  change->add_option("COMMAND", orders.command, "after --: the command and its arguments")
+      ->required();
+}
+
 using Names = std::vector<std::string>;
 
 Names subcommands_of(const CLI::App& app) {
@@ -174,6 +198,9 @@ void add_host(CLI::App& app, Orders& orders) {
   shutdown->add_flag("--with-host", orders.with_host, "only when this host goes down");
   add_timeout(*shutdown, orders.shutdown_s);
   for (CLI::App* command : {attend, leave, shutdown}) add_places(*command, orders.one.common);
+  app.add_subcommand("watch", "Saves definitions as they change; the agent starts it")
+      ->add_option("--state-folder", orders.one.common.state_folder, "node-local state")
+      ->capture_default_str();
 }
 
 }  // namespace
@@ -192,6 +219,7 @@ void describe(CLI::App& app, Orders& orders) {
                                 "Claims a guest that was started or defined by hand on this "
                                 "node, and saves its definition");
   add_patience(*adopt, orders);
+  add_definition(app, orders);
   add_switch(app, orders);
   CLI::App* records = add_command(app, orders, "records",
                                   "Moves what the cluster knows of the guest to another place, "
@@ -224,7 +252,7 @@ Names completions(const Names& words) {
   if (before == "--syntax") return syntaxes;
   if (before == "--from") return agents;
   Names names;
-  const Names without{"template", "take-over", "attend", "leave", "plan"};
+  const Names without{"template", "take-over", "attend", "leave", "plan", "watch"};
   const bool takes_any = std::find(without.begin(), without.end(), *chosen) == without.end();
   if (takes_any) names = known_resources(Options().state_folder);
   if (before == "-R" || before == "--resource") return names;

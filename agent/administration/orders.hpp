@@ -1,6 +1,7 @@
 // What an administrator can order of xvm: the words, and what carries each of them out.
 #pragma once
 
+#include "agent/administration/definition_command.hpp"
 #include "agent/administration/host_service.hpp"
 #include "agent/control/options.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
@@ -82,6 +83,8 @@ struct Orders {
   std::string from{};  // take-over: the agent that has the guests now
   std::string admin{};
   std::vector<std::string> without{};  // parameters that the administrator gives up
+  DefinitionOrder definition{};
+  std::vector<std::string> command{};  // change
   bool only_tells = false;             // take-over
   bool cancels = false;                // switch
   bool as_json = false;

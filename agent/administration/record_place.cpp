@@ -3,6 +3,8 @@
 #include "agent/config/config.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/shared_definition.hpp"
+#include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -72,6 +74,17 @@ std::string why_unsettled(const NewestClaimFile& newest) {
   return settled ? std::string() : "a move of the guest is not settled: xvm reconcile";
 }
 
+std::string move_definition(const Prepared& p, const std::string& after) {
+  DefinitionPlaces from = places_of(
+      p, [](const std::string& uri, bool is_peer) { return make_hypervisor(uri, is_peer); });
+  from.key.uuid = claimed_guest(from.admin, from.resource).uuid;
+  if (from.key.uuid.empty()) return {};
+  for (const StoredGuest& guest : exported_in(from.exports().path())) from.key.name = guest.alias;
+  DefinitionPlaces to = from;
+  to.admin = after;
+  return move_version(from, to);
+}
+
 }  // namespace
 
 HandEnd move_records(const Options& o, const std::string& to, const HostPrograms& programs) {
@@ -100,14 +113,11 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
   if (const std::string why = why_restarted(o.resource, programs); !why.empty()) {
     return refuse_to_move(why + "; nothing was done");
   }
-  if (is_in_cluster(before)) {  // another node may have sent a newer definition
-    const auto own = make_hypervisor(p.resource->uri, false);
-    (void)bounded(5'000, [own, state = p.state->folder(), name = o.resource] {
-      return take_copy(*own, state, name);
-    });
-  }
   const NewestClaimFile moved = place.take_over(from);
   if (!moved.status) return refuse_to_move(moved.status.text + "; the records are where they were");
+  if (const std::string why = move_definition(p, after); !why.empty()) {
+    return refuse_to_move(why + "; the records are where they were");
+  }
   const CommandRun set = set_parameter(o.resource, folder, programs);
   if (!set.succeeded()) {
     return refuse_to_move(

@@ -5,6 +5,7 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/control/options.hpp"
 #include "agent/driver/driver.hpp"
+#include "agent/store/wall_time.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/trace/vocabulary_json.hpp"
 #include "model/vocabulary/enum_text.hpp"
@@ -250,9 +251,6 @@ std::string disk_warnings(const std::vector<Situation>& all);
 // Why the last method did what it did: the newest one that changed something or complained, of
 // `method` alone when it is given; then one line for each other.
 std::string explain(const Situation& situation, std::optional<Method> method, std::string_view now);
-
-// Seconds since 1970 of a time as the records have it; none: it is no such time.
-std::optional<std::int64_t> unix_time_of(std::string_view text);
 
 // "2 min ago", "3 days ago"; the time itself when it cannot be read, or lies ahead.
 std::string age_of(std::string_view then, std::string_view now);

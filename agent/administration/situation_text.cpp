@@ -5,7 +5,6 @@
 #include "model/trace/trace.hpp"
 
 #include <fmt/format.h>
-#include <time.h>
 
 #include <algorithm>
 #include <array>
@@ -144,14 +143,6 @@ std::string in_full(const KeptDecision& kept, bool is_pacemaker, std::string_vie
 }
 
 }  // namespace
-
-std::optional<std::int64_t> unix_time_of(std::string_view text) {
-  std::tm time{};
-  const std::string copy(text);
-  const char* end = ::strptime(copy.c_str(), "%Y-%m-%dT%H:%M:%SZ", &time);
-  if (end == nullptr || *end != '\0') return std::nullopt;
-  return ::timegm(&time);
-}
 
 std::string age_of(std::string_view then, std::string_view now) {
   const auto from = unix_time_of(then);

@@ -6,6 +6,8 @@
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/start_conditions.hpp"
+#include "agent/definitions/review.hpp"
+#include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
@@ -41,6 +43,7 @@ struct Asked {
   DomainKey key;
   std::vector<std::future<Looked>> nodes;  // not valid: nobody could be asked
   std::future<AdminSight> admin;
+  std::future<DefinitionReview> definitions;
   std::future<ClusterSight> cluster;
 };
 
@@ -90,7 +93,7 @@ class NodeSight {
         // Xen's toolstack sees what libvirt there does not.
         asks_for_all_(asks_for_many && !is_toolstack(uri_) && !is_xen(uri_)) {}
 
-  Hypervisor& hypervisor() const { return *hypervisor_; }
+  const std::shared_ptr<Hypervisor>& hypervisor() const { return hypervisor_; }
 
   Looked look_for(const DomainKey& key) {
     if (asks_for_all_ && !all_) all_ = look_at_all(uri_, is_peer_);
@@ -141,40 +144,42 @@ void read_export(const AdminFolder& admin, AdminSight& sight) {
   }
 }
 
-// By node name. Where the nodes share no folder: what the owner's libvirt has now, and who of the
-// others could define the guest when the owner is dead.
+// By node name.
 using SightOf = std::map<std::string, std::shared_ptr<NodeSight>>;
 
 void read_decisions_of(const SightOf& sights, const std::string& resource, AdminSight& sight) {
   for (const auto& [node, there] : sights) {
-    for (KeptDecision& kept : decisions_of(there->hypervisor(), resource)) {
+    for (KeptDecision& kept : decisions_of(*there->hypervisor(), resource)) {
       sight.decisions.push_back(std::move(kept));
     }
   }
 }
 
-void look_at_copies(const SightOf& sights, const AdminFolder& admin,
-                    const records::NodeNames& names, const std::string& resource,
-                    AdminSight& sight) {
-  const std::string owner = sight.claim.claim.owner.value_or("");
-  const auto at = sights.find(owner);
-  if (at == sights.end() || sight.claim.claim.state != ClaimState::held) return;
-  // This node may not know more than the guest's name.
-  const NewestClaimFile newest = admin.read_newest_claim();
-  const auto record = records::parse_claim(newest.text, newest.epoch, names);
-  const DomainKey key{record ? record->uuid : "", ""};
-  const Dumped dump = at->second->hypervisor().dump_definition(key);
-  if (dump.outcome != CallOutcome::ok) return;
-  sight.exported.intact = true;
-  sight.exported.trouble.clear();
-  if (sight.exported.writer.empty()) sight.exported.writer = owner;
-  if (sight.exported.written.empty()) sight.exported.written = sight.claim.written;
-  for (const auto& [node, there] : sights) {
-    if (node == owner) continue;
-    const std::string fault = fault_of_copy(there->hypervisor(), resource, dump.definition);
-    if (fault.empty()) continue;
-    sight.lacks[node].push_back("the guest's definition did not get there yet: " + fault);
+// With many guests in a directory, the hypervisors are asked only about those that nobody holds:
+// the monitors look after the others.
+DefinitionReview review_of(DefinitionPlaces places, bool spares_hypervisors) {
+  const NewestClaimFile newest = places.exports().read_newest_claim();
+  if (const auto record = records::parse_claim(newest.text, newest.epoch, places.names)) {
+    places.claim = record->claim;
+    places.key.uuid = record->uuid;  // this node may not know more than the guest's name
   }
+  if (spares_hypervisors && places.claim.state == ClaimState::held) places.hypervisors = {};
+  return places.key.uuid.empty() ? DefinitionReview{} : review_definitions(places);
+}
+
+void ask_for_definitions(Questions& questions, Asked& asked, const NodeSights& sights,
+                         bool asks_for_many, std::uint32_t bound_ms) {
+  const Resource& r = *asked.prepared.resource;
+  Hypervisors hypervisors(
+      r, [&](const std::string& uri, bool) { return sights.at(uri)->hypervisor(); });
+  DefinitionPlaces places = places_of(r, *asked.prepared.state, hypervisors, r.node_set());
+  places.key = asked.key;
+  const std::chrono::milliseconds patience(bound_ms * 2 / 3);
+  places.patience = {patience, patience, patience};
+  asked.definitions = questions.ask("definitions of " + r.name,
+                                    [places, spares = asks_for_many && places.has_directory()] {
+                                      return review_of(places, spares);
+                                    });
 }
 
 void ask(Questions& questions, Asked& asked, const Options& o, NodeSights& sights,
@@ -204,10 +209,7 @@ void ask(Questions& questions, Asked& asked, const Options& o, NodeSights& sight
                          .decisions = read_decisions(folder.path()),
                          .lacks = read_lacks(folder.path())};
         read_export(folder, sight);
-        if (in_cluster) {
-          read_decisions_of(sight_of, name, sight);
-          look_at_copies(sight_of, folder, names, name, sight);
-        }
+        if (in_cluster) read_decisions_of(sight_of, name, sight);
         const auto is_gone = [](const std::string&) { return false; };
         sight.owner = other_owner(admin, {.resource = name, .uuid = key.uuid}, is_gone);
         return sight;
@@ -302,6 +304,18 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   }
   s.claim = std::move(admin->claim);
   s.exported = std::move(admin->exported);
+  const DefinitionReview review =
+      answer_by(asked.definitions, deadline).value_or(DefinitionReview{});
+  for (const auto& [node, lack] : review.lacks) admin->lacks[node].push_back(lack);
+  if (review.version.exists() && is_in_cluster(r.config.admin)) {
+    s.exported = {
+        .intact = true,
+        .writer = p.names->name_of(review.version.home).value_or(s.exported.writer),
+        .written =
+            review.version.number.stamp > 1
+                ? wall_time_text(static_cast<std::time_t>(review.version.number.stamp / 1'000))
+                : s.exported.written};
+  }
   const records::LocalState known = p.state->read();
   if (!s.claim.trouble.empty()) s.claim.claim = known.last_seen;
   const std::vector<KeptDecision> own = read_decisions(p.state->folder().path());
@@ -325,6 +339,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   s.copy = copy_under_way(asked, s.claim.claim, deadline);
   s.unlocked = disk_lock(r.config.uri, "").missing;
   s.remarks = remarks_on(s);
+  if (s.order != Order::deleted)
+    s.remarks.insert(s.remarks.end(), review.remarks.begin(), review.remarks.end());
   return s;
 }
 
@@ -337,6 +353,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
   Questions questions;
   NodeSights sights;
   constexpr std::size_t many = 8;
+  constexpr std::size_t very_many = 50;
   // The cluster's commands are processes: they end before this one gives up.
   const auto bound_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(patience_ms - 300, 200));
   const auto crm_mon = std::make_shared<CrmMon>(bound_ms, crm_mon_program);
@@ -360,6 +377,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
     asked[i].key = key;
     ask(questions, asked[i], resources[i], sights, resources.size() >= many, crm_mon, key,
         bound_ms);
+    ask_for_definitions(questions, asked[i], sights, resources.size() >= very_many, bound_ms);
     naming_ms -=
         std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began).count();
   }

@@ -8,6 +8,7 @@
 #include "agent/administration/host_service.hpp"
 #include "agent/administration/situation.hpp"
 #include "agent/control/options.hpp"
+#include "agent/process/background_call.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -57,18 +58,6 @@ class Questions {
  private:
   std::map<std::string, std::vector<std::function<void()>>> asked_;
 };
-
-// Nothing: no answer by then, or the call threw.
-template <class Answer>
-std::optional<Answer> answer_by(std::future<Answer>& answer,
-                                std::chrono::steady_clock::time_point deadline) {
-  if (answer.wait_until(deadline) != std::future_status::ready) return std::nullopt;
-  try {
-    return answer.get();
-  } catch (const std::exception&) {
-    return std::nullopt;
-  }
-}
 
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
                               const std::string& crm_mon = "/usr/sbin/crm_mon");

@@ -1,6 +1,8 @@
 // xvm: what an administrator sees and does beside the cluster's own commands.
 //   xvm status
 //   xvm explain web-rs
+#include "agent/administration/change_command.hpp"
+#include "agent/administration/guest_places.hpp"
 #include "agent/administration/host_service.hpp"
 #include "agent/administration/migration_outlook.hpp"
 #include "agent/administration/orders.hpp"
@@ -8,6 +10,7 @@
 #include "agent/administration/survey.hpp"
 #include "agent/config/config.hpp"
 #include "agent/control/cluster.hpp"
+#include "agent/control/definition_watcher.hpp"
 #include "agent/control/method_call.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
@@ -321,6 +324,24 @@ int shutdown(const Orders& orders) {
                                                                      : refused_or_failed;
 }
 
+int definition(const Orders& orders, const Options& o) {
+  const auto places = find_places(o);
+  if (!places) return complain(places.error());
+  const DefinitionEnd end = obey_definition_order(*places, orders.definition);
+  if (!end.is_done) return complain(end.message);
+  if (end.definition.empty()) return end_by_hand({all_is_well, end.message + "\n"});
+  (::isatty(STDOUT_FILENO) != 0 ? print : print_exactly)(end.definition);
+  if (!end.message.empty()) complain(end.message);
+  return all_is_well;
+}
+
+int change(const Orders& orders, const Options& o) {
+  const auto places = find_places(o);
+  if (places) return run_announced(*places, orders.command, complain);
+  complain(places.error());
+  return change_not_announced;
+}
+
 int obey(CLI::App& command, Orders& orders) {
   const std::string& name = command.get_name();
   if (name == "attend") attend(orders.one.common, {}, orders.rounds, tell);
@@ -332,11 +353,17 @@ int obey(CLI::App& command, Orders& orders) {
   if (name == "status") return status(orders);
   if (name == "plan") return plan(orders);
   Options& o = orders.one.common;
-  if (const std::string wrong = complete(o); !wrong.empty()) return complain(wrong);
+  if (name == "watch") return watch_definitions(o.state_folder) ? all_is_well : refused_or_failed;
+  if (const std::string wrong = complete(o); !wrong.empty()) {
+    complain(wrong);
+    return name == "change" ? change_not_announced : refused_or_failed;
+  }
   if (name == "explain") return explain_last(orders, o);
   if (name == "trace") return trace(orders, o);
   if (!cluster_commands_present(o.cluster_commands))
     o.joined = JoinedNodes(CrmMon(5'000).text()).of(o);
+  if (name == "definition") return definition(orders, o);
+  if (name == "change") return change(orders, o);
   if (name == "switch") return switch_it(orders, o);
   if (name == "records") return end_by_hand(move_records(o, orders.place, {}));
   return end_by_hand(name == "adopt" ? adopt(o, patience_ms(orders)) : reconcile(o));

@@ -1,6 +1,7 @@
 xvm_room(agent_control
   SOURCES
     cluster.cpp
+    definition_watcher.cpp
     find_domain.cpp
     guest_health.cpp
     inspection_jobs.cpp
@@ -15,6 +16,7 @@ xvm_room(agent_control
     stored_guests.cpp
     succession.cpp
     waiting_probe.cpp
+    watch_list.cpp
   LINKS xvm_agent_driver xvm_agent_gds xvm_agent_inspection xvm_agent_log xvm_agent_process
         xvm_agent_toolstack xvm_command_line xvm_model_identity)
 target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERSION}")

@@ -4,6 +4,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/control/succession.hpp"
+#include "agent/definitions/domain_file.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/store/former_guests.hpp"

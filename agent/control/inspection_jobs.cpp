@@ -1,6 +1,7 @@
 #include "agent/control/start_conditions.hpp"
 
 #include "agent/control/method_limits.hpp"
+#include "agent/definitions/domain_file.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"

@@ -5,16 +5,7 @@
 
 #include <fmt/format.h>
 
-#include <filesystem>
-
 namespace xvm::agent {
-
-std::string guest_of_libvirts_file(std::string_view path) {
-  const std::filesystem::path file = std::filesystem::path(path).lexically_normal();
-  const bool is_libvirts =
-      file.parent_path() == "/etc/libvirt/qemu" || file.parent_path() == "/etc/libvirt/libxl";
-  return is_libvirts && file.extension() == ".xml" ? file.stem().string() : std::string();
-}
 
 std::string warning_of_removal(std::string_view path, const std::string& directory) {
   if (guest_of_libvirts_file(path).empty()) return {};

@@ -3,6 +3,8 @@
 // start, so each node keeps a copy in the resource's state directory instead.
 #pragma once
 
+#include "agent/definitions/domain_file.hpp"
+
 #include <string>
 #include <string_view>
 
@@ -10,9 +12,6 @@ namespace xvm::agent {
 
 inline constexpr const char* copy_of_libvirts_file = "domain.xml";  // follows the guest's changes
 inline constexpr const char* original_of_libvirts_file = "domain.original.xml";
-
-// NAME; empty for any other path. Pure.
-std::string guest_of_libvirts_file(std::string_view path);
 
 // What a user must know beforehand; empty for any other path. Pure.
 std::string warning_of_removal(std::string_view path, const std::string& directory);

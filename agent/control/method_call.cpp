@@ -9,6 +9,8 @@
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/control/succession.hpp"
+#include "agent/control/watch_list.hpp"
+#include "agent/definitions/domain_file.hpp"
 #include "agent/driver/driver.hpp"
 #include "agent/driver/method_recorder.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -146,7 +148,6 @@ Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>&
   if (o.has_no_name) input.resource.clear();
   t.inspect = inspection_for(std::move(input), log);
   t.run_plugin = plugin_for(p, log, time);
-  t.sends_copies = is_in_cluster(p.resource->config.admin);
   t.method = o.method;
   t.node_folder = o.state_folder;
   t.say = say;
@@ -206,6 +207,25 @@ void look_ahead(const Prepared& p, const CallTime& time, Log& log) {
   for (const std::string& lack : keep_lacks(p, time)) {
     log.warning(fmt::format("{} cannot run on this node: {}", p.resource->name, lack));
   }
+}
+
+// While the guest is here, changes of its definition are saved.
+void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
+                  const CallTime& time, Log& log) {
+  const Seen here = classify(result.here);
+  const bool is_well =
+      result.finish.result == Result::success || result.finish.result == Result::degraded;
+  const bool leaves = o.method == Method::stop || o.method == Method::hand_over;
+  if (leaves ? is_well : o.method == Method::probe && proves_inactive(here))
+    return unwatch_guest(p);
+  const bool is_monitored = o.method == Method::probe && !o.first_look;
+  const bool arrives = o.method == Method::start || o.method == Method::take_over;
+  if (!is_well || !(arrives || (is_monitored && is_active(here)))) return;
+  const std::string trouble = watch_guest(p);
+  if (!trouble.empty() && arrives) {
+    log.warning("only the monitor will notice changes of the definition: " + trouble);
+  }
+  if (is_monitored) save_changes(p, maker_for(p), time, log);
 }
 
 bool take_lock(MethodLock& lock, const Options& o, const Prepared& p, const CallTime& time,
@@ -313,7 +333,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   if (!lock.lock.held() && !take_lock(lock, o, p, time, *log, result)) return result;
   const std::string former = make_way(o, p, found, maker_for(p), time, *log);
   if (o.method == Method::start || o.method == Method::validate) {
-    const std::string note = note_on_file(p, time);
+    const std::string note = note_on_file(p, maker_for(p), time);
     if (!note.empty()) log->warning(note);
   }
   if (o.method == Method::start) {
@@ -347,10 +367,6 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;
   if (o.method == Method::probe) judge_further(result, o, p, time);
-  const bool is_monitored = o.method == Method::probe && !o.first_look;
-  if (is_monitored && result.finish.result == Result::success) {
-    send_changes(p, maker_for(p), time, *log);
-  }
   if (o.method == Method::validate || o.method == Method::reconcile) look_ahead(p, time, *log);
   // The others of its findings are in the log by now.
   if (o.method == Method::validate && !refusal.empty()) {
@@ -366,6 +382,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       is_probed && o.method == Method::start && result.finish.result == Result::failed;
   if (start_failed) lock.leave_failed_start();
   note_decision(o, p, result, recorder.story().lines(), time, began, recorder.move());
+  follow_guest(o, p, result, time, *log);
   note_end(o, p, time, *log);
   if (o.method == Method::probe) note_unknown(p, result.finish);
   if (o.method == Method::probe && o.first_look) lend_file(p, time);

@@ -1,5 +1,6 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/start_conditions.hpp"
+#include "agent/definitions/domain_file.hpp"
 #include "agent/driver/jobs_test_context.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -466,9 +467,10 @@ TEST_F(FindDomain, SaysThatAnEditedFileDoesNotCount) {
   export_it("web");
   const AdminFolder admin(path_ + "/admin", "web-rs");
   take_as_applied(path_ + "/web.xml", admin);
-  EXPECT_EQ(note_on_file(prepared, CallTime()), "");
+  const auto never_connects = [](const std::string&, bool) { return nullptr; };
+  EXPECT_EQ(note_on_file(prepared, never_connects, CallTime()), "");
   put("web.xml", definition_of(our_uuid) + "<!-- more memory -->");
-  EXPECT_THAT(note_on_file(prepared, CallTime()), HasSubstr("web.xml was edited"));
+  EXPECT_THAT(note_on_file(prepared, never_connects, CallTime()), HasSubstr("web.xml was edited"));
 }
 
 TEST_F(FindDomain, SaysWhatTheHypervisorSaysOfAFile) {

@@ -1,26 +1,22 @@
+// A guest's definition outside of the tables: the plain export that other nodes have sent here, and
+// the monitor's save of what the watcher has missed. Main thread; waits a few seconds at most.
 #pragma once
 
 #include "agent/control/resource_setup.hpp"
+#include "agent/definitions/places.hpp"
 
 namespace xvm::agent {
 
-// The guest's definition where the nodes share no folder (agent/driver/production_jobs.hpp): a
-// start takes what the last owner sent here, and the monitor of a running guest sends what an
-// administrator changed, so that it does not die with this node. Starts, stops and moves send it by
-// themselves. Main thread; waits at most a few seconds.
-//
-//   take_definition(method, prepared, make, time, *log);   // before the guest is looked for
-//   send_changes(prepared, make, time, *log);              // after a probe that found it here
+// With every node, and the claim that this one has seen last.
+DefinitionPlaces places_of(const Prepared& prepared, const Hypervisors::Make& make);
 
-// What this node's hypervisor has now: to ADMIN, or to all other nodes. Blocks; call it bounded.
-Answer export_own_definition(const Prepared& prepared, const Hypervisors::Make& make);
-
-// A stop and a probe go by what is here.
+// Where the nodes share no directory, it tells which guest the resource means. A stop and a probe
+// go by what is here.
 void take_definition(Method method, const Prepared& prepared, const Hypervisors::Make& make,
                      const CallTime& time, Log& log);
 
-// A node that was away is tried again once a minute.
-bool send_changes(const Prepared& prepared, const Hypervisors::Make& make, const CallTime& time,
+// After a probe that found the guest here. Also repeats a delivery that a node has missed.
+void save_changes(const Prepared& prepared, const Hypervisors::Make& make, const CallTime& time,
                   Log& log);
 
 }  // namespace xvm::agent

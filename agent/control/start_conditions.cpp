@@ -4,7 +4,10 @@
 #include "agent/control/libvirt_file.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/shared_definition.hpp"
 #include "agent/control/succession.hpp"
+#include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/version_secret.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/former_guests.hpp"
@@ -414,20 +417,22 @@ std::string fault_of_other_agent(const Options& o, const Prepared& p, const Call
   return fmt::format("the guest on this node is that of resource {}", other->resource);
 }
 
-std::string note_on_file(const Prepared& p, const CallTime& time) {
+std::string note_on_file(const Prepared& p, const Hypervisors::Make& make, const CallTime& time) {
   const Resource& r = *p.resource;
   const std::string& path = r.config.domain.text;
   if (r.config.domain.naming != DomainNaming::file) return {};
   if (!guest_of_libvirts_file(path).empty())
     return warning_of_removal(path, p.state->folder().path());
-  const auto edited = bounded(
-      time.bound_ms(2'000),
-      [path, admin = AdminFolder(r.config.admin, r.name)] { return was_edited(path, admin); });
-  if (!edited.value_or(false)) return {};
-  return fmt::format(
-      "{0} was edited, but the guest keeps its stored definition; apply the file with: xvm "
-      "definition {1} --use {0}",
-      path, r.name);
+  const auto edited = bounded(time.bound_ms(2'000), [places = places_of(p, make)] {
+    const StoredVersion own = places.own().read().stored;
+    const StoredVersion sent =
+        places.has_directory()
+            ? places.shared().read().stored
+            : read_version_secret(*places.at(places.self), places.resource, places.owner()).stored;
+    const StoredVersion& newer = sent.version.number > own.version.number ? sent : own;
+    return was_edited(places.file, places.exports(), newer.content.applied_file);
+  });
+  return edited.value_or(false) ? advice_on_edited_file(path, r.name) : "";
 }
 
 std::string fault_of_start(const Prepared& p, const Hypervisors::Make& make, const CallTime& time) {

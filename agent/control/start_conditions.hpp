@@ -95,7 +95,8 @@ std::string fault_of_other_agent(const Options& options, const Prepared& prepare
                                  const CallTime& time);
 
 // What a user has to know of DOMAIN's file: an edit does not apply, or libvirt will remove it.
-std::string note_on_file(const Prepared& prepared, const CallTime& time);
+std::string note_on_file(const Prepared& prepared, const Hypervisors::Make& make,
+                         const CallTime& time);
 
 // What validate refuses, in its words; empty: nothing, or the guest is here already and a start has
 // nothing to bring up.

@@ -1,5 +1,6 @@
 #include "agent/control/stored_guests.hpp"
 
+#include "agent/definitions/plain_export.hpp"
 #include "agent/store/former_guests.hpp"
 #include "model/records/resource_records.hpp"
 
@@ -32,9 +33,12 @@ StoredGuests exported_in(const std::string& directory) {
 }
 
 StoredGuests sent_to_node(Hypervisor& node, const std::string& resource) {
-  const std::string text = node.kept_text(made_uuid("definition of resource " + resource)).text;
-  const std::size_t end = text.find('\n') + 1;
-  return guest_of(text.substr(end), text.substr(0, end));
+  const PlainExport plain =
+      unpack_plain_export(node.kept_text(uuid_of_plain_export(resource)).text);
+  const bool is_intact =
+      mark_of(plain.definition) ==
+      records::parse_record<records::ExportRecord>(plain.metadata).value_or({}).content;
+  return is_intact ? guest_of(plain.definition, plain.metadata) : StoredGuests();
 }
 
 StoredGuests stored_below(const std::string& base, Hypervisor* node) {

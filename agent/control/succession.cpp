@@ -3,6 +3,7 @@
 #include "agent/control/cluster.hpp"
 #include "agent/control/libvirt_file.hpp"
 #include "agent/control/start_conditions.hpp"
+#include "agent/definitions/domain_file.hpp"
 #include "agent/store/former_guests.hpp"
 #include "model/identity/succession.hpp"
 

@@ -1,11 +1,11 @@
 xvm_room(agent_driver
   SOURCES
-    definitions.cpp
+    definition_jobs.cpp
     driver.cpp
     hypervisor_jobs.cpp migration_jobs.cpp
     node_state.cpp
     production_jobs.cpp
-  LINKS xvm_model xvm_records xvm_agent_config xvm_agent_hypervisor
+  LINKS xvm_model xvm_records xvm_agent_config xvm_agent_definitions xvm_agent_hypervisor
         xvm_agent_store fmt::fmt Threads::Threads)
 
 xvm_test(agent_driver_test
@@ -16,8 +16,6 @@ xvm_test(agent_driver_test
 
 xvm_test(agent_jobs_test
   SOURCES
-    definition_copies_test.cpp
-    definitions_test.cpp
     hypervisors_test.cpp
     node_state_test.cpp
     production_jobs_test.cpp

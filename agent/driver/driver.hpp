@@ -284,6 +284,7 @@ class NodeState {
   std::string forget_calls() const;
 
   const LocalFolder& folder() const { return folder_; }
+  const records::NodeNames& names() const { return names_; }
 
  private:
   // `edit` returns false when there is nothing to write.

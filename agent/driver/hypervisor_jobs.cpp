@@ -1,4 +1,5 @@
 // The hypervisor port's requests as calls of agent/hypervisor.
+#include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 
 #include <fmt/format.h>
@@ -142,18 +143,6 @@ Job ProductionJobs::make(const Observe& a) {
           }};
 }
 
-Job ProductionJobs::make(const Define& a) {
-  auto h = hypervisors_.at(a.node);
-  return {what("define on", *tools_.resource, a.node), [h, t = tools_, node = a.node]() -> Answer {
-            std::string why;
-            const std::string xml = best_definition(t, &why);
-            if (xml.empty()) return {Defined{node, CallOutcome::refused}, std::move(why)};
-            if (!h) return {Defined{node, CallOutcome::refused}, "no PEER_URI"};
-            Called end = h->define(t.resource->key, xml);
-            return {Defined{node, end.outcome}, std::move(end.detail)};
-          }};
-}
-
 Job ProductionJobs::make(const SendShutdown& a) {
   auto h = hypervisors_.at(a.node);
   if (const Shared direct = hangs_here(a.node) ? without_daemon(h) : nullptr) h = direct;
@@ -170,8 +159,9 @@ Job ProductionJobs::make(const Act& a) {
   const std::string name = what(to_text(a.verb), *tools_.resource, a.node);
   const bool is_silent_destroy = a.verb == Verb::destroy && hangs_here(a.node);
   auto h = hypervisors_.at(a.node);
+  const auto places = a.verb == Verb::undefine ? std::optional(places_for(a.node)) : std::nullopt;
   return {name,
-          [h, t = tools_, a, own, is_silent_destroy, ended_it = ended_its_emulator_,
+          [h, t = tools_, a, own, is_silent_destroy, places, ended_it = ended_its_emulator_,
            clears_up = clears_up_]() -> Answer {
             if (is_silent_destroy) {
               if (auto ended = destroy_without_daemon(t, h, a.node)) {
@@ -180,6 +170,12 @@ Job ProductionJobs::make(const Act& a) {
               }
             }
             if (!h) return {Acted{a.verb, a.node, CallOutcome::refused}, "no PEER_URI"};
+            if (places) {
+              Called cleared = clear_for_removal(*places, a.node);
+              if (cleared.outcome != CallOutcome::ok) {
+                return {Acted{a.verb, a.node, cleared.outcome}, std::move(cleared.detail)};
+              }
+            }
             // R14: written down before it is begun, forgotten when its end was seen.
             const bool starts = own && (a.verb == Verb::create || a.verb == Verb::resume);
             const std::string call(to_text(a.verb));

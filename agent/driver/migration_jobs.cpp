@@ -1,4 +1,5 @@
 // The requests that move a domain: is the target fit, the copy itself, who else could boot it.
+#include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/job_wait.hpp"
@@ -133,7 +134,20 @@ std::string objection_to(const StartMigration& a, Hypervisor& source, const Tool
 // What has to be out of the way of a copy.
 struct Clearance {
   JobWait jobs;
+  DefinitionPlaces places;
+  NodeId source = NodeId::none;
+  NodeId target = NodeId::none;
 };
+
+// The migration replaces what the target defines.
+Called clear_definitions(const Clearance& clear) {
+  const DefinitionPlaces& p = clear.places;
+  if (classify(p.at(clear.target)->observe(p.key).seen) == Seen::defined) {
+    Called end = clear_for_removal(p, clear.target);
+    if (end.outcome != CallOutcome::ok) return end;
+  }
+  return clear_for_migration(p, clear.source);
+}
 
 // Jobs first: who waits for one holds no slot. Then a slot, so that guests which leave together do
 // not starve each other; the wait for it must leave the copy some of the time.
@@ -153,11 +167,12 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t, const C
       if (end.outcome != CallOutcome::ok) return end;
     }
     if (!slot.remark.empty()) t.say(slot.remark);
-    end = watch_copy(h, t, order, outpaced);
+    end = clear_definitions(clear);
+    if (end.outcome == CallOutcome::ok) end = watch_copy(h, t, order, outpaced);
     if (end.outcome == CallOutcome::ok) return end;
     // Neither a job nor a snapshot can begin during a copy: a backup script was quicker.
     const MigrationFacts now = h->migration_facts(key);
-    const bool was_forestalled = !now.jobs.empty();
+    const bool was_forestalled = !now.jobs.empty() || now.has_snapshots;
     if (!was_forestalled || attempt == most_attempts || t.until_abort_ms() <= 0) return end;
     t.say("migration: trying again after: " + end.detail);
   }
@@ -190,11 +205,16 @@ Job ProductionJobs::make(const StartMigration& a) {
   auto target = hypervisors_.at(a.target);
   const MigrationOrder order = order_for(*tools_.resource, a);
   const bool own = a.source == tools_.resource->self;
+  DefinitionPlaces places = places_for(a.source);
+  places.hypervisors[index(a.target)] = target;
   const Clearance clear{.jobs = {.whole_ms = tools_.until_abort_ms(),
                                  .bandwidth_mib_s = order.bandwidth_mib_s,
                                  .left_ms = [t = tools_] { return t.until_abort_ms(); },
                                  .objection = [a, h, t = tools_] { return objection_to(a, *h, t); },
-                                 .say = tools_.say}};
+                                 .say = tools_.say},
+                        .places = std::move(places),
+                        .source = a.source,
+                        .target = a.target};
   return {fmt::format("migrate {} to {}", tools_.resource->node_name(a.source),
                       tools_.resource->node_name(a.target)),
           [h, target, to = a.target, order, own, clear, t = tools_, clears_up = clears_up_,

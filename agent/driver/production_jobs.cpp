@@ -167,32 +167,6 @@ Job ProductionJobs::make(const LinkClaim& a) {
           [t = tools_, next = a.next] { return link_claim(t, next); }};
 }
 
-// Who is there and answers: a start does not wait for the dead.
-std::vector<CopyKeeper> ProductionJobs::copy_keepers() {
-  std::vector<CopyKeeper> keepers;
-  if (!tools_.sends_copies) return keepers;
-  for (const NodeId n : tools_.resource->node_set().without(tools_.resource->self)) {
-    const bool is_there = !last_facts_->readable || last_facts_->members.contains(n);
-    if (!is_there || (*silent_)[index(n)] || tools_.resource->retired.contains(n)) continue;
-    keepers.push_back({tools_.resource->node_name(n), hypervisors_.at(n)});
-  }
-  return keepers;
-}
-
-Job ProductionJobs::make(const Export& a) {
-  auto h = hypervisors_.at(a.node);
-  return {fmt::format("export from {}", tools_.resource->node_name(a.node)),
-          [h, t = tools_, node = a.node, others = copy_keepers()] {
-            return export_definition(h.get(), t, node, others);
-          }};
-}
-
-Job ProductionJobs::make(const Quarantine& a) {
-  auto h = hypervisors_.at(a.node);
-  return {fmt::format("quarantine from {}", tools_.resource->node_name(a.node)),
-          [h, t = tools_, node = a.node] { return quarantine_definition(h.get(), t, node); }};
-}
-
 Job ProductionJobs::make(const RecordDebt& a) {
   return {fmt::format("record debt {}", to_text(a.debt)), [t = tools_, a]() -> Answer {
             return {std::nullopt, t.state->add_debt({.debt = a.debt,

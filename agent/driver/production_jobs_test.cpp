@@ -32,6 +32,11 @@ class JobsTest : public ResourceTest {
   }
   void record_an_emulator_that_is_alive() const { state->remember_started(identify(::getpid())); }
 
+  static void has_it_shut_off(Mock& node) {
+    ON_CALL(node, observe).WillByDefault(Return(Looked{off, ""}));
+    ON_CALL(node, dump_definition).WillByDefault(Return(dumped(definition_of(our_uuid))));
+  }
+
   // Who watched a migration lets go of the hypervisor a moment after it is over: that must not
   // outlive the mock's last check. Held by the test and by `jobs` otherwise.
   void expect_that_the_watcher_goes() const {
@@ -280,9 +285,19 @@ TEST_F(JobsTest, AGuestWhoseEmulatorIsGoneIsOffAlthoughItsHangingDaemonCallsItRu
 
 TEST_F(JobsTest, AnUndefineNeverGoesToTheEmulator) {
   record_an_emulator_that_is_alive();
+  has_it_shut_off(*here);
   EXPECT_CALL(*here, act(Verb::undefine, _)).WillOnce(Return(done));
   jobs.gave_up(Observe{n1});
   event_of(Act{Verb::undefine, n1});
+}
+
+TEST_F(JobsTest, UndefinesNothingThatIsNotSaved) {
+  has_it_shut_off(*here);
+  lose_admin();
+  lose_state();
+  EXPECT_CALL(*here, act).Times(0);
+  EXPECT_EQ(event_of(Act{Verb::undefine, n1}),
+            Event(Acted{Verb::undefine, n1, CallOutcome::refused}));
 }
 
 TEST_F(JobsTest, GivingUpWithdrawsTheHypervisorAndTheNextCallUsesAnother) {
@@ -303,19 +318,20 @@ TEST_F(JobsTest, OnlyCallsThatChangeSomethingAreAbandoned) {
   EXPECT_TRUE(jobs.has_abandoned_call(n2));
 }
 
-TEST_F(JobsTest, DefinesFromTheBestDefinition) {
+TEST_F(JobsTest, DefinesWhatWasExported) {
   const std::string xml = definition_of(our_uuid);
-  EXPECT_CALL(*here, dump_definition).WillOnce(Return(dumped(xml)));
+  has_it_shut_off(*here);
   EXPECT_EQ(event_of(Export{n1}), Event(Exported{n1, ExportOutcome::intact}));
   EXPECT_CALL(*here, define(_, xml)).WillOnce(Return(done));
   EXPECT_EQ(event_of(Define{n1}), Event(Defined{n1, CallOutcome::ok}));
 }
 
 TEST_F(JobsTest, RefusesToDefineFromNothing) {
+  ON_CALL(*here, observe).WillByDefault(Return(Looked{{.activity = Activity::inactive}, ""}));
   EXPECT_CALL(*here, define).Times(0);
   const Answer answer = call(Define{n1});
   EXPECT_EQ(answer.event, Event(Defined{n1, CallOutcome::refused}));
-  EXPECT_THAT(answer.detail, HasSubstr("its export: cannot open "));
+  EXPECT_THAT(answer.detail, HasSubstr("no definition is stored in "));
 }
 
 // --- idle (R14) ----------------------------------------------------------------------------------

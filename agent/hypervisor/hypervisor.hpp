@@ -283,6 +283,10 @@ class Hypervisor {
   }
   // Removes all metadata of snapshots and checkpoints, and touches no image.
   virtual Called forget_snapshots(const DomainKey&) { return {CallOutcome::ok, {}}; }
+  // The XML of the backup that runs now; empty: none does, or nobody knows.
+  virtual std::string describe_backup(const DomainKey&) { return {}; }
+  // Empty: not known.
+  virtual std::string path_of(const PoolVolume&) { return {}; }
   virtual NeedsAnswer describe_needs(const DomainKey& key) = 0;
   virtual TargetAnswer check_target(const TargetNeeds& needs) = 0;
   // `admin_folder`: must be seen there as well, unless it is empty.

@@ -251,6 +251,17 @@ Dumped LibvirtHypervisor::dump_definition(const DomainKey& key) {
   return dumped;
 }
 
+std::string LibvirtHypervisor::path_of(const PoolVolume& wanted) {
+  LibvirtConnection::Opened opened = connection_->open();
+  if (!opened.lease) return {};
+  const PoolHandle pool(virStoragePoolLookupByName(opened.lease.get(), wanted.pool.c_str()));
+  const VolumeHandle volume(pool ? virStorageVolLookupByName(pool.get(), wanted.volume.c_str())
+                                 : nullptr);
+  const CText path(volume ? virStorageVolGetPath(volume.get()) : nullptr);
+  virResetLastError();
+  return path && path.get()[0] == '/' ? path.get() : "";
+}
+
 NeedsAnswer LibvirtHypervisor::describe_needs(const DomainKey& key) {
   Located located = locate(key);
   const auto fail = [&](const LibvirtError& error) {

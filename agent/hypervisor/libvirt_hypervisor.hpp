@@ -44,6 +44,8 @@ class LibvirtHypervisor final : public Hypervisor {
   ListedSnapshots list_snapshots(const DomainKey& key) override;
   Called redefine_snapshots(const DomainKey& key, const std::vector<Snapshot>& wanted) override;
   Called forget_snapshots(const DomainKey& key) override;
+  std::string describe_backup(const DomainKey& key) override;
+  std::string path_of(const PoolVolume& volume) override;
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   HomeAnswer could_boot(const TargetNeeds& needs, const std::string& admin_folder) override;

@@ -162,6 +162,13 @@ bool is_being_backed_up(virDomainPtr domain) {
   return backup != nullptr;
 }
 
+std::string LibvirtHypervisor::describe_backup(const DomainKey& key) {
+  const Located located = locate(key);
+  const CText backup(located.domain ? virDomainBackupGetXMLDesc(located.domain.get(), 0) : nullptr);
+  virResetLastError();
+  return backup ? backup.get() : "";
+}
+
 ListedSnapshots LibvirtHypervisor::list_snapshots(const DomainKey& key) {
   Located located = locate(key);
   if (!located.domain)

@@ -11,6 +11,7 @@ xvm_room(agent_store
     definition_files.cpp
     former_guests.cpp
     local_folder.cpp
+    wall_time.cpp
   LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt)
 
 add_library(xvm_injected_fault STATIC injected_fault_test_context.cpp)

@@ -6,7 +6,7 @@
 //
 // Where the nodes share no folder, ADMIN is admin_in_cluster(FOLDER): claims are records of the
 // cluster itself (ClusterRecord), and FOLDER on each node has the rest, which is small and is
-// sent to the others (agent/driver/production_jobs.hpp).
+// sent to the others (agent/definitions/version_secret.hpp).
 //
 //   AdminFolder admin("/global/xvm", "web-rs");
 //   NewestClaimFile newest = admin.read_newest_claim();

@@ -73,6 +73,7 @@ class LocalFolder {
  public:
   LocalFolder(const std::string& base, const std::string& resource);
 
+  const std::string& base() const { return base_; }
   const std::string& path() const { return path_; }
 
   // Makes base and base/<resource>, mode 0700. Called by every method that found its domain: unlike

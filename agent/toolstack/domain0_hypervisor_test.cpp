@@ -147,6 +147,7 @@ TEST_F(OnDomain0, SilentXlLeavesLibvirtsWordAndSilentLibvirtLeavesNone) {
 
 TEST_F(OnDomain0, MigrationFactsHoldWhatXenSees) {
   libvirt_sees(off);
+  ON_CALL(*libvirt, migration_facts).WillByDefault(testing::Return(MigrationFacts{off}));
   xen_runs_it();
   EXPECT_EQ(classify(node->migration_facts(web).seen), Seen::executing);
 }

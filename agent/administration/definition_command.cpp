@@ -1,0 +1,179 @@
+#include "agent/administration/definition_command.hpp"
+
+#include "agent/control/method_limits.hpp"
+#include "agent/definitions/boot_veto.hpp"
+#include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/keeper.hpp"
+#include "agent/definitions/unapplied_edits.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+namespace xvm::agent {
+namespace {
+
+using definitions::Occasion;
+
+bool is_same_path(const std::string& one, const std::string& other) {
+  std::error_code missing;
+  return one == other || std::filesystem::equivalent(one, other, missing);
+}
+
+std::string images_of(const std::string& definition) {
+  std::vector<std::string> images;
+  for (const WritableDisk& disk : disks_written_by(definition)) {
+    images.push_back(disk.image.path.empty() ? disk.image.disk : disk.image.path);
+  }
+  return images.empty() ? "no disk" : fmt::format("{}", fmt::join(images, ", "));
+}
+
+class DefinitionCommand {
+ public:
+  DefinitionCommand(const DefinitionPlaces& places, const DefinitionOrder& order)
+      : p_(places), order_(order), t_(take_census(p_, Occasion::boot, p_.self, Scope::every_node)) {
+    for (const NodeId n : t_.census.nodes) {
+      const bool is_better = host_ == NodeId::none || p_.claim.held_by(n);
+      if (is_active(t_.looks[index(n)].seen) && is_better) host_ = n;
+    }
+    if (host_ == NodeId::none) {
+      prepare_for_boot(t_, p_);
+    } else {
+      t_.census.occasion = Occasion::watch;
+      t_.census.node = host_;
+    }
+    ruling_ = rule(t_.census);
+    current_ = definition_of(t_, ruling_);
+  }
+
+  DefinitionEnd run() {
+    if (order_.shows_edit || order_.uses_edit || order_.discards_edit) return handle_edit();
+    if (!order_.file.empty()) return use_file();
+    if (current_.empty()) {
+      return refuse(t_.trouble.empty() ? "no definition is stored" : t_.trouble);
+    }
+    if (!order_.uses_stored && order_.images.empty()) {
+      const bool is_known = ruling_.veto == Reason::none;
+      return {true, is_known ? "" : "a later definition may exist: see xvm status", current_};
+    }
+    if (host_ != NodeId::none) {
+      return refuse(fmt::format("the guest is active on {}, so there is nothing to choose",
+                                p_.name_of(host_)));
+    }
+    return order_.uses_stored ? choose(current_, "") : use_images();
+  }
+
+ private:
+  DefinitionEnd refuse(const std::string& why) const {
+    return {false, fmt::format("{}: {}", p_.resource, why)};
+  }
+
+  DefinitionEnd use_file() {
+    const TextFile file = read_text_file(order_.file);
+    if (file.error) return {false, to_line(*file.error)};
+    const bool is_domains = !p_.file.empty() && is_same_path(p_.file, order_.file);
+    DefinitionEnd end = use(file.text, order_.file, is_domains ? content_hash(file.text) : "");
+    if (end.is_done && is_domains) take_as_applied(p_.file, p_.exports());
+    return end;
+  }
+
+  DefinitionEnd use_images() {
+    const auto doubts = inspect_storage(p_, t_.newest, current_);
+    if (!doubts) return refuse("the guest's storage does not answer");
+    std::string definition = current_;
+    for (const std::string& path : order_.images) {
+      const auto doubt = std::ranges::find_if(
+          *doubts, [&](const ImageInDoubt& d) { return is_same_path(d.image.path, path); });
+      if (doubt == doubts->end()) {
+        return refuse(
+            fmt::format("{} is not one of the images that xvm status names; to use any "
+                        "other, edit the definition and pass it with --use",
+                        path));
+      }
+      const auto changed = with_image(definition, doubt->image);
+      if (!changed) return refuse(changed.error().text + "; use --use FILE");
+      definition = *changed;
+    }
+    return choose(definition, "");
+  }
+
+  // One that is still defined on its node comes first.
+  DefinitionEnd handle_edit() {
+    for (const NodeId n : t_.census.nodes) {
+      definitions::Census there = t_.census;
+      there.occasion = Occasion::save;
+      there.node = n;
+      const DomainLook& look = t_.looks[index(n)];
+      if (look.seen != Seen::defined || rule(there).standing != definitions::Standing::edit)
+        continue;
+      if (!order_.discards_edit) return handle({p_.name_of(n), "", look.definition});
+      return refuse(
+          fmt::format("the edit is still defined on {0}; remove it there: virsh undefine "
+                      "--keep-nvram --snapshots-metadata {1}",
+                      p_.name_of(n), p_.key.uuid));
+    }
+    const std::vector<UnappliedEdit> edits = read_edits(p_);
+    return edits.empty() ? refuse("there is no unapplied edit") : handle(edits.front());
+  }
+
+  DefinitionEnd handle(const UnappliedEdit& edit) {
+    if (order_.shows_edit) return {true, "", edit.definition};
+    DefinitionEnd end{true,
+                      fmt::format("{}: the edit from {} is discarded", p_.resource, edit.node)};
+    if (order_.uses_edit) end = use(edit.definition, "the edit from " + edit.node, "");
+    const std::string trouble = end.is_done ? forget_edit(p_, edit) : "";
+    return trouble.empty() ? end : refuse("cannot remove the record of the edit: " + trouble);
+  }
+
+  DefinitionEnd use(const std::string& text, const std::string& origin, const std::string& hash) {
+    const auto definition = definition_for(p_.key.uuid, text);
+    if (!definition) return {false, fmt::format("{}: {}", origin, definition.error().text)};
+    if (!order_.forces && ruling_.current.supersedes_disks(mark_of_definition(*definition))) {
+      return refuse(
+          fmt::format("{} names {}, but the guest has since moved to {}. Correct that, or "
+                      "add --force to give up what it wrote there",
+                      origin, images_of(*definition), images_of(current_)));
+    }
+    const auto called = bounded(30'000, [p = p_, host = host_, xml = *definition] {
+      return host == NodeId::none ? p.at(p.self)->check_definition(xml)
+                                  : p.at(host)->define(p.key, xml);
+    });
+    const Called end = called.value_or(Called{CallOutcome::unknown, "no answer"});
+    if (end.outcome == CallOutcome::refused) return {false, origin + ": " + end.detail};
+    if (host_ == NodeId::none) return choose(*definition, hash);
+    if (end.outcome != CallOutcome::ok) return refuse(p_.name_of(host_) + ": " + end.detail);
+    const Saved saved = save_as_applied(p_, host_, hash);
+    if (!saved.is_safe) {
+      return refuse(fmt::format("defined on {}, but not saved for the other nodes yet: {}",
+                                p_.name_of(host_), saved.trouble));
+    }
+    return {true, fmt::format("{}: defined on {}; it takes effect when the guest is next started",
+                              p_.resource, p_.name_of(host_))};
+  }
+
+  DefinitionEnd choose(const std::string& definition, const std::string& hash) {
+    // For its snapshots.
+    if (ruling_.source == definitions::Source::hypervisor) {
+      (void)save_definition(p_, Occasion::save, ruling_.from);
+    }
+    const Delivered d = store_choice(p_, definition, hash);
+    if (!d.is_safe) return refuse("the definition is not saved for the other nodes: " + d.trouble);
+    return {true, fmt::format("{}: its next start uses this definition, with {}", p_.resource,
+                              images_of(definition))};
+  }
+
+  const DefinitionPlaces& p_;
+  const DefinitionOrder& order_;
+  TakenCensus t_;
+  NodeId host_ = NodeId::none;  // where the guest is active
+  definitions::Ruling ruling_;
+  std::string current_;
+};
+
+}  // namespace
+
+DefinitionEnd obey_definition_order(const DefinitionPlaces& places, const DefinitionOrder& order) {
+  return DefinitionCommand(places, order).run();
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,155 @@
+#include "agent/control/definition_watcher.hpp"
+
+#include "agent/control/last_decision.hpp"
+#include "agent/control/shared_definition.hpp"
+#include "agent/control/watch_list.hpp"
+#include "agent/definitions/keeper.hpp"
+#include "agent/definitions/libvirt_files.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::shared_ptr<Hypervisor> connect_to(const std::string& uri, bool is_peer) {
+  return make_hypervisor(uri, is_peer);
+}
+
+// The methods keep the configuration up to date; a watcher outlives many of its changes.
+std::optional<DefinitionPlaces> places_of_watched(const std::string& state_base,
+                                                  const std::string& uuid) {
+  const auto guest = WatchList(state_base).find(uuid);
+  if (!guest) return std::nullopt;
+  Options o;
+  o.resource = o.group = guest->resource;
+  o.config = fmt::format("{}/{}/{}", state_base, guest->resource, kept_configuration);
+  o.state_folder = state_base;
+  o.node = guest->node;
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return std::nullopt;
+  p.resource->key = {uuid, guest->name};
+  DefinitionPlaces places = places_of(p, connect_to);
+  // A dead node must not delay the others. Whoever answers later is sent the version all the same.
+  places.patience.peers = 100ms;
+  places.patience.delivery = 1s;
+  return places;
+}
+
+class Watcher : public std::enable_shared_from_this<Watcher> {
+ public:
+  explicit Watcher(std::string state_base) : state_base_(std::move(state_base)) {}
+
+  // One change rewrites several files. A save that waits for a dead node does not delay the next.
+  void look_soon(const std::string& uuid) {
+    constexpr int most_at_once = 4;
+    const std::scoped_lock lock(mutex_);
+    Guest& guest = guests_[uuid];
+    if (std::exchange(guest.is_due, true) || guest.threads == most_at_once) return;
+    ++guest.threads;
+    std::thread([self = shared_from_this(), uuid] {
+      std::this_thread::sleep_for(10ms);
+      while (self->takes_turn(uuid)) self->look(uuid);
+    }).detach();
+  }
+
+  // A guest is known by the name in its definition, which need not be that in the list.
+  void look_soon_at(const std::set<std::string>& names) {
+    const std::vector<std::string> uuids = WatchList(state_base_).uuids();
+    std::vector<std::string> due;
+    {
+      const std::scoped_lock lock(mutex_);
+      std::erase_if(guests_, [&](const auto& known) {
+        return known.second.threads == 0 && !std::ranges::binary_search(uuids, known.first);
+      });
+      for (const std::string& uuid : uuids) {
+        const std::string& name = guests_[uuid].name;
+        if (name.empty() || names.contains(name)) due.push_back(uuid);
+      }
+    }
+    for (const std::string& uuid : due) look_soon(uuid);
+  }
+
+  Log log{{.tag = "ha-xvm", .to_stderr = ::isatty(STDERR_FILENO) != 0}};
+
+ private:
+  struct Guest {
+    std::string name;
+    bool is_due = false;
+    int threads = 0;
+  };
+
+  bool takes_turn(const std::string& uuid) {
+    const std::scoped_lock lock(mutex_);
+    Guest& guest = guests_[uuid];
+    if (std::exchange(guest.is_due, false)) return true;
+    --guest.threads;
+    return false;
+  }
+
+  void look(const std::string& uuid) {
+    const auto places = places_of_watched(state_base_, uuid);
+    if (!places) return;
+    if (is_save_due(*places, definitions::Occasion::watch)) {
+      const Saved saved = save_definition(*places, definitions::Occasion::watch, places->self);
+      if (saved.is_change && saved.trouble.empty()) {
+        log.info(places->resource + ": saved its changed definition");
+      } else if (saved.is_change) {
+        log.warning(
+            fmt::format("{}: its definition has changed: {}", places->resource, saved.trouble));
+      }
+    }
+    const auto facts = read_any_definition(places->own().read().stored.content.definition);
+    const std::scoped_lock lock(mutex_);
+    guests_[uuid].name = facts ? facts->name : "";
+  }
+
+  std::string state_base_;
+  std::mutex mutex_;
+  std::map<std::string, Guest> guests_;
+};
+
+// After an upgrade the new program takes over; after a removal there is none.
+bool is_replaced(const std::string& program) {
+  std::error_code gone;
+  return !std::filesystem::equivalent("/proc/self/exe", program, gone);
+}
+
+}  // namespace
+
+bool watch_definitions(const std::string& state_base) {
+  const WatchList list(state_base);
+  const auto watcher = std::make_shared<Watcher>(state_base);
+  std::error_code unknown;
+  const std::string program = std::filesystem::read_symlink("/proc/self/exe", unknown);
+  LibvirtFiles files(list.path());
+  if (!files.hears()) {
+    watcher->log.error("cannot watch libvirt's files: raise fs.inotify.max_user_instances");
+    return false;
+  }
+  // A method adds its guest and then tries the lock, so the list is read again without it.
+  while (!list.uuids().empty()) {
+    const NodeLock lock = list.take_lock(200);
+    if (!lock.held()) return true;
+    for (FileNews news{.has_gaps = true}; !list.uuids().empty(); news = files.await(2s)) {
+      if (!unknown && is_replaced(program)) {
+        ::execl(program.c_str(), "xvm", "watch", "--state-folder", state_base.c_str(), nullptr);
+        return true;
+      }
+      for (const std::string& uuid : list.uuids()) {
+        if (news.has_gaps || news.entries.contains(uuid)) watcher->look_soon(uuid);
+      }
+      if (!news.domains.empty()) watcher->look_soon_at(news.domains);
+    }
+  }
+  return true;
+}
+
+}  // namespace xvm::agent

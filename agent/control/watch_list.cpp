@@ -1,0 +1,97 @@
+#include "agent/control/watch_list.hpp"
+
+#include "agent/process/command_run.hpp"
+#include "model/records/record_text.hpp"
+
+#include <fcntl.h>
+
+#include <filesystem>
+
+template <>
+struct xvm::json::Shape<xvm::agent::WatchedGuest> {
+  using T = agent::WatchedGuest;
+  static constexpr std::tuple fields{Field{"resource"sv, &T::resource}, Field{"node"sv, &T::node},
+                                     Field{"name"sv, &T::name}};
+};
+template <>
+struct xvm::records::RecordKind<xvm::agent::WatchedGuest> {
+  static constexpr Schema schema{"watched-guest", 1, {}};
+  static std::string fault_of(const agent::WatchedGuest&) { return {}; }
+};
+
+namespace xvm::agent {
+namespace {
+
+bool can_be_watched(const std::string& uri) {
+  return (is_qemu(uri) && uri.find("/session") == std::string::npos) || driver_of(uri) == "xen";
+}
+
+// Pacemaker's agent is installed apart from the other programs.
+std::string watcher_program() {
+  std::error_code unknown;
+  std::string beside =
+      std::filesystem::read_symlink("/proc/self/exe", unknown).parent_path() / "xvm";
+  return ::access(beside.c_str(), X_OK) == 0 ? beside : "/opt/SUNWscxvm/bin/xvm";
+}
+
+}  // namespace
+
+WatchList::WatchList(const std::string& state_base) : path_(state_base + "/.watched") {}
+
+FileStatus WatchList::add(const std::string& uuid, const WatchedGuest& guest) const {
+  const std::string text = *records::print_record(guest);
+  const OpenedFolder there = open_folder(path_);
+  if (there.status && there.folder.read(uuid).text == text) return {};
+  if (FileStatus made = make_folder(path_); !made) return made;
+  const OpenedFolder opened = open_folder(path_);
+  return opened.status ? opened.folder.replace(uuid, text) : opened.status;
+}
+
+void WatchList::remove(const std::string& uuid) const {
+  (void)::unlink((path_ + "/" + uuid).c_str());
+}
+
+std::optional<WatchedGuest> WatchList::find(const std::string& uuid) const {
+  const OpenedFolder opened = open_folder(path_);
+  if (!opened.status) return std::nullopt;
+  const auto guest = records::parse_record<WatchedGuest>(opened.folder.read(uuid).text);
+  return guest ? std::optional(*guest) : std::nullopt;
+}
+
+std::vector<std::string> WatchList::uuids() const {
+  const OpenedFolder opened = open_folder(path_);
+  std::vector<std::string> names;
+  if (opened.status) names = opened.folder.list().names;
+  std::erase_if(names,
+                [](const std::string& name) { return !records::uuid_fault("", name).empty(); });
+  return names;
+}
+
+NodeLock WatchList::take_lock(int patience_ms) const {
+  return NodeLock::take(path_ + "/watcher.lock", patience_ms);
+}
+
+std::string watch_guest(const Prepared& p) {
+  const Resource& r = *p.resource;
+  if (!can_be_watched(r.uri)) return {};
+  const std::string base = std::filesystem::absolute(p.state->folder().base());
+  const WatchList list(base);
+  const FileStatus added = list.add(r.key.uuid, {r.name, r.node_name(r.self), r.key.name});
+  if (!added) return added.text;
+  if (const FileStatus free = list.take_lock(0).status(); !free) {
+    return free.fault == FileFault::silent ? "" : free.text;
+  }
+  // It must not hold the pipes that the cluster manager reads to their end.
+  const Descriptor nothing(::open("/dev/null", O_WRONLY | O_CLOEXEC));
+  const std::string program = watcher_program();
+  const ChildProcess watcher =
+      ChildProcess::start(program, {"xvm", "watch", "--state-folder", base}, own_environment(),
+                          {nothing.get(), nothing.get()});
+  return watcher.error() == 0 ? "" : failed_status("start", program, watcher.error()).text;
+}
+
+void unwatch_guest(const Prepared& p) {
+  WatchList(p.state->folder().base()).remove(p.resource->key.uuid);
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,80 @@
+#include "agent/definitions/libvirt_files.hpp"
+
+#include <poll.h>
+#include <sys/inotify.h>
+
+#include <array>
+#include <cstring>
+#include <filesystem>
+
+namespace xvm::agent {
+
+LibvirtFiles::LibvirtFiles(std::string own_directory, std::string root)
+    : own_directory_(std::move(own_directory)),
+      root_(std::move(root)),
+      queue_(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK)) {}
+
+// True: it was not heard before.
+bool LibvirtFiles::add(Holds holds, const std::string& path) {
+  // libvirt writes NAME.xml.new and renames it.
+  const std::uint32_t events = holds == Holds::directories ? IN_CREATE : IN_MOVED_TO | IN_DELETE;
+  const int number = ::inotify_add_watch(queue_.get(), path.c_str(), events | IN_ONLYDIR);
+  if (number < 0 || !directories_.emplace(number, Directory{holds, path}).second) return false;
+  std::error_code unreadable;
+  for (std::filesystem::directory_iterator at(path, unreadable), end;
+       holds == Holds::directories && !unreadable && at != end; at.increment(unreadable)) {
+    add(Holds::metadata, at->path());
+  }
+  return true;
+}
+
+// libvirt makes its directories when it starts.
+bool LibvirtFiles::add_missing() {
+  bool has_added = add(Holds::entries, own_directory_);
+  for (const char* path :
+       {"/etc/libvirt/qemu", "/run/libvirt/qemu", "/etc/libvirt/libxl", "/run/libvirt/libxl"}) {
+    has_added = add(Holds::domains, root_ + path) || has_added;
+  }
+  for (const char* path : {"/var/lib/libvirt/qemu/snapshot", "/var/lib/libvirt/qemu/checkpoint"}) {
+    has_added = add(Holds::directories, root_ + path) || has_added;
+  }
+  return has_added;
+}
+
+void LibvirtFiles::take(const Directory& directory, const std::string& name, FileNews& news) {
+  constexpr std::string_view suffix = ".xml";
+  switch (directory.holds) {
+    case Holds::entries: news.entries.insert(name); break;
+    case Holds::domains:
+      if (name.ends_with(suffix)) news.domains.insert(name.substr(0, name.size() - suffix.size()));
+      break;
+    case Holds::directories:
+      add(Holds::metadata, directory.path + "/" + name);
+      news.domains.insert(name);
+      break;
+    case Holds::metadata:
+      news.domains.insert(std::filesystem::path(directory.path).filename());
+      break;
+  }
+}
+
+FileNews LibvirtFiles::await(std::chrono::milliseconds patience) {
+  FileNews news{.has_gaps = add_missing()};
+  pollfd wanted{queue_.get(), POLLIN, 0};
+  (void)::poll(&wanted, 1, news.has_gaps ? 0 : static_cast<int>(patience.count()));
+  std::array<char, 16'384> bytes{};
+  const ssize_t size = ::read(queue_.get(), bytes.data(), bytes.size());
+  for (std::size_t at = 0; static_cast<ssize_t>(at) < size;) {
+    inotify_event event{};
+    std::memcpy(&event, &bytes[at], sizeof event);
+    at += sizeof event;
+    const auto directory = directories_.find(event.wd);
+    news.has_gaps = news.has_gaps || (event.mask & IN_Q_OVERFLOW) != 0;
+    if (directory != directories_.end() && event.len > 0) take(directory->second, &bytes[at], news);
+    if ((event.mask & IN_IGNORED) != 0) directories_.erase(event.wd);
+    at += event.len;
+  }
+  return news;
+}
+
+}  // namespace xvm::agent

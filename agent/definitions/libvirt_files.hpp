@@ -1,0 +1,51 @@
+// Hears when libvirt rewrites a file of a domain. It raises no event for a disk-only snapshot, but
+// whatever changes a definition, a disk chain or snapshot metadata shows here at once.
+//
+//   LibvirtFiles files(list_directory);
+//   for (const std::string& name : files.await(2s).domains) ...
+#pragma once
+
+#include "agent/store/atomic_file.hpp"
+
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+
+namespace xvm::agent {
+
+struct FileNews {
+  std::set<std::string> domains{};  // by name
+  std::set<std::string> entries{};  // files of the caller's own directory
+  bool has_gaps = false;            // anything may have changed unheard
+};
+
+class LibvirtFiles {
+ public:
+  // `own_directory` is heard as well. `root` is put before libvirt's paths.
+  explicit LibvirtFiles(std::string own_directory, std::string root = {});
+
+  // False: the kernel has no inotify instance left.
+  bool hears() const { return queue_.valid(); }
+
+  // Returns at the first news.
+  FileNews await(std::chrono::milliseconds patience);
+
+ private:
+  enum class Holds : std::uint8_t { entries, domains, directories, metadata };
+  struct Directory {
+    Holds holds = Holds::domains;
+    std::string path{};
+  };
+
+  bool add(Holds holds, const std::string& path);
+  bool add_missing();
+  void take(const Directory& directory, const std::string& name, FileNews& news);
+
+  std::string own_directory_;
+  std::string root_;
+  Descriptor queue_;
+  std::map<int, Directory> directories_;
+};
+
+}  // namespace xvm::agent

@@ -1,0 +1,38 @@
+#include "agent/definitions/libvirt_files.hpp"
+
+#include "agent/store/real_folder_test_context.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+class Files : public RealFolder {
+ protected:
+  void rewrite(const std::string& name) const {
+    put(name + ".new", "<x/>");
+    std::filesystem::rename(path_ + "/" + name + ".new", path_ + "/" + name);
+  }
+  FileNews news() { return files.await(std::chrono::milliseconds(0)); }
+  LibvirtFiles files{path_, path_};
+};
+
+TEST_F(Files, NameTheDomainThatChanged) {
+  EXPECT_TRUE(news().has_gaps);
+  std::filesystem::create_directories(path_ + "/etc/libvirt/qemu");
+  std::filesystem::create_directories(path_ + "/var/lib/libvirt/qemu/snapshot/db");
+  EXPECT_TRUE(news().has_gaps);  // libvirt has started meanwhile
+  EXPECT_FALSE(news().has_gaps);
+  rewrite("etc/libvirt/qemu/web.1.xml");
+  rewrite("var/lib/libvirt/qemu/snapshot/db/monday.xml");
+  std::filesystem::create_directory(path_ + "/var/lib/libvirt/qemu/snapshot/mail");
+  EXPECT_THAT(news().domains, testing::ElementsAre("db", "mail", "web.1"));
+  rewrite("var/lib/libvirt/qemu/snapshot/mail/monday.xml");
+  rewrite("entry");
+  const FileNews last = news();
+  EXPECT_THAT(last.domains, testing::ElementsAre("mail"));
+  EXPECT_THAT(last.entries, testing::ElementsAre("entry"));
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,109 @@
+#include "agent/definitions/review.hpp"
+
+#include "agent/definitions/boot_veto.hpp"
+#include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/unapplied_edits.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/process/command_run.hpp"
+
+#include <fmt/format.h>
+
+namespace xvm::agent {
+namespace {
+
+using definitions::Census;
+using definitions::Occasion;
+using definitions::Ruling;
+
+Ruling rule_on(Census census, NodeId node) {
+  census.node = node;
+  return rule(census);
+}
+
+void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node,
+                    DefinitionReview& review) {
+  const Census& c = t.census;
+  const definitions::Mark& mark = c.found[index(node)].mark;
+  const definitions::Version& shared = c.directory.version;
+  if (shared.exists() && shared.mark != mark) {
+    review.remarks.push_back(
+        fmt::format("its definition has changed on {0}, and that is not saved in ADMIN yet; if "
+                    "this stays: xvm reconcile {1} on {0}",
+                    p.name_of(node), shell_quoted(p.resource)));
+  }
+  for (const NodeId n : c.has_directory ? NodeSet() : c.nodes.without(node)) {
+    const definitions::Kept& kept = c.kept[index(n)];
+    if (!kept.answered || kept.version.mark == mark || t.looks[index(n)].seen == Seen::unknown) {
+      continue;
+    }
+    review.lacks[p.name_of(n)] =
+        fmt::format("the guest's definition did not get there yet: it has {}",
+                    kept.version.exists() ? "an older one" : "none");
+  }
+  if (const auto& names = t.newest.content.unrestored; !names.empty()) {
+    review.remarks.push_back(
+        fmt::format("libvirt on {} has not accepted the metadata of {}; it stays stored, and the "
+                    "log there has libvirt's reason",
+                    p.name_of(node), fmt::join(names, ", ")));
+  }
+}
+
+void review_boot(const DefinitionPlaces& p, TakenCensus t, DefinitionReview& review) {
+  t.census.occasion = Occasion::boot;
+  const BootVeto veto = veto_of_boot(p, t, rule(t.census));
+  if (veto.reason == Reason::none || veto.reason == Reason::admin_unreadable) return;
+  review.remarks.push_back("it will not be started: " + veto.text);
+}
+
+bool is_file_edited(const DefinitionPlaces& p, const TakenCensus& t) {
+  if (guest_of_libvirts_file(p.file).empty()) {
+    return !p.file.empty() && was_edited(p.file, p.exports(), t.newest.content.applied_file);
+  }
+  return is_active(t.subject().seen) &&
+         !edit_of_libvirts_file(read_text_file(p.file).text, t.subject().definition,
+                                t.newest.version)
+              .empty();
+}
+
+std::string advice_on_edit(const DefinitionPlaces& p, const std::string& node) {
+  return fmt::format(
+      "a definition that was made on {} does not apply. See it with: xvm definition {} "
+      "--show-edit; then --use-edit or --discard-edit",
+      node, shell_quoted(p.resource));
+}
+
+}  // namespace
+
+DefinitionReview review_definitions(const DefinitionPlaces& p) {
+  const auto until = std::chrono::steady_clock::now() + p.patience.needed;
+  auto edits = in_background([p] { return read_edits(p); });
+  // As for a boot, which does not ask for backups.
+  TakenCensus t = take_census(p, Occasion::boot, p.self, Scope::every_node);
+  t.census.occasion = Occasion::save;
+  DefinitionReview review{.version = t.newest.version};
+  if (!review.version.exists()) return review;
+  bool is_off = proves_inactive(t.subject().seen);
+  for (const NodeId n : t.census.nodes) {
+    const Seen seen = t.looks[index(n)].seen;
+    is_off = is_off && !is_active(seen);
+    if (is_active(seen) && p.claim.held_by(n)) review_running(p, t, n, review);
+    if (seen != Seen::defined || rule_on(t.census, n).standing != definitions::Standing::edit) {
+      continue;
+    }
+    review.remarks.push_back(advice_on_edit(p, p.name_of(n)));
+  }
+  // A node that holds the claim and does not answer may well run the guest.
+  const bool may_run = p.claim.state == ClaimState::held && p.claim.owner != NodeId::none &&
+                       t.looks[index(p.claim.owner)].seen == Seen::unknown;
+  if (is_off && !may_run) review_boot(p, t, review);
+  for (const UnappliedEdit& edit : answer_by(edits, until).value_or(std::vector<UnappliedEdit>())) {
+    const std::string advice = advice_on_edit(p, edit.node);
+    if (std::ranges::count(review.remarks, advice) == 0) review.remarks.push_back(advice);
+  }
+  if (is_file_edited(p, t)) {
+    review.remarks.push_back(advice_on_edited_file(p.file, p.resource));
+  }
+  return review;
+}
+
+}  // namespace xvm::agent

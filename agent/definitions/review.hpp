@@ -1,0 +1,20 @@
+// What `xvm status` says of a guest's definitions. Changes nothing.
+#pragma once
+
+#include "agent/definitions/places.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct DefinitionReview {
+  definitions::Version version{};  // the newest that is stored
+  std::vector<std::string> remarks{};
+  std::map<std::string, std::string> lacks{};  // by node: why it could not define the guest
+};
+
+DefinitionReview review_definitions(const DefinitionPlaces& places);
+
+}  // namespace xvm::agent

@@ -1,0 +1,66 @@
+#include "agent/definitions/review.hpp"
+
+#include "agent/definitions/three_nodes_test_context.hpp"
+
+namespace xvm::agent {
+namespace {
+
+class Review : public ThreeNodes {
+ protected:
+  std::string said(NodeId n) const {
+    const DefinitionReview review = review_definitions(from(n));
+    std::string text = fmt::format("{}", fmt::join(review.remarks, "\n"));
+    for (const auto& [node, lack] : review.lacks) text += node + ": " + lack;
+    return text;
+  }
+};
+INSTANTIATE_TEST_SUITE_P(With, Review, both_stores(), store_name);
+
+TEST_P(Review, SaysNothingOfAnOrdinaryLife) {
+  start_first(n1);
+  change(n1, overlay);
+  EXPECT_EQ(said(n2), "");
+  stop(n1);
+  EXPECT_EQ(said(n2), "");
+  on(n3).xml = xml_with(image("overlay"), "<title>applies at the next start</title>");
+  EXPECT_EQ(said(n2), "");
+}
+
+TEST_P(Review, TellsOfAChangeThatIsNotSaved) {
+  start_first(n1);
+  on(n1).xml = overlay;
+  EXPECT_THAT(said(n2),
+              testing::HasSubstr(has_directory() ? "not saved in ADMIN" : "an older one"));
+}
+
+TEST_P(Review, TellsOfAnEditBeforeAndAfterItIsRemoved) {
+  start_first(n1);
+  on(n2).xml = overlay;
+  EXPECT_THAT(said(n3), testing::HasSubstr("made on n2 does not apply"));
+  undefine(n2, n2);
+  EXPECT_THAT(said(n3), testing::HasSubstr("made on n2 does not apply"));
+}
+
+TEST_P(Review, TellsOfAnEditedFileUntilItIsApplied) {
+  file = path_ + "/web.xml";
+  put("web.xml", base);
+  start(n1);
+  EXPECT_EQ(said(n2), "");
+  put("web.xml", overlay);
+  EXPECT_THAT(said(n2), testing::HasSubstr("xvm definition web --use " + file));
+  on(n1).xml = overlay;
+  save_as_applied(from(n3), n1, content_hash(overlay));
+  EXPECT_EQ(said(n2), "");
+}
+
+TEST_P(Review, TellsWhyTheGuestIsNotStarted) {
+  write_image("base", "", -100);
+  start_first(n1);
+  write_image("overlay", "base", 100);
+  cut_power(n1);
+  start(n2);
+  EXPECT_THAT(said(n3), testing::HasSubstr("--use-image " + image("overlay")));
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,137 @@
+#include "agent/definitions/storage_inspection.hpp"
+
+#include "agent/definitions/qcow2_header.hpp"
+#include "agent/store/atomic_file.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+namespace xvm::agent {
+namespace {
+
+namespace fs = std::filesystem;
+using definitions::Kinship;
+
+// 0 for a device, whose time says nothing of its data.
+std::int64_t modified_ns_of(const std::string& path) {
+  struct stat st {};
+  if (::stat(path.c_str(), &st) != 0 || !S_ISREG(st.st_mode)) return 0;
+  return st.st_mtim.tv_sec * 1'000'000'000 + st.st_mtim.tv_nsec;
+}
+
+// Opening it makes an NFS client ask the server for the time, which it may have cached.
+std::int64_t fresh_modified_ns_of(const std::string& path) {
+  if (modified_ns_of(path) == 0) return 0;
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  return modified_ns_of(path);
+}
+
+bool is_same_image(const std::string& one, const std::string& other) {
+  struct stat a {};
+  struct stat b {};
+  return ::stat(one.c_str(), &a) == 0 && ::stat(other.c_str(), &b) == 0 && a.st_dev == b.st_dev &&
+         a.st_ino == b.st_ino;
+}
+
+BackingFile backing_file_of(const std::string& path) {
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  std::string header(qcow2_header_bytes, '\0');
+  const ssize_t size = file.valid() ? ::pread(file.get(), header.data(), header.size(), 0) : 0;
+  header.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
+  return backing_file_in(header);
+}
+
+// What lies beneath the image, from the top. A raw image is the guest's to write, header and all.
+std::vector<DiskImage> chain_below(DiskImage image) {
+  constexpr std::size_t deepest = 200;  // libvirt's limit
+  std::vector<DiskImage> chain;
+  while (image.format == "qcow2" && chain.size() < deepest) {
+    const BackingFile backing = backing_file_of(image.path);
+    if (backing.name.empty()) break;
+    image.path = fs::path(image.path).parent_path() / backing.name;
+    image.format = backing.format.empty() ? "raw" : backing.format;
+    chain.push_back(image);
+  }
+  return chain;
+}
+
+std::vector<std::string> files_in(const std::set<std::string>& directories) {
+  std::vector<std::string> files;
+  for (const std::string& directory : directories) {
+    if (directory == "/dev" || directory.starts_with("/dev/")) continue;
+    std::error_code unreadable;
+    for (fs::directory_iterator at(directory, unreadable), end; !unreadable && at != end;
+         at.increment(unreadable)) {
+      files.push_back(at->path());
+    }
+  }
+  return files;
+}
+
+class StorageSearch {
+ public:
+  explicit StorageSearch(const StorageQuestion& question)
+      : q_(question), directories_(q_.directories.begin(), q_.directories.end()) {}
+
+  std::vector<ImageInDoubt> run() {
+    for (const DiskImage& disk : q_.disks) {
+      for (const DiskImage& copy : q_.copies) {
+        const bool is_there = copy.path.empty() || ::access(copy.path.c_str(), F_OK) == 0;
+        if (copy.disk == disk.disk && is_there) judge(Kinship::copy, copy, disk);
+      }
+      if (!disk.path.empty()) look_below(disk);
+    }
+    for (const std::string& file : files_in(directories_)) look_above(file);
+    std::ranges::stable_sort(found_, std::greater(), &ImageInDoubt::modified_ns);
+    return found_;
+  }
+
+ private:
+  void judge(Kinship kinship, const DiskImage& image, const DiskImage& disk) {
+    const definitions::Relative relative{kinship, fresh_modified_ns_of(image.path),
+                                         fresh_modified_ns_of(disk.path)};
+    if (!may_be_newer(relative, q_.confirmed_ns)) return;
+    found_.push_back({kinship, image, disk.path, relative.modified_ns});
+  }
+
+  void look_below(const DiskImage& disk) {
+    directories_.insert(fs::path(disk.path).parent_path());
+    for (const DiskImage& base : chain_below(disk)) {
+      directories_.insert(fs::path(base.path).parent_path());
+      judge(Kinship::backing, base, disk);
+    }
+  }
+
+  void look_above(const std::string& file) {
+    if (fresh_modified_ns_of(file) <= q_.confirmed_ns) return;
+    const auto is_file = [&](const std::string& other) { return is_same_image(file, other); };
+    const auto is_known = [&](const ImageInDoubt& doubt) { return is_file(doubt.image.path); };
+    if (std::ranges::any_of(q_.backup_files, is_file) || std::ranges::any_of(found_, is_known) ||
+        std::ranges::any_of(q_.disks, is_file, &DiskImage::path)) {
+      return;
+    }
+    for (const DiskImage& base : chain_below({"", file, "qcow2"})) {
+      for (const DiskImage& disk : q_.disks) {
+        if (!is_same_image(base.path, disk.path)) continue;
+        return judge(Kinship::overlay, {disk.disk, file, "qcow2"}, disk);
+      }
+    }
+  }
+
+  const StorageQuestion& q_;
+  std::set<std::string> directories_;
+  std::vector<ImageInDoubt> found_;
+};
+
+}  // namespace
+
+std::vector<ImageInDoubt> images_in_doubt(const StorageQuestion& question) {
+  return StorageSearch(question).run();
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,31 @@
+// Looks on the storage for images that may hold writes which a definition's disks lack;
+// model/definitions/storage_doubt.hpp judges each. Only reads. Blocks as long as the storage does.
+#pragma once
+
+#include "agent/definitions/disk_images.hpp"
+#include "model/definitions/storage_doubt.hpp"
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct StorageQuestion {
+  std::vector<DiskImage> disks{};
+  std::vector<DiskImage> copies{};          // whose end nobody saw
+  std::vector<std::string> directories{};   // to search besides those of the disks' chains
+  std::vector<std::string> backup_files{};  // look like overlays, and are none
+  std::int64_t confirmed_ns = 0;
+};
+
+struct ImageInDoubt {
+  definitions::Kinship kinship = definitions::Kinship::overlay;
+  DiskImage image{};
+  std::string instead_of{};
+  std::int64_t modified_ns = 0;
+};
+
+// The one that was written last comes first.
+std::vector<ImageInDoubt> images_in_doubt(const StorageQuestion& question);
+
+}  // namespace xvm::agent

@@ -1,0 +1,38 @@
+// Blocking calls that run side by side and are waited for until a deadline. A call that never
+// returns keeps its thread: it may capture shared or copied state only, and the process ends by
+// _exit.
+//
+//   auto asked = in_background([h, key] { return h->observe(key); });
+//   std::optional<Looked> seen = answer_by(asked, steady_clock::now() + 2s);
+#pragma once
+
+#include <chrono>
+#include <exception>
+#include <future>
+#include <optional>
+#include <thread>
+#include <utility>
+
+namespace xvm::agent {
+
+template <class Call>
+auto in_background(Call call) -> std::future<decltype(call())> {
+  std::packaged_task<decltype(call())()> task(std::move(call));
+  auto answer = task.get_future();
+  std::thread(std::move(task)).detach();
+  return answer;
+}
+
+// Nothing: no answer by then, or the call threw.
+template <class Answer>
+std::optional<Answer> answer_by(std::future<Answer>& answer,
+                                std::chrono::steady_clock::time_point deadline) {
+  if (answer.wait_until(deadline) != std::future_status::ready) return std::nullopt;
+  try {
+    return answer.get();
+  } catch (const std::exception&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace xvm::agent
