@@ -58,7 +58,7 @@ clear_away() {
 # Until n1 loses power, neither the watcher nor a monitor sees what changes there.
 open_window() {
   on n1 touch /run/window
-  on n1 systemctl kill --signal STOP pacemaker.service 'ha-xvm-watch*'
+  on n1 systemctl kill --signal STOP pacemaker.service
 }
 
 # n2 stays a member and can ask n1, but nothing can be sent to its libvirt.

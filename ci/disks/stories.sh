@@ -178,6 +178,32 @@ story_edit_while_disabled() {
   both has_all_writes n1 restored
 }
 
+# VirtualDomain's habit: the file is edited behind libvirt's back, and the guest restarted.
+name_libvirts_file() { on n2 crm_resource -Q -r "$1" -p domain -v "/etc/libvirt/qemu/$1.xml"; }
+edit_libvirts_file() {
+  fails says edit on n1 xvm status "$1"
+  on n1 sed -i 's#</name>#&<title>from the file</title>#' "/etc/libvirt/qemu/$1.xml"
+  says "/etc/libvirt/qemu/$1.xml was edited" on n1 xvm status "$1"
+}
+apply_kept_edit() {
+  says 'made on n1 does not apply' on n2 xvm status "$1"
+  on n2 xvm definition "$1" --use-edit
+  fails says edit on n2 xvm status "$1"
+}
+story_edited_file_of_libvirt() {
+  start_on_n1
+  standby n2 on
+  both name_libvirts_file
+  at_rest
+  both has_all_writes n1 qcow2
+  both edit_libvirts_file
+  disable_guests
+  both apply_kept_edit
+  enable_guests
+  both has_all_writes n1 qcow2
+  both has_title n1 'from the file'
+}
+
 edit_file_and_apply() {
   local file=$XVM_LAB/cluster/guests/$1.xml
   sed -i 's#</name>#&<title>from the file</title>#' "$file"
