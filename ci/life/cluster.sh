@@ -131,9 +131,31 @@ has_rebooted() {
   fi
 }
 
+image() {
+  lab shell "$home" virsh domblklist web | awk '$1 == "vda" { sub(".*/", "", $2); print $2 }'
+}
+# The witness fails if a boot lacks a write, and judges a boot from its first one.
+witnessed_boots() { lab witness web | grep -c '^boot.* wrote ' || true; }
+missing_writes() { if lab witness web >/dev/null; then echo none; else echo some; fi; }
+writes() { lab witness web | sed -n 's/^none of \([0-9]*\) .*/\1/p'; }
+has_written_past() { (($(writes) >= $1)) && echo yes; }
+
+step_backup() {
+  local snapshot=(virsh snapshot-create-as web --disk-only --atomic --no-metadata)
+  step 'A backup begins'
+  tell "The guest writes numbered records to its disk, and reports each once it is flushed. A" \
+    "backup script puts an overlay on the disk, to copy the image beneath. It tells nobody."
+  show_command "$home#" "${snapshot[@]}"
+  lab shell "$home" "${snapshot[@]}" --diskspec "vda,file=$FOLDER/storage/web.overlay" >/dev/null
+  check 'web writes to' web.overlay "$(image)"
+  check 'five more writes are acknowledged' yes \
+    "$(until_is 30 yes has_written_past $(($(writes) + 5)))"
+}
+
 step_power_off() {
-  local began_ms
-  step 'Its node loses power'
+  local began_ms boots
+  step 'Its node loses power in mid-backup'
+  boots=$(witnessed_boots)
   dead=$home
   show_command '#' ci/lab kill "$dead"
   began_ms=$(now_ms)
@@ -148,6 +170,11 @@ step_power_off() {
   happened "$dead" member state=no
   check "$dead: power, member" 'off no' "$(until_is 30 'off no' is_member "$dead")"
   check 'boots on its new node' 1 "$(until_is 60 1 new_boots)"
+  check 'web writes to' web.overlay "$(image)"
+  show_command '#' ci/lab witness web
+  check 'boots that have written' $((boots + 1)) "$(until_is 60 $((boots + 1)) witnessed_boots)"
+  { lab witness web || true; } | sed 's/^/      /'
+  check 'acknowledged writes that are missing' none "$(missing_writes)"
   board
 }
 new_boots() { boots_on "$home" | tail -n 1 | grep -cvxF "$(boots_on "$dead" | tail -n 1)" || true; }
@@ -161,7 +188,7 @@ step_rejoin() {
   check "$dead: power, member" 'on yes' "$(until_is "$PATIENCE_S" 'on yes' is_member "$dead")"
   happened "$dead" member state=yes
   tell "Its disk held the definition of web, from before the crash. Started there by mistake it" \
-    "would be a second copy. The agent knows better, by the claim in ADMIN, and sweeps it up:"
+    "would be a second copy. It names the old image, too. The agent removes it:"
   check 'definitions of web are on' "$home" "$(until_is 120 "$home" definitions)"
   check 'web runs on' "$home" "$(place)"
 }
@@ -194,6 +221,7 @@ main() {
   step_form
   step_migrate
   step_reboot
+  step_backup
   step_power_off
   step_rejoin
   step_timeline
