@@ -5,6 +5,7 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/pacemaker/guest_program.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
+#include "model/definitions/ruling.hpp"
 
 #include <fmt/format.h>
 
@@ -28,8 +29,7 @@ constexpr std::int64_t longest_pause_s = 60;
 bool may_pass(Reason reason) {
   return reason == Reason::admin_unreadable || reason == Reason::admin_unwritable ||
          reason == Reason::export_failed || reason == Reason::peer_not_proven ||
-         reason == Reason::self_unknown || reason == Reason::definition_outdated ||
-         reason == Reason::change_unconfirmed || reason == Reason::disk_in_doubt;
+         reason == Reason::self_unknown || definitions::is_veto(reason);
 }
 
 // Only while another node runs it and nothing is under way: a method of the cluster would have to

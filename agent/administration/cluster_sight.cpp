@@ -121,8 +121,12 @@ std::string complete(Options& o, const std::string& base) {
   if (const FileStatus named = check_plain_name(o.resource); !named) {
     return fmt::format("--resource: {}; name the resource as it is", named.text);
   }
-  if (o.config.empty()) o.config = find_configuration(o, base);
-  if (!is_there(o.config)) {
+  const bool is_searched = o.config.empty();
+  if (is_searched) o.config = find_configuration(o, base);
+  // The package's own file, which nobody has filled in.
+  const ParseResult usual = is_searched && o.config == base ? load(base) : ParseResult{};
+  const bool is_blank = !usual.ok() && usual.config.rs.empty() && usual.config.domain.text.empty();
+  if (!is_there(o.config) || is_blank) {
     return fmt::format(
         "no resource '{}' is known here: no {}.{}, and no method of it ever ran on "
         "this node; name its configuration with --config",

@@ -20,12 +20,13 @@ bool is_same_path(const std::string& one, const std::string& other) {
   return one == other || std::filesystem::equivalent(one, other, missing);
 }
 
-std::string images_of(const std::string& definition) {
-  std::vector<std::string> images;
-  for (const WritableDisk& disk : disks_written_by(definition)) {
-    images.push_back(disk.image.path.empty() ? disk.image.disk : disk.image.path);
+// Those that `before` writes to, and `after` does not.
+std::vector<WritableDisk> disks_left(const std::string& before, const std::string& after) {
+  std::vector<WritableDisk> disks = disks_written_by(before);
+  for (const WritableDisk& kept : disks_written_by(after)) {
+    std::erase_if(disks, [&](const WritableDisk& disk) { return disk.source == kept.source; });
   }
-  return images.empty() ? "no disk" : fmt::format("{}", fmt::join(images, ", "));
+  return disks;
 }
 
 class DefinitionCommand {
@@ -90,6 +91,12 @@ class DefinitionCommand {
                         "other, edit the definition and pass it with --use",
                         path));
       }
+      if (doubt->is_outdated() && !order_.forces) {
+        return refuse(
+            fmt::format("{} was written later than its copy {}, which may be incomplete; "
+                        "add --force to boot from the copy all the same",
+                        doubt->instead_of, path));
+      }
       const auto changed = with_image(definition, doubt->image);
       if (!changed) return refuse(changed.error().text + "; use --use FILE");
       definition = *changed;
@@ -113,7 +120,9 @@ class DefinitionCommand {
                       p_.name_of(n), p_.key.uuid));
     }
     const std::vector<UnappliedEdit> edits = read_edits(p_);
-    return edits.empty() ? refuse("there is no unapplied edit") : handle(edits.front());
+    return edits.empty()
+               ? refuse("no node has an unapplied edit; an edited file is applied with --use FILE")
+               : handle(edits.front());
   }
 
   DefinitionEnd handle(const UnappliedEdit& edit) {
@@ -125,14 +134,29 @@ class DefinitionCommand {
     return trouble.empty() ? end : refuse("cannot remove the record of the edit: " + trouble);
   }
 
+  std::string doubt_about(const std::string& definition) const {
+    const std::string& live = host_ == NodeId::none ? current_ : t_.looks[index(host_)].live;
+    const std::string& used = live.empty() ? current_ : live;
+    const std::vector<WritableDisk> left = disks_left(used, definition);
+    if (!left.empty() && ruling_.current.supersedes_disks(mark_of_definition(definition))) {
+      return fmt::format(
+          "has the disks of an earlier definition, and would give up what the guest "
+          "wrote to {}",
+          list_of_disks(left));
+    }
+    const auto missing = bounded(5'000, [definition] { return missing_images(definition); });
+    for (const WritableDisk& added : disks_left(definition, used)) {
+      if (!missing || std::ranges::count(*missing, added.image.path) == 0) continue;
+      return fmt::format("names {}, which does not exist on this node", added.image.path);
+    }
+    return {};
+  }
+
   DefinitionEnd use(const std::string& text, const std::string& origin, const std::string& hash) {
     const auto definition = definition_for(p_.key.uuid, text);
     if (!definition) return {false, fmt::format("{}: {}", origin, definition.error().text)};
-    if (!order_.forces && ruling_.current.supersedes_disks(mark_of_definition(*definition))) {
-      return refuse(
-          fmt::format("{} names {}, but the guest has since moved to {}. Correct that, or "
-                      "add --force to give up what it wrote there",
-                      origin, images_of(*definition), images_of(current_)));
+    if (const std::string doubt = order_.forces ? "" : doubt_about(*definition); !doubt.empty()) {
+      return refuse(fmt::format("{} {}; add --force if that is meant", origin, doubt));
     }
     const auto called = bounded(30'000, [p = p_, host = host_, xml = *definition] {
       return host == NodeId::none ? p.at(p.self)->check_definition(xml)
@@ -158,8 +182,10 @@ class DefinitionCommand {
     }
     const Delivered d = store_choice(p_, definition, hash);
     if (!d.is_safe) return refuse("the definition is not saved for the other nodes: " + d.trouble);
-    return {true, fmt::format("{}: its next start uses this definition, with {}", p_.resource,
-                              images_of(definition))};
+    return {true,
+            fmt::format("{}: its next start uses this definition, with {}. If the cluster has "
+                        "given up on it, clear the failure (crm_resource --cleanup, clrg online)",
+                        p_.resource, list_of_disks(disks_written_by(definition)))};
   }
 
   const DefinitionPlaces& p_;

@@ -10,6 +10,10 @@ using testing::HasSubstr;
 
 class Commands : public ThreeNodes {
  protected:
+  Commands() {
+    write_image("base", "", -100);
+    write_image("overlay", "", -100);
+  }
   DefinitionEnd order(const DefinitionOrder& what) { return obey_definition_order(from(n3), what); }
   DefinitionOrder use(const std::string& text) {
     put("given.xml", text);
@@ -41,14 +45,35 @@ TEST_P(Commands, TakeNoFileThatIsInvalidOrNamesADiskOfThePast) {
   change(n1, overlay);
   EXPECT_FALSE(order(use("<domain>")).is_done);
   DefinitionOrder old = use(base);
-  EXPECT_THAT(order(old).message, HasSubstr("has since moved to " + image("overlay")));
+  EXPECT_THAT(order(old).message, HasSubstr("give up what the guest wrote to " + image("overlay")));
   EXPECT_EQ(on(n1).xml, overlay);
   old.forces = true;
   EXPECT_TRUE(order(old).is_done);
 }
 
+TEST_P(Commands, CatchAMistypedDiskAndLetItBeCorrected) {
+  start_first(n1);
+  on(n1).live = base;
+  EXPECT_THAT(order(use(xml_with(image("bsae")))).message, HasSubstr("does not exist"));
+  change(n1, xml_with(image("bsae")));
+  EXPECT_TRUE(order(use(base)).is_done);
+}
+
+TEST_P(Commands, BootNoCopyThatIsOlderThanItsSource) {
+  start_first(n1);
+  write_image("copy", "", -200);
+  on(n1).live = base;
+  on(n1).live.insert(base.find("<target"),
+                     "<mirror job='copy'><source file='" + image("copy") + "'/></mirror>");
+  watch(n1);
+  cut_power(n1);
+  EXPECT_THAT(start(n2).called.detail,
+              HasSubstr("had not pivoted: xvm definition web --use-stored"));
+  EXPECT_THAT(order({.images = {image("copy")}}).message, HasSubstr("may be incomplete"));
+  EXPECT_TRUE(order({.images = {image("copy")}, .forces = true}).is_done);
+}
+
 TEST_P(Commands, ChooseOnlyAnImageThatIsInDoubt) {
-  write_image("base", "", -100);
   start_first(n1);
   write_image("overlay", "base", 100);
   EXPECT_THAT(order({.images = {image("overlay")}}).message, HasSubstr("is active on n1"));

@@ -146,7 +146,7 @@ void add_definition(CLI::App& app, Orders& orders) {
   for (std::size_t i = 0; i < choices.size(); ++i) {
     for (std::size_t j = 0; j < i; ++j) choices[i]->excludes(choices[j]);
   }
-  command->add_flag("--force", d.forces, "even if it names a disk that the guest has left");
+  command->add_flag("--force", d.forces, "even if a disk is missing, or older than the guest's");
   CLI::App* change =
       add_command(app, orders, "change",
                   "Runs a command that changes the guest's disks, safely against a node failure");

@@ -2,6 +2,7 @@
 
 #include "agent/administration/survey.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "model/definitions/ruling.hpp"
 
 #include <fmt/format.h>
 
@@ -257,9 +258,10 @@ void remark_on_cluster(const Situation& s, Remarks& found) {
 void remark_on_methods(const Situation& s, Remarks& found) {
   for (const NodeSituation& n : s.nodes) {
     if (n.decisions.empty() || s.order == Order::deleted) continue;
-    const Decision& last = n.decisions.front().decision;
+    const Decision& last = last_that_counts(s, n);
     if (last.result != Result::failed) continue;
-    const std::string because = in_short(because_of(last));
+    // A veto has a remark of its own, with the commands.
+    const std::string because = definitions::is_veto(last.reason) ? "" : in_short(because_of(last));
     found.push_back(fmt::format(
         "the last {} on {} failed: {}; see xvm explain {}", to_text(last.method), n.node,
         because.empty() ? std::string(words_of(last.reason).means) : because, s.resource));
@@ -281,6 +283,25 @@ void remark_on_lacks(const Situation& s, Remarks& found) {
 }
 
 }  // namespace
+
+const Decision& last_that_counts(const Situation& s, const NodeSituation& n) {
+  const Decision& last = n.decisions.front().decision;
+  const bool is_cleaned_up = last.method == Method::stop && last.result == Result::success;
+  if (!is_cleaned_up || s.order != Order::serve || !nodes_that(s, is_active_here).empty())
+    return last;
+  const auto start = std::ranges::find(
+      n.decisions, Method::start, [](const KeptDecision& kept) { return kept.decision.method; });
+  if (start == n.decisions.end() || start->decision.result != Result::failed) return last;
+  const auto has_run_since = [&](const KeptDecision& kept) {
+    const Decision& d = kept.decision;
+    return (d.method == Method::start || d.method == Method::take_over) &&
+           d.result == Result::success && d.ended > start->decision.ended;
+  };
+  const auto ran_there = [&](const NodeSituation& other) {
+    return std::ranges::any_of(other.decisions, has_run_since);
+  };
+  return std::ranges::any_of(s.nodes, ran_there) ? last : start->decision;
+}
 
 std::vector<std::string> remarks_on(const Situation& s) {
   Remarks found;

@@ -235,6 +235,10 @@ struct ReasonWords {
 
 const ReasonWords& words_of(Reason reason);
 
+// The last decision on the node, which must have one. A cluster manager follows a failed start with
+// a stop: while the guest is wanted and off, the start counts.
+const Decision& last_that_counts(const Situation& situation, const NodeSituation& node);
+
 // --- situation text ------------------------------------------------------------------------------
 
 // A Situation for people: where the guest runs at one look, a line for each node, and what somebody

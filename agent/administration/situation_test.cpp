@@ -167,6 +167,20 @@ TEST_F(RemarksTest, SayWhyAMethodFailed) {
   EXPECT_THAT(remarks_on(s), says("the last start on n1 failed: no such disk; see xvm explain"));
 }
 
+TEST_F(RemarksTest, NameAFailedStartBehindTheStopThatFollowedIt) {
+  s.nodes[0] = {.node = "n1", .seen = absent};
+  s.claim.claim.state = ClaimState::released;
+  s.nodes[0].decisions = {
+      {.decision = {.node = "n1", .method = Method::stop, .result = Result::success, .ended = "2"}},
+      {.decision = {
+           .node = "n1", .method = Method::start, .result = Result::failed, .ended = "1"}}};
+  EXPECT_THAT(remarks_on(s), says("the last start on n1 failed"));
+  EXPECT_THAT(explain(s, std::nullopt, ""), testing::StartsWith("web-rs: start"));
+  s.nodes[1].decisions = {
+      {.decision = {.method = Method::start, .result = Result::success, .ended = "3"}}};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
 TEST_F(RemarksTest, AreSilentAboutWhatIsOffOnPurpose) {
   s.nodes[0].seen = off;
   for (const Order order : {Order::disabled, Order::unmanaged, Order::deleted}) {

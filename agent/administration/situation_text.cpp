@@ -197,8 +197,15 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   std::stable_sort(all.begin(), all.end(), [](const KeptDecision& a, const KeptDecision& b) {
     return a.decision.ended > b.decision.ended;
   });
+  const auto hides_a_failure = [&](const Decision& d) {
+    const auto node = std::ranges::find(s.nodes, d.node, &NodeSituation::node);
+    return d.method == Method::stop && node != s.nodes.end() && !node->decisions.empty() &&
+           last_that_counts(s, *node).method == Method::start &&
+           last_that_counts(s, *node).result == Result::failed && d.result == Result::success;
+  };
   const auto is_asked_for = [&](const KeptDecision& k) {
-    return method ? k.decision.method == *method : is_worth_explaining(k.decision);
+    if (method) return k.decision.method == *method;
+    return is_worth_explaining(k.decision) && !hides_a_failure(k.decision);
   };
   auto chosen = std::find_if(all.begin(), all.end(), is_asked_for);
   if (chosen == all.end() && method) {

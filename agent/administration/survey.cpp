@@ -147,9 +147,16 @@ void read_export(const AdminFolder& admin, AdminSight& sight) {
 // By node name.
 using SightOf = std::map<std::string, std::shared_ptr<NodeSight>>;
 
-void read_decisions_of(const SightOf& sights, const std::string& resource, AdminSight& sight) {
+// A dead node must not cost the answer of the cluster.
+void read_decisions_of(const SightOf& sights, const std::string& resource, Clock::time_point until,
+                       AdminSight& sight) {
+  std::vector<std::future<std::vector<KeptDecision>>> asked;
   for (const auto& [node, there] : sights) {
-    for (KeptDecision& kept : decisions_of(*there->hypervisor(), resource)) {
+    asked.push_back(
+        in_background([h = there->hypervisor(), resource] { return decisions_of(*h, resource); }));
+  }
+  for (auto& question : asked) {
+    for (KeptDecision& kept : answer_by(question, until).value_or(std::vector<KeptDecision>())) {
       sight.decisions.push_back(std::move(kept));
     }
   }
@@ -204,12 +211,13 @@ void ask(Questions& questions, Asked& asked, const Options& o, NodeSights& sight
   asked.admin = questions.ask(
       in_cluster ? "records of " + r.name : r.config.admin,
       [in_cluster, sight_of, admin = r.config.admin, folder = AdminFolder(r.config.admin, r.name),
-       names = *asked.prepared.names, name = r.name, key]() -> AdminSight {
+       names = *asked.prepared.names, name = r.name, key, bound_ms]() -> AdminSight {
+        const auto until = Clock::now() + std::chrono::milliseconds(bound_ms * 2 / 3);
         AdminSight sight{.claim = read_claim(folder, names, name),
                          .decisions = read_decisions(folder.path()),
                          .lacks = read_lacks(folder.path())};
         read_export(folder, sight);
-        if (in_cluster) read_decisions_of(sight_of, name, sight);
+        if (in_cluster) read_decisions_of(sight_of, name, until, sight);
         const auto is_gone = [](const std::string&) { return false; };
         sight.owner = other_owner(admin, {.resource = name, .uuid = key.uuid}, is_gone);
         return sight;
@@ -281,6 +289,13 @@ std::string copy_under_way(const Asked& asked, const records::NamedClaim& claim,
   return fmt::format("from {} to {}: {}", *claim.owner, *claim.other, *now);
 }
 
+// Nodes look for what they lack once an hour, and disks change in between.
+bool is_of_a_former_disk(const std::string& lack, const DefinitionReview& review) {
+  if (!lack.starts_with("no /") || review.definition.empty()) return false;
+  const DefinitionFacts facts = read_any_definition(review.definition).value_or({});
+  return std::ranges::count(facts.paths, lack.substr(lack.find('/'))) == 0;
+}
+
 Situation collect(Asked& asked, Clock::time_point deadline, const std::string& no_answer) {
   const Prepared& p = asked.prepared;
   const Resource& r = *p.resource;
@@ -306,6 +321,10 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   s.exported = std::move(admin->exported);
   const DefinitionReview review =
       answer_by(asked.definitions, deadline).value_or(DefinitionReview{});
+  for (auto& [node, lacks] : admin->lacks) {
+    std::erase_if(lacks,
+                  [&](const std::string& lack) { return is_of_a_former_disk(lack, review); });
+  }
   for (const auto& [node, lack] : review.lacks) admin->lacks[node].push_back(lack);
   if (review.version.exists() && is_in_cluster(r.config.admin)) {
     s.exported = {

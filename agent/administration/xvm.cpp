@@ -391,7 +391,9 @@ int run(int argc, char** argv) {
     print(app.help_on_all());
     return all_is_well;
   } catch (const CLI::ParseError& e) {
-    std::fprintf(stderr, "xvm: %s (see xvm --help)\n", e.what());
+    const bool is_change = argc > 1 && std::string_view(argv[1]) == "change";
+    std::fprintf(stderr, "xvm: %s (%s)\n", e.what(),
+                 is_change ? "usage: xvm change RESOURCE -- COMMAND..." : "see xvm --help");
     return 2;
   }
   return obey(*app.get_subcommands().front(), orders);

@@ -2,6 +2,7 @@
 
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/store/wall_time.hpp"
 
 #include <fmt/format.h>
 
@@ -12,20 +13,24 @@ namespace {
 
 using definitions::Kinship;
 
+std::string with_time(const std::string& path, std::int64_t modified_ns) {
+  if (modified_ns == 0) return path;
+  return fmt::format("{} (last written {})", path, wall_time_text(modified_ns / 1'000'000'000));
+}
+
 std::string describe_doubt(const ImageInDoubt& doubt) {
-  const std::string& path = doubt.image.path;
+  const std::string image =
+      with_time(doubt.image.path.empty() ? "a network disk" : doubt.image.path, doubt.modified_ns);
+  const std::string disk = with_time(doubt.instead_of.empty() ? doubt.image.disk : doubt.instead_of,
+                                     doubt.disk_modified_ns);
   switch (doubt.kinship) {
-    case Kinship::overlay:
-      return fmt::format("{} is an unknown overlay on {}, and was written later", path,
-                         doubt.instead_of);
+    case Kinship::overlay: return fmt::format("{} is an unknown, newer overlay on {}", image, disk);
     case Kinship::backing:
-      return fmt::format("{} was written later than its overlay {}, as by a block commit", path,
-                         doubt.instead_of);
+      return fmt::format("{} is newer than its overlay {}, as during or after a block commit",
+                         image, disk);
     case Kinship::copy: break;
   }
-  return fmt::format("a block copy of {} to {} was in progress",
-                     doubt.instead_of.empty() ? doubt.image.disk : doubt.instead_of,
-                     path.empty() ? "a network disk" : path);
+  return fmt::format("a block copy of {} to {} was in progress", disk, image);
 }
 
 // For each disk the image that was written last.
@@ -45,11 +50,17 @@ std::string advice_on(const std::vector<ImageInDoubt>& doubts, const std::string
                       const std::string& command) {
   std::vector<std::string> findings;
   for (const ImageInDoubt& doubt : doubts) findings.push_back(describe_doubt(doubt));
-  const bool is_overlay = doubts.front().kinship == Kinship::overlay;
-  return fmt::format("{0}. If the guest {1}: {2}{3}; otherwise: {2} --use-stored",
-                     fmt::join(findings, "; "),
-                     is_overlay ? "wrote to the overlay" : "had pivoted to that image", command,
-                     options_for(doubts, definition));
+  const std::string found = fmt::format("{}", fmt::join(findings, "; "));
+  const std::string use_image = command + options_for(doubts, definition);
+  if (doubts.front().kinship == Kinship::overlay) {
+    return fmt::format("{}. To boot from the overlay: {}; to ignore it: {} --use-stored", found,
+                       use_image, command);
+  }
+  const bool is_clear = std::ranges::all_of(doubts, &ImageInDoubt::is_outdated);
+  return fmt::format("{}. {}: {} --use-stored; only if it had pivoted: {}{}", found,
+                     is_clear ? "The source is newer, so the job had not pivoted"
+                              : "If the job had not pivoted yet",
+                     command, use_image, is_clear ? " --force" : "");
 }
 
 }  // namespace
@@ -106,15 +117,12 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
   const std::string advice =
       doubts && !doubts->empty() ? advice_on(*doubts, definition, command) : "";
   if (is_unconfirmed) {
-    return {r.veto,
-            fmt::format("{0} failed during xvm change, so the guest's disks are not known. Bring "
-                        "{0} back, or decide: {1}",
-                        p.name_of(r.holder),
-                        advice.empty() ? fmt::format("check the disks that '{0}' prints; if they "
-                                                     "are right: {0} --use-stored; otherwise: {0} "
-                                                     "--use FILE",
-                                                     command)
-                                       : advice)};
+    const std::string by_hand = fmt::format(
+        "if the command had left it on {0}: {1} --use-stored; otherwise: {1} --use FILE",
+        list_of_disks(disks_written_by(definition)), command);
+    return {r.veto, fmt::format("{0} failed during xvm change, so the guest's disks are not known. "
+                                "Bring {0} back, or decide: {1}",
+                                p.name_of(r.holder), advice.empty() ? by_hand : advice)};
   }
   if (!doubts) {
     return {Reason::disk_in_doubt,

@@ -66,6 +66,14 @@ std::vector<WritableDisk> disks_written_by(std::string_view definition) {
   return disks;
 }
 
+std::string list_of_disks(const std::vector<WritableDisk>& disks) {
+  std::vector<std::string> names;
+  for (const WritableDisk& disk : disks) {
+    names.push_back(disk.image.path.empty() ? disk.image.disk : disk.image.path);
+  }
+  return names.empty() ? "no disk" : fmt::format("{}", fmt::join(names, ", "));
+}
+
 std::vector<DiskImage> block_copies_in(std::string_view live_xml) {
   std::vector<DiskImage> copies;
   const pugi::xml_document document = document_of(live_xml);

@@ -26,6 +26,9 @@ struct WritableDisk {
 
 std::vector<WritableDisk> disks_written_by(std::string_view definition);
 
+// For people: "/srv/a.qcow2, vdb".
+std::string list_of_disks(const std::vector<WritableDisk>& disks);
+
 // The targets of the block copies in a running domain's XML.
 std::vector<DiskImage> block_copies_in(std::string_view live_xml);
 

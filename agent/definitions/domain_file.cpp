@@ -31,7 +31,7 @@ Checked<std::string> definition_for(const std::string& uuid, const std::string& 
   if (!facts) return Problem{Fault::malformed, facts.error()};
   if (facts->uuid == uuid) return definition;
   return Problem{Fault::malformed,
-                 fmt::format("the definition is of {}, not of {}", facts->uuid, uuid)};
+                 fmt::format("the definition has UUID {} instead of {}", facts->uuid, uuid)};
 }
 
 std::string hash_of_first_file(const std::string& path, const AdminFolder& admin) {

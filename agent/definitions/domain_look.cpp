@@ -8,7 +8,7 @@
 namespace xvm::agent {
 
 DomainLook look_at_domain(Hypervisor& node, const DomainKey& key, AsksBackup asks) {
-  const DomainLook absent{.seen = Seen::absent, .trouble = "the domain is not defined there"};
+  DomainLook absent{.seen = Seen::absent, .trouble = "the domain is not defined there"};
   const Looked looked = node.observe(key);
   const Seen seen = classify(looked.seen);
   if (seen == Seen::unknown) return {.trouble = looked.detail};
@@ -20,7 +20,8 @@ DomainLook look_at_domain(Hypervisor& node, const DomainKey& key, AsksBackup ask
   const DefinitionReading facts = read_any_definition(dump.definition);
   if (!facts) return {.trouble = facts.error()};
   if (facts->uuid != key.uuid) {
-    return {.trouble = fmt::format("the definition is of {}, not of {}", facts->uuid, key.uuid)};
+    return {.trouble =
+                fmt::format("the definition has UUID {} instead of {}", facts->uuid, key.uuid)};
   }
   ListedSnapshots listed = node.list_snapshots(key);
   if (listed.outcome != CallOutcome::ok) return {.trouble = listed.detail};

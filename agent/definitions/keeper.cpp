@@ -92,8 +92,9 @@ class Keeping {
   }
 
   // What validate holds against the other nodes.
-  void export_live() const {
-    if (look().live.empty()) return;
+  void export_live(const Saved& saved) const {
+    if (look().live.empty() || !saved.follows_guest || (p_.has_directory() && !saved.is_safe))
+      return;
     auto written = in_background([p = p_, live = look().live] {
       const PlainExport plain =
           plain_export_of(live, p.author(), records::DefinitionView::live_xml);
@@ -194,7 +195,7 @@ Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
   if (!k.is_boot()) {
     Saved saved = k.save(method);
     if (method == Method::stop || method == Method::hand_over) k.keep_edit_of_libvirts_file();
-    if (saved.follows_guest && (saved.is_safe || !p.has_directory())) k.export_live();
+    k.export_live(saved);
     return saved;
   }
   if (r.standing != Standing::current || veto_of_boot(p, k.taken(), r).reason != Reason::none) {
@@ -269,7 +270,10 @@ Called clear_for_migration(const DefinitionPlaces& p, NodeId source) {
 }
 
 Saved save_definition(const DefinitionPlaces& p, Occasion occasion, NodeId node) {
-  return Keeping(p, occasion, node).save(Method::probe);
+  Keeping k(p, occasion, node);
+  Saved saved = k.save(Method::probe);
+  if (saved.is_change) k.export_live(saved);
+  return saved;
 }
 
 bool is_save_due(const DefinitionPlaces& p, Occasion occasion) {

@@ -85,7 +85,7 @@ TEST_P(Keeper, DefinesNothingOfAnotherGuest) {
   file = path_ + "/web.xml";
   std::string other = base;
   put("web.xml", other.replace(other.find("1111"), 4, "9999"));
-  EXPECT_THAT(start(n1).called.detail, HasSubstr("the definition is of 9999"));
+  EXPECT_THAT(start(n1).called.detail, HasSubstr("has UUID 9999"));
   on(n1).xml = other;
   EXPECT_EQ(export_definition(from(n1), Method::stop, n1).outcome, ExportOutcome::failed);
 }

@@ -7,6 +7,7 @@
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 namespace xvm::agent {
 namespace {
@@ -39,6 +40,15 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
     review.lacks[p.name_of(n)] =
         fmt::format("the guest's definition did not get there yet: it has {}",
                     kept.version.exists() ? "an older one" : "none");
+  }
+  for (const std::string& path :
+       node == p.self ? missing_images(t.subject().definition) : std::vector<std::string>()) {
+    // Without its directory it is storage that only the hypervisor sees.
+    if (::access(path.substr(0, path.rfind('/')).c_str(), F_OK) != 0) continue;
+    review.remarks.push_back(fmt::format(
+        "its definition names {}, which does not exist, so it cannot boot again. If the guest "
+        "writes to that image, do not stop it: save the disk with virsh blockcopy --pivot",
+        path));
   }
   if (const auto& names = t.newest.content.unrestored; !names.empty()) {
     review.remarks.push_back(
@@ -80,7 +90,7 @@ DefinitionReview review_definitions(const DefinitionPlaces& p) {
   // As for a boot, which does not ask for backups.
   TakenCensus t = take_census(p, Occasion::boot, p.self, Scope::every_node);
   t.census.occasion = Occasion::save;
-  DefinitionReview review{.version = t.newest.version};
+  DefinitionReview review{t.newest.version, t.newest.content.definition};
   if (!review.version.exists()) return review;
   bool is_off = proves_inactive(t.subject().seen);
   for (const NodeId n : t.census.nodes) {

@@ -11,6 +11,7 @@ namespace xvm::agent {
 
 struct DefinitionReview {
   definitions::Version version{};  // the newest that is stored
+  std::string definition{};
   std::vector<std::string> remarks{};
   std::map<std::string, std::string> lacks{};  // by node: why it could not define the guest
 };

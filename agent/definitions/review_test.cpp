@@ -26,6 +26,13 @@ TEST_P(Review, SaysNothingOfAnOrdinaryLife) {
   EXPECT_EQ(said(n2), "");
 }
 
+TEST_P(Review, TellsOfAnImageThatWasDeletedUnderTheGuest) {
+  start_first(n1);
+  EXPECT_THAT(said(n1), testing::HasSubstr(image("base") + ", which does not exist"));
+  write_image("base", "", 0);
+  EXPECT_EQ(said(n1), "");
+}
+
 TEST_P(Review, TellsOfAChangeThatIsNotSaved) {
   start_first(n1);
   on(n1).xml = overlay;

@@ -96,7 +96,7 @@ class StorageSearch {
     const definitions::Relative relative{kinship, fresh_modified_ns_of(image.path),
                                          fresh_modified_ns_of(disk.path)};
     if (!may_be_newer(relative, q_.confirmed_ns)) return;
-    found_.push_back({kinship, image, disk.path, relative.modified_ns});
+    found_.push_back({kinship, image, disk.path, relative.modified_ns, relative.disk_modified_ns});
   }
 
   void look_below(const DiskImage& disk) {
@@ -129,6 +129,16 @@ class StorageSearch {
 };
 
 }  // namespace
+
+std::vector<std::string> missing_images(std::string_view definition) {
+  std::vector<std::string> paths;
+  for (const WritableDisk& disk : disks_written_by(definition)) {
+    const std::string& path = disk.image.path;
+    if (!path.empty() && ::access(path.c_str(), F_OK) != 0 && errno == ENOENT)
+      paths.push_back(path);
+  }
+  return paths;
+}
 
 std::vector<ImageInDoubt> images_in_doubt(const StorageQuestion& question) {
   return StorageSearch(question).run();

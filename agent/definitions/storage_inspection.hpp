@@ -22,8 +22,15 @@ struct ImageInDoubt {
   definitions::Kinship kinship = definitions::Kinship::overlay;
   DiskImage image{};
   std::string instead_of{};
-  std::int64_t modified_ns = 0;
+  std::int64_t modified_ns = 0;  // 0: not known
+  std::int64_t disk_modified_ns = 0;
+
+  // The guest went on writing to its disk, so this copy was not pivoted to.
+  bool is_outdated() const { return modified_ns != 0 && modified_ns < disk_modified_ns; }
 };
+
+// Those that the guest would write to, and this node does not have.
+std::vector<std::string> missing_images(std::string_view definition);
 
 // The one that was written last comes first.
 std::vector<ImageInDoubt> images_in_doubt(const StorageQuestion& question);

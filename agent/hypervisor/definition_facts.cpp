@@ -117,8 +117,8 @@ DefinitionReading read_definition(std::string_view xml) {
   const pugi::xml_parse_result parsed = document.load_buffer(xml.data(), xml.size());
   if (!parsed) {
     const std::string_view before = xml.substr(0, static_cast<std::size_t>(parsed.offset));
-    return fmt::format("the definition is no XML: {} in line {}", parsed.description(),
-                       1 + std::count(before.begin(), before.end(), '\n'));
+    return fmt::format("invalid domain XML at line {}: {}",
+                       1 + std::count(before.begin(), before.end(), '\n'), parsed.description());
   }
   const pugi::xml_node domain = document.document_element();
   if (std::string_view(domain.name()) != "domain") {

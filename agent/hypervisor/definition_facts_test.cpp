@@ -107,8 +107,8 @@ TEST(DefinitionFacts, XenParavirtualGuestIsToldFromPvhAndHvm) {
 }
 
 TEST(DefinitionFacts, TextThatIsNoDefinitionIsRejectedInOneLine) {
-  EXPECT_THAT(read_definition("").error(), HasSubstr("no XML"));
-  EXPECT_THAT(read_definition("<domain><name>").error(), HasSubstr("no XML"));
+  EXPECT_THAT(read_definition("").error(), HasSubstr("invalid domain XML"));
+  EXPECT_THAT(read_definition("<domain><name>").error(), HasSubstr("invalid domain XML at line 1"));
   EXPECT_THAT(read_definition("<network><name>n</name></network>").error(), HasSubstr("<network>"));
   EXPECT_THAT(read_definition("<domain/>").error(), HasSubstr("no <name>"));
 }

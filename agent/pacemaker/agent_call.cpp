@@ -1,6 +1,7 @@
 #include "agent/pacemaker/parameters.hpp"
 
 #include "agent/gds/gds_facts.hpp"
+#include "model/definitions/ruling.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
 
@@ -69,7 +70,9 @@ std::string exit_reason(const Finish& finish, const std::vector<std::string>& no
       index(finish.node) < nodes.size() ? nodes[index(finish.node)] : "another node";
   const Sentence sentence = about(finish.reason, node);
   if (sentence.what.empty()) return report_status(finish, because).message;
-  const std::string_view why = because.empty() ? sentence.advice : because;
+  // What is said of a veto is too long for Pacemaker, and cut it would advise wrongly.
+  const std::string_view why =
+      because.empty() || definitions::is_veto(finish.reason) ? sentence.advice : because;
   return why.empty() ? sentence.what : fmt::format("{}: {}", sentence.what, why);
 }
 

@@ -181,14 +181,14 @@ story_edit_while_disabled() {
 # VirtualDomain's habit: the file is edited behind libvirt's back, and the guest restarted.
 name_libvirts_file() { on n2 crm_resource -Q -r "$1" -p domain -v "/etc/libvirt/qemu/$1.xml"; }
 edit_libvirts_file() {
-  fails says edit on n1 xvm status "$1"
+  fails says 'was edited' on n1 xvm status "$1"
   on n1 sed -i 's#</name>#&<title>from the file</title>#' "/etc/libvirt/qemu/$1.xml"
   says "/etc/libvirt/qemu/$1.xml was edited" on n1 xvm status "$1"
 }
 apply_kept_edit() {
   says 'made on n1 does not apply' on n2 xvm status "$1"
   on n2 xvm definition "$1" --use-edit
-  fails says edit on n2 xvm status "$1"
+  fails says 'does not apply' on n2 xvm status "$1"
 }
 story_edited_file_of_libvirt() {
   start_on_n1

@@ -28,6 +28,12 @@ constexpr Occasion occasion_of(Method method, bool on_self, Seen seen) {
                                                                      : Occasion::save;
 }
 
+// The reasons for which a definition or its disks keep a guest from booting.
+constexpr bool is_veto(Reason reason) {
+  return reason == Reason::definition_outdated || reason == Reason::change_unconfirmed ||
+         reason == Reason::disk_in_doubt;
+}
+
 // What a store has.
 struct Kept {
   bool answered = false;

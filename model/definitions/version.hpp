@@ -24,6 +24,7 @@ struct Number {
   std::uint64_t stamp = 0;
   // Counts what was learnt while the guest was off. It never outranks a later run.
   std::uint32_t amendment = 0;
+  // NOLINTNEXTLINE(modernize-use-nullptr): clang-tidy 14 misreads the comparison with 0
   friend constexpr auto operator<=>(const Number&, const Number&) = default;
 };
 
