@@ -60,12 +60,15 @@ TYPED_TEST(StepText, SpellsDifferentValuesDifferently) {
 }
 
 TYPED_TEST(StepText, RefusesEverySampleWithAnyKeyMissing) {
+  // Traces of earlier releases lack these.
+  const std::set<std::string> later_keys{"not_for_boot", "outpaced", "post_copy", "resumes_first",
+                                         "veto"};
   for (const TypeParam& value : samples<TypeParam>()) {
     const In whole = In::parse(dump(value));
     for (const auto& [key, part] : whole.items()) {
       In torn = whole;
       torn.erase(key);
-      const bool came_later = key == "outpaced" || key == "post_copy" || key == "resumes_first";
+      const bool came_later = later_keys.contains(key);
       EXPECT_EQ(problem_of<TypeParam>(torn.dump()), came_later ? "" : key + ": missing");
     }
   }
