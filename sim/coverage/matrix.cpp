@@ -73,8 +73,6 @@ constexpr std::string_view unwritable =
     "ADMIN unwritable since the guest came here, and it is gone a moment later: walk_test";
 constexpr std::string_view resumed =
     "a copy resumed by hand, and a claim lost or refused at that moment: walk_test";
-constexpr std::string_view together =
-    "another settlement would have to link between a look here and the act: walk_test";
 constexpr std::string_view no_xen = "simulated guests reboot without a gap: reboot_gap_test";
 constexpr std::string_view sound = "simulated configurations are sound: findings_test";
 
@@ -114,7 +112,6 @@ constexpr std::array list{
     Unreachable{"no: settling.Swapping: ClaimLinked [link is won] -> Enforcing", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is doubtful] -> Done", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is failed] -> Done", resumed},
-    Unreachable{"settling.Clearing: Returned [overtaken] -> Done", together},
     Unreachable{"validate ends: invalid-domain", sound},
     Unreachable{"validate ends: invalid-admin", sound},
     Unreachable{"validate ends: invalid-policy", sound}};
