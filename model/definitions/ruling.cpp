@@ -32,6 +32,8 @@ bool is_superseded(const Version& v, const Mark& m) {
   return v.supersedes_text(m) || v.supersedes_disks(m);
 }
 
+bool is_new(const Version& v, const Mark& m) { return m != v.mark && !is_superseded(v, m); }
+
 Number next_run(const Census& c) {
   return {std::max({c.now_ms, newest(c).number.stamp + 1, c.notice.number.stamp + 1}), 0};
 }
@@ -63,7 +65,9 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (!rivals.empty()) return executes && is_owner(c) && !rivals.contains(v.home);
   // The claim may be one from before this node was fenced.
   if (is_owner(c)) return executes || v.home == c.node || !is_superseded(v, here.mark);
-  if (v.is_at_home() && v.home == c.node) return executes || c.claim.state != ClaimState::held;
+  if (v.is_at_home() && v.home == c.node) {
+    return executes || c.claim.state != ClaimState::held || is_new(v, here.mark);
+  }
   // It has migrated here, and a commit may have brought an earlier definition back since.
   const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
   return executes && (has_left_home || !is_superseded(v, here.mark));
@@ -111,8 +115,7 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (!(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) return NodeId::none;
   heirs = heirs & v.clear;
   for (const NodeId n : NodeSet(heirs)) {
-    const Mark mark = found_on(c, n).mark;
-    if (mark == v.mark || is_superseded(v, mark)) heirs = heirs.without(n);
+    if (!is_new(v, found_on(c, n).mark)) heirs = heirs.without(n);
   }
   if (heirs.contains(c.self)) return c.self;
   return heirs.empty() ? NodeId::none : *heirs.begin();
@@ -121,10 +124,10 @@ NodeId heir_of(const Census& c, const Version& v) {
 void inherit(Ruling& r, const Census& c, NodeId heir) {
   Version& v = r.current;
   const Mark mark = found_on(c, heir).mark;
-  const bool is_doubtful = v.exists()
-                               ? v.phase == Phase::changing || v.phase == Phase::interrupted ||
-                                     mark.disks != v.mark.disks
-                               : may_have_run(c);
+  // A guest without a version may have lost it, together with its claims.
+  const bool is_doubtful = !v.exists() || v.phase == Phase::changing ||
+                           v.phase == Phase::interrupted || mark.disks != v.mark.disks ||
+                           (v.is_at_home() && mark != v.mark);
   r.source = Source::hypervisor;
   r.from = heir;
   r.snapshots = v.snapshots_away ? Snapshots::both : Snapshots::found;
@@ -142,13 +145,32 @@ bool has_new_snapshots(const Census& c, const Version& v) {
          here.seen == Seen::defined && here.mark == v.mark && !is_blind(c, v);
 }
 
+// A directory that has lost a version is refilled by whoever comes first, and that node may have
+// missed the last run.
+bool refills_directory(const Census& c) {
+  return c.directory.answered && c.directory.version.number < newest(c).number;
+}
+
+// Afterwards nothing else shows that the directory was behind. The number stays, so that this
+// outranks nothing; among equals the directory's copy counts.
+void keep_doubt(Version& v, const Census& c) {
+  if (v.phase == Phase::changing) return;
+  if (v.is_at_home()) {
+    // What its home has instead is still to be inherited, and in doubt then.
+    const auto [seen, mark] = found_on(c, v.home);
+    if (is_active(seen) || (seen == Seen::defined && mark != v.mark)) return;
+    if (v.home != NodeId::none) v.clear = NodeSet::of(v.home);
+  }
+  v.phase = Phase::interrupted;
+}
+
 std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
   const NodeId silent = c.has_directory ? NodeId::none : silent_peer(c);
   // Stamp 1 was made of whatever was found, and not of a guest that ran.
   const bool is_blank = r.current.number.stamp <= 1;
   if (c.has_directory && !c.directory.answered) return {Reason::admin_unreadable, NodeId::none};
-  // Where every node says that it has nothing, a notice is what a deleted resource left.
-  const bool is_void = is_blank && !c.has_directory && silent == NodeId::none;
+  // Where no node has a version and no claim tells of a run, a deleted resource left the notice.
+  const bool is_void = is_blank && !c.has_directory && silent == NodeId::none && !may_have_run(c);
   if (!is_void && newest(c).number < c.notice.number && c.notice.text != r.current.mark.text) {
     return {Reason::definition_outdated, c.notice.holder};
   }
@@ -162,7 +184,7 @@ std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
 // Whether the guest may have run since the stop that is known here: a node does not answer, has
 // other disks, or a store has lost what it had.
 bool may_hide_a_run(const Census& c, const Version& v) {
-  if (c.has_directory && c.directory.version.number < newest(c).number) return true;
+  if (refills_directory(c)) return true;
   for (const NodeId n : c.nodes) {
     const Kept& kept = c.kept[index(n)];
     const Mark mark = found_on(c, n).mark;
@@ -190,9 +212,22 @@ void prepare_boot(Ruling& r, const Census& c) {
   v.number = v.number.stamp > 1 ? Number{v.number.stamp, v.number.amendment + 1} : next_run(c);
 }
 
+// What is adopted now can lose against a later run, or against what a silent node has and the
+// directory lacks. A start is about to boot the edit of a stopped guest, which settles that.
+bool may_be_outranked(const Census& c) {
+  const Version& v = newest(c);
+  const bool boots_next =
+      c.occasion == Occasion::boot || (!v.is_at_home() && c.claim.held_by(c.self));
+  return is_blind(c, v) || (v.exists() && silent_peer(c) != NodeId::none && !boots_next);
+}
+
 Standing standing_of(const Ruling& r, const Census& c) {
-  const Mark mark = found_on(c, c.node).mark;
-  if (mark == Mark{} || mark == r.current.mark) return Standing::current;
+  const auto [seen, mark] = found_on(c, c.node);
+  if (mark == Mark{}) return Standing::current;
+  if (mark == r.current.mark) {
+    const bool is_adopted = !is_active(seen) && mark != newest(c).mark;
+    return is_adopted && may_be_outranked(c) ? Standing::edit : Standing::current;
+  }
   const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
   return r.current.supersedes_text(mark) && !is_made_since ? Standing::leftover : Standing::edit;
 }
@@ -227,6 +262,7 @@ Ruling rule(const Census& c) {
     r.snapshots = Snapshots::both;
     ++r.current.number.amendment;
   }
+  if (refills_directory(c)) keep_doubt(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
   // A node that has lost its versions cannot tell what the others have.

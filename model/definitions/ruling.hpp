@@ -69,7 +69,7 @@ enum class Source : std::uint8_t { nothing, store, hypervisor, file };
 enum class Standing : std::uint8_t {
   current,   // or there is none
   leftover,  // an earlier version: quarantined before it is removed
-  edit,      // somebody's work that does not apply: quarantined, and reported until they decide
+  edit,      // somebody's work that may not apply: quarantined, and reported until they decide
 };
 
 // Whose snapshot and checkpoint metadata the version has.

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <utility>
+
 namespace xvm::definitions {
 namespace {
 
@@ -124,6 +126,68 @@ TEST_F(ARuling, AdoptsNoEditAndBootsNothingWithoutItsDirectory) {
   EXPECT_EQ(rule(c).veto, Reason::admin_unreadable);
   c.occasion = Occasion::undefine;
   EXPECT_EQ(rule(c).standing, Standing::edit);
+}
+
+TEST_F(ARuling, AlsoReportsAnEditThatItAdoptsWhileSomethingMayOutrankIt) {
+  c.occasion = Occasion::save;
+  c.claim = released(c.claim, n2);
+  has(n1, Seen::defined, edited);
+  EXPECT_EQ(rule(c).standing, Standing::current);
+  silence(n3);
+  EXPECT_EQ(rule(c).current.mark, edited);
+  EXPECT_EQ(rule(c).standing, Standing::edit) << "n3 may have adopted another";
+  c.claim = held(c.claim, n1);
+  EXPECT_EQ(rule(c).standing, Standing::current) << "a start boots it next";
+  runs_on(n1);
+  c.kept[0] = std::exchange(c.directory, {});
+  EXPECT_EQ(rule(c).current.mark, edited);
+  EXPECT_EQ(rule(c).standing, Standing::edit) << "the directory may know of a later run";
+}
+
+TEST_F(ARuling, RefillsADirectoryWithoutVouchingForACleanEnd) {
+  c.occasion = Occasion::watch;
+  const Version stopped = stored();
+  c.kept[0] = std::exchange(c.directory, {.answered = true});
+  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
+  EXPECT_EQ(rule(c).current.number, stopped.number);
+  c.kept[0].version.phase = Phase::running;
+  has(n2, Seen::executing, overlay);
+  EXPECT_EQ(rule(c).current.phase, Phase::running);
+  has(n2, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
+  has(n2, Seen::defined, base);
+  c.directory.version = rule(c).current;
+  c.occasion = Occasion::boot;
+  EXPECT_TRUE(rule(c).inspects_storage);
+  EXPECT_EQ(rule(c).current.mark, base) << "a commit that nobody has saved";
+}
+
+TEST_F(ARuling, InspectsTheStorageOfAGuestWithoutAVersion) {
+  stored() = {};
+  c.claim = held({}, n1);
+  has(n1, Seen::defined, base);
+  EXPECT_TRUE(rule(c).inspects_storage);
+}
+
+TEST_F(ARuling, FollowsANewDiskOfAPausedGuestAtHome) {
+  c.occasion = Occasion::watch;
+  c.claim = held(c.claim, n2);
+  runs_on(n1);
+  has(n1, Seen::paused, base);
+  EXPECT_EQ(rule(c).current, stored());
+  const Mark copy{30, 3};
+  has(n1, Seen::paused, copy);
+  EXPECT_EQ(rule(c).current.mark, copy);
+}
+
+TEST_F(ARuling, HeedsANoticeWithoutAnyVersionUnlessTheResourceIsNew) {
+  stored() = {};
+  keep_on_nodes();
+  has(n1, Seen::defined, base);
+  c.notice = {{300, 0}, overlay.text, n2};
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  c.claim = held({}, n1);
+  EXPECT_EQ(rule(c).veto, Reason::none);
 }
 
 TEST_F(ARuling, GivesANewStampToARunAndNotToABoot) {

@@ -72,6 +72,7 @@ void choose(const Scene& s, Xml xml) {
   for (NodeDefinitions& node : s.nodes) node.has_edit = node.has_edit && node.defined != overruled;
   make_current(s, xml);
   h.host = NodeId::none;
+  h.arrived = h.changed;  // a choice outranks edits as a run does
   h.is_news = true;
   h.is_vetoed = false;
   note_known(s);

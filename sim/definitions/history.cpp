@@ -87,6 +87,9 @@ void follow_definition(const Scene& s, NodeId n) {
   } else if (node.defined == Xml{}) {
     // Who defines it manually has the right file.
     const Xml at_hand = node.live != Xml{} ? node.live : s.history.current;
+    // Without records it cannot be told from a later edit, which takes the earlier one back.
+    const bool overrules = s.history.has_lost_records && at_hand.edit < s.history.due_edit;
+    if (overrules && node.sent == Xml{} && node.live == Xml{}) note_fork(s.history, at_hand);
     node.defined = node.sent != Xml{} ? std::exchange(node.sent, {}) : at_hand;
   }
 }
