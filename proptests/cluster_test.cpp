@@ -9,15 +9,6 @@ namespace {
 
 constexpr std::size_t least_steps = 500;
 
-// The first seed from `seed` on in whose schedules all of `kinds` can strike.
-std::uint64_t seed_with(std::uint64_t seed, Engine engine, const std::vector<sim::Fault>& kinds) {
-  for (;; ++seed) {
-    const std::vector<sim::Fault> drawn = kinds_of({seed, engine, {}});
-    const auto is_drawn = [&](sim::Fault f) { return std::ranges::count(drawn, f) != 0; };
-    if (std::ranges::all_of(kinds, is_drawn)) return seed;
-  }
-}
-
 void holds_for_every_schedule(Engine engine, int cases, const std::vector<sim::Fault>& kinds = {}) {
   // Shrinking only goes on from what fails: the last one is the smallest.
   std::optional<Schedule> smallest;

@@ -11,7 +11,7 @@ namespace xvm {
 namespace {
 
 constexpr std::size_t least_steps = 500;
-constexpr int cases = 200;
+constexpr int cases = 1000;  // at most: the first that fails as expected is the last
 
 // What the first schedule that fails in the expected way breaks; else what others broke.
 std::string broken_by_schedules(const sim::PlantedBug& bug) {
@@ -24,7 +24,8 @@ std::string broken_by_schedules(const sim::PlantedBug& bug) {
   sim::plant(bug.flaws);
   rc::detail::checkTestable(
       [&] {
-        const Schedule schedule{*any_seed(), claim.engine, *any_steps(least_steps)};
+        const Schedule schedule{seed_with(*any_seed(), claim.engine, claim.faults), claim.engine,
+                                *any_steps(least_steps)};
         const sim::RunResult result = perform(schedule);
         if (!result.ok()) found = what_kind(result);
         RC_ASSERT(result.ok() || !found.starts_with(claim.trips));

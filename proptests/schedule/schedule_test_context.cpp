@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <ostream>
 
@@ -59,6 +60,14 @@ std::vector<sim::Fault> kinds_of(const Schedule& s) {
     if (o.mean_s[f] != 0) kinds.push_back(static_cast<sim::Fault>(f));
   }
   return kinds;
+}
+
+std::uint64_t seed_with(std::uint64_t seed, Engine engine, std::span<const sim::Fault> kinds) {
+  for (;; ++seed) {
+    const std::vector<sim::Fault> drawn = kinds_of({seed, engine, {}});
+    const auto is_drawn = [&](sim::Fault f) { return std::ranges::count(drawn, f) != 0; };
+    if (std::ranges::all_of(kinds, is_drawn)) return seed;
+  }
 }
 
 // --- perform schedule ----------------------------------------------------------------------------

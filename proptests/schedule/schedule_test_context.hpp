@@ -12,6 +12,7 @@
 #include "sim/timed/options.hpp"
 #include "sim/timed/run.hpp"
 
+#include <span>
 #include <string>
 
 namespace xvm {
@@ -37,6 +38,9 @@ rc::Gen<std::vector<ScheduleStep>> any_steps(std::size_t least);
 sim::RunOptions options_of(const Schedule& schedule);
 // The kinds that strike in it; a random few, because many of them hide what one would show.
 std::vector<sim::Fault> kinds_of(const Schedule& schedule);
+
+// The first seed from `seed` on in whose schedules all of `kinds` can strike.
+std::uint64_t seed_with(std::uint64_t seed, Engine engine, std::span<const sim::Fault> kinds);
 
 // Performs a schedule on a simulated cluster (sim/timed): every event is held against the
 // invariants; then everything is repaired and every domain must execute on exactly one node, or the

@@ -10,7 +10,8 @@ set(behind_flaws
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
   model/methods/stop_judgement.cpp=judge_stop
-  fakes/node/migration.cpp=advance)
+  fakes/node/migration.cpp=advance
+  sim/definitions/stores.cpp=save_before_undefine)
 set(sound "")
 foreach(pair ${behind_flaws})
   string(REGEX MATCH "^(.*)=(.*)$" parts ${pair})
@@ -24,7 +25,8 @@ set(stepper ${PROJECT_SOURCE_DIR}/model/machine/step.cpp)
 set(feeds validate start stop probe reconcile shutdown migration settling act)
 list(TRANSFORM feeds REPLACE "(.+)" "feed_\\1=flawed_feed_\\1")
 set_source_files_properties(${stepper} PROPERTIES COMPILE_DEFINITIONS "${feeds}")
-set_source_files_properties(${stepper} ${sound} TARGET_DIRECTORY xvm_model xvm_fakes
+set_source_files_properties(${stepper} ${sound}
+  TARGET_DIRECTORY xvm_model xvm_fakes xvm_sim_definitions
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # a member of its archive each
 
 add_library(xvm_flaws OBJECT

@@ -5,6 +5,7 @@
 #include "model/methods/settling.hpp"
 #include "model/methods/start_judgement.hpp"
 #include "model/methods/stop_judgement.hpp"
+#include "sim/definitions/scene.hpp"
 #include "sim/flaws/flaw.hpp"
 
 namespace xvm {
@@ -153,6 +154,17 @@ NodeSet recipients(const Census& census, const Version& version, bool is_in_dire
 }
 
 }  // namespace xvm::definitions
+
+namespace xvm::sim {
+
+bool sound_save_before_undefine(const Scene& s, NodeId n);
+
+// The executor of an undefine would make up for the export that the stop has left out.
+bool save_before_undefine(const Scene& s, NodeId n) {
+  return planted(Flaw::undefines_unsaved) || sound_save_before_undefine(s, n);
+}
+
+}  // namespace xvm::sim
 
 namespace xvm::fakes {
 

@@ -162,6 +162,9 @@ using F = Flaw;
 
 constexpr std::string_view s10 = "S10-superseded-boot";
 
+constexpr std::array leave_calls_behind{Fault::daemon_freeze, Fault::agent_kill};
+constexpr std::array lose_exports{Fault::admin_emptied, Fault::state_lost};
+
 constexpr std::array bugs{
     PlantedBug{"design-2008",
                design_2008,
@@ -265,12 +268,12 @@ constexpr std::array bugs{
         "says stopped while a create of the killed start still waits",
         {.scenario = {"S1-two-execute", "rules/a-create-that-waits-is-not-forgotten.scn"},
          .walks = {"R14: undefine"},
-         .properties = {"S1-two-execute", Engine::pacemaker}}),
+         .properties = {"S1-two-execute", Engine::pacemaker, leave_calls_behind}}),
     bug(F::undefines_unsaved, "R8", "removes the definition without an export",
         {.scenario = {"expect web runs on n2",
                       "rules/definition-is-exported-before-it-is-undefined.scn"},
          .walks = {"R8: undefine"},
-         .properties = {"S3-definition-lost"}}),
+         .properties = {"S3-definition-lost", Engine::gds, lose_exports}}),
     bug(F::undefines_while_moving, "R8",
         "tidies the source up while the claim is moving from there",
         {.scenario = {"S1b-stale-executes", "rules/evidence-is-not-undefined.scn"},
@@ -297,7 +300,7 @@ constexpr std::array bugs{
         {.seeds = {.trips = "S1b-stale-executes",
                    .engine = Engine::pacemaker,
                    .fault = "daemon-freeze",
-                   .last = 70},
+                   .last = 1'000},
          .scenario = {"S1-two-execute", "migration/finish-reply-lost.scn"},
          .search = {"S1-two-execute", {.faults = "command,cut-one-way"}}}),
     bug(F::outcome_believed, "R6", "takes what the migration call returned for what happened",
@@ -340,7 +343,7 @@ constexpr std::array bugs{
                       "rules/a-copy-without-end-is-aborted-in-time.scn"},
          .walks = {"R11: a copy"}}),
     bug(F::sick_guest_migrates, "R10", "migrates a guest whose probe failed",
-        {.seeds = {.trips = "S5-forbidden-migration", .size = two_nodes, .last = 40},
+        {.seeds = {.trips = "S5-forbidden-migration", .size = two_nodes, .last = 500},
          .scenario = {"S5-forbidden-migration", "design-2008/plugin-probe-asks-for-a-failover.scn"},
          .search = {"S5-forbidden-migration", {.faults = "command,guest-power-off"}},
          .walks = {"R10: migration"},
@@ -359,7 +362,7 @@ constexpr std::array bugs{
                     {.faults = "command,guest-outpaces,data-cut", .post_copy = true}}}),
     // --- reconcile -------------------------------------------------------------------------------
     bug(F::no_sweep, "R9, R13", "keeps its old definition when it rejoins the cluster",
-        {.seeds = {.trips = "S2-defined-twice", .last = 40},
+        {.seeds = {.trips = "S2-defined-twice", .last = 200},
          .scenario = {"S2-defined-twice", "cluster/node-death-is-fenced-before-the-start.scn"},
          .search = {"S2-defined-twice", {.faults = "all", .most = 1}},
          .properties = {"S2-defined-twice"}}),
@@ -373,7 +376,7 @@ constexpr std::array bugs{
          .walks = {"R4: swept"}}),
     // --- the runner ------------------------------------------------------------------------------
     bug(F::given_up_is_off, "R2", "takes a look that it gave up for one at a guest that is off",
-        {.seeds = {.trips = "S1-two-execute", .size = two_nodes, .last = 60},
+        {.seeds = {.trips = "S1-two-execute", .size = two_nodes, .last = 1'000},
          .scenario = {"S1-two-execute", "cluster/frozen-daemon-is-stopped-by-its-emulator.scn"},
          .search = {"S1-two-execute", {.faults = "all", .most = 1}}}),
     // --- definitions -----------------------------------------------------------------------------
@@ -391,7 +394,7 @@ constexpr std::array bugs{
          .scenario = {s10, "disks/a-pivot-reaches-the-other-nodes.scn"}}),
     bug(F::no_save_before_undefine, "R18", "undefines a guest that changed during its shutdown",
         {.scenario = {s10, "disks/a-pivot-during-the-shutdown-is-saved.scn"},
-         .search = {s10, {.faults = "disk-change,command"}}}),
+         .search = {"L1-needless-veto", {.faults = "disk-change,command"}}}),
     bug(F::edit_not_reported, "R18", "silently removes an edit that does not apply",
         {.seeds = {.trips = s10},
          .scenario = {s10, "disks/an-edit-on-another-node-is-reported.scn"}}),

@@ -85,6 +85,7 @@ struct ByWalks {
 struct ByProperties {
   std::string_view trips{};
   Engine engine = Engine::gds;
+  std::span<const Fault> faults{};  // that can strike in each schedule, among others
 };
 
 // The shipped machine passes this file.
