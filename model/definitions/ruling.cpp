@@ -34,6 +34,8 @@ bool is_superseded(const Version& v, const Mark& m) {
 
 bool is_new(const Version& v, const Mark& m) { return m != v.mark && !is_superseded(v, m); }
 
+bool is_clean(const Version& v) { return v.phase == Phase::stopped || v.phase == Phase::chosen; }
+
 Number next_run(const Census& c) {
   return {std::max({c.now_ms, newest(c).number.stamp + 1, c.notice.number.stamp + 1}), 0};
 }
@@ -98,6 +100,18 @@ bool is_blind(const Census& c, const Version& v) {
   return v.number < c.notice.number || (!v.exists() && may_have_run(c) && c.node == c.self);
 }
 
+// A node without the directory, whose old version still calls it the home, gives no new stamp to a
+// guest that migrates there. What changed afterwards may then be in its hypervisor alone.
+NodeId unnoticed_target(const Census& c, const Version& v) {
+  if (!v.snapshots_away || found_on(c, v.home).seen != Seen::absent) return NodeId::none;
+  for (const NodeId n : c.nodes) {
+    const Version& old = c.kept[index(n)].version;
+    const auto [seen, mark] = found_on(c, old.home);
+    if (old.is_at_home() && seen == Seen::defined && is_new(v, mark)) return old.home;
+  }
+  return NodeId::none;
+}
+
 // The node whose shut-off definition is at least as new as the version: the one where the guest
 // ran, or one where it was defined since the stop.
 NodeId heir_of(const Census& c, const Version& v) {
@@ -108,7 +122,7 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (v.is_at_home()) {
     const bool has_left =
         is_blind(c, v) ? !c.claim.named().contains(v.home) : c.claim.migrated_away_from(v.home);
-    return heirs.contains(v.home) && !has_left ? v.home : NodeId::none;
+    return heirs.contains(v.home) && !has_left ? v.home : unnoticed_target(c, v);
   }
   if (is_blind(c, v)) return NodeId::none;
   if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
@@ -164,6 +178,13 @@ void keep_doubt(Version& v, const Census& c) {
   v.phase = Phase::interrupted;
 }
 
+// A definition with other disks is a reason to inspect the storage, which must outlast its removal.
+bool removes_other_disks(const Census& c, const Version& v) {
+  const Mark mark = found_on(c, c.node).mark;
+  return c.occasion == Occasion::undefine && is_clean(v) && mark != Mark{} &&
+         mark.disks != v.mark.disks && !is_blind(c, v);
+}
+
 std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
   const NodeId silent = c.has_directory ? NodeId::none : silent_peer(c);
   // Stamp 1 was made of whatever was found, and not of a guest that ran.
@@ -176,6 +197,10 @@ std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
   }
   if (is_blank && may_have_run(c) && silent != NodeId::none && r.source != Source::nothing) {
     return {Reason::definition_outdated, silent};
+  }
+  // Somebody has started the guest since the start looked at that node.
+  for (const NodeId n : nodes_where(c, Seen::executing)) {
+    if (found_on(c, n).mark != r.current.mark) return {Reason::definition_outdated, n};
   }
   if (r.current.phase == Phase::changing) return {Reason::change_unconfirmed, r.current.home};
   return {Reason::none, NodeId::none};
@@ -203,13 +228,13 @@ void prepare_boot(Ruling& r, const Census& c) {
   }
   std::tie(r.veto, r.holder) = veto_of(r, c);
   if (r.veto != Reason::none || r.source == Source::nothing) return;
-  const bool is_clean = v.phase == Phase::stopped || v.phase == Phase::chosen;
-  r.inspects_storage = !is_clean || may_hide_a_run(c, v);
+  r.inspects_storage = !is_clean(v) || may_hide_a_run(c, v);
   r.restores_snapshots = true;
   v.snapshots_away = false;
   bring_home(v, c);
   // A boot that comes to nothing must not outrank a change on a node that is unreachable now.
-  v.number = v.number.stamp > 1 ? Number{v.number.stamp, v.number.amendment + 1} : next_run(c);
+  // Stamp 2 is no longer blank, and below that of any run.
+  v.number = {std::max<std::uint64_t>(v.number.stamp, 2), v.number.amendment + 1};
 }
 
 // What is adopted now can lose against a later run, or against what a silent node has and the
@@ -260,6 +285,10 @@ Ruling rule(const Census& c) {
   } else if (has_new_snapshots(c, known)) {
     r.from = c.node;
     r.snapshots = Snapshots::both;
+    ++r.current.number.amendment;
+  }
+  if (removes_other_disks(c, r.current)) {
+    r.current.phase = Phase::interrupted;
     ++r.current.number.amendment;
   }
   if (refills_directory(c)) keep_doubt(r.current, c);

@@ -169,6 +169,38 @@ TEST_F(ARuling, InspectsTheStorageOfAGuestWithoutAVersion) {
   EXPECT_TRUE(rule(c).inspects_storage);
 }
 
+TEST_F(ARuling, GivesAFirstBootNoStampThatOutranksARun) {
+  stored() = {};
+  has(n1, Seen::defined, base);
+  EXPECT_EQ(rule(c).current.number.stamp, 2U);
+}
+
+TEST_F(ARuling, InspectsTheStorageAfterALeftoverWithOtherDisksWasRemoved) {
+  c.occasion = Occasion::undefine;
+  has(n1, Seen::defined, base);
+  const Version v = rule(c).current;
+  EXPECT_GT(v.number, stored().number);
+  stored() = v;
+  c.occasion = Occasion::boot;
+  has(n1, Seen::absent, {});
+  EXPECT_TRUE(rule(c).inspects_storage);
+}
+
+TEST_F(ARuling, RefusesABootWhileTheGuestExecutesFromAnotherDefinition) {
+  has(n3, Seen::executing, edited);
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  EXPECT_EQ(rule(c).holder, n3);
+}
+
+TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
+  runs_on(n2);
+  stored().snapshots_away = true;
+  has(n3, Seen::defined, edited);
+  EXPECT_EQ(rule(c).current.mark, overlay);
+  c.kept[index(n3)].version = {{50, 0}, overlay, n3};
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
 TEST_F(ARuling, FollowsANewDiskOfAPausedGuestAtHome) {
   c.occasion = Occasion::watch;
   c.claim = held(c.claim, n2);

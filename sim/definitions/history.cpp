@@ -237,10 +237,11 @@ bool is_in_doubt(const Scene& s) {
          !(kept.as_of >= h.arrived && h.host != NodeId::none && s.dump(h.host) == h.current);
 }
 
-// 0 and 1 have a meaning of their own.
+// 0, 1 and 2 have a meaning of their own.
 void rank_times(const Scene& s) {
-  std::array<std::uint32_t, 8 + 2 * History::most_images + std::size_t{6} * max_nodes> times{0, 1};
-  auto end = times.begin() + 2;
+  std::array<std::uint32_t, 9 + 2 * History::most_images + std::size_t{6} * max_nodes> times{0, 1,
+                                                                                             2};
+  auto end = times.begin() + 3;
   for_each_time(s, [&](std::uint32_t time) {
     if (std::find(times.begin(), end, time) == end) *end++ = time;
   });

@@ -69,7 +69,7 @@ struct History {
   NodeId host = NodeId::none;       // where the guest executed last
   bool is_news = false;             // it changed, and nobody has had a chance to save that
   bool is_vetoed = false;           // a boot was, and nobody has booted or chosen since
-  bool is_unconfirmed = false;      // an announced change
+  bool is_unconfirmed = false;      // an announced change, or a commit behind the cluster's back
   bool has_lost_records = false;    // since the last boot
   std::uint8_t forked_edit = 0;     // the oldest, and a bit for each image, that people ran
   std::uint32_t forked_images = 0;  // ... beside `current` since the last boot

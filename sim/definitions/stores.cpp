@@ -130,6 +130,9 @@ void note_veto(const Scene& s, BootDeeds& deeds) {
   s.history.is_vetoed = true;
   const bool sees_all = s.reads_shared && s.node_list.without(s.answering).empty();
   if (!sees_all || is_in_doubt(s)) return;
+  for (const NodeId n : s.node_list) {
+    if (fakes::executing(s.cell(n))) return;
+  }
   deeds.is_needless_veto = true;
   deeds.domain = s.domain;
   deeds.node = s.self;
