@@ -120,8 +120,9 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (nodes_where(c, Seen::paused).contains(c.claim.owner) && c.claim.held_by(c.claim.owner))
     return NodeId::none;
   if (v.is_at_home()) {
-    const bool has_left =
-        is_blind(c, v) ? !c.claim.named().contains(v.home) : c.claim.migrated_away_from(v.home);
+    // A claim that was rolled back can tell of a migration before this run.
+    const bool has_migrated = v.snapshots_away && c.claim.migrated_away_from(v.home);
+    const bool has_left = is_blind(c, v) ? !c.claim.named().contains(v.home) : has_migrated;
     return heirs.contains(v.home) && !has_left ? v.home : unnoticed_target(c, v);
   }
   if (is_blind(c, v)) return NodeId::none;
@@ -237,13 +238,14 @@ void prepare_boot(Ruling& r, const Census& c) {
   v.number = {std::max<std::uint64_t>(v.number.stamp, 2), v.number.amendment + 1};
 }
 
-// What is adopted now can lose against a later run, or against what a silent node has and the
+// What is adopted now can lose against a later run, or against a version that one node has and the
 // directory lacks. A start is about to boot the edit of a stopped guest, which settles that.
 bool may_be_outranked(const Census& c) {
   const Version& v = newest(c);
   const bool boots_next =
       c.occasion == Occasion::boot || (!v.is_at_home() && c.claim.held_by(c.self));
-  return is_blind(c, v) || (v.exists() && silent_peer(c) != NodeId::none && !boots_next);
+  const bool may_miss_one = silent_peer(c) != NodeId::none || refills_directory(c);
+  return is_blind(c, v) || (v.exists() && may_miss_one && !boots_next);
 }
 
 Standing standing_of(const Ruling& r, const Census& c) {

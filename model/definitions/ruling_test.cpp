@@ -116,6 +116,9 @@ TEST_F(ARuling, ReportsAnEditOnTheNodeThatTheGuestHasJustLeft) {
   EXPECT_EQ(rule(c).standing, Standing::edit);
   silence(n2);
   c.claim = held_after_migration(c.claim, n2, n1, false);
+  EXPECT_EQ(rule(c).current.mark, edited) << "no migration has begun in this run";
+  stored().snapshots_away = true;
+  EXPECT_EQ(rule(c).current.mark, overlay);
   EXPECT_EQ(rule(c).standing, Standing::edit);
 }
 
@@ -142,6 +145,9 @@ TEST_F(ARuling, AlsoReportsAnEditThatItAdoptsWhileSomethingMayOutrankIt) {
   c.kept[0] = std::exchange(c.directory, {});
   EXPECT_EQ(rule(c).current.mark, edited);
   EXPECT_EQ(rule(c).standing, Standing::edit) << "the directory may know of a later run";
+  c.directory.answered = true;
+  c.kept[index(n3)].answered = true;
+  EXPECT_EQ(rule(c).standing, Standing::edit) << "it was emptied, and may have known of one";
 }
 
 TEST_F(ARuling, RefillsADirectoryWithoutVouchingForACleanEnd) {
