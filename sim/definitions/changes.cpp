@@ -53,6 +53,7 @@ void alter(const Scene& s, Alteration how) {
   node.wakes_watcher = true;
   node.has_edit = !fakes::active(s.cell(s.self));
   if (node.has_edit || node.defined != Xml{}) node.defined = xml;
+  if (node.has_edit && s.is_excused && !active_nodes(s).empty()) h.rival_edit = xml.edit;
   if (node.has_edit) return;
   node.live = xml;
   // Where the cluster does not expect the guest, its earlier image looks like a leftover.
@@ -130,9 +131,10 @@ void befall(const Scene& s, Kind kind, std::uint8_t detail) {
 void register_version(const Scene& s) {
   Scene served = s;
   served.reads_shared = served.writes_shared = true;
+  served.answering = s.node_list;
   for (const NodeId n : s.node_list) {
     // A daemon in which a define waits cannot have said that it has no definition.
-    if (s.on(n).sent == Xml{}) served.answering = served.answering.with(n);
+    if (s.on(n).sent != Xml{}) served.answering = served.answering.without(n);
   }
   s.on(s.self).defined = s.history.current;
   s.on(s.self).has_edit = false;

@@ -55,6 +55,9 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
   const Xml xml = node.live;
   const bool is_related =
       lies_on(h, h.current.image, xml.image) || lies_on(h, xml.image, h.current.image);
+  const bool ran_beside = (h.forked_images >> xml.image & 1U) != 0 && xml.edit >= h.forked_edit;
+  // Of two edits that knew nothing of each other, either may apply. That excuses no old image.
+  const bool is_rival = xml.edit != 0 && xml.edit == h.rival_edit && h.left[xml.image] == 0;
   return {.image_left = h.left[xml.image],
           .edit = xml.edit,
           .due_edit = h.due_edit,
@@ -62,7 +65,7 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
           .reachable = node.could_know,
           .storage_shows = is_related && h.left[xml.image] <= node.decided &&
                            h.written[h.current.image] > h.written[xml.image],
-          .is_forked = (h.forked_images >> xml.image & 1U) != 0 && xml.edit >= h.forked_edit};
+          .is_forked = ran_beside || is_rival};
 }
 
 void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
@@ -76,7 +79,7 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   make_current(s, s.on(n).live);
   arrive(h, n);
   h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = false;
-  h.forked_images = h.forked_edit = 0;
+  h.forked_images = h.forked_edit = h.rival_edit = 0;
 }
 
 void follow_definition(const Scene& s, NodeId n) {

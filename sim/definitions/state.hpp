@@ -71,6 +71,7 @@ struct History {
   bool is_vetoed = false;           // a boot was, and nobody has booted or chosen since
   bool is_unconfirmed = false;      // an announced change, or a commit behind the cluster's back
   bool has_lost_records = false;    // since the last boot
+  std::uint8_t rival_edit = 0;      // made elsewhere while the guest ran behind the cluster's back
   std::uint8_t forked_edit = 0;     // the oldest, and a bit for each image, that people ran
   std::uint32_t forked_images = 0;  // ... beside `current` since the last boot
   std::uint32_t arrived = 0;        // on `host`
