@@ -19,6 +19,14 @@ NodeSet nodes_where(const Census& c, Seen seen) {
   return nodes;
 }
 
+bool all_have(const Census& c, NodeSet nodes, const Mark& mark) {
+  NodeSet alike;
+  for (const NodeId n : nodes) {
+    if (found_on(c, n).mark == mark) alike = alike.with(n);
+  }
+  return alike == nodes;
+}
+
 NodeId silent_peer(const Census& c) {
   for (const NodeId n : c.nodes.without(c.self)) {
     if (!c.kept[index(n)].answered) return n;
@@ -64,7 +72,11 @@ bool is_the_guest(const Census& c, const Version& v) {
   // Until a migration has finished, its target shows whatever definition it had before.
   if (here.seen == Seen::incomplete) return false;
   if (!v.exists()) return true;
-  if (!rivals.empty()) return executes && is_owner(c) && !rivals.contains(v.home);
+  if (!rivals.empty()) {
+    // Copies that agree leave no doubt about the definition, whichever of them is the guest.
+    const bool is_shared = v.home == c.node && all_have(c, rivals, here.mark);
+    return executes && (is_shared || (is_owner(c) && !rivals.contains(v.home)));
+  }
   // The claim may be one from before this node was fenced.
   if (is_owner(c)) return executes || v.home == c.node || !is_superseded(v, here.mark);
   if (v.is_at_home() && v.home == c.node) {

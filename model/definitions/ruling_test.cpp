@@ -207,6 +207,17 @@ TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
   EXPECT_EQ(rule(c).current.mark, edited);
 }
 
+TEST_F(ARuling, FollowsAChangeAtHomeThatASecondCopyShares) {
+  c.occasion = Occasion::watch;
+  c.claim = released(c.claim, n1);
+  runs_on(n1);
+  has(n1, Seen::executing, edited);
+  has(n2, Seen::executing, overlay);
+  EXPECT_EQ(rule(c).current, stored());
+  has(n2, Seen::executing, edited);
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
 TEST_F(ARuling, FollowsANewDiskOfAPausedGuestAtHome) {
   c.occasion = Occasion::watch;
   c.claim = held(c.claim, n2);

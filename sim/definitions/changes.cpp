@@ -53,7 +53,8 @@ void alter(const Scene& s, Alteration how) {
   node.wakes_watcher = true;
   node.has_edit = !fakes::active(s.cell(s.self));
   if (node.has_edit || node.defined != Xml{}) node.defined = xml;
-  if (node.has_edit && s.is_excused && !active_nodes(s).empty()) h.rival_edit = xml.edit;
+  const bool is_rival = node.has_edit && s.is_excused && !active_nodes(s).empty();
+  if (is_rival && h.rival_edit == 0) h.rival_edit = xml.edit;  // later ones are rivals too
   if (node.has_edit) return;
   node.live = xml;
   // Where the cluster does not expect the guest, its earlier image looks like a leftover.

@@ -57,7 +57,7 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
       lies_on(h, h.current.image, xml.image) || lies_on(h, xml.image, h.current.image);
   const bool ran_beside = (h.forked_images >> xml.image & 1U) != 0 && xml.edit >= h.forked_edit;
   // Of two edits that knew nothing of each other, either may apply. That excuses no old image.
-  const bool is_rival = xml.edit != 0 && xml.edit == h.rival_edit && h.left[xml.image] == 0;
+  const bool is_rival = h.rival_edit != 0 && xml.edit >= h.rival_edit && h.left[xml.image] == 0;
   return {.image_left = h.left[xml.image],
           .edit = xml.edit,
           .due_edit = h.due_edit,
