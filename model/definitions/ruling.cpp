@@ -141,8 +141,12 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
   if (!(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) return NodeId::none;
   heirs = heirs & v.clear;
+  // What keep_doubt made of a running version: its home is still to be asked, also for a commit.
+  const bool awaits_home = v.phase == Phase::interrupted && v.number.amendment == 0;
   for (const NodeId n : NodeSet(heirs)) {
-    if (!is_new(v, found_on(c, n).mark)) heirs = heirs.without(n);
+    const Mark mark = found_on(c, n).mark;
+    const bool is_last_run = awaits_home && n == v.home && v.clear.size() == 1 && mark != v.mark;
+    if (!is_last_run && !is_new(v, mark)) heirs = heirs.without(n);
   }
   if (heirs.contains(c.self)) return c.self;
   return heirs.empty() ? NodeId::none : *heirs.begin();

@@ -218,6 +218,17 @@ TEST_F(ARuling, FollowsAChangeAtHomeThatASecondCopyShares) {
   EXPECT_EQ(rule(c).current.mark, edited);
 }
 
+TEST_F(ARuling, InheritsACommitFromAHomeThatWasSilentAtARefill) {
+  c.occasion = Occasion::watch;
+  runs_on(n2);
+  c.kept[0] = std::exchange(c.directory, {.answered = true});
+  silence(n2);
+  stored() = rule(c).current;
+  c.occasion = Occasion::boot;
+  has(n2, Seen::defined, base);
+  EXPECT_EQ(rule(c).current.mark, base);
+}
+
 TEST_F(ARuling, FollowsANewDiskOfAPausedGuestAtHome) {
   c.occasion = Occasion::watch;
   c.claim = held(c.claim, n2);
