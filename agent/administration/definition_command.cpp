@@ -104,28 +104,17 @@ class DefinitionCommand {
     return choose(definition, "");
   }
 
-  // One that is still defined on its node comes first.
   DefinitionEnd handle_edit() {
-    for (const NodeId n : t_.census.nodes) {
-      definitions::Census there = t_.census;
-      there.occasion = Occasion::save;
-      there.node = n;
-      const DomainLook& look = t_.looks[index(n)];
-      if (look.seen != Seen::defined || rule(there).standing != definitions::Standing::edit)
-        continue;
-      if (!order_.discards_edit) return handle({p_.name_of(n), "", look.definition});
-      return refuse(
-          fmt::format("the edit is still defined on {0}; remove it there: virsh undefine "
-                      "--keep-nvram --snapshots-metadata {1}",
-                      p_.name_of(n), p_.key.uuid));
+    const std::vector<UnappliedEdit> edits = open_edits(p_, t_, read_edits(p_));
+    if (edits.empty()) {
+      return refuse("no node has an unapplied edit; an edited file is applied with --use FILE");
     }
-    const std::vector<UnappliedEdit> edits = read_edits(p_);
-    return edits.empty()
-               ? refuse("no node has an unapplied edit; an edited file is applied with --use FILE")
-               : handle(edits.front());
-  }
-
-  DefinitionEnd handle(const UnappliedEdit& edit) {
+    const UnappliedEdit& edit = edits.front();
+    if (order_.discards_edit && edit.found.empty()) {
+      return refuse(
+          fmt::format("the edit is still defined on {0}; run xvm reconcile {1} there first",
+                      edit.node, p_.resource));
+    }
     if (order_.shows_edit) return {true, "", edit.definition};
     DefinitionEnd end{true,
                       fmt::format("{}: the edit from {} is discarded", p_.resource, edit.node)};

@@ -327,13 +327,11 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   }
   for (const auto& [node, lack] : review.lacks) admin->lacks[node].push_back(lack);
   if (review.version.exists() && is_in_cluster(r.config.admin)) {
-    s.exported = {
-        .intact = true,
-        .writer = p.names->name_of(review.version.home).value_or(s.exported.writer),
-        .written =
-            review.version.number.stamp > 1
-                ? wall_time_text(static_cast<std::time_t>(review.version.number.stamp / 1'000))
-                : s.exported.written};
+    s.exported = {.intact = true,
+                  .writer = p.names->name_of(review.version.home).value_or(s.exported.writer),
+                  .written = review.version.has_run() ? wall_time_text(static_cast<std::time_t>(
+                                                            review.version.number.stamp / 1'000))
+                                                      : s.exported.written};
   }
   const records::LocalState known = p.state->read();
   if (!s.claim.trouble.empty()) s.claim.claim = known.last_seen;

@@ -58,7 +58,8 @@ class Keeping {
       if (FileStatus kept = quarantine(p_, node_, look().definition).status; !kept) return kept;
     }
     if (r.standing == Standing::edit) {
-      if (FileStatus kept = keep_edit(p_, node_, look().definition); !kept) return kept;
+      if (FileStatus kept = keep_edit(p_, node_, look().definition, has_current(r)); !kept)
+        return kept;
     }
     if (!has_foreign_snapshots(r)) return {};
     std::string text = "<metadata>\n";
@@ -76,7 +77,7 @@ class Keeping {
             .is_safe = d.is_safe,
             .follows_guest = is_active(look().seen) && r.from == node_,
             .is_change = r.is_change,
-            .is_current = r.standing == Standing::current,
+            .is_current = has_current(r),
             .seen = look().seen,
             .trouble = t_.trouble};
   }
@@ -119,6 +120,10 @@ class Keeping {
   std::string applied_file;  // empty: as it is stored
 
  private:
+  bool has_current(const Ruling& r) const {
+    return t_.census.found[index(node_)].mark == r.current.mark;
+  }
+
   bool takes_snapshots_from(const Ruling& r, NodeId n) const {
     return r.snapshots != Snapshots::stored && r.from == n;
   }

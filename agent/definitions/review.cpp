@@ -14,12 +14,6 @@ namespace {
 
 using definitions::Census;
 using definitions::Occasion;
-using definitions::Ruling;
-
-Ruling rule_on(Census census, NodeId node) {
-  census.node = node;
-  return rule(census);
-}
 
 void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node,
                     DefinitionReview& review) {
@@ -58,8 +52,7 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
   }
 }
 
-void review_boot(const DefinitionPlaces& p, TakenCensus t, DefinitionReview& review) {
-  t.census.occasion = Occasion::boot;
+void review_boot(const DefinitionPlaces& p, const TakenCensus& t, DefinitionReview& review) {
   const BootVeto veto = veto_of_boot(p, t, rule(t.census));
   if (veto.reason == Reason::none || veto.reason == Reason::admin_unreadable) return;
   review.remarks.push_back("it will not be started: " + veto.text);
@@ -87,9 +80,7 @@ std::string advice_on_edit(const DefinitionPlaces& p, const std::string& node) {
 DefinitionReview review_definitions(const DefinitionPlaces& p) {
   const auto until = std::chrono::steady_clock::now() + p.patience.needed;
   auto edits = in_background([p] { return read_edits(p); });
-  // As for a boot, which does not ask for backups.
-  TakenCensus t = take_census(p, Occasion::boot, p.self, Scope::every_node);
-  t.census.occasion = Occasion::save;
+  const TakenCensus t = take_census(p, Occasion::boot, p.self, Scope::every_node);
   DefinitionReview review{t.newest.version, t.newest.content.definition};
   if (!review.version.exists()) return review;
   bool is_off = proves_inactive(t.subject().seen);
@@ -97,18 +88,14 @@ DefinitionReview review_definitions(const DefinitionPlaces& p) {
     const Seen seen = t.looks[index(n)].seen;
     is_off = is_off && !is_active(seen);
     if (is_active(seen) && p.claim.held_by(n)) review_running(p, t, n, review);
-    if (seen != Seen::defined || rule_on(t.census, n).standing != definitions::Standing::edit) {
-      continue;
-    }
-    review.remarks.push_back(advice_on_edit(p, p.name_of(n)));
   }
   // A node that holds the claim and does not answer may well run the guest.
   const bool may_run = p.claim.state == ClaimState::held && p.claim.owner != NodeId::none &&
                        t.looks[index(p.claim.owner)].seen == Seen::unknown;
   if (is_off && !may_run) review_boot(p, t, review);
-  for (const UnappliedEdit& edit : answer_by(edits, until).value_or(std::vector<UnappliedEdit>())) {
-    const std::string advice = advice_on_edit(p, edit.node);
-    if (std::ranges::count(review.remarks, advice) == 0) review.remarks.push_back(advice);
+  for (const UnappliedEdit& edit :
+       open_edits(p, t, answer_by(edits, until).value_or(std::vector<UnappliedEdit>()))) {
+    review.remarks.push_back(advice_on_edit(p, edit.node));
   }
   if (is_file_edited(p, t)) {
     review.remarks.push_back(advice_on_edited_file(p.file, p.resource));

@@ -48,6 +48,18 @@ TEST_P(Review, TellsOfAnEditBeforeAndAfterItIsRemoved) {
   EXPECT_THAT(said(n3), testing::HasSubstr("made on n2 does not apply"));
 }
 
+TEST_P(Review, SaysNothingOfAnEditThatWasAdoptedWhileANodeWasDown) {
+  start_first(n1);
+  stop(n1);
+  on(n3).is_down = true;
+  on(n2).xml = xml_with(image("base"), "<title>edited</title>");
+  EXPECT_EQ(said(n1), "");
+  undefine(n2, n2);
+  start(n1);
+  change(n1, overlay);
+  EXPECT_EQ(said(n2), "");
+}
+
 TEST_P(Review, TellsOfAnEditedFileUntilItIsApplied) {
   file = path_ + "/web.xml";
   put("web.xml", base);

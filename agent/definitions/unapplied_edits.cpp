@@ -10,7 +10,8 @@ template <>
 struct xvm::json::Shape<xvm::agent::UnappliedEdit> {
   using T = agent::UnappliedEdit;
   static constexpr std::tuple fields{Field{"node"sv, &T::node}, Field{"found"sv, &T::found},
-                                     Field{"definition"sv, &T::definition}};
+                                     Field{"definition"sv, &T::definition},
+                                     Field{"was_adopted"sv, &T::was_adopted}};
 };
 template <>
 struct xvm::records::RecordKind<xvm::agent::UnappliedEdit> {
@@ -57,9 +58,11 @@ std::string remove_edit(const VersionDirectory& directory, const std::string& no
 
 }  // namespace
 
-FileStatus keep_edit(const DefinitionPlaces& p, NodeId node, const std::string& definition) {
+FileStatus keep_edit(const DefinitionPlaces& p, NodeId node, const std::string& definition,
+                     bool was_adopted) {
   const std::string name = p.name_of(node);
-  const auto text = records::print_record(UnappliedEdit{name, wall_time_text(), definition});
+  const auto text =
+      records::print_record(UnappliedEdit{name, wall_time_text(), definition, was_adopted});
   if (!text) return {FileFault::other, text.error().text};
   auto shared = in_background([p, node, name, text = *text] {
     if (p.has_directory()) return write_edit(p.shared(), name, text).ok();
@@ -88,6 +91,29 @@ std::vector<UnappliedEdit> read_edits(const DefinitionPlaces& p) {
   add(edits_in(p.own()));
   for (auto& question : asked) add(answer_by(question, until).value_or(Texts()));
   std::ranges::stable_sort(edits, std::greater(), &UnappliedEdit::found);
+  return edits;
+}
+
+std::vector<UnappliedEdit> open_edits(const DefinitionPlaces& p, const TakenCensus& t,
+                                      const std::vector<UnappliedEdit>& kept) {
+  std::vector<UnappliedEdit> edits;
+  definitions::Census c = t.census;
+  c.occasion = definitions::Occasion::save;
+  for (const NodeId n : c.nodes) {
+    if (c.found[index(n)].seen != Seen::defined) continue;
+    c.node = n;
+    const definitions::Ruling r = rule(c);
+    if (r.standing != definitions::Standing::edit || r.current.mark == c.found[index(n)].mark)
+      continue;
+    edits.push_back({p.name_of(n), "", t.looks[index(n)].definition});
+  }
+  const definitions::Version& v = t.newest.version;
+  for (const UnappliedEdit& edit : kept) {
+    const definitions::Mark mark = mark_of_definition(edit.definition);
+    const bool has_applied = mark == v.mark || (edit.was_adopted && v.supersedes_text(mark));
+    if (!has_applied && std::ranges::count(edits, edit.node, &UnappliedEdit::node) == 0)
+      edits.push_back(edit);
+  }
   return edits;
 }
 

@@ -82,6 +82,10 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (v.is_at_home() && v.home == c.node) {
     return executes || c.claim.state != ClaimState::held || is_new(v, here.mark);
   }
+  // Beside a home that does not answer it may be a second copy, and has nothing new to tell.
+  const bool may_run_at_home = v.is_at_home() && found_on(c, v.home).seen == Seen::unknown;
+  const bool has_news = here.mark != v.mark || c.details_changed || c.is_announced;
+  if (may_run_at_home && !has_news) return false;
   // It has migrated here, and a commit may have brought an earlier definition back since.
   const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
   return executes && (has_left_home || !is_superseded(v, here.mark));
@@ -264,6 +268,13 @@ bool may_be_outranked(const Census& c) {
   return is_blind(c, v) || (v.exists() && may_miss_one && !boots_next);
 }
 
+// A notice that was written for a boot is below whatever ran meanwhile on the nodes that missed it.
+bool outgrows_notice(const Census& c, const Version& v) {
+  const Number& noticed = c.notice.number;
+  return noticed.amendment != 0 && noticed.stamp == newest(c).number.stamp &&
+         v.number.stamp > noticed.stamp;
+}
+
 Standing standing_of(const Ruling& r, const Census& c) {
   const auto [seen, mark] = found_on(c, c.node);
   if (mark == Mark{}) return Standing::current;
@@ -315,6 +326,7 @@ Ruling rule(const Census& c) {
   // A node that has lost its versions cannot tell what the others have.
   r.is_change = known.exists() ? notice_of(known, c.self).text != notice_of(r.current, c.self).text
                                : is_active(found_on(c, c.node).seen);
+  r.is_change = r.is_change || outgrows_notice(c, r.current);
   return r;
 }
 

@@ -47,6 +47,8 @@ struct Version {
   std::array<Mark, 16> former{};  // what this version superseded, newest first
 
   constexpr bool exists() const { return number.stamp != 0; }
+  // Below that it was made of what was found, or for a first boot.
+  constexpr bool has_run() const { return number.stamp > 2; }
   constexpr bool is_at_home() const {
     return exists() && (phase == Phase::running || phase == Phase::changing);
   }
