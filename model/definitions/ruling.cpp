@@ -82,10 +82,6 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (v.is_at_home() && v.home == c.node) {
     return executes || c.claim.state != ClaimState::held || is_new(v, here.mark);
   }
-  // Beside a home that does not answer it may be a second copy, and has nothing new to tell.
-  const bool may_run_at_home = v.is_at_home() && found_on(c, v.home).seen == Seen::unknown;
-  const bool has_news = here.mark != v.mark || c.details_changed || c.is_announced;
-  if (may_run_at_home && !has_news) return false;
   // It has migrated here, and a commit may have brought an earlier definition back since.
   const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
   return executes && (has_left_home || !is_superseded(v, here.mark));
@@ -118,10 +114,13 @@ bool is_blind(const Census& c, const Version& v) {
 
 // A node without the directory, whose old version still calls it the home, gives no new stamp to a
 // guest that migrates there. What changed afterwards may then be in its hypervisor alone.
+// So may a change of the guest, where a second copy of it has made another node the home.
 NodeId unnoticed_target(const Census& c, const Version& v) {
-  if (!v.snapshots_away || found_on(c, v.home).seen != Seen::absent) return NodeId::none;
+  const Seen at_home = found_on(c, v.home).seen;
+  if (!v.snapshots_away || is_active(at_home)) return NodeId::none;
   for (const NodeId n : c.nodes) {
     const Version& old = c.kept[index(n)].version;
+    if (at_home != Seen::absent && (old.mark != v.mark || old.home == v.home)) continue;
     const auto [seen, mark] = found_on(c, old.home);
     if (old.is_at_home() && seen == Seen::defined && is_new(v, mark)) return old.home;
   }
@@ -138,7 +137,10 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (v.is_at_home()) {
     // A claim that was rolled back can tell of a migration before this run.
     const bool has_migrated = v.snapshots_away && c.claim.migrated_away_from(v.home);
-    const bool has_left = is_blind(c, v) ? !c.claim.named().contains(v.home) : has_migrated;
+    // Other disks at home are the only trace of a change that died with the node.
+    const bool is_spent =
+        !c.claim.named().contains(v.home) && found_on(c, v.home).mark.disks == v.mark.disks;
+    const bool has_left = is_blind(c, v) ? is_spent : has_migrated;
     return heirs.contains(v.home) && !has_left ? v.home : unnoticed_target(c, v);
   }
   if (is_blind(c, v)) return NodeId::none;

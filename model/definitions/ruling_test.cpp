@@ -64,6 +64,16 @@ TEST_F(ARuling, AppliesAnEditOfAStoppedGuestOnAnyNode) {
   EXPECT_TRUE(r.is_change);
 }
 
+TEST_F(ARuling, InheritsOtherDisksAtHomeAlsoWithoutTheDirectory) {
+  runs_on(n1);
+  c.kept[0] = std::exchange(c.directory, {});
+  c.occasion = Occasion::undefine;
+  c.claim = {6, ClaimState::released, n2};
+  has(n1, Seen::defined, {30, 3});
+  EXPECT_EQ(rule(c).current.mark, (Mark{30, 3}));
+  EXPECT_EQ(rule(c).current.number.stamp, 100U);  // so a later run outranks it
+}
+
 TEST_F(ARuling, KeepsASnapshotOfAStoppedGuest) {
   c.occasion = Occasion::undefine;
   has(n1, Seen::defined, overlay);
