@@ -291,6 +291,8 @@ std::int64_t LabCluster::patience_us() const {
     }
     if (!runs) return quiet_us;
   }
+  // On an emulated machine a BOOT that was launched takes seconds to show.
+  if (place_.is_xen()) return 2 * quiet_us;
   return speaks_of_probes(s_) ? quiet_us : calm_us;
 }
 
