@@ -3,6 +3,7 @@
 #include "agent/definitions/announcement.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/libvirt_files.hpp"
 #include "agent/definitions/quarantine.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/process/background_call.hpp"
@@ -11,6 +12,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 namespace xvm::agent {
 namespace {
@@ -284,15 +286,26 @@ Saved save_definition(const DefinitionPlaces& p, Occasion occasion, NodeId node)
 bool is_save_due(const DefinitionPlaces& p, Occasion occasion) {
   const StoredVersion own = p.own().read().stored;
   const definitions::Version& v = own.version;
-  const bool is_announced = is_change_announced(p.own());
-  const DomainLook look = look_at_domain(
-      *p.at(p.self), p.key, occasion == Occasion::watch ? AsksBackup::yes : AsksBackup::no);
-  if (!is_active(look.seen) || look.seen == Seen::incomplete) return false;
-  if (look.definition != own.content.definition || !v.is_at_home() || v.home != p.self ||
-      is_announced != (v.phase == definitions::Phase::changing) ||
-      details_differ(own, look, p.self)) {
-    return true;
+  const std::string note = p.own().path() + "/looked";
+  // A monitor asks libvirt nothing while its files are as they were when it agreed with `own`.
+  const std::string files =
+      occasion == Occasion::watch
+          ? ""
+          : state_of_libvirts_files(read_any_definition(own.content.definition).value_or({}).name);
+  const std::string state = fmt::format("{}{}.{}", files, v.number.stamp, v.number.amendment);
+  std::string agreed;
+  if (!files.empty()) std::ifstream(note) >> agreed;
+  if (agreed != state) {
+    const DomainLook look = look_at_domain(
+        *p.at(p.self), p.key, occasion == Occasion::watch ? AsksBackup::yes : AsksBackup::no);
+    if (!is_active(look.seen) || look.seen == Seen::incomplete) return false;
+    if (look.definition != own.content.definition || !v.is_at_home() || v.home != p.self ||
+        details_differ(own, look, p.self)) {
+      return true;
+    }
+    if (!files.empty()) std::ofstream(note) << state;
   }
+  if (is_change_announced(p.own()) != (v.phase == definitions::Phase::changing)) return true;
   if (occasion == Occasion::watch) return false;
   return (v.snapshots_away && own.content.unrestored.empty()) || is_delivery_due(p, v);
 }

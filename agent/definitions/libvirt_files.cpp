@@ -1,13 +1,40 @@
 #include "agent/definitions/libvirt_files.hpp"
 
+#include <fmt/format.h>
 #include <poll.h>
 #include <sys/inotify.h>
+#include <sys/stat.h>
 
 #include <array>
 #include <cstring>
 #include <filesystem>
 
 namespace xvm::agent {
+namespace {
+
+constexpr std::array running_domains{"/run/libvirt/qemu", "/run/libvirt/libxl"};
+constexpr std::array defined_domains{"/etc/libvirt/qemu", "/etc/libvirt/libxl"};
+constexpr std::array metadata_of_domains{"/var/lib/libvirt/qemu/snapshot",
+                                         "/var/lib/libvirt/qemu/checkpoint"};
+
+}  // namespace
+
+std::string state_of_libvirts_files(const std::string& name, const std::string& root) {
+  std::string state;
+  const auto add = [&](const auto& directories, const char* suffix) {
+    for (const char* directory : directories) {
+      struct stat st {};
+      if (::stat(fmt::format("{}{}/{}{}", root, directory, name, suffix).c_str(), &st) != 0)
+        continue;
+      state += fmt::format("{}.{}.{},", st.st_ino, st.st_ctim.tv_sec, st.st_ctim.tv_nsec);
+    }
+  };
+  add(running_domains, ".xml");
+  if (state.empty()) return state;
+  add(defined_domains, ".xml");
+  add(metadata_of_domains, "");
+  return state;
+}
 
 LibvirtFiles::LibvirtFiles(std::string own_directory, std::string root)
     : own_directory_(std::move(own_directory)),
@@ -31,13 +58,12 @@ bool LibvirtFiles::add(Holds holds, const std::string& path) {
 // libvirt makes its directories when it starts.
 bool LibvirtFiles::add_missing() {
   bool has_added = add(Holds::entries, own_directory_);
-  for (const char* path :
-       {"/etc/libvirt/qemu", "/run/libvirt/qemu", "/etc/libvirt/libxl", "/run/libvirt/libxl"}) {
-    has_added = add(Holds::domains, root_ + path) || has_added;
-  }
-  for (const char* path : {"/var/lib/libvirt/qemu/snapshot", "/var/lib/libvirt/qemu/checkpoint"}) {
-    has_added = add(Holds::directories, root_ + path) || has_added;
-  }
+  const auto add_all = [&](Holds holds, const auto& paths) {
+    for (const char* path : paths) has_added = add(holds, root_ + path) || has_added;
+  };
+  add_all(Holds::domains, running_domains);
+  add_all(Holds::domains, defined_domains);
+  add_all(Holds::directories, metadata_of_domains);
   return has_added;
 }
 

@@ -48,4 +48,7 @@ class LibvirtFiles {
   std::map<int, Directory> directories_;
 };
 
+// Differs whenever one of those files has changed. Empty: libvirt runs no such domain here.
+std::string state_of_libvirts_files(const std::string& name, const std::string& root = {});
+
 }  // namespace xvm::agent

@@ -34,5 +34,17 @@ TEST_F(Files, NameTheDomainThatChanged) {
   EXPECT_THAT(last.entries, testing::ElementsAre("entry"));
 }
 
+TEST_F(Files, HaveAnotherStateAfterAChange) {
+  std::filesystem::create_directories(path_ + "/etc/libvirt/qemu");
+  std::filesystem::create_directories(path_ + "/run/libvirt/qemu");
+  rewrite("etc/libvirt/qemu/web.xml");
+  EXPECT_EQ(state_of_libvirts_files("web", path_), "");
+  rewrite("run/libvirt/qemu/web.xml");
+  const std::string before = state_of_libvirts_files("web", path_);
+  EXPECT_EQ(state_of_libvirts_files("web", path_), before);
+  rewrite("etc/libvirt/qemu/web.xml");
+  EXPECT_NE(state_of_libvirts_files("web", path_), before);
+}
+
 }  // namespace
 }  // namespace xvm::agent
