@@ -43,7 +43,8 @@ void save_changes(const Prepared& p, const Hypervisors::Make& make, const CallTi
                   Log& log) {
   using namespace std::chrono_literals;
   DefinitionPlaces places = places_of(p, make);
-  places.patience = {2s, 1s, 1500ms};
+  // The watcher waits while peers are asked, and one of them may be dead.
+  places.patience = {2s, 100ms, 1500ms};
   // Snapshot metadata must not be put back under a migration.
   const bool is_settled = places.claim.held_by(places.self) && !places.claim.unsettled();
   const auto occasion = is_settled ? definitions::Occasion::save : definitions::Occasion::watch;
