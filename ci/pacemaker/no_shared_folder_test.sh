@@ -49,7 +49,8 @@ a_missing_definition_is_told() {
   other=$(survivor)
   # shellcheck disable=SC2016 # for the node's shell
   lab shell "$other" sh -c 'for one in $(virsh -q secret-list | cut -d" " -f2); do
-    virsh secret-undefine "$one"; done'
+    virsh secret-undefine "$one"; done
+    rm -rf /var/lib/ha-xvm/.definitions /var/lib/ha-xvm/web/definition.*'
   { lab shell "$other" xvm status web || true; } | tee /dev/stderr |
     grep "it cannot run on $other: the guest's definition"
 }
