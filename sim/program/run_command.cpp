@@ -149,7 +149,10 @@ struct Runner {
     if (is_new) {
       show_failure(c, options, r);
       fmt::print("{}", save_again<W>(c, options));
+    } else {
+      fmt::print("also seed {}: {}\n", options.seed, kind->first);
     }
+    (void)std::fflush(stdout);  // a campaign takes minutes, and its log is read meanwhile
     if (c.goes_on) return true;
     for (unsigned d = 0; d < options.formation.domains.size(); ++d) {
       fmt::print("{}", domain_text(course.world(), d));
