@@ -108,15 +108,13 @@ std::string obstacle(const Situation& s, const NodeSituation& own) {
 // Of a guest that is off: with its definition on ADMIN any node can start it.
 HandEnd export_here(const Options& o) {
   const Prepared p = prepare_resource(o);
-  const auto make = [](const std::string& uri, bool is_peer) {
-    return make_hypervisor(uri, is_peer);
-  };
-  const FoundDomain found = find_domain(p, make);
+  const FoundDomain found = find_domain(p, make_hypervisor);
   if (found.key.uuid.empty()) return refuse(found.why);
   const MethodLock lock = take_method_lock(p.state->folder(), Method::reconcile, CallTime());
   if (!lock.trouble.empty()) return refuse(lock.trouble + "; nothing was done");
   p.resource->key = found.key;
-  const Saved saved = export_definition(places_of(p, make), Method::reconcile, p.resource->self);
+  const Saved saved =
+      export_definition(places_of(p, make_hypervisor), Method::reconcile, p.resource->self);
   if (saved.outcome != ExportOutcome::intact) {
     return refuse("the definition could not be exported to ADMIN: " + saved.trouble);
   }

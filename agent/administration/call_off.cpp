@@ -45,10 +45,7 @@ class MoveUnderWay {
   // A copy that waits has no job yet: it is left a request, and aborted until its method settled.
   // What libvirt said last, where that did not come in time.
   std::string abort(const Claim& moving) const {
-    const auto make = [](const std::string& uri, bool is_peer) {
-      return make_hypervisor(uri, is_peer);
-    };
-    const FoundDomain found = find_domain(p_, make);
+    const FoundDomain found = find_domain(p_, make_hypervisor);
     if (found.key.uuid.empty()) return found.why;
     const std::string uri = Hypervisors(*p_.resource, nullptr).uri_of(moving.owner);
     const bool is_peer = moving.owner != p_.resource->self;

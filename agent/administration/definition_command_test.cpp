@@ -62,10 +62,7 @@ TEST_P(Commands, CatchAMistypedDiskAndLetItBeCorrected) {
 TEST_P(Commands, BootNoCopyThatIsOlderThanItsSource) {
   start_first(n1);
   write_image("copy", "", -200);
-  on(n1).live = base;
-  on(n1).live.insert(base.find("<target"),
-                     "<mirror job='copy'><source file='" + image("copy") + "'/></mirror>");
-  watch(n1);
+  begin_block_copy(n1, "copy");
   cut_power(n1);
   EXPECT_THAT(start(n2).called.detail,
               HasSubstr("had not pivoted: xvm definition web --use-stored"));

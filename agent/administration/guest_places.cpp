@@ -8,13 +8,10 @@ namespace xvm::agent {
 Checked<DefinitionPlaces, std::string> find_places(const Options& o) {
   const Prepared p = prepare_resource(o);
   if (!p.errors.empty()) return p.errors.front();
-  const auto make = [](const std::string& uri, bool is_peer) {
-    return make_hypervisor(uri, is_peer);
-  };
-  const FoundDomain found = find_domain(p, make, CallTime(), Method::reconcile);
+  const FoundDomain found = find_domain(p, make_hypervisor, CallTime(), Method::reconcile);
   if (found.key.uuid.empty()) return found.why;
   p.resource->key = found.key;
-  DefinitionPlaces places = places_of(p, make);
+  DefinitionPlaces places = places_of(p, make_hypervisor);
   const auto claim = bounded(5'000, [places] {
     return ClaimStore(places.exports(), places.names, {places.resource, places.key.uuid, {}})
         .read()

@@ -75,8 +75,7 @@ std::string why_unsettled(const NewestClaimFile& newest) {
 }
 
 std::string move_definition(const Prepared& p, const std::string& after) {
-  DefinitionPlaces from = places_of(
-      p, [](const std::string& uri, bool is_peer) { return make_hypervisor(uri, is_peer); });
+  DefinitionPlaces from = places_of(p, make_hypervisor);
   from.key.uuid = claimed_guest(from.admin, from.resource).uuid;
   if (from.key.uuid.empty()) return {};
   for (const StoredGuest& guest : exported_in(from.exports().path())) from.key.name = guest.alias;

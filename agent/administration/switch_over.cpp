@@ -134,7 +134,7 @@ std::vector<KeptDecision> all_decisions(const Prepared& p) {
   if (!is_in_cluster(r.config.admin)) return read_decisions(r.config.admin + "/" + r.name);
   std::vector<KeptDecision> all;
   Hypervisors nodes(
-      r, [](const std::string& uri, bool is_peer) { return make_hypervisor(uri, is_peer); });
+      r, make_hypervisor);
   for (const NodeId n : r.node_set()) {
     const auto there = nodes.at(n);
     if (!there) continue;

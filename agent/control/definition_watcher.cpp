@@ -19,10 +19,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-std::shared_ptr<Hypervisor> connect_to(const std::string& uri, bool is_peer) {
-  return make_hypervisor(uri, is_peer);
-}
-
 // The methods keep the configuration up to date; a watcher outlives many of its changes.
 std::optional<DefinitionPlaces> places_of_watched(const std::string& state_base,
                                                   const std::string& uuid) {
@@ -36,7 +32,7 @@ std::optional<DefinitionPlaces> places_of_watched(const std::string& state_base,
   const Prepared p = prepare_resource(o);
   if (!p.errors.empty()) return std::nullopt;
   p.resource->key = {uuid, guest->name};
-  DefinitionPlaces places = places_of(p, connect_to);
+  DefinitionPlaces places = places_of(p, make_hypervisor);
   // A dead node must not delay the others. Whoever answers later is sent the version all the same.
   places.patience.peers = 100ms;
   places.patience.delivery = 1s;

@@ -65,7 +65,7 @@ Hypervisors::Make maker_for(const Prepared& p) {
   const DomainRef& domain = p.resource->config.domain;
   const std::string file = domain.naming == DomainNaming::file ? domain.text : std::string();
   return [file](const std::string& uri, bool is_peer) {
-    return make_hypervisor(uri, is_peer, is_peer ? std::string() : file);
+    return make_hypervisor_with_file(uri, is_peer, is_peer ? std::string() : file);
   };
 }
 

@@ -159,15 +159,6 @@ MethodBudget ask_budget(const Options& o) {
   return judge_budget(o, true, ask(o), read_timeouts(folder));
 }
 
-bool ends_within(std::int64_t bound_ms, std::function<void()> call) {
-  std::packaged_task<void()> task(std::move(call));
-  std::future<void> end = task.get_future();
-  std::thread(std::move(task)).detach();
-  if (end.wait_for(std::chrono::milliseconds(bound_ms)) != std::future_status::ready) return false;
-  end.get();
-  return true;
-}
-
 // --- method lock ---------------------------------------------------------------------------------
 
 namespace {

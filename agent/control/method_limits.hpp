@@ -4,6 +4,7 @@
 #include "agent/control/options.hpp"
 #include "agent/driver/driver.hpp"
 #include "agent/gds/gds_facts.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/store/local_folder.hpp"
 #include "model/methods/time_plan.hpp"
 #include "model/records/record_text.hpp"
@@ -32,22 +33,6 @@ namespace xvm::agent {
 //
 //   MethodBudget b = method_budget(options);
 //   log.info(b.line);   // "budget 480 s (Stop_timeout 600 s, 80 % through SUNW.gds)"
-
-// Throws what the call threw.
-bool ends_within(std::int64_t bound_ms, std::function<void()> call);
-
-// A blocking call outside of the loop, with a bound: what is needed before a machine can be begun
-// (who is this domain?) may hang as well. `call` runs on a thread of its own that is left behind
-// when the bound is over; it may capture shared or copied state only.
-//
-//   std::optional<Resolved> r = bounded(5'000, [h, name] { return h->resolve(name); });
-template <class Call>
-auto bounded(std::int64_t bound_ms, Call call) -> std::optional<decltype(call())> {
-  const auto answer = std::make_shared<std::optional<decltype(call())>>();
-  if (!ends_within(bound_ms, [answer, call = std::move(call)] { answer->emplace(call()); }))
-    return std::nullopt;
-  return std::move(*answer);
-}
 
 // How long a call may take that is made outside of the driver's loop: who is this domain, the lock
 // of the node, questions to the cluster. They come out of the same B as all others.

@@ -58,7 +58,7 @@ std::string advice_on(const std::vector<ImageInDoubt>& doubts, const std::string
   }
   const bool is_clear = std::ranges::all_of(doubts, &ImageInDoubt::is_outdated);
   return fmt::format("{}. {}: {} --use-stored; only if it had pivoted: {}{}", found,
-                     is_clear ? "The source is newer, so the job had not pivoted"
+                     is_clear ? "The source was written later, so the job had not pivoted"
                               : "If the job had not pivoted yet",
                      command, use_image, is_clear ? " --force" : "");
 }
@@ -81,14 +81,13 @@ std::optional<std::vector<ImageInDoubt>> inspect_storage(const DefinitionPlaces&
       .backup_files = content.backup_files,
       .confirmed_ns =
           static_cast<std::int64_t>(std::min(stored.version.number.stamp, latest_ms)) * 1'000'000};
-  auto asked = in_background([question, definition, own = p.at(p.self)]() mutable {
+  return bounded(p.patience.needed, [question, definition, own = p.at(p.self)]() mutable {
     for (WritableDisk& disk : disks_written_by(definition)) {
       if (own && !disk.pool.empty()) disk.image.path = own->path_of({disk.pool, disk.volume});
       question.disks.push_back(std::move(disk.image));
     }
     return images_in_doubt(question);
   });
-  return answer_by(asked, std::chrono::steady_clock::now() + p.patience.needed);
 }
 
 BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,

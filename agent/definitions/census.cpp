@@ -128,10 +128,6 @@ class CensusTaker {
 
 }  // namespace
 
-void TakenCensus::add_trouble(const std::string& more) {
-  if (!more.empty()) trouble += (trouble.empty() ? "" : "; ") + more;
-}
-
 TakenCensus take_census(const DefinitionPlaces& places, Occasion occasion, NodeId node,
                         Scope scope) {
   return CensusTaker(places, occasion, node).run(scope);
@@ -140,8 +136,8 @@ TakenCensus take_census(const DefinitionPlaces& places, Occasion occasion, NodeI
 void prepare_for_boot(TakenCensus& taken, const DefinitionPlaces& p) {
   taken.census.occasion = Occasion::boot;
   if (taken.newest.version.exists() || p.file.empty()) return;
-  auto asked = in_background([p] { return read_domain_file(p.file, p.exports()); });
-  const auto file = answer_by(asked, steady_clock::now() + p.patience.needed);
+  const auto file =
+      bounded(p.patience.needed, [p] { return read_domain_file(p.file, p.exports()); });
   if (!file) return taken.add_trouble(p.file + " does not answer");
   if (file->error) return taken.add_trouble(to_line(*file->error));
   const auto text = definition_for(p.key.uuid, file->text);

@@ -11,6 +11,11 @@
 
 namespace xvm::agent {
 
+// Troubles are reported in one line.
+inline void add_clause(std::string& line, const std::string& clause) {
+  if (!clause.empty()) line += (line.empty() ? "" : "; ") + clause;
+}
+
 struct TakenCensus {
   definitions::Census census{};
   StoredVersion newest{};
@@ -19,7 +24,7 @@ struct TakenCensus {
   std::string trouble{};  // of the stores, and of the file
 
   const DomainLook& subject() const { return looks[index(census.node)]; }
-  void add_trouble(const std::string& more);
+  void add_trouble(const std::string& more) { add_clause(trouble, more); }
 };
 
 enum class Scope : bool { as_needed, every_node };

@@ -1,5 +1,6 @@
 #include "agent/definitions/delivery.hpp"
 
+#include "agent/definitions/census.hpp"
 #include "agent/definitions/cluster_notice.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/process/background_call.hpp"
@@ -46,14 +47,9 @@ class DeliveryNote {
   std::string places_;
 };
 
-void add_clause(std::string& text, const std::string& clause) {
-  if (!clause.empty()) text += (text.empty() ? "" : "; ") + clause;
-}
-
 template <class Call>
 FileStatus status_within(std::chrono::milliseconds patience, const std::string& whom, Call call) {
-  auto asked = in_background(std::move(call));
-  return answer_by(asked, steady_clock::now() + patience)
+  return bounded(patience, std::move(call))
       .value_or(FileStatus{FileFault::silent, whom + " does not answer"});
 }
 

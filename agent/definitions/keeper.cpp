@@ -80,6 +80,7 @@ class Keeping {
             .follows_guest = is_active(look().seen) && r.from == node_,
             .is_change = r.is_change,
             .is_current = has_current(r),
+            .stays_defined = r.stays_defined,
             .seen = look().seen,
             .trouble = t_.trouble};
   }
@@ -98,20 +99,21 @@ class Keeping {
   void export_live(const Saved& saved) const {
     if (look().live.empty() || !saved.follows_guest || (p_.has_directory() && !saved.is_safe))
       return;
-    auto written = in_background([p = p_, live = look().live] {
+    (void)bounded(p_.patience.peers, [p = p_, live = look().live] {
       const PlainExport plain =
           plain_export_of(live, p.author(), records::DefinitionView::live_xml);
       return p.exports().write_export(DefinitionKind::live_xml, live, plain.metadata).intact;
     });
-    (void)answer_by(written, std::chrono::steady_clock::now() + p_.patience.peers);
   }
 
   // The file is about to go with the domain.
-  void keep_edit_of_libvirts_file() const {
-    if (node_ != p_.self || guest_of_libvirts_file(p_.file).empty()) return;
+  FileStatus keep_edit_of_libvirts_file() const {
+    if (node_ != p_.self || guest_of_libvirts_file(p_.file).empty()) return {};
     const std::string edit =
         edit_of_libvirts_file(read_text_file(p_.file).text, look().definition, t_.newest.version);
-    if (!edit.empty() && quarantine(p_, node_, edit).status) (void)keep_edit(p_, node_, edit);
+    if (edit.empty()) return {};
+    const FileStatus kept = quarantine(p_, node_, edit).status;
+    return kept ? keep_edit(p_, node_, edit) : kept;
   }
 
   Called forget_snapshots() const {
@@ -155,9 +157,8 @@ class Keeping {
     }
     if (!applied_file.empty()) c.applied_file = applied_file;
     if (c.applied_file.empty() && !p_.file.empty()) {
-      auto hash = in_background([p = p_] { return hash_of_first_file(p.file, p.exports()); });
-      c.applied_file =
-          answer_by(hash, std::chrono::steady_clock::now() + p_.patience.peers).value_or("");
+      const auto hash = [p = p_] { return hash_of_first_file(p.file, p.exports()); };
+      c.applied_file = bounded(p_.patience.peers, hash).value_or("");
     }
     return c;
   }
@@ -167,12 +168,12 @@ class Keeping {
     const bool replaces = !look().snapshots.empty() && !takes_snapshots_from(r, node_);
     const std::vector<Snapshot>& wanted = stored.content.snapshots;
     if (!replaces && (wanted.empty() || wanted == look().snapshots)) return;
-    auto asked = in_background([h = p_.at(node_), key = p_.key, wanted, replaces] {
+    const auto restore = [h = p_.at(node_), key = p_.key, wanted, replaces] {
       if (replaces) (void)h->forget_snapshots(key);
       const Called end = h->redefine_snapshots(key, wanted);
       return std::pair(end, h->list_snapshots(key));
-    });
-    const auto answer = answer_by(asked, std::chrono::steady_clock::now() + p_.patience.needed);
+    };
+    const auto answer = bounded(p_.patience.needed, restore);
     if (answer && answer->first.outcome == CallOutcome::ok) return;
     stored.version.snapshots_away = true;
     t_.add_trouble("snapshot metadata is not restored yet: " +
@@ -201,7 +202,12 @@ Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
   const Ruling r = k.rule_for(method);
   if (!k.is_boot()) {
     Saved saved = k.save(method);
-    if (method == Method::stop || method == Method::hand_over) k.keep_edit_of_libvirts_file();
+    const bool removes_file = method == Method::stop || method == Method::hand_over;
+    if (const auto kept = removes_file ? k.keep_edit_of_libvirts_file() : FileStatus{}; !kept) {
+      add_clause(saved.trouble, fmt::format("cannot keep the edit of {}: {}", p.file, kept.text));
+      // A stop then leaves the file in place. A refused migration would end in a reboot.
+      if (method == Method::stop) saved.outcome = ExportOutcome::failed;
+    }
     k.export_live(saved);
     return saved;
   }
@@ -243,7 +249,8 @@ DefineEnd define_current(const DefinitionPlaces& p, Method method, NodeId node) 
     return refuse(k.taken().trouble);
   }
   if (const FileStatus kept = k.set_aside(r); !kept) return refuse(kept.text);
-  Called end = p.at(node)->define(p.key, definition_of(k.taken(), r));
+  Called end = p.at(node)->define(
+      p.key, r.persists_as_found ? k.look().definition : definition_of(k.taken(), r));
   if (end.outcome == CallOutcome::ok && k.is_boot()) end.detail = k.store(r, method).trouble;
   return {std::move(end)};
 }
@@ -254,6 +261,9 @@ Called clear_for_removal(const DefinitionPlaces& p, NodeId node) {
   const Saved saved = k.save(Method::reconcile);
   if (saved.outcome == ExportOutcome::failed) {
     return {CallOutcome::refused, "its definition is not saved: " + saved.trouble};
+  }
+  if (saved.stays_defined) {
+    return {CallOutcome::refused, "it stays defined until every node can be told of its disks"};
   }
   const Called end = is_active(k.look().seen) ? Called{CallOutcome::ok, {}} : k.forget_snapshots();
   return {end.outcome == CallOutcome::ok ? end.outcome : CallOutcome::refused, end.detail};

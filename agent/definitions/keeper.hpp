@@ -17,6 +17,7 @@ struct Saved {
   bool not_for_boot = false;
   bool is_change = false;
   bool is_current = false;  // the domain's definition is the guest's
+  bool stays_defined = false;
   Seen seen = Seen::unknown;
   std::string trouble{};
 };

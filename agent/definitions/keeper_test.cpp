@@ -166,10 +166,7 @@ TEST_P(Keeper, TakesTheScratchFileOfABackupForNoOverlay) {
 TEST_P(Keeper, RefusesAfterABlockCopyWhoseEndNobodySaw) {
   start_first(n1);
   write_image("copy", "", -100);
-  on(n1).live = base;
-  on(n1).live.insert(base.find("<target"),
-                     "<mirror job='copy'><source file='" + image("copy") + "'/></mirror>");
-  watch(n1);
+  begin_block_copy(n1, "copy");
   cut_power(n1);
   EXPECT_THAT(start(n2).called.detail, HasSubstr("block copy of " + image("base")));
   on(n1).is_down = false;
@@ -251,6 +248,26 @@ TEST_P(Keeper, KeepsAnEditBesideARunningGuestUntilItIsForgotten) {
   EXPECT_EQ(edits[0].definition, overlay);
   EXPECT_EQ(forget_edit(from(n3), edits[0]), "");
   EXPECT_THAT(read_edits(from(n2)), IsEmpty());
+}
+
+TEST_P(Keeper, LeavesAnUnsavedDiskDefinedWhileANodeIsUnreachable) {
+  start_first(n1);
+  on(n1).xml = overlay;
+  on(n1).runs = false;
+  on(n2).is_down = true;
+  EXPECT_THAT(clear_for_removal(from(n1), n1).detail, HasSubstr("stays defined"));
+  on(n2).is_down = false;
+  EXPECT_EQ(clear_for_removal(from(n1), n1).outcome, CallOutcome::ok);
+}
+
+TEST_P(Keeper, GivesARunningDomainNoOtherDisks) {
+  start_first(n1);
+  change(n1, overlay);
+  stop(n1);
+  on(n2).xml = base;
+  on(n2).runs = true;
+  EXPECT_EQ(define_current(from(n1), Method::start, n2).called.outcome, CallOutcome::ok);
+  EXPECT_EQ(on(n2).xml, base);
 }
 
 TEST_P(Keeper, SavesOnlyWhatHasChanged) {

@@ -25,8 +25,9 @@ struct ImageInDoubt {
   std::int64_t modified_ns = 0;  // 0: not known
   std::int64_t disk_modified_ns = 0;
 
-  // The guest went on writing to its disk, so this copy was not pivoted to.
-  bool is_outdated() const { return modified_ns != 0 && modified_ns < disk_modified_ns; }
+  bool is_outdated() const {
+    return definitions::is_outdated({kinship, modified_ns, disk_modified_ns});
+  }
 };
 
 // Those that the guest would write to, and this node does not have.

@@ -173,6 +173,12 @@ class ThreeNodes : public RealFolder, public testing::WithParamInterface<Store> 
     on(n).xml = xml;
     watch(n);
   }
+  void begin_block_copy(NodeId n, const std::string& target) {
+    on(n).live = base;
+    on(n).live.insert(base.find("<target"),
+                      "<mirror job='copy'><source file='" + image(target) + "'/></mirror>");
+    watch(n);
+  }
   void cut_power(NodeId n) {
     on(n).is_down = true;
     on(n).runs = false;

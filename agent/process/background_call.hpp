@@ -7,6 +7,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <exception>
 #include <future>
 #include <optional>
@@ -33,6 +34,19 @@ std::optional<Answer> answer_by(std::future<Answer>& answer,
   } catch (const std::exception&) {
     return std::nullopt;
   }
+}
+
+// One call, waited for at once. Nothing: no answer within the bound. Throws what the call threw.
+template <class Call>
+auto bounded(std::chrono::milliseconds bound, Call call) -> std::optional<decltype(call())> {
+  auto answer = in_background(std::move(call));
+  if (answer.wait_for(bound) != std::future_status::ready) return std::nullopt;
+  return answer.get();
+}
+
+template <class Call>
+auto bounded(std::int64_t bound_ms, Call call) {
+  return bounded(std::chrono::milliseconds(bound_ms), std::move(call));
 }
 
 }  // namespace xvm::agent

@@ -172,8 +172,12 @@ std::shared_ptr<Hypervisor> make_libvirt(const std::string& uri, bool is_peer) {
 
 }  // namespace
 
-std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer,
-                                            const std::string& domain_file) {
+std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer) {
+  return make_hypervisor_with_file(uri, is_peer, {});
+}
+
+std::shared_ptr<Hypervisor> make_hypervisor_with_file(const std::string& uri, bool is_peer,
+                                                      const std::string& domain_file) {
   if (!is_toolstack_uri(uri)) return make_libvirt(uri, is_peer);
   const AddressReading reading = read_toolstack_uri(uri);
   ToolstackAddress address;

@@ -268,9 +268,11 @@ class Domain0Hypervisor final : public Hypervisor {
 //
 //   auto h = make_hypervisor("xl+ssh://root@node2/", true);
 
-// `domain_file`: DOMAIN, when it is a file of this node. A URI of the
-// toolstack that is malformed makes an object whose every answer says so, as libvirt's does.
-std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer,
-                                            const std::string& domain_file = {});
+// A malformed URI of the toolstack makes an object whose every answer says so, as libvirt's does.
+std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer);
+
+// `domain_file`: DOMAIN, when it is a file of this node.
+std::shared_ptr<Hypervisor> make_hypervisor_with_file(const std::string& uri, bool is_peer,
+                                                      const std::string& domain_file);
 
 }  // namespace xvm::agent

@@ -116,13 +116,19 @@ bool is_blind(const Census& c, const Version& v) {
 // guest that migrates there. What changed afterwards may then be in its hypervisor alone.
 // So may a change of the guest, where a second copy of it has made another node the home.
 NodeId unnoticed_target(const Census& c, const Version& v) {
-  const Seen at_home = found_on(c, v.home).seen;
-  if (!v.snapshots_away || is_active(at_home)) return NodeId::none;
+  const bool ended_at_home = c.claim.state == ClaimState::released && c.claim.owner == v.home;
+  if (!v.snapshots_away || ended_at_home || is_active(found_on(c, v.home).seen))
+    return NodeId::none;
   for (const NodeId n : c.nodes) {
     const Version& old = c.kept[index(n)].version;
-    if (at_home != Seen::absent && (old.mark != v.mark || old.home == v.home)) continue;
     const auto [seen, mark] = found_on(c, old.home);
-    if (old.is_at_home() && seen == Seen::defined && is_new(v, mark)) return old.home;
+    if (old.home == v.home || seen != Seen::defined || !is_new(v, mark)) continue;
+    // With any other definition, that node's version is of a branch that the guest has left.
+    const bool ran_there = old.is_at_home() && old.mark == v.mark;
+    // It may have inherited an edit already, while it could not see this version.
+    const bool is_inherited = old.phase == Phase::interrupted && old.mark == mark &&
+                              old.supersedes_text(v.mark) && mark.disks == v.mark.disks;
+    if (ran_there || is_inherited) return old.home;
   }
   return NodeId::none;
 }
@@ -138,8 +144,8 @@ NodeId heir_of(const Census& c, const Version& v) {
     // A claim that was rolled back can tell of a migration before this run.
     const bool has_migrated = v.snapshots_away && c.claim.migrated_away_from(v.home);
     // Other disks at home are the only trace of a change that died with the node.
-    const bool is_spent =
-        !c.claim.named().contains(v.home) && found_on(c, v.home).mark.disks == v.mark.disks;
+    const bool is_spent = !c.claim.named().with(c.claim.owner).contains(v.home) &&
+                          found_on(c, v.home).mark.disks == v.mark.disks;
     const bool has_left = is_blind(c, v) ? is_spent : has_migrated;
     return heirs.contains(v.home) && !has_left ? v.home : unnoticed_target(c, v);
   }
@@ -148,7 +154,9 @@ NodeId heir_of(const Census& c, const Version& v) {
   if (!(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) return NodeId::none;
   heirs = heirs & v.clear;
   // What keep_doubt made of a running version: its home is still to be asked, also for a commit.
-  const bool awaits_home = v.phase == Phase::interrupted && v.number.amendment == 0;
+  // An inherited version is amended, and its snapshots are away.
+  const bool awaits_home =
+      v.phase == Phase::interrupted && (v.number.amendment == 0 || !v.snapshots_away);
   for (const NodeId n : NodeSet(heirs)) {
     const Mark mark = found_on(c, n).mark;
     const bool is_last_run = awaits_home && n == v.home && v.clear.size() == 1 && mark != v.mark;
@@ -161,10 +169,12 @@ NodeId heir_of(const Census& c, const Version& v) {
 void inherit(Ruling& r, const Census& c, NodeId heir) {
   Version& v = r.current;
   const Mark mark = found_on(c, heir).mark;
+  // A copy that was brought down elsewhere may have run past the heir's.
+  const bool ran_elsewhere = c.claim.state == ClaimState::condemned && c.claim.owner != heir;
   // A guest without a version may have lost it, together with its claims.
   const bool is_doubtful = !v.exists() || v.phase == Phase::changing ||
                            v.phase == Phase::interrupted || mark.disks != v.mark.disks ||
-                           (v.is_at_home() && mark != v.mark);
+                           (v.is_at_home() && (mark != v.mark || ran_elsewhere));
   r.source = Source::hypervisor;
   r.from = heir;
   r.snapshots = v.snapshots_away ? Snapshots::both : Snapshots::found;
@@ -188,8 +198,7 @@ bool refills_directory(const Census& c) {
   return c.directory.answered && c.directory.version.number < newest(c).number;
 }
 
-// Afterwards nothing else shows that the directory was behind. The number stays, so that this
-// outranks nothing; among equals the directory's copy counts.
+// Has the storage inspected before the next boot, unless the guest runs or is in doubt anyway.
 void keep_doubt(Version& v, const Census& c) {
   if (v.phase == Phase::changing) return;
   if (v.is_at_home()) {
@@ -204,8 +213,17 @@ void keep_doubt(Version& v, const Census& c) {
 // A definition with other disks is a reason to inspect the storage, which must outlast its removal.
 bool removes_other_disks(const Census& c, const Version& v) {
   const Mark mark = found_on(c, c.node).mark;
-  return c.occasion == Occasion::undefine && is_clean(v) && mark != Mark{} &&
+  const bool may_be_later = is_clean(v) || (v.is_at_home() && is_new(v, mark));
+  return c.occasion == Occasion::undefine && may_be_later && mark != Mark{} &&
          mark.disks != v.mark.disks && !is_blind(c, v);
+}
+
+// A silent node may have an earlier state of the same run under a higher stamp, if this node has
+// lost its versions. Against that only the definition itself counts, found on the guest's home.
+bool is_sole_evidence(const Census& c, const Version& v) {
+  return c.occasion == Occasion::undefine && c.node == c.self && v.phase == Phase::interrupted &&
+         found_on(c, c.node).mark == v.mark && silent_peer(c) != NodeId::none &&
+         nodes_where(c, Seen::executing).empty();
 }
 
 std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
@@ -277,6 +295,16 @@ bool outgrows_notice(const Census& c, const Version& v) {
          v.number.stamp > noticed.stamp;
 }
 
+bool is_change(const Census& c, const Version& v) {
+  const Version& known = newest(c);
+  // A node that has lost its versions cannot tell what the others have.
+  if (!known.exists()) return is_active(found_on(c, c.node).seen) || outgrows_notice(c, v);
+  // Also within an announced change, whose notice may have been lost.
+  const bool toggles_announcement =
+      (known.phase == Phase::changing) != (v.phase == Phase::changing);
+  return known.mark.text != v.mark.text || toggles_announcement || outgrows_notice(c, v);
+}
+
 Standing standing_of(const Ruling& r, const Census& c) {
   const auto [seen, mark] = found_on(c, c.node);
   if (mark == Mark{}) return Standing::current;
@@ -319,16 +347,19 @@ Ruling rule(const Census& c) {
     ++r.current.number.amendment;
   }
   if (removes_other_disks(c, r.current)) {
-    r.current.phase = Phase::interrupted;
-    ++r.current.number.amendment;
+    keep_doubt(r.current, c);
+    if (r.current.phase == Phase::interrupted) ++r.current.number.amendment;
   }
+  // Afterwards nothing else shows that the directory was behind. The number stays, so that this
+  // outranks nothing; among equals the directory's copy counts.
   if (refills_directory(c)) keep_doubt(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
-  // A node that has lost its versions cannot tell what the others have.
-  r.is_change = known.exists() ? notice_of(known, c.self).text != notice_of(r.current, c.self).text
-                               : is_active(found_on(c, c.node).seen);
-  r.is_change = r.is_change || outgrows_notice(c, r.current);
+  // With any other disks it would lose its writes at the next boot.
+  const auto [seen, mark] = found_on(c, c.node);
+  r.persists_as_found = is_active(seen) && mark.disks != r.current.mark.disks;
+  r.stays_defined = is_sole_evidence(c, r.current);
+  r.is_change = is_change(c, r.current);
   return r;
 }
 

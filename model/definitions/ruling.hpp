@@ -86,6 +86,8 @@ struct Ruling {
   Reason veto = Reason::none;       // of a boot; nothing is stored then
   NodeId holder = NodeId::none;     // who has the answer to the veto
   bool inspects_storage = false;    // before the boot (storage_doubt.hpp)
+  bool persists_as_found = false;   // a define on `node` takes the running domain's own text
+  bool stays_defined = false;       // on `node`: the undefine is refused, and owed
 };
 
 const Version& newest(const Census& census);

@@ -202,6 +202,32 @@ TEST_F(ARuling, InspectsTheStorageAfterALeftoverWithOtherDisksWasRemoved) {
   EXPECT_TRUE(rule(c).inspects_storage);
 }
 
+TEST_F(ARuling, InspectsTheStorageAfterUnknownDisksWereRemovedBesideASilentHome) {
+  c.occasion = Occasion::undefine;
+  runs_on(n2);
+  has(n1, Seen::defined, {30, 3});
+  has(n2, Seen::executing, overlay);
+  EXPECT_EQ(rule(c).current, stored());
+  silence(n2);
+  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
+  EXPECT_GT(rule(c).current.number, stored().number);
+  stored() = rule(c).current;
+  c.occasion = Occasion::boot;
+  has(n2, Seen::defined, base);
+  EXPECT_EQ(rule(c).current.mark, base) << "the home is back, and had committed";
+}
+
+TEST_F(ARuling, InheritsAnEditFromTheNodeThatReleasedTheGuestAlsoWithoutTheDirectory) {
+  runs_on(n1);
+  c.kept[0] = std::exchange(c.directory, {});
+  c.occasion = Occasion::undefine;
+  has(n1, Seen::defined, edited);
+  c.claim = released(c.claim, n2);
+  EXPECT_EQ(rule(c).current.mark, overlay);
+  c.claim = released(c.claim, n1);
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
 TEST_F(ARuling, RefusesABootWhileTheGuestExecutesFromAnotherDefinition) {
   has(n3, Seen::executing, edited);
   EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
@@ -215,6 +241,30 @@ TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
   EXPECT_EQ(rule(c).current.mark, overlay);
   c.kept[index(n3)].version = {{50, 0}, overlay, n3};
   EXPECT_EQ(rule(c).current.mark, edited);
+  Census ended = c;
+  ended.claim = released(c.claim, n2);
+  EXPECT_EQ(rule(ended).current.mark, overlay) << "it was stopped at home";
+  c.kept[index(n3)].version.mark = edited;
+  EXPECT_EQ(rule(c).current.mark, overlay) << "saved there before the last run";
+}
+
+TEST_F(ARuling, InheritsAChangeThatASecondCopyHasOutranked) {
+  runs_on(n2);
+  stored().snapshots_away = true;
+  has(n3, Seen::defined, edited);
+  c.kept[index(n3)].version = {{50, 1}, edited, n3, Phase::interrupted};
+  EXPECT_EQ(rule(c).current.mark, overlay) << "it may be older";
+  c.kept[index(n3)].version.former = {overlay};
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
+TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {
+  c.occasion = Occasion::save;
+  runs_on(n1);
+  has(n1, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).current.phase, Phase::stopped);
+  c.claim = {6, ClaimState::condemned, n2};
+  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
 }
 
 TEST_F(ARuling, FollowsAChangeAtHomeThatASecondCopyShares) {
@@ -354,12 +404,56 @@ TEST_F(ARuling, TakesARunningGuestForChangedWhereAllVersionsAreLost) {
   EXPECT_TRUE(rule(c).is_change);
 }
 
+TEST_F(ARuling, CallsEachStepOfAnAnnouncedChangeAChange) {
+  c.occasion = Occasion::watch;
+  runs_on(n1);
+  has(n1, Seen::executing, overlay);
+  EXPECT_FALSE(rule(c).is_change);
+  c.is_announced = true;
+  EXPECT_TRUE(rule(c).is_change);
+  stored() = rule(c).current;
+  EXPECT_FALSE(rule(c).is_change);
+  has(n1, Seen::executing, base);
+  EXPECT_TRUE(rule(c).is_change);
+}
+
 TEST_F(ARuling, FailsTheExportOfAStopThatReachesNoOtherNode) {
   keep_on_nodes();
   const Delivery alone{.is_here = true, .missed = NodeSet::of(n2).with(n3)};
   EXPECT_EQ(outcome_of(c, Method::stop, alone), ExportOutcome::failed);
   EXPECT_EQ(outcome_of(c, Method::start, alone), ExportOutcome::local_only);
   EXPECT_EQ(outcome_of(c, Method::stop, {true, false, NodeSet::of(n2)}), ExportOutcome::intact);
+}
+
+TEST_F(ARuling, LeavesAnUnsavedDiskDefinedWhileASilentNodeMayOutrankIt) {
+  c.occasion = Occasion::undefine;
+  runs_on(n1);
+  silence(n2);
+  has(n1, Seen::defined, overlay);
+  EXPECT_FALSE(rule(c).stays_defined) << "a clean stop";
+  has(n1, Seen::defined, {30, 3});
+  EXPECT_TRUE(rule(c).stays_defined);
+  stored() = rule(c).current;
+  EXPECT_TRUE(rule(c).stays_defined) << "a second attempt";
+  c.kept[index(n2)].answered = true;
+  EXPECT_FALSE(rule(c).stays_defined);
+}
+
+TEST_F(ARuling, MakesATransientDomainPersistentWithTheDisksThatItWritesTo) {
+  c.occasion = Occasion::save;
+  c.claim = released(c.claim, n2);
+  has(n1, Seen::executing, base);
+  EXPECT_EQ(rule(c).current.mark, overlay);
+  EXPECT_TRUE(rule(c).persists_as_found);
+  has(n1, Seen::executing, overlay);
+  EXPECT_FALSE(rule(c).persists_as_found);
+}
+
+TEST(ARelative, IsNotOutdatedByTheClosingOfItsSource) {
+  constexpr std::int64_t s = 1'000'000'000;
+  EXPECT_FALSE(is_outdated({Kinship::copy, 100 * s, 101 * s}));
+  EXPECT_TRUE(is_outdated({Kinship::copy, 100 * s, 103 * s}));
+  EXPECT_FALSE(is_outdated({Kinship::copy, 0, 103 * s})) << "a device has no time";
 }
 
 TEST(ARelative, MayBeNewerOnlyIfWrittenAfterTheDiskAndTheConfirmation) {

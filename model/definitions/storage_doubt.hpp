@@ -27,4 +27,11 @@ constexpr bool may_be_newer(const Relative& r, std::int64_t confirmed_ns) {
          (r.modified_ns > r.disk_modified_ns && r.modified_ns > confirmed_ns);
 }
 
+// The guest went on writing to its disk, so no job had pivoted to this image. QEMU also writes to
+// an image when it closes it, a moment after a pivot.
+constexpr bool is_outdated(const Relative& r) {
+  constexpr std::int64_t closing_ns = 2'000'000'000;
+  return r.modified_ns != 0 && r.modified_ns + closing_ns < r.disk_modified_ns;
+}
+
 }  // namespace xvm::definitions

@@ -73,7 +73,9 @@ void announce_and_alter(const Scene& s, Alteration how) {
 void choose(const Scene& s, Xml xml) {
   History& h = s.history;
   const Xml overruled = newest_stored(s);
-  for (NodeDefinitions& node : s.nodes) node.has_edit = node.has_edit && node.defined != overruled;
+  for (NodeDefinitions& node : s.nodes) {
+    node.has_edit = node.has_edit && node.defined.edit > overruled.edit;
+  }
   make_current(s, xml);
   h.host = NodeId::none;
   h.arrived = h.changed;  // a choice outranks edits as a run does

@@ -90,8 +90,8 @@ void follow_definition(const Scene& s, NodeId n) {
   } else if (node.defined == Xml{}) {
     // Who defines it manually has the right file.
     const Xml at_hand = node.live != Xml{} ? node.live : s.history.current;
-    // Without records it cannot be told from a later edit, which takes the earlier one back.
-    const bool overrules = s.history.has_lost_records && at_hand.edit < s.history.due_edit;
+    // It cannot be told from a later edit, which takes the earlier one back.
+    const bool overrules = at_hand.edit < s.history.due_edit;
     if (overrules && node.sent == Xml{} && node.live == Xml{}) note_fork(s.history, at_hand);
     node.defined = node.sent != Xml{} ? std::exchange(node.sent, {}) : at_hand;
   }
@@ -109,8 +109,9 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
     const auto has_later_edit = [&](const NodeDefinitions& other) {
       return other.has_edit && other.defined.edit > node.live.edit;
     };
-    if (node.live.edit < s.history.due_edit || std::ranges::any_of(s.nodes, has_later_edit))
-      note_fork(s.history, node.live);
+    // A reported edit may have been adopted as well.
+    const bool lacks_edit = node.live.edit < std::max(s.history.due_edit, s.history.reported_edit);
+    if (lacks_edit || std::ranges::any_of(s.nodes, has_later_edit)) note_fork(s.history, node.live);
   }
 }
 

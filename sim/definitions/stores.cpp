@@ -184,7 +184,7 @@ Defined define_version(const Scene& s, Method method, NodeId n, CallOutcome will
     return {n, CallOutcome::refused, veto};
   }
   if (r.source == Source::nothing) return {n, CallOutcome::refused};
-  const Xml xml = xml_of(r.current.mark);
+  const Xml xml = r.persists_as_found ? s.dump(n) : xml_of(r.current.mark);
   if (will_end == CallOutcome::unknown) s.on(n).sent = xml;
   if (will_end != CallOutcome::ok) return {n, will_end};
   report_edit(s, n, r);
@@ -200,7 +200,8 @@ Defined define_version(const Scene& s, Method method, NodeId n, CallOutcome will
 
 bool save_before_undefine(const Scene& s, NodeId n) {
   if (!s.answering.contains(n) || s.dump(n) == Xml{}) return true;
-  if (!save(s, take_census(s, Occasion::undefine, n)).is_here) return false;
+  const Census c = take_census(s, Occasion::undefine, n);
+  if (!save(s, c).is_here || rule(c).stays_defined) return false;
   note_removal(s, n);
   return true;
 }
