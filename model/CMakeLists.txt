@@ -19,6 +19,7 @@ xvm_compile(xvm_tables)
 
 xvm_room(model
   SOURCES
+    definitions/heir.cpp
     definitions/ruling.cpp
     methods/settling.cpp
     methods/findings.cpp

@@ -1,23 +1,13 @@
 #include "model/definitions/ruling.hpp"
 
+#include "model/definitions/census_reading.hpp"
+#include "model/definitions/heir.hpp"
+
 #include <tuple>
 #include <utility>
 
 namespace xvm::definitions {
 namespace {
-
-// A version's home may have left the node list.
-Found found_on(const Census& c, NodeId n) {
-  return n == NodeId::none ? Found{} : c.found[index(n)];
-}
-
-NodeSet nodes_where(const Census& c, Seen seen) {
-  NodeSet nodes;
-  for (const NodeId n : c.nodes) {
-    if (found_on(c, n).seen == seen) nodes = nodes.with(n);
-  }
-  return nodes;
-}
 
 bool all_have(const Census& c, NodeSet nodes, const Mark& mark) {
   NodeSet alike;
@@ -27,20 +17,7 @@ bool all_have(const Census& c, NodeSet nodes, const Mark& mark) {
   return alike == nodes;
 }
 
-NodeId silent_peer(const Census& c) {
-  for (const NodeId n : c.nodes.without(c.self)) {
-    if (!c.kept[index(n)].answered) return n;
-  }
-  return NodeId::none;
-}
-
 bool is_owner(const Census& c) { return c.claim.held_by(c.node) || c.claim.moving_from(c.node); }
-
-bool is_superseded(const Version& v, const Mark& m) {
-  return v.supersedes_text(m) || v.supersedes_disks(m);
-}
-
-bool is_new(const Version& v, const Mark& m) { return m != v.mark && !is_superseded(v, m); }
 
 bool is_clean(const Version& v) { return v.phase == Phase::stopped || v.phase == Phase::chosen; }
 
@@ -96,74 +73,13 @@ void follow_guest(Ruling& r, const Census& c) {
   // A migration may be about to begin, which the metadata would make libvirt refuse.
   r.restores_snapshots = is_away && c.occasion == Occasion::save;
   v.snapshots_away = (is_away && !r.restores_snapshots) || c.occasion == Occasion::migrate;
-  change_to(v, found_on(c, c.node).mark);
+  const Mark mark = found_on(c, c.node).mark;
+  // An edit that was adopted while the guest seemed to be off is not superseded, but reported.
+  if (!v.is_at_home() && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
+  change_to(v, mark);
   bring_home(v, c);
   const bool is_outranked = v.number.amendment != 0 || v.number < c.notice.number;
   if (v != newest(c) || c.details_changed || is_outranked) v.number = next_run(c);
-}
-
-// A boot has linked a claim of its own by now.
-bool may_have_run(const Census& c) { return c.claim.epoch > (c.claim.held_by(c.self) ? 1U : 0U); }
-
-// A newer version may exist, which would silently outrank an edit that is adopted now.
-bool is_blind(const Census& c, const Version& v) {
-  if (c.has_directory && !c.directory.answered) return true;
-  if (c.occasion == Occasion::boot || silent_peer(c) == NodeId::none) return false;
-  return v.number < c.notice.number || (!v.exists() && may_have_run(c) && c.node == c.self);
-}
-
-// A node without the directory, whose old version still calls it the home, gives no new stamp to a
-// guest that migrates there. What changed afterwards may then be in its hypervisor alone.
-// So may a change of the guest, where a second copy of it has made another node the home.
-NodeId unnoticed_target(const Census& c, const Version& v) {
-  const bool ended_at_home = c.claim.state == ClaimState::released && c.claim.owner == v.home;
-  if (!v.snapshots_away || ended_at_home || is_active(found_on(c, v.home).seen))
-    return NodeId::none;
-  for (const NodeId n : c.nodes) {
-    const Version& old = c.kept[index(n)].version;
-    const auto [seen, mark] = found_on(c, old.home);
-    if (old.home == v.home || seen != Seen::defined || !is_new(v, mark)) continue;
-    // With any other definition, that node's version is of a branch that the guest has left.
-    const bool ran_there = old.is_at_home() && old.mark == v.mark;
-    // It may have inherited an edit already, while it could not see this version.
-    const bool is_inherited = old.phase == Phase::interrupted && old.mark == mark &&
-                              old.supersedes_text(v.mark) && mark.disks == v.mark.disks;
-    if (ran_there || is_inherited) return old.home;
-  }
-  return NodeId::none;
-}
-
-// The node whose shut-off definition is at least as new as the version: the one where the guest
-// ran, or one where it was defined since the stop.
-NodeId heir_of(const Census& c, const Version& v) {
-  NodeSet heirs = nodes_where(c, Seen::defined);
-  if (!nodes_where(c, Seen::executing).empty()) return NodeId::none;
-  if (nodes_where(c, Seen::paused).contains(c.claim.owner) && c.claim.held_by(c.claim.owner))
-    return NodeId::none;
-  if (v.is_at_home()) {
-    // A claim that was rolled back can tell of a migration before this run.
-    const bool has_migrated = v.snapshots_away && c.claim.migrated_away_from(v.home);
-    // Other disks at home are the only trace of a change that died with the node.
-    const bool is_spent = !c.claim.named().with(c.claim.owner).contains(v.home) &&
-                          found_on(c, v.home).mark.disks == v.mark.disks;
-    const bool has_left = is_blind(c, v) ? is_spent : has_migrated;
-    return heirs.contains(v.home) && !has_left ? v.home : unnoticed_target(c, v);
-  }
-  if (is_blind(c, v)) return NodeId::none;
-  if (!v.exists()) return heirs.contains(c.node) ? c.node : NodeId::none;
-  if (!(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) return NodeId::none;
-  heirs = heirs & v.clear;
-  // What keep_doubt made of a running version: its home is still to be asked, also for a commit.
-  // An inherited version is amended, and its snapshots are away.
-  const bool awaits_home =
-      v.phase == Phase::interrupted && (v.number.amendment == 0 || !v.snapshots_away);
-  for (const NodeId n : NodeSet(heirs)) {
-    const Mark mark = found_on(c, n).mark;
-    const bool is_last_run = awaits_home && n == v.home && v.clear.size() == 1 && mark != v.mark;
-    if (!is_last_run && !is_new(v, mark)) heirs = heirs.without(n);
-  }
-  if (heirs.contains(c.self)) return c.self;
-  return heirs.empty() ? NodeId::none : *heirs.begin();
 }
 
 void inherit(Ruling& r, const Census& c, NodeId heir) {
@@ -221,9 +137,9 @@ bool removes_other_disks(const Census& c, const Version& v) {
 // A silent node may have an earlier state of the same run under a higher stamp, if this node has
 // lost its versions. Against that only the definition itself counts, found on the guest's home.
 bool is_sole_evidence(const Census& c, const Version& v) {
+  const bool counts = found_on(c, c.node).mark == v.mark || c.node == v.home;
   return c.occasion == Occasion::undefine && c.node == c.self && v.phase == Phase::interrupted &&
-         found_on(c, c.node).mark == v.mark && silent_peer(c) != NodeId::none &&
-         nodes_where(c, Seen::executing).empty();
+         counts && silent_peer(c) != NodeId::none && nodes_where(c, Seen::executing).empty();
 }
 
 std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
@@ -338,8 +254,8 @@ Ruling rule(const Census& c) {
     if (is_the_guest(c, known)) follow_guest(r, c);
   } else if (const NodeId heir = heir_of(c, known); heir != NodeId::none) {
     // Between a start's define and its create the domain is off, and has not been stopped.
-    const bool is_due = heir == c.node ? c.occasion != Occasion::watch
-                                       : c.occasion == Occasion::boot || c.claim.held_by(c.self);
+    const bool is_due = c.occasion != Occasion::watch &&
+                        (heir == c.node || c.occasion == Occasion::boot || c.claim.held_by(c.self));
     if (is_due) inherit(r, c, heir);
   } else if (has_new_snapshots(c, known)) {
     r.from = c.node;

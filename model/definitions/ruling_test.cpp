@@ -244,6 +244,8 @@ TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
   Census ended = c;
   ended.claim = released(c.claim, n2);
   EXPECT_EQ(rule(ended).current.mark, overlay) << "it was stopped at home";
+  ended.claim = held(c.claim, n2);
+  EXPECT_EQ(rule(ended).current.mark, overlay) << "it has not left home";
   c.kept[index(n3)].version.mark = edited;
   EXPECT_EQ(rule(c).current.mark, overlay) << "saved there before the last run";
 }
@@ -265,6 +267,33 @@ TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {
   EXPECT_EQ(rule(c).current.phase, Phase::stopped);
   c.claim = {6, ClaimState::condemned, n2};
   EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
+}
+
+TEST_F(ARuling, ReportsAnAdoptedEditThatTheRunningGuestOverrules) {
+  stored().mark = edited;
+  stored().former = {overlay};
+  c.occasion = Occasion::save;
+  has(n1, Seen::executing, overlay);
+  stored() = rule(c).current;
+  EXPECT_EQ(stored().mark, overlay);
+  c.node = n2;
+  has(n2, Seen::defined, edited);
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+}
+
+TEST_F(ARuling, InheritsAnEditFromTheHolderAfterASecondCopyHasGone) {
+  runs_on(n2);
+  stored().snapshots_away = true;
+  has(n1, Seen::defined, edited);
+  EXPECT_EQ(rule(c).current.mark, overlay) << "a start has only just linked its claim";
+  c.occasion = Occasion::save;
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
+TEST_F(ARuling, AdoptsNoEditWhileItOnlyWatches) {
+  c.occasion = Occasion::watch;
+  has(n3, Seen::defined, edited);
+  EXPECT_EQ(rule(c).current, stored());
 }
 
 TEST_F(ARuling, FollowsAChangeAtHomeThatASecondCopyShares) {
@@ -435,6 +464,8 @@ TEST_F(ARuling, LeavesAnUnsavedDiskDefinedWhileASilentNodeMayOutrankIt) {
   EXPECT_TRUE(rule(c).stays_defined);
   stored() = rule(c).current;
   EXPECT_TRUE(rule(c).stays_defined) << "a second attempt";
+  has(n1, Seen::defined, base);
+  EXPECT_TRUE(rule(c).stays_defined) << "the home may have committed";
   c.kept[index(n2)].answered = true;
   EXPECT_FALSE(rule(c).stays_defined);
 }

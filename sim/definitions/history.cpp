@@ -200,6 +200,8 @@ void note_decision(const Scene& s) {
   self.decided = h.changed;
   self.could_know = reachable_knowledge(s);
   if (shows_the_guest(s, h.host)) self.could_know.add({h.changed, h.current.edit});
+  // A boot is a chance to write the notice that is owed.
+  if (s.writes_shared && std::exchange(self.has_news, false)) s.shared.told.add(self.own.told);
   // From now on nobody can tell that the guest has not run since it was on its host.
   arrive(h, h.host);
 }
