@@ -26,6 +26,7 @@ xvm_test(agent_hypervisor_test
   SOURCES
     definition_facts_test.cpp
     emulator_test.cpp
+    guest_agent_error_test.cpp
     host_ties_test.cpp
     job_wait_test.cpp
     libvirt_hypervisor_test.cpp

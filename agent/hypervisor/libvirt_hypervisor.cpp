@@ -1,5 +1,6 @@
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
+#include "agent/hypervisor/guest_agent_error.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 
 #include <fmt/format.h>
@@ -149,29 +150,21 @@ bool is_deed(const char* field) {
 }  // namespace
 
 // With a limit: virDomainGetTime() waits for ever for an agent that has answered before, and keeps
-// everybody else from asking it. Any answer is one, also that the command is not allowed. An agent
-// that hung up may have been stopped by somebody: only one that holds its line and is silent tells
-// of its guest. libvirt has one code for both.
+// everybody else from asking it.
 GuestAgent LibvirtHypervisor::ask_guest_agent(const DomainKey& key) {
-  constexpr int wait_s = 5;
+  using std::chrono::steady_clock;
   const Located located = locate(key);
   if (!located.domain) return GuestAgent::absent;
-  char* answer =
-      virDomainQemuAgentCommand(located.domain.get(), R"({"execute":"guest-ping"})", wait_s, 0);
+  const auto began = steady_clock::now();
+  char* answer = virDomainQemuAgentCommand(located.domain.get(), R"({"execute":"guest-ping"})",
+                                           static_cast<int>(guest_agent_timeout.count()), 0);
   if (answer != nullptr) {
     std::free(answer);
     return GuestAgent::answers;
   }
-  const LibvirtError error = take_error();
-  const auto says = [&error](const char* words) {
-    return error.message.find(words) != std::string::npos;
-  };
-  // Somebody else waits for its answer.
-  if (error.code == VIR_ERR_OPERATION_TIMEOUT && says("held by agent")) return GuestAgent::silent;
-  if (error.code == VIR_ERR_AGENT_UNRESPONSIVE) {
-    return says("not available for now") ? GuestAgent::silent : GuestAgent::absent;
-  }
-  return says("agent command") ? GuestAgent::answers : GuestAgent::absent;
+  const auto took = steady_clock::now() - began;
+  return guest_agent_after(take_error().code,
+                           std::chrono::duration_cast<std::chrono::milliseconds>(took));
 }
 
 std::optional<std::uint64_t> LibvirtHypervisor::count_deeds(const DomainKey& key) {
