@@ -14,6 +14,7 @@
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/records/resource_records.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <pthread.h>
 #include <unistd.h>
@@ -22,6 +23,7 @@
 #include <chrono>
 #include <csignal>
 #include <future>
+#include <mutex>
 #include <thread>
 
 namespace xvm::agent {
@@ -73,6 +75,20 @@ CommandOrder clear_order(const SwitchOrder& order) {
                        {"--clear", "--resource", order.common.resource, "--node", order.target});
 }
 
+// Pacemaker reboots a guest whose constraint goes in mid-migration. So a process that outlives this
+// one removes it when the cluster has settled. If that one is killed too, the constraint stays.
+void clear_when_settled(const SwitchOrder& order) {
+  const CommandOrder clear = clear_order(order);
+  std::vector<std::string> words{"sh", "-c", R"("$0" --wait --timeout 24h && exec "$0" "$@")",
+                                 clear.program};
+  words.insert(words.end(), clear.words.begin(), clear.words.end());
+  const Descriptor nothing(::open("/dev/null", O_WRONLY | O_CLOEXEC));
+  (void)ChildProcess::start("/bin/sh", words, clear.environment, {nothing.get(), nothing.get()});
+}
+
+// Held while the constraint is made: before that, the cluster looks settled.
+std::mutex making_constraint;
+
 // Before any other thread is begun: each inherits who hears of signals. The cluster's command goes
 // on, and so does the move.
 void tell_when_interrupted(const SwitchOrder& order, bool by_pacemaker) {
@@ -80,14 +96,16 @@ void tell_when_interrupted(const SwitchOrder& order, bool by_pacemaker) {
   ::sigemptyset(&asked);
   for (const int one : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&asked, one);
   ::pthread_sigmask(SIG_BLOCK, &asked, nullptr);
-  std::thread([asked, by_pacemaker, clear = clear_order(order), name = order.common.resource] {
+  std::thread([asked, by_pacemaker, order] {
     int which = 0;
     ::sigwait(&asked, &which);
-    if (by_pacemaker) (void)run_command(clear);
+    const std::scoped_lock lock(making_constraint);
+    if (by_pacemaker) clear_when_settled(order);
+    const char* const name = order.common.resource.c_str();
     std::fprintf(stderr,
                  "\nxvm: a move that has begun goes on; xvm status %s tells how far it is, "
                  "xvm switch %s --cancel calls it off\n",
-                 name.c_str(), name.c_str());
+                 name, name);
     ::_exit(128 + which);
   }).detach();
 }
@@ -133,8 +151,7 @@ std::vector<KeptDecision> all_decisions(const Prepared& p) {
   const Resource& r = *p.resource;
   if (!is_in_cluster(r.config.admin)) return read_decisions(r.config.admin + "/" + r.name);
   std::vector<KeptDecision> all;
-  Hypervisors nodes(
-      r, make_hypervisor);
+  Hypervisors nodes(r, make_hypervisor);
   for (const NodeId n : r.node_set()) {
     const auto there = nodes.at(n);
     if (!there) continue;
@@ -143,8 +160,12 @@ std::vector<KeptDecision> all_decisions(const Prepared& p) {
   return all;
 }
 
-// What a method of this move said that failed; empty: none did.
-std::string why_it_failed(const Prepared& p, const std::string& began) {
+struct Failure {
+  std::string why{};           // empty: no method of this move has failed
+  bool was_cancelled = false;  // by `xvm switch --cancel`, or through libvirt
+};
+
+Failure failure_since(const Prepared& p, const std::string& began) {
   const auto decisions = bounded(admin_patience_ms, [p] { return all_decisions(p); });
   for (const KeptDecision& kept : decisions.value_or(std::vector<KeptDecision>{})) {
     const Decision& d = kept.decision;
@@ -152,17 +173,12 @@ std::string why_it_failed(const Prepared& p, const std::string& began) {
                        d.method == Method::start || d.method == Method::stop;
     if (!moves || d.ended < began || d.result != Result::failed) continue;
     const std::string because = without_numbers(because_of(d));
-    return fmt::format("{} on {}: {}{}{}", to_text(d.method), d.node,
-                       d.refusal.empty() ? to_text(d.reason) : "refused",
-                       because.empty() ? "" : ": ", because);
+    return {fmt::format("{} on {}: {}{}{}", to_text(d.method), d.node,
+                        d.refusal.empty() ? to_text(d.reason) : "refused",
+                        because.empty() ? "" : ": ", because),
+            d.reason == Reason::called_off || tells_of_abort(because_of(d))};
   }
   return {};
-}
-
-// `xvm switch --cancel`, or libvirt's own abort.
-bool was_called_off(const std::string& why) {
-  return why.find(to_text(Reason::called_off)) != std::string::npos ||
-         why.find("canceled by client") != std::string::npos;
 }
 
 bool is_claimed_by(const Prepared& p, const std::string& node) {
@@ -182,11 +198,11 @@ SwitchEnd stays(const SwitchOrder& order) {
 SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
   constexpr int booted_anew = 3;
   const auto now = places(order);
-  const std::string why = why_it_failed(p, began);
+  const auto [why, was_cancelled] = failure_since(p, began);
   const std::string& name = order.common.resource;
   if (!now) return {.exit_code = why.empty() ? 0 : 1, .output = why.empty() ? why : why + "\n"};
   // Pacemaker may still look where the guest is.
-  if (was_called_off(why) && !is_claimed_by(p, order.target)) return stays(order);
+  if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
   const bool is_there = now->size() == 1 && now->front() == order.target;
   if (is_there && why.empty()) return {.exit_code = 0};
   if (is_there) {
@@ -217,13 +233,22 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
     return {.exit_code = 0, .output = fmt::format("{} is on {} already\n", resource, order.target)};
   }
   const std::string began = wall_time_text();
+  std::unique_lock lock(making_constraint);
   const CommandRun move =
       run_command(ask_pacemaker(order, {"--move", "--resource", resource, "--node", order.target}));
+  lock.unlock();
   if (!move.succeeded()) return {.error = "nothing was switched: " + move.note};
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
   const CommandRun wait = run_and_tell(ask_pacemaker(order, {"--wait"}, order.timeout_s), order);
-  const bool is_over = wait.succeeded() && await_method(order, deadline);
-  if (is_over && would_go_back(order)) {
+  if (!wait.succeeded() || !await_method(order, deadline)) {
+    clear_when_settled(order);
+    if (!wait.succeeded() && std::chrono::steady_clock::now() < deadline) {
+      return {.error = wait.note};
+    }
+    return {.error = fmt::format("{0} is still on its way after {1} s; xvm status {0}", resource,
+                                 order.timeout_s)};
+  }
+  if (would_go_back(order)) {
     SwitchEnd end = judge_move(order, p, began);
     end.output += fmt::format(
         "{0} prefers another node, so this one holds it: to let it go home, "
@@ -236,11 +261,6 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
     return {.error = fmt::format("the guest stays bound to {}: {}; run: crm_resource --clear "
                                  "--resource {}",
                                  order.target, clear.note, resource)};
-  }
-  if (!wait.succeeded()) return {.error = wait.note};
-  if (!is_over) {
-    return {.error = fmt::format("{0} is still on its way after {1} s; xvm status {0}", resource,
-                                 order.timeout_s)};
   }
   return judge_move(order, p, began);
 }
@@ -271,7 +291,7 @@ SwitchEnd switch_over(const SwitchOrder& order) {
                    order);
   remove_hint(p);
   if (run.end != CommandEnd::exited) return {.error = run.note};
-  if (run.number != 0 && was_called_off(why_it_failed(p, began))) return stays(order);
+  if (run.number != 0 && failure_since(p, began).was_cancelled) return stays(order);
   return {.exit_code = run.number, .output = run.output + run.errors};
 }
 

@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 
 #include <fstream>
+#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -155,7 +156,7 @@ TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
   crm_resource("exit 0");
   runs_on("n1");
   left_by_move(Result::failed, Reason::migration_failed,
-               "operation aborted: job 'migration out' canceled by client");
+               "libvirt 78/10: Operation abgebrochen: vom Client abgebrochen");
   EXPECT_EQ(switch_over(order).error, "web-rs stays where it runs: somebody called the move off");
 }
 
@@ -184,7 +185,6 @@ TEST_F(WaitThatEndsEarly, KeepsTheTimeout) {
   migrates_for_looks(1'000);
   order.timeout_s = 2;
   EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is still on its way after 2 s"));
-  EXPECT_THAT(content("said"), HasSubstr("--clear"));
 }
 
 TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
@@ -205,11 +205,30 @@ TEST_F(SwitchByPacemaker, MovesNothingThatIsThereAlready) {
   EXPECT_EQ(content("said"), "");
 }
 
-TEST_F(SwitchByPacemaker, TakesThePreferenceAwayAlsoWhenTheMoveHangs) {
-  crm_resource("case $1 in --wait) exec sleep 60;; esac");
+// Pacemaker would reboot a guest that loses its constraint half-way.
+class LongMove : public SwitchByPacemaker {
+ protected:
+  void lasts_until_it_is_ended() const {
+    put("moving", "");
+    crm_resource("[ \"$1\" = --wait ] || exit 0\nwhile [ -e " + path_ +
+                 "/moving ]; do sleep 0.05; done");
+  }
+  void expect_the_constraint_to_go_at_its_end() const {
+    EXPECT_THAT(content("said"), Not(HasSubstr("--clear")));
+    std::filesystem::remove(path_ + "/moving");
+    for (int look = 0; look < 1'200 && content("said").find("--clear") == std::string::npos;
+         ++look) {
+      std::this_thread::sleep_for(std::chrono::milliseconds(50));
+    }
+    EXPECT_THAT(content("said"), testing::EndsWith("--clear --resource web-rs --node n2\n"));
+  }
+};
+
+TEST_F(LongMove, KeepsItsConstraintPastTheTimeout) {
+  lasts_until_it_is_ended();
   order.timeout_s = 1;
-  EXPECT_NE(switch_over(order).error, "");
-  EXPECT_THAT(content("said"), HasSubstr("--clear"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("still on its way"));
+  expect_the_constraint_to_go_at_its_end();
 }
 
 TEST_F(SwitchByPacemaker, SaysThatNothingWasSwitched) {

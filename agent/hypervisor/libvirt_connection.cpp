@@ -349,6 +349,10 @@ std::string in_short(std::string_view words) {
   return said.empty() ? text : said;
 }
 
+bool tells_of_abort(std::string_view words) {
+  return numbers_in(words, 0).code == VIR_ERR_OPERATION_ABORTED;
+}
+
 std::string_view cure_of(std::string_view words) {
   const Numbers first = numbers_in(words, 0);
   if (first.begin == std::string_view::npos) return {};

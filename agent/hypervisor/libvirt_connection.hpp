@@ -205,6 +205,9 @@ std::string in_short(std::string_view words);
 // Of the first error in it; empty: there is none, or nothing in general to do.
 std::string_view cure_of(std::string_view words);
 
+// The first error in it says that a client has aborted the job, in whichever language.
+bool tells_of_abort(std::string_view words);
+
 // --- watch ---------------------------------------------------------------------------------------
 
 // Tells when the state of one domain on one node changes: libvirt's lifecycle events first, a slow
