@@ -30,8 +30,10 @@ constexpr std::string_view always_there = "/configuration/nodes";
 
 // Pacemaker 2 writes 1, and true where it writes truth values anew. A node that has just booted has
 // the configuration from before on its disk, with the quorum of then; members are never on a disk.
+// With no-quorum-policy=ignore fencing alone decides who goes on, as with Corosync's two_node.
 constexpr std::string_view quorate =
-    "/cib[(@have-quorum='1' or @have-quorum='true') and status/node_state[@join='member']]";
+    "/cib[(@have-quorum='1' or @have-quorum='true' or configuration/crm_config/*/"
+    "nvpair[@name='no-quorum-policy' and @value='ignore']) and status/node_state[@join='member']]";
 
 // Names of elements are NCNames, as the ids of resources are; quotes would end the path early.
 bool is_id(std::string_view name) {
@@ -125,6 +127,8 @@ NumberedText text_of(const pugi::xml_node& set) {
   const pugi::xml_node pair = set.child("nvpair");
   const std::string_view number = pair.attribute("id").value();
   NumberedText found;
+  // Configuration management drops the properties that it does not know, and leaves their sets.
+  if (!pair) return found;
   const bool is_ours = number.size() > id.size() + 1 && number.starts_with(id);
   const char* const from = number.data() + std::min(number.size(), id.size() + 1);
   const char* const to = number.data() + number.size();
@@ -215,13 +219,23 @@ std::string ClusterRecord::element(std::uint32_t number, std::string_view text) 
 
 // An empty place for the first one: only what replaces something can have a condition.
 FileStatus ClusterRecord::make_place(std::uint32_t before) const {
-  const CommandRun run =
-      ask(program_, {"--create", "--scope", "crm_config", "--xml-text",
-                     fmt::format(R"(<cluster_property_set id="{}">{}</cluster_property_set>)", id_,
-                                 element(before, ""))});
-  const bool is_there =
-      run.succeeded() || (run.end == CommandEnd::exited && run.number == exists_already);
-  return is_there ? FileStatus{} : failed(run);
+  const auto create = [&] {
+    return ask(program_, {"--create", "--scope", "crm_config", "--xml-text",
+                          fmt::format(R"(<cluster_property_set id="{}">{}</cluster_property_set>)",
+                                      id_, element(before, ""))});
+  };
+  const auto was_there = [](const CommandRun& run) {
+    return run.end == CommandEnd::exited && run.number == exists_already;
+  };
+  CommandRun run = create();
+  if (was_there(run)) {
+    // Only a set that was emptied: one that has a record is somebody's.
+    (void)ask(program_, {"--delete", "--xpath",
+                         fmt::format("{}{}/cluster_property_set[@id='{}' and not(nvpair)]", quorate,
+                                     section, id_)});
+    run = create();
+  }
+  return run.succeeded() || was_there(run) ? FileStatus{} : failed(run);
 }
 
 Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
@@ -269,7 +283,9 @@ FileStatus ClusterRecord::remove() const {
   const CommandRun run =
       ask(program_, {"--delete", "--xpath",
                      fmt::format("{}{}/cluster_property_set[@id='{}']", quorate, section, id_)});
-  return run.succeeded() ? FileStatus{} : failed(run);
+  if (!run.succeeded()) return failed(run);
+  // cibadmin also succeeds when nothing matches, as without quorum.
+  return read_sets(program_, fmt::format("@id='{}'", id_)).status;
 }
 
 AllOfKind all_of_kind(std::string_view kind, const std::string& program) {

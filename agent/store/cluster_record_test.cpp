@@ -1,6 +1,7 @@
 // The same sentences on a stand-in and, with XVM_REAL_CIB=1 on a node of a cluster, on Pacemaker.
 #include "agent/store/admin_folder.hpp"
 
+#include "agent/process/command_run.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 
 #include <gmock/gmock.h>
@@ -71,6 +72,17 @@ TEST_F(Records, OfOneKindAreFoundTogether) {
   EXPECT_TRUE(all_of_kind("nothing", program()).status);
   EXPECT_TRUE(web().remove());
   EXPECT_EQ(web().newest().number, 0u);
+}
+
+TEST_F(Records, BeginAnewInASetThatWasEmptied) {
+  ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
+  const std::string pair = "//nvpair[@id='ha-xvm-test." + name_ + ".1']";
+  ASSERT_TRUE(
+      run_command({.program = program(), .words = {"--delete", "--xpath", pair}}).succeeded());
+  EXPECT_EQ(web().newest().status.text, "");
+  EXPECT_EQ(web().newest().number, 0U);
+  EXPECT_EQ(web().link(1, "b").end, LinkEnd::linked);
+  EXPECT_EQ(web().newest().text, "b\n");
 }
 
 TEST_F(Records, AreSeenAtOneMomentUntilSomebodyLinks) {
@@ -171,7 +183,17 @@ TEST_F(LostRecords, CountForNothingWithoutQuorum) {
   EXPECT_THAT(web().newest().status.text, HasSubstr("has quorum, so its records do not count"));
   EXPECT_EQ(web().link(2, "b").end, LinkEnd::failed);
   EXPECT_FALSE(all_of_kind("test", program()).status);
+  EXPECT_FALSE(web().remove());
   set_cib(R"(have-quorum="0")", R"(have-quorum="true")");
+  EXPECT_EQ(web().newest().text, "a\n");
+}
+
+TEST_F(LostRecords, CountWhereTheClusterIgnoresItsQuorum) {
+  set_cib(R"(have-quorum="1")", R"(have-quorum="0")");
+  set_cib("<crm_config/>", R"(<crm_config><cluster_property_set id="options">)"
+                           R"(<nvpair name="no-quorum-policy" value="ignore"/>)"
+                           "</cluster_property_set></crm_config>");
+  EXPECT_EQ(web().link(1, "a").end, LinkEnd::linked);
   EXPECT_EQ(web().newest().text, "a\n");
 }
 

@@ -84,6 +84,26 @@ moves_alive() {
   is_boot "$1"
   is_claimed_by n3 "$target"
 }
+survives_a_hangup() {
+  local home target
+  home=$(place) target=$(survivor)
+  lab shell n1 crm_resource --resource web --set-parameter migrate_bandwidth --parameter-value 4
+  lab shell n1 timeout 60 crm_resource --wait
+  # shellcheck disable=SC2016 # for the node's shell
+  lab shell "$home" timeout 90 bash -c 'xvm switch web --to "$0" &
+    until virsh domjobinfo web | grep -q "Data processed"; do sleep 0.2; done
+    kill -HUP $!; wait' "$target"
+  lab shell n1 timeout 180 crm_resource --wait
+  within 30 fails lab shell n1 cibadmin --query --xpath '//rsc_location[@id="cli-prefer-web"]'
+  lab shell n1 crm_resource --resource web --delete-parameter migrate_bandwidth
+  lab shell n1 timeout 60 crm_resource --wait
+  [[ $(place) == "$target" ]]
+  is_boot "$1"
+}
+survives_its_node_without_a_claim() {
+  lab shell n1 cibadmin --force --delete-all --xpath '//nvpair[starts-with(@name,"ha-xvm")]'
+  survives_its_node
+}
 survives_its_node() {
   local home other
   home=$(place) other=$(survivor)
@@ -110,7 +130,9 @@ check 'what is edited while it runs reaches the others' edit_reaches_others
 check 'a second resource with that guest is refused' a_second_resource_is_refused "$first"
 check 'the records go to a folder and back while it runs' goes_to_a_folder_and_back "$first"
 check 'the guest moves alive' moves_alive "$first"
+check 'it does so too when xvm switch loses its terminal' survives_a_hangup "$first"
 check 'its node dies, and it boots elsewhere as it was edited' survives_its_node
+check 'also after configuration management has emptied its claim' survives_its_node_without_a_claim
 check 'a node without its definition is named' a_missing_definition_is_told
 check 'the claim of a deleted resource is removed as the manual says' a_claim_outlives_its_resource
 
