@@ -121,7 +121,23 @@ bool is_worth_explaining(const Decision& d) {
   return d.method != Method::probe || d.result != Result::success;
 }
 
-std::string in_full(const KeptDecision& kept, bool is_pacemaker, std::string_view now) {
+// A monitor that finds the guest down leads to a restart only where the cluster looks after it.
+std::string remedy_for(const Decision& d, const Situation& s) {
+  const bool is_pacemaker = s.cluster == "Pacemaker";
+  const bool is_down = d.method == Method::probe &&
+                       (d.result == Result::unhealthy || d.result == Result::not_running);
+  if (is_down && s.order == Order::disabled) return "nothing: the resource is disabled";
+  if (!is_down || s.order != Order::unmanaged) {
+    return words_of(d.reason).remedy_in_full(is_pacemaker);
+  }
+  if (!is_pacemaker) return "the cluster leaves it alone and does not restart it; see clrs status";
+  return fmt::format(
+      "Pacemaker does not restart it while it is unmanaged, in maintenance or blocked; if "
+      "on-fail=block has blocked it: crm_resource --cleanup --resource {}",
+      s.resource);
+}
+
+std::string in_full(const KeptDecision& kept, const Situation& s, std::string_view now) {
   const Decision& d = kept.decision;
   std::string text =
       fmt::format("{} on {} ended {} ({}) after {:.1f} s\n  {}\n", to_text(d.method), d.node,
@@ -132,8 +148,7 @@ std::string in_full(const KeptDecision& kept, bool is_pacemaker, std::string_vie
   if (d.refusal.empty()) text += fmt::format("  means:   {}\n", reason.means);
   if (!because.empty()) text += fmt::format("  because: {}\n", as_line(because));
   if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
-  text += fmt::format("  to do:   {}\n",
-                      cure.empty() ? reason.remedy_in_full(is_pacemaker) : std::string(cure));
+  text += fmt::format("  to do:   {}\n", cure.empty() ? remedy_for(d, s) : std::string(cure));
   if (!kept.seen.empty() && kept.seen > d.ended) {
     text += fmt::format("  last found the same {}\n", age_of(kept.seen, now));
   }
@@ -213,7 +228,7 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   }
   if (all.empty()) return fmt::format("{}: no method is known of any node\n", s.resource);
   if (chosen == all.end()) chosen = all.begin();
-  std::string text = s.resource + ": " + in_full(*chosen, s.cluster == "Pacemaker", now);
+  std::string text = s.resource + ": " + in_full(*chosen, s, now);
   all.erase(chosen);
   if (!all.empty()) text += "  the last others:\n";
   for (const KeptDecision& k : all) {

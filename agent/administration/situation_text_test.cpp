@@ -96,6 +96,17 @@ TEST(DiskWarnings, SayOnceWhatHoldsForAllGuests) {
   EXPECT_EQ(disk_warnings({open, open}), disk_warnings({open}));
 }
 
+TEST(Explanation, PromisesNoRestartWhereTheClusterLeavesTheGuestAlone) {
+  Situation s = night();
+  s.nodes[0].decisions = {
+      {decided("n1", Method::probe, Result::not_running, Reason::shut_off, now)}};
+  EXPECT_THAT(explain(s, std::nullopt, now), HasSubstr("nothing: it is restarted"));
+  s.order = Order::unmanaged;
+  EXPECT_THAT(explain(s, std::nullopt, now), HasSubstr("to do:   Pacemaker does not restart it"));
+  s.order = Order::disabled;
+  EXPECT_THAT(explain(s, std::nullopt, now), HasSubstr("nothing: the resource is disabled"));
+}
+
 TEST(Explanation, GivesTheWordsOfWhoRefusedAndTheirCure) {
   Situation s = night();
   s.nodes[1].decisions[0].decision.story = {"because: libvirt 49/18: Storage pool not found: x"};
