@@ -47,6 +47,7 @@ set(CPACK_RPM_PACKAGE_DESCRIPTION "${CPACK_PACKAGE_DESCRIPTION}")
 set(CPACK_RPM_PACKAGE_LICENSE Apache-2.0)
 set(CPACK_RPM_PACKAGE_GROUP System/Management)
 set(CPACK_RPM_SPEC_MORE_DEFINE "Recommends: libvirt-daemon
+Recommends: libvirt-daemon-driver-secret
 Recommends: openssh-clients
 Suggests: pacemaker
 Enhances: pacemaker
