@@ -50,7 +50,8 @@ std::string without_end_of_line(std::string text) {
 RealCluster::RealCluster(ClusterOptions options)
     : options_(std::move(options)), folder_(fresh_folder()) {
   admin_ = without_end_of_line(node("admin path").out);
-  fs::remove_all(admin_ + "/web-rs");
+  // Each test has a guest of the same UUID, whose stored definition would win over the new file.
+  for (const char* stored : {"/web-rs", "/.definitions"}) fs::remove_all(admin_ + stored);
   fs::create_directory(admin_ + "/web-rs");
   fs::permissions(admin_ + "/web-rs", fs::perms::owner_all);
   Histories::Consoles consoles;
@@ -90,7 +91,9 @@ RealCluster::~RealCluster() {
 
 void RealCluster::clean_node(const std::string& name) const {
   run(fmt::format("{0} virsh {1} destroy web; {0} virsh {1} managedsave-remove web; "
-                  "{0} virsh {1} undefine web",
+                  "{0} virsh {1} undefine web; "
+                  "for one in $({0} virsh {1} -q secret-list | cut -d' ' -f2); do "
+                  "{0} virsh {1} secret-undefine $one; done",
                   ci_node(), name),
       60);
 }
