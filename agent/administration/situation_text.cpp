@@ -124,8 +124,8 @@ bool is_worth_explaining(const Decision& d) {
 // A monitor that finds the guest down leads to a restart only where the cluster looks after it.
 std::string remedy_for(const Decision& d, const Situation& s) {
   const bool is_pacemaker = s.cluster == "Pacemaker";
-  const bool is_down = d.method == Method::probe &&
-                       (d.result == Result::unhealthy || d.result == Result::not_running);
+  const bool is_down = d.reason == Reason::shut_off || d.reason == Reason::guest_crashed ||
+                       d.reason == Reason::absent_here || d.reason == Reason::emulator_gone;
   if (is_down && s.order == Order::disabled) return "nothing: the resource is disabled";
   if (!is_down || s.order != Order::unmanaged) {
     return words_of(d.reason).remedy_in_full(is_pacemaker);

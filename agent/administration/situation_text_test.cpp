@@ -105,6 +105,9 @@ TEST(Explanation, PromisesNoRestartWhereTheClusterLeavesTheGuestAlone) {
   EXPECT_THAT(explain(s, std::nullopt, now), HasSubstr("to do:   Pacemaker does not restart it"));
   s.order = Order::disabled;
   EXPECT_THAT(explain(s, std::nullopt, now), HasSubstr("nothing: the resource is disabled"));
+  s.nodes[0].decisions = {
+      {decided("n1", Method::probe, Result::unhealthy, Reason::unknown_too_long, now)}};
+  EXPECT_THAT(explain(s, std::nullopt, now), HasSubstr("to do:   restart libvirtd"));
 }
 
 TEST(Explanation, GivesTheWordsOfWhoRefusedAndTheirCure) {

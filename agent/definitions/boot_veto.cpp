@@ -81,7 +81,7 @@ std::optional<std::vector<ImageInDoubt>> inspect_storage(const DefinitionPlaces&
       .backup_files = content.backup_files,
       .confirmed_ns =
           static_cast<std::int64_t>(std::min(stored.version.number.stamp, latest_ms)) * 1'000'000};
-  return bounded(p.patience.needed, [question, definition, own = p.at(p.self)]() mutable {
+  return answer_within(p.patience.needed, [question, definition, own = p.at(p.self)]() mutable {
     for (WritableDisk& disk : disks_written_by(definition)) {
       if (own && !disk.pool.empty()) disk.image.path = own->path_of({disk.pool, disk.volume});
       question.disks.push_back(std::move(disk.image));

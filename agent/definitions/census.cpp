@@ -137,7 +137,7 @@ void prepare_for_boot(TakenCensus& taken, const DefinitionPlaces& p) {
   taken.census.occasion = Occasion::boot;
   if (taken.newest.version.exists() || p.file.empty()) return;
   const auto file =
-      bounded(p.patience.needed, [p] { return read_domain_file(p.file, p.exports()); });
+      answer_within(p.patience.needed, [p] { return read_domain_file(p.file, p.exports()); });
   if (!file) return taken.add_trouble(p.file + " does not answer");
   if (file->error) return taken.add_trouble(to_line(*file->error));
   const auto text = definition_for(p.key.uuid, file->text);

@@ -49,7 +49,7 @@ class DeliveryNote {
 
 template <class Call>
 FileStatus status_within(std::chrono::milliseconds patience, const std::string& whom, Call call) {
-  return bounded(patience, std::move(call))
+  return answer_within(patience, std::move(call))
       .value_or(FileStatus{FileFault::silent, whom + " does not answer"});
 }
 

@@ -99,7 +99,7 @@ class Keeping {
   void export_live(const Saved& saved) const {
     if (look().live.empty() || !saved.follows_guest || (p_.has_directory() && !saved.is_safe))
       return;
-    (void)bounded(p_.patience.peers, [p = p_, live = look().live] {
+    (void)answer_within(p_.patience.peers, [p = p_, live = look().live] {
       const PlainExport plain =
           plain_export_of(live, p.author(), records::DefinitionView::live_xml);
       return p.exports().write_export(DefinitionKind::live_xml, live, plain.metadata).intact;
@@ -158,7 +158,7 @@ class Keeping {
     if (!applied_file.empty()) c.applied_file = applied_file;
     if (c.applied_file.empty() && !p_.file.empty()) {
       const auto hash = [p = p_] { return hash_of_first_file(p.file, p.exports()); };
-      c.applied_file = bounded(p_.patience.peers, hash).value_or("");
+      c.applied_file = answer_within(p_.patience.peers, hash).value_or("");
     }
     return c;
   }
@@ -173,7 +173,7 @@ class Keeping {
       const Called end = h->redefine_snapshots(key, wanted);
       return std::pair(end, h->list_snapshots(key));
     };
-    const auto answer = bounded(p_.patience.needed, restore);
+    const auto answer = answer_within(p_.patience.needed, restore);
     if (answer && answer->first.outcome == CallOutcome::ok) return;
     stored.version.snapshots_away = true;
     t_.add_trouble("snapshot metadata is not restored yet: " +
@@ -263,7 +263,8 @@ Called clear_for_removal(const DefinitionPlaces& p, NodeId node) {
     return {CallOutcome::refused, "its definition is not saved: " + saved.trouble};
   }
   if (saved.stays_defined) {
-    return {CallOutcome::refused, "it stays defined until every node can be told of its disks"};
+    return {CallOutcome::refused,
+            "it stays defined, since an unreachable node may have missed its last disk change"};
   }
   const Called end = is_active(k.look().seen) ? Called{CallOutcome::ok, {}} : k.forget_snapshots();
   return {end.outcome == CallOutcome::ok ? end.outcome : CallOutcome::refused, end.detail};

@@ -270,6 +270,14 @@ TEST_P(Keeper, GivesARunningDomainNoOtherDisks) {
   EXPECT_EQ(on(n2).xml, base);
 }
 
+TEST_P(Keeper, BootsAlthoughTheRestoringOfSnapshotsThrows) {
+  start_first(n1);
+  on(n1).snapshots = {monday};
+  stop(n1);
+  on(n2).throws_at_snapshots = true;
+  EXPECT_EQ(start(n2).called.outcome, CallOutcome::ok);
+}
+
 TEST_P(Keeper, SavesOnlyWhatHasChanged) {
   start_first(n1);
   EXPECT_FALSE(is_save_due(from(n1), Occasion::save));

@@ -57,6 +57,7 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
   Called check_definition(const std::string&) override { return {CallOutcome::ok, {}}; }
   ListedSnapshots list_snapshots(const DomainKey&) override { return {CallOutcome::ok, snapshots}; }
   Called redefine_snapshots(const DomainKey&, const std::vector<Snapshot>& wanted) override {
+    if (throws_at_snapshots) throw std::bad_alloc();
     Called end{CallOutcome::ok, {}};
     for (const Snapshot& one : wanted) {
       if (one.name == refused_snapshot) {
@@ -92,6 +93,7 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
 
   bool is_down = false;
   bool runs = false;
+  bool throws_at_snapshots = false;
   std::string xml;
   std::string live;
   std::string backup;

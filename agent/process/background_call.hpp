@@ -36,17 +36,21 @@ std::optional<Answer> answer_by(std::future<Answer>& answer,
   }
 }
 
-// One call, waited for at once. Nothing: no answer within the bound. Throws what the call threw.
+// One call, waited for at once.
 template <class Call>
-auto bounded(std::chrono::milliseconds bound, Call call) -> std::optional<decltype(call())> {
+auto answer_within(std::chrono::milliseconds patience, Call call) {
   auto answer = in_background(std::move(call));
-  if (answer.wait_for(bound) != std::future_status::ready) return std::nullopt;
-  return answer.get();
+  return answer_by(answer, std::chrono::steady_clock::now() + patience);
 }
 
+// The same, but it throws what the call threw.
 template <class Call>
-auto bounded(std::int64_t bound_ms, Call call) {
-  return bounded(std::chrono::milliseconds(bound_ms), std::move(call));
+auto bounded(std::int64_t bound_ms, Call call) -> std::optional<decltype(call())> {
+  auto answer = in_background(std::move(call));
+  if (answer.wait_for(std::chrono::milliseconds(bound_ms)) != std::future_status::ready) {
+    return std::nullopt;
+  }
+  return answer.get();
 }
 
 }  // namespace xvm::agent

@@ -271,8 +271,8 @@ Ruling rule(const Census& c) {
   if (refills_directory(c)) keep_doubt(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
-  // With any other disks it would lose its writes at the next boot.
   const auto [seen, mark] = found_on(c, c.node);
+  // A running domain that is defined with other disks loses its writes at the next boot.
   r.persists_as_found = is_active(seen) && mark.disks != r.current.mark.disks;
   r.stays_defined = is_sole_evidence(c, r.current);
   r.is_change = is_change(c, r.current);
