@@ -15,6 +15,7 @@ xvm_room(agent_hypervisor
     libvirt_migrate.cpp
     libvirt_migration_facts.cpp
     libvirt_observe.cpp
+    libvirt_off_reason.cpp
     libvirt_snapshots.cpp
     node_lacks.cpp
     watch.cpp
@@ -31,6 +32,8 @@ xvm_test(agent_hypervisor_test
     job_wait_test.cpp
     libvirt_hypervisor_test.cpp
     libvirt_observe_test.cpp
+    libvirt_off_reason_test.cpp
+    libvirt_sharing_test.cpp
     libvirt_snapshots_test.cpp
     libvirt_connection_test.cpp
     node_lacks_test.cpp

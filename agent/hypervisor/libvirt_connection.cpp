@@ -5,9 +5,11 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <charconv>
 #include <chrono>
 #include <csignal>
+#include <map>
 #include <mutex>
 #include <system_error>
 #include <thread>
@@ -61,6 +63,7 @@ LibvirtError take_error() {
   const virError* last = virGetLastError();
   if (last == nullptr) return {VIR_ERR_INTERNAL_ERROR, VIR_FROM_NONE, "failed without an error"};
   LibvirtError taken{last->code, last->domain, last->message != nullptr ? last->message : "?"};
+  if (last->code == VIR_ERR_SYSTEM_ERROR) taken.system_error = last->int1;
   std::replace(taken.message.begin(), taken.message.end(), '\n', ' ');
   virResetLastError();
   return taken;
@@ -100,6 +103,53 @@ void close_elsewhere(std::vector<ConnectionHandle> handles) {
   }
 }
 
+// The other side took the connection and closed it, as sshd does when too many log in at once.
+// libvirt reports the end of the stream as EIO.
+bool was_dropped(const LibvirtError& error) {
+  const int why = error.system_error;
+  return error.is_transport() && (why == ECONNRESET || why == EPIPE || why == EIO);
+}
+
+struct Sharing {
+  std::mutex mutex;
+  int scopes = 0;
+  std::map<std::string, std::shared_ptr<SharedConnection>> by_uri;
+};
+
+// Never destroyed: threads are left behind.
+Sharing& sharing() {
+  static auto* const all = new Sharing;
+  return *all;
+}
+
+}  // namespace
+
+struct SharedConnection {
+  std::mutex mutex;  // held while it is opened
+  std::shared_ptr<const ConnectionLease> lease;
+  LibvirtError error;
+};
+
+SharedConnections::SharedConnections() {
+  const std::scoped_lock lock(sharing().mutex);
+  ++sharing().scopes;
+}
+
+SharedConnections::~SharedConnections() {
+  const std::scoped_lock lock(sharing().mutex);
+  if (--sharing().scopes == 0) sharing().by_uri.clear();
+}
+
+namespace {
+
+std::shared_ptr<SharedConnection> shared_connection_to(const std::string& uri) {
+  const std::scoped_lock lock(sharing().mutex);
+  if (sharing().scopes == 0) return nullptr;
+  std::shared_ptr<SharedConnection>& one = sharing().by_uri[uri];
+  if (!one) one = std::make_shared<SharedConnection>();
+  return one;
+}
+
 }  // namespace
 
 ConnectionLease::Pool::~Pool() {
@@ -109,6 +159,7 @@ ConnectionLease::Pool::~Pool() {
 ConnectionLease& ConnectionLease::operator=(ConnectionLease&& other) noexcept {
   std::swap(handle_, other.handle_);
   std::swap(pool_, other.pool_);
+  std::swap(lent_, other.lent_);
   return *this;
 }
 
@@ -124,7 +175,8 @@ ConnectionLease::~ConnectionLease() {
   pool_->idle.push_back(std::move(handle_));
 }
 
-LibvirtConnection::LibvirtConnection(LibvirtAddress address) : address_(std::move(address)) {}
+LibvirtConnection::LibvirtConnection(LibvirtAddress address)
+    : address_(std::move(address)), shared_(shared_connection_to(address_.uri)) {}
 
 // libvirt is asked outside of the lock: it may block.
 ConnectionHandle LibvirtConnection::take_idle() {
@@ -140,7 +192,20 @@ ConnectionHandle LibvirtConnection::take_idle() {
   }
 }
 
+LibvirtConnection::Opened LibvirtConnection::borrow() {
+  const std::scoped_lock lock(shared_->mutex);
+  if (!shared_->lease) {
+    Opened first = connect();
+    shared_->lease = std::make_shared<const ConnectionLease>(std::move(first.lease));
+    shared_->error = std::move(first.error);
+  }
+  Opened opened{{}, true, shared_->error};
+  opened.lease.lent_ = shared_->lease;
+  return opened;
+}
+
 LibvirtConnection::Opened LibvirtConnection::open() {
+  if (shared_) return borrow();
   if (ConnectionHandle idle = take_idle()) return {{std::move(idle), pool_}, false, {}};
   return connect();
 }
@@ -154,6 +219,12 @@ LibvirtConnection::Opened LibvirtConnection::connect() {
   const KeepAlive& wanted = address_.keep_alive;
   if (wanted.interval_s > 0) start_event_loop();
   ConnectionHandle handle(virConnectOpen(address_.uri.c_str()));
+  if (!handle) {
+    LibvirtError error = take_error();
+    if (!was_dropped(error) || withdrawn_) return not_opened(std::move(error));
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    handle.reset(virConnectOpen(address_.uri.c_str()));
+  }
   if (!handle) return not_opened(take_error());
   if (wanted.interval_s > 0 &&
       virConnectSetKeepAlive(handle.get(), wanted.interval_s, wanted.count) < 0) {

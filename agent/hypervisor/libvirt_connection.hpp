@@ -72,6 +72,7 @@ struct LibvirtError {
   int code = 0;    // virErrorNumber; 0: no error
   int domain = 0;  // virErrorDomain: which part of libvirt speaks
   std::string message;
+  int system_error = 0;  // errno, with VIR_ERR_SYSTEM_ERROR
 
   // "libvirt 55/10: Requested operation is not valid: domain is not running", always one line
   std::string text() const;
@@ -114,8 +115,8 @@ class ConnectionLease {
   ConnectionLease& operator=(ConnectionLease&& other) noexcept;
   ~ConnectionLease();
 
-  virConnectPtr get() const { return handle_.get(); }
-  explicit operator bool() const { return handle_ != nullptr; }
+  virConnectPtr get() const { return lent_ ? lent_->get() : handle_.get(); }
+  explicit operator bool() const { return get() != nullptr; }
   // It broke: nobody gets it any more.
   void forget() { pool_.reset(); }
 
@@ -133,8 +134,21 @@ class ConnectionLease {
       : handle_(std::move(handle)), pool_(std::move(pool)) {}
 
   ConnectionHandle handle_;
-  std::shared_ptr<Pool> pool_;  // null: close the connection when the lease ends
+  std::shared_ptr<Pool> pool_;                   // null: close the connection when the lease ends
+  std::shared_ptr<const ConnectionLease> lent_;  // instead: one that others use as well
 };
+
+// For who only asks, and asks about many guests at once: sshd drops connections when more than ten
+// log in together. Every LibvirtConnection that is made while one of these lives uses a single
+// connection for its URI, which is opened by the first call and never again. They may be nested.
+class SharedConnections {
+ public:
+  SharedConnections();
+  SharedConnections(const SharedConnections&) = delete;
+  SharedConnections& operator=(const SharedConnections&) = delete;
+  ~SharedConnections();
+};
+struct SharedConnection;
 
 // Calls that run at the same time have a connection each. Measured: on a shared one a lookup during
 // a migration waited until the migration was over, and so would have its abort.
@@ -156,8 +170,10 @@ class LibvirtConnection {
  private:
   ConnectionHandle take_idle();
   Opened connect();
+  Opened borrow();
 
   const LibvirtAddress address_;
+  const std::shared_ptr<SharedConnection> shared_;  // null: it has its own
   std::atomic<bool> withdrawn_ = false;
   std::shared_ptr<ConnectionLease::Pool> pool_ = std::make_shared<ConnectionLease::Pool>();
 };

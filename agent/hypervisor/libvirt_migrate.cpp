@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <cerrno>
 #include <chrono>
 #include <thread>
 #include <utility>
@@ -112,7 +113,7 @@ HomeAnswer LibvirtHypervisor::could_boot(const TargetNeeds& needs,
   const LibvirtConnection::Opened opened = connection_->open();
   if (!opened.lease) {
     // Nothing listens there. A certificate or a firewall would keep no guest from booting.
-    const bool is_down = opened.error.message.find("Connection refused") != std::string::npos;
+    const bool is_down = opened.error.system_error == ECONNREFUSED;
     return {admin_folder.empty() && !is_down, opened.error.text()};
   }
   virConnectPtr node = opened.lease.get();

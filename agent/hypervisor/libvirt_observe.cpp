@@ -1,6 +1,7 @@
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/libvirt_off_reason.hpp"
 
 #include <libvirt/libvirt.h>
 
@@ -103,6 +104,15 @@ std::optional<std::set<std::string>> uuids_of(virConnectPtr connection, unsigned
   return uuids;
 }
 
+// The logs are those of this node.
+OffReason forgotten_reason(virDomainPtr domain) {
+  const CText uri(virConnectGetURI(virDomainGetConnect(domain)));
+  const std::string_view text = uri ? uri.get() : "";
+  const bool is_here = is_qemu(text) && text.find(":///system") != std::string_view::npos;
+  return is_here && was_powered_off(virDomainGetName(domain)) ? OffReason::shutdown
+                                                              : OffReason::none;
+}
+
 int number_in(virDomainStatsRecordPtr record, const char* name) {
   int value = -1;
   virTypedParamsGetInt(record->params, record->nparams, name, &value);
@@ -143,6 +153,7 @@ AllDomains look_at_all(const std::string& uri, bool is_peer) {
     const bool is_inactive = seen.activity == Activity::inactive;
     seen.defined = is_inactive || persistent->contains(uuid);
     const bool is_saved = saved && saved->contains(uuid);
+    if (is_inactive && seen.off == OffReason::none) seen.off = forgotten_reason(records[i]->dom);
     if (is_inactive && is_saved) seen.off = OffReason::saved;
     if (!is_saved && seen.off == OffReason::saved) seen.off = OffReason::none;
     all.by_uuid_[uuid] = seen;
@@ -174,6 +185,7 @@ OffReason why_off(virDomainPtr domain, OffReason told) {
   const int save = virDomainHasManagedSaveImage(domain, 0);
   if (save == 1) return OffReason::saved;
   virResetLastError();
+  if (told == OffReason::none) return forgotten_reason(domain);
   return told == OffReason::saved ? OffReason::none : told;
 }
 

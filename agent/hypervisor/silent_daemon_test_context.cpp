@@ -89,6 +89,7 @@ void SilentDaemon::serve() {
     }
     if (ends[1].revents != 0) ends.push_back({::accept(listener_, nullptr, nullptr), POLLIN, 0});
   }
+  ::unlink(path_.c_str());  // for who tries again
   for (std::size_t i = 2; i < ends.size(); ++i) ::close(ends[i].fd);
 }
 
