@@ -1,4 +1,5 @@
 """ci/torture/log_file.py: what a growing file got since the last look, in whole lines."""
+import os
 
 Told = tuple[float, str, str, str]  # by a cluster manager: second, verb, guest, node
 
@@ -10,6 +11,8 @@ class LogFile:
     def news(self) -> str:
         try:
             with open(self.path, "rb") as file:
+                if file.seek(0, os.SEEK_END) < self.offset:  # it was rotated
+                    self.offset = 0
                 file.seek(self.offset)
                 text = file.read()
         except OSError:
