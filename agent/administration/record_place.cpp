@@ -4,16 +4,21 @@
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
+#include "agent/control/succession.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
+#include "agent/store/former_guests.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "model/identity/succession.hpp"
 #include "model/records/claim_record.hpp"
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <filesystem>
+#include <thread>
 
 namespace xvm::agent {
 
@@ -74,6 +79,16 @@ std::string why_unsettled(const NewestClaimFile& newest) {
   return settled ? std::string() : "a move of the guest is not settled: xvm reconcile";
 }
 
+std::string await_settled(const AdminFolder& admin) {
+  using namespace std::chrono_literals;
+  const auto until = std::chrono::steady_clock::now() + 10min;
+  for (;; std::this_thread::sleep_for(1s)) {
+    const NewestClaimFile newest = admin.read_newest_claim();
+    std::string why = why_unsettled(newest);
+    if (why.empty() || !newest.status || std::chrono::steady_clock::now() >= until) return why;
+  }
+}
+
 std::string move_definition(const Prepared& p, const std::string& after) {
   DefinitionPlaces from = places_of(p, make_hypervisor);
   from.key.uuid = claimed_guest(from.admin, from.resource).uuid;
@@ -124,7 +139,12 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
                     "they were",
                     set.note));
   }
-  // A method that began before may have claimed the guest in the old place.
+  // A method that began before may have claimed the guest in the old place, and still needs it.
+  if (const std::string why = await_settled(from); !why.empty()) {
+    return {somebody_should_look,
+            fmt::format("{}: its records are in {} now; the old ones are left: {}\n", o.resource,
+                        place_of_records(after, o.resource), why)};
+  }
   const NewestClaimFile last = from.read_newest_claim();
   if (last.status.ok() && last.epoch > moved.epoch) {
     const NewestClaimFile again = place.take_over(from);
@@ -135,6 +155,33 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
           fmt::format(
               "{}: its records are in {} now{}\n", o.resource, place_of_records(after, o.resource),
               retired.ok() ? std::string() : "; remove those that are left: " + retired.text)};
+}
+
+HandEnd reset_records(const Options& o) {
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return refuse_to_move(p.errors.front());
+  const Resource& r = *p.resource;
+  const ClaimedGuest claimed = claimed_guest(r.config.admin, r.name);
+  const NodeSet members = members_now(o, p, CallTime(30'000));
+  Hypervisors hypervisors(r, make_hypervisor);
+  for (const std::string& name : nodes_in(claimed.claim).to_prove) {
+    const NodeId node = node_called(name, r.nodes);
+    const auto look = [there = hypervisors.at(node), key = DomainKey{claimed.uuid, claimed.uuid}] {
+      return there ? classify(there->observe(key).seen) : Seen::unknown;
+    };
+    if (!identity::lets_go(bounded(10'000, look).value_or(Seen::unknown), members.contains(node))) {
+      return refuse_to_move(fmt::format(
+          "{} may still run on {}: shut it down there; nothing was done", claimed.uuid, name));
+    }
+  }
+  const AdminFolder admin(r.config.admin, r.name);
+  const std::string former = claimed.uuid.empty() ? "damaged" : claimed.uuid;
+  FileStatus removed =
+      is_in_cluster(r.config.admin) ? admin.retire() : set_exports_aside(admin.path(), "");
+  if (removed && !is_in_cluster(r.config.admin)) removed = set_claims_aside(admin.path(), former);
+  if (!removed) return refuse_to_move(removed.text);
+  return {all_is_well,
+          fmt::format("{}: its claim is removed; its next start asks every node\n", r.name)};
 }
 
 }  // namespace xvm::agent

@@ -33,6 +33,7 @@ void put_migration(std::string& out, const MigrationSettings& m) {
 }  // namespace
 
 std::string uri_for_node(std::string_view pattern, std::string_view node) {
+  if (pattern == no_peer_uri) return {};
   std::string out;
   for (auto at = pattern.find("%n"); at != std::string_view::npos; at = pattern.find("%n")) {
     out += pattern.substr(0, at);

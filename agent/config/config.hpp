@@ -79,7 +79,7 @@ struct MigrationSettings {
   friend bool operator==(const MigrationSettings&, const MigrationSettings&) = default;
 };
 
-// What stands for ADMIN where claims are in the cluster's own configuration: the folder in which
+// What stands for ADMIN where the nodes keep the claims themselves: the folder in which
 // each node keeps the rest.
 //
 //   admin_in_cluster("/var/lib/ha-xvm") == "cluster:/var/lib/ha-xvm"
@@ -123,6 +123,8 @@ struct Config {
 
 // Replaces every %n of `pattern` by `node`.
 std::string uri_for_node(std::string_view pattern, std::string_view node);
+// As PEER_URI: the nodes do not reach each other, and uri_for_node() is empty.
+inline constexpr std::string_view no_peer_uri = "none";
 
 // The configuration as a file that parse() reads back to an equal Config (show, register).
 std::string to_file_text(const Config& config);

@@ -176,6 +176,10 @@ std::string check_affinities(std::string_view value, std::vector<Affinity>& out)
 }
 
 std::string check_uri(std::string_view value, bool per_node, std::string& out) {
+  if (per_node && value == no_peer_uri) {
+    out = value;
+    return "";
+  }
   const auto colon = value.find(':');
   const std::string_view scheme = value.substr(0, std::min(colon, value.size()));
   const bool has_scheme = colon != std::string_view::npos && colon + 1 < value.size() &&

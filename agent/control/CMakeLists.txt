@@ -3,6 +3,7 @@ xvm_room(agent_control
     cluster.cpp
     definition_watcher.cpp
     find_domain.cpp
+    guest_care.cpp
     guest_health.cpp
     inspection_jobs.cpp
     last_decision.cpp
@@ -10,6 +11,7 @@ xvm_room(agent_control
     method_limits.cpp
     method_call.cpp
     options.cpp
+    record_upkeep.cpp
     resource_setup.cpp
     shared_definition.cpp
     start_conditions.cpp
@@ -25,6 +27,7 @@ xvm_program(control_xvm SOURCES control_xvm.cpp LINKS xvm_agent_control)
 
 xvm_test(agent_control_test
   SOURCES
+    guest_care_test.cpp
     guest_health_test.cpp
     last_decision_test.cpp
     libvirt_file_test.cpp

@@ -55,6 +55,10 @@ class Cluster {
   virtual bool is_no_resource(const std::string&) const { return false; }
   // Whether it stops a resource that is no longer configured.
   virtual bool is_deleted(const std::string&) const { return false; }
+  // Whether it is known to have been without that resource after `unix_s`.
+  virtual bool was_deleted_since(const std::string&, std::int64_t /*unix_s*/) const {
+    return false;
+  }
   // DOMAIN of another resource than that of `o`; empty: not known.
   virtual std::string domain_of(const std::string& resource, const Options& o) const;
   virtual std::vector<OtherGuest> other_guests() const { return {}; }

@@ -95,7 +95,10 @@ class Search {
     for (;;) {
       const identity::Naming naming = identity::identify(e_);
       switch (naming.question) {
-        case identity::Question::none: return conclude(naming);
+        case identity::Question::none:
+          if (!is_of_deleted_resource(naming)) return conclude(naming);
+          if (e_.records) e_.records->service = identity::Service::ended;
+          break;
         case identity::Question::here: e_.here = ask_here(); break;
         case identity::Question::records: e_.records = read_records(); break;
         case identity::Question::everywhere: e_.everywhere = ask_everywhere(); break;
@@ -108,6 +111,16 @@ class Search {
   bool is_shared() const { return !is_in_cluster(r_.config.admin); }
   AdminFolder admin() const { return {r_.config.admin, r_.name}; }
   bool chooses() const { return e_.method == Method::start || e_.method == Method::validate; }
+
+  // Asked only where it decides: it reads many files.
+  bool is_of_deleted_resource(const identity::Naming& naming) const {
+    if (naming.doubt != identity::Doubt::claim_disputed || options_ == nullptr || !e_.records ||
+        e_.records->service != identity::Service::questioned) {
+      return false;
+    }
+    const auto claimed_s = unix_time_of(claimed_.written);
+    return claimed_s && cluster_of(*options_)->was_deleted_since(r_.name, *claimed_s);
+  }
 
   void read_domain() {
     const DomainRef& domain = r_.config.domain;
@@ -338,11 +351,7 @@ class Search {
         e_.stated.empty() ? "undefine the wrong one there (virsh undefine)" : "correct the file");
     if (is_claimed) {
       why += ", or, if the first was deleted, ";
-      why += is_shared() ? "empty the directory " + admin().path()
-                         : fmt::format(
-                               "remove its claim: cibadmin --delete --xpath "
-                               R"('//cluster_property_set[@id="ha-xvm-claim.{}"]')",
-                               r_.name);
+      why += fmt::format("remove its claim: xvm records {} --reset", r_.name);
     }
     return {{"", name_}, std::move(why)};
   }

@@ -142,7 +142,7 @@ InspectionInput inspection_input(const Prepared& p, const Hypervisors::Make& mak
     }
     return make(uri, false)->inspect_policy(key);
   };
-  if (!config.peer_uri.empty() && !p.resource->key.uuid.empty()) {
+  if (!config.peer_uri.empty() && config.peer_uri != no_peer_uri && !p.resource->key.uuid.empty()) {
     for (const std::string& node : p.resource->nodes) {
       if (node == p.resource->node_name(p.resource->self)) continue;
       in.peers.push_back(

@@ -5,6 +5,7 @@
 #include "agent/control/guest_health.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_limits.hpp"
+#include "agent/control/record_upkeep.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/start_conditions.hpp"
@@ -307,6 +308,9 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   // The first method here has no folder to lock yet, and makes none for a DOMAIN that is nowhere.
   MethodLock lock;
   if (p.state->folder().is_there() && !take_lock(lock, o, p, time, *log, result)) return result;
+  if (const std::string damage = set_damaged_claim_aside(o, *p.resource, time); !damage.empty()) {
+    log->warning(damage);
+  }
   take_definition(o.method, p, maker_for(p), time, *log);
   FoundDomain found = find_domain(p, maker_for(p), time, o.method, &o);
   p.resource->key = found.key;
@@ -332,6 +336,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   }
   if (!lock.lock.held() && !take_lock(lock, o, p, time, *log, result)) return result;
   const std::string former = make_way(o, p, found, maker_for(p), time, *log);
+  if (o.method == Method::start) apply_edited_file(p, maker_for(p), time, *log);
   if (o.method == Method::start || o.method == Method::validate) {
     const std::string note = note_on_file(p, maker_for(p), time);
     if (!note.empty()) log->warning(note);

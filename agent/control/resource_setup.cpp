@@ -57,7 +57,8 @@ ClaimedNodes claimed_nodes(const AdminFolder& admin, const LocalFolder& local, M
     if (newest && newest->status) {
       const auto claim = records::parse_named_claim(newest->text);
       ClaimedNodes claimed = claim ? nodes_in(*claim) : ClaimedNodes{};
-      claimed.is_behind = newest->epoch < last_read(local, newest->text).epoch;
+      claimed.is_behind =
+          newest->is_recalled || newest->epoch < last_read(local, newest->text).epoch;
       return claimed;
     }
   }

@@ -1,5 +1,6 @@
 #include "agent/control/shared_definition.hpp"
 
+#include "agent/definitions/domain_file.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/definition_jobs.hpp"
 
@@ -37,6 +38,25 @@ void take_definition(Method method, const Prepared& p, const Hypervisors::Make& 
         return take_plain_export(*own, folder, name);
       });
   if (trouble && !trouble->empty()) log.warning(*trouble);
+}
+
+void apply_edited_file(const Prepared& p, const Hypervisors::Make& make, const CallTime& time,
+                       Log& log) {
+  const DefinitionPlaces places = places_of(p, make);
+  if (!definitions::follows_file(places.is_unconnected, places.has_directory())) return;
+  const auto note = bounded(time.bound_ms(15'000), [places]() -> std::string {
+    const StoredVersion own = places.own().read().stored;
+    if (places.file.empty() || !own.version.exists() ||
+        !was_edited(places.file, places.exports(), own.content.applied_file)) {
+      return {};
+    }
+    const std::string text = read_domain_file(places.file, places.exports()).text;
+    const auto definition = definition_for(places.key.uuid, text);
+    if (!definition) return places.file + " is not used: " + definition.error().text;
+    const Delivered d = store_choice(places, *definition, content_hash(text));
+    return places.file + (d.is_safe ? " has changed, and is used" : " is not used: " + d.trouble);
+  });
+  if (!note.value_or("").empty()) log.warning(*note);
 }
 
 void save_changes(const Prepared& p, const Hypervisors::Make& make, const CallTime& time,

@@ -19,4 +19,8 @@ void take_definition(Method method, const Prepared& prepared, const Hypervisors:
 void save_changes(const Prepared& prepared, const Hypervisors::Make& make, const CallTime& time,
                   Log& log);
 
+// Before a start, where the file is all that the nodes share (definitions::follows_file).
+void apply_edited_file(const Prepared& p, const Hypervisors::Make& make, const CallTime& time,
+                       Log& log);
+
 }  // namespace xvm::agent

@@ -42,6 +42,7 @@ bool holds(const records::NamedClaim& claim) {
 struct Owned {
   unsigned last = 0;  // 0: nobody was written down yet
   GuestOwner owner{};
+  bool is_recalled = false;  // the other nodes do not see it
 };
 
 Owned owned(unsigned number, const std::string& text) {
@@ -124,27 +125,40 @@ class OwnersInFolder final : public Owners {
 
 class OwnersInCluster final : public Owners {
  public:
+  OwnersInCluster(std::string admin, std::string deputy)
+      : admin_(std::move(admin)), deputy_(std::move(deputy)) {}
+
   bool knows(const std::string& resource) const override {
-    const NumberedText newest = ClusterRecord("claim", resource).newest();
+    const NumberedText newest = record_in(admin_, "claim", resource).newest();
     return !newest.status || newest.number > 0;
   }
   Owned newest(const std::string& uuid) const override {
-    const NumberedText newest = ClusterRecord("guest", uuid).newest();
-    return newest.number == 0 ? Owned{} : owned(newest.number, newest.text);
+    const NumberedText newest = record_in(admin_, "guest", uuid).newest();
+    Owned found = newest.number == 0 ? Owned{} : owned(newest.number, newest.text);
+    found.is_recalled = newest.is_recalled;
+    return found;
   }
   std::string holder(const GuestOwner& own) const override {
-    for (const NamedText& claim : all_of_kind("claim").all) {
-      if (claim.name != own.resource && is_holder(claim.text, own.uuid)) return claim.name;
+    for (const NamedText& claim :
+         NodeRecord::known_here("claim", admin_.substr(cluster_prefix.size()))) {
+      if (claim.name == own.resource || !is_holder(claim.text, own.uuid)) continue;
+      if (is_holder(record_in(admin_, "claim", claim.name).newest().text, own.uuid)) {
+        return claim.name;
+      }
     }
     return {};
   }
   Linking link(const std::string& uuid, unsigned number, const std::string& text) const override {
-    return ClusterRecord("guest", uuid).link(number, text);
+    return record_in(admin_, "guest", uuid).link(number, text, deputy_);
   }
+
+ private:
+  std::string admin_;
+  std::string deputy_;
 };
 
-std::unique_ptr<const Owners> owners_in(const std::string& admin) {
-  if (is_in_cluster(admin)) return std::make_unique<OwnersInCluster>();
+std::unique_ptr<const Owners> owners_in(const std::string& admin, const std::string& deputy = {}) {
+  if (is_in_cluster(admin)) return std::make_unique<OwnersInCluster>(admin, deputy);
   return std::make_unique<OwnersInFolder>(admin);
 }
 
@@ -187,14 +201,14 @@ std::string other_owner(const std::string& admin, const GuestOwner& own, const I
 }
 
 std::string take_guest(const std::string& admin, GuestOwner own, const IsGone& is_gone,
-                       std::string& note) {
+                       std::string& note, const std::string& deputy) {
   // Where the resource's folder is missing ADMIN is not mounted, and nothing is made below it.
   if (!is_in_cluster(admin) && !open_folder(admin + "/" + own.resource).status) return {};
-  const auto owners = owners_in(admin);
+  const auto owners = owners_in(admin, deputy);
   constexpr int most_tries = 5;  // each means that another resource was quicker
   for (int i = 0; i < most_tries; ++i) {
     const Owned owned = owners->newest(own.uuid);
-    if (owned.owner.resource == own.resource) return {};
+    if (owned.owner.resource == own.resource && !owned.is_recalled) return {};
     std::string other = other_in(*owners, owned, own, is_gone);
     if (!other.empty()) return other;
     note = owners->prepare();
@@ -281,14 +295,15 @@ identity::Owner look_at_owner(const std::string& name, const Options& o, const P
 // Nothing: ADMIN does not answer, which the start itself will say.
 std::optional<Asked> ask_for_guest(const Options& o, const Prepared& p, const CallTime& time) {
   const GuestOwner own{.resource = p.resource->name, .uuid = p.resource->key.uuid};
+  const std::string deputy = deputy_of(p.resource->node_name(p.resource->self), *p.names);
   const auto ask = [&](const std::string& gone) {
     return bounded(time.bound_ms(5'000), [own, gone, takes = o.method == Method::start,
-                                          admin = p.resource->config.admin] {
+                                          admin = p.resource->config.admin, deputy] {
       const IsGone is_gone = [&](const std::string& name) { return name == gone; };
       Asked answer;
       answer.was_anothers = owner_of(admin, own.uuid).value_or(own.resource) != own.resource;
-      answer.other =
-          takes ? take_guest(admin, own, is_gone, answer.note) : other_owner(admin, own, is_gone);
+      answer.other = takes ? take_guest(admin, own, is_gone, answer.note, deputy)
+                           : other_owner(admin, own, is_gone);
       return answer;
     });
   };
@@ -331,7 +346,7 @@ OtherNodes ask_other_nodes(const Options& o, const Prepared& p, const Hypervisor
                            const CallTime& time) {
   const Resource& r = *p.resource;
   const std::vector<std::string> nodes = cluster_of(o)->other_nodes();
-  if (nodes.empty()) return {};
+  if (nodes.empty() || r.config.peer_uri == no_peer_uri) return {};
   const auto claim = bounded(time.bound_ms(5'000), [admin = AdminFolder(r.config.admin, r.name)] {
     return admin.read_newest_claim();
   });

@@ -51,9 +51,9 @@ using IsGone = std::function<bool(const std::string& resource)>;
 std::string other_owner(const std::string& admin, const GuestOwner& own, const IsGone& is_gone);
 
 // The same, and the guest is the resource's own from now on when there is no other. `note` says why
-// that could not be written.
+// that could not be written. `deputy`: see NodeRecord::link.
 std::string take_guest(const std::string& admin, GuestOwner own, const IsGone& is_gone,
-                       std::string& note);
+                       std::string& note, const std::string& deputy = {});
 
 // The resource that is recorded for the guest; empty: it was deleted; nothing: there is no record.
 std::optional<std::string> owner_of(const std::string& admin, const std::string& uuid);

@@ -31,7 +31,8 @@ class CensusTaker {
                  .nodes = p_.nodes.with(p_.self).with(node),
                  .claim = p_.claim,
                  .now_ms = static_cast<std::uint64_t>(now / std::chrono::milliseconds(1)),
-                 .has_directory = p_.has_directory()};
+                 .has_directory = p_.has_directory(),
+                 .is_unconnected = p_.is_unconnected};
   }
 
   TakenCensus run(Scope scope) {

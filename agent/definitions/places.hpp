@@ -33,6 +33,7 @@ struct DefinitionPlaces {
   std::array<std::shared_ptr<Hypervisor>, max_nodes> hypervisors{};  // null: it is not asked
   Patience patience{};
   std::string cibadmin_program = cibadmin;
+  bool is_unconnected = false;  // see Census
 
   bool has_directory() const { return !is_in_cluster(admin); }
   const std::shared_ptr<Hypervisor>& at(NodeId n) const { return hypervisors[index(n)]; }

@@ -19,6 +19,8 @@ DefinitionPlaces places_of(const Resource& r, const NodeState& state, Hypervisor
                           .state_base = state.folder().base(),
                           .file = domain.naming == DomainNaming::file ? domain.text : "",
                           .claim = state.last_seen()};
+  places.is_unconnected = r.config.peer_uri == no_peer_uri;
+  if (places.is_unconnected) places.nodes = NodeSet::of(r.self);
   for (const NodeId n : asked) places.hypervisors[index(n)] = hypervisors.at(n);
   return places;
 }

@@ -31,7 +31,7 @@ Sentence about(Reason reason, const std::string& node) {
       return {"this node cannot claim the guest", "admin cannot be written"};
     case Reason::peer_not_proven:
       return {node + " does not say that the guest is off there",
-              "fix its hypervisor or peer_uri, or fence it"};
+              "fix its libvirt, peer_uri or nodelist, or fence it"};
     case Reason::online_elsewhere: return {"the guest runs on " + node};
     case Reason::self_unknown: return {"the hypervisor of this node cannot be asked"};
     case Reason::no_definition:

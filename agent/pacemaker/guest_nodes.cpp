@@ -63,14 +63,18 @@ bool holds(const Names& names, const std::string& name) {
   return !name_in_cluster(name, names).empty();
 }
 
+Names with_groups(const ClusterPicture& picture, const std::string& resource) {
+  Names resources = picture.groups;
+  resources.push_back(resource);
+  return resources;
+}
+
 // Not where an administrator keeps Pacemaker from looking. Only a start waits for every node.
 void leave_out_barred(ClusterPicture& picture, const std::string& resource,
                       std::string_view constraints) {
-  std::vector<std::string> resources = picture.groups;
-  resources.push_back(resource);
   Names all;
   for (const ClusterNode& node : picture.nodes) all.push_back(node.name);
-  const Names barred = barred_nodes(constraints, resources, all);
+  const Names barred = barred_nodes(constraints, with_groups(picture, resource), all);
   for (ClusterNode& node : picture.nodes) {
     if (std::find(barred.begin(), barred.end(), node.name) == barred.end()) continue;
     node.can_run_guests = false;
@@ -142,9 +146,13 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   if (method != Method::probe || (call.is_first_look() && knows_nobody)) {
     answer = ask_cluster(call.resource, static_cast<std::uint32_t>(time.bound_ms(8'000)));
   }
-  if (constraints.valid()) {
+  std::vector<std::string> excluded;
+  if (constraints.valid() && answer && answer->picture) {
     const std::string told = constraints.get();
-    if (answer && answer->picture) leave_out_barred(*answer->picture, call.resource, told);
+    leave_out_barred(*answer->picture, call.resource, told);
+    // Only before its own start has Pacemaker surely probed every node.
+    if (call.by_cluster)
+      excluded = excluded_nodes(told, with_groups(*answer->picture, call.resource));
   }
   const std::optional<ClusterPicture> picture = answer ? answer->picture : std::nullopt;
   std::string self = own_name(call, static_cast<std::uint32_t>(time.bound_ms(4'000)));
@@ -161,6 +169,7 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   }
   if (knows_nobody && !picture && answer && call.by_cluster) found.trouble = answer->note;
   found.picture = std::move(answer);
+  found.excluded = std::move(excluded);
   return found;
 }
 

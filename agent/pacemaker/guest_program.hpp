@@ -92,6 +92,7 @@ struct GuestNodes {
   std::vector<std::string> without_place;  // may run guests as well, but the list is full
   std::optional<PictureAnswer> picture;    // what the cluster said just now
   std::string trouble;                     // why nobody knows more nodes than this one
+  std::vector<std::string> excluded{};     // see excluded_nodes()
 };
 
 struct NodeWishes {

@@ -2,6 +2,7 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/gds/gds_facts.hpp"
+#include "agent/pacemaker/cib_archive.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
@@ -72,6 +73,21 @@ std::vector<std::string> barred_nodes(std::string_view constraints,
   return barred;
 }
 
+std::vector<std::string> excluded_nodes(std::string_view constraints,
+                                        const std::vector<std::string>& resources) {
+  pugi::xml_document document;
+  if (!document.load_buffer(constraints.data(), constraints.size())) return {};
+  std::vector<std::string> excluded;
+  for (const pugi::xpath_node& found :
+       document.select_nodes("//rsc_location[@node][@score='-INFINITY' or @score='-infinity']"
+                             "[not(starts-with(@id,'cli-'))]")) {
+    if (std::ranges::count(resources, std::string(found.node().attribute("rsc").value())) == 0)
+      continue;
+    excluded.emplace_back(found.node().attribute("node").value());
+  }
+  return excluded;
+}
+
 // --- cluster picture -----------------------------------------------------------------------------
 
 namespace {
@@ -81,6 +97,11 @@ constexpr int not_installed = 5;
 
 bool is_proven_dead(const pugi::xml_node& node) {
   return !node.attribute("online").as_bool(true) && !node.attribute("unclean").as_bool(true) &&
+         !node.attribute("pending").as_bool(true);
+}
+
+bool is_settled_node(const pugi::xml_node& node) {
+  return node.attribute("online").as_bool() && !node.attribute("unclean").as_bool(true) &&
          !node.attribute("pending").as_bool(true);
 }
 
@@ -130,7 +151,8 @@ PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resour
   for (const pugi::xml_node node : root.child("nodes").children("node")) {
     const std::string name = node.attribute("name").value();
     picture.nodes.push_back({name, is_proven_dead(node),
-                             can_be_hypervisor(node) && !was_found_without(root, name, resource)});
+                             can_be_hypervisor(node) && !was_found_without(root, name, resource),
+                             is_settled_node(node)});
   }
   if (picture.nodes.empty()) return without("crm_mon names no nodes");
   for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
@@ -176,6 +198,10 @@ bool Pacemaker::is_no_resource(const std::string& name) const {
   return !all.empty() && std::ranges::count(all, name) == 0;
 }
 
+bool Pacemaker::was_deleted_since(const std::string& name, std::int64_t unix_s) const {
+  return archive_lacks("/var/lib/pacemaker/cib", name, unix_s);
+}
+
 std::string Pacemaker::domain_of(const std::string& resource, const Options&) const {
   const CommandRun run =
       run_command({.program = "/usr/sbin/crm_resource",
@@ -196,7 +222,10 @@ Facts facts_of(const ClusterPicture& picture, const FactsSubject& subject) {
     const NodeId id = node_called(node.name, subject.nodes);
     if (id == NodeId::none) continue;
     known = known.with(id);
-    if (!node.proven_dead && node.can_run_guests) facts.members = facts.members.with(id);
+    const bool is_proven_off = subject.unasked.contains(id) && node.is_settled &&
+                               std::ranges::count(picture.active_on, node.name) == 0;
+    if (!node.proven_dead && node.can_run_guests && !is_proven_off)
+      facts.members = facts.members.with(id);
   }
   const NodeSet all = NodeSet::first(static_cast<unsigned>(subject.nodes.size()));
   if (!all.without(known).empty()) {
@@ -210,6 +239,17 @@ Facts facts_of(const ClusterPicture& picture, const FactsSubject& subject) {
   // Where it runs Pacemaker does not tell in so many words; that it runs is what counts (R14).
   if (picture.action_runs) facts.methods = facts.members;
   return facts;
+}
+
+std::shared_ptr<ClusterFacts> Pacemaker::facts(const Prepared& prepared, const Say&,
+                                               std::int64_t) const {
+  const Resource& r = *prepared.resource;
+  FactsSubject subject{r.name, r.nodes, r.self, r.retired};
+  if (r.config.peer_uri == no_peer_uri) subject.unasked = r.node_set();
+  for (const std::string& name : told_.excluded) {
+    subject.unasked = subject.unasked.with(node_called(name, r.nodes));
+  }
+  return std::make_shared<PacemakerFacts>(std::move(subject), sources_);
 }
 
 Facts PacemakerFacts::read() {

@@ -62,6 +62,11 @@ std::vector<std::string> barred_nodes(std::string_view constraints,
                                       const std::vector<std::string>& resources,
                                       const std::vector<std::string>& nodes);
 
+// Nodes where Pacemaker looks for the resource, but that a lasting constraint keeps it from.
+// Those of a move or a ban by command (cli-...) do not count. Pure.
+std::vector<std::string> excluded_nodes(std::string_view constraints,
+                                        const std::vector<std::string>& resources);
+
 struct ClusterNode {
   std::string name;
   // Offline and clean: fenced, or left in order. Everybody else may run a guest: who is unclean
@@ -70,6 +75,7 @@ struct ClusterNode {
   // False: the system inside a guest or a bundle, a node that only votes, or one where Pacemaker's
   // probe of this resource found no hypervisor (or not this agent). No guest can be there.
   bool can_run_guests = true;
+  bool is_settled = false;  // online, clean and joined: Pacemaker knows what runs there
   friend bool operator==(const ClusterNode&, const ClusterNode&) = default;
 };
 
@@ -109,6 +115,9 @@ struct FactsSubject {
   std::vector<std::string> nodes;  // the node list; a NodeId is a position in it
   NodeId self = NodeId::none;
   NodeSet retired{};  // of `nodes`; the cluster need not have them any more
+  // Of `nodes`: nobody connects to them, or they never run the guest. Pacemaker's probes and stops
+  // are the proof there, so they are members only while it has the resource there or is unsure.
+  NodeSet unasked{};
 };
 
 struct FactsSources {
@@ -155,6 +164,7 @@ struct PacemakerTold {
   std::vector<std::string> resources{};    // all of the cluster; empty: not told
   std::vector<OtherGuest> other_guests{};  // none for a repeated monitor
   std::vector<std::string> deleted{};
+  std::vector<std::string> excluded{};  // see excluded_nodes(); only for a start
 };
 
 class Pacemaker final : public Cluster {
@@ -172,14 +182,11 @@ class Pacemaker final : public Cluster {
   bool is_deleted(const std::string& name) const override {
     return std::ranges::count(told_.deleted, name) > 0;
   }
+  bool was_deleted_since(const std::string& name, std::int64_t unix_s) const override;
   std::string domain_of(const std::string& resource, const Options&) const override;
   std::vector<OtherGuest> other_guests() const override { return told_.other_guests; }
   std::shared_ptr<ClusterFacts> facts(const Prepared& prepared, const Say&,
-                                      std::int64_t) const override {
-    const Resource& r = *prepared.resource;
-    return std::make_shared<PacemakerFacts>(FactsSubject{r.name, r.nodes, r.self, r.retired},
-                                            sources_);
-  }
+                                      std::int64_t) const override;
   bool probes_starts() const override { return false; }
 
  private:

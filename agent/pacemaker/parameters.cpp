@@ -23,12 +23,14 @@ constexpr std::array table{
         "admin", "ADMIN", text, "", false, identity, "Folder that all nodes share",
         "Who owns the guest, so that no second node starts it, and the guest's definition: in "
         "this folder on a cluster file system or NFS. Make the folder RESOURCE in it once by "
-        "hand (mkdir -m 0700). Default: the cluster's own configuration says who owns the "
+        "hand (mkdir -m 0700). Default: private node attributes say who owns the "
         "guest, and each node keeps the definition."},
     Parameter{"uri", "URI", text, "", false, identity, "Hypervisor of this node"},
     Parameter{"peer_uri", "PEER_URI", text, "", false, identity, "How nodes reach each other",
               "The hypervisor of another node. It is asked before a guest is started, and guests "
-              "move through it. Default: made from uri, with libvirt's own transport (TLS)."},
+              "move through it. Default: made from uri, with libvirt's own transport (TLS). "
+              "With none the nodes are not connected: Pacemaker's probes and fencing prove that "
+              "the guest is off elsewhere, and it cannot migrate."},
     Parameter{"nodelist", "NODELIST", text, "", false, identity, "Nodes of the guest",
               "The nodes that may run the guest. Default: the nodes of the cluster that can run "
               "guests. Systems inside guests and bundles cannot, nor can nodes without a "

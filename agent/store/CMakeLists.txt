@@ -11,6 +11,8 @@ xvm_room(agent_store
     definition_files.cpp
     former_guests.cpp
     local_folder.cpp
+    node_record.cpp
+    private_attribute.cpp
     wall_time.cpp
   LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt)
 
@@ -25,6 +27,7 @@ xvm_test(agent_store_test OPTIMISED
     cluster_record_test.cpp
     definition_files_test.cpp
     local_folder_test.cpp
+    node_record_test.cpp
     two_writers_test.cpp
   LINKS xvm_agent_store xvm_injected_fault)
 
@@ -32,5 +35,10 @@ add_executable(cibadmin_fake cibadmin_fake_test_context.cpp)
 target_link_libraries(cibadmin_fake PRIVATE xvm_build pugixml::pugixml)
 set_target_properties(cibadmin_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 target_compile_definitions(agent_store_test PRIVATE
-  XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>")
-add_dependencies(agent_store_test cibadmin_fake)
+  XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>" XVM_ATTRD_FAKE="$<TARGET_FILE:attrd_fake>")
+add_executable(attrd_fake attrd_fake_test_context.cpp)
+target_link_libraries(attrd_fake PRIVATE xvm_build)
+set_target_properties(attrd_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
+add_dependencies(agent_store_test cibadmin_fake attrd_fake)
+
+xvm_fuzzer(node_record SECONDS 2 SOURCES node_record_fuzz.cpp LINKS xvm_agent_store)

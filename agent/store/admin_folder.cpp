@@ -106,15 +106,26 @@ FileStatus check_plain_name(std::string_view name) {
 }
 
 std::string place_of_records(const std::string& admin, const std::string& resource) {
-  if (is_in_cluster(admin)) return "the cluster's configuration";
+  if (is_in_cluster(admin)) return "the cluster";
   return resource.empty() ? admin : admin + "/" + resource;
+}
+
+NodeRecord record_in(const std::string& admin, std::string_view kind, const std::string& name) {
+  return {kind, name, admin.substr(cluster_prefix.size())};
+}
+
+std::string deputy_of(const std::string& self, const records::NodeNames& names) {
+  const auto own = names.id_of(self);
+  const auto count = static_cast<unsigned>(names.all().size());
+  if (!own || count < 2) return {};
+  return names.name_of(static_cast<NodeId>((index(*own) + 1) % count)).value_or("");
 }
 
 AdminFolder::AdminFolder(const std::string& admin, const std::string& resource)
     : path_(admin + "/" + resource), refusal_(check_plain_name(resource)) {
   if (!is_in_cluster(admin)) return;
   path_.erase(0, cluster_prefix.size());
-  claims_.emplace("claim", resource);
+  claims_ = record_in(admin, "claim", resource);
 }
 
 OpenedFolder AdminFolder::open() const {
@@ -126,15 +137,17 @@ FileStatus AdminFolder::create() const { return refusal_.ok() ? make_folder(path
 NewestClaimFile AdminFolder::read_newest_claim() const {
   if (claims_) {
     NumberedText newest = claims_->newest();
-    return {std::move(newest.status), newest.number, claims_->place(), std::move(newest.text)};
+    return {std::move(newest.status), newest.number, claims_->place(), std::move(newest.text),
+            newest.is_recalled};
   }
   OpenedFolder opened = open();
   if (!opened.status) return {std::move(opened.status), 0, "", ""};
   return newest_claim_file(opened.folder);
 }
 
-Linking AdminFolder::link_claim(std::uint32_t epoch, std::string_view text) const {
-  if (claims_) return claims_->link(epoch, text);
+Linking AdminFolder::link_claim(std::uint32_t epoch, std::string_view text,
+                                const std::string& deputy) const {
+  if (claims_) return claims_->link(epoch, text, deputy);
   OpenedFolder opened = open();
   if (!opened.status) return {LinkEnd::failed, std::move(opened.status)};
   Linking linking = link_claim_file(opened.folder, epoch, text);
@@ -149,7 +162,9 @@ NewestClaimFile AdminFolder::take_over(const AdminFolder& from) const {
   NewestClaimFile newest = from.read_newest_claim();
   if (!newest.status) return newest;
   if (claims_) {
-    Linking begun = claims_->begin(newest.epoch, newest.text);
+    newest.status = claims_->remove();
+    if (!newest.status || newest.epoch == 0) return newest;
+    Linking begun = claims_->link(newest.epoch, newest.text);
     if (begun.end != LinkEnd::linked) newest.status = std::move(begun.status);
     return newest;
   }
@@ -291,7 +306,7 @@ ClaimStore::Link ClaimStore::link(const Claim& next, const std::string& written)
     return {{LinkOutcome::failed, next},
             fmt::format("claim {} not linked: {}", next.epoch, text.error().text)};
   }
-  Linking linking = folder_.link_claim(next.epoch, *text);
+  Linking linking = folder_.link_claim(next.epoch, *text, deputy_of(identity_.self, names_));
   return {{outcome_of(linking.end), next}, std::move(linking.status.text)};
 }
 
@@ -380,7 +395,7 @@ class Inspection {
 AdminInspection inspect_admin(const std::string& admin, const std::string& resource) {
   Inspection inspection(admin);
   if (is_in_cluster(admin)) {
-    const FileStatus status = ClusterRecord("claim", resource).newest().status;
+    const FileStatus status = record_in(admin, "claim", resource).newest().status;
     if (!status) inspection.add(Finding::admin_missing, status.text);
     return inspection.result();
   }

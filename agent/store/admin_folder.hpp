@@ -5,7 +5,7 @@
 // block as long as the file system does.
 //
 // Where the nodes share no folder, ADMIN is admin_in_cluster(FOLDER): claims are records of the
-// cluster itself (ClusterRecord), and FOLDER on each node has the rest, which is small and is
+// nodes themselves (NodeRecord), and FOLDER on each node has the rest, which is small and is
 // sent to the others (agent/definitions/version_secret.hpp).
 //
 //   AdminFolder admin("/global/xvm", "web-rs");
@@ -16,6 +16,7 @@
 #pragma once
 
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/node_record.hpp"
 #include "model/ports/cluster.hpp"
 #include "model/ports/inspection.hpp"
 #include "model/records/claim_record.hpp"
@@ -27,84 +28,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-// --- cluster record ------------------------------------------------------------------------------
-
-// Records in the cluster's own configuration (Pacemaker's CIB), for clusters whose nodes share no
-// folder. A series of numbered texts is one element there, which holds the newest:
-//
-//   <cluster_property_set id="ha-xvm-claim.web">
-//     <nvpair id="ha-xvm-claim.web.7" name="ha-xvm-claim.web" value="{...}"/>
-//
-// The next one takes the place of exactly that one, in a single request that every node carries out
-// in the same order: of two writers one wins, like with link(2). The request and every question
-// name the quorum as a condition, so a part of the cluster without it neither writes nor is
-// believed. What a partition loses all the same is found by looking at the guests, like after any
-// loss of records.
-//
-//   const ClusterRecord claims("claim", "web");
-//   const NumberedText newest = claims.newest();          // number 0: there is none yet
-//   Linking l = claims.link(newest.number + 1, text);     // `text` must hold a nonce
-//
-// Each call is one or two short commands of Pacemaker. Any thread; blocks up to 10 s for each.
-
-struct NumberedText {
-  FileStatus status;         // not ok: the newest is not known
-  std::uint32_t number = 0;  // 0: there is none
-  std::string text;
-};
-
-inline constexpr const char* cibadmin = "/usr/sbin/cibadmin";
-
-class ClusterRecord {
- public:
-  // `name` as the cluster would accept it for a resource; anything else makes every call fail.
-  ClusterRecord(std::string_view kind, const std::string& name, std::string program = cibadmin);
-
-  // For people: where it stands.
-  std::string place() const;
-
-  NumberedText newest() const;
-  // `taken` also when the one before it is not the newest.
-  Linking link(std::uint32_t number, std::string_view text) const;
-  // Goes on with a series that was kept elsewhere; one that is here makes way for it.
-  Linking begin(std::uint32_t number, std::string_view text) const;
-  // Only an administrator who knows that the guest is gone may forget what is known of it.
-  FileStatus remove() const;
-
- private:
-  std::string element(std::uint32_t number, std::string_view text) const;
-  FileStatus make_place(std::uint32_t before) const;
-
-  std::string id_;
-  std::string program_;
-  FileStatus refusal_;
-};
-
-// For who asks much before he acts: while one lives, newest() of this process answers from a single
-// picture of all records, taken at the first question. Whoever links ends it.
-class ClusterPicture {
- public:
-  ClusterPicture();
-  ~ClusterPicture();
-  // The next one begins to be taken now, while its process asks for something else.
-  static void take_ahead();
-  // Ends it: the next answer is not older than its question.
-  static void forget();
-  ClusterPicture(const ClusterPicture&) = delete;
-  ClusterPicture& operator=(const ClusterPicture&) = delete;
-};
-
-// The newest of every series of this kind, by name.
-struct NamedText {
-  std::string name;
-  std::string text;
-};
-struct AllOfKind {
-  FileStatus status;
-  std::vector<NamedText> all;
-};
-AllOfKind all_of_kind(std::string_view kind, const std::string& program = cibadmin);
 
 // --- admin folder --------------------------------------------------------------------------------
 
@@ -122,6 +45,7 @@ struct NewestClaimFile {
   std::uint32_t epoch = 0;  // 0: the folder was listed and holds no claim
   std::string name;         // with its folder where it is a file
   std::string text;
+  bool is_recalled = false;  // see NumberedText
 };
 
 NewestClaimFile newest_claim_file(const Folder& folder);
@@ -151,7 +75,7 @@ struct EnumText<agent::DefinitionKind> {
 
 namespace xvm::agent {
 
-// For people: "/global/xvm/web", or the cluster's configuration.
+// For people: "/global/xvm/web", or "the cluster".
 std::string place_of_records(const std::string& admin, const std::string& resource);
 
 class AdminFolder {
@@ -166,7 +90,9 @@ class AdminFolder {
   FileStatus create() const;
 
   NewestClaimFile read_newest_claim() const;
-  Linking link_claim(std::uint32_t epoch, std::string_view text) const;  // then prunes the oldest
+  // Then prunes the oldest. `deputy`: see NodeRecord::link.
+  Linking link_claim(std::uint32_t epoch, std::string_view text,
+                     const std::string& deputy = {}) const;
 
   // For who moves a resource from one ADMIN to another (agent/administration/orders.hpp). Its
   // records here become those that `from` has, exports included; what was here before makes way.
@@ -194,9 +120,15 @@ class AdminFolder {
   OpenedFolder open() const;
 
   std::string path_;
-  std::optional<ClusterRecord> claims_;  // none: they are files
-  FileStatus refusal_;                   // of the constructor's arguments
+  std::optional<NodeRecord> claims_;  // none: they are files
+  FileStatus refusal_;                // of the constructor's arguments
 };
+
+// A series of records of a cluster whose `admin` is admin_in_cluster(FOLDER).
+NodeRecord record_in(const std::string& admin, std::string_view kind, const std::string& name);
+
+// The node after `self` in the list; empty if it is alone.
+std::string deputy_of(const std::string& self, const records::NodeNames& names);
 
 // The refusal of a resource's name that is no plain file name; ok for a good one.
 FileStatus check_plain_name(std::string_view name);

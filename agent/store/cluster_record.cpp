@@ -1,4 +1,4 @@
-#include "agent/store/admin_folder.hpp"
+#include "agent/store/cluster_record.hpp"
 
 #include "agent/process/command_run.hpp"
 
@@ -6,6 +6,7 @@
 #include <pugixml.hpp>
 
 #include <algorithm>
+#include <atomic>
 #include <charconv>
 #include <memory>
 #include <mutex>
@@ -60,18 +61,6 @@ std::string in_ascii(const std::string& json) {
     }
   }
   return text;
-}
-
-// The configuration keeps no line ends in values. Those of a record, and the blanks behind them,
-// are between its parts only, where JSON needs none.
-std::string in_one_line(std::string_view text) {
-  std::string line;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
-    line += text.substr(at, end - at);
-    at = std::min(text.find_first_not_of(" \n", end), text.size());
-  }
-  return in_ascii(line);
 }
 
 CommandRun ask(const std::string& program, std::vector<std::string> words) {
@@ -141,7 +130,10 @@ NumberedText text_of(const pugi::xml_node& set) {
   return found;
 }
 
+std::atomic<std::uint64_t> pictures_made;
+
 struct Picture {
+  const std::uint64_t serial = ++pictures_made;
   std::once_flag taken;
   Sets sets;
   bool is_ahead = false;
@@ -165,6 +157,28 @@ NumberedText newest_in(const Sets& sets, const std::string& id) {
 
 }  // namespace
 
+// The configuration keeps no line ends in values. Those of a record, and the blanks behind them,
+// are between its parts only, where JSON needs none.
+std::string in_one_line(std::string_view text) {
+  std::string line;
+  for (std::size_t at = 0; at < text.size();) {
+    const std::size_t end = std::min(text.find('\n', at), text.size());
+    line += text.substr(at, end - at);
+    at = std::min(text.find_first_not_of(" \n", end), text.size());
+  }
+  return in_ascii(line);
+}
+
+FileStatus check_record_name(const std::string& name) {
+  if (is_id(name)) return {};
+  return {FileFault::wrong_kind, fmt::format("'{:.60}' cannot be the name of a record", name)};
+}
+
+std::uint64_t ClusterPicture::serial() {
+  const std::scoped_lock lock(picture_mutex);
+  return picture ? picture->serial : 0;
+}
+
 ClusterPicture::ClusterPicture() {
   const std::scoped_lock lock(picture_mutex);
   if (!picture || !std::exchange(picture->is_ahead, false)) picture = std::make_shared<Picture>();
@@ -185,10 +199,9 @@ void ClusterPicture::forget() {
 ClusterPicture::~ClusterPicture() { forget(); }
 
 ClusterRecord::ClusterRecord(std::string_view kind, const std::string& name, std::string program)
-    : id_(fmt::format("{}{}.{}", record_prefix, kind, name)), program_(std::move(program)) {
-  if (is_id(name)) return;
-  refusal_ = {FileFault::wrong_kind, fmt::format("'{:.60}' cannot be the name of a record", name)};
-}
+    : id_(fmt::format("{}{}.{}", record_prefix, kind, name)),
+      program_(std::move(program)),
+      refusal_(check_record_name(name)) {}
 
 std::string ClusterRecord::place() const {
   return fmt::format("{} in the cluster's configuration", id_);

@@ -32,7 +32,9 @@ rpm -e sunwscxvm=as above
 crm_resource --resource web --validate=ci/cluster/manual_test.sh does it
 xvm records web --in cluster=it needs Pacemaker: ci/pacemaker/no_shared_folder_test.sh does it
 xvm records web --in /global/xvm=as above
-cibadmin --delete --xpath '//cluster_property_set[@id=\"ha-xvm-claim.web\"]'=as above
+attrd_updater -n ha-xvm-claim.web -Q -A=as above
+xvm forget RESOURCE=as above
+xvm records RESOURCE --reset=as above
 virsh secret-list=as above
 xvm status=as above
 dpkg=a name only, like the next

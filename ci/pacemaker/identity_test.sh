@@ -55,10 +55,6 @@ configure() {
   rest
 }
 role() { on n1 crm_resource -Q -r "$STORE-$1" --meta -p target-role -v "$2" && rest; }
-remove_claim() {
-  [[ $STORE == cluster ]] || { rm -r "${ADMIN:?}/$STORE-$1"/* && return; }
-  on n1 cibadmin --delete --xpath "//cluster_property_set[@id='ha-xvm-claim.$STORE-$1']"
-}
 drain() { on n1 crm_standby -N "$1" -v on && rest && on n1 crm_standby -N "$1" -v off && rest; }
 visits_both() { drain n1 && drain n2 && is_on n1 "$1" && is_well; }
 both_online() { on n1 crm_mon -1 | grep -F 'Online: [ n1 n2 ]'; }
@@ -77,11 +73,8 @@ deleted_while_disabled() {
   configure
   define n1 web 3
   configure r=web
-  fails runs 2
-  on n1 crm_mon -1 | grep 'names two guests'
-  remove_claim r
-  on n1 crm_resource --cleanup
   within 90 runs 3
+  fails runs 2
   is_well
 }
 renamed() {

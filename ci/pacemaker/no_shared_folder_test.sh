@@ -21,14 +21,15 @@ boot() { board | sed -nE 's/.* web running \(boot ([0-9a-f]{8}),.*/\1/p'; }
 runs() { [[ -n $(place) ]]; }
 runs_not_on() { runs && [[ $(place) != "$1" ]]; }
 is_boot() { [[ $(boot) == "$1" ]]; }
-claim() { lab shell "$1" cibadmin --query --xpath '//nvpair[@name="ha-xvm-claim.web"]'; }
-is_claimed_by() { claim "$1" | grep -F "&quot;owner&quot;: &quot;$2&quot;"; }
+claim() { lab shell "$1" attrd_updater --name ha-xvm-claim.web --query --all | grep -F '"owner"'; }
+is_claimed_by() { claim "$1" | sort -t '"' -k 6n | tail -n 1 | grep -F "\"owner\": \"$2\""; }
+writes_nothing() { fails lab shell "$(survivor)" sh -c 'cibadmin -Q -o crm_config | grep ha-xvm-[cg]'; }
 survivor() { [[ $(place) == n1 ]] && echo n2 || echo n1; }
 
 # Two writers on two nodes, and everything that a record must keep.
 records_hold() {
-  lab shell n1 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='Records*' &
-  lab shell n2 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='Records*'
+  lab shell n1 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='*Records*' &
+  lab shell n2 env XVM_REAL_CIB=1 "$TESTS/agent_store_test" --gtest_filter='*Records*'
   wait $!
 }
 edit_reaches_others() {
@@ -101,7 +102,11 @@ survives_a_hangup() {
   is_boot "$1"
 }
 survives_its_node_without_a_claim() {
-  lab shell n1 cibadmin --force --delete-all --xpath '//nvpair[starts-with(@name,"ha-xvm")]'
+  local node
+  for node in n1 n2 n3; do
+    lab shell n1 attrd_updater --name ha-xvm-claim.web --private --node "$node" --update damaged
+    lab shell "$node" rm -rf /var/lib/ha-xvm/.records
+  done
   survives_its_node
 }
 survives_its_node() {
@@ -118,7 +123,7 @@ a_claim_outlives_its_resource() {
   lab shell n1 cibadmin --delete --xml-text '<primitive id="web"/>'
   lab shell n1 timeout 120 crm_resource --wait
   claim n1
-  lab shell n1 cibadmin --delete --xpath '//cluster_property_set[@id="ha-xvm-claim.web"]'
+  lab shell n1 xvm forget web
   fails claim n1
 }
 all_are_members() { lab shell n2 crm_mon -1 | grep -F 'Online: [ n1 n2 n3 ]'; }
@@ -132,7 +137,8 @@ check 'the records go to a folder and back while it runs' goes_to_a_folder_and_b
 check 'the guest moves alive' moves_alive "$first"
 check 'it does so too when xvm switch loses its terminal' survives_a_hangup "$first"
 check 'its node dies, and it boots elsewhere as it was edited' survives_its_node
-check 'also after configuration management has emptied its claim' survives_its_node_without_a_claim
+check 'none of that has written to the configuration' writes_nothing
+check 'it does so too when every copy of its claim is damaged' survives_its_node_without_a_claim
 check 'a node without its definition is named' a_missing_definition_is_told
 check 'the claim of a deleted resource is removed as the manual says' a_claim_outlives_its_resource
 

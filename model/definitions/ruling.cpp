@@ -166,7 +166,7 @@ std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
 // Whether the guest may have run since the stop that is known here: a node does not answer, has
 // other disks, or a store has lost what it had.
 bool may_hide_a_run(const Census& c, const Version& v) {
-  if (refills_directory(c)) return true;
+  if (refills_directory(c) || (c.is_unconnected && !c.has_directory)) return true;
   for (const NodeId n : c.nodes) {
     const Kept& kept = c.kept[index(n)];
     const Mark mark = found_on(c, n).mark;

@@ -61,7 +61,14 @@ struct Census {
   Mark file{};                   // of the file that DOMAIN names, if any
   bool is_announced = false;     // `xvm change` runs on `node`
   bool details_changed = false;  // snapshots, checkpoints or block jobs on `node`
+  bool is_unconnected = false;   // other nodes run the guest too, and are not in `nodes`
 };
+
+// Whether a start applies an edit of the file that DOMAIN names: nothing else can bring a change
+// from the node that ran the guest before.
+constexpr bool follows_file(bool is_unconnected, bool has_directory) {
+  return is_unconnected && !has_directory;
+}
 
 enum class Source : std::uint8_t { nothing, store, hypervisor, file };
 

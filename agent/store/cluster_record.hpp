@@ -1,0 +1,97 @@
+// Records in the cluster's own configuration (Pacemaker's CIB): the rare notice of a definition
+// that a node has missed, and the claims of nodes that are not upgraded (node_record.hpp). Each
+// write aborts Pacemaker's transition. A series of numbered texts is one element with the newest:
+//
+//   <cluster_property_set id="ha-xvm-claim.web">
+//     <nvpair id="ha-xvm-claim.web.7" name="ha-xvm-claim.web" value="{...}"/>
+//
+// The next one takes the place of exactly that one, in a single request that every node carries out
+// in the same order: of two writers one wins, like with link(2). The request and every question
+// name the quorum as a condition, so a part of the cluster without it neither writes nor is
+// believed. What a partition loses all the same is found by looking at the guests, like after any
+// loss of records.
+//
+//   const ClusterRecord claims("claim", "web");
+//   const NumberedText newest = claims.newest();          // number 0: there is none yet
+//   Linking l = claims.link(newest.number + 1, text);     // `text` must hold a nonce
+//
+// Each call is one or two short commands of Pacemaker. Any thread; blocks up to 10 s for each.
+#pragma once
+
+#include "agent/store/atomic_file.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace xvm::agent {
+
+struct NumberedText {
+  FileStatus status;         // not ok: the newest is not known
+  std::uint32_t number = 0;  // 0: there is none
+  std::string text;
+  bool is_recalled = false;  // from this node's disk: another node may have a newer one
+};
+
+// As the cluster keeps a record: in one line, and in ASCII.
+std::string in_one_line(std::string_view text);
+
+// Whether the cluster would accept `name` for a resource.
+FileStatus check_record_name(const std::string& name);
+
+inline constexpr const char* cibadmin = "/usr/sbin/cibadmin";
+
+class ClusterRecord {
+ public:
+  // `name` as the cluster would accept it for a resource; anything else makes every call fail.
+  ClusterRecord(std::string_view kind, const std::string& name, std::string program = cibadmin);
+
+  // For people: where it stands.
+  std::string place() const;
+
+  NumberedText newest() const;
+  // `taken` also when the one before it is not the newest.
+  Linking link(std::uint32_t number, std::string_view text) const;
+  // Goes on with a series that was kept elsewhere; one that is here makes way for it.
+  Linking begin(std::uint32_t number, std::string_view text) const;
+  // Only an administrator who knows that the guest is gone may forget what is known of it.
+  FileStatus remove() const;
+
+ private:
+  std::string element(std::uint32_t number, std::string_view text) const;
+  FileStatus make_place(std::uint32_t before) const;
+
+  std::string id_;
+  std::string program_;
+  FileStatus refusal_;
+};
+
+// For who asks much before he acts: while one lives, newest() of this process answers from a single
+// picture of all records, taken at the first question. Whoever links ends it.
+class ClusterPicture {
+ public:
+  ClusterPicture();
+  ~ClusterPicture();
+  // The next one begins to be taken now, while its process asks for something else.
+  static void take_ahead();
+  // Ends it: the next answer is not older than its question.
+  static void forget();
+  // Differs for each picture; 0: there is none.
+  static std::uint64_t serial();
+  ClusterPicture(const ClusterPicture&) = delete;
+  ClusterPicture& operator=(const ClusterPicture&) = delete;
+};
+
+// The newest of every series of this kind, by name.
+struct NamedText {
+  std::string name;
+  std::string text;
+};
+struct AllOfKind {
+  FileStatus status;
+  std::vector<NamedText> all;
+};
+AllOfKind all_of_kind(std::string_view kind, const std::string& program = cibadmin);
+
+}  // namespace xvm::agent

@@ -1,0 +1,251 @@
+#include "agent/store/node_record.hpp"
+
+#include "agent/store/local_folder.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+#include <map>
+#include <mutex>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+using records::NodeCopy;
+
+constexpr std::string_view records_directory = "/.records";  // no resource can be called so
+
+std::vector<NodeCopy> copies_in(const NodeValues& values) {
+  std::vector<NodeCopy> copies;
+  for (const NodeValue& one : values.all) {
+    if (auto copy = parse_copy(one.value)) copies.push_back(std::move(*copy));
+  }
+  return copies;
+}
+
+// The copies, once `own` is among them (or, without `is_wanted`, is not). Nothing: not in time.
+std::optional<std::vector<NodeCopy>> await_copy(const PrivateAttribute& attribute,
+                                                const NodeCopy& own, bool is_wanted) {
+  using namespace std::chrono_literals;
+  const auto until = std::chrono::steady_clock::now() + 8s;
+  for (auto pause = 2ms;; pause = std::min(pause * 2, 250ms)) {
+    const NodeValues values = attribute.read();
+    std::vector<NodeCopy> copies = copies_in(values);
+    const bool is_there =
+        std::ranges::any_of(copies, [&](const auto& c) { return c.is_same(own); });
+    if (values.status && is_there == is_wanted) return copies;
+    if (std::chrono::steady_clock::now() >= until) return std::nullopt;
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+// Writers on one node share one value. A disk that takes no lock must not keep a guest down.
+NodeLock lock_record(const std::string& directory, const std::string& file) {
+  (void)make_folder(directory.substr(0, directory.rfind('/')));
+  (void)make_folder(directory);
+  return NodeLock::take(fmt::format("{}/.{}.lock", directory, file), 10'000);
+}
+
+Linking number_is_taken(const std::string& place, std::uint32_t number) {
+  return {LinkEnd::taken,
+          {FileFault::exists, fmt::format("{} has number {} already", place, number)}};
+}
+
+}  // namespace
+
+std::string print_copy(const NodeCopy& copy) {
+  const std::string sum = content_hash(fmt::format("{}:{}", copy.number, copy.text));
+  return fmt::format("{}:{:.8}:{}:{}", copy.number, sum, copy.is_mirrored ? 'm' : '-', copy.text);
+}
+
+std::optional<NodeCopy> parse_copy(std::string_view line) {
+  constexpr std::size_t between = std::string_view(":12345678:m:").size();
+  NodeCopy copy;
+  const auto number = std::from_chars(line.data(), line.data() + line.size(), copy.number);
+  const std::size_t text_at = static_cast<std::size_t>(number.ptr - line.data()) + between;
+  if (text_at > line.size()) return std::nullopt;
+  copy.is_mirrored = line[text_at - 2] == 'm';
+  copy.text = line.substr(text_at);
+  return print_copy(copy) == line ? std::optional(copy) : std::nullopt;
+}
+
+struct NodeRecord::Reading {
+  NodeValues values;
+  records::ChosenCopy chosen{};
+  std::uint32_t number_in_configuration = 0;
+};
+
+NodeRecord::NodeRecord(std::string_view kind, const std::string& name,
+                       const std::string& state_folder, const RecordPrograms& programs)
+    : attribute_(fmt::format("ha-xvm-{}.{}", kind, name), programs.attributes),
+      in_configuration_(kind, name, programs.configuration),
+      directory_(state_folder + std::string(records_directory)),
+      file_(fmt::format("{}.{}", kind, name)),
+      refusal_(check_record_name(name)) {}
+
+std::string NodeRecord::place() const { return "node attribute " + attribute_.name(); }
+
+std::optional<NodeCopy> NodeRecord::read_file() const {
+  const OpenedFolder opened = open_folder(directory_);
+  return opened.status ? parse_copy(opened.folder.read(file_).text) : std::nullopt;
+}
+
+// A failure costs only the recall after a cold start, which then asks every member.
+void NodeRecord::write_file(const NodeCopy& copy) const {
+  const OpenedFolder opened = open_folder(directory_);
+  if (!opened.status || read_file().value_or(NodeCopy{}).is_same(copy)) return;
+  if (copy.number == 0 || !opened.folder.replace(file_, print_copy(copy))) {
+    (void)opened.folder.remove(file_);
+  }
+}
+
+NodeRecord::Reading NodeRecord::read() const {
+  Reading r{refusal_ ? attribute_.read() : NodeValues{refusal_}};
+  if (!r.values.status) return r;
+  const std::optional<NodeCopy> published = records::newest_copy(copies_in(r.values));
+  std::optional<NodeCopy> configured;
+  if (!published || published->is_mirrored) {
+    const NumberedText set = in_configuration_.newest();
+    if (set.status && set.number > 0) configured = {set.number, in_one_line(set.text)};
+  }
+  r.number_in_configuration = configured.value_or(NodeCopy{}).number;
+  r.chosen = records::choose_copy(published, published ? std::nullopt : read_file(), configured);
+  return r;
+}
+
+NumberedText NodeRecord::newest() const {
+  struct Known {
+    std::mutex mutex;
+    std::map<std::string, std::pair<std::uint64_t, NumberedText>> texts;
+  };
+  // Never destroyed: a worker may still be here when its process ends.
+  static Known& known = *new Known;
+  const std::string key = directory_ + "/" + file_;
+  const std::uint64_t picture = ClusterPicture::serial();
+  if (picture != 0) {
+    const std::scoped_lock lock(known.mutex);
+    if (known.texts[key].first == picture) return known.texts[key].second;
+  }
+  const Reading r = read();
+  const NodeCopy& copy = r.chosen.copy;
+  NumberedText text{r.values.status, copy.number, copy.number == 0 ? "" : copy.text + "\n",
+                    r.chosen.is_recalled};
+  if (picture != 0 && text.status) {
+    const std::scoped_lock lock(known.mutex);
+    known.texts[key] = {picture, text};
+  }
+  return text;
+}
+
+Linking NodeRecord::publish(const NodeCopy& copy, const Reading& before) const {
+  if (FileStatus sent = attribute_.write(print_copy(copy)); !sent) {
+    return {surely_not_done(sent.fault) ? LinkEnd::failed : LinkEnd::unknown, std::move(sent)};
+  }
+  const auto published = await_copy(attribute_, copy, true);
+  if (!published) {
+    return {LinkEnd::unknown, {FileFault::silent, "the cluster did not confirm " + place()}};
+  }
+  if (!records::has_rival(copy, *published)) return {LinkEnd::linked, {}};
+  const auto former = records::newest_copy(copies_in(before.values));
+  if (attribute_.write(former ? print_copy(*former) : "")) await_copy(attribute_, copy, false);
+  return number_is_taken(place(), copy.number);
+}
+
+Linking NodeRecord::link(std::uint32_t number, std::string_view text,
+                         const std::string& deputy) const {
+  if (!refusal_) return {LinkEnd::failed, refusal_};
+  if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "records begin with 1"}};
+  ClusterPicture::forget();
+  const NodeLock lock = lock_record(directory_, file_);
+  if (lock.status().fault == FileFault::silent) return {LinkEnd::unknown, lock.status()};
+  const Reading before = read();
+  if (!before.values.status) return {LinkEnd::failed, before.values.status};
+  const NodeCopy copy{number, in_one_line(text), before.chosen.copy.is_mirrored};
+  if (records::has_rival(copy, {before.chosen.copy})) {
+    return number_is_taken(place(), before.chosen.copy.number);
+  }
+  if (copy.is_mirrored) {
+    // Any other failure leaves the older nodes to their own observation.
+    Linking mirrored = before.number_in_configuration + 1 >= number
+                           ? in_configuration_.link(number, text)
+                           : in_configuration_.begin(number, text);
+    if (mirrored.end == LinkEnd::taken) return mirrored;
+  }
+  Linking linking = publish(copy, before);
+  if (linking.end != LinkEnd::linked) return linking;
+  if (!deputy.empty()) (void)attribute_.write(print_copy(copy), deputy);
+  write_file(copy);
+  return linking;
+}
+
+FileStatus NodeRecord::keep(bool has_the_guest) const {
+  if (!refusal_) return refusal_;
+  if (!has_the_guest && attribute_.read().all.empty()) return {};
+  const NodeLock lock = lock_record(directory_, file_);
+  if (lock.status().fault == FileFault::silent) return lock.status();
+  const Reading r = read();
+  const NodeCopy& copy = r.chosen.copy;
+  if (!r.values.status || (r.chosen.is_recalled && !has_the_guest)) return r.values.status;
+  // One of two rivals is about to give way.
+  if (records::has_rival(copy, copies_in(r.values))) return {};
+  write_file(copy);
+  return copy.number == 0 ? FileStatus{} : attribute_.write(print_copy(copy));
+}
+
+FileStatus NodeRecord::leave_configuration(const std::string& deputy) const {
+  if (!refusal_) return refusal_;
+  const NodeLock lock = lock_record(directory_, file_);
+  if (lock.status().fault == FileFault::silent) return lock.status();
+  Reading r = read();
+  if (!r.values.status) return r.values.status;
+  NodeCopy& copy = r.chosen.copy;
+  if (copy.is_mirrored) {
+    // Still as mirrored: until the set is gone, a newer number may appear there.
+    if (Linking kept = publish(copy, r); kept.end != LinkEnd::linked) return kept.status;
+  }
+  if (FileStatus removed = in_configuration_.remove(); !removed || !copy.is_mirrored)
+    return removed;
+  copy.is_mirrored = false;
+  write_file(copy);
+  if (!deputy.empty()) (void)attribute_.write(print_copy(copy), deputy);
+  return attribute_.write(print_copy(copy));
+}
+
+FileStatus NodeRecord::remove() const {
+  if (!refusal_) return refusal_;
+  ClusterPicture::forget();
+  const NodeLock lock = lock_record(directory_, file_);
+  const Reading r = read();
+  if (!r.values.status) return r.values.status;
+  if (r.number_in_configuration > 0) {
+    if (FileStatus removed = in_configuration_.remove(); !removed) return removed;
+  }
+  const NodeCopy none{0, random_nonce()};
+  for (const NodeValue& one : r.values.all) {
+    if (FileStatus sent = attribute_.write(print_copy({}), one.node); !sent) return sent;
+  }
+  if (FileStatus sent = attribute_.write(print_copy(none)); !sent) return sent;
+  write_file(none);
+  if (await_copy(attribute_, none, true)) return {};
+  return {FileFault::silent, "the cluster did not confirm the removal of " + place()};
+}
+
+std::vector<NamedText> NodeRecord::known_here(std::string_view kind,
+                                              const std::string& state_folder,
+                                              const RecordPrograms& programs) {
+  std::vector<NamedText> all = all_of_kind(kind, programs.configuration).all;
+  const OpenedFolder opened = open_folder(state_folder + std::string(records_directory));
+  if (!opened.status) return all;
+  const std::string start = fmt::format("{}.", kind);
+  for (const std::string& file : opened.folder.list().names) {
+    if (!file.starts_with(start)) continue;
+    const auto copy = parse_copy(opened.folder.read(file).text);
+    if (copy) all.push_back({file.substr(start.size()), copy->text});
+  }
+  return all;
+}
+
+}  // namespace xvm::agent

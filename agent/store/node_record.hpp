@@ -1,0 +1,67 @@
+// A series of numbered texts that the nodes of a Pacemaker cluster keep themselves, outside its
+// configuration: claims, and the resource that a guest belongs to. A node publishes its copy as a
+// private attribute, and keeps it in STATE/.records for the time after a cold start.
+// model/records/node_copies.hpp says which copy counts. A damaged copy is no copy.
+//
+//   const NodeRecord claims("claim", "web", "/var/lib/ha-xvm");
+//   claims.link(claims.newest().number + 1, text, "n2");      // `text` must hold a nonce
+//
+// While the configuration has the series too, nodes that are not upgraded use that, so it is
+// written there as well. Any thread; blocks up to 10 s for each of a few commands.
+#pragma once
+
+#include "agent/store/cluster_record.hpp"
+#include "agent/store/private_attribute.hpp"
+#include "model/records/node_copies.hpp"
+
+namespace xvm::agent {
+
+// NUMBER:CHECKSUM:m:TEXT for a mirrored copy, else with - for m.
+std::string print_copy(const records::NodeCopy& copy);
+std::optional<records::NodeCopy> parse_copy(std::string_view line);
+
+struct RecordPrograms {
+  std::string attributes = attrd_updater;
+  std::string configuration = cibadmin;
+};
+
+class NodeRecord {
+ public:
+  NodeRecord(std::string_view kind, const std::string& name, const std::string& state_folder,
+             const RecordPrograms& programs = {});
+
+  // For people: where it stands.
+  std::string place() const;
+
+  // Not older than the ClusterPicture, if one lives.
+  NumberedText newest() const;
+  // Of two writers of a number at most one gets `linked`. The node `deputy` publishes it too, so
+  // that it outlasts this one. Numbers may have gaps: copies go with their nodes.
+  Linking link(std::uint32_t number, std::string_view text, const std::string& deputy = {}) const;
+  // This node takes a copy of the newest, as after it has joined. What it only recalls is
+  // published if it has the guest: no other node can know better.
+  FileStatus keep(bool has_the_guest) const;
+  // Once all nodes are upgraded.
+  FileStatus leave_configuration(const std::string& deputy) const;
+  // For a guest that is gone. Until the next cold start no node recalls the series.
+  FileStatus remove() const;
+
+  // What this node has on its disk, and the configuration.
+  static std::vector<NamedText> known_here(std::string_view kind, const std::string& state_folder,
+                                           const RecordPrograms& programs = {});
+
+ private:
+  struct Reading;
+  Reading read() const;
+  Linking publish(const records::NodeCopy& copy, const Reading& before) const;
+  std::optional<records::NodeCopy> read_file() const;
+  void write_file(const records::NodeCopy& copy) const;
+
+  PrivateAttribute attribute_;
+  ClusterRecord in_configuration_;
+  std::string directory_;
+  std::string file_;
+  FileStatus refusal_;
+};
+
+}  // namespace xvm::agent

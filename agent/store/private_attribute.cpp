@@ -1,0 +1,78 @@
+#include "agent/store/private_attribute.hpp"
+
+#include "agent/process/command_run.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace xvm::agent {
+namespace {
+
+// Pacemaker's exit codes (crm_exit_t).
+constexpr int no_such_attribute = 105;
+constexpr int attrd_not_connected = 102;
+
+CommandRun run_updater(const std::string& program, std::vector<std::string> words) {
+  return run_command({.program = program,
+                      .words = std::move(words),
+                      .environment = {"LC_ALL=C", "CHARSET=UTF-8"},
+                      .kept_bytes = max_file_bytes});
+}
+
+FileStatus updater_failed(const CommandRun& run) {
+  const std::string words = run.errors.substr(0, run.errors.find('\n'));
+  const bool is_down = run.end == CommandEnd::exited && run.number == attrd_not_connected;
+  const FileFault fault = run.end == CommandEnd::not_started ? FileFault::missing
+                          : is_down                          ? FileFault::stale
+                                                             : FileFault::silent;
+  return {fault, fmt::format("cannot reach Pacemaker's node attributes: {}",
+                             words.empty() ? run.note : words)};
+}
+
+}  // namespace
+
+std::vector<NodeValue> read_node_values(std::string_view output) {
+  constexpr std::string_view host = R"(" host=")";
+  constexpr std::string_view value = R"(" value=")";
+  std::vector<NodeValue> all;
+  while (!output.empty()) {
+    std::string_view line = output.substr(0, output.find('\n'));
+    output.remove_prefix(std::min(output.size(), line.size() + 1));
+    if (line.find(host) == std::string_view::npos) continue;
+    line.remove_prefix(line.find(host) + host.size());
+    const std::size_t end = line.find(value);
+    if (end == std::string_view::npos) continue;
+    std::string_view text = line.substr(end + value.size());
+    if (text.size() < 2 || !text.ends_with('"')) continue;
+    text.remove_suffix(1);
+    all.push_back({std::string(line.substr(0, end)), std::string(text)});
+  }
+  return all;
+}
+
+PrivateAttribute::PrivateAttribute(std::string_view name, std::string program)
+    : program_(std::move(program)) {
+  // Pacemaker 2.1.5 garbles what follows a character beyond ASCII in its own messages.
+  for (const char c : name) {
+    const auto byte = static_cast<unsigned char>(c);
+    name_ += byte < 0x80 ? std::string(1, c) : fmt::format("%{:02x}", byte);
+  }
+}
+
+NodeValues PrivateAttribute::read() const {
+  const CommandRun run = run_updater(program_, {"--name", name_, "--query", "--all"});
+  if (run.succeeded()) return {{}, read_node_values(run.output)};
+  if (run.end == CommandEnd::exited && run.number == no_such_attribute) return {};
+  return {updater_failed(run)};
+}
+
+FileStatus PrivateAttribute::write(const std::string& value, const std::string& node) const {
+  std::vector<std::string> words{"--name", name_, "--private"};
+  words.push_back(value.empty() ? "--delete" : "--update=" + value);
+  if (!node.empty()) words.push_back("--node=" + node);
+  const CommandRun run = run_updater(program_, std::move(words));
+  return run.succeeded() ? FileStatus{} : updater_failed(run);
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,48 @@
+// One private node attribute of Pacemaker, by attrd_updater. It has a value for each node, which
+// every member knows; all members apply all changes in the same order. It is kept in memory only
+// and never reaches the CIB, so it aborts no transition. A node's value goes when the node leaves.
+//
+// Any thread; each call is one command and blocks up to 10 s.
+#pragma once
+
+#include "agent/store/atomic_file.hpp"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace xvm::agent {
+
+inline constexpr const char* attrd_updater = "/usr/sbin/attrd_updater";
+
+struct NodeValue {
+  std::string node;
+  std::string value;
+  friend bool operator==(const NodeValue&, const NodeValue&) = default;
+};
+
+struct NodeValues {
+  FileStatus status;
+  std::vector<NodeValue> all{};
+};
+
+// The nodes that have a value in the output of attrd_updater --query --all.
+std::vector<NodeValue> read_node_values(std::string_view output);
+
+class PrivateAttribute {
+ public:
+  explicit PrivateAttribute(std::string_view name, std::string program = attrd_updater);
+
+  const std::string& name() const { return name_; }
+
+  NodeValues read() const;
+  // `value`: one line of ASCII; empty removes it. `node` empty: this node. A change is not
+  // visible until it has passed through the cluster.
+  FileStatus write(const std::string& value, const std::string& node = {}) const;
+
+ private:
+  std::string name_;
+  std::string program_;
+};
+
+}  // namespace xvm::agent
