@@ -61,6 +61,7 @@ include(machine/tests.cmake)
 include(invariants/invariants.cmake)
 include(methods/tests.cmake)
 
+add_subdirectory(attendance)
 add_subdirectory(identity)
 add_subdirectory(records)
 add_subdirectory(tables)

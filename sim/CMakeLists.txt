@@ -65,6 +65,7 @@ if(XVM_BENCHMARKS)
   xvm_program(sim_run_bench SOURCES timed/run_bench.cpp LINKS xvm_sim_timed benchmark::benchmark)
 endif()
 
+add_subdirectory(attendance)
 add_subdirectory(explore)
 add_subdirectory(scenario)
 add_subdirectory(replay)
