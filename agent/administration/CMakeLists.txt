@@ -2,12 +2,15 @@
 find_package(pugixml REQUIRED)
 xvm_room(agent_administration
   SOURCES
+    adoption_jobs.cpp
     attendance.cpp
     by_hand.cpp
     call_off.cpp
     change_command.cpp
     cluster_sight.cpp
     definition_command.cpp
+    former_claim_sets.cpp
+    forget_command.cpp
     guest_places.cpp
     host_service.cpp
     leave_plan.cpp
@@ -22,11 +25,14 @@ xvm_room(agent_administration
     survey.cpp
     switch_over.cpp
     take_over.cpp
+    tending.cpp
+    take_over_checks.cpp
   LINKS xvm_agent_control xvm_agent_process xvm_agent_pacemaker
         xvm_command_line pugixml::pugixml)
 xvm_program(xvm SOURCES xvm.cpp LINKS xvm_agent_administration xvm_command_line)
 xvm_test(agent_administration_test
   SOURCES
+    adoption_jobs_test.cpp
     advised_commands_test.cpp
     attendance_test.cpp
     call_off_test.cpp
@@ -42,7 +48,9 @@ xvm_test(agent_administration_test
     status_watch_test.cpp
     survey_test.cpp
     switch_over_test.cpp
+    take_over_checks_test.cpp
     take_over_test.cpp
+    tending_test.cpp
   LINKS xvm_agent_administration)
 target_compile_definitions(agent_administration_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
@@ -55,7 +63,7 @@ target_compile_definitions(agent_xvm_test PRIVATE
   XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 add_dependencies(agent_xvm_test control_xvm xvm)
 
-xvm_test(agent_definition_commands_test SOURCES definition_command_test.cpp
+xvm_test(agent_definition_commands_test SOURCES definition_command_test.cpp forget_command_test.cpp
   LINKS xvm_agent_administration)
 target_compile_definitions(agent_definition_commands_test PRIVATE
   XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>")

@@ -1,29 +1,31 @@
-// `xvm attend`: what a node owes its guests while Pacemaker runs and nobody asks for it.
-#include "agent/administration/host_service.hpp"
+#include "agent/administration/attendance.hpp"
+
 #include "agent/administration/orders.hpp"
 #include "agent/administration/situation.hpp"
+#include "agent/administration/survey.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/pacemaker/guest_program.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/utilization_note.hpp"
 #include "model/definitions/ruling.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <thread>
 
 namespace xvm::agent {
 
 namespace {
 
+using attendance::Errand;
+
 constexpr std::int64_t look_every_s = 10;
-constexpr std::int64_t ask_every = 6;               // looks, while no start waits for permission
-constexpr int sweeps = 3;                           // after each change of place
-constexpr std::int64_t look_ahead_every_s = 3'600;  // what this node lacks for a guest changes
-constexpr std::int64_t adopt_every_s = 30;
-constexpr std::int64_t first_pause_s = 10;
-constexpr std::int64_t longest_pause_s = 60;
+constexpr std::int64_t ask_every = 6;  // looks, while nothing waits
+constexpr int chores_each_look = 4;
+constexpr std::int64_t oldest_sight_s = 3;
+constexpr std::int64_t errand_bound_ms = 120'000;
 
 // It may be over by now, and nobody has to mend anything on this node first.
 bool may_pass(Reason reason) {
@@ -32,147 +34,210 @@ bool may_pass(Reason reason) {
          reason == Reason::self_unknown || definitions::is_veto(reason);
 }
 
-// Only while another node runs it and nothing is under way: a method of the cluster would have to
-// wait for the lock of ours.
-bool wants_sweeping(const GuestSight& guest, const std::string& self) {
-  return !guest.nodes.empty() && guest.nodes.count(self) == 0 && !guest.pending && !guest.blocked;
+Deadline in_seconds(std::int64_t s) {
+  return std::chrono::steady_clock::now() + std::chrono::seconds(s);
 }
 
-// A method of the cluster may come at any time; adopting steps back for it.
-bool wants_adoption(const GuestSight& sight, const KnownGuest& guest) {
-  return guest.was_found && sight.managed && !sight.pending && !sight.blocked &&
-         sight.nodes == std::set<std::string>{guest.node};
+std::int64_t uptime_s() {
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::seconds>(now).count() + 1;
 }
 
-bool wants_permission(const GuestSight& sight, const KnownGuest& guest) {
-  return sight.banned.count(guest.node) > 0 && sight.managed && !sight.pending &&
-         guest.failed_start && may_pass(*guest.failed_start);
+// Only a hint to ask sooner: a remote node has no such file.
+std::filesystem::file_time_type configuration_written() {
+  std::error_code missing;
+  return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
 }
 
-// Once more at the next look, unless it did what can be done. The same trouble is told once.
-void sweep(const Options& common, const HostPrograms& programs, const Errand& e,
-           AttendanceMemory& memory, const Tell& tell) {
-  constexpr std::int64_t bound_ms = 120'000;
-  std::string said;
-  const int code = run_errand(
-      programs.xvm, {"reconcile", e.guest.resource, "--state-folder", common.state_folder},
-      bound_ms, [&](const std::string& line) { said += (said.empty() ? "" : "\n") + line; });
-  std::string& told = memory.told[e.guest.resource];
-  if (said != told) tell(said);
-  told = said;
-  if (code != all_is_well && code != somebody_should_look) memory.swept.erase(e.guest.resource);
-}
+class Attendant {
+ public:
+  Attendant(const Options& common, const HostPrograms& programs, const Tell& tell)
+      : common_(common), programs_(programs), tell_(tell) {}
 
-void adopt(const Options& common, const HostPrograms& programs, const Errand& e, const Tell& tell) {
-  constexpr std::int64_t bound_ms = 120'000;
-  run_errand(programs.xvm, {"adopt", e.guest.resource, "--state-folder", common.state_folder},
-             bound_ms, tell);
-}
+  void look() {
+    const std::vector<KnownGuest> guests = remembered_guests(common_.state_folder);
+    if (guests.empty() || !is_time_to_ask(guests)) return;
+    remember_joined(guests, JoinedNodes(ask()));
+    if (!sight_) return;
+    chores_ = 0;
+    // The chores go round, so that no guest's turn is always taken by another.
+    const std::size_t first = after_chore_;
+    for (std::size_t i = first; i < first + guests.size() && sight_; ++i) {
+      const int before = chores_;
+      attend_to(guests[i % guests.size()]);
+      if (chores_ != before) after_chore_ = (i + 1) % guests.size();
+      if (uptime_s() - asked_s_ > oldest_sight_s) ask();
+    }
+    const bool is_settled = sight_ && sight_->members.contains(guests.front().node) &&
+                            marks_.holds.empty() && marks_.wishes.empty() && chores_ == 0;
+    quiet_ = is_settled ? ask_every : 0;
+  }
 
-void remember_joined(Options o, const std::vector<KnownGuest>& guests, const JoinedNodes& joined) {
-  for (const KnownGuest& guest : guests) {
+ private:
+  bool is_time_to_ask(const std::vector<KnownGuest>& guests) {
+    const auto written = configuration_written();
+    const bool has_changed = std::exchange(written_, written) != written;
+    return --quiet_ <= 0 || has_changed || std::ranges::any_of(guests, [](const KnownGuest& g) {
+      return g.was_found || g.has_hold_note || g.has_utilization_note ||
+             (g.failed_start && may_pass(*g.failed_start));
+    });
+  }
+
+  std::string ask() {
+    std::string told = CrmMon(crm_mon_bound_ms, programs_.crm_mon).text();
+    sight_ = read_sight(told);
+    marks_ = sight_ ? read_marks(programs_).value_or(Marks{}) : Marks{};
+    asked_s_ = uptime_s();
+    return told;
+  }
+
+  void remember_joined(const std::vector<KnownGuest>& guests, const JoinedNodes& joined) const {
+    for (const KnownGuest& guest : guests) joined.remember(options_of(guest));
+  }
+
+  Options options_of(const KnownGuest& guest) const {
+    Options o = common_;
     o.resource = guest.resource;
-    joined.remember(o);
+    return o;
   }
-}
+  LocalFolder folder_of(const KnownGuest& guest) const {
+    return {common_.state_folder, guest.resource};
+  }
 
-// The count of failures is all that bans a node. The history of the resource stays as it is:
-// without its records of a live migration Pacemaker would restart a guest that is well.
-void allow_start(const HostPrograms& programs, const Errand& e, const Tell& tell) {
-  constexpr std::int64_t bound_ms = 20'000;
-  tell(fmt::format("{}: its last start here failed: {}. Pacemaker may try again", e.guest.resource,
-                   words_of(*e.guest.failed_start).means));
-  for (const char* count : {"last-failure", "fail-count"}) {
-    run_errand(programs.crm_attribute,
-               {"--node", e.guest.node, "--lifetime", "reboot", "--name",
-                fmt::format("{}-{}#start_0", count, e.guest.resource), "--delete", "--quiet"},
-               bound_ms, tell);
+  void attend_to(const KnownGuest& guest) {
+    auto view = sight_ ? view_of(guest, *sight_, marks_) : std::nullopt;
+    if (!view) return;
+    if (guest.has_utilization_note && !view->is_here && !view->is_pending) {
+      pacemaker::forget_utilization(folder_of(guest));
+    }
+    view->is_calm = view->is_calm && chores_ < chores_each_look;
+    attendance::GuestMemory& memory = memories_[guest.resource];
+    switch (next_errand(*view, memory, uptime_s())) {
+      case Errand::none: break;
+      case Errand::convert_hold: convert(guest); break;
+      case Errand::tend_hold: tend(guest, memory); break;
+      case Errand::tend_wish: (void)tend_wish(guest.resource, programs_, in_seconds(0)); break;
+      case Errand::adopt: run_xvm("adopt", guest, tell_); break;
+      case Errand::allow_start: allow_start(guest); break;
+      case Errand::write_utilization: write_utilization(guest); break;
+      case Errand::sweep: sweep(guest, memory); break;
+    }
   }
-}
 
-// Pacemaker must look before it acts: it would restart a guest whose move failed. Then it tries
-// again whatever it had in mind, and a move that fails once more leaves a new note.
-void let_go(const Options& common, const HostPrograms& programs, const Errand& e,
-            const Tell& tell) {
-  constexpr std::int64_t bound_ms = 120'000;
-  const std::string& name = e.guest.resource;
-  const auto order = [&](const std::vector<std::string>& words) {
-    return run_errand(programs.crm_resource, words, bound_ms, tell) == 0;
-  };
-  tell(name + ": no other node could boot it; Pacemaker may try again to move it");
-  if (!order({"--refresh", "--resource", name}) || !order({"--wait"})) return;
-  pacemaker::forget_hold(LocalFolder(common.state_folder, name));
-  if (order({"--resource", name, "--meta", "--delete-parameter", "is-managed"})) return;
-  tell(name + ": Pacemaker goes on leaving it alone (is-managed=false)");
-}
+  int run_xvm(const char* command, const KnownGuest& guest, const Tell& tell) const {
+    return run_errand(programs_.xvm,
+                      {command, guest.resource, "--state-folder", common_.state_folder},
+                      errand_bound_ms, tell);
+  }
 
-// Twice as long each time, while the guest cannot leave. A note without a held guest is believed
-// for a while: it is written first.
-std::optional<ErrandKind> about_held(const GuestSight& seen, const KnownGuest& guest, Held& held,
-                                     std::int64_t now_s) {
-  constexpr std::int64_t first_s = 60;
-  constexpr std::int64_t longest_s = 900;
-  const bool is_here = guest.is_held && seen.nodes.count(guest.node) > 0;
-  if (!guest.is_held || !seen.managed) held.managed_s = 0;
-  if (!is_here || seen.managed) {
-    held.next_s = 0;
-    if (!guest.is_held || !seen.managed) return std::nullopt;
-    if (held.managed_s == 0) held.managed_s = now_s;
-    const bool is_stale = now_s - held.managed_s >= first_s;
-    return is_stale ? std::optional(ErrandKind::forget_hold) : std::nullopt;
+  void tell_once(const KnownGuest& guest, const std::string& text) {
+    if (std::exchange(told_[guest.resource], text) != text) tell_(text);
   }
-  if (held.next_s == 0) {
-    held.pause_s = std::clamp(2 * held.pause_s, first_s, longest_s);
-    held.next_s = now_s + held.pause_s;
+
+  void convert(const KnownGuest& guest) const {
+    if (convert_hold(guest.resource, programs_)) pacemaker::forget_hold(folder_of(guest));
   }
-  if (now_s < held.next_s) return std::nullopt;
-  held.next_s = 0;
-  return ErrandKind::let_go;
-}
+
+  Seen observe(const KnownGuest& guest, const std::string& node) const {
+    Options o = options_of(guest);
+    if (!complete(o).empty()) return Seen::unknown;
+    for (const Situation& s : survey({o}, 5'000)) {
+      const auto there = std::ranges::find(s.nodes, node, &NodeSituation::node);
+      if (there != s.nodes.end()) return classify(there->seen);
+    }
+    return Seen::unknown;
+  }
+
+  void tend(const KnownGuest& guest, const attendance::GuestMemory& memory) {
+    const HoldErrand errand{
+        .is_overdue = memory.is_overdue(uptime_s()),
+        .observe = [&](const std::string& node) { return observe(guest, node); }};
+    const Tended end = tend_hold(guest.resource, errand, programs_, in_seconds(30));
+    if (!end.trouble.empty()) {
+      tell_once(guest, fmt::format("{}: it stays unmanaged: {}", guest.resource, end.trouble));
+    } else if (!end.remains) {
+      tell_(guest.resource + ": Pacemaker manages it again");
+    }
+  }
+
+  // The count of failures is all that bans a node. The history of the resource stays as it is:
+  // without its records of a live migration Pacemaker would restart a guest that is well.
+  void allow_start(const KnownGuest& guest) const {
+    constexpr std::int64_t bound_ms = 20'000;
+    tell_(fmt::format("{}: its last start here failed: {}. Pacemaker may try again", guest.resource,
+                      words_of(guest.failed_start.value_or(Reason::none)).means));
+    for (const char* count : {"last-failure", "fail-count"}) {
+      run_errand(programs_.crm_attribute,
+                 {"--node", guest.node, "--lifetime", "reboot", "--name",
+                  fmt::format("{}-{}#start_0", count, guest.resource), "--delete", "--quiet"},
+                 bound_ms, tell_);
+    }
+  }
+
+  void write_utilization(const KnownGuest& guest) {
+    ++chores_;
+    const auto noted = pacemaker::noted_utilization(folder_of(guest));
+    const bool is_idle = run_errand(programs_.crm_resource, {"--wait", "--timeout=2s"}, 10'000,
+                                    [](const std::string&) {}) == 0;
+    if (!noted || !is_idle) return;
+    const std::string trouble = pacemaker::write_utilization(guest.resource, *noted, 40'000);
+    if (!trouble.empty()) tell_(guest.resource + ": " + trouble);
+    pacemaker::forget_utilization(folder_of(guest));
+  }
+
+  void sweep(const KnownGuest& guest, attendance::GuestMemory& memory) {
+    ++chores_;
+    std::string said;
+    const int code = run_xvm("reconcile", guest, [&](const std::string& line) {
+      said += (said.empty() ? "" : "\n") + line;
+    });
+    tell_once(guest, said);
+    if (code != all_is_well && code != somebody_should_look) memory.sweep_failed(uptime_s());
+  }
+
+  const Options& common_;
+  const HostPrograms& programs_;
+  const Tell& tell_;
+  std::optional<PacemakerSight> sight_;
+  Marks marks_;
+  std::int64_t asked_s_ = 0;
+  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
+  std::filesystem::file_time_type written_;
+  int chores_ = 0;
+  std::size_t after_chore_ = 0;
+  std::map<std::string, attendance::GuestMemory> memories_;
+  std::map<std::string, std::string> told_;
+};
 
 }  // namespace
 
-std::vector<Errand> what_to_do(const PacemakerSight& sight, const std::vector<KnownGuest>& guests,
-                               AttendanceMemory& memory, std::int64_t now_s) {
-  std::vector<Errand> errands;
-  for (const KnownGuest& guest : guests) {
-    const auto seen = sight.guests.find(guest.resource);
-    const bool takes_part =
-        sight.members.count(guest.node) > 0 && sight.leaving.count(guest.node) == 0;
-    if (seen == sight.guests.end() || seen->second.given_back || !takes_part) continue;
-    Swept& swept = memory.swept[guest.resource];
-    const std::string runs_on = fmt::format("{}", fmt::join(seen->second.nodes, " "));
-    const bool sweeps_now = wants_sweeping(seen->second, guest.node);
-    if (swept.nodes != runs_on) swept = {runs_on};
-    if (sweeps_now && (swept.times < sweeps || now_s - swept.last_s >= look_ahead_every_s)) {
-      ++swept.times;
-      swept.last_s = now_s;
-      errands.push_back({ErrandKind::sweep, guest});
-    }
-    const auto tried = memory.adopted_s.find(guest.resource);
-    const bool may_adopt =
-        tried == memory.adopted_s.end() || now_s - tried->second >= adopt_every_s;
-    if (may_adopt && wants_adoption(seen->second, guest)) {
-      memory.adopted_s[guest.resource] = now_s;
-      errands.push_back({ErrandKind::adopt, guest});
-    }
-    if (const auto kind = about_held(seen->second, guest, memory.held[guest.resource], now_s)) {
-      errands.push_back({*kind, guest});
-    }
-    std::int64_t& pause_s = memory.pause_s[guest.resource];
-    std::int64_t& next_s = memory.next_s[guest.resource];
-    if (!guest.failed_start) pause_s = 0;
-    if (!wants_permission(seen->second, guest)) {
-      next_s = 0;
-    } else if (next_s == 0) {
-      pause_s = std::clamp(2 * pause_s, first_pause_s, longest_pause_s);
-      next_s = now_s + pause_s;
-    } else if (now_s >= next_s) {
-      next_s = 0;
-      errands.push_back({ErrandKind::allow_start, guest});
-    }
-  }
-  return errands;
+std::optional<attendance::GuestView> view_of(const KnownGuest& guest, const PacemakerSight& sight,
+                                             const Marks& marks) {
+  const auto found = sight.guests.find(guest.resource);
+  const bool takes_part = sight.members.contains(guest.node) && !sight.leaving.contains(guest.node);
+  if (found == sight.guests.end() || found->second.given_back || !takes_part) return std::nullopt;
+  const GuestSight& seen = found->second;
+  const auto hold = marks.holds.find(guest.resource);
+  const bool is_here = seen.nodes.contains(guest.node);
+  return attendance::GuestView{
+      .place = place_of(seen, sight),
+      .nodes = std::hash<std::string>{}(fmt::format("{}", fmt::join(seen.nodes, " "))),
+      .is_here = is_here,
+      .is_elsewhere = seen.nodes.size() > (is_here ? 1U : 0U),
+      .is_managed = seen.managed,
+      .is_blocked = seen.blocked,
+      .is_pending = seen.pending,
+      .is_banned_here = seen.banned.contains(guest.node),
+      .hold = hold == marks.holds.end() ? attendance::Hold::none : hold->second,
+      .has_wish = marks.wishes.contains(guest.resource),
+      .was_found = guest.was_found,
+      .was_here = guest.was_here,
+      .start_failed = guest.failed_start.has_value(),
+      .failure_may_pass = guest.failed_start && may_pass(*guest.failed_start),
+      .has_hold_note = guest.has_hold_note,
+      .has_utilization_note = guest.has_utilization_note,
+      .is_calm =
+          std::ranges::none_of(sight.guests, [](const auto& g) { return g.second.pending; })};
 }
 
 std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
@@ -180,9 +245,11 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
   for (const std::string& name : known_resources(state_folder)) {
     const auto decisions = read_decisions(state_folder + "/" + name);
     if (decisions.empty()) continue;  // no method ever ran here
+    const LocalFolder folder(state_folder, name);
     KnownGuest guest{.resource = name,
                      .node = decisions.front().decision.node,
-                     .is_held = pacemaker::is_held(LocalFolder(state_folder, name))};
+                     .has_hold_note = pacemaker::is_held(folder),
+                     .has_utilization_note = pacemaker::noted_utilization(folder).has_value()};
     const auto last = [&](Method method) {
       return std::find_if(decisions.begin(), decisions.end(), [&](const KeptDecision& kept) {
         return kept.decision.method == method && kept.decision.node == guest.node;
@@ -200,6 +267,9 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
     };
     guest.was_found =
         went_well(Method::probe) && !went_well(Method::start) && !went_well(Method::take_over);
+    for (const Method method : {Method::start, Method::take_over, Method::stop}) {
+      guest.was_here = guest.was_here || last(method) != decisions.end();
+    }
     guests.push_back(std::move(guest));
   }
   return guests;
@@ -207,37 +277,28 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
 
 void attend(const Options& common, const HostPrograms& programs, std::int64_t rounds,
             const Tell& tell) {
-  AttendanceMemory memory;
-  std::int64_t quiet = 0;  // looks until Pacemaker is asked again
+  Attendant attendant(common, programs, tell);
   for (std::int64_t round = 1;; ++round) {
-    const std::vector<KnownGuest> guests = remembered_guests(common.state_folder);
-    const bool waits = std::any_of(guests.begin(), guests.end(), [](const KnownGuest& guest) {
-      return guest.was_found || guest.is_held ||
-             (guest.failed_start && may_pass(*guest.failed_start));
-    });
-    quiet = waits ? 0 : std::max<std::int64_t>(quiet - 1, 0);
-    const std::string told =
-        guests.empty() || quiet > 0 ? "" : CrmMon(crm_mon_bound_ms, programs.crm_mon).text();
-    const auto sight = read_sight(told);
-    remember_joined(common, guests, JoinedNodes(told));
-    if (sight && sight->members.count(guests.front().node) > 0) quiet = ask_every;
-    const std::int64_t now_s = std::chrono::duration_cast<std::chrono::seconds>(
-                                   std::chrono::steady_clock::now().time_since_epoch())
-                                   .count();
-    for (const Errand& e :
-         sight ? what_to_do(*sight, guests, memory, now_s) : std::vector<Errand>{}) {
-      switch (e.kind) {
-        case ErrandKind::sweep: sweep(common, programs, e, memory, tell); break;
-        case ErrandKind::adopt: adopt(common, programs, e, tell); break;
-        case ErrandKind::allow_start: allow_start(programs, e, tell); break;
-        case ErrandKind::let_go: let_go(common, programs, e, tell); break;
-        case ErrandKind::forget_hold:
-          pacemaker::forget_hold(LocalFolder(common.state_folder, e.guest.resource));
-          break;
-      }
-    }
+    attendant.look();
     if (round == rounds) return;
     std::this_thread::sleep_for(std::chrono::seconds(look_every_s));
+  }
+}
+
+void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
+                   const Tell& tell) {
+  const Deadline deadline = in_seconds(timeout_s);
+  const Marks marks = read_marks(programs).value_or(Marks{});
+  if (marks.holds.empty()) return;
+  PacemakerSight sight = look_at_pacemaker(programs).value_or(PacemakerSight{});
+  for (const KnownGuest& guest : remembered_guests(common.state_folder)) {
+    const bool is_here = sight.guests[guest.resource].nodes.contains(guest.node);
+    if (!is_here || !marks.holds.contains(guest.resource)) continue;
+    const Tended end = tend_hold(guest.resource, {.purpose = attendance::HoldPurpose::let_move},
+                                 programs, deadline);
+    tell(guest.resource + (end.trouble.empty()
+                               ? ": Pacemaker manages it again, because it stops on this node"
+                               : ": it stays unmanaged: " + end.trouble));
   }
 }
 

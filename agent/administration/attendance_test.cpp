@@ -1,140 +1,120 @@
-#include "agent/administration/host_service.hpp"
+#include "agent/administration/attendance.hpp"
 
-#include <fmt/format.h>
+#include "agent/administration/file_cluster_test_context.hpp"
+#include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/utilization_note.hpp"
+#include "agent/process/command_folder_test_context.hpp"
+#include "model/records/record_text.hpp"
+
 #include <gmock/gmock.h>
 
 namespace xvm::agent {
-
 namespace {
 
-// n1 is this node; it remembers one guest.
-class AttendanceTest : public testing::Test {
+using testing::HasSubstr;
+using testing::Not;
+
+TEST(ViewOfAGuest, IsNoneUnlessThisNodeTakesPartAndTheResourceIsOurs) {
+  const KnownGuest guest{.resource = "web", .node = "n1"};
+  const PacemakerSight well{.members = {"n1"}, .guests = {{"web", {}}}};
+  EXPECT_TRUE(view_of(guest, well, {}));
+  std::vector<PacemakerSight> others(4, well);
+  others[0].members = {"n2"};
+  others[1].leaving = {"n1"};
+  others[2].guests["web"].given_back = true;
+  others[3].guests.clear();
+  for (const PacemakerSight& sight : others) EXPECT_FALSE(view_of(guest, sight, {}));
+}
+
+TEST(ViewOfAGuest, TellsWhetherItsFailedStartMayPass) {
+  const PacemakerSight sight{.members = {"n1"}, .guests = {{"web", {.banned = {"n1"}}}}};
+  const auto may_pass = [&](Reason reason) {
+    const auto view = view_of({"web", "n1", reason}, sight, {});
+    return view && view->is_banned_here && view->failure_may_pass;
+  };
+  EXPECT_TRUE(may_pass(Reason::admin_unreadable));
+  EXPECT_FALSE(may_pass(Reason::no_definition));
+}
+
+class Attendance : public CommandFolder {
  protected:
-  AttendanceTest() { sight.members = {"n1", "n2"}; }
-
-  // "sweep", "adopt", "allow" or nothing.
-  std::string at(std::int64_t now_s) {
-    const std::map<ErrandKind, std::string> words{{ErrandKind::sweep, "sweep"},
-                                                  {ErrandKind::adopt, "adopt"},
-                                                  {ErrandKind::allow_start, "allow"},
-                                                  {ErrandKind::let_go, "go"},
-                                                  {ErrandKind::forget_hold, "forget"}};
-    std::string all;
-    for (const Errand& e : what_to_do(sight, {guest}, memory, now_s)) {
-      all += words.at(e.kind);
-    }
-    return all;
+  Attendance() {
+    common.state_folder = at("state");
+    EXPECT_TRUE(folder.create());
+    put("state/web-rs/configuration", "DOMAIN=web\n", 0600);
+    programs.xvm = script("xvm", "echo $1 $2 >> " + at("calls"));
   }
-  // The start failed, and Pacemaker starts it here no more.
-  void ban(Reason reason) {
-    guest.failed_start = reason;
-    seen.banned = {"n1"};
+  void this_node_is(const std::string& node) const {
+    const Decision start{
+        .resource = "web-rs", .node = node, .method = Method::start, .result = Result::success};
+    put("state/web-rs/decision." + node + ".start", *records::print_record(start), 0600);
   }
+  void look() const { attend(common, programs, 1, tell); }
 
-  PacemakerSight sight;
-  GuestSight& seen = sight.guests["web"];
-  KnownGuest guest{.resource = "web", .node = "n1"};
-  AttendanceMemory memory;
+  FileCluster cluster{path_};
+  HostPrograms programs = cluster.programs();
+  LocalFolder folder{at("state"), "web-rs"};
+  Options common;
+  Tell tell = [](const std::string&) {};
 };
 
-TEST_F(AttendanceTest, SweepsAFewTimesWhileAnotherNodeRunsTheGuest) {
-  EXPECT_EQ(at(0), "");
-  seen.nodes = {"n2"};
-  EXPECT_EQ(at(10) + at(11) + at(12), "sweepsweepsweep");
-  EXPECT_EQ(at(20), "");
-  seen.nodes = {"n1"};
-  EXPECT_EQ(at(30), "");
-  seen.nodes = {"n2"};
-  EXPECT_EQ(at(40), "sweep");
+TEST_F(Attendance, SweepsWhereAnotherNodeRunsTheGuest) {
+  this_node_is("n2");
+  look();
+  EXPECT_EQ(get("calls"), "reconcile web-rs\n");
 }
 
-TEST_F(AttendanceTest, LetsAGuestThatCouldNotLeaveTryAgainEverLater) {
-  seen.nodes = {"n1"};
-  seen.managed = false;
-  EXPECT_EQ(at(0), "") << "an administrator's wish";
-  guest.is_held = true;
-  for (const std::int64_t too_early_s : {10, 69}) EXPECT_EQ(at(too_early_s), "");
-  EXPECT_EQ(at(70), "go");
-  for (const std::int64_t too_early_s : {80, 199}) EXPECT_EQ(at(too_early_s), "");
-  EXPECT_EQ(at(200), "go");
-  seen.managed = true;
-  // The note is written before Pacemaker is told.
-  for (const std::int64_t too_early_s : {300, 359}) EXPECT_EQ(at(too_early_s), "");
-  EXPECT_EQ(at(360), "forget");
+TEST_F(Attendance, ReleasesTheHoldOfANodeThatDied) {
+  this_node_is("n2");
+  EXPECT_EQ(pacemaker::take_hold({programs.cibadmin}, "web-rs"), "");
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
+  cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-// What this node lacks for the guest may have changed.
-TEST_F(AttendanceTest, LooksAgainEachHour) {
-  seen.nodes = {"n2"};
-  for (const std::int64_t now_s : {10, 11, 12}) EXPECT_EQ(at(now_s), "sweep");
-  EXPECT_EQ(at(3'611), "");
-  EXPECT_EQ(at(3'612), "sweep");
-  EXPECT_EQ(at(3'613), "");
+TEST_F(Attendance, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
+  this_node_is("n1");
+  EXPECT_EQ(pacemaker::take_hold({programs.cibadmin}, "web-rs"), "");
+  cluster.put_in_standby("n1");
+  release_holds(common, programs, 180, tell);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-TEST_F(AttendanceTest, SweepsNothingWhileTheClusterActsOnTheGuest) {
-  seen.nodes = {"n2"};
-  seen.pending = true;
-  EXPECT_EQ(at(0), "");
-  seen.pending = false;
-  seen.blocked = true;
-  EXPECT_EQ(at(10), "");
-  seen.blocked = false;
-  EXPECT_EQ(at(20), "sweep");
+TEST_F(Attendance, MovesTheNoteOfAnEarlierVersionIntoTheConfiguration) {
+  this_node_is("n1");
+  cluster.set_managed("false");
+  put("state/web-rs/held", "1\n", 0600);
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr(".xvm-retry"));
+  EXPECT_FALSE(pacemaker::is_held(folder));
 }
 
-// Its resource had another agent when it was started.
-TEST_F(AttendanceTest, ClaimsAGuestThatWasFoundHere) {
-  seen.nodes = {"n1"};
-  EXPECT_EQ(at(0), "");
-  guest.was_found = true;
-  seen.managed = false;
-  EXPECT_EQ(at(10), "") << "somebody works on it, or gives it back";
-  seen.managed = true;
-  seen.given_back = true;
-  EXPECT_EQ(at(15), "");
-  seen.given_back = false;
-  EXPECT_EQ(at(20), "adopt");
-  EXPECT_EQ(at(30), "");
-  EXPECT_EQ(at(50), "adopt") << "it was not done";
-  seen.nodes = {"n1", "n2"};
-  EXPECT_EQ(at(1'000), "");
+TEST_F(Attendance, RemovesTheConstraintOfASwitchThatWasKilled) {
+  this_node_is("n1");
+  EXPECT_EQ(make_wish("web-rs", "n2", programs, {}).trouble, "");
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr("cli-prefer"));
+  cluster.run("./crm_resource --wait");
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
-TEST_F(AttendanceTest, AllowsAStartThatFailedBecauseSomethingWasAway) {
-  ban(Reason::admin_unreadable);
-  EXPECT_EQ(at(0), "");
-  EXPECT_EQ(at(9), "");
-  EXPECT_EQ(at(10), "allow");
-}
-
-TEST_F(AttendanceTest, WaitsLongerEachTimeTheStartFailsAgain) {
-  ban(Reason::peer_not_proven);
-  std::vector<std::int64_t> allowed;
-  for (std::int64_t s = 0; s <= 300; ++s) {
-    if (at(s) == "allow") allowed.push_back(s);
-  }
-  EXPECT_THAT(allowed, testing::ElementsAre(10, 31, 72, 133, 194, 255));
-}
-
-TEST_F(AttendanceTest, LeavesAStartAloneThatSomebodyHasToMend) {
-  ban(Reason::no_definition);
-  EXPECT_EQ(at(0) + at(1'000), "");
-  ban(Reason::admin_unreadable);
-  seen.managed = false;
-  EXPECT_EQ(at(2'000) + at(3'000), "");
-}
-
-TEST_F(AttendanceTest, DoesNothingWhileThisNodeIsNoMemberOrLeaves) {
-  seen.nodes = {"n2"};
-  ban(Reason::admin_unreadable);
-  sight.members = {"n2"};
-  EXPECT_EQ(at(0) + at(100), "");
-  sight.members = {"n1", "n2"};
-  sight.leaving = {"n1"};
-  EXPECT_EQ(at(200) + at(300), "");
+TEST_F(Attendance, WritesTheUtilizationThatAStartNotedOnceTheClusterIsIdle) {
+  this_node_is("n1");
+  EXPECT_EQ(pacemaker::note_utilization(folder, {2, 512}), "");
+  ::setenv("CIB_file", at("cib").c_str(), 1);
+  cluster.command("crm_resource", "exit 124");
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("hv_memory")));
+  cluster.command("crm_resource", "exit 0");
+  look();
+  ::unsetenv("CIB_file");
+  EXPECT_THAT(cluster.configuration(), HasSubstr(R"(name="hv_memory" value="512")"));
+  EXPECT_FALSE(pacemaker::noted_utilization(folder));
 }
 
 }  // namespace
-
 }  // namespace xvm::agent

@@ -1,10 +1,12 @@
 #include "agent/administration/orders.hpp"
 
+#include "agent/administration/adoption_jobs.hpp"
 #include "agent/administration/host_service.hpp"
 #include "agent/administration/situation.hpp"
 #include "agent/administration/survey.hpp"
 #include "agent/config/config.hpp"
 #include "agent/control/cluster.hpp"
+#include "agent/control/guest_care.hpp"
 #include "agent/control/method_call.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
@@ -50,7 +52,7 @@ HandEnd run_method(Options o, Method method, std::int64_t budget_ms = 300'000) {
   o.method = method;
   o.quiet = true;
   ask_pacemaker(o, budget_ms);
-  const CallResult called = call_method(o);
+  const CallResult called = call_method(o, o.adopts ? JobsBetween(adoption_jobs) : JobsBetween());
   if (!called.errors.empty()) {
     return refuse(fmt::format("{}; nothing was done", fmt::join(called.errors, "\n")));
   }
@@ -155,14 +157,15 @@ HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostProg
                     "offline {}; nothing was done",
                     o.resource, o.group));
   }
-  if (const auto sight = look_at_pacemaker(programs)) {
-    const auto seen = sight->guests.find(o.resource);
-    if (seen != sight->guests.end() && seen->second.managed && !seen->second.blocked) {
-      return refuse(
-          fmt::format("{}: Pacemaker looks after it and would start it again: set its "
-                      "target-role to Stopped instead; nothing was done",
-                      o.resource));
-    }
+  const attendance::Care care = ask_care(o.resource, crm_mon_bound_ms, programs.crm_mon);
+  const bool is_silent = care == attendance::Care::silent;
+  if (!may_shut_down(care, is_silent && host_goes_down(programs))) {
+    return refuse(fmt::format(
+        "{}: {}; nothing was done", o.resource,
+        is_silent ? "crm_mon does not tell whether Pacemaker manages it: try again, or stop "
+                    "Pacemaker first"
+                  : "Pacemaker looks after it and would start it again: set its target-role to "
+                    "Stopped instead"));
   }
   return run_method(o, Method::stop, timeout_ms);
 }

@@ -1,11 +1,13 @@
 #include "agent/administration/orders.hpp"
 
 #include "agent/administration/survey.hpp"
+#include "agent/administration/tending.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/job_wait.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
@@ -32,6 +34,7 @@ class MoveUnderWay {
       : order_(order), p_(p), end_(Clock::now() + std::chrono::seconds(order.timeout_s)) {}
 
   const std::string& name() const { return p_.resource->name; }
+  Deadline deadline() const { return std::max(end_, Clock::now() + std::chrono::seconds(10)); }
   std::string node(NodeId n) const { return p_.resource->node_name(n); }
 
   std::optional<Claim> newest_claim() const {
@@ -124,46 +127,33 @@ SwitchEnd called_off(const MoveUnderWay& move, const Claim& moving, const std::s
 
 // --- Pacemaker -----------------------------------------------------------------------------------
 
-// A migrate_to that fails has the guest restarted, but for a resource that is not managed.
+// A migrate_to that fails has the guest restarted, but for a resource that is not managed. If this
+// process is killed, `xvm attend` releases the hold.
 SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& move,
                                 const Claim& moving) {
+  using attendance::HoldPurpose;
   const std::string& name = move.name();
-  const std::string crm_resource = order.pacemaker_commands + "/crm_resource";
-  const std::vector<std::string> let_alone{
-      "--resource", name, "--meta", "--set-parameter", "is-managed", "--parameter-value", "false"};
-  const std::vector<std::string> look_after{"--resource", name, "--meta", "--delete-parameter",
-                                            "is-managed"};
-  if (const CommandRun run = move.run(crm_resource, let_alone); !run.succeeded()) {
-    return {.error = "nothing was called off: " + run.note};
+  const HostPrograms programs = programs_in(order.pacemaker_commands);
+  if (const std::string why = pacemaker::take_hold({programs.cibadmin}, name); !why.empty()) {
+    return {.error = "nothing was called off: " + why};
   }
-  const std::string by_hand = fmt::format(
-      "Pacemaker leaves {0} alone until crm_resource --resource {0} --meta "
-      "--delete-parameter is-managed",
-      name);
+  const std::string later = "; the service ha-xvm has Pacemaker manage " + name + " again later";
   const std::string trouble = move.abort(moving);
-  if (!trouble.empty()) return {.error = trouble + "; " + by_hand};
+  if (!trouble.empty()) return {.error = trouble + later};
   const std::string late = move.too_late(moving);
-  (void)move.run(crm_resource, {"--clear", "--resource", name, "--node", move.node(moving.other)});
-  // Until it has looked, it goes by a move that failed, and would restart the guest.
-  const std::vector<std::vector<std::string>> looks{
-      {"--wait"}, {"--refresh", "--resource", name}, {"--wait"}};
-  for (const auto& words : looks) {
-    const CommandRun run = move.run(crm_resource, words);
-    if (!run.succeeded()) return {.error = run.note + "; " + by_hand};
+  if (late.empty()) {
+    (void)move.run(programs.crm_resource,
+                   {"--clear", "--resource", name, "--node", move.node(moving.other)});
   }
-  HostPrograms programs;
-  programs.cibadmin = order.pacemaker_commands + "/cibadmin";
-  programs.crm_simulate = order.pacemaker_commands + "/crm_simulate";
-  const Foresight next = foresee_managed(name, programs);
-  const auto leaves = next.moves.find(name);
-  if (late.empty() && (!next.trouble.empty() || leaves != next.moves.end())) {
-    const std::string why = next.trouble.empty() ? "Pacemaker would move it again" : next.trouble;
-    return called_off(move, moving, why + ": " + by_hand + "\n");
-  }
-  if (const CommandRun run = move.run(crm_resource, look_after); !run.succeeded()) {
-    return {.error = run.note + "; " + by_hand};
-  }
-  return late.empty() ? called_off(move, moving, "") : SwitchEnd{.error = late};
+  const HoldPurpose purpose = late.empty() ? HoldPurpose::cancel : HoldPurpose::let_move;
+  const Tended end = tend_hold(name, {.purpose = purpose}, programs, move.deadline());
+  if (!end.trouble.empty()) return {.error = end.trouble + later};
+  if (!late.empty()) return {.error = late};
+  const std::string remark = fmt::format(
+      "Pacemaker would move it again: Pacemaker leaves {0} alone until that changes, its node "
+      "stops, or you run crm_resource --resource {0} --meta --delete-parameter is-managed\n",
+      name);
+  return called_off(move, moving, end.remains ? remark : "");
 }
 
 // --- Resource Group Manager ----------------------------------------------------------------------

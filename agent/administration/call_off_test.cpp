@@ -1,5 +1,6 @@
 #include "agent/administration/orders.hpp"
 
+#include "agent/administration/file_cluster_test_context.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 
@@ -32,25 +33,10 @@ class CallOff : public RealFolder {
     order.common.cluster_commands = path_ + "/none";
     order.common.node = "n1";
     order.pacemaker_commands = path_ + "/bin";
-    order.timeout_s = 20;
-    command("crm_resource", "exit 0");
-    command("cibadmin", "echo '<cib><configuration/></cib>'");
-    foresees("");
+    order.timeout_s = 180;
+    cluster.emplace(path_ + "/bin");
   }
 
-  void command(const std::string& name, const std::string& text) const {
-    const std::string path = path_ + "/bin/" + name;
-    std::ofstream(path) << "#!/bin/sh\necho \"" << name << " $*\" >> " << path_ << "/said\n"
-                        << text << "\n";
-    std::filesystem::permissions(path, std::filesystem::perms::owner_all);
-  }
-  void foresees(const std::string& action) const {
-    command("cibadmin",
-            "echo '<cib><configuration><resources><primitive id=\"web-rs\"/></resources>"
-            "</configuration></cib>'");
-    command("crm_simulate", "cat >/dev/null; echo '<pacemaker-result><cluster_status/><actions>" +
-                                action + "</actions></pacemaker-result>'");
-  }
   void claim(const Claim& next) const {
     const ClaimIdentity identity{"web-rs", "6695eb01-f6a4-8304-79aa-97f2502e193f", "n1"};
     const ClaimStore store({path_ + "/admin", "web-rs"}, *records::NodeNames::of({"n1", "n2"}),
@@ -63,66 +49,68 @@ class CallOff : public RealFolder {
   }
   // While the method that runs the copy settles.
   SwitchEnd call_off_while_it_settles(NodeId owner, NodeId other) const {
+    cluster->command("cibadmin", "touch asked; CIB_file=cib exec /usr/sbin/cibadmin \"$@\"");
     auto end = std::async(std::launch::async, [this] { return call_off(order); });
     // Its first word to the cluster shows that it has found the move.
-    while (said().empty() &&
+    while (!std::filesystem::exists(path_ + "/bin/asked") &&
            end.wait_for(std::chrono::milliseconds(5)) != std::future_status::ready) {
     }
     claim({3, ClaimState::held, owner, other, false});
     return end.get();
   }
-  std::string said() const {
-    std::ifstream file(path_ + "/said");
-    return {std::istreambuf_iterator<char>(file), {}};
-  }
 
   static constexpr NodeId n1{0};
   static constexpr NodeId n2{1};
   SwitchOrder order;
+  std::optional<FileCluster> cluster;
 };
 
 TEST_F(CallOff, TouchesNothingWhereNothingMoves) {
   claim({1, ClaimState::held, n1, NodeId::none, false});
   EXPECT_THAT(call_off(order).error, HasSubstr("does not move"));
-  EXPECT_EQ(said(), "");
+  EXPECT_THAT(cluster->configuration(), ::testing::Not(HasSubstr("is-managed")));
 }
 
 TEST_F(CallOff, HasPacemakerLeaveTheGuestAloneUntilItHasLookedAgain) {
+  const std::string before = cluster->configuration();
+  cluster->run("./crm_resource -r web-rs --move --node n2 && rm said");
+  cluster->fail();
   moves();
   const SwitchEnd end = call_off_while_it_settles(n1, n2);
   EXPECT_EQ(end.error, "");
   EXPECT_EQ(end.output, "web-rs stays on n1: the move to n2 is called off\n");
-  EXPECT_EQ(said(),
-            "crm_resource --resource web-rs --meta --set-parameter is-managed --parameter-value "
-            "false\n"
-            "crm_resource --clear --resource web-rs --node n2\n"
-            "crm_resource --wait\n"
-            "crm_resource --refresh --resource web-rs\n"
-            "crm_resource --wait\n"
-            "cibadmin --query\n"
-            "crm_simulate --xml-pipe --simulate --output-as=xml\n"
-            "crm_resource --resource web-rs --meta --delete-parameter is-managed\n");
+  EXPECT_EQ(cluster->said(),
+            "--clear --resource web-rs --node n2\n--refresh --resource web-rs --force\n");
+  EXPECT_EQ(cluster->configuration(), before);
 }
 
-TEST_F(CallOff, HasPacemakerLeaveTheGuestAloneForGoodWhereItWouldMoveItAgain) {
-  foresees("<rsc_action action=\"migrate\" resource=\"web-rs\" source=\"n1\" dest=\"n2\"/>");
+TEST_F(CallOff, HasPacemakerLeaveTheGuestAloneWhileItWouldMoveItAgain) {
+  cluster->put_in_standby("n1");
   moves();
   const SwitchEnd end = call_off_while_it_settles(n1, n2);
   EXPECT_EQ(end.exit_code, 0);
   EXPECT_THAT(end.output, HasSubstr("Pacemaker would move it again"));
-  EXPECT_THAT(said(), ::testing::Not(HasSubstr("--delete-parameter")));
+  EXPECT_THAT(cluster->configuration(), HasSubstr(".xvm-stay"));
+}
+
+TEST_F(CallOff, KeepsTheIsManagedOfAnAdministrator) {
+  cluster->set_managed("false");
+  const std::string before = cluster->configuration();
+  moves();
+  EXPECT_EQ(call_off_while_it_settles(n1, n2).exit_code, 0);
+  EXPECT_EQ(cluster->configuration(), before);
 }
 
 TEST_F(CallOff, ComesTooLateForAGuestThatHasArrived) {
   moves();
   EXPECT_THAT(call_off_while_it_settles(n2, n1).error, HasSubstr("web-rs has arrived on n2"));
-  EXPECT_THAT(said(), HasSubstr("--delete-parameter"));
+  EXPECT_THAT(cluster->configuration(), ::testing::Not(HasSubstr("is-managed")));
 }
 
 TEST_F(CallOff, IsRefusedWhereTheClusterWouldResetTheNodeForAStopThatFails) {
   order.common.cluster_commands = path_ + "/bin";
-  command("clrg", "exit 0");
-  command("scha_resource_get", "echo HARD");
+  cluster->command("clrg", "exit 0");
+  cluster->command("scha_resource_get", "echo HARD");
   moves();
   EXPECT_THAT(call_off(order).error, HasSubstr("would reset n1"));
   EXPECT_FALSE(std::filesystem::exists(path_ + "/admin/web-rs/hint"));

@@ -6,6 +6,7 @@
 #include "agent/pacemaker/guest_program.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/process/command_run.hpp"
+#include "model/attendance/permission.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -51,18 +52,6 @@ int run_errand(const std::string& program, const std::vector<std::string>& words
   return -1;
 }
 
-bool forget_failures(const HostPrograms& programs, const std::string& resource,
-                     const std::string& node, const Tell& tell) {
-  constexpr std::int64_t bound_ms = 30'000;
-  const CommandRun run =
-      run_command({.program = programs.crm_resource,
-                   .words = {"--cleanup", "--resource", resource, "--node", node},
-                   .timeout_ms = bound_ms,
-                   .environment = own_environment()});
-  if (!run.succeeded()) tell(resource + ": Pacemaker does not forget its failure: " + run.note);
-  return run.succeeded();
-}
-
 // --- pacemaker sight -----------------------------------------------------------------------------
 
 namespace {
@@ -74,6 +63,7 @@ std::string text_at(pugi::xml_node element, const char* name) {
 GuestSight read_guest(pugi::xml_node resource) {
   GuestSight guest{.managed = resource.attribute("managed").as_bool(true),
                    .blocked = resource.attribute("blocked").as_bool(),
+                   .failed = resource.attribute("failed").as_bool(),
                    .pending = pacemaker::is_under_way(text_at(resource, "role")),
                    .given_back = text_at(resource, "resource_agent").ends_with(":VirtualDomain")};
   for (const pugi::xml_node node : resource.children("node")) {
@@ -93,7 +83,8 @@ bool is_banned(pugi::xml_node history) {
 std::optional<PacemakerSight> read_sight(std::string_view crm_mon_xml) {
   pugi::xml_document document;
   if (!document.load_buffer(crm_mon_xml.data(), crm_mon_xml.size())) return std::nullopt;
-  const pugi::xml_node root = document.document_element();
+  pugi::xml_node root = document.document_element();
+  if (root.child("cluster_status")) root = root.child("cluster_status");
   if (!root.child("nodes").child("node")) return std::nullopt;
   PacemakerSight sight;
   for (const pugi::xml_node node : root.child("nodes").children("node")) {
@@ -102,6 +93,10 @@ std::optional<PacemakerSight> read_sight(std::string_view crm_mon_xml) {
                            !node.attribute("pending").as_bool();
     if (is_member) sight.members.insert(text_at(node, "name"));
     if (node.attribute("shutdown").as_bool()) sight.leaving.insert(text_at(node, "name"));
+    if (node.attribute("unclean").as_bool()) sight.unclean.insert(text_at(node, "name"));
+    for (const char* state : {"shutdown", "standby", "maintenance"}) {
+      if (node.attribute(state).as_bool()) sight.closed.insert(text_at(node, "name"));
+    }
   }
   for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
     sight.guests[text_at(found.node(), "id")] = read_guest(found.node());
@@ -115,6 +110,15 @@ std::optional<PacemakerSight> read_sight(std::string_view crm_mon_xml) {
     }
   }
   return sight;
+}
+
+attendance::Place place_of(const GuestSight& guest, const PacemakerSight& sight) {
+  const auto is_on = [&](const std::set<std::string>& nodes) {
+    return std::ranges::any_of(guest.nodes, [&](const auto& n) { return nodes.contains(n); });
+  };
+  if (is_on(sight.members)) return attendance::Place::member;
+  if (is_on(sight.unclean)) return attendance::Place::lost;
+  return guest.nodes.empty() ? attendance::Place::nowhere : attendance::Place::left;
 }
 
 std::optional<PacemakerSight> look_at_pacemaker(const HostPrograms& programs) {
@@ -167,21 +171,50 @@ constexpr auto act_every = std::chrono::seconds(10);
 constexpr std::int64_t stop_timeout_s = 300;
 
 struct Blocked {
-  int acts = 0;
+  bool was_retried = false;
   Clock::time_point next{};
 };
 
-void release(const KnownGuest& guest, Blocked& held, const Options& common,
-             const HostPrograms& programs, const Tell& tell) {
-  const bool may_move = held.acts++ == 0;
-  if (may_move) {
-    tell(fmt::format("{}: blocked, and Pacemaker waits for it: it may move or stop once more",
-                     guest.resource));
-  } else {
-    tell(fmt::format("{}: still blocked: it is shut down here", guest.resource));
-    if (!shut_down({guest.resource}, common, programs, stop_timeout_s, tell)) return;
+// The other nodes first, while the failure here still blocks the guest: with their half of its
+// last migration alone, Pacemaker 2.1.5 would restart it.
+void forget_failures(const KnownGuest& guest, const PacemakerSight& sight,
+                     const HostPrograms& programs, const Tell& tell) {
+  const auto forget = [&](const char* how, const std::string& node) {
+    const CommandRun run =
+        run_command({.program = programs.crm_resource,
+                     .words = {how, "--resource", guest.resource, "--node", node},
+                     .timeout_ms = 30'000,
+                     .environment = own_environment()});
+    if (run.succeeded()) return;
+    tell(guest.resource + ": Pacemaker does not forget its failure: " + run.note);
+  };
+  for (const std::string& node : sight.members) {
+    if (node != guest.node) forget("--refresh", node);
   }
-  forget_failures(programs, guest.resource, guest.node, tell);
+  forget("--cleanup", guest.node);
+}
+
+// Whether Pacemaker was asked to act, or the guest to shut down.
+bool unblock(const KnownGuest& guest, const PacemakerSight& sight, bool was_retried,
+             const Options& common, const HostPrograms& programs, const Tell& tell) {
+  const auto seen = sight.guests.find(guest.resource);
+  if (seen == sight.guests.end()) return false;
+  switch (attendance::judge_blocked(
+      {.node_leaves = sight.leaving.contains(guest.node),
+       .is_blocked_here = seen->second.blocked && seen->second.nodes.contains(guest.node),
+       .is_pending = seen->second.pending,
+       .was_retried = was_retried})) {
+    case attendance::BlockedMove::none: return false;
+    case attendance::BlockedMove::retry:
+      tell(fmt::format("{}: blocked, and Pacemaker waits for it: it may move or stop once more",
+                       guest.resource));
+      break;
+    case attendance::BlockedMove::shut_down:
+      tell(fmt::format("{}: still blocked: it is shut down here", guest.resource));
+      if (!shut_down({guest.resource}, common, programs, stop_timeout_s, tell)) return true;
+  }
+  forget_failures(guest, sight, programs, tell);
+  return true;
 }
 
 }  // namespace
@@ -192,16 +225,13 @@ void leave(const Options& common, const HostPrograms& programs, std::int64_t tim
   const std::vector<KnownGuest> guests = remembered_guests(common.state_folder);
   std::map<std::string, Blocked> held;
   while (!guests.empty() && Clock::now() < end && pacemaker_stops(programs)) {
-    const auto sight = look_at_pacemaker(programs);
+    auto sight = look_at_pacemaker(programs);
     for (const KnownGuest& guest : guests) {
-      if (!sight || sight->leaving.count(guest.node) == 0) continue;
-      const auto seen = sight->guests.find(guest.resource);
-      const bool holds = seen != sight->guests.end() && seen->second.blocked &&
-                         !seen->second.pending && seen->second.nodes.count(guest.node) > 0;
       Blocked& h = held[guest.resource];
-      if (!holds || Clock::now() < h.next) continue;
-      release(guest, h, common, programs, tell);
-      h.next = Clock::now() + act_every;
+      if (!sight || Clock::now() < h.next) continue;
+      if (!unblock(guest, *sight, h.was_retried, common, programs, tell)) continue;
+      h = {.was_retried = true, .next = Clock::now() + act_every};
+      sight = look_at_pacemaker(programs);  // a shutdown takes minutes
     }
     std::this_thread::sleep_for(look_every);
   }

@@ -9,6 +9,7 @@
 #pragma once
 
 #include "agent/control/options.hpp"
+#include "model/attendance/hold.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <cstdint>
@@ -51,10 +52,6 @@ bool pacemaker_stops(const HostPrograms& programs);
 int run_errand(const std::string& program, const std::vector<std::string>& words,
                std::int64_t bound_ms, const Tell& tell);
 
-// Pacemaker forgets what failed for this resource on this node, and looks again what is here.
-bool forget_failures(const HostPrograms& programs, const std::string& resource,
-                     const std::string& node, const Tell& tell);
-
 // What this host needs to know of Pacemaker beside the guests' own methods: which guests it holds
 // for active where, which of them it neither moves nor stops (blocked), and which it does not start
 // here any more. read_sight is pure; look_at_pacemaker blocks until its bound.
@@ -64,7 +61,8 @@ struct GuestSight {
   std::set<std::string> nodes{};   // where it is active
   std::set<std::string> banned{};  // where it failed too often to be started again
   bool managed = true;
-  bool blocked = false;     // after a failure with on-fail=block, or a stop that failed
+  bool blocked = false;  // after a failure with on-fail=block, or a stop that failed
+  bool failed = false;
   bool pending = false;     // an action for it runs
   bool given_back = false;  // to VirtualDomain: not ours to claim or to sweep
 
@@ -74,10 +72,15 @@ struct GuestSight {
 struct PacemakerSight {
   std::set<std::string> members{};
   std::set<std::string> leaving{};             // members that shut down
+  std::set<std::string> closed{};              // ... or are in standby or maintenance
+  std::set<std::string> unclean{};             // still to be fenced
   std::map<std::string, GuestSight> guests{};  // all resources, by their names
 };
 
+// Also of crm_simulate's XML.
 std::optional<PacemakerSight> read_sight(std::string_view crm_mon_xml);
+
+attendance::Place place_of(const GuestSight& guest, const PacemakerSight& sight);
 
 inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
 std::optional<PacemakerSight> look_at_pacemaker(const HostPrograms& programs);
@@ -101,70 +104,18 @@ class JoinedNodes {
   std::vector<std::string> all_;
 };
 
-// What this node owes its guests while Pacemaker runs and nobody asks for it (`xvm attend`, the
-// service ha-xvm): a definition that stayed behind is swept up once another node runs the guest;
-// one that ran here before its resource had our agent is claimed; and a start that failed because
-// something it needs was away (the administrative folder, a peer, the hypervisor) does not ban this
-// node for good. A guest that runs is never touched. what_to_do is pure; attend() is a process of
-// its own and ends by a signal.
-//
-//   for (const Errand& e : what_to_do(sight, guests, memory, now_s)) ...
-
 // One resource as this node remembers it.
 struct KnownGuest {
   std::string resource{};
   std::string node{};                    // this node, as the cluster calls it
   std::optional<Reason> failed_start{};  // why the last start here failed; none: it went well
   bool was_found = false;                // it runs here, and no start or move of ours brought it
-  bool is_held = false;  // here, because no other node could boot it (pacemaker/pacemaker.hpp)
+  bool was_here = false;                 // it was started or stopped here, or migrated here
+  bool has_hold_note = false;            // of an earlier version, which set is-managed=false
+  bool has_utilization_note = false;
 };
-
-enum class ErrandKind : std::uint8_t {
-  sweep,
-  adopt,
-  allow_start,
-  let_go,       // of a guest that is held: it may try again to leave
-  forget_hold,  // an administrator has Pacemaker look after it again
-};
-
-struct Errand {
-  ErrandKind kind = ErrandKind::sweep;
-  KnownGuest guest{};
-};
-
-// A sweep leaves alone what it cannot judge, as while the other node does not answer in time.
-struct Swept {
-  std::string nodes{};  // where the guest ran
-  int times = 0;
-  std::int64_t last_s = 0;
-};
-
-// When a guest that is held may try to leave again.
-struct Held {
-  std::int64_t pause_s = 0;
-  std::int64_t next_s = 0;
-  std::int64_t managed_s = 0;  // since when Pacemaker looks after it, in spite of the note
-};
-
-// All by resource.
-struct AttendanceMemory {
-  std::map<std::string, Swept> swept{};
-  std::map<std::string, std::string> told{};     // what the last sweep said
-  std::map<std::string, std::int64_t> next_s{};  // no start is allowed before
-  std::map<std::string, std::int64_t> pause_s{};
-  std::map<std::string, std::int64_t> adopted_s{};  // when that was tried last
-  std::map<std::string, Held> held{};
-};
-
-// What is to be done now. Notes what it gave out, so that nothing is asked for all the time.
-std::vector<Errand> what_to_do(const PacemakerSight& sight, const std::vector<KnownGuest>& guests,
-                               AttendanceMemory& memory, std::int64_t now_s);
 
 std::vector<KnownGuest> remembered_guests(const std::string& state_folder);
-
-// Looks every few seconds; `rounds` 0: until it is ended.
-void attend(const Options& common, const HostPrograms& programs, std::int64_t rounds,
-            const Tell& tell);
 
 // Returns once Pacemaker has stopped, or goes on. A blocked guest may first move once more; if that
 // fails again it is shut down in its phases, and another node boots it. Where nobody can tell

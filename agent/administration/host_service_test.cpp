@@ -55,7 +55,7 @@ TEST(PacemakerSight, TellsWhoTakesPartAndWhoLeaves) {
 TEST(PacemakerSight, TellsWhatItDoesWithEachGuest) {
   const auto guests = read_sight(two_nodes)->guests;
   EXPECT_EQ(guests.at("web"),
-            (GuestSight{.nodes = {"n1", "n2"}, .managed = false, .blocked = true}));
+            (GuestSight{.nodes = {"n1", "n2"}, .managed = false, .blocked = true, .failed = true}));
   EXPECT_EQ(guests.at("db"), (GuestSight{.banned = {"n1"}, .pending = true}));
   EXPECT_EQ(guests.at("theirs"), (GuestSight{.given_back = true}));
 }
@@ -167,6 +167,18 @@ TEST_F(HostShutdownTest, ABlockedGuestMayMoveOnceMore) {
   leave(common, programs, 60, tell);
   EXPECT_EQ(get("calls"), "cleanup\n");
   EXPECT_THAT(said, HasSubstr("web: blocked, and Pacemaker waits for it"));
+}
+
+TEST_F(HostShutdownTest, TheOtherNodesForgetABlockedGuestFirst) {
+  put("picture",
+      "<r><nodes><node name='n1' online='true' shutdown='true'/><node name='n2' online='true'/>"
+      "</nodes><resources><resource id='web' blocked='true'><node name='n1'/></resource>"
+      "</resources></r>",
+      0600);
+  programs.crm_resource =
+      script("crm_resource", "echo $1 $5 >> " + at("calls") + "; rm -f " + at("holds"));
+  leave(common, programs, 60, tell);
+  EXPECT_EQ(get("calls"), "--refresh n2\n--cleanup n1\n");
 }
 
 TEST_F(HostShutdownTest, AGuestThatIsBlockedAgainIsShutDown) {

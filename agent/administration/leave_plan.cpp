@@ -124,8 +124,10 @@ Foresight foresee_managed(const std::string& resource, const HostPrograms& progr
     for (const pugi::xpath_node& found : cib.select_nodes("//resources//primitive")) {
       pugi::xml_node primitive = found.node();
       if (resource != primitive.attribute("id").value()) continue;
-      pugi::xml_node meta = primitive.child("meta_attributes");
-      meta.remove_child(meta.find_child_by_attribute("nvpair", "name", "is-managed"));
+      for (const pugi::xpath_node& pair :
+           primitive.select_nodes("meta_attributes/nvpair[@name='is-managed']")) {
+        pair.node().attribute("value") = "true";
+      }
       return std::string();
     }
     return "Pacemaker has no " + resource;

@@ -190,6 +190,8 @@ void add_host(CLI::App& app, Orders& orders) {
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
   CLI::App* leave = app.add_subcommand(
       "leave", "While Pacemaker stops: sees to it that no blocked guest holds it up");
+  leave->add_flag("--holds", orders.only_holds,
+                  "instead, before it stops: releases the guests that the agent holds here");
   add_timeout(*leave, orders.leave_s);
   CLI::App* shutdown = app.add_subcommand(
       "shutdown",
@@ -224,8 +226,11 @@ void describe(CLI::App& app, Orders& orders) {
   CLI::App* records = add_command(app, orders, "records",
                                   "Moves what the cluster knows of the guest to another place, "
                                   "while it runs");
-  records->add_option("--in", orders.place, "cluster, or a folder that all nodes share")
-      ->required();
+  records->add_option("--in", orders.place, "cluster, or a folder that all nodes share");
+  records->add_flag("--reset", orders.resets, "remove the claim of a guest that was deleted");
+  add_patience(*add_command(app, orders, "forget",
+                            "Removes the stored definitions and records of a deleted resource"),
+               orders);
   add_plan(app, orders);
   CLI::App* trace =
       add_command(app, orders, "trace", "What the agent recorded on this node while debug was on");

@@ -3,6 +3,7 @@
 
 #include "agent/administration/definition_command.hpp"
 #include "agent/administration/host_service.hpp"
+#include "agent/administration/take_over_checks.hpp"
 #include "agent/control/options.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
@@ -73,6 +74,7 @@ struct Orders {
   std::size_t calls = 1;    // trace
   std::string left_node{};  // plan
   std::string place{};      // records
+  bool resets = false;      // records
   std::int64_t rounds = 0;  // attend; 0: until it is ended
   std::int64_t leave_s = 1'800;
   std::int64_t shutdown_s = 300;
@@ -90,6 +92,7 @@ struct Orders {
   bool as_json = false;
   bool as_metrics = false;  // status
   bool watches = false;     // status again and again
+  bool only_holds = false;  // leave
   bool with_host = false;   // shutdown: only when this host goes down
 };
 
@@ -144,7 +147,7 @@ SwitchEnd call_off(const SwitchOrder& order);
 // --- record place --------------------------------------------------------------------------------
 
 // `xvm records`: where the cluster keeps who has a guest, and moving that from a folder that all
-// nodes share to Pacemaker's configuration or back, while the guest runs on. Main thread.
+// nodes share to the nodes themselves or back, while the guest runs on. Main thread.
 //
 //   const HandEnd end = move_records(options, "cluster", programs);
 //
@@ -153,6 +156,9 @@ SwitchEnd call_off(const SwitchOrder& order);
 
 // `to`: "cluster", or the folder.
 HandEnd move_records(const Options& options, const std::string& to, const HostPrograms& programs);
+
+// Removes the claim, unless it names a node where the guest may be active.
+HandEnd reset_records(const Options& options);
 
 // --- status watch --------------------------------------------------------------------------------
 
@@ -196,6 +202,8 @@ struct Forecast {
   std::set<std::string> online{};              // nodes
   pacemaker::Places places{};                  // where it holds resources for active
   std::map<std::string, std::string> deeds{};  // what it would do, by resource or node
+  std::set<std::string> standby{};             // of the online nodes
+  std::set<std::string> offline{};
 };
 
 // The cluster, as far as a take-over needs it. Every call is bounded.
@@ -214,8 +222,14 @@ class TakeOverCluster {
   virtual std::string look_again(const std::vector<std::string>& resources) = 0;
   // Waits until Pacemaker has nothing to do, some seconds at most. False: it still has.
   virtual bool rest() = 0;
-  // Whether our agent will find what it needs; says what is missing.
-  virtual std::string prepare(const pacemaker::PlannedGuest& guest, const Forecast& now) = 0;
+  // Why no take-over can be made from this node; empty: it can. Changes nothing, like the next.
+  virtual std::string fault_of_this_node(const std::string& admin) = 0;
+  virtual GuestFindings look_for(const pacemaker::PlannedGuest& guest,
+                                 const std::set<std::string>& nodes) = 0;
+  // Makes the guest's directory in ADMIN; says why not.
+  virtual std::string prepare(const pacemaker::PlannedGuest& guest) = 0;
+  // Waits as long as the nodes go on claiming the guests that they run. Returns the others.
+  virtual pacemaker::Places await_claims(const pacemaker::Places& guests) = 0;
   // Keeps the resources as they are for people, and says where.
   virtual std::string save(const std::string& configuration) = 0;
 };
@@ -229,8 +243,8 @@ struct TakeOverOrder {
 // Whole lines for people.
 using TellPeople = std::function<void(const std::string&)>;
 
-// Exit code of xvm: 0 all are taken over; 3 some stay with their agent; 1 nothing has changed, or
-// the cluster waits in maintenance mode, and the last lines say why.
+// Exit code of xvm: 0 all are taken over; 3 some stay with their agent, or are not claimed yet; 1
+// nothing has changed, or the cluster waits in maintenance mode, and the last lines say why.
 int take_over(const TakeOverOrder& order, TakeOverCluster& cluster, const TellPeople& tell);
 
 // --- live pacemaker ------------------------------------------------------------------------------
@@ -255,8 +269,11 @@ class LivePacemaker final : public TakeOverCluster {
   std::string commit(const std::string& present, const std::string& next) override;
   std::string look_again(const std::vector<std::string>& resources) override;
   bool rest() override;
-  // Makes the guest's folder in ADMIN, and asks each node that could run it for its hypervisor.
-  std::string prepare(const pacemaker::PlannedGuest& guest, const Forecast& now) override;
+  std::string fault_of_this_node(const std::string& admin) override;
+  GuestFindings look_for(const pacemaker::PlannedGuest& guest,
+                         const std::set<std::string>& nodes) override;
+  std::string prepare(const pacemaker::PlannedGuest& guest) override;
+  pacemaker::Places await_claims(const pacemaker::Places& guests) override;
   std::string save(const std::string& configuration) override;
 
   bool is_told_to_end() const;
@@ -264,7 +281,7 @@ class LivePacemaker final : public TakeOverCluster {
  private:
   Places places_;
   std::string self_;
-  std::map<std::string, std::string> answers_;  // of hypervisors, by address; empty: it is there
+  std::map<std::string, std::string> silent_;  // hypervisors, by URI: why
 };
 
 // The answer of crm_simulate, XML. Pure.

@@ -1,6 +1,7 @@
 #include "agent/administration/orders.hpp"
 
 #include "agent/administration/survey.hpp"
+#include "agent/administration/tending.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_limits.hpp"
@@ -14,7 +15,6 @@
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/records/resource_records.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <pthread.h>
 #include <unistd.h>
@@ -23,7 +23,6 @@
 #include <chrono>
 #include <csignal>
 #include <future>
-#include <mutex>
 #include <thread>
 
 namespace xvm::agent {
@@ -61,46 +60,16 @@ std::string crm_resource(const SwitchOrder& order) {
   return order.pacemaker_commands + "/crm_resource";
 }
 
-CommandOrder ask_pacemaker(const SwitchOrder& order, std::vector<std::string> words,
-                           std::int64_t timeout_s = 30) {
-  return {.program = crm_resource(order),
-          .words = std::move(words),
-          .timeout_ms = static_cast<std::uint32_t>(timeout_s * 1000),
-          .environment = own_environment()};
-}
-
-// Only the wish of this move: somebody may have banned the guest from another node.
-CommandOrder clear_order(const SwitchOrder& order) {
-  return ask_pacemaker(order,
-                       {"--clear", "--resource", order.common.resource, "--node", order.target});
-}
-
-// Pacemaker reboots a guest whose constraint goes in mid-migration. So a process that outlives this
-// one removes it when the cluster has settled. If that one is killed too, the constraint stays.
-void clear_when_settled(const SwitchOrder& order) {
-  const CommandOrder clear = clear_order(order);
-  std::vector<std::string> words{"sh", "-c", R"("$0" --wait --timeout 24h && exec "$0" "$@")",
-                                 clear.program};
-  words.insert(words.end(), clear.words.begin(), clear.words.end());
-  const Descriptor nothing(::open("/dev/null", O_WRONLY | O_CLOEXEC));
-  (void)ChildProcess::start("/bin/sh", words, clear.environment, {nothing.get(), nothing.get()});
-}
-
-// Held while the constraint is made: before that, the cluster looks settled.
-std::mutex making_constraint;
-
 // Before any other thread is begun: each inherits who hears of signals. The cluster's command goes
-// on, and so does the move.
-void tell_when_interrupted(const SwitchOrder& order, bool by_pacemaker) {
+// on, and so does the move; `xvm attend` removes its constraint afterwards.
+void tell_when_interrupted(const SwitchOrder& order) {
   sigset_t asked{};
   ::sigemptyset(&asked);
   for (const int one : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&asked, one);
   ::pthread_sigmask(SIG_BLOCK, &asked, nullptr);
-  std::thread([asked, by_pacemaker, order] {
+  std::thread([asked, order] {
     int which = 0;
     ::sigwait(&asked, &which);
-    const std::scoped_lock lock(making_constraint);
-    if (by_pacemaker) clear_when_settled(order);
     const char* const name = order.common.resource.c_str();
     std::fprintf(stderr,
                  "\nxvm: a move that has begun goes on; xvm status %s tells how far it is, "
@@ -131,19 +100,6 @@ std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
   if (!run.succeeded()) return std::nullopt;
   const auto answer = pacemaker::read_picture(run.output, order.common.resource);
   return answer.picture ? std::optional(answer.picture->active_on) : std::nullopt;
-}
-
-// `crm_resource --wait` returns once nothing more is planned. For a guest that became unmanaged
-// meanwhile, as by --cancel, that is before its method has ended. False: it still runs at `end`.
-bool await_method(const SwitchOrder& order, std::chrono::steady_clock::time_point end) {
-  HostPrograms programs;
-  programs.crm_mon = order.pacemaker_commands + "/crm_mon";
-  for (;;) {
-    auto sight = look_at_pacemaker(programs);
-    if (!sight || !sight->guests[order.common.resource].pending) return true;
-    if (std::chrono::steady_clock::now() >= end) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(500));
-  }
 }
 
 // Of all nodes. Without a shared folder each is asked for its own.
@@ -212,57 +168,71 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   }
   const std::string where =
       now->empty() ? "runs nowhere" : fmt::format("is on {}", fmt::join(*now, " and "));
+  if (why.empty() && !now->empty()) {
+    return {.error = fmt::format(
+                "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity keeps it "
+                "from there; crm_simulate --live-check --show-scores tells which",
+                name, where, order.target)};
+  }
   return {.error = fmt::format("{} {}, not on {}{}{}; xvm explain {}", name, where, order.target,
                                why.empty() ? "" : ": ", why, name)};
 }
 
-// It has arrived, and prefers to be elsewhere: without the wish of this move it would go at once.
-bool would_go_back(const SwitchOrder& order) {
-  if (places(order) != std::vector{order.target}) return false;
-  HostPrograms programs;
-  programs.cibadmin = order.pacemaker_commands + "/cibadmin";
-  programs.crm_simulate = order.pacemaker_commands + "/crm_simulate";
-  const Foresight next = foresee_without_wish(order.common.resource, programs);
-  const auto move = next.moves.find(order.common.resource);
-  return move != next.moves.end() && !move->second.to.empty() && move->second.to != order.target;
+// Nothing: the constraint is set.
+std::optional<SwitchEnd> end_without_wish(const SwitchOrder& order, const Wished& wished) {
+  using attendance::SwitchMove;
+  const std::string& name = order.common.resource;
+  const auto refused = [](const std::string& why) {
+    return SwitchEnd{.error = "nothing was switched: " + why};
+  };
+  if (!wished.trouble.empty()) return refused(wished.trouble);
+  switch (wished.move) {
+    case SwitchMove::wish: break;
+    case SwitchMove::is_there:
+      return SwitchEnd{.exit_code = 0,
+                       .output = fmt::format("{} is on {} already\n", name, order.target)};
+    case SwitchMove::wait:
+      return refused(
+          fmt::format("Pacemaker is still at work on {} after {} s", name, order.timeout_s));
+    case SwitchMove::unmanaged:
+      return refused(
+          fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
+    case SwitchMove::offline: return refused(order.target + " is offline");
+    case SwitchMove::closed:
+      return refused(order.target + " is in standby or maintenance, or shuts down");
+  }
+  return std::nullopt;
 }
 
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const std::string& resource = order.common.resource;
-  if (places(order) == std::vector{order.target}) {
-    return {.exit_code = 0, .output = fmt::format("{} is on {} already\n", resource, order.target)};
+  const HostPrograms programs = programs_in(order.pacemaker_commands);
+  const Deadline deadline =
+      std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
+  const Wished wished = make_wish(resource, order.target, programs, deadline);
+  if (const auto end = end_without_wish(order, wished)) return *end;
+  const auto left =
+      std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+  // It also returns when the guest becomes unmanaged in mid-migration, as by --cancel.
+  (void)run_and_tell(
+      {.program = programs.crm_resource,
+       .words = {"--wait"},
+       .timeout_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(left.count(), 1)),
+       .environment = own_environment()},
+      order);
+  const Tended tended = tend_wish(resource, programs, deadline);
+  if (!tended.trouble.empty()) {
+    return {.error = fmt::format("{0} is still on its way after {1} s: {2}; xvm status {0}",
+                                 resource, order.timeout_s, tended.trouble)};
   }
-  const std::string began = wall_time_text();
-  std::unique_lock lock(making_constraint);
-  const CommandRun move =
-      run_command(ask_pacemaker(order, {"--move", "--resource", resource, "--node", order.target}));
-  lock.unlock();
-  if (!move.succeeded()) return {.error = "nothing was switched: " + move.note};
-  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
-  const CommandRun wait = run_and_tell(ask_pacemaker(order, {"--wait"}, order.timeout_s), order);
-  if (!wait.succeeded() || !await_method(order, deadline)) {
-    clear_when_settled(order);
-    if (!wait.succeeded() && std::chrono::steady_clock::now() < deadline) {
-      return {.error = wait.note};
-    }
-    return {.error = fmt::format("{0} is still on its way after {1} s; xvm status {0}", resource,
-                                 order.timeout_s)};
-  }
-  if (would_go_back(order)) {
-    SwitchEnd end = judge_move(order, p, began);
+  SwitchEnd end = judge_move(order, p, wished.time);
+  if (tended.remains) {
     end.output += fmt::format(
         "{0} prefers another node, so this one holds it: to let it go home, "
         "crm_resource --clear --resource {0}\n",
         resource);
-    return end;
   }
-  const CommandRun clear = run_command(clear_order(order));
-  if (!clear.succeeded()) {
-    return {.error = fmt::format("the guest stays bound to {}: {}; run: crm_resource --clear "
-                                 "--resource {}",
-                                 order.target, clear.note, resource)};
-  }
-  return judge_move(order, p, began);
+  return end;
 }
 
 }  // namespace
@@ -270,7 +240,7 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
 SwitchEnd switch_over(const SwitchOrder& order) {
   const bool by_pacemaker = !cluster_commands_present(order.common.cluster_commands) &&
                             ::access(crm_resource(order).c_str(), X_OK) == 0;
-  tell_when_interrupted(order, by_pacemaker);
+  tell_when_interrupted(order);
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};
   const std::vector<std::string>& nodes = p.resource->nodes;

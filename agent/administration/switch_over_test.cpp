@@ -1,19 +1,17 @@
 #include "agent/administration/orders.hpp"
 
+#include "agent/administration/file_cluster_test_context.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/store/real_folder_test_context.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
-#include <thread>
 
 namespace xvm::agent {
 namespace {
 
-using ::testing::AllOf;
 using ::testing::HasSubstr;
-using ::testing::Not;
 
 // A resource of n1 and n2, seen from n1, and a clrg that keeps what it saw.
 class SwitchOverTest : public RealFolder {
@@ -86,19 +84,8 @@ class SwitchByPacemaker : public SwitchOverTest {
     order.common.cluster_commands = path_ + "/none";
     order.pacemaker_commands = path_ + "/bin";
   }
-  void command(const std::string& name, const std::string& text) const {
-    const std::string path = path_ + "/bin/" + name;
-    std::ofstream(path) << "#!/bin/sh\n" << text << "\n";
-    std::filesystem::permissions(path, std::filesystem::perms::owner_all);
-  }
-  void crm_resource(const std::string& text) const {
-    command("crm_resource", "echo \"$@\" >> " + path_ + "/said\n" + text);
-  }
-  void runs_on(const std::string& node) const {
-    std::ofstream(path_ + "/now") << "<pacemaker-result><nodes><node name='n1'/><node name='n2'/>"
-                                     "</nodes><resources><resource id='web-rs'><node name='"
-                                  << node << "'/></resource></resources></pacemaker-result>";
-    command("crm_mon", "cat " + path_ + "/now");
+  bool has_constraint() const {
+    return cluster.configuration().find("cli-prefer") != std::string::npos;
   }
   // As the source's method leaves it in ADMIN, a moment after the move began.
   void left_by_move(Result result, Reason reason, const std::string& because) {
@@ -115,83 +102,50 @@ class SwitchByPacemaker : public SwitchOverTest {
     text.replace(text.find(ended), ended.size(), "\"ended\": \"3");  // not before the move
     std::ofstream(path_ + "/" + file) << text;
   }
+
+  FileCluster cluster{path_ + "/bin"};
 };
 
 TEST_F(SwitchByPacemaker, LeavesNoPreferenceBehind) {
-  crm_resource("exit 0");
-  EXPECT_EQ(switch_over(order).exit_code, 0);
-  EXPECT_EQ(content("said"),
-            "--move --resource web-rs --node n2\n--wait\n--clear --resource web-rs --node n2\n");
+  const SwitchEnd end = switch_over(order);
+  EXPECT_EQ(end.error + end.output, "");
+  EXPECT_EQ(end.exit_code, 0);
+  EXPECT_FALSE(has_constraint());
 }
 
-// Its constraints draw it to n1, and nothing makes it stick.
 TEST_F(SwitchByPacemaker, KeepsThePreferenceOfAGuestThatWouldGoBack) {
-  crm_resource("case $1 in --wait) cp " + path_ + "/there " + path_ + "/now;; esac");
-  runs_on("n2");
-  std::filesystem::rename(path_ + "/now", path_ + "/there");
-  runs_on("n1");
-  command("cibadmin",
-          "echo '<cib><configuration><constraints><rsc_location id=\"cli-prefer-web-rs\"/>"
-          "<rsc_location id=\"home\"/></constraints></configuration></cib>'");
-  command("crm_simulate", "cat > " + path_ +
-                              "/asked; echo '<pacemaker-result><cluster_status/><actions>"
-                              "<rsc_action action=\"migrate\" resource=\"web-rs\" source=\"n2\" "
-                              "dest=\"n1\"/></actions></pacemaker-result>'");
+  cluster.prefer("n1", "1000");
   const SwitchEnd end = switch_over(order);
   EXPECT_EQ(end.exit_code, 0);
   EXPECT_THAT(end.output, HasSubstr("crm_resource --clear --resource web-rs"));
-  EXPECT_EQ(content("said"), "--move --resource web-rs --node n2\n--wait\n");
-  EXPECT_THAT(content("asked"), AllOf(HasSubstr("home"), Not(HasSubstr("cli-prefer"))));
+  EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n2" score="INFINITY")"));
 }
 
 TEST_F(SwitchByPacemaker, SaysThatTheGuestIsNotThere) {
-  crm_resource("exit 0");
-  runs_on("n1");
+  cluster.prefer("n2", "-INFINITY");
+  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is on n1, not on n2: a constraint"));
+  EXPECT_FALSE(has_constraint());
   left_by_move(Result::failed, Reason::migration_failed, "libvirt 38/7: no route to host");
   EXPECT_THAT(switch_over(order).error,
               HasSubstr("web-rs is on n1, not on n2: hand-over on n1: migration-failed: no route"));
 }
 
 TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
-  crm_resource("exit 0");
-  runs_on("n1");
+  cluster.prefer("n2", "-INFINITY");
   left_by_move(Result::failed, Reason::migration_failed,
                "libvirt 78/10: Operation abgebrochen: vom Client abgebrochen");
   EXPECT_EQ(switch_over(order).error, "web-rs stays where it runs: somebody called the move off");
 }
 
 // As Pacemaker 2.1.5 does once the guest is unmanaged: --wait returns while the copy runs.
-class WaitThatEndsEarly : public SwitchByPacemaker {
- protected:
-  void migrates_for_looks(int looks) const {
-    crm_resource("exit 0");
-    runs_on("n2");
-    command(
-        "crm_mon",
-        "cd " + path_ + "; echo >>looks\n[ $(wc -l <looks) -le " + std::to_string(looks) +
-            " ] || exec cat now\n"
-            "sed \"s/'web-rs'><node name='n2'/'web-rs' role='Migrating'><node name='n1'/\" now");
-  }
-};
-
-TEST_F(WaitThatEndsEarly, IsNotTakenForTheEndOfTheMove) {
-  migrates_for_looks(3);
-  const SwitchEnd end = switch_over(order);
-  EXPECT_EQ(end.error, "");
-  EXPECT_EQ(end.exit_code, 0);
-}
-
-TEST_F(WaitThatEndsEarly, KeepsTheTimeout) {
-  migrates_for_looks(1'000);
-  order.timeout_s = 2;
-  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is still on its way after 2 s"));
+TEST_F(SwitchByPacemaker, KeepsItsConstraintPastAWaitThatEndsEarlyAndPastTheTimeout) {
+  cluster.command("crm_resource", "exit 0");
+  order.timeout_s = 1;
+  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is still on its way after 1 s"));
+  EXPECT_TRUE(has_constraint());
 }
 
 TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
-  crm_resource("case $1 in --wait) cp " + path_ + "/there " + path_ + "/now;; esac");
-  runs_on("n2");
-  std::filesystem::rename(path_ + "/now", path_ + "/there");
-  runs_on("n1");
   left_by_move(Result::failed, Reason::migration_failed, "no route");
   const SwitchEnd end = switch_over(order);
   EXPECT_EQ(end.exit_code, 3);
@@ -199,41 +153,23 @@ TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
 }
 
 TEST_F(SwitchByPacemaker, MovesNothingThatIsThereAlready) {
-  crm_resource("exit 0");
-  runs_on("n2");
-  EXPECT_EQ(switch_over(order).exit_code, 0);
-  EXPECT_EQ(content("said"), "");
+  order.target = "n1";
+  EXPECT_EQ(switch_over(order).output, "web-rs is on n1 already\n");
+  EXPECT_EQ(cluster.said(), "");
 }
 
-// Pacemaker would reboot a guest that loses its constraint half-way.
-class LongMove : public SwitchByPacemaker {
- protected:
-  void lasts_until_it_is_ended() const {
-    put("moving", "");
-    crm_resource("[ \"$1\" = --wait ] || exit 0\nwhile [ -e " + path_ +
-                 "/moving ]; do sleep 0.05; done");
-  }
-  void expect_the_constraint_to_go_at_its_end() const {
-    EXPECT_THAT(content("said"), Not(HasSubstr("--clear")));
-    std::filesystem::remove(path_ + "/moving");
-    for (int look = 0; look < 1'200 && content("said").find("--clear") == std::string::npos;
-         ++look) {
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    }
-    EXPECT_THAT(content("said"), testing::EndsWith("--clear --resource web-rs --node n2\n"));
-  }
-};
-
-TEST_F(LongMove, KeepsItsConstraintPastTheTimeout) {
-  lasts_until_it_is_ended();
+TEST_F(SwitchByPacemaker, SaysWhyNothingWasSwitched) {
   order.timeout_s = 1;
-  EXPECT_THAT(switch_over(order).error, HasSubstr("still on its way"));
-  expect_the_constraint_to_go_at_its_end();
-}
-
-TEST_F(SwitchByPacemaker, SaysThatNothingWasSwitched) {
-  crm_resource("echo refused >&2; exit 1");
-  EXPECT_THAT(switch_over(order).error, HasSubstr("nothing was switched"));
+  cluster.begin_action();
+  EXPECT_THAT(switch_over(order).error, HasSubstr("Pacemaker is still at work on web-rs"));
+  cluster.end_action();
+  cluster.put_in_standby("n2");
+  EXPECT_THAT(switch_over(order).error, HasSubstr("nothing was switched: n2 is in standby"));
+  cluster.set_managed("false");
+  EXPECT_THAT(switch_over(order).error, HasSubstr("nothing was switched: web-rs is unmanaged"));
+  EXPECT_FALSE(has_constraint());
+  cluster.command("cibadmin", "echo refused >&2; exit 1");
+  EXPECT_THAT(switch_over(order).error, HasSubstr("Pacemaker does not answer"));
 }
 
 TEST_F(SwitchOverTest, RefusesANodeThatTheResourceDoesNotHave) {

@@ -1,7 +1,9 @@
 // xvm: what an administrator sees and does beside the cluster's own commands.
 //   xvm status
 //   xvm explain web-rs
+#include "agent/administration/attendance.hpp"
 #include "agent/administration/change_command.hpp"
+#include "agent/administration/forget_command.hpp"
 #include "agent/administration/guest_places.hpp"
 #include "agent/administration/host_service.hpp"
 #include "agent/administration/migration_outlook.hpp"
@@ -345,7 +347,7 @@ int change(const Orders& orders, const Options& o) {
 int obey(CLI::App& command, Orders& orders) {
   const std::string& name = command.get_name();
   if (name == "attend") attend(orders.one.common, {}, orders.rounds, tell);
-  if (name == "leave") leave(orders.one.common, {}, orders.leave_s, tell);
+  if (name == "leave") (orders.only_holds ? release_holds : leave)(orders.one.common, {}, orders.leave_s, tell);
   if (name == "attend" || name == "leave") return all_is_well;
   if (name == "shutdown") return shutdown(orders);
   if (name == "take-over") return take_over_guests(orders);
@@ -364,7 +366,12 @@ int obey(CLI::App& command, Orders& orders) {
     o.joined = JoinedNodes(CrmMon(5'000).text()).of(o);
   if (name == "definition") return definition(orders, o);
   if (name == "change") return change(orders, o);
+  if (name == "forget") return end_by_hand(forget_resource(o, patience_ms(orders)));
   if (name == "switch") return switch_it(orders, o);
+  if (name == "records" && orders.resets != orders.place.empty()) {
+    return complain("records: specify either --in or --reset");
+  }
+  if (name == "records" && orders.resets) return end_by_hand(reset_records(o));
   if (name == "records") return end_by_hand(move_records(o, orders.place, {}));
   return end_by_hand(name == "adopt" ? adopt(o, patience_ms(orders)) : reconcile(o));
 }

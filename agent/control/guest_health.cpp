@@ -1,5 +1,6 @@
 #include "agent/control/guest_health.hpp"
 
+#include "agent/control/guest_care.hpp"
 #include "agent/control/method_limits.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -19,7 +20,11 @@ namespace xvm::agent {
 namespace {
 
 constexpr const char* pulse_file = "pulse";
-constexpr std::uint32_t least_silent_looks = 3;
+
+attendance::Reply reply_of(GuestAgent agent) {
+  if (agent == GuestAgent::answers) return attendance::Reply::answers;
+  return agent == GuestAgent::silent ? attendance::Reply::silent : attendance::Reply::absent;
+}
 
 PulseNote read_note(const Folder& folder) {
   const FileContent content = folder.read(pulse_file);
@@ -29,28 +34,6 @@ PulseNote read_note(const Folder& folder) {
 }
 
 }  // namespace
-
-PulseNote judge_pulse(PulseNote note, const std::optional<records::Stamp>& started,
-                      const Pulse& pulse, const records::Stamp& now) {
-  if (note.started != started) note = {.started = started};
-  const bool answers = pulse.agent == GuestAgent::answers;
-  const bool is_silent = pulse.agent == GuestAgent::silent && pulse.deeds == note.deeds;
-  note.has_answered = note.has_answered || answers;
-  note.deeds = pulse.deeds;
-  if (!is_silent) {
-    note.silent_since.reset();
-    note.silent_looks = 0;
-    return note;
-  }
-  if (!note.silent_since || note.silent_since->boot != now.boot) note.silent_since = now;
-  ++note.silent_looks;
-  return note;
-}
-
-bool is_lifeless(const PulseNote& note, const records::Stamp& now, std::uint32_t heartbeat_s) {
-  return note.has_answered && note.silent_since && note.silent_looks >= least_silent_looks &&
-         records::grace_is_over(*note.silent_since, now, std::uint64_t{heartbeat_s} * 1'000);
-}
 
 std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hypervisors::Make& make,
                             const CallTime& time) {
@@ -64,14 +47,14 @@ std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hyperv
   // The agent has 5 s. libvirt, which answered just now, waits longer if somebody asked it before.
   const auto agent =
       bounded(time.bound_ms(8'000), [h, key = p.resource->key] { return h->ask_guest_agent(key); });
-  const Pulse pulse{agent.value_or(GuestAgent::silent), **deeds};
+  const attendance::Pulse pulse{reply_of(agent.value_or(GuestAgent::silent)), **deeds};
   const records::Stamp now = stamp_now();
   const PulseNote before = read_note(own.folder);
   const PulseNote note = judge_pulse(before, p.state->read().started, pulse, now);
   // The disk is not written to for every answer.
   PulseNote but_for_deeds = note;
   but_for_deeds.deeds = before.deeds;
-  if (pulse.agent == GuestAgent::silent ? note != before : but_for_deeds != before) {
+  if (pulse.reply == attendance::Reply::silent ? note != before : but_for_deeds != before) {
     const auto text = records::print_record(note);
     if (text) own.folder.replace(pulse_file, *text);
   }
@@ -124,7 +107,8 @@ Looked resume(const Prepared& p, const std::shared_ptr<Hypervisor>& h, const Cal
 }  // namespace
 
 std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& found,
-                                            const Hypervisors::Make& make, const CallTime& time) {
+                                            const Hypervisors::Make& make, const CallTime& time,
+                                            std::optional<attendance::Care> care) {
   if (found.result != Result::degraded || found.reason != Reason::healthy_paused) return {};
   const std::shared_ptr<Hypervisor> h = make(p.resource->uri, false);
   const auto seen =
@@ -141,6 +125,13 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
                          fault + "; it goes to another node"};
     case OnIoError::resume: break;
   }
+  if (!care) care = ask_care(p.resource->name, static_cast<std::uint32_t>(time.bound_ms(5'000)));
+  if (!may_resume(*care)) {
+    const bool is_silent = *care == attendance::Care::silent;
+    return DiskVerdict{found,
+                       fmt::format("{}; not resumed: {}", fault,
+                                   is_silent ? "crm_mon does not answer" : "it is unmanaged")};
+  }
   const Looked after = resume(p, h, time);
   if (classify(after.seen) == Seen::executing) {
     return DiskVerdict{{Result::success, Reason::healthy, self}, {}};
@@ -151,27 +142,6 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
 }
 
 // --- ready guest ---------------------------------------------------------------------------------
-
-namespace {
-
-// The plugin has spoken, or cannot be asked; or the guest is no more.
-enum class Readiness : std::uint8_t { ready, not_yet, lost };
-
-Readiness readiness_of(const CallResult& r) {
-  if (!r.errors.empty()) return Readiness::not_yet;
-  switch (r.finish.result) {
-    case Result::success:
-      return r.finish.reason == Reason::plugin_said ? Readiness::ready : Readiness::not_yet;
-    case Result::not_running:
-    case Result::unhealthy: return Readiness::lost;
-    case Result::failed:
-    case Result::degraded:
-    case Result::plugin: break;
-  }
-  return Readiness::not_yet;
-}
-
-}  // namespace
 
 CallResult await_plugin(const Options& start, CallResult started, const CallTime& time,
                         const Probe& probe, std::chrono::milliseconds pause) {
@@ -186,7 +156,10 @@ CallResult await_plugin(const Options& start, CallResult started, const CallTime
     const std::int64_t left_ms = time.left_ms();
     if (look.budget_ms) look.budget_ms = std::min(look_ms, left_ms);
     CallResult found = probe(look);
-    const Readiness now = readiness_of(found);
+    using attendance::Readiness;
+    const Readiness now =
+        found.errors.empty() ? attendance::judge_readiness(found.finish.result, found.finish.reason)
+                             : Readiness::not_yet;
     if (now == Readiness::ready) return started;
     const bool goes_on = now == Readiness::not_yet && time.left_ms() > pause.count() + 2'000;
     if (!goes_on) {

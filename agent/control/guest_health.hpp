@@ -10,6 +10,8 @@
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/local_folder.hpp"
+#include "model/attendance/permission.hpp"
+#include "model/attendance/pulse.hpp"
 #include "model/machine/context.hpp"
 #include "model/records/resource_records.hpp"
 
@@ -112,32 +114,12 @@ CallResult probe_and_wait(const Options& options, const MonitorCall& call, const
 //
 //   result = await_plugin(options, call_method(options), time, probe);
 
-// Whether a guest that executes is alive inside (HEARTBEAT). Its agent is asked, and what it does
-// to its disks and networks is counted: a guest that is too busy to answer works. Only one whose
-// agent has answered since its start can be found dead. judge_pulse() is pure; judge_heartbeat()
-// blocks some seconds, as the agent may.
+// Asks a guest's agent, and counts what the guest does to its disks and networks (HEARTBEAT;
+// model/attendance/pulse.hpp). Blocks some seconds, as the agent may.
 //
 //   if (std::string why = judge_heartbeat(prepared, found, make, time); !why.empty()) restart(why);
 
-// What one look leaves for the next (`pulse` in the resource's node-local folder).
-struct PulseNote {
-  std::optional<records::Stamp> started{};  // of this life of the guest
-  bool has_answered = false;
-  std::uint64_t deeds = 0;
-  std::optional<records::Stamp> silent_since{};  // no answer and no deed from then on
-  std::uint32_t silent_looks = 0;
-  friend bool operator==(const PulseNote&, const PulseNote&) = default;
-};
-
-struct Pulse {
-  GuestAgent agent = GuestAgent::absent;
-  std::uint64_t deeds = 0;
-};
-
-PulseNote judge_pulse(PulseNote before, const std::optional<records::Stamp>& started,
-                      const Pulse& pulse, const records::Stamp& now);
-// Several looks must have found it so: the first after a long pause proves nothing.
-bool is_lifeless(const PulseNote& note, const records::Stamp& now, std::uint32_t heartbeat_s);
+using attendance::PulseNote;  // `pulse` in the resource's node-local folder
 
 // Why the guest is taken for dead; empty: it is not.
 std::string judge_heartbeat(const Prepared& prepared, const Finish& found,
@@ -175,9 +157,11 @@ struct DiskVerdict {
   std::string because;
 };
 
-// Nothing: the guest is not paused for such an error.
+// Nothing: the guest is not paused for such an error. Without `care` Pacemaker is asked: it does
+// not tell a monitor that its guest became unmanaged.
 std::optional<DiskVerdict> judge_disk_fault(const Prepared& prepared, const Finish& found,
-                                            const Hypervisors::Make& make, const CallTime& time);
+                                            const Hypervisors::Make& make, const CallTime& time,
+                                            std::optional<attendance::Care> care = {});
 
 // The probe asks for another node: immediate failover, as GDS calls it.
 inline constexpr std::uint8_t wants_another_node = 201;

@@ -4,6 +4,7 @@
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/job_wait.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
+#include "model/attendance/post_copy.hpp"
 
 #include <fmt/format.h>
 
@@ -185,15 +186,20 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
   const DomainKey key = t.resource->key;
   Called end = copy_domain(source, t, clear, order, {});
   order.post_copy = PostCopy::resume;
-  while (end.outcome != CallOutcome::ok && t.until_abort_ms() > 0 &&
-         source->observe(key).seen.pause == PauseReason::postcopy) {
+  while (end.outcome != CallOutcome::ok && t.until_abort_ms() > 0) {
+    using attendance::PostCopyMove;
+    attendance::PostCopyView view{.source = source->observe(key).seen};
+    // A target that hangs must not delay the end of a copy that never switched.
+    if (judge_post_copy(view) == PostCopyMove::give_up) break;
     const Facts now = t.facts->read();
-    if ((now.readable && !now.members.contains(to)) ||
-        proves_inactive(classify(target.observe(key).seen)))
-      break;
-    t.say("the post-copy is interrupted, and is taken up again: " + end.detail);
+    view.target_is_fenced = now.readable && !now.members.contains(to);
+    if (!view.target_is_fenced) view.target = classify(target.observe(key).seen);
+    const PostCopyMove move = judge_post_copy(view);
+    if (move == PostCopyMove::give_up) break;
+    const bool resumes = move == PostCopyMove::resume;
+    if (resumes) t.say("the post-copy is interrupted, and is taken up again: " + end.detail);
     std::this_thread::sleep_for(std::chrono::seconds(2));
-    end = source->migrate(key, order);
+    if (resumes) end = source->migrate(key, order);
   }
   return end;
 }

@@ -3,14 +3,18 @@ find_package(pugixml REQUIRED)
 xvm_room(agent_pacemaker
   SOURCES
     agent_call.cpp
+    cib_archive.cpp
     cib_review.cpp
     pacemaker.cpp
     cluster_plan.cpp
     guest_attribute.cpp
+    guest_hold.cpp
     guest_nodes.cpp
     guest_program.cpp
     parameters.cpp
+    placement_trial.cpp
     take_over_plan.cpp
+    utilization_note.cpp
     virtual_domain.cpp
   LINKS xvm_agent_control xvm_agent_process pugixml::pugixml)
 target_compile_definitions(xvm_agent_pacemaker PRIVATE XVM_VERSION="${PROJECT_VERSION}")
@@ -22,16 +26,18 @@ set_target_properties(ocf_guest PROPERTIES OUTPUT_NAME guest)
 xvm_test(agent_pacemaker_test
   SOURCES
     agent_call_test.cpp
+    cib_archive_test.cpp
     cib_review_test.cpp
     pacemaker_test.cpp
     cluster_plan_test.cpp
     coming_from_virtualdomain_test.cpp
     first_looks_test.cpp
     guest_attribute_test.cpp
+    guest_hold_test.cpp
     guest_nodes_test.cpp
-    held_guest_test.cpp
     manual_test.cpp
     parameters_test.cpp
+    placement_trial_test.cpp
     take_over_plan_test.cpp
     template_test.cpp
     virtual_domain_test.cpp

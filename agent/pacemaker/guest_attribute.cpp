@@ -161,35 +161,13 @@ std::string show_attribute(const LocalFolder& local, const std::string& resource
 
 namespace {
 
-constexpr const char* held_file = "held";
+constexpr const char* held_file = "held";  // only earlier versions write it
 
 }  // namespace
 
 bool is_wanted_nowhere(const Finish& hand_over) {
   return hand_over.result == Result::failed &&
          (hand_over.reason == Reason::nowhere_else || hand_over.reason == Reason::admin_unreadable);
-}
-
-std::string hold_guest(const LocalFolder& local, const std::string& resource,
-                       const HoldOrder& order) {
-  if (host_goes_down(order.systemctl) || pacemaker_stops(order.systemctl)) {
-    return "it is shut down with its cluster";
-  }
-  const OpenedFolder opened = open_folder(local.path());
-  // First: nobody would let go of a guest that is held without a note.
-  const FileStatus noted = opened.status ? opened.folder.replace(held_file, "1\n") : opened.status;
-  if (!noted) return "Pacemaker shuts the guest down: " + noted.text;
-  const CommandRun run = run_command({.program = order.crm_resource,
-                                      .words = {"--resource", resource, "--meta", "--set-parameter",
-                                                "is-managed", "--parameter-value", "false"},
-                                      .timeout_ms = order.bound_ms,
-                                      .environment = own_environment()});
-  if (run.succeeded()) {
-    return "no other node could boot the guest, so Pacemaker leaves it alone here "
-           "(is-managed=false) and tries again later";
-  }
-  forget_hold(local);
-  return "Pacemaker shuts the guest down: " + run.note;
 }
 
 bool is_held(const LocalFolder& local) {

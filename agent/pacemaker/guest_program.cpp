@@ -4,13 +4,16 @@
 #include "agent/control/guest_health.hpp"
 #include "agent/control/method_call.hpp"
 #include "agent/control/method_limits.hpp"
+#include "agent/control/record_upkeep.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/driver.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/utilization_note.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -119,7 +122,7 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   if (s.stop_grace_s) o.graceful_ms = std::int64_t{*s.stop_grace_s} * 1000;
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
-  PacemakerTold told{.other_nodes = nodes.without_place};
+  PacemakerTold told{.other_nodes = nodes.without_place, .excluded = nodes.excluded};
   if (nodes.picture && nodes.picture->picture) {
     told.resources = nodes.picture->picture->resources;
     told.deleted = nodes.picture->picture->deleted;
@@ -195,8 +198,7 @@ void tell_utilization(const Options& o, const std::vector<std::string>& nodes,
                               [uri = o.settings->uri, key = DomainKey{state.read().uuid, ""}] {
                                 return make_hypervisor(uri, false)->dump_definition(key).definition;
                               });
-  const std::string trouble = write_utilization(o.resource, utilization_of(dumped.value_or("")),
-                                                static_cast<std::uint32_t>(time.bound_ms(8'000)));
+  const std::string trouble = note_utilization(state.folder(), utilization_of(dumped.value_or("")));
   if (!trouble.empty()) warn(trouble);
 }
 
@@ -292,6 +294,9 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
     const Options again = options_for(call, taken.settings, method, nodes, time);
     if (!again.cluster->other_guests().empty()) result = carry(again);
   }
+  if (method == Method::probe && call.is_first_look() && call.by_cluster) {
+    keep_records(taken.settings.config.admin, call.resource, is_found, time);
+  }
   if (method == Method::validate && !options.has_no_name) warn_of_policy(call, time);
   if (nodes.picture && nodes.picture->picture && taken.settings.config.nodelist.empty()) {
     remember_nodes(LocalFolder(taken.settings.state_folder, call.resource), nodes.names);
@@ -302,8 +307,7 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
                      result.errors.empty() && is_wanted_nowhere(result.finish);
   if (holds) {
     const auto bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000));
-    warn(hold_guest(LocalFolder(taken.settings.state_folder, call.resource), call.resource,
-                    {.bound_ms = bound_ms}));
+    warn(hold_stranded_guest({.bound_ms = bound_ms}, call.resource));
   }
   tell_trouble(call, taken.settings, method, result, time);
   if (taken.settings.show_degraded && end.code == success && !call.is_first_look() &&

@@ -1,5 +1,6 @@
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 
+#include "agent/pacemaker/pacemaker.hpp"
 #include "agent/process/command_folder_test_context.hpp"
 
 #include <gmock/gmock.h>
@@ -9,11 +10,17 @@ namespace {
 
 using ::testing::HasSubstr;
 
+// Pacemaker's own cibadmin, on a configuration in a file.
 class HeldGuest : public CommandFolder {
  protected:
   HeldGuest() {
-    EXPECT_TRUE(folder.create());
-    script("crm_resource", "echo \"$@\" >> " + path_ + "/said");
+    put("cib",
+        "<cib validate-with='pacemaker-3.0' epoch='1' num_updates='0' admin_epoch='0'>"
+        "<configuration><crm_config/><nodes/><resources><group id='all'><primitive id='web' "
+        "class='ocf' provider='ha-xvm' type='guest'/></group></resources><constraints/>"
+        "</configuration><status/></cib>",
+        0600);
+    script("cibadmin", "CIB_file=" + at("cib") + " exec /usr/sbin/cibadmin \"$@\"");
     host_is("running", "active");
   }
   void host_is(const std::string& host, const std::string& pacemaker) const {
@@ -21,26 +28,26 @@ class HeldGuest : public CommandFolder {
                             ";; *) echo ActiveState=" + pacemaker + "; echo Job=0;; esac");
   }
   std::string hold() const {
-    return hold_guest(folder, "web",
-                      {.crm_resource = path_ + "/crm_resource", .systemctl = path_ + "/systemctl"});
+    return hold_stranded_guest({at("cibadmin"), 60'000}, "web", at("systemctl"));
   }
-
-  LocalFolder folder{path_ + "/state", "web"};
+  attendance::Hold held() const {
+    pugi::xml_document cib;
+    EXPECT_TRUE(cib.load_string(get("cib").c_str()));
+    return hold_of(find_primitive(cib, "web"));
+  }
 };
 
-TEST_F(HeldGuest, IsLeftAloneByPacemakerAndNoted) {
+TEST_F(HeldGuest, IsUnmanagedByAnAttributeOfOurOwn) {
   EXPECT_THAT(hold(), HasSubstr("leaves it alone"));
-  EXPECT_EQ(get("said"),
-            "--resource web --meta --set-parameter is-managed --parameter-value false\n");
-  EXPECT_TRUE(is_held(folder));
-  forget_hold(folder);
-  EXPECT_FALSE(is_held(folder));
+  EXPECT_THAT(
+      get("cib"),
+      HasSubstr(R"(<nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>)"));
+  EXPECT_EQ(held(), attendance::Hold::retry);
 }
 
 TEST_F(HeldGuest, IsNoneWherePacemakerDoesNotObey) {
-  script("crm_resource", "echo no quorum >&2; exit 1");
+  script("cibadmin", "echo not connected >&2; exit 102");
   EXPECT_THAT(hold(), HasSubstr("shuts the guest down"));
-  EXPECT_FALSE(is_held(folder));
 }
 
 TEST_F(HeldGuest, IsNoneWhileItsHostOrItsClusterStops) {
@@ -48,7 +55,7 @@ TEST_F(HeldGuest, IsNoneWhileItsHostOrItsClusterStops) {
   hold();
   host_is("running", "deactivating");
   hold();
-  EXPECT_FALSE(is_held(folder));
+  EXPECT_EQ(held(), attendance::Hold::none);
 }
 
 TEST(MoveThatFailed, LeavesAGuestThatIsWantedNowhere) {

@@ -1,0 +1,36 @@
+#include "agent/control/guest_care.hpp"
+
+#include "agent/process/command_folder_test_context.hpp"
+
+namespace xvm::agent {
+namespace {
+
+using attendance::Care;
+
+class CareOfAGuest : public CommandFolder {
+ protected:
+  Care after(const std::string& crm_mon) const {
+    return ask_care("web", 60'000, script("crm_mon", crm_mon));
+  }
+  Care of(const std::string& attributes) const {
+    return after("echo \"<r><resources><resource " + attributes + "/></resources></r>\"");
+  }
+};
+
+TEST_F(CareOfAGuest, IsWhatCrmMonSays) {
+  EXPECT_EQ(of("id='web' managed='true'"), Care::managed);
+  EXPECT_EQ(of("id='web' managed='false'"), Care::unmanaged);
+  EXPECT_EQ(of("id='web' blocked='true'"), Care::unmanaged);
+  EXPECT_EQ(of("id='db'"), Care::no_cluster);
+}
+
+TEST_F(CareOfAGuest, IsNobodysOnlyWherePacemakerDoesNotRun) {
+  EXPECT_EQ(after("exit 102"), Care::no_cluster);
+  EXPECT_EQ(ask_care("web", 60'000, at("not-installed")), Care::no_cluster);
+  EXPECT_EQ(after("exit 1"), Care::silent);
+  EXPECT_EQ(after("echo no XML"), Care::silent);
+  EXPECT_EQ(ask_care("web", 100, script("crm_mon", "exec sleep 600")), Care::silent);
+}
+
+}  // namespace
+}  // namespace xvm::agent

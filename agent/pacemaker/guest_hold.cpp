@@ -1,0 +1,151 @@
+#include "agent/pacemaker/guest_hold.hpp"
+
+#include "agent/control/cluster.hpp"
+#include "agent/pacemaker/pacemaker.hpp"
+
+#include <fmt/format.h>
+#include <strings.h>
+
+#include <algorithm>
+#include <array>
+
+namespace xvm::agent::pacemaker {
+namespace {
+
+using attendance::Hold;
+
+constexpr std::string_view held_value = "Off";
+constexpr std::string_view hold_suffix = ".xvm-";
+constexpr std::string_view former_value = ".was-";
+
+// An is-managed as it is without our hold.
+struct ManagedPair {
+  Hold hold = Hold::none;
+  std::string id{};
+  std::string value{};  // empty: there is none
+};
+
+bool says_managed(const std::string& value) {
+  constexpr std::array words{"true", "on", "yes", "y", "1", "default"};
+  return std::ranges::any_of(words,
+                             [&](const char* w) { return ::strcasecmp(w, value.c_str()) == 0; });
+}
+
+ManagedPair read_managed(pugi::xml_node pair) {
+  const std::string id = pair.attribute("id").value();
+  const std::string value = pair.attribute("value").value();
+  const std::size_t mark = id.rfind(hold_suffix);
+  if (value != held_value || mark == std::string::npos) {
+    return {!pair || says_managed(value) ? Hold::none : Hold::foreign, id, value};
+  }
+  const std::size_t was = id.find(former_value, mark);
+  const bool stays = std::string_view(id).substr(mark + hold_suffix.size()).starts_with("stay");
+  return {stays ? Hold::stay : Hold::retry, id.substr(0, mark),
+          was == std::string::npos ? "" : id.substr(was + former_value.size())};
+}
+
+// Ours before any other.
+pugi::xml_node find_managed(pugi::xml_node primitive) {
+  pugi::xml_node first;
+  for (const pugi::xml_node set : primitive.children("meta_attributes")) {
+    for (const pugi::xml_node pair : set.children("nvpair")) {
+      if (std::string_view(pair.attribute("name").value()) != "is-managed") continue;
+      if (is_ours(read_managed(pair).hold)) return pair;
+      if (!first && !set.child("rule")) first = pair;
+    }
+  }
+  return first;
+}
+
+std::string managed_xml(const ManagedPair& p) {
+  constexpr const char* form = R"(<nvpair id="{}" name="is-managed" value="{}"/>)";
+  if (!is_ours(p.hold)) return fmt::format(form, p.id, p.value);
+  const std::string id =
+      fmt::format("{}{}{}{}{}", p.id, hold_suffix, p.hold == Hold::stay ? "stay" : "retry",
+                  p.value.empty() ? "" : former_value, p.value);
+  return fmt::format(form, id, held_value);
+}
+
+std::string path_of_pair(pugi::xml_node pair) {
+  return fmt::format("//nvpair[@id='{}'][@value='{}']", pair.attribute("id").value(),
+                     pair.attribute("value").value());
+}
+
+// The set that crm_resource and pcs write to.
+std::string usual_meta_set(pugi::xml_node primitive) {
+  for (const pugi::xml_node set : primitive.children("meta_attributes")) {
+    if (set.attribute("id") && !set.child("rule")) return set.attribute("id").value();
+  }
+  return fmt::format("{}-xvm-meta_attributes", primitive.attribute("id").value());
+}
+
+}  // namespace
+
+CommandRun Cibadmin::run(std::vector<std::string> words) const {
+  return run_command({.program = program,
+                      .words = std::move(words),
+                      .timeout_ms = bound_ms,
+                      .environment = own_environment(),
+                      .kept_bytes = std::size_t{64} * 1024 * 1024});
+}
+
+pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource) {
+  return cib.find_node([&](pugi::xml_node n) {
+    return std::string_view(n.name()) == "primitive" && resource == n.attribute("id").value();
+  });
+}
+
+Hold hold_of(pugi::xml_node primitive) { return read_managed(find_managed(primitive)).hold; }
+
+std::string while_unchanged(pugi::xml_node read, const std::string& path) {
+  return fmt::format("/cib[@epoch='{}']/configuration{}",
+                     read.root().child("cib").attribute("epoch").value(), path);
+}
+
+std::string take_hold(const Cibadmin& cibadmin, const std::string& resource) {
+  const CommandRun read = cibadmin.run({"--query", "--scope", "resources"});
+  if (!read.succeeded()) return read.note;
+  pugi::xml_document resources;
+  (void)resources.load_string(read.output.c_str());
+  const pugi::xml_node primitive = find_primitive(resources, resource);
+  if (!primitive) return "Pacemaker has no resource " + resource;
+  const pugi::xml_node pair = find_managed(primitive);
+  ManagedPair next = read_managed(pair);
+  if (next.hold != Hold::none) return {};
+  next.hold = Hold::retry;
+  if (pair) {
+    return cibadmin
+        .run({"--replace", "--xpath", path_of_pair(pair), "--xml-text", managed_xml(next)})
+        .note;
+  }
+  next.id = resource + "-is-managed";
+  const std::string addition =
+      fmt::format(R"(<primitive id="{}"><meta_attributes id="{}">{}</meta_attributes></primitive>)",
+                  resource, usual_meta_set(primitive), managed_xml(next));
+  return cibadmin.run({"--modify", "--scope", "resources", "--xml-text", addition}).note;
+}
+
+std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold to) {
+  const pugi::xml_node pair = find_managed(primitive);
+  ManagedPair next = read_managed(pair);
+  if (next.hold == Hold::foreign) next.value.clear();
+  next.hold = to;
+  const std::string path = while_unchanged(primitive, path_of_pair(pair));
+  if (to == Hold::none && next.value.empty()) {
+    return cibadmin.run({"--delete", "--xpath", path}).note;
+  }
+  return cibadmin.run({"--replace", "--xpath", path, "--xml-text", managed_xml(next)}).note;
+}
+
+std::string hold_stranded_guest(const Cibadmin& cibadmin, const std::string& resource,
+                                const std::string& systemctl) {
+  if (host_goes_down(systemctl) || pacemaker_stops(systemctl)) {
+    return "it is shut down with its cluster";
+  }
+  const std::string trouble = take_hold(cibadmin, resource);
+  if (!trouble.empty()) return "Pacemaker shuts the guest down: " + trouble;
+  return "no other node could boot the guest, so Pacemaker leaves it alone here (unmanaged) and "
+         "tries again later";
+}
+
+}  // namespace xvm::agent::pacemaker
