@@ -2,12 +2,12 @@
 
 #include "agent/config/config.hpp"
 #include "agent/control/method_limits.hpp"
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/toolstack/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>
 #include <pthread.h>
@@ -20,6 +20,7 @@
 #include <ctime>
 #include <future>
 #include <sstream>
+#include <thread>
 #include <utility>
 
 namespace xvm::agent {
@@ -67,8 +68,10 @@ Forecast read_forecast(std::string_view simulated) {
   if (!is_read || !status) return {.trouble = "the answer of crm_simulate cannot be understood"};
   Forecast seen;
   for (const pugi::xml_node node : status.child("nodes").children("node")) {
-    const bool is_there = node.attribute("online").as_bool() && may_run_guests(node);
-    if (is_there) seen.online.emplace(node.attribute("name").value());
+    if (!may_run_guests(node)) continue;
+    const char* name = node.attribute("name").value();
+    (node.attribute("online").as_bool() ? seen.online : seen.offline).emplace(name);
+    if (node.attribute("standby").as_bool()) seen.standby.emplace(name);
   }
   for (const pugi::xpath_node& found : status.select_nodes("resources//resource/node")) {
     seen.places[found.parent().attribute("id").value()].emplace(
@@ -160,39 +163,62 @@ bool LivePacemaker::rest() {
       .succeeded();
 }
 
-std::string LivePacemaker::prepare(const pacemaker::PlannedGuest& guest, const Forecast& now) {
-  const auto parameter = [&](const char* name) {
-    const auto found = guest.after.find(name);
-    return found == guest.after.end() ? std::string() : found->second;
-  };
-  if (const std::string admin = parameter("admin"); !admin.empty()) {
-    const auto made =
-        bounded(10'000, [folder = admin + "/" + guest.resource] { return make_folder(folder); });
-    if (!made) return admin + " does not answer";
-    if (!*made) return made->text;
-  }
-  std::string address = parameter("peer_uri");
-  if (address.empty()) address = pacemaker::peer_address(guest.uri);
+std::string LivePacemaker::fault_of_this_node(const std::string& admin) {
+  if (!has_hypervisor()) return "this node has no hypervisor; call xvm take-over on one that has";
+  if (admin.empty()) return {};
+  const auto found = bounded(10'000, [admin] { return inspect_admin(admin, ""); });
+  if (!found) return admin + " does not answer";
+  return errors_of(found->findings).empty() ? "" : fmt::format("{}", fmt::join(found->notes, "; "));
+}
+
+GuestFindings LivePacemaker::look_for(const pacemaker::PlannedGuest& guest,
+                                      const std::set<std::string>& nodes) {
   if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
-  for (const std::string& node : now.online) {
-    if (node == self_ || guest.barred.contains(node)) continue;
-    const std::string uri = uri_for_node(address, node);
-    if (!answers_.contains(uri)) {
-      const auto answer = bounded(10'000, [uri, name = guest.resource] {
-        return make_hypervisor(uri, true)->resolve(name);
-      });
-      std::string& trouble = answers_[uri];
-      if (!answer) trouble = "no answer";
-      if (answer && answer->outcome == CallOutcome::unknown) trouble = answer->detail;
+  return look_for_guest(guest, self_, nodes, silent_);
+}
+
+std::string LivePacemaker::prepare(const pacemaker::PlannedGuest& guest) {
+  const auto admin = guest.after.find("admin");
+  if (admin == guest.after.end()) return {};
+  const auto made = bounded(
+      10'000, [folder = admin->second + "/" + guest.resource] { return make_folder(folder); });
+  return made ? made->text : admin->second + " does not answer";
+}
+
+pacemaker::Places LivePacemaker::await_claims(const pacemaker::Places& guests) {
+  using namespace std::chrono_literals;
+  constexpr int most_idle_looks = 45;
+  pugi::xml_document cib;
+  (void)cib.load_string(configuration().c_str());
+  const pugi::xml_node all = cib.child("cib").child("configuration");
+  const auto is_over = [&](const auto& guest) {
+    const pacemaker::CibValues values(all, pacemaker::with_id(all.child("resources"), guest.first));
+    const std::string managed = values.meta("is-managed");
+    // Nobody claims a guest that is off, or that the cluster is to leave alone.
+    if (guest.second.empty() || (!managed.empty() && !pacemaker::is_true(managed)) ||
+        pacemaker::is_true(values.meta("maintenance")) ||
+        pacemaker::is_true(pacemaker::cluster_option(all, "maintenance-mode"))) {
+      return true;
     }
-    if (const std::string& trouble = answers_[uri]; !trouble.empty()) {
-      return fmt::format(
-          "{} does not let this node see its guests, which no start does without: {}. Try virsh -c "
-          "{} list",
-          node, trouble, uri);
+    std::string admin = values.parameter("admin");
+    if (admin.empty()) admin = admin_in_cluster(places_.state_folder);
+    const auto text = bounded(10'000, [folder = AdminFolder(admin, guest.first)] {
+      return folder.read_newest_claim().text;
+    });
+    const auto claim = records::parse_named_claim(text.value_or(""));
+    return claim && claim->state == ClaimState::held &&
+           guest.second.contains(claim->owner.value_or(""));
+  };
+  pacemaker::Places left = guests;
+  for (int idle = 0; idle < most_idle_looks && !is_told_to_end(); ++idle) {
+    {
+      const ClusterPicture one_picture;
+      if (std::erase_if(left, is_over) > 0) idle = 0;
     }
+    if (left.empty()) break;
+    std::this_thread::sleep_for(2s);
   }
-  return {};
+  return left;
 }
 
 std::string LivePacemaker::save(const std::string& configuration) {

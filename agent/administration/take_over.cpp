@@ -1,5 +1,6 @@
 #include "agent/administration/orders.hpp"
 
+#include "agent/pacemaker/placement_trial.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 
 #include <fmt/format.h>
@@ -41,7 +42,7 @@ struct Verdict {
 class TakeOver {
  public:
   TakeOver(const TakeOverOrder& order, TakeOverCluster& cluster, const TellPeople& tell)
-      : order_(order), cluster_(cluster), tell_(tell) {}
+      : order_(order), wishes_(order.wishes), cluster_(cluster), tell_(tell) {}
 
   int run() {
     const std::string present = configuration();
@@ -81,8 +82,14 @@ class TakeOver {
   int begin(const std::string& seen) {
     Forecast now = cluster_.forecast(seen);
     if (!now.trouble.empty()) return fail(now.trouble);
-    const TakeOverPlan plan = plan_take_over(seen, order_.wishes, now.places);
+    TakeOverPlan plan = plan_take_over(seen, wishes_, now.places);
     if (!plan.trouble.empty()) return fail(plan.trouble);
+    if (!plan.begun.empty()) {
+      const std::string fault = cluster_.fault_of_this_node(wishes_.admin);
+      if (!fault.empty()) return fail(fault);
+      examine_all(seen, now, plan);
+      plan = plan_take_over(seen, wishes_, now.places);
+    }
     tell_(to_text(plan));
     stay_behind_ = std::any_of(plan.guests.begin(), plan.guests.end(),
                                [](const PlannedGuest& g) { return !g.obstacles.empty(); });
@@ -91,22 +98,58 @@ class TakeOver {
                                 : "Nothing was changed.\n");
       return plan.guests.empty() ? all_is_well : refused_or_failed;
     }
+    for (int i = 0; i < most_rests && !cluster_.rest() && !is_interrupted();) ++i;
     if (order_.only_tells) {
+      const std::string present = configuration();
+      if (present.empty()) return fail("Pacemaker does not answer any more");
+      if (const std::string why = rehearse(present, plan); !why.empty()) return fail(why);
       tell_("Nothing was changed: this was a dry run.\n");
       return stay_behind_ ? somebody_should_look : all_is_well;
     }
     for (const PlannedGuest& guest : plan.guests) {
       if (!guest.obstacles.empty()) continue;
-      const std::string lacks = cluster_.prepare(guest, now);
+      const std::string lacks = cluster_.prepare(guest);
       if (!lacks.empty()) return fail(fmt::format("{}: {}", guest.resource, lacks));
     }
-    for (int i = 0; i < most_rests && !cluster_.rest() && !is_interrupted();) ++i;
     const std::string trouble = change([&](const std::string& present) { return first(present); });
     const std::string changed = configuration();
     if (changed.empty() && !has_written_) return fail("Pacemaker does not answer any more");
     if (changed.empty()) return stay_in_maintenance("Pacemaker does not answer any more");
     const auto left = pacemaker::unfinished(changed);
     return left ? go_on(*left) : fail(trouble);
+  }
+
+  // By guest, the online nodes that location constraints keep it from. Of a guest that the
+  // scheduler would start nowhere that tells nothing.
+  pacemaker::Places excluded_nodes(const std::string& cib, const Forecast& now,
+                                   const std::set<std::string>& guests) {
+    pacemaker::Places excluded;
+    for (const std::string& node : now.online) {
+      const Forecast trial = cluster_.forecast(pacemaker::confined_to(cib, guests, node));
+      for (const std::string& guest : guests) {
+        if (trial.trouble.empty() && !trial.deeds.contains(guest)) excluded[guest].insert(node);
+      }
+    }
+    std::erase_if(excluded, [&](const auto& guest) { return guest.second == now.online; });
+    return excluded;
+  }
+
+  void examine_all(const std::string& cib, const Forecast& now, const TakeOverPlan& plan) {
+    std::set<std::string> names;
+    for (const PlannedGuest& guest : plan.guests) {
+      if (guest.obstacles.empty()) names.insert(guest.resource);
+    }
+    pacemaker::Places excluded = excluded_nodes(cib, now, names);
+    for (const PlannedGuest& guest : plan.guests) {
+      if (!guest.obstacles.empty()) continue;
+      NodeRoles roles{excluded[guest.resource], now.standby, now.offline};
+      for (const std::string& node : guest.nodes) roles.excluded.erase(node);
+      std::set<std::string> nodes = now.online;
+      std::erase_if(nodes, [&](const std::string& node) {
+        return roles.excluded.contains(node) || guest.barred.contains(node);
+      });
+      wishes_.examined[guest.resource] = examine(guest, roles, cluster_.look_for(guest, nodes));
+    }
   }
 
   struct Next {
@@ -134,23 +177,34 @@ class TakeOver {
     return trouble;
   }
 
-  // The one write that changes the agents. The scheduler is asked what it will make of it.
+  // Plans the first write anew, and asks the scheduler what it will make of it. Says why it must
+  // not be made.
+  std::string rehearse(const std::string& present, TakeOverPlan& plan) {
+    const Forecast now = cluster_.forecast(present);
+    if (!now.trouble.empty()) return now.trouble;
+    if (!now.deeds.empty()) {
+      return fmt::format("Pacemaker is about to {}; wait until it is at rest", to_words(now.deeds));
+    }
+    plan = plan_take_over(present, wishes_, now.places);
+    const auto is_new = [&](const PlannedGuest& guest) {
+      return guest.obstacles.empty() && !wishes_.examined.contains(guest.resource);
+    };
+    if (plan.begun.empty() || std::ranges::any_of(plan.guests, is_new)) {
+      return "the configuration has just been changed";
+    }
+    const Forecast then = cluster_.forecast(plan.begun);
+    if (!then.trouble.empty()) return then.trouble;
+    if (!then.deeds.empty()) {
+      return "even in maintenance mode Pacemaker would " + to_words(then.deeds);
+    }
+    return is_interrupted() ? "interrupted" : "";
+  }
+
+  // The one write that changes the agents.
   Next first(const std::string& present) {
     if (pacemaker::unfinished(present)) return {};  // an answer was lost, not the write
-    const Forecast now = cluster_.forecast(present);
-    if (!now.trouble.empty()) return {.refusal = now.trouble};
-    if (!now.deeds.empty()) {
-      return {.refusal = fmt::format("Pacemaker is about to {}; wait until it is at rest",
-                                     to_words(now.deeds))};
-    }
-    TakeOverPlan plan = plan_take_over(present, order_.wishes, now.places);
-    if (plan.begun.empty()) return {.refusal = "the configuration has just been changed"};
-    const Forecast then = cluster_.forecast(plan.begun);
-    if (!then.trouble.empty()) return {.refusal = then.trouble};
-    if (!then.deeds.empty()) {
-      return {.refusal = "even in maintenance mode Pacemaker would " + to_words(then.deeds)};
-    }
-    if (is_interrupted()) return {.refusal = "interrupted"};
+    TakeOverPlan plan;
+    if (std::string why = rehearse(present, plan); !why.empty()) return {.refusal = std::move(why)};
     const std::string kept = cluster_.save(way_back(present, plan));
     if (kept.empty()) return {.refusal = "the resources as they are could not be saved"};
     tell_(
@@ -167,19 +221,33 @@ class TakeOver {
     if (trouble.empty()) trouble = change([&](const auto& now) { return last(now, left, true); });
     // The answer may have been lost, not the write.
     if (!trouble.empty()) return give_back(left, trouble);
+    const pacemaker::Places unclaimed = cluster_.await_claims(left.places);
+    for (const auto& [name, nodes] : unclaimed) {
+      tell_(
+          fmt::format("{0} is under ocf:ha-xvm:guest and was not touched, but {1} has not claimed "
+                      "it or saved its definition. There: systemctl status ha-xvm; xvm adopt {0}\n",
+                      name, fmt::join(nodes, " and ")));
+    }
+    if (!unclaimed.empty()) return somebody_should_look;
     tell_(fmt::format("Done: {} under ocf:ha-xvm:guest, and no guest was touched.\n", names(left)));
     return stay_behind_ ? somebody_should_look : all_is_well;
   }
 
   int give_back(const UnfinishedTakeOver& left, const std::string& why) {
     if (!why.empty()) tell_(fmt::format("{}: VirtualDomain gets its guests back.\n", why));
-    std::string trouble = change([](const std::string& present) -> Next {
+    bool is_over = false;  // by another call: Pacemaker acts again on what it forgets
+    std::string trouble = change([&](const std::string& present) -> Next {
       const auto now = pacemaker::unfinished(present);
+      is_over = !now;
       if (!now || now->gives_back) return {};
       return {.configuration = pacemaker::given_back(present)};
     });
-    if (trouble.empty()) trouble = find_all(left, false);
+    if (trouble.empty() && !is_over) trouble = find_all(left, false);
     if (trouble.empty()) trouble = change([&](const auto& now) { return last(now, left, false); });
+    if (has_been_finished_) {
+      tell_("The take-over was finished meanwhile, and is not undone: see xvm status.\n");
+      return somebody_should_look;
+    }
     if (trouble.empty()) {
       tell_("All is as it was before; no guest was touched.\n");
       return refused_or_failed;
@@ -199,9 +267,14 @@ class TakeOver {
   // The end of the maintenance, if that is the end of nothing else.
   Next last(const std::string& present, const UnfinishedTakeOver& left, bool is_forward) {
     std::string next = pacemaker::concluded(present);
-    if (next.empty()) return {};
-    if (is_forward && pacemaker::unfinished(present)->gives_back) {
-      return {.refusal = "Somebody else gives up"};
+    // Another call may have gone the other way, and to its end.
+    const std::size_t ours = pacemaker::ours_among(present, left.places).size();
+    if (is_forward && ours < left.places.size()) {
+      return {.refusal = "Somebody else has changed the resources"};
+    }
+    if (next.empty()) {
+      has_been_finished_ = !is_forward && ours > 0;
+      return {};
     }
     Forecast then = cluster_.forecast(next);
     if (!then.trouble.empty()) return {.refusal = then.trouble};
@@ -311,18 +384,25 @@ class TakeOver {
         if (!should_run) return {Sight::right, "", true};
         return {Sight::wrong, fmt::format("was not found on {}{}", node, because), true};
       case Found::unable:
+        // It has no hypervisor, so VirtualDomain ran nothing there either.
+        if (!should_run) return {Sight::right, "", true};
         return {Sight::wrong, fmt::format("could not run on {} any more{}", node, because), true};
-      case Found::no_agent: return {Sight::wrong, "its agent is not installed on " + node};
+      case Found::no_agent:
+        return {Sight::wrong, fmt::format("its agent is not installed on {0} (install the package, "
+                                          "or ban the guest from {0})",
+                                          node)};
       case Found::failed: break;
     }
     return {Sight::wrong, fmt::format("{} cannot tell whether it runs there{}", node, because)};
   }
 
   const TakeOverOrder& order_;
+  pacemaker::TakeOverWishes wishes_;  // with what was found on the nodes
   TakeOverCluster& cluster_;
   const TellPeople& tell_;
   bool stay_behind_ = false;
   bool has_written_ = false;
+  bool has_been_finished_ = false;   // although this call wanted to give back
   std::set<std::string> was_found_;  // running, by our agent
   std::set<std::string> ended_;      // off since, as VirtualDomain says
 };

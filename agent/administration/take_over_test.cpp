@@ -110,9 +110,17 @@ class ClusterInMemory final : public TakeOverCluster {
     return true;
   }
 
-  std::string prepare(const pacemaker::PlannedGuest&, const Forecast&) override {
-    return fails() ? "n2 does not answer" : "";
+  std::string fault_of_this_node(const std::string&) override { return fault_here; }
+  GuestFindings look_for(const pacemaker::PlannedGuest& guest,
+                         const std::set<std::string>& nodes) override {
+    GuestFindings found{.self = "n1", .name = guest.resource};
+    for (const std::string& node : nodes) found.nodes[node] = findings[node];
+    return found;
   }
+  std::string prepare(const pacemaker::PlannedGuest&) override {
+    return fails() ? "ADMIN does not answer" : "";
+  }
+  pacemaker::Places await_claims(const pacemaker::Places&) override { return unclaimed; }
   std::string save(const std::string&) override { return fails() ? "" : "/saved"; }
 
   // --- what a test does and asks -----------------------------------------------------------------
@@ -125,6 +133,10 @@ class ClusterInMemory final : public TakeOverCluster {
     root.attribute("epoch") = root.attribute("epoch").as_int() + 1;
   }
 
+  std::string fault_here{};
+  std::map<std::string, NodeFindings> findings{};
+  pacemaker::Places unclaimed{};
+  std::map<std::string, std::string> busy_with{};  // deeds
   int calls = 0;
   int killed_at = 0;  // the number of a call; 0: never
   int failing_from = 0;
@@ -177,7 +189,7 @@ class ClusterInMemory final : public TakeOverCluster {
   std::map<std::string, std::string> deeds_of(const pugi::xml_document& cib) {
     std::map<std::string, std::string> deeds;
     if (is_in_maintenance(cib)) return deeds;
-    if (was_asked_) deeds = forgiven;
+    deeds = was_asked_ ? forgiven : busy_with;
     for (const auto& [name, node] : runs_on) {
       const auto known = known_[name].find(node);
       if (!online.contains(node)) {
@@ -233,6 +245,49 @@ TEST_F(TakeOverTest, OnlyTellsWhereThatIsWanted) {
   EXPECT_EQ(run(), 0);
   expect_all(their_agent);
   EXPECT_THAT(said, HasSubstr("+ domain=/etc/web.xml"));
+}
+
+TEST_F(TakeOverTest, RefusesInADryRunWhatItRefusesOtherwise) {
+  const auto refuses_alike = [this](const std::string& why) {
+    for (const bool is_dry : {true, false}) {
+      order.only_tells = is_dry;
+      EXPECT_EQ(run(), 1);
+      EXPECT_THAT(said, HasSubstr(why));
+      expect_all(their_agent);
+    }
+  };
+  cluster.busy_with = {{"reports", "start"}};
+  refuses_alike("Pacemaker is about to start reports");
+  cluster.findings["n2"].lacks_agent = true;
+  refuses_alike("n2 may run it and has no /usr/lib/ocf");
+  cluster.fault_here = "/global/xvm is not mounted";
+  refuses_alike("/global/xvm is not mounted");
+}
+
+TEST_F(TakeOverTest, AsksNobodyWhereTheNodesDoNotReachEachOther) {
+  cluster.findings["n2"].silence = "Cannot read CA certificate";
+  EXPECT_EQ(run(), 0) << said;
+  expect_all(our_agent);
+  EXPECT_THAT(cluster.configuration(), HasSubstr(R"(name="peer_uri" value="none")"));
+}
+
+TEST_F(TakeOverTest, IsNotDoneBeforeTheGuestsAreClaimed) {
+  cluster.unclaimed = {{"db", {"n2"}}};
+  EXPECT_EQ(run(), 3);
+  EXPECT_THAT(said, HasSubstr("n2 has not claimed it"));
+  EXPECT_THAT(said, Not(HasSubstr("Done")));
+}
+
+TEST_F(TakeOverTest, IsNotDoneWhenAnotherCallHasGivenBack) {
+  order.is_interrupted = [this] {
+    if (cluster.agent("web") != our_agent) return false;
+    TakeOverOrder other{.is_interrupted = [] { return true; }};
+    EXPECT_EQ(take_over(other, cluster, [](const std::string&) {}), 1);
+    return false;
+  };
+  EXPECT_EQ(run(), 1);
+  expect_all(their_agent);
+  EXPECT_THAT(said, Not(HasSubstr("Done")));
 }
 
 TEST_F(TakeOverTest, GivesBackWhatOurAgentDoesNotFind) {

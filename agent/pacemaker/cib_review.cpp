@@ -160,7 +160,8 @@ void review_options(pugi::xml_node configuration, const CibValues& guest, Deviat
   const std::string slots = guest.parameter("migrate_slots");
   const std::uint32_t most = seconds_of(slots.empty() ? "2" : slots).value_or(2);
   const std::uint32_t now = seconds_of(limit).value_or(0);  // -1: not limited
-  if (now == 0 || now > most) deviates(false, "migration-limit", limit);
+  const bool can_migrate = guest.parameter("peer_uri") != "none";
+  if (can_migrate && (now == 0 || now > most)) deviates(false, "migration-limit", limit);
   if (is_true(cluster_option(configuration, "maintenance-mode"))) {
     found.push_back({true, "the cluster is in maintenance mode: nobody looks after its guests"});
   }
@@ -171,8 +172,14 @@ void review_meta(const CibValues& guest, Deviations& found) {
     found.push_back({false, line(guest_defaults(), name, value)});
   };
   const std::string migrate = guest.meta("allow-migrate");
-  if (!is_true(migrate) && guest.parameter("failover") != "normal") {
-    deviates("allow-migrate", migrate);
+  if (guest.parameter("peer_uri") != "none") {
+    if (!is_true(migrate) && guest.parameter("failover") != "normal") {
+      deviates("allow-migrate", migrate);
+    }
+  } else if (is_true(migrate)) {
+    found.push_back({false,
+                     "allow-migrate=true with peer_uri=none: every migration fails, and the guest "
+                     "is then shut down and booted; advised: allow-migrate=false"});
   }
   const std::string several = guest.meta("multiple-active");
   if (several != "stop_unexpected") deviates("multiple-active", several);
@@ -189,6 +196,7 @@ void review_meta(const CibValues& guest, Deviations& found) {
 
 void review_operations(const CibValues& guest, Deviations& found) {
   for (const OperationAdvice& advice : guest_operations()) {
+    if (advice.name.starts_with("migrate_") && guest.parameter("peer_uri") == "none") continue;
     const CibOperation op = guest.operation(advice.name);
     if (advice.interval_s != 0 && !op.is_there) {
       found.push_back({true, fmt::format("no {} is configured: a guest that dies stays down; "

@@ -36,6 +36,10 @@ auto advises(const std::string& text) {
 
 TEST(ReviewOfACib, FindsNothingInTheTemplate) { EXPECT_THAT(review_with("web", "web"), IsEmpty()); }
 
+TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
+  EXPECT_THAT(review_with("qemu+tls://%n/system", "none"), advises("advised: allow-migrate=false"));
+}
+
 TEST(ReviewOfACib, FindsFencingThatIsOff) {
   EXPECT_THAT(review_with(R"(name="stonith-enabled" value="true")",
                           R"(name="stonith-enabled" value="false")"),

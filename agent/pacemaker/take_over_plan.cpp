@@ -90,8 +90,21 @@ std::string numbered(pugi::xml_document& cib) {
 
 // --- plan ----------------------------------------------------------------------------------------
 
+// Under any provider: people copy the agent to keep their changes from upgrades.
 bool is_virtual_domain(pugi::xml_node resource) {
-  return value(resource, "provider") == "heartbeat" && value(resource, "type") == "VirtualDomain";
+  return value(resource, "class") == "ocf" && value(resource, "type") == "VirtualDomain";
+}
+
+// Pacemaker 3.0.2 reads fencing-enabled first.
+bool is_fenced(pugi::xml_node configuration, const CibValues& guest) {
+  std::string enabled = cluster_option(configuration, "fencing-enabled");
+  if (enabled.empty()) enabled = cluster_option(configuration, "stonith-enabled");
+  const std::string needs = guest.meta("requires");
+  return (enabled.empty() || is_true(enabled)) && needs != "nothing" && needs != "quorum";
+}
+
+void append(std::vector<Remark>& all, const std::vector<Remark>& more) {
+  all.insert(all.end(), more.begin(), more.end());
 }
 
 std::string state_directory_of(const PlannedGuest& guest) {
@@ -125,6 +138,7 @@ class Planner {
     if (!plan.trouble.empty()) return plan;
     for (const pugi::xml_node primitive : chosen_) plan.guests.push_back(plan_for(primitive));
     find_barred_nodes(plan.guests, xml);
+    refuse_twins(plan.guests);
     refuse_those_that_share(plan.guests);
     if (std::any_of(plan.guests.begin(), plan.guests.end(), is_taken)) begin(plan);
     return plan;
@@ -173,10 +187,14 @@ class Planner {
     sets.insert(sets.end(), own.begin(), own.end());
     guest.before = values_of(configuration_, sets);
     const CibValues values(configuration_, primitive);
+    guest.provider = value(template_of(primitive) ? template_of(primitive) : primitive, "provider");
+    guest.migrates = is_true(values.meta("allow-migrate"));
+    guest.is_fenced = is_fenced(configuration_, values);
     const std::string strategy = cluster_option(configuration_, "placement-strategy");
     Surroundings around{.uri = wishes_.uri,
                         .admin = wishes_.admin,
                         .is_off = guest.nodes.empty(),
+                        .is_copy = guest.provider != "heartbeat",
                         .load_counts = !strategy.empty() && strategy != "default",
                         .given_up = wishes_.given_up};
     around.monitor_timeout_s = seconds_of(values.operation("monitor").timeout).value_or(0);
@@ -192,7 +210,25 @@ class Planner {
     remark_on_file(guest);
     refuse_by_place(primitive, values, guest);
     refuse_by_rule(sets, guest);
+    if (const auto seen = wishes_.examined.find(guest.resource); seen != wishes_.examined.end()) {
+      if (seen->second.is_unconnected) guest.after["peer_uri"] = "none";
+      guest.barred = seen->second.barred;
+      append(guest.remarks, seen->second.remarks);
+      append(guest.obstacles, seen->second.obstacles);
+    }
     return guest;
+  }
+
+  // The agent would start only one of them.
+  static void refuse_twins(std::vector<PlannedGuest>& guests) {
+    for (PlannedGuest& guest : guests) {
+      const auto twin = std::ranges::find_if(guests, [&](const PlannedGuest& other) {
+        return &other != &guest && !file_of(guest).empty() && file_of(other) == file_of(guest);
+      });
+      if (twin == guests.end()) continue;
+      guest.obstacles.push_back(
+          {"config", fmt::format("is that of {} too: a guest has one resource", twin->resource)});
+    }
   }
 
   static void find_barred_nodes(std::vector<PlannedGuest>& guests, std::string_view xml) {
@@ -434,6 +470,19 @@ std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
   return found;
 }
 
+std::set<std::string> ours_among(std::string_view cib, const Places& resources) {
+  pugi::xml_document document;
+  std::set<std::string> ours;
+  if (!load(document, cib)) return ours;
+  const pugi::xml_node all = configuration_of(document).child("resources");
+  for (const auto& [name, nodes] : resources) {
+    const pugi::xml_node primitive = with_id(all, name);
+    const pugi::xml_node outline = with_id(all, value(primitive, "template"));
+    if (value(outline ? outline : primitive, "provider") == "ha-xvm") ours.insert(name);
+  }
+  return ours;
+}
+
 std::string given_back(std::string_view cib) {
   pugi::xml_document document;
   pugi::xml_document record;
@@ -482,8 +531,8 @@ std::string to_text(const TakeOverPlan& plan) {
       for (const Remark& r : g.obstacles) add("!", r);
       continue;
     }
-    text += fmt::format("{} ({}): ocf:heartbeat:VirtualDomain becomes ocf:ha-xvm:guest\n",
-                        g.resource, where);
+    text += fmt::format("{} ({}): ocf:{}:VirtualDomain becomes ocf:ha-xvm:guest\n", g.resource,
+                        where, g.provider);
     for (const auto& [name, was] : g.before) text += fmt::format("  - {}={}\n", name, was);
     for (const auto& [name, is] : g.after) text += fmt::format("  + {}={}\n", name, is);
     for (const Remark& r : g.remarks) add("*", r);

@@ -43,6 +43,7 @@ struct Surroundings {
   std::vector<std::string> nodes{};     // as the cluster calls them
   std::uint32_t monitor_timeout_s = 0;  // 0: as Pacemaker thinks best
   bool is_off = false;                  // the guest runs nowhere
+  bool is_copy = false;                 // of VirtualDomain, under another provider: it may do more
   bool load_counts = false;             // the cluster places resources by their utilization
   // Parameters that the administrator gives up: as if they had never been set.
   std::set<std::string> given_up{};
@@ -73,15 +74,27 @@ std::string_view same_value_in(std::string_view theirs);
 // Where resources are active, by their names; who is off has no entry or an empty one.
 using Places = std::map<std::string, std::set<std::string>>;
 
+// What was found out about a guest on the nodes.
+struct Examination {
+  bool is_unconnected = false;     // its nodes do not reach each other: peer_uri=none
+  std::set<std::string> barred{};  // nodes that do not count for it
+  std::vector<Remark> remarks{};
+  std::vector<Remark> obstacles{};
+};
+
 struct TakeOverWishes {
   std::vector<std::string> resources{};  // also groups; empty: all that VirtualDomain runs
   std::string admin{};
-  std::string uri = "qemu:///system";  // of the hypervisors, where no parameter names it
-  std::set<std::string> given_up{};    // parameters that are no obstacle any more
+  std::string uri = "qemu:///system";             // of the hypervisors, where no parameter names it
+  std::set<std::string> given_up{};               // parameters that are no obstacle any more
+  std::map<std::string, Examination> examined{};  // by resource
 };
 
 struct PlannedGuest {
   std::string resource{};
+  std::string provider = "heartbeat";
+  bool migrates = false;
+  bool is_fenced = false;          // before it starts elsewhere, a lost node is
   std::string uri{};               // of its hypervisor
   std::set<std::string> nodes{};   // where it runs
   std::set<std::string> barred{};  // nodes where VirtualDomain could not run it
@@ -115,6 +128,9 @@ struct UnfinishedTakeOver {
 };
 
 std::optional<UnfinishedTakeOver> unfinished(std::string_view cib);
+
+// Those of the resources that ocf:ha-xvm:guest runs.
+std::set<std::string> ours_among(std::string_view cib, const Places& resources);
 
 // Empty where nothing is unfinished.
 std::string given_back(std::string_view cib);

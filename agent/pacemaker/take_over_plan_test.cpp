@@ -82,6 +82,28 @@ std::vector<std::string> obstacles(const TakeOverPlan& plan, std::size_t guest =
   return all;
 }
 
+std::string replaced(std::string text, const std::string& from, const std::string& to) {
+  return text.replace(text.find(from), from.size(), to);
+}
+
+TEST(TakeOverPlan, TakesACopyOfTheAgentUnlessItHasParametersOfItsOwn) {
+  const std::string copy = replaced(by_pcs("web"), "'heartbeat'", "'local'");
+  const TakeOverPlan plan = plan_take_over(cib(copy), {}, {});
+  EXPECT_THAT(to_text(plan), HasSubstr("ocf:local:VirtualDomain becomes ocf:ha-xvm:guest"));
+  EXPECT_THAT(ours_among(plan.begun, {{"web", {}}}), ElementsAre("web"));
+  EXPECT_THAT(given_back(plan.begun), HasSubstr("provider=\"local\""));
+  const std::string more = cib(replaced(copy, "name='migration_transport'", "name='warm_up'"));
+  EXPECT_THAT(to_text(plan_take_over(more, {}, {})), HasSubstr("! warm_up: "));
+  EXPECT_NE(plan_take_over(more, {.given_up = {"warm_up"}}, {}).begun, "");
+}
+
+TEST(TakeOverPlan, RefusesTwoResourcesOfOneGuest) {
+  const std::string twin = replaced(by_pcs("spare"), "qemu/spare.xml", "qemu/web.xml");
+  const TakeOverPlan plan = plan_take_over(cib(by_pcs("web") + twin), {}, {});
+  EXPECT_EQ(plan.begun, "");
+  EXPECT_THAT(to_text(plan), HasSubstr("! config: is that of spare too"));
+}
+
 TEST(TakeOverPlan, ChangesTheAgentAndItsParametersAlone) {
   const std::string before = cib(by_pcs("web",
                                         "<utilization id='u'><nvpair id='c' name='cpu' "

@@ -278,14 +278,17 @@ class Translator {
     }
   }
 
-  // Each word is a script without arguments; all of them must say 0.
+  // Each word is a script without arguments, or a pattern for several; all of them must say 0.
+  // The list is data for the shell, never a part of its command.
   void monitoring() {
     const std::vector<std::string> scripts = words_in(take("monitor_scripts"));
     if (scripts.empty()) return;
-    const bool is_program = scripts.size() == 1 && scripts[0][0] == '/';
+    const std::string list = fmt::format("{}", fmt::join(scripts, " "));
+    const bool is_program = list[0] == '/' && shell_quoted(list) == list;
     put("plugin_probe",
-        is_program ? scripts[0]
-                   : "/bin/sh -c " + shell_quoted(fmt::format("{}", fmt::join(scripts, " && "))));
+        is_program ? list
+                   : "/bin/sh -c 'for s in $1; do $s || exit 1; done' sh " + shell_quoted(list));
+    remark("monitor_scripts", "they no longer get VirtualDomain's OCF_RESKEY_* variables");
     put("wait_for_plugin", "true");
     // A plugin runs only where the monitor has 5 s more.
     constexpr std::uint32_t reserve_s = 6;
@@ -326,7 +329,7 @@ class Translator {
                                      "would lose that: start it once before",
                                      snapshot));
     } else if (!snapshot.empty()) {
-      remark("snapshot", "saved the guest's memory at a stop; here it is shut down, and boots");
+      refuse("snapshot", "saved the guest's memory at a stop; here it is shut down, and boots");
     }
     if (is_true(take("stateless"))) {
       refuse("stateless",
@@ -347,6 +350,7 @@ class Translator {
   }
 
   void others() {
+    if (around_.is_copy) remark("", "its agent is a copy of VirtualDomain: changes to it are lost");
     if (!take("shutdown_mode").empty()) remark("shutdown_mode", "had no effect");
     for (const Lost& l : lost) {
       if (is_true(take(l.parameter))) remark(l.parameter, std::string(l.text));
@@ -354,6 +358,8 @@ class Translator {
     for (auto& [name, value] : left_) {
       if (std::find(set_by_tools.begin(), set_by_tools.end(), name) != set_by_tools.end()) {
         put(name, value);
+      } else if (around_.is_copy) {
+        refuse(name, "is no parameter of the original VirtualDomain: what your copy does is lost");
       } else {
         remark(name, "is no parameter of VirtualDomain, and is left out");
       }

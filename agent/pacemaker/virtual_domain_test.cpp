@@ -132,7 +132,23 @@ TEST(VirtualDomain, AsksTheSameScripts) {
   const Translation two = of({{"monitor_scripts", "/opt/a  check_b"}}, patient);
   EXPECT_EQ(ours(two, "plugin_timeout"), "54");
   EXPECT_THAT(split_words(ours(two, "plugin_probe")).words,
-              ElementsAre("/bin/sh", "-c", "/opt/a && check_b"));
+              ElementsAre("/bin/sh", "-c", testing::_, "sh", "/opt/a check_b"));
+}
+
+TEST(VirtualDomain, TakesNoNameOfAScriptForTheSyntaxOfAShell) {
+  const auto passes = [](const std::string& scripts) {
+    const auto words = split_words(ours(of({{"monitor_scripts", scripts}}), "plugin_probe")).words;
+    return run_command({.program = words.at(0),
+                        .words = {words.begin() + 1, words.end()},
+                        .timeout_ms = 60'000,
+                        .environment = {"PATH=/usr/bin:/bin"}})
+        .succeeded();
+  };
+  EXPECT_TRUE(passes("/bin/true true"));
+  EXPECT_TRUE(passes("/bin/tru[e]"));
+  EXPECT_FALSE(passes("false true"));
+  EXPECT_FALSE(passes("/bin/false;/bin/true"));
+  EXPECT_FALSE(passes("true /bin/true$unset"));
 }
 
 TEST(VirtualDomain, KeepsTheLoadUpToDateWhereItCounts) {
@@ -149,8 +165,7 @@ TEST(VirtualDomain, KeepsTheLoadUpToDateWhereItCounts) {
 }
 
 TEST(VirtualDomain, SaysWhatBecomesOfTheRest) {
-  const Translation t = of({{"snapshot", "/srv/memory"},
-                            {"backingfile", "/srv/base.qcow2"},
+  const Translation t = of({{"backingfile", "/srv/base.qcow2"},
                             {"copyindirs", "/etc/x"},
                             {"shutdown_mode", "acpi"},
                             {"save_config_on_stop", "true"},
@@ -158,9 +173,8 @@ TEST(VirtualDomain, SaysWhatBecomesOfTheRest) {
                             {"stateless", "false"},
                             {"trace_ra", "1"},
                             {"typo", "1"}});
-  EXPECT_THAT(names(t.remarks),
-              UnorderedElementsAre("snapshot", "backingfile", "copyindirs", "shutdown_mode",
-                                   "save_config_on_stop", "typo"));
+  EXPECT_THAT(names(t.remarks), UnorderedElementsAre("backingfile", "copyindirs", "shutdown_mode",
+                                                     "save_config_on_stop", "typo"));
   EXPECT_THAT(t.obstacles, IsEmpty());
   EXPECT_EQ(ours(t, "trace_ra"), "1");
 }
@@ -171,6 +185,7 @@ TEST(VirtualDomain, IsRefusedWhereItWouldBeLessSafe) {
   Surroundings off = three_nodes();
   off.is_off = true;
   EXPECT_THAT(names(of({{"snapshot", "/srv/memory"}}, off).obstacles), ElementsAre("snapshot"));
+  EXPECT_THAT(names(of({{"snapshot", "/srv/memory"}}).obstacles), ElementsAre("snapshot"));
 }
 
 TEST(VirtualDomain, IsTakenWhenTheAdministratorGivesAParameterUp) {

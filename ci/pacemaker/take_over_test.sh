@@ -114,9 +114,11 @@ only_tells() {
 }
 agent_is_missing() {
   lab shell n3 mv /usr/lib/ocf/resource.d/ha-xvm/guest /root/
+  fails take_over n1 --dry-run >"$BASE/foretold"
   fails take_over n1 | tee "$BASE/said"
   lab shell n3 mv /root/guest /usr/lib/ocf/resource.d/ha-xvm/
-  grep 'n3.*: VirtualDomain gets its guests back' "$BASE/said"
+  grep -m 1 'n3 may run it and has no' "$BASE/said"
+  diff "$BASE/foretold" "$BASE/said"
   is_given_back
 }
 # ended SIGNAL: as soon as the configuration has changed
@@ -158,7 +160,7 @@ moves_on() {
 }
 
 check 'a dry run changes nothing' only_tells
-check 'without our agent on a node all is given back' agent_is_missing
+check 'without our agent on a node it is refused, by a dry run too' agent_is_missing
 check 'so it is when somebody interrupts it' interrupted
 check 'killed half-way, it goes on from another node' killed
 check 'each node claims its guests' are_claimed
