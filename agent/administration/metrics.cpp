@@ -92,6 +92,7 @@ std::string of_guests(const std::vector<Measured>& all) {
     remarks.add({resource}, s.remarks.size() + s.errors.size());
     if (!s.errors.empty()) continue;
     for (const NodeSituation& n : s.nodes) {
+      if (!n.is_asked) continue;  // it tells of itself
       const bool is_paused = n.seen.activity == Activity::paused;
       state.add({resource,
                  {"node", n.node},
@@ -116,6 +117,8 @@ std::string of_records(const std::vector<Measured>& all) {
   Metric exported("xvm_export_timestamp_seconds", "gauge",
                   "When the guest's definition was last exported; without it the guest can start "
                   "nowhere else.");
+  Metric peers("xvm_export_peers", "gauge",
+               "Without ADMIN: other nodes that answer and have the running guest's definition.");
   Metric owed("xvm_debts", "gauge", "What nodes still owe: left copies and definitions.");
   for (const Measured& m : all) {
     const Situation& s = m.situation;
@@ -134,9 +137,11 @@ std::string of_records(const std::vector<Measured>& all) {
     }
     const auto when = unix_time_of(s.exported.written);
     if (s.exported.intact && when) exported.add({resource}, *when);
+    if (s.exported.peers) peers.add({resource}, *s.exported.peers);
     owed.add({resource}, s.owed.size());
   }
-  return claim.text() + epoch.text() + settled.text() + exported.text() + owed.text();
+  return claim.text() + epoch.text() + settled.text() + exported.text() + peers.text() +
+         owed.text();
 }
 
 std::string of_methods(const std::vector<Measured>& all) {

@@ -33,6 +33,19 @@ Measured web() {
   return m;
 }
 
+TEST(Metrics, TellWhenNoOtherNodeHasTheDefinition) {
+  Measured m = web();
+  EXPECT_THAT(to_metrics({m}, 0), Not(HasSubstr("xvm_export_peers")));
+  m.situation.exported.peers = 0;
+  EXPECT_THAT(to_metrics({m}, 0), HasSubstr("xvm_export_peers{resource=\"web\"} 0\n"));
+}
+
+TEST(Metrics, DoNotCallANodeSilentThatIsNotAsked) {
+  Measured m = web();
+  m.situation.nodes[1] = {.node = "n2", .is_asked = false};
+  EXPECT_THAT(to_metrics({m}, 0), Not(HasSubstr("node=\"n2\"")));
+}
+
 TEST(Metrics, TellOfCopiesClaimExportMovesAndFailures) {
   const std::string text = to_metrics({web()}, 1'000'000'060);
   for (const char* line :

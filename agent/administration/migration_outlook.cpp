@@ -2,6 +2,7 @@
 
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/methods/settling.hpp"
@@ -71,6 +72,7 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
     if (!known) known = make_hypervisor(uri, is_peer);
     return known;
   };
+  const SharedConnections one_for_each_node;
   const ClusterPicture one_picture;
   Questions questions;
   std::vector<std::pair<LeavingGuest*, std::future<MigrationOutlook>>> asked;

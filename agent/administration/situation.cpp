@@ -136,7 +136,7 @@ using Test = bool (*)(const NodeSituation&);
 Seen seen(const NodeSituation& n) { return classify(n.seen); }
 bool executes(const NodeSituation& n) { return seen(n) == Seen::executing; }
 bool is_active_here(const NodeSituation& n) { return is_active(seen(n)); }
-bool is_silent(const NodeSituation& n) { return seen(n) == Seen::unknown; }
+bool is_silent(const NodeSituation& n) { return n.is_asked && seen(n) == Seen::unknown; }
 bool is_defined(const NodeSituation& n) { return n.seen.defined; }
 
 std::vector<std::string> nodes_that(const Situation& s, Test test) {
@@ -188,6 +188,7 @@ void remark_on_held_claim(const Situation& s, Remarks& found) {
   const NodeSituation* node = find_node(s, owner);
   const auto running = nodes_that(s, executes);
   if (node != nullptr && is_active_here(*node)) return;
+  if (node != nullptr && !node->is_asked && node->online != false && running.empty()) return;
   if (!running.empty()) {
     found.push_back(
         fmt::format("it runs on {}, but {} has the claim: xvm reconcile on {} settles "
@@ -227,6 +228,9 @@ void remark_on_claim(const Situation& s, Remarks& found) {
 void remark_on_export(const Situation& s, Remarks& found) {
   const bool is_wanted = s.order != Order::deleted && (s.claim.claim.state != ClaimState::none ||
                                                        !nodes_that(s, is_defined).empty());
+  // Each node then stores the definition when it first runs the guest.
+  const bool is_unconnected = !std::ranges::all_of(s.nodes, &NodeSituation::is_asked);
+  if (is_unconnected && nodes_that(s, is_active_here).empty()) return;
   if (s.exported.intact && !s.exported.trouble.empty()) {
     found.push_back("the newest export is damaged, the one before it counts: " +
                     s.exported.trouble);

@@ -119,6 +119,7 @@ struct NodeSituation {
   std::optional<bool> online{};  // it believes the resource online there
   std::vector<KeptDecision> decisions{};  // the last of each method, the newest first
   std::vector<std::string> lacks{};       // why the guest could not run there
+  bool is_asked = true;                   // false: peer_uri=none, and that is as it should be
 };
 
 struct ClaimSituation {
@@ -133,6 +134,8 @@ struct ExportSituation {
   bool intact = false;
   std::string writer{};
   std::string written{};
+  // Without ADMIN, while it runs: the other nodes that have its definition. None: none answers.
+  std::optional<std::uint32_t> peers{};
 };
 
 struct OwedByNode {
@@ -159,6 +162,7 @@ struct Situation {
   std::string unlocked{};              // why a second copy could write to its disks as well
   std::vector<std::string> remarks{};  // what somebody should look at; the gravest first
   std::vector<std::string> errors{};   // the configuration is wrong: nothing else is known
+  std::string uuid{};                  // of the guest; empty: not known
 };
 
 }  // namespace xvm::agent
@@ -175,7 +179,8 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"node"sv, &T::node},           Field{"guest"sv, &T::seen},
       Field{"trouble"sv, &T::trouble},     Field{"emulator"sv, &T::emulator},
       Field{"member"sv, &T::member},       Field{"online"sv, &T::online},
-      Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks}};
+      Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
+      Field{"asked"sv, &T::is_asked}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {
@@ -188,8 +193,8 @@ template <>
 struct xvm::json::Shape<xvm::agent::ExportSituation> {
   using T = agent::ExportSituation;
   static constexpr std::tuple fields{Field{"trouble"sv, &T::trouble}, Field{"intact"sv, &T::intact},
-                                     Field{"writer"sv, &T::writer},
-                                     Field{"written"sv, &T::written}};
+                                     Field{"writer"sv, &T::writer}, Field{"written"sv, &T::written},
+                                     Field{"peers"sv, &T::peers}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::OwedByNode> {
@@ -208,7 +213,8 @@ struct xvm::json::Shape<xvm::agent::Situation> {
       Field{"export"sv, &T::exported},   Field{"owed"sv, &T::owed},
       Field{"remarks"sv, &T::remarks},   Field{"errors"sv, &T::errors},
       Field{"order"sv, &T::order},       Field{"copy"sv, &T::copy},
-      Field{"unlocked"sv, &T::unlocked}, Field{"new_owner"sv, &T::new_owner}};
+      Field{"unlocked"sv, &T::unlocked}, Field{"new_owner"sv, &T::new_owner},
+      Field{"uuid"sv, &T::uuid}};
 };
 
 namespace xvm::agent {

@@ -33,6 +33,20 @@ std::string row_of(Reason reason) {
   return "no row";
 }
 
+TEST(NodesWithoutAConnection, GoByWhatTheClusterSays) {
+  Situation s{.resource = "web",
+              .domain = "web",
+              .asked_on = "n2",
+              .cluster = "Pacemaker",
+              .nodes = {{.node = "n1", .member = true, .online = true, .is_asked = false},
+                        {.node = "n2", .seen = absent, .member = true, .online = false}},
+              .claim = {.claim = {3, ClaimState::held, "n1", {}, false}}};
+  EXPECT_THAT(remarks_on(s), testing::IsEmpty());
+  EXPECT_THAT(to_text(s, ""), testing::HasSubstr("): runs on n1, says the cluster\n"));
+  s.nodes[0].online = false;
+  EXPECT_THAT(remarks_on(s), testing::ElementsAre("n1 has the claim, but it does not run there"));
+}
+
 TEST(WordsOfAReason, AreThoseOfTheManual) {
   for (std::size_t i = 0; i < enum_count<Reason>; ++i) {
     const auto reason = static_cast<Reason>(i);

@@ -21,6 +21,7 @@ namespace {
 std::string as_line(std::string_view said) { return text::one_line(without_numbers(said)); }
 
 std::string guest_text(const NodeSituation& n) {
+  if (!n.is_asked) return "not asked (peer_uri=none)";
   if (n.seen.activity != Activity::unknown) return trace::text_of(n.seen);
   return n.trouble.empty() ? "unknown" : "unknown: " + as_line(n.trouble);
 }
@@ -85,7 +86,10 @@ std::string headline(const Situation& s) {
   bool is_known = true;
   for (const NodeSituation& n : s.nodes) {
     const Seen seen = classify(n.seen);
-    is_known = is_known && seen != Seen::unknown;
+    is_known = is_known && (seen != Seen::unknown || (!n.is_asked && n.online));
+    if (!n.is_asked && n.online == true) {
+      where += fmt::format("{}runs on {}, says the cluster", where.empty() ? "" : ", ", n.node);
+    }
     if (!is_active(seen)) continue;
     where += fmt::format("{}{} on {}", where.empty() ? "" : ", ",
                          seen == Seen::executing ? "runs" : to_text(n.seen.activity), n.node);

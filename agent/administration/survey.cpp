@@ -32,6 +32,7 @@ struct AdminSight {
   ClaimSituation claim;
   ExportSituation exported{};
   std::string guest{};  // whose definition is exported
+  std::string uuid{};   // of that guest
   std::string owner{};  // another resource that the guest belongs to
   std::vector<KeptDecision> decisions;
   std::map<std::string, std::vector<std::string>> lacks{};  // by node
@@ -141,6 +142,7 @@ void read_export(const AdminFolder& admin, AdminSight& sight) {
     found.writer = record->writer;
     found.written = record->written;
     sight.guest = record->name;
+    sight.uuid = record->uuid;
   }
 }
 
@@ -242,7 +244,10 @@ NodeSituation node_situation(Asked& asked, NodeId node, Clock::time_point deadli
   const Resource& r = *asked.prepared.resource;
   NodeSituation s{.node = r.node_name(node)};
   std::future<Looked>& answer = asked.nodes[index(node)];
-  if (!answer.valid()) {
+  if (!answer.valid() && r.config.peer_uri == no_peer_uri) {
+    s.is_asked = false;
+    s.trouble = "peer_uri=none: this node is not asked";
+  } else if (!answer.valid()) {
     s.trouble = "PEER_URI is not set: nobody can ask this node";
   } else if (const auto looked = answer_by(answer, deadline)) {
     s.seen = looked->seen;
@@ -296,6 +301,18 @@ bool is_of_a_former_disk(const std::string& lack, const DefinitionReview& review
   return std::ranges::count(facts.paths, lack.substr(lack.find('/'))) == 0;
 }
 
+std::optional<std::uint32_t> peers_with_definition(const Situation& s,
+                                                   const DefinitionReview& review) {
+  std::optional<std::uint32_t> peers;
+  bool runs = false;
+  for (const NodeSituation& n : s.nodes) {
+    const Seen seen = classify(n.seen);
+    runs = runs || (is_active(seen) && s.claim.claim.owner == n.node);
+    if (proves_inactive(seen)) peers = peers.value_or(0) + (review.lacks.contains(n.node) ? 0 : 1);
+  }
+  return runs ? peers : std::nullopt;
+}
+
 Situation collect(Asked& asked, Clock::time_point deadline, const std::string& no_answer) {
   const Prepared& p = asked.prepared;
   const Resource& r = *p.resource;
@@ -303,7 +320,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
               .group = r.group,
               .domain = r.config.domain.text,
               .asked_on = r.node_name(r.self),
-              .running = running_method(p.state->folder())};
+              .running = running_method(p.state->folder()),
+              .uuid = asked.key.uuid};
   for (const NodeId node : r.node_set()) {
     s.nodes.push_back(node_situation(asked, node, deadline, no_answer));
   }
@@ -317,6 +335,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (r.config.domain.naming == DomainNaming::file && !admin->guest.empty()) {
     s.domain = admin->guest;
   }
+  if (s.uuid.empty()) s.uuid = admin->uuid;
   s.claim = std::move(admin->claim);
   s.exported = std::move(admin->exported);
   const DefinitionReview review =
@@ -332,6 +351,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
                   .written = review.version.has_run() ? wall_time_text(static_cast<std::time_t>(
                                                             review.version.number.stamp / 1'000))
                                                       : s.exported.written};
+    s.exported.peers = peers_with_definition(s, review);
   }
   const records::LocalState known = p.state->read();
   if (!s.claim.trouble.empty()) s.claim.claim = known.last_seen;
@@ -367,6 +387,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
                               const std::string& crm_mon_program) {
   const std::string no_answer =
       fmt::format("no answer in {:.3g} s", static_cast<double>(patience_ms) / 1000);
+  const SharedConnections one_for_each_node;
   Questions questions;
   NodeSights sights;
   constexpr std::size_t many = 8;

@@ -106,4 +106,16 @@ Called keep_version_secret(Hypervisor& node, const std::string& resource, const 
   return {CallOutcome::ok, {}};
 }
 
+// The head goes last: it names the parts.
+Called forget_version_secret(Hypervisor& node, const VersionOwner& owner) {
+  const KeptText kept = node.kept_text(uuid_of_version(owner));
+  if (kept.outcome == CallOutcome::unknown) return {CallOutcome::unknown, kept.detail};
+  const auto head = parse_version_head(kept.text, owner);
+  for (const std::string& uuid :
+       uuids_of_parts(owner, head ? head->body : records::ContentMark{})) {
+    if (Called end = node.forget_text(uuid); end.outcome != CallOutcome::ok) return end;
+  }
+  return node.forget_text(uuid_of_version(owner));
+}
+
 }  // namespace xvm::agent

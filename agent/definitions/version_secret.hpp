@@ -18,4 +18,7 @@ StoreReading read_version_secret(Hypervisor& node, const std::string& resource,
 Called keep_version_secret(Hypervisor& node, const std::string& resource, const VersionOwner& owner,
                            const StoredVersion& stored, const ExportAuthor& author);
 
+// ok also when there was none.
+Called forget_version_secret(Hypervisor& node, const VersionOwner& owner);
+
 }  // namespace xvm::agent

@@ -4,8 +4,13 @@
 groups:
   - name: ha-xvm
     rules:
+      # The nodes are not looked at in the same instant, and with peer_uri=none each sees only
+      # itself.
       - alert: GuestRunsTwice
-        expr: max by (resource) (xvm_guest_copies) > 1
+        expr: >
+          max by (resource) (xvm_guest_copies) > 1
+          or count by (resource) (max by (resource, node) (xvm_guest_state{state="running"})) > 1
+        for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.resource }} runs on {{ $value }} nodes: destroy the wrong copy"
@@ -30,8 +35,9 @@ groups:
 
       - alert: GuestHasNoExport
         expr: >
-          max by (resource) (xvm_guest_wanted) == 1
-          unless on (resource) xvm_export_timestamp_seconds
+          (max by (resource) (xvm_guest_wanted) == 1
+          unless on (resource) xvm_export_timestamp_seconds)
+          or max by (resource) (xvm_export_peers) == 0
         for: 10m
         labels: {severity: warning}
         annotations:

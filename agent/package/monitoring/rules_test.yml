@@ -8,13 +8,44 @@ tests:
       - {series: 'xvm_guest_copies{resource="web", instance="n1"}', values: '1x10'}
       - {series: 'xvm_guest_copies{resource="web", instance="n2"}', values: '1 1 2x8'}
     alert_rule_test:
-      - {eval_time: 1m, alertname: GuestRunsTwice, exp_alerts: []}
-      - eval_time: 2m
+      - {eval_time: 2m, alertname: GuestRunsTwice, exp_alerts: []}
+      - eval_time: 4m
         alertname: GuestRunsTwice
         exp_alerts:
           - exp_labels: {severity: critical, resource: web}
             exp_annotations:
               summary: "web runs on 2 nodes: destroy the wrong copy"
+
+  - name: two copies on nodes that do not see each other
+    interval: 1m
+    input_series:
+      - series: 'xvm_guest_state{resource="web", node="n1", state="running", instance="n1"}'
+        values: '1x10'
+      - series: 'xvm_guest_state{resource="web", node="n2", state="running", instance="n2"}'
+        values: '1x10'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: GuestRunsTwice
+        exp_alerts:
+          - exp_labels: {severity: critical, resource: web}
+            exp_annotations:
+              summary: "web runs on 2 nodes: destroy the wrong copy"
+
+  - name: only its own node has the definition of web, and the peer of db is silent
+    interval: 1m
+    input_series:
+      - {series: 'xvm_guest_wanted{resource="web"}', values: '1x20'}
+      - {series: 'xvm_export_timestamp_seconds{resource="web"}', values: '1x20'}
+      - {series: 'xvm_export_peers{resource="web"}', values: '0x20'}
+      - {series: 'xvm_guest_wanted{resource="db"}', values: '1x20'}
+      - {series: 'xvm_export_timestamp_seconds{resource="db"}', values: '1x20'}
+    alert_rule_test:
+      - eval_time: 11m
+        alertname: GuestHasNoExport
+        exp_alerts:
+          - exp_labels: {severity: warning, resource: web}
+            exp_annotations:
+              summary: "web can start nowhere else: no definition of it is exported"
 
   - name: an I/O error pauses a guest, a migration that ends pauses none
     interval: 1m
