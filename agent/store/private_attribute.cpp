@@ -11,6 +11,7 @@ namespace {
 
 // Pacemaker's exit codes (crm_exit_t).
 constexpr int no_such_attribute = 105;
+constexpr int no_such_attribute_in_2_1_5 = 78;
 constexpr int attrd_not_connected = 102;
 
 CommandRun run_updater(const std::string& program, std::vector<std::string> words) {
@@ -63,7 +64,8 @@ PrivateAttribute::PrivateAttribute(std::string_view name, std::string program)
 NodeValues PrivateAttribute::read() const {
   const CommandRun run = run_updater(program_, {"--name", name_, "--query", "--all"});
   if (run.succeeded()) return {{}, read_node_values(run.output)};
-  if (run.end == CommandEnd::exited && run.number == no_such_attribute) return {};
+  const bool is_none = run.number == no_such_attribute || run.number == no_such_attribute_in_2_1_5;
+  if (run.end == CommandEnd::exited && is_none) return {};
   return {updater_failed(run)};
 }
 
