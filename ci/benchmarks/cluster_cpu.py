@@ -4,7 +4,6 @@ The sum comes from each node's control group, less its machine.slice: it has eve
 process, and nothing of the kernel's threads or of other labs. The programs come from each node's
 /proc, where a process that has ended is only a part of its parent's "children".
 """
-import contextlib
 import os
 import time
 from collections import Counter
@@ -33,9 +32,10 @@ def group_s(folder: str) -> float:
 
 def node_s(node: Node) -> float:
     for folder in (f"{node.root()}/sys/fs/cgroup/unified", f"{node.root()}/sys/fs/cgroup"):
-        with contextlib.suppress(FileNotFoundError):
-            return group_s(folder) - group_s(folder + "/machine.slice")
-    raise LabError(f"{node.name} has no machine.slice in control groups of version 2")
+        if os.path.exists(folder + "/cgroup.controllers"):
+            emulators = folder + "/machine.slice"  # is made for the first guest
+            return group_s(folder) - (group_s(emulators) if os.path.isdir(emulators) else 0)
+    raise LabError(f"{node.name} has no control groups of version 2")
 
 
 def processes_of(node: Node) -> dict[Identity, Process]:

@@ -1,6 +1,7 @@
 """ci/torture/administrator.py: what an administrator types, in the words of Pacemaker's own tools,
 of pcs and of crmsh."""
 import shlex
+import xml.etree.ElementTree as ElementTree
 
 from pacemaker_lab import PacemakerLab
 
@@ -64,3 +65,14 @@ def install_tools(lab: PacemakerLab) -> None:
     lab.on(DESK, "systemctl", "mask", "pcsd.service", "pcsd-ruby.service")
     lab.on(DESK, "env", "DEBIAN_FRONTEND=noninteractive", "apt-get", "-qq", "-y",
            "--no-install-recommends", "install", "pcs", "crmsh", bound_s=900)
+
+
+def join_property_sets(lab: PacemakerLab) -> None:
+    """pcs and crmsh write to one set, and would repeat there what the lab's own set has."""
+    section = ElementTree.fromstring(lab.on(DESK, "cibadmin", "--query", "--scope", "crm_config"))
+    usual = section.findall("*[@id='cib-bootstrap-options']")[0]
+    for group in section.findall("*[@id='options']"):
+        usual.extend(list(group))
+        section.remove(group)
+    lab.on(DESK, "cibadmin", "--replace", "--scope", "crm_config", "--xml-text",
+           ElementTree.tostring(section, encoding="unicode"))

@@ -16,7 +16,7 @@ import time
 import xml.etree.ElementTree as ElementTree
 from collections import Counter, defaultdict
 
-from administrator import TOOLS, install_tools
+from administrator import DESK, TOOLS, install_tools, join_property_sets
 from consoles import Consoles
 from log_file import LogFile
 from pacemaker_lab import CI, PATIENCE_S, LabError, PacemakerLab
@@ -60,10 +60,15 @@ class Pair:
         self.consoles.start()
 
     def prepare(self) -> None:
+        join_property_sets(self.lab)
         self.lab.ignore_load()
         self.lab.set_property("node-action-limit", "8")
         self.lab.call("lab", "guest", THEIRS, "VirtualDomain")
+        # It would ask for a capacity that no node has, and stop under a placement strategy.
+        theirs = ("crm_resource", "--resource", THEIRS)
+        self.lab.on(DESK, *theirs, "-p", "autoset_utilization_host_memory", "-v", "false")
         self.settle(Step("first start"))
+        self.lab.on(DESK, *theirs, "--utilization", "--delete-parameter", "host_memory")
         if None in self.boots.values():
             raise LabError(f"the guests do not start: {self.boots}")
 
@@ -164,8 +169,10 @@ class Comparison:
                 verdict, words = pair.judge(step)
                 outcome = max(outcome, verdict.value, key=OUTCOMES.index)
                 story.append(words)
-                if verdict == Verdict.WORSE or (None in pair.boots.values()
-                                                and not step.may_be_down):
+                down = [] if step.may_be_down else [g for g in GUESTS if not pair.boots[g]]
+                if verdict != Verdict.WORSE and OURS in down:
+                    raise LabError(f"neither guest runs after: {step.what}")
+                if verdict == Verdict.WORSE or down:
                     break
         except LabError as error:
             return BROKEN, [*story, str(error)]
