@@ -37,6 +37,7 @@ xvm_test(agent_administration_test
     attendance_test.cpp
     call_off_test.cpp
     cluster_sight_test.cpp
+    former_claim_sets_test.cpp
     host_service_test.cpp
     leave_plan_test.cpp
     live_pacemaker_test.cpp

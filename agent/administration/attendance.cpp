@@ -1,5 +1,6 @@
 #include "agent/administration/attendance.hpp"
 
+#include "agent/administration/former_claim_sets.hpp"
 #include "agent/administration/orders.hpp"
 #include "agent/administration/situation.hpp"
 #include "agent/administration/survey.hpp"
@@ -20,6 +21,7 @@ namespace xvm::agent {
 namespace {
 
 using attendance::Errand;
+using attendance::HoldPurpose;
 
 constexpr std::int64_t look_every_s = 10;
 constexpr std::int64_t ask_every = 6;  // looks, while nothing waits
@@ -115,7 +117,8 @@ class Attendant {
     switch (next_errand(*view, memory, uptime_s())) {
       case Errand::none: break;
       case Errand::convert_hold: convert(guest); break;
-      case Errand::tend_hold: tend(guest, memory); break;
+      case Errand::tend_hold: tend(guest, HoldPurpose::attend, memory); break;
+      case Errand::rescue: tend(guest, HoldPurpose::rescue, memory); break;
       case Errand::tend_wish: (void)tend_wish(guest.resource, programs_, in_seconds(0)); break;
       case Errand::adopt: run_xvm("adopt", guest, tell_); break;
       case Errand::allow_start: allow_start(guest); break;
@@ -148,8 +151,9 @@ class Attendant {
     return Seen::unknown;
   }
 
-  void tend(const KnownGuest& guest, const attendance::GuestMemory& memory) {
+  void tend(const KnownGuest& guest, HoldPurpose purpose, const attendance::GuestMemory& memory) {
     const HoldErrand errand{
+        .purpose = purpose,
         .is_overdue = memory.is_overdue(uptime_s()),
         .observe = [&](const std::string& node) { return observe(guest, node); }};
     const Tended end = tend_hold(guest.resource, errand, programs_, in_seconds(30));
@@ -278,8 +282,10 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
 void attend(const Options& common, const HostPrograms& programs, std::int64_t rounds,
             const Tell& tell) {
   Attendant attendant(common, programs, tell);
+  FormerClaimSets former(common.state_folder);
   for (std::int64_t round = 1;; ++round) {
     attendant.look();
+    if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
     if (round == rounds) return;
     std::this_thread::sleep_for(std::chrono::seconds(look_every_s));
   }
@@ -294,8 +300,8 @@ void release_holds(const Options& common, const HostPrograms& programs, std::int
   for (const KnownGuest& guest : remembered_guests(common.state_folder)) {
     const bool is_here = sight.guests[guest.resource].nodes.contains(guest.node);
     if (!is_here || !marks.holds.contains(guest.resource)) continue;
-    const Tended end = tend_hold(guest.resource, {.purpose = attendance::HoldPurpose::let_move},
-                                 programs, deadline);
+    const Tended end =
+        tend_hold(guest.resource, {.purpose = HoldPurpose::let_move}, programs, deadline);
     tell(guest.resource + (end.trouble.empty()
                                ? ": Pacemaker manages it again, because it stops on this node"
                                : ": it stays unmanaged: " + end.trouble));

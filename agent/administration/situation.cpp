@@ -22,10 +22,11 @@ constexpr std::array reason_words{
     ReasonWords{"it was running here already, and was adopted", "nothing"},
     ReasonWords{"it arrived by migration; this start only checked it", "nothing"},
     ReasonWords{"it is here, but somebody paused it", "virsh resume when the pause is over"},
-    ReasonWords{"the claims cannot be read",
-                "mount ADMIN; make the resource's admin folder; a damaged claim: see repairs; then "
-                "clrg switch -n NODE",
-                "mount ADMIN; make the resource's admin folder; a damaged claim: see repairs"},
+    ReasonWords{
+        "the claims cannot be read",
+        "mount ADMIN; make the resource's admin folder; a damaged claim: see repairs; then "
+        "clrg switch -n NODE",
+        "start Pacemaker on this node; with admin, mount it and make the resource's directory"},
     ReasonWords{"no claim could be written",
                 "is ADMIN full, read-only or root-squashed? then start it again"},
     ReasonWords{

@@ -76,10 +76,30 @@ const FactsSubject subject{"vm1", {"n1", "n2", "n3", "n4"}, NodeId{1}};
 TEST(ClusterPicture, TakesNobodyForDeadWhoIsNotFenced) {
   const PictureAnswer answer = recorded("vm1");
   ASSERT_TRUE(answer.picture) << answer.note;
-  EXPECT_THAT(answer.picture->nodes,
-              ElementsAre(ClusterNode{"n1", false}, ClusterNode{"n2", false},
-                          ClusterNode{"n3", false}, ClusterNode{"n4", true}));
+  EXPECT_THAT(
+      answer.picture->nodes,
+      ElementsAre(ClusterNode{"n1", false, true, true}, ClusterNode{"n2", false, true, true},
+                  ClusterNode{"n3", false}, ClusterNode{"n4", true}));
   EXPECT_THAT(answer.picture->active_on, ElementsAre("n1"));
+}
+
+TEST(ClusterPicture, ProvesTheGuestOffOnUnaskedNodesOnlyWhereItIsSure) {
+  const auto members = [](NodeId self) {
+    const FactsSubject unconnected{"vm1", subject.nodes, self, {}, NodeSet::first(4)};
+    return facts_of(recorded("vm1").picture.value_or(ClusterPicture{}), unconnected).members;
+  };
+  EXPECT_EQ(members(NodeId{0}), NodeSet{0b0101});  // not n2, which was probed
+  EXPECT_EQ(members(NodeId{1}), NodeSet{0b0111});  // n1 runs it
+}
+
+TEST(ExcludedNodes, AreThoseOfALastingConstraint) {
+  EXPECT_THAT(excluded_nodes("<constraints>"
+                             "<rsc_location id='a' rsc='vm1' node='n1' score='-INFINITY'/>"
+                             "<rsc_location id='cli-ban' rsc='vm1' node='n2' score='-INFINITY'/>"
+                             "<rsc_location id='c' rsc='vm2' node='n3' score='-INFINITY'/>"
+                             "<rsc_location id='d' rsc='vm1' node='n4' score='-5'/></constraints>",
+                             {"vm1"}),
+              ElementsAre("n1"));
 }
 
 TEST(ClusterPicture, HoldsAStartThatRuns) {

@@ -6,5 +6,5 @@ xvm_room(records
 xvm_test(records_test
   SOURCES
     claim_record_test.cpp definition_record_test.cpp every_record_test.cpp local_state_test.cpp
-    record_text_test.cpp
+    claim_damage_test.cpp node_copies_test.cpp record_text_test.cpp
   LINKS xvm_records)
