@@ -187,8 +187,12 @@ struct Respawned {  // the daemon was killed on the node and started again by it
   friend constexpr bool operator==(const Respawned&, const Respawned&) = default;
 };
 
+struct Reconfigured {  // a change of the configuration that the scheduler has no use for
+  friend constexpr bool operator==(const Reconfigured&, const Reconfigured&) = default;
+};
+
 using Event = std::variant<Command, OpEnded, TimerExpired, NodeJoined, NodeLost, Parted, Healed,
-                           FenceEnded, Respawned>;
+                           FenceEnded, Respawned, Reconfigured>;
 static_assert(std::is_trivially_copyable_v<Event>);
 
 }  // namespace xvm::fakes::pacemaker

@@ -56,6 +56,9 @@ struct ResourceConfig {
   friend constexpr bool operator==(const ResourceConfig&, const ResourceConfig&) = default;
 };
 
+// Where it is kept who has which guest. The configuration counts with quorum alone.
+enum class Claims : std::uint8_t { folder, configuration, nodes };
+
 struct ClusterConfig {
   std::uint16_t token_ms = 1000;
   std::uint16_t join_ms = 1500;        // from membership to the transition that counts the node in
@@ -70,8 +73,7 @@ struct ClusterConfig {
   // Recorded once (a killed pacemaker-controld): the guest that its probe found was restarted.
   // crm_simulate, given the digest of the operation, would have left it alone.
   bool respawn_restarts = true;
-  // Who has which guest is kept in its configuration, and counts with quorum alone.
-  bool keeps_claims = false;
+  Claims claims = Claims::folder;
 
   friend constexpr bool operator==(const ClusterConfig&, const ClusterConfig&) = default;
 };

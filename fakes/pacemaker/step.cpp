@@ -59,6 +59,10 @@ struct Dispatch {
     if (known(e.node)) on_node_lost(m, e.node);
   }
   void operator()(const Parted& e) { on_parted(m, e); }
+  void operator()(const Reconfigured&) {
+    for (unsigned side = 0; side < sides; ++side) abort_transition(m, side);
+    for (unsigned side = 0; side < sides; ++side) proceed(m, side);
+  }
   void operator()(const Healed&) { on_healed(m); }
   void operator()(const FenceEnded& e) {
     if (known(e.node)) on_fence_ended(m, e);

@@ -76,7 +76,8 @@ std::vector<ExploredPair> pairs_of(const Exploration& e) {
   std::vector<ExploredPair> pairs;
   const auto can_strike = [&e](std::size_t f) {
     const bool needs_records = static_cast<Fault>(f) == Fault::claim_rolled_back;
-    return e.faults[f] != 0 && (!needs_records || e.formation.pacemaker.cluster.keeps_claims);
+    return e.faults[f] != 0 &&
+           (!needs_records || e.formation.pacemaker.cluster.claims != pacemaker::Claims::folder);
   };
   for (std::size_t one = 0; one < fault_count; ++one) {
     for (std::size_t other = one; other < fault_count; ++other) {

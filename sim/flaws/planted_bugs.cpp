@@ -73,7 +73,7 @@ Catch catch_by_scenario(const std::string& file, std::string_view trips) {
 Catch catch_by_search(const Bounds& bounds, std::string_view trips) {
   Exploration e{.formation = alike({.nodes = bounds.nodes, .domains = 1}), .cold = bounds.is_cold};
   e.formation.engine = bounds.engine;
-  e.formation.pacemaker.cluster.keeps_claims = bounds.no_folder;
+  if (bounds.no_folder) e.formation.pacemaker.cluster.claims = pacemaker::Claims::configuration;
   e.formation.domains[0].policy.resumes_first = true;
   e.formation.domains[0].policy.post_copy = bounds.post_copy;
   allow(e, bounds.faults);

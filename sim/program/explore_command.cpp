@@ -63,6 +63,7 @@ struct ExploreWords {
   bool apart = false;
   bool voter = false;
   bool no_folder = false;
+  bool on_nodes = false;
   bool claim_first = false;
   bool post_copy = false;
   bool cold = false;
@@ -115,7 +116,8 @@ Formation formation_of(const ExploreWords& words) {
     f.domains[1].group.affinities[0] = {rgm::Affinity::strong_negative, rgm::GroupId{0}};
   }
   if (words.voter) let_last_node_vote(f);
-  f.pacemaker.cluster.keeps_claims = words.no_folder;
+  if (words.no_folder) f.pacemaker.cluster.claims = pacemaker::Claims::configuration;
+  if (words.on_nodes) f.pacemaker.cluster.claims = pacemaker::Claims::nodes;
   for (DomainForm& d : f.domains) {
     d.policy.resumes_first = !words.claim_first;
     d.policy.post_copy = words.post_copy;
@@ -144,8 +146,11 @@ std::string repeat_words(const ExploreWords& words) {
       fmt::join(words.faults, ","),
       words.any_faults == 0 ? std::string() : fmt::format(" --any-faults {}", words.any_faults),
       words.apart ? " --apart" : "", words.voter ? " --voter" : "", words.cold ? " --cold" : "",
-      words.no_folder ? " --no-folder" : "", words.claim_first ? " --claim-first" : "",
-      words.post_copy ? " --post-copy" : "", words.repairs_between ? " --repairs-between" : "");
+      words.on_nodes    ? " --on-nodes"
+      : words.no_folder ? " --no-folder"
+                        : "",
+      words.claim_first ? " --claim-first" : "", words.post_copy ? " --post-copy" : "",
+      words.repairs_between ? " --repairs-between" : "");
 }
 
 std::string text_of(const Tally& t) {
@@ -314,6 +319,8 @@ void add_explore(CLI::App& app, int& exit_code) {
   command->add_flag("--voter", words->voter, "the last node only votes: it runs no guest");
   command->add_flag("--no-folder", words->no_folder,
                     "Pacemaker keeps the claims: they split with the cluster, and can roll back");
+  command->add_flag("--on-nodes", words->on_nodes,
+                    "claims are node attributes: they need no quorum, and go with their nodes");
   command->add_flag("--claim-first", words->claim_first, "as with MIGRATE_RESUME_FIRST=no");
   command->add_flag("--post-copy", words->post_copy, "as with MIGRATE_POST_COPY=yes");
   command->add_flag("--cold", words->cold,
@@ -339,8 +346,9 @@ void add_explore(CLI::App& app, int& exit_code) {
   command->add_option("--save", words->save, "folder for the way to a violation [failures]");
   command->add_option("--follow", words->follow, "go a saved way again, with the same bounds");
   command->callback([words, &exit_code] {
-    if (words->no_folder && words->engine == "gds") {
-      fmt::print(stderr, "xvm-sim: --no-folder needs --engine pacemaker\n");
+    if ((words->no_folder || words->on_nodes) && words->engine == "gds") {
+      fmt::print(stderr, "xvm-sim: {} needs --engine pacemaker\n",
+                 words->no_folder ? "--no-folder" : "--on-nodes");
       exit_code = 2;
     } else if (words->each_pair) {
       exit_code = search_pairs(*words);

@@ -102,7 +102,7 @@ Options cluster_options(const PacemakerForm& f) {
   const pacemaker::ClusterConfig usual;
   const auto seconds = [](std::uint16_t ms) { return static_cast<std::uint16_t>(ms / 1000); };
   options.set(token, seconds(f.cluster.token_ms), seconds(usual.token_ms));
-  options.set(records, f.cluster.keeps_claims ? 1 : 0, 0);
+  options.set(records, static_cast<std::uint8_t>(f.cluster.claims), 0);
   return options.all;
 }
 

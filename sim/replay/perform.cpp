@@ -124,7 +124,7 @@ void set_cluster(PacemakerForm& f, const Option& o) {
     case token:
       f.cluster.token_ms = static_cast<std::uint16_t>(std::min(o.number * 1000u, most_ms));
       return;
-    case records: f.cluster.keeps_claims = o.number == 1; return;
+    case records: f.cluster.claims = static_cast<pacemaker::Claims>(o.number); return;
     default: return;
   }
 }

@@ -309,7 +309,7 @@ constexpr std::array options{
     OptionRow{node_memory, "node-memory", Place::cluster, count, "", "Pacemaker: how much memory every node has to give"},
     OptionRow{batch_limit, "batch-limit", Place::cluster, count, "", "Pacemaker: how many actions go on at once; default 1, as in the recordings, whose machine was busy; 0: any number"},
     OptionRow{token, "token", Place::cluster, duration, "", "Corosync: how long a silent node is waited for"},
-    OptionRow{records, "records", Place::cluster, choice, "folder|cluster", "Pacemaker: where claims are kept; `cluster`: in its configuration, which counts with quorum alone"},
+    OptionRow{records, "records", Place::cluster, choice, "folder|cluster|nodes", "Pacemaker: where claims are kept; `nodes`: in node attributes; `cluster`: in its configuration, with quorum alone"},
 };
 
 constexpr std::array keys{

@@ -133,7 +133,8 @@ std::string pacemaker_text(const PacemakerForm& f) {
       "\n  pacemaker: stickiness={} token-ms={} migration-limit={} no-quorum-policy={} "
       "records={}",
       f.stickiness, f.cluster.token_ms, f.cluster.migration_limit,
-      to_text(f.cluster.no_quorum_policy), f.cluster.keeps_claims ? "cluster" : "folder");
+      to_text(f.cluster.no_quorum_policy),
+      std::array{"folder", "cluster", "nodes"}[static_cast<std::size_t>(f.cluster.claims)]);
 }
 
 std::uint32_t& mean_of(RunOptions& o, Fault f) { return o.mean_s[static_cast<std::size_t>(f)]; }
@@ -180,11 +181,15 @@ RunOptions under_pacemaker(RunOptions o) {
   if (dice.percent(25)) form.cluster.migration_limit = 1;
   if (dice.percent(25)) form.cluster.no_quorum_policy = pacemaker::NoQuorumPolicy::freeze;
   std::uint32_t& rollbacks_s = mean_of(o, Fault::claim_rolled_back);
-  form.cluster.keeps_claims = dice.percent(50) || rollbacks_s != 0;
+  const bool keeps_claims = dice.percent(50) || rollbacks_s != 0;
   const auto kinds = std::count_if(o.mean_s.begin(), o.mean_s.end(), [](auto s) { return s != 0; });
   const bool is_swarm = kinds > 2;
-  if (form.cluster.keeps_claims && is_swarm && dice.percent(30))
-    rollbacks_s = mean_between_faults_s(dice);
+  if (keeps_claims && is_swarm && dice.percent(30)) rollbacks_s = mean_between_faults_s(dice);
+  // The configuration has claims only until every node is upgraded.
+  if (keeps_claims) {
+    form.cluster.claims =
+        dice.percent(75) ? pacemaker::Claims::nodes : pacemaker::Claims::configuration;
+  }
   return o;
 }
 

@@ -203,6 +203,14 @@ bool stays_in_run(const W& w, const Choice& c, const Deeds& deeds) {
   return (reads || thinks) && !deeds.ended && !deeds.migrates && !deeds.debts && !may_settle;
 }
 
+// A notice is all that the agent writes into the configuration, and that aborts the transition.
+template <class W>
+void replan_after_notice(W& w, bool has_changed, Scratch& s) {
+  if constexpr (PacemakerWorld<W>) {
+    if (has_changed && has_claims_on_nodes(w)) tell(w, pacemaker::Reconfigured{}, s);
+  }
+}
+
 template <class W>
 void apply(W& w, const Choice& choice, Scratch& s) {
   s.deeds.forget();
@@ -210,7 +218,9 @@ void apply(W& w, const Choice& choice, Scratch& s) {
     Applier<W>{w, choice, s}.cluster_choice();
   } else {
     s.deeds.touch(choice.domain);
+    const auto notice = w.domains[choice.domain].definitions.shared.version;
     Applier<W>{w, choice, s}.domain_choice();
+    replan_after_notice(w, notice != w.domains[choice.domain].definitions.shared.version, s);
     s.deeds.stays_in_run = stays_in_run(w, choice, s.deeds);
     if (s.deeds.stays_in_run) return;
   }

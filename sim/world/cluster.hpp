@@ -112,6 +112,22 @@ void split_records(W& w, NodeSet active, const Parts& parts, Scratch& s) {
   s.deeds.touch_all();
 }
 
+// A node's attributes go when it leaves. Real nodes keep more: other copies, and their files.
+template <PacemakerWorld W>
+void lose_claims_of_the_absent(W& w, NodeSet active, Scratch& s) {
+  for (unsigned i = 0; i < w.domain_count; ++i) {
+    auto& d = w.domains[i];
+    if (d.newest.state == ClaimState::none) continue;
+    const NodeId deputy = node_at((index(d.newest.owner) + 1) % w.node_count);
+    if (active.contains(d.newest.owner) || active.contains(deputy)) continue;
+    d.newest = d.before = {};
+    d.torn = false;
+    note_lost_claims(d);
+    s.deeds.claims_struck = true;
+    s.deeds.touch(i);
+  }
+}
+
 template <PacemakerWorld W>
 void settle_membership(W& w, Scratch& s) {
   for (unsigned i = 0; i < w.node_count; ++i) {
@@ -124,6 +140,7 @@ void settle_membership(W& w, Scratch& s) {
   w.parted = w.parted & active.without(parts.lost);
   settle_partition(w, parts, s);
   if (keeps_claims(w)) split_records(w, active, parts, s);
+  if (has_claims_on_nodes(w)) lose_claims_of_the_absent(w, active, s);
 }
 
 // --- fencing -------------------------------------------------------------------------------------

@@ -137,7 +137,7 @@ inline void remember_claim(Notes& notes, const Claim& claim) {
 }
 
 template <class W>
-void land_at_store(const At<W>& at, Call& call) {
+void land_at_store(const At<W>& at, Call& call, Deeds& deeds) {
   auto& d = at.d();
   if (call.asked == Asked::read_claim) {
     at.run().at_reading = d.newest;
@@ -152,10 +152,18 @@ void land_at_store(const At<W>& at, Call& call) {
     const bool is_apart = at.w.split_off.contains(at.node);
     Claim& own_copy = at.place().cached;
     LinkOutcome end = LinkOutcome::failed;
+    // Copies on nodes may have gaps (agent/store/node_record.hpp).
+    Claim& newest = is_apart ? own_copy : d.newest;
+    if (whole && has_claims_on_nodes(at.w) && newest.epoch + 1 < call.claim.epoch) {
+      newest = {};
+      newest.epoch = call.claim.epoch - 1;
+      deeds.claims_struck = true;
+    }
     if (whole) end = is_apart ? link_after(own_copy, call.claim) : link_claim(d, call.claim);
     call.outcome = told(end);
     // It is the newest there is, also when older ones were lost and epochs begin anew.
     if (end == LinkOutcome::won) at.place().notes.last_seen = call.claim;
+    if (!is_apart && d.before.state == ClaimState::none) d.before = {};
     if (is_apart && end == LinkOutcome::won) note_lost_claims(d);
     if (!is_apart) refresh_cache(d, at.node);
     if (end != LinkOutcome::failed) at.run().at_reading = own_copy;
@@ -444,7 +452,7 @@ void land(const At<W>& at, Call& call, Deeds& deeds) {
   const bool swallowed = is_swallowed(at, call);
   call.stage = swallowed ? Stage::lost : Stage::landed;
   if (is_for_store(call.asked)) {
-    land_at_store(at, call);
+    land_at_store(at, call, deeds);
   } else if (call.asked == Asked::elsewhere) {
     land_elsewhere(at, call);
   } else if (call.asked == Asked::plugin) {

@@ -87,7 +87,13 @@ bool is_lost_unclean(const W& w, NodeId n) {
 
 template <class W>
 bool keeps_claims(const W& w) {
-  if constexpr (PacemakerWorld<W>) return w.pacemaker.cluster.keeps_claims;
+  if constexpr (PacemakerWorld<W>) return w.pacemaker.cluster.claims != pacemaker::Claims::folder;
+  return false;
+}
+
+template <class W>
+bool has_claims_on_nodes(const W& w) {
+  if constexpr (PacemakerWorld<W>) return w.pacemaker.cluster.claims == pacemaker::Claims::nodes;
   return false;
 }
 
@@ -113,7 +119,7 @@ Service admin_service(const W& w, NodeId n) {
     const bool has_quorum =
         std::any_of(w.pacemaker.parts.begin(), w.pacemaker.parts.end(),
                     [n](const auto& part) { return part.quorate && part.members.contains(n); });
-    if (w.pacemaker.cluster.keeps_claims && !has_quorum) return Service::errors;
+    if (keeps_claims(w) && !has_claims_on_nodes(w) && !has_quorum) return Service::errors;
   }
   if (w.admin == Admin::silent || w.no_admin.contains(n)) return Service::none;
   if (w.admin == Admin::gone) return Service::errors;
