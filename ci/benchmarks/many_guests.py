@@ -138,6 +138,7 @@ class Run:
     def note(self, what: str, began_s: float, phase: Phase, short: str) -> None:
         self.figures[what] = phase.ended_s - began_s
         self.figures[f"  transitions of the {short}"] = phase.transitions
+        print(f"{self.agent}: {short} in {self.figures[what]:.1f} s", file=sys.stderr, flush=True)
 
     def start(self) -> None:
         file = write_guests(self.lab.folder + "/tmp/many", self.agent, self.guests)
