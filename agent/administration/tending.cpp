@@ -166,14 +166,14 @@ std::string path_of_location(pugi::xml_node location) {
 }
 
 std::string write_wish(const GuestLook& look, const std::string& resource,
-                       const std::string& target, const pacemaker::Cibadmin& cibadmin) {
+                       const std::string& target, const pacemaker::Cibadmin& cib) {
   const std::string xml = wish_xml(resource, target, wish_score);
-  const CommandRun run = cibadmin.run(
+  const CommandRun run = cib.run(
       {look.wish() ? "--replace" : "--create", "--scope", "constraints", "--xml-text", xml});
   // As crm_resource --move does.
   const pugi::xml_node ban = look.location(fmt::format("cli-ban-{}-on-{}", resource, target));
   if (!run.succeeded() || !ban) return run.note;
-  return cibadmin.run({"--delete", "--xpath", "/cib/configuration" + path_of_location(ban)}).note;
+  return cib.run({"--delete", "--xpath", "/cib/configuration" + path_of_location(ban)}).note;
 }
 
 }  // namespace
@@ -196,7 +196,7 @@ std::optional<Marks> read_marks(const HostPrograms& programs) {
 
 Tended tend_hold(const std::string& resource, const HoldErrand& errand,
                  const HostPrograms& programs, Deadline deadline) {
-  const pacemaker::Cibadmin cibadmin{programs.cibadmin};
+  const pacemaker::Cibadmin cib{programs.cibadmin};
   Tended end{.remains = true};
   bool has_refreshed = false;
   do {
@@ -219,17 +219,16 @@ Tended tend_hold(const std::string& resource, const HoldErrand& errand,
         has_refreshed = end.trouble.empty();
         break;
       case HoldMove::forget_node:
-        end.trouble = cibadmin
-                          .run({"--delete", "--xpath",
-                                fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']",
-                                            *look.guest.nodes.begin(), resource)})
+        end.trouble = cib.run({"--delete", "--xpath",
+                               fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']",
+                                           *look.guest.nodes.begin(), resource)})
                           .note;
         break;
       case HoldMove::make_stay:
-        end.trouble = pacemaker::change_hold(cibadmin, look.primitive(), Hold::stay);
+        end.trouble = pacemaker::change_hold(cib, look.primitive(), Hold::stay);
         break;
       case HoldMove::release: {
-        end.trouble = pacemaker::change_hold(cibadmin, look.primitive(), Hold::none);
+        end.trouble = pacemaker::change_hold(cib, look.primitive(), Hold::none);
         // Not by the next look: another migration may have failed by then.
         const auto marks = read_marks(programs);
         if (marks && !marks->holds.contains(resource)) return {};
@@ -270,7 +269,7 @@ Wished make_wish(const std::string& resource, const std::string& target,
 }
 
 Tended tend_wish(const std::string& resource, const HostPrograms& programs, Deadline deadline) {
-  const pacemaker::Cibadmin cibadmin{programs.cibadmin};
+  const pacemaker::Cibadmin cib{programs.cibadmin};
   Tended end{.remains = true};
   bool has_written = false;
   // A write is checked by another look, also after the deadline.
@@ -297,7 +296,7 @@ Tended tend_wish(const std::string& resource, const HostPrograms& programs, Dead
                  wish_xml(resource, target, "INFINITY")};
       }
       if (move != WishMove::wait) {
-        const CommandRun run = cibadmin.run(std::move(words));
+        const CommandRun run = cib.run(std::move(words));
         has_written = run.succeeded();
         if (!has_written) end.trouble = run.note;
       }

@@ -347,7 +347,8 @@ int change(const Orders& orders, const Options& o) {
 int obey(CLI::App& command, Orders& orders) {
   const std::string& name = command.get_name();
   if (name == "attend") attend(orders.one.common, {}, orders.rounds, tell);
-  if (name == "leave") (orders.only_holds ? release_holds : leave)(orders.one.common, {}, orders.leave_s, tell);
+  const auto leaves = orders.only_holds ? release_holds : leave;
+  if (name == "leave") leaves(orders.one.common, {}, orders.leave_s, tell);
   if (name == "attend" || name == "leave") return all_is_well;
   if (name == "shutdown") return shutdown(orders);
   if (name == "take-over") return take_over_guests(orders);

@@ -307,7 +307,7 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
                      result.errors.empty() && is_wanted_nowhere(result.finish);
   if (holds) {
     const auto bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000));
-    warn(hold_stranded_guest({.bound_ms = bound_ms}, call.resource));
+    warn(hold_stranded_guest({.bound_ms = bound_ms / 2}, call.resource));
   }
   tell_trouble(call, taken.settings, method, result, time);
   if (taken.settings.show_degraded && end.code == success && !call.is_first_look() &&

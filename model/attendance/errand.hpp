@@ -14,6 +14,7 @@ enum class Errand : std::uint8_t {
   none,
   convert_hold,  // one that an earlier version noted in this node's state directory
   tend_hold,
+  rescue,  // a held guest that is on no member
   tend_wish,
   adopt,
   allow_start,
@@ -82,9 +83,7 @@ struct GuestMemory {
 constexpr bool hold_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (!v.is_here) m.hold = {};
   if (!is_ours(v.hold) || v.is_pending) m.hold.next_s = 0;
-  if (!is_ours(v.hold)) return false;
-  if (v.place != Place::member) return true;
-  return v.is_here && !v.is_pending && m.hold.is_due(now_s, 60, 900);
+  return is_ours(v.hold) && v.is_here && !v.is_pending && m.hold.is_due(now_s, 60, 900);
 }
 
 constexpr bool start_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
@@ -111,6 +110,7 @@ constexpr Errand next_errand(const GuestView& v, GuestMemory& m, std::int64_t no
   m.nodes = v.nodes;
   if (v.place != Place::left) m.left_s = 0;
   if (v.place == Place::left && m.left_s == 0) m.left_s = now_s;
+  if (is_ours(v.hold) && v.place != Place::member) return Errand::rescue;
   if (hold_is_due(v, m, now_s)) return Errand::tend_hold;
   if (start_is_due(v, m, now_s)) return Errand::allow_start;
   if (v.is_pending) return Errand::none;

@@ -62,7 +62,7 @@ TEST_F(Attended, HoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
   EXPECT_THAT(times_of(Errand::tend_hold, 1'000), IsEmpty());
   for (const Place place : {Place::lost, Place::nowhere, Place::left}) {
     view.place = place;
-    EXPECT_THAT(times_of(Errand::tend_hold, 0), ElementsAre(0));
+    EXPECT_THAT(times_of(Errand::rescue, 0), ElementsAre(0));
   }
   EXPECT_FALSE(memory.is_overdue(now_s + 359));
   EXPECT_TRUE(memory.is_overdue(now_s + 360));
@@ -85,8 +85,8 @@ bool is_permitted(Errand errand, const GuestView& v) {
   switch (errand) {
     case Errand::none: return true;
     case Errand::convert_hold: return v.has_hold_note && !v.is_pending;
-    case Errand::tend_hold:
-      return is_ours(v.hold) && (v.place != Place::member || (v.is_here && !v.is_pending));
+    case Errand::tend_hold: return is_ours(v.hold) && v.is_here && !v.is_pending;
+    case Errand::rescue: return is_ours(v.hold) && v.place != Place::member;
     case Errand::tend_wish: return v.has_wish && !v.is_pending;
     case Errand::adopt:
       return v.was_found && v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked &&

@@ -33,6 +33,7 @@ enum class HoldPurpose : std::uint8_t {
   attend,    // the hold's own kind decides
   cancel,    // the guest is to stay where it is
   let_move,  // its node stops, or the cancellation came too late
+  rescue,    // it seemed to be on no member, as it also does during another process's refresh
 };
 
 struct HoldView {
@@ -65,6 +66,7 @@ constexpr HoldMove judge_left(const HoldView& v) {
 constexpr HoldMove judge_hold(const HoldView& v) {
   const bool cancels = v.purpose == HoldPurpose::cancel;
   if (v.hold == Hold::none || (v.hold == Hold::foreign && !cancels)) return HoldMove::done;
+  if (v.purpose == HoldPurpose::rescue && v.place == Place::member) return HoldMove::done;
   // A change in a minority could later replace the majority's configuration.
   if (!v.is_quorate) return HoldMove::wait;
   if (v.is_busy && v.place != Place::lost) return HoldMove::wait;

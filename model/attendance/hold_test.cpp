@@ -9,14 +9,14 @@ namespace {
 
 std::vector<HoldView> every_hold_view() {
   std::vector<HoldView> all;
-  for (unsigned n = 0; n < 4 * 3 * 4 * 7 * 32; ++n) {
+  for (unsigned n = 0; n < 4 * 4 * 4 * 7 * 32; ++n) {
     unsigned rest = n;
     const auto take = [&rest](unsigned of) {
       const unsigned digit = rest % of;
       rest /= of;
       return digit;
     };
-    all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(3)),
+    all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(4)),
                    static_cast<Place>(take(4)), take(2) == 1, take(2) == 1, take(2) == 1,
                    take(2) == 1, static_cast<Seen>(take(7)), take(2) == 1});
   }
@@ -39,6 +39,13 @@ TEST(EveryHold, EndsOnAMemberOnlyWhenPacemakerKnowsThatTheGuestIsWell) {
     const HoldMove move = judge_hold(v);
     EXPECT_FALSE(v.is_busy && move != HoldMove::wait && move != HoldMove::done);
     EXPECT_FALSE(v.has_traces && move == HoldMove::release);
+  }
+}
+
+TEST(EveryHold, OnAMemberNeedsNoRescue) {
+  for (const HoldView& v : every_hold_view()) {
+    if (v.place != Place::member || v.purpose != HoldPurpose::rescue) continue;
+    EXPECT_EQ(judge_hold(v), HoldMove::done);
   }
 }
 

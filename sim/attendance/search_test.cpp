@@ -5,7 +5,11 @@
 namespace xvm::sim::attendance {
 namespace {
 
+#ifdef XVM_SANITIZED
+constexpr std::uint8_t deeds = 3;
+#else
 constexpr std::uint8_t deeds = 5;
+#endif
 
 TEST(TendedCluster, ComesToNoHarmAndAlwaysSettles) {
   const Findings found = search({}, deeds);
@@ -21,7 +25,7 @@ TEST(TendedCluster, ComesToNoHarmAndAlwaysSettles) {
 TEST(PlantedFlaw, OnlyTheGuestsNodeReleasesIt) {
   const auto errand = [](const GuestView& v, GuestMemory& m, std::int64_t now_s) {
     const Errand next = next_errand(v, m, now_s);
-    return next == Errand::tend_hold && !v.is_here ? Errand::none : next;
+    return next == Errand::rescue && !v.is_here ? Errand::none : next;
   };
   EXPECT_TRUE(search({.errand = errand}, deeds).is_stuck);
 }
@@ -52,6 +56,15 @@ TEST(PlantedFlaw, AHoldEndsOnANodeThatLeft) {
     return v.place == Place::left && is_ours(v.hold) ? HoldMove::release : judge_hold(v);
   };
   EXPECT_EQ(search({.hold = hold}, deeds).harm, Harm::running_guest_fenced);
+}
+
+TEST(PlantedFlaw, ARescueGoesOnWhenTheGuestIsFoundAgain) {
+  const auto hold = [](const HoldView& v) {
+    HoldView flawed = v;
+    if (v.purpose == HoldPurpose::rescue) flawed.purpose = HoldPurpose::attend;
+    return judge_hold(flawed);
+  };
+  EXPECT_EQ(search({.hold = hold}, deeds).harm, Harm::released_early);
 }
 
 TEST(PlantedFlaw, AWishGoesAtOnce) {

@@ -79,7 +79,7 @@ class Stepper {
     const bool is_reconfigured = n.hold != s_.hold || n.wish != s_.wish ||
                                  n.in_standby != s_.in_standby || n.is_disabled != s_.is_disabled;
     for (Write& write : n.writes) {
-      if (is_reconfigured && d_.writes_are_conditional && write != Write::adopt) {
+      if (is_reconfigured && d_.writes_are_conditional && write < Write::adopt) {
         write = Write::none;
       }
     }
@@ -177,6 +177,13 @@ class Stepper {
         n.wish = Wish::none;
         break;
       case Write::hand_over: n.wish = Wish::foreign; break;
+      case Write::tend: tend_hold(n, who, HoldPurpose::attend); break;
+      case Write::rescue:
+        tend_hold(n, who, HoldPurpose::rescue);
+        if (n.writes[who] == Write::release && place_of(n) == Place::member) {
+          n.harm = Harm::released_early;
+        }
+        break;
       case Write::adopt:
         if (n.phase == Phase::stopped && d_.adoption(Verb::create)) {
           n.harm = Harm::booted_by_adoption;
@@ -203,7 +210,8 @@ class Stepper {
     for (const std::int64_t now_s : {1, 1'000}) {
       const Errand errand = d_.errand(view, memory, now_s);
       add("attend looks", true, [&](State& n) {
-        if (errand == Errand::tend_hold) tend_hold(n, node, HoldPurpose::attend);
+        if (errand == Errand::tend_hold) n.writes[node] = Write::tend;
+        if (errand == Errand::rescue) n.writes[node] = Write::rescue;
         if (errand == Errand::tend_wish) tend_wish(n, node);
         if (errand == Errand::adopt) n.writes[node] = Write::adopt;
       });

@@ -45,7 +45,17 @@ enum class Phase : std::uint8_t {
 };
 
 enum class Wish : std::uint8_t { none, ours, foreign };
-enum class Write : std::uint8_t { none, release, make_stay, remove_wish, hand_over, adopt };
+// What a process has decided to do next. From `adopt` on it is not lost with the configuration.
+enum class Write : std::uint8_t {
+  none,
+  release,
+  make_stay,
+  remove_wish,
+  hand_over,
+  adopt,
+  tend,
+  rescue
+};
 enum class Command : std::uint8_t { none, switches, holds, aborts, clears, cancels, lets_move };
 
 enum class Harm : std::uint8_t {
@@ -56,6 +66,7 @@ enum class Harm : std::uint8_t {
   foreign_wish_removed,
   booted_by_adoption,
   running_guest_fenced,
+  released_early,  // by a rescue, though its node is well
 };
 
 inline constexpr std::uint8_t no_node = 2;
