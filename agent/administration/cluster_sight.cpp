@@ -117,6 +117,11 @@ std::vector<std::string> known_resources(const std::string& state_folder, const 
   return {found.begin(), found.end()};
 }
 
+bool may_get_storage_from_pacemaker(const std::string& resource) {
+  return pacemaker::follows_other_resources(configuration_of_pacemaker().child("configuration"),
+                                            resource);
+}
+
 std::string complete(Options& o, const std::string& base) {
   if (const FileStatus named = check_plain_name(o.resource); !named) {
     return fmt::format("--resource: {}; name the resource as it is", named.text);

@@ -51,6 +51,9 @@ std::vector<std::string> known_resources(const std::string& state_folder,
 // wrong, or nothing.
 std::string complete(Options& options, const std::string& base = config_base);
 
+// Whether its disks may appear on a node only when the guest is about to start there.
+bool may_get_storage_from_pacemaker(const std::string& resource);
+
 // What people told the cluster to do with the resource.
 enum class Order : std::uint8_t { serve, disabled, unmanaged, deleted };
 

@@ -6,6 +6,7 @@
 #include "agent/control/method_limits.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/start_conditions.hpp"
+#include "agent/control/stored_guests.hpp"
 #include "agent/definitions/review.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -69,7 +70,13 @@ DomainKey known_key(const Prepared& p, const CallTime& time) {
   if (DomainKey exported = exported_key(p, time); !exported.uuid.empty()) return exported;
   std::string ignored;  // the guest is then looked for in vain, and an administrator sees the path
   const DomainKey key = key_from_file(domain.text, time, ignored);
-  return key.uuid.empty() ? DomainKey{{}, domain.text} : key;
+  if (!key.uuid.empty()) return key;
+  // The file may be on storage that only the guest's node has.
+  const auto claimed = bounded(time.bound_ms(1'000),
+                               [admin = p.resource->config.admin, resource = p.resource->name] {
+                                 return claimed_guest(admin, resource).uuid;
+                               });
+  return {claimed.value_or(""), domain.text};
 }
 
 // Where no method ever asked for the domain, its name has to do. A path is none.
@@ -338,11 +345,18 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (s.uuid.empty()) s.uuid = admin->uuid;
   s.claim = std::move(admin->claim);
   s.exported = std::move(admin->exported);
+  if (r.config.peer_uri == no_peer_uri && is_in_cluster(r.config.admin) && !s.exported.intact) {
+    s.exported.trouble = "this node stores its own when it runs the guest";
+  }
   const DefinitionReview review =
       answer_by(asked.definitions, deadline).value_or(DefinitionReview{});
   for (auto& [node, lacks] : admin->lacks) {
     std::erase_if(lacks,
                   [&](const std::string& lack) { return is_of_a_former_disk(lack, review); });
+    const auto is_a_path = [](const std::string& lack) { return lack.starts_with("no /"); };
+    if (std::ranges::any_of(lacks, is_a_path) && may_get_storage_from_pacemaker(r.name)) {
+      std::erase_if(lacks, is_a_path);
+    }
   }
   for (const auto& [node, lack] : review.lacks) admin->lacks[node].push_back(lack);
   if (review.version.exists() && is_in_cluster(r.config.admin)) {

@@ -112,6 +112,18 @@ CibOperation CibValues::operation(std::string_view name) const {
   return found;
 }
 
+bool follows_other_resources(pugi::xml_node configuration, const std::string& resource) {
+  const pugi::xml_node guest = by_id(configuration.child("resources"), "primitive", resource);
+  if (!guest || is_true(CibValues(configuration, guest).meta("allow-migrate"))) return false;
+  if (guest.parent().attribute("id") && guest.previous_sibling("primitive")) return true;
+  const auto ordered = configuration.select_nodes(
+      "constraints/rsc_order/@then | constraints/rsc_order//resource_ref/@id");
+  return std::any_of(ordered.begin(), ordered.end(), [&](const pugi::xpath_node& later) {
+    const std::string_view name = later.attribute().value();
+    return name == resource || name == guest.parent().attribute("id").value();
+  });
+}
+
 // --- cib review ----------------------------------------------------------------------------------
 
 namespace {

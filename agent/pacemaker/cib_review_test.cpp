@@ -40,6 +40,21 @@ TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
   EXPECT_THAT(review_with("qemu+tls://%n/system", "none"), advises("advised: allow-migrate=false"));
 }
 
+TEST(ReviewOfACib, KnowsWhoseStorageMayComeWithIt) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<configuration><resources><primitive id="fs"/>
+    <group id="g"><primitive id="first"/><primitive id="second"/><primitive id="migrates">
+    <meta_attributes><nvpair name="allow-migrate" value="true"/></meta_attributes></primitive>
+    </group><primitive id="ordered"/><primitive id="free"/></resources>
+    <constraints><rsc_order first="fs" then="ordered"/></constraints></configuration>)"));
+  for (const char* name : {"second", "ordered"}) {
+    EXPECT_TRUE(follows_other_resources(cib.first_child(), name)) << name;
+  }
+  for (const char* name : {"first", "migrates", "free", "unknown"}) {
+    EXPECT_FALSE(follows_other_resources(cib.first_child(), name)) << name;
+  }
+}
+
 TEST(ReviewOfACib, FindsFencingThatIsOff) {
   EXPECT_THAT(review_with(R"(name="stonith-enabled" value="true")",
                           R"(name="stonith-enabled" value="false")"),

@@ -218,6 +218,9 @@ class CibValues {
   pugi::xml_node primitive_;
 };
 
+// Whether the guest never migrates, and starts only after other resources, such as a Filesystem.
+bool follows_other_resources(pugi::xml_node configuration, const std::string& resource);
+
 struct Deviation {
   bool is_grave = false;  // two copies, or a guest that nobody restarts
   std::string text{};     // one line: what is so, what is advised, why

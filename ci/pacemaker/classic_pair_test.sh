@@ -50,7 +50,7 @@ configuration() {
 }
 
 settled() { on n3 timeout "$PATIENCE_S" crm_resource --wait; }
-place() { lab status | awk '/ shop running \(boot/ { print $1 }'; }
+place() { lab status | awk '/ shop running \(boot / { print $1 }'; }
 boot() { lab status | sed -nE 's/.* shop running \(boot ([0-9a-f]{8}),.*/\1/p'; }
 runs_on() { [[ $(place) == $1* ]]; }
 # shellcheck disable=SC2016 # for the node's shell
@@ -89,6 +89,7 @@ is_taken_over() {
 }
 all_is_well() {
   xvm "$1" status shop
+  xvm "$2" reconcile shop # as its service does within a minute
   xvm "$2" status shop | tee "$BASE/said"
   grep "runs on $1, says the cluster" "$BASE/said"
 }
@@ -100,6 +101,7 @@ follows_its_storage() {
   on n3 crm_standby --node "$FIRST" --update off
   settled
 }
+is_well_after_a_move() { all_is_well "$SECOND" "$FIRST"; }
 survives_its_node() {
   local home other
   home=$(place)
@@ -128,6 +130,7 @@ check 'a dry run chooses peer_uri=none, and asks nothing of the voter' is_foreto
 check 'the guest is taken over while it runs' is_taken_over
 check 'xvm status has no complaint on either node' all_is_well "$FIRST" "$SECOND"
 check 'it follows its storage' follows_its_storage
+check 'the node that it left does not miss its disk' is_well_after_a_move
 check 'it survives its node' survives_its_node
 check 'once it is deleted, xvm forget leaves no copy of its definition' is_forgotten
 exit $((FAILURES > 0))
