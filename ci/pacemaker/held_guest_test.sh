@@ -88,6 +88,7 @@ left_behind() {
   hold
   on "$HERE" systemctl kill --kill-who=main pacemaker
   within 60 fails is_online "$HERE"
+  on "$HERE" systemctl stop corosync
   sleep 25
   configured .xvm-stay
   is_alive_on "$HERE"
