@@ -119,6 +119,19 @@ survives_its_node() {
   lab heal "$home"
   within 90 all_are_members
 }
+a_damaged_file_is_rebuilt() {
+  local folder before
+  folder=$(ci/node --lab no-folder admin path) before=$(boot)
+  lab shell n1 xvm records web --in "$folder"
+  lab shell n1 timeout 60 crm_resource --wait
+  truncate --size 20 "$folder"/web/claim.*
+  lab shell "$(place)" virsh destroy web
+  within 120 has_booted_since "$before"
+  compgen -G "$folder/web/former.damaged/claim.*"
+  lab shell n1 timeout 60 crm_resource --wait
+  lab shell n1 xvm records web --in cluster
+}
+has_booted_since() { [[ -n $(boot) ]] && ! is_boot "$1"; }
 a_claim_outlives_its_resource() {
   lab shell n1 cibadmin --delete --xml-text '<primitive id="web"/>'
   lab shell n1 timeout 120 crm_resource --wait
@@ -139,6 +152,7 @@ check 'it does so too when xvm switch loses its terminal' survives_a_hangup "$fi
 check 'its node dies, and it boots elsewhere as it was edited' survives_its_node
 check 'none of that has written to the configuration' writes_nothing
 check 'it does so too when every copy of its claim is damaged' survives_its_node_without_a_claim
+check 'a damaged claim in a folder keeps no guest down' a_damaged_file_is_rebuilt
 check 'a node without its definition is named' a_missing_definition_is_told
 check 'the claim of a deleted resource is removed as the manual says' a_claim_outlives_its_resource
 
