@@ -109,7 +109,7 @@ std::string what_stays(const Situation& s, const DefinitionPlaces& p, const std:
         fmt::format("  left: libvirt's own definition on {}: virsh undefine {}\n", n.node, s.uuid);
   }
   if (!peers.empty()) {
-    text += fmt::format("  left: the state directory on {}: call xvm forget {} there, too\n",
+    text += fmt::format("  not checked: the state directory on {}: call xvm forget {} there\n",
                         fmt::join(peers, ", "), shell_quoted(s.resource));
   }
   for (const std::string& name : entries_of(p.state_base + "/" + p.resource)) {
