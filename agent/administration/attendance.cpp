@@ -226,6 +226,7 @@ std::optional<attendance::GuestView> view_of(const KnownGuest& guest, const Pace
   return attendance::GuestView{
       .place = place_of(seen, sight),
       .nodes = std::hash<std::string>{}(fmt::format("{}", fmt::join(seen.nodes, " "))),
+      .members = sight.members.size(),
       .is_here = is_here,
       .is_elsewhere = seen.nodes.size() > (is_here ? 1U : 0U),
       .is_managed = seen.managed,

@@ -47,8 +47,8 @@ struct SwitchEnd {
 
 // Under Pacemaker: asks it to prefer the target, waits until all is done, and takes the preference
 // away again, whatever came of it: the guest stays there by its stickiness. Where that is too
-// little the preference stays, and the output says how to end it. Also when somebody ends the
-// waiting by a signal; the move itself goes on then. Otherwise: writes the hint, runs `clrg switch
+// little the preference stays, and the output says how to end it. If this process is ended,
+// the move goes on and `xvm attend` does the rest. Otherwise: writes the hint, runs `clrg switch
 // -n TARGET GROUP`, takes the hint away. A hint that stays behind because this process was killed
 // steers no later stop: it counts for the present claim only.
 SwitchEnd switch_over(const SwitchOrder& order);

@@ -23,7 +23,10 @@ runs_not_on() { runs && [[ $(place) != "$1" ]]; }
 is_boot() { [[ $(boot) == "$1" ]]; }
 claim() { lab shell "$1" attrd_updater --name ha-xvm-claim.web --query --all | grep -F '"owner"'; }
 is_claimed_by() { claim "$1" | sort -t '"' -k 6n | tail -n 1 | grep -F "\"owner\": \"$2\""; }
-writes_nothing() { fails lab shell "$(survivor)" sh -c 'cibadmin -Q -o crm_config | grep ha-xvm-[cg]'; }
+writes_nothing() {
+  lab shell "$(survivor)" cibadmin --query --scope crm_config >"$BASE/properties"
+  fails grep 'ha-xvm-[cg]' "$BASE/properties"
+}
 survivor() { [[ $(place) == n1 ]] && echo n2 || echo n1; }
 
 # Two writers on two nodes, and everything that a record must keep.

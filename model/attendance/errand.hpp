@@ -6,6 +6,7 @@
 #include "model/attendance/hold.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
 
 namespace xvm::attendance {
@@ -26,6 +27,7 @@ struct GuestView {
   // What Pacemaker says.
   Place place = Place::nowhere;
   std::uint64_t nodes = 0;  // differs with the nodes where it is active
+  std::size_t members = 0;  // of the cluster
   bool is_here = false;
   bool is_elsewhere = false;
   bool is_managed = true;
@@ -65,6 +67,7 @@ struct Backoff {
 struct GuestMemory {
   Backoff hold{};
   Backoff start{};
+  std::size_t members = 0;   // when the hold was last judged
   std::int64_t adopt_s = 0;  // not before
   std::uint64_t nodes = 0;
   int sweeps = 0;  // since it came to these nodes
@@ -82,6 +85,9 @@ struct GuestMemory {
 // While the guest is on a member, only that node acts, and not at once: a command may be at work.
 constexpr bool hold_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (!v.is_here) m.hold = {};
+  // After a failed migration Pacemaker lists the guest on the target too, also when its node died.
+  if (v.members < m.members) m.hold = {.next_s = now_s};
+  if (!v.is_pending) m.members = v.members;
   if (!is_ours(v.hold) || v.is_pending) m.hold.next_s = 0;
   return is_ours(v.hold) && v.is_here && !v.is_pending && m.hold.is_due(now_s, 60, 900);
 }

@@ -68,6 +68,15 @@ TEST_F(Attended, HoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
   EXPECT_TRUE(memory.is_overdue(now_s + 360));
 }
 
+TEST_F(Attended, HoldIsTendedAtOnceWhenANodeIsLost) {
+  runs_here();
+  view.hold = Hold::retry;
+  view.members = 2;
+  EXPECT_THAT(times_of(Errand::tend_hold, 500), ElementsAre(60, 181, 422));
+  view.members = 1;
+  EXPECT_THAT(times_of(Errand::tend_hold, 100), ElementsAre(0, 61));
+}
+
 TEST_F(Attended, FoundGuestIsAdoptedUntilThatWorks) {
   runs_here();
   view.was_found = true;
