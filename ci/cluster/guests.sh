@@ -69,7 +69,8 @@ drbd_resource() {
   stat -c %Lr "$loop" >"$state/$1.minor"
   for node in n1 n2; do
     on "$node" sh -ec "ln -sfT '$state' /etc/drbd.d
-      cp '$PWD/fakes/drbd/drbdadm' /usr/sbin && drbdadm up $1"
+      cp '$PWD/fakes/drbd/drbdadm' /usr/sbin && ln -sf drbdadm /usr/sbin/drbdsetup
+      drbdadm up $1"
   done
 }
 drbd_hook() {
