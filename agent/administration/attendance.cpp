@@ -8,6 +8,7 @@
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "model/definitions/ruling.hpp"
+#include "model/storage/hindrance.hpp"
 
 #include <fmt/format.h>
 
@@ -33,7 +34,8 @@ constexpr std::int64_t errand_bound_ms = 120'000;
 bool may_pass(Reason reason) {
   return reason == Reason::admin_unreadable || reason == Reason::admin_unwritable ||
          reason == Reason::export_failed || reason == Reason::peer_not_proven ||
-         reason == Reason::self_unknown || definitions::is_veto(reason);
+         reason == Reason::self_unknown || reason == Reason::method_running ||
+         definitions::is_veto(reason) || storage::is_hindrance(reason);
 }
 
 Deadline in_seconds(std::int64_t s) {

@@ -108,6 +108,23 @@ std::string of_guests(const std::vector<Measured>& all) {
   return state.text() + copies.text() + wanted.text() + remarks.text();
 }
 
+std::string of_storage(const std::vector<Measured>& all) {
+  Metric trouble("xvm_storage_trouble", "gauge",
+                 "1 for a disk that hangs or fails, a degraded mirror, or what a start waits for.");
+  for (const Measured& m : all) {
+    for (const NodeSituation& n : m.situation.nodes) {
+      for (const StorageTrouble& t : n.storage) {
+        trouble.add({{"resource", m.situation.resource},
+                     {"node", n.node},
+                     {"reason", to_text(t.reason)},
+                     {"path", t.path}},
+                    1);
+      }
+    }
+  }
+  return trouble.text();
+}
+
 std::string of_records(const std::vector<Measured>& all) {
   Metric claim("xvm_claim_info", "gauge",
                "1 for the claim: held, moving, released, condemned or none, and whose it is.");
@@ -229,7 +246,7 @@ std::string failure(std::string_view deed, const std::string& path) {
 }  // namespace
 
 std::string to_metrics(const std::vector<Measured>& all, std::int64_t now_s) {
-  return of_guests(all) + of_records(all) + of_methods(all) + of_failures(all) +
+  return of_guests(all) + of_storage(all) + of_records(all) + of_methods(all) + of_failures(all) +
          of_node(all, now_s);
 }
 

@@ -33,6 +33,12 @@ Measured web() {
   return m;
 }
 
+TEST(Metrics, NameThePathThatHangs) {
+  Measured m = web();
+  m.situation.nodes[0].storage = {{"web", Reason::storage_unavailable, "/a", "/a hangs"}};
+  EXPECT_THAT(to_metrics({m}, 0), HasSubstr("reason=\"storage-unavailable\",path=\"/a\"} 1\n"));
+}
+
 TEST(Metrics, TellWhenNoOtherNodeHasTheDefinition) {
   Measured m = web();
   EXPECT_THAT(to_metrics({m}, 0), Not(HasSubstr("xvm_export_peers")));

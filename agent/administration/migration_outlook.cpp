@@ -3,6 +3,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/storage/storage_report.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
 #include "model/methods/settling.hpp"
@@ -17,7 +18,8 @@ namespace xvm::agent {
 namespace {
 
 // The migration's own questions: the claim, the guest, the target.
-MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* target) {
+MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* target,
+                            const std::string& to) {
   const Resource& r = *p.resource;
   if (source == nullptr || target == nullptr)
     return {{Passage::impossible, "peer_uri does not lead to both nodes"}};
@@ -25,6 +27,14 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
   const auto claim = records::parse_claim(newest.text, newest.epoch, *p.names);
   if (!claim) return {{Passage::unknown, "its claim cannot be read"}};
   const DomainKey key{claim->uuid, {}};
+  // Before QEMU is asked, which storage that hangs would hold up.
+  for (const StorageTrouble& trouble : ask_storage_report(*source).of(r.name)) {
+    if (trouble.reason == Reason::storage_unavailable) return {{Passage::unknown, trouble.text}};
+    if (std::ranges::count(trouble.unfit_nodes, to) == 0) continue;
+    MigrationOutlook outlook{{Passage::impossible, "its mirror is degraded"}};
+    outlook.lacks = trouble.text;
+    return outlook;
+  }
   const MigrationFacts facts = source->migration_facts(key);
   MigrationOutlook outlook{judge_migration(facts, r.config.failover), facts.jobs};
   const NeedsAnswer needs = source->describe_needs(key);
@@ -92,10 +102,11 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
       return node == NodeId::none ? nullptr : nodes.at(node);
     };
     constexpr std::size_t at_once = 4;  // for each target; libvirtd has 20 workers
-    asked.emplace_back(&guest, questions.ask(fmt::format("{} {}", guest.to, asked.size() % at_once),
-                                             [p, source = at(guest.from), target = at(guest.to)] {
-                                               return outlook_of(p, source.get(), target.get());
-                                             }));
+    asked.emplace_back(
+        &guest, questions.ask(fmt::format("{} {}", guest.to, asked.size() % at_once),
+                              [p, source = at(guest.from), target = at(guest.to), to = guest.to] {
+                                return outlook_of(p, source.get(), target.get(), to);
+                              }));
   }
   questions.begin();
   const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);

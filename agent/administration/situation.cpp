@@ -112,6 +112,16 @@ constexpr std::array reason_words{
                 "bring that node back, or choose with xvm definition"},
     ReasonWords{"another image may hold the guest's last writes",
                 "choose the image with xvm definition"},
+    ReasonWords{"a disk stayed locked by another process, or by a node that failed",
+                "stop what uses the image; with NFS 3, see storage"},
+    ReasonWords{"a disk is missing, does not answer or cannot be read on that node",
+                "mount it, or restore the path to it"},
+    ReasonWords{"a DRBD peer stayed Primary",
+                "drbdadm secondary there, if the guest does not run there"},
+    ReasonWords{"this side of the DRBD mirror may lack writes",
+                "bring back the other side, or see drbd"},
+    ReasonWords{"the guest's writes do not reach every side of its DRBD mirror",
+                "reconnect DRBD; until it is in sync the guest does not migrate"},
 };
 static_assert(reason_words.size() == enum_count<Reason>);
 
@@ -200,7 +210,7 @@ void remark_on_held_claim(const Situation& s, Remarks& found) {
         fmt::format("nobody can say whether it runs: {} has the claim and gives no "
                     "answer",
                     owner));
-  } else if (s.order == Order::serve) {
+  } else if (s.order == Order::serve && node->storage.empty()) {
     found.push_back(fmt::format("{} has the claim, but it does not run there", owner));
   }
 }
@@ -278,6 +288,21 @@ void remark_on_methods(const Situation& s, Remarks& found) {
   }
 }
 
+bool waits_for_storage(const NodeSituation& n) {
+  return !n.storage.empty() && proves_inactive(seen(n));
+}
+
+void remark_on_storage(const Situation& s, Remarks& found) {
+  for (const NodeSituation& n : s.nodes) {
+    for (const StorageTrouble& t : n.storage) {
+      const char* what = waits_for_storage(n)                  ? "its start waits"
+                         : t.reason == Reason::mirror_degraded ? "its mirror is degraded"
+                                                               : "its storage is unavailable";
+      found.push_back(fmt::format("{} on {}: {}", what, n.node, t.text));
+    }
+  }
+}
+
 // Where it runs it lacks nothing: an older look said otherwise.
 void remark_on_lacks(const Situation& s, Remarks& found) {
   if (s.order == Order::deleted) return;
@@ -312,6 +337,7 @@ std::vector<std::string> remarks_on(const Situation& s) {
   Remarks found;
   if (!s.new_owner.empty()) return found;  // which has remarks of its own
   remark_on_copies(s, found);
+  remark_on_storage(s, found);
   remark_on_claim(s, found);
   remark_on_cluster(s, found);
   remark_on_export(s, found);

@@ -5,6 +5,7 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/control/options.hpp"
 #include "agent/driver/driver.hpp"
+#include "agent/storage/storage_report.hpp"
 #include "agent/store/wall_time.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/trace/vocabulary_json.hpp"
@@ -123,6 +124,7 @@ struct NodeSituation {
   std::vector<KeptDecision> decisions{};  // the last of each method, the newest first
   std::vector<std::string> lacks{};       // why the guest could not run there
   bool is_asked = true;                   // false: peer_uri=none, and that is as it should be
+  std::vector<StorageTrouble> storage{};  // of the guest there, or of a start that waits
 };
 
 struct ClaimSituation {
@@ -183,7 +185,7 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"trouble"sv, &T::trouble},     Field{"emulator"sv, &T::emulator},
       Field{"member"sv, &T::member},       Field{"online"sv, &T::online},
       Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
-      Field{"asked"sv, &T::is_asked}};
+      Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {

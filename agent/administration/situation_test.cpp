@@ -109,6 +109,14 @@ TEST_F(RemarksTest, NameWhatANodeLacksForTheGuest) {
               says("it cannot run on n2: no /srv/iso/tools.iso; no active network lan7"));
 }
 
+TEST_F(RemarksTest, NameStorageThatHangsOrIsWaitedFor) {
+  s.nodes[0].storage = {{"web", Reason::storage_unavailable, "/a", "/a does not answer"}};
+  EXPECT_THAT(remarks_on(s), says("its storage is unavailable on n1: /a does not answer"));
+  s.nodes[0].seen = off;
+  s.nodes[0].online = false;
+  EXPECT_THAT(remarks_on(s), says("its start waits on n1: /a does not answer"));
+}
+
 TEST_F(RemarksTest, DoNotBelieveAnOldLookWhereTheGuestRuns) {
   s.nodes[0].lacks = {"no /srv/iso/tools.iso"};
   EXPECT_THAT(remarks_on(s), IsEmpty());

@@ -44,6 +44,7 @@ struct Asked {
   Prepared prepared;
   DomainKey key;
   std::vector<std::future<Looked>> nodes;  // not valid: nobody could be asked
+  std::map<NodeId, std::future<StorageReport>> storage;
   std::future<AdminSight> admin;
   std::future<DefinitionReview> definitions;
   std::future<ClusterSight> cluster;
@@ -104,6 +105,22 @@ class NodeSight {
   const std::shared_ptr<Hypervisor>& hypervisor() const { return hypervisor_; }
 
   Looked look_for(const DomainKey& key) {
+    Looked looked = find(key);
+    last_seen_ = classify(looked.seen);
+    return looked;
+  }
+
+  // Of the guest that was looked for last. A start that waits has defined it.
+  StorageReport storage_of(const std::string& resource) {
+    if (is_toolstack(uri_)) return {};
+    if (last_seen_ == Seen::defined) return ask_storage_report(*hypervisor_, resource);
+    if (!is_active(last_seen_)) return {};
+    if (!storage_) storage_ = ask_storage_report(*hypervisor_);
+    return {storage_->of(resource)};
+  }
+
+ private:
+  Looked find(const DomainKey& key) {
     if (asks_for_all_ && !all_) all_ = look_at_all(uri_, is_peer_);
     if (!all_ || !all_->is_known()) return agent::look_for(*hypervisor_, key);
     const Observation seen = all_->find(key);
@@ -111,12 +128,13 @@ class NodeSight {
     return is_clear ? Looked{seen, {}} : agent::look_for(*hypervisor_, key);
   }
 
- private:
   std::string uri_;
   bool is_peer_;
   std::shared_ptr<Hypervisor> hypervisor_;
   bool asks_for_all_;
   std::optional<AllDomains> all_;
+  Seen last_seen_ = Seen::unknown;
+  std::optional<StorageReport> storage_;
 };
 
 using NodeSights = std::map<std::string, std::shared_ptr<NodeSight>>;
@@ -213,6 +231,8 @@ void ask(Questions& questions, Asked& asked, const Options& o, NodeSights& sight
     auto& sight = sights[uri];
     if (!sight) sight = std::make_shared<NodeSight>(uri, node != r.self, asks_for_many);
     asked.nodes.push_back(questions.ask(uri, [sight, key] { return sight->look_for(key); }));
+    asked.storage[node] =
+        questions.ask(uri, [sight, name = r.name] { return sight->storage_of(name); });
     sight_of.emplace(r.node_name(node), sight);
   }
   const bool in_cluster = is_in_cluster(r.config.admin);
@@ -267,6 +287,19 @@ NodeSituation node_situation(Asked& asked, NodeId node, Clock::time_point deadli
     s.emulator = witness(*process);
   }
   return s;
+}
+
+void add_storage(Situation& s, Asked& asked, Clock::time_point deadline) {
+  const Prepared& p = asked.prepared;
+  for (auto& [node, answer] : asked.storage) {
+    NodeSituation& n = s.nodes[index(node)];
+    const StorageReport report = answer_by(answer, deadline).value_or(StorageReport{});
+    const bool is_current = report.epoch == 0 || report.epoch == s.claim.claim.epoch;
+    if (is_current) n.storage = report.troubles;
+    if (node == p.resource->self && n.seen.activity == Activity::unknown) {
+      n.storage = read_storage_report(p.state->folder().base()).of(s.resource);
+    }
+  }
 }
 
 void add_debts(Situation& s) {
@@ -386,6 +419,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   for (const records::OwedDebt& d : known.debts) {
     s.owed.push_back({s.asked_on, d.debt, d.node, d.epoch});
   }
+  add_storage(s, asked, deadline);
   add_debts(s);
   s.copy = copy_under_way(asked, s.claim.claim, deadline);
   s.unlocked = disk_lock(r.config.uri, "").missing;

@@ -275,9 +275,11 @@ constexpr std::array keys{
         .take = [](std::string_view v, Config& c) { return take_word(v, c.on_io_error); },
         .words = EnumText<OnIoError>::text,
         .default_value = "leave",
-        .meaning = "A guest that is paused because its disk failed stays so (leave), runs on as "
-                   "soon as a probe finds that the disk answers (resume), is booted again "
-                   "(restart), or is booted on another node (move)."},
+        .meaning =
+            "A guest that is paused because its disk failed stays so (leave), runs on as "
+            "soon as a probe finds that the disk answers (resume), is booted again "
+            "(restart), or is booted on another node (move). The last also applies to storage "
+            "that hangs, and only if another node can read it."},
     Key{.name = "HEARTBEAT",
         .allowed = "0 to 86400 (seconds; 0: never)",
         .take = [](std::string_view v,

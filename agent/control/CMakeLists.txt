@@ -15,6 +15,7 @@ xvm_room(agent_control
     resource_setup.cpp
     shared_definition.cpp
     start_conditions.cpp
+    storage_health.cpp
     stored_guests.cpp
     succession.cpp
     waiting_probe.cpp
@@ -38,6 +39,7 @@ xvm_test(agent_control_test
     probe_table_test.cpp
     resource_setup_test.cpp
     start_conditions_test.cpp
+    storage_health_test.cpp
     waiting_probe_test.cpp
   LINKS xvm_agent_control)
 target_compile_definitions(agent_control_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

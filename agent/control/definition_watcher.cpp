@@ -2,6 +2,7 @@
 
 #include "agent/control/last_decision.hpp"
 #include "agent/control/shared_definition.hpp"
+#include "agent/control/storage_health.hpp"
 #include "agent/control/watch_list.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/libvirt_files.hpp"
@@ -20,8 +21,7 @@ namespace {
 using namespace std::chrono_literals;
 
 // The methods keep the configuration up to date; a watcher outlives many of its changes.
-std::optional<DefinitionPlaces> places_of_watched(const std::string& state_base,
-                                                  const std::string& uuid) {
+std::optional<Prepared> prepare_watched(const std::string& state_base, const std::string& uuid) {
   const auto guest = WatchList(state_base).find(uuid);
   if (!guest) return std::nullopt;
   Options o;
@@ -29,9 +29,13 @@ std::optional<DefinitionPlaces> places_of_watched(const std::string& state_base,
   o.config = fmt::format("{}/{}/{}", state_base, guest->resource, kept_configuration);
   o.state_folder = state_base;
   o.node = guest->node;
-  const Prepared p = prepare_resource(o);
+  Prepared p = prepare_resource(o);
   if (!p.errors.empty()) return std::nullopt;
   p.resource->key = {uuid, guest->name};
+  return p;
+}
+
+DefinitionPlaces places_of_watched(const Prepared& p) {
   DefinitionPlaces places = places_of(p, make_hypervisor);
   // A dead node must not delay the others. Whoever answers later is sent the version all the same.
   places.patience.peers = 100ms;
@@ -41,7 +45,8 @@ std::optional<DefinitionPlaces> places_of_watched(const std::string& state_base,
 
 class Watcher : public std::enable_shared_from_this<Watcher> {
  public:
-  explicit Watcher(std::string state_base) : state_base_(std::move(state_base)) {}
+  explicit Watcher(std::string state_base)
+      : storage(state_base), state_base_(std::move(state_base)) {}
 
   // One change rewrites several files. A save that waits for a dead node does not delay the next.
   void look_soon(const std::string& uuid) {
@@ -74,6 +79,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
   }
 
   Log log{{.tag = "ha-xvm", .to_stderr = ::isatty(STDERR_FILENO) != 0}};
+  StorageWatcher storage;
 
  private:
   struct Guest {
@@ -91,18 +97,24 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
   }
 
   void look(const std::string& uuid) {
-    const auto places = places_of_watched(state_base_, uuid);
-    if (!places) return;
-    if (is_save_due(*places, definitions::Occasion::watch)) {
-      const Saved saved = save_definition(*places, definitions::Occasion::watch, places->self);
+    const auto prepared = prepare_watched(state_base_, uuid);
+    if (!prepared) return;
+    const DefinitionPlaces places = places_of_watched(*prepared);
+    const auto stored = [&places] { return places.own().read().stored.content.definition; };
+    // A save may wait for the very storage that hangs.
+    storage.note(uuid, *prepared->resource, stored());
+    if (is_save_due(places, definitions::Occasion::watch)) {
+      const Saved saved = save_definition(places, definitions::Occasion::watch, places.self);
       if (saved.is_change && saved.trouble.empty()) {
-        log.info(places->resource + ": saved its changed definition");
+        log.info(places.resource + ": saved its changed definition");
       } else if (saved.is_change) {
         log.warning(
-            fmt::format("{}: its definition has changed: {}", places->resource, saved.trouble));
+            fmt::format("{}: its definition has changed: {}", places.resource, saved.trouble));
       }
     }
-    const auto facts = read_any_definition(places->own().read().stored.content.definition);
+    const std::string definition = stored();
+    storage.note(uuid, *prepared->resource, definition);
+    const auto facts = read_any_definition(definition);
     const std::scoped_lock lock(mutex_);
     guests_[uuid].name = facts ? facts->name : "";
   }
@@ -134,8 +146,9 @@ bool watch_definitions(const std::string& state_base) {
   while (!list.uuids().empty()) {
     const NodeLock lock = list.take_lock(200);
     if (!lock.held()) return true;
-    for (FileNews news{.has_gaps = true}; !list.uuids().empty(); news = files.await(2s)) {
-      if (!unknown && is_replaced(program)) {
+    for (FileNews news{.has_gaps = true}; !list.uuids().empty(); news = files.await(1s)) {
+      watcher->storage.look(list.uuids(), watcher->log);
+      if (!unknown && is_replaced(program) && !watcher->storage.has_hanging_read()) {
         ::execl(program.c_str(), "xvm", "watch", "--state-folder", state_base.c_str(), nullptr);
         return true;
       }
@@ -144,6 +157,7 @@ bool watch_definitions(const std::string& state_base) {
       }
       if (!news.domains.empty()) watcher->look_soon_at(news.domains);
     }
+    watcher->storage.end();
   }
   return true;
 }

@@ -2,6 +2,7 @@
 
 #include "agent/control/guest_care.hpp"
 #include "agent/control/method_limits.hpp"
+#include "agent/control/storage_health.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"
@@ -121,6 +122,9 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
     case OnIoError::restart:
       return DiskVerdict{{Result::unhealthy, found.reason, self}, fault + "; it is restarted"};
     case OnIoError::move:
+      if (const std::string why = why_not_moved(p, h, time); !why.empty()) {
+        return DiskVerdict{found, fault + "; " + why};
+      }
       return DiskVerdict{{Result::plugin, found.reason, self, wants_another_node},
                          fault + "; it goes to another node"};
     case OnIoError::resume: break;

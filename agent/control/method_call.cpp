@@ -9,6 +9,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/start_conditions.hpp"
+#include "agent/control/storage_health.hpp"
 #include "agent/control/succession.hpp"
 #include "agent/control/watch_list.hpp"
 #include "agent/definitions/domain_file.hpp"
@@ -21,6 +22,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "model/storage/hindrance.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
 
@@ -147,6 +149,9 @@ Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>&
   t.facts = cluster_of(o)->facts(p, say, t.bounds.question_ms);
   InspectionInput input = inspection_input(p, make);
   if (o.has_no_name) input.resource.clear();
+  input.inspect_storage = [p, make](Report& report) {
+    inspect_guest_storage(p, *make(p.resource->uri, false), report);
+  };
   t.inspect = inspection_for(std::move(input), log);
   t.run_plugin = plugin_for(p, log, time);
   t.method = o.method;
@@ -163,10 +168,16 @@ void judge_further(CallResult& result, const Options& o, const Prepared& p, cons
     result.finish = disk->finish;
     result.because = std::move(disk->because);
   }
-  if (std::string silence = judge_heartbeat(p, result.finish, maker_for(p), time);
+  auto storage = judge_storage(p, result.finish);
+  // A guest that waits for its disk is silent too, and a restart would not help it.
+  const bool waits = storage && storage->finish.reason == Reason::storage_unavailable;
+  if (std::string silence = waits ? "" : judge_heartbeat(p, result.finish, maker_for(p), time);
       !silence.empty()) {
     result.finish = {Result::unhealthy, Reason::guest_crashed, p.resource->self};
     result.because = std::move(silence);
+  } else if (storage) {
+    result.finish = storage->finish;
+    result.because = std::move(storage->because);
   }
 }
 
@@ -236,7 +247,8 @@ bool take_lock(MethodLock& lock, const Options& o, const Prepared& p, const Call
   if (lock.trouble.empty()) return true;
   Log(LogSettings{.tag = cluster_of(o)->log_tag(o), .to_stderr = false})
       .error("refused: " + lock.trouble);
-  leave_refusal(o, p, lock.trouble, time);
+  const bool is_busy = o.method == Method::start && lock.lock.status().fault == FileFault::silent;
+  leave_refusal(o, p, lock.trouble, time, is_busy ? Reason::method_running : Reason::none);
   result.errors.push_back(lock.trouble);
   result.obstacle = Obstacle::lock;
   return false;
@@ -359,7 +371,13 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       {p.resource->node_name(p.resource->self), p.resource->key.name, p.resource->name},
       trace.writer());
   const Setting setting = setting_for(o, p);
-  const TimeSettings times = times_for(o, budget, setting);
+  TimeSettings times = times_for(o, budget, setting);
+  if (o.method == Method::stop && has_lost_storage(p)) {
+    // Only fencing ends a QEMU that the kernel holds, and the guest is down until then.
+    constexpr std::int64_t longest_ms = 100'000;
+    times.graceful_ms = 0;
+    times.budget_ms = std::min(times.budget_ms, longest_ms);
+  }
   Tools tools = tools_for(o, p, log, time);
   tools.migrate_until =
       began + std::chrono::milliseconds(migration_phases(times.budget_ms).abort_at_ms);
@@ -371,6 +389,11 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   result.because = recorder.because(result.finish);
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;
+  if (o.method == Method::start && storage::is_hindrance(result.finish.reason)) {
+    bounded(time.bound_ms(1'000), [own = maker_for(p)(p.resource->uri, false), name = o.resource] {
+      return publish_storage_report(*own, {}, name);
+    });
+  }
   if (o.method == Method::probe) judge_further(result, o, p, time);
   if (o.method == Method::validate || o.method == Method::reconcile) look_ahead(p, time, *log);
   // The others of its findings are in the log by now.

@@ -243,6 +243,12 @@ MethodLock take_method_lock(const LocalFolder& folder, Method method, const Call
     taken.note = end(*holder, method, time.bound_ms(usual_patience_ms));
     wait(time.bound_ms(usual_patience_ms));
   }
+  // R20: one that was killed keeps the lock for as long as storage that hangs keeps a thread of it.
+  const auto signer = read_holder(folder.method_lock_signature());
+  const bool is_dying =
+      holder ? gives_way(*holder, method) : signer && witness(signer->process) == Witness::gone;
+  if (method == Method::start && is_dying && is_held_by_another(taken.lock))
+    wait(time.left_ms() / 2);
   if (!taken.lock.held()) {
     taken.trouble = why_not_held(taken.lock);
   } else if (!taken.lock.sign(signature_of(method)) && method != Method::stop) {

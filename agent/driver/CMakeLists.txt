@@ -5,8 +5,9 @@ xvm_room(agent_driver
     hypervisor_jobs.cpp migration_jobs.cpp
     node_state.cpp
     production_jobs.cpp
+    storage_jobs.cpp
   LINKS xvm_model xvm_records xvm_agent_config xvm_agent_definitions xvm_agent_hypervisor
-        xvm_agent_store fmt::fmt Threads::Threads)
+        xvm_agent_storage xvm_agent_store fmt::fmt Threads::Threads)
 
 xvm_test(agent_driver_test
   SOURCES

@@ -1,6 +1,7 @@
 // The hypervisor port's requests as calls of agent/hypervisor.
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/storage/drbd.hpp"
 
 #include <fmt/format.h>
 
@@ -59,6 +60,8 @@ std::optional<Answer> destroy_without_daemon(const Tools& t, const Shared& h, No
   const std::optional<Emulator> emulator = present_emulator(t);
   if (!emulator) return std::nullopt;
   Called end = end_emulator(*emulator, milliseconds(5'000));
+  // Only the daemon calls the hook, and a node that stays Primary keeps the guest from all others.
+  if (end.outcome == CallOutcome::ok) end.detail += Drbd().release(t.resource->key.name);
   return Answer{Acted{Verb::destroy, node, end.outcome}, "emulator: " + end.detail};
 }
 
@@ -160,7 +163,7 @@ Job ProductionJobs::make(const Act& a) {
   const bool is_silent_destroy = a.verb == Verb::destroy && hangs_here(a.node);
   auto h = hypervisors_.at(a.node);
   const auto places = a.verb == Verb::undefine ? std::optional(places_for(a.node)) : std::nullopt;
-  return {name,
+  Job job{name,
           [h, t = tools_, a, own, is_silent_destroy, places, ended_it = ended_its_emulator_,
            clears_up = clears_up_]() -> Answer {
             if (is_silent_destroy) {
@@ -186,6 +189,7 @@ Job ProductionJobs::make(const Act& a) {
             if (!own && a.verb == Verb::resume) await_clearing_up(*clears_up);
             return {Acted{a.verb, a.node, end.outcome}, std::move(end.detail)};
           }};
+  return h && own && a.verb == Verb::create ? boot_when_ready(a, std::move(job)) : job;
 }
 
 Job ProductionJobs::make(const AbortJob& a) {

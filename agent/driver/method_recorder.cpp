@@ -134,6 +134,10 @@ std::string Refusals::behind(const Finish& finish) const {
     case Reason::disk_in_doubt:
     case Reason::no_definition: return newest_of({Topic::defined, Topic::exported});
     case Reason::export_failed: return newest(Topic::exported).words;
+    case Reason::disk_locked:
+    case Reason::storage_unavailable:
+    case Reason::mirror_in_use:
+    case Reason::mirror_behind:
     case Reason::not_executing: return newest(Topic::created).words;
     case Reason::still_active: return newest(Topic::acted).words;
     case Reason::job_busy: return newest(Topic::idle).words;

@@ -4,6 +4,7 @@
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/job_wait.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
+#include "agent/storage/boot_hindrance.hpp"
 #include "model/attendance/post_copy.hpp"
 
 #include <fmt/format.h>
@@ -270,10 +271,12 @@ struct Home {
 
 // On a thread of its own, which is left behind when its node hangs.
 std::future<HomeAnswer> ask_home(const std::shared_ptr<Hypervisor>& h, const TargetNeeds& needs,
-                                 const std::string& admin_folder) {
+                                 const std::string& admin_folder, const std::string& node) {
   std::promise<HomeAnswer> promise;
   std::future<HomeAnswer> answer = promise.get_future();
-  std::thread([h, needs, admin_folder, promise = std::move(promise)]() mutable {
+  std::thread([h, needs, admin_folder, node, promise = std::move(promise)]() mutable {
+    std::string behind = fault_of_mirrors(needs.definition.paths, node, false);
+    if (!behind.empty()) return promise.set_value({false, std::move(behind)});
     const HomeAnswer unknown{admin_folder.empty(), "no PEER_URI"};
     promise.set_value(h ? h->could_boot(needs, admin_folder) : unknown);
   }).detach();
@@ -299,7 +302,8 @@ Job ProductionJobs::make(const AskElsewhere& a) {
             const std::string folder = is_asked_for ? r.config.admin + "/" + r.name : "";
             std::vector<Home> homes;
             for (const auto& [node, h] : others) {
-              homes.push_back({node, r.node_name(node), ask_home(h, needs.needs, folder)});
+              homes.push_back(
+                  {node, r.node_name(node), ask_home(h, needs.needs, folder, r.node_name(node))});
             }
             const auto end =
                 std::chrono::steady_clock::now() + std::chrono::milliseconds(t.bounds.question_ms);
@@ -321,22 +325,29 @@ Job ProductionJobs::make(const CheckTarget& a) {
   auto target = hypervisors_.at(a.target);
   const bool member = !last_facts_->readable || last_facts_->members.contains(a.target);
   const bool left = abandoned_.contains(a.target);
-  return {fmt::format("check target {}", tools_.resource->node_name(a.target)),
-          [source, target, member, left, key = tools_.resource->key, node = a.target]() -> Answer {
-            TargetReport report;
-            if (!member) report = report.with(TargetFault::not_a_member);
-            if (left) report = report.with(TargetFault::abandoned_call);
-            if (!source || !target) {
-              return {TargetChecked{node, report.with(TargetFault::no_answer)}, "no PEER_URI"};
-            }
-            const NeedsAnswer needs = source->describe_needs(key);
-            if (needs.outcome != CallOutcome::ok) {
-              return {TargetChecked{node, report.with(TargetFault::no_answer)}, needs.detail};
-            }
-            TargetAnswer found = target->check_target(needs.needs);
-            report.faults = static_cast<std::uint16_t>(report.faults | found.report.faults);
-            return {TargetChecked{node, report}, std::move(found.detail)};
-          }};
+  return {
+      fmt::format("check target {}", tools_.resource->node_name(a.target)),
+      [source, target, member, left, key = tools_.resource->key, node = a.target,
+       r = tools_.resource]() -> Answer {
+        TargetReport report;
+        if (!member) report = report.with(TargetFault::not_a_member);
+        if (left) report = report.with(TargetFault::abandoned_call);
+        if (!source || !target) {
+          return {TargetChecked{node, report.with(TargetFault::no_answer)}, "no PEER_URI"};
+        }
+        const NeedsAnswer needs = source->describe_needs(key);
+        if (needs.outcome != CallOutcome::ok) {
+          return {TargetChecked{node, report.with(TargetFault::no_answer)}, needs.detail};
+        }
+        std::string behind =
+            fault_of_mirrors(needs.needs.definition.paths, r->node_name(node), node == r->self);
+        if (!behind.empty()) {
+          return {TargetChecked{node, report.with(TargetFault::mirror_behind)}, std::move(behind)};
+        }
+        TargetAnswer found = target->check_target(needs.needs);
+        report.faults = static_cast<std::uint16_t>(report.faults | found.report.faults);
+        return {TargetChecked{node, report}, std::move(found.detail)};
+      }};
 }
 
 }  // namespace xvm::agent

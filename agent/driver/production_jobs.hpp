@@ -101,6 +101,8 @@ class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
   std::chrono::steady_clock::time_point asked_at_{};
 };
 
+class BootAttempts;
+
 class ProductionJobs final : public JobMaker {
  public:
   explicit ProductionJobs(Tools tools);
@@ -131,6 +133,8 @@ class ProductionJobs final : public JobMaker {
   Job make(const CheckTarget& a);
   Job make(const AskElsewhere& a);
   Job make(const StartMigration& a);
+  // storage_jobs.cpp
+  Job boot_when_ready(const Act& a, Job create);
   // production_jobs.cpp
   Job make(const ReadClaim& a);
   Job make(const LinkClaim& a);
@@ -147,6 +151,7 @@ class ProductionJobs final : public JobMaker {
   Hypervisors hypervisors_;
   std::shared_ptr<Facts> last_facts_ = std::make_shared<Facts>();
   std::shared_ptr<FactsAhead> facts_ahead_ = std::make_shared<FactsAhead>();
+  std::shared_ptr<BootAttempts> boot_attempts_;
   NodeSet abandoned_;
   bool has_read_ = false;  // a claim
   // Nodes whose hypervisor let a call run out, or whose last observation was unknown: a daemon that

@@ -268,6 +268,8 @@ std::string message_of(const Finish& finish) {
       return "the domain runs here although another node holds its claim";
     case Reason::plugin_said: return fmt::format("the plugin probe exits with {}", finish.plugin);
     case Reason::plugin_timed_out: return "the plugin probe gave no answer in time";
+    case Reason::storage_unavailable: return "storage is unavailable";
+    case Reason::mirror_degraded: return "the mirror is degraded";
     case Reason::plugin_broken: return "the plugin probe cannot be started";
     default: break;
   }

@@ -287,6 +287,9 @@ class Hypervisor {
   virtual std::string describe_backup(const DomainKey&) { return {}; }
   // Empty: not known.
   virtual std::string path_of(const PoolVolume&) { return {}; }
+  // Whether the node has just opened that file or device and read from it. Blocks a thread of its
+  // daemon for as long as the storage hangs there.
+  virtual bool can_read(const std::string& /*path*/) { return false; }
   virtual NeedsAnswer describe_needs(const DomainKey& key) = 0;
   virtual TargetAnswer check_target(const TargetNeeds& needs) = 0;
   // `admin_folder`: must be seen there as well, unless it is empty.

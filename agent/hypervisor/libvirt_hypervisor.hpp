@@ -46,6 +46,7 @@ class LibvirtHypervisor final : public Hypervisor {
   Called forget_snapshots(const DomainKey& key) override;
   std::string describe_backup(const DomainKey& key) override;
   std::string path_of(const PoolVolume& volume) override;
+  bool can_read(const std::string& path) override;
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   HomeAnswer could_boot(const TargetNeeds& needs, const std::string& admin_folder) override;

@@ -117,6 +117,18 @@ There file_there(virConnectPtr node, const std::string& path, bool is_local) {
   return was_read && !error.is_transport() ? There::yes : There::cannot_tell;
 }
 
+// The daemon reads the head of the file, and finds that it is no saved guest. A read that fails has
+// the same code, and only its text tells.
+bool LibvirtHypervisor::can_read(const std::string& path) {
+  const LibvirtConnection::Opened opened = connection_->open();
+  if (!opened.lease) return false;
+  const CText saved(virDomainSaveImageGetXMLDesc(opened.lease.get(), path.c_str(), 0));
+  if (saved) return true;
+  const LibvirtError error = take_error();
+  return error.code == VIR_ERR_OPERATION_FAILED && !error.is_transport() &&
+         error.message.find("failed to read") == std::string::npos;
+}
+
 std::vector<Lack> missing_resources(virConnectPtr node, const DefinitionFacts& needs,
                                     bool is_local) {
   std::vector<Lack> found;

@@ -222,6 +222,7 @@ void inspect_policy(const InspectionInput& input, Report& report) {
   check_auto_shutdown(input, report);
   if (is_xen(input.uri)) check_xendomains(input, sources.best(), report);
   check_lock_manager(input, report);
+  if (input.inspect_storage) input.inspect_storage(report);
   if (sources.here.outcome == CallOutcome::unknown) {
     report.remark(
         fmt::format("{} could not be looked at: {}", sources.here.where, sources.here.error));

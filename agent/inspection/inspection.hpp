@@ -48,6 +48,8 @@ struct PeerQuestion {
   std::function<PolicyAnswer()> ask;
 };
 
+class Report;
+
 // Questions that are not set are taken as unanswered.
 struct InspectionInput {
   std::string resource;  // empty: it has no name yet
@@ -69,6 +71,7 @@ struct InspectionInput {
   // The file that DOMAIN names; not set: it is read from this node's disk.
   std::function<TextFile()> read_file;
   std::function<std::optional<RecordFormats>()> read_formats;  // nothing: could not be read
+  std::function<void(Report&)> inspect_storage;
   // Has the cluster fencing? Nothing: there is no cluster manager, or it was not asked.
   std::optional<bool> fencing;
 

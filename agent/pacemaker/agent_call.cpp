@@ -45,6 +45,10 @@ Sentence about(Reason reason, const std::string& node) {
     case Reason::definition_outdated: return {"the definition here is outdated", "see xvm status"};
     case Reason::change_unconfirmed: return {"a disk change was interrupted", "see xvm status"};
     case Reason::disk_in_doubt: return {"another image may be newer", "see xvm status"};
+    case Reason::disk_locked: return {"a disk stayed locked"};
+    case Reason::storage_unavailable: return {"storage is unavailable"};
+    case Reason::mirror_in_use: return {"the mirror stayed in use"};
+    case Reason::mirror_behind: return {"this side of the mirror may be behind"};
     case Reason::still_active: return {"the guest could not be brought down"};
     case Reason::job_busy: return {"a call for this guest has not ended yet"};
     case Reason::unsettled: return {"a migration could not be settled in time"};

@@ -95,6 +95,10 @@ std::string seen_trouble(const CallResult& r) {
   const Seen seen = classify(r.here);
   if (seen == Seen::paused) return paused(r.here.pause);
   if (seen == Seen::incomplete) return paused(PauseReason::migration);
+  if (r.finish.reason == Reason::storage_unavailable ||
+      r.finish.reason == Reason::mirror_degraded) {
+    return report_status(r.finish, r.because).message;
+  }
   if (r.finish.result == Result::degraded) return report_status(r.finish).message;
   if (seen == Seen::executing && r.claim.unsettled()) {
     return fmt::format("a migration between {} and {} is not settled",

@@ -148,7 +148,7 @@ Ending ending_of(const CallResult& result, Method method, const Options& o) {
     const Finish& f = result.finish;
     const bool first_look = method == Method::probe && o.first_look;
     if (method == Method::probe && f.plugin == wants_another_node &&
-        f.reason == Reason::healthy_paused) {
+        (f.reason == Reason::healthy_paused || f.reason == Reason::storage_unavailable)) {
       return {err_installed, exit_reason(f, result.nodes, in_short(result.because))};
     }
     const int code = exit_code(f, first_look);

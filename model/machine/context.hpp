@@ -110,6 +110,7 @@ enum class Return : std::uint8_t {
   on_source,
   nowhere,
   unsettled,
+  hindered,  // R20: refused for a reason that can pass by itself
 };
 
 // What a table asks the stepper to do once its row is done (events that tables raise are data too).

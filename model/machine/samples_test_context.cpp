@@ -156,6 +156,8 @@ std::vector<Acted> events<Acted>() {
   for (Verb verb : all_of<Verb>()) {
     for (CallOutcome outcome : all_of<CallOutcome>()) list.push_back({verb, self, outcome});
   }
+  list.push_back({Verb::create, self, CallOutcome::refused, Reason::disk_locked});
+  list.push_back({Verb::create, self, CallOutcome::refused, Reason::storage_unavailable, true});
   return list;
 }
 

@@ -275,7 +275,10 @@ Event Adversary::act(const Act& request) {
       case Verb::undefine: t.defined = false; break;
     }
   }
-  return Acted{request.verb, request.node, result};
+  const bool is_hindered =
+      request.verb == Verb::create && result == CallOutcome::refused && dice_.coin();
+  if (!is_hindered) return Acted{request.verb, request.node, result};
+  return Acted{request.verb, request.node, result, Reason::storage_unavailable, dice_.coin()};
 }
 
 // Whatever the call says, both sides may be left in any state; honest ones arrive paused.

@@ -1,7 +1,8 @@
 // One act (create, resume, destroy, undefine) under R4: immediately before it the claim is read
 // again, and the act is done only if the newest claim is the one this actor read or linked.
 //
-//   callers set act_verb and act_node and call; they get ok, refused, unknown, overtaken or blind
+//   callers set act_verb and act_node and call; they get ok, refused, hindered, unknown,
+//   overtaken or blind; failed is a create that another node had better try (R20)
 #pragma once
 
 #include "model/methods/stop_judgement.hpp"
@@ -21,6 +22,10 @@ struct ActTable : TableOf<ActTable> {
     c.returned = e.outcome == CallOutcome::ok        ? Return::ok
                  : e.outcome == CallOutcome::refused ? Return::refused
                                                      : Return::unknown;
+    if (e.verb == Verb::create && c.returned == Return::refused && e.hindrance != Reason::none) {
+      c.returned = e.spares_another ? Return::failed : Return::hindered;
+      c.reason = e.hindrance;
+    }
     c.next = Next::give_back;
   }
   static bool is_overtaken(const Context& c, const ClaimRead& e) {

@@ -26,7 +26,9 @@ bool is_error(Finding finding) {
     case Finding::xendomains:
     case Finding::lock_manager_none:
     case Finding::on_crash:
-    case Finding::on_reboot: return false;
+    case Finding::on_reboot:
+    case Finding::storage_unsafe:
+    case Finding::io_error_unseen: return false;
   }
   return true;
 }

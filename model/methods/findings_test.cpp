@@ -46,6 +46,9 @@ constexpr Line lines[] = {
     {Finding::lock_manager_none, Subject::policy, Severity::warning},
     {Finding::on_crash, Subject::policy, Severity::warning},
     {Finding::on_reboot, Subject::policy, Severity::warning},
+    // An error would refuse the start of a guest that runs well as long as nothing fails.
+    {Finding::storage_unsafe, Subject::policy, Severity::warning},
+    {Finding::io_error_unseen, Subject::policy, Severity::warning},
 };
 static_assert(std::size(lines) == enum_count<Finding>);
 

@@ -19,9 +19,9 @@ constexpr TargetFault by_weight[] = {
     TargetFault::not_a_member,   TargetFault::no_answer,    TargetFault::abandoned_call,
     TargetFault::domain_active,  TargetFault::job_busy,     TargetFault::name_taken,
     TargetFault::version_older,  TargetFault::memory_short, TargetFault::storage_missing,
-    TargetFault::bridge_missing, TargetFault::local_state};
+    TargetFault::bridge_missing, TargetFault::local_state,  TargetFault::mirror_behind};
 
-TEST(TargetCheck, KnowsElevenFaults) { EXPECT_EQ(std::size(by_weight), enum_count<TargetFault>); }
+TEST(TargetCheck, KnowsTwelveFaults) { EXPECT_EQ(std::size(by_weight), enum_count<TargetFault>); }
 
 TEST(TargetCheck, FindsNothingWrongWithAFitTarget) {
   EXPECT_EQ(first_fault(TargetReport{}), std::nullopt);

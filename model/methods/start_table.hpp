@@ -1,5 +1,5 @@
 // Start, and take-over which is a start that never boots (2008 design, section 4; R3, R5, R8, R9,
-// R14).
+// R14, R20).
 //
 // The method looks at every node, judges (methods/start_judgement.hpp), does one thing and looks
 // again; only a look that leaves nothing else to do leads to a create.
@@ -31,6 +31,7 @@ struct StartTable : TableOf<StartTable> {
   struct Fetching : State {};  // the only definition is on another node: save it
   struct ExportingBefore : State {};
   struct Creating : State {};
+  struct AwaitingStorage : State {};
   struct ProvingRun : State {};
   struct ProvingMove : State {};  // here since a migration whose claim could not be settled
   struct ExportingAfter : State {};
@@ -290,6 +291,13 @@ struct StartTable : TableOf<StartTable> {
     Row<Creating,         Returned,    ProvingRun,       Do<observe_here>, When<has_acted>>,
     Row<Creating,         Returned,    ReadingClaim,     Do<look_again>, When<R::overtaken>>,
     Row<Creating,         Returned,    Done,             Do<finish<Result::failed, Reason::admin_unreadable>>, When<R::blind>>,
+    // R20: what passes by itself is waited for, and never removed. R3: every try begins with a new look,
+    // which is not counted: the time bounds them.
+    Row<Creating,         Returned,    AwaitingStorage,  Do<arm<Timer::storage_limit>, arm<Timer::settle_poll>>, When<R::hindered>>,
+    Row<AwaitingStorage,  Expired,     ReadingClaim,     Do<disarm, ask_claim>, When<is<Timer::settle_poll>>>,
+    Row<AwaitingStorage,  Expired,     Done,             Do<finish_for_reason<Result::failed>>, When<is<Timer::storage_limit>>>,
+    // R20: nobody waits for what another member has already.
+    Row<Creating,         Returned,    Done,             Do<finish_for_reason<Result::failed>>, When<R::failed>>,
     // S4: success is observed, not reported.
     Row<ProvingRun,       Observed,    ExportingAfter,   Do<note_seen, note_started, export_here>, When<is_seen_executing>>,
     Row<ProvingRun,       Observed,    Done,             Do<finish<Result::failed, Reason::not_executing>>, When<is_not_seen_executing>>,

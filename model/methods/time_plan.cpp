@@ -95,6 +95,7 @@ std::int64_t TimePlan::deadline_ms(Timer timer, std::int64_t now_ms) {
   constexpr std::int64_t settle_alone_ms = 30'000;  // start, reconcile: no phase of B is set aside
   // Measured on Xen: 1-2 s from the end of the old domain to the first sight of the new one.
   constexpr std::int64_t reboot_gap_ms = 3'000;
+  constexpr std::int64_t last_try_ms = 30'000;  // a look, a wait and a create
   const std::int64_t budget = settings_.budget_ms;
   const std::int64_t calls_end = method_end(budget).calls_ms;
   std::int64_t at = now_ms;
@@ -111,6 +112,7 @@ std::int64_t TimePlan::deadline_ms(Timer timer, std::int64_t now_ms) {
     case Timer::settle_poll: at = now_ms + settings_.settle_poll_ms; break;
     case Timer::migration_limit: at = migration_phases(budget).abort_at_ms; break;
     case Timer::reboot_gap: at = std::min(now_ms + reboot_gap_ms, calls_end); break;
+    case Timer::storage_limit: at = calls_end - std::min(last_try_ms, budget / 4); break;
     case Timer::settle_limit:
       at = settings_.migrates ? migration_phases(budget).settled_by_ms
                               : std::min(now_ms + settle_alone_ms, calls_end);

@@ -213,6 +213,12 @@ TEST(TimePlan, GivesARebootThreeSecondsAndAShortProbeWhatItHas) {
   EXPECT_EQ(TimePlan({.budget_ms = 2'000}).deadline_ms(Timer::reboot_gap, 1'000), 1'950);
 }
 
+TEST(TimePlan, LeavesAStartThatWaitsForStorageTimeToBoot) {
+  EXPECT_EQ(TimePlan({.budget_ms = 300'000}).deadline_ms(Timer::storage_limit, 1'000), 268'000);
+  EXPECT_EQ(TimePlan({.budget_ms = 40'000}).deadline_ms(Timer::storage_limit, 1'000), 29'000);
+  EXPECT_EQ(TimePlan({.budget_ms = 40'000}).deadline_ms(Timer::storage_limit, 30'000), 30'000);
+}
+
 TEST(TimePlan, NeverNamesADeadlineInThePast) {
   for (std::size_t i = 0; i < enum_count<Timer>; ++i) {
     for (const std::int64_t now : {0, 1, 999'999}) {

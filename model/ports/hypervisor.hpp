@@ -113,6 +113,8 @@ struct Acted {
   Verb verb;
   NodeId node;
   CallOutcome outcome;
+  Reason hindrance = Reason::none;  // R20: why a create was refused, if that can pass by itself
+  bool spares_another = false;      // ... and does not seem to hinder some other member
   friend constexpr bool operator==(const Acted&, const Acted&) = default;
 };
 struct Migrated {  // R6: whatever this says, both sides are observed afterwards
@@ -147,7 +149,8 @@ enum class TargetFault : std::uint8_t {
   memory_short,
   storage_missing,
   bridge_missing,
-  local_state,  // node-local NVRAM or TPM state cannot follow
+  local_state,    // node-local NVRAM or TPM state cannot follow
+  mirror_behind,  // R20: its side of a DRBD mirror is not connected and up to date
 };
 
 struct TargetReport {

@@ -40,6 +40,8 @@ enum class Finding : std::uint8_t {
   lock_manager_none,  // libvirt's lock manager is "nop"
   on_crash,           // policy would restart or hide a crash behind the agent's back
   on_reboot,
+  storage_unsafe,   // a failover can lose writes, or needs an administrator
+  io_error_unseen,  // a disk's error_policy keeps ON_IO_ERROR from acting
 };
 template <>
 struct EnumText<Finding> {
@@ -64,9 +66,11 @@ struct EnumText<Finding> {
                                    "xendomains"sv,
                                    "lock-manager-none"sv,
                                    "on-crash"sv,
-                                   "on-reboot"sv};
+                                   "on-reboot"sv,
+                                   "storage-unsafe"sv,
+                                   "io-error-unseen"sv};
 };
-static_assert(enum_count<Finding> == static_cast<std::size_t>(Finding::on_reboot) + 1);
+static_assert(enum_count<Finding> == static_cast<std::size_t>(Finding::io_error_unseen) + 1);
 
 class FindingSet {
  public:

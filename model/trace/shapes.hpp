@@ -127,7 +127,9 @@ template <>
 struct Shape<Acted> {
   static constexpr auto kind = "acted"sv;
   static constexpr std::tuple fields{Field{"verb"sv, &Acted::verb}, Field{"node"sv, &Acted::node},
-                                     Field{"outcome"sv, &Acted::outcome}};
+                                     Field{"outcome"sv, &Acted::outcome},
+                                     LaterField{"hindrance"sv, &Acted::hindrance},
+                                     LaterField{"spares_another"sv, &Acted::spares_another}};
 };
 template <>
 struct Shape<Migrated> {

@@ -52,7 +52,10 @@ struct EventText {
     return fmt::format("shutdown request to {}: {}", name_of(e.node, names), to_text(e.outcome));
   }
   std::string operator()(const Acted& e) const {
-    return fmt::format("{} on {}: {}", to_text(e.verb), name_of(e.node, names), to_text(e.outcome));
+    const std::string why =
+        e.hindrance == Reason::none ? "" : fmt::format(" ({})", to_text(e.hindrance));
+    return fmt::format("{} on {}: {}{}", to_text(e.verb), name_of(e.node, names),
+                       to_text(e.outcome), why);
   }
   std::string operator()(const Migrated& e) const {
     return fmt::format("migration call: {}{}", to_text(e.outcome), e.outpaced ? ", outpaced" : "");

@@ -85,7 +85,7 @@ TEST(EnumTexts, OfRecordsAndTracesStayAsTheyWereWritten) {
             "domain-uuid-mismatch failover-type-wrong live-impossible local-nvram plugin-not-"
             "executable admin-missing admin-not-a-folder admin-not-writable admin-world-"
             "accessible admin-local record-format-unknown autostart libvirt-guests xendomains "
-            "lock-manager-none on-crash on-reboot");
+            "lock-manager-none on-crash on-reboot storage-unsafe io-error-unseen");
   EXPECT_EQ(spelled<LinkOutcome>(), "won lost failed unknown");
   EXPECT_EQ(spelled<Method>(), "validate start stop probe hand-over take-over reconcile");
   EXPECT_EQ(spelled<OffReason>(), "none shutdown destroyed crashed migrated saved failed");
@@ -104,11 +104,12 @@ TEST(EnumTexts, OfRecordsAndTracesStayAsTheyWereWritten) {
             "powered-off claimed-elsewhere plugin-said plugin-timed-out plugin-broken still-"
             "booting valid invalid-host invalid-domain invalid-admin invalid-policy nothing-"
             "to-do settled swept debts-left method-running overlap definition-outdated "
-            "change-unconfirmed disk-in-doubt");
+            "change-unconfirmed disk-in-doubt disk-locked storage-unavailable mirror-in-use "
+            "mirror-behind mirror-degraded");
   EXPECT_EQ(spelled<Result>(), "success failed unhealthy not-running degraded plugin");
   EXPECT_EQ(spelled<Return>(),
             "ok refused unknown overtaken blind stopped failed on-target on-source nowhere "
-            "unsettled");
+            "unsettled hindered");
   EXPECT_EQ(spelled<RgState>(), "unreadable ONLINE PENDING_OFFLINE other");
   EXPECT_EQ(spelled<StoreOutcome>(), "ok unreadable");
   EXPECT_EQ(spelled<Subject>(), "host domain admin policy");
@@ -116,10 +117,11 @@ TEST(EnumTexts, OfRecordsAndTracesStayAsTheyWereWritten) {
             "validate start stop probe reconcile shutdown migration settling act");
   EXPECT_EQ(spelled<TargetFault>(),
             "not-a-member no-answer abandoned-call domain-active job-busy name-taken version-"
-            "older memory-short storage-missing bridge-missing local-state");
+            "older memory-short storage-missing bridge-missing local-state mirror-behind");
   EXPECT_EQ(spelled<TargetNodes>(), "unavailable empty one several");
   EXPECT_EQ(spelled<Timer>(),
-            "graceful repeat immediate migration-limit settle-poll settle-limit reboot-gap");
+            "graceful repeat immediate migration-limit settle-poll settle-limit reboot-gap "
+            "storage-limit");
   EXPECT_EQ(spelled<trace::Level>(), "debug info notice warning error");
   EXPECT_EQ(spelled<Verb>(), "create resume destroy undefine");
   EXPECT_EQ(spelled<Witness>(), "unknown alive gone");

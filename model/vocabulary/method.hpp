@@ -22,6 +22,7 @@ enum class Timer : std::uint8_t {
   settle_poll,      // look at both sides again
   settle_limit,     // settled or given up (R11: 50 % of B)
   reboot_gap,       // probe on Xen: a guest that reboots is back by then, as a new domain
+  storage_limit,    // start: the end of the wait for the guest's storage (R20)
 };
 
 enum class Method : std::uint8_t { validate, start, stop, probe, hand_over, take_over, reconcile };
@@ -155,6 +156,13 @@ enum class Reason : std::uint8_t {
   definition_outdated,  // a newer definition exists, and cannot be fetched
   change_unconfirmed,   // a change was announced, and its node died before it was confirmed
   disk_in_doubt,        // another image may hold the guest's last writes
+  // start, R20
+  disk_locked,          // another process holds the lock of an image, or a dead node's lease does
+  storage_unavailable,  // a disk is missing or does not answer; probe: a read hangs or fails
+  mirror_in_use,        // a DRBD peer is still Primary
+  mirror_behind,        // this side of a DRBD mirror may lack writes
+  // probe
+  mirror_degraded,  // the guest's writes do not reach every side of its mirror
 };
 
 // --- exit code -----------------------------------------------------------------------------------

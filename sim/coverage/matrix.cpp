@@ -34,7 +34,11 @@ constexpr std::array start{R::started,
                            R::looked_too_often,
                            R::definition_outdated,
                            R::change_unconfirmed,
-                           R::disk_in_doubt};
+                           R::disk_in_doubt,
+                           R::disk_locked,
+                           R::storage_unavailable,
+                           R::mirror_in_use,
+                           R::mirror_behind};
 constexpr std::array take_over{R::migrated_here, R::nothing_arrived};
 constexpr std::array stop{R::stopped,          R::not_here,     R::migrated_away,   R::still_active,
                           R::job_busy,         R::stayed_put,   R::unsettled,       R::self_unknown,

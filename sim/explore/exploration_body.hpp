@@ -158,7 +158,8 @@ template <class W>
 W Explorer<W>::first_world(const Exploration& e) {
   Scratch scratch;
   Formation formation = e.formation;
-  formation.has_versions = std::any_of(e.faults.begin() + first_definition_fault, e.faults.end(),
+  formation.has_versions = std::any_of(e.faults.begin() + first_definition_fault,
+                                       e.faults.begin() + definition_faults_end,
                                        [](std::uint8_t count) { return count != 0; });
   W w = form<W>(formation, scratch);
   w.faults_left = e.faults;

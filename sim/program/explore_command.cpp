@@ -91,7 +91,8 @@ bool take_faults(const std::string& word, std::array<std::uint8_t, fault_count>&
     return true;
   }
   if (kind == "definitions") {
-    std::fill(faults.begin() + first_definition_fault, faults.end(), count);
+    std::fill(faults.begin() + first_definition_fault, faults.begin() + definition_faults_end,
+              count);
     return true;
   }
   for (std::size_t f = 0; f < fault_count; ++f) {

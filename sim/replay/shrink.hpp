@@ -178,6 +178,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::plugin:
     case Kind::name_taken:
     case Kind::obstacle:
+    case Kind::hindrance:
     case Kind::outpaces:
     case Kind::change:
     case Kind::announced_change:

@@ -248,6 +248,11 @@ constexpr std::array deeds{
     DeedRow{lose_versions, "lose versions of DOMAIN on NODE", "the node loses the versions of the definition that it keeps", both, is(Kind::state_lost), nothing, simulated},
     DeedRow{choose_image, "choose last image of DOMAIN on NODE", "`xvm definition --use`, with the guest's true disk", both, is(Kind::definition_chosen, Chosen::last_written), nothing, simulated},
     DeedRow{choose_stored, "choose stored definition of DOMAIN on NODE", "`xvm definition --use-stored`: the rest is given up", both, is(Kind::definition_chosen, Chosen::stored), nothing, simulated},
+    DeedRow{storage_locked, "storage of DOMAIN on NODE is locked", "another process or a dead node locks an image", both, is(Kind::hindrance, Reason::disk_locked), storage_ready, simulated},
+    DeedRow{storage_late, "storage of DOMAIN on NODE is late", "a disk is not there yet, or does not answer", both, is(Kind::hindrance, Reason::storage_unavailable), storage_ready, simulated},
+    DeedRow{storage_in_use, "storage of DOMAIN on NODE is primary elsewhere", "DRBD still shows a peer as Primary", both, is(Kind::hindrance, Reason::mirror_in_use), storage_ready, simulated},
+    DeedRow{storage_behind, "storage of DOMAIN on NODE is behind", "its DRBD side is not connected and up to date", both, is(Kind::hindrance, Reason::mirror_behind), storage_ready, simulated},
+    DeedRow{storage_ready, "storage of DOMAIN on NODE is ready", "... and no longer: it can boot there", both, is(Kind::hindrance, Reason::none), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on

@@ -137,6 +137,12 @@ enum class DeedWord : std::uint8_t {
   lose_versions,
   choose_image,
   choose_stored,
+  // storage
+  storage_locked,
+  storage_late,
+  storage_in_use,
+  storage_behind,
+  storage_ready,
   nothing,
 };
 

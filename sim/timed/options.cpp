@@ -157,7 +157,7 @@ RunOptions draw_options(std::uint64_t seed, ClusterSize size) {
   };
   for (std::size_t f = 0; f < general_faults; ++f) draw_rate(f);
   if (dice.percent(80)) mean_of(o, Fault::command) = 120;
-  for (std::size_t f = first_definition_fault; f < fault_count; ++f) draw_rate(f);
+  for (std::size_t f = first_definition_fault; f < definition_faults_end; ++f) draw_rate(f);
   return o;
 }
 

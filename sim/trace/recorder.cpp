@@ -92,6 +92,7 @@ void add_details(const Choice& c, const Names& names, Engine engine,
       if (c.node != NodeId::none) fields[moves(c, engine) ? "to" : "node"] = names.of(c.node);
       return;
     case Kind::obstacle: fields["which"] = word_of<fakes::Obstacle>(c.detail); return;
+    case Kind::hindrance: fields["which"] = word_of<Reason>(c.detail); return;
     case Kind::behaviour: fields["guest"] = word_of<fakes::Behaviour>(c.detail); return;
     case Kind::change:
     case Kind::announced_change: fields["how"] = word_of<Alteration>(c.detail); return;

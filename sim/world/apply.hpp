@@ -146,6 +146,9 @@ struct Applier {
       case Kind::name_taken: return take_name(w, c.domain, c.node);
       case Kind::name_freed: return free_name(w, c.domain, c.node);
       case Kind::obstacle: d().obstacle = static_cast<fakes::Obstacle>(c.detail); return;
+      case Kind::hindrance:
+        d().places[index(c.node)].hindrance = static_cast<Reason>(c.detail);
+        return;
       case Kind::outpaces: d().outpaces = true; return;
       case Kind::keeps_pace: d().outpaces = false; return;
       case Kind::register_again: return register_again(w, c.domain, c.node);

@@ -211,7 +211,7 @@ bool needs_mending(const W& w, unsigned domain) {
   if (d.obstacle != fakes::Obstacle::none || d.outpaces) return true;
   if (chooser_of(w, domain) != NodeId::none) return true;
   for (unsigned i = 0; i < w.node_count; ++i) {
-    if (d.places[i].cell.name_taken) return true;
+    if (d.places[i].cell.name_taken || d.places[i].hindrance != Reason::none) return true;
     if (can_type(w, node_at(i)) && mending_hand(d, node_at(i))) return true;
   }
   return false;

@@ -78,7 +78,8 @@ Event answer(const Call& c, std::uint8_t outcome, const Observation& seen, std::
     case Asked::witness: return Witnessed{c.node, static_cast<Witness>(outcome)};
     case Asked::define: return Defined{c.node, called, static_cast<Reason>(faults)};
     case Asked::shutdown: return ShutdownSent{c.node, called};
-    case Asked::act: return Acted{verb_of(c), c.node, called};
+    case Asked::act:
+      return Acted{verb_of(c), c.node, called, static_cast<Reason>(faults & 0xff), faults > 0xff};
     case Asked::migrate: return Migrated{called, faults != 0};
     case Asked::abort_job: return JobAborted{called};
     case Asked::await_idle: return JobIdle{c.node, called};

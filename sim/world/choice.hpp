@@ -53,6 +53,7 @@ constexpr bool is_repair(const Choice& c) {
   switch (c.kind) {
     case Kind::by_hand: return c.slot == 1;
     case Kind::obstacle: return static_cast<fakes::Obstacle>(c.detail) == fakes::Obstacle::none;
+    case Kind::hindrance: return static_cast<Reason>(c.detail) == Reason::none;
     case Kind::plugin: return static_cast<Plugin>(c.detail) == Plugin::well;
     case Kind::data_back:
     case Kind::claim_mended:

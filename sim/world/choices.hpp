@@ -127,6 +127,9 @@ struct Lister {
       registers = false;
     }
     name_choices();
+    for (unsigned i = 0; i < w.node_count; ++i) {
+      if (d().places[i].hindrance != Reason::none) push(Kind::hindrance, node_at(i));
+    }
     if (d().obstacle != fakes::Obstacle::none) push(Kind::obstacle, NodeId::none);
     if (d().outpaces) push(Kind::keeps_pace, NodeId::none);
     if (d().plugin != Plugin::well) push(Kind::plugin, NodeId::none);

@@ -5,6 +5,7 @@
 //   list_faults(world, Fault::cut_one_way, list);
 #pragma once
 
+#include "model/storage/hindrance.hpp"
 #include "sim/world/choices.hpp"
 #include "sim/world/world.hpp"
 
@@ -199,6 +200,14 @@ struct FaultLister {
       if (!w.domains[d].outpaces) push(Kind::outpaces, d, NodeId::none);
     }
   }
+  void on_storage() const {
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      for (const NodeId n : w.domains[d].node_list) {
+        if (w.domains[d].places[index(n)].hindrance != Reason::none) continue;
+        for (const Reason why : storage::hindrances) push(Kind::hindrance, d, n, 0, 0, told(why));
+      }
+    }
+  }
   void on_claims() const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       if (w.domains[d].newest.epoch > 0) push(Kind::claim_torn, d, NodeId::none);
@@ -277,6 +286,7 @@ struct FaultLister {
       case Fault::announced_change: return on_disks(Kind::announced_change);
       case Fault::watcher_kill: return on_definitions(Kind::kill_watcher);
       case Fault::state_lost: return on_definitions(Kind::state_lost);
+      case Fault::storage_hindered: return on_storage();
     }
   }
 };

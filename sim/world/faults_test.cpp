@@ -18,7 +18,8 @@ struct Faults : BootedWorld {
 // What waits for something to disturb, for something odd, or for other stores.
 constexpr bool needs_more(Fault f) {
   return f == Fault::agent_kill || f == Fault::lost_call || f == Fault::data_cut ||
-         f == Fault::hand_resume || f == Fault::hand_abort || f >= Fault::claim_rolled_back;
+         f == Fault::hand_resume || f == Fault::hand_abort ||
+         (f >= Fault::claim_rolled_back && f <= Fault::state_lost);
 }
 
 TEST_F(Faults, CanStrikeAQuietClusterUnlessTheyNeedAMethodOrAPausedGuest) {

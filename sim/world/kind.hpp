@@ -85,9 +85,13 @@ enum class Kind : std::uint8_t {
   start_watcher,
   state_lost,         // fault: the versions that the node keeps
   definition_chosen,  // detail: Chosen
+  // The storage of a domain, on a node.
+  hindrance,  // detail: the Reason that keeps it from booting there; none: no longer
 };
 
-constexpr bool is_of_definitions(Kind kind) { return kind >= Kind::change; }
+constexpr bool is_of_definitions(Kind kind) {
+  return kind >= Kind::change && kind <= Kind::definition_chosen;
+}
 
 enum class Alteration : std::uint8_t {
   edit,      // of anything but its disk

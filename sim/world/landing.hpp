@@ -280,9 +280,23 @@ CallOutcome carry_out_act(const At<W>& at, const Call& call) {
   return ask_node(at.w, d, call.node, ask_for(call)).outcome;
 }
 
+// A lock, or a Primary that is gone, would meet the guest on every node.
+template <class W>
+bool spares_another(const At<W>& at, Reason hindrance) {
+  if (hindrance != Reason::storage_unavailable && hindrance != Reason::mirror_behind) return false;
+  for (const NodeId n : at.d().node_list) {
+    const bool answers = awake(at.w, n) && is_member(at.w, n) && talk(at.w, at.node, n);
+    if (answers && at.d().places[index(n)].hindrance == Reason::none) return true;
+  }
+  return false;
+}
+
 template <class W>
 void land_act(const At<W>& at, Call& call, Deeds& deeds) {
-  const CallOutcome outcome = carry_out_act(at, call);
+  const Reason hindrance = verb_of(call) == Verb::create ? at.place().hindrance : Reason::none;
+  const CallOutcome outcome =
+      hindrance == Reason::none ? carry_out_act(at, call) : CallOutcome::refused;
+  call.faults = static_cast<std::uint16_t>(told(hindrance) | spares_another(at, hindrance) << 8);
   call.outcome = told(outcome);
   Notes& notes = at.place().notes;
   const bool starts =
@@ -336,6 +350,9 @@ void land_check(const At<W>& at, Call& call) {
   if (answer && fakes::active(there)) report = report.with(TargetFault::domain_active);
   if (answer && there.job) report = report.with(TargetFault::job_busy);
   if (answer && there.name_taken) report = report.with(TargetFault::name_taken);
+  if (d.places[index(call.other)].hindrance == Reason::mirror_behind) {
+    report = report.with(TargetFault::mirror_behind);
+  }
   call.faults = report.faults;
 }
 
@@ -355,6 +372,7 @@ template <class W>
 bool could_boot(const At<W>& at, const Call& call, NodeId n) {
   const bool is_full = at.d().obstacle == fakes::Obstacle::no_memory;
   if (!is_member(at.w, n) || daemon_of(at.w, n) == fakes::Daemon::down || is_full) return false;
+  if (at.d().places[index(n)].hindrance == Reason::mirror_behind) return false;
   if (call.detail == 0) return true;
   const Service admin = admin_service(at.w, n);
   const bool answers = at.w.hosts[index(n)].answers() && talk(at.w, at.node, n);

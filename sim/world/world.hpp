@@ -200,8 +200,9 @@ struct PlaceOf {
   bool unswept = false;      // the node joined or crashed, and no BOOT swept up since
   bool not_retired = false;  // its definition is left over for a reason (sim/world/judge.hpp)
   bool stray = false;        // its copy came when nobody could expect it (sim/world/judge.hpp)
-  QueueOf<E> queue{};        // for runs[0]
-  std::array<RunOf<E>, 2> runs{};  // [0]: start, stop, boot, validate; [1]: probe
+  Reason hindrance = Reason::none;  // of a boot here (R20)
+  QueueOf<E> queue{};               // for runs[0]
+  std::array<RunOf<E>, 2> runs{};   // [0]: start, stop, boot, validate; [1]: probe
   friend constexpr bool operator==(const PlaceOf&, const PlaceOf&) = default;
 };
 
@@ -318,9 +319,13 @@ enum class Fault : std::uint8_t {
   announced_change,
   watcher_kill,
   state_lost,
+  // Only where it is asked for by name.
+  storage_hindered,  // a lock, a late mount or DRBD keeps a guest from booting on a node
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::state_lost) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::storage_hindered) + 1;
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
+inline constexpr std::size_t definition_faults_end =
+    static_cast<std::size_t>(Fault::state_lost) + 1;
 // The first so many can strike any cluster.
 inline constexpr std::size_t general_faults = static_cast<std::size_t>(Fault::claim_rolled_back);
 

@@ -1,0 +1,148 @@
+#include "agent/control/storage_health.hpp"
+
+#include "agent/definitions/domain_file.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/storage/guest_storage.hpp"
+#include "agent/storage/storage_advice.hpp"
+#include "agent/toolstack/toolstack_hypervisor.hpp"
+
+#include <fmt/format.h>
+
+namespace xvm::agent {
+namespace {
+
+std::vector<StorageTrouble> troubles_of(const Prepared& p) {
+  return read_storage_report(p.state->folder().base()).of(p.resource->name);
+}
+
+bool is_outage(const StorageTrouble& t) { return t.reason == Reason::storage_unavailable; }
+
+// Another node is no better if it lacks one of the disks.
+bool is_only_here(const std::vector<StorageTrouble>& troubles) {
+  return std::ranges::any_of(troubles, is_outage) &&
+         std::ranges::all_of(troubles, [](const StorageTrouble& t) { return t.is_local; });
+}
+
+void log_changes(const StorageReport& before, const StorageReport& now, Log& log) {
+  const auto has = [](const StorageReport& report, const StorageTrouble& t) {
+    return std::ranges::count(report.of(t.resource), t.text, &StorageTrouble::text) > 0;
+  };
+  for (const StorageTrouble& t : now.troubles) {
+    if (!has(before, t)) log.warning(fmt::format("{}: {}", t.resource, t.text));
+  }
+  for (const StorageTrouble& t : before.troubles) {
+    if (!has(now, t)) log.info(fmt::format("{}: no longer: {}", t.resource, t.text));
+  }
+}
+
+}  // namespace
+
+void StorageWatcher::note(const std::string& uuid, const Resource& r,
+                          const std::string& definition) {
+  StoreUser user{r.name, storage_of(definition, *make_hypervisor(r.uri, false)).written};
+  for (const NodeId n : r.node_set().without(r.retired).without(r.self)) {
+    user.other_nodes.push_back(r.node_name(n));
+  }
+  const std::string& peers = r.config.peer_uri;
+  if (r.config.on_io_error == OnIoError::move && !peers.empty() && peers != no_peer_uri) {
+    user.reads_elsewhere = [peers](const std::string& node, const std::string& path) {
+      return make_hypervisor(uri_for_node(peers, node), true)->can_read(path);
+    };
+  }
+  const std::scoped_lock lock(mutex_);
+  guests_[uuid] = std::move(user);
+  uri_ = r.uri;
+}
+
+void StorageWatcher::publish(const std::string& uri) {
+  if (publishing_.valid()) {
+    if (auto done = answer_by(publishing_, Clock::now())) published_ = *std::move(done);
+  }
+  if (publishing_.valid() || published_ == written_ || !written_ || uri.empty()) return;
+  publishing_ = in_background([uri, report = *written_]() -> std::optional<StorageReport> {
+    if (!publish_storage_report(*make_hypervisor(uri, false), report)) return std::nullopt;
+    return report;
+  });
+}
+
+void StorageWatcher::look(const std::vector<std::string>& uuids, Log& log) {
+  std::vector<StoreUser> users;
+  std::string uri;
+  {
+    const std::scoped_lock lock(mutex_);
+    std::erase_if(guests_, [&](const auto& known) {
+      return !std::ranges::binary_search(uuids, known.first);
+    });
+    for (const auto& [uuid, user] : guests_) users.push_back(user);
+    uri = uri_;
+  }
+  const auto now =
+      std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now().time_since_epoch());
+  const StorageReport report = watch_.look(users, now.count());
+  if (report != written_ && write_storage_report(state_base_, report)) {
+    log_changes(written_.value_or(StorageReport{}), report, log);
+    written_ = report;
+  }
+  publish(uri);
+}
+
+void StorageWatcher::end() {
+  write_storage_report(state_base_, {});
+  written_ = StorageReport{};
+  const std::scoped_lock lock(mutex_);
+  for (int turn = 0; turn < 2; ++turn) {
+    publish(uri_);
+    if (publishing_.valid()) publishing_.wait_for(std::chrono::milliseconds(500));
+  }
+}
+
+std::optional<DiskVerdict> judge_storage(const Prepared& p, const Finish& found) {
+  const bool is_well = found.result == Result::success || found.reason == Reason::emulator_alive ||
+                       (found.result == Result::plugin && found.plugin == 0);
+  const std::vector<StorageTrouble> troubles =
+      is_well ? troubles_of(p) : std::vector<StorageTrouble>{};
+  if (troubles.empty()) return std::nullopt;
+  const StorageTrouble& gravest = troubles.front();
+  const NodeId self = p.resource->self;
+  if (p.resource->config.on_io_error == OnIoError::move && is_only_here(troubles)) {
+    return DiskVerdict{{Result::plugin, gravest.reason, self, wants_another_node},
+                       gravest.text + "; it goes to another node"};
+  }
+  return DiskVerdict{{Result::degraded, gravest.reason, self}, gravest.text};
+}
+
+std::string why_not_moved(const Prepared& p, const std::shared_ptr<Hypervisor>& own,
+                          const CallTime& time) {
+  constexpr const char* nowhere_better = "no other node is known to read its storage";
+  const std::vector<StorageTrouble> troubles = troubles_of(p);
+  if (!troubles.empty()) return is_only_here(troubles) ? "" : nowhere_better;
+  // The error may be younger than the watcher's last read. What this node reads is not lost for
+  // all.
+  const auto is_read = bounded(time.bound_ms(3'000), [own, key = p.resource->key] {
+    return std::ranges::all_of(
+        storage_of(own->dump_definition(key).definition, *own).written,
+        [](const std::string& path) { return read_directly(path).error.empty(); });
+  });
+  return is_read.value_or(false) ? "" : nowhere_better;
+}
+
+void inspect_guest_storage(const Prepared& p, Hypervisor& own, Report& report) {
+  const Resource& r = *p.resource;
+  std::string definition = r.key.uuid.empty() ? "" : own.dump_definition(r.key).definition;
+  if (definition.empty()) definition = p.definition;
+  if (definition.empty() && r.config.domain.naming == DomainNaming::file) {
+    definition = read_domain_file(r.config.domain.text, {r.config.admin, r.name}).text;
+  }
+  for (StorageAdvice& advice : advise_on_storage({.definition = definition,
+                               .written = storage_of(definition, own).written,
+                               .on_io_error = r.config.on_io_error,
+                               .migrates = r.config.failover != FailoverType::normal})) {
+    report.add(advice.finding, std::move(advice.text));
+  }
+}
+
+bool has_lost_storage(const Prepared& p) {
+  return p.resource->config.on_io_error == OnIoError::move && is_only_here(troubles_of(p));
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,23 @@
+#include "agent/storage/guest_storage.hpp"
+
+#include "agent/definitions/disk_images.hpp"
+
+namespace xvm::agent {
+
+GuestStorage storage_of(const std::string& definition, Hypervisor& own) {
+  GuestStorage found{.needed = read_any_definition(definition).value_or({}).paths};
+  for (const WritableDisk& disk : disks_written_by(definition)) {
+    const PoolVolume volume{disk.pool, disk.volume};
+    const std::string path = disk.pool.empty() ? disk.image.path : own.path_of(volume);
+    if (path.starts_with('/')) found.written.push_back(path);
+    if (disk.pool.empty()) continue;
+    if (path.empty()) {
+      found.unresolved.push_back(volume);
+    } else {
+      found.needed.push_back(path);
+    }
+  }
+  return found;
+}
+
+}  // namespace xvm::agent

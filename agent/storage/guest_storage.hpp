@@ -1,0 +1,21 @@
+// The files and devices of a guest on this node. Disks that QEMU reaches over the network by itself
+// (RBD, iSCSI, NBD) have no path, and are left out.
+#pragma once
+
+#include "agent/hypervisor/hypervisor.hpp"
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct GuestStorage {
+  std::vector<std::string> written{};
+  std::vector<std::string> needed{};     // those, and what it only reads
+  std::vector<PoolVolume> unresolved{};  // the pool is inactive, or its volumes have no paths
+};
+
+// Asks `own` for the paths of volumes.
+GuestStorage storage_of(const std::string& definition, Hypervisor& own);
+
+}  // namespace xvm::agent

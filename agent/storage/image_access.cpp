@@ -1,0 +1,67 @@
+#include "agent/storage/image_access.hpp"
+
+#include "agent/store/atomic_file.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+
+#include <array>
+#include <system_error>
+
+namespace xvm::agent {
+namespace {
+
+bool is_of_storage(int error) {
+  return error == EIO || error == ESTALE || error == ETIMEDOUT || error == ENOTCONN ||
+         error == ENXIO || error == EREMOTEIO || error == ENOLINK || error == EHOSTDOWN;
+}
+
+std::string storage_error(int error) {
+  return is_of_storage(error) ? std::generic_category().message(error) : "";
+}
+
+bool meets_lock(int file, short kind, off_t byte) {
+  struct flock lock {};
+  lock.l_type = kind;
+  lock.l_whence = SEEK_SET;
+  lock.l_start = byte;
+  lock.l_len = 1;
+  return ::fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+}  // namespace
+
+ImageLook look_at_image(const std::string& path) {
+  // QEMU's block/file-posix.c: RAW_LOCK_SHARED_BASE and the bit of BLK_PERM_WRITE.
+  constexpr off_t forbids_writers = 201;
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+  if (!file.valid()) {
+    const int error = errno;
+    if (error == ENOENT || error == ENOTDIR) return {ImageState::missing};
+    return {is_of_storage(error) ? ImageState::failing : ImageState::free, storage_error(error)};
+  }
+  if (meets_lock(file.get(), F_WRLCK, forbids_writers)) return {ImageState::locked};
+  return {meets_lock(file.get(), F_RDLCK, 0) ? ImageState::leased : ImageState::free};
+}
+
+DirectRead read_directly(const std::string& path) {
+  constexpr std::size_t block = 4096;
+  alignas(block) std::array<char, block> bytes{};
+  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_DIRECT));
+  int error = file.valid() && ::pread(file.get(), bytes.data(), block, 0) >= 0 ? 0 : errno;
+  const bool is_device = path.starts_with("/dev/");
+  // Root is squashed, or the file system has no direct reads. NFS asks its server for this.
+  if (!is_device && (error == EACCES || error == EINVAL)) {
+    struct statfs space {};
+    error = ::statfs(path.c_str(), &space) == 0 ? 0 : errno;
+  }
+  DirectRead read{error == 0 || is_of_storage(error), storage_error(error)};
+  struct stat found {};
+  if (error == 0 && ::stat(path.c_str(), &found) == 0 && S_ISREG(found.st_mode)) {
+    read.file_system = found.st_dev;
+  }
+  return read;
+}
+
+}  // namespace xvm::agent
