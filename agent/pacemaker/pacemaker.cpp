@@ -273,11 +273,10 @@ Facts PacemakerFacts::read() {
 namespace {
 
 struct Agent {
-  std::string_view name;
+  std::string_view name;       // of any provider: people copy agents to patch them
   std::string_view parameter;  // names the definition
 };
-constexpr std::array agents{Agent{"ocf:heartbeat:VirtualDomain", "config"},
-                            Agent{"ocf:heartbeat:Xen", "xmfile"}};
+constexpr std::array agents{Agent{":VirtualDomain", "config"}, Agent{":Xen", "xmfile"}};
 
 bool names_a_file(pugi::xml_node nvpair) {
   const std::string_view name = nvpair.attribute("name").value();
@@ -298,7 +297,7 @@ std::string file_of(pugi::xml_node resource) {
 
 bool runs_guests(std::string_view resource_agent) {
   return std::any_of(agents.begin(), agents.end(),
-                     [&](const Agent& a) { return a.name == resource_agent; });
+                     [&](const Agent& a) { return resource_agent.ends_with(a.name); });
 }
 
 std::vector<OtherGuest> definitions_in(std::string_view cib_resources,

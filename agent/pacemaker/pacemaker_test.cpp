@@ -92,6 +92,11 @@ TEST(ClusterPicture, ProvesTheGuestOffOnUnaskedNodesOnlyWhereItIsSure) {
   EXPECT_EQ(members(NodeId{1}), NodeSet{0b0111});  // n1 runs it
 }
 
+TEST(OtherAgents, AreKnownUnderAnyProvider) {
+  EXPECT_TRUE(runs_guests("ocf:site:VirtualDomain"));
+  EXPECT_FALSE(runs_guests("ocf:site:NoVirtualDomain"));
+}
+
 TEST(ExcludedNodes, AreThoseOfALastingConstraint) {
   EXPECT_THAT(excluded_nodes("<constraints>"
                              "<rsc_location id='a' rsc='vm1' node='n1' score='-INFINITY'/>"

@@ -183,7 +183,7 @@ constexpr std::array bugs{
          .walks = {"R4: act without"},
          .properties = {"S7-act-of-old-epoch", Engine::pacemaker}}),
     bug(F::boots_unclaimed, "R3", "boots the guest without a claim that says whose it is",
-        {.seeds = {.trips = "S2-defined-twice", .engine = Engine::pacemaker, .last = 60},
+        {.seeds = {.trips = "S2-defined-twice", .engine = Engine::pacemaker, .last = 160},
          .scenario = {"expect web is online on n2",
                       "cluster/frozen-daemon-is-stopped-by-its-emulator.scn"},
          .walks = {"R4: create"},
