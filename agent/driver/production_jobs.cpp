@@ -58,6 +58,10 @@ Job ProductionJobs::job_for(const Action& action) {
     callee.was_silent = (*silent_)[index(a->node)];
   }
   job.bound_ms = bound_ms(action, tools_.bounds, callee);
+  // On the nodes a link is a read, a write and another read: three commands of Pacemaker.
+  if (std::holds_alternative<LinkClaim>(action) && is_in_cluster(tools_.resource->config.admin)) {
+    job.bound_ms *= 3;
+  }
   return job;
 }
 

@@ -144,7 +144,9 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
                              static_cast<std::uint32_t>(time.bound_ms(4'000)));
   }
   if (method != Method::probe || (call.is_first_look() && knows_nobody)) {
-    answer = ask_cluster(call.resource, static_cast<std::uint32_t>(time.bound_ms(8'000)));
+    // Without an answer such a start fails, and Pacemaker bans the node.
+    const std::int64_t patience_ms = method == Method::start && knows_nobody ? 30'000 : 8'000;
+    answer = ask_cluster(call.resource, static_cast<std::uint32_t>(time.bound_ms(patience_ms)));
   }
   std::vector<std::string> excluded;
   if (constraints.valid() && answer && answer->picture) {
