@@ -70,7 +70,7 @@ DomainKey known_key(const Prepared& p, const CallTime& time) {
   if (domain.naming == DomainNaming::name) return {{}, domain.text};
   if (DomainKey exported = exported_key(p, time); !exported.uuid.empty()) return exported;
   std::string ignored;  // the guest is then looked for in vain, and an administrator sees the path
-  const DomainKey key = key_from_file(domain.text, time, ignored);
+  DomainKey key = key_from_file(domain.text, time, ignored);
   if (!key.uuid.empty()) return key;
   // The file may be on storage that only the guest's node has.
   const auto claimed = bounded(time.bound_ms(1'000),
