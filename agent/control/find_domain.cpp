@@ -351,7 +351,8 @@ class Search {
         e_.stated.empty() ? "undefine the wrong one there (virsh undefine)" : "correct the file");
     if (is_claimed) {
       why += ", or, if the first was deleted, ";
-      why += fmt::format("remove its claim: xvm records {} --reset", r_.name);
+      why += is_shared() ? "empty the directory " + admin().path()
+                         : fmt::format("remove its claim: xvm records {} --reset", r_.name);
     }
     return {{"", name_}, std::move(why)};
   }

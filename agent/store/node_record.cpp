@@ -18,10 +18,21 @@ using records::NodeCopy;
 
 constexpr std::string_view records_directory = "/.records";  // no resource can be called so
 
+// Pacemaker 3 prints a backslash before each quote, and 2.1.5 does not. The checksum tells which.
+std::string without_escapes(std::string_view value) {
+  std::string text;
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    if (!value.substr(i).starts_with("\\\"")) text += value[i];
+  }
+  return text;
+}
+
 std::vector<NodeCopy> copies_in(const NodeValues& values) {
   std::vector<NodeCopy> copies;
   for (const NodeValue& one : values.all) {
-    if (auto copy = parse_copy(one.value)) copies.push_back(std::move(*copy));
+    auto copy = parse_copy(one.value);
+    if (!copy) copy = parse_copy(without_escapes(one.value));
+    if (copy) copies.push_back(std::move(*copy));
   }
   return copies;
 }

@@ -131,6 +131,13 @@ TEST_F(RecordsOfLostNodes, NeverOutrankWhatHappenedWithoutThem) {
   EXPECT_EQ(on("n2").newest().text, "n1 has it\n");
 }
 
+TEST_F(RecordsOfLostNodes, AreReadAsPacemaker3PrintsThem) {
+  ASSERT_EQ(on("n1").link(3, R"("a\"b")").end, LinkEnd::linked);
+  const std::string value = get(value_on("n1"));
+  put(value_on("n1"), value.substr(0, value.find('"')) + R"(\"a\\"b\")");
+  EXPECT_EQ(on("n2").newest().number, 3U);
+}
+
 TEST_F(RecordsOfLostNodes, AreNoneWhenDamaged) {
   ASSERT_EQ(on("n1").link(3, "text").end, LinkEnd::linked);
   put(value_on("n1"), get(value_on("n1")) + "x");

@@ -21,7 +21,10 @@ boot() { board | sed -nE 's/.* web running \(boot ([0-9a-f]{8}),.*/\1/p'; }
 runs() { [[ -n $(place) ]]; }
 runs_not_on() { runs && [[ $(place) != "$1" ]]; }
 is_boot() { [[ $(boot) == "$1" ]]; }
-claim() { lab shell "$1" attrd_updater --name ha-xvm-claim.web --query --all | grep -F '"owner"'; }
+claim() { # Pacemaker 3 escapes the quotes
+  lab shell "$1" attrd_updater --name ha-xvm-claim.web --query --all | sed 's/\\"/"/g' |
+    grep -F '"owner"'
+}
 is_claimed_by() { claim "$1" | sort -t '"' -k 6n | tail -n 1 | grep -F "\"owner\": \"$2\""; }
 writes_nothing() {
   lab shell "$(survivor)" cibadmin --query --scope crm_config >"$BASE/properties"

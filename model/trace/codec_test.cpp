@@ -61,8 +61,8 @@ TYPED_TEST(StepText, SpellsDifferentValuesDifferently) {
 
 TYPED_TEST(StepText, RefusesEverySampleWithAnyKeyMissing) {
   // Traces of earlier releases lack these.
-  const std::set<std::string> later_keys{"not_for_boot", "outpaced", "post_copy", "resumes_first",
-                                         "veto"};
+  const std::set<std::string> later_keys{"hindrance",     "not_for_boot",   "outpaced", "post_copy",
+                                         "resumes_first", "spares_another", "veto"};
   for (const TypeParam& value : samples<TypeParam>()) {
     const In whole = In::parse(dump(value));
     for (const auto& [key, part] : whole.items()) {
