@@ -27,8 +27,10 @@ LIMITS = {DRAIN: 1.0, RECOVERY: 1.0, IDLE: 0.5}  # ours to theirs
 RESULT = re.compile(r"^(\w+ +\d+ [\d:]+)(\.\d+) .*Result of (start|stop|migrate_to|migrate_from) "
                     r"operation for (g\d+) on \S+: (\w+)", re.M)
 HALTING_SECTOR = b"\xfa\xf4\xeb\xfd".ljust(510, b"\0") + b"\x55\xaa"  # cli; hlt; jmp to the hlt
+# VirtualDomain finds the name only on a line of its own.
 DOMAIN = """<domain type='qemu'>
-<name>{name}</name><uuid>6a1f0000-0000-4000-8000-{number:012}</uuid><memory unit='MiB'>16</memory>
+<name>{name}</name>
+<uuid>6a1f0000-0000-4000-8000-{number:012}</uuid><memory unit='MiB'>16</memory>
 <os><type arch='x86_64' machine='pc'>hvm</type></os>
 <devices><emulator>/usr/bin/qemu-system-x86_64</emulator>
 <disk type='file' device='disk'><driver name='qemu' type='raw' cache='none'/>
