@@ -87,7 +87,7 @@ function(xvm_room name)
 endfunction()
 
 # A process for each test costs more than most tests, above all under the sanitizers. Parts, since
-# some tests wait for clocks; what each test did is in results/ (ci/test_results.py).
+# some tests wait for clocks; what each test did is in results/ (ci/tools/test_results.py).
 function(xvm_run_as_a_whole name)
   set(parts 4)
   foreach(part RANGE 1 ${parts})

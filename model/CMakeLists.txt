@@ -46,12 +46,12 @@ target_compile_options(xvm_tables PRIVATE -g0)
 target_compile_options(xvm_model_catalogue PRIVATE -g0)
 set_target_properties(xvm_model_catalogue PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
 
-xvm_room(model_samples SOURCES machine/samples_test_context.cpp LINKS xvm_model)
+xvm_room(model_samples SOURCES machine/testing/samples.cpp LINKS xvm_model)
 
 xvm_test(model_tables_test
   SOURCES
     tables/catalogue_test.cpp
-    tables/enumeration_test_context.cpp
+    tables/testing/enumeration.cpp
     tables/enumeration_test.cpp
   LINKS xvm_model_catalogue xvm_model_samples)
 

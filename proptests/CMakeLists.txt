@@ -2,16 +2,16 @@
 #   RC_PARAMS='max_success=1000 seed=7' build/release/tests/cluster_property_test
 find_package(rapidcheck REQUIRED)
 
-xvm_room(schedule SOURCES schedule/schedule_test_context.cpp
+xvm_room(schedule SOURCES schedule/testing/schedule.cpp
   ${PROJECT_SOURCE_DIR}/sim/program/world_text.cpp
   LINKS xvm_sim_replay xvm_sim_timed rapidcheck)
-xvm_room(any_scenario SOURCES any_scenario_test_context.cpp LINKS xvm_sim_scenario rapidcheck)
+xvm_room(any_scenario SOURCES testing/any_scenario.cpp LINKS xvm_sim_scenario rapidcheck)
 
 # xvm_property_test(scenario_text LINKS xvm_sim_scenario) -> scenario_text_property_test
 function(xvm_property_test name)
   cmake_parse_arguments(ARG "" "" "LINKS" ${ARGN})
   xvm_test(${name}_property_test OPTIMISED
-    SOURCES ${name}_test.cpp property_test_context.cpp LINKS ${ARG_LINKS} rapidcheck)
+    SOURCES ${name}_test.cpp testing/property.cpp LINKS ${ARG_LINKS} rapidcheck)
 endfunction()
 
 xvm_property_test(cluster LINKS xvm_schedule)
@@ -28,7 +28,7 @@ xvm_test(planted_property_test OPTIMISED SOURCES planted_bugs_test.cpp ${command
   LINKS xvm_flaws xvm_sim_planted_bugs xvm_schedule ${simulator} rapidcheck)
 
 # The twin in Promela reaches the same states as the simulated world (docs/twin.md).
-xvm_program(twin-states SOURCES twin/twin_states_test_context.cpp LINKS xvm_sim_explore)
+xvm_program(twin-states SOURCES twin/testing/twin_states.cpp LINKS xvm_sim_explore)
 add_test(NAME twin.reaches_the_same_states
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/twin/compare_states.sh $<TARGET_FILE:twin-states>)
 set_tests_properties(twin.reaches_the_same_states PROPERTIES TIMEOUT 600)

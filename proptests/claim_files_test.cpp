@@ -1,10 +1,10 @@
 // Several nodes read and link claims in one folder on a real file system. What one of them does in
 // the middle of another's call, a call that fails, and a call whose answer alone is lost are drawn;
 // whatever comes of it, each epoch has one claim for ever, and nobody acts on an older one (R4).
-#include "proptests/property_test_context.hpp"
+#include "proptests/testing/property.hpp"
 
 #include "agent/store/admin_folder.hpp"
-#include "agent/store/injected_fault_test_context.hpp"
+#include "agent/store/testing/injected_fault.hpp"
 
 #include <cerrno>
 #include <filesystem>

@@ -1,6 +1,6 @@
 // What must hold of the decisions in clusters of up to 16 nodes, where no table can be enumerated:
 // model/methods/*_test.cpp hold every combination of three nodes against written tables.
-#include "proptests/property_test_context.hpp"
+#include "proptests/testing/property.hpp"
 
 #include "model/methods/reconcile_judgement.hpp"
 #include "model/methods/start_judgement.hpp"

@@ -1,6 +1,6 @@
 // The properties of cluster_test.cpp can fail: their schedules bring out the planted bugs that
 // sim/flaws/planted_bugs.cpp says they find.
-#include "proptests/schedule/schedule_test_context.hpp"
+#include "proptests/schedule/testing/schedule.hpp"
 
 #include "sim/flaws/planted_bugs.hpp"
 #include "sim/program/simulator.hpp"

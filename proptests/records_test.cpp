@@ -1,6 +1,6 @@
 // Records of every kind with drawn contents: text and back, and torn anywhere. One example of each,
 // key by key, is model/records/every_record_test.cpp's business.
-#include "proptests/property_test_context.hpp"
+#include "proptests/testing/property.hpp"
 
 #include "model/records/claim_record.hpp"
 #include "model/records/resource_records.hpp"

@@ -1,7 +1,7 @@
 // Any scenario that the language can say: what is printed is read again as the same, whatever
 // comments and blanks people add.
-#include "proptests/any_scenario_test_context.hpp"
-#include "proptests/property_test_context.hpp"
+#include "proptests/testing/any_scenario.hpp"
+#include "proptests/testing/property.hpp"
 
 #include "sim/scenario/parse.hpp"
 

@@ -1,7 +1,7 @@
 // Whatever makes a list or a scenario fail: what shrinking leaves still fails, needs every item
 // that is left, and is part of what there was.
-#include "proptests/any_scenario_test_context.hpp"
-#include "proptests/property_test_context.hpp"
+#include "proptests/testing/any_scenario.hpp"
+#include "proptests/testing/property.hpp"
 
 #include "sim/replay/shrink.hpp"
 

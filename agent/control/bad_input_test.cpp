@@ -1,7 +1,7 @@
 // The real program with wrong inputs: one clear line that says what and where, an error, and
 // nothing changed. libvirt's test driver (test:///default, one domain named "test") is the
 // hypervisor.
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

@@ -1,6 +1,6 @@
 // etc/debug and etc/config of the 2008 design (sections 10 and 12) from end to end: what an
 // administrator writes there counts for the next method.
-#include "agent/control/called_program_test_context.hpp"
+#include "agent/control/testing/called_program.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,6 +1,6 @@
 #include "agent/control/guest_care.hpp"
 
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/process/testing/command_folder.hpp"
 
 namespace xvm::agent {
 namespace {

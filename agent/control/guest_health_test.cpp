@@ -1,8 +1,8 @@
 #include "agent/control/guest_health.hpp"
 #include "agent/control/method_limits.hpp"
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 #include "agent/store/admin_folder.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>
 

@@ -4,7 +4,7 @@
 #include "agent/control/method_limits.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/records/record_text.hpp"
 
 #include <fcntl.h>

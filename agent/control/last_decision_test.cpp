@@ -1,7 +1,7 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/config/config.hpp"
 #include "agent/driver/method_recorder.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

@@ -1,6 +1,6 @@
 #include "agent/control/libvirt_file.hpp"
 
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 
 namespace xvm::agent {
 namespace {

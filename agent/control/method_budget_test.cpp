@@ -1,5 +1,5 @@
 #include "agent/control/method_limits.hpp"
-#include "agent/gds/fake_cluster_test_context.hpp"
+#include "agent/gds/testing/fake_cluster.hpp"
 
 #include <gtest/gtest.h>
 

@@ -21,7 +21,7 @@
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/storage/hindrance.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"

@@ -1,7 +1,7 @@
 #include "agent/control/method_limits.hpp"
 
 #include "agent/hypervisor/emulator.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 #include <sys/syscall.h>

@@ -1,9 +1,9 @@
 // Plugin probes from end to end (2008 design, section 6): the real control_xvm, libvirt's test
-// driver in a libvirtd of its own (ci/life/with_test_driver.sh), any program as PLUGIN_PROBE, and
+// driver in a libvirtd of its own (ci/tests/life/with_test_driver.sh), any program as PLUGIN_PROBE, and
 // ppkssh with a real sshd as the guest.
-#include "agent/control/called_program_test_context.hpp"
-#include "agent/process/command_folder_test_context.hpp"
-#include "agent/ssh_probe/real_sshd_test_context.hpp"
+#include "agent/control/testing/called_program.hpp"
+#include "agent/process/testing/command_folder.hpp"
+#include "agent/ssh_probe/testing/real_sshd.hpp"
 
 #include <chrono>
 #include <optional>
@@ -19,7 +19,7 @@ class PluginProbe : public CalledProgram {
  protected:
   void SetUp() override {
     const char* uri = std::getenv("XVM_TEST_DRIVER_URI");
-    ASSERT_NE(uri, nullptr) << "run by ci/life/with_test_driver.sh";
+    ASSERT_NE(uri, nullptr) << "run by ci/tests/life/with_test_driver.sh";
     uri_ = uri;
     domain_ = path_ + "/web.xml";
     put("web.xml",

@@ -8,7 +8,7 @@
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/toolstack/toolstack_command.hpp"
+#include "agent/xen/toolstack_command.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/records/resource_records.hpp"
 

@@ -1,7 +1,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/definitions/domain_file.hpp"
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/resource_records.hpp"

@@ -1,6 +1,6 @@
 // Two resources that name one guest: one has it.
 #include "agent/control/start_conditions.hpp"
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 #include "model/records/claim_record.hpp"
 
 #include <thread>

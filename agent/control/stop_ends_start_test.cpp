@@ -1,6 +1,6 @@
 // A start that does not come to its end, from end to end: the real control_xvm, and a pmfadm that
 // hangs. SUNW.gds has killed its START, but the command goes on; then comes the STOP.
-#include "agent/control/called_program_test_context.hpp"
+#include "agent/control/testing/called_program.hpp"
 
 #include <optional>
 

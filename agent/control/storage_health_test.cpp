@@ -1,5 +1,5 @@
 #include "agent/control/storage_health.hpp"
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -8,7 +8,7 @@ if [[ -z $BASE ]]; then
   BASE=$(mktemp -d)
   trap 'rm -rf "$BASE"' EXIT
   chmod 711 "$BASE" && mkdir "$BASE"/n{1,2} && ln -s n1 "$BASE/renamed"
-  "$CI/life/with_test_driver.sh" "$BASE/n1" "$CI/life/with_test_driver.sh" "$BASE/n2" \
+  "$CI/tests/life/with_test_driver.sh" "$BASE/n1" "$CI/tests/life/with_test_driver.sh" "$BASE/n2" \
     "$0" "$CONTROL" "$BASE"
   exit
 fi

@@ -1,6 +1,6 @@
 #include "agent/control/guest_health.hpp"
 #include "agent/driver/driver.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

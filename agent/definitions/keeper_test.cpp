@@ -1,7 +1,7 @@
 #include "agent/definitions/keeper.hpp"
 
 #include "agent/definitions/announcement.hpp"
-#include "agent/definitions/three_nodes_test_context.hpp"
+#include "agent/definitions/testing/three_nodes.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 
 namespace xvm::agent {

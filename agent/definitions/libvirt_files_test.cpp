@@ -1,6 +1,6 @@
 #include "agent/definitions/libvirt_files.hpp"
 
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 

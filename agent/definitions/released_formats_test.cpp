@@ -1,6 +1,6 @@
 // What earlier releases stored still boots. The files were written by those releases, and are never
 // changed.
-#include "agent/definitions/three_nodes_test_context.hpp"
+#include "agent/definitions/testing/three_nodes.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,6 +1,6 @@
 #include "agent/definitions/storage_inspection.hpp"
 
-#include "agent/definitions/three_nodes_test_context.hpp"
+#include "agent/definitions/testing/three_nodes.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,5 +1,5 @@
 #include "agent/driver/driver.hpp"
-#include "agent/driver/driver_test_context.hpp"
+#include "agent/driver/testing/driver.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What the loop promises of time: timers in order, watches and audits.
-#include "agent/driver/driver_test_context.hpp"
+#include "agent/driver/testing/driver.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,5 +1,5 @@
 // Hypervisors of the nodes, and what is known of a cluster without a cluster manager.
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,6 +1,6 @@
 #include "agent/driver/method_recorder.hpp"
 #include "model/trace/trace.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

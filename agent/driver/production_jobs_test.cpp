@@ -1,6 +1,6 @@
-#include "agent/driver/jobs_test_context.hpp"
+#include "agent/driver/testing/jobs.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <chrono>
 #include <thread>

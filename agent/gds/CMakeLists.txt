@@ -32,11 +32,11 @@ target_compile_definitions(agent_registration_files_test
 # The real program over the fake cluster.
 xvm_test(agent_registration_test OPTIMISED
   SOURCES
-    ${PROJECT_SOURCE_DIR}/fakes/gds/cluster_test_context.cpp
+    ${PROJECT_SOURCE_DIR}/fakes/gds/testing/cluster.cpp
     manual_test.cpp
     real_control_test.cpp
     register_test.cpp
-    registration_test_context.cpp
+    testing/registration.cpp
     repeat_test.cpp
     trouble_test.cpp
     wanted_registration_test.cpp

@@ -1,4 +1,4 @@
-#include "agent/gds/fake_cluster_test_context.hpp"
+#include "agent/gds/testing/fake_cluster.hpp"
 #include "agent/gds/gds_facts.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
 // The stop decision table (facts: GDS, 7.3), from the commands' answers to the intent.
-#include "agent/gds/fake_cluster_test_context.hpp"
+#include "agent/gds/testing/fake_cluster.hpp"
 #include "model/methods/stop_judgement.hpp"
 
 namespace xvm::agent {

@@ -1,6 +1,6 @@
 #include "agent/gds/gds_facts.hpp"
-#include "agent/gds/fake_cluster_test_context.hpp"
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/gds/testing/fake_cluster.hpp"
+#include "agent/process/testing/command_folder.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "model/records/resource_records.hpp"
 

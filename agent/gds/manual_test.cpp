@@ -1,7 +1,7 @@
 // What the manual tells an administrator of Open HA Cluster to type (registering.md and the first
 // page, open-ha-cluster.md), typed into a fake cluster: node1 and node2 are A and B there, and the
 // places are the test's own.
-#include "agent/gds/registration_test_context.hpp"
+#include "agent/gds/testing/registration.hpp"
 
 #include <fmt/format.h>
 

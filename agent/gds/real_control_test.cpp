@@ -1,6 +1,6 @@
 // xvm_register with the real control_xvm, over libvirt's test driver: what it registers is what
 // control_xvm understands.
-#include "agent/gds/registration_test_context.hpp"
+#include "agent/gds/testing/registration.hpp"
 #include "fakes/gds/rtr_file.hpp"
 
 #include <filesystem>

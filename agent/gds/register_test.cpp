@@ -1,5 +1,5 @@
 // What xvm_register makes of a configuration file, in a cluster that is asked afterwards.
-#include "agent/gds/registration_test_context.hpp"
+#include "agent/gds/testing/registration.hpp"
 
 #include <sys/stat.h>
 

@@ -1,5 +1,5 @@
 // xvm_register again: when nothing is new, when something is, and to take everything away.
-#include "agent/gds/registration_test_context.hpp"
+#include "agent/gds/testing/registration.hpp"
 
 #include <filesystem>
 

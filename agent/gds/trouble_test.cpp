@@ -1,7 +1,7 @@
 // xvm_register in trouble: each command that changes something fails in turn, before or after its
 // work; xvm_register itself is killed in front of each and behind each. Then what it printed undoes
 // what was done, and calling it again ends as if nothing had happened.
-#include "agent/gds/registration_test_context.hpp"
+#include "agent/gds/testing/registration.hpp"
 
 #include <filesystem>
 #include <functional>

@@ -37,7 +37,7 @@ xvm_test(agent_hypervisor_test
     libvirt_snapshots_test.cpp
     libvirt_connection_test.cpp
     node_lacks_test.cpp
-    silent_daemon_test_context.cpp
+    testing/silent_daemon.cpp
     silent_daemon_test.cpp
     watch_test.cpp
     watched_migration_test.cpp

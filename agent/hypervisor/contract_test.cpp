@@ -1,8 +1,8 @@
 // One suite of sentences for every hypervisor: what holds on a real node must hold on the fake, or
 // what is proven with the fake means nothing.
-#include "agent/hypervisor/contract_test_context.hpp"
-#include "agent/toolstack/contract_test_context.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
+#include "agent/xen/testing/contract.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -331,7 +331,7 @@ class Hypervisor {
   virtual Called check_definition(const std::string&) { return {CallOutcome::ok, {}}; }
 };
 
-// Which hypervisor a URI speaks of, libvirt's or the toolstack's (agent/toolstack).
+// Which hypervisor a URI speaks of, libvirt's or the toolstack's (agent/xen).
 //
 //   is_xen("xen:///system") && is_xen("xl+ssh://n2/") && is_qemu("qemu:///system")
 

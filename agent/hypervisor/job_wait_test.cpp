@@ -1,5 +1,5 @@
 #include "agent/hypervisor/job_wait.hpp"
-#include "agent/hypervisor/mock_hypervisor_test_context.hpp"
+#include "agent/hypervisor/testing/mock_hypervisor.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,6 +1,6 @@
 // What production does beyond the contract, shown on libvirt's test driver.
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "agent/hypervisor/contract_test_context.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
 
 #include <gmock/gmock.h>
 

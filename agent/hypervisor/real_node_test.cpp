@@ -6,11 +6,11 @@
 
 #include <future>
 
-#include "agent/hypervisor/contract_test_context.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,8 +1,8 @@
 // A daemon that does not answer may keep the threads that asked it, and nobody else. The same with
 // a real daemon that is frozen: real_node_test.cpp.
-#include "agent/hypervisor/contract_test_context.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/hypervisor/silent_daemon_test_context.hpp"
+#include "agent/hypervisor/testing/silent_daemon.hpp"
 
 #include <gtest/gtest.h>
 

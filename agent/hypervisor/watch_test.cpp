@@ -1,4 +1,4 @@
-#include "agent/hypervisor/contract_test_context.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 

@@ -1,5 +1,5 @@
 #include "agent/inspection/inspection.hpp"
-#include "agent/inspection/inspection_test_context.hpp"
+#include "agent/inspection/testing/inspection.hpp"
 
 #include <gmock/gmock.h>
 

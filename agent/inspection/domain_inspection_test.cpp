@@ -1,4 +1,4 @@
-#include "agent/inspection/inspection_test_context.hpp"
+#include "agent/inspection/testing/inspection.hpp"
 
 namespace xvm::agent {
 

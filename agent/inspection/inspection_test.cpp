@@ -1,6 +1,6 @@
 #include "agent/inspection/inspection.hpp"
-#include "agent/hypervisor/mock_hypervisor_test_context.hpp"
-#include "agent/inspection/inspection_test_context.hpp"
+#include "agent/hypervisor/testing/mock_hypervisor.hpp"
+#include "agent/inspection/testing/inspection.hpp"
 
 #include <gmock/gmock.h>
 

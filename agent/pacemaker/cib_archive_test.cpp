@@ -1,6 +1,6 @@
 #include "agent/pacemaker/cib_archive.hpp"
 
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <ctime>
 

@@ -90,8 +90,8 @@ std::string text_of(const std::string& path) {
 // The last cell of each row below "## Behaviour" names a suite of tests that calls both agents.
 TEST(ComingFromVirtualDomain, NamesTheTestOfEachDifference) {
   const std::string page = text_of("docs/coming-from-virtualdomain.md");
-  const std::string tests = text_of("ci/pacemaker/side_by_side_test.cpp") +
-                            text_of("ci/pacemaker/side_by_side_stop_test.cpp");
+  const std::string tests = text_of("ci/tests/pacemaker/side_by_side_test.cpp") +
+                            text_of("ci/tests/pacemaker/side_by_side_stop_test.cpp");
   const std::string table = page.substr(page.find("## Behaviour"));
   static const std::regex last_cell(R"(\| (`(\w+)`|[^|]*) \|\n)");
   std::size_t rows = 0;

@@ -1,5 +1,5 @@
 #include "agent/pacemaker/pacemaker.hpp"
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/process/testing/command_folder.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <gmock/gmock.h>

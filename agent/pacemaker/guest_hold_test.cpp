@@ -1,7 +1,7 @@
 #include "agent/pacemaker/guest_hold.hpp"
 
 #include "agent/pacemaker/pacemaker.hpp"
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/process/testing/command_folder.hpp"
 
 #include <gmock/gmock.h>
 

@@ -14,7 +14,7 @@
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
-#include "agent/toolstack/toolstack_hypervisor.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>

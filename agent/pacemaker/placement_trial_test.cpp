@@ -1,7 +1,7 @@
 // With the scheduler of the Pacemaker that is installed.
 #include "agent/pacemaker/placement_trial.hpp"
 
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/process/testing/command_folder.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>

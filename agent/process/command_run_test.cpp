@@ -1,5 +1,5 @@
 #include "agent/process/command_run.hpp"
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/process/testing/command_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <fcntl.h>

@@ -1,5 +1,5 @@
 #include "agent/process/command_run.hpp"
-#include "agent/process/plugin_test_context.hpp"
+#include "agent/process/testing/plugin.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

@@ -16,7 +16,7 @@ xvm_test(agent_ssh_probe_test
   LINKS xvm_agent_ssh_probe)
 
 # Each test starts an sshd of its own on a loopback port, and ends it.
-add_library(xvm_real_sshd STATIC real_sshd_test_context.cpp)
+add_library(xvm_real_sshd STATIC testing/real_sshd.cpp)
 target_link_libraries(xvm_real_sshd PUBLIC xvm_build xvm_agent_process GTest::gtest)
 xvm_test(agent_real_sshd_test SOURCES real_sshd_test.cpp LINKS xvm_real_sshd)
 target_compile_definitions(agent_real_sshd_test PRIVATE PPKSSH="$<TARGET_FILE:ppkssh>")

@@ -1,5 +1,5 @@
 #include "agent/ssh_probe/guest_probe.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 

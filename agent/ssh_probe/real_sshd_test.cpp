@@ -1,7 +1,7 @@
 // The real ppkssh against a real sshd: what a guest may do to a probe, and what the probe says.
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/process/testing/command_folder.hpp"
 #include "agent/process/command_run.hpp"
-#include "agent/ssh_probe/real_sshd_test_context.hpp"
+#include "agent/ssh_probe/testing/real_sshd.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,6 +1,6 @@
 #include "agent/storage/boot_attempt.hpp"
-#include "agent/hypervisor/mock_hypervisor_test_context.hpp"
-#include "agent/process/command_folder_test_context.hpp"
+#include "agent/hypervisor/testing/mock_hypervisor.hpp"
+#include "agent/process/testing/command_folder.hpp"
 #include "agent/storage/image_access.hpp"
 #include "agent/store/atomic_file.hpp"
 

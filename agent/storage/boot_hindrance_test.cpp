@@ -1,5 +1,5 @@
 #include "agent/storage/boot_hindrance.hpp"
-#include "agent/storage/drbd_test_context.hpp"
+#include "agent/storage/testing/drbd.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,4 +1,4 @@
-#include "agent/storage/drbd_test_context.hpp"
+#include "agent/storage/testing/drbd.hpp"
 
 namespace xvm::agent {
 namespace {

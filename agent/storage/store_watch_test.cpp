@@ -1,5 +1,5 @@
 #include "agent/storage/store_watch.hpp"
-#include "agent/storage/drbd_test_context.hpp"
+#include "agent/storage/testing/drbd.hpp"
 
 #include <atomic>
 #include <thread>

@@ -16,10 +16,10 @@ xvm_room(agent_store
     wall_time.cpp
   LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt)
 
-add_library(xvm_injected_fault STATIC injected_fault_test_context.cpp)
+add_library(xvm_injected_fault STATIC testing/injected_fault.cpp)
 target_link_libraries(xvm_injected_fault PRIVATE xvm_build)
 
-# ci/pacemaker/no_shared_folder_test.sh runs it on real nodes.
+# ci/tests/pacemaker/no_shared_folder_test.sh runs it on real nodes.
 xvm_test(agent_store_test OPTIMISED
   SOURCES
     admin_folder_test.cpp
@@ -31,12 +31,12 @@ xvm_test(agent_store_test OPTIMISED
     two_writers_test.cpp
   LINKS xvm_agent_store xvm_injected_fault)
 
-add_executable(cibadmin_fake cibadmin_fake_test_context.cpp)
+add_executable(cibadmin_fake testing/cibadmin_fake.cpp)
 target_link_libraries(cibadmin_fake PRIVATE xvm_build pugixml::pugixml)
 set_target_properties(cibadmin_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 target_compile_definitions(agent_store_test PRIVATE
   XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>" XVM_ATTRD_FAKE="$<TARGET_FILE:attrd_fake>")
-add_executable(attrd_fake attrd_fake_test_context.cpp)
+add_executable(attrd_fake testing/attrd_fake.cpp)
 target_link_libraries(attrd_fake PRIVATE xvm_build)
 set_target_properties(attrd_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 add_dependencies(agent_store_test cibadmin_fake attrd_fake)

@@ -94,7 +94,7 @@ class AdminFolder {
   Linking link_claim(std::uint32_t epoch, std::string_view text,
                      const std::string& deputy = {}) const;
 
-  // For who moves a resource from one ADMIN to another (agent/administration/orders.hpp). Its
+  // For who moves a resource from one ADMIN to another (agent/cli/orders.hpp). Its
   // records here become those that `from` has, exports included; what was here before makes way.
   // Returns the newest claim, or why it could not be done.
   NewestClaimFile take_over(const AdminFolder& from) const;

@@ -1,7 +1,7 @@
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
-#include "agent/store/injected_fault_test_context.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/injected_fault.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 

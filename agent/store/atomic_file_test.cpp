@@ -1,6 +1,6 @@
 #include "agent/store/atomic_file.hpp"
-#include "agent/store/injected_fault_test_context.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/injected_fault.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

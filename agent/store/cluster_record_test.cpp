@@ -2,7 +2,7 @@
 #include "agent/store/admin_folder.hpp"
 
 #include "agent/process/command_run.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,7 +1,7 @@
 // On a stand-in and, with XVM_REAL_CIB=1 on a node of a cluster, on Pacemaker.
 #include "agent/store/node_record.hpp"
 
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
 

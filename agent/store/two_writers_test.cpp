@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "agent/store/atomic_file.hpp"
-#include "agent/store/real_folder_test_context.hpp"
+#include "agent/store/testing/real_folder.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,4 +1,4 @@
-/* The counting toy of sim/explore/counting_toy_test_context.hpp for Spin: 3 nodes, DOMAINS domains, at most
+/* The counting toy of sim/explore/testing/counting_toy.hpp for Spin: 3 nodes, DOMAINS domains, at most
  * CRASHES crashes. Spin counts one state more, the one before the first step. ci/bench explore
  * measures both, one after the other. */
 #ifndef DOMAINS

@@ -6,8 +6,8 @@ BASE=$(mktemp -d)
 POLL_S=0.3 # the guests want the processors
 # shellcheck source=ci/nodes/checks.sh
 . ci/nodes/checks.sh
-# shellcheck source=ci/manual.sh
-. ci/manual.sh
+# shellcheck source=ci/tests/manual.sh
+. ci/tests/manual.sh
 
 # cluster_up NAME [OPTION...]: two nodes, n1 and n2, which go with this script.
 cluster_up() {

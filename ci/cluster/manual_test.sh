@@ -12,8 +12,8 @@ mkdir "$XDG_RUNTIME_DIR"
 PATIENCE_S=300 # a crowded machine is slow, not broken
 # shellcheck source=ci/nodes/checks.sh
 . "$ROOM/../nodes/checks.sh"
-# shellcheck source=ci/manual.sh
-. "$ROOM/../manual.sh"
+# shellcheck source=ci/tests/manual.sh
+. "$ROOM/../tests/manual.sh"
 cd /
 
 lab() { "$ROOM/../lab" "$@"; }

@@ -35,7 +35,7 @@ answer_as_node() {
 
 refuse_node() { echo "this node is not Xen's Domain-0"; }
 
-# What ci/replay asks of the lab around its scenarios.
+# What ci/tests/replay asks of the lab around its scenarios.
 perform() {
   [[ $* =~ --ci\ ([^ ]+).*--xen\ (.+) ]]
   local lab=${BASH_REMATCH[1]}/lab scenario

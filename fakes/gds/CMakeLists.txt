@@ -33,7 +33,7 @@ add_custom_command(TARGET fake-cluster POST_BUILD
 xvm_test(fakes_gds_formats_test SOURCES
     faults_test.cpp rtr_file_test.cpp scha_commands_test.cpp LINKS xvm_fakes_gds_commands)
 xvm_test(fakes_gds_cluster_test SOURCES
-    cl_commands_test.cpp cluster_test_context.cpp fake_rgm_kills_test.cpp
+    cl_commands_test.cpp testing/cluster.cpp fake_rgm_kills_test.cpp
     fake_rgm_monitor_test.cpp fake_rgm_moves_test.cpp hatimerun_test.cpp pmf_monitor_test.cpp
   LINKS xvm_fakes_gds_commands)
 add_dependencies(fakes_gds_cluster_test fake-cluster fake-rgm)

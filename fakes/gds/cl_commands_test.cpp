@@ -1,4 +1,4 @@
-#include "fakes/gds/cluster_test_context.hpp"
+#include "fakes/gds/testing/cluster.hpp"
 
 #include <chrono>
 

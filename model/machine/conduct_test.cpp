@@ -2,7 +2,7 @@
 
 #include "model/machine/walk.hpp"
 
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 
 #include <gtest/gtest.h>
 

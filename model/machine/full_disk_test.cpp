@@ -1,8 +1,8 @@
 // A guest that its disk has paused keeps its memory when its node is drained (R10).
 
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>
 

@@ -42,7 +42,7 @@ struct boost::msm::back::dispatch_table<Fsm, Stt, Event, xvm::ConstantDispatch> 
   template <class Row>
   static constexpr int source = xvm::state_number<Fsm, typename Row::current_state_type>;
 
-  // At most one guard of a state holds (tables/enumeration_test_context.hpp), so their order does
+  // At most one guard of a state holds (tables/testing/enumeration.hpp), so their order does
   // not matter.
   template <class... Row>
   static constexpr Cell cell_of(mp11::mp_list<Row...>) {

@@ -1,6 +1,6 @@
 // A guest that reboots on Xen is no domain for a moment: a probe looks twice before it says so.
 
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // What stands between a machine and its calls, with a host that writes down what it is asked for.
 #include "model/machine/runner.hpp"
-#include "model/machine/samples_test_context.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
 
 #include <gtest/gtest.h>

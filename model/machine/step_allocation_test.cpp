@@ -1,5 +1,5 @@
 #include "model/machine/counted_new_test.hpp"
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
 
 #include <gtest/gtest.h>

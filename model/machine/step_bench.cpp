@@ -3,7 +3,7 @@
 //
 //   build/release/bin/model_step_bench
 
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
 
 #include <benchmark/benchmark.h>

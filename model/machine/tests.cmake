@@ -11,7 +11,7 @@ xvm_test(model_adversary_test OPTIMISED
   SOURCES
     ${machine}/walk_test.cpp
     ${machine}/exhaustive_test.cpp
-    ${machine}/narration_test_context.cpp
+    ${machine}/testing/narration.cpp
   LINKS xvm_model_adversary xvm_model_catalogue xvm_trace)
 
 xvm_test(model_machine_test

@@ -1,6 +1,6 @@
 #include "model/machine/walk.hpp"
 
-#include "model/machine/samples_test_context.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
 #include "model/machine/walk.hpp"
-#include "model/machine/narration_test_context.hpp"
+#include "model/machine/testing/narration.hpp"
 #include "model/tables/catalogue.hpp"
 
 #include <gtest/gtest.h>

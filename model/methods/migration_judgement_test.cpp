@@ -1,5 +1,5 @@
 #include "model/methods/migration_judgement.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "model/methods/oracle_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
 #include "model/vocabulary/observation.hpp"
 
 #include <gtest/gtest-spi.h>

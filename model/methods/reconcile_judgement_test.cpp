@@ -1,5 +1,5 @@
 #include "model/methods/reconcile_judgement.hpp"
-#include "model/methods/oracle_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
 
 namespace xvm::oracle {
 namespace {

@@ -1,5 +1,5 @@
 #include "model/methods/settling.hpp"
-#include "model/methods/oracle_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
 
 #include <gtest/gtest.h>
 

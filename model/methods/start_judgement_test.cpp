@@ -1,7 +1,7 @@
 #include "model/methods/start_judgement.hpp"
-#include "model/methods/oracle_test_context.hpp"
-#include "model/methods/start_cases_test_context.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
+#include "model/methods/testing/start_cases.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>
 

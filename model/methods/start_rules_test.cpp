@@ -1,6 +1,6 @@
 // The safety rules of a start, said without its table: what must hold in every combination.
-#include "model/methods/oracle_test_context.hpp"
-#include "model/methods/start_cases_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
+#include "model/methods/testing/start_cases.hpp"
 
 #include <array>
 

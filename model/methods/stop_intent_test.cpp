@@ -1,4 +1,4 @@
-#include "model/methods/oracle_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
 #include "model/methods/stop_judgement.hpp"
 
 namespace xvm::oracle {

@@ -1,6 +1,6 @@
 #include "model/methods/stop_judgement.hpp"
-#include "model/methods/oracle_test_context.hpp"
-#include "model/methods/stop_cases_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
+#include "model/methods/testing/stop_cases.hpp"
 
 namespace xvm::oracle {
 namespace {

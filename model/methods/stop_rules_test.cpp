@@ -1,6 +1,6 @@
 // The safety rules of a stop and a hand-over, said without their tables.
-#include "model/methods/oracle_test_context.hpp"
-#include "model/methods/stop_cases_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
+#include "model/methods/testing/stop_cases.hpp"
 
 #include <array>
 

@@ -1,6 +1,6 @@
 #include "model/records/claim_record.hpp"
-#include "model/records/records_test_context.hpp"
-#include "model/text/samples_test_context.hpp"
+#include "model/records/testing/records.hpp"
+#include "model/text/testing/samples.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-#include "model/records/records_test_context.hpp"
+#include "model/records/testing/records.hpp"
 #include "model/records/resource_records.hpp"
 
 #include <gtest/gtest.h>

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "model/records/records_test_context.hpp"
+#include "model/records/testing/records.hpp"
 #include "model/text/foreign_text.hpp"
 
 namespace xvm::records {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "model/records/records_test_context.hpp"
-#include "model/text/samples_test_context.hpp"
+#include "model/records/testing/records.hpp"
+#include "model/text/testing/samples.hpp"
 
 namespace xvm::records {
 namespace {

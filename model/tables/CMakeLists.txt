@@ -1,5 +1,5 @@
 # Diagrams of the tables, as text: pure functions over the catalogue. The program that writes and
-# compares the files is ci/diagrams/, because nothing in model/ touches a file.
+# compares the files is ci/tools/diagrams/, because nothing in model/ touches a file.
 xvm_room(diagrams
   SOURCES
     pages.cpp

@@ -1,4 +1,4 @@
-#include "model/tables/enumeration_test_context.hpp"
+#include "model/tables/testing/enumeration.hpp"
 
 #include <gtest/gtest.h>
 

@@ -5,7 +5,7 @@
 #include <set>
 
 #include "model/trace/trace.hpp"
-#include "model/trace/trace_test_context.hpp"
+#include "model/trace/testing/trace.hpp"
 
 namespace xvm::trace {
 namespace {

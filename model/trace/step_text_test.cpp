@@ -1,7 +1,7 @@
 #include "model/trace/trace.hpp"
 
-#include "model/trace/trace_test_context.hpp"
-#include "model/vocabulary/observation_test_context.hpp"
+#include "model/trace/testing/trace.hpp"
+#include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

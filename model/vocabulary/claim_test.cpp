@@ -1,6 +1,6 @@
 #include "model/vocabulary/claim.hpp"
 
-#include "model/methods/oracle_test_context.hpp"
+#include "model/methods/testing/oracle.hpp"
 
 #include <gtest/gtest.h>
 

@@ -3,7 +3,7 @@
  *
  * Written by hand from what the design says (docs/architecture.md, sections 4 to 6, the pages of
  * docs/machines, the 2008 design, sections 4 and 5), not made from the code. The states that it can
- * reach, as far as proptests/twin/projection_test_context.hpp tells them apart, are those of the simulated world
+ * reach, as far as proptests/twin/testing/projection.hpp tells them apart, are those of the simulated world
  * (docs/twin.md). Every state is printed when it is visited: see the never claim at the end.
  *
  * -DPLAIN_MIGRATION, -DNO_OP_BELIEVED and -DREFUSES_RUNNING_GUEST plant a bug each: those of

@@ -5,7 +5,7 @@ foreach(world World21 World31 World32 PacemakerWorld32)
   list(APPEND explorers ${CMAKE_CURRENT_BINARY_DIR}/${world}.cpp)
 endforeach()
 xvm_room(sim_explore
-  SOURCES counting_toy_test_context.cpp exploration.cpp normal_form.cpp ${explorers}
+  SOURCES testing/counting_toy.cpp exploration.cpp normal_form.cpp ${explorers}
   LINKS xvm_sim_record xvm_sim_replay xvm_sim_timed)
 xvm_test(sim_search_test OPTIMISED SOURCES
     exploration_test.cpp normal_form_test.cpp search_test.cpp

@@ -1,5 +1,5 @@
 #include "sim/explore/search.hpp"
-#include "sim/explore/counting_toy_test_context.hpp"
+#include "sim/explore/testing/counting_toy.hpp"
 
 #include <gtest/gtest.h>
 

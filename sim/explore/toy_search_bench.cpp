@@ -1,6 +1,6 @@
 // toy_search: visits the counting toy with 3 nodes, 3 domains and at most 4 crashes, to be compared
 // with Spin (ci/bench explore).
-#include "sim/explore/counting_toy_test_context.hpp"
+#include "sim/explore/testing/counting_toy.hpp"
 #include "sim/explore/search.hpp"
 
 #include <fmt/format.h>

@@ -1,5 +1,5 @@
 #include "sim/replay/player.hpp"
-#include "sim/replay/recorded_run_test_context.hpp"
+#include "sim/replay/testing/recorded_run.hpp"
 #include "sim/replay/shrink.hpp"
 #include "sim/scenario/parse.hpp"
 

@@ -1,5 +1,5 @@
 #include "sim/replay/shrink.hpp"
-#include "sim/replay/recorded_run_test_context.hpp"
+#include "sim/replay/testing/recorded_run.hpp"
 #include "sim/scenario/parse.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,6 @@
 // Administrators who type virsh behind the cluster manager's back: what comes of it, what counts
 // apart, and that it is put right in the end.
-#include "sim/timed/cluster_test_context.hpp"
+#include "sim/timed/testing/cluster.hpp"
 
 namespace xvm::sim {
 namespace {

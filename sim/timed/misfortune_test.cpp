@@ -1,6 +1,6 @@
 // False and failing fencing, an administrative file system that is stale, torn or empty, guests
 // that hang, plugins that complain, and daemons as the lab knows them.
-#include "sim/timed/cluster_test_context.hpp"
+#include "sim/timed/testing/cluster.hpp"
 #include "sim/world/choices.hpp"
 
 namespace xvm::sim {

@@ -1,5 +1,5 @@
 // What must hold at rest, and the reasons that are named where it cannot.
-#include "sim/timed/cluster_test_context.hpp"
+#include "sim/timed/testing/cluster.hpp"
 
 namespace xvm::sim {
 namespace {

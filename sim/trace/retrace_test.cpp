@@ -1,5 +1,5 @@
 // A trace is fed through the tables: what the model did passes, anything else is named.
-#include "sim/trace/recorded_life_test_context.hpp"
+#include "sim/trace/testing/recorded_life.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,5 +1,5 @@
 // What can happen next: by itself, or because somebody puts right what is broken.
-#include "sim/world/booted_world_test_context.hpp"
+#include "sim/world/testing/booted_world.hpp"
 
 namespace xvm::sim {
 namespace {

@@ -1,5 +1,5 @@
 // What Pacemaker does to the world, and what the agent is told by it.
-#include "sim/world/pacemaker_world_test_context.hpp"
+#include "sim/world/testing/pacemaker_world.hpp"
 #include "sim/world/recovery.hpp"
 
 namespace xvm::sim {

@@ -1,6 +1,6 @@
 #include "sim/world/cluster.hpp"
 #include "sim/world/apply.hpp"
-#include "sim/world/pacemaker_world_test_context.hpp"
+#include "sim/world/testing/pacemaker_world.hpp"
 
 #include <gtest/gtest.h>
 

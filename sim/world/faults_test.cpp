@@ -1,6 +1,6 @@
 // Where each kind of fault can strike, and that what is listed can be done.
 #include "sim/world/faults.hpp"
-#include "sim/world/booted_world_test_context.hpp"
+#include "sim/world/testing/booted_world.hpp"
 
 namespace xvm::sim {
 namespace {

@@ -1,6 +1,6 @@
 // Copies of migrations that nobody could expect: what is excused, and what is not.
 #include "sim/world/judge.hpp"
-#include "sim/world/booted_world_test_context.hpp"
+#include "sim/world/testing/booted_world.hpp"
 
 namespace xvm::sim {
 namespace {

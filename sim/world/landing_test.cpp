@@ -1,5 +1,5 @@
 // Requests where they arrive: hypervisors, the administrative file system, the cluster manager.
-#include "sim/world/booted_world_test_context.hpp"
+#include "sim/world/testing/booted_world.hpp"
 #include "sim/world/choices.hpp"
 
 namespace xvm::sim {

@@ -1,5 +1,5 @@
 #include "sim/world/nodes.hpp"
-#include "sim/world/booted_world_test_context.hpp"
+#include "sim/world/testing/booted_world.hpp"
 #include "sim/world/cluster.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // Why a domain legitimately executes nowhere under Pacemaker.
 #include "sim/world/judge.hpp"
 
-#include "sim/world/pacemaker_world_test_context.hpp"
+#include "sim/world/testing/pacemaker_world.hpp"
 
 namespace xvm::sim {
 namespace {

@@ -1,0 +1,71 @@
+# What an administrator sees and does beside the cluster's own commands: the program xvm.
+find_package(pugixml REQUIRED)
+xvm_room(agent_cli
+  SOURCES
+    adoption_jobs.cpp
+    attendance.cpp
+    by_hand.cpp
+    call_off.cpp
+    change_command.cpp
+    cluster_sight.cpp
+    definition_command.cpp
+    former_claim_sets.cpp
+    forget_command.cpp
+    guest_places.cpp
+    host_service.cpp
+    leave_plan.cpp
+    live_pacemaker.cpp
+    metrics.cpp
+    migration_outlook.cpp
+    orders.cpp
+    record_place.cpp
+    situation.cpp
+    situation_text.cpp
+    status_watch.cpp
+    survey.cpp
+    switch_over.cpp
+    take_over.cpp
+    tending.cpp
+    take_over_checks.cpp
+  LINKS xvm_agent_control xvm_agent_process xvm_agent_pacemaker
+        xvm_command_line pugixml::pugixml)
+xvm_program(xvm SOURCES xvm.cpp LINKS xvm_agent_cli xvm_command_line)
+xvm_test(agent_cli_test
+  SOURCES
+    adoption_jobs_test.cpp
+    advised_commands_test.cpp
+    attendance_test.cpp
+    call_off_test.cpp
+    cluster_sight_test.cpp
+    former_claim_sets_test.cpp
+    host_service_test.cpp
+    leave_plan_test.cpp
+    live_pacemaker_test.cpp
+    metrics_test.cpp
+    migration_outlook_test.cpp
+    record_place_test.cpp
+    situation_test.cpp
+    situation_text_test.cpp
+    status_watch_test.cpp
+    survey_test.cpp
+    switch_over_test.cpp
+    take_over_checks_test.cpp
+    take_over_test.cpp
+    tending_test.cpp
+  LINKS xvm_agent_cli)
+target_compile_definitions(agent_cli_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+
+# The real programs over libvirt's test driver.
+xvm_test(agent_xvm_test
+  SOURCES ${PROJECT_SOURCE_DIR}/agent/hypervisor/testing/silent_daemon.cpp xvm_test.cpp
+  LINKS xvm_agent_cli)
+target_compile_definitions(agent_xvm_test PRIVATE
+  CONTROL_XVM="$<TARGET_FILE:control_xvm>" XVM="$<TARGET_FILE:xvm>"
+  XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+add_dependencies(agent_xvm_test control_xvm xvm)
+
+xvm_test(agent_definition_commands_test SOURCES definition_command_test.cpp forget_command_test.cpp
+  LINKS xvm_agent_cli)
+target_compile_definitions(agent_definition_commands_test PRIVATE
+  XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>")
+add_dependencies(agent_definition_commands_test cibadmin_fake)

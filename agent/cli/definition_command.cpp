@@ -1,0 +1,194 @@
+#include "agent/cli/definition_command.hpp"
+
+#include "agent/control/method_limits.hpp"
+#include "agent/definitions/boot_veto.hpp"
+#include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/keeper.hpp"
+#include "agent/definitions/unapplied_edits.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+
+namespace xvm::agent {
+namespace {
+
+using definitions::Occasion;
+
+bool is_same_path(const std::string& one, const std::string& other) {
+  std::error_code missing;
+  return one == other || std::filesystem::equivalent(one, other, missing);
+}
+
+// Those that `before` writes to, and `after` does not.
+std::vector<WritableDisk> disks_left(const std::string& before, const std::string& after) {
+  std::vector<WritableDisk> disks = disks_written_by(before);
+  for (const WritableDisk& kept : disks_written_by(after)) {
+    std::erase_if(disks, [&](const WritableDisk& disk) { return disk.source == kept.source; });
+  }
+  return disks;
+}
+
+class DefinitionCommand {
+ public:
+  DefinitionCommand(const DefinitionPlaces& places, const DefinitionOrder& order)
+      : p_(places), order_(order), t_(take_census(p_, Occasion::boot, p_.self, Scope::every_node)) {
+    for (const NodeId n : t_.census.nodes) {
+      const bool is_better = host_ == NodeId::none || p_.claim.held_by(n);
+      if (is_active(t_.looks[index(n)].seen) && is_better) host_ = n;
+    }
+    if (host_ == NodeId::none) {
+      prepare_for_boot(t_, p_);
+    } else {
+      t_.census.occasion = Occasion::watch;
+      t_.census.node = host_;
+    }
+    ruling_ = rule(t_.census);
+    current_ = definition_of(t_, ruling_);
+  }
+
+  DefinitionEnd run() {
+    if (order_.shows_edit || order_.uses_edit || order_.discards_edit) return handle_edit();
+    if (!order_.file.empty()) return use_file();
+    if (current_.empty()) {
+      return refuse(t_.trouble.empty() ? "no definition is stored" : t_.trouble);
+    }
+    if (!order_.uses_stored && order_.images.empty()) {
+      const bool is_known = ruling_.veto == Reason::none;
+      return {true, is_known ? "" : "a later definition may exist: see xvm status", current_};
+    }
+    if (host_ != NodeId::none) {
+      return refuse(fmt::format("the guest is active on {}, so there is nothing to choose",
+                                p_.name_of(host_)));
+    }
+    return order_.uses_stored ? choose(current_, "") : use_images();
+  }
+
+ private:
+  DefinitionEnd refuse(const std::string& why) const {
+    return {false, fmt::format("{}: {}", p_.resource, why)};
+  }
+
+  DefinitionEnd use_file() {
+    const TextFile file = read_text_file(order_.file);
+    if (file.error) return {false, to_line(*file.error)};
+    const bool is_domains = !p_.file.empty() && is_same_path(p_.file, order_.file);
+    DefinitionEnd end = use(file.text, order_.file, is_domains ? content_hash(file.text) : "");
+    if (end.is_done && is_domains) take_as_applied(p_.file, p_.exports());
+    return end;
+  }
+
+  DefinitionEnd use_images() {
+    const auto doubts = inspect_storage(p_, t_.newest, current_);
+    if (!doubts) return refuse("the guest's storage does not answer");
+    std::string definition = current_;
+    for (const std::string& path : order_.images) {
+      const auto doubt = std::ranges::find_if(
+          *doubts, [&](const ImageInDoubt& d) { return is_same_path(d.image.path, path); });
+      if (doubt == doubts->end()) {
+        return refuse(
+            fmt::format("{} is not one of the images that xvm status names; to use any "
+                        "other, edit the definition and pass it with --use",
+                        path));
+      }
+      if (doubt->is_outdated() && !order_.forces) {
+        return refuse(
+            fmt::format("{} was written later than its copy {}, which may be incomplete; "
+                        "add --force to boot from the copy all the same",
+                        doubt->instead_of, path));
+      }
+      const auto changed = with_image(definition, doubt->image);
+      if (!changed) return refuse(changed.error().text + "; use --use FILE");
+      definition = *changed;
+    }
+    return choose(definition, "");
+  }
+
+  DefinitionEnd handle_edit() {
+    const std::vector<UnappliedEdit> edits = open_edits(p_, t_, read_edits(p_));
+    if (edits.empty()) {
+      return refuse("no node has an unapplied edit; an edited file is applied with --use FILE");
+    }
+    const UnappliedEdit& edit = edits.front();
+    if (order_.discards_edit && edit.found.empty()) {
+      return refuse(
+          fmt::format("the edit is still defined on {0}; run xvm reconcile {1} there first",
+                      edit.node, p_.resource));
+    }
+    if (order_.shows_edit) return {true, "", edit.definition};
+    DefinitionEnd end{true,
+                      fmt::format("{}: the edit from {} is discarded", p_.resource, edit.node)};
+    if (order_.uses_edit) end = use(edit.definition, "the edit from " + edit.node, "");
+    const std::string trouble = end.is_done ? forget_edit(p_, edit) : "";
+    return trouble.empty() ? end : refuse("cannot remove the record of the edit: " + trouble);
+  }
+
+  std::string doubt_about(const std::string& definition) const {
+    const std::string& live = host_ == NodeId::none ? current_ : t_.looks[index(host_)].live;
+    const std::string& used = live.empty() ? current_ : live;
+    const std::vector<WritableDisk> left = disks_left(used, definition);
+    if (!left.empty() && ruling_.current.supersedes_disks(mark_of_definition(definition))) {
+      return fmt::format(
+          "has the disks of an earlier definition, and would give up what the guest "
+          "wrote to {}",
+          list_of_disks(left));
+    }
+    const auto missing = bounded(5'000, [definition] { return missing_images(definition); });
+    for (const WritableDisk& added : disks_left(definition, used)) {
+      if (!missing || std::ranges::count(*missing, added.image.path) == 0) continue;
+      return fmt::format("names {}, which does not exist on this node", added.image.path);
+    }
+    return {};
+  }
+
+  DefinitionEnd use(const std::string& text, const std::string& origin, const std::string& hash) {
+    const auto definition = definition_for(p_.key.uuid, text);
+    if (!definition) return {false, fmt::format("{}: {}", origin, definition.error().text)};
+    if (const std::string doubt = order_.forces ? "" : doubt_about(*definition); !doubt.empty()) {
+      return refuse(fmt::format("{} {}; add --force if that is meant", origin, doubt));
+    }
+    const auto called = bounded(30'000, [p = p_, host = host_, xml = *definition] {
+      return host == NodeId::none ? p.at(p.self)->check_definition(xml)
+                                  : p.at(host)->define(p.key, xml);
+    });
+    const Called end = called.value_or(Called{CallOutcome::unknown, "no answer"});
+    if (end.outcome == CallOutcome::refused) return {false, origin + ": " + end.detail};
+    if (host_ == NodeId::none) return choose(*definition, hash);
+    if (end.outcome != CallOutcome::ok) return refuse(p_.name_of(host_) + ": " + end.detail);
+    const Saved saved = save_as_applied(p_, host_, hash);
+    if (!saved.is_safe) {
+      return refuse(fmt::format("defined on {}, but not saved for the other nodes yet: {}",
+                                p_.name_of(host_), saved.trouble));
+    }
+    return {true, fmt::format("{}: defined on {}; it takes effect when the guest is next started",
+                              p_.resource, p_.name_of(host_))};
+  }
+
+  DefinitionEnd choose(const std::string& definition, const std::string& hash) {
+    // For its snapshots.
+    if (ruling_.source == definitions::Source::hypervisor) {
+      (void)save_definition(p_, Occasion::save, ruling_.from);
+    }
+    const Delivered d = store_choice(p_, definition, hash);
+    if (!d.is_safe) return refuse("the definition is not saved for the other nodes: " + d.trouble);
+    return {true,
+            fmt::format("{}: its next start uses this definition, with {}. If the cluster has "
+                        "given up on it, clear the failure (crm_resource --cleanup, clrg online)",
+                        p_.resource, list_of_disks(disks_written_by(definition)))};
+  }
+
+  const DefinitionPlaces& p_;
+  const DefinitionOrder& order_;
+  TakenCensus t_;
+  NodeId host_ = NodeId::none;  // where the guest is active
+  definitions::Ruling ruling_;
+  std::string current_;
+};
+
+}  // namespace
+
+DefinitionEnd obey_definition_order(const DefinitionPlaces& places, const DefinitionOrder& order) {
+  return DefinitionCommand(places, order).run();
+}
+
+}  // namespace xvm::agent

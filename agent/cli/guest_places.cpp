@@ -1,0 +1,24 @@
+#include "agent/cli/guest_places.hpp"
+
+#include "agent/control/shared_definition.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
+
+namespace xvm::agent {
+
+Checked<DefinitionPlaces, std::string> find_places(const Options& o) {
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return p.errors.front();
+  const FoundDomain found = find_domain(p, make_hypervisor, CallTime(), Method::reconcile);
+  if (found.key.uuid.empty()) return found.why;
+  p.resource->key = found.key;
+  DefinitionPlaces places = places_of(p, make_hypervisor);
+  const auto claim = bounded(5'000, [places] {
+    return ClaimStore(places.exports(), places.names, {places.resource, places.key.uuid, {}})
+        .read()
+        .read;
+  });
+  if (claim && claim->outcome == StoreOutcome::ok) places.claim = claim->newest;
+  return places;
+}
+
+}  // namespace xvm::agent

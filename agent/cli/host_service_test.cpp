@@ -1,0 +1,227 @@
+#include "agent/cli/host_service.hpp"
+#include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/guest_program.hpp"
+#include "agent/process/testing/command_folder.hpp"
+#include "agent/store/testing/real_folder.hpp"
+#include "model/records/record_text.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+
+// --- pacemaker sight -----------------------------------------------------------------------------
+
+namespace {
+
+using testing::ElementsAre;
+
+// As crm_mon 2.1.5 prints it, shortened.
+constexpr const char* two_nodes = R"(<pacemaker-result api-version="2.25">
+  <nodes>
+    <node name="n1" online="true" pending="false" unclean="false" shutdown="true"/>
+    <node name="n2" online="true" pending="false" unclean="false" shutdown="false"/>
+    <node name="n3" online="true" pending="false" unclean="true" shutdown="false"/>
+    <node name="n4" online="false" pending="false" unclean="false" shutdown="false"/>
+  </nodes>
+  <resources>
+    <resource id="web" blocked="true" managed="false" failed="true">
+      <node name="n1"/>
+      <node name="n2"/>
+    </resource>
+    <group id="g">
+      <resource id="db" blocked="false" managed="true" role="Starting"/>
+    </group>
+    <resource id="theirs" resource_agent="ocf:heartbeat:VirtualDomain"/>
+  </resources>
+  <node_history>
+    <node name="n1">
+      <resource_history id="web" migration-threshold="1000000"/>
+      <resource_history id="db" migration-threshold="1000000" fail-count="1000000"/>
+    </node>
+    <node name="n2">
+      <resource_history id="db" migration-threshold="3" fail-count="2"/>
+    </node>
+  </node_history>
+</pacemaker-result>)";
+
+TEST(PacemakerSight, TellsWhoTakesPartAndWhoLeaves) {
+  const auto sight = read_sight(two_nodes);
+  ASSERT_TRUE(sight);
+  EXPECT_THAT(sight->members, ElementsAre("n1", "n2"));
+  EXPECT_THAT(sight->leaving, ElementsAre("n1"));
+}
+
+TEST(PacemakerSight, TellsWhatItDoesWithEachGuest) {
+  const auto guests = read_sight(two_nodes)->guests;
+  EXPECT_EQ(guests.at("web"),
+            (GuestSight{.nodes = {"n1", "n2"}, .managed = false, .blocked = true, .failed = true}));
+  EXPECT_EQ(guests.at("db"), (GuestSight{.banned = {"n1"}, .pending = true}));
+  EXPECT_EQ(guests.at("theirs"), (GuestSight{.given_back = true}));
+}
+
+TEST(PacemakerSight, IsNoneWithoutNodes) {
+  EXPECT_FALSE(read_sight(""));
+  EXPECT_FALSE(read_sight("crm_mon: Connection to cluster failed"));
+  EXPECT_FALSE(read_sight("<pacemaker-result><nodes/></pacemaker-result>"));
+}
+
+}  // namespace
+
+// --- joined nodes --------------------------------------------------------------------------------
+
+namespace {
+
+using testing::IsEmpty;
+
+class NodesThatJoined : public RealFolder {
+ protected:
+  NodesThatJoined() {
+    options.resource = "web";
+    options.state_folder = path_;
+  }
+  Options options;
+};
+
+constexpr const char* crm_mon =
+    "<pacemaker-result><nodes><node name='n1'/><node name='n2'/><node name='n3'/>"
+    "<node name='inside' type='remote' id_as_resource='app'/></nodes></pacemaker-result>";
+
+TEST_F(NodesThatJoined, AreThoseThatTheLastMethodDidNotKnow) {
+  const LocalFolder folder(path_, "web");
+  ASSERT_TRUE(folder.create());
+  pacemaker::remember_nodes(folder, {"n1", "n2"});
+  EXPECT_THAT(JoinedNodes(crm_mon).of(options), ElementsAre("n3"));
+  EXPECT_THAT(JoinedNodes("").of(options), IsEmpty());
+  JoinedNodes(crm_mon).remember(options);
+  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
+}
+
+TEST_F(NodesThatJoined, AreNoneWhereAnAdministratorListsTheNodes) {
+  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
+}
+
+}  // namespace
+
+// --- shutdown ------------------------------------------------------------------------------------
+
+namespace {
+
+using testing::HasSubstr;
+
+// Scripts stand for the commands of the host. Pacemaker stops as long as the file `holds` is there.
+class HostShutdownTest : public CommandFolder {
+ protected:
+  HostShutdownTest() {
+    common.state_folder = at("state");
+    std::filesystem::create_directories(at("state/web"));
+    ::chmod(at("state/web").c_str(), 0700);
+    put("state/web/configuration", "DOMAIN=web\n", 0600);
+    const Decision start{
+        .resource = "web", .node = "n1", .method = Method::start, .result = Result::success};
+    put("state/web/decision.n1.start", *records::print_record(start), 0600);
+    put("holds", "", 0600);
+    programs.systemctl =
+        script("systemctl", "[ $1 = is-system-running ] && cat " + at("state-of-host") +
+                                " && exit; [ -e " + at("holds") +
+                                " ] && echo ActiveState=deactivating || echo ActiveState=inactive");
+    programs.crm_mon = script("crm_mon", "cat " + at("picture"));
+    programs.xvm = script("xvm", "echo xvm $* >> " + at("calls"));
+    picture("blocked='true'");
+  }
+
+  void picture(const std::string& how) const {
+    put("picture",
+        fmt::format("<r><nodes><node name='n1' online='true' shutdown='true'/></nodes><resources>"
+                    "<resource id='web' {}><node name='n1'/></resource></resources></r>",
+                    how),
+        0600);
+  }
+  void cleanup_helps_at(int call) {
+    programs.crm_resource = script(
+        "crm_resource", fmt::format("echo cleanup >> {0}; [ $(grep -c cleanup {0}) -lt {1} ] "
+                                    "|| rm {2}",
+                                    at("calls"), call, at("holds")));
+  }
+  std::string said;
+  Tell tell = [this](const std::string& line) { said += line + "\n"; };
+  Options common;
+  HostPrograms programs;
+};
+
+TEST_F(HostShutdownTest, AGuestWasFoundWhereOnlyProbesWereCalled) {
+  const auto was_found = [this] { return remembered_guests(common.state_folder).at(0).was_found; };
+  const Decision probe{
+      .resource = "web", .node = "n1", .method = Method::probe, .result = Result::success};
+  put("state/web/decision.n1.probe", *records::print_record(probe), 0600);
+  EXPECT_FALSE(was_found()) << "it was started";
+  std::filesystem::remove(at("state/web/decision.n1.start"));
+  EXPECT_TRUE(was_found());
+}
+
+TEST_F(HostShutdownTest, ABlockedGuestMayMoveOnceMore) {
+  ASSERT_EQ(remembered_guests(common.state_folder).size(), 1U);
+  ASSERT_TRUE(pacemaker_stops(programs));
+  ASSERT_TRUE(look_at_pacemaker(programs));
+  cleanup_helps_at(1);
+  leave(common, programs, 60, tell);
+  EXPECT_EQ(get("calls"), "cleanup\n");
+  EXPECT_THAT(said, HasSubstr("web: blocked, and Pacemaker waits for it"));
+}
+
+TEST_F(HostShutdownTest, TheOtherNodesForgetABlockedGuestFirst) {
+  put("picture",
+      "<r><nodes><node name='n1' online='true' shutdown='true'/><node name='n2' online='true'/>"
+      "</nodes><resources><resource id='web' blocked='true'><node name='n1'/></resource>"
+      "</resources></r>",
+      0600);
+  programs.crm_resource =
+      script("crm_resource", "echo $1 $5 >> " + at("calls") + "; rm -f " + at("holds"));
+  leave(common, programs, 60, tell);
+  EXPECT_EQ(get("calls"), "--refresh n2\n--cleanup n1\n");
+}
+
+TEST_F(HostShutdownTest, AGuestThatIsBlockedAgainIsShutDown) {
+  cleanup_helps_at(2);
+  leave(common, programs, 60, tell);
+  EXPECT_THAT(get("calls"), testing::MatchesRegex("cleanup\nxvm shutdown web .*\ncleanup\n"));
+}
+
+TEST_F(HostShutdownTest, PacemakerWaitsOnWhileNobodyKnowsWhetherTheGuestIsOff) {
+  cleanup_helps_at(2);
+  programs.xvm = script("xvm", "exit 1");
+  leave(common, programs, 15, tell);
+  EXPECT_EQ(get("calls"), "cleanup\n");
+}
+
+TEST_F(HostShutdownTest, NobodyIsTouchedWhilePacemakerGoesOnOrStopsByItself) {
+  picture("pending='Migrating'");
+  cleanup_helps_at(1);
+  leave(common, programs, 3, tell);
+  std::filesystem::remove(at("holds"));
+  picture("blocked='true'");
+  leave(common, programs, 60, tell);
+  EXPECT_EQ(get("calls"), "");
+}
+
+TEST_F(HostShutdownTest, AHostThatRunsDoesNotGoDown) {
+  put("state-of-host", "degraded\n", 0600);
+  EXPECT_FALSE(host_goes_down(programs));
+  put("state-of-host", "stopping\n", 0600);
+  EXPECT_TRUE(host_goes_down(programs));
+}
+
+TEST_F(HostShutdownTest, GuestsAreShutDownSideBySide) {
+  // None ends before all three have begun.
+  programs.xvm =
+      script("xvm", "cd " + path_ +
+                        "; touch begun-$2\n"
+                        "until [ -e begun-a -a -e begun-b -a -e begun-c ]; do sleep 0.05; done\n"
+                        "[ $2 != bad ]");
+  EXPECT_TRUE(shut_down({"a", "b", "c"}, common, programs, 10, tell));
+  EXPECT_FALSE(shut_down({"a", "bad"}, common, programs, 10, tell));
+}
+
+}  // namespace
+
+}  // namespace xvm::agent

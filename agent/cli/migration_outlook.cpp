@@ -1,0 +1,117 @@
+#include "agent/cli/migration_outlook.hpp"
+
+#include "agent/control/resource_setup.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/storage/storage_report.hpp"
+#include "agent/store/admin_folder.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
+#include "model/methods/settling.hpp"
+#include "model/records/claim_record.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace xvm::agent {
+namespace {
+
+// The migration's own questions: the claim, the guest, the target.
+MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* target,
+                            const std::string& to) {
+  const Resource& r = *p.resource;
+  if (source == nullptr || target == nullptr)
+    return {{Passage::impossible, "peer_uri does not lead to both nodes"}};
+  const NewestClaimFile newest = AdminFolder(r.config.admin, r.name).read_newest_claim();
+  const auto claim = records::parse_claim(newest.text, newest.epoch, *p.names);
+  if (!claim) return {{Passage::unknown, "its claim cannot be read"}};
+  const DomainKey key{claim->uuid, {}};
+  // Before QEMU is asked, which storage that hangs would hold up.
+  for (const StorageTrouble& trouble : ask_storage_report(*source).of(r.name)) {
+    if (trouble.reason == Reason::storage_unavailable) return {{Passage::unknown, trouble.text}};
+    if (std::ranges::count(trouble.unfit_nodes, to) == 0) continue;
+    MigrationOutlook outlook{{Passage::impossible, "its mirror is degraded"}};
+    outlook.lacks = trouble.text;
+    return outlook;
+  }
+  const MigrationFacts facts = source->migration_facts(key);
+  MigrationOutlook outlook{judge_migration(facts, r.config.failover), facts.jobs};
+  const NeedsAnswer needs = source->describe_needs(key);
+  if (needs.outcome != CallOutcome::ok) return {{Passage::unknown, needs.detail}};
+  if (outlook.verdict.passage > Passage::paused) {
+    if (const HomeAnswer home = target->could_boot(needs.needs, {}); !home.could_boot)
+      outlook.lacks = home.detail;
+    return outlook;
+  }
+  const TargetAnswer checked = target->check_target(needs.needs);
+  if (first_fault(checked.report))
+    outlook.verdict = {Passage::impossible, "that node is no fit target: " + checked.detail};
+  return outlook;
+}
+
+}  // namespace
+
+void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
+  const auto& [passage, why] = outlook.verdict;
+  const std::string jobs = describe_jobs(outlook.jobs);
+  if (guest.lacks.empty() && !outlook.lacks.empty()) guest.lacks = {outlook.lacks};
+  switch (passage) {
+    case Passage::unknown: guest.warning = "it may be shut down instead: " + why; break;
+    case Passage::running:
+    case Passage::paused:
+      guest.paused = passage == Passage::paused;
+      guest.because = why;
+      if (!jobs.empty())
+        guest.warning = fmt::format("it waits for {}; what takes too long is cancelled", jobs);
+      break;
+    case Passage::unlikely:
+    case Passage::impossible:
+      guest.how = Leaving::boots;
+      guest.because = why + (passage == Passage::unlikely ? " (a migration is tried first)" : "");
+      if (!jobs.empty()) guest.warning = "that ends " + jobs;
+      break;
+  }
+}
+
+void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
+                        std::int64_t patience_ms) {
+  std::map<std::string, std::shared_ptr<Hypervisor>> by_uri;
+  const auto shared = [&by_uri](const std::string& uri, bool is_peer) {
+    auto& known = by_uri[uri];
+    if (!known) known = make_hypervisor(uri, is_peer);
+    return known;
+  };
+  const SharedConnections one_for_each_node;
+  const ClusterPicture one_picture;
+  Questions questions;
+  std::vector<std::pair<LeavingGuest*, std::future<MigrationOutlook>>> asked;
+  for (LeavingGuest& guest : plan.guests) {
+    const auto options = std::find_if(resources.begin(), resources.end(), [&](const Options& o) {
+      return o.resource == guest.resource;
+    });
+    if (guest.how != Leaving::moves || options == resources.end()) continue;
+    const Prepared p = prepare_resource(*options, CallTime(10'000));
+    if (!p.errors.empty()) {
+      apply_outlook(guest, {{Passage::unknown, p.errors.front()}});
+      continue;
+    }
+    Hypervisors nodes(*p.resource, shared);
+    const auto at = [&](const std::string& name) {
+      const NodeId node = node_called(name, p.resource->nodes);
+      return node == NodeId::none ? nullptr : nodes.at(node);
+    };
+    constexpr std::size_t at_once = 4;  // for each target; libvirtd has 20 workers
+    asked.emplace_back(
+        &guest, questions.ask(fmt::format("{} {}", guest.to, asked.size() % at_once),
+                              [p, source = at(guest.from), target = at(guest.to), to = guest.to] {
+                                return outlook_of(p, source.get(), target.get(), to);
+                              }));
+  }
+  questions.begin();
+  const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+  const MigrationOutlook late{{Passage::unknown, "its nodes did not answer in time"}};
+  for (auto& [guest, answer] : asked) apply_outlook(*guest, answer_by(answer, end).value_or(late));
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,28 @@
+// Corrects a plan by what each migration would find: the cluster manager only knows that it will
+// try one. Changes nothing. Back after `patience_ms`; threads that still wait are left behind.
+//
+//   LeavePlan plan = plan_leaving("n1", all, &foresight);
+//   foresee_migrations(plan, resources, 2'000);
+#pragma once
+
+#include "agent/cli/survey.hpp"
+#include "model/methods/migration_judgement.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace xvm::agent {
+
+struct MigrationOutlook {
+  MigrationVerdict verdict{};
+  std::vector<GuestJob> jobs{};
+  std::string lacks{};  // why the target could not even boot it
+};
+
+// For a guest that the cluster manager would migrate.
+void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook);
+
+void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
+                        std::int64_t patience_ms);
+
+}  // namespace xvm::agent

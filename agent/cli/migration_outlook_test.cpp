@@ -1,0 +1,32 @@
+#include "agent/cli/migration_outlook.hpp"
+
+#include <gtest/gtest.h>
+
+namespace xvm::agent {
+namespace {
+
+std::string plan_with(const MigrationOutlook& outlook) {
+  LeavingGuest guest{.resource = "web", .how = Leaving::moves, .from = "n1", .to = "n2"};
+  apply_outlook(guest, outlook);
+  return to_text(LeavePlan{"n1", {guest}});
+}
+
+TEST(MigrationOutlook, PromisesOnlyWhatTheMigrationWouldDo) {
+  EXPECT_EQ(plan_with({{Passage::running}}), "web  moves to n2 while it runs\n");
+  EXPECT_EQ(plan_with({{Passage::paused, "why"}}), "web  moves to n2 while it is paused: why\n");
+  EXPECT_EQ(plan_with({{Passage::unlikely, "why"}}),
+            "web  is shut down, and boots on n2: why (a migration is tried first)\n");
+  EXPECT_EQ(plan_with({{Passage::unknown, "why"}}),
+            "web  moves to n2 while it runs\n     ! it may be shut down instead: why\n");
+}
+
+TEST(MigrationOutlook, SaysWhatBecomesOfJobs) {
+  EXPECT_EQ(plan_with({{Passage::running}, {GuestJob{}}}),
+            "web  moves to n2 while it runs\n"
+            "     ! it waits for a backup; what takes too long is cancelled\n");
+  EXPECT_EQ(plan_with({{Passage::impossible, "why"}, {GuestJob{}}}),
+            "web  is shut down, and boots on n2: why\n     ! that ends a backup\n");
+}
+
+}  // namespace
+}  // namespace xvm::agent

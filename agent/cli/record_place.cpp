@@ -1,0 +1,187 @@
+#include "agent/cli/orders.hpp"
+
+#include "agent/config/config.hpp"
+#include "agent/control/method_limits.hpp"
+#include "agent/control/resource_setup.hpp"
+#include "agent/control/shared_definition.hpp"
+#include "agent/control/succession.hpp"
+#include "agent/definitions/keeper.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/process/command_run.hpp"
+#include "agent/store/admin_folder.hpp"
+#include "agent/store/former_guests.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
+#include "model/identity/succession.hpp"
+#include "model/records/claim_record.hpp"
+
+#include <fmt/format.h>
+
+#include <chrono>
+#include <filesystem>
+#include <thread>
+
+namespace xvm::agent {
+
+namespace {
+
+HandEnd refuse_to_move(const std::string& why) { return {refused_or_failed, why + "\n"}; }
+
+CommandRun run(const std::string& program, std::vector<std::string> words) {
+  return run_command({.program = program,
+                      .words = std::move(words),
+                      .timeout_ms = 60'000,
+                      .environment = own_environment()});
+}
+
+// Pacemaker goes by what the agent that brought the guest up said of its parameters: an older one
+// could not do this, and the guest would be restarted. Empty: it will not be.
+std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
+  constexpr int no_such_object = 105;
+  // No double quotes: Pacemaker 2.1.5 does not escape them behind an umlaut.
+  const CommandRun found =
+      run(programs.cibadmin,
+          {"--query", "--xpath",
+           fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
+                       "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
+                       "[contains(@op-force-restart,' admin ')]",
+                       resource)});
+  if (found.end == CommandEnd::exited && found.number == no_such_object) return {};
+  if (!found.succeeded()) return "Pacemaker does not tell whether it would restart the guest";
+  return fmt::format(
+      "{0} was started by an older version of the agent, so Pacemaker would restart it: move it "
+      "once (xvm switch {0} --to NODE), then this",
+      resource);
+}
+
+// Also by another path: what is moved there would be put aside as what was there before.
+bool is_same_place(const AdminFolder& one, const AdminFolder& other) {
+  std::error_code ignored;
+  return std::filesystem::equivalent(one.path(), other.path(), ignored);
+}
+
+// In the words of the parameter; empty: none, the cluster keeps them.
+CommandRun set_parameter(const std::string& resource, const std::string& folder,
+                         const HostPrograms& programs) {
+  if (folder.empty()) {
+    return run(programs.crm_resource, {"--resource", resource, "--delete-parameter", "admin"});
+  }
+  return run(programs.crm_resource,
+             {"--resource", resource, "--set-parameter", "admin", "--parameter-value", folder});
+}
+
+std::string why_unsettled(const NewestClaimFile& newest) {
+  if (!newest.status) return newest.status.text;
+  if (newest.epoch == 0) return {};
+  const auto claim = records::parse_named_claim(newest.text);
+  if (!claim) return newest.name + " cannot be read: " + claim.error().text;
+  const bool settled =
+      !is_migration(claim->state) && claim->state != ClaimState::condemned && !claim->resume_owed;
+  return settled ? std::string() : "a move of the guest is not settled: xvm reconcile";
+}
+
+std::string await_settled(const AdminFolder& admin) {
+  using namespace std::chrono_literals;
+  const auto until = std::chrono::steady_clock::now() + 10min;
+  for (;; std::this_thread::sleep_for(1s)) {
+    const NewestClaimFile newest = admin.read_newest_claim();
+    std::string why = why_unsettled(newest);
+    if (why.empty() || !newest.status || std::chrono::steady_clock::now() >= until) return why;
+  }
+}
+
+std::string move_definition(const Prepared& p, const std::string& after) {
+  DefinitionPlaces from = places_of(p, make_hypervisor);
+  from.key.uuid = claimed_guest(from.admin, from.resource).uuid;
+  if (from.key.uuid.empty()) return {};
+  for (const StoredGuest& guest : exported_in(from.exports().path())) from.key.name = guest.alias;
+  DefinitionPlaces to = from;
+  to.admin = after;
+  return move_version(from, to);
+}
+
+}  // namespace
+
+HandEnd move_records(const Options& o, const std::string& to, const HostPrograms& programs) {
+  const bool to_cluster = to == "cluster";
+  std::string folder;
+  if (!to_cluster) {
+    if (const std::string wrong = check_absolute_path(to, folder); !wrong.empty()) {
+      return refuse_to_move(
+          fmt::format("--in: {}; say cluster, or the folder that all nodes share", wrong));
+    }
+  }
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return refuse_to_move(p.errors.front());
+  const std::string& before = p.resource->config.admin;
+  const std::string after = to_cluster ? admin_in_cluster(o.state_folder) : folder;
+  const AdminFolder from(before, o.resource);
+  const AdminFolder place(after, o.resource);
+  const bool are_files = !to_cluster && !is_in_cluster(before);
+  if (before == after || (are_files && is_same_place(from, place))) {
+    return {all_is_well, fmt::format("{}: its records are in {} already\n", o.resource,
+                                     place_of_records(after, o.resource))};
+  }
+  if (const std::string why = why_unsettled(from.read_newest_claim()); !why.empty()) {
+    return refuse_to_move(why + "; nothing was done");
+  }
+  if (const std::string why = why_restarted(o.resource, programs); !why.empty()) {
+    return refuse_to_move(why + "; nothing was done");
+  }
+  const NewestClaimFile moved = place.take_over(from);
+  if (!moved.status) return refuse_to_move(moved.status.text + "; the records are where they were");
+  if (const std::string why = move_definition(p, after); !why.empty()) {
+    return refuse_to_move(why + "; the records are where they were");
+  }
+  const CommandRun set = set_parameter(o.resource, folder, programs);
+  if (!set.succeeded()) {
+    return refuse_to_move(
+        fmt::format("Pacemaker does not change the parameter: {}; the records are where "
+                    "they were",
+                    set.note));
+  }
+  // A method that began before may have claimed the guest in the old place, and still needs it.
+  if (const std::string why = await_settled(from); !why.empty()) {
+    return {somebody_should_look,
+            fmt::format("{}: its records are in {} now; the old ones are left: {}\n", o.resource,
+                        place_of_records(after, o.resource), why)};
+  }
+  const NewestClaimFile last = from.read_newest_claim();
+  if (last.status.ok() && last.epoch > moved.epoch) {
+    const NewestClaimFile again = place.take_over(from);
+    if (!again.status) return refuse_to_move(again.status.text + "; run this again");
+  }
+  const FileStatus retired = from.retire();
+  return {retired.ok() ? all_is_well : somebody_should_look,
+          fmt::format(
+              "{}: its records are in {} now{}\n", o.resource, place_of_records(after, o.resource),
+              retired.ok() ? std::string() : "; remove those that are left: " + retired.text)};
+}
+
+HandEnd reset_records(const Options& o) {
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return refuse_to_move(p.errors.front());
+  const Resource& r = *p.resource;
+  const ClaimedGuest claimed = claimed_guest(r.config.admin, r.name);
+  const NodeSet members = members_now(o, p, CallTime(30'000));
+  Hypervisors hypervisors(r, make_hypervisor);
+  for (const std::string& name : nodes_in(claimed.claim).to_prove) {
+    const NodeId node = node_called(name, r.nodes);
+    const auto look = [there = hypervisors.at(node), key = DomainKey{claimed.uuid, claimed.uuid}] {
+      return there ? classify(there->observe(key).seen) : Seen::unknown;
+    };
+    if (!identity::lets_go(bounded(10'000, look).value_or(Seen::unknown), members.contains(node))) {
+      return refuse_to_move(fmt::format(
+          "{} may still run on {}: shut it down there; nothing was done", claimed.uuid, name));
+    }
+  }
+  const AdminFolder admin(r.config.admin, r.name);
+  const std::string former = claimed.uuid.empty() ? "damaged" : claimed.uuid;
+  FileStatus removed =
+      is_in_cluster(r.config.admin) ? admin.retire() : set_exports_aside(admin.path(), "");
+  if (removed && !is_in_cluster(r.config.admin)) removed = set_claims_aside(admin.path(), former);
+  if (!removed) return refuse_to_move(removed.text);
+  return {all_is_well,
+          fmt::format("{}: its claim is removed; its next start asks every node\n", r.name)};
+}
+
+}  // namespace xvm::agent

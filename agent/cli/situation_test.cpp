@@ -1,0 +1,233 @@
+#include "agent/cli/situation.hpp"
+#include "agent/cli/survey.hpp"
+#include "model/vocabulary/testing/observation.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <fstream>
+#include <string>
+
+namespace xvm::agent {
+
+// --- reason words --------------------------------------------------------------------------------
+
+namespace {
+
+using samples::absent;
+using samples::off;
+using samples::running;
+
+// The row that explains it in the manual, without its marks.
+std::string row_of(Reason reason) {
+  std::ifstream page(XVM_SOURCE_DIR "/docs/manual/messages.md");
+  bool inside = false;
+  for (std::string line; std::getline(page, line);) {
+    if (line.rfind('#', 0) == 0) inside = line.rfind("## Reasons", 0) == 0;
+    const std::string name = "`" + std::string(to_text(reason)) + "`";
+    if (!inside || line.rfind("| ", 0) != 0 || line.find(name) > line.find(" | ")) continue;
+    std::erase_if(
+        line, [](char c) { return std::string_view("`*[]").find(c) != std::string_view::npos; });
+    return line.substr(line.find(" | "));
+  }
+  return "no row";
+}
+
+TEST(NodesWithoutAConnection, GoByWhatTheClusterSays) {
+  Situation s{.resource = "web",
+              .domain = "web",
+              .asked_on = "n2",
+              .cluster = "Pacemaker",
+              .nodes = {{.node = "n1", .member = true, .online = true, .is_asked = false},
+                        {.node = "n2", .seen = absent, .member = true, .online = false}},
+              .claim = {.claim = {3, ClaimState::held, "n1", {}, false}}};
+  EXPECT_THAT(remarks_on(s), testing::IsEmpty());
+  EXPECT_THAT(to_text(s, ""), testing::HasSubstr("): runs on n1, says the cluster\n"));
+  s.nodes[0].online = false;
+  EXPECT_THAT(remarks_on(s), testing::ElementsAre("n1 has the claim, but it does not run there"));
+}
+
+TEST(WordsOfAReason, AreThoseOfTheManual) {
+  for (std::size_t i = 0; i < enum_count<Reason>; ++i) {
+    const auto reason = static_cast<Reason>(i);
+    const ReasonWords& words = words_of(reason);
+    EXPECT_EQ(row_of(reason),
+              " | " + std::string(words.means) + " | " + std::string(words.remedy) + " |")
+        << to_text(reason);
+  }
+}
+
+TEST(WordsOfAReason, SayWhereTheManualIsWhenTheyNameAPageOfIt) {
+  EXPECT_EQ(words_of(Reason::still_active).remedy_in_full(true),
+            "see repairs, a stop that failed (in /usr/share/doc/sunwscxvm/manual)");
+  EXPECT_EQ(words_of(Reason::started).remedy_in_full(true), "nothing");
+}
+
+}  // namespace
+
+// --- remarks -------------------------------------------------------------------------------------
+
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// A guest that runs on n1, as it should be.
+class RemarksTest : public testing::Test {
+ protected:
+  RemarksTest() {
+    s.resource = "web-rs";
+    s.asked_on = "n1";
+    s.nodes = {{.node = "n1", .seen = running, .member = true, .online = true},
+               {.node = "n2", .seen = absent, .member = true, .online = false}};
+    s.claim.claim = {.epoch = 3, .state = ClaimState::held, .owner = "n1", .other = {}};
+    s.exported.intact = true;
+  }
+  auto says(const std::string& text) const { return ElementsAre(HasSubstr(text)); }
+
+  Situation s;
+};
+
+TEST_F(RemarksTest, AreNoneWhereAllIsWell) { EXPECT_THAT(remarks_on(s), IsEmpty()); }
+
+TEST_F(RemarksTest, BeginWithAGuestThatRunsTwice) {
+  s.nodes[1].seen = running;
+  EXPECT_THAT(remarks_on(s).front(), HasSubstr("IT RUNS TWICE, on n1 and n2"));
+}
+
+TEST_F(RemarksTest, DoNotCallAMigrationUnfinishedThatRuns) {
+  s.claim.claim = {.epoch = 4, .state = ClaimState::moving, .owner = "n1", .other = "n2"};
+  EXPECT_THAT(remarks_on(s), says("a migration between n1 and n2 is not finished"));
+  s.copy = "from n1 to n2: 43 % of 96 MiB copied";
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
+TEST_F(RemarksTest, NameWhatANodeLacksForTheGuest) {
+  s.nodes[1].lacks = {"no /srv/iso/tools.iso", "no active network lan7"};
+  EXPECT_THAT(remarks_on(s),
+              says("it cannot run on n2: no /srv/iso/tools.iso; no active network lan7"));
+}
+
+TEST_F(RemarksTest, NameStorageThatHangsOrIsWaitedFor) {
+  s.nodes[0].storage = {{"web", Reason::storage_unavailable, "/a", "/a does not answer"}};
+  EXPECT_THAT(remarks_on(s), says("its storage is unavailable on n1: /a does not answer"));
+  s.nodes[0].seen = off;
+  s.nodes[0].online = false;
+  EXPECT_THAT(remarks_on(s), says("its start waits on n1: /a does not answer"));
+}
+
+TEST_F(RemarksTest, DoNotBelieveAnOldLookWhereTheGuestRuns) {
+  s.nodes[0].lacks = {"no /srv/iso/tools.iso"};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
+TEST_F(RemarksTest, NameAClaimThatNobodyServes) {
+  s.nodes[0].seen = off;
+  s.nodes[0].online = false;
+  EXPECT_THAT(remarks_on(s), says("n1 has the claim, but it does not run there"));
+}
+
+TEST_F(RemarksTest, NameAGuestThatRunsWhereItHasNoClaim) {
+  s.claim.claim.owner = "n2";
+  EXPECT_THAT(remarks_on(s), says("it runs on n1, but n2 has the claim"));
+}
+
+TEST_F(RemarksTest, DoNotTakeASilentOwnerForStopped) {
+  s.nodes[0] = {.node = "n1", .trouble = "no answer in 2 s"};
+  EXPECT_THAT(remarks_on(s), ElementsAre(HasSubstr("nobody can say whether it runs: n1"),
+                                         HasSubstr("n1: no answer in 2 s")));
+}
+
+TEST_F(RemarksTest, SayThatTheGuestLivesWhereOnlyItsHypervisorIsSilent) {
+  s.nodes[0] = {.node = "n1", .trouble = "no answer in 2 s", .emulator = Witness::alive};
+  EXPECT_THAT(remarks_on(s).back(), HasSubstr("the guest's own process lives there"));
+}
+
+TEST_F(RemarksTest, NameAMissingExport) {
+  s.exported.intact = false;
+  EXPECT_THAT(remarks_on(s), says("its definition is not saved in ADMIN"));
+}
+
+TEST_F(RemarksTest, NameDebts) {
+  s.owed = {{"n2", Debt::undefine, "n1", 2}};
+  EXPECT_THAT(remarks_on(s), says("n2 could not finish: undefine on n1 (claim 2)"));
+}
+
+TEST_F(RemarksTest, NameAGuestThatWasStartedByHand) {
+  s.claim.claim = {};
+  s.exported.intact = true;
+  EXPECT_THAT(remarks_on(s), says("nobody has the claim: xvm adopt"));
+}
+
+TEST_F(RemarksTest, NameAMigrationThatWasCutShort) {
+  s.claim.claim = {.epoch = 4, .state = ClaimState::moving, .owner = "n1", .other = "n2"};
+  EXPECT_THAT(remarks_on(s), says("a migration between n1 and n2 is not finished"));
+}
+
+TEST_F(RemarksTest, NameASecondDefinition) {
+  s.nodes[1].seen = off;
+  EXPECT_THAT(remarks_on(s), says("defined on n1 and n2"));
+}
+
+TEST_F(RemarksTest, NameWhatTheClusterBelievesWrongly) {
+  s.nodes[0].online = false;
+  EXPECT_THAT(remarks_on(s), says("it runs on n1, but the cluster does not know"));
+}
+
+TEST_F(RemarksTest, NameAMethodThatFailed) {
+  s.nodes[0].decisions = {{.decision = {.method = Method::stop, .result = Result::failed}}};
+  EXPECT_THAT(remarks_on(s),
+              says("the last stop on n1 failed: no reason is given; see xvm explain web-rs"));
+}
+
+TEST_F(RemarksTest, SayWhyAMethodFailed) {
+  s.nodes[0].decisions = {{.decision = {.method = Method::start,
+                                        .result = Result::failed,
+                                        .reason = Reason::not_executing,
+                                        .story = {"because: no such disk"}}}};
+  EXPECT_THAT(remarks_on(s), says("the last start on n1 failed: no such disk; see xvm explain"));
+}
+
+TEST_F(RemarksTest, NameAFailedStartBehindTheStopThatFollowedIt) {
+  s.nodes[0] = {.node = "n1", .seen = absent};
+  s.claim.claim.state = ClaimState::released;
+  s.nodes[0].decisions = {
+      {.decision = {.node = "n1", .method = Method::stop, .result = Result::success, .ended = "2"}},
+      {.decision = {
+           .node = "n1", .method = Method::start, .result = Result::failed, .ended = "1"}}};
+  EXPECT_THAT(remarks_on(s), says("the last start on n1 failed"));
+  EXPECT_THAT(explain(s, std::nullopt, ""), testing::StartsWith("web-rs: start"));
+  s.nodes[1].decisions = {
+      {.decision = {.method = Method::start, .result = Result::success, .ended = "3"}}};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
+TEST_F(RemarksTest, AreSilentAboutWhatIsOffOnPurpose) {
+  s.nodes[0].seen = off;
+  for (const Order order : {Order::disabled, Order::unmanaged, Order::deleted}) {
+    s.order = order;
+    EXPECT_THAT(remarks_on(s), IsEmpty()) << xvm::to_text(order);
+  }
+  s.nodes[0].seen = s.nodes[1].seen = running;
+  EXPECT_THAT(remarks_on(s).front(), HasSubstr("IT RUNS TWICE"));
+}
+
+// Its resource was renamed: the old name has no guest that somebody should look after.
+TEST_F(RemarksTest, OfAGuestThatAnotherResourceTookOverAreThere) {
+  s.order = Order::deleted;
+  s.claim.claim = {.epoch = 4, .state = ClaimState::released, .owner = "n1", .other = {}};
+  EXPECT_THAT(remarks_on(s), ::testing::Not(IsEmpty()));
+  s.new_owner = "site-rs";
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
+TEST_F(RemarksTest, OfAGuestThatWasStoppedInOrderAreNone) {
+  s.nodes[0] = {.node = "n1", .seen = absent, .member = true, .online = false};
+  s.claim.claim = {.epoch = 4, .state = ClaimState::released, .owner = "n1", .other = {}};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
+}  // namespace
+
+}  // namespace xvm::agent

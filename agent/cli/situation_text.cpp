@@ -1,0 +1,301 @@
+#include "agent/cli/situation.hpp"
+
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "model/text/foreign_text.hpp"
+#include "model/trace/trace.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <deque>
+#include <set>
+
+namespace xvm::agent {
+
+// --- situation text ------------------------------------------------------------------------------
+
+namespace {
+
+// What others said, for people: one line, and no numbers of errors.
+std::string as_line(std::string_view said) { return text::one_line(without_numbers(said)); }
+
+std::string guest_text(const NodeSituation& n) {
+  if (!n.is_asked) return "not asked (peer_uri=none)";
+  if (n.seen.activity != Activity::unknown) return trace::text_of(n.seen);
+  return n.trouble.empty() ? "unknown" : "unknown: " + as_line(n.trouble);
+}
+
+std::string cluster_text(const NodeSituation& n) {
+  if (!n.member) return "";
+  if (!*n.member) return "not a member";
+  return n.online == true ? "member, online" : "member";
+}
+
+// "probe: success, healthy", "stop: failed, still-active (n2)", "start: refused"
+std::string verdict(const Decision& d) {
+  if (!d.refusal.empty()) return fmt::format("{}: refused", to_text(d.method));
+  std::string text =
+      fmt::format("{}: {}, {}", to_text(d.method), to_text(d.result), to_text(d.reason));
+  if (d.result == Result::plugin) text += fmt::format(" {}", d.plugin);
+  if (!d.subject.empty() && d.subject != d.node) text += fmt::format(" ({})", d.subject);
+  return text;
+}
+
+std::string last_text(const NodeSituation& n, std::string_view now) {
+  if (n.decisions.empty()) return "";
+  const KeptDecision& last = n.decisions.front();
+  const std::string first = age_of(last.decision.ended, now);
+  // A probe that finds the same again leaves the record as it is.
+  if (last.seen <= last.decision.ended) return fmt::format("{}, {}", verdict(last.decision), first);
+  return fmt::format("{}, first {}, last {}", verdict(last.decision), first,
+                     age_of(last.seen, now));
+}
+
+std::string claim_text(const Situation& s, std::string_view now) {
+  const records::NamedClaim& c = s.claim.claim;
+  const std::string owner = c.owner.value_or("?");
+  std::string text;
+  switch (c.state) {
+    case ClaimState::none: text = "nobody"; break;
+    case ClaimState::held: text = owner; break;
+    case ClaimState::moving:
+      text = fmt::format("moving from {} to {}", owner, c.other.value_or("?"));
+      break;
+    case ClaimState::post_copy:
+      text = fmt::format("moving from {} to {} by post-copy, with no way back", owner,
+                         c.other.value_or("?"));
+      break;
+    case ClaimState::released: text = "released by " + owner; break;
+    case ClaimState::condemned: text = "the copy on " + owner + " is condemned"; break;
+  }
+  if (!s.claim.trouble.empty()) return text + ", as this node knew last";
+  if (c.epoch > 0) text += fmt::format(" (claim {}, {})", c.epoch, age_of(s.claim.written, now));
+  return text;
+}
+
+std::string export_text(const Situation& s, std::string_view now) {
+  if (!s.exported.intact) {
+    return s.exported.trouble.empty() ? "none" : "none: " + s.exported.trouble;
+  }
+  return fmt::format("by {}, {}", s.exported.writer, age_of(s.exported.written, now));
+}
+
+std::string headline(const Situation& s) {
+  std::string where;
+  bool is_known = true;
+  for (const NodeSituation& n : s.nodes) {
+    const Seen seen = classify(n.seen);
+    is_known = is_known && (seen != Seen::unknown || (!n.is_asked && n.online));
+    if (!n.is_asked && n.online == true) {
+      where += fmt::format("{}runs on {}, says the cluster", where.empty() ? "" : ", ", n.node);
+    }
+    if (!is_active(seen)) continue;
+    where += fmt::format("{}{} on {}", where.empty() ? "" : ", ",
+                         seen == Seen::executing ? "runs" : to_text(n.seen.activity), n.node);
+  }
+  if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
+  if (s.order == Order::disabled) where += "; disabled";
+  if (s.order == Order::unmanaged) where += "; unmanaged: the cluster leaves it alone";
+  if (s.order == Order::deleted) where += "; the cluster has no such resource";
+  if (!s.new_owner.empty()) where += ", the guest is that of " + text::one_line(s.new_owner);
+  return fmt::format("{} (guest {}): {}\n", text::one_line(s.resource), text::one_line(s.domain),
+                     where);
+}
+
+using Row = std::array<std::string, 4>;
+
+std::string table(const std::vector<Row>& rows) {
+  std::array<std::size_t, 4> widths{};
+  for (const Row& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
+  }
+  std::string text;
+  for (const Row& row : rows) {
+    std::string line = " ";
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      if (widths[i] > 0) line += fmt::format(" {:<{}} ", row[i], widths[i]);
+    }
+    text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
+  }
+  return text;
+}
+
+bool is_worth_explaining(const Decision& d) {
+  return d.method != Method::probe || d.result != Result::success;
+}
+
+// A monitor that finds the guest down leads to a restart only where the cluster looks after it.
+std::string remedy_for(const Decision& d, const Situation& s) {
+  const bool is_pacemaker = s.cluster == "Pacemaker";
+  const bool is_down = d.reason == Reason::shut_off || d.reason == Reason::guest_crashed ||
+                       d.reason == Reason::absent_here || d.reason == Reason::emulator_gone;
+  if (is_down && s.order == Order::disabled) return "nothing: the resource is disabled";
+  if (!is_down || s.order != Order::unmanaged) {
+    return words_of(d.reason).remedy_in_full(is_pacemaker);
+  }
+  if (!is_pacemaker) return "the cluster leaves it alone and does not restart it; see clrs status";
+  return fmt::format(
+      "Pacemaker does not restart it while it is unmanaged, in maintenance or blocked; if "
+      "on-fail=block has blocked it: crm_resource --cleanup --resource {}",
+      s.resource);
+}
+
+std::string in_full(const KeptDecision& kept, const Situation& s, std::string_view now) {
+  const Decision& d = kept.decision;
+  std::string text =
+      fmt::format("{} on {} ended {} ({}) after {:.1f} s\n  {}\n", to_text(d.method), d.node,
+                  age_of(d.ended, now), d.ended, static_cast<double>(d.took_ms) / 1000, verdict(d));
+  const std::string because = because_of(d);
+  const std::string_view cure = cure_of(because);
+  const ReasonWords& reason = words_of(d.reason);
+  if (d.refusal.empty()) text += fmt::format("  means:   {}\n", reason.means);
+  if (!because.empty()) text += fmt::format("  because: {}\n", as_line(because));
+  if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
+  text += fmt::format("  to do:   {}\n", cure.empty() ? remedy_for(d, s) : std::string(cure));
+  if (!kept.seen.empty() && kept.seen > d.ended) {
+    text += fmt::format("  last found the same {}\n", age_of(kept.seen, now));
+  }
+  text += "  what it saw -> what it did:\n";
+  for (const std::string& line : d.story) text += "    " + line + "\n";
+  return text;
+}
+
+}  // namespace
+
+std::string age_of(std::string_view then, std::string_view now) {
+  const auto from = unix_time_of(then);
+  const auto to = unix_time_of(now);
+  if (!from || !to || *from > *to) return then.empty() ? "at an unknown time" : std::string(then);
+  constexpr std::int64_t hour_s = 3600;
+  const std::int64_t age = *to - *from;
+  if (age < 120) return fmt::format("{} s ago", age);
+  if (age < 2 * hour_s) return fmt::format("{} min ago", age / 60);
+  if (age < 48 * hour_s) return fmt::format("{} h ago", age / hour_s);
+  return fmt::format("{} days ago", age / 86'400);
+}
+
+std::string to_text(const Situation& s, std::string_view now) {
+  if (!s.errors.empty()) {
+    std::string text = text::one_line(s.resource) + ": its configuration is wrong\n";
+    for (const std::string& error : s.errors) text += "  ! " + text::one_line(error) + "\n";
+    return text;
+  }
+  std::vector<Row> rows;
+  for (const NodeSituation& n : s.nodes) {
+    rows.push_back({n.node, guest_text(n), cluster_text(n), last_text(n, now)});
+  }
+  std::string text = headline(s) + table(rows);
+  text += fmt::format("  claim: {}; export: {}\n", claim_text(s, now), export_text(s, now));
+  if (!s.copy.empty()) text += fmt::format("  moves {}\n", s.copy);
+  if (!s.running.empty()) text += fmt::format("  on this node runs: {}\n", s.running);
+  if (s.cluster.empty()) text += "  no cluster manager answers here\n";
+  for (const std::string& remark : s.remarks) text += "  ! " + as_line(remark) + "\n";
+  return text;
+}
+
+std::string disk_warnings(const std::vector<Situation>& all) {
+  std::set<std::string> reasons;
+  for (const Situation& s : all) reasons.insert(s.unlocked);
+  std::string text;
+  for (const std::string& reason : reasons) {
+    if (reason.empty()) continue;
+    text += fmt::format(
+        "{}. Without it, a guest that somebody starts by hand can run "
+        "twice (see {}/nodes.md)\n",
+        text::one_line(reason), manual_folder);
+  }
+  return text;
+}
+
+std::string explain(const Situation& s, std::optional<Method> method, std::string_view now) {
+  std::vector<KeptDecision> all;
+  for (const NodeSituation& n : s.nodes) {
+    all.insert(all.end(), n.decisions.begin(), n.decisions.end());
+  }
+  std::stable_sort(all.begin(), all.end(), [](const KeptDecision& a, const KeptDecision& b) {
+    return a.decision.ended > b.decision.ended;
+  });
+  const auto hides_a_failure = [&](const Decision& d) {
+    const auto node = std::ranges::find(s.nodes, d.node, &NodeSituation::node);
+    return d.method == Method::stop && node != s.nodes.end() && !node->decisions.empty() &&
+           last_that_counts(s, *node).method == Method::start &&
+           last_that_counts(s, *node).result == Result::failed && d.result == Result::success;
+  };
+  const auto is_asked_for = [&](const KeptDecision& k) {
+    if (method) return k.decision.method == *method;
+    return is_worth_explaining(k.decision) && !hides_a_failure(k.decision);
+  };
+  auto chosen = std::find_if(all.begin(), all.end(), is_asked_for);
+  if (chosen == all.end() && method) {
+    return fmt::format("{}: no {} is known of any node\n", s.resource, to_text(*method));
+  }
+  if (all.empty()) return fmt::format("{}: no method is known of any node\n", s.resource);
+  if (chosen == all.end()) chosen = all.begin();
+  std::string text = s.resource + ": " + in_full(*chosen, s, now);
+  all.erase(chosen);
+  if (!all.empty()) text += "  the last others:\n";
+  for (const KeptDecision& k : all) {
+    text += fmt::format("    {} on {}, {}\n", verdict(k.decision), k.decision.node,
+                        age_of(k.decision.ended, now));
+  }
+  return text;
+}
+
+// --- recorded trace ------------------------------------------------------------------------------
+
+namespace {
+
+struct LineOf {
+  const trace::Entry& entry;
+  const std::vector<std::string>& nodes;
+
+  std::string at() const {
+    return fmt::format("  {:>9.3f} s  ", static_cast<double>(entry.at_us) / 1e6);
+  }
+  std::string operator()(const trace::Header&) const { return {}; }
+  std::string operator()(const trace::MethodCall&) const { return {}; }
+  std::string operator()(const trace::Step& s) const {
+    std::string follows;
+    for (const Action& action : s.actions) {
+      follows += (follows.empty() ? " -> " : ", ") + trace::text_of(action, nodes);
+    }
+    return fmt::format("{}{}{}  [{}]\n", at(), trace::text_of(s.event, nodes), follows, s.after);
+  }
+  std::string operator()(const trace::Note& n) const { return at() + n.text + "\n"; }
+  std::string operator()(const trace::Late& l) const {
+    return fmt::format("{}too late: {}: {}\n", at(), l.call, l.text);
+  }
+  std::string operator()(const trace::Fact& f) const { return at() + f.name + "\n"; }
+};
+
+}  // namespace
+
+std::string last_calls(std::istream& stream, const std::vector<std::string>& nodes,
+                       std::size_t count) {
+  std::deque<std::string> calls;
+  std::string started;
+  trace::Reader reader(stream);
+  for (;;) {
+    const trace::ReadResult next = reader.next();
+    if (std::holds_alternative<trace::EndOfTrace>(next)) break;
+    const auto* entry = std::get_if<trace::Entry>(&next);
+    if (entry == nullptr) {
+      if (!calls.empty()) calls.back() += "  " + std::get<trace::ReadError>(next).text() + "\n";
+      continue;
+    }
+    if (const auto* header = std::get_if<trace::Header>(&entry->payload)) started = header->started;
+    if (std::holds_alternative<trace::MethodCall>(entry->payload)) {
+      calls.push_back(fmt::format("{} of {} on {}, begun {}\n",
+                                  entry->method ? to_text(*entry->method) : "?"sv, entry->resource,
+                                  entry->node, started));
+      if (calls.size() > count) calls.pop_front();
+    }
+    if (!calls.empty()) calls.back() += std::visit(LineOf{*entry, nodes}, entry->payload);
+  }
+  std::string text;
+  for (const std::string& call : calls) text += call;
+  return text;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,268 @@
+#include "agent/cli/orders.hpp"
+
+#include "agent/cli/survey.hpp"
+#include "agent/cli/tending.hpp"
+#include "agent/control/cluster.hpp"
+#include "agent/control/last_decision.hpp"
+#include "agent/control/method_limits.hpp"
+#include "agent/control/resource_setup.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/gds/gds_facts.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/process/command_run.hpp"
+#include "agent/store/admin_folder.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
+#include "model/records/resource_records.hpp"
+
+#include <fmt/format.h>
+#include <pthread.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <future>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::int64_t admin_patience_ms = 5'000;
+
+// Empty: the hint lies in ADMIN.
+std::string write_hint(const Prepared& p, const std::string& target) {
+  const auto written = bounded(
+      admin_patience_ms, [resource = p.resource, names = *p.names, target]() -> std::string {
+        const AdminFolder admin(resource->config.admin, resource->name);
+        const auto [claim, note] = ClaimStore(admin, names, {resource->name, {}, {}}).read();
+        if (claim.outcome != StoreOutcome::ok) return note;
+        const auto text =
+            records::print_record(records::SwitchHint{.resource = resource->name,
+                                                      .target = target,
+                                                      .writer = resource->node_name(resource->self),
+                                                      .epoch = claim.newest.epoch,
+                                                      .written = wall_time_text()});
+        if (!text) return text.error().text;
+        const FileStatus status = admin.write_hint(*text);
+        return status ? std::string() : status.text;
+      });
+  return written.value_or(p.resource->config.admin + " does not answer");
+}
+
+void remove_hint(const Prepared& p) {
+  (void)bounded(admin_patience_ms, [resource = p.resource] {
+    return AdminFolder(resource->config.admin, resource->name).remove_hint().ok();
+  });
+}
+
+std::string crm_resource(const SwitchOrder& order) {
+  return order.pacemaker_commands + "/crm_resource";
+}
+
+// Before any other thread is begun: each inherits who hears of signals. The cluster's command goes
+// on, and so does the move; `xvm attend` removes its constraint afterwards.
+void tell_when_interrupted(const SwitchOrder& order) {
+  sigset_t asked{};
+  ::sigemptyset(&asked);
+  for (const int one : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&asked, one);
+  ::pthread_sigmask(SIG_BLOCK, &asked, nullptr);
+  std::thread([asked, order] {
+    int which = 0;
+    ::sigwait(&asked, &which);
+    const char* const name = order.common.resource.c_str();
+    std::fprintf(stderr,
+                 "\nxvm: a move that has begun goes on; xvm status %s tells how far it is, "
+                 "xvm switch %s --cancel calls it off\n",
+                 name, name);
+    ::_exit(128 + which);
+  }).detach();
+}
+
+// Waits for the cluster's command, and tells meanwhile how far the copy is.
+CommandRun run_and_tell(const CommandOrder& command, const SwitchOrder& order) {
+  if (!order.tell) return run_command(command);
+  constexpr auto pause = std::chrono::seconds(1);
+  auto end = std::async(std::launch::async, [&command] { return run_command(command); });
+  while (end.wait_for(pause) != std::future_status::ready) {
+    const std::string copy = survey({order.common}, 900).front().copy;
+    if (!copy.empty()) order.tell(copy);
+  }
+  return end.get();
+}
+
+// Where the cluster says that the resource is; nothing: it does not tell.
+std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
+  const CommandRun run = run_command({.program = order.pacemaker_commands + "/crm_mon",
+                                      .words = {"--one-shot", "--inactive", "--output-as=xml"},
+                                      .environment = own_environment(),
+                                      .kept_bytes = std::size_t{16} * 1024 * 1024});
+  if (!run.succeeded()) return std::nullopt;
+  const auto answer = pacemaker::read_picture(run.output, order.common.resource);
+  return answer.picture ? std::optional(answer.picture->active_on) : std::nullopt;
+}
+
+// Of all nodes. Without a shared folder each is asked for its own.
+std::vector<KeptDecision> all_decisions(const Prepared& p) {
+  const Resource& r = *p.resource;
+  if (!is_in_cluster(r.config.admin)) return read_decisions(r.config.admin + "/" + r.name);
+  std::vector<KeptDecision> all;
+  Hypervisors nodes(r, make_hypervisor);
+  for (const NodeId n : r.node_set()) {
+    const auto there = nodes.at(n);
+    if (!there) continue;
+    for (KeptDecision& kept : decisions_of(*there, r.name)) all.push_back(std::move(kept));
+  }
+  return all;
+}
+
+struct Failure {
+  std::string why{};           // empty: no method of this move has failed
+  bool was_cancelled = false;  // by `xvm switch --cancel`, or through libvirt
+};
+
+Failure failure_since(const Prepared& p, const std::string& began) {
+  const auto decisions = bounded(admin_patience_ms, [p] { return all_decisions(p); });
+  for (const KeptDecision& kept : decisions.value_or(std::vector<KeptDecision>{})) {
+    const Decision& d = kept.decision;
+    const bool moves = d.method == Method::hand_over || d.method == Method::take_over ||
+                       d.method == Method::start || d.method == Method::stop;
+    if (!moves || d.ended < began || d.result != Result::failed) continue;
+    const std::string because = without_numbers(because_of(d));
+    return {fmt::format("{} on {}: {}{}{}", to_text(d.method), d.node,
+                        d.refusal.empty() ? to_text(d.reason) : "refused",
+                        because.empty() ? "" : ": ", because),
+            d.reason == Reason::called_off || tells_of_abort(because_of(d))};
+  }
+  return {};
+}
+
+bool is_claimed_by(const Prepared& p, const std::string& node) {
+  const auto owner = bounded(admin_patience_ms, [r = p.resource, names = *p.names] {
+    const ClaimStore claims(AdminFolder(r->config.admin, r->name), names, {r->name, {}, {}});
+    return claims.read().read.newest.owner;
+  });
+  return owner && *owner != NodeId::none && p.resource->node_name(*owner) == node;
+}
+
+SwitchEnd stays(const SwitchOrder& order) {
+  return {.error = order.common.resource + " stays where it runs: somebody called the move off"};
+}
+
+// The cluster did what it could; whether the guest is there, and whether it came alive, is another
+// question.
+SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
+  constexpr int booted_anew = 3;
+  const auto now = places(order);
+  const auto [why, was_cancelled] = failure_since(p, began);
+  const std::string& name = order.common.resource;
+  if (!now) return {.exit_code = why.empty() ? 0 : 1, .output = why.empty() ? why : why + "\n"};
+  // Pacemaker may still look where the guest is.
+  if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
+  const bool is_there = now->size() == 1 && now->front() == order.target;
+  if (is_there && why.empty()) return {.exit_code = 0};
+  if (is_there) {
+    return {.exit_code = booted_anew,
+            .output = fmt::format("{} is on {}, but it did not come alive: {}\n", name,
+                                  order.target, why)};
+  }
+  const std::string where =
+      now->empty() ? "runs nowhere" : fmt::format("is on {}", fmt::join(*now, " and "));
+  if (why.empty() && !now->empty()) {
+    return {.error = fmt::format(
+                "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity keeps it "
+                "from there; crm_simulate --live-check --show-scores tells which",
+                name, where, order.target)};
+  }
+  return {.error = fmt::format("{} {}, not on {}{}{}; xvm explain {}", name, where, order.target,
+                               why.empty() ? "" : ": ", why, name)};
+}
+
+// Nothing: the constraint is set.
+std::optional<SwitchEnd> end_without_wish(const SwitchOrder& order, const Wished& wished) {
+  using attendance::SwitchMove;
+  const std::string& name = order.common.resource;
+  const auto refused = [](const std::string& why) {
+    return SwitchEnd{.error = "nothing was switched: " + why};
+  };
+  if (!wished.trouble.empty()) return refused(wished.trouble);
+  switch (wished.move) {
+    case SwitchMove::wish: break;
+    case SwitchMove::is_there:
+      return SwitchEnd{.exit_code = 0,
+                       .output = fmt::format("{} is on {} already\n", name, order.target)};
+    case SwitchMove::wait:
+      return refused(
+          fmt::format("Pacemaker is still at work on {} after {} s", name, order.timeout_s));
+    case SwitchMove::unmanaged:
+      return refused(
+          fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
+    case SwitchMove::offline: return refused(order.target + " is offline");
+    case SwitchMove::closed:
+      return refused(order.target + " is in standby or maintenance, or shuts down");
+  }
+  return std::nullopt;
+}
+
+SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
+  const std::string& resource = order.common.resource;
+  const HostPrograms programs = programs_in(order.pacemaker_commands);
+  const Deadline deadline =
+      std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
+  const Wished wished = make_wish(resource, order.target, programs, deadline);
+  if (const auto end = end_without_wish(order, wished)) return *end;
+  const auto left =
+      std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
+  // It also returns when the guest becomes unmanaged in mid-migration, as by --cancel.
+  (void)run_and_tell(
+      {.program = programs.crm_resource,
+       .words = {"--wait"},
+       .timeout_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(left.count(), 1)),
+       .environment = own_environment()},
+      order);
+  const Tended tended = tend_wish(resource, programs, deadline);
+  if (!tended.trouble.empty()) {
+    return {.error = fmt::format("{0} is still on its way after {1} s: {2}; xvm status {0}",
+                                 resource, order.timeout_s, tended.trouble)};
+  }
+  SwitchEnd end = judge_move(order, p, wished.time);
+  if (tended.remains) {
+    end.output += fmt::format(
+        "{0} prefers another node, so this one holds it: to let it go home, "
+        "crm_resource --clear --resource {0}\n",
+        resource);
+  }
+  return end;
+}
+
+}  // namespace
+
+SwitchEnd switch_over(const SwitchOrder& order) {
+  const bool by_pacemaker = !cluster_commands_present(order.common.cluster_commands) &&
+                            ::access(crm_resource(order).c_str(), X_OK) == 0;
+  tell_when_interrupted(order);
+  const Prepared p = prepare_resource(order.common);
+  if (!p.errors.empty()) return {.error = p.errors.front()};
+  const std::vector<std::string>& nodes = p.resource->nodes;
+  if (std::find(nodes.begin(), nodes.end(), order.target) == nodes.end()) {
+    return {.error = fmt::format("--to '{}' is no node of this resource; it has {}", order.target,
+                                 fmt::join(nodes, ", "))};
+  }
+  if (by_pacemaker) return switch_by_pacemaker(order, p);
+  if (const std::string why = write_hint(p, order.target); !why.empty()) {
+    return {.error = "the hint for the stop cannot be written, nothing was switched: " + why};
+  }
+  const std::string began = wall_time_text();
+  const CommandRun run =
+      run_and_tell({.program = order.common.cluster_commands + "/clrg",
+                    .words = {"switch", "-n", order.target, order.common.group},
+                    .timeout_ms = static_cast<std::uint32_t>(order.timeout_s * 1000),
+                    .environment = own_environment()},
+                   order);
+  remove_hint(p);
+  if (run.end != CommandEnd::exited) return {.error = run.note};
+  if (run.number != 0 && failure_since(p, began).was_cancelled) return stays(order);
+  return {.exit_code = run.number, .output = run.output + run.errors};
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,130 @@
+// The toolstack of another node, over ssh: the end that asks and the end that serves.
+#pragma once
+
+#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/process/command_run.hpp"
+#include "agent/xen/toolstack_command.hpp"
+#include "model/text/foreign_text.hpp"
+
+#include <atomic>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace xvm::agent {
+
+// --- serve ---------------------------------------------------------------------------------------
+
+// One request of a peer, carried out on this node: what the program xvm_toolstack does. Words are
+// checked strictly; whatever else is told comes through standard input.
+//
+//   Served answer = serve({.call = "observe", .words = {uuid, name}}, STDIN_FILENO);
+//   if (answer) puts(answer->c_str());
+//
+//   call      further word                         standard input
+//   observe, abort, idle, dump, needs, policy, resolve (the name twice)
+//   define                                         the definition
+//   shutdown  either, power-button, guest-agent
+//   act       create, resume, destroy, undefine
+//   check                                          TargetNeeds as JSON
+//   migrate                                        MigrationOrder as JSON
+//   receive   number of bytes                      a saved guest
+//   keep      number of bytes                      the text to keep under UUID
+//   kept, forget
+
+// What the agents of two nodes say to each other of a guest, each value as one line of JSON. Nodes
+// of other versions take part: a line keeps its keys, and unknown ones are passed over.
+//
+//   std::string line = to_line(Called{CallOutcome::ok, ""});    // {"detail":"","outcome":"ok"}
+//   Checked<Called, std::string> back = from_line<Called>(line);
+
+// Of Called, Looked, Resolved, Dumped, TargetNeeds, NeedsAnswer, TargetAnswer, PolicyAnswer,
+// KeptText and MigrationOrder.
+template <class Value>
+std::string to_line(const Value& value);
+
+// Or one line: what is not understood.
+template <class Value>
+Checked<Value, std::string> from_line(std::string_view line);
+
+struct ServeOrder {
+  ToolstackPaths paths{};
+  std::string call{};
+  std::vector<std::string> words{};  // UUID, NAME and the further word
+};
+
+// One line of JSON, or what is wrong with the request; then nothing was done.
+using Served = Checked<std::string>;
+
+Served serve(const ServeOrder& order, int input);
+
+// --- remote toolstack ----------------------------------------------------------------------------
+
+// Hypervisor over the toolstack of a peer: each call is one xvm_toolstack there, begun by ssh with
+// plain words; what is no plain word goes through its standard input. Every call ends by itself,
+// questions within 9 s, acts within 29 s.
+//
+//   RemoteToolstack peer(*read_toolstack_uri("xl+ssh://root@node2/"));
+//   peer.observe({uuid, name});
+//
+// Refused: xvm_toolstack said so, or ssh proved that it never connected. All else without an answer
+// is unknown.
+
+class RemoteToolstack final : public Hypervisor {
+ public:
+  // `mark`: put into the environment of ssh (toolstack_command.hpp); empty: none. `longest_ms`: of
+  // each call but migrate and receive; 0: as above.
+  explicit RemoteToolstack(ToolstackAddress address, std::string mark = {},
+                           std::uint32_t longest_ms = 0);
+
+  Looked observe(const DomainKey& key) override;
+  Called define(const DomainKey& key, const std::string& text) override;
+  Called send_shutdown(const DomainKey& key, ShutdownBy by) override;
+  Called act(Verb verb, const DomainKey& key) override;
+  Called create(const DomainKey& key, ManagedSave save) override;
+  Called migrate(const DomainKey& key, const MigrationOrder& order) override;
+  MigrationProgress progress(const DomainKey& key) override;
+  Called abort_job(const DomainKey& key) override;
+  Called job_idle(const DomainKey& key) override;
+  Resolved resolve(const std::string& name) override;
+  Dumped dump_definition(const DomainKey& key) override;
+  NeedsAnswer describe_needs(const DomainKey& key) override;
+  TargetAnswer check_target(const TargetNeeds& needs) override;
+  PolicyAnswer inspect_policy(const DomainKey& key) override;
+  Called keep_text(const std::string& uuid, const std::string& about,
+                   const std::string& text) override;
+  KeptText kept_text(const std::string& uuid) override;
+  Called forget_text(const std::string& uuid) override;
+  MigrationFacts migration_facts(const DomainKey& key) override;
+  void withdraw() override { withdrawn_ = true; }
+
+  // See ToolstackHypervisor::receive: `bytes` of the file `input` go over.
+  Called receive(const DomainKey& key, std::uint64_t bytes, int input);
+
+ private:
+  struct Request {
+    std::string call;  // as the other end names it
+    DomainKey key;
+    std::string more{};  // a further plain word
+    std::string text{};  // standard input, unless `input` is given
+    int input = -1;      // the same as a file
+    std::uint32_t bound_ms = 9'000;
+  };
+  struct Reply {
+    CallOutcome outcome = CallOutcome::unknown;  // ok: `answer` is one
+    std::string answer{};                        // one line
+    std::string detail{};
+    bool lacks_call = false;  // the peer runs an older release
+  };
+  Reply ask(const Request& request) const;
+  std::uint32_t bound_of(const Request& request) const;
+  Called change(Request request) const;
+  std::vector<std::string> words_of(const Request& request) const;
+
+  ToolstackAddress address_;
+  std::string mark_;
+  std::uint32_t longest_ms_;
+  std::atomic<bool> withdrawn_ = false;
+};
+
+}  // namespace xvm::agent

@@ -1,4 +1,0 @@
-# xvm-parameters writes what people read about parameters from the tables that check them.
-xvm_program(xvm-parameters SOURCES ${CMAKE_CURRENT_LIST_DIR}/parameters/xvm_parameters.cpp
-                           LINKS xvm_agent_pacemaker)
-add_test(NAME parameters.current COMMAND xvm-parameters --check ${PROJECT_SOURCE_DIR})

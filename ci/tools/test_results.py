@@ -1,0 +1,66 @@
+#!/usr/bin/env python3
+"""Adds up what ctest and GoogleTest wrote about one run; names what was skipped, with the reason.
+
+    ci/tools/test_results.py CTEST.xml [GTEST.xml...]     prints "PASSED FAILED" last
+
+A ctest entry named whole.* ran a whole test program: its tests are in a file of GoogleTest.
+"""
+import re
+import sys
+import xml.etree.ElementTree as xml
+
+WHOLE = "whole."
+PLACE = re.compile(r"\.[ch]pp:\d+$|Skipped$")  # what GoogleTest puts before the reason
+
+
+def reason(case: xml.Element) -> str:
+    """The line behind "Skipped" of GoogleTest, or the last one of a script that left with 3."""
+    message = case.find("skipped").get("message", "")  # type: ignore[union-attr]
+    lines = [line.strip() for line in (case.findtext("system-out") or "").splitlines()]
+    lines = [line for line in lines if line]
+    for at, line in enumerate(lines[:-1]):
+        if line.endswith("Skipped"):
+            return lines[at + 1]
+    if "SKIP" in message and lines:
+        return lines[-1]
+    said = [line for line in message.splitlines() if line and not PLACE.search(line)]
+    return said[0] if said else "no reason given"
+
+
+def outcome(case: xml.Element) -> str:
+    if case.find("failure") is not None:
+        return "failed"
+    return "skipped" if case.find("skipped") is not None else "passed"
+
+
+def main(ctest_file: str, gtest_files: list[str]) -> None:
+    count = {"passed": 0, "failed": 0, "skipped": 0}
+    skipped: dict[str, list[str]] = {}
+
+    def add(name: str, case: xml.Element) -> None:
+        how = outcome(case)
+        count[how] += 1
+        if how == "skipped":
+            skipped.setdefault(reason(case), []).append(name)
+
+    for file in gtest_files:
+        for suite in xml.parse(file).getroot():
+            for case in suite.iter("testcase"):
+                if case.get("status") == "run":
+                    add(f"{suite.get('name')}.{case.get('name')}", case)
+    broken_programs = 0
+    for case in xml.parse(ctest_file).getroot().iter("testcase"):
+        name = case.get("name", "")
+        if not name.startswith(WHOLE):
+            add(name, case)
+        elif outcome(case) == "failed":
+            broken_programs += 1
+    count["failed"] = max(count["failed"], broken_programs)  # a program that died wrote no file
+
+    for why, names in skipped.items():
+        more = f" and {len(names) - 1} more" if len(names) > 1 else ""
+        print(f"skipped: {names[0]}{more}: {why}")
+    print(count["passed"], count["failed"])
+
+
+main(sys.argv[1], sys.argv[2:])
