@@ -26,8 +26,9 @@ xvm_room(agent_cli
     switch_over.cpp
     take_over.cpp
     tending.cpp
+    terminal.cpp
     take_over_checks.cpp
-  LINKS xvm_agent_control xvm_agent_process xvm_agent_pacemaker
+  LINKS xvm_agent_control xvm_agent_gds xvm_agent_process xvm_agent_pacemaker
         xvm_command_line pugixml::pugixml)
 xvm_program(xvm SOURCES xvm.cpp LINKS xvm_agent_cli xvm_command_line)
 xvm_test(agent_cli_test

@@ -4,7 +4,7 @@
 //   call_method(options, adoption_jobs);
 #pragma once
 
-#include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
 
 #include <memory>
 

@@ -3,6 +3,7 @@
 #include "agent/cli/testing/file_cluster.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "model/records/record_text.hpp"

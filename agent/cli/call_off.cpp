@@ -1,15 +1,18 @@
-#include "agent/cli/orders.hpp"
+#include "agent/cli/call_off.hpp"
 
-#include "agent/cli/survey.hpp"
+#include "agent/cli/switch_over.hpp"
 #include "agent/cli/tending.hpp"
 #include "agent/control/cluster.hpp"
+#include "agent/control/find_domain.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
-#include "agent/gds/gds_facts.hpp"
+#include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/job_wait.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/records/resource_records.hpp"
 
@@ -31,7 +34,7 @@ constexpr auto pause = std::chrono::milliseconds(500);
 class MoveUnderWay {
  public:
   MoveUnderWay(const SwitchOrder& order, const Prepared& p)
-      : order_(order), p_(p), end_(Clock::now() + std::chrono::seconds(order.timeout_s)) {}
+      : p_(p), end_(Clock::now() + std::chrono::seconds(order.timeout_s)) {}
 
   const std::string& name() const { return p_.resource->name; }
   Deadline deadline() const { return std::max(end_, Clock::now() + std::chrono::seconds(10)); }
@@ -114,7 +117,6 @@ class MoveUnderWay {
   }
 
  private:
-  const SwitchOrder& order_;
   const Prepared& p_;
   Clock::time_point end_;
 };

@@ -1,5 +1,5 @@
-#include "agent/cli/orders.hpp"
-
+#include "agent/cli/call_off.hpp"
+#include "agent/cli/switch_over.hpp"
 #include "agent/cli/testing/file_cluster.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/testing/real_folder.hpp"

@@ -1,10 +1,15 @@
-#include "agent/cli/situation.hpp"
+#include "agent/cli/cluster_sight.hpp"
 
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/config/value_checks.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
-#include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/gds/resource_group_manager.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
 
@@ -126,6 +131,7 @@ std::string complete(Options& o, const std::string& base) {
   if (const FileStatus named = check_plain_name(o.resource); !named) {
     return fmt::format("--resource: {}; name the resource as it is", named.text);
   }
+  o.find_cluster = find_resource_group_manager;
   const bool is_searched = o.config.empty();
   if (is_searched) o.config = find_configuration(o, base);
   // The package's own file, which nobody has filled in.

@@ -1,4 +1,4 @@
-#include "agent/cli/situation.hpp"
+#include "agent/cli/cluster_sight.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,10 +1,11 @@
 #include "agent/cli/definition_command.hpp"
 
-#include "agent/control/method_limits.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
+#include "agent/process/background_call.hpp"
+#include "model/machine/step.hpp"
 
 #include <fmt/format.h>
 

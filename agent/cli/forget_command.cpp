@@ -6,8 +6,10 @@
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/job_wait.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/former_guests.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,9 @@
 #include "agent/cli/guest_places.hpp"
 
+#include "agent/control/find_domain.hpp"
 #include "agent/control/shared_definition.hpp"
-#include "agent/xen/toolstack_hypervisor.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 
 namespace xvm::agent {
 

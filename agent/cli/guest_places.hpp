@@ -2,7 +2,6 @@
 #pragma once
 
 #include "agent/control/options.hpp"
-#include "agent/control/resource_setup.hpp"
 #include "agent/definitions/places.hpp"
 
 #include <string>

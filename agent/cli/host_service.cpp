@@ -1,9 +1,10 @@
 #include "agent/cli/host_service.hpp"
 
-#include "agent/cli/situation.hpp"
+#include "agent/cli/cluster_sight.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/attendance/permission.hpp"

@@ -9,7 +9,9 @@
 #pragma once
 
 #include "agent/control/options.hpp"
+#include "agent/store/cluster_record.hpp"
 #include "model/attendance/hold.hpp"
+#include "model/machine/runner.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <cstdint>

@@ -1,6 +1,7 @@
 #include "agent/cli/host_service.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/held_guest.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/store/testing/real_folder.hpp"
 #include "model/records/record_text.hpp"

@@ -1,5 +1,6 @@
-#include "agent/cli/survey.hpp"
+#include "agent/cli/leave_plan.hpp"
 
+#include "agent/cli/situation_text.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/foreign_text.hpp"

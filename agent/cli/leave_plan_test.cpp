@@ -1,4 +1,5 @@
-#include "agent/cli/survey.hpp"
+#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/situation_text.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,7 @@
 // The commands of the Pacemaker that is installed, on a configuration in a file.
-#include "agent/cli/orders.hpp"
 
+#include "agent/cli/live_pacemaker.hpp"
+#include "agent/cli/take_over.hpp"
 #include "agent/process/testing/command_folder.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,11 @@
+#include "agent/cli/metrics.hpp"
+
 #include "agent/cli/situation.hpp"
 
+#include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/situation_text.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fcntl.h>

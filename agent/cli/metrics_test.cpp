@@ -1,5 +1,6 @@
 #include "agent/cli/situation.hpp"
 
+#include "agent/cli/metrics.hpp"
 #include "agent/process/testing/command_folder.hpp"
 
 #include <sys/stat.h>

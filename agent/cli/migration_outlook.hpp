@@ -5,7 +5,8 @@
 //   foresee_migrations(plan, resources, 2'000);
 #pragma once
 
-#include "agent/cli/survey.hpp"
+#include "agent/cli/leave_plan.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/methods/migration_judgement.hpp"
 
 #include <cstdint>

@@ -1,4 +1,5 @@
 #include "agent/cli/migration_outlook.hpp"
+#include "agent/cli/situation_text.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,7 +1,9 @@
 #include "agent/cli/orders.hpp"
 
-#include "agent/cli/situation.hpp"
-#include "agent/config/config.hpp"
+#include "agent/cli/by_hand.hpp"
+#include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/situation_text.hpp"
+#include "agent/config/config_file.hpp"
 #include "model/text/command_line.hpp"
 
 #include <algorithm>

@@ -1,5 +1,8 @@
 #include "agent/cli/situation.hpp"
 
+#include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/definitions/ruling.hpp"

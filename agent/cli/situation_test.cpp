@@ -1,4 +1,7 @@
 #include "agent/cli/situation.hpp"
+#include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 

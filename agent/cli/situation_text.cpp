@@ -1,6 +1,10 @@
+#include "agent/cli/situation_text.hpp"
+
 #include "agent/cli/situation.hpp"
 
+#include "agent/cli/cluster_sight.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/store/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/trace/trace.hpp"
 

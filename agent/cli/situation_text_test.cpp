@@ -1,3 +1,5 @@
+#include "agent/cli/situation_text.hpp"
+#include "agent/cli/cluster_sight.hpp"
 #include "agent/cli/situation.hpp"
 
 #include <gmock/gmock.h>

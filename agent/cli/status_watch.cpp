@@ -1,4 +1,4 @@
-#include "agent/cli/orders.hpp"
+#include "agent/cli/status_watch.hpp"
 
 #include <fmt/format.h>
 #include <pthread.h>

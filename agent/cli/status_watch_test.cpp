@@ -1,4 +1,4 @@
-#include "agent/cli/orders.hpp"
+#include "agent/cli/status_watch.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

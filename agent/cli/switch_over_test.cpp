@@ -1,5 +1,4 @@
-#include "agent/cli/orders.hpp"
-
+#include "agent/cli/switch_over.hpp"
 #include "agent/cli/testing/file_cluster.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/store/testing/real_folder.hpp"

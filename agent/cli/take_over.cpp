@@ -1,5 +1,7 @@
-#include "agent/cli/orders.hpp"
+#include "agent/cli/take_over.hpp"
 
+#include "agent/cli/by_hand.hpp"
+#include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/placement_trial.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 

@@ -1,10 +1,13 @@
 #include "agent/cli/take_over_checks.hpp"
 
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 #include "agent/control/libvirt_file.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>

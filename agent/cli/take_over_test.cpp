@@ -1,5 +1,7 @@
 // The whole way of a take-over on a cluster in memory, which fails or dies at each of its calls.
-#include "agent/cli/orders.hpp"
+
+#include "agent/cli/take_over.hpp"
+#include "model/machine/runner.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

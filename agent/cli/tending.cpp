@@ -1,6 +1,6 @@
 #include "agent/cli/tending.hpp"
 
-#include "agent/cli/survey.hpp"
+#include "agent/cli/leave_plan.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/wall_time.hpp"

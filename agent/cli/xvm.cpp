@@ -2,20 +2,35 @@
 //   xvm status
 //   xvm explain web-rs
 #include "agent/cli/attendance.hpp"
+#include "agent/cli/by_hand.hpp"
+#include "agent/cli/call_off.hpp"
 #include "agent/cli/change_command.hpp"
+#include "agent/cli/cluster_sight.hpp"
 #include "agent/cli/forget_command.hpp"
 #include "agent/cli/guest_places.hpp"
 #include "agent/cli/host_service.hpp"
+#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/live_pacemaker.hpp"
+#include "agent/cli/metrics.hpp"
 #include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/orders.hpp"
+#include "agent/cli/record_place.hpp"
 #include "agent/cli/situation.hpp"
+#include "agent/cli/situation_text.hpp"
+#include "agent/cli/status_watch.hpp"
 #include "agent/cli/survey.hpp"
+#include "agent/cli/switch_over.hpp"
+#include "agent/cli/take_over.hpp"
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/config/value_checks.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/definition_watcher.hpp"
-#include "agent/control/method_call.hpp"
+#include "agent/control/program.hpp"
 #include "agent/driver/production_jobs.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/gds/cluster_commands.hpp"
+#include "agent/hypervisor/libvirt_observe.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"
@@ -37,25 +52,6 @@ namespace {
 
 using namespace xvm::agent;
 namespace CLI = xvm::CLI;
-
-// What others wrote may hold anything: names, configurations, errors. A terminal obeys none of it.
-void print(const std::string& text) { std::fputs(xvm::text::many_lines(text).c_str(), stdout); }
-
-// For programs.
-void print_exactly(const std::string& text) { std::fwrite(text.data(), 1, text.size(), stdout); }
-
-int complain(const std::string& line) {
-  std::fprintf(stderr, "xvm: %s\n", xvm::text::many_lines(line).c_str());
-  return refused_or_failed;
-}
-
-template <class T>
-void print_json(const T& value) {
-  const auto write = [&value](xvm::json::Out& out) { xvm::json::encode(out, value); };
-  const std::string text = xvm::json::lines_of(write);
-  // JSON escapes the control characters of ASCII alone.
-  print_exactly(xvm::text::many_lines(text) == text ? text : xvm::json::lines_of(write, true));
-}
 
 std::int64_t patience_ms(const Orders& orders) {
   return static_cast<std::int64_t>(orders.patience_s * 1000);

@@ -1,4 +1,6 @@
 #include "agent/config/config.hpp"
+#include "agent/config/value_checks.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 

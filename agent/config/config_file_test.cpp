@@ -1,3 +1,4 @@
+#include "agent/config/config_file.hpp"
 #include "agent/config/config.hpp"
 
 #include <gmock/gmock.h>

@@ -1,6 +1,7 @@
 // libFuzzer target: whatever the bytes are, parsing ends, errors stay on one bounded line, and a
 // Config that was accepted is written so that it reads back equal.
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,4 +1,7 @@
+#include "agent/config/value_checks.hpp"
+
 #include "agent/config/config.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 

@@ -1,3 +1,4 @@
+#include "agent/config/value_checks.hpp"
 #include "agent/config/config.hpp"
 
 #include <gmock/gmock.h>

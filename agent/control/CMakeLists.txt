@@ -8,23 +8,25 @@ xvm_room(agent_control
     inspection_jobs.cpp
     last_decision.cpp
     libvirt_file.cpp
-    method_limits.cpp
+    method_budget.cpp
+    method_lock.cpp
     method_call.cpp
+    node_names.cpp
     options.cpp
+    program.cpp
     record_upkeep.cpp
     resource_setup.cpp
     shared_definition.cpp
     start_conditions.cpp
+    status_report.cpp
     storage_health.cpp
     stored_guests.cpp
     succession.cpp
     waiting_probe.cpp
     watch_list.cpp
-  LINKS xvm_agent_driver xvm_agent_gds xvm_agent_inspection xvm_agent_log xvm_agent_process
+  LINKS xvm_agent_driver xvm_agent_inspection xvm_agent_log xvm_agent_process
         xvm_agent_toolstack xvm_command_line xvm_model_identity)
 target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERSION}")
-
-xvm_program(control_xvm SOURCES control_xvm.cpp LINKS xvm_agent_control)
 
 xvm_test(agent_control_test
   SOURCES
@@ -32,7 +34,6 @@ xvm_test(agent_control_test
     guest_health_test.cpp
     last_decision_test.cpp
     libvirt_file_test.cpp
-    method_budget_test.cpp
     method_call_test.cpp
     method_lock_test.cpp
     options_test.cpp

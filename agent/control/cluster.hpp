@@ -1,16 +1,16 @@
-// The cluster manager that calls the agent: the Resource Group Manager of Open HA Cluster,
-// Pacemaker (agent/pacemaker/pacemaker.hpp), or nobody. All that a method asks of it goes through
+// The cluster manager that calls the agent: Open HA Cluster (agent/gds), Pacemaker
+// (agent/pacemaker), or nobody. All that a method asks of it goes through
 // here. Main thread; the facts that it makes are read on workers.
 //
 //   const auto cluster = cluster_of(options);
 //   tools.facts = cluster->facts(prepared, say, 10'000);
 #pragma once
 
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/control/options.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/driver/driver.hpp"
-#include "agent/gds/gds_facts.hpp"
+#include "agent/control/status_report.hpp"
+#include "agent/driver/job.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <functional>
@@ -75,7 +75,7 @@ class Cluster {
   virtual void show_end(const Prepared&, const StatusReport&, const Say&, const CallTime&) const {}
 };
 
-// Who called: Options::cluster, or whose commands are on this node.
+// Who called: Options::cluster, or whom Options::find_cluster finds, or nobody.
 std::shared_ptr<const Cluster> cluster_of(const Options& options);
 
 }  // namespace xvm::agent

@@ -6,6 +6,7 @@
 #include "agent/control/watch_list.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/libvirt_files.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,11 @@
 #include "agent/control/guest_health.hpp"
 
 #include "agent/control/guest_care.hpp"
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
+#include "agent/control/method_lock.hpp"
 #include "agent/control/storage_health.hpp"
+#include "agent/control/waiting_probe.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"

@@ -1,5 +1,7 @@
 #include "agent/control/guest_health.hpp"
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
+#include "agent/control/method_lock.hpp"
+#include "agent/control/waiting_probe.hpp"
 #include "agent/driver/testing/jobs.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "model/vocabulary/testing/observation.hpp"

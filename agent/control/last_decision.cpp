@@ -1,9 +1,12 @@
 #include "agent/control/last_decision.hpp"
 
 #include "agent/config/config.hpp"
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/records/record_text.hpp"
 

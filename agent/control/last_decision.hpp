@@ -11,7 +11,7 @@
 // file: the record says since when the guest is well, the file's time when that was last seen.
 #pragma once
 
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/control/options.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/method_recorder.hpp"

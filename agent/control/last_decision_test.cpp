@@ -1,5 +1,5 @@
 #include "agent/control/last_decision.hpp"
-#include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 #include "agent/driver/method_recorder.hpp"
 #include "agent/store/testing/real_folder.hpp"
 

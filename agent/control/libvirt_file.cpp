@@ -1,6 +1,6 @@
 #include "agent/control/libvirt_file.hpp"
 
-#include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 #include "agent/control/stored_guests.hpp"
 
 #include <fmt/format.h>

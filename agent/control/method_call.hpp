@@ -6,7 +6,8 @@
 #pragma once
 
 #include "agent/control/options.hpp"
-#include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/driver/node_state.hpp"
 #include "model/machine/context.hpp"
 #include "model/trace/trace.hpp"
 
@@ -18,8 +19,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-// --- method call ---------------------------------------------------------------------------------
 
 // A method's end as the exit code that GDS expects (facts: GDS, 4.4): start, stop, validate 0 or 1;
 // a probe 0 healthy, 1..100 severity, 201 immediate failover.
@@ -69,28 +68,12 @@ struct CallResult {
 // Puts something between the driver and the production jobs: tests kill the agent there.
 using JobsBetween = std::function<std::unique_ptr<JobMaker>(JobMaker& production)>;
 
-// As which method this one takes the resource's lock (method_limits.hpp). A monitor that meets a
+// As which method this one takes the resource's lock (method_lock.hpp). A monitor that meets a
 // start fails, and Pacemaker, which calls none during its own starts, would restart the guest. What
 // is adopted runs already: a monitor may say so, and a stop ends the adoption as it ends a
 // reconcile.
 Method lock_of(const Options& options);
 
 CallResult call_method(const Options& options, const JobsBetween& between = {});
-
-// --- program -------------------------------------------------------------------------------------
-
-// What every program of the agent begins and ends with.
-//
-//   int main(int argc, char** argv) {
-//     end_program("control_xvm", [&] { return run_control_xvm(argc, argv); });
-//   }
-
-// control_xvm from its words to its exit code; mistakes are one line each on standard error.
-int run_control_xvm(int argc, char** argv, const JobsBetween& between = {});
-
-// Opens standard streams that the caller closed (to nothing), runs, flushes, and ends the process
-// by _exit: threads may be stuck in calls that never return. What `run` throws is one line on
-// standard error, and exit code 1.
-[[noreturn]] void end_program(const char* name, const std::function<int()>& run);
 
 }  // namespace xvm::agent

@@ -1,5 +1,5 @@
-#include "agent/control/method_limits.hpp"
-
+#include "agent/control/method_lock.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/store/testing/real_folder.hpp"
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "agent/driver/driver.hpp"
+#include "model/machine/step.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
 
@@ -34,7 +34,7 @@ struct Options {
   std::string node;                   // this node's name in NODELIST; empty: the host name
   std::vector<std::string> joined{};  // nodes that NODELIST does not have yet
   std::string trace;                  // NDJSON file; empty: in the state folder, when debug is on
-  std::optional<std::int64_t> start_timeout_s;  // none: the cluster is asked (method_limits.hpp)
+  std::optional<std::int64_t> start_timeout_s;  // none: the cluster is asked (method_budget.hpp)
   std::optional<std::int64_t> stop_timeout_s;   // none: the same
   std::int64_t probe_timeout_s = 30;
   bool through_sunw_gds = false;  // R11: only 80 % of Stop_timeout are ours, whatever the type
@@ -44,7 +44,8 @@ struct Options {
   bool without_plugin = false;  // a probe that has no time for it
   Method method = Method::probe;
   // What a cluster manager tells by other ways than this command line (agent/pacemaker).
-  std::shared_ptr<const Cluster> cluster{};   // none: whose commands are on this node
+  std::shared_ptr<const Cluster> cluster{};  // none: `find_cluster` tells, or nobody calls
+  std::shared_ptr<const Cluster> (*find_cluster)(const Options&) = nullptr;
   std::optional<Config> settings{};           // instead of the file `config`
   std::optional<std::int64_t> budget_ms{};    // of the method; none: the cluster is asked
   std::optional<std::int64_t> graceful_ms{};  // none: 70 % of the budget (R11)

@@ -2,6 +2,7 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/stored_guests.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/former_guests.hpp"
 #include "model/records/claim_damage.hpp"

@@ -1,9 +1,8 @@
 // Bookkeeping must not keep a guest down: what renews records that were lost or damaged.
 #pragma once
 
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/control/options.hpp"
-#include "agent/control/resource_setup.hpp"
 
 #include <string>
 

@@ -1,36 +1,29 @@
-// What is found out before a method begins: the resource, its nodes, its domain and where that is
-// defined.
+// From options to a Resource: the configuration is read and checked, the node is found in the node
+// list. Everything that is wrong is one clear line, and
+// nothing was changed. A stop and a probe go on without what is wrong. Main
+// thread; waits for the hypervisor, ADMIN and the cluster at most a few seconds each, and less when
+// the method's time is short.
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "agent/control/method_limits.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/control/options.hpp"
-#include "agent/control/stored_guests.hpp"
-#include "agent/driver/driver.hpp"
-#include "agent/driver/method_recorder.hpp"
-#include "agent/driver/production_jobs.hpp"
-#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/driver/node_state.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/local_folder.hpp"
 #include "model/records/claim_record.hpp"
+#include "model/trace/trace.hpp"
 #include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace xvm::agent {
-
-// --- resource setup ------------------------------------------------------------------------------
-
-// From options to a Resource: the configuration is read and checked, the node is found in the node
-// list. Everything that is wrong is one clear line, and
-// nothing was changed. A stop and a probe go on without what is wrong. Main
-// thread; waits for the hypervisor, ADMIN and the cluster at most a few seconds each, and less when
-// the method's time is short.
 
 // The nodes that the newest claim names. One that has left the node list since (a host was retired,
 // renamed, or is left out by mistake) must be in it for one method more: what the claim says of it
@@ -114,57 +107,5 @@ struct Prepared {
 // `goes_on`: in spite of wrong settings, as a stop and a probe must.
 Prepared prepare_resource(const Options& options, const CallTime& time = CallTime(),
                           bool goes_on = false);
-
-// --- find domain ---------------------------------------------------------------------------------
-
-// Which domain a method is about. DOMAIN is a name, a UUID or a file; a method needs the UUID.
-// model/identity/naming.hpp decides, from this node's notes, the claim, stored definitions and the
-// hypervisors. Main thread; waits at most a few seconds for each, and less when the time is short.
-//
-//   const FoundDomain found = find_domain(prepared, make, time, Method::start);
-//   if (found.key.uuid.empty()) refuse(found.why);
-
-// Whom a definition file defines. DOMAIN may name a file instead of a guest. Any thread; waits at
-// most 5 s, and less when the time is short: the file may lie on ADMIN, whose server may be silent.
-//
-//   std::string why;
-//   DomainKey key = key_from_file("/global/xvm/web.xml", CallTime(), why);  // no uuid: see why
-//
-// libvirt makes a UUID for a definition without one, another on each node. The agent makes it from
-// the definition, so that all nodes mean the same guest.
-struct DefinitionFile {
-  std::string text{};
-  DomainKey key{};      // uuid empty: the definition has none
-  std::string error{};  // one line; then there is no key
-};
-// With ADMIN's folder of the resource: also the copy there of a file that this node does not have.
-DefinitionFile read_definition_file(const std::string& path, const CallTime& time,
-                                    const std::optional<AdminFolder>& admin = std::nullopt);
-
-// /etc/libvirt/qemu/web.xml is libvirt's own copy, on the one node that defines web: where there is
-// none the guest of that name is meant, whoever defines it. Any other DOMAIN is returned as it is.
-DomainRef without_libvirts_file(const DomainRef& domain);
-
-DomainKey key_from_file(const std::string& path, const CallTime& time, std::string& why);
-
-struct FoundDomain {
-  DomainKey key;        // uuid empty: `why` says why; a name alone is that of more than one
-  std::string why;      // one line
-  bool absent = false;  // no key, but the hypervisor answered: no domain here has that name
-  // No key, and somebody who may know it gave no answer: what a start would fail of for that.
-  Reason silence = Reason::none;
-  ClaimedGuest claimed{};  // may be another guest; not read where this node's notes were enough
-  StoredGuest stored{};    // of this guest, if any
-  bool fits = true;        // false: DOMAIN names another than the guest that is in service
-};
-
-// Whether the newest claim in these notes gives the guest to this node.
-bool holds_here(const Prepared& prepared, const records::LocalState& known);
-
-// Makes this node's state folder once the domain is known, and nothing before. Without `options`
-// every node counts as a member.
-FoundDomain find_domain(const Prepared& prepared, const Hypervisors::Make& make,
-                        const CallTime& time = CallTime(), Method method = Method::start,
-                        const Options* options = nullptr);
 
 }  // namespace xvm::agent

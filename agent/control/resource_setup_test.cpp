@@ -1,9 +1,10 @@
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/find_domain.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/definitions/domain_file.hpp"
-#include "agent/driver/testing/jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
-#include "agent/store/atomic_file.hpp"
+#include "agent/driver/testing/jobs.hpp"
+#include "agent/store/definition_files.hpp"
 #include "model/records/resource_records.hpp"
 
 #include <chrono>

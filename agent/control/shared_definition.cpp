@@ -1,8 +1,10 @@
 #include "agent/control/shared_definition.hpp"
 
+#include "agent/control/stored_guests.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/definition_jobs.hpp"
+#include "agent/process/background_call.hpp"
 
 namespace xvm::agent {
 namespace {

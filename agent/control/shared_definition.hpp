@@ -4,6 +4,8 @@
 
 #include "agent/control/resource_setup.hpp"
 #include "agent/definitions/places.hpp"
+#include "agent/driver/log.hpp"
+#include "agent/driver/production_jobs.hpp"
 
 namespace xvm::agent {
 

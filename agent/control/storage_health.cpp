@@ -4,7 +4,7 @@
 #include "agent/process/background_call.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/storage/storage_advice.hpp"
-#include "agent/xen/toolstack_hypervisor.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 
 #include <fmt/format.h>
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "agent/control/guest_health.hpp"
+#include "agent/driver/log.hpp"
 #include "agent/inspection/inspection.hpp"
 #include "agent/storage/store_watch.hpp"
 

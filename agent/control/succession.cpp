@@ -2,8 +2,10 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/libvirt_file.hpp"
+#include "agent/control/node_names.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/store/former_guests.hpp"
 #include "model/identity/succession.hpp"
 

@@ -6,7 +6,9 @@
 //   note_end(options, prepared, time, log);
 #pragma once
 
+#include "agent/control/find_domain.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/driver/log.hpp"
 
 namespace xvm::agent {
 

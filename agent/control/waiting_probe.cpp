@@ -1,8 +1,10 @@
-#include "agent/control/guest_health.hpp"
+#include "agent/control/waiting_probe.hpp"
 
 #include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/driver/node_state.hpp"
 #include "agent/hypervisor/emulator.hpp"
-#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/watch.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"
 

@@ -1,5 +1,7 @@
-#include "agent/control/guest_health.hpp"
+#include "agent/control/waiting_probe.hpp"
 #include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/driver/node_state.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>

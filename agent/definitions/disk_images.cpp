@@ -1,8 +1,8 @@
 #include "agent/definitions/disk_images.hpp"
 
-#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/xl_config.hpp"
-#include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>

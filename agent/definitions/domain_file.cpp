@@ -1,7 +1,7 @@
 #include "agent/definitions/domain_file.hpp"
 
 #include "agent/definitions/disk_images.hpp"
-#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>

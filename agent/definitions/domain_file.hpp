@@ -2,7 +2,7 @@
 // that the guest has left, so an edit is reported instead. Blocks as long as the file systems do.
 #pragma once
 
-#include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "model/definitions/version.hpp"
 

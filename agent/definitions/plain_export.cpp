@@ -1,5 +1,6 @@
 #include "agent/definitions/plain_export.hpp"
 
+#include "agent/store/definition_files.hpp"
 #include "agent/store/wall_time.hpp"
 #include "model/definitions/ruling.hpp"
 

@@ -4,7 +4,6 @@
 #pragma once
 
 #include "agent/definitions/stored_version.hpp"
-#include "agent/store/atomic_file.hpp"
 
 #include <string>
 

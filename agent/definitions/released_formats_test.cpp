@@ -1,5 +1,6 @@
 // What earlier releases stored still boots. The files were written by those releases, and are never
 // changed.
+#include "agent/config/config_file.hpp"
 #include "agent/definitions/testing/three_nodes.hpp"
 
 namespace xvm::agent {

@@ -1,6 +1,7 @@
 #include "agent/definitions/stored_version.hpp"
 
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 #include "model/records/record_text.hpp"
 
 #include <algorithm>

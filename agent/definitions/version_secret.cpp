@@ -1,4 +1,5 @@
 #include "agent/definitions/version_secret.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
 

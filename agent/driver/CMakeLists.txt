@@ -2,6 +2,7 @@ xvm_room(agent_driver
   SOURCES
     definition_jobs.cpp
     driver.cpp
+    job.cpp
     hypervisor_jobs.cpp migration_jobs.cpp
     node_state.cpp
     production_jobs.cpp
@@ -25,6 +26,7 @@ xvm_test(agent_jobs_test
 find_package(spdlog REQUIRED)
 xvm_room(agent_log
   SOURCES method_recorder.cpp
+    log.cpp
   LINKS xvm_trace xvm_text fmt::fmt)
 # Compiled in: no other room sees it, and a node needs no library of it.
 target_link_libraries(xvm_agent_log PRIVATE spdlog::spdlog_header_only)

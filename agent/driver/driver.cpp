@@ -1,4 +1,5 @@
 #include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
 
 #include <fmt/format.h>
 
@@ -238,15 +239,6 @@ bool Driver::run_out_first_timer(Clock::time_point now) {
   }
   if (first) xvm::run_out(run_, *first, *this);
   return first.has_value();
-}
-
-// --- job -----------------------------------------------------------------------------------------
-
-Facts StandaloneFacts::read() {
-  Facts facts;
-  facts.readable = resource_.nodes.size() == 1;
-  facts.members = resource_.node_set();
-  return facts;
 }
 
 }  // namespace xvm::agent

@@ -1,4 +1,5 @@
 #include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
 #include "agent/driver/testing/driver.hpp"
 
 #include <gmock/gmock.h>

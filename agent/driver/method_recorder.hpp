@@ -5,8 +5,10 @@
 //   MethodRecorder recorder(log, names, {.node = "n1", .resource = "web-rs"}, trace_writer);
 #pragma once
 
-#include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/driver/log.hpp"
 #include "model/machine/context.hpp"
+#include "model/records/claim_record.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/trace/trace.hpp"
 
@@ -15,47 +17,10 @@
 #include <cstdint>
 #include <deque>
 #include <map>
-#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
-
-// The agent's one log: syslog for the administrator of a node, standard error for whoever calls by
-// hand, each line tagged as Sun's agents tag theirs: SC[xvm,<group>,<resource>,<method>].
-//
-//   Log log({.tag = "SC[xvm,web-rg,web-rs,start]", .debug = false, .to_stderr = true});
-//   log.info("domain web executes on n1");
-
-namespace spdlog {
-class logger;
-}
-
-namespace xvm::agent {
-
-struct LogSettings {
-  std::string tag;
-  bool debug = false;
-  bool to_syslog = true;
-  bool to_stderr = true;
-  bool only_warnings_to_stderr = false;
-};
-
-class Log {
- public:
-  explicit Log(const LogSettings& settings);
-
-  void debug(std::string_view text);
-  void info(std::string_view text);
-  void warning(std::string_view text);
-  void error(std::string_view text);
-  void flush();
-
- private:
-  std::shared_ptr<spdlog::logger> logger_;
-};
-
-}  // namespace xvm::agent
 
 namespace xvm::agent {
 

@@ -1,4 +1,5 @@
 #include "agent/driver/method_recorder.hpp"
+#include "agent/driver/log.hpp"
 #include "model/trace/trace.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 

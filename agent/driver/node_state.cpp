@@ -1,4 +1,4 @@
-#include "agent/driver/driver.hpp"
+#include "agent/driver/node_state.hpp"
 
 #include <time.h>
 

@@ -1,5 +1,4 @@
-#include "agent/driver/driver.hpp"
-
+#include "agent/driver/node_state.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>

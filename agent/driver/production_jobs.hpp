@@ -7,11 +7,11 @@
 //   Driver(setting, jobs, times, recorder).run();
 #pragma once
 
-#include "agent/config/config.hpp"
 #include "agent/definitions/places.hpp"
-#include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/driver/node_state.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
-#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/watch.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/local_folder.hpp"
 #include "agent/store/wall_time.hpp"

@@ -2,14 +2,19 @@
 xvm_room(agent_gds
   SOURCES
     cluster_commands.cpp
+    resource_status.cpp
+    control_program.cpp
     gds_facts.cpp
-  LINKS xvm_agent_process xvm_agent_store xvm_records xvm_text fmt::fmt Threads::Threads)
+    resource_group_manager.cpp
+  LINKS xvm_agent_control)
+xvm_program(control_xvm SOURCES control_xvm.cpp LINKS xvm_agent_gds)
 
 xvm_test(agent_gds_test
   SOURCES
     cluster_commands_test.cpp
     decision_table_test.cpp
     gds_facts_test.cpp
+    resource_group_manager_test.cpp
     resource_status_test.cpp
   LINKS xvm_agent_gds xvm_model)
 

@@ -1,5 +1,5 @@
+#include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/testing/fake_cluster.hpp"
-#include "agent/gds/gds_facts.hpp"
 
 #include <gmock/gmock.h>
 

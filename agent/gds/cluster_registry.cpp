@@ -1,4 +1,5 @@
-#include "agent/gds/registration.hpp"
+#include "agent/gds/cluster_registry.hpp"
+#include "agent/gds/wanted_registration.hpp"
 
 #include <fmt/format.h>
 

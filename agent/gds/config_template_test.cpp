@@ -1,5 +1,6 @@
 // The template xvm_config: every key is in it, and what it says of a key is true.
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,5 @@
 #include "agent/gds/gds_facts.hpp"
+#include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/testing/fake_cluster.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/store/admin_folder.hpp"

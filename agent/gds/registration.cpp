@@ -1,8 +1,13 @@
 #include "agent/gds/registration.hpp"
 
 #include "agent/config/config.hpp"
-#include "agent/control/method_limits.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/gds/cluster_registry.hpp"
+#include "agent/gds/registration_plan.hpp"
+#include "agent/gds/wanted_registration.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
+#include "model/text/json.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

@@ -1,6 +1,8 @@
-#include "agent/gds/registration.hpp"
+#include "agent/gds/registration_plan.hpp"
 
+#include "agent/gds/cluster_registry.hpp"
 #include "agent/gds/gds_facts.hpp"
+#include "agent/gds/wanted_registration.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,5 +1,6 @@
+#include "agent/gds/resource_status.hpp"
+#include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/testing/fake_cluster.hpp"
-#include "agent/gds/gds_facts.hpp"
 
 namespace xvm::agent {
 

@@ -1,5 +1,6 @@
-#include "agent/gds/registration.hpp"
+#include "agent/gds/wanted_registration.hpp"
 
+#include "agent/gds/resource_status.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/time_plan.hpp"
 #include "model/text/command_line.hpp"

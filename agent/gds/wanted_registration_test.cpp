@@ -1,4 +1,4 @@
-#include "agent/gds/registration.hpp"
+#include "agent/gds/wanted_registration.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/time_plan.hpp"
 

@@ -1,7 +1,8 @@
 // xvm_register: "uses as input the configuration file to register the OHAC xVM resource" (2008
 // design, section 9).
-#include "agent/control/method_call.hpp"
+#include "agent/control/program.hpp"
 #include "agent/gds/registration.hpp"
+#include "agent/gds/wanted_registration.hpp"
 
 #include <cstdio>
 

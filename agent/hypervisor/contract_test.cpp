@@ -1,6 +1,7 @@
 // One suite of sentences for every hypervisor: what holds on a real node must hold on the fake, or
 // what is proven with the fake means nothing.
 #include "agent/hypervisor/testing/contract.hpp"
+#include "agent/hypervisor/libvirt_observe.hpp"
 #include "agent/xen/testing/contract.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 

@@ -1,4 +1,4 @@
-#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/hypervisor/definition_facts.hpp"
 
 #include "agent/hypervisor/xl_config.hpp"
 

@@ -1,4 +1,4 @@
-#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/hypervisor/definition_facts.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 #include "agent/hypervisor/job_wait.hpp"
 
-#include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 #include "model/methods/migration_judgement.hpp"
 
 #include <fmt/format.h>

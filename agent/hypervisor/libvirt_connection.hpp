@@ -1,39 +1,3 @@
-// The way to one node's libvirt: connections are opened when needed, used by one call at a time,
-// kept for the next, and opened again after they broke. Any number of threads. open() blocks as
-// long as the daemon or the network likes; nothing else here ever waits for either: libvirt's
-// good-bye, which does, is said on a thread that is left behind. End a process whose daemon may be
-// silent with _exit().
-//
-//   LibvirtConnection link({"qemu+tls://node2/system", {.interval_s = 5, .count = 3}});
-//   auto opened = link.open();
-//   if (!opened.lease) log(opened.error.text());
-#pragma once
-
-#include "agent/hypervisor/hypervisor.hpp"
-#include "agent/store/atomic_file.hpp"
-#include "model/ports/hypervisor.hpp"
-
-#include <libvirt/libvirt.h>
-#include <libvirt/virterror.h>
-
-#include <atomic>
-#include <chrono>
-#include <cstdint>
-#include <cstdlib>
-#include <functional>
-#include <memory>
-#include <mutex>
-#include <span>
-#include <string>
-#include <string_view>
-#include <type_traits>
-#include <utility>
-#include <vector>
-
-namespace xvm::agent {
-
-// --- libvirt connection --------------------------------------------------------------------------
-
 // Libvirt's default event loop on a thread of its own, for connections with keepalive or events.
 // Started when first asked for, never ended: a thread that waits in poll() harms nobody at exit,
 // and one that is stuck in libvirt could not be joined anyway. Any thread. Connections made before
@@ -41,6 +5,26 @@ namespace xvm::agent {
 //
 //   start_event_loop();
 //   virConnectOpen(uri);  // this one gets keepalive and events
+#pragma once
+
+#include "agent/hypervisor/hypervisor.hpp"
+#include "model/ports/hypervisor.hpp"
+
+#include <libvirt/libvirt.h>
+#include <libvirt/virterror.h>
+
+#include <atomic>
+#include <cstdint>
+#include <cstdlib>
+#include <memory>
+#include <mutex>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace xvm::agent {
 
 // False when libvirt refuses (it has another event loop already).
 bool start_event_loop();
@@ -223,87 +207,5 @@ std::string_view cure_of(std::string_view words);
 
 // The first error in it says that a client has aborted the job, in whichever language.
 bool tells_of_abort(std::string_view words);
-
-// --- watch ---------------------------------------------------------------------------------------
-
-// Tells when the state of one domain on one node changes: libvirt's lifecycle events first, a slow
-// audit second, because a daemon that was restarted has lost events. Keeps trying when the daemon
-// is away. Costs a connection and two threads: started only when asked for. The sink is called on
-// the watch's own thread and must be quick. After stop() returned no call of it runs or follows;
-// stop() never waits for libvirt, and must not be called by the sink.
-//
-//   Watch watch({address, key, .audit_interval = 30s}, [&](const News& n) { queue.push(n); });
-//   ...
-//   watch.stop();
-
-// Waits until something may have happened to one guest of this node, without asking again and
-// again: libvirt's events, and the end of the emulator's process also where libvirt is silent. A
-// daemon that is away is no news: its guest runs on. What happened is for others to find out. Costs
-// a connection and two threads; without libvirt (xl) nothing is heard, and nothing costs. Neither
-// constructing, waiting nor the end ever waits for libvirt.
-//
-//   Listener ears("qemu:///system", key, /*executes=*/true);
-//   if (ears.hear(steady_clock::now() + 20s)) look_again();
-class Watch;
-
-class Listener {
- public:
-  // `executes`: what the last look found. Otherwise the first news is that the guest does.
-  Listener(const std::string& uri, DomainKey key, bool executes);
-  Listener(const Listener&) = delete;
-  Listener& operator=(const Listener&) = delete;
-  ~Listener();
-
-  // True as soon as something may have happened since the last call, false at `until`.
-  bool hear(std::chrono::steady_clock::time_point until);
-
- private:
-  struct Bell;
-  void follow_emulator();
-
-  std::string uri_;
-  DomainKey key_;
-  std::shared_ptr<Bell> bell_;
-  std::unique_ptr<Watch> watch_;
-  Descriptor emulator_;  // held between two calls: it may end there
-  bool mourns_ = false;  // the emulator ended, and nobody has seen another one since
-};
-
-struct WatchOrder {
-  // Without keepalive (0) it gets one: a frozen daemon must be noticed. Below 0: none.
-  LibvirtAddress address;
-  DomainKey key;
-  std::chrono::milliseconds audit_interval{30'000};
-  std::chrono::milliseconds retry_pause{500};  // before connecting again
-};
-
-enum class Cause : std::uint8_t {
-  connected,  // first look, and first look after the daemon was away
-  event,
-  audit,  // an event was lost, or comes late
-  lost,   // the connection broke, or cannot be made: the observation is unknown
-};
-
-struct News {
-  Cause cause;
-  Looked looked;  // differs from the one before
-};
-
-class Watch {
- public:
-  using Sink = std::function<void(const News&)>;
-  Watch(WatchOrder order, Sink sink);
-  Watch(const Watch&) = delete;
-  Watch& operator=(const Watch&) = delete;
-  ~Watch() { stop(); }
-  void stop();
-
- private:
-  struct State;
-  class Round;
-  static void watch_until_stopped(const std::shared_ptr<State>& state);
-
-  std::shared_ptr<State> state_;  // the thread has its own copy: it may outlive this object
-};
 
 }  // namespace xvm::agent

@@ -5,10 +5,10 @@
 //   local.observe({uuid, name});   // connect, look up, state, is it persistent: nothing else
 #pragma once
 
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/ports/hypervisor.hpp"
-#include "model/vocabulary/observation.hpp"
 
 #include <functional>
 #include <memory>
@@ -18,8 +18,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-// --- libvirt hypervisor --------------------------------------------------------------------------
 
 class LibvirtHypervisor final : public Hypervisor {
  public:
@@ -81,105 +79,5 @@ class LibvirtHypervisor final : public Hypervisor {
 
 // By virDomainBackupBegin, push or pull. Waits for no job; false also when nobody can say.
 bool is_being_backed_up(virDomainPtr domain);
-
-// --- libvirt observe -----------------------------------------------------------------------------
-
-// All domains of one node's libvirt at one look: three calls, where asking for each of 500 guests
-// takes 1500. What it says is what Hypervisor::observe() says of each. look_at_all() blocks as long
-// as the daemon likes; the result is constant data.
-//
-//   const AllDomains all = look_at_all("qemu:///system", false);
-//   if (all.is_known()) use(all.find({uuid, "web"}));
-
-// What libvirt's state and reason numbers mean in our words.
-//
-//   read_state(VIR_DOMAIN_PAUSED, VIR_DOMAIN_PAUSED_IOERROR, false).pause == PauseReason::io_error
-
-// `shut_off_with_id`: libxl keeps a preserved crashed domain as "shut off (crashed)" that still has
-// an id: it occupies its memory and its name, so it is active (facts: Xen lab, "States").
-// The result says nothing of `defined`. Numbers that this libvirt does not know are unknown.
-Observation read_state(int state, int reason, bool shut_off_with_id);
-
-// One look at one domain over a connection that is open: look up, state, is it persistent. Blocks
-// as long as the daemon likes.
-//
-//   Look now = look(connection, key, false);
-//   if (now.seen.activity == Activity::unknown) log(now.error.text());
-struct Look {
-  Observation seen;
-  LibvirtError error;  // with Activity::unknown
-};
-
-Look look(virConnectPtr connection, const DomainKey& key, bool is_xen);
-
-class AllDomains {
- public:
-  AllDomains() = default;  // nobody told
-
-  bool is_known() const { return is_known_; }
-  // By UUID, else by name. One that is not there is neither active nor defined.
-  Observation find(const DomainKey& key) const;
-
- private:
-  friend AllDomains look_at_all(const std::string& uri, bool is_peer);
-
-  bool is_known_ = false;
-  std::unordered_map<std::string, Observation> by_uuid_;
-  std::unordered_map<std::string, std::string> uuid_of_name_;
-};
-
-// Not known also where the driver does not tell of all at once: ask for each then.
-AllDomains look_at_all(const std::string& uri, bool is_peer);
-
-// --- node lacks ----------------------------------------------------------------------------------
-
-// What a node lacks to run a guest: files, pools, networks, bridges, and what libvirt itself says
-// of machine, devices and processor. Certain lacks only: what nobody can tell is none. Blocks as
-// long as the daemon likes.
-//
-//   if (const auto lacks = lacks_here("qemu:///system", {exported, live})) tell(*lacks);
-
-// What kind of host this is, without asking libvirt: is it Domain-0, and which hypervisor is meant
-// when nobody names one. What validate looks for on a node is agent/inspection's.
-//
-//   const std::string uri = configured.empty() ? default_uri() : configured;
-
-// /proc/xen/capabilities says "control_d"; a Xen guest has the file, too, but not the word.
-bool is_domain0(const std::string& root = "");
-
-bool has_libvirt(const std::string& root = "");
-
-// Whether guests can run here at all: some daemon or toolstack is installed, or listens, or an
-// emulator runs. A node that only votes in its cluster has none of them.
-bool has_hypervisor(const std::string& root = "");
-
-// "xen:///system" on a Domain-0, "xl:///" or "xm:///" where libvirt is not installed and that is;
-// else "qemu:///system". libvirt itself would fall back to QEMU on a Xen node whose daemon is not
-// ready.
-std::string default_uri(const std::string& root = "");
-
-struct Lack {
-  TargetFault fault = TargetFault::storage_missing;
-  std::string text{};  // "no active network lan7"
-};
-
-// Asked and answered; nothing when this daemon cannot tell (no such driver loaded).
-enum class There : std::uint8_t { yes, no, cannot_tell };
-
-// A file or folder on the daemon's node. QEMU's driver opens any path as if it were a saved guest,
-// and says whether it was there; Xen's cannot.
-There file_there(virConnectPtr node, const std::string& path, bool is_local);
-
-std::vector<Lack> missing_resources(virConnectPtr node, const DefinitionFacts& needs,
-                                    bool is_local);
-
-struct GuestTexts {
-  std::string definition{};
-  std::string live{};  // of the running guest, whose processor it names; may be empty
-};
-
-// Of this node, whose libvirt is at `uri`; nothing: it does not answer. Nothing is started or
-// changed.
-std::optional<std::vector<std::string>> lacks_here(const std::string& uri, const GuestTexts& guest);
 
 }  // namespace xvm::agent

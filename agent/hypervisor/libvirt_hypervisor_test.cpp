@@ -1,5 +1,6 @@
 // What production does beyond the contract, shown on libvirt's test driver.
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/testing/contract.hpp"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,5 @@
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 
 #include <fmt/format.h>
 

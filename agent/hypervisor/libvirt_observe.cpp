@@ -1,3 +1,5 @@
+#include "agent/hypervisor/libvirt_observe.hpp"
+
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"

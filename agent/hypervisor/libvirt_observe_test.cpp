@@ -1,4 +1,4 @@
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/libvirt_observe.hpp"
 
 #include <gtest/gtest.h>
 #include <libvirt/libvirt.h>

@@ -1,6 +1,9 @@
+#include "agent/hypervisor/node_lacks.hpp"
+
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

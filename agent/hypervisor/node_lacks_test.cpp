@@ -1,5 +1,5 @@
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/emulator.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -6,10 +6,12 @@
 
 #include <future>
 
-#include "agent/hypervisor/testing/contract.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
+#include "agent/hypervisor/watch.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 namespace xvm::agent {

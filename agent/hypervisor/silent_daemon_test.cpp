@@ -1,8 +1,9 @@
 // A daemon that does not answer may keep the threads that asked it, and nobody else. The same with
 // a real daemon that is frozen: real_node_test.cpp.
-#include "agent/hypervisor/testing/contract.hpp"
-#include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/testing/silent_daemon.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
+#include "agent/hypervisor/watch.hpp"
 
 #include <gtest/gtest.h>
 

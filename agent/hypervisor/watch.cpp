@@ -1,7 +1,9 @@
+#include "agent/hypervisor/watch.hpp"
+
 #include "agent/hypervisor/libvirt_connection.hpp"
 
 #include "agent/hypervisor/emulator.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/libvirt_observe.hpp"
 
 #include <poll.h>
 #include <sys/eventfd.h>

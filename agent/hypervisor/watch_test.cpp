@@ -1,6 +1,7 @@
-#include "agent/hypervisor/testing/contract.hpp"
+#include "agent/hypervisor/watch.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>

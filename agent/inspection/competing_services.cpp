@@ -1,5 +1,8 @@
+#include "agent/inspection/competing_services.hpp"
+
 #include "agent/inspection/inspection.hpp"
 
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 
 #include <fmt/format.h>

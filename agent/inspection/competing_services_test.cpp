@@ -1,4 +1,4 @@
-#include "agent/inspection/inspection.hpp"
+#include "agent/inspection/competing_services.hpp"
 #include "agent/inspection/testing/inspection.hpp"
 
 #include <gmock/gmock.h>

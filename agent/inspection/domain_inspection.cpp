@@ -1,6 +1,9 @@
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
+#include "agent/inspection/competing_services.hpp"
 #include "agent/inspection/inspection.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/process/plugin_run.hpp"
 #include "agent/store/admin_folder.hpp"
 
 #include <fmt/format.h>

@@ -1,7 +1,8 @@
 #include "agent/inspection/inspection.hpp"
 
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
-#include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/store/admin_folder.hpp"
 
 #include <fmt/format.h>

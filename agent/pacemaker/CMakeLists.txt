@@ -5,9 +5,11 @@ xvm_room(agent_pacemaker
     agent_call.cpp
     cib_archive.cpp
     cib_review.cpp
+    attribute_sets.cpp
     pacemaker.cpp
     cluster_plan.cpp
     guest_attribute.cpp
+    held_guest.cpp
     guest_hold.cpp
     guest_nodes.cpp
     guest_program.cpp

@@ -1,6 +1,6 @@
-#include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/agent_call.hpp"
 
-#include "agent/gds/gds_facts.hpp"
+#include "agent/control/status_report.hpp"
 #include "model/definitions/ruling.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"

@@ -1,5 +1,5 @@
-#include "agent/gds/gds_facts.hpp"
-#include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/agent_call.hpp"
+#include "agent/control/status_report.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,6 @@
-#include "agent/config/config.hpp"
+#include "agent/pacemaker/cib_review.hpp"
+
+#include "agent/config/config_file.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/process/command_run.hpp"
 
@@ -355,54 +357,6 @@ std::vector<Deviation> review_live_cluster(const std::string& resource, std::uin
   if (conf.error) return found;  // another kind of cluster, or a remote node
   for (Deviation& d : review_corosync(conf.text)) found.push_back(std::move(d));
   return found;
-}
-
-// --- attribute sets ------------------------------------------------------------------------------
-
-namespace {
-
-int score_of(pugi::xml_node set) {
-  constexpr int infinity = 1'000'000;
-  const std::string_view score = set.attribute("score").value();
-  if (score.find("INFINITY") == std::string_view::npos) return set.attribute("score").as_int();
-  return score[0] == '-' ? -infinity : infinity;
-}
-
-}  // namespace
-
-pugi::xml_node with_id(pugi::xml_node below, std::string_view id) {
-  return below.find_node(
-      [&](pugi::xml_node n) { return !id.empty() && n.attribute("id").value() == id; });
-}
-
-std::vector<AttributeSet> sets_of(pugi::xml_node configuration, pugi::xml_node owner) {
-  std::vector<AttributeSet> sets;
-  for (const pugi::xml_node there : owner.children("instance_attributes")) {
-    const pugi::xml_attribute other = there.attribute("id-ref");
-    const pugi::xml_node meant = other ? with_id(configuration, other.value()) : there;
-    sets.push_back({there, meant, score_of(meant)});
-  }
-  return sets;
-}
-
-// The highest score counts, among equals the last set, within a set the first pair.
-std::map<std::string, std::string> values_of(pugi::xml_node configuration,
-                                             std::vector<AttributeSet> sets) {
-  std::map<std::string, std::string> values;
-  std::reverse(sets.begin(), sets.end());
-  std::stable_sort(sets.begin(), sets.end(),
-                   [](const AttributeSet& a, const AttributeSet& b) { return a.score > b.score; });
-  for (const AttributeSet& set : sets) {
-    if (set.has_rule()) continue;
-    for (const pugi::xml_node pair : set.meant.children("nvpair")) {
-      const pugi::xml_node other = with_id(configuration, pair.attribute("id-ref").value());
-      const auto part = [&](const char* name) -> std::string {
-        return (pair.attribute(name) ? pair : other).attribute(name).value();
-      };
-      if (part("value") != "#default") values.emplace(part("name"), part("value"));
-    }
-  }
-  return values;
 }
 
 }  // namespace xvm::agent::pacemaker

@@ -1,3 +1,4 @@
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,6 @@
 #include "agent/pacemaker/cluster_plan.hpp"
 
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
@@ -39,7 +40,7 @@ constexpr std::array defaults{
     Advice{"failure-timeout", "3600s", "so that an old failure does not count for ever"},
 };
 
-constexpr std::array operations{
+constexpr std::array advised_operations{
     OperationAdvice{"start", 0, 300, "the other nodes are asked before a guest is started"},
     OperationAdvice{"stop", 0, 600,
                     "a guest gets 70 % of it to shut down before it is destroyed; a stop that "
@@ -54,7 +55,7 @@ constexpr std::array operations{
 
 std::span<const Advice> cluster_options() { return options; }
 std::span<const Advice> guest_defaults() { return defaults; }
-std::span<const OperationAdvice> guest_operations() { return operations; }
+std::span<const OperationAdvice> guest_operations() { return advised_operations; }
 
 // --- cluster plan --------------------------------------------------------------------------------
 

@@ -1,4 +1,9 @@
-// How a cluster should be configured for its guests, and where a given one differs.
+// The configuration of one guest in a Pacemaker cluster as plain data, made from the policy and
+// from what an administrator wants. It is printed as XML, for pcs and for crmsh,
+// so that the three cannot differ.
+//
+//   ClusterPlan plan = make_plan({.resource = "web", .domain = "web", .nodes = {"n1", "n2"}});
+//   std::fputs(to_xml(plan).c_str(), stdout);
 #pragma once
 
 #include "agent/config/config.hpp"
@@ -7,23 +12,12 @@
 #include <pugixml.hpp>
 
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 namespace xvm::agent::pacemaker {
-
-// --- cluster plan --------------------------------------------------------------------------------
-
-// The configuration of one guest in a Pacemaker cluster as plain data, made from the policy and
-// from what an administrator wants. It is printed as XML, for pcs and for crmsh,
-// so that the three cannot differ.
-//
-//   ClusterPlan plan = make_plan({.resource = "web", .domain = "web", .nodes = {"n1", "n2"}});
-//   std::fputs(to_xml(plan).c_str(), stdout);
 
 // What a Pacemaker cluster needs so that it keeps guests as ha-xvm means it: options, defaults,
 // times of the operations. The template is made from this table, and a live cluster is held against
@@ -145,104 +139,5 @@ ClusterPlan make_plan(const PlanWishes& wishes, const PresentCluster& present = 
 enum class PlanSyntax : std::uint8_t { xml, pcs, crmsh };
 
 std::string to_text(const ClusterPlan& plan, PlanSyntax syntax);
-
-// --- attribute sets ------------------------------------------------------------------------------
-
-// The parameters of a resource as Pacemaker puts them together: from several sets with scores, from
-// sets and values that stand elsewhere (id-ref), from its template. The configuration must outlive
-// what is asked of it. Pure.
-//
-//   std::vector<AttributeSet> sets = sets_of(configuration, primitive);
-//   values_of(configuration, sets).at("config")
-
-struct AttributeSet {
-  pugi::xml_node there;  // a child of the resource or of its template
-  pugi::xml_node meant;  // the same, or what it refers to
-  int score = 0;
-
-  bool has_rule() const { return static_cast<bool>(meant.child("rule")); }
-};
-
-std::vector<AttributeSet> sets_of(pugi::xml_node configuration, pugi::xml_node owner);
-
-// Without those that depend on a rule. `sets`: those of the template first.
-std::map<std::string, std::string> values_of(pugi::xml_node configuration,
-                                             std::vector<AttributeSet> sets);
-
-// The element of that id; none for an empty one.
-pugi::xml_node with_id(pugi::xml_node below, std::string_view id);
-
-// --- cib review ----------------------------------------------------------------------------------
-
-// Where a live cluster deviates from the policy, in words for people: the
-// cluster's options, the guest's meta attributes and the times of its operations, as Pacemaker
-// itself finds them: set at the resource, at its group or template, in the defaults, or built in.
-//
-//   for (const Deviation& d : review_cib(xml, "web")) warn(d.text);
-
-// What counts for a resource in a CIB, wherever it is configured: at the resource, its template or
-// group, in the defaults of the cluster. The document must outlive what is asked of it.
-//
-//   CibValues cib(configuration, primitive);
-//   cib.meta("allow-migrate")          // "true", or empty: nobody says
-//   cib.operation("stop").timeout_s    // 600
-
-// "600s", "10min", "30" (seconds): nothing when it is no such time.
-std::optional<std::uint32_t> seconds_of(std::string_view text);
-
-// As Pacemaker reads a truth.
-bool is_true(std::string_view value);
-
-// An option of crm_config; empty: not set.
-std::string cluster_option(pugi::xml_node configuration, std::string_view name);
-
-struct CibOperation {
-  bool is_there = false;  // configured for the resource, and enabled
-  std::string timeout;    // as written, wherever; empty: nobody says
-  std::string on_fail;
-};
-
-class CibValues {
- public:
-  CibValues(pugi::xml_node configuration, pugi::xml_node primitive)
-      : configuration_(configuration), primitive_(primitive) {}
-
-  std::string parameter(std::string_view name) const;
-  std::string meta(std::string_view name) const;
-  CibOperation operation(std::string_view name) const;
-
- private:
-  pugi::xml_node resource_template() const;
-
-  pugi::xml_node configuration_;
-  pugi::xml_node primitive_;
-};
-
-// Whether the guest never migrates, and starts only after other resources, such as a Filesystem.
-bool follows_other_resources(pugi::xml_node configuration, const std::string& resource);
-
-struct Deviation {
-  bool is_grave = false;  // two copies, or a guest that nobody restarts
-  std::string text{};     // one line: what is so, what is advised, why
-  bool is_blind = false;  // nothing was compared: no answer, or no such resource yet
-};
-
-// `xml` as cibadmin --query prints it. One that cannot be read, or has no such resource, is one
-// deviation that says so.
-std::vector<Deviation> review_cib(std::string_view xml, std::string_view resource);
-
-// The quorum section of corosync.conf.
-std::vector<Deviation> review_corosync(std::string_view text);
-
-// Asks this node's Pacemaker and Corosync for their configuration and holds it against the policy:
-// for validate-all, which warns of what it finds and fails for none of it. Blocks for `bound_ms` at
-// most.
-//
-//   for (const Deviation& d : review_live_cluster("web", 5'000)) if (!d.is_blind) warn(d.text);
-
-// A cluster that does not answer is one deviation that says so.
-std::vector<Deviation> review_live_cluster(
-    const std::string& resource, std::uint32_t bound_ms,
-    const std::string& corosync_conf = "/etc/corosync/corosync.conf");
 
 }  // namespace xvm::agent::pacemaker

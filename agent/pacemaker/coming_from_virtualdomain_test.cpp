@@ -1,7 +1,7 @@
 // docs/coming-from-virtualdomain.md cannot fall behind either agent: its table has each parameter
 // of the VirtualDomain that is installed, and names only parameters that ours has.
 #include "agent/pacemaker/parameters.hpp"
-#include "agent/pacemaker/take_over_plan.hpp"
+#include "agent/pacemaker/virtual_domain.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <gmock/gmock.h>

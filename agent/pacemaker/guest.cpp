@@ -1,6 +1,6 @@
 // guest: the resource agent ocf:ha-xvm:guest. One process for each action; a monitor makes no
 // other.
-#include "agent/control/method_call.hpp"
+#include "agent/control/program.hpp"
 #include "agent/pacemaker/guest_program.hpp"
 
 int main(int argc, char** argv) {

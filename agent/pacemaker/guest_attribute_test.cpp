@@ -1,6 +1,6 @@
-#include "agent/pacemaker/pacemaker.hpp"
-#include "agent/process/testing/command_folder.hpp"
+#include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/process/testing/command_folder.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

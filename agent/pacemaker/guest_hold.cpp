@@ -1,7 +1,7 @@
 #include "agent/pacemaker/guest_hold.hpp"
 
 #include "agent/control/cluster.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/held_guest.hpp"
 
 #include <fmt/format.h>
 #include <strings.h>

@@ -1,6 +1,6 @@
 #include "agent/pacemaker/guest_hold.hpp"
 
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/held_guest.hpp"
 #include "agent/process/testing/command_folder.hpp"
 
 #include <gmock/gmock.h>

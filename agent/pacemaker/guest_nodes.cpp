@@ -1,7 +1,7 @@
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
 
 #include "agent/control/cluster.hpp"
-#include "agent/gds/gds_facts.hpp"
+#include "agent/control/node_names.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"

@@ -1,4 +1,4 @@
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>

@@ -1,7 +1,7 @@
 #include "agent/pacemaker/pacemaker.hpp"
 
 #include "agent/control/cluster.hpp"
-#include "agent/gds/gds_facts.hpp"
+#include "agent/control/node_names.hpp"
 #include "agent/pacemaker/cib_archive.hpp"
 #include "agent/process/command_run.hpp"
 

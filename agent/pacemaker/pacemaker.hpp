@@ -1,14 +1,16 @@
-// Pacemaker as the cluster manager that calls the agent (agent/control/cluster.hpp). It tells by
-// the exit code of each action what it needs to know.
+// The cluster as Pacemaker sees it from this node: who may be alive, and where it believes a
+// resource active. One command (crm_mon) answers both. Its XML is a documented interface, while the
+// libraries behind it change their names with each release and would tie the agent to one; the
+// scheduler alone can say who is unclean. read_picture is pure; ask_cluster blocks until its bound.
+//
+//   PictureAnswer a = ask_cluster("vm1", 8'000);
+//   if (a.picture) use(a.picture->nodes); else log(a.note);
 #pragma once
 
 #include "agent/control/cluster.hpp"
-#include "agent/control/method_call.hpp"
 #include "agent/control/options.hpp"
-#include "agent/driver/driver.hpp"
-#include "agent/pacemaker/parameters.hpp"
-#include "agent/store/local_folder.hpp"
-#include "model/machine/context.hpp"
+#include "agent/driver/job.hpp"
+#include "agent/pacemaker/agent_call.hpp"
 
 #include <fmt/format.h>
 
@@ -21,16 +23,6 @@
 #include <vector>
 
 namespace xvm::agent::pacemaker {
-
-// --- pacemaker -----------------------------------------------------------------------------------
-
-// The cluster as Pacemaker sees it from this node: who may be alive, and where it believes a
-// resource active. One command (crm_mon) answers both. Its XML is a documented interface, while the
-// libraries behind it change their names with each release and would tie the agent to one; the
-// scheduler alone can say who is unclean. read_picture is pure; ask_cluster blocks until its bound.
-//
-//   PictureAnswer a = ask_cluster("vm1", 8'000);
-//   if (a.picture) use(a.picture->nodes); else log(a.note);
 
 // What the cluster calls this node. Claims and the questions to peers go by that name, the host may
 // call itself otherwise. Pacemaker tells each action that it begins; to an agent that a person
@@ -193,63 +185,5 @@ class Pacemaker final : public Cluster {
   FactsSources sources_;
   PacemakerTold told_;
 };
-
-// --- guest attribute -----------------------------------------------------------------------------
-
-// What the agent writes into the cluster about a guest: what troubles it, and that it is to be left
-// where it is.
-
-// --- guest attribute -----------------------------------------------------------------------------
-
-// Pacemaker says "Started" of a guest that is paused by an I/O error. What is not simply well
-// stands in a node attribute as well, xvm-RESOURCE, where crm_mon -A, pcs, Hawk and exporters show
-// it. It is transient: the cluster forgets it when the node leaves. Each write makes the cluster
-// think again, so it is written only when it changes; the state folder remembers what was.
-// guest_trouble is pure; show_attribute blocks until its bound.
-//
-//   if (auto t = guest_trouble(result, Method::probe)) show_attribute(folder, "web", *t, order);
-
-// What a guest takes of its node, written into the resource's utilization attributes: cpu and
-// hv_memory (MiB), the names that VirtualDomain uses. Only on request, and by a start alone: each
-// write makes the cluster think again, and a value that fits no node keeps the guest from running.
-//
-//   Utilization u = utilization_of(definition_xml);
-//   write_utilization("vm1", u, 5'000);          // a line for the log when it could not be done
-struct Utilization {
-  std::uint64_t cpus = 0;  // 0: not known, nothing is written
-  std::uint64_t memory_mib = 0;
-  friend bool operator==(const Utilization&, const Utilization&) = default;
-};
-
-Utilization utilization_of(std::string_view definition_xml);
-
-std::string write_utilization(const std::string& resource, const Utilization& utilization,
-                              std::uint32_t bound_ms);
-
-// What a method found of the guest on this node, in a few words; empty: it is well or is not here.
-// None: the method failed. Pacemaker shows that itself, and what stood there before stays.
-std::optional<std::string> guest_trouble(const CallResult& result, Method method);
-
-struct AttributeOrder {
-  bool anew = false;  // the cluster may have forgotten what it was told
-  std::uint32_t bound_ms = 2'000;
-  std::string program = "/usr/sbin/attrd_updater";
-};
-
-// Returns a line for the log when it could not be done; it is then tried again after a minute.
-std::string show_attribute(const LocalFolder& folder, const std::string& resource,
-                           const std::string& trouble, const AttributeOrder& order);
-
-// --- held guest ----------------------------------------------------------------------------------
-
-// A sound guest whose move failed, and that no other node could boot now (R16): see guest_hold.hpp.
-bool is_wanted_nowhere(const Finish& hand_over);
-
-// The note by which older versions told their holds from an administrator's.
-bool is_held(const LocalFolder& folder);
-void forget_hold(const LocalFolder& folder);
-
-// Whether Pacemaker stops at the moment, or is about to.
-bool pacemaker_stops(const std::string& systemctl);
 
 }  // namespace xvm::agent::pacemaker

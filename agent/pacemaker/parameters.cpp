@@ -1,6 +1,8 @@
 #include "agent/pacemaker/parameters.hpp"
 
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/config/value_checks.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>

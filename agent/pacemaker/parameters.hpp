@@ -1,10 +1,14 @@
-// What Pacemaker tells the agent: the call in its environment, and the parameters of the resource.
+// The parameters of ocf:ha-xvm:guest. Most are keys of the configuration file (agent/config) in
+// small letters: they are checked as those are and mean the same. The meta-data, the manual and the
+// manual page are written from this table.
+//
+//   for (const Parameter& p : parameters()) say(p.name, p.brief);
+//   Taken t = take_parameters({{"domain", "web1"}, {"admin", "/global/xvm"}});
+//   t.settings.config.domain.text == "web1";
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "model/machine/context.hpp"
 
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -14,16 +18,6 @@
 #include <vector>
 
 namespace xvm::agent::pacemaker {
-
-// --- parameters ----------------------------------------------------------------------------------
-
-// The parameters of ocf:ha-xvm:guest. Most are keys of the configuration file (agent/config) in
-// small letters: they are checked as those are and mean the same. The meta-data, the manual and the
-// manual page are written from this table.
-//
-//   for (const Parameter& p : parameters()) say(p.name, p.brief);
-//   Taken t = take_parameters({{"domain", "web1"}, {"admin", "/global/xvm"}});
-//   t.settings.config.domain.text == "web1";
 
 // The types that OCF knows (meta-data, <content type=...>).
 enum class ParameterType : std::uint8_t { text, whole_number, yes_no };
@@ -93,51 +87,5 @@ struct ActionAdvice {
 std::span<const ActionAdvice> actions();
 
 std::string meta_data();
-
-// --- agent call ----------------------------------------------------------------------------------
-
-// What Pacemaker tells a resource agent: one word and environment variables (OCF 1.1).
-//
-//   AgentCall call = read_call("monitor", {"OCF_RESOURCE_INSTANCE=vm1", "OCF_RESKEY_domain=web1"});
-//   call.values.at("domain") == "web1";   call.is_first_look() == true;
-
-// How an action ended, as OCF's exit code, and why it failed, as the one line that an administrator
-// reads in crm_mon ("ocf-exit-reason:" on standard error): what, where, and why in the words of who
-// refused; where nobody gave a reason, what to do.
-//
-//   exit_reason({Result::failed, Reason::peer_not_proven, NodeId{1}}, {"n1", "n2"})
-//   == "n2 does not say that the guest is off there: ..."
-
-// model/vocabulary/method.hpp; `first_look`: Pacemaker's probe.
-int exit_code(const Finish& finish, bool first_look);
-
-// `because`: what others said to it (agent/driver/method_recorder.hpp).
-std::string exit_reason(const Finish& finish, const std::vector<std::string>& nodes,
-                        std::string_view because = {});
-
-// Pacemaker keeps so many bytes of a reason, and cuts through letters.
-inline constexpr std::size_t longest_reason = 128;
-std::string fitted(std::string_view reason);
-
-struct AgentCall {
-  std::string action;
-  std::string resource;                       // OCF_RESOURCE_INSTANCE
-  std::map<std::string, std::string> values;  // OCF_RESKEY_*, without the meta attributes
-  std::string node;                           // this one, as the cluster calls it; empty: not told
-  std::string migrate_source;
-  std::string migrate_target;
-  std::string on_fail{};  // what Pacemaker does when this action fails; empty: its default
-  std::optional<std::int64_t> timeout_ms;
-  std::int64_t interval_ms = 0;
-  int check_level = 10;      // 0: validate-all looks at the parameters alone
-  bool by_cluster = false;   // Pacemaker calls, or crm_resource for a person
-  bool wants_trace = false;  // trace_ra, as crmsh sets it
-  std::string reason_prefix = "ocf-exit-reason:";
-
-  // Pacemaker's probe is a monitor that is not repeated.
-  bool is_first_look() const { return interval_ms == 0; }
-};
-
-AgentCall read_call(std::string_view action, const std::vector<std::string>& environment);
 
 }  // namespace xvm::agent::pacemaker

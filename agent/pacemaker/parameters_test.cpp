@@ -1,5 +1,6 @@
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,9 @@
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/control/libvirt_file.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/virtual_domain.hpp"
 #include "agent/store/local_folder.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,5 @@
 #include "agent/pacemaker/take_over_plan.hpp"
+#include "agent/pacemaker/virtual_domain.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

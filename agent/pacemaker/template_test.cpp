@@ -1,5 +1,7 @@
 // The template is tried with the tools that it is made for, on a file in place of a cluster. pcs
 // and crmsh bring forty packages with them, so they are asked only where they are installed.
+#include "agent/config/config_file.hpp"
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"

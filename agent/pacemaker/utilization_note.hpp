@@ -4,7 +4,7 @@
 //   note_utilization(folder, {.cpus = 2, .memory_mib = 512});
 #pragma once
 
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/store/local_folder.hpp"
 
 #include <optional>

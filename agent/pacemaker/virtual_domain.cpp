@@ -1,8 +1,11 @@
-#include "agent/pacemaker/take_over_plan.hpp"
+#include "agent/pacemaker/virtual_domain.hpp"
 
+#include "agent/config/config_file.hpp"
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"
+#include "model/text/json.hpp"
 
 #include <fmt/format.h>
 

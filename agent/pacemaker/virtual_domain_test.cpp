@@ -1,5 +1,4 @@
-#include "agent/pacemaker/take_over_plan.hpp"
-
+#include "agent/pacemaker/virtual_domain.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <gmock/gmock.h>

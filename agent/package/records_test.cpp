@@ -2,7 +2,8 @@
 // one, it is written byte for byte the same, so that nodes of different versions share a resource.
 // The files in records/format-1 are never changed; a new format gets a folder of its own.
 #include "agent/control/last_decision.hpp"
-#include "agent/control/method_limits.hpp"
+#include "agent/control/method_budget.hpp"
+#include "agent/gds/resource_status.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/records/resource_records.hpp"
 

@@ -1,3 +1,5 @@
+#include "agent/process/plugin_run.hpp"
+
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>

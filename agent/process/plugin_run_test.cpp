@@ -1,4 +1,4 @@
-#include "agent/process/command_run.hpp"
+#include "agent/process/plugin_run.hpp"
 #include "agent/process/testing/plugin.hpp"
 
 #include <fcntl.h>

@@ -1,6 +1,8 @@
 #include "agent/ssh_probe/guest_probe.hpp"
 
 #include "agent/process/command_run.hpp"
+#include "agent/ssh_probe/answer.hpp"
+#include "agent/ssh_probe/probe_order.hpp"
 
 #include <fmt/format.h>
 

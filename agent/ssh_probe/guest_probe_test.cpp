@@ -1,4 +1,5 @@
 #include "agent/ssh_probe/guest_probe.hpp"
+#include "agent/ssh_probe/probe_order.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "agent/ssh_probe/guest_probe.hpp"
+#include "agent/ssh_probe/probe_order.hpp"
 
 #include "model/text/command_line.hpp"
 

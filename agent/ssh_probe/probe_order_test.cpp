@@ -1,3 +1,4 @@
+#include "agent/ssh_probe/probe_order.hpp"
 #include "agent/ssh_probe/guest_probe.hpp"
 #include "agent/store/testing/real_folder.hpp"
 

@@ -1,7 +1,8 @@
 // The real ppkssh against a real sshd: what a guest may do to a probe, and what the probe says.
-#include "agent/process/testing/command_folder.hpp"
-#include "agent/process/command_run.hpp"
 #include "agent/ssh_probe/testing/real_sshd.hpp"
+#include "agent/process/command_run.hpp"
+#include "agent/process/testing/command_folder.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <gmock/gmock.h>
 

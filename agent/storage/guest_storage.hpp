@@ -2,6 +2,7 @@
 // (RBD, iSCSI, NBD) have no path, and are left out.
 #pragma once
 
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 
 #include <string>

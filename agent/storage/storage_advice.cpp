@@ -1,4 +1,5 @@
 #include "agent/storage/storage_advice.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>

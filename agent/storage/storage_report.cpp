@@ -1,6 +1,7 @@
 #include "agent/storage/storage_report.hpp"
 
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <algorithm>
 #include <iterator>

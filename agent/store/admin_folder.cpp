@@ -2,6 +2,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
 #include <linux/magic.h>

@@ -16,6 +16,7 @@
 #pragma once
 
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 #include "agent/store/node_record.hpp"
 #include "model/ports/cluster.hpp"
 #include "model/ports/inspection.hpp"

@@ -1,3 +1,5 @@
+#include "agent/store/definition_files.hpp"
+
 #include "agent/store/atomic_file.hpp"
 
 #include <fmt/format.h>

@@ -1,3 +1,4 @@
+#include "agent/store/definition_files.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/store/testing/injected_fault.hpp"
 #include "agent/store/testing/real_folder.hpp"

@@ -1,6 +1,7 @@
 #include "agent/store/local_folder.hpp"
 
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -11,6 +11,7 @@
 
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -101,7 +102,7 @@ class LocalFolder {
   // Held while a method of the resource runs on this node; reconcile takes it with patience 0 to
   // learn whether one does (R13, R14).
   NodeLock take_method_lock(int patience_ms) const;
-  // What its last holder signed with (agent/control/method_limits), and whether that process holds
+  // What its last holder signed with (agent/control/method_lock), and whether that process holds
   // it.
   std::string method_lock_signature() const;
   bool method_lock_is_held_by(std::int32_t pid) const;

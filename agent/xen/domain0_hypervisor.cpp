@@ -1,6 +1,9 @@
+#include "agent/xen/domain0_hypervisor.hpp"
+
 #include "agent/xen/toolstack_hypervisor.hpp"
 
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/xen/remote_toolstack.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,5 @@
 // What libvirt says and what Xen says, put together: libvirt by a mock, Xen by the fake xl.
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/hypervisor/testing/mock_hypervisor.hpp"
 #include "agent/xen/testing/fake_xen.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"

@@ -1,4 +1,4 @@
-#include "agent/xen/toolstack_command.hpp"
+#include "agent/xen/listed_domain.hpp"
 
 #include <fmt/format.h>
 

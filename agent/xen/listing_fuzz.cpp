@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "agent/xen/listed_domain.hpp"
+#include "agent/xen/tool_output.hpp"
 #include "agent/xen/toolstack_command.hpp"
 
 namespace {

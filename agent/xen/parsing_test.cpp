@@ -1,7 +1,7 @@
 // What the toolstack's smaller outputs mean: xl's logs, "xl info", the progress of a copy.
-#include <gmock/gmock.h>
+#include "agent/xen/tool_output.hpp"
 
-#include "agent/xen/toolstack_command.hpp"
+#include <gmock/gmock.h>
 
 namespace xvm::agent {
 namespace {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "agent/xen/serve.hpp"
 #include "agent/xen/toolstack_command.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 

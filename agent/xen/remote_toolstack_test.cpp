@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include "agent/process/command_run.hpp"
+#include "agent/xen/serve.hpp"
 #include "agent/xen/testing/fake_xen.hpp"
 
 namespace xvm::agent {

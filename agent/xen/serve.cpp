@@ -1,4 +1,4 @@
-#include "agent/xen/remote_toolstack.hpp"
+#include "agent/xen/serve.hpp"
 
 #include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/text/foreign_text.hpp"

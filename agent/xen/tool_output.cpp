@@ -1,5 +1,6 @@
-#include "agent/xen/toolstack_command.hpp"
+#include "agent/xen/tool_output.hpp"
 
+#include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <fcntl.h>

@@ -1,6 +1,7 @@
 #include "agent/xen/toolstack_command.hpp"
 
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/xen/listed_domain.hpp"
 
 #include <dirent.h>
 #include <fcntl.h>

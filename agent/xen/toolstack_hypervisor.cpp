@@ -1,9 +1,12 @@
 #include "agent/xen/toolstack_hypervisor.hpp"
 
-#include "agent/config/config.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/store/local_folder.hpp"
+#include "agent/xen/listed_domain.hpp"
+#include "agent/xen/tool_output.hpp"
 #include "agent/xen/toolstack_command.hpp"
 
 #include <fcntl.h>

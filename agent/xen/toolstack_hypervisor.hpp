@@ -1,38 +1,25 @@
-// Hypervisor over the command-line toolstack of its own node, xl or xm, for a Domain-0 without
-// libvirt. Definitions are files of the agent. Peers: remote_toolstack.hpp. Every call ends by
-// itself, questions within 8 s, acts within 27 s, a migration within a day. No connection is kept;
-// withdraw() only keeps acts from being begun.
+// What the calls of a command-line toolstack answer, and how long a whole move may last.
 //
-//   ToolstackHypervisor node({.paths = {.tool = Tool::xl}});
-//   node.observe({uuid, name}).seen.activity == Activity::blocked
-//
-// Refused stands for: the toolstack's list proved that the act does not fit; or the command ended
-// by itself with an error and the list proves that nothing came of it. A command that was killed,
-// and an answer that is not understood, leave it unknown.
+// Example:
+//   if (node.empty()) return refused("nothing begun: no target was named");
 #pragma once
 
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/xen/listed_domain.hpp"
 #include "agent/xen/remote_toolstack.hpp"
+#include "agent/xen/tool_output.hpp"
 #include "agent/xen/toolstack_command.hpp"
 
 #include <atomic>
-#include <chrono>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace xvm::agent {
-
-// --- toolstack hypervisor ------------------------------------------------------------------------
-
-// What the calls of a command-line toolstack answer, and how long a whole move may last.
-//
-// Example:
-//   if (node.empty()) return refused("nothing begun: no target was named");
 
 // No bound of its own: the machine aborts a copy long before.
 inline constexpr std::uint32_t whole_move_ms = 86'400'000;
@@ -168,111 +155,5 @@ class ToolstackHypervisor final : public Hypervisor {
   CopyProgress progress_;
   std::atomic<bool> withdrawn_ = false;
 };
-
-// --- toolstack migrate ---------------------------------------------------------------------------
-
-// Moves a domain by save, copy and restore: PV guests, which Xen without shadow paging cannot
-// migrate, moves that shall not be live, and xm, whose migration cannot leave the copy paused. The
-// memory passes a file on each node (DefinitionFolder::save_of).
-//
-//   Called end = SaveMove(here, peer, key).run(listed);
-//
-// xl keeps the source paused until the copy has been seen on the target; xm cannot, so that a copy
-// that does not arrive is restored at home, paused.
-
-// Parts of a move that both kinds share.
-bool copy_is_there(const Looked& looked);
-Looked look_for_copy(RemoteToolstack& peer, const DomainKey& key);
-
-class SaveMove {
- public:
-  SaveMove(ToolstackHypervisor& here, RemoteToolstack& peer, DomainKey key)
-      : here_(here), peer_(peer), key_(std::move(key)) {}
-
-  Called run(const ListedDomain& source);
-
- private:
-  bool is_asked_to_stop() const;
-  Called send();
-  Called end_source(const ListedDomain& saved);
-  Called stays(std::string why);
-  bool keeps_source() const;
-
-  ToolstackHypervisor& here_;
-  RemoteToolstack& peer_;
-  DomainKey key_;
-};
-
-// --- domain0 hypervisor --------------------------------------------------------------------------
-
-// Hypervisor over libvirt's Xen driver on this Domain-0, with Xen itself, by xl, as the second
-// witness. libvirt knows only the guests that it began, and after its own restart it takes a
-// crashed guest for a running one; Xen knows both, and can be asked while libvirtd is silent. An
-// observation starts one process, "xl list".
-//
-//   Domain0Hypervisor node(std::make_shared<LibvirtHypervisor>(LibvirtAddress{"xen:///system"}));
-//   node.observe(key);                                // what both say
-//   node.without_daemon()->act(Verb::destroy, key);   // libvirtd does not answer
-//
-//   libvirt    Xen       the observation
-//   active     crashed   crashed
-//   active     gone      libvirt's, once it had a moment to notice; then inactive
-//   incomplete executing Xen's: a migration that the target refused at once
-//   inactive   paused    incomplete: begun by libvirt this moment or on its way here; not to resume
-//   inactive   active    Xen's: begun behind libvirt's back ("xl create")
-//   no answer  any       unknown; the second witness is asked apart (R1)
-//   any        no answer libvirt's
-
-class Domain0Hypervisor final : public Hypervisor {
- public:
-  // `notice`: how long libvirt may take to hear from Xen that a guest has ended.
-  explicit Domain0Hypervisor(std::shared_ptr<Hypervisor> libvirt, ToolstackPaths xl = {},
-                             std::chrono::milliseconds notice = std::chrono::seconds(3));
-
-  Looked observe(const DomainKey& key) override;
-  // What libvirt refuses because it does not know the guest is done by xl.
-  Called send_shutdown(const DomainKey& key, ShutdownBy by) override;
-  Called act(Verb verb, const DomainKey& key) override;
-  // Refused while Xen has the domain, whoever began it.
-  Called create(const DomainKey& key, ManagedSave save) override;
-  Resolved resolve(const std::string& name) override;
-  MigrationFacts migration_facts(const DomainKey& key) override;
-  std::shared_ptr<Hypervisor> without_daemon() override { return xen_; }
-  void withdraw() override;
-
-  // These are libvirt's alone.
-  Called define(const DomainKey& key, const std::string& xml) override;
-  Called migrate(const DomainKey& key, const MigrationOrder& order) override;
-  MigrationProgress progress(const DomainKey& key) override;
-  Called abort_job(const DomainKey& key) override;
-  Called job_idle(const DomainKey& key) override;
-  Dumped dump_definition(const DomainKey& key) override;
-  NeedsAnswer describe_needs(const DomainKey& key) override;
-  TargetAnswer check_target(const TargetNeeds& needs) override;
-  PolicyAnswer inspect_policy(const DomainKey& key) override;
-  Called keep_text(const std::string& uuid, const std::string& about,
-                   const std::string& text) override;
-  KeptText kept_text(const std::string& uuid) override;
-  Called forget_text(const std::string& uuid) override;
-
- private:
-  Called destroy(const DomainKey& key);
-
-  std::shared_ptr<Hypervisor> libvirt_;
-  std::shared_ptr<Hypervisor> xen_;
-  std::chrono::milliseconds notice_;
-};
-
-// The Hypervisor that a URI means: libvirt's, or the command-line toolstack of this node or of a
-// peer. Never blocks; the objects are as hypervisor.hpp says.
-//
-//   auto h = make_hypervisor("xl+ssh://root@node2/", true);
-
-// A malformed URI of the toolstack makes an object whose every answer says so, as libvirt's does.
-std::shared_ptr<Hypervisor> make_hypervisor(const std::string& uri, bool is_peer);
-
-// `domain_file`: DOMAIN, when it is a file of this node.
-std::shared_ptr<Hypervisor> make_hypervisor_with_file(const std::string& uri, bool is_peer,
-                                                      const std::string& domain_file);
 
 }  // namespace xvm::agent

@@ -4,7 +4,7 @@
 
 #include <cstdio>
 
-#include "agent/xen/remote_toolstack.hpp"
+#include "agent/xen/serve.hpp"
 #include "model/text/command_line.hpp"
 
 namespace {

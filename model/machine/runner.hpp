@@ -53,16 +53,16 @@ void carry_out(R& run, const Action& action, H& host) {
     host.arm(a->timer);
   } else if (std::holds_alternative<DisarmTimers>(action)) {
     run.armed.clear();
-  } else if (const auto* a = std::get_if<Watch>(&action)) {
-    run.watched = run.watched.with(a->node);
-    host.forget_look(a->node);  // what was seen before this watch is old
-    host.watch(a->node);
-  } else if (const auto* a = std::get_if<Unwatch>(&action)) {
-    run.watched = run.watched.without(a->node);
-    host.forget_look(a->node);
-    host.unwatch(a->node);
-  } else if (const auto* a = std::get_if<Finish>(&action)) {
-    host.finish(*a);
+  } else if (const auto* begun = std::get_if<Watch>(&action)) {
+    run.watched = run.watched.with(begun->node);
+    host.forget_look(begun->node);  // what was seen before this watch is old
+    host.watch(begun->node);
+  } else if (const auto* ended = std::get_if<Unwatch>(&action)) {
+    run.watched = run.watched.without(ended->node);
+    host.forget_look(ended->node);
+    host.unwatch(ended->node);
+  } else if (const auto* finish = std::get_if<Finish>(&action)) {
+    host.finish(*finish);
   } else if (!std::holds_alternative<Report>(action)) {  // whoever records the step has that
     host.ask(action, Asker::machine);
   }

@@ -44,6 +44,7 @@ Option* Option::allow_extra_args(bool allows) {
   return real(inside_).allow_extra_args(allows), this;
 }
 Option* Option::delimiter(char sign) { return real(inside_).delimiter(sign), this; }
+Option* Option::type_name(const std::string& name) { return real(inside_).option_text(name), this; }
 Option::operator bool() const { return real(inside_).count() > 0; }
 
 // --- programs and their commands -----------------------------------------------------------------
@@ -86,6 +87,11 @@ App* App::add_subcommand(const std::string& name, const std::string& about) {
 }
 void App::callback(const std::function<void()>& then) { inside_->app->callback(then); }
 void App::require_subcommand(int number) { inside_->app->require_subcommand(number); }
+void App::alias(const std::string& name) { inside_->app->alias(name); }
+void App::group(const std::string& heading) { inside_->app->group(heading); }
+void App::set_version_flag(const std::string& text) {
+  inside_->app->set_version_flag("--version", text);
+}
 void App::footer(const std::string& text) { inside_->app->footer(text); }
 void App::failure_message(const std::function<std::string(const std::string& what)>& text) {
   inside_->app->failure_message(
@@ -97,6 +103,8 @@ void App::parse(int argc, const char* const* argv) {
     inside_->app->parse(argc, argv);
   } catch (const ::CLI::CallForHelp& e) {
     throw CallForHelp(e.what(), std::current_exception());
+  } catch (const ::CLI::CallForVersion& e) {
+    throw CallForVersion(e.what(), std::current_exception());
   } catch (const ::CLI::ParseError& e) {
     throw ParseError(e.what(), std::current_exception());
   }
@@ -112,6 +120,9 @@ int App::exit(const ParseError& e) const {
 std::string App::help() const { return inside_->app->help(); }
 std::string App::help_on_all() const { return inside_->app->help("", ::CLI::AppFormatMode::All); }
 const std::string& App::get_name() const { return inside_->app->get_name(); }
+std::string App::get_description() const { return inside_->app->get_description(); }
+std::string App::get_group() const { return inside_->app->get_group(); }
+std::vector<std::string> App::get_aliases() const { return inside_->app->get_aliases(); }
 std::size_t App::count(const std::string& option) const { return inside_->app->count(option); }
 
 std::vector<App*> App::all_subcommands() const {

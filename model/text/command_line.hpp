@@ -29,6 +29,9 @@ class ParseError : public std::runtime_error {
 class CallForHelp : public ParseError {
   using ParseError::ParseError;
 };
+class CallForVersion : public ParseError {
+  using ParseError::ParseError;
+};
 
 // The complaint about a word; empty: it is right.
 using Check = std::function<std::string(const std::string& word)>;
@@ -55,7 +58,8 @@ class Option {
   Option* excludes(const std::string& other);
   Option* allow_extra_args(bool allows);
   Option* delimiter(char sign);
-  explicit operator bool() const;  // it was given
+  Option* type_name(const std::string& name);  // what help shows for the value: SECONDS
+  explicit operator bool() const;              // it was given
 
  private:
   void* inside_;
@@ -77,6 +81,10 @@ class App {
   App* add_subcommand(const std::string& name, const std::string& about);
   void callback(const std::function<void()>& then);
   void require_subcommand(int number);
+  void alias(const std::string& name);
+  void group(const std::string& heading);  // of a subcommand, in the help of its program
+  // --version ends parse() by CallForVersion, whose what() is `text`.
+  void set_version_flag(const std::string& text);
   void footer(const std::string& text);
   // "program: what was wrong (see ...)", a line.
   void failure_message(const std::function<std::string(const std::string& what)>& text);
@@ -87,6 +95,9 @@ class App {
   std::string help() const;
   std::string help_on_all() const;  // subcommands too
   const std::string& get_name() const;
+  std::string get_description() const;
+  std::string get_group() const;
+  std::vector<std::string> get_aliases() const;
   std::size_t count(const std::string& option) const;
   std::vector<App*> get_subcommands() const;  // those that were called
   std::vector<App*> all_subcommands() const;

@@ -175,7 +175,7 @@ void tell_end(const At<W>& at, Scratch& s) {
 }
 
 // The lock is held by another one: the method fails without a look, or it was killed waiting. A
-// stop ends the start command that outlived its START (agent/control/method_limits): SUNW.gds would
+// stop ends the start command that outlived its START (agent/control/method_lock): SUNW.gds would
 // hide that the STOP failed, and the next node would start beside this one.
 template <RgmWorld W>
 void refuse_lock(const At<W>& at, Scratch& s) {

@@ -76,7 +76,7 @@ NodeId hand_over_target(const At<W>& at) {
   return at.w.pacemaker.cells[at.domain][index(at.node)].target;
 }
 
-// A start that holds the lock of its node, or left it as a failure (agent/control/method_limits).
+// A start that holds the lock of its node, or left it as a failure (agent/control/method_lock).
 // Pacemaker goes by the exit code of a start, and asks its monitor for what is there.
 template <class W>
 bool start_is_not_over(const At<W>& at) {

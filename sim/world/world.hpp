@@ -122,8 +122,7 @@ struct Notes {
   bool grace_over = false;     // ... and UNKNOWN_GRACE passed since
   bool plugin_failed = false;  // the last time it was asked (R10)
   std::uint8_t starts = 0;     // modulo 256: PROBE_GRACE counts from the last one
-  bool start_failed =
-      false;  // the last start here, and no stop since (agent/control/method_limits)
+  bool start_failed = false;   // the last start here, and no stop since (agent/control/method_lock)
   std::array<std::uint8_t, 3> even{};  // always 0: no padding
   friend constexpr bool operator==(const Notes&, const Notes&) = default;
 };
@@ -180,7 +179,7 @@ struct ByHand {
 
 // A START of SUNW.gds that is killed leaves its start command running, out of PMF. A method that is
 // launched then waits a few seconds for the lock that the command holds; a stop ends the command
-// after that (agent/control/method_limits).
+// after that (agent/control/method_lock).
 template <class E>
 struct QueueOf {
   typename E::EngineMethod method = E::EngineMethod::none;

@@ -7,6 +7,7 @@
 
 #include "agent/process/command_run.hpp"
 #include "agent/store/testing/real_folder.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <gmock/gmock.h>
 

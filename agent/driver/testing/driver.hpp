@@ -7,6 +7,7 @@
 #pragma once
 
 #include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>

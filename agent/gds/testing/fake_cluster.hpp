@@ -4,6 +4,7 @@
 // At first it is a cluster of n1 (this node), n2 and n3 in which web-rg is switched from n1 to n2.
 #pragma once
 
+#include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/process/testing/command_folder.hpp"
 

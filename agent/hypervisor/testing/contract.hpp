@@ -10,6 +10,7 @@
 #pragma once
 
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/store/definition_files.hpp"
 #include "fakes/node/node.hpp"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // For tests only: a folder of real small scripts, and what the test program holds open.
 #pragma once
 
+#include "agent/process/plugin_run.hpp"
 #include "agent/process/testing/command_folder.hpp"
-#include "agent/process/command_run.hpp"
 
 #include <filesystem>
 #include <string>

@@ -11,6 +11,7 @@
 
 #include "agent/hypervisor/testing/contract.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/testing/fake_xen.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 

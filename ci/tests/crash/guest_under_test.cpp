@@ -2,6 +2,7 @@
 
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/definition_files.hpp"
 
 #include <sys/wait.h>
 

@@ -2,7 +2,7 @@
 # performer.
 find_package(pugixml REQUIRED)
 xvm_room(lab_stage SOURCES staged_jobs.cpp
-  LINKS xvm_agent_control xvm_sim_scenario xvm_sim_world)
+  LINKS xvm_agent_gds xvm_sim_scenario xvm_sim_world)
 xvm_room(lab_replay
   SOURCES
     fitness.cpp lab_cluster.cpp lab_deeds.cpp lab_looks.cpp lab_node.cpp

@@ -3,6 +3,8 @@
 // after its own:
 //   control_xvm_staged FOLDER DOMAIN -R web-rs -G web-rg ... start
 #include "agent/control/method_call.hpp"
+#include "agent/control/program.hpp"
+#include "agent/gds/resource_group_manager.hpp"
 #include "ci/tests/replay/staged_jobs.hpp"
 
 #include <cstdio>
@@ -23,8 +25,10 @@ int run(int argc, char** argv) {
   const auto read = agent::read_options(argc - own_arguments, argv + own_arguments);
   if (!read) return read.error();
 
+  agent::Options options = *read;
+  options.find_cluster = agent::find_resource_group_manager;
   lab::StagedMethod method(stage);
-  const agent::CallResult result = method.carry_out(*read);
+  const agent::CallResult result = method.carry_out(options);
   for (const std::string& error : result.errors) std::fprintf(stderr, "%s\n", error.c_str());
   method.end(result.finish.result, result.finish.reason);
   return result.errors.empty() ? agent::exit_code_of(result.finish) : 1;

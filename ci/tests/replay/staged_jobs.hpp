@@ -9,7 +9,7 @@
 #pragma once
 
 #include "agent/control/method_call.hpp"
-#include "agent/driver/driver.hpp"
+#include "agent/driver/job.hpp"
 #include "sim/scenario/words.hpp"
 #include "sim/world/call.hpp"
 

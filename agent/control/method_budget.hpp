@@ -1,30 +1,3 @@
-// How long a method may take, and that only one of a resource runs on a node at a time.
-#pragma once
-
-#include "agent/control/options.hpp"
-#include "agent/driver/driver.hpp"
-#include "agent/gds/gds_facts.hpp"
-#include "agent/process/background_call.hpp"
-#include "agent/store/local_folder.hpp"
-#include "model/methods/time_plan.hpp"
-#include "model/records/record_text.hpp"
-#include "model/vocabulary/method.hpp"
-
-#include <algorithm>
-#include <chrono>
-#include <cstdint>
-#include <functional>
-#include <future>
-#include <memory>
-#include <optional>
-#include <string>
-#include <thread>
-#include <utility>
-
-namespace xvm::agent {
-
-// --- method budget -------------------------------------------------------------------------------
-
 // B, what a method may use (architecture, R11): Start_timeout or Stop_timeout, the latter times
 // 0.80 through SUNW.gds, asked of the cluster by every start and stop. What the command line gives
 // is not asked. A cluster that does not answer costs 2 s; then what it told last counts, and
@@ -33,6 +6,18 @@ namespace xvm::agent {
 //
 //   MethodBudget b = method_budget(options);
 //   log.info(b.line);   // "budget 480 s (Stop_timeout 600 s, 80 % through SUNW.gds)"
+#pragma once
+
+#include "agent/control/options.hpp"
+#include "agent/driver/driver.hpp"
+#include "agent/store/local_folder.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+namespace xvm::agent {
 
 // How long a call may take that is made outside of the driver's loop: who is this domain, the lock
 // of the node, questions to the cluster. They come out of the same B as all others.
@@ -114,6 +99,15 @@ struct xvm::json::Shape<xvm::agent::KnownTimeouts> {
 
 namespace xvm::agent {
 
+inline bool is_stop(Method method) { return method == Method::stop || method == Method::hand_over; }
+inline bool is_start(Method method) {
+  return method == Method::start || method == Method::take_over;
+}
+
+inline const std::optional<std::int64_t>& given_timeout(const Options& o) {
+  return is_stop(o.method) ? o.stop_timeout_s : o.start_timeout_s;
+}
+
 struct MethodBudget {
   std::int64_t ms = 0;
   std::string line;      // for the log; empty for methods that ask nobody
@@ -124,48 +118,18 @@ struct MethodBudget {
 
 MethodBudget method_budget(const Options& options);
 
-// As the Resource Group Manager tells, or told before.
-MethodBudget ask_budget(const Options& options);
-
-// The same from what was told. Pure.
-MethodBudget judge_budget(const Options& options, bool has_cluster, const TimeoutAnswer& told,
-                          const KnownTimeouts& known);
-
-// --- method lock ---------------------------------------------------------------------------------
-
-// Two methods of one resource never run on one node at the same time. The lock dies with its
-// holder. A probe and a validate change nothing and wait for nobody; reconcile does not wait either
-// (R14). A stop ends a start or a reconcile that still holds it: under SUNW.gds a start command out
-// of PMF outlives its START, and a STOP that could not get the lock counts for a good one; the next
-// node would then start beside this one. A method that is killed anywhere does no harm (R12), and
-// the stop decides from what it sees afterwards (R14). A start or a migration ends a reconcile,
-// too. They end only a process of which the kernel says that it holds this lock. Any thread; blocks
-// as long as said below.
-//
-//   const MethodLock lock = take_method_lock(state.folder(), Method::stop, time);
-//   if (!lock.trouble.empty()) return fail(lock.trouble);
-
-struct MethodLock {
-  NodeLock lock;
-  std::string trouble;  // why it is not held although the method needs it, one line
-  std::string note;     // for the log: whom a stop ended, or that nobody can tell who holds it
-
-  // A start that failed says so to the probes that come, until the next start, stop or reconcile
-  // here. A start that was killed leaves nothing: what is here decides (R12).
-  void leave_failed_start();
+struct TimeoutAnswer {
+  std::optional<std::int64_t> timeout_s;  // above 0
+  std::string type;  // with its version, as the cluster has it; empty: not told
+  std::string note;  // one line: what was asked and not told
 };
 
-// Waits at most 5 s of a whole budget; a stop 5 s more for the end of whom it killed, and 5 s for
-// the lock then.
-MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time);
+// Types made from ORCL.gds leave a stop command all of Stop_timeout. Every other one counts as
+// SUNW.gds: a budget that is too long ends in a kill in the middle of the shutdown.
+bool stop_has_all(std::string_view type);
 
-// Whether a start of this resource holds the lock now, or left it as a failure since the node has
-// booted. SUNW.gds would take its START for good at the first probe that says 0. False also when
-// it could not sign.
-bool start_is_not_over(const LocalFolder& folder);
-
-// "start (pid 1234)": the method that holds this resource's lock on this node now; empty: none, or
-// nobody can tell.
-std::string running_method(const LocalFolder& folder);
+// The budget from what was told. Pure.
+MethodBudget judge_budget(const Options& options, bool has_cluster, const TimeoutAnswer& told,
+                          const KnownTimeouts& known);
 
 }  // namespace xvm::agent

@@ -1,4 +1,5 @@
-#include "agent/control/method_limits.hpp"
+#include "agent/gds/resource_group_manager.hpp"
+#include "agent/control/method_budget.hpp"
 #include "agent/gds/testing/fake_cluster.hpp"
 
 #include <gtest/gtest.h>
@@ -60,6 +61,7 @@ class Budget : public FakeCluster {
     options.resource = "web-rs";
     options.group = "web-rg";
     options.cluster_commands = path_;
+    options.find_cluster = find_resource_group_manager;
     options.state_folder = path_ + "/state";
     options.method = Method::stop;
   }

@@ -1,0 +1,92 @@
+// Which nodes are up and where a resource is online, says the cluster manager: the Resource Group
+// Manager by its scha_* commands, Pacemaker by crm_mon. look_at_cluster() blocks for `bound_ms` at
+// most; PacemakerCluster is constant data.
+//
+//   CrmMon crm_mon(1'800);   // one for all resources: it is asked once
+//   ClusterSight c = look_at_cluster(resource, "/usr/cluster/bin", 1'800, crm_mon);
+//   c.manager.empty()        // no cluster manager answers: nobody knows
+#pragma once
+
+#include "agent/config/config_file.hpp"
+#include "agent/control/options.hpp"
+#include "agent/driver/job.hpp"
+#include "model/text/json.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace xvm::agent {
+
+// Which resources this node knows and where their configuration is, so that an administrator need
+// not type it: the files of /opt/SUNWscxvm/util, and what the last method of a resource left in its
+// node-local folder (the only place under Pacemaker). Blocks as long as the local disk does;
+// `complete` also up to 2 s for the cluster, where no file names the resource's group.
+//
+//   for (const std::string& name : known_resources(state_folder)) ...      // "db-rs", "web-rs"
+//   complete(options);                      // config, group and node that were not given
+
+// Sorted. `base`: where configuration files are, with the resource's name behind a dot.
+std::vector<std::string> known_resources(const std::string& state_folder,
+                                         const std::string& base = config_base);
+
+// Fills in what is empty: the configuration file, the group, this node's name. Returns what is
+// wrong, or nothing.
+std::string complete(Options& options, const std::string& base = config_base);
+
+// Whether its disks may appear on a node only when the guest is about to start there.
+bool may_get_storage_from_pacemaker(const std::string& resource);
+
+// What people told the cluster to do with the resource.
+enum class Order : std::uint8_t { serve, disabled, unmanaged, deleted };
+
+struct ClusterSight {
+  std::string manager{};                      // "Pacemaker", "Resource Group Manager"; empty: none
+  std::vector<std::optional<bool>> member{};  // by position in the node list
+  std::vector<std::optional<bool>> online{};
+  Order order = Order::serve;
+};
+
+// All that crm_mon tells of nodes and resources, read once for any number of them.
+class PacemakerCluster {
+ public:
+  PacemakerCluster() = default;  // no cluster answers
+  explicit PacemakerCluster(std::string_view crm_mon_xml);
+
+  ClusterSight sight_of(const Resource& resource) const;
+
+ private:
+  struct Configured {
+    Order order = Order::serve;
+    std::vector<std::string> active_on{};
+  };
+  std::vector<std::pair<std::string, bool>> members_{};  // all nodes, and whether they are up
+  std::unordered_map<std::string, Configured> resources_{};
+};
+
+// It is asked when the first resource wants to know.
+class CrmMon {
+ public:
+  explicit CrmMon(std::uint32_t bound_ms, std::string program = "/usr/sbin/crm_mon")
+      : bound_ms_(bound_ms), program_(std::move(program)) {}
+  const PacemakerCluster& cluster();
+  const std::string& text();  // XML
+
+ private:
+  void ask();
+
+  std::uint32_t bound_ms_;
+  std::string program_;
+  std::once_flag asked_;
+  std::string text_;
+  PacemakerCluster cluster_;
+};
+
+ClusterSight look_at_cluster(const Resource& resource, const std::string& commands,
+                             std::uint32_t bound_ms, CrmMon& crm_mon);
+
+}  // namespace xvm::agent

@@ -1,0 +1,43 @@
+// A Situation for people: where the guest runs at one look, a line for each node, and what somebody
+// should do. `explain` tells one decision in full. `now` is wall time as the records have it, from
+// which ages are counted.
+//
+//   std::fputs(to_text(situation, wall_time_text()).c_str(), stdout);
+#pragma once
+
+#include "agent/cli/situation.hpp"
+#include "model/vocabulary/method.hpp"
+
+#include <cstddef>
+#include <istream>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+namespace xvm::agent {
+
+std::string to_text(const Situation& situation, std::string_view now);
+
+// What holds for the whole node, said once: nothing would keep a second copy from the disks.
+std::string disk_warnings(const std::vector<Situation>& all);
+
+// Why the last method did what it did: the newest one that changed something or complained, of
+// `method` alone when it is given; then one line for each other.
+std::string explain(const Situation& situation, std::optional<Method> method, std::string_view now);
+
+// "2 min ago", "3 days ago"; the time itself when it cannot be read, or lies ahead.
+std::string age_of(std::string_view then, std::string_view now);
+
+// `xvm trace`: what the methods of a resource recorded on this node while debug was on, as lines
+// for people: when, what was seen, what followed, where in the tables.
+//
+//   std::ifstream file("/var/lib/ha-xvm/web-rs/trace.ndjson");
+//   std::fputs(last_calls(file, {"n1", "n2"}, 1).c_str(), stdout);
+
+// The last `count` method calls; empty: the trace holds none.
+std::string last_calls(std::istream& trace, const std::vector<std::string>& nodes,
+                       std::size_t count);
+
+}  // namespace xvm::agent
