@@ -82,8 +82,8 @@ check '... and the guest is elsewhere' runs_on_not web n2
 check '... power on again' type_below 'pacemaker.md#One failure' n1 2
 check '... and the node is back' eventually pacemaker_says 'Online: .* n2 '
 check '... and all is well' eventually lab shell n1 xvm status web
-check 'looking' type_below 'pacemaker-tasks.md#Looking' "$(place web)"
-check 'a trace' type_below 'pacemaker-tasks.md#Looking' "$(place web)" 2
+check 'looking' type_below 'pacemaker-tasks.md#Checking status' "$(place web)"
+check 'a trace' type_below 'pacemaker-tasks.md#Checking status' "$(place web)" 2
 
 boot=$(boot_of web)
 check 'xvm switch' type_below 'pacemaker-tasks.md#Moving and evacuating'
@@ -96,9 +96,9 @@ check '... its guest is elsewhere' runs_on_not web n2
 check '... alive' is_the_same_boot web "$boot"
 check '... and n2 is back in service' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 4
 
-check 'Pacemaker keeps its hands off' type_below 'pacemaker-tasks.md#Working by hand'
+check 'Pacemaker keeps its hands off' type_below 'pacemaker-tasks.md#Unmanaging a guest'
 check '... and says so' pacemaker_says 'web.*unmanaged'
-check '... and comes back' type_below 'pacemaker-tasks.md#Working by hand' "$(place web)" 2
+check '... and comes back' type_below 'pacemaker-tasks.md#Unmanaging a guest' "$(place web)" 2
 check '... to the same boot' is_the_same_boot web "$boot"
 
 check 'a failed migration shall not restart the guest' \
