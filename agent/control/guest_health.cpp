@@ -63,7 +63,7 @@ std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hyperv
     if (text) own.folder.replace(pulse_file, *text);
   }
   if (!is_lifeless(note, now, heartbeat_s)) return {};
-  return fmt::format("for {} s its agent has not answered, and it read, wrote and sent nothing",
+  return fmt::format("no reply from the guest agent and no disk or network activity for {} s",
                      (now.at_ms - note.silent_since->at_ms) / 1'000);
 }
 
@@ -92,7 +92,7 @@ Looked resume(const Prepared& p, const std::shared_ptr<Hypervisor>& h, const Cal
   // A reconcile waits for nobody, and a stop ends it.
   const MethodLock lock = take_method_lock(p.state->folder(), Method::reconcile, time);
   if (!lock.lock.held()) return {{}, lock.trouble};
-  if (!is_ours_alone(p, time)) return {{}, "no claim gives the guest to this node alone"};
+  if (!is_ours_alone(p, time)) return {{}, "this node is not the only owner of the guest"};
   const auto looked = bounded(time.bound_ms(10'000), [h, key = r.key, state = p.state,
                                                       node = r.node_name(r.self)] {
     if (Looked now = h->observe(key); !is_paused_by_disk(now.seen)) return now;
@@ -118,19 +118,19 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
   const auto seen =
       bounded(time.bound_ms(5'000), [h, key = p.resource->key] { return h->observe(key).seen; });
   if (!seen || !is_paused_by_disk(*seen)) return {};
-  const std::string fault = "its disk gave an I/O error";
+  const std::string fault = "paused by an I/O error on its disk";
   const NodeId self = p.resource->self;
-  switch (p.resource->config.on_io_error) {
-    case OnIoError::leave: return DiskVerdict{found, fault};
-    case OnIoError::restart:
-      return DiskVerdict{{Result::unhealthy, found.reason, self}, fault + "; it is restarted"};
-    case OnIoError::move:
-      if (const std::string why = why_not_moved(p, h, time); !why.empty()) {
-        return DiskVerdict{found, fault + "; " + why};
-      }
-      return DiskVerdict{{Result::plugin, found.reason, self, wants_another_node},
-                         fault + "; it goes to another node"};
-    case OnIoError::resume: break;
+  const OnIoError policy = p.resource->config.on_io_error;
+  if (policy == OnIoError::leave) return DiskVerdict{found, fault};
+  if (policy != OnIoError::resume) {
+    if (!storage::may_reboot(reach_of_storage(p, h, time))) {
+      return DiskVerdict{found, fault + "; it stays paused until a node can read its storage"};
+    }
+    if (policy == OnIoError::restart) {
+      return DiskVerdict{{Result::unhealthy, found.reason, self}, fault + "; restarting it"};
+    }
+    return DiskVerdict{{Result::plugin, found.reason, self, wants_another_node},
+                       fault + "; failing over to another node"};
   }
   if (!care) care = ask_care(p.resource->name, static_cast<std::uint32_t>(time.bound_ms(5'000)));
   if (!may_resume(*care)) {
@@ -144,8 +144,9 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
     return DiskVerdict{{Result::success, Reason::healthy, self}, {}};
   }
   const bool again = is_paused_by_disk(after.seen);
-  return DiskVerdict{found, fmt::format("{}; {}", fault,
-                                        again ? "it still does" : "not resumed: " + after.detail)};
+  return DiskVerdict{
+      found,
+      fmt::format("{}; {}", fault, again ? "the error persists" : "not resumed: " + after.detail)};
 }
 
 // --- ready guest ---------------------------------------------------------------------------------

@@ -3,6 +3,7 @@
 #include "agent/control/method_lock.hpp"
 #include "agent/control/waiting_probe.hpp"
 #include "agent/driver/testing/jobs.hpp"
+#include "agent/storage/storage_report.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
@@ -70,6 +71,13 @@ TEST_F(FailedDisk, RestartsOrMovesTheGuestWhereThatIsWanted) {
   EXPECT_CALL(*here, act).Times(0);
   EXPECT_EQ(end(OnIoError::restart).result, Result::unhealthy);
   EXPECT_EQ(end(OnIoError::move), (Finish{Result::plugin, Reason::healthy_paused, n1, 201}));
+}
+
+TEST_F(FailedDisk, RestartsNothingWhileNoNodeReadsTheStorage) {
+  write_storage_report(state->folder().base(),
+                       {{{"web-rs", Reason::storage_unavailable, "/a", "/a hangs", false}}});
+  EXPECT_EQ(end(OnIoError::restart), paused);
+  EXPECT_EQ(end(OnIoError::move), paused);
 }
 
 TEST_F(FailedDisk, IsNotMeantWhereSomebodyPausedTheGuest) {

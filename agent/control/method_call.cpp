@@ -2,6 +2,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/config/config_file.hpp"
+#include "agent/config/debug_selection.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/find_domain.hpp"
 #include "agent/control/guest_health.hpp"
@@ -41,11 +42,7 @@
 
 namespace xvm::agent {
 
-// --- exit code -----------------------------------------------------------------------------------
-
 int exit_code_of(const Finish& finish) { return gds_exit_code(finish.result, finish.plugin); }
-
-// --- trace file ----------------------------------------------------------------------------------
 
 std::string trace_path(const Options& options, const NodeState& state) {
   return options.trace.empty() ? state.folder().path() + "/trace.ndjson" : options.trace;
@@ -69,8 +66,6 @@ TraceFile::TraceFile(const std::string& path, const Options& options) {
                                            .engine = std::string(to_text(cluster->engine())),
                                            .started = wall_time_text()}});
 }
-
-// --- method call ---------------------------------------------------------------------------------
 
 namespace {
 
@@ -143,7 +138,7 @@ void note_budget(Log& log, const Prepared& p, const MethodBudget& budget) {
   }
   if (!budget.is_news) return;
   const std::string trouble = write_timeouts(p.state->folder(), budget.known);
-  if (!trouble.empty()) log.warning("the timeouts are not remembered: " + trouble);
+  if (!trouble.empty()) log.warning("cannot save the timeouts: " + trouble);
 }
 
 Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>& log,
@@ -246,7 +241,7 @@ void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
   if (!is_well || !(arrives || (is_monitored && is_active(here)))) return;
   const std::string trouble = watch_guest(p);
   if (!trouble.empty() && arrives) {
-    log.warning("only the monitor will notice changes of the definition: " + trouble);
+    log.warning("definition changes will be detected only by the monitor: " + trouble);
   }
   if (is_monitored) save_changes(p, maker_for(p), time, log);
 }
@@ -326,7 +321,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
                                                      .to_stderr = !o.quiet,
                                                      .only_warnings_to_stderr = o.only_warnings});
   for (const std::string& note : p.notes) log->warning(note);
-  for (const ConfigError& error : selection.errors) log->warning("no debug: " + to_line(error));
+  for (const ConfigError& error : selection.errors)
+    log->warning("ignoring a debug setting: " + to_line(error));
   // Before anybody is asked: a probe must not take what is here already for the work of this start.
   // The first method here has no folder to lock yet, and makes none for a DOMAIN that is nowhere.
   MethodLock lock;
@@ -384,10 +380,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   const Setting setting = setting_for(o, p);
   TimeSettings times = times_for(o, budget, setting);
   if (o.method == Method::stop && has_lost_storage(p)) {
-    // Only fencing ends a QEMU that the kernel holds, and the guest is down until then.
-    constexpr std::int64_t longest_ms = 100'000;
     times.graceful_ms = 0;
-    times.budget_ms = std::min(times.budget_ms, longest_ms);
+    times.budget_ms = std::min(times.budget_ms, storage::longest_hopeless_stop_ms);
   }
   Tools tools = tools_for(o, p, log, time);
   tools.migrate_until =

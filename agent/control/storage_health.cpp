@@ -2,11 +2,14 @@
 
 #include "agent/definitions/domain_file.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/process/command_run.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/storage/storage_advice.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 
 #include <fmt/format.h>
+
+#include <filesystem>
 
 namespace xvm::agent {
 namespace {
@@ -15,12 +18,13 @@ std::vector<StorageTrouble> troubles_of(const Prepared& p) {
   return read_storage_report(p.state->folder().base()).of(p.resource->name);
 }
 
-bool is_outage(const StorageTrouble& t) { return t.reason == Reason::storage_unavailable; }
-
-// Another node is no better if it lacks one of the disks.
-bool is_only_here(const std::vector<StorageTrouble>& troubles) {
-  return std::ranges::any_of(troubles, is_outage) &&
-         std::ranges::all_of(troubles, [](const StorageTrouble& t) { return t.is_local; });
+bool migrate_by_cluster(const std::string& state_base, const std::string& resource,
+                        const std::string& node) {
+  std::error_code unknown;
+  return run_command({.program = std::filesystem::read_symlink("/proc/self/exe", unknown),
+                      .words = {"switch", resource, "--to", node, "--state-folder", state_base},
+                      .timeout_ms = storage::longest_evacuation_ms})
+      .succeeded();
 }
 
 void log_changes(const StorageReport& before, const StorageReport& now, Log& log) {
@@ -31,11 +35,15 @@ void log_changes(const StorageReport& before, const StorageReport& now, Log& log
     if (!has(before, t)) log.warning(fmt::format("{}: {}", t.resource, t.text));
   }
   for (const StorageTrouble& t : before.troubles) {
-    if (!has(now, t)) log.info(fmt::format("{}: no longer: {}", t.resource, t.text));
+    if (!has(now, t)) log.info(fmt::format("{}: resolved: {}", t.resource, t.text));
   }
 }
 
 }  // namespace
+
+StorageWatcher::StorageWatcher(std::string state_base)
+    : state_base_(std::move(state_base)),
+      evacuation_(std::bind_front(migrate_by_cluster, state_base_)) {}
 
 void StorageWatcher::note(const std::string& uuid, const Resource& r,
                           const std::string& definition) {
@@ -44,7 +52,10 @@ void StorageWatcher::note(const std::string& uuid, const Resource& r,
     user.other_nodes.push_back(r.node_name(n));
   }
   const std::string& peers = r.config.peer_uri;
-  if (r.config.on_io_error == OnIoError::move && !peers.empty() && peers != no_peer_uri) {
+  const bool has_peers = !peers.empty() && peers != no_peer_uri;
+  user.wants_move = r.config.on_io_error == OnIoError::move;
+  user.migrates_live = has_peers && r.config.failover == FailoverType::migrate_live;
+  if (has_peers && (user.wants_move || r.config.on_io_error == OnIoError::restart)) {
     user.reads_elsewhere = [peers](const std::string& node, const std::string& path) {
       return make_hypervisor(uri_for_node(peers, node), true)->can_read(path);
     };
@@ -78,7 +89,8 @@ void StorageWatcher::look(const std::vector<std::string>& uuids, Log& log) {
   }
   const auto now =
       std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now().time_since_epoch());
-  const StorageReport report = watch_.look(users, now.count());
+  StorageReport report = watch_.look(users, now.count());
+  report = evacuation_.delay(std::move(report), users, watch_.has_hanging_read(), now.count());
   if (report != written_ && write_storage_report(state_base_, report)) {
     log_changes(written_.value_or(StorageReport{}), report, log);
     written_ = report;
@@ -104,18 +116,17 @@ std::optional<DiskVerdict> judge_storage(const Prepared& p, const Finish& found)
   if (troubles.empty()) return std::nullopt;
   const StorageTrouble& gravest = troubles.front();
   const NodeId self = p.resource->self;
-  if (p.resource->config.on_io_error == OnIoError::move && is_only_here(troubles)) {
+  if (storage::is_given_up(p.resource->config.on_io_error == OnIoError::move, reach_in(troubles))) {
     return DiskVerdict{{Result::plugin, gravest.reason, self, wants_another_node},
-                       gravest.text + "; it goes to another node"};
+                       gravest.text + "; failing over to another node"};
   }
   return DiskVerdict{{Result::degraded, gravest.reason, self}, gravest.text};
 }
 
-std::string why_not_moved(const Prepared& p, const std::shared_ptr<Hypervisor>& own,
-                          const CallTime& time) {
-  constexpr const char* nowhere_better = "no other node is known to read its storage";
+storage::Reach reach_of_storage(const Prepared& p, const std::shared_ptr<Hypervisor>& own,
+                                const CallTime& time) {
   const std::vector<StorageTrouble> troubles = troubles_of(p);
-  if (!troubles.empty()) return is_only_here(troubles) ? "" : nowhere_better;
+  if (!troubles.empty()) return reach_in(troubles);
   // The error may be younger than the watcher's last read. What this node reads is not lost for
   // all.
   const auto is_read = bounded(time.bound_ms(3'000), [own, key = p.resource->key] {
@@ -123,7 +134,7 @@ std::string why_not_moved(const Prepared& p, const std::shared_ptr<Hypervisor>& 
         storage_of(own->dump_definition(key).definition, *own).written,
         [](const std::string& path) { return read_directly(path).error.empty(); });
   });
-  return is_read.value_or(false) ? "" : nowhere_better;
+  return is_read.value_or(false) ? storage::Reach::readable : storage::Reach::lost;
 }
 
 void inspect_guest_storage(const Prepared& p, Hypervisor& own, Report& report) {
@@ -142,7 +153,8 @@ void inspect_guest_storage(const Prepared& p, Hypervisor& own, Report& report) {
 }
 
 bool has_lost_storage(const Prepared& p) {
-  return p.resource->config.on_io_error == OnIoError::move && is_only_here(troubles_of(p));
+  return storage::is_given_up(p.resource->config.on_io_error == OnIoError::move,
+                              reach_in(troubles_of(p)));
 }
 
 }  // namespace xvm::agent

@@ -7,6 +7,7 @@
 #include "agent/control/guest_health.hpp"
 #include "agent/driver/log.hpp"
 #include "agent/inspection/inspection.hpp"
+#include "agent/storage/evacuation.hpp"
 #include "agent/storage/store_watch.hpp"
 
 #include <map>
@@ -16,7 +17,7 @@ namespace xvm::agent {
 
 class StorageWatcher {
  public:
-  explicit StorageWatcher(std::string state_base) : state_base_(std::move(state_base)) {}
+  explicit StorageWatcher(std::string state_base);
 
   // Any thread; may ask the hypervisor.
   void note(const std::string& uuid, const Resource& resource, const std::string& definition);
@@ -34,6 +35,7 @@ class StorageWatcher {
   std::map<std::string, StoreUser> guests_;  // by UUID
   std::string uri_;
   StoreWatch watch_;
+  Evacuation evacuation_;
   std::optional<StorageReport> written_;
   std::optional<StorageReport> published_;
   std::future<std::optional<StorageReport>> publishing_;
@@ -42,9 +44,9 @@ class StorageWatcher {
 // Of a guest that is otherwise well. Nothing: so is its storage, as far as the watcher knows.
 std::optional<DiskVerdict> judge_storage(const Prepared& prepared, const Finish& found);
 
-// ON_IO_ERROR=move for a paused guest: why no other node is known to be better; empty: one is.
-std::string why_not_moved(const Prepared& prepared, const std::shared_ptr<Hypervisor>& own,
-                          const CallTime& time);
+// Of a guest that an I/O error has paused.
+storage::Reach reach_of_storage(const Prepared& prepared, const std::shared_ptr<Hypervisor>& own,
+                                const CallTime& time);
 
 // ON_IO_ERROR=move has given up the storage of this node: the guest cannot shut down on it.
 bool has_lost_storage(const Prepared& prepared);

@@ -27,10 +27,10 @@ TEST_F(ReportedStorage, IsOnlyReportedByDefault) {
 TEST_F(ReportedStorage, MovesAGuestOnlyToANodeThatReadsIt) {
   const Prepared everywhere = with(OnIoError::move, Reason::storage_unavailable, false);
   EXPECT_EQ(end(everywhere).result, Result::degraded);
-  EXPECT_NE(why_not_moved(everywhere, here, CallTime(30'000)), "");
+  EXPECT_EQ(reach_of_storage(everywhere, here, CallTime(30'000)), storage::Reach::lost);
   const Prepared local = with(OnIoError::move, Reason::storage_unavailable, true);
   EXPECT_EQ(end(local), (Finish{Result::plugin, Reason::storage_unavailable, n1, 201}));
-  EXPECT_EQ(why_not_moved(local, here, CallTime(30'000)), "");
+  EXPECT_EQ(reach_of_storage(local, here, CallTime(30'000)), storage::Reach::lost_here);
   EXPECT_EQ(end(with(OnIoError::move, Reason::mirror_degraded, false)).result, Result::degraded);
 }
 

@@ -4,6 +4,7 @@ xvm_room(agent_storage
     boot_attempt.cpp
     boot_hindrance.cpp
     drbd.cpp
+    evacuation.cpp
     guest_storage.cpp
     image_access.cpp
     storage_advice.cpp
@@ -16,6 +17,7 @@ xvm_test(agent_storage_test
     boot_attempt_test.cpp
     boot_hindrance_test.cpp
     drbd_test.cpp
+    evacuation_test.cpp
     storage_advice_test.cpp
     store_watch_test.cpp
   LINKS xvm_agent_storage)

@@ -8,6 +8,13 @@
 
 namespace xvm::agent {
 
+storage::Reach reach_in(const std::vector<StorageTrouble>& troubles) {
+  if (troubles.empty()) return storage::Reach::readable;
+  // Another node is no better if it lacks one of the disks, or its side of a mirror is behind.
+  return std::ranges::all_of(troubles, &StorageTrouble::is_local) ? storage::Reach::lost_here
+                                                                  : storage::Reach::lost;
+}
+
 // True: there is a new answer.
 template <class Answer, class Call>
 bool StoreWatch::follow(Question<Answer>& question, std::int64_t now_ms, Call call) const {

@@ -9,6 +9,7 @@
 #include "agent/storage/image_access.hpp"
 #include "agent/storage/storage_report.hpp"
 #include "model/storage/outage.hpp"
+#include "model/storage/remedy.hpp"
 
 #include <functional>
 #include <future>
@@ -23,7 +24,12 @@ struct StoreUser {
   std::vector<std::string> other_nodes{};
   // Whether that node reads the path; may block. Not set: the guest does not move for this.
   std::function<bool(const std::string& node, const std::string& path)> reads_elsewhere{};
+  bool wants_move = false;  // ON_IO_ERROR=move
+  bool migrates_live = false;
 };
+
+// Who reads the storage of the guest that has these troubles.
+storage::Reach reach_in(const std::vector<StorageTrouble>& troubles);
 
 struct StoreSenses {
   std::function<DirectRead(const std::string& path)> read = read_directly;

@@ -110,8 +110,8 @@ enum class Store : bool { directory, cluster };
 class ThreeNodes : public RealFolder, public testing::WithParamInterface<Store> {
  protected:
   ThreeNodes() {
-    for (const char* base : {"admin", "n1", "n2", "n3"}) {
-      std::filesystem::create_directories(fmt::format("{}/{}/web", path_, base));
+    for (const char* top : {"admin", "n1", "n2", "n3"}) {
+      std::filesystem::create_directories(fmt::format("{}/{}/web", path_, top));
     }
     std::filesystem::create_directory(path_ + "/pool");
     std::filesystem::create_symlink(XVM_CIBADMIN_FAKE, path_ + "/cibadmin");

@@ -62,7 +62,7 @@ silent_guest_is_restarted() {
   within 90 has_booted 2
   within 60 pings
   pacemaker crm_mon -1 | tee "$BASE/said"
-  grep 'its agent has not answered' "$BASE/said"
+  grep 'no reply from the guest agent' "$BASE/said"
 }
 check 'a guest whose agent answers runs' start
 check 'one that is silent and writes to its disk is left alone' busy_guest_is_left_alone
