@@ -8,11 +8,13 @@ xvm_room(agent_cli
     call_off.cpp
     change_command.cpp
     cluster_sight.cpp
+    configured_guests.cpp
     definition_command.cpp
     former_claim_sets.cpp
     forget_command.cpp
     guest_places.cpp
     host_service.cpp
+    known_resources.cpp
     leave_plan.cpp
     live_pacemaker.cpp
     metrics.cpp
@@ -30,7 +32,11 @@ xvm_room(agent_cli
     take_over_checks.cpp
   LINKS xvm_agent_control xvm_agent_gds xvm_agent_process xvm_agent_pacemaker
         xvm_command_line pugixml::pugixml)
-xvm_program(xvm SOURCES xvm.cpp LINKS xvm_agent_cli xvm_command_line)
+add_subdirectory(certificates)
+add_subdirectory(check)
+add_subdirectory(lifecycle)
+xvm_program(xvm SOURCES xvm.cpp
+  LINKS xvm_agent_cli xvm_agent_cli_certificates xvm_agent_cli_check xvm_agent_cli_lifecycle)
 xvm_test(agent_cli_test
   SOURCES
     adoption_jobs_test.cpp
@@ -40,6 +46,7 @@ xvm_test(agent_cli_test
     cluster_sight_test.cpp
     former_claim_sets_test.cpp
     host_service_test.cpp
+    known_resources_test.cpp
     leave_plan_test.cpp
     live_pacemaker_test.cpp
     metrics_test.cpp

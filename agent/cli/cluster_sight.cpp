@@ -1,160 +1,18 @@
 #include "agent/cli/cluster_sight.hpp"
 
-#include "agent/config/config.hpp"
-#include "agent/config/config_file.hpp"
-#include "agent/config/value_checks.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/last_decision.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_review.hpp"
 #include "agent/process/command_run.hpp"
-#include "agent/store/admin_folder.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
-#include <filesystem>
-#include <set>
 
 namespace xvm::agent {
-
-// --- known resources -----------------------------------------------------------------------------
-
-namespace {
-
-namespace fs = std::filesystem;
-
-std::vector<std::string> names_in(const std::string& folder) {
-  std::vector<std::string> names;
-  std::error_code trouble;
-  for (fs::directory_iterator at(folder, trouble), end; !trouble && at != end;
-       at.increment(trouble)) {
-    names.push_back(at->path().filename().string());
-  }
-  return names;
-}
-
-std::string kept_in(const std::string& state_folder, const std::string& resource) {
-  return fmt::format("{}/{}/{}", state_folder, resource, kept_configuration);
-}
-
-bool is_there(const std::string& path) {
-  std::error_code trouble;
-  return fs::exists(path, trouble);
-}
-
-std::string find_configuration(const Options& o, const std::string& base) {
-  if (std::string own = base + "." + o.resource; is_there(own)) return own;
-  if (std::string kept = kept_in(o.state_folder, o.resource); is_there(kept)) return kept;
-  return base;
-}
-
-// As configured, else as the cluster knows it; Pacemaker has no groups of this kind.
-std::string group_of(const Options& o) {
-  const Config config = load(o.config).config;
-  if (!config.rg.empty()) return config.rg;
-  if (!cluster_commands_present(o.cluster_commands)) return o.resource;
-  constexpr std::uint32_t patience_ms = 2'000;
-  const ClusterCommands cluster({.folder = o.cluster_commands}, patience_ms);
-  const ClusterAnswer answer =
-      cluster.ask({"scha_resource_get", {"-O", "GROUP", "-R", o.resource}});
-  const bool is_told = answer.end == AnswerEnd::given && answer.lines.size() == 1;
-  return is_told ? answer.lines.front() : o.resource;
-}
-
-// As Pacemaker has it, read once.
-const pugi::xml_document& configuration_of_pacemaker() {
-  static const pugi::xml_document configuration = [] {
-    constexpr std::uint32_t patience_ms = 3'000;
-    pugi::xml_document document;
-    const CommandRun run = run_command({.program = "/usr/sbin/cibadmin",
-                                        .words = {"--query", "--scope", "configuration"},
-                                        .timeout_ms = patience_ms,
-                                        .environment = own_environment(),
-                                        .kept_bytes = std::size_t{16} * 1024 * 1024});
-    if (run.succeeded()) document.load_string(run.output.c_str());
-    return document;
-  }();
-  return configuration;
-}
-
-// The last method here may have known another place for the records than the cluster does now.
-void correct_admin(Options& o) {
-  const pugi::xml_node configuration = configuration_of_pacemaker().child("configuration");
-  const pugi::xml_node resources = configuration.child("resources");
-  const pugi::xml_node guest = pacemaker::with_id(resources, o.resource);
-  if (!guest) return;
-  const pugi::xml_node outline = pacemaker::with_id(resources, guest.attribute("template").value());
-  auto sets = pacemaker::sets_of(configuration, outline);
-  for (const auto& own : pacemaker::sets_of(configuration, guest)) sets.push_back(own);
-  // What a rule says depends on the hour and the node.
-  if (std::any_of(sets.begin(), sets.end(), [](const auto& s) { return s.has_rule(); })) return;
-  const auto values = pacemaker::values_of(configuration, std::move(sets));
-  const auto admin = values.find("admin");
-  Config config = load(o.config).config;
-  if (admin == values.end() || admin->second.empty()) {
-    config.admin = admin_in_cluster(o.state_folder);
-  } else if (!check_absolute_path(admin->second, config.admin).empty()) {
-    return;
-  }
-  o.settings = std::move(config);
-}
-
-}  // namespace
-
-std::vector<std::string> known_resources(const std::string& state_folder, const std::string& base) {
-  std::set<std::string> found;
-  for (const std::string& name : names_in(state_folder)) {
-    if (is_there(kept_in(state_folder, name))) found.insert(name);
-  }
-  const fs::path place(base);
-  for (const std::string& name : names_in(place.parent_path())) {
-    if (name.rfind(place.filename().string(), 0) != 0) continue;
-    // A copy that an editor left names a resource that its own file has.
-    const ParseResult file = load(place.parent_path() / name);
-    if (file.ok() && !file.config.rs.empty()) found.insert(file.config.rs);
-  }
-  return {found.begin(), found.end()};
-}
-
-bool may_get_storage_from_pacemaker(const std::string& resource) {
-  return pacemaker::follows_other_resources(configuration_of_pacemaker().child("configuration"),
-                                            resource);
-}
-
-std::string complete(Options& o, const std::string& base) {
-  if (const FileStatus named = check_plain_name(o.resource); !named) {
-    return fmt::format("--resource: {}; name the resource as it is", named.text);
-  }
-  o.find_cluster = find_resource_group_manager;
-  const bool is_searched = o.config.empty();
-  if (is_searched) o.config = find_configuration(o, base);
-  // The package's own file, which nobody has filled in.
-  const ParseResult usual = is_searched && o.config == base ? load(base) : ParseResult{};
-  const bool is_blank = !usual.ok() && usual.config.rs.empty() && usual.config.domain.text.empty();
-  if (!is_there(o.config) || is_blank) {
-    return fmt::format(
-        "no resource '{}' is known here: no {}.{}, and no method of it ever ran on "
-        "this node; name its configuration with --config",
-        o.resource, base, o.resource);
-  }
-  const bool is_kept = o.config == kept_in(o.state_folder, o.resource);
-  if (is_kept && !cluster_commands_present(o.cluster_commands)) correct_admin(o);
-  if (o.group.empty()) o.group = group_of(o);
-  if (o.node.empty()) {
-    // The cluster manager may call this node otherwise than it calls itself.
-    const auto decisions = read_decisions(o.state_folder + "/" + o.resource);
-    if (!decisions.empty()) o.node = decisions.front().decision.node;
-  }
-  return {};
-}
-
-// --- cluster sight -------------------------------------------------------------------------------
 
 namespace {
 

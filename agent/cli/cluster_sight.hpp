@@ -7,12 +7,12 @@
 //   c.manager.empty()        // no cluster manager answers: nobody knows
 #pragma once
 
-#include "agent/config/config_file.hpp"
-#include "agent/control/options.hpp"
+#include "agent/cli/known_resources.hpp"
 #include "agent/driver/job.hpp"
 #include "model/text/json.hpp"
 
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,25 +21,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-// Which resources this node knows and where their configuration is, so that an administrator need
-// not type it: the files of /opt/SUNWscxvm/util, and what the last method of a resource left in its
-// node-local folder (the only place under Pacemaker). Blocks as long as the local disk does;
-// `complete` also up to 2 s for the cluster, where no file names the resource's group.
-//
-//   for (const std::string& name : known_resources(state_folder)) ...      // "db-rs", "web-rs"
-//   complete(options);                      // config, group and node that were not given
-
-// Sorted. `base`: where configuration files are, with the resource's name behind a dot.
-std::vector<std::string> known_resources(const std::string& state_folder,
-                                         const std::string& base = config_base);
-
-// Fills in what is empty: the configuration file, the group, this node's name. Returns what is
-// wrong, or nothing.
-std::string complete(Options& options, const std::string& base = config_base);
-
-// Whether its disks may appear on a node only when the guest is about to start there.
-bool may_get_storage_from_pacemaker(const std::string& resource);
 
 // What people told the cluster to do with the resource.
 enum class Order : std::uint8_t { serve, disabled, unmanaged, deleted };

@@ -5,6 +5,9 @@
 #include "agent/cli/by_hand.hpp"
 #include "agent/cli/call_off.hpp"
 #include "agent/cli/change_command.hpp"
+#include "agent/cli/certificates/certificates_command.hpp"
+#include "agent/cli/lifecycle/lifecycle_commands.hpp"
+#include "agent/cli/check/check_command.hpp"
 #include "agent/cli/cluster_sight.hpp"
 #include "agent/cli/forget_command.hpp"
 #include "agent/cli/guest_places.hpp"
@@ -214,7 +217,7 @@ int trace(const Orders& orders, const Options& o) {
     print_exactly({std::istreambuf_iterator<char>(file), {}});
     return all_is_well;
   }
-  const std::string text = last_calls(file, load(o.config).config.nodelist, orders.calls);
+  const std::string text = last_calls(file, settings_of(o).nodelist, orders.calls);
   if (text.empty()) return complain(path + " holds no method call");
   print(text);
   return all_is_well;
@@ -379,16 +382,13 @@ int run(int argc, char** argv) {
     for (const std::string& word : completions({argv + 2, argv + argc})) print_exactly(word + "\n");
     return all_is_well;
   }
-  const std::vector<std::string> commands = completions({});
-  if (argc > 1 && argv[1][0] != '-' &&
-      std::find(commands.begin(), commands.end(), argv[1]) == commands.end()) {
-    complain(
-        fmt::format("there is no command '{}'; there are {}", argv[1], fmt::join(commands, ", ")));
-    return 2;
-  }
   CLI::App app("Looks after the guest domains of this cluster", "xvm");
   Orders orders;
   describe(app, orders);
+  std::vector<Subcommand> more;
+  for (const auto add : {add_check_command, add_lifecycle_commands, add_certificates_command}) {
+    for (Subcommand& command : add(app)) more.push_back(std::move(command));
+  }
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
@@ -399,6 +399,9 @@ int run(int argc, char** argv) {
     std::fprintf(stderr, "xvm: %s (%s)\n", e.what(),
                  is_change ? "usage: xvm change RESOURCE -- COMMAND..." : "see xvm --help");
     return 2;
+  }
+  for (const Subcommand& command : more) {
+    if (command.words == app.get_subcommands().front()) return command.run();
   }
   return obey(*app.get_subcommands().front(), orders);
 }

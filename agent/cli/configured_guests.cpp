@@ -1,0 +1,50 @@
+#include "agent/cli/configured_guests.hpp"
+
+#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/parameters.hpp"
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+bool is_guest_agent(pugi::xml_node element) {
+  return std::string_view(element.attribute("provider").value()) == "ha-xvm" &&
+         std::string_view(element.attribute("type").value()) == "guest";
+}
+
+bool sets_identity_by_rule(const pacemaker::AttributeSet& set) {
+  if (!set.has_rule()) return false;
+  return std::ranges::any_of(pacemaker::parameters(), [&](const pacemaker::Parameter& p) {
+    const auto may_be_it = [&](pugi::xml_node pair) {
+      const pugi::xml_attribute name = pair.attribute("name");
+      return std::string_view(pair.name()) == "nvpair" && (!name || name.value() == p.name);
+    };
+    return p.weight == pacemaker::Weight::identity && !set.meant.find_child(may_be_it).empty();
+  });
+}
+
+}  // namespace
+
+ConfiguredGuests configured_guests(pugi::xml_node configuration) {
+  ConfiguredGuests guests;
+  const pugi::xml_node resources = configuration.child("resources");
+  for (const pugi::xpath_node& found : resources.select_nodes(".//primitive")) {
+    const pugi::xml_node primitive = found.node();
+    const pugi::xml_node outline = resources.find_child_by_attribute(
+        "template", "id", primitive.attribute("template").value());
+    if (!is_guest_agent(outline ? outline : primitive)) continue;
+    ConfiguredGuest& guest = guests[primitive.attribute("id").value()];
+    // The innermost value counts.
+    for (pugi::xml_node owner = primitive; owner != resources; owner = owner.parent()) {
+      auto sets =
+          pacemaker::sets_of(configuration, owner == primitive ? outline : pugi::xml_node());
+      for (const auto& own : pacemaker::sets_of(configuration, owner)) sets.push_back(own);
+      if (std::ranges::any_of(sets, sets_identity_by_rule)) guest.depends_on_rule = true;
+      guest.values.merge(pacemaker::values_of(configuration, std::move(sets)));
+    }
+  }
+  return guests;
+}
+
+}  // namespace xvm::agent
