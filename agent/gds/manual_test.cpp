@@ -72,10 +72,10 @@ TEST_F(Manual, RegistersUpdatesAndUnregistersByXvmRegister) {
 TEST_F(Manual, HasAFirstPageThatBringsAGuestOnlineAndMovesIt) {
   t.good("clresourcetype register ORCL.gds");
   const std::string first = page("open-ha-cluster.md");
-  t.good(here(block_below("## One guest", first)));
+  t.good(here(block_below("## Register a guest", first)));
   t.good(here(block_below("On one node:", first)));
   EXPECT_EQ(group_property("RG_STATE"), "ONLINE\n");
-  std::istringstream move(here(block_below("## One move", first)));
+  std::istringstream move(here(block_below("## Migrate it", first)));
   std::string line;
   std::getline(move, line);
   t.good(line);
@@ -83,7 +83,7 @@ TEST_F(Manual, HasAFirstPageThatBringsAGuestOnlineAndMovesIt) {
 }
 
 TEST_F(Manual, RegistersByHand) {
-  t.good("set -e\n" + here(block_below("## By hand")));
+  t.good("set -e\n" + here(block_below("## Manual registration")));
   EXPECT_EQ(group_property("RG_STATE"), "ONLINE\n");
   EXPECT_EQ(property("TYPE"), "ORCL.gds");
   EXPECT_EQ(property("Stop_timeout"), "600");
@@ -91,10 +91,10 @@ TEST_F(Manual, RegistersByHand) {
 }
 
 TEST_F(Manual, UnregistersByHand) {
-  t.good("set -e\n" + here(block_below("## By hand")));
+  t.good("set -e\n" + here(block_below("## Manual registration")));
   std::smatch found;
   const std::string text = std::regex_replace(page(), std::regex("\n"), " ");
-  ASSERT_TRUE(std::regex_search(text, found, std::regex("To remove by hand: ([^.]*)\\.")));
+  ASSERT_TRUE(std::regex_search(text, found, std::regex("To unregister manually: ([^.]*)\\.")));
   std::string line = std::regex_replace(found[1].str(), std::regex("`,? ?"), ";");
   t.good(std::regex_replace("true" + line + "true", std::regex(";;+"), ";"));
   EXPECT_EQ(t.good("clrs list; clrg list"), "");
@@ -106,7 +106,7 @@ TEST_F(Manual, NamesEveryOption) {
   const std::regex option("--[a-z-]+");
   for (std::sregex_iterator at(help.begin(), help.end(), option), end; at != end; ++at) {
     if (at->str() == "--help" || at->str() == "--control" || at->str() == "--etc" ||
-        at->str() == "--cluster-commands") {
+        at->str() == "--cluster-commands" || at->str() == "--version") {
       continue;  // places: as in files.md
     }
     EXPECT_THAT(text, HasSubstr("`" + at->str()));
