@@ -20,12 +20,16 @@ from log_file import LogFile
 from pacemaker_lab import PATIENCE_S, LabError, PacemakerLab, leader_in, wait_for
 
 OURS, THEIRS = "ha-xvm", "VirtualDomain"
-FIRST_S, IDLE_S = 60, 30
+FIRST_S, IDLE_S = 60, 60
+# Each node looks once at each new guest of the others, a few at a time, and then once an hour.
+SETTLING_S_PER_GUEST = 3
 TOP_PROGRAMS = 6
 DRAIN, RECOVERY, IDLE = "drain of a node, s", "recovery after the fencing, s", "idle, % of a CPU"
 LIMITS = {DRAIN: 1.0, RECOVERY: 1.0, IDLE: 0.5}  # ours to theirs
 RESULT = re.compile(r"^(\w+ +\d+ [\d:]+)(\.\d+) .*Result of (start|stop|migrate_to|migrate_from) "
                     r"operation for (g\d+) on \S+: (\w+)", re.M)
+# Pacemaker also plans by its clock, and "aborts" a transition that has ended.
+ABORT = re.compile(r"Transition \d+ aborted.*complete=false")
 HALTING_SECTOR = b"\xfa\xf4\xeb\xfd".ljust(510, b"\0") + b"\x55\xaa"  # cli; hlt; jmp to the hlt
 # VirtualDomain finds the name only on a line of its own.
 DOMAIN = """<domain type='qemu'>
@@ -86,7 +90,7 @@ def arrived_live(node: Node, guest: str) -> bool:
 @dataclass
 class Phase:
     ended_s: float  # the last result of an action on a guest
-    transitions: int
+    aborts: list[str]
 
 
 class Run:
@@ -135,11 +139,13 @@ class Run:
         text, year = "".join(texts) + self.news(), time.localtime().tm_year
         return Phase(max(time.mktime(time.strptime(f"{year} {when}", "%Y %b %d %H:%M:%S"))
                          + float(fraction) for when, fraction, *_ in RESULT.findall(text)),
-                     text.count("Calculated transition"))
+                     ABORT.findall(text))
 
     def note(self, what: str, began_s: float, phase: Phase, short: str) -> None:
         self.figures[what] = phase.ended_s - began_s
-        self.figures[f"  transitions of the {short}"] = phase.transitions
+        self.figures[f"  aborts during the {short}"] = len(phase.aborts)
+        for abort in phase.aborts:
+            print(f"{self.agent}: {abort}", file=sys.stderr)
         print(f"{self.agent}: {short} in {self.figures[what]:.1f} s", file=sys.stderr, flush=True)
 
     def start(self) -> None:
@@ -155,6 +161,9 @@ class Run:
         self.programs = meters[0].programs()[:TOP_PROGRAMS]
 
     def idle(self) -> None:
+        meter = Meter(self.lab.nodes.values())
+        time.sleep(max(10, SETTLING_S_PER_GUEST * len(self.guests) - FIRST_S))
+        self.figures["until it has settled, % of a CPU"] = meter.total()
         meter = Meter(self.lab.nodes.values())
         time.sleep(IDLE_S)
         self.figures[IDLE] = meter.total()
