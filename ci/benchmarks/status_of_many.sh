@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/benchmarks/status_of_many.sh BIN GUESTS RUNS LIMIT_MS: behind ci/tests/life/with_test_driver.sh: how
+# status_of_many.sh BIN GUESTS RUNS LIMIT_MS: behind ci/tests/life/with_test_driver.sh: how
 # long `xvm status` takes for so many running guests of one node, and how many processes it starts.
 set -euo pipefail
 bin=$1 guests=$2 runs=$3 limit_ms=$4

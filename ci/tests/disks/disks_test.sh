@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/disks/disks_test.sh [--system here|debian13] [--list] [STORY...]: a guest never boots from an
+# disks_test.sh [--system here|debian13] [--list] [STORY...]: a guest never boots from an
 # old disk or definition. Runs these stories (stories.sh; default: all) on two nodes under
 # Pacemaker, each with two new guests: one with its records in the cluster, one with admin=.
 # Exit codes: 0 good, 1 a story failed, 2 wrong use, 3 no cluster is possible here.

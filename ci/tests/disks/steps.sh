@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/disks/steps.sh: what the stories do and expect. IN_CLUSTER and IN_FOLDER name the guests of a
+# steps.sh: what the stories do and expect. IN_CLUSTER and IN_FOLDER name the guests of a
 # story. An image is STORAGE/GUEST.SUFFIX, at first GUEST.qcow2. Only n1 ever loses power.
 
 # both STEP ARGUMENT...: STEP GUEST ARGUMENT... for each of the two guests.

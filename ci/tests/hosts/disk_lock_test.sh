@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/hosts/disk_lock_test.sh: the one thing that forbids two guests on one disk, whoever starts one:
+# disk_lock_test.sh: the one thing that forbids two guests on one disk, whoever starts one:
 # libvirt's lock manager, set up as the manual says (docs/manual/nodes.md). Without it
 # the second start goes through. Exit codes: 0 good, 1 a check failed, 3 not possible here.
 set -euo pipefail

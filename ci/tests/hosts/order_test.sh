@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/hosts/order_test.sh: ci/tests/hosts/order on a cluster of its own, which leaves nothing behind. Exit
+# order_test.sh: ci/tests/hosts/order on a cluster of its own, which leaves nothing behind. Exit
 # codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
 set -euo pipefail
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/hosts/upgrades.sh: steps of ci/tests/hosts/order that install packages anew on the host that runs the
+# upgrades.sh: steps of ci/tests/hosts/order that install packages anew on the host that runs the
 # guest, as an upgrade does. Nobody does anything by hand afterwards.
 
 LIBVIRT=(libvirt0 libvirt-clients libvirt-daemon libvirt-daemon-driver-qemu libvirt-daemon-system)

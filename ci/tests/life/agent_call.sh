@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # CODE is read by the steps
-# ci/tests/life/agent_call.sh: one call of control_xvm, as a cluster manager would make it. What it logs
+# agent_call.sh: one call of control_xvm, as a cluster manager would make it. What it logs
 # is shown as it comes, with the seconds since the call.
 
 CALL_LIMIT_S=120

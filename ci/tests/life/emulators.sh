@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/life/emulators.sh [--until-gone] NAME: runs on a node; counts the emulators there of the guest
+# emulators.sh [--until-gone] NAME: runs on a node; counts the emulators there of the guest
 # NAME (any guest: an empty name), from /proc alone. --until-gone waits until there are none.
 set -euo pipefail
 

@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/life/life.sh on_node|on_test_driver: the life of a guest under control_xvm, told and checked.
+# life.sh on_node|on_test_driver: the life of a guest under control_xvm, told and checked.
 # ci/demo starts it in a place that is ready, and tidies up after it. From the environment:
 #   XVM_DEMO_PROGRAM   the control_xvm to show
 #   XVM_DEMO_FOLDER    an empty folder, seen under the same path by the place

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # its names are read by the other parts
-# ci/tests/life/on_test_driver.sh: the place is libvirt's test driver inside the private libvirtd that
+# on_test_driver.sh: the place is libvirt's test driver inside the private libvirtd that
 # with_test_driver.sh made: libvirt's own code and protocol, guests that are only records.
 
 PLACE="libvirt's test driver in a private libvirtd: its guests are records, not processes"

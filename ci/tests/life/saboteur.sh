@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/life/saboteur.sh ARGS...: takes the place of control_xvm in demo_test.sh and does wrong, in one
+# saboteur.sh ARGS...: takes the place of control_xvm in demo_test.sh and does wrong, in one
 # way for each word in XVM_SABOTAGE, what the demo claims to check. XVM_REAL_PROGRAM is the real
 # one.
 set -euo pipefail

@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/life/with_test_driver.sh FOLDER CMD...: runs CMD with XVM_TEST_DRIVER_URI set to libvirt's test
+# with_test_driver.sh FOLDER CMD...: runs CMD with XVM_TEST_DRIVER_URI set to libvirt's test
 # driver, and ends what it started. Exit code: that of CMD; 3: not possible here, with the reason.
 #
 # The test driver lives in the memory of the process that opened it, and test:///default is shared

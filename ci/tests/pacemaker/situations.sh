@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/pacemaker/situations.sh: clusters as administrators have them, for as_people_type_test.sh: who
+# situations.sh: clusters as administrators have them, for as_people_type_test.sh: who
 # can run guests, what is copied, what only one node has. ADMIN, PATIENCE_S, its functions: there.
 
 # put_guest NAME [FILE]: our agent's resource, whose definition is FILE

@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/package/life_of_the_package.sh [STEP...]: runs inside the scratch root that package_test.sh
+# life_of_the_package.sh [STEP...]: runs inside the scratch root that package_test.sh
 # made; every command is typed as the manual says (docs/manual/package.md).
 set -euo pipefail
 shopt -s nullglob

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/package/registration.sh: the installed xvm_register and the installed registration file on a
+# registration.sh: the installed xvm_register and the installed registration file on a
 # cluster of one node, whose commands and Resource Group Manager are the fakes: a dry run, then the
 # cluster starts and stops a guest through the installed methods.
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/package/removal.sh: what goes with the package and what never does: guests, ADMIN, the state
+# removal.sh: what goes with the package and what never does: guests, ADMIN, the state
 # folder, files of the administrator.
 
 never_the_packages() { contents "$ADMIN" && contents /var/lib/ha-xvm && boot_of; }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/package/upgrade.sh: a node goes from an older package to this one while its guest runs; two
+# upgrade.sh: a node goes from an older package to this one while its guest runs; two
 # nodes of different versions share records; records of the first format and of one to come.
 
 version_here() { dpkg-query -W -f '${Version}' sunwscxvm; }

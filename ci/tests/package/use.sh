@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/package/use.sh: the installed programs, by their installed paths, with guests of libvirt's test
+# use.sh: the installed programs, by their installed paths, with guests of libvirt's test
 # driver. Each of the two nodes has a private libvirtd.
 
 uri_of() { echo "test+unix:///default?socket=/tmp/nodes/$1/run/libvirt-sock"; }

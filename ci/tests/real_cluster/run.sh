@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/real_cluster/run.sh BUILD NODES TEST [GTEST OPTIONS]: runs a test program beside real nodes
+# run.sh BUILD NODES TEST [GTEST OPTIONS]: runs a test program beside real nodes
 # (NODES: "A B"). Exits with 3, and says why, where real nodes are not possible.
 set -euo pipefail
 build=$1 nodes=$2 test=$3

@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/replay/replay_test.sh PROGRAMS: the scenarios of ci/tests/replay/performances.txt on real nodes, each
+# replay_test.sh PROGRAMS: the scenarios of ci/tests/replay/performances.txt on real nodes, each
 # cluster manager in a lab of its own; the two labs work side by side, because most of their time is
 # waiting. Exit codes: 0 good, 1 a performance failed, 3 not possible here (with the reason).
 set -euo pipefail

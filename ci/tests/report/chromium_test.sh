@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # A report in headless Chromium, in both colour schemes (docs/views.md).
 #
-#   ci/tests/report/chromium_test.sh XVM-SIM XVM-PLANTED-RUN FOLDER    screenshots are kept in FOLDER
+#   ci/tests/report/chromium_test.sh XVM-SIM XVM-PLANTED-RUN FOLDER  screenshots are kept in FOLDER
 #
 # Exit: 0 all as expected, 1 something is not, 2 wrong use.
 set -euo pipefail

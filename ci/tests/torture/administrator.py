@@ -1,4 +1,4 @@
-"""ci/tests/torture/administrator.py: what an administrator types, in the words of Pacemaker's own tools,
+"""administrator.py: what an administrator types, in the words of Pacemaker's own tools,
 of pcs and of crmsh."""
 import shlex
 import xml.etree.ElementTree as ElementTree

@@ -1,4 +1,4 @@
-"""ci/tests/torture/changes.py: the deeds that change a guest's definition or disks, and the loss of what
+"""changes.py: the deeds that change a guest's definition or disks, and the loss of what
 a node knows of them. Snapshots and commits are made behind the agent's back. A block copy leaves no
 trace on the storage, so only 'xvm change' makes it safe at every moment.
 """

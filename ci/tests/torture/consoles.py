@@ -1,4 +1,4 @@
-"""ci/tests/torture/consoles.py: follows the consoles of some guests on all nodes: which boot ticks now,
+"""consoles.py: follows the consoles of some guests on all nodes: which boot ticks now,
 and whether a guest ran twice (history.py) or lost an acknowledged write (ci/cluster/writes.py)."""
 import threading
 

@@ -1,4 +1,4 @@
-"""ci/tests/torture/history.py: what the consoles of one guest prove. A guest prints a random boot id and
+"""history.py: what the consoles of one guest prove. A guest prints a random boot id and
 a counter; the consoles of all nodes together are one history, or more than one copy executed.
 
   history = History()

@@ -1,4 +1,4 @@
-"""ci/tests/torture/plan.py: the faults of a torture, drawn from a seed alone, as deeds of the scenario
+"""plan.py: the faults of a torture, drawn from a seed alone, as deeds of the scenario
 language (docs/scenarios.md). What is drawn depends on nothing that is seen of the cluster, so the
 same seed gives the same plan. What came of it is written as a scenario that is a storm, which
 'ci/lab torture --plan' and 'xvm-sim replay' perform again.

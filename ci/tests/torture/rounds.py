@@ -1,4 +1,4 @@
-"""ci/tests/torture/rounds.py: the rounds of a comparison. Each begins with both guests on one node of a
+"""rounds.py: the rounds of a comparison. Each begins with both guests on one node of a
 whole cluster, does the same to both, and undoes it. At each Step it yields, the cluster comes to
 rest and the guests are judged."""
 import contextlib

@@ -1,4 +1,4 @@
-"""ci/tests/torture/under_gds.py: what a torture asks of the Resource Group Manager, and what it tells."""
+"""under_gds.py: what a torture asks of the Resource Group Manager, and what it tells."""
 import re
 import subprocess
 

@@ -1,4 +1,4 @@
-"""ci/tests/torture/verdict.py: did our guest fare worse than VirtualDomain's in one step of a comparison?
+"""verdict.py: did our guest fare worse than VirtualDomain's in one step of a comparison?
 Only boot ids count, never how long something took."""
 import enum
 

@@ -1,4 +1,4 @@
-"""ci/tests/torture/witness.py: looks at the real cluster all the time, from outside, and holds it against
+"""witness.py: looks at the real cluster all the time, from outside, and holds it against
 the invariants (docs/architecture.md, section 7). It asks neither the agent nor libvirt.
 
   S1, S1b  the consoles of a guest are one history (history.py)

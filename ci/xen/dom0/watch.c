@@ -1,5 +1,5 @@
 /* ci/xen/dom0/watch.c: xen-lab-watch FILE: writes about twice a second what runs, is defined and is
- * on its way here, by what Xen, /proc and files say. Performances read it (ci/tests/replay/lab_node).
+ * on its way here, by what Xen, /proc and files say. ci/tests/replay/lab_node reads it.
  * It asks no libvirtd, so that a silent one hides nothing. In C: an emulated processor is slow.
  */
 #define _GNU_SOURCE
