@@ -13,6 +13,17 @@ option(XVM_UNIT_TESTS "Build all tests, not only those that an optimised build d
 option(XVM_WHOLE_TEST_PROGRAMS "Run each test program as a whole: faster, fewer names" OFF)
 option(XVM_COVERAGE "Count the lines that run (clang)" OFF)
 option(XVM_BENCHMARKS "Build the benchmarks" ON)
+option(XVM_LAB_BUILD "Optimise less, to compile sooner: a package for tests only" OFF)
+
+# XVM_OPTIMISED: the presets release and lab. XVM_SHIPPED: release alone.
+set(XVM_OPTIMISED OFF)
+set(XVM_SHIPPED OFF)
+if(CMAKE_BUILD_TYPE MATCHES "^(RelWithDebInfo|Release)$" AND NOT XVM_SANITIZE AND NOT XVM_COVERAGE)
+  set(XVM_OPTIMISED ON)
+  if(NOT XVM_LAB_BUILD)
+    set(XVM_SHIPPED ON)
+  endif()
+endif()
 
 find_package(fmt REQUIRED)
 find_package(nlohmann_json REQUIRED)
@@ -26,12 +37,29 @@ enable_testing()
 include(GoogleTest)
 
 include(cmake/warnings.cmake)
+include(cmake/hardening.cmake)
 include(cmake/rooms.cmake)
 include(cmake/fuzzers.cmake)
 
+# The tests with the label "agent" often wait, so ci/test runs them while it builds the others.
 add_subdirectory(model)
+set(CMAKE_DIRECTORY_LABELS agent)
 add_subdirectory(fakes)
+unset(CMAKE_DIRECTORY_LABELS)
 add_subdirectory(sim)
+set(CMAKE_DIRECTORY_LABELS agent)
 add_subdirectory(agent)
+unset(CMAKE_DIRECTORY_LABELS)
 add_subdirectory(proptests)
 add_subdirectory(ci)
+
+# Only tests that are too slow under the sanitizers use these; ci/test runs them in preset release.
+if(XVM_SANITIZE AND XVM_WHOLE_TEST_PROGRAMS)
+  set_target_properties(planted_property_test twin-states xvm-coverage xvm-flaws
+    PROPERTIES EXCLUDE_FROM_ALL TRUE)
+endif()
+
+# This test replaces read(2), which the hardened library may call by another name.
+if(XVM_OPTIMISED)
+  target_link_options(agent_plugin_test PRIVATE LINKER:--defsym=__read_chk=read)
+endif()

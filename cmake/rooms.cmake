@@ -38,23 +38,33 @@ if(CMAKE_UNITY_BUILD)  # whoever edits a file at a time is told of an include th
   list(APPEND xvm_precompiled precompiled_model.hpp.in)
 endif()
 xvm_precompile(xvm_headers xvm_build ${xvm_precompiled})
+xvm_harden(xvm_headers)
 xvm_precompile(xvm_test_headers xvm_test_build ${xvm_precompiled} precompiled_tests.hpp.in)
 
 # Several files of a room are compiled as one (CMAKE_UNITY_BUILD), so names in their anonymous
 # namespaces differ. Only the files of xvm_schedule stay apart: other programs have them as well.
 #
-# What waits for hypervisors, files and people need not be as fast as the machine and the simulated
-# world are, and is compiled sooner.
-set(xvm_waits xvm_agent_.* xvm_fakes_gds.* xvm xvm-[a-z]+ xvm_register
-  xvm_toolstack control_xvm ocf_guest ppkssh xvm_command_line xvm_json xvm_records xvm_text
-  xvm_trace xvm_coverage xvm_sim_record xvm_sim_replay xvm_sim_retrace
+# Tools and fakes that wait for files and people need not be as fast as the simulated world, and
+# compile sooner with -Og. In preset lab that also holds for the agent, and for the search, which
+# ci/test does not run.
+set(xvm_waits xvm_fakes_gds.* xvm-[a-z]+ xvm_coverage xvm_sim_record xvm_sim_replay xvm_sim_retrace
   xvm_sim_scenario xvm_sim_view)
+if(NOT XVM_SHIPPED)
+  list(APPEND xvm_waits xvm_agent_.* xvm xvm_register xvm_toolstack control_xvm ocf_guest ppkssh
+    xvm_command_line xvm_json xvm_records xvm_text xvm_trace)
+endif()
+if(XVM_LAB_BUILD)
+  list(APPEND xvm_waits xvm_sim_explore)
+endif()
 list(JOIN xvm_waits | xvm_waits)
 # Under the sanitizers little is optimised, for that takes longest; but these enumerate, search and
 # simulate, which takes them four to eight times as long then.
 set(xvm_computes xvm_model xvm_tables xvm_model_adversary xvm_fakes xvm_fakes_rgm xvm_sim_timed
   model_decisions_test)
 function(xvm_compile name)
+  if(NOT "TEST_PROGRAM" IN_LIST ARGN)
+    xvm_harden(${name})
+  endif()
   if(name MATCHES "^xvm_schedule")
     set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
   endif()
@@ -107,11 +117,11 @@ function(xvm_test_program name)
   target_precompile_headers(${name} REUSE_FROM xvm_test_headers)
   set_target_properties(${name} PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-  xvm_compile(${name})
+  xvm_compile(${name} TEST_PROGRAM)
 endfunction()
 
 # OPTIMISED: it searches further, counts allocations or runs on real nodes in the optimised build,
-# so ci/test runs it there too. All other tests run once in ci/test: under the sanitizers.
+# so ci/test --long runs it there too. All other tests run once there: under the sanitizers.
 function(xvm_test name)
   cmake_parse_arguments(ARG "OPTIMISED" "" "SOURCES;LINKS" ${ARGN})
   xvm_test_program(${name} SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS})
@@ -126,10 +136,14 @@ endfunction()
 
 # xvm_real_node_tests(NAME... TIMEOUT_S N): tests on real hypervisors. Their guests boot in seconds
 # only when they need not share the processors with each other, so these tests take turns.
+# Exit code 3 means "not possible on this machine": a skip, or a failure if configured with CI=true.
 function(xvm_real_node_tests)
   cmake_parse_arguments(ARG "" "TIMEOUT_S" "" ${ARGN})
   set_tests_properties(${ARG_UNPARSED_ARGUMENTS} PROPERTIES
-    SKIP_RETURN_CODE 3 TIMEOUT ${ARG_TIMEOUT_S} RESOURCE_LOCK real-nodes PROCESSORS 2 COST 1000)
+    TIMEOUT ${ARG_TIMEOUT_S} RESOURCE_LOCK real-nodes PROCESSORS 2 COST 1000)
+  if(NOT "$ENV{CI}" STREQUAL "true")
+    set_tests_properties(${ARG_UNPARSED_ARGUMENTS} PROPERTIES SKIP_RETURN_CODE 3)
+  endif()
 endfunction()
 
 # A test program that a script runs on real nodes. The sanitizers' build has none of those.
@@ -145,4 +159,10 @@ function(xvm_program name)
   target_link_libraries(${name} PRIVATE xvm_headers ${ARG_LINKS})
   target_precompile_headers(${name} REUSE_FROM xvm_headers)
   xvm_compile(${name})
+endfunction()
+
+# xvm_tool(NAME ...): a program for developers. It prints XVM_VERSION for --version.
+function(xvm_tool name)
+  xvm_program(${name} ${ARGN})
+  target_compile_definitions(${name} PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 endfunction()

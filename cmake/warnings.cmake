@@ -3,14 +3,24 @@ include(CheckLinkerFlag)
 # Every target links xvm_build: one place for warnings, sanitizers and the include root.
 add_library(xvm_build INTERFACE)
 target_include_directories(xvm_build INTERFACE ${PROJECT_SOURCE_DIR})
-target_compile_options(xvm_build INTERFACE
-  -Wall -Wextra -Wpedantic -Werror -Wshadow -Wconversion -Wnon-virtual-dtor -Woverloaded-virtual)
+# A new warning of a newer compiler must not keep a user from building the package.
+if(NOT XVM_SHIPPED)
+  set(xvm_werror -Werror)
+endif()
+target_compile_options(xvm_build INTERFACE -Wall -Wextra -Wpedantic ${xvm_werror}
+  -Wshadow -Wconversion -Wnon-virtual-dtor -Woverloaded-virtual)
 target_link_libraries(xvm_build INTERFACE fmt::fmt)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # g++ 12 sees overlaps and overruns inside its own std::string where there are none (its bugs
   # 105651 and 105329), and takes precompiled system headers for ours. clang asks without this.
   target_compile_options(xvm_build INTERFACE
     -Wno-restrict -Wno-array-bounds -Wno-stringop-overread -Wno-stringop-overflow)
+  if(XVM_OPTIMISED)
+    # These come and go with what the optimiser inlines, mostly inside libstdc++.
+    target_compile_options(xvm_build INTERFACE -Wno-maybe-uninitialized -Wno-error=uninitialized
+      -Wno-error=dangling-pointer -Wno-error=use-after-free -Wno-error=free-nonheap-object
+      -Wno-error=nonnull -Wno-error=format-truncation -Wno-error=unused-result)
+  endif()
   # A tenth of the time is garbage collection of a compiler that ends soon anyway. Its
   # largest process has 1.8 GB so, instead of 1.3.
   target_compile_options(xvm_build INTERFACE

@@ -8,7 +8,10 @@ set(programs control_xvm ocf_guest ppkssh xvm xvm_toolstack xvm_register)
 if(NOT XVM_SANITIZE)
   add_library(xvm_fmt_inside OBJECT fmt_inside.cpp)
   target_link_libraries(xvm_fmt_inside PRIVATE fmt::fmt)
-  target_compile_options(xvm_fmt_inside PRIVATE -Og)
+  xvm_harden(xvm_fmt_inside)
+  if(NOT XVM_SHIPPED)
+    target_compile_options(xvm_fmt_inside PRIVATE -Og)
+  endif()
   foreach(program ${programs})
     target_link_libraries(${program} PRIVATE xvm_fmt_inside)
     target_link_options(${program} PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
@@ -29,6 +32,7 @@ install(FILES etc/config etc/debug etc/SUNW.xvm etc/SUNW.xvm.sungds DESTINATION 
 install(FILES xvm_config DESTINATION ${root}/util)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${root})
 set(docs ${PROJECT_SOURCE_DIR}/docs)
+install(FILES ${PROJECT_SOURCE_DIR}/CHANGELOG.md DESTINATION usr/share/doc/sunwscxvm)
 install(FILES debian/copyright ${docs}/operations.md ${docs}/hosts.md
   ${docs}/coming-from-virtualdomain.md DESTINATION usr/share/doc/sunwscxvm)
 install(DIRECTORY ${docs}/manual DESTINATION usr/share/doc/sunwscxvm)
@@ -90,3 +94,7 @@ set_tests_properties(package.monitoring PROPERTIES SKIP_RETURN_CODE 3)
 # One program: manual pages against the code, records of older formats.
 xvm_test(agent_package_test SOURCES manual_test.cpp records_test.cpp LINKS xvm_agent_control)
 target_compile_definitions(agent_package_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+
+xvm_fuzzed(xvm_records)
+xvm_fuzzer(records SECONDS 3 SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/records
+  SOURCES records_fuzz.cpp LINKS xvm_agent_control)

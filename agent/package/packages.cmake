@@ -8,14 +8,13 @@ set(CPACK_PACKAGING_INSTALL_PREFIX /)
 set(CPACK_PACKAGE_CONTACT "The authors of ha-xvm <ha-xvm@localhost>")
 set(CPACK_PACKAGE_VENDOR "The authors of ha-xvm")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY
-  "resource agent that keeps KVM and Xen guests available in a Pacemaker cluster")
+  "high-availability resource agent for KVM and Xen virtual machines")
 set(CPACK_PACKAGE_DESCRIPTION
-"The resource agent ocf:ha-xvm:guest starts, stops, monitors and migrates virtual
-machines of libvirt (KVM, Xen) or of Xen's own toolstack, as VirtualDomain of the
-resource-agents does, and never runs or defines one on two nodes of the cluster.
-The same agent serves Open HA Cluster and Solaris Cluster (GDS).
-Programs, configuration and manual pages are below /opt/SUNWscxvm; xvm(8) shows
-what the guests do.")
+"ha-xvm provides the Pacemaker resource agent ocf:ha-xvm:guest, which starts, stops,
+monitors and live-migrates guests of libvirt (KVM, Xen) or of the Xen toolstack.
+It can replace VirtualDomain, and also supports Open HA Cluster and Solaris
+Cluster (GDS). The cluster must have working fencing.
+The files are installed in /opt/SUNWscxvm. Start with xvm(8).")
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PACKAGE_RELOCATABLE OFF)
 set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS ${CMAKE_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS})
@@ -28,6 +27,7 @@ if(XVM_DPKG)
                   OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
   set(CPACK_DEBIAN_FILE_NAME ${CPACK_PACKAGE_NAME}_${PROJECT_VERSION}_${architecture}.deb)
 endif()
+set(CPACK_DEBIAN_PACKAGE_PROVIDES "${PROJECT_NAME} (= ${PROJECT_VERSION})")
 set(CPACK_DEBIAN_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # The hypervisor may be Xen's toolstack alone, and ppkssh is one plugin probe of many. Pacemaker is
@@ -44,6 +44,7 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
 set(CPACK_RPM_PACKAGE_DESCRIPTION "${CPACK_PACKAGE_DESCRIPTION}")
+set(CPACK_RPM_PACKAGE_PROVIDES "${PROJECT_NAME} = ${PROJECT_VERSION}")
 set(CPACK_RPM_PACKAGE_LICENSE Apache-2.0)
 set(CPACK_RPM_PACKAGE_GROUP System/Management)
 set(CPACK_RPM_SPEC_MORE_DEFINE "Recommends: libvirt-daemon
@@ -70,7 +71,10 @@ include(CPack)
 
 foreach(kind deb rpm)
   string(TOUPPER ${kind} generator)
+  # A package of an earlier version would match the patterns that scripts and the manual use.
   add_custom_target(${kind}
+    COMMAND find . -maxdepth 1 -iname "${CPACK_PACKAGE_NAME}[_-]*.${kind}"
+            -not -name "*[_-]${PROJECT_VERSION}[_-]*" -delete
     COMMAND ${CMAKE_CPACK_COMMAND} -G ${generator} --config ${CMAKE_BINARY_DIR}/CPackConfig.cmake
             -B ${CMAKE_BINARY_DIR}
     WORKING_DIRECTORY ${CMAKE_BINARY_DIR} VERBATIM USES_TERMINAL)

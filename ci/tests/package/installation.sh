@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/package/installation.sh: what the package holds, and that it lands where the 2008 design says.
+# installation.sh: what the package holds, and that it lands where the 2008 design says.
 
 # Section 12 of the design, and what the agent adds.
 INSTALLED=(
@@ -76,12 +76,26 @@ page_names_every_option() {
   return "$missing"
 }
 
+# With the package as the only entry of a repository.
+apt_finds() { # NAME
+  local apt=(apt-get -o Dir::Etc::SourceList=/tmp/repository/list -o Dir::Etc::SourceParts=-
+    -o Dir::State::Lists=/tmp/repository/lists -o Dir::Cache=/tmp/repository)
+  mkdir -p /tmp/repository/lists/partial
+  cp "$PACKAGES"/*.deb /tmp/repository
+  (cd /tmp/repository && dpkg-scanpackages . >Packages)
+  echo 'deb [trusted=yes] file:/tmp/repository ./' >/tmp/repository/list
+  "${apt[@]}" update && says 'Inst sunwscxvm' "${apt[@]}" --simulate install "$1"
+}
+
 step_installation() {
-  local file page program package=("$PACKAGES"/*.deb)
+  local file page program version package=("$PACKAGES"/*.deb)
   same 'the name of the package' sunwscxvm "$(dpkg-deb -f "${package[0]}" Package)"
   check 'the name of its file is that of the design' \
     test "${package[0]##*/}" = \
     "SUNWscxvm_$(dpkg-deb -f "${package[0]}" Version)_$(dpkg --print-architecture).deb"
+  version=$(dpkg-deb -f "${package[0]}" Version)
+  check 'it is an upgrade' dpkg --compare-versions "$version" gt "$OLDER_VERSION"
+  check 'apt finds it as ha-xvm' apt_finds ha-xvm
   check 'installed as the manual says' as_the_manual_says 'package.md#Installing'
   for file in "${INSTALLED[@]}"; do
     check "is there: $file" test -s "$TOP/$file"
@@ -102,6 +116,7 @@ step_installation() {
   for program in "${PROGRAMS[@]}"; do
     check "only libvirt and libc are wanted by ${program##*/}" \
       needs_only_libvirt_and_libc "$program"
+    check "${program##*/} tells its version" says " $version" "$program" --version
   done
   check 'the dependencies are exact' dependencies_are_exact "${package[0]}"
   same 'what dpkg finds wrong' '' "$(dpkg -V sunwscxvm)"
@@ -110,6 +125,8 @@ step_installation() {
   done
   check 'bash finds the completion of xvm' test -s /usr/share/bash-completion/completions/xvm
   check 'the copyright is where Debian looks' test -s /usr/share/doc/sunwscxvm/copyright
+  check 'the changelog has this version' \
+    grep -xF "## $version" /usr/share/doc/sunwscxvm/CHANGELOG.md
   check 'the manual is where messages say' test -s /usr/share/doc/sunwscxvm/manual/repairs.md
   same 'mode of the resource agent' '755 root:root' "$(mode_of "$RESOURCE_AGENT")"
   check 'the resource agent has no symbols' is_stripped "$RESOURCE_AGENT"

@@ -2,7 +2,7 @@
 # ci/tests/package/older_package.sh: a package of a lower version, whose configuration files read
 # differently: what a node has before an upgrade.
 
-OLDER_VERSION=0.0.9
+OLDER_VERSION=0.1.0
 
 # Leaves the new package alone in $PACKAGES, the older one in $PACKAGES/older.
 make_older_package() {

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/package/rpm.sh: the .rpm holds what the .deb does, and rpm installs, upgrades and removes it.
+# rpm.sh: the .rpm holds what the .deb does, and rpm installs, upgrades and removes it.
 # This root is a Debian, whose libraries rpm does not know: it is told to trust them, and which
 # libraries the package asks for is looked at instead.
 
@@ -22,18 +22,22 @@ same_content() { # DEB RPM
   rm -r "$deb" "$rpm"
 }
 
-# What every distribution with rpm has: libvirt, libc, a shell, and rpm's own features.
+# What every distribution with rpm has: libvirt, GnuTLS, libc, a shell, and rpm's own features.
 wanted_by() {
   rpm -qp --requires "$1" |
-    grep -vE -e '^libvirt(-qemu)?\.so\.0\(' \
+    grep -vE -e '^libvirt(-qemu)?\.so\.0\(' -e '^libgnutls\.so\.30\(' \
       -e '^(lib[cm]\.so\.6|ld-linux[^(]*|rpmlib|rtld|config)\(|^/bin/sh$' || true
 }
 
 step_rpm() {
-  local packages=("$PACKAGES"/*.rpm)
+  local version packages=("$PACKAGES"/*.rpm)
+  version=$(rpm -qp --queryformat '%{VERSION}' "${packages[0]}")
   check 'the .rpm holds what the .deb holds' same_content "$PACKAGES"/*.deb "${packages[0]}"
-  same 'it wants only libvirt and libc' '' "$(wanted_by "${packages[0]}")"
+  same 'it wants only libvirt, GnuTLS and libc' '' "$(wanted_by "${packages[0]}")"
   check 'installed by rpm' rpm -i --nodeps "${packages[0]}"
+  check 'it provides ha-xvm' says "$RPM_NAME" rpm -q --whatprovides ha-xvm
+  same 'it is an upgrade' 1 \
+    "$(rpm --eval "%{lua:print(rpm.vercmp('$version', '$OLDER_VERSION'))}")"
   same 'what rpm finds wrong' '' "$(rpm -V --nodeps "$RPM_NAME")"
   check 'xvm is found without a path' says xvm xvm --help
   check 'the resource agent tells its meta-data' says migrate_from "$RESOURCE_AGENT" meta-data

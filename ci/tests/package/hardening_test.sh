@@ -1,0 +1,49 @@
+#!/bin/bash
+# ci/tests/package/hardening_test.sh LEVELS [PROGRAM...]: every program in the package of $XVM_BUILD
+# (or each PROGRAM) was compiled and linked with the flags of cmake/hardening.cmake, and all its
+# sources were optimised at a level that the regular expression LEVELS matches.
+set -euo pipefail
+here=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+CI=$(readlink -f "$here/../..")
+LAB=$(mktemp -d)
+trap 'rm -rf "$LAB"' EXIT
+fail() { echo "$*" >&2 && exit 1; }
+# shellcheck source=ci/tests/package/checks.sh
+. "$here/checks.sh"
+# shellcheck source=ci/nodes/package.sh
+. "$CI/nodes/package.sh"
+
+levels=$1
+programs=("${@:2}")
+if ((${#programs[@]} == 0)); then
+  package_pack
+  dpkg-deb -x "$PACKAGE" "$LAB/root"
+  mapfile -t programs < <(find "$LAB/root" -type f -exec file {} + | sed -n 's/: *ELF .*//p')
+  check 'the package has its programs' test "${#programs[@]}" -ge 6
+fi
+
+shows() { LC_ALL=C readelf --wide "$1" "$program" | grep -E -- "$2" >/dev/null; } # OPTION PATTERN
+
+# _FORTIFY_SOURCE turns each printf and fprintf into its checking variant.
+is_fortified() { shows --dyn-syms ' __f?printf_chk@' || ! shows --dyn-syms ' f?printf@'; }
+
+# The compiler has recorded one line for each distinct set of flags.
+all_sources() { # PATTERN
+  local flags
+  flags=$(readelf -p .GCC.command.line "$program" | grep -F ' -') || return
+  ! grep -vE -- "$1" <<<"$flags"
+}
+
+for program in "${programs[@]}"; do
+  name=${program##*/}
+  check "$name: position independent" shows --dynamic 'FLAGS_1.* PIE'
+  check "$name: read-only relocations" shows --segments GNU_RELRO
+  check "$name: immediate binding" shows --dynamic BIND_NOW
+  check "$name: stack not executable" shows --segments 'GNU_STACK.* RW +0'
+  check "$name: fortified libc calls" is_fortified
+  check "$name: stack protector" all_sources ' -fstack-protector-strong'
+  check "$name: stack clash protection" all_sources ' -fstack-clash-protection'
+  # The last -O counts.
+  check "$name: optimised" all_sources " ($levels)( +(-[^O ]|[^- ])[^ ]*)*\$"
+done
+((FAILED == 0))
