@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Adds up what ctest and GoogleTest wrote about one run; names what was skipped, with the reason.
 
-    ci/tools/test_results.py CTEST.xml [GTEST.xml...]     prints "PASSED FAILED" last
+    ci/tools/test_results.py CTEST.xml RESULTS <EARLIER     prints "PASSED FAILED SKIPPED" last
 
-A ctest entry named whole.* ran a whole test program: its tests are in a file of GoogleTest.
+A ctest entry named whole.NAME ran a whole test program: GoogleTest wrote RESULTS/NAME.xml.
+EARLIER names the entries that passed in an interrupted run, one on each line.
 """
+import pathlib
 import re
 import sys
 import xml.etree.ElementTree as xml
@@ -33,7 +35,7 @@ def outcome(case: xml.Element) -> str:
     return "skipped" if case.find("skipped") is not None else "passed"
 
 
-def main(ctest_file: str, gtest_files: list[str]) -> None:
+def main(ctest_file: pathlib.Path, results: pathlib.Path, earlier: list[str]) -> None:
     count = {"passed": 0, "failed": 0, "skipped": 0}
     skipped: dict[str, list[str]] = {}
 
@@ -43,24 +45,27 @@ def main(ctest_file: str, gtest_files: list[str]) -> None:
         if how == "skipped":
             skipped.setdefault(reason(case), []).append(name)
 
-    for file in gtest_files:
+    entries = [xml.Element("testcase", name=name) for name in earlier]
+    if ctest_file.exists():
+        entries += xml.parse(ctest_file).getroot().iter("testcase")
+    for entry in entries:
+        name = entry.get("name", "")
+        file = results / f"{name.removeprefix(WHOLE)}.xml"
+        if not name.startswith(WHOLE) or not file.exists():  # a program that died wrote no file
+            add(name, entry)
+            continue
+        failed_before = count["failed"]
         for suite in xml.parse(file).getroot():
             for case in suite.iter("testcase"):
                 if case.get("status") == "run":
                     add(f"{suite.get('name')}.{case.get('name')}", case)
-    broken_programs = 0
-    for case in xml.parse(ctest_file).getroot().iter("testcase"):
-        name = case.get("name", "")
-        if not name.startswith(WHOLE):
-            add(name, case)
-        elif outcome(case) == "failed":
-            broken_programs += 1
-    count["failed"] = max(count["failed"], broken_programs)  # a program that died wrote no file
+        if outcome(entry) == "failed" and count["failed"] == failed_before:  # a leak, for one
+            count["failed"] += 1
 
     for why, names in skipped.items():
         more = f" and {len(names) - 1} more" if len(names) > 1 else ""
         print(f"skipped: {names[0]}{more}: {why}")
-    print(count["passed"], count["failed"])
+    print(count["passed"], count["failed"], count["skipped"])
 
 
-main(sys.argv[1], sys.argv[2:])
+main(pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.stdin.read().splitlines())

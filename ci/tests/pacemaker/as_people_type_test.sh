@@ -17,15 +17,13 @@ node() { XVM_LAB=$(lab folder) ci/node "$@"; }
 on_n1() { lab shell n1 "$@"; }
 down_at_the_end lab down
 
-# Only a host of the lab gets them: pcs starts a service.
-fetch_tools() {
-  mkdir -p "$BASE/packages/partial"
-  apt-get -qq install -y --no-install-recommends --download-only \
-    -o Dir::Cache::archives="$BASE/packages" pcs crmsh >"$BASE/fetching" 2>&1 &&
-    (cd "$BASE/packages/partial" && apt-get -qq download pacemaker-remote) >"$BASE/fetching" 2>&1
-}
-fetch_tools || {
-  echo "skipped: pcs, crmsh and pacemaker-remote cannot be fetched: $(tail -n 1 "$BASE/fetching")"
+# The hosts have pcs and crmsh from this machine. pacemaker-remote is unpacked on one of them.
+for tool in pcs crm; do
+  [[ -x /usr/sbin/$tool ]] || { echo "skipped: no $tool (ci/install installs it)" && exit 3; }
+done
+mkdir -p "$BASE/packages/partial"
+(cd "$BASE/packages/partial" && apt-get -qq download pacemaker-remote) >"$BASE/fetching" 2>&1 || {
+  echo "skipped: cannot download pacemaker-remote: $(tail -n 1 "$BASE/fetching")"
   exit 3
 }
 code=0
@@ -52,9 +50,7 @@ is_silent() {
   fails grep -vE "$of_every_lab" "$BASE/said"
 }
 
-install_tools() {
-  on_n1 env DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends \
-    "$BASE"/packages/*.deb
+tools_run() {
   on_n1 pcs --version
   on_n1 crm --version
 }
@@ -144,7 +140,7 @@ other_host_name() {
   runs db
 }
 
-check 'pcs and crmsh are installed on a host' install_tools
+check 'pcs and crmsh run on a host' tools_run
 ((FAILURES == 0)) || exit 1
 runs web
 runs db
