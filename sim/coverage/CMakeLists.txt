@@ -10,7 +10,7 @@ target_link_libraries(xvm_coverage PUBLIC xvm_build xvm_model_catalogue)
 
 xvm_room(sim_coverage SOURCES matrix.cpp
   LINKS xvm_model_catalogue xvm_sim_explore xvm_sim_replay xvm_sim_timed)
-xvm_program(xvm-coverage SOURCES xvm_coverage.cpp
+xvm_tool(xvm-coverage SOURCES xvm_coverage.cpp
   LINKS xvm_coverage xvm_sim_coverage xvm_command_line)
 add_test(NAME coverage.rows COMMAND xvm-coverage --brief ${PROJECT_SOURCE_DIR}/scenarios)
 set_tests_properties(coverage.rows PROPERTIES TIMEOUT 600)

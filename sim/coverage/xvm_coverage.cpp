@@ -152,6 +152,7 @@ namespace CLI = xvm::CLI;
 
 int run(int argc, char** argv) {
   CLI::App app{"What simulated clusters reached of the tables."};
+  app.set_version_flag("xvm-coverage (ha-xvm) " XVM_VERSION);
   app.failure_message([](const std::string& what) {
     return "xvm-coverage: " + what + " (see xvm-coverage --help)\n";
   });

@@ -12,6 +12,7 @@ std::string called = "xvm-sim";
 
 int run(const Simulator& program, int argc, char** argv) {
   CLI::App app{program.about};
+  app.set_version_flag(fmt::format("{} (ha-xvm) {}", program.name, XVM_VERSION));
   app.require_subcommand(1);
   app.failure_message([&program](const std::string& what) {
     return fmt::format("{0}: {1} (see {0} --help)\n", program.name, what);

@@ -53,6 +53,10 @@ int check(const fs::path& docs) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc == 2 && std::string_view(argv[1]) == "--version") {
+    std::cout << "xvm-diagrams (ha-xvm) " XVM_VERSION "\n";
+    return 0;
+  }
   const std::string_view mode = argc == 3 ? argv[1] : "";
   if (mode == "--write") return write(argv[2]);
   if (mode == "--check") return check(argv[2]);

@@ -3,7 +3,7 @@
 xvm_room(ci_scenarios SOURCES catalogue.cpp
   spoiling.cpp
   LINKS xvm_sim_scenario)
-xvm_program(xvm-scenarios SOURCES xvm_scenarios.cpp
+xvm_tool(xvm-scenarios SOURCES xvm_scenarios.cpp
   LINKS xvm_ci_scenarios)
 xvm_test(scenarios_test OPTIMISED SOURCES scenarios_test.cpp
   LINKS xvm_ci_scenarios xvm_sim_replay)

@@ -48,6 +48,10 @@ int run(std::string_view mode, const fs::path& folder) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc == 2 && std::string_view(argv[1]) == "--version") {
+    std::cout << "xvm-scenarios (ha-xvm) " XVM_VERSION "\n";
+    return 0;
+  }
   const std::string_view mode = argc == 3 ? argv[1] : "";
   const bool known = mode == "--write" || mode == "--check";
   if (known && fs::is_directory(argv[2])) return run(mode, argv[2]);
