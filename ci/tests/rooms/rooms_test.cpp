@@ -39,6 +39,19 @@ TEST(Includes, FollowTheDirectionOfTheRooms) {
   }
 }
 
+TEST(Includes, KeepTheClusterManagersApartAndAboveControl) {
+  for (const Case& c : {Case{"agent/control/a.cpp", "agent/gds/b.hpp", false},
+                        Case{"agent/control/a_test.cpp", "agent/pacemaker/b.hpp", false},
+                        Case{"agent/gds/a.hpp", "agent/pacemaker/b.hpp", false},
+                        Case{"agent/pacemaker/a.cpp", "agent/gds/b.hpp", false},
+                        Case{"agent/gds/a.cpp", "agent/gds/b.hpp", true},
+                        Case{"agent/pacemaker/a.cpp", "agent/control/b.hpp", true},
+                        Case{"agent/cli/a.cpp", "agent/gds/b.hpp", true}}) {
+    const auto source = file(c.path, "#include \"" + std::string(c.included) + "\"\n");
+    EXPECT_THAT(check_includes(source), SizeIs(c.allowed ? 0 : 1)) << c.path << " " << c.included;
+  }
+}
+
 TEST(Includes, AreWrittenFromTheRootOfTheCheckout) {
   EXPECT_THAT(check_includes(file("agent/a.cpp", "\n#include \"b.hpp\"\n")),
               ElementsAre(HasSubstr("agent/a.cpp:2: include b.hpp from the root")));

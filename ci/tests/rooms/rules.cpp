@@ -168,6 +168,18 @@ std::optional<Rooms> allowed_for(const SourceFile& file) {
   return rooms;
 }
 
+// Each cluster manager implements the interface of agent/control, and knows nothing of the other.
+bool crosses_cluster_managers(const SourceFile& file, const std::string& target) {
+  static constexpr std::array managers{"agent/gds/", "agent/pacemaker/"};
+  const auto is_in = [](const std::string& path) {
+    return [&path](const char* directory) { return path.starts_with(directory); };
+  };
+  const auto* const own = std::ranges::find_if(managers, is_in(file.path));
+  const auto* const included = std::ranges::find_if(managers, is_in(target));
+  return included != managers.end() && included != own &&
+         (own != managers.end() || file.path.starts_with("agent/control/"));
+}
+
 std::string first_part(const std::string& path) { return path.substr(0, path.find('/')); }
 
 }  // namespace
@@ -195,6 +207,10 @@ Complaints check_includes(const SourceFile& file) {
     }
     if (ours && allowed && allowed->count(first_part(target)) == 0) {
       found.push_back(complaint(file, number, room_of(file) + "/ may not include " + target));
+    }
+    if (crosses_cluster_managers(file, target)) {
+      found.push_back(complaint(
+          file, number, "do not include " + target + " here: move what is shared below it"));
     }
   }
   return found;

@@ -44,6 +44,7 @@ std::string complaint(const SourceFile& file, std::size_t line, const std::strin
 
 // Which room may include which (architecture, section 2). Tests and contract suites of agent/ may
 // also include fakes/. Every quoted include is written from the root of the checkout.
+// agent/control includes neither agent/gds nor agent/pacemaker, nor do these include each other.
 Complaints check_includes(const SourceFile& file);
 
 // model/, but for its tests, touches no clock, file, environment, thread or random number.
