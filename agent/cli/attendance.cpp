@@ -7,8 +7,12 @@
 #include "agent/cli/survey.hpp"
 #include "agent/cli/take_over.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "model/definitions/ruling.hpp"
 #include "model/storage/hindrance.hpp"
@@ -55,6 +59,46 @@ std::filesystem::file_time_type configuration_written() {
   std::error_code missing;
   return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
 }
+
+// Runs `xvm release --resume` while the cluster has a cleanup order for this node, or for one that
+// it no longer has. A node needs no guest for that.
+class CleanupWatch {
+ public:
+  void look(const HostPrograms& programs, const Tell& tell) {
+    const auto written = configuration_written();
+    if (std::exchange(written_, written) == written && --quiet_ > 0) return;
+    const CommandRun read =
+        pacemaker::Cibadmin{programs.cibadmin}.run({"--query", "--scope", "configuration"});
+    pugi::xml_document cib;
+    quiet_ = read.succeeded() && cib.load_string(read.output.c_str()) ? ask_every : 0;
+    if (!is_due(cib.child("configuration"))) return;
+    std::string said;
+    const int code = run_errand(programs.xvm, {"release", "--resume"}, errand_bound_ms,
+                                [&](const std::string& line) { said += line; });
+    if (std::exchange(told_, said) != said && !said.empty()) tell(said);
+    failures_ = code == all_is_well ? 0 : failures_ + 1;
+    quiet_ = std::min(failures_, ask_every);
+  }
+
+ private:
+  bool is_due(pugi::xml_node configuration) {
+    for (const pacemaker::CleanupOrder& order : pacemaker::cleanup_orders(configuration)) {
+      if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
+      const auto is_removed = [&](const std::string& node) {
+        return !configuration.child("nodes").find_child_by_attribute("uname", node.c_str()) &&
+               !pacemaker::with_id(configuration.child("resources"), node);
+      };
+      if (order.nodes.contains(self_) || std::ranges::any_of(order.nodes, is_removed)) return true;
+    }
+    return false;
+  }
+
+  std::filesystem::file_time_type written_;
+  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
+  std::int64_t failures_ = 0;
+  std::string self_;
+  std::string told_;
+};
 
 class Attendant {
  public:
@@ -252,7 +296,7 @@ std::optional<attendance::GuestView> view_of(const KnownGuest& guest, const Pace
 
 std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
   std::vector<KnownGuest> guests;
-  for (const std::string& name : known_resources(state_folder)) {
+  for (const std::string& name : local_resources(state_folder)) {
     const auto decisions = read_decisions(state_folder + "/" + name);
     if (decisions.empty()) continue;  // no method ever ran here
     const LocalFolder folder(state_folder, name);
@@ -289,8 +333,10 @@ void attend(const Options& common, const HostPrograms& programs, std::int64_t ro
             const Tell& tell) {
   Attendant attendant(common, programs, tell);
   FormerClaimSets former(common.state_folder);
+  CleanupWatch cleanup;
   for (std::int64_t round = 1;; ++round) {
     attendant.look();
+    cleanup.look(programs, tell);
     if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
     if (round == rounds) return;
     std::this_thread::sleep_for(std::chrono::seconds(look_every_s));

@@ -71,17 +71,25 @@ class DefinitionCommand {
   }
 
   DefinitionEnd use_file() {
+    if (!order_.replaces.empty() && order_.replaces != current_) {
+      DefinitionEnd end = refuse(
+          "its definition changed while you were editing it (by a snapshot, for example), so your "
+          "edit was not applied; repeat it on the new definition");
+      end.is_conflict = true;
+      return end;
+    }
     const TextFile file = read_text_file(order_.file);
     if (file.error) return {false, to_line(*file.error)};
     const bool is_domains = !p_.file.empty() && is_same_path(p_.file, order_.file);
-    DefinitionEnd end = use(file.text, order_.file, is_domains ? content_hash(file.text) : "");
-    if (end.is_done && is_domains) take_as_applied(p_.file, p_.exports());
+    DefinitionEnd end = use(file.text, order_.origin.empty() ? order_.file : order_.origin,
+                            is_domains ? content_hash(file.text) : "");
+    if (end.is_done && is_domains && !order_.only_checks) take_as_applied(p_.file, p_.exports());
     return end;
   }
 
   DefinitionEnd use_images() {
     const auto doubts = inspect_storage(p_, t_.newest, current_);
-    if (!doubts) return refuse("the guest's storage does not answer");
+    if (!doubts) return refuse("the guest's storage is unresponsive");
     std::string definition = current_;
     for (const std::string& path : order_.images) {
       const auto doubt = std::ranges::find_if(
@@ -95,7 +103,7 @@ class DefinitionCommand {
       if (doubt->is_outdated() && !order_.forces) {
         return refuse(
             fmt::format("{} was written later than its copy {}, which may be incomplete; "
-                        "add --force to boot from the copy all the same",
+                        "add --force to boot from the copy anyway",
                         doubt->instead_of, path));
       }
       const auto changed = with_image(definition, doubt->image);
@@ -142,18 +150,41 @@ class DefinitionCommand {
     return {};
   }
 
+  Called check(const std::string& xml) const {
+    const auto node = p_.at(host_ == NodeId::none ? p_.self : host_);
+    return bounded(30'000, [node, xml] { return node->check_definition(xml); })
+        .value_or(Called{CallOutcome::unknown, "timed out"});
+  }
+
+  Called define(const std::string& xml) const {
+    return bounded(30'000,
+                   [node = p_.at(host_), key = p_.key, xml] { return node->define(key, xml); })
+        .value_or(Called{CallOutcome::unknown, "timed out"});
+  }
+
   DefinitionEnd use(const std::string& text, const std::string& origin, const std::string& hash) {
     const auto definition = definition_for(p_.key.uuid, text);
-    if (!definition) return {false, fmt::format("{}: {}", origin, definition.error().text)};
-    if (const std::string doubt = order_.forces ? "" : doubt_about(*definition); !doubt.empty()) {
-      return refuse(fmt::format("{} {}; add --force if that is meant", origin, doubt));
+    if (!definition) {
+      const Called verdict = is_xml(text) ? check(text) : Called{};
+      const bool is_told = verdict.outcome == CallOutcome::refused;
+      return {false, origin + ": " + (is_told ? verdict.detail : definition.error().text)};
     }
-    const auto called = bounded(30'000, [p = p_, host = host_, xml = *definition] {
-      return host == NodeId::none ? p.at(p.self)->check_definition(xml)
-                                  : p.at(host)->define(p.key, xml);
-    });
-    const Called end = called.value_or(Called{CallOutcome::unknown, "no answer"});
+    const std::string name = read_any_definition(current_).value_or({}).name;
+    if (order_.keeps_name && !name.empty() && read_any_definition(*definition)->name != name) {
+      return {false, fmt::format("{}: the guest's name must remain '{}'", origin, name)};
+    }
+    if (const std::string doubt = order_.forces ? "" : doubt_about(*definition); !doubt.empty()) {
+      return refuse(fmt::format("{} {}; add --force if you intend that", origin, doubt));
+    }
+    const Called end =
+        host_ == NodeId::none || order_.only_checks ? check(*definition) : define(*definition);
     if (end.outcome == CallOutcome::refused) return {false, origin + ": " + end.detail};
+    if (end.outcome != CallOutcome::ok && (order_.only_checks || order_.keeps_name)) {
+      return refuse("libvirt did not confirm the definition: " + end.detail);
+    }
+    if (order_.only_checks) {
+      return {true, p_.resource + ": the definition is valid. Dry run: nothing was changed."};
+    }
     if (host_ == NodeId::none) return choose(*definition, hash);
     if (end.outcome != CallOutcome::ok) return refuse(p_.name_of(host_) + ": " + end.detail);
     const Saved saved = save_as_applied(p_, host_, hash);

@@ -6,8 +6,11 @@
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/job_wait.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/storage/storage_report.hpp"
 #include "agent/store/former_guests.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
@@ -15,6 +18,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <filesystem>
 
 namespace xvm::agent {
@@ -35,20 +39,49 @@ std::vector<std::string> entries_of(const std::string& directory) {
   return opened.status ? opened.folder.list().names : std::vector<std::string>();
 }
 
+bool is_written_by_agent(const std::string& name) {
+  constexpr std::array starts{"claim.",
+                              "definition.xml",
+                              "definition.previous.xml",
+                              "live.xml",
+                              "live.previous.xml",
+                              "quarantine.",
+                              "decision.",
+                              "lacks.",
+                              ".tmp."};
+  const bool is_file_copy = name.starts_with("file.") &&
+                            name.find_first_not_of("0123456789abcdef", 5) == std::string::npos;
+  return is_file_copy || name == "hint" || name.starts_with(former_prefix) ||
+         std::ranges::any_of(starts, [&](const char* start) { return name.starts_with(start); });
+}
+
+// People make the directories in ADMIN, and may keep a guest's XML or even its disks there.
+void remove_shared(const std::string& directory, Failures& failures) {
+  for (const std::string& name : entries_of(directory)) {
+    if (is_written_by_agent(name)) remove_tree(directory + "/" + name, failures);
+  }
+  (void)::rmdir(directory.c_str());
+}
+
 // The resource's own directory goes last: it leads a second call to the rest.
 Failures remove_below(const std::string& base, const DefinitionPlaces& p, bool with_guest) {
   constexpr std::size_t nonce_letters = 8;
   Failures failures;
   if (const FileStatus there = open_followed_folder(base).status; !there) return {there.text};
   if (with_guest) remove_tree(VersionDirectory(base, p.resource, p.owner()).path(), failures);
+  const auto remove_directory = base == p.state_base ? remove_tree : remove_shared;
+  const std::string owners = base + "/.guests/";
+  for (const std::string& name : entries_of(owners)) {
+    if (with_guest && name.starts_with(p.key.uuid + ".")) remove_tree(owners + name, failures);
+  }
   const std::string retired = ".old." + p.resource + ".";
   for (const std::string& name : entries_of(base)) {
     const bool is_retired = name.starts_with(retired) &&
                             name.size() == retired.size() + nonce_letters &&
                             name.rfind('.') + 1 == retired.size();
-    if (is_retired) remove_tree(base + "/" + name, failures);
+    if (is_retired) remove_directory(base + "/" + name, failures);
   }
-  if (failures.empty()) remove_tree(base + "/" + p.resource, failures);
+  if (failures.empty()) remove_directory(base + "/" + p.resource, failures);
   return failures;
 }
 
@@ -61,6 +94,7 @@ std::string remove_secrets(Hypervisor& node, const DefinitionPlaces& p, bool wit
     uuids.push_back(made_uuid("edit of guest " + p.key.uuid));
     uuids.push_back(cancel_request_uuid(p.key));
   }
+  (void)publish_storage_report(node, {}, p.resource);
   for (const std::string& uuid : uuids) {
     const Called end = node.forget_text(uuid);
     if (end.outcome != CallOutcome::ok) return end.detail;
@@ -88,6 +122,30 @@ bool is_named_by_a_resource(const std::string& directory) {
   return !run.succeeded() || run.output.find(directory + "/") != std::string::npos;
 }
 
+// Each node's service then cleans up, also that of a node which is down now.
+bool order_cleanup(const Situation& s, const DefinitionPlaces& p, const std::string& uri,
+                   bool has_heir) {
+  pacemaker::CleanupOrder order{.resource = p.resource,
+                                .uuid = has_heir ? "" : p.key.uuid,
+                                .state_directory = p.state_base,
+                                .admin = p.has_directory() ? p.admin : "",
+                                .uri = uri};
+  for (const NodeSituation& n : s.nodes) order.nodes.insert(n.node);
+  pugi::xml_document configuration;
+  pacemaker::put_cleanup_order(configuration, order);
+  const auto run = [](const char* program, std::vector<std::string> words) {
+    return run_command({.program = program,
+                        .words = std::move(words),
+                        .timeout_ms = 30'000,
+                        .environment = own_environment()})
+        .succeeded();
+  };
+  // A write aborts Pacemaker's transition, which can restart a guest that is migrating.
+  return run("/usr/sbin/crm_resource", {"--wait", "--timeout=20s"}) &&
+         run(cibadmin, {"--modify", "--allow-create", "--scope", "crm_config", "--xml-text",
+                        pacemaker::to_raw_xml(configuration.child("crm_config").first_child())});
+}
+
 std::vector<Options> with_all_others(const Options& o) {
   std::vector<Options> all{o};
   for (const std::string& name : known_resources(o.state_folder)) {
@@ -103,16 +161,10 @@ std::vector<Options> with_all_others(const Options& o) {
 std::string what_stays(const Situation& s, const DefinitionPlaces& p, const std::string& heir) {
   std::string text;
   if (!heir.empty()) text += fmt::format("  kept: the guest's definition, which {} uses\n", heir);
-  std::vector<std::string> peers;
   for (const NodeSituation& n : s.nodes) {
-    if (n.node != s.asked_on) peers.push_back(n.node);
     if (!n.seen.defined || !heir.empty()) continue;
     text +=
         fmt::format("  left: libvirt's own definition on {}: virsh undefine {}\n", n.node, s.uuid);
-  }
-  if (!peers.empty()) {
-    text += fmt::format("  not checked: the state directory on {}: call xvm forget {} there\n",
-                        fmt::join(peers, ", "), shell_quoted(s.resource));
   }
   for (const std::string& name : entries_of(p.state_base + "/" + p.resource)) {
     if (!name.starts_with(former_prefix)) continue;
@@ -121,6 +173,18 @@ std::string what_stays(const Situation& s, const DefinitionPlaces& p, const std:
   }
   if (!p.file.empty()) text += fmt::format("  left: your file {}, and the disks\n", p.file);
   return text;
+}
+
+std::string about_peers(const Situation& s, bool is_ordered) {
+  std::vector<std::string> peers;
+  for (const NodeSituation& n : s.nodes) {
+    if (n.node != s.asked_on) peers.push_back(n.node);
+  }
+  if (peers.empty()) return {};
+  return is_ordered
+             ? fmt::format("  the ha-xvm service cleans up on {}\n", fmt::join(peers, ", "))
+             : fmt::format("  not checked: the state directory on {}: run xvm forget {} there\n",
+                           fmt::join(peers, ", "), shell_quoted(s.resource));
 }
 
 }  // namespace
@@ -136,9 +200,11 @@ std::string heir_of(const Situation& deleted, const std::vector<Situation>& othe
 
 std::string obstacle_to_forgetting(const Situation& s, bool has_heir) {
   if (!s.errors.empty()) return s.errors.front();
-  if (s.cluster.empty()) return "no cluster manager tells whether the resource exists";
-  if (s.order != Order::deleted) return "the cluster has this resource: delete it first";
-  if (!s.running.empty()) return "a method of it runs on this node: " + s.running;
+  if (s.cluster.empty())
+    return "no cluster manager is reachable to confirm that the resource is deleted";
+  if (s.order != Order::deleted)
+    return "the cluster still has this resource: delete it first, or use xvm release";
+  if (!s.running.empty()) return "one of its actions is running on this node: " + s.running;
   for (const NodeSituation& n : has_heir ? std::vector<NodeSituation>() : s.nodes) {
     if (is_active(classify(n.seen))) {
       return fmt::format("its guest is active on {}: shut it down first", n.node);
@@ -165,11 +231,11 @@ Failures remove_stored(const DefinitionPlaces& p, bool has_heir) {
   if (p.has_directory()) {
     failures = bounded(removal_ms, [p, with_guest] {
                  return remove_below(p.admin, p, with_guest);
-               }).value_or(Failures{p.admin + " does not answer"});
+               }).value_or(Failures{p.admin + " is unresponsive"});
   }
   bool must_repeat = !failures.empty();
   for (auto& [n, answer] : asked) {
-    const std::string why = answer_by(answer, until).value_or("no answer");
+    const std::string why = answer_by(answer, until).value_or("timed out");
     if (why.empty()) continue;
     failures.push_back(fmt::format("cannot remove the secrets on {}: {}", p.name_of(n), why));
     must_repeat = must_repeat || n == p.self;
@@ -197,7 +263,7 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   const Prepared p = prepare_resource(o);
   if (!p.errors.empty()) return refuse(p.errors.front());
   if (s.cluster == "Pacemaker" && is_named_by_a_resource(p.state->folder().path())) {
-    return refuse("another resource may name a file in " + p.state->folder().path());
+    return refuse("another resource may use a file in " + p.state->folder().path());
   }
   p.resource->key = {s.uuid, s.domain};
   Hypervisors hypervisors(*p.resource, make_hypervisor);
@@ -211,7 +277,10 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   std::string text = fmt::format("{}: its stored definitions and records are {}removed\n",
                                  o.resource, failures.empty() ? "" : "partly ");
   for (const std::string& line : failures) text += "  ! " + line + "\n";
-  return {failures.empty() ? all_is_well : somebody_should_look, text + stays};
+  const bool is_ordered =
+      s.cluster == "Pacemaker" && order_cleanup(s, places, p.resource->uri, !heir.empty());
+  return {failures.empty() ? all_is_well : somebody_should_look,
+          text + about_peers(s, is_ordered) + stays};
 }
 
 }  // namespace xvm::agent

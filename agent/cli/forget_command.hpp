@@ -1,6 +1,7 @@
 // `xvm forget`: removes what is stored of a deleted resource, since definitions can hold passwords.
 // Only a person orders that: to the agent, a configuration that is being rebuilt looks the same as
-// a deleted resource. Main thread; every wait is bounded. It may be repeated.
+// a deleted resource. Under Pacemaker the other nodes get a cleanup order. Main thread; every wait
+// is bounded. It may be repeated.
 //
 //   const HandEnd end = forget_resource(options, 2'000);
 #pragma once

@@ -48,10 +48,10 @@ class TakeOver {
 
   int run() {
     const std::string present = configuration();
-    if (present.empty()) return fail("Pacemaker does not answer on this node");
+    if (present.empty()) return fail("cannot reach Pacemaker on this node");
     if (const auto left = pacemaker::unfinished(present)) {
       tell_(
-          fmt::format("A take-over of {} was begun and not finished; the cluster is in "
+          fmt::format("A take-over of {} was started but not finished; the cluster is in "
                       "maintenance mode.\n",
                       names(*left)));
       if (order_.only_tells) return somebody_should_look;
@@ -103,7 +103,7 @@ class TakeOver {
     for (int i = 0; i < most_rests && !cluster_.rest() && !is_interrupted();) ++i;
     if (order_.only_tells) {
       const std::string present = configuration();
-      if (present.empty()) return fail("Pacemaker does not answer any more");
+      if (present.empty()) return fail("the connection to Pacemaker was lost");
       if (const std::string why = rehearse(present, plan); !why.empty()) return fail(why);
       tell_("Nothing was changed: this was a dry run.\n");
       return stay_behind_ ? somebody_should_look : all_is_well;
@@ -115,8 +115,8 @@ class TakeOver {
     }
     const std::string trouble = change([&](const std::string& present) { return first(present); });
     const std::string changed = configuration();
-    if (changed.empty() && !has_written_) return fail("Pacemaker does not answer any more");
-    if (changed.empty()) return stay_in_maintenance("Pacemaker does not answer any more");
+    if (changed.empty() && !has_written_) return fail("the connection to Pacemaker was lost");
+    if (changed.empty()) return stay_in_maintenance("the connection to Pacemaker was lost");
     const auto left = pacemaker::unfinished(changed);
     return left ? go_on(*left) : fail(trouble);
   }
@@ -163,7 +163,7 @@ class TakeOver {
   // Somebody else may write at the same time: then the step is made anew from what he wrote. Says
   // why it was not done.
   std::string change(const Transition& step) {
-    std::string trouble = "Pacemaker does not answer";
+    std::string trouble = "cannot reach Pacemaker";
     for (int i = 0; i < writes; ++i) {
       const std::string present = cluster_.configuration();
       const Next next = present.empty() ? Next{} : step(present);
@@ -185,7 +185,7 @@ class TakeOver {
     const Forecast now = cluster_.forecast(present);
     if (!now.trouble.empty()) return now.trouble;
     if (!now.deeds.empty()) {
-      return fmt::format("Pacemaker is about to {}; wait until it is at rest", to_words(now.deeds));
+      return fmt::format("Pacemaker is about to {}; wait until it is idle", to_words(now.deeds));
     }
     plan = plan_take_over(present, wishes_, now.places);
     const auto is_new = [&](const PlannedGuest& guest) {
@@ -208,10 +208,10 @@ class TakeOver {
     TakeOverPlan plan;
     if (std::string why = rehearse(present, plan); !why.empty()) return {.refusal = std::move(why)};
     const std::string kept = cluster_.save(way_back(present, plan));
-    if (kept.empty()) return {.refusal = "the resources as they are could not be saved"};
+    if (kept.empty()) return {.refusal = "cannot save a backup of the resources"};
     tell_(
-        fmt::format("The resources as they were: {}\nThe cluster is in maintenance mode while "
-                    "Pacemaker looks for the guests.\n",
+        fmt::format("Backup of the resources: {}\nThe cluster is in maintenance mode while "
+                    "Pacemaker probes the guests.\n",
                     kept));
     return {.configuration = std::move(plan.begun)};
   }
@@ -251,7 +251,7 @@ class TakeOver {
       return somebody_should_look;
     }
     if (trouble.empty()) {
-      tell_("All is as it was before; no guest was touched.\n");
+      tell_("The previous configuration is restored; no guest was touched.\n");
       return refused_or_failed;
     }
     return stay_in_maintenance(trouble);
@@ -260,8 +260,8 @@ class TakeOver {
   int stay_in_maintenance(const std::string& why) {
     const std::string present = cluster_.configuration();
     tell_(
-        fmt::format("THE CLUSTER {} IN MAINTENANCE MODE: {}. The guests run on, but nobody looks "
-                    "after them. Mend that, then call the same command again.\n",
+        fmt::format("THE CLUSTER {} IN MAINTENANCE MODE: {}. The guests keep running, but are not "
+                    "monitored. Fix that, then run the same command again.\n",
                     present.empty() ? "MAY BE" : "IS", why));
     return refused_or_failed;
   }
@@ -283,7 +283,7 @@ class TakeOver {
     std::erase_if(then.deeds, [&](const auto& deed) {
       const auto guest = left.places.find(deed.first);
       const bool runs = guest != left.places.end() && !guest->second.empty();
-      // Who was off may start: Pacemaker has forgotten why it had given him up.
+      // A guest that was off may start: Pacemaker has forgotten its failures.
       if (is_forward) return !runs && deed.second == "start";
       // What was given back is looked after as before, whatever happened in the meantime.
       return !runs || ended_.contains(deed.first);
@@ -293,8 +293,6 @@ class TakeOver {
     }
     return {.configuration = std::move(next)};
   }
-
-  // --- looking -----------------------------------------------------------------------------------
 
   // Until each guest was found where it was, by the agent that is configured now, and nowhere else.
   // Says who was not.
@@ -330,7 +328,7 @@ class TakeOver {
     if (wanted.empty()) return {};
     const std::string& name = *wanted.begin();
     std::string trouble = sights[name].trouble;
-    if (trouble.empty()) trouble = "Pacemaker does not tell where it runs";
+    if (trouble.empty()) trouble = "Pacemaker does not report where it runs";
     if (!unasked.empty()) trouble += fmt::format(" ({})", unasked);
     return fmt::format("{}: {}", name, trouble);
   }
@@ -361,8 +359,9 @@ class TakeOver {
       const auto look = looks.find(node);
       // Some nodes are never asked (resource-discovery).
       if (look == looks.end() && is_at_rest && !should_run) continue;
-      const Verdict here = look == looks.end() ? Verdict{Sight::waiting, node + " does not answer"}
-                                               : judge(node, should_run, look->second);
+      const Verdict here = look == looks.end()
+                               ? Verdict{Sight::waiting, node + " has not reported a probe result"}
+                               : judge(node, should_run, look->second);
       all.is_off = all.is_off && here.is_off;
       if (here.sight <= all.sight) continue;
       all.sight = here.sight;
@@ -395,7 +394,8 @@ class TakeOver {
                                           node)};
       case Found::failed: break;
     }
-    return {Sight::wrong, fmt::format("{} cannot tell whether it runs there{}", node, because)};
+    return {Sight::wrong,
+            fmt::format("{} cannot determine whether it runs there{}", node, because)};
   }
 
   const TakeOverOrder& order_;

@@ -125,8 +125,6 @@ class ClusterInMemory final : public TakeOverCluster {
   pacemaker::Places await_claims(const pacemaker::Places&) override { return unclaimed; }
   std::string save(const std::string&) override { return fails() ? "" : "/saved"; }
 
-  // --- what a test does and asks -----------------------------------------------------------------
-
   bool is_in_maintenance() const { return is_in_maintenance(cib_); }
   std::string agent(const std::string& name) const { return agent_of(cib_, name); }
   void edit(const std::function<void(pugi::xml_node cib)>& change) {
@@ -238,7 +236,7 @@ class TakeOverTest : public testing::Test {
 TEST_F(TakeOverTest, ChangesTheAgentOfGuestsThatRun) {
   EXPECT_EQ(run(), 0) << said;
   expect_all(our_agent);
-  EXPECT_THAT(said, HasSubstr("The resources as they were: /saved"));
+  EXPECT_THAT(said, HasSubstr("Backup of the resources: /saved"));
   EXPECT_THAT(said, HasSubstr("Done: db, web"));
 }
 
@@ -297,7 +295,7 @@ TEST_F(TakeOverTest, GivesBackWhatOurAgentDoesNotFind) {
   EXPECT_EQ(run(), 1);
   expect_all(their_agent);
   EXPECT_THAT(said, HasSubstr("db: was not found on n2: VirtualDomain gets its guests back"));
-  EXPECT_THAT(said, HasSubstr("All is as it was before"));
+  EXPECT_THAT(said, HasSubstr("The previous configuration is restored"));
 }
 
 TEST_F(TakeOverTest, GivesBackWhenSomebodyInterruptsIt) {
@@ -338,7 +336,7 @@ TEST_F(TakeOverTest, KeepsMaintenanceWhereVirtualDomainDoesNotSeeAGuestThatRuns)
   cluster.blind_agent = "";
   EXPECT_EQ(run(), 1);
   expect_all(their_agent);
-  EXPECT_THAT(said, HasSubstr("All is as it was before"));
+  EXPECT_THAT(said, HasSubstr("The previous configuration is restored"));
 }
 
 TEST_F(TakeOverTest, KeepsWhatOthersWriteMeanwhile) {

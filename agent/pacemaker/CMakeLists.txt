@@ -4,7 +4,12 @@ xvm_room(agent_pacemaker
   SOURCES
     agent_call.cpp
     cib_archive.cpp
+    cib_edit.cpp
     cib_review.cpp
+    cleanup_order.cpp
+    first_looks.cpp
+    present_cluster.cpp
+    recommended_settings.cpp
     attribute_sets.cpp
     pacemaker.cpp
     cluster_plan.cpp
@@ -13,6 +18,7 @@ xvm_room(agent_pacemaker
     guest_hold.cpp
     guest_nodes.cpp
     guest_program.cpp
+    meta_data.cpp
     parameters.cpp
     placement_trial.cpp
     take_over_plan.cpp

@@ -1,63 +1,15 @@
 #include "agent/pacemaker/cluster_plan.hpp"
 
-#include "agent/pacemaker/cib_review.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
-#include <array>
 #include <sstream>
 #include <string_view>
 
 namespace xvm::agent::pacemaker {
-
-// --- cluster plan --------------------------------------------------------------------------------
-
-// --- policy --------------------------------------------------------------------------------------
-
-namespace {
-
-constexpr std::array options{
-    Advice{"stonith-enabled", "true",
-           "without fencing the guests of a silent node stay down, or run twice"},
-    Advice{"no-quorum-policy", "stop",
-           "a part of the cluster without quorum must not keep guests that the other part starts"},
-    Advice{"migration-limit", "2",
-           "as many guests leave a node at once as migrate_slots lets; the timeout of one that "
-           "waits in the agent runs already"},
-};
-
-constexpr std::array defaults{
-    Advice{"allow-migrate", "true", "otherwise every move shuts the guest down"},
-    Advice{"multiple-active", "stop_unexpected",
-           "otherwise Pacemaker answers a second copy by stopping the good one, too"},
-    Advice{"resource-stickiness", "100",
-           "otherwise a guest moves back as soon as a node has returned"},
-    Advice{"migration-threshold", "3",
-           "otherwise a guest that crashes for ever is restarted on the same node for ever"},
-    Advice{"failure-timeout", "3600s", "so that an old failure does not count for ever"},
-};
-
-constexpr std::array advised_operations{
-    OperationAdvice{"start", 0, 300, "the other nodes are asked before a guest is started"},
-    OperationAdvice{"stop", 0, 600,
-                    "a guest gets 70 % of it to shut down before it is destroyed; a stop that "
-                    "times out costs the node"},
-    OperationAdvice{"monitor", 1, 30,
-                    "it listens for most of its timeout; the interval is the pause in between"},
-    OperationAdvice{"migrate_to", 0, 600, "a migration is given up after 45 % of it"},
-    OperationAdvice{"migrate_from", 0, 300, "the copy is looked for, resumed and exported"},
-};
-
-}  // namespace
-
-std::span<const Advice> cluster_options() { return options; }
-std::span<const Advice> guest_defaults() { return defaults; }
-std::span<const OperationAdvice> guest_operations() { return advised_operations; }
-
-// --- cluster plan --------------------------------------------------------------------------------
 
 namespace {
 
@@ -137,53 +89,6 @@ ClusterPlan make_plan(const PlanWishes& wishes, const PresentCluster& present) {
   return plan;
 }
 
-// --- present cluster -----------------------------------------------------------------------------
-
-bool PresentCluster::has(const std::vector<std::string>& names, std::string_view name) const {
-  return std::find(names.begin(), names.end(), name) != names.end();
-}
-
-bool can_fence(pugi::xml_node configuration) {
-  const pugi::xml_node device = configuration.find_node([](pugi::xml_node node) {
-    return std::string_view(node.attribute("class").value()) == "stonith";
-  });
-  if (device) return true;
-  std::string wait = cluster_option(configuration, "fencing-watchdog-timeout");
-  if (wait.empty()) wait = cluster_option(configuration, "stonith-watchdog-timeout");
-  const bool waits = !wait.empty() && seconds_of(wait) != std::uint32_t{0};
-  return waits && is_true(cluster_option(configuration, "have-watchdog"));
-}
-
-PresentCluster read_present(std::string_view xml) {
-  pugi::xml_document document;
-  PresentCluster present;
-  if (!document.load_buffer(xml.data(), xml.size())) return present;
-  const pugi::xml_node configuration = document.child("cib").child("configuration");
-  const auto add_all = [&](const char* path, const char* attribute,
-                           std::vector<std::string>& names) {
-    for (const pugi::xpath_node& found : configuration.select_nodes(path)) {
-      names.emplace_back(found.node().attribute(attribute).value());
-    }
-  };
-  add_all("crm_config/cluster_property_set/nvpair", "name", present.options);
-  add_all("nodes/node", "uname", present.nodes);
-  add_all("resources//*[self::primitive or self::group or self::clone or self::bundle]", "id",
-          present.resources);
-  present.can_fence = can_fence(configuration);
-  return present;
-}
-
-PresentCluster ask_present(std::uint32_t bound_ms) {
-  const CommandRun run = run_command({.program = "/usr/sbin/cibadmin",
-                                      .words = {"--query"},
-                                      .timeout_ms = bound_ms,
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{32} * 1024 * 1024});
-  return run.succeeded() ? read_present(run.output) : PresentCluster{};
-}
-
-// --- plan text -----------------------------------------------------------------------------------
-
 namespace {
 
 // What no cluster configuration can say: the quorum of Corosync.
@@ -196,8 +101,6 @@ std::string quorum_note(const ClusterPlan& plan) {
 }
 
 std::string seconds(std::uint32_t s) { return s == 0 ? "0" : fmt::format("{}s", s); }
-
-// --- XML -----------------------------------------------------------------------------------------
 
 void set(pugi::xml_node node, const char* name, const std::string& value) {
   node.append_attribute(name).set_value(value.c_str());
@@ -215,6 +118,8 @@ void add_values(pugi::xml_node parent, const char* element, const std::string& i
     set(pair, "value", v.value);
   }
 }
+
+}  // namespace
 
 void add_resource(pugi::xml_node parent, const PlannedResource& r) {
   pugi::xml_node primitive = parent.append_child("primitive");
@@ -234,6 +139,8 @@ void add_resource(pugi::xml_node parent, const PlannedResource& r) {
     if (!o.on_fail.empty()) set(op, "on-fail", o.on_fail);
   }
 }
+
+namespace {
 
 void add_constraints(pugi::xml_node constraints, const ClusterPlan& plan) {
   for (const PlannedBan& b : plan.bans) {
@@ -283,8 +190,6 @@ std::string to_xml(const ClusterPlan& plan) {
   document.save(out, "  ", pugi::format_default | pugi::format_no_declaration);
   return out.str();
 }
-
-// --- commands ------------------------------------------------------------------------------------
 
 std::string pairs(const std::vector<NameValue>& values) {
   std::string text;

@@ -12,49 +12,15 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <sstream>
 #include <utility>
 
 namespace xvm::agent::pacemaker {
-
-// --- take over plan ------------------------------------------------------------------------------
 
 using namespace std::string_view_literals;
 
 namespace {
 
 constexpr const char* record_id = "xvm-take-over";
-constexpr const char* options_id = "cib-bootstrap-options";  // counts before all other sets
-
-std::string_view value(pugi::xml_node node, const char* name) {
-  return node.attribute(name).value();
-}
-void write(pugi::xml_node node, const char* name, std::string_view text) {
-  pugi::xml_attribute attribute = node.attribute(name);
-  if (!attribute) attribute = node.append_attribute(name);
-  attribute.set_value(std::string(text).c_str());
-}
-void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_view text) {
-  pugi::xml_node pair = set_of_pairs.append_child("nvpair");
-  write(pair, "id", fmt::format("{}-{}", value(set_of_pairs, "id"), name));
-  write(pair, "name", name);
-  write(pair, "value", text);
-}
-
-// Also what was written by hand: comments stay.
-bool load(pugi::xml_document& document, std::string_view xml) {
-  return document.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_comments) &&
-         document.child("cib").child("configuration").child("resources");
-}
-std::string to_xml(const pugi::xml_node& node) {
-  std::ostringstream out;
-  node.print(out, "", pugi::format_raw);
-  return out.str();
-}
-
-pugi::xml_node configuration_of(const pugi::xml_document& cib) {
-  return cib.child("cib").child("configuration");
-}
 
 // Pacemaker 2.1.5 spoils a value that holds both markup and letters beyond ASCII: in the record
 // whatever is no letter, digit or blank stands as %3C.
@@ -83,19 +49,10 @@ std::string from_plain_letters(std::string_view text) {
   return out;
 }
 
-// Only a configuration with a new number takes the place of another.
-std::string numbered(pugi::xml_document& cib) {
-  pugi::xml_node root = cib.child("cib");
-  write(root, "epoch", std::to_string(root.attribute("epoch").as_uint() + 1));
-  write(root, "num_updates", "0");
-  return to_xml(root);
-}
-
-// --- plan ----------------------------------------------------------------------------------------
-
 // Under any provider: people copy the agent to keep their changes from upgrades.
 bool is_virtual_domain(pugi::xml_node resource) {
-  return value(resource, "class") == "ocf" && value(resource, "type") == "VirtualDomain";
+  return attribute_of(resource, "class") == "ocf" &&
+         attribute_of(resource, "type") == "VirtualDomain";
 }
 
 // Pacemaker 3.0.2 reads fencing-enabled first.
@@ -151,7 +108,7 @@ class Planner {
   static bool is_taken(const PlannedGuest& guest) { return guest.obstacles.empty(); }
 
   pugi::xml_node template_of(pugi::xml_node primitive) const {
-    return with_id(configuration_.child("resources"), value(primitive, "template"));
+    return with_id(configuration_.child("resources"), attribute_of(primitive, "template"));
   }
   bool is_theirs(pugi::xml_node primitive) const {
     return is_virtual_domain(primitive) || is_virtual_domain(template_of(primitive));
@@ -167,7 +124,7 @@ class Planner {
     for (const std::string& name : wishes_.resources) {
       const pugi::xml_node named = with_id(configuration_.child("resources"), name);
       if (!named) return fmt::format("the cluster has no resource {}", name);
-      if (value(named, "provider") == "ha-xvm") continue;  // it was taken over before
+      if (attribute_of(named, "provider") == "ha-xvm") continue;  // it was taken over before
       const auto is_wanted = [&](pugi::xml_node primitive) {
         return primitive == named || primitive.parent() == named;
       };
@@ -183,14 +140,15 @@ class Planner {
   }
 
   PlannedGuest plan_for(pugi::xml_node primitive) const {
-    PlannedGuest guest{.resource = std::string(value(primitive, "id"))};
+    PlannedGuest guest{.resource = std::string(attribute_of(primitive, "id"))};
     if (const auto at = places_.find(guest.resource); at != places_.end()) guest.nodes = at->second;
     std::vector<AttributeSet> sets = sets_of(configuration_, template_of(primitive));
     const std::vector<AttributeSet> own = sets_of(configuration_, primitive);
     sets.insert(sets.end(), own.begin(), own.end());
     guest.before = values_of(configuration_, sets);
     const CibValues values(configuration_, primitive);
-    guest.provider = value(template_of(primitive) ? template_of(primitive) : primitive, "provider");
+    guest.provider =
+        attribute_of(template_of(primitive) ? template_of(primitive) : primitive, "provider");
     guest.migrates = is_true(values.meta("allow-migrate"));
     guest.is_fenced = is_fenced(configuration_, values);
     const std::string strategy = cluster_option(configuration_, "placement-strategy");
@@ -202,7 +160,7 @@ class Planner {
                         .given_up = wishes_.given_up};
     around.monitor_timeout_s = seconds_of(values.operation("monitor").timeout).value_or(0);
     for (const pugi::xml_node node : configuration_.child("nodes").children("node")) {
-      around.nodes.emplace_back(value(node, "uname"));
+      around.nodes.emplace_back(attribute_of(node, "uname"));
     }
     Translation translation = translate(guest.before, around);
     guest.after = std::move(translation.parameters);
@@ -230,7 +188,8 @@ class Planner {
       });
       if (twin == guests.end()) continue;
       guest.obstacles.push_back(
-          {"config", fmt::format("is that of {} too: a guest has one resource", twin->resource)});
+          {"config",
+           fmt::format("is also used by {}: a guest can have only one resource", twin->resource)});
     }
   }
 
@@ -249,25 +208,26 @@ class Planner {
   static void refuse_by_place(pugi::xml_node primitive, const CibValues& values,
                               PlannedGuest& guest) {
     if (guest.nodes.size() > 1) {
-      guest.obstacles.push_back({"", fmt::format("runs on {} at once: end the wrong copy first",
-                                                 fmt::join(guest.nodes, " and "))});
+      guest.obstacles.push_back(
+          {"", fmt::format("runs on {} at once: destroy the wrong instance first",
+                           fmt::join(guest.nodes, " and "))});
     }
     if (!values.meta("remote-node").empty()) {
-      guest.obstacles.push_back(
-          {"remote-node",
-           "the system inside is a node of this cluster, which would be taken for "
-           "lost while Pacemaker looks for the guest"});
+      guest.obstacles.push_back({"remote-node",
+                                 "the guest is a node of this cluster, and would be considered "
+                                 "lost while Pacemaker probes it"});
     }
     for (pugi::xml_node outer = primitive.parent(); outer; outer = outer.parent()) {
       const std::string_view kind = outer.name();
       if (kind == "clone" || kind == "master" || kind == "bundle") {
         guest.obstacles.push_back(
-            {"", fmt::format("is part of the {} {}: a guest runs once", kind, value(outer, "id"))});
+            {"", fmt::format("is part of the {} {}: a guest cannot have several instances", kind,
+                             attribute_of(outer, "id"))});
       }
       if (kind == "group" && outer.child("instance_attributes")) {
-        guest.obstacles.push_back({"", fmt::format("has parameters from its group {}: set them at "
-                                                   "the resource",
-                                                   value(outer, "id"))});
+        guest.obstacles.push_back(
+            {"", fmt::format("has parameters from its group {}: set them on the resource",
+                             attribute_of(outer, "id"))});
       }
     }
   }
@@ -277,9 +237,9 @@ class Planner {
     for (const AttributeSet& s : sets) {
       if (!s.has_rule()) continue;
       for (const pugi::xml_node pair : s.meant.children("nvpair")) {
-        const std::string name(value(pair, "name"));
+        const std::string name(attribute_of(pair, "name"));
         if (s.there == s.meant && !same_value_in(name).empty()) continue;
-        guest.obstacles.push_back({name, "depends on a rule, and has no counterpart that could"});
+        guest.obstacles.push_back({name, "depends on a rule, and has no direct equivalent here"});
       }
     }
   }
@@ -294,13 +254,13 @@ class Planner {
       return false;
     };
     const auto who_else = [&](pugi::xml_node taken) -> std::string {
-      const std::string_view outline = value(taken, "template");
+      const std::string_view outline = attribute_of(taken, "template");
       std::string other;
       configuration_.find_node([&](pugi::xml_node n) {
-        const bool uses = (!outline.empty() && value(n, "template") == outline) ||
+        const bool uses = (!outline.empty() && attribute_of(n, "template") == outline) ||
                           refers_into(n, taken) || refers_into(n, template_of(taken));
         const pugi::xml_node owner = uses ? resource_around(n) : pugi::xml_node();
-        if (owner && !takes(owner)) other = value(owner, "id");
+        if (owner && !takes(owner)) other = attribute_of(owner, "id");
         return !other.empty();
       });
       return other;
@@ -324,18 +284,18 @@ class Planner {
     return node;
   }
   static bool refers_into(pugi::xml_node node, pugi::xml_node owner) {
-    const std::string_view id = value(node, "id-ref");
+    const std::string_view id = attribute_of(node, "id-ref");
     if (id.empty() || !owner) return false;
     const auto sets = owner.children("instance_attributes");
     return std::any_of(sets.begin(), sets.end(), [&](pugi::xml_node s) {
-      return value(s, "id") == id || static_cast<bool>(with_id(s, id));
+      return attribute_of(s, "id") == id || static_cast<bool>(with_id(s, id));
     });
   }
 
   // The agent's name, and of the parameters those that a rule gives.
   void rename(pugi::xml_node owner) {
-    write(owner, "provider", "ha-xvm");
-    write(owner, "type", "guest");
+    set_attribute(owner, "provider", "ha-xvm");
+    set_attribute(owner, "type", "guest");
     forget_parameters(owner);
   }
   void forget_parameters(pugi::xml_node owner) {
@@ -343,7 +303,7 @@ class Planner {
     std::erase_if(sets, [](const AttributeSet& s) {
       if (!s.has_rule()) return false;
       for (const pugi::xml_node pair : s.there.children("nvpair")) {
-        write(pair, "name", same_value_in(value(pair, "name")));
+        set_attribute(pair, "name", same_value_in(attribute_of(pair, "name")));
       }
       return true;
     });
@@ -369,15 +329,16 @@ class Planner {
       const PlannedGuest& guest = plan.guests[i];
       if (!is_taken(guest)) continue;
       pugi::xml_node entry = root.append_child("guest");
-      write(entry, "resource", guest.resource);
-      for (const std::string& node : guest.nodes) write(entry.append_child("runs"), "on", node);
+      set_attribute(entry, "resource", guest.resource);
+      for (const std::string& node : guest.nodes)
+        set_attribute(entry.append_child("runs"), "on", node);
       for (const std::string& node : guest.barred) {
-        write(entry.append_child("barred"), "from", node);
+        set_attribute(entry.append_child("barred"), "from", node);
       }
       change(chosen_[i], guest);
     }
     keep(root);
-    plan.begun = numbered(cib_);
+    plan.begun = next_epoch(cib_);
   }
 
   void change(pugi::xml_node primitive, const PlannedGuest& guest) {
@@ -389,29 +350,24 @@ class Planner {
     std::string id = guest.resource + "-instance_attributes";
     while (with_id(configuration_, id)) id += "-1";
     pugi::xml_node parameters = primitive.prepend_child("instance_attributes");
-    write(parameters, "id", id);
+    set_attribute(parameters, "id", id);
     for (const auto& [name, text] : guest.after) add_pair(parameters, name, text);
   }
 
   // Puts the cluster into maintenance mode and remembers how it was.
   void keep(pugi::xml_node record) {
-    pugi::xml_node all = configuration_.child("crm_config");
-    if (!all) all = configuration_.prepend_child("crm_config");
-    pugi::xml_node options = with_id(all, options_id);
-    if (!options) {
-      options = all.prepend_child("cluster_property_set");
-      write(options, "id", options_id);
-    }
+    pugi::xml_node options = bootstrap_options(configuration_);
+    pugi::xml_node all = options.parent();
     pugi::xml_node mode = options.find_child_by_attribute("nvpair", "name", "maintenance-mode");
     if (mode) {
-      write(record, "maintenance", value(mode, "value"));
-      write(mode, "value", "true");
+      set_attribute(record, "maintenance", attribute_of(mode, "value"));
+      set_attribute(mode, "value", "true");
     } else {
       add_pair(options, "maintenance-mode", "true");
     }
     pugi::xml_node own = all.append_child("cluster_property_set");
-    write(own, "id", record_id);
-    add_pair(own, record_id, in_plain_letters(to_xml(record)));
+    set_attribute(own, "id", record_id);
+    add_pair(own, record_id, in_plain_letters(to_raw_xml(record)));
   }
 
   pugi::xml_document& cib_;
@@ -421,14 +377,12 @@ class Planner {
   std::vector<pugi::xml_node> chosen_;
 };
 
-// --- unfinished ----------------------------------------------------------------------------------
-
 pugi::xml_node record_in(const pugi::xml_document& cib) {
   return with_id(configuration_of(cib).child("crm_config"), record_id);
 }
 
 bool read_record(pugi::xml_node kept, pugi::xml_document& record) {
-  const std::string text = from_plain_letters(value(kept.child("nvpair"), "value"));
+  const std::string text = from_plain_letters(attribute_of(kept.child("nvpair"), "value"));
   return record.load_string(text.c_str()) && record.child("take-over");
 }
 
@@ -437,37 +391,37 @@ bool read_record(pugi::xml_node kept, pugi::xml_document& record) {
 TakeOverPlan plan_take_over(std::string_view cib, const TakeOverWishes& wishes,
                             const Places& places) {
   pugi::xml_document document;
-  if (!load(document, cib)) return {.trouble = "the cluster's configuration cannot be read"};
+  if (!load_cib(document, cib)) return {.trouble = "the cluster's configuration cannot be read"};
   return Planner(document, wishes, places).run(cib);
 }
 
 std::string way_back(std::string_view cib, const TakeOverPlan& plan) {
   pugi::xml_document document;
-  if (!load(document, cib)) return {};
+  if (!load_cib(document, cib)) return {};
   const auto files = configuration_of(document).select_nodes("resources//nvpair[@name='config']");
   for (const PlannedGuest& guest : plan.guests) {
     if (!guest.obstacles.empty() || guest_of_libvirts_file(file_of(guest)).empty()) continue;
     for (const pugi::xpath_node& pair : files) {
-      if (value(pair.node(), "value") != file_of(guest)) continue;
-      write(pair.node(), "value",
-            fmt::format("{}/{}", state_directory_of(guest), copy_of_libvirts_file));
+      if (attribute_of(pair.node(), "value") != file_of(guest)) continue;
+      set_attribute(pair.node(), "value",
+                    fmt::format("{}/{}", state_directory_of(guest), copy_of_libvirts_file));
     }
   }
-  return to_xml(document);
+  return to_raw_xml(document);
 }
 
 std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
   pugi::xml_document document;
   pugi::xml_document record;
-  if (!load(document, cib) || !read_record(record_in(document), record)) return std::nullopt;
+  if (!load_cib(document, cib) || !read_record(record_in(document), record)) return std::nullopt;
   const pugi::xml_node root = record.child("take-over");
   UnfinishedTakeOver found{.gives_back = root.attribute("gives-back").as_bool()};
   for (const pugi::xml_node guest : root.children("guest")) {
-    const std::string name(value(guest, "resource"));
+    const std::string name(attribute_of(guest, "resource"));
     auto& places = found.places[name];
-    for (const pugi::xml_node n : guest.children("runs")) places.emplace(value(n, "on"));
+    for (const pugi::xml_node n : guest.children("runs")) places.emplace(attribute_of(n, "on"));
     for (const pugi::xml_node n : guest.children("barred")) {
-      found.barred[name].emplace(value(n, "from"));
+      found.barred[name].emplace(attribute_of(n, "from"));
     }
   }
   return found;
@@ -476,12 +430,12 @@ std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
 std::set<std::string> ours_among(std::string_view cib, const Places& resources) {
   pugi::xml_document document;
   std::set<std::string> ours;
-  if (!load(document, cib)) return ours;
+  if (!load_cib(document, cib)) return ours;
   const pugi::xml_node all = configuration_of(document).child("resources");
   for (const auto& [name, nodes] : resources) {
     const pugi::xml_node primitive = with_id(all, name);
-    const pugi::xml_node outline = with_id(all, value(primitive, "template"));
-    if (value(outline ? outline : primitive, "provider") == "ha-xvm") ours.insert(name);
+    const pugi::xml_node outline = with_id(all, attribute_of(primitive, "template"));
+    if (attribute_of(outline ? outline : primitive, "provider") == "ha-xvm") ours.insert(name);
   }
   return ours;
 }
@@ -489,35 +443,35 @@ std::set<std::string> ours_among(std::string_view cib, const Places& resources) 
 std::string given_back(std::string_view cib) {
   pugi::xml_document document;
   pugi::xml_document record;
-  if (!load(document, cib) || !read_record(record_in(document), record)) return {};
+  if (!load_cib(document, cib) || !read_record(record_in(document), record)) return {};
   pugi::xml_node root = record.child("take-over");
   for (const pugi::xml_node original : root.child("originals").children()) {
     const pugi::xml_node resources = configuration_of(document).child("resources");
-    const pugi::xml_node now = with_id(resources, value(original, "id"));
+    const pugi::xml_node now = with_id(resources, attribute_of(original, "id"));
     if (!now) continue;  // somebody deleted it meanwhile
     now.parent().insert_copy_before(original, now);
     now.parent().remove_child(now);
   }
-  write(root, "gives-back", "true");
-  write(record_in(document).child("nvpair"), "value", in_plain_letters(to_xml(root)));
-  return numbered(document);
+  set_attribute(root, "gives-back", "true");
+  set_attribute(record_in(document).child("nvpair"), "value", in_plain_letters(to_raw_xml(root)));
+  return next_epoch(document);
 }
 
 std::string concluded(std::string_view cib) {
   pugi::xml_document document;
   pugi::xml_document record;
-  if (!load(document, cib) || !read_record(record_in(document), record)) return {};
+  if (!load_cib(document, cib) || !read_record(record_in(document), record)) return {};
   pugi::xml_node all = configuration_of(document).child("crm_config");
-  pugi::xml_node options = with_id(all, options_id);
+  pugi::xml_node options = with_id(all, bootstrap_options_id);
   pugi::xml_node mode = options.find_child_by_attribute("nvpair", "name", "maintenance-mode");
   if (const pugi::xml_attribute before = record.child("take-over").attribute("maintenance")) {
-    write(mode, "value", before.value());
+    set_attribute(mode, "value", before.value());
   } else {
     options.remove_child(mode);
     if (!options.first_child()) all.remove_child(options);
   }
   all.remove_child(record_in(document));
-  return numbered(document);
+  return next_epoch(document);
 }
 
 std::string to_text(const TakeOverPlan& plan) {
@@ -541,74 +495,6 @@ std::string to_text(const TakeOverPlan& plan) {
     for (const Remark& r : g.remarks) add("*", r);
   }
   return text;
-}
-
-// --- first looks ---------------------------------------------------------------------------------
-
-namespace {
-
-std::string_view said(const pugi::xml_node& node, const char* name) {
-  return node.attribute(name).value();
-}
-
-bool is_same_agent(const pugi::xml_node& history, const pugi::xml_node& resource) {
-  for (const char* part : {"class", "provider", "type"}) {
-    if (said(history, part) != said(resource, part)) return false;
-  }
-  return true;
-}
-
-// Exit status of OCF, and the executor's own word for an agent that is not there.
-Look read_look(const pugi::xml_node& operation) {
-  constexpr int executor_has_none = 7;
-  constexpr int degraded = 190;
-  Look look{.reason = std::string(said(operation, "exit-reason"))};
-  const int code = operation.attribute("rc-code").as_int(-1);
-  if (operation.attribute("op-status").as_int() == executor_has_none) {
-    look.found = Found::no_agent;
-  } else if (code == 0 || code == degraded) {
-    look.found = Found::running;
-  } else if (code == 7) {
-    look.found = Found::off;
-  } else if (code == 5) {
-    look.found = Found::unable;
-  }
-  return look;
-}
-
-}  // namespace
-
-Looks first_looks(std::string_view cib, const std::set<std::string>& resources) {
-  pugi::xml_document document;
-  Looks looks;
-  if (!document.load_buffer(cib.data(), cib.size())) return looks;
-  const pugi::xml_node root = document.child("cib");
-  std::map<std::string, pugi::xml_node> agents;
-  std::map<std::string, pugi::xml_node> outlines;
-  for (const pugi::xpath_node& t : root.select_nodes("configuration/resources/template")) {
-    outlines.emplace(said(t.node(), "id"), t.node());
-  }
-  for (const pugi::xpath_node& found : root.select_nodes("configuration/resources//primitive")) {
-    const auto outline = outlines.find(std::string(said(found.node(), "template")));
-    agents.emplace(said(found.node(), "id"),
-                   outline == outlines.end() ? found.node() : outline->second);
-  }
-  for (const pugi::xml_node node : root.child("status").children("node_state")) {
-    for (const pugi::xpath_node& found : node.select_nodes("lrm/lrm_resources/lrm_resource")) {
-      const pugi::xml_node history = found.node();
-      const std::string name(said(history, "id"));
-      const auto agent = agents.find(name);
-      if (!resources.contains(name) || agent == agents.end()) continue;
-      if (!is_same_agent(history, agent->second)) continue;
-      for (const pugi::xml_node operation : history.children("lrm_rsc_op")) {
-        const bool is_first =
-            said(operation, "operation") == "monitor" && said(operation, "interval") == "0";
-        if (!is_first || operation.attribute("op-status").as_int() < 0) continue;  // it runs still
-        looks[name][std::string(said(node, "uname"))] = read_look(operation);
-      }
-    }
-  }
-  return looks;
 }
 
 }  // namespace xvm::agent::pacemaker

@@ -12,6 +12,8 @@
 // give back: what is unfinished stands in a set of cluster properties, as other agents keep theirs.
 #pragma once
 
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/first_looks.hpp"
 #include "agent/pacemaker/virtual_domain.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
@@ -24,11 +26,6 @@
 #include <vector>
 
 namespace xvm::agent::pacemaker {
-
-// --- take over plan ------------------------------------------------------------------------------
-
-// Where resources are active, by their names; who is off has no entry or an empty one.
-using Places = std::map<std::string, std::set<std::string>>;
 
 // What was found out about a guest on the nodes.
 struct Examination {
@@ -91,32 +88,5 @@ std::set<std::string> ours_among(std::string_view cib, const Places& resources);
 // Empty where nothing is unfinished.
 std::string given_back(std::string_view cib);
 std::string concluded(std::string_view cib);
-
-// --- first looks ---------------------------------------------------------------------------------
-
-// What Pacemaker's first looks found on each node: for each resource it asks the agent there once,
-// after its history was forgotten. What another agent than the present one said does not count.
-// Pure.
-//
-//   const Looks looks = first_looks(cib, {"web"});      // of `cibadmin --query`
-//   looks.at("web").at("n1").found == Found::running
-
-enum class Found : std::uint8_t {
-  running,
-  off,
-  unable,    // the agent says that it cannot be there
-  no_agent,  // that node does not have it
-  failed,
-};
-
-struct Look {
-  Found found = Found::failed;
-  std::string reason{};  // in the agent's words
-};
-
-// By resource, then by node. Who has not answered yet has no entry.
-using Looks = std::map<std::string, std::map<std::string, Look>>;
-
-Looks first_looks(std::string_view cib, const std::set<std::string>& resources);
 
 }  // namespace xvm::agent::pacemaker

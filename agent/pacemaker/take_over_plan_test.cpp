@@ -102,7 +102,7 @@ TEST(TakeOverPlan, RefusesTwoResourcesOfOneGuest) {
   const std::string twin = replaced(by_pcs("spare"), "qemu/spare.xml", "qemu/web.xml");
   const TakeOverPlan plan = plan_take_over(cib(by_pcs("web") + twin), {}, {});
   EXPECT_EQ(plan.begun, "");
-  EXPECT_THAT(to_text(plan), HasSubstr("! config: is that of spare too"));
+  EXPECT_THAT(to_text(plan), HasSubstr("! config: is also used by spare"));
 }
 
 TEST(TakeOverPlan, ChangesTheAgentAndItsParametersAlone) {

@@ -16,8 +16,6 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-// --- options of virsh migrate --------------------------------------------------------------------
-
 enum class Meaning : std::uint8_t {
   ours_too,  // each move does that
   told,
@@ -32,9 +30,9 @@ struct MigrateOption {
 };
 
 constexpr std::string_view copies_disks =
-    "copied the disks as well; here they must lie on storage that all nodes share";
+    "copied the disks as well; here they must be on shared storage";
 constexpr std::string_view changes_guest =
-    "changed the guest's definition on the way; here it moves as it is";
+    "changed the guest's definition during migration; here it migrates unchanged";
 
 constexpr std::array migrate_options{
     MigrateOption{"--live", Meaning::ours_too},
@@ -46,11 +44,11 @@ constexpr std::array migrate_options{
     MigrateOption{"--change-protection", Meaning::ours_too},
     MigrateOption{"--auto-converge", Meaning::ours_too},
     MigrateOption{"--tunnelled", Meaning::refused, false,
-                  "sent the memory through libvirt's own connection; here it has one of its own "
+                  "sent the memory through libvirt's own connection; here it uses a separate one "
                   "(TCP ports 49152 to 49215), encrypted with migrate_tls=true"},
     MigrateOption{"--unsafe", Meaning::refused, false,
-                  "moved a guest whose disks are cached by its host; here such a move is refused, "
-                  "and the guest would be shut down and booted instead (cache='none' helps)"},
+                  "migrated a guest whose disks are cached by the host; here such a migration is "
+                  "refused, and the guest would be restarted instead (cache='none' helps)"},
     MigrateOption{"--copy-storage-all", Meaning::refused, false, copies_disks},
     MigrateOption{"--copy-storage-inc", Meaning::refused, false, copies_disks},
     MigrateOption{"--migrate-disks", Meaning::refused, true, copies_disks},
@@ -62,12 +60,12 @@ constexpr std::array migrate_options{
     MigrateOption{"--postcopy-after-precopy", Meaning::ours_too},
     MigrateOption{"--timeout-postcopy", Meaning::ours_too},
     MigrateOption{"--postcopy-bandwidth", Meaning::told, true,
-                  "limited a post-copy; here migrate_bandwidth limits every copy"},
+                  "limited a post-copy; here migrate_bandwidth limits the whole migration"},
     MigrateOption{"--comp-methods", Meaning::told, true,
                   "chose how the memory is compressed; here migrate_compress chooses"},
     MigrateOption{"--timeout", Meaning::told, true,
-                  "suspended the guest when its copy took longer; here a busy guest is slowed "
-                  "down (migrate_auto_converge)"},
+                  "suspended the guest when its migration took longer; here a busy guest is "
+                  "throttled (migrate_auto_converge)"},
     MigrateOption{"--timeout-suspend", Meaning::ours_too},
 };
 
@@ -119,7 +117,8 @@ MigrateWords read_migrate_options(const std::string& line) {
     } else if (ours != values.end()) {
       found.parameters[std::string(ours->second)] = value();
     } else if (known == migrate_options.end()) {
-      found.remarks.push_back({"migrate_options", fmt::format("{}: moves go without it", name)});
+      found.remarks.push_back(
+          {"migrate_options", fmt::format("{}: is not used for migrations", name)});
     } else {
       if (known->has_value) value();
       if (known->meaning == Meaning::ours_too) continue;
@@ -129,8 +128,6 @@ MigrateWords read_migrate_options(const std::string& line) {
   }
   return found;
 }
-
-// --- addresses -----------------------------------------------------------------------------------
 
 // The parts of a URI as VirtualDomain cuts them: SCHEME://HOST:PORT/REST.
 struct UriParts {
@@ -163,8 +160,6 @@ std::string with_target(std::string pattern, const std::string& target) {
   return pattern;
 }
 
-// --- the translation -----------------------------------------------------------------------------
-
 struct SameValue {
   std::string_view theirs;
   std::string_view ours;
@@ -185,13 +180,14 @@ struct Lost {
 // They were switched on.
 constexpr std::array lost{
     Lost{"save_config_on_stop",
-         "wrote the definition back to its file; here it is kept by itself, and your file is never "
+         "wrote the definition back to its file; here it is saved automatically, and your file is "
+         "never "
          "written"},
     Lost{"sync_config_on_stop",
-         "copied the definition's file to all nodes; here every node reads the one that is kept"},
-    Lost{"unset_utilization_cpu", "took that utilization away; it is gone, and stays so"},
-    Lost{"unset_utilization_host_memory", "took that utilization away; it is gone, and stays so"},
-    Lost{"unset_utilization_hv_memory", "took that utilization away; it is gone, and stays so"},
+         "copied the definition's file to all nodes; here every node reads the saved definition"},
+    Lost{"unset_utilization_cpu", "removed that utilization attribute; it is not restored"},
+    Lost{"unset_utilization_host_memory", "removed that utilization attribute; it is not restored"},
+    Lost{"unset_utilization_hv_memory", "removed that utilization attribute; it is not restored"},
 };
 
 class Translator {
@@ -254,9 +250,9 @@ class Translator {
     const bool has_domain = std::any_of(around_.nodes.begin(), around_.nodes.end(),
                                         [](auto& n) { return n.find('.') != std::string::npos; });
     if (!suffix.empty() && has_domain) {
-      refuse("migration_network_suffix",
-             "was put into the middle of node names that have a domain, which no parameter here "
-             "can do");
+      refuse(
+          "migration_network_suffix",
+          "was inserted before the domain part of the node names, which no parameter here can do");
       return;
     }
     const std::string target = "%n" + suffix;
@@ -329,7 +325,7 @@ class Translator {
     const std::string snapshot = take("snapshot");
     if (!snapshot.empty() && around_.is_off) {
       refuse("snapshot", fmt::format("keeps the guest's memory in {} while it is off, and a boot "
-                                     "would lose that: start it once before",
+                                     "would lose that: start it first",
                                      snapshot));
     } else if (!snapshot.empty()) {
       refuse("snapshot", "saved the guest's memory at a stop; here it is shut down, and boots");
@@ -340,10 +336,10 @@ class Translator {
              "(a <transient/> disk in its definition does that)");
     }
     if (!take("backingfile").empty()) {
-      remark("backingfile", "made the guest's disk at its first start; it is there, and stays");
+      remark("backingfile", "created the guest's disk at its first start; that disk stays in use");
     }
     if (!take("copyindirs").empty()) {
-      remark("copyindirs", "was copied into each new disk; no disk is made any more");
+      remark("copyindirs", "was copied into each new disk; disks are no longer created");
     }
     if (is_true(take("start_resources"))) {
       refuse("start_resources",
@@ -362,9 +358,10 @@ class Translator {
       if (std::find(set_by_tools.begin(), set_by_tools.end(), name) != set_by_tools.end()) {
         put(name, value);
       } else if (around_.is_copy) {
-        refuse(name, "is no parameter of the original VirtualDomain: what your copy does is lost");
+        refuse(name,
+               "is not a parameter of the original VirtualDomain: what your copy does is lost");
       } else {
-        remark(name, "is no parameter of VirtualDomain, and is left out");
+        remark(name, "is not a parameter of VirtualDomain, and is dropped");
       }
     }
   }

@@ -119,12 +119,12 @@ is_forgotten() {
   settled
   on n3 cibadmin --delete --xml-text '<primitive id="shop"/>'
   settled
-  for name in n1 n2; do
-    [[ -n $(stored_copies "$name") ]]
-    xvm "$name" forget shop
-    fails grep . <(stored_copies "$name")
-  done
+  for name in n1 n2; do [[ -n $(stored_copies "$name") ]]; done
+  xvm n1 forget shop
+  has_no_copy n1
+  within "$PATIENCE_S" has_no_copy n2
 }
+has_no_copy() { [[ -z $(stored_copies "$1") ]]; }
 
 check 'a dry run chooses peer_uri=none, and asks nothing of the voter' is_foretold
 check 'the guest is taken over while it runs' is_taken_over

@@ -132,7 +132,7 @@ ended() {
 }
 interrupted() {
   ended INT
-  grep 'All is as it was before' "$BASE/said"
+  grep 'The previous configuration is restored' "$BASE/said"
   is_given_back
 }
 killed() {
@@ -140,7 +140,7 @@ killed() {
   within "$PATIENCE_S" all_boot
   diff "$BASE/boots" <(boots)
   take_over n2 | tee "$BASE/said"
-  grep 'was begun and not finished' "$BASE/said"
+  grep 'was started but not finished' "$BASE/said"
   nothing_has_happened
   are_under ha-xvm:guest
   diff "$BASE/constraints" <(configuration constraints)

@@ -1,0 +1,17 @@
+// Carries out a cleanup order on this node. Main thread; every wait is bounded, and it may be
+// repeated. May leave threads behind: end the process by _exit.
+#pragma once
+
+#include "agent/pacemaker/cleanup_order.hpp"
+
+#include <string>
+
+namespace xvm::agent {
+
+// Returns what is still to be done; empty: nothing of the resource is left here.
+std::string clean_up_node(const pacemaker::CleanupOrder& order, const std::string& self);
+
+// The order stands in the CIB, where anybody can edit it, and its values become paths. Pure.
+bool is_well_formed(const pacemaker::CleanupOrder& order);
+
+}  // namespace xvm::agent
