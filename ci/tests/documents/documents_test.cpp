@@ -100,8 +100,6 @@ TEST(Manual, ExplainsEveryFindingOfValidate) {
               IsEmpty());
 }
 
-// --- docs/design-2008.md -------------------------------------------------------------------------
-
 // What stands in `backticks` in the cell of that number, of every row whose first cell is a number
 // of the design.
 std::vector<std::string> named_in_cell(const std::string& page, int cell) {
@@ -170,8 +168,6 @@ TEST(Design2008, NamesTestsThatExist) {
   for (const std::string& name : names) EXPECT_TRUE(is_a_test(name, tests)) << name;
 }
 
-// --- every page ----------------------------------------------------------------------------------
-
 std::vector<std::filesystem::path> pages_in(const std::string& folder) {
   std::vector<std::filesystem::path> pages;
   for (const auto& entry : std::filesystem::directory_iterator(XVM_SOURCE_DIR "/" + folder)) {
@@ -217,19 +213,30 @@ std::string prose_of(const std::string& page) {
   return std::regex_replace(page, code, "code");
 }
 
-// What is wrong with the links of a page: [words](target), and [words] with "[words]: target"
-// below.
-std::vector<std::string> broken_links(const std::filesystem::path& path) {
+// The local targets of [words](target), and of [words] with "[words]: target" below.
+std::vector<std::string> links_of(const std::filesystem::path& path) {
   static const std::regex target(R"((\]\(|\n\[[^\]\n]+\]: )([^)\s]+))");
   const std::string page = prose_of("\n" + read_page(path));
-  std::vector<std::string> broken;
+  std::vector<std::string> links;
   for (std::sregex_iterator at(page.begin(), page.end(), target), end; at != end; ++at) {
-    const std::string link = (*at)[2];
-    if (link.starts_with("http")) continue;
-    const std::size_t mark = std::min(link.find('#'), link.size());
-    const std::filesystem::path file = mark == 0 ? path : path.parent_path() / link.substr(0, mark);
-    const bool found = std::filesystem::exists(file) &&
-                       (mark == link.size() || has_anchor(read_page(file), link.substr(mark + 1)));
+    if (!(*at)[2].str().starts_with("http")) links.push_back((*at)[2]);
+  }
+  return links;
+}
+
+std::filesystem::path file_of(const std::filesystem::path& page, const std::string& link) {
+  const std::string name = link.substr(0, link.find('#'));
+  return (name.empty() ? page : page.parent_path() / name).lexically_normal();
+}
+
+std::vector<std::string> broken_links(const std::filesystem::path& path) {
+  std::vector<std::string> broken;
+  for (const std::string& link : links_of(path)) {
+    const std::size_t mark = link.find('#');
+    const std::filesystem::path file = file_of(path, link);
+    const bool found =
+        std::filesystem::exists(file) &&
+        (mark == std::string::npos || has_anchor(read_page(file), link.substr(mark + 1)));
     if (!found) broken.push_back(link);
   }
   return broken;
@@ -255,6 +262,21 @@ TEST(EveryPage, HasLinksThatLeadSomewhere) {
   }
   EXPECT_GT(pages.size(), 20U);
   for (const auto& page : pages) EXPECT_THAT(broken_links(page), IsEmpty()) << page;
+}
+
+TEST(Manual, LinksOnlyToPagesThatThePackageInstalls) {
+  static const std::regex installed(R"(\$\{docs\}/([\w-]+\.md))");
+  const std::string rules = read_page(XVM_SOURCE_DIR "/agent/package/CMakeLists.txt");
+  std::vector<std::filesystem::path> pages = pages_in("docs/manual");
+  for (std::sregex_iterator at(rules.begin(), rules.end(), installed), end; at != end; ++at) {
+    pages.emplace_back(XVM_SOURCE_DIR "/docs/" + (*at)[1].str());
+  }
+  for (auto& page : pages) page = page.lexically_normal();
+  for (const auto& page : pages) {
+    for (const std::string& link : links_of(page)) {
+      EXPECT_TRUE(std::ranges::count(pages, file_of(page, link)) == 1) << page << ": " << link;
+    }
+  }
 }
 
 TEST(Manual, HasATargetForEachOfItsLinks) {
