@@ -41,8 +41,8 @@ ChosenAuthorities choose_both_authorities(const SetupContext& context,
   });
   const std::time_t now = context.clock();
   ChosenAuthorities chosen{
-      choose_authority(libvirt, context.lent_key, "ha-xvm libvirt CA", now),
-      choose_authority(qemu, qemu_shares_ca ? context.lent_key : "", "ha-xvm QEMU CA", now)};
+      choose_authority(libvirt, context.lent_key, "libvirt CA", now),
+      choose_authority(qemu, qemu_shares_ca ? context.lent_key : "", "QEMU CA", now)};
   if (!context.lent_key.empty() && !chosen.libvirt.is_lent && !chosen.qemu.is_lent) {
     throw std::runtime_error(
         "--ca-key: the key belongs to no CA that the nodes trust; to introduce a CA, append its "
@@ -103,10 +103,7 @@ class ClusterSetup {
     }
     context_.say(describe_authority(chosen.libvirt));
     if (!context_.options.dry_run) install(request);
-    for (const Target& node : nodes_) {
-      report_installation(context_, node.link->name, node.reply);
-      for (const std::string& text : node.reply.warnings) warn(node.link->name, text);
-    }
+    report();
     if (!context_.options.dry_run) test_connections();
     if (has_failed_) return refused_or_failed;
     return has_warned_ ? somebody_should_look : all_is_well;
@@ -153,7 +150,27 @@ class ClusterSetup {
       throw std::runtime_error(
           "the change of CA is incomplete; fix the errors above and repeat it");
     }
-    nodes_ = planned;
+    for (std::size_t i = 0; i < nodes_.size(); ++i)
+      nodes_[i].reply.changes = planned[i].reply.changes;
+  }
+
+  // Nodes with the same outcome share their lines.
+  void report() {
+    const auto outcome = [](const Target& node) {
+      return std::pair{node.reply.changes,
+                       date_text(static_cast<std::time_t>(node.reply.valid_until))};
+    };
+    for (const Target& node : nodes_) {
+      std::vector<std::string> alike;
+      for (const Target& other : nodes_) {
+        if (outcome(other) == outcome(node)) alike.push_back(other.link->name);
+      }
+      if (alike.front() != node.link->name) continue;
+      report_installation(context_, fmt::format("{}", fmt::join(alike, ", ")), node.reply);
+    }
+    for (const Target& node : nodes_) {
+      for (const std::string& text : node.reply.warnings) warn(node.link->name, text);
+    }
   }
 
   void test_connections() {

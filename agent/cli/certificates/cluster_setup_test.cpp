@@ -62,13 +62,13 @@ TEST_F(CertificateSetup, ASecondRunChangesNothing) {
   const auto before = n2.pki();
   EXPECT_EQ(run({n3.link(), n2.link(), n1.link()}), 0);
   EXPECT_EQ(n2.pki(), before);
-  EXPECT_THAT(output, HasSubstr("n2: up to date"));
+  EXPECT_THAT(output, HasSubstr("n3, n2, n1: up to date"));
 }
 
 TEST_F(CertificateSetup, ADryRunChangesNothing) {
   context.options.dry_run = true;
   EXPECT_EQ(run(), 0);
-  EXPECT_THAT(output, HasSubstr("n2: would restart libvirtd"));
+  EXPECT_THAT(output, HasSubstr("n1, n2, n3: would restart libvirtd"));
   EXPECT_TRUE(n2.pki().empty());
   EXPECT_TRUE(n2.systemd.commands.empty());
 }

@@ -222,10 +222,12 @@ std::string create_key() {
 }
 
 std::string create_ca(const std::string& name, std::time_t now) {
-  // Two CAs in one file need different subjects.
+  // Two CAs in one file need different subjects. virt-pki-validate wants the CN to be the O of
+  // the nodes' certificates.
   unsigned tag = 0;
   require_gnutls(gnutls_rnd(GNUTLS_RND_NONCE, &tag, sizeof tag));
-  return self_signed_ca(import_key(create_key()), fmt::format("CN={} {:08x}", name, tag), now);
+  return self_signed_ca(import_key(create_key()), fmt::format("CN=ha-xvm,OU={} {:08x}", name, tag),
+                        now);
 }
 
 std::string extend_ca(const std::string& ca_and_key, std::time_t now) {
