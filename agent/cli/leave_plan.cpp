@@ -15,8 +15,6 @@
 
 namespace xvm::agent {
 
-// --- foresight -----------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::size_t kept_bytes = std::size_t{64} * 1024 * 1024;
@@ -53,7 +51,8 @@ std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
     standby.append_attribute("value") = "on";
     return {};
   }
-  return fmt::format("{} is no node of this cluster; it has {}", node, fmt::join(names, ", "));
+  return fmt::format("{} is not a node of this cluster; its nodes are {}", node,
+                     fmt::join(names, ", "));
 }
 
 // `change` says why it cannot be made; empty: it was.
@@ -71,7 +70,7 @@ Foresight foresee(const CibEdit& change, const HostPrograms& programs) {
   std::ostringstream changed;
   cib.save(changed);
   const Descriptor input = text_as_input(changed.str());
-  if (!input.valid()) return {.trouble = "no memory for a copy of the configuration"};
+  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
   const CommandRun simulated =
       run_command({.program = programs.crm_simulate,
                    .words = {"--xml-pipe", "--simulate", "--output-as=xml"},
@@ -91,7 +90,7 @@ Foresight read_foresight(std::string_view simulated, std::string_view configurat
                        cib.load_buffer(configuration.data(), configuration.size());
   const pugi::xml_node root = answer.document_element();
   if (!is_read || !root.child("cluster_status")) {
-    return {.trouble = "the answer of crm_simulate cannot be understood"};
+    return {.trouble = "cannot parse the output of crm_simulate"};
   }
   Foresight seen;
   for (const pugi::xml_node action : root.child("actions").children("rsc_action")) {
@@ -136,8 +135,6 @@ Foresight foresee_managed(const std::string& resource, const HostPrograms& progr
   return foresee(look_after, programs);
 }
 
-// --- leave plan ----------------------------------------------------------------------------------
-
 namespace {
 
 bool is_up(const NodeSituation& n) { return n.member != false; }
@@ -162,9 +159,8 @@ std::vector<std::string> lacks_at(const Situation& s, const std::string& node) {
 void by_pacemaker(const Situation& s, const Foresight& foresight, LeavingGuest& guest) {
   const auto found = foresight.moves.find(s.resource);
   if (found == foresight.moves.end()) {
-    guest.because = s.order == Order::unmanaged
-                        ? "the cluster leaves it alone; a shutdown of the host ends it"
-                        : "Pacemaker moves it nowhere";
+    guest.because = s.order == Order::unmanaged ? "it is unmanaged; a shutdown of the host stops it"
+                                                : "Pacemaker does not move it";
     return;
   }
   const ForeseenMove& move = found->second;

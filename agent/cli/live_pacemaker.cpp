@@ -67,7 +67,7 @@ Forecast read_forecast(std::string_view simulated) {
   const bool is_read = static_cast<bool>(answer.load_buffer(simulated.data(), simulated.size()));
   const pugi::xml_node root = answer.document_element();
   const pugi::xml_node status = root.child("cluster_status");
-  if (!is_read || !status) return {.trouble = "the answer of crm_simulate cannot be understood"};
+  if (!is_read || !status) return {.trouble = "cannot parse the output of crm_simulate"};
   Forecast seen;
   for (const pugi::xml_node node : status.child("nodes").children("node")) {
     if (!may_run_guests(node)) continue;
@@ -109,7 +109,7 @@ std::string LivePacemaker::configuration() {
 
 Forecast LivePacemaker::forecast(const std::string& configuration) {
   const Descriptor input = text_as_input(configuration);
-  if (!input.valid()) return {.trouble = "no memory for a copy of the configuration"};
+  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
   const CommandRun run =
       run_command(ask(places_.commands + "/crm_simulate",
                       {"--xml-pipe", "--run", "--output-as=xml"}, 60'000, input.get()));
@@ -123,7 +123,7 @@ std::string LivePacemaker::commit(const std::string& present, const std::string&
   constexpr int they_differ = 1;
   const Descriptor before = text_as_input(present);
   const Descriptor after = text_as_input(next);
-  if (!before.valid() || !after.valid()) return "no memory for a copy of the configuration";
+  if (!before.valid() || !after.valid()) return "out of memory for a copy of the configuration";
   const CommandRun compared =
       run_command(ask(places_.commands + "/crm_diff",
                       {"--original", name_of(before), "--new", name_of(after)}, 30'000));
@@ -131,10 +131,10 @@ std::string LivePacemaker::commit(const std::string& present, const std::string&
     return "crm_diff: " + (compared.note.empty() ? "found no difference" : compared.note);
   }
   const Descriptor patch = text_as_input(compared.output);
-  if (!patch.valid()) return "no memory for the change";
+  if (!patch.valid()) return "out of memory for the change";
   const CommandRun run = run_command(
       ask(places_.commands + "/cibadmin", {"--patch", "--xml-pipe"}, 30'000, patch.get()));
-  return run.succeeded() ? std::string() : "the change was not taken: " + run.note;
+  return run.succeeded() ? std::string() : "Pacemaker rejected the change: " + run.note;
 }
 
 std::string LivePacemaker::look_again(const std::vector<std::string>& resources) {
@@ -166,7 +166,8 @@ bool LivePacemaker::rest() {
 }
 
 std::string LivePacemaker::fault_of_this_node(const std::string& admin) {
-  if (!has_hypervisor()) return "this node has no hypervisor; call xvm take-over on one that has";
+  if (!has_hypervisor())
+    return "this node has no hypervisor; run xvm take-over on a node that has one";
   if (admin.empty()) return {};
   const auto found = bounded(10'000, [admin] { return inspect_admin(admin, ""); });
   if (!found) return admin + " does not answer";

@@ -89,7 +89,7 @@ TEST(Forecast, SaysWhereAllIsAndWhatWouldHappen) {
   EXPECT_THAT(seen.online, ElementsAre("n1"));
   EXPECT_THAT(seen.places, ElementsAre(Pair("web", ElementsAre("n1"))));
   EXPECT_THAT(seen.deeds, ElementsAre(Pair("n2", "fence"), Pair("web", "restart")));
-  EXPECT_THAT(read_forecast("crm_simulate: no").trouble, HasSubstr("cannot be understood"));
+  EXPECT_THAT(read_forecast("crm_simulate: no").trouble, HasSubstr("cannot parse"));
   EXPECT_THAT(read_forecast("<pacemaker-result><cluster_status/></pacemaker-result>").deeds,
               IsEmpty());
 }

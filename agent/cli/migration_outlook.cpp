@@ -5,6 +5,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/storage/storage_report.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -26,7 +27,7 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
                             const std::string& to) {
   const Resource& r = *p.resource;
   if (source == nullptr || target == nullptr)
-    return {{Passage::impossible, "peer_uri does not lead to both nodes"}};
+    return {{Passage::impossible, "peer_uri does not reach both nodes"}};
   const NewestClaimFile newest = AdminFolder(r.config.admin, r.name).read_newest_claim();
   const auto claim = records::parse_claim(newest.text, newest.epoch, *p.names);
   if (!claim) return {{Passage::unknown, "its claim cannot be read"}};
@@ -43,14 +44,21 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
   MigrationOutlook outlook{judge_migration(facts, r.config.failover), facts.jobs};
   const NeedsAnswer needs = source->describe_needs(key);
   if (needs.outcome != CallOutcome::ok) return {{Passage::unknown, needs.detail}};
-  if (outlook.verdict.passage > Passage::paused) {
-    if (const HomeAnswer home = target->could_boot(needs.needs, {}); !home.could_boot)
-      outlook.lacks = home.detail;
-    return outlook;
+  const std::string target_uri = Hypervisors(r, nullptr).uri_of(node_called(to, r.nodes));
+  const Dumped guest = source->dump_definition(key);
+  if (const auto lacks = is_toolstack(target_uri)
+                             ? std::nullopt
+                             : lacks_here(target_uri, {guest.definition, guest.live})) {
+    outlook.lacks = fmt::format("{}", fmt::join(*lacks, "; "));
+  } else if (outlook.verdict.passage > Passage::paused) {
+    const HomeAnswer home = target->could_boot(needs.needs, {});
+    if (!home.could_boot) outlook.lacks = home.detail;
   }
+  if (outlook.verdict.passage > Passage::paused) return outlook;
   const TargetAnswer checked = target->check_target(needs.needs);
   if (first_fault(checked.report))
-    outlook.verdict = {Passage::impossible, "that node is no fit target: " + checked.detail};
+    outlook.verdict = {Passage::impossible,
+                       "that node is not a suitable target: " + checked.detail};
   return outlook;
 }
 
@@ -67,7 +75,8 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
       guest.paused = passage == Passage::paused;
       guest.because = why;
       if (!jobs.empty())
-        guest.warning = fmt::format("it waits for {}; what takes too long is cancelled", jobs);
+        guest.warning =
+            fmt::format("it waits for {}; a job that takes too long is cancelled", jobs);
       break;
     case Passage::unlikely:
     case Passage::impossible:

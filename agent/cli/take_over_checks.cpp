@@ -29,7 +29,7 @@ std::string parameter_of(const PlannedGuest& guest, const char* name) {
 }
 
 NodeFindings visit_node(const std::string& uri, bool is_peer, const std::string& name,
-                        const std::string& admin) {
+                        const std::string& admin, const std::string& definition) {
   NodeFindings found{.uri = uri};
   const auto hypervisor = make_hypervisor(uri, is_peer);
   // Any answer will do, so a guest whose name is not known is asked for by one that none has.
@@ -47,6 +47,7 @@ NodeFindings visit_node(const std::string& uri, bool is_peer, const std::string&
   };
   found.lacks_agent = lacks(installed_agent);
   found.lacks_admin = !admin.empty() && lacks(admin);
+  found.lacks = lacks_here(uri, {definition}).value_or(std::vector<std::string>());
   return found;
 }
 
@@ -61,6 +62,11 @@ void examine_node(const std::string& node, const NodeFindings& there, const Gues
   if (there.lacks_admin) {
     result.obstacles.push_back(
         {"--admin", fmt::format("{} does not have that directory: mount it there", node)});
+  }
+  // No obstacle: VirtualDomain could not start it there either.
+  if (!there.lacks.empty()) {
+    result.remarks.push_back(
+        {"", fmt::format("it cannot run on {} now: {}", node, fmt::join(there.lacks, "; "))});
   }
   if (there.autostarts) {
     result.obstacles.push_back(
@@ -149,8 +155,8 @@ GuestFindings look_for_guest(const PlannedGuest& guest, const std::string& self,
       continue;
     }
     const auto visit = [uri, is_peer = node != self, name = found.name,
-                        admin = parameter_of(guest, "admin")] {
-      return visit_node(uri, is_peer, name, admin);
+                        admin = parameter_of(guest, "admin"), definition = file ? file->text : ""] {
+      return visit_node(uri, is_peer, name, admin, definition);
     };
     there = bounded(visit_ms, visit).value_or(NodeFindings{uri, "no answer in 10 s"});
     if (!there.silence.empty()) silent[uri] = there.silence;

@@ -21,6 +21,7 @@ struct NodeFindings {
   bool lacks_admin = false;
   bool autostarts = false;
   bool has_saved_memory = false;
+  std::vector<std::string> lacks{};  // of what the definition refers to
 };
 
 struct GuestFindings {

@@ -23,8 +23,6 @@
 
 namespace xvm::agent {
 
-// --- kept lacks ----------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::string_view lacks_prefix = "lacks.";
@@ -32,9 +30,9 @@ constexpr std::int64_t patience_ms = 3'000;
 
 // Nothing: nobody can tell at the moment, and what was found before still counts.
 std::optional<std::vector<std::string>> look(const AdminFolder& admin, const std::string& uri,
-                                             const std::string& uuid) {
+                                             const std::string& uuid, const std::string& unsaved) {
   const StoredDefinition exported = admin.read_export(DefinitionKind::persistent_xml);
-  if (!check_export(exported, uuid)) return std::nullopt;
+  if (!check_export(exported, uuid)) return lacks_here(uri, {unsaved});
   const StoredDefinition live = admin.read_export(DefinitionKind::live_xml);
   return lacks_here(uri, {exported.text, check_export(live, uuid) ? live.text : std::string()});
 }
@@ -63,8 +61,12 @@ std::vector<std::string> keep_lacks(const Prepared& p, const CallTime& time) {
   // Xen's own toolstack is asked by nobody but the migration itself.
   if (r.nodes.size() < 2 || is_toolstack(r.uri)) return {};
   const auto look_and_keep = [admin = AdminFolder(r.config.admin, r.name), uri = r.uri,
-                              uuid = r.key.uuid, resource = r.name, node = r.node_name(r.self)] {
-    const auto lacks = look(admin, uri, uuid);
+                              uuid = r.key.uuid, resource = r.name, node = r.node_name(r.self),
+                              found = p.definition, domain = r.config.domain] {
+    // Before its first start a guest is defined by its file.
+    const bool reads_file = found.empty() && domain.naming == DomainNaming::file;
+    const auto lacks =
+        look(admin, uri, uuid, reads_file ? read_domain_file(domain.text, admin).text : found);
     if (!lacks) return std::vector<std::string>();
     keep(admin.path(),
          {.resource = resource, .node = node, .lacks = *lacks, .looked = wall_time_text()});
@@ -88,8 +90,6 @@ std::map<std::string, std::vector<std::string>> read_lacks(const std::string& fo
   }
   return found;
 }
-
-// --- inspection jobs -----------------------------------------------------------------------------
 
 namespace {
 

@@ -17,6 +17,7 @@
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/former_guests.hpp"
 #include "agent/store/local_folder.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "model/identity/succession.hpp"
 #include "model/ports/inspection.hpp"
 #include "model/records/claim_record.hpp"
@@ -31,8 +32,6 @@
 #include <thread>
 
 namespace xvm::agent {
-
-// --- guest owner ---------------------------------------------------------------------------------
 
 namespace {
 
@@ -218,7 +217,7 @@ std::string take_guest(const std::string& admin, GuestOwner own, const IsGone& i
     if (!other.empty()) return other;
     note = owners->prepare();
     if (!note.empty()) {
-      note = "nobody is kept from naming this guest a second time: " + note;
+      note = "cannot record the owner of this guest, so a second resource could use it: " + note;
       return {};
     }
     own.nonce = random_nonce();
@@ -253,8 +252,6 @@ std::string held_here_by(const std::string& state_folder, const GuestOwner& own,
   return holds_it_here(state_folder, own, node) ? std::string()
                                                 : other_holder(state_folder, own, node);
 }
-
-// --- start conditions ----------------------------------------------------------------------------
 
 namespace {
 
@@ -331,7 +328,7 @@ std::string fault_of_holder(const Options& o, const Resource& r, const CallTime&
   const auto is_outdated = bounded(time.bound_ms(5'000), [o, own, holder, admin = r.config.admin] {
     return cluster_of(o)->is_no_resource(holder) || owner_of(admin, own.uuid) == own.resource;
   });
-  if (is_outdated != true) return "the guest on this node is that of resource " + holder;
+  if (is_outdated != true) return "the guest on this node belongs to resource " + holder;
   (void)set_notes_aside(LocalFolder(o.state_folder, holder).path(), own.uuid);
   return {};
 }
@@ -345,19 +342,17 @@ OtherNodes judge_other(const std::string& node, const Looked& looked) {
   return {Reason::peer_not_proven, fmt::format("{}: {}", node, looked.detail)};
 }
 
-}  // namespace
-
-OtherNodes ask_other_nodes(const Options& o, const Prepared& p, const Hypervisors::Make& make,
-                           const CallTime& time) {
-  const Resource& r = *p.resource;
-  const std::vector<std::string> nodes = cluster_of(o)->other_nodes();
-  if (nodes.empty() || r.config.peer_uri == no_peer_uri) return {};
+bool must_ask_every_node(const Resource& r, const CallTime& time) {
+  if (r.config.peer_uri == no_peer_uri) return false;
   const auto claim = bounded(time.bound_ms(5'000), [admin = AdminFolder(r.config.admin, r.name)] {
     return admin.read_newest_claim();
   });
   // Without an answer the start itself says what is wrong.
-  const bool is_first = claim && claim->status && claim->epoch == 0;
-  if (!is_first && !r.config.strict_peers) return {};
+  return r.config.strict_peers || (claim && claim->status && claim->epoch == 0);
+}
+
+OtherNodes ask_whether_off(const Resource& r, const std::vector<std::string>& nodes,
+                           const Hypervisors::Make& make, const CallTime& time) {
   struct Question {
     std::string node;
     std::future<std::optional<Looked>> answer;
@@ -381,11 +376,41 @@ OtherNodes ask_other_nodes(const Options& o, const Prepared& p, const Hypervisor
   return found;
 }
 
+// Why every start would fail for lack of another member's answer; for validate.
+std::string fault_of_peers(const Options& o, const Prepared& p, const CallTime& time) {
+  const Resource& r = *p.resource;
+  if (r.nodes.size() < 2 || !must_ask_every_node(r, time)) return {};
+  std::vector<std::string> members;
+  for (const NodeId node : members_now(o, p, time).without(r.self))
+    members.push_back(r.node_name(node));
+  if (members.empty()) return {};
+  const OtherNodes asked = r.config.peer_uri.empty()
+                               ? OtherNodes{Reason::peer_not_proven, "PEER_URI is not set"}
+                               : ask_whether_off(r, members, make_hypervisor, time);
+  if (asked.fault != Reason::peer_not_proven) return {};
+  return fmt::format(
+      "the guest cannot start until every other node confirms that it is off ({}): "
+      "correct PEER_URI, or leave a node that never runs guests out of NODELIST",
+      asked.because);
+}
+
+}  // namespace
+
+OtherNodes ask_other_nodes(const Options& o, const Prepared& p, const Hypervisors::Make& make,
+                           const CallTime& time) {
+  const std::vector<std::string> nodes = cluster_of(o)->other_nodes();
+  if (nodes.empty() || !must_ask_every_node(*p.resource, time)) return {};
+  return ask_whether_off(*p.resource, nodes, make, time);
+}
+
 std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& time, Log& log,
                            Reason& passing) {
   const Resource& r = *p.resource;
   const bool starts = o.method == Method::start;
   if (!starts && o.method != Method::validate) return fault_of_holder(o, r, time);
+  // A warning: the peer may be repaired before the first start.
+  if (const std::string fault = starts ? "" : fault_of_peers(o, p, time); !fault.empty())
+    log.warning(fault);
   std::optional<Asked> asked = ask_for_guest(o, p, time);
   // Not for long: Pacemaker may have queued that stop behind this start.
   const auto until = Clock::now() + std::chrono::milliseconds(time.bound_ms(10'000));
@@ -404,14 +429,14 @@ std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& 
   if (asked->other.empty()) return {};
   if (asked->must_wait) {
     passing = Reason::peer_not_proven;
-    return fmt::format("{} is the guest of resource {} until that has stopped: start {} again then",
+    return fmt::format("{} is the guest of resource {} until that has stopped: then start {} again",
                        r.key.uuid, asked->other, r.name);
   }
-  return fmt::format("{0} is the guest of resource {1}: name another one for {2}{3}", r.key.uuid,
-                     asked->other, r.name,
+  return fmt::format("{0} is the guest of resource {1}: specify another domain for {2}{3}",
+                     r.key.uuid, asked->other, r.name,
                      is_in_cluster(r.config.admin)
                          ? std::string()
-                         : fmt::format(", or remove {0}/{1} if there is no {1} any more",
+                         : fmt::format(", or remove {0}/{1} if {1} no longer exists",
                                        r.config.admin, asked->other));
 }
 
@@ -434,7 +459,7 @@ std::string fault_of_other_agent(const Options& o, const Prepared& p, const Call
   const Claim claim = p.state->last_seen();
   const bool is_here = claim.state == ClaimState::held || is_migration(claim.state);
   if (is_here && claim.owner == r.self) return {};
-  return fmt::format("the guest on this node is that of resource {}", other->resource);
+  return fmt::format("the guest on this node belongs to resource {}", other->resource);
 }
 
 std::string note_on_file(const Prepared& p, const Hypervisors::Make& make, const CallTime& time) {

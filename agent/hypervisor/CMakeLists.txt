@@ -8,6 +8,8 @@ xvm_room(agent_hypervisor
   SOURCES
     definition_facts.cpp
     emulator.cpp
+    emulator_access.cpp
+    host_needs.cpp
     host_ties.cpp
     job_wait.cpp
     libvirt_connection.cpp
@@ -18,6 +20,8 @@ xvm_room(agent_hypervisor
     libvirt_off_reason.cpp
     libvirt_snapshots.cpp
     node_lacks.cpp
+    node_probe.cpp
+    tcp_endpoints.cpp
     watch.cpp
     watched_migration.cpp
     xl_config.cpp
@@ -26,8 +30,10 @@ xvm_room(agent_hypervisor
 xvm_test(agent_hypervisor_test
   SOURCES
     definition_facts_test.cpp
+    emulator_access_test.cpp
     emulator_test.cpp
     guest_agent_error_test.cpp
+    host_needs_test.cpp
     host_ties_test.cpp
     job_wait_test.cpp
     libvirt_hypervisor_test.cpp
@@ -37,6 +43,8 @@ xvm_test(agent_hypervisor_test
     libvirt_snapshots_test.cpp
     libvirt_connection_test.cpp
     node_lacks_test.cpp
+    node_probe_test.cpp
+    tcp_endpoints_test.cpp
     testing/silent_daemon.cpp
     silent_daemon_test.cpp
     watch_test.cpp

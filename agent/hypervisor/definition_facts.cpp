@@ -15,8 +15,6 @@
 
 namespace xvm::agent {
 
-// --- definition facts ----------------------------------------------------------------------------
-
 namespace {
 
 std::string text_of(const pugi::xml_node& node) {
@@ -146,8 +144,6 @@ DefinitionReading read_definition(std::string_view xml) {
   return facts;
 }
 
-// --- xl config -----------------------------------------------------------------------------------
-
 namespace {
 
 // With dashes, in lower case; libvirt accepts a UUID without dashes, or with blanks for them, too.
@@ -198,11 +194,11 @@ void read_devices(const XlConfig& config, DefinitionFacts& facts) {
 
 DefinitionReading read_xl_config(std::string_view text) {
   const auto config = parse_xl_config(text);
-  if (!config) return "no xl configuration: " + config.error();
+  if (!config) return "invalid xl configuration: " + config.error();
   DefinitionFacts facts;
   facts.type = "xen";
   facts.name = config->text("name");
-  if (facts.name.empty()) return std::string("no xl configuration: it has no name");
+  if (facts.name.empty()) return std::string("invalid xl configuration: it has no name");
   const std::string type = lower(config->text("type"));
   if (!type.empty() && type != "pv" && type != "pvh" && type != "hvm") {
     return std::string("invalid type in the xl configuration: use 'pv', 'pvh' or 'hvm'");
@@ -229,7 +225,7 @@ DefinitionReading read_any_definition(std::string_view text) {
   DefinitionReading reading = is_xml(text) ? read_definition(text) : read_xl_config(text);
   if (!reading || reading->uuid.empty()) return reading;
   auto uuid = usual_form(reading->uuid);
-  if (!uuid) return fmt::format("'{}' is no UUID", reading->uuid);
+  if (!uuid) return fmt::format("invalid UUID '{}'", reading->uuid);
   (*reading).uuid = std::move(*uuid);
   return reading;
 }

@@ -5,8 +5,6 @@
 
 namespace xvm::agent {
 
-// --- definition facts ----------------------------------------------------------------------------
-
 namespace {
 
 using ::testing::ElementsAre;
@@ -120,12 +118,6 @@ TEST(DefinitionFacts, EveryTruncationOfADefinitionIsRejected) {
   }
 }
 
-}  // namespace
-
-// --- xl config -----------------------------------------------------------------------------------
-
-namespace {
-
 using testing::ElementsAre;
 using testing::HasSubstr;
 
@@ -202,10 +194,10 @@ TEST(XlConfig, ListsMayBeNestedAndAddedTo) {
 TEST(XlConfig, WhatXlWouldNotUnderstandIsRefusedWithItsLine) {
   EXPECT_THAT(error("name='a'\nmemory 512\n"), HasSubstr("line 2: expected '=' after memory"));
   EXPECT_THAT(error("name=web1\n"), HasSubstr("line 1: expected a quoted string"));
-  EXPECT_THAT(error("name='web1\n"), HasSubstr("line 1: a string is not closed"));
-  EXPECT_THAT(error("name='a' memory=5"), HasSubstr("something follows the value of name"));
+  EXPECT_THAT(error("name='web1\n"), HasSubstr("line 1: unterminated string"));
+  EXPECT_THAT(error("name='a' memory=5"), HasSubstr("unexpected text after the value of name"));
   EXPECT_THAT(error("disk=['a'\n'b']\nname='a'"), HasSubstr("line 2: expected ',' or ']'"));
-  EXPECT_THAT(error("name='a'\ndisk=['a',\n"), HasSubstr("list is not closed"));
+  EXPECT_THAT(error("name='a'\ndisk=['a',\n"), HasSubstr("unterminated list"));
   EXPECT_THAT(error("name=\n"), HasSubstr("expected a quoted string"));
   EXPECT_THAT(error("\n\n%name='a'"), HasSubstr("line 3: expected a key"));
 }
@@ -226,9 +218,9 @@ TEST(AnyDefinition, IsXmlWhenItBeginsWithAnAngle) {
 TEST(AnyDefinition, GivesUuidsTheUsualForm) {
   EXPECT_EQ(xl_facts("name='a'\nuuid='AAAAAAAABBBBccccddddEEEEEEEEEEEE'").uuid,
             "aaaaaaaa-bbbb-cccc-dddd-eeeeeeeeeeee");
-  EXPECT_EQ(error("name='a'\nuuid='12'"), "'12' is no UUID");
+  EXPECT_EQ(error("name='a'\nuuid='12'"), "invalid UUID '12'");
   EXPECT_EQ(error("name='a'\nuuid='x1111111-2222-3333-4444-555555555555'"),
-            "'x1111111-2222-3333-4444-555555555555' is no UUID");
+            "invalid UUID 'x1111111-2222-3333-4444-555555555555'");
 }
 
 TEST(Definition, GetsAUuidAndKeepsEveryOtherByte) {

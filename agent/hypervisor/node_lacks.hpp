@@ -1,6 +1,5 @@
-// What a node lacks to run a guest: files, pools, networks, bridges, and what libvirt itself says
-// of machine, devices and processor. Certain lacks only: what nobody can tell is none. Blocks as
-// long as the daemon likes.
+// What a node certainly lacks to run a guest: the findings of node_probe.hpp without the unknown
+// ones, for validate, status, plan, take-over and the methods. Blocks as long as the daemon does.
 //
 //   if (const auto lacks = lacks_here("qemu:///system", {exported, live})) tell(*lacks);
 #pragma once
@@ -44,8 +43,7 @@ struct Lack {
 // Asked and answered; nothing when this daemon cannot tell (no such driver loaded).
 enum class There : std::uint8_t { yes, no, cannot_tell };
 
-// A file or folder on the daemon's node. QEMU's driver opens any path as if it were a saved guest,
-// and says whether it was there; Xen's cannot.
+// A file or directory on the daemon's node. Xen's driver cannot tell.
 There file_there(virConnectPtr node, const std::string& path, bool is_local);
 
 std::vector<Lack> missing_resources(virConnectPtr node, const DefinitionFacts& needs,
@@ -53,11 +51,10 @@ std::vector<Lack> missing_resources(virConnectPtr node, const DefinitionFacts& n
 
 struct GuestTexts {
   std::string definition{};
-  std::string live{};  // of the running guest, whose processor it names; may be empty
+  std::string live{};  // of the running guest, with its backing chains; may be empty
 };
 
-// Of this node, whose libvirt is at `uri`; nothing: it does not answer. Nothing is started or
-// changed.
+// Of the node whose libvirt is at `uri`; nothing: it does not answer.
 std::optional<std::vector<std::string>> lacks_here(const std::string& uri, const GuestTexts& guest);
 
 }  // namespace xvm::agent

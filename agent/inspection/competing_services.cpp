@@ -14,8 +14,6 @@
 
 namespace xvm::agent {
 
-// --- settings file -------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::string_view blanks = " \t\r";
@@ -41,7 +39,8 @@ std::optional<std::string> setting_in(std::string_view text, std::string_view ke
   std::optional<std::string> found;
   while (!text.empty()) {
     const std::size_t end = text.find('\n');
-    const std::string_view line = trimmed(text.substr(0, end));
+    std::string_view line = trimmed(text.substr(0, end));
+    if (line.starts_with("export ") || line.starts_with("export\t")) line.remove_prefix(7);
     text = end == std::string_view::npos ? std::string_view{} : text.substr(end + 1);
     const std::size_t equals = line.find('=');
     if (equals == std::string_view::npos || trimmed(line.substr(0, equals)) != key) continue;
@@ -49,8 +48,6 @@ std::optional<std::string> setting_in(std::string_view text, std::string_view ke
   }
   return found;
 }
-
-// --- boot service --------------------------------------------------------------------------------
 
 namespace {
 
@@ -113,8 +110,6 @@ std::string boot_service_link(const std::string& root, const std::string& servic
   return link.empty() ? init_link(root, service) : link;
 }
 
-// --- disk lock -----------------------------------------------------------------------------------
-
 DiskLock disk_lock(const std::string& uri, const std::string& root) {
   if (is_toolstack(uri)) return {};  // Xen's own locks are the disks' scripts
   if (!is_qemu(uri) && !is_xen(uri)) return {};
@@ -128,8 +123,6 @@ DiskLock disk_lock(const std::string& uri, const std::string& root) {
                                  "\"lockd\" or \"sanlock\" on every node",
                                  name, manager)};
 }
-
-// --- competing services --------------------------------------------------------------------------
 
 namespace {
 
@@ -192,7 +185,7 @@ void check_auto_folder(const InspectionInput& input, const std::string& folder,
     if (claim.empty()) continue;
     report.add(
         Finding::xendomains,
-        fmt::format("xendomains starts {}/{} at boot, whatever the cluster decides: remove it "
+        fmt::format("xendomains starts {}/{} at boot outside the cluster's control: remove it "
                     "from there",
                     folder, claim));
   }
@@ -235,9 +228,9 @@ void check_auto_shutdown(const InspectionInput& input, Report& report) {
   const bool restores = setting_in(file.text, "auto_shutdown_restore").value_or("1") != "0";
   report.add(
       restores ? Finding::autostart : Finding::libvirt_guests,
-      fmt::format("libvirt itself ends guests as soon as the host is told to go down, while "
-                  "the cluster still moves them{}: set {} to \"none\" in {}",
-                  restores ? ", and starts them again at boot, whatever the cluster decides" : "",
+      fmt::format("libvirt itself stops guests as soon as the host begins to shut down, while "
+                  "the cluster is migrating them{}: set {} to \"none\" in {}",
+                  restores ? ", and starts them again at boot outside the cluster's control" : "",
                   found, name));
 }
 

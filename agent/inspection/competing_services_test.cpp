@@ -5,14 +5,13 @@
 
 namespace xvm::agent {
 
-// --- settings file -------------------------------------------------------------------------------
-
 namespace {
 
 TEST(SettingsFile, GivesTheLastValueWithoutQuotesAndComments) {
   EXPECT_EQ(setting_in("A=1\n A = \"x # y\" # z\n", "A"), "x # y");
   EXPECT_EQ(setting_in("A='q'\nB=2", "A"), "q");
   EXPECT_EQ(setting_in("B=2 # why", "B"), "2");
+  EXPECT_EQ(setting_in("ON_BOOT=ignore\nexport  ON_BOOT=start", "ON_BOOT"), "start");
   EXPECT_EQ(setting_in("A=\r\n", "A"), "");
 }
 
@@ -24,12 +23,6 @@ TEST(SettingsFile, HasNothingForAKeyThatIsNotThere) {
 TEST(SettingsFile, AnUnclosedQuoteIsPartOfTheValue) {
   EXPECT_EQ(setting_in("A=\"x\n", "A"), "\"x");
 }
-
-}  // namespace
-
-// --- services ------------------------------------------------------------------------------------
-
-namespace {
 
 class CompetingService : public NodeTree {
  protected:

@@ -13,8 +13,6 @@
 
 namespace xvm::agent {
 
-// --- domain inspection ---------------------------------------------------------------------------
-
 namespace {
 
 struct NamedDomain {
@@ -83,7 +81,8 @@ void check_file(const DomainSources& sources, Report& report) {
   check_malformed(file, report);
   if (file.facts && file.facts->uuid.empty()) {
     report.remark(fmt::format(
-        "{} gives no UUID: one is made from it at the first start; better write one", file.where));
+        "{} has no UUID: one is generated at the first start; adding one is recommended",
+        file.where));
   }
 }
 
@@ -101,7 +100,7 @@ bool nobody_knows(const InspectionInput& input, const DomainSources& sources, Re
     if (answer.outcome == CallOutcome::refused) continue;
     silent = true;
     report.remark(
-        fmt::format("{} did not say whether it has the domain: {}", peer.node, answer.detail));
+        fmt::format("{} did not report whether it has the domain: {}", peer.node, answer.detail));
   }
   return !silent;
 }
@@ -109,11 +108,11 @@ bool nobody_knows(const InspectionInput& input, const DomainSources& sources, Re
 void check_known(const InspectionInput& input, const DomainSources& sources, Report& report) {
   for (const DomainSource* source : {&sources.here, &sources.exported}) {
     if (source->outcome != CallOutcome::unknown) continue;
-    report.remark(fmt::format("{} could not be looked at: {}", source->where, source->error));
+    report.remark(fmt::format("{} could not be checked: {}", source->where, source->error));
   }
   if (!nobody_knows(input, sources, report)) return;
   report.add(Finding::domain_unknown,
-             fmt::format("the domain '{}' is defined on no node and there is no export in {}: "
+             fmt::format("the domain '{}' is not defined on any node or saved in {}: "
                          "define it (virsh define), or correct DOMAIN",
                          input.domain.text, place_of_records(input.admin, input.resource)));
 }
@@ -121,9 +120,9 @@ void check_known(const InspectionInput& input, const DomainSources& sources, Rep
 void check_failover(const InspectionInput& input, const DefinitionFacts* facts, Report& report) {
   const auto type = from_text<FailoverType>(input.failover);
   if (!type) {
-    report.add(Finding::failover_type_wrong,
-               fmt::format("FAILOVER is '{}': write normal, migrate or \"migrate -live\"",
-                           input.failover));
+    report.add(
+        Finding::failover_type_wrong,
+        fmt::format("FAILOVER is '{}': use normal, migrate or \"migrate -live\"", input.failover));
   } else if (*type == FailoverType::migrate_live && facts != nullptr && facts->is_xen_pv()) {
     report.add(
         Finding::live_impossible,
@@ -137,13 +136,14 @@ void check_local_state(const InspectionInput& input, const DefinitionFacts* fact
   if (facts == nullptr || input.node_count < 2) return;
   for (const auto& [has, what, loss] :
        {std::tuple(facts->nvram, "UEFI variables (NVRAM)", "boots with new ones"),
-        std::tuple(facts->tpm, "TPM state", "finds an empty TPM, and no key that was in it")}) {
+        std::tuple(facts->tpm, "TPM state", "finds an empty TPM without its keys")}) {
     if (!has) continue;
-    report.add(Finding::local_nvram,
-               fmt::format("'{}' keeps {} on the node where it runs: a live move takes them along; "
-                           "started on another node, as after a crash, it {}, unless they lie on "
-                           "storage that all nodes share",
-                           facts->name, what, loss));
+    report.add(
+        Finding::local_nvram,
+        fmt::format("'{}' keeps {} on the node where it runs: live migration transfers them; "
+                    "after a failover it {}, unless they are on "
+                    "shared storage",
+                    facts->name, what, loss));
   }
 }
 
@@ -169,8 +169,6 @@ void inspect_domain(const InspectionInput& input, Report& report) {
   check_plugin(input, report);
 }
 
-// --- policy inspection ---------------------------------------------------------------------------
-
 namespace {
 
 void check_lock_manager(const InspectionInput& input, Report& report) {
@@ -182,7 +180,7 @@ void check_lock_manager(const InspectionInput& input, Report& report) {
 void check_autostart(const DomainSources& sources, Report& report) {
   if (!sources.autostart) return;
   report.add(Finding::autostart,
-             fmt::format("libvirt autostarts '{}' whatever the cluster decides: virsh autostart "
+             fmt::format("libvirt autostarts '{}' outside the cluster's control: virsh autostart "
                          "--disable {}",
                          sources.here.facts->name, sources.here.facts->uuid));
 }
@@ -211,7 +209,7 @@ void check_on_reboot(const DefinitionFacts& facts, Report& report) {
   constexpr std::array<std::string_view, 2> good{"restart", "destroy"};
   if (is_one_of(facts.on_reboot, good)) return;
   report.add(Finding::on_reboot,
-             fmt::format("on_reboot of '{}' is '{}': the cluster would lose sight of it after a "
+             fmt::format("on_reboot of '{}' is '{}': the cluster would lose track of it after a "
                          "reboot; use restart",
                          facts.name, facts.on_reboot));
 }
@@ -228,7 +226,7 @@ void inspect_policy(const InspectionInput& input, Report& report) {
   if (input.inspect_storage) input.inspect_storage(report);
   if (sources.here.outcome == CallOutcome::unknown) {
     report.remark(
-        fmt::format("{} could not be looked at: {}", sources.here.where, sources.here.error));
+        fmt::format("{} could not be checked: {}", sources.here.where, sources.here.error));
   }
   if (const DefinitionFacts* facts = sources.best()) {
     check_on_crash(*facts, report);

@@ -2,8 +2,6 @@
 
 namespace xvm::agent {
 
-// --- inspection ----------------------------------------------------------------------------------
-
 namespace {
 
 using testing::ElementsAre;
@@ -27,7 +25,7 @@ TEST_F(Domain, ThatNobodyKnowsIsFound) {
   here = not_defined();
   add_peer("n2", not_defined());
   expect_only(Subject::domain, Finding::domain_unknown,
-              "'web1' is defined on no node and there is no export in " + at("/admin/web-rs"));
+              "'web1' is not defined on any node or saved in " + at("/admin/web-rs"));
 }
 
 TEST_F(Domain, IsKnownWhenDefinedOnAPeer) {
@@ -46,7 +44,7 @@ TEST_F(Domain, IsKnownWhenExported) {
 TEST_F(Domain, IsNotCalledUnknownWhileSomebodyDidNotAnswer) {
   here = no_answer();
   expect_nothing(Subject::domain);
-  EXPECT_THAT(remarks(), ElementsAre(HasSubstr("on this node could not be looked at: timed out")));
+  EXPECT_THAT(remarks(), ElementsAre(HasSubstr("on this node could not be checked: timed out")));
   here = not_defined();
   add_peer("n2", no_answer());
   add_peer("n3", not_defined());
@@ -70,7 +68,7 @@ TEST_F(Domain, WhoseFileCannotBeReadIsFound) {
   name_file(at("/none.xml"));
   expect_only(Subject::domain, Finding::domain_unknown, "none.xml cannot be read: No such file");
   name_file(at("/etc"));
-  expect_only(Subject::domain, Finding::domain_unknown, "/etc is a folder");
+  expect_only(Subject::domain, Finding::domain_unknown, "/etc is a directory");
 }
 
 TEST_F(Domain, WhoseFileIsMalformedIsFound) {
@@ -176,17 +174,11 @@ TEST_F(Domain, WhosePluginCannotBeRunIsFound) {
   put("/probe", "#!/bin/sh\n", 0644);
   expect_only(Subject::domain, Finding::plugin_not_executable, "chmod +x");
   input.plugin_probe = "'x";
-  expect_only(Subject::domain, Finding::plugin_not_executable, "never closed");
+  expect_only(Subject::domain, Finding::plugin_not_executable, "unterminated");
   put("/probe", "#!/bin/sh\n", 0755);
   input.plugin_probe = at("/probe") + " -h web1";
   expect_nothing(Subject::domain);
 }
-
-}  // namespace
-
-// --- policy inspection ---------------------------------------------------------------------------
-
-namespace {
 
 class Policy : public NodeTree {};
 

@@ -11,8 +11,6 @@
 
 namespace xvm::agent {
 
-// --- inspection ----------------------------------------------------------------------------------
-
 Inspection inspect(Subject subject, const InspectionInput& input) {
   Report report(subject);
   switch (subject) {
@@ -23,8 +21,6 @@ Inspection inspect(Subject subject, const InspectionInput& input) {
   }
   return report.take();
 }
-
-// --- domain sources ------------------------------------------------------------------------------
 
 namespace {
 
@@ -89,8 +85,6 @@ DomainSources look_for_domain(const InspectionInput& input) {
   return sources;
 }
 
-// --- hypervisor questions ------------------------------------------------------------------------
-
 std::function<Called()> host_question(std::shared_ptr<Hypervisor> hypervisor, std::string name) {
   if (name.empty()) name = "Domain-0";  // Xen has it, others answer that they have not
   return [hypervisor = std::move(hypervisor), name = std::move(name)] {
@@ -112,8 +106,6 @@ std::function<PolicyAnswer()> domain_question(std::shared_ptr<Hypervisor> hyperv
   };
 }
 
-// --- admin folder inspection ---------------------------------------------------------------------
-
 void inspect_admin_folder(const InspectionInput& input, Report& report) {
   AdminInspection admin = inspect_admin(input.admin, input.resource);
   report.add_all(admin.findings, std::move(admin.notes));
@@ -125,13 +117,11 @@ void inspect_admin_folder(const InspectionInput& input, Report& report) {
   } else if (formats->seen > formats->known) {
     report.add(
         Finding::record_format_unknown,
-        fmt::format("{} holds records of format {}, this agent knows {} at most: upgrade "
+        fmt::format("{} holds records of format {}, this agent supports up to {}: upgrade "
                     "the agent on this node",
                     place_of_records(input.admin, input.resource), formats->seen, formats->known));
   }
 }
-
-// --- host inspection -----------------------------------------------------------------------------
 
 namespace {
 
@@ -169,10 +159,9 @@ void inspect_host(const InspectionInput& input, Report& report) {
   const bool answers = ask_hypervisor(input, report);
   check_domain0(input, answers, report);
   if (input.fencing == false) {
-    report.add(
-        Finding::no_fencing,
-        "the cluster has no fencing: a node that is cut off may still run the domain while it "
-        "is started elsewhere; configure fencing in the cluster manager");
+    report.add(Finding::no_fencing,
+               "the cluster has no fencing: an isolated node may still run the domain while it "
+               "is started elsewhere; configure fencing in the cluster manager");
   }
 }
 

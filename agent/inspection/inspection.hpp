@@ -83,6 +83,7 @@ struct Inspection {
   // One for each finding at least: what, where, what to do. Those of errors come first.
   std::vector<std::string> lines;
   std::vector<std::string> remarks;  // what could not be looked at, and why; no findings
+  std::vector<FindingSet> findings_of_lines;
 };
 
 Inspection inspect(Subject subject, const InspectionInput& input);
@@ -99,11 +100,14 @@ class Report {
     inspection_.inspected.findings = inspection_.inspected.findings | found;
     const bool is_error = !errors_of(found).empty();
     std::vector<std::string>& lines = inspection_.lines;
-    lines.insert(is_error ? lines.begin() + errors_++ : lines.end(), std::move(line));
+    const std::ptrdiff_t place = is_error ? errors_++ : std::ssize(lines);
+    lines.insert(lines.begin() + place, std::move(line));
+    inspection_.findings_of_lines.insert(inspection_.findings_of_lines.begin() + place, found);
   }
   void add_all(FindingSet findings, std::vector<std::string> lines) {
     inspection_.inspected.findings = inspection_.inspected.findings | findings;
     for (std::string& line : lines) inspection_.lines.push_back(std::move(line));
+    inspection_.findings_of_lines.resize(inspection_.lines.size(), findings);
   }
   void remark(std::string line) { inspection_.remarks.push_back(std::move(line)); }
   Inspection take() { return std::move(inspection_); }

@@ -3,6 +3,7 @@
 #include "agent/config/config_file.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/process/command_run.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 
@@ -13,8 +14,6 @@
 #include <utility>
 
 namespace xvm::agent::pacemaker {
-
-// --- values --------------------------------------------------------------------------------------
 
 namespace {
 
@@ -126,8 +125,6 @@ bool follows_other_resources(pugi::xml_node configuration, const std::string& re
   });
 }
 
-// --- cib review ----------------------------------------------------------------------------------
-
 namespace {
 
 using Deviations = std::vector<Deviation>;
@@ -138,52 +135,73 @@ std::string_view because(std::span<const Advice> table, std::string_view name) {
   return found == table.end() ? std::string_view() : found->because;
 }
 
-// "stonith-enabled=false; advised: true (without fencing ...)"
+// "stonith-enabled=false; recommended: true (without fencing ...)"
 std::string line(std::span<const Advice> table, std::string_view name, const std::string& value) {
   const auto advice =
       std::find_if(table.begin(), table.end(), [&](const Advice& a) { return a.name == name; });
   const std::string now =
       value.empty() ? fmt::format("{} is not set", name) : fmt::format("{}={}", name, value);
-  return fmt::format("{}; advised: {} ({})", now, advice->value, because(table, name));
+  return fmt::format("{}; recommended: {} ({})", now, advice->value, because(table, name));
 }
 
 // Pacemaker 3.0.2 reads fencing-enabled first.
+const char* fencing_option(pugi::xml_node configuration) {
+  return cluster_option(configuration, "fencing-enabled").empty() ? "stonith-enabled"
+                                                                  : "fencing-enabled";
+}
+
+std::string set_option(std::string_view name, std::string_view value) {
+  return fmt::format("crm_attribute --name {} --update {}", name, value);
+}
+
+std::string set_meta(const std::string& resource, std::string_view name, std::string_view value) {
+  return fmt::format("crm_resource --resource {} --meta --set-parameter {} --parameter-value {}",
+                     text::shell_word(resource), name, value);
+}
+
+std::string_view recommended(std::span<const Advice> table, std::string_view name) {
+  return std::ranges::find(table, name, &Advice::name)->value;
+}
+
+Deviation deviating_option(bool is_grave, std::string_view name, const std::string& value) {
+  return {.is_grave = is_grave,
+          .text = "the cluster's " + line(cluster_options(), name, value),
+          .cure = set_option(name, recommended(cluster_options(), name))};
+}
+
 void review_fencing(pugi::xml_node configuration, Deviations& found) {
-  const std::string newer = cluster_option(configuration, "fencing-enabled");
-  const char* name = newer.empty() ? "stonith-enabled" : "fencing-enabled";
-  const std::string fencing = cluster_option(configuration, name);
-  if (!fencing.empty() && !is_true(fencing)) {
+  const char* name = fencing_option(configuration);
+  if (!is_fencing_enabled(configuration)) {
     const Advice& advice = cluster_options().front();
-    found.push_back({true, fmt::format("the cluster's {}={}; advised: {} ({})", name, fencing,
-                                       advice.value, advice.because)});
+    // Without a device, Pacemaker would start nothing any more.
+    found.push_back(
+        {.is_grave = true,
+         .text = fmt::format("the cluster's {}={}; recommended: {} ({})", name,
+                             cluster_option(configuration, name), advice.value, advice.because),
+         .cure = can_fence(configuration) ? set_option(name, "true") : ""});
   } else if (!can_fence(configuration)) {
-    found.push_back({true,
-                     "no fence device is configured: the guests of a node that dies stay "
-                     "down until somebody confirms its death"});
+    found.push_back({.is_grave = true,
+                     .text = "no fence device is configured: the guests of a failed node stay down "
+                             "until its failure is confirmed manually",
+                     .prevents_failover = true});
   }
 }
 
-void review_options(pugi::xml_node configuration, const CibValues& guest, Deviations& found) {
-  const auto deviates = [&](bool grave, std::string_view name, const std::string& value) {
-    found.push_back({grave, "the cluster's " + line(cluster_options(), name, value)});
-  };
-  review_fencing(configuration, found);
-  const std::string quorum = cluster_option(configuration, "no-quorum-policy");
-  if (quorum == "ignore") deviates(true, "no-quorum-policy", quorum);
+void review_migration_limit(pugi::xml_node configuration, const CibValues& guest,
+                            Deviations& found) {
   const std::string limit = cluster_option(configuration, "migration-limit");
   const std::string slots = guest.parameter("migrate_slots");
   const std::uint32_t most = seconds_of(slots.empty() ? "2" : slots).value_or(2);
   const std::uint32_t now = seconds_of(limit).value_or(0);  // -1: not limited
   const bool can_migrate = guest.parameter("peer_uri") != "none";
-  if (can_migrate && (now == 0 || now > most)) deviates(false, "migration-limit", limit);
-  if (is_true(cluster_option(configuration, "maintenance-mode"))) {
-    found.push_back({true, "the cluster is in maintenance mode: nobody looks after its guests"});
-  }
+  if (can_migrate && (now == 0 || now > most))
+    found.push_back(deviating_option(false, "migration-limit", limit));
 }
 
-void review_meta(const CibValues& guest, Deviations& found) {
+void review_meta(const std::string& resource, const CibValues& guest, Deviations& found) {
   const auto deviates = [&](std::string_view name, const std::string& value) {
-    found.push_back({false, line(guest_defaults(), name, value)});
+    found.push_back({.text = line(guest_defaults(), name, value),
+                     .cure = set_meta(resource, name, recommended(guest_defaults(), name))});
   };
   const std::string migrate = guest.meta("allow-migrate");
   if (guest.parameter("peer_uri") != "none") {
@@ -193,7 +211,7 @@ void review_meta(const CibValues& guest, Deviations& found) {
   } else if (is_true(migrate)) {
     found.push_back({false,
                      "allow-migrate=true with peer_uri=none: every migration fails, and the guest "
-                     "is then shut down and booted; advised: allow-migrate=false"});
+                     "is then shut down and booted; recommended: allow-migrate=false"});
   }
   const std::string several = guest.meta("multiple-active");
   if (several != "stop_unexpected") deviates("multiple-active", several);
@@ -204,7 +222,12 @@ void review_meta(const CibValues& guest, Deviations& found) {
   }
   const std::string managed = guest.meta("is-managed");
   if (!managed.empty() && !is_true(managed)) {
-    found.push_back({true, "is-managed=false: nobody looks after this guest"});
+    found.push_back({true, "is-managed=false: the cluster does not recover this guest", false, true,
+                     set_meta(resource, "is-managed", "true")});
+  }
+  if (is_true(guest.meta("maintenance"))) {
+    found.push_back({true, "maintenance=true: the cluster does not recover this guest", false, true,
+                     set_meta(resource, "maintenance", "false")});
   }
 }
 
@@ -214,14 +237,14 @@ void review_operations(const CibValues& guest, Deviations& found) {
     const CibOperation op = guest.operation(advice.name);
     if (advice.interval_s != 0 && !op.is_there) {
       found.push_back({true, fmt::format("no {} is configured: a guest that dies stays down; "
-                                         "advised: interval={}s timeout={}s",
+                                         "recommended: interval={}s timeout={}s",
                                          advice.name, advice.interval_s, advice.timeout_s)});
       continue;
     }
     const auto timeout = op.timeout.empty() ? default_timeout_s : seconds_of(op.timeout);
     if (timeout && *timeout < advice.timeout_s) {
       found.push_back(
-          {false, fmt::format("{} has {} s{}; advised: {} s ({})", advice.name, *timeout,
+          {false, fmt::format("{} has {} s{}; recommended: {} s ({})", advice.name, *timeout,
                               op.timeout.empty() ? ", Pacemaker's default" : "", advice.timeout_s,
                               advice.because)});
     }
@@ -229,12 +252,14 @@ void review_operations(const CibValues& guest, Deviations& found) {
   for (const char* move : {"migrate_to", "migrate_from"}) {
     const std::string after = guest.operation(move).on_fail;
     if (after == "ignore") {
-      found.push_back({true, fmt::format("a {} that fails is ignored (on-fail=ignore): Pacemaker "
-                                         "then takes the guest for moved; advised: block, or none",
-                                         move)});
+      found.push_back(
+          {true,
+           fmt::format("a failed {} is ignored (on-fail=ignore): Pacemaker "
+                       "then assumes that the guest has migrated; recommended: block, or none",
+                       move)});
     } else if (after == "fence") {
-      found.push_back({false, fmt::format("a {} that fails resets the node with all its guests "
-                                          "(on-fail=fence); advised: block, or none",
+      found.push_back({false, fmt::format("a failed {} resets the node with all its guests "
+                                          "(on-fail=fence); recommended: block, or none",
                                           move)});
     }
   }
@@ -242,11 +267,37 @@ void review_operations(const CibValues& guest, Deviations& found) {
   if (on_fail == "ignore") {
     found.push_back({true,
                      "a stop that fails is ignored (on-fail=ignore): the guest may then run "
-                     "on two nodes; advised: fence"});
+                     "on two nodes; recommended: fence"});
   }
 }
 
 }  // namespace
+
+bool is_fencing_enabled(pugi::xml_node configuration) {
+  const std::string value = cluster_option(configuration, fencing_option(configuration));
+  return value.empty() || is_true(value);
+}
+
+Deviations review_cluster(pugi::xml_node configuration) {
+  Deviations found;
+  review_fencing(configuration, found);
+  const std::string quorum = cluster_option(configuration, "no-quorum-policy");
+  if (quorum == "ignore") found.push_back(deviating_option(true, "no-quorum-policy", quorum));
+  if (is_true(cluster_option(configuration, "maintenance-mode"))) {
+    found.push_back({true, "the cluster is in maintenance mode: it recovers no guest", false, true,
+                     set_option("maintenance-mode", "false")});
+  }
+  return found;
+}
+
+Deviations review_guest(pugi::xml_node configuration, pugi::xml_node primitive) {
+  const CibValues guest(configuration, primitive);
+  Deviations found;
+  review_migration_limit(configuration, guest, found);
+  review_meta(primitive.attribute("id").value(), guest, found);
+  review_operations(guest, found);
+  return found;
+}
 
 Deviations review_cib(std::string_view xml, std::string_view resource) {
   pugi::xml_document document;
@@ -266,17 +317,12 @@ Deviations review_cib(std::string_view xml, std::string_view resource) {
   if (!primitive) {
     return {{false, fmt::format("the cluster's configuration has no resource {}", resource), true}};
   }
-  const CibValues guest(configuration, primitive);
-  Deviations found;
-  review_options(configuration, guest, found);
-  review_meta(guest, found);
-  review_operations(guest, found);
+  Deviations found = review_cluster(configuration);
+  for (Deviation& d : review_guest(configuration, primitive)) found.push_back(std::move(d));
   std::stable_sort(found.begin(), found.end(),
                    [](const Deviation& a, const Deviation& b) { return a.is_grave > b.is_grave; });
   return found;
 }
-
-// --- corosync review -----------------------------------------------------------------------------
 
 namespace {
 
@@ -321,7 +367,7 @@ std::vector<Deviation> review_corosync(std::string_view text) {
   const bool is_set = q.two_node == "1" || q.two_node == "yes";
   if (q.nodes > 2 && is_set) {
     return {{true, fmt::format("corosync.conf: two_node: 1 with {} nodes: parts of the cluster "
-                               "that do not hear each other both go on; remove it",
+                               "that lose contact both keep running; remove it",
                                q.nodes)}};
   }
   if (q.nodes != 2 || q.has_device) return {};
@@ -332,13 +378,11 @@ std::vector<Deviation> review_corosync(std::string_view text) {
   }
   if (q.wait_for_all == "0" || q.wait_for_all == "no") {
     return {{true,
-             "corosync.conf: wait_for_all: 0 with two nodes: a node that boots cut off "
-             "fences the other one; advised: wait_for_all: 1"}};
+             "corosync.conf: wait_for_all: 0 with two nodes: a node that boots while isolated "
+             "fences the other one; recommended: wait_for_all: 1"}};
   }
   return {};
 }
-
-// --- live review ---------------------------------------------------------------------------------
 
 std::vector<Deviation> review_live_cluster(const std::string& resource, std::uint32_t bound_ms,
                                            const std::string& corosync_conf) {

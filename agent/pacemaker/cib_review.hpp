@@ -59,9 +59,17 @@ bool follows_other_resources(pugi::xml_node configuration, const std::string& re
 
 struct Deviation {
   bool is_grave = false;  // two copies, or a guest that nobody restarts
-  std::string text{};     // one line: what is so, what is advised, why
+  std::string text{};     // one line: what is so, what is recommended, why
   bool is_blind = false;  // nothing was compared: no answer, or no such resource yet
+  bool prevents_failover = false;
+  std::string cure{};  // a command; may be empty
 };
+
+bool is_fencing_enabled(pugi::xml_node configuration);
+
+// What concerns all guests, and what concerns one.
+std::vector<Deviation> review_cluster(pugi::xml_node configuration);
+std::vector<Deviation> review_guest(pugi::xml_node configuration, pugi::xml_node primitive);
 
 // `xml` as cibadmin --query prints it. One that cannot be read, or has no such resource, is one
 // deviation that says so.

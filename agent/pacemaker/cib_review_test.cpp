@@ -6,8 +6,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- review --------------------------------------------------------------------------------------
-
 namespace {
 
 using testing::AllOf;
@@ -38,7 +36,8 @@ auto advises(const std::string& text) {
 TEST(ReviewOfACib, FindsNothingInTheTemplate) { EXPECT_THAT(review_with("web", "web"), IsEmpty()); }
 
 TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
-  EXPECT_THAT(review_with("qemu+tls://%n/system", "none"), advises("advised: allow-migrate=false"));
+  EXPECT_THAT(review_with("qemu+tls://%n/system", "none"),
+              advises("recommended: allow-migrate=false"));
 }
 
 TEST(ReviewOfACib, KnowsWhoseStorageMayComeWithIt) {
@@ -59,13 +58,13 @@ TEST(ReviewOfACib, KnowsWhoseStorageMayComeWithIt) {
 TEST(ReviewOfACib, FindsFencingThatIsOff) {
   EXPECT_THAT(review_with(R"(name="stonith-enabled" value="true")",
                           R"(name="stonith-enabled" value="false")"),
-              grave("the cluster's stonith-enabled=false; advised: true (without fencing"));
+              grave("the cluster's stonith-enabled=false; recommended: true (without fencing"));
 }
 
 TEST(ReviewOfACib, ReadsTheNewerNameOfTheOptionFirst) {
   const std::string old = R"(name="stonith-enabled" value="true")";
   EXPECT_THAT(review_with(old, old + R"(/><nvpair id="f" name="fencing-enabled" value="FALSE")"),
-              grave("the cluster's fencing-enabled=FALSE; advised: true"));
+              grave("the cluster's fencing-enabled=FALSE; recommended: true"));
   EXPECT_THAT(review_with(old, R"(name="stonith-enabled" value="false"/>
                                   <nvpair id="f" name="fencing-enabled" value="true")"),
               IsEmpty());
@@ -86,12 +85,12 @@ TEST(ReviewOfACib, FindsAClusterThatGoesOnWithoutQuorum) {
 TEST(ReviewOfACib, FindsMoreMigrationsThanTheAgentLetsOut) {
   EXPECT_THAT(
       review_with(R"(name="migration-limit" value="2")", R"(name="migration-limit" value="-1")"),
-      advises("migration-limit=-1; advised: 2"));
+      advises("migration-limit=-1; recommended: 2"));
 }
 
 TEST(ReviewOfACib, FindsThatASecondCopyWouldStopTheGoodOne) {
   EXPECT_THAT(review_with(R"(value="stop_unexpected")", R"(value="stop_start")"),
-              advises("multiple-active=stop_start; advised: stop_unexpected"));
+              advises("multiple-active=stop_start; recommended: stop_unexpected"));
 }
 
 TEST(ReviewOfACib, FindsAGuestThatNeverMigrates) {
@@ -110,13 +109,13 @@ TEST(ReviewOfACib, LetsAGuestBeThatIsNotToMigrate) {
 TEST(ReviewOfACib, FindsAStopThatIsTooShort) {
   EXPECT_THAT(review_with(R"(name="stop" interval="0" timeout="600s")",
                           R"(name="stop" interval="0" timeout="2min")"),
-              advises("stop has 120 s; advised: 600 s"));
+              advises("stop has 120 s; recommended: 600 s"));
 }
 
 TEST(ReviewOfACib, FindsPacemakersOwnTimeoutWhereNoneIsGiven) {
   EXPECT_THAT(
       review_with(R"(name="start" interval="0" timeout="300s")", R"(name="start" interval="0")"),
-      advises("start has 20 s, Pacemaker's default; advised: 300 s"));
+      advises("start has 20 s, Pacemaker's default; recommended: 300 s"));
 }
 
 TEST(ReviewOfACib, TakesTimeoutsFromTheDefaultsOfTheCluster) {
@@ -168,12 +167,6 @@ TEST(ReviewOfACib, SaysWhatItCannotRead) {
   EXPECT_THAT(review_cib("", "web"), advises("cannot be read"));
   EXPECT_THAT(review_cib("<cib><configuration/></cib>", "web"), advises("has no resource web"));
 }
-
-}  // namespace
-
-// --- corosync review -----------------------------------------------------------------------------
-
-namespace {
 
 std::string conf(int nodes, const std::string& quorum) {
   std::string text = "# two_node: 1\nquorum {\n  provider: corosync_votequorum\n" + quorum + "}\n";

@@ -22,7 +22,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.resource }} stands still on {{ $labels.node }}: {{ $labels.reason }}"
+          summary: "{{ $labels.resource }} is paused on {{ $labels.node }}: {{ $labels.reason }}"
 
       - alert: GuestIsOff
         expr: >
@@ -41,30 +41,54 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.resource }} can start nowhere else: no definition of it is exported"
+          summary: "{{ $labels.resource }} cannot start elsewhere: its definition is not saved"
 
       - alert: MigrationIsNotSettled
         expr: min by (resource) (xvm_claim_settled) == 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "a migration of {{ $labels.resource }} was cut short: xvm reconcile settles it"
+          summary: "a migration of {{ $labels.resource }} was interrupted: run xvm reconcile"
 
       - alert: MethodsFail
         expr: sum by (resource, method) (increase(xvm_failures_total[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.method }} of {{ $labels.resource }} failed: xvm explain tells why"
+          summary: "{{ $labels.method }} of {{ $labels.resource }} failed: see xvm explain"
 
       - alert: HypervisorIsSilent
         expr: max by (node) (xvm_guest_state{state="unknown"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the hypervisor of {{ $labels.node }} does not answer to all of its peers"
+          summary: "the hypervisor of {{ $labels.node }} is unreachable from some nodes"
 
       - alert: MetricsAreOld
         expr: time() - xvm_metrics_timestamp_seconds > 300
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} tells nothing new of its guests: ha-xvm-metrics.timer"
+          summary: "{{ $labels.instance }} has outdated metrics: check ha-xvm-metrics.timer"
+
+      # From `xvm check`. Some faults are visible only on the node that has them.
+      - alert: GuestWouldNotRecover
+        expr: max by (resource) (xvm_check_recovers{answer="no"}) == 1
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.resource }} would not recover from a node failure: run xvm check"
+
+      - alert: GuestRecoveryIsUnknown
+        expr: >
+          max by (resource) (xvm_check_recovers{answer="unknown"}) == 1
+          unless on (resource) xvm_check_recovers{answer=~"yes|no"}
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "no node can tell whether {{ $labels.resource }} would recover: run xvm check"
+
+      - alert: GuestIsUnprotected
+        expr: max(xvm_check_unprotected_guests) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} running guests are not protected: xvm check lists them"

@@ -45,7 +45,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, resource: web}
             exp_annotations:
-              summary: "web can start nowhere else: no definition of it is exported"
+              summary: "web cannot start elsewhere: its definition is not saved"
 
   - name: an I/O error pauses a guest, a migration that ends pauses none
     interval: 1m
@@ -61,7 +61,7 @@ tests:
         alertname: GuestIsPaused
         exp_alerts:
           - exp_labels: {severity: critical, resource: web, node: n1, reason: io-error}
-            exp_annotations: {summary: "web stands still on n1: io-error"}
+            exp_annotations: {summary: "web is paused on n1: io-error"}
       - {eval_time: 10m, alertname: GuestIsOff, exp_alerts: []}
 
   - name: off although it is wanted, and never exported
@@ -85,7 +85,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, resource: web}
             exp_annotations:
-              summary: "web can start nowhere else: no definition of it is exported"
+              summary: "web cannot start elsewhere: its definition is not saved"
 
   - name: the first failure counts, and an old file is told of
     interval: 1m
@@ -98,11 +98,33 @@ tests:
         alertname: MethodsFail
         exp_alerts:
           - exp_labels: {severity: warning, resource: web, method: start}
-            exp_annotations: {summary: "start of web failed: xvm explain tells why"}
+            exp_annotations: {summary: "start of web failed: see xvm explain"}
       - {eval_time: 30m, alertname: MethodsFail, exp_alerts: []}
       - eval_time: 6m
         alertname: MetricsAreOld
         exp_alerts:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
-              summary: "n1 tells nothing new of its guests: ha-xvm-metrics.timer"
+              summary: "n1 has outdated metrics: check ha-xvm-metrics.timer"
+
+  - name: one node that sees a fault is enough, and so is one that can tell
+    interval: 1m
+    input_series:
+      - {series: 'xvm_check_recovers{instance="n1", resource="web", answer="yes"}', values: '1x70'}
+      - {series: 'xvm_check_recovers{instance="n2", resource="web", answer="no"}', values: '1x70'}
+      - {series: 'xvm_check_recovers{instance="n1", resource="db", answer="yes"}', values: '1x70'}
+      - series: 'xvm_check_recovers{instance="n2", resource="db", answer="unknown"}'
+        values: '1x70'
+      - {series: 'xvm_check_unprotected_guests{instance="n1"}', values: '2x70'}
+    alert_rule_test:
+      - eval_time: 16m
+        alertname: GuestWouldNotRecover
+        exp_alerts:
+          - exp_labels: {severity: critical, resource: web}
+            exp_annotations: {summary: "web would not recover from a node failure: run xvm check"}
+      - {eval_time: 40m, alertname: GuestRecoveryIsUnknown, exp_alerts: []}
+      - eval_time: 65m
+        alertname: GuestIsUnprotected
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: "2 running guests are not protected: xvm check lists them"}

@@ -1,0 +1,24 @@
+# xvm check: would every guest recover from the failure of any one node?
+find_package(GnuTLS REQUIRED)
+xvm_room(agent_cli_check
+  SOURCES
+    certificate_expiry.cpp
+    check_command.cpp
+    cluster_inquiry.cpp
+    cures.cpp
+    disk_sharing.cpp
+    failover_verdict.cpp
+    guest_inquiry.cpp
+    node_inquiry.cpp
+    node_loss.cpp
+    report_text.cpp
+  LINKS xvm_agent_cli GnuTLS::GnuTLS)
+
+xvm_test(agent_cli_check_test
+  SOURCES
+    certificate_expiry_test.cpp
+    cures_test.cpp
+    failover_verdict_test.cpp
+    node_loss_test.cpp
+    report_text_test.cpp
+  LINKS xvm_agent_cli_check)

@@ -1,0 +1,100 @@
+// The answer of `xvm check`, as plain data.
+#pragma once
+
+#include "model/text/json.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+// The gravest first.
+enum class Severity : std::uint8_t {
+  data_loss,  // the guest would start, on the wrong data
+  error,      // it would not start
+  unknown,    // nobody can tell whether it would
+  warning,    // it would, but something is at risk
+  note,       // does not affect a failover
+  advice,     // the same; printed on request
+};
+
+struct CheckFinding {
+  Severity severity = Severity::error;
+  std::string resource{};  // empty: it concerns all guests
+  std::string node{};      // empty: it concerns all nodes
+  std::string text{};
+  std::string cure{};  // for a shell on the node that checks; empty: `text` says what to do
+  friend bool operator==(const CheckFinding&, const CheckFinding&) = default;
+};
+
+enum class Readiness : std::uint8_t { runs, ready, blocked, unknown, excluded };
+
+struct NodeReadiness {
+  std::string node{};
+  Readiness state = Readiness::unknown;
+};
+
+enum class Recovery : std::uint8_t { yes, no, unknown, stopped, disabled };
+
+struct GuestOutlook {
+  std::string resource{};
+  std::string guest{};
+  std::string runs_on{};
+  Recovery recovers = Recovery::unknown;
+  std::string recovers_on{};
+  std::optional<bool> migrates_live{};  // none: it does not run, or nobody knows
+  std::vector<NodeReadiness> nodes{};
+};
+
+struct UnprotectedGuest {
+  std::string guest{};
+  std::string node{};
+};
+
+struct CheckReport {
+  std::string asked_on{};
+  std::vector<std::string> nodes{};
+  std::vector<GuestOutlook> guests{};
+  std::vector<UnprotectedGuest> unprotected{};
+  std::vector<CheckFinding> findings{};  // the gravest first
+};
+
+}  // namespace xvm::agent
+
+template <>
+struct xvm::json::Shape<xvm::agent::CheckFinding> {
+  using T = agent::CheckFinding;
+  static constexpr std::tuple fields{Field{"severity"sv, &T::severity},
+                                     Field{"resource"sv, &T::resource}, Field{"node"sv, &T::node},
+                                     Field{"text"sv, &T::text}, Field{"fix"sv, &T::cure}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::NodeReadiness> {
+  using T = agent::NodeReadiness;
+  static constexpr std::tuple fields{Field{"node"sv, &T::node}, Field{"state"sv, &T::state}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::GuestOutlook> {
+  using T = agent::GuestOutlook;
+  static constexpr std::tuple fields{Field{"resource"sv, &T::resource},
+                                     Field{"guest"sv, &T::guest},
+                                     Field{"runs_on"sv, &T::runs_on},
+                                     Field{"recovers"sv, &T::recovers},
+                                     Field{"recovers_on"sv, &T::recovers_on},
+                                     Field{"migrates_live"sv, &T::migrates_live},
+                                     Field{"nodes"sv, &T::nodes}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::UnprotectedGuest> {
+  using T = agent::UnprotectedGuest;
+  static constexpr std::tuple fields{Field{"guest"sv, &T::guest}, Field{"node"sv, &T::node}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::CheckReport> {
+  using T = agent::CheckReport;
+  static constexpr std::tuple fields{
+      Field{"asked_on"sv, &T::asked_on}, Field{"nodes"sv, &T::nodes}, Field{"guests"sv, &T::guests},
+      Field{"unprotected"sv, &T::unprotected}, Field{"findings"sv, &T::findings}};
+};

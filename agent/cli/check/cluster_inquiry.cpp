@@ -1,0 +1,334 @@
+#include "agent/cli/check/cluster_inquiry.hpp"
+
+#include "agent/cli/check/certificate_expiry.hpp"
+#include "agent/cli/check/node_inquiry.hpp"
+#include "agent/cli/check/node_loss.hpp"
+#include "agent/cli/host_service.hpp"
+#include "agent/cli/survey.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/gds/cluster_commands.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/store/cluster_record.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <set>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::size_t guests_at_once = 4;  // libvirtd serves five requests of a client at a time
+
+class ClusterInquiry {
+ public:
+  ClusterInquiry(const Options& common, std::chrono::milliseconds timeout)
+      : timeout_(timeout),
+        is_pacemaker_(!cluster_commands_present(common.cluster_commands) &&
+                      ::access("/usr/sbin/cibadmin", X_OK) == 0),
+        crm_mon_(std::make_shared<CrmMon>(bound_ms())) {}
+
+  ObservedCluster run(const std::vector<Options>& resources) {
+    auto losses = in_background([asks = is_pacemaker_, bound = bound_ms()] {
+      return asks ? ask_about_losses(bound) : PacemakerAnswers{};
+    });
+    prepare(resources);
+    connect();
+    ask_about_guests();
+    const PacemakerAnswers pacemaker =
+        answer_by(losses, deadline())
+            .value_or(PacemakerAnswers{"Pacemaker did not answer in time"});
+    ask_nodes(pacemaker.cib);
+    report_unasked_nodes();
+    for (const InquiredGuest& answer : *guests_) {
+      cluster_.guests.push_back(answer.guest);
+      add_all(answer.findings);
+    }
+    ask_about_migrations();
+    if (is_pacemaker_) {
+      apply_losses(pacemaker, cluster_);
+      spare_other_agents(pacemaker.cib);
+    }
+    return std::move(cluster_);
+  }
+
+ private:
+  std::uint32_t bound_ms() const { return static_cast<std::uint32_t>(timeout_.count()); }
+  Clock::time_point deadline() const { return Clock::now() + timeout_; }
+  std::string too_late() const {
+    return fmt::format("no answer within {:.3g} s", bound_ms() / 1000.0);
+  }
+  void add_all(const std::vector<CheckFinding>& more) {
+    cluster_.findings.insert(cluster_.findings.end(), more.begin(), more.end());
+  }
+
+  void add_node(const NodeAccess& node) {
+    cluster_.nodes[node.name];
+    if (node.is_self) cluster_.asked_on = node.name;
+    if (!node.uri.empty()) by_uri_.try_emplace(node.uri, node);
+  }
+
+  void prepare(const std::vector<Options>& resources) {
+    const JoinedNodes joined(is_pacemaker_ ? crm_mon_->text() : "");
+    const CallTime time(timeout_.count());
+    for (Options o : resources) {
+      o.joined = joined.of(o);
+      GuestQuestion question{prepare_resource(o, time)};
+      for (const std::string& error : question.prepared.errors) {
+        cluster_.findings.push_back({Severity::error, o.resource, "", error});
+      }
+      if (!question.prepared.errors.empty()) continue;
+      const Resource& r = *question.prepared.resource;
+      if (is_pacemaker_) question.cluster = crm_mon_->cluster().sight_of(r);
+      if (question.cluster.order == Order::deleted) continue;
+      const Hypervisors uris(r, nullptr);
+      for (const NodeId node : r.node_set()) {
+        question.nodes.push_back({r.node_name(node), uris.uri_of(node), node == r.self});
+        add_node(question.nodes.back());
+        if (is_pacemaker_ && question.cluster.member[index(node)] == false)
+          silent_[uris.uri_of(node)];
+      }
+      commands_ = o.cluster_commands;
+      questions_.push_back(std::move(question));
+    }
+    if (questions_.empty()) add_nodes_without_guests();
+  }
+
+  // For the guests that are still to be protected.
+  void add_nodes_without_guests() {
+    const std::string uri = default_uri();
+    const std::string self = is_pacemaker_ ? pacemaker::own_name({}, bound_ms()) : "";
+    add_node({self.empty() ? host_name() : self, uri, true});
+    const auto picture = pacemaker::read_picture(is_pacemaker_ ? crm_mon_->text() : "", "").picture;
+    for (const pacemaker::ClusterNode& node : picture.value_or(pacemaker::ClusterPicture{}).nodes) {
+      if (node.name == self || node.proven_dead || !node.can_run_guests) continue;
+      add_node({node.name, uri_for_node(pacemaker::peer_address(uri), node.name)});
+    }
+  }
+
+  // Once, so that no later round waits for a dead node again.
+  void connect() {
+    std::map<std::string, std::future<Resolved>> asked;
+    for (const auto& [uri, node] : by_uri_) {
+      if (silent_.contains(uri)) continue;
+      asked[uri] = in_background(
+          [there = make_hypervisor(uri, !node.is_self)] { return there->resolve("ha-xvm-check"); });
+    }
+    const auto end = deadline();
+    for (auto& [uri, question] : asked) {
+      const Resolved answer =
+          answer_by(question, end).value_or(Resolved{.key = {}, .detail = too_late()});
+      if (answer.outcome == CallOutcome::unknown) silent_[uri] = without_numbers(answer.detail);
+    }
+  }
+
+  void ask_about_guests() {
+    Questions questions;
+    std::vector<std::future<InquiredGuest>> asked;
+    for (GuestQuestion& question : questions_) {
+      question.silent = silent_;
+      asked.push_back(questions.ask(
+          std::to_string(asked.size() % guests_at_once),
+          [question, commands = commands_, bound = bound_ms(), crm_mon = crm_mon_]() mutable {
+            if (question.cluster.manager.empty()) {
+              question.cluster =
+                  look_at_cluster(*question.prepared.resource, commands, bound, *crm_mon);
+            }
+            InquiredGuest answer = inquire_guest(question);
+            add_cluster_order(question.cluster, answer);
+            return answer;
+          }));
+    }
+    questions.begin();
+    const auto end = deadline();
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      std::optional<InquiredGuest> answer = answer_by(asked[i], end);
+      guests_->push_back(answer ? std::move(*answer) : unanswered(questions_[i]));
+      if (answer) continue;
+      cluster_.findings.push_back({Severity::unknown, guests_->back().guest.resource, "",
+                                   "its storage or a hypervisor hangs: " + too_late()});
+    }
+  }
+
+  static void add_cluster_order(const ClusterSight& sight, InquiredGuest& answer) {
+    const std::string& resource = answer.guest.resource;
+    if (sight.manager.empty()) {
+      answer.findings.push_back(
+          {Severity::unknown, resource, "", "no cluster manager answers on this node"});
+    } else if (sight.order == Order::deleted) {
+      answer.findings.push_back(
+          {Severity::error, resource, "", "the cluster has no such resource"});
+    }
+  }
+
+  std::string shared_directory() const {
+    for (const InquiredGuest& guest : *guests_) {
+      for (const DiskSharing& disk : guest.disks) {
+        if (disk.kind != DiskSharing::Kind::shared || disk.path.starts_with("/dev/")) continue;
+        return disk.path.substr(0, disk.path.rfind('/'));
+      }
+    }
+    return {};
+  }
+
+  void ask_nodes(const std::string& cib) {
+    struct Asked {
+      std::string resource;
+      std::string node;
+      std::future<std::vector<CheckFinding>> findings;
+    };
+    Questions questions;
+    std::vector<std::pair<std::string, std::future<NodeOverview>>> overviews;
+    std::vector<Asked> asked;
+    auto provided = provided_by_cluster(cib);
+    GuestSetting setting{is_pacemaker_ ? "/usr/lib/ocf/resource.d/ha-xvm/guest" : "",
+                         shared_directory()};
+    for (const auto& [uri, node] : by_uri_) {
+      if (silent_.contains(uri)) continue;
+      const auto inquiry = std::make_shared<NodeInquiry>(node);
+      overviews.emplace_back(node.name, questions.ask(uri, [inquiry, all = guests_] {
+        return inquiry->about_itself(*all);
+      }));
+      for (std::size_t i = 0; i < guests_->size(); ++i) {
+        const InquiredGuest& guest = (*guests_)[i];
+        if (std::ranges::count(guest.nodes, uri, &NodeAccess::uri) == 0) continue;
+        setting.provided = provided[guest.guest.resource];
+        asked.push_back({guest.guest.resource, node.name,
+                         questions.ask(uri, [inquiry, all = guests_, i, setting] {
+                           return inquiry->about((*all)[i], setting);
+                         })});
+      }
+    }
+    questions.begin();
+    const auto end = deadline();
+    for (auto& [node, question] : overviews) take_overview(node, answer_by(question, end));
+    for (Asked& one : asked) {
+      const CheckFinding late{Severity::unknown, one.resource, one.node,
+                              "libvirt or the storage hangs there: " + too_late()};
+      add_all(answer_by(one.findings, end).value_or(std::vector{late}));
+    }
+  }
+
+  void take_overview(const std::string& node, const std::optional<NodeOverview>& overview) {
+    if (!overview) return cluster_.findings.push_back({Severity::unknown, "", node, too_late()});
+    cluster_.nodes[node] = overview->node;
+    add_all(overview->findings);
+    for (const ProbedDomain& domain : overview->domains) {
+      const auto is_it = [&](const InquiredGuest& one) { return one.guest.uuid == domain.uuid; };
+      const auto is_listed = [&](const UnprotectedGuest& one) {
+        return one.guest == domain.name && one.node == node;
+      };
+      if (!domain.is_active || domain.name == "Domain-0" || std::ranges::any_of(*guests_, is_it) ||
+          std::ranges::any_of(cluster_.unprotected, is_listed)) {
+        continue;
+      }
+      cluster_.unprotected.push_back({domain.name, node});
+    }
+  }
+
+  CheckFinding finding_of_silence(const std::string& resource, const NodeAccess& node) const {
+    const std::string cure = uses_tls_files(node.uri) ? "xvm certificates" : "";
+    return {Severity::unknown, resource, node.name,
+            fmt::format("cannot connect to {} ({}): check libvirt there and the firewall", node.uri,
+                        silent_.at(node.uri)),
+            cure};
+  }
+
+  void report_unasked_nodes() {
+    const auto is_silent = [this](const NodeAccess& node) {
+      const auto found = silent_.find(node.uri);
+      return found != silent_.end() && !found->second.empty();
+    };
+    for (const InquiredGuest& guest : *guests_) {
+      for (const NodeAccess& node : guest.nodes) {
+        const std::string& resource = guest.guest.resource;
+        if (node.uri.empty()) {
+          cluster_.findings.push_back(
+              {Severity::unknown, resource, node.name,
+               guest.config.peer_uri.empty()
+                   ? "not checked: PEER_URI is not set"
+                   : "not checked: peer_uri is none; run xvm check on that node"});
+        } else if (is_silent(node)) {
+          cluster_.findings.push_back(finding_of_silence(resource, node));
+        }
+      }
+    }
+    for (const auto& [uri, node] : by_uri_) {
+      if (guests_->empty() && is_silent(node))
+        cluster_.findings.push_back(finding_of_silence("", node));
+    }
+  }
+
+  // Last, since it asks QEMU, which storage that hangs holds up.
+  void ask_about_migrations() {
+    Questions questions;
+    std::map<std::size_t, std::future<std::optional<std::string>>> asked;
+    for (std::size_t i = 0; i < guests_->size(); ++i) {
+      const NodeAccess home = (*guests_)[i].home();
+      if (home.name.empty() || silent_.contains(home.uri) || (*guests_)[i].definition.empty())
+        continue;
+      asked[i] = questions.ask(fmt::format("{} {}", home.name, i % 2),
+                               [all = guests_, i] { return obstacle_to_migration((*all)[i]); });
+    }
+    questions.begin();
+    const auto end = deadline();
+    for (auto& [i, question] : asked) {
+      const std::optional<std::string> obstacle = answer_by(question, end).value_or(std::nullopt);
+      ObservedGuest& guest = cluster_.guests[i];
+      if (!obstacle) continue;
+      guest.migrates_live = obstacle->empty();
+      if (!obstacle->empty())
+        cluster_.findings.push_back(
+            {Severity::note, guest.resource, "", "no live migration: " + *obstacle});
+    }
+  }
+
+  // VirtualDomain's guests are protected, although not checked.
+  void spare_other_agents(const std::string& cib) {
+    if (cluster_.unprotected.empty()) return;
+    const auto picture = pacemaker::read_picture(crm_mon_->text(), "").picture;
+    if (!picture) return;
+    for (const OtherGuest& other : pacemaker::definitions_in(cib, picture->of_other_agents)) {
+      const std::set<std::string> names{
+          other.resource, std::filesystem::path(other.file).stem(),
+          answer_within(timeout_, [path = other.file] {
+            return read_any_definition(read_text_file(path).text).value_or({}).name;
+          }).value_or("")};
+      if (std::erase_if(cluster_.unprotected, [&](const UnprotectedGuest& one) {
+            return names.contains(one.guest);
+          }) == 0)
+        continue;
+      cluster_.findings.push_back(
+          {Severity::note, other.resource, "", "not checked: another resource agent manages it",
+           "xvm take-over --from VirtualDomain " + text::shell_word(other.resource)});
+    }
+  }
+
+  const std::chrono::milliseconds timeout_;
+  const bool is_pacemaker_;
+  const std::shared_ptr<CrmMon> crm_mon_;
+  const SharedConnections one_for_each_node_{};
+  const ClusterPicture one_picture_{};
+  std::string commands_;
+  std::vector<GuestQuestion> questions_;
+  std::map<std::string, NodeAccess> by_uri_;
+  std::map<std::string, std::string>
+      silent_;  // why, by URI; empty: the cluster knows it is offline
+  // Shared with threads that may outlive this object; not changed once they run.
+  const std::shared_ptr<std::vector<InquiredGuest>> guests_ =
+      std::make_shared<std::vector<InquiredGuest>>();
+  ObservedCluster cluster_;
+};
+
+}  // namespace
+
+ObservedCluster inquire_cluster(const std::vector<Options>& resources, const Options& common,
+                                std::chrono::milliseconds timeout) {
+  return ClusterInquiry(common, timeout).run(resources);
+}
+
+}  // namespace xvm::agent

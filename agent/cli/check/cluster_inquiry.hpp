@@ -1,0 +1,17 @@
+// Asks the cluster manager and all nodes about the guests, side by side and over one connection for
+// each node. Changes nothing. Main thread; threads that wait for a dead node are left behind.
+#pragma once
+
+#include "agent/cli/check/failover_verdict.hpp"
+#include "agent/control/options.hpp"
+
+#include <chrono>
+#include <vector>
+
+namespace xvm::agent {
+
+// `common`: what the command line says of all resources. `timeout` is for each round of questions.
+ObservedCluster inquire_cluster(const std::vector<Options>& resources, const Options& common,
+                                std::chrono::milliseconds timeout);
+
+}  // namespace xvm::agent

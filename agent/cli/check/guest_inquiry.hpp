@@ -1,0 +1,43 @@
+// The first round of `xvm check`, for one guest: where it runs, which definition a failover would
+// boot, and what that needs. Changes nothing, and blocks as long as the storage and this node do.
+#pragma once
+
+#include "agent/cli/check/cures.hpp"
+#include "agent/cli/check/disk_sharing.hpp"
+#include "agent/cli/check/failover_verdict.hpp"
+#include "agent/cli/cluster_sight.hpp"
+#include "agent/control/resource_setup.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct GuestQuestion {
+  Prepared prepared;
+  ClusterSight cluster{};
+  std::vector<NodeAccess> nodes{};              // by position in the node list
+  std::map<std::string, std::string> silent{};  // why, by URI
+};
+
+struct InquiredGuest {
+  ObservedGuest guest{};
+  Config config{};
+  std::vector<NodeAccess> nodes{};
+  std::string definition{};  // empty: not known
+  std::string make{};
+  std::vector<HostNeed> needs{};
+  std::vector<DiskSharing> disks{};
+  std::map<std::string, std::string> secret_uuids{};  // by HostNeed::name
+  std::vector<CheckFinding> findings{};
+
+  NodeAccess home() const;
+};
+
+// What is known before anybody is asked.
+InquiredGuest unanswered(const GuestQuestion& question);
+
+InquiredGuest inquire_guest(const GuestQuestion& question);
+
+}  // namespace xvm::agent

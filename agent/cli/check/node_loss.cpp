@@ -1,0 +1,427 @@
+#include "agent/cli/check/node_loss.hpp"
+
+#include "agent/config/config_file.hpp"
+#include "agent/control/node_names.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/process/command_run.hpp"
+
+#include <fmt/format.h>
+#include <pugixml.hpp>
+
+#include <algorithm>
+#include <future>
+#include <set>
+#include <sstream>
+
+namespace xvm::agent {
+namespace {
+
+using pacemaker::CibValues;
+using text::shell_word;
+
+CommandRun run_tool(const std::string& name, std::vector<std::string> words, std::uint32_t bound_ms,
+                    const std::string& input = {}) {
+  const Descriptor file = input.empty() ? Descriptor() : text_as_input(input);
+  return run_command({.program = "/usr/sbin/" + name,
+                      .words = std::move(words),
+                      .timeout_ms = bound_ms,
+                      .kept_bytes = std::size_t{64} * 1024 * 1024,
+                      .input = file.get()});
+}
+
+// The cluster after the failure of one node.
+struct SimulatedLoss {
+  std::map<std::string, std::string> place{};             // by resource; empty: it does not run
+  std::map<std::string, std::set<std::string>> banned{};  // by resource
+};
+
+SimulatedLoss read_loss(pugi::xml_node root, const std::string& failed) {
+  SimulatedLoss loss;
+  for (const pugi::xpath_node& found :
+       root.select_nodes("cluster_status/resources//resource/node")) {
+    const std::string node = found.node().attribute("name").value();
+    std::string& place = loss.place[found.parent().attribute("id").value()];
+    if (node != failed) place = node;
+  }
+  for (const pugi::xml_node action : root.child("actions").children("rsc_action")) {
+    const bool ends = std::string_view(action.attribute("action").value()) == "stop" ||
+                      action.attribute("blocked").as_bool();
+    const pugi::xml_attribute to = action.attribute("dest")   ? action.attribute("dest")
+                                   : action.attribute("node") ? action.attribute("node")
+                                                              : action.attribute("source");
+    loss.place[action.attribute("resource").value()] =
+        ends || to.value() == failed ? "" : to.value();
+  }
+  for (const pugi::xml_node weight : root.child("allocations").children("node_weight")) {
+    std::set<std::string>& banned = loss.banned[weight.attribute("id").value()];
+    banned.erase(weight.attribute("node").value());
+    if (*weight.attribute("score").value() == '-') banned.insert(weight.attribute("node").value());
+  }
+  return loss;
+}
+
+bool lists_host(std::string hosts, const std::string& node) {
+  std::ranges::replace_if(
+      hosts, [](char c) { return c == ',' || c == ';'; }, ' ');
+  std::istringstream entries(hosts);
+  for (std::string entry; entries >> entry;) {
+    if (same_node(entry.substr(0, entry.find_first_of(":=")), node)) return true;
+  }
+  return false;
+}
+
+class LossReview {
+ public:
+  LossReview(const PacemakerAnswers& answers, ObservedCluster& cluster)
+      : answers_(answers), cluster_(cluster) {
+    (void)cib_.load_string(answers.cib.c_str());
+    configuration_ = cib_.child("cib").child("configuration");
+    for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
+      primitives_[found.node().attribute("id").value()] = found.node();
+    }
+    for (const auto& [node, xml] : answers.losses) {
+      pugi::xml_document answer;
+      (void)answer.load_string(xml.c_str());
+      const pugi::xml_node status = answer.document_element().child("cluster_status");
+      if (!status) continue;
+      losses_[node] = read_loss(answer.document_element(), node);
+      if (!nodes_.first_child()) nodes_.append_copy(status.child("nodes"));
+    }
+  }
+
+  void run() {
+    for (const pacemaker::Deviation& d : pacemaker::review_cluster(configuration_)) add("", d);
+    for (const pacemaker::Deviation& d : pacemaker::review_corosync(answers_.corosync_conf))
+      add("", d);
+    review_quorum();
+    for (ObservedGuest& guest : cluster_.guests) {
+      if (!primitives_.contains(guest.resource)) continue;
+      for (const auto& d : pacemaker::review_guest(configuration_, primitives_[guest.resource])) {
+        add(guest.resource, d);
+      }
+      exclude_unavailable(guest);
+      if (guest.home.empty()) continue;
+      review_placement(guest);
+      review_fence_devices(guest);
+      if (pacemaker::is_true(values_of(guest).meta("allow-migrate"))) continue;
+      guest.migrates_live = false;
+      cluster_.findings.push_back(
+          {Severity::note, guest.resource, "", "no live migration: allow-migrate is not true"});
+    }
+  }
+
+ private:
+  CibValues values_of(const ObservedGuest& guest) {
+    return {configuration_, primitives_[guest.resource]};
+  }
+
+  void add(const std::string& resource, const pacemaker::Deviation& d) {
+    const Severity severity = d.prevents_failover ? Severity::error
+                              : d.is_grave        ? Severity::warning
+                                                  : Severity::advice;
+    cluster_.findings.push_back({severity, resource, "", d.text, d.cure});
+  }
+
+  // As the node list spells it.
+  static std::string listed(const ObservedGuest& guest, const std::string& node) {
+    return name_in_cluster(node, guest.nodes);
+  }
+
+  void review_quorum() {
+    if (pacemaker::cluster_option(configuration_, "no-quorum-policy") == "ignore") return;
+    if (answers_.quorum.find("Total votes:") == std::string::npos) {
+      cluster_.findings.push_back(
+          {Severity::unknown, "", "", "corosync-quorumtool does not report the votes"});
+      return;
+    }
+    const std::vector<std::string> needed = nodes_that_quorum_needs(answers_.quorum);
+    if (needed.empty()) return;
+    std::vector<std::string> cures;
+    for (const pugi::xml_node node : nodes_.child("nodes").children("node")) {
+      if (node.attribute("online").as_bool()) continue;
+      cures.push_back(start_cluster_on(node.attribute("name").value()));
+    }
+    cluster_.findings.push_back(
+        {Severity::error, "", "",
+         fmt::format("quorum is lost if {} fails: {}", fmt::join(needed, " or "),
+                     cures.empty()
+                         ? "add a node or a quorum device, or set two_node in corosync.conf"
+                         : "bring the offline nodes back"),
+         fmt::format("{}", fmt::join(cures, "; "))});
+  }
+
+  static std::string start_cluster_on(const std::string& node) {
+    return fmt::format("ssh {} systemctl start pacemaker", shell_word(node));
+  }
+
+  void exclude_unavailable(ObservedGuest& guest) {
+    for (const pugi::xml_node node : nodes_.child("nodes").children("node")) {
+      const std::string name = node.attribute("name").value();
+      const auto is = [&node](const char* state) { return node.attribute(state).as_bool(); };
+      const auto unset = [&name](const char* attribute) {
+        return fmt::format(
+            "for l in forever reboot; do crm_attribute --node {} --name {} --lifetime $l --delete; "
+            "done",
+            shell_word(name), attribute);
+      };
+      const std::string own = listed(guest, name);
+      if (own.empty()) continue;
+      if (!is("online") || is("shutdown")) {
+        guest.excluded[own] = {"the node is offline", start_cluster_on(name)};
+      } else if (is("standby_onfail")) {
+        guest.excluded[own] = {"the node is in standby after a failure",
+                               "crm_resource --cleanup --node " + shell_word(name)};
+      } else if (is("standby")) {
+        guest.excluded[own] = {"the node is in standby", unset("standby")};
+      } else if (is("maintenance")) {
+        guest.excluded[own] = {"the node is in maintenance mode", unset("maintenance")};
+        if (own != guest.home) continue;
+        cluster_.findings.push_back(
+            {Severity::error, guest.resource, "",
+             name + " is in maintenance mode, so its guests are not recovered",
+             unset("maintenance")});
+      }
+    }
+  }
+
+  Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
+    const std::string resource = shell_word(guest.resource);
+    const pugi::xml_node state = cib_.child("cib").child("status").find_child_by_attribute(
+        "node_state", "uname", node.c_str());
+    for (const pugi::xpath_node& pair : state.select_nodes("transient_attributes//nvpair")) {
+      if (std::string_view(pair.node().attribute("name").value())
+              .starts_with("fail-count-" + guest.resource + "#")) {
+        return {"it is banned there after a failure",
+                fmt::format("crm_resource --cleanup --resource {} --node {}", resource,
+                            shell_word(node))};
+      }
+    }
+    const std::string_view group = primitives_[guest.resource].parent().attribute("id").value();
+    for (const pugi::xml_node location :
+         configuration_.child("constraints").children("rsc_location")) {
+      const std::string_view subject = location.attribute("rsc").value();
+      if (subject != guest.resource && (group.empty() || subject != group)) continue;
+      const bool bans = location.select_node("(. | rule)[starts-with(@score, '-')]") &&
+                        (location.child("rule") || location.attribute("node").value() == node);
+      if (!bans) continue;
+      const std::string id = location.attribute("id").value();
+      return {fmt::format("constraint {} keeps it from that node", id),
+              "cibadmin --delete --xml-text " +
+                  shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
+    }
+    return {
+        fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
+                    "crm_simulate --live-check --show-scores --node-fail {}",
+                    shell_word(guest.home))};
+  }
+
+  void review_placement(ObservedGuest& guest) {
+    bool is_simulated = false;
+    for (auto& [failed, loss] : losses_) {
+      const std::string place = listed(guest, loss.place[guest.resource]);
+      if (listed(guest, failed) != guest.home) {
+        if (!loss.place[guest.resource].empty()) continue;
+        cluster_.findings.push_back({Severity::error, guest.resource, "",
+                                     fmt::format("Pacemaker would stop it if {0} fails: see "
+                                                 "crm_simulate --live-check --run --node-fail {0}",
+                                                 failed)});
+        continue;
+      }
+      is_simulated = true;
+      for (const std::string& node : loss.banned[guest.resource]) {
+        const std::string own = listed(guest, node);
+        if (!own.empty() && own != place && !guest.excluded.contains(own)) {
+          guest.excluded[own] = reason_of_ban(guest, node);
+        }
+      }
+      std::stable_partition(guest.nodes.begin(), guest.nodes.end(),
+                            [&](const std::string& node) { return node == place; });
+      if (place.empty()) explain_no_placement(guest, failed);
+    }
+    if (is_simulated) return;
+    cluster_.findings.push_back(
+        {Severity::unknown, guest.resource, "",
+         "crm_simulate did not tell what happens if " + guest.home + " fails"});
+  }
+
+  void explain_no_placement(const ObservedGuest& guest, const std::string& failed) {
+    const bool has_candidate = std::ranges::any_of(guest.nodes, [&](const std::string& node) {
+      return node != guest.home && !guest.excluded.contains(node);
+    });
+    const bool is_explained =
+        std::ranges::any_of(cluster_.findings, [&](const CheckFinding& found) {
+          return found.severity == Severity::error && found.node.empty() &&
+                 (found.resource.empty() || found.resource == guest.resource);
+        });
+    if (!has_candidate || is_explained) return;
+    cluster_.findings.push_back(
+        {Severity::error, guest.resource, "",
+         fmt::format(
+             "Pacemaker would start it nowhere, for lack of capacity or of a resource that it "
+             "depends on: see crm_simulate --live-check --run --show-utilization --node-fail {}",
+             failed)});
+  }
+
+  // A device that is disabled is not used, and one that cannot be started will not work.
+  void review_fence_devices(const ObservedGuest& guest) {
+    const auto loss = std::ranges::find_if(
+        losses_, [&](const auto& one) { return listed(guest, one.first) == guest.home; });
+    if (loss == losses_.end() || !pacemaker::is_fencing_enabled(configuration_) ||
+        !pacemaker::can_fence(configuration_) ||
+        pacemaker::is_true(pacemaker::cluster_option(configuration_, "have-watchdog"))) {
+      return;
+    }
+    CheckFinding found{
+        Severity::error, guest.resource, "",
+        fmt::format("no fence device lists {} in pcmk_host_list or pcmk_host_map", guest.home)};
+    for (const auto& [id, primitive] : primitives_) {
+      if (std::string_view(primitive.attribute("class").value()) != "stonith") continue;
+      const CibValues device(configuration_, primitive);
+      const std::string hosts =
+          device.parameter("pcmk_host_list") + " " + device.parameter("pcmk_host_map");
+      const std::string how = device.parameter("pcmk_host_check");
+      const bool is_static = how.empty() ? hosts != " " : how == "static-list";
+      if (is_static && !lists_host(hosts, loss->first)) continue;
+      const std::string role = device.meta("target-role");
+      if (role == "Stopped" || role == "stopped") {
+        found.text =
+            fmt::format("{} cannot be fenced: fence device {} is disabled", guest.home, id);
+        found.cure = fmt::format(
+            "crm_resource --resource {} --meta --set-parameter target-role "
+            "--parameter-value Started",
+            shell_word(id));
+        continue;
+      }
+      const auto is_banned = [&, &name = id](const std::string& node) {
+        return node == guest.home || loss->second.banned[name].contains(node);
+      };
+      if (!loss->second.place[id].empty() || !std::ranges::all_of(guest.nodes, is_banned)) return;
+      found.text = fmt::format(
+          "{} cannot be fenced: fence device {} has failed or is banned on all other nodes",
+          guest.home, id);
+      found.cure = "crm_resource --cleanup --resource " + shell_word(id);
+    }
+    cluster_.findings.push_back(std::move(found));
+  }
+
+  const PacemakerAnswers& answers_;
+  ObservedCluster& cluster_;
+  pugi::xml_document cib_;
+  pugi::xml_document nodes_;
+  pugi::xml_node configuration_;
+  std::map<std::string, pugi::xml_node> primitives_;
+  std::map<std::string, SimulatedLoss> losses_;
+};
+
+void add_provisions(pugi::xml_node configuration, pugi::xml_node resource,
+                    std::vector<std::string>& provided) {
+  for (const pugi::xpath_node& found :
+       resource.select_nodes("descendant-or-self::primitive[not(ancestor::clone)]")) {
+    const CibValues values(configuration, found.node());
+    const std::string_view type = found.node().attribute("type").value();
+    if (type == "Filesystem") provided.push_back(values.parameter("directory"));
+    if (type.starts_with("IPaddr")) provided.push_back(values.parameter("ip"));
+    if (type == "ZFS")
+      provided.insert(provided.end(), {"/dev/zvol", "/" + values.parameter("pool")});
+    if (type.starts_with("LVM") || type == "iscsi" || type == "Raid1" || type == "mdraid" ||
+        type == "crypt") {
+      provided.emplace_back("/dev");
+    }
+  }
+}
+
+}  // namespace
+
+PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
+  auto quorum = std::async(std::launch::async, [bound_ms] {
+    return run_tool("corosync-quorumtool", {"-s"}, bound_ms).output;
+  });
+  CommandRun present = run_tool("cibadmin", {"--query"}, bound_ms);
+  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
+  PacemakerAnswers answers{.cib = std::move(present.output)};
+  pugi::xml_document cib;
+  (void)cib.load_string(answers.cib.c_str());
+  std::map<std::string, std::future<CommandRun>> runs;
+  // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]/@uname")) {
+    const std::string node = found.attribute().value();
+    runs[node] = std::async(std::launch::async, [&answers, node, bound_ms] {
+      return run_tool(
+          "crm_simulate",
+          {"--xml-pipe", "--run", "--show-scores", "--output-as=xml", "--node-fail", node},
+          bound_ms, answers.cib);
+    });
+  }
+  for (auto& [node, run] : runs) answers.losses[node] = run.get().output;
+  answers.quorum = quorum.get();
+  answers.corosync_conf = read_text_file("/etc/corosync/corosync.conf").text;
+  return answers;
+}
+
+void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster) {
+  if (answers.trouble.empty()) return LossReview(answers, cluster).run();
+  cluster.findings.push_back({Severity::unknown, "", "", answers.trouble});
+}
+
+std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib) {
+  pugi::xml_document document;
+  (void)document.load_string(cib.c_str());
+  const pugi::xml_node configuration = document.child("cib").child("configuration");
+  const pugi::xml_node resources = configuration.child("resources");
+  std::map<std::string, std::vector<std::string>> provided;
+  const auto share = [&](pugi::xml_node user, pugi::xml_node provider) {
+    for (const pugi::xpath_node& id : user.select_nodes("descendant-or-self::primitive/@id")) {
+      add_provisions(configuration, provider, provided[id.attribute().value()]);
+    }
+  };
+  const auto named = [&](pugi::xml_attribute id) {
+    return pacemaker::with_id(resources, id.value());
+  };
+  for (const pugi::xml_node group : resources.children("group")) share(group, group);
+  for (const pugi::xml_node pair : configuration.child("constraints").children("rsc_colocation")) {
+    if (*pair.attribute("score").value() == '-') continue;
+    share(named(pair.attribute("rsc")), named(pair.attribute("with-rsc")));
+    const pugi::xpath_node_set members = pair.select_nodes("resource_set/resource_ref/@id");
+    for (const pugi::xpath_node& user : members) {
+      for (const pugi::xpath_node& provider : members)
+        share(named(user.attribute()), named(provider.attribute()));
+    }
+  }
+  return provided;
+}
+
+std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status) {
+  const auto number_after = [&](std::string_view label) {
+    const std::size_t at = quorumtool_status.find(label);
+    return at == std::string::npos
+               ? 0
+               : std::strtol(quorumtool_status.c_str() + at + label.size(), nullptr, 10);
+  };
+  const long total = number_after("\nTotal votes:");
+  const long quorum = number_after("\nQuorum:");
+  // By default it lets the half with the lowest node ID go on, which is listed first.
+  const bool breaks_ties = quorumtool_status.find("AutoTieBreaker") != std::string::npos;
+  std::istringstream lines(quorumtool_status.substr(
+      std::min(quorumtool_status.find("Nodeid"), quorumtool_status.size())));
+  std::string line;
+  std::getline(lines, line);
+  const bool has_device_column = line.find("Qdevice") != std::string::npos;
+  std::vector<std::string> needed;
+  for (bool is_lowest = true; std::getline(lines, line); is_lowest = false) {
+    std::string id, device, name;
+    long votes = 0;
+    std::istringstream words(line);
+    words >> id >> votes;
+    if (has_device_column) words >> device;
+    if (!(words >> name)) continue;  // the quorum device itself
+    const bool wins_tie =
+        breaks_ties && !is_lowest && 2 * (total - votes) == number_after("\nExpected votes:");
+    if (total - votes < quorum && !wins_tie) needed.push_back(name);
+  }
+  return needed;
+}
+
+}  // namespace xvm::agent

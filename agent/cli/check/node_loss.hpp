@@ -1,0 +1,35 @@
+// What Pacemaker would do if each node failed in turn, by its own scheduler, and whether the others
+// could fence it and would keep quorum. The cluster itself is only read.
+#pragma once
+
+#include "agent/cli/check/failover_verdict.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct PacemakerAnswers {
+  std::string trouble{};  // why nothing is known
+  std::string cib{};
+  std::map<std::string, std::string>
+      losses{};          // crm_simulate's XML by failed node; empty: it failed
+  std::string quorum{};  // corosync-quorumtool -s
+  std::string corosync_conf{};
+};
+
+PacemakerAnswers ask_about_losses(std::uint32_t bound_ms);
+
+// Orders and excludes each guest's nodes, and adds findings. Pure.
+void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster);
+
+// By resource: the directories and addresses that other resources bring to a node before the guest
+// starts there. Pure.
+std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib);
+
+// The nodes whose failure would cost the others their quorum. Pure.
+std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status);
+
+}  // namespace xvm::agent

@@ -1,0 +1,62 @@
+#include "agent/cli/check/node_loss.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+std::string votes(int expected, int total, int quorum, const char* flags, const char* members) {
+  return fmt::format(
+      "Quorum provider:  corosync_votequorum\nExpected votes:   {}\nTotal votes:      {}\nQuorum:  "
+      "         {}\n"
+      "Flags:            {}\n\n    Nodeid      Votes {}",
+      expected, total, quorum, flags, members);
+}
+
+TEST(NodeLoss, QuorumNeedsANodeWhenNoVoteIsToSpare) {
+  const char* two = "Name\n 1 1 n1 (local)\n 2 1 n2\n";
+  EXPECT_THAT(nodes_that_quorum_needs(votes(2, 2, 1, "2Node Quorate", two)), IsEmpty());
+  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 2, 2, "Quorate", two)), ElementsAre("n1", "n2"));
+  EXPECT_THAT(nodes_that_quorum_needs(votes(2, 2, 2, "AutoTieBreaker", two)), ElementsAre("n1"));
+  const char* with_device = "Qdevice Name\n 1 1 A,V,NMW n1\n 2 1 A,V,NMW n2\n 0 1 Qdevice\n";
+  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 3, 2, "Qdevice", with_device)), IsEmpty());
+  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 2, 2, "Qdevice", with_device)),
+              ElementsAre("n1", "n2"));
+}
+
+TEST(NodeLoss, OnlyAResourceThatMovesWithTheGuestProvidesForIt) {
+  const auto mount = [](const char* id) {
+    return fmt::format(
+        "<primitive id='{0}' type='Filesystem'><instance_attributes><nvpair name='directory' "
+        "value='/{0}'/></instance_attributes></primitive>",
+        id);
+  };
+  auto provided = provided_by_cluster(
+      fmt::format("<cib><configuration><resources><group>{}<primitive id='web'/></group>{}<clone "
+                  "id='all'>{}</clone>"
+                  "<primitive id='db'/></resources><constraints><rsc_colocation rsc='db' "
+                  "with-rsc='b' score='INFINITY'/>"
+                  "<rsc_colocation rsc='db' with-rsc='all' "
+                  "score='INFINITY'/></constraints></configuration></cib>",
+                  mount("a"), mount("b"), mount("c")));
+  EXPECT_THAT(provided["web"], ElementsAre("/a"));
+  EXPECT_THAT(provided["db"], ElementsAre("/b"));
+}
+
+TEST(NodeLoss, ASimulationThatFailedIsUnknown) {
+  ObservedCluster cluster{.guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}}};
+  apply_losses(
+      {.cib =
+           "<cib><configuration><resources><primitive id='web'/><primitive id='f' class='stonith'/>"
+           "</resources></configuration></cib>",
+       .losses = {{"n1", ""}},
+       .quorum = votes(2, 2, 1, "2Node", "Name\n")},
+      cluster);
+  EXPECT_EQ(judge_failovers(cluster).guests.at(0).recovers, Recovery::unknown);
+}
+
+}  // namespace
+}  // namespace xvm::agent

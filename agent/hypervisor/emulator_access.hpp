@@ -1,0 +1,28 @@
+// Whether the user that QEMU runs as can open an image on this node. Opens nothing, and blocks as
+// long as the file system does.
+#pragma once
+
+#include <sys/types.h>
+
+#include <string>
+
+namespace xvm::agent {
+
+struct EmulatorUser {
+  uid_t uid = 0;
+  gid_t gid = 0;
+  bool is_given_images = true;  // dynamic_ownership
+};
+
+// `label` as libvirt's capabilities have it: "+64055:+64055".
+EmulatorUser emulator_user(const std::string& label,
+                           const std::string& qemu_conf = "/etc/libvirt/qemu.conf");
+
+struct AccessFault {
+  std::string text{};  // empty: it can, or an ACL decides
+  std::string cure{};
+};
+
+AccessFault fault_of_access(const std::string& path, bool writes, const EmulatorUser& user);
+
+}  // namespace xvm::agent

@@ -1,0 +1,107 @@
+// Asks one node, through its libvirt, for what definitions need. Changes nothing, asks each
+// distinct question once, and blocks as long as the daemon does. One thread at a time.
+//
+//   NodeProbe probe(connection, "n2");
+//   for (const UnmetNeed& unmet : probe.unmet(needs_of(xml), uuid)) say(unmet.text);
+#pragma once
+
+#include "agent/hypervisor/emulator_access.hpp"
+#include "agent/hypervisor/host_needs.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+enum class Shortfall : std::uint8_t {
+  none,
+  missing,
+  inactive,    // a pool or network
+  incomplete,  // a pool without the volume, a network without the port group, a secret without
+               // value
+  in_use,
+  unusable,
+  unknown,
+};
+
+struct UnmetNeed {
+  Shortfall how = Shortfall::none;
+  std::string text{};        // "no active network lan7"
+  std::string local_cure{};  // a command for that node, where only the probe knows one
+  HostNeed need{};
+};
+
+struct ProbedDomain {
+  std::string name{};
+  std::string uuid{};
+  bool is_active = false;
+};
+
+struct HostMemory {
+  std::uint64_t total_kib = 0;  // 0: not known
+  std::uint64_t available_kib = 0;
+};
+
+// errno of a lookup of `path` by the node; -1: its driver cannot tell. `reads`: the head of the
+// file is read too, which only a regular file allows without harm.
+int errno_of_path(virConnectPtr node, const std::string& path, bool is_local, bool reads);
+
+class NodeProbe {
+ public:
+  // `host`: the node's name on the network; empty: it is this node.
+  NodeProbe(virConnectPtr node, std::string host) : node_(node), host_(std::move(host)) {}
+
+  // What only one domain can have at a time is not asked for where the domain `uuid` has it.
+  std::vector<UnmetNeed> unmet(const std::vector<HostNeed>& needs, const std::string& uuid = {});
+
+  There has(const std::string& path);
+  const std::vector<ProbedDomain>& domains();
+  HostMemory memory();
+  std::uint64_t free_huge_kib(const std::string& page_kib);
+  // Empty: not known.
+  std::string path_of_volume(const std::string& pool, const std::string& volume);
+  std::string uuid_of_secret(const HostNeed& need);
+
+ private:
+  UnmetNeed ask(const HostNeed& need);
+  UnmetNeed ask_path(const HostNeed& need);
+  UnmetNeed ask_pool(const HostNeed& need);
+  UnmetNeed ask_network(const HostNeed& need);
+  UnmetNeed ask_interface(const std::string& name, const char* what);
+  UnmetNeed ask_filter(const HostNeed& need);
+  UnmetNeed ask_secret(const HostNeed& need);
+  UnmetNeed ask_host_device(const HostNeed& need);
+  UnmetNeed ask_usb_device(const HostNeed& need);
+  UnmetNeed ask_server(const HostNeed& need);
+  UnmetNeed ask_listen_address(const HostNeed& need);
+  UnmetNeed ask_port(const HostNeed& need);
+  UnmetNeed ask_cpus(const HostNeed& need);
+  UnmetNeed ask_numa_nodes(const HostNeed& need);
+  UnmetNeed ask_huge_pages(const HostNeed& need);
+  UnmetNeed ask_platform(const HostNeed& need);
+  UnmetNeed ask_cpu_model(const HostNeed& need);
+  UnmetNeed ask_security_model(const HostNeed& need);
+
+  bool is_local() const { return host_.empty(); }
+  // XPath into the host's capabilities.
+  std::string capability(const std::string& query);
+  // The running domain that has the same need; empty: none has.
+  std::string user_of(const HostNeed& need);
+
+  virConnectPtr node_;
+  std::string host_;
+  std::map<std::string, UnmetNeed> answers_;
+  std::map<std::string, There> paths_;
+  std::optional<std::string> capabilities_;
+  std::optional<EmulatorUser> emulator_user_;
+  std::optional<std::vector<ProbedDomain>> domains_;
+  std::optional<std::multimap<std::string, HostNeed>> in_use_;  // by domain name
+};
+
+// "n2" of "qemu+tls://root@n2:16514/system"; empty for this node.
+std::string host_of_uri(const std::string& uri);
+
+}  // namespace xvm::agent
