@@ -6,8 +6,6 @@
 
 namespace xvm::agent {
 
-// --- config --------------------------------------------------------------------------------------
-
 namespace {
 
 void put(std::string& out, std::string_view key, std::string_view value) {
@@ -78,33 +76,44 @@ std::string to_file_text(const Config& c) {
   return out;
 }
 
-// --- keys ----------------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::array yes_no{"yes"sv, "no"sv};
 constexpr auto resource_name =
-    "a letter or '_', then letters, digits, '_', '-' or '.'; at most 200 in all"sv;
+    "a letter or '_' followed by letters, digits, '_', '-' or '.'; at most 200 characters"sv;
 
 template <class E>
 std::string take_word(std::string_view value, E& out) {
-  const auto word = from_text<E>(value);
-  if (!word) return fmt::format("{} is not allowed", in_quotes(value));
+  const auto word = from_text<E>(in_lower_case(value));
+  if (!word) return fmt::format("invalid value {}", in_quotes(value));
   out = *word;
   return "";
 }
 
 std::string take_yes_no(std::string_view value, bool& out) {
-  if (value != "yes" && value != "no") return fmt::format("{} is not allowed", in_quotes(value));
-  out = value == "yes";
+  const std::optional<bool> truth = truth_of(value);
+  if (!truth) return fmt::format("invalid value {}", in_quotes(value));
+  out = *truth;
   return "";
+}
+
+// "migrate -live" is xm's spelling; virsh has two dashes, and the OCF agent needs a single word.
+std::string take_failover(std::string_view value, Config& config) {
+  const std::string word = in_lower_case(value);
+  const bool is_live = word == "live" || word == "migrate-live" || word == "migrate --live";
+  return take_word(is_live ? to_text(FailoverType::migrate_live) : value, config.failover);
+}
+
+std::string take_seconds(std::string_view value, std::uint32_t lowest, std::uint32_t highest,
+                         std::uint32_t& out) {
+  return check_duration(value, TimeUnit::seconds, lowest, highest, out);
 }
 
 // The program must be given by its path: cluster methods run with hardly any PATH.
 std::string take_plugin(std::string_view value, Config& config) {
   std::string program;
   const auto word = value.substr(0, value.find_first_of(" \t"));
-  if (word.empty()) return fmt::format("{} begins with a blank", in_quotes(value));
+  if (word.empty()) return fmt::format("{} starts with a space", in_quotes(value));
   if (std::string bad = check_absolute_path(word, program); !bad.empty()) return bad;
   config.plugin_probe = value;
   return "";
@@ -124,246 +133,253 @@ constexpr std::array keys{
     Key{.name = "DOMAIN",
         .group = "guest",
         .mandatory = true,
-        .allowed = "a domain's name, its UUID, or the absolute path of an XML or xl file",
+        .allowed = "a domain name, a UUID, or the absolute path of a domain XML or xl file",
         .take = [](std::string_view v, Config& c) { return check_domain(v, c.domain); },
-        .meaning =
-            "The guest. A file is read where the guest starts for the first time, so every node "
-            "must see it; from then on all nodes use the copy that the agent keeps."},
+        .meaning = "The virtual machine to manage. A file is read on the node where the guest "
+                   "first starts, so it must be available on every node. After that, all nodes use "
+                   "the definition that the agent stores."},
     Key{.name = "FAILOVER",
         .mandatory = true,
         .allowed = "normal, migrate, \"migrate -live\"",
-        .take = [](std::string_view v, Config& c) { return take_word(v, c.failover); },
+        .take = take_failover,
         .words = EnumText<FailoverType>::text,
         .meaning =
-            "What a switch to another node does: normal shuts the guest down and boots it there, "
-            "migrate suspends it for the move, \"migrate -live\" moves it while it runs."},
+            "How the guest moves to another node: normal shuts it down and boots it there, migrate "
+            "pauses it while it migrates, and \"migrate -live\" (or live) migrates it live."},
     Key{.name = "ADMIN",
         .mandatory = true,
-        .allowed = "the absolute path of a folder that all nodes share",
+        .allowed = "the absolute path of a directory shared by all nodes",
         .take = take_admin,
-        .meaning = "A folder on a cluster file system or NFS. It holds the guest's definition and "
-                   "who owns the guest, so that no second node starts it. Make the folder RESOURCE "
-                   "in it once by hand (mkdir -m 0700): if that is missing, ADMIN counts as not "
-                   "mounted, and nothing is started."},
+        .meaning = "A directory on a cluster file system or NFS. It stores the guest's definition "
+                   "and records which node owns the guest, so that no other node starts it. Create "
+                   "the subdirectory RESOURCE manually (mkdir -m 0700). If that is missing, the "
+                   "agent assumes that ADMIN is not mounted and does not start the guest."},
     Key{.name = "PLUGIN_PROBE",
-        .allowed = "a command line that begins with the absolute path of a program",
+        .allowed = "a command line that starts with the absolute path of a program",
         .take = take_plugin,
         .default_value = "none",
         .example = "\"/opt/local/bin/web_answers 10.0.0.7\"",
-        .meaning =
-            "Each probe of a running guest runs this command, without a shell. Its exit status "
-            "says how ill the guest is: 0 is healthy, 100 restarts it; for 201 see ALLOW_201."},
+        .meaning = "A health check that every probe of a running guest executes, without a shell. "
+                   "Its exit status is the severity of the failure: 0 means healthy, and 100 "
+                   "restarts the guest. For 201, see ALLOW_201."},
     Key{.name = "RS",
         .group = "registration",
         .allowed = resource_name,
         .take = [](std::string_view v, Config& c) { return check_resource_name(v, c.rs); },
         .default_value = "none",
         .example = "web-rs",
-        .meaning = "The resource. xvm_register needs it; methods are told it by -R."},
+        .meaning = "The resource name. Required by xvm_register; control_xvm takes it from -R."},
     Key{.name = "RG",
         .allowed = resource_name,
         .take = [](std::string_view v, Config& c) { return check_resource_name(v, c.rg); },
-        .default_value = "as RS",
+        .default_value = "the value of RS",
         .example = "web-rg",
-        .meaning = "The resource group. Methods are told it by -G."},
+        .meaning = "The resource group name. control_xvm takes it from -G."},
     Key{.name = "NODELIST",
-        .allowed = "1 to 16 different node names, separated by commas or blanks",
+        .allowed = "1 to 16 distinct node names, separated by commas or spaces",
         .take = [](std::string_view v, Config& c) { return check_nodelist(v, c.nodelist); },
-        .default_value = "the node list of the group",
+        .default_value = "the node list of the resource group",
         .example = "node1,node2",
-        .meaning = "The nodes that may run the guest, the preferred one first. Needed to register "
-                   "a new group, and where no cluster manager answers."},
+        .meaning = "The nodes that may run the guest, in order of preference. Required to register "
+                   "a new group, and when no cluster manager is available."},
     Key{.name = "AFFINITIES",
         .allowed =
-            "a list of +group, ++group, +++group, -group, --group, separated by commas or blanks",
+            "a list of +group, ++group, +++group, -group, --group, separated by commas or spaces",
         .take = [](std::string_view v, Config& c) { return check_affinities(v, c.affinities); },
         .default_value = "none",
         .example = "--db-rg,+web-rg2",
-        .meaning = "Where the group runs in relation to other groups, which must exist: +group "
-                   "near it if possible, ++group only where that one is online, +++group the same "
-                   "with a delegated failover, -group away from it if possible, --group never on "
-                   "the same node. They become the RG_affinities of the group."},
+        .meaning = "Placement relative to other, existing resource groups: +group prefers the same "
+                   "node, ++group requires the same node, +++group also delegates failover to that "
+                   "group, -group prefers a different node, and --group requires a different node. "
+                   "Sets the group's RG_affinities."},
     Key{.name = "URI",
-        .group = "connections",
-        .allowed = "the hypervisor of this node, as qemu:///system or xen:///system",
+        .group = "connection",
+        .allowed = "a local hypervisor URI, such as qemu:///system or xen:///system",
         .take = [](std::string_view v, Config& c) { return check_uri(v, false, c.uri); },
-        .default_value = "xen:///system in Domain-0, else qemu:///system",
+        .default_value = "xen:///system in Domain-0, otherwise qemu:///system",
         .example = "qemu:///system",
-        .meaning = "How this node reaches its own hypervisor. xl:/// and xm:/// use the "
-                   "command-line tools of Xen instead of libvirt."},
+        .meaning = "The connection URI of the local hypervisor. xl:/// and xm:/// use Xen's "
+                   "command-line tools instead of libvirt."},
     Key{.name = "PEER_URI",
-        .allowed = "a URI with %n for the node's name, as qemu+tls://%n/system",
+        .allowed = "a URI with %n for the node name, such as qemu+tls://%n/system",
         .take = [](std::string_view v, Config& c) { return check_uri(v, true, c.peer_uri); },
         .default_value = "none",
         .example = "qemu+tls://%n/system",
-        .meaning = "How this node reaches the hypervisors of the others. They are asked before a "
-                   "start, and guests move through it. Without it the first start on one of "
-                   "several nodes is refused, and so is every migration."},
+        .meaning = "The connection URI of the other nodes' hypervisors, used to check them before "
+                   "a start and to migrate guests. Without it, migration is impossible, and the "
+                   "first start is refused unless there is only one node."},
     Key{.name = "MIGRATE_URI",
-        .allowed = "a URI with %n for the node's name, as tcp://%n-migrate",
+        .allowed = "a URI with %n for the node name, such as tcp://%n-migrate",
         .take = [](std::string_view v, Config& c) { return check_uri(v, true, c.migrate_uri); },
-        .default_value = "the hypervisor decides",
+        .default_value = "chosen by the hypervisor",
         .example = "tcp://%n-migrate",
-        .meaning = "Where the memory of a migrating guest is sent, for a network of its own."},
+        .meaning = "The address that migration traffic is sent to. Set it to use a dedicated "
+                   "migration network."},
     Key{.name = "ON_MIGRATE_FAIL",
-        .group = "behaviour",
+        .group = "recovery",
         .allowed = "shutdown, stay",
         .take = [](std::string_view v, Config& c) { return take_word(v, c.on_migrate_fail); },
         .words = EnumText<OnMigrateFail>::text,
         .default_value = "shutdown",
         .meaning =
-            "After a migration that failed: shutdown shuts the guest down and boots it on the "
-            "other node, stay lets it run on where it is, and the stop fails. A target that is "
-            "refused before the migration begins is no failed migration: the guest is shut down. "
-            "With either, a sound guest that no other node could boot runs on."},
+            "What to do after a failed migration: shutdown shuts the guest down and boots it on "
+            "the other node; stay leaves it running on the source and fails the stop. If the "
+            "target is rejected before the migration starts, the guest is shut down with either "
+            "value. A healthy guest that no other node could boot always keeps running."},
     Key{.name = "ON_POWEROFF",
         .allowed = "restart, stay",
         .take = [](std::string_view v, Config& c) { return take_word(v, c.on_poweroff); },
         .words = EnumText<OnPoweroff>::text,
         .default_value = "restart",
-        .meaning = "A guest that powers itself off is booted again (restart), or stays off until "
-                   "the next start or failover (stay)."},
+        .meaning = "What to do when the guest powers itself off: restart boots it again; stay "
+                   "leaves it off until the next start or failover."},
     Key{.name = "PROBE_GRACE",
         .allowed = "0 to 86400 (seconds)",
         .take = [](std::string_view v,
-                   Config& c) { return check_number(v, 0, 86400, c.probe_grace_s); },
+                   Config& c) { return take_seconds(v, 0, 86400, c.probe_grace_s); },
         .default_value = "120",
-        .meaning = "How long after a boot a failing PLUGIN_PROBE does not count."},
+        .meaning = "How long after a boot PLUGIN_PROBE failures are ignored."},
     Key{.name = "UNKNOWN_GRACE",
         .allowed = "1 to 86400 (seconds)",
         .take = [](std::string_view v,
-                   Config& c) { return check_number(v, 1, 86400, c.unknown_grace_s); },
+                   Config& c) { return take_seconds(v, 1, 86400, c.unknown_grace_s); },
         .default_value = "300",
-        .meaning = "How long the hypervisor may stay silent while nobody can tell whether the "
-                   "guest runs. After that the guest is restarted."},
+        .meaning = "How long the hypervisor may be unresponsive, with the guest's state unknown, "
+                   "before the guest is restarted."},
     Key{.name = "PLUGIN_TIMEOUT",
         .allowed = "1 to 3600 (seconds)",
         .take = [](std::string_view v,
-                   Config& c) { return check_number(v, 1, 3600, c.plugin_timeout_s); },
+                   Config& c) { return take_seconds(v, 1, 3600, c.plugin_timeout_s); },
         .default_value = "20",
-        .meaning = "A PLUGIN_PROBE that takes longer is killed and counts as 50. Keep it more than "
-                   "5 seconds below Probe_timeout, and call xvm_register update after a change."},
+        .meaning = "The timeout of PLUGIN_PROBE. A check that exceeds it is killed and counts as "
+                   "exit status 50. Keep it more than 5 seconds below Probe_timeout, and run "
+                   "xvm_register update after changing it."},
     Key{.name = "ALLOW_201",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.allow_201); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether PLUGIN_PROBE may ask for an immediate failover by exit status 201. "
-                   "Otherwise that counts as 100."},
+        .meaning = "Whether PLUGIN_PROBE may request an immediate failover with exit status 201. "
+                   "If not, 201 counts as 100."},
     Key{.name = "STRICT_PEERS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.strict_peers); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether a start is refused while any member of the cluster is silent. "
-                   "Otherwise only the nodes that may have the guest must answer."},
+        .meaning = "Whether to refuse a start while any cluster member is unreachable. If not, "
+                   "only the nodes that might be running the guest must respond."},
     Key{.name = "WAIT_FOR_EVENTS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.wait_for_events); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether the probe of a healthy guest listens to the hypervisor until shortly "
-                   "before its timeout, and ends the moment something happens. Otherwise a fault "
-                   "is seen at the next probe."},
+        .meaning = "Whether the probe of a healthy guest waits for hypervisor events until shortly "
+                   "before its timeout, so that failures are detected immediately. If not, they "
+                   "are detected by the next probe."},
     Key{.name = "WAIT_FOR_PLUGIN",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.wait_for_plugin); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether a start is over only when PLUGIN_PROBE says 0, so that what is started "
-                   "after the guest finds it ready. PROBE_GRACE does not count then."},
+        .meaning = "Whether a start completes only once PLUGIN_PROBE succeeds, so that dependent "
+                   "resources find the guest ready. PROBE_GRACE is then ignored."},
     Key{.name = "ON_IO_ERROR",
         .allowed = "leave, resume, restart, move",
         .take = [](std::string_view v, Config& c) { return take_word(v, c.on_io_error); },
         .words = EnumText<OnIoError>::text,
         .default_value = "leave",
-        .meaning =
-            "A guest that is paused because its disk failed stays so (leave), runs on as "
-            "soon as a probe finds that the disk answers (resume), is booted again "
-            "(restart), or is booted on another node (move). The last also applies to storage "
-            "that hangs, and only if another node can read it."},
+        .meaning = "What to do when a disk I/O error pauses the guest: leave keeps it paused, "
+                   "resume resumes it once the disk responds again, restart reboots it, and move "
+                   "boots it on another node. The value move also applies to hung storage, and "
+                   "takes effect only if another node can read the storage."},
     Key{.name = "HEARTBEAT",
-        .allowed = "0 to 86400 (seconds; 0: never)",
+        .allowed = "0 to 86400 (seconds; 0 disables it)",
         .take = [](std::string_view v,
-                   Config& c) { return check_number(v, 0, 86'400, c.heartbeat_s); },
+                   Config& c) { return take_seconds(v, 0, 86'400, c.heartbeat_s); },
         .default_value = "0",
-        .meaning = "A guest is restarted when its qemu-guest-agent, which answered before, has "
-                   "been silent for so long, and the guest has neither used a disk nor sent "
-                   "anything."},
+        .meaning =
+            "Restart the guest if its qemu-guest-agent, having responded before, is unresponsive "
+            "for this long and the guest shows no disk I/O or outgoing network traffic."},
     Key{.name = "MIGRATE_BANDWIDTH",
         .group = "migration",
-        .allowed = "0 to 1048576 (MiB a second; 0: not limited)",
+        .allowed = "0 to 1048576 (MiB/s; 0 means unlimited)",
         .take =
             [](std::string_view v, Config& c) {
               return check_number(v, 0, 1'048'576, c.migration.bandwidth_mib_s);
             },
         .default_value = "0",
-        .meaning = "Limits the speed of a migration. With a limit, a move that would take too long "
-                   "is refused before it begins."},
+        .meaning = "The maximum migration bandwidth. If it is set, a migration that could not "
+                   "finish in time is refused before it starts."},
     Key{.name = "MIGRATE_DOWNTIME",
-        .allowed = "0 to 600000 (milliseconds; 0: the hypervisor decides)",
-        .take = [](std::string_view v,
-                   Config& c) { return check_number(v, 0, 600'000, c.migration.downtime_ms); },
+        .allowed = "0 to 600000 (milliseconds; 0 uses the hypervisor's default)",
+        .take =
+            [](std::string_view v, Config& c) {
+              return check_duration(v, TimeUnit::milliseconds, 0, 600'000, c.migration.downtime_ms);
+            },
         .default_value = "0",
-        .meaning = "The longest pause at the end of a live migration."},
+        .meaning = "The maximum downtime at the end of a live migration."},
     Key{.name = "MIGRATE_AUTO_CONVERGE",
         .allowed = "yes, no",
         .take = [](std::string_view v,
                    Config& c) { return take_yes_no(v, c.migration.auto_converge); },
         .words = yes_no,
         .default_value = "yes",
-        .meaning = "Whether a guest that changes its memory faster than it can be copied is slowed "
-                   "down until it arrives; else it is shut down. Where that is not enough and no "
-                   "longest pause is set, it may pause for 5 s. QEMU only."},
+        .meaning = "Whether to throttle the vCPUs of a guest that dirties memory faster than it "
+                   "can be transferred. If throttling is not enough and MIGRATE_DOWNTIME is not "
+                   "set, up to 5 s of downtime is allowed. A guest whose migration does not "
+                   "converge is shut down. QEMU only."},
     Key{.name = "MIGRATE_PARALLEL",
-        .allowed = "0 to 16 (connections; 0: one)",
+        .allowed = "0 to 16 (connections; 0 means one)",
         .take = [](std::string_view v,
                    Config& c) { return check_number(v, 0, 16, c.migration.parallel); },
         .default_value = "0",
-        .meaning = "How many connections one migration uses, where both nodes can. QEMU only."},
+        .meaning = "The number of parallel connections per migration, if both nodes support them. "
+                   "QEMU only."},
     Key{.name = "MIGRATE_COMPRESS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.compress); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether the guest's memory is compressed on its way, where both nodes can: by "
-                   "XBZRLE, or by zstd on several connections. QEMU only."},
+        .meaning = "Whether to compress migration traffic, if both nodes support it. Uses XBZRLE, "
+                   "or zstd with parallel connections. QEMU only."},
     Key{.name = "MIGRATE_POST_COPY",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.post_copy); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether a guest that changes its memory faster than it can be copied runs on "
-                   "at its target and fetches its memory from there. If either node fails "
-                   "meanwhile, the guest boots anew. QEMU only."},
+        .meaning =
+            "Whether to switch to post-copy when the guest dirties memory faster than it can be "
+            "transferred. The guest then runs on the target and fetches its remaining memory from "
+            "the source. If either node fails during post-copy, the guest is rebooted. QEMU only."},
     Key{.name = "MIGRATE_RESUME_FIRST",
         .allowed = "yes, no",
         .take = [](std::string_view v,
                    Config& c) { return take_yes_no(v, c.migration.resume_first); },
         .words = yes_no,
         .default_value = "yes",
-        .meaning = "Whether a guest that has provably left its source runs on at once. Otherwise "
-                   "it stands still until its claim is written."},
+        .meaning = "Whether to resume the guest on the target as soon as it is confirmed to have "
+                   "left the source. If not, it stays paused until the new owner is recorded, "
+                   "which adds downtime."},
     Key{.name = "MIGRATE_TLS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.tls); },
         .words = yes_no,
         .default_value = "no",
-        .meaning = "Whether the guest's memory is encrypted on its way. QEMU only; needs "
-                   "certificates on every node."},
+        .meaning = "Whether to encrypt migration traffic with TLS. Requires certificates on every "
+                   "node. QEMU only."},
     Key{.name = "MIGRATE_STALL",
-        .allowed = "0 to 86400 (seconds; 0: never given up)",
+        .allowed = "0 to 86400 (seconds; 0 disables it)",
         .take = [](std::string_view v,
-                   Config& c) { return check_number(v, 0, 86'400, c.migration.stall_s); },
+                   Config& c) { return take_seconds(v, 0, 86'400, c.migration.stall_s); },
         .default_value = "30",
-        .meaning = "How long a migration may make no progress before it is aborted."},
+        .meaning = "Abort a migration that makes no progress for this long."},
     Key{.name = "MIGRATE_SLOTS",
-        .allowed = "1 to 64 (guests at the same time)",
+        .allowed = "1 to 64 (concurrent migrations)",
         .take = [](std::string_view v,
                    Config& c) { return check_number(v, 1, 64, c.migration.slots); },
         .default_value = "2",
-        .meaning = "How many guests may leave a node at the same time. Others wait, up to half of "
-                   "the time after which a migration is aborted."},
+        .meaning = "The maximum number of concurrent outgoing migrations per node. Further "
+                   "migrations wait for up to half of their time limit."},
 };
 
 }  // namespace

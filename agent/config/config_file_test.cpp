@@ -11,10 +11,6 @@
 
 namespace xvm::agent {
 
-// --- config file ---------------------------------------------------------------------------------
-
-// --- parser --------------------------------------------------------------------------------------
-
 namespace {
 
 using testing::ElementsAre;
@@ -102,6 +98,49 @@ TEST(ConfigFile, ToleratesCommentsBlanksCrLfAndByteOrderMark) {
             config_of(minimal));
 }
 
+TEST(ConfigFile, TakesExportAndSpacesAroundTheEqualsSign) {
+  EXPECT_EQ(config_of("export DOMAIN=web1\nFAILOVER = normal\nexport\tADMIN =\t'/global/xvm'\n"
+                      "RS = # later\n"),
+            config_of(minimal));
+}
+
+TEST(ConfigFile, TakesEveryUsualSpellingOfYesAndNo) {
+  for (const std::string yes : {"yes", "Yes", "TRUE", "on", "1"}) {
+    EXPECT_TRUE(config_of(minimal + "MIGRATE_TLS=" += yes).migration.tls) << yes;
+  }
+  for (const std::string no : {"no", "No", "false", "OFF", "0"}) {
+    EXPECT_FALSE(config_of(minimal + "MIGRATE_AUTO_CONVERGE=" += no).migration.auto_converge) << no;
+  }
+}
+
+TEST(ConfigFile, TakesEveryUsualSpellingOfALiveMigration) {
+  const auto failover = [](const std::string& word) {
+    return config_of("DOMAIN=a\nADMIN=/a\nFAILOVER='" + word + "'").failover;
+  };
+  for (const char* live : {"live", "Live", "migrate --live", "migrate-live", "migrate -live"}) {
+    EXPECT_EQ(failover(live), FailoverType::migrate_live) << live;
+  }
+  EXPECT_EQ(failover("Migrate"), FailoverType::migrate);
+}
+
+TEST(ConfigFile, ConvertsADurationToTheUnitOfItsKey) {
+  const Config c = config_of(minimal +
+                             "PROBE_GRACE=120s\nUNKNOWN_GRACE=2m\nPLUGIN_TIMEOUT=9000ms\n"
+                             "HEARTBEAT=1h\nMIGRATE_STALL='2 min'\nMIGRATE_DOWNTIME=2s\n");
+  EXPECT_THAT((std::vector{c.probe_grace_s, c.unknown_grace_s, c.plugin_timeout_s, c.heartbeat_s,
+                           c.migration.stall_s, c.migration.downtime_ms}),
+              ElementsAre(120, 120, 9, 3600, 120, 2000));
+}
+
+TEST(ConfigFile, DoesNotCallAKeyMissingThatIsMistyped) {
+  for (const char* line : {"FAILOVR=normal", "failover=normal", "FAILOVER: normal",
+                           "FAILOVER normal", "FAILOVER=nor\x01mal"}) {
+    EXPECT_THAT(error_lines(std::string("DOMAIN=a\nADMIN=/a\n") + line),
+                ElementsAre(HasSubstr("f:3: ")))
+        << line;
+  }
+}
+
 TEST(ConfigFile, TakesANumberSignInsideAValueLiterally) {
   EXPECT_EQ(config_of("DOMAIN=web#1\nFAILOVER=normal\nADMIN='/a #b'\n").admin, "/a #b");
   EXPECT_EQ(config_of("DOMAIN=web#1\nFAILOVER=normal\nADMIN='/a #b'\n").domain.text, "web#1");
@@ -114,12 +153,12 @@ TEST(ConfigFile, TakesWhatIsInSingleQuotesLiterally) {
 
 TEST(ConfigFile, ReportsAllErrorsInOrderOfLines) {
   EXPECT_THAT(
-      error_lines("FAILOVER=live\nNODELIST=a,a\nnonsense\nUNKNOWN_GRACE=0\n"),
-      ElementsAre(HasSubstr("f: DOMAIN: mandatory, but missing"),
-                  HasSubstr("f: ADMIN: mandatory, but missing"),
-                  HasSubstr("f:1: FAILOVER: 'live' is not allowed; allowed: normal, migrate"),
+      error_lines("FAILOVER=fast\nNODELIST=a,a\nnonsense\nUNKNOWN_GRACE=0\n"),
+      ElementsAre(HasSubstr("f: DOMAIN: required, but missing"),
+                  HasSubstr("f: ADMIN: required, but missing"),
+                  HasSubstr("f:1: FAILOVER: invalid value 'fast'; allowed: normal, migrate"),
                   HasSubstr("f:2: NODELIST: node 'a' is listed twice"),
-                  HasSubstr("f:3: 'nonsense' is no KEY=VALUE"),
+                  HasSubstr("f:3: invalid line 'nonsense'"),
                   HasSubstr("f:4: UNKNOWN_GRACE: '0' is out of range; allowed: 1 to 86400")));
 }
 
@@ -130,19 +169,21 @@ TEST(ConfigFile, NamesEveryMissingMandatoryKey) {
 
 TEST(ConfigFile, RefusesAnEmptyMandatoryValue) {
   EXPECT_THAT(error_lines("DOMAIN=\nFAILOVER=normal\nADMIN=/a\n"),
-              ElementsAre(HasSubstr("f:1: DOMAIN: mandatory, but empty; give a domain's name")));
+              ElementsAre(HasSubstr("f:1: DOMAIN: required, but empty; expected a domain name")));
 }
 
 TEST(ConfigFile, DoesNotCallAKeyMissingWhoseValueIsBroken) {
   EXPECT_THAT(
       error_lines("DOMAIN=$X\nFAILOVER=normal\nADMIN=/a\n"),
-      ElementsAre(HasSubstr("f:1: DOMAIN: '$X' holds $, ` or \\, and nothing is expanded")));
+      ElementsAre(HasSubstr("f:1: DOMAIN: '$X' contains $, ` or \\, which are not expanded")));
 }
 
 TEST(ConfigFile, NamesTheFirstLineOfADuplicateKey) {
-  EXPECT_THAT(error_of("ADMIN=/other"), HasSubstr("f:4: ADMIN: given again; line 3 gave it first"));
-  EXPECT_THAT(error_lines("DOMAIN=$X\nFAILOVER=normal\nADMIN=/a\nDOMAIN=b\n"),
-              ElementsAre(HasSubstr("f:1:"), HasSubstr("f:4: DOMAIN: given again; line 1")));
+  EXPECT_THAT(error_of("ADMIN=/other"),
+              HasSubstr("f:4: ADMIN: duplicate key, first set on line 3"));
+  EXPECT_THAT(
+      error_lines("DOMAIN=$X\nFAILOVER=normal\nADMIN=/a\nDOMAIN=b\n"),
+      ElementsAre(HasSubstr("f:1:"), HasSubstr("f:4: DOMAIN: duplicate key, first set on line 1")));
 }
 
 TEST(ConfigFile, SuggestsTheKeyThatWasProbablyMeant) {
@@ -153,9 +194,9 @@ TEST(ConfigFile, SuggestsTheKeyThatWasProbablyMeant) {
 }
 
 TEST(ConfigFile, SuggestsTheWordThatWasProbablyMeant) {
-  EXPECT_THAT(error_of("ALLOW_201=YES"), HasSubstr("'YES' is not allowed; did you mean 'yes'?"));
+  EXPECT_THAT(error_of("ALLOW_201=yess"), HasSubstr("invalid value 'yess'; did you mean 'yes'?"));
   EXPECT_THAT(error_of("ON_MIGRATE_FAIL=shut-down"), HasSubstr("did you mean 'shutdown'?"));
-  EXPECT_THAT(error_lines("DOMAIN=a\nADMIN=/a\nFAILOVER=\"migrate --live\""),
+  EXPECT_THAT(error_lines("DOMAIN=a\nADMIN=/a\nFAILOVER=\"migrate live\""),
               ElementsAre(HasSubstr("did you mean 'migrate -live'?")));
 }
 
@@ -169,26 +210,32 @@ TEST_P(RefusedLine, SaysWhatIsWrong) {
 }
 INSTANTIATE_TEST_SUITE_P(
     ConfigFile, RefusedLine,
-    testing::Values(Refusal{"RS = web", "'RS ' is no key"}, Refusal{"RS= web", "blank after '='"},
-                    Refusal{"=web", "'' is no key"}, Refusal{"1RS=web", "'1RS' is no key"},
-                    Refusal{"export RS=web", "'export RS' is no key"},
-                    Refusal{"RS='web", "no closing ' in"}, Refusal{"RS=\"web", "no closing \" in"},
-                    Refusal{"RS='web'x", "'x' follows the closing quote"},
-                    Refusal{"RS='web' x", "'x' follows the closing quote"},
-                    Refusal{"RS=web x", "has blanks"}, Refusal{"RS=a;b", "shell characters"},
-                    Refusal{"RS=a\\ b", "nothing is expanded"},
-                    Refusal{"PLUGIN_PROBE=\"/p `id`\"", "nothing is expanded"},
-                    Refusal{"RS=a\rb", "control character in 'RS=a\\x0db'"},
-                    Refusal{"PLUGIN_PROBE='ppkssh -h x'", "'ppkssh' is not absolute"},
-                    Refusal{"RS=-web", "is no resource or group name"},
-                    Refusal{"URI=qemu+ssh://%n/system", "this URI is the local one"},
-                    Refusal{"PEER_URI=qemu:///system", "is the same for every node"},
-                    Refusal{"PROBE_GRACE=5m", "no whole number"},
-                    Refusal{"PLUGIN_TIMEOUT=3601", "out of range; allowed: 1 to 3600"},
-                    Refusal{"MIGRATE_PARALLEL=17", "out of range; allowed: 0 to 16"},
-                    Refusal{"MIGRATE_SLOTS=0", "out of range; allowed: 1 to 64"},
-                    Refusal{"MIGRATE_TLS=on", "is not allowed; allowed: yes, no"},
-                    Refusal{"STRICT_PEERS=1", "is not allowed; allowed: yes, no"}));
+    testing::Values(
+        Refusal{"R S=web", "invalid key 'R S'"}, Refusal{"=web", "invalid key ''"},
+        Refusal{"1RS=web", "invalid key '1RS'"}, Refusal{"export RS", "invalid line 'RS'"},
+        Refusal{"RS='web", "missing closing ' in"}, Refusal{"RS=\"web", "missing closing \" in"},
+        Refusal{"RS='web'x", "unexpected 'x' after the closing quote"},
+        Refusal{"RS='web' x", "unexpected 'x' after the closing quote"},
+        Refusal{"RS=web x", "contains spaces"}, Refusal{"RS=a;b", "shell metacharacters"},
+        Refusal{"RS=a\\ b", "are not expanded"},
+        Refusal{"PLUGIN_PROBE=\"/p `id`\"", "are not expanded"},
+        Refusal{"RS=a\rb", "control character in 'RS=a\\x0db'"},
+        Refusal{"PLUGIN_PROBE='ppkssh -h x'", "'ppkssh' is not an absolute path"},
+        Refusal{"RS=-web", "is not a valid resource or group name"},
+        Refusal{"URI=qemu+ssh://%n/system", "must be a local URI"},
+        Refusal{"PEER_URI=qemu:///system", "lacks %n for the node name"},
+        Refusal{"PROBE_GRACE=5d", "is not a duration"},
+        Refusal{"PROBE_GRACE=1.5m", "is not a duration"},
+        Refusal{"PROBE_GRACE=m", "is not a duration"},
+        Refusal{"PROBE_GRACE=1500ms", "not a whole number of seconds"},
+        Refusal{"PROBE_GRACE=25h", "out of range"},
+        Refusal{"PROBE_GRACE=99999999999999999999999h", "out of range"},
+        Refusal{"MIGRATE_BANDWIDTH=100m", "is not a whole number"},
+        Refusal{"PLUGIN_TIMEOUT=3601", "out of range; allowed: 1 to 3600"},
+        Refusal{"MIGRATE_PARALLEL=17", "out of range; allowed: 0 to 16"},
+        Refusal{"MIGRATE_SLOTS=0", "out of range; allowed: 1 to 64"},
+        Refusal{"MIGRATE_TLS=always", "invalid value 'always'; allowed: yes, no"},
+        Refusal{"STRICT_PEERS=2", "invalid value '2'; allowed: yes, no"}));
 
 TEST(ConfigFile, TakesTheLineEndsOfAnySystem) {
   const ParseResult unix = parse(minimal + "RS=web\n", "f");
@@ -203,7 +250,7 @@ TEST(ConfigFile, TakesTheLineEndsOfAnySystem) {
 
 TEST(ConfigFile, RefusesAnAffinityToItself) {
   EXPECT_THAT(error_lines(minimal + "RG=web-rg\nAFFINITIES=++web-rg\n"),
-              ElementsAre(HasSubstr("f:5: AFFINITIES: 'web-rg' is the group itself")));
+              ElementsAre(HasSubstr("f:5: AFFINITIES: 'web-rg' is the resource's own group")));
 }
 
 TEST(ConfigFile, RefusesNulBytesInText) {
@@ -216,7 +263,7 @@ TEST(ConfigFile, CountsErrorsBeyondTheFirstHundred) {
   for (int i = 0; i < 250; ++i) text += "nonsense\n";
   const auto lines = error_lines(text);
   EXPECT_EQ(lines.size(), max_errors + 1);
-  EXPECT_EQ(lines.back(), "f: 150 more errors; is this a configuration file at all?");
+  EXPECT_EQ(lines.back(), "f: 150 more errors; check that this is the right file");
 }
 
 TEST(ConfigFile, KeepsEveryErrorOnOneBoundedLine) {
@@ -237,12 +284,6 @@ TEST(ConfigFile, IsWrittenSoThatItReadsBackEqual) {
 TEST(ConfigFile, NamesWhatIsAllowedForEveryKey) {
   for (const Key& key : config_keys()) EXPECT_GT(key.allowed.size(), 5u) << key.name;
 }
-
-}  // namespace
-
-// --- file ----------------------------------------------------------------------------------------
-
-namespace {
 
 class ConfigOnDisk : public testing::Test {
  protected:
@@ -278,7 +319,7 @@ TEST_F(ConfigOnDisk, IsReadAndNamedInErrors) {
   const std::string path = write("DOMAIN=a\nFAILOVER=normal\nADMIN=/a\n");
   EXPECT_TRUE(load(path).ok());
   write("DOMAIN=a\nFAILOVER=normal\nADMIN=a\n");
-  EXPECT_THAT(only_error(path), HasSubstr(path + ":3: ADMIN: 'a' is not absolute"));
+  EXPECT_THAT(only_error(path), HasSubstr(path + ":3: ADMIN: 'a' is not an absolute path"));
 }
 
 TEST_F(ConfigOnDisk, MissingIsOneClearLine) {
@@ -286,7 +327,7 @@ TEST_F(ConfigOnDisk, MissingIsOneClearLine) {
 }
 
 TEST_F(ConfigOnDisk, AFolderIsOneClearLine) {
-  EXPECT_THAT(only_error(folder_), HasSubstr("is a folder"));
+  EXPECT_THAT(only_error(folder_), HasSubstr("is a directory"));
 }
 
 TEST_F(ConfigOnDisk, AFifoIsOneClearLineAndNoWait) {
@@ -322,85 +363,11 @@ TEST_F(ConfigOnDisk, OtherFormsOfTextAreNamed) {
   EXPECT_THAT(only_error(write(std::string("\xff\xfe"
                                            "D\0=\0",
                                            6))),
-              HasSubstr("is text in UTF-16; save it as UTF-8"));
+              HasSubstr("is encoded in UTF-16; save it as UTF-8"));
 }
 
 TEST_F(ConfigOnDisk, NulBytesAreOneClearLine) {
-  EXPECT_THAT(only_error(write(std::string("DOMAIN=a\0\0", 10))), HasSubstr("holds NUL bytes"));
-}
-
-}  // namespace
-
-// --- debug selection -----------------------------------------------------------------------------
-
-namespace {
-
-using testing::SizeIs;
-
-TEST(DebugFile, SelectsAllOrNamedResources) {
-  EXPECT_TRUE(parse_debug("DEBUG=ALL\n", "f").selects("web"));
-  const DebugSelection named = parse_debug("DEBUG='web, db'\n", "f");
-  EXPECT_TRUE(named.selects("web"));
-  EXPECT_TRUE(named.selects("db"));
-  EXPECT_FALSE(named.selects("we"));
-}
-
-TEST(DebugFile, TakesTheWordsThatOtherProgramsTake) {
-  for (const char* text :
-       {"DEBUG=all\n", "DEBUG=All", "DEBUG=\"yes\"", "DEBUG=1", "DEBUG=on\r\n"}) {
-    EXPECT_TRUE(parse_debug(text, "f").selects("web")) << text;
-  }
-  EXPECT_TRUE(parse_debug("DEBUG=Büro\n", "f").selects("Büro"));
-  EXPECT_THAT(parse_debug("DEBUG=B\xfcro\n", "f").errors, SizeIs(1));
-}
-
-TEST(DebugFile, SelectsNothingWhenEmpty) {
-  for (const char* text : {"", "DEBUG=\n", "# DEBUG=ALL\n", "DEBUG=none\n", "DEBUG=No"}) {
-    const DebugSelection d = parse_debug(text, "f");
-    EXPECT_FALSE(d.selects("web")) << text;
-    EXPECT_THAT(d.errors, SizeIs(0)) << text;
-  }
-}
-
-TEST(DebugFile, KeepsWhatIsRightBesideWhatIsWrong) {
-  const DebugSelection d = parse_debug("DEBUG=web,../x\nDEBUGG=db\n", "f");
-  EXPECT_TRUE(d.selects("web"));
-  ASSERT_THAT(d.errors, SizeIs(2));
-  EXPECT_THAT(to_line(d.errors[0]), HasSubstr("f:1: DEBUG: '../x' is no resource"));
-  EXPECT_THAT(to_line(d.errors[1]), HasSubstr("f:2: DEBUGG: unknown key"));
-}
-
-class DebugFolder : public testing::Test {
- protected:
-  DebugFolder() {
-    std::string pattern = testing::TempDir() + "xvm_debug_XXXXXX";
-    folder_ = ::mkdtemp(pattern.data());
-  }
-  ~DebugFolder() override { std::filesystem::remove_all(folder_); }
-  void write(const std::string& name, const std::string& text) {
-    std::ofstream(folder_ + "/" + name) << text;
-  }
-  std::string folder_;
-};
-
-TEST_F(DebugFolder, HonoursBothFilesOfTheDesign) {
-  write("debug", "DEBUG=web\n");
-  write("config", "DEBUG=db\n");
-  EXPECT_TRUE(load_debug(folder_).selects("web"));
-  EXPECT_TRUE(load_debug(folder_).selects("db"));
-  EXPECT_FALSE(load_debug(folder_).selects("mail"));
-}
-
-TEST_F(DebugFolder, IsSilentWhenBothFilesAreMissing) {
-  EXPECT_THAT(load_debug(folder_).errors, SizeIs(0));
-  EXPECT_FALSE(load_debug(folder_).selects("web"));
-}
-
-TEST_F(DebugFolder, ReportsAFileThatCannotBeUsedAndStillReadsTheOther) {
-  std::filesystem::create_directory(folder_ + "/debug");
-  write("config", "DEBUG=ALL\n");
-  EXPECT_TRUE(load_debug(folder_).selects("web"));
-  EXPECT_THAT(load_debug(folder_).errors, SizeIs(1));
+  EXPECT_THAT(only_error(write(std::string("DOMAIN=a\0\0", 10))), HasSubstr("contains NUL bytes"));
 }
 
 }  // namespace

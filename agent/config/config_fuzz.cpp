@@ -2,6 +2,7 @@
 // Config that was accepted is written so that it reads back equal.
 #include "agent/config/config.hpp"
 #include "agent/config/config_file.hpp"
+#include "agent/config/debug_selection.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -8,6 +8,7 @@
 #include "agent/config/config.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,5 +39,16 @@ std::string check_uri(std::string_view value, bool per_node, std::string& out);
 // Decimal digits, lowest..highest.
 std::string check_number(std::string_view value, std::uint32_t lowest, std::uint32_t highest,
                          std::uint32_t& out);
+
+// A number of `unit`s, lowest..highest, or a time with a unit of its own as Pacemaker writes it:
+// 500ms, 120s, 2m, 2min, 1h.
+enum class TimeUnit : std::uint8_t { milliseconds, seconds };
+std::string check_duration(std::string_view value, TimeUnit unit, std::uint32_t lowest,
+                           std::uint32_t highest, std::uint32_t& out);
+
+// yes, true, on, y, 1 or no, false, off, n, 0, in any case.
+std::optional<bool> truth_of(std::string_view value);
+
+std::string in_lower_case(std::string_view s);
 
 }  // namespace xvm::agent

@@ -8,8 +8,6 @@
 
 namespace xvm::agent {
 
-// --- checks --------------------------------------------------------------------------------------
-
 namespace {
 
 using testing::ElementsAre;
@@ -79,7 +77,7 @@ TEST(NodeList, HasSixteenNodesAtMost) {
   std::string list = "n0";
   for (int i = 1; i < 16; ++i) list += ",n" + std::to_string(i);
   EXPECT_EQ(check_nodelist(list, nodes), "");
-  EXPECT_EQ(check_nodelist(list + ",n16", nodes), "17 nodes are listed");
+  EXPECT_EQ(check_nodelist(list + ",n16", nodes), "too many nodes (17)");
 }
 
 TEST(Affinities, KnowTheFiveOperators) {

@@ -139,20 +139,20 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{
             "StateFolderIsAFile",
             {"-R", "r", "-G", "g", "--config", "@/config", "--state-folder", "@/torn.xml", "start"},
-            {"--state-folder", "@/torn.xml"},
+            {"--state-dir", "@/torn.xml"},
             good,
             1,
             {}},
         Wrong{
             "StateFolderInNowhere",
             {"-R", "r", "-G", "g", "--config", "@/config", "--state-folder", "@/no/where", "start"},
-            {"--state-folder", "@/no"},
+            {"--state-dir", "@/no"},
             good,
             1,
             {}},
         Wrong{"RelativeStateFolder",
               {"-R", "r", "-G", "g", "--config", "@/config", "--state-folder", "state", "stop"},
-              {"--state-folder", "absolute"},
+              {"--state-dir", "absolute"},
               good,
               2,
               {}},
@@ -164,7 +164,7 @@ INSTANTIATE_TEST_SUITE_P(
               {}},
         Wrong{"ConfigurationIsAFolder",
               {"-R", "r", "-G", "g", "--config", "@/work", "--state-folder", "@/state", "probe"},
-              {"@/work", "is a folder"},
+              {"@/work", "is a directory"},
               good,
               1,
               {}}),
@@ -180,7 +180,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"BadFailover",
               {"start"},
               {"@/config:2", "FAILOVER", "live"},
-              "DOMAIN=test\nFAILOVER=live\nADMIN=@/admin\n"},
+              "DOMAIN=test\nFAILOVER=fast\nADMIN=@/admin\n"},
         Wrong{"RelativeAdmin",
               {"start"},
               {"@/config:3", "ADMIN", "admin"},
@@ -229,7 +229,7 @@ const std::vector<std::string> wrong_configurations{
     good + "NODELIST=n1,n1\n",
     good + "NODELIST=a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p,q\n",
     good + "PEER_URI=nonsense\n",
-    "DOMAIN=test\nFAILOVER=live\nADMIN=@/admin\nURI=test:///default\n",
+    "DOMAIN=test\nFAILOVER=fast\nADMIN=@/admin\nURI=test:///default\n",
     "DOMAIN=test\nADMIN=admin\nURI=test:///default\n"};
 
 TEST_F(ControlXvm, StopsAndProbesWhateverIsWrongWithTheRestOfTheConfiguration) {
@@ -299,8 +299,6 @@ TEST_F(ControlXvm, FailsAValidateOfAnUnknownDomainAndLeavesNothingBehind) {
   EXPECT_EQ(after, before);
 }
 
-// --- what hangs ----------------------------------------------------------------------------------
-
 // A stop with a Stop_timeout of 20 s, of which SUNW.gds leaves it 16.
 class SomethingHangs : public ControlXvm {
  protected:
@@ -329,7 +327,7 @@ TEST_F(SomethingHangs, ButAStopSaysItsBudgetAndStopsInTimeWithoutTheCluster) {
   write("config", good + "NODELIST=n1,n2\n");
   const Ended end = stop();
   EXPECT_EQ(end.code, 0) << end.err;
-  EXPECT_THAT(end.err, HasSubstr("budget 16 s (Stop_timeout 20 s, 80 % through SUNW.gds)"));
+  EXPECT_THAT(end.err, HasSubstr("time limit 16 s (Stop_timeout 20 s, 80% under SUNW.gds)"));
 }
 
 TEST_F(SomethingHangs, ButAStopAssumesTheLeastWhenTheClusterTellsNoTimeout) {
@@ -337,7 +335,7 @@ TEST_F(SomethingHangs, ButAStopAssumesTheLeastWhenTheClusterTellsNoTimeout) {
   write("config", good + "NODELIST=n1,n2\n");
   const Ended end = stop();
   EXPECT_EQ(end.code, 0) << end.err;
-  EXPECT_THAT(end.err, HasSubstr("budget 240 s (Stop_timeout 300 s assumed"));
+  EXPECT_THAT(end.err, HasSubstr("time limit 240 s (Stop_timeout 300 s assumed"));
 }
 
 TEST_F(SomethingHangs, ButAStopHasAVerdictInTimeWhenTheHypervisorDoesToo) {
@@ -352,7 +350,7 @@ TEST_F(SomethingHangs, ButAStopHasAVerdictInTimeWhenTheHypervisorDoesToo) {
         "URI=qemu+unix:///system?socket=@/socket\nNODELIST=n1,n2\n");
   const Ended end = stop();
   ::close(silent);
-  EXPECT_THAT(end.err, HasSubstr("observe n1: no answer within"));
+  EXPECT_THAT(end.err, HasSubstr("observe n1: no response within"));
   const std::string last = end.err.substr(end.err.rfind('\n', end.err.size() - 2) + 1);
   EXPECT_THAT(last, HasSubstr(end.code == 0 ? "success" : "failed")) << end.err;
 }
@@ -378,16 +376,16 @@ TEST_F(CalledByNobody, SaysWhichConfigurationCannotBeRead) {
   std::filesystem::permissions(path_ + "/config", std::filesystem::perms::none);
   const Ended end = probe();
   EXPECT_EQ(end.code, 1);
-  EXPECT_EQ(end.err, placed("control_xvm: @/config: cannot be read: Permission denied; name a "
-                            "readable configuration file\n"));
+  EXPECT_EQ(end.err, placed("control_xvm: @/config: cannot be read: Permission denied; check the "
+                            "path and permissions\n"));
 }
 
 TEST_F(CalledByNobody, SaysWhichStateFolderCannotBeWritten) {
   const auto before = listing();
   const Ended end = probe();
   EXPECT_EQ(end.code, 1);
-  EXPECT_EQ(end.err, placed("control_xvm: --state-folder: cannot write in @/state: Permission "
-                            "denied; it must be a writable folder of this node\n"));
+  EXPECT_EQ(end.err, placed("control_xvm: --state-dir: cannot write to @/state: Permission "
+                            "denied; it must be a writable local directory\n"));
   // Notes of a start that was refused: `xvm explain` tells of them.
   auto after = listing();
   std::erase_if(after, [](const auto& file) { return file.first.starts_with("state/r"); });

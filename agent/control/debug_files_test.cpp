@@ -59,7 +59,8 @@ TEST_F(DebugFiles, ThatAreWrongAreSaidToBeAndKeepNoMethodFromItsWork) {
   put("etc/debug", "DEBUGG=ALL\n");
   const Called end = probe();
   EXPECT_EQ(end.code, 0);
-  EXPECT_THAT(end.log, HasSubstr("warning: no debug: " + path_ + "/etc/debug:1: DEBUGG: unknown"));
+  EXPECT_THAT(end.log, HasSubstr("warning: ignoring a debug setting: " + path_ +
+                                 "/etc/debug:1: DEBUGG: unknown"));
 }
 
 }  // namespace

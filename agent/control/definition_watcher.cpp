@@ -107,10 +107,10 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     if (is_save_due(places, definitions::Occasion::watch)) {
       const Saved saved = save_definition(places, definitions::Occasion::watch, places.self);
       if (saved.is_change && saved.trouble.empty()) {
-        log.info(places.resource + ": saved its changed definition");
+        log.info(places.resource + ": saved the changed definition");
       } else if (saved.is_change) {
-        log.warning(
-            fmt::format("{}: its definition has changed: {}", places.resource, saved.trouble));
+        log.warning(fmt::format("{}: could not fully save the changed definition: {}",
+                                places.resource, saved.trouble));
       }
     }
     const std::string definition = stored();
@@ -140,7 +140,7 @@ bool watch_definitions(const std::string& state_base) {
   const std::string program = std::filesystem::read_symlink("/proc/self/exe", unknown);
   LibvirtFiles files(list.path());
   if (!files.hears()) {
-    watcher->log.error("cannot watch libvirt's files: raise fs.inotify.max_user_instances");
+    watcher->log.error("cannot watch libvirt's files: increase fs.inotify.max_user_instances");
     return false;
   }
   // A method adds its guest and then tries the lock, so the list is read again without it.

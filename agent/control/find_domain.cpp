@@ -29,8 +29,6 @@
 
 namespace xvm::agent {
 
-// --- definition key ------------------------------------------------------------------------------
-
 DefinitionFile read_definition_file(const std::string& path, const CallTime& time,
                                     const std::optional<AdminFolder>& admin) {
   DefinitionFile read;
@@ -38,7 +36,7 @@ DefinitionFile read_definition_file(const std::string& path, const CallTime& tim
     return admin ? read_domain_file(path, *admin) : read_text_file(path);
   });
   if (!file) {
-    read.error = path + ": cannot be read: no answer; is its file system there?";
+    read.error = path + ": cannot be read: timed out; check its file system";
     return read;
   }
   if (file->error) {
@@ -47,7 +45,8 @@ DefinitionFile read_definition_file(const std::string& path, const CallTime& tim
   }
   const DefinitionReading reading = read_any_definition(file->text);
   if (!reading) {
-    read.error = fmt::format("{}: {}; DOMAIN needs a definition of a guest", path, reading.error());
+    read.error =
+        fmt::format("{}: {}; DOMAIN must be a valid domain definition", path, reading.error());
     return read;
   }
   read.text = file->text;
@@ -70,8 +69,6 @@ DomainKey key_from_file(const std::string& path, const CallTime& time, std::stri
   return std::move(file.key);
 }
 
-// --- find domain ---------------------------------------------------------------------------------
-
 namespace {
 
 // libvirt's own file comes and goes, and means the same as the name.
@@ -81,7 +78,7 @@ std::string meaning_of(const std::string& domain) {
 }
 
 struct Namesake {
-  Resolved resolved{.key = {}, .detail = "no answer"};
+  Resolved resolved{.key = {}, .detail = "no response"};
   bool is_active = false;
 };
 
@@ -262,7 +259,7 @@ class Search {
   }
 
   struct Shared {
-    ClaimedGuest claimed{.trouble = "no answer"};
+    ClaimedGuest claimed{.trouble = "no response"};
     StoredGuests exported{};
     bool is_disowned = false;
   };
@@ -352,7 +349,7 @@ class Search {
     };
     const bool is_claimed = naming.doubt == identity::Doubt::claim_disputed;
     std::string why = fmt::format(
-        "'{}' names two guests: {} ({}) and {} ({}); {}", name_, naming.guest,
+        "'{}' matches two guests: {} ({}) and {} ({}); {}", name_, naming.guest,
         is_claimed ? "in service" : place(naming.guest), naming.rival, place(naming.rival),
         e_.stated.empty() ? "undefine the wrong one there (virsh undefine)" : "correct the file");
     if (is_claimed) {
@@ -388,13 +385,12 @@ class Search {
     if (!file_.error.empty()) return {{}, file_.error, false, silence_};
     if (here_.outcome != CallOutcome::refused) {
       return {{},
-              fmt::format("{} does not say whether domain '{}' exists: {}", r_.uri, name_,
-                          here_.detail),
+              fmt::format("cannot look up domain '{1}' on {0}: {2}", r_.uri, name_, here_.detail),
               false,
               Reason::self_unknown};
     }
-    std::string why = fmt::format("{} knows no domain '{}'", r_.uri, name_);
-    if (!silent_.empty()) why += "; no answer of " + silent_;
+    std::string why = fmt::format("domain '{1}' not found on {0}", r_.uri, name_);
+    if (!silent_.empty()) why += "; no response from " + silent_;
     return {{}, std::move(why), true, silence_};
   }
 

@@ -24,8 +24,6 @@
 
 namespace xvm::agent {
 
-// --- tally ---------------------------------------------------------------------------------------
-
 namespace {
 
 constexpr const char* tally_file = "decision.tally";
@@ -79,8 +77,6 @@ void add_to_tally(const std::string& folder, const Decision& ended,
     (void)std::remove(temporary.c_str());
   }
 }
-
-// --- last decision -------------------------------------------------------------------------------
 
 namespace {
 

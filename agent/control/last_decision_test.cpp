@@ -8,8 +8,6 @@
 
 namespace xvm::agent {
 
-// --- tally ---------------------------------------------------------------------------------------
-
 namespace {
 
 using TallyTest = RealFolder;
@@ -47,12 +45,6 @@ TEST_F(TallyTest, BeginsAnewWhereNobodyUnderstandsIt) {
   add_to_tally(path_, ended(Method::stop, Result::success, Reason::stopped, 1), {});
   EXPECT_THAT(read_tally(path_).methods, testing::SizeIs(1));
 }
-
-}  // namespace
-
-// --- decision ------------------------------------------------------------------------------------
-
-namespace {
 
 using testing::HasSubstr;
 using testing::IsEmpty;

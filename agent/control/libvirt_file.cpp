@@ -10,8 +10,7 @@ namespace xvm::agent {
 std::string warning_of_removal(std::string_view path, const std::string& directory) {
   if (guest_of_libvirts_file(path).empty()) return {};
   return fmt::format(
-      "libvirt removes its own file {} when the guest stops or leaves a node; each node keeps a "
-      "copy in {}/{}",
+      "libvirt deletes {} when the guest stops or leaves a node; each node keeps a copy in {}/{}",
       path, directory, copy_of_libvirts_file);
 }
 

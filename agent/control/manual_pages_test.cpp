@@ -69,7 +69,8 @@ Names options_of_page(std::istream& page) {
 }
 
 std::string help_of(const std::string& program) {
-  return run_command({.program = program, .words = {"--help"}}).output;
+  return run_command({.program = program, .words = {program == XVM ? "--help-all" : "--help"}})
+      .output;
 }
 
 TEST(OptionsOfAPage, AreTheTagsOfItsSection) {
@@ -91,6 +92,12 @@ TEST_P(ManualPage, HasExactlyTheOptionsOfTheProgram) {
   std::ifstream page(path_of(GetParam()));
   EXPECT_GE(options.size(), 10u);
   EXPECT_EQ(options_of_page(page), options);
+}
+
+TEST_P(ManualPage, IsOfAProgramThatTellsItsVersion) {
+  const CommandRun run = run_command({.program = GetParam().program, .words = {"--version"}});
+  EXPECT_TRUE(run.succeeded()) << run.note;
+  EXPECT_THAT(run.output, testing::ContainsRegex(GetParam().name + ".* [0-9]+\\.[0-9]+\\.[0-9]+"));
 }
 
 TEST_P(ManualPage, HasTheSectionsThatAnAdministratorLooksFor) {

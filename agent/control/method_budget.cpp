@@ -46,11 +46,11 @@ Timeout timeout_of(const Options& o, bool has_cluster, const TimeoutAnswer& told
                    std::uint32_t known_s) {
   const bool stop = is_stop(o.method);
   if (const auto& given = given_timeout(o)) {
-    return {*given, stop ? " by --stop-timeout" : " by --start-timeout"};
+    return {*given, stop ? " from --stop-timeout" : " from --start-timeout"};
   }
   if (told.timeout_s) return {*told.timeout_s, ""};
-  if (!has_cluster) return {stop ? design_stop_s : gds_timeout_s, " assumed, no cluster is here"};
-  if (known_s != 0) return {known_s, " as last told"};
+  if (!has_cluster) return {stop ? design_stop_s : gds_timeout_s, " assumed, no cluster found"};
+  if (known_s != 0) return {known_s, " as last reported"};
   return {gds_timeout_s, " assumed"};
 }
 
@@ -61,15 +61,16 @@ struct Share {
 Share share_of(const Options& o, bool has_cluster, const TimeoutAnswer& told,
                const std::string& known_type) {
   if (is_start(o.method)) return {true, ""};
-  if (o.through_sunw_gds) return {false, ", 80 % through SUNW.gds"};
+  if (o.through_sunw_gds) return {false, ", 80% under SUNW.gds"};
   const bool last = o.type.empty() && told.type.empty();
   const std::string& type = !o.type.empty() ? o.type : last ? known_type : told.type;
   if (type.empty() && !has_cluster) return {true, ""};
-  if (type.empty()) return {false, ", 80 % as through SUNW.gds, the type is not known"};
-  if (stop_has_all(type)) return {true, last ? fmt::format(", under {} as last told", type) : ""};
+  if (type.empty()) return {false, ", 80% as under SUNW.gds, resource type unknown"};
+  if (stop_has_all(type))
+    return {true, last ? fmt::format(", under {} as last reported", type) : ""};
   const bool plain = type == "SUNW.gds" || type.rfind("SUNW.gds:", 0) == 0;
-  return {false, plain ? ", 80 % through SUNW.gds"
-                       : fmt::format(", 80 % as through SUNW.gds, the type is {}", type)};
+  return {false, plain ? ", 80% under SUNW.gds"
+                       : fmt::format(", 80% as under SUNW.gds, resource type {}", type)};
 }
 
 void learn(MethodBudget& budget, const Options& o, const TimeoutAnswer& told) {
@@ -102,9 +103,10 @@ MethodBudget judge_budget(const Options& o, bool has_cluster, const TimeoutAnswe
   const Share share = share_of(o, has_cluster, told, known.type);
   budget.ms = stop_budget_ms(timeout.s * 1000, !share.all);
   budget.assumed = has_cluster && !told.note.empty();
-  budget.line = fmt::format("budget {} s ({} {} s{}{}{}{})", static_cast<double>(budget.ms) / 1000,
-                            stop ? "Stop_timeout" : "Start_timeout", timeout.s, timeout.from,
-                            share.why, told.note.empty() ? "" : "; ", told.note);
+  budget.line =
+      fmt::format("time limit {} s ({} {} s{}{}{}{})", static_cast<double>(budget.ms) / 1000,
+                  stop ? "Stop_timeout" : "Start_timeout", timeout.s, timeout.from, share.why,
+                  told.note.empty() ? "" : "; ", told.note);
   learn(budget, o, told);
   return budget;
 }

@@ -20,7 +20,7 @@
 
 namespace xvm::agent {
 
-// A method's end as the exit code that GDS expects (facts: GDS, 4.4): start, stop, validate 0 or 1;
+// A method's end as the exit code that GDS expects: start, stop, validate 0 or 1;
 // a probe 0 healthy, 1..100 severity, 201 immediate failover.
 //
 //   exit_code_of({Result::not_running, Reason::shut_off, self}) == 100

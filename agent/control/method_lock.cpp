@@ -60,13 +60,13 @@ bool gives_way(const Holder& holder, Method to) {
 // and is waited for like that of any method that was killed (R14).
 std::string end(const Holder& holder, Method by, std::int64_t patience_ms) {
   const Called ended = end_emulator(holder.process, std::chrono::milliseconds(patience_ms));
-  std::string how = "could not be ended: " + ended.detail;
-  if (ended.outcome == CallOutcome::ok) how = fmt::format("was ended for this {}", to_text(by));
+  std::string how = "could not be killed: " + ended.detail;
+  if (ended.outcome == CallOutcome::ok) how = fmt::format("was killed by this {}", to_text(by));
   if (ended.outcome == CallOutcome::unknown) {
-    how = fmt::format("was killed for this {}, but is still there", to_text(by));
+    how = fmt::format("was killed by this {}, but has not exited", to_text(by));
   }
-  return fmt::format("the {} that still ran here (pid {}) {}", holder.method, holder.process.pid,
-                     how);
+  return fmt::format("the {} that was still running here (pid {}) {}", holder.method,
+                     holder.process.pid, how);
 }
 
 bool is_held_by_another(const NodeLock& lock) { return lock.status().fault == FileFault::silent; }
@@ -74,8 +74,8 @@ bool is_held_by_another(const NodeLock& lock) { return lock.status().fault == Fi
 std::string why_not_held(const NodeLock& lock) {
   return fmt::format("{}: {}",
                      is_held_by_another(lock)
-                         ? "another method of this resource runs on this node"
-                         : "the lock of this resource on this node cannot be taken",
+                         ? "another operation on this resource is running on this node"
+                         : "cannot acquire the resource lock on this node",
                      lock.status().text);
 }
 
@@ -102,7 +102,8 @@ MethodLock take_method_lock(const LocalFolder& folder, Method method, const Call
   if (!taken.lock.held()) {
     taken.trouble = why_not_held(taken.lock);
   } else if (!taken.lock.sign(signature_of(method)) && method != Method::stop) {
-    taken.note = "the lock could not be signed: a stop cannot end this method";
+    taken.note =
+        "cannot record the lock holder: a stop will not be able to interrupt this operation";
   }
   return taken;
 }

@@ -64,7 +64,8 @@ class MethodsOfAResource : public RealFolder {
 
 TEST_F(MethodsOfAResource, AStartDoesNotBeginBesideAnotherStart) {
   run_elsewhere(Method::start);
-  EXPECT_THAT(take(Method::start).trouble, HasSubstr("another method of this resource runs"));
+  EXPECT_THAT(take(Method::start).trouble,
+              HasSubstr("another operation on this resource is running"));
   EXPECT_TRUE(other_lives());
 }
 
@@ -81,7 +82,7 @@ TEST_F(MethodsOfAResource, AStopEndsTheStartThatStillRuns) {
   run_elsewhere(Method::start);
   const MethodLock stop = take(Method::stop);
   EXPECT_TRUE(stop.lock.held());
-  EXPECT_THAT(stop.note, HasSubstr("the start that still ran here (pid"));
+  EXPECT_THAT(stop.note, HasSubstr("the start that was still running here (pid"));
   EXPECT_FALSE(other_lives());
 }
 
@@ -111,7 +112,7 @@ TEST_F(MethodsOfAResource, AStopLeavesTheStartOfAnotherResourceAlone) {
 TEST_F(MethodsOfAResource, AStopEndsNobodyWhoHasNotSigned) {
   run_elsewhere([this] { return folder_.take_method_lock(0); });
   const MethodLock stop = take(Method::stop);
-  EXPECT_THAT(stop.trouble, HasSubstr("another method of this resource runs"));
+  EXPECT_THAT(stop.trouble, HasSubstr("another operation on this resource is running"));
   EXPECT_THAT(stop.note, IsEmpty());
   EXPECT_TRUE(other_lives());
 }
@@ -163,8 +164,8 @@ TEST_F(MethodsOfAResource, AStopDoesNotBeginBesideAStartThatSurvivesSigkill) {
   sigkill_is_lost = true;
   const MethodLock stop = take(Method::stop);
   sigkill_is_lost = false;
-  EXPECT_THAT(stop.note, HasSubstr("is still there"));
-  EXPECT_THAT(stop.trouble, HasSubstr("another method of this resource runs"));
+  EXPECT_THAT(stop.note, HasSubstr("has not exited"));
+  EXPECT_THAT(stop.trouble, HasSubstr("another operation on this resource is running"));
 }
 
 // A command of the toolstack, killed in the wrong moment, would leave half a guest.
@@ -212,7 +213,7 @@ TEST_F(MethodsOfAResource, AStartThatFailedBeforeTheNodeBootedIsForgotten) {
 TEST_F(MethodsOfAResource, ALockWithoutAFileIsNotSaidToBeHeldByAnother) {
   std::filesystem::remove_all(path_ + "/state/web-rs");
   EXPECT_THAT(take(Method::stop).trouble,
-              AllOf(HasSubstr("cannot be taken"), HasSubstr("No such file")));
+              AllOf(HasSubstr("cannot acquire the resource lock"), HasSubstr("No such file")));
 }
 
 }  // namespace

@@ -31,39 +31,37 @@ std::string check_absolute(const std::string& path) {
 }
 
 void add_options(CLI::App& app, Options& o, std::string& method) {
-  app.add_option("-R,--resource", o.resource, "name of the resource")
-      ->required()
-      ->check(check_not_empty);
-  app.add_option("-G,--group", o.group, "name of its resource group")
-      ->required()
-      ->check(check_not_empty);
-  app.add_option("-T,--type", o.type, "resource type, as SUNW.gds:6 [a stop asks the cluster]");
+  app.add_option("-R,--resource", o.resource, "Resource name")->required()->check(check_not_empty);
+  app.add_option("-G,--group", o.group, "Resource group name")->required()->check(check_not_empty);
+  app.add_option("-T,--type", o.type,
+                 "Resource type, such as SUNW.gds:6 (default: query the cluster)");
   app.add_option("--config", o.config,
-                 "configuration file [/opt/SUNWscxvm/util/xvm_config.RESOURCE, else "
-                 "/opt/SUNWscxvm/util/xvm_config]")
+                 "Configuration file (default: /opt/SUNWscxvm/util/xvm_config.RESOURCE, or "
+                 "xvm_config in the same directory)")
       ->check(check_not_empty);
-  app.add_option("--etc", o.etc, "folder of the debug files")->capture_default_str();
-  app.add_option("--cluster-commands", o.cluster_commands, "folder of the cluster's commands")
+  app.add_option("--etc", o.etc, "Directory of the debug settings")->capture_default_str();
+  app.add_option("--cluster-commands", o.cluster_commands, "Directory of the cluster commands")
       ->capture_default_str();
-  app.add_option("--state-folder", o.state_folder, "node-local state")
+  app.add_option("--state-dir,--state-folder", o.state_folder, "Directory for node-local state")
       ->check(check_absolute)
       ->capture_default_str();
-  app.add_option("--node", o.node, "name of this node in NODELIST [the host name]");
-  app.add_option("--trace", o.trace, "append the NDJSON trace to this file");
+  app.add_option("--node", o.node, "This node's name in NODELIST (default: the host name)");
+  app.add_option("--trace", o.trace, "Append an NDJSON trace to this file");
   constexpr std::int64_t day_s = 86'400;
   app.add_option("--start-timeout", o.start_timeout_s,
-                 "seconds; given, a start does not ask the cluster [Start_timeout, else 300]")
+                 "Start timeout in seconds (default: the resource's Start_timeout, or 300)")
       ->check(CLI::Range(std::int64_t{1}, day_s));
-  app.add_option("--stop-timeout", o.stop_timeout_s,
-                 "seconds; given, a stop does not ask the cluster [Stop_timeout; no cluster: 600]")
+  app.add_option(
+         "--stop-timeout", o.stop_timeout_s,
+         "Stop timeout in seconds (default: the resource's Stop_timeout, or 600 without a cluster)")
       ->check(CLI::Range(std::int64_t{1}, day_s));
-  app.add_option("--probe-timeout", o.probe_timeout_s, "seconds")
+  app.add_option("--probe-timeout", o.probe_timeout_s, "Probe timeout in seconds")
       ->check(CLI::Range(std::int64_t{1}, day_s))
       ->capture_default_str();
   app.add_flag("--through-sunw-gds", o.through_sunw_gds,
-               "a stop has 80 % of Stop_timeout [whenever the type is not made from ORCL.gds]");
-  app.add_flag("--debug", o.debug, "every step in the log, and a trace");
-  app.add_flag("--quiet", o.quiet, "nothing on standard error");
+               "Use only 80% of Stop_timeout (the default unless the type is based on ORCL.gds)");
+  app.add_flag("--debug", o.debug, "Log every step and write a trace");
+  app.add_flag("--quiet", o.quiet, "Do not log to standard error");
   app.add_option("method", method, "validate, start, stop, probe or boot")
       ->required()
       ->check(CLI::IsMember({"validate", "start", "stop", "probe", "boot"}));
@@ -74,13 +72,17 @@ void add_options(CLI::App& app, Options& o, std::string& method) {
 Checked<Options, int> read_options(int argc, char** argv) {
   Options options;
   std::string method;
-  CLI::App app("Keeps a Xen or KVM guest domain available: the methods of one resource",
+  CLI::App app("Start, stop and monitor a highly available KVM or Xen guest under Open HA Cluster",
                "control_xvm");
+  app.set_version_flag("control_xvm (ha-xvm) " XVM_VERSION);
   add_options(app, options, method);
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
     std::fputs(app.help().c_str(), stdout);
+    return 0;
+  } catch (const CLI::CallForVersion& e) {
+    std::puts(e.what());
     return 0;
   } catch (const CLI::ParseError& e) {
     std::fprintf(stderr, "control_xvm: %s (see control_xvm --help)\n", e.what());

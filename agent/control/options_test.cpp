@@ -33,8 +33,6 @@ Said say(Words words) {
   return said;
 }
 
-// --- as GDS calls --------------------------------------------------------------------------------
-
 struct Form {
   Words words;
   Method method;
@@ -112,8 +110,6 @@ TEST(Options, HelpGoesToStandardOutputAndIsNoError) {
   EXPECT_THAT(said.err, IsEmpty());
 }
 
-// --- mistakes ------------------------------------------------------------------------------------
-
 struct Mistake {
   Words words;
   const char* named;  // what the line must name
@@ -142,7 +138,7 @@ INSTANTIATE_TEST_SUITE_P(
         Mistake{{"-R", "r", "-G", "g", "--frobnicate", "start"}, "--frobnicate"},
         Mistake{{"-R", "r", "-G", "g", "start", "--config"}, "--config"},
         Mistake{{"-R", "r", "-G", "g", "--config", "", "start"}, "--config"},
-        Mistake{{"-R", "r", "-G", "g", "--state-folder", "state", "start"}, "--state-folder"},
+        Mistake{{"-R", "r", "-G", "g", "--state-folder", "state", "start"}, "--state-dir"},
         Mistake{{"-R", "r", "-G", "g", "--stop-timeout", "0", "stop"}, "--stop-timeout"},
         Mistake{{"-R", "r", "-G", "g", "--stop-timeout", "-5", "stop"}, "--stop-timeout"},
         Mistake{{"-R", "r", "-G", "g", "--stop-timeout", "86401", "stop"}, "--stop-timeout"},

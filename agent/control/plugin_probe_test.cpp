@@ -1,6 +1,6 @@
 // Plugin probes from end to end (2008 design, section 6): the real control_xvm, libvirt's test
-// driver in a libvirtd of its own (ci/tests/life/with_test_driver.sh), any program as PLUGIN_PROBE, and
-// ppkssh with a real sshd as the guest.
+// driver in a libvirtd of its own (ci/tests/life/with_test_driver.sh), any program as PLUGIN_PROBE,
+// and ppkssh with a real sshd as the guest.
 #include "agent/control/testing/called_program.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/ssh_probe/testing/real_sshd.hpp"
@@ -97,7 +97,7 @@ TEST_F(PluginProbe, CannotFillTheLog) {
   const Called end = probe_script("yes | head -n 100000");
   EXPECT_EQ(end.code, 0);
   EXPECT_LT(end.log.size(), 10'000u);
-  EXPECT_THAT(end.log, HasSubstr("it printed more than is kept"));
+  EXPECT_THAT(end.log, HasSubstr("output truncated"));
 }
 
 TEST_F(PluginProbe, ThatHangsCountsHalfAndIsKilledWithItsChildren) {
@@ -134,8 +134,6 @@ TEST_F(PluginProbe, DoesNotMakeAGuestRestartThatSwitchedItselfOffAndMayStayOff) 
   EXPECT_EQ(end.code, 0);
   EXPECT_THAT(end.log, HasSubstr("degraded: powered-off"));
 }
-
-// --- ppkssh --------------------------------------------------------------------------------------
 
 class Ppkssh : public PluginProbe {
  protected:
@@ -181,7 +179,7 @@ TEST_F(Ppkssh, HasNoGuestRestartedForAKeyThatIsRefused) {
   put("guest/authorized_keys", "");
   const Called end = ask();
   EXPECT_EQ(end.code, 1);
-  EXPECT_THAT(end.log, HasSubstr("refuses the key"));
+  EXPECT_THAT(end.log, HasSubstr("key rejected"));
 }
 
 }  // namespace

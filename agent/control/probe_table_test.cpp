@@ -15,8 +15,6 @@
 namespace xvm::agent {
 namespace {
 
-// --- the page ------------------------------------------------------------------------------------
-
 using Row = std::vector<std::string>;  // its cells, without backticks
 
 std::string trimmed(std::string cell) {
@@ -45,8 +43,6 @@ std::vector<Row> table_below(const std::string& heading) {
   if (rows.size() < 3) throw std::runtime_error("no table below " + heading);
   return {rows.begin() + 2, rows.end()};
 }
-
-// --- what is said of a guest ---------------------------------------------------------------------
 
 struct Situation {
   Observation seen;
@@ -159,8 +155,6 @@ TEST_F(ProbeTable, HasNoRowThatNeverCounts) {
 TEST_F(ProbeTable, SaysWhyInEveryRow) {
   for (const Row& row : rows_) EXPECT_NE(row.at(5), "") << row.at(0) << " " << row.at(1);
 }
-
-// --- plugins -------------------------------------------------------------------------------------
 
 struct PluginEnding {
   PluginReturned returned;

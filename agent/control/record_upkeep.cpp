@@ -32,8 +32,8 @@ std::string set_damaged_claim_aside(const Options& o, const Resource& r, const C
     if (!file.status || file.epoch == 0 || !records::is_damaged_claim(file.text, file.epoch))
       return {};
     const FileStatus moved = set_claims_aside(admin.path(), "damaged");
-    return fmt::format("{} is damaged; {}", file.name,
-                       moved ? "it is rebuilt from what the nodes report" : moved.text);
+    return fmt::format("{} is corrupt; {}", file.name,
+                       moved ? "rebuilding it from the state of the nodes" : moved.text);
   };
   return bounded(time.bound_ms(5'000), set_aside).value_or("");
 }

@@ -25,8 +25,6 @@
 
 namespace xvm::agent {
 
-// --- claimed nodes -------------------------------------------------------------------------------
-
 namespace {
 
 // None if it was of another guest than the claim `beside` is: their epochs do not compare.
@@ -103,8 +101,6 @@ std::vector<std::string> names_in_records(const std::vector<std::string>& nodes,
   return names;
 }
 
-// --- wrong settings ------------------------------------------------------------------------------
-
 namespace {
 
 constexpr const char* folder_in_memory = "/run/ha-xvm";
@@ -140,7 +136,7 @@ Config settings_to_look(ParseResult parsed, const LocalFolder& folder,
   }
   if (!config.uri.empty() && !suits_this_host(config.uri)) {
     notes.push_back(
-        fmt::format("'{}' is no hypervisor of this host: {} is asked", config.uri, default_uri()));
+        fmt::format("URI '{}' is not a local hypervisor; using {}", config.uri, default_uri()));
     config.uri.clear();
   }
   return config;
@@ -171,11 +167,11 @@ std::string fault_of_state_folder(const std::string& base, const std::string& re
       if (errno == ENOENT || errno == ENOTDIR) continue;
       return failed_status("use", place, errno).text;
     }
-    if (!S_ISDIR(st.st_mode)) return fmt::format("{} is not a folder", place);
+    if (!S_ISDIR(st.st_mode)) return fmt::format("{} is not a directory", place);
     return ::access(place.c_str(), W_OK | X_OK) == 0 ? std::string()
-                                                     : failed_status("write in", place, errno).text;
+                                                     : failed_status("write to", place, errno).text;
   }
-  return fmt::format("cannot find folder {}", parent);
+  return fmt::format("cannot find directory {}", parent);
 }
 
 std::string usable_state_folder(const std::string& configured, const std::string& resource,
@@ -184,7 +180,7 @@ std::string usable_state_folder(const std::string& configured, const std::string
        {configured, std::string(default_state_folder), std::string(folder_in_memory)}) {
     const std::string fault = fault_of_state_folder(base, resource);
     if (fault.empty()) return base;
-    notes.push_back(fmt::format("--state-folder: {}", fault));
+    notes.push_back(fmt::format("--state-dir: {}", fault));
   }
   return {};
 }
@@ -195,8 +191,6 @@ bool never_began_here(const LocalFolder& folder) {
   const auto known = notes_of(folder);
   return known && known->uuid.empty();
 }
-
-// --- resource setup ------------------------------------------------------------------------------
 
 namespace {
 
@@ -210,8 +204,8 @@ std::string fault_of_toolstack(const Config& config) {
     if (!reading) return fmt::format("{}: {}", key, reading.error());
     const bool is_peer = std::string_view(key) == "PEER_URI";
     if (is_peer == reading->is_remote()) continue;
-    return fmt::format("{}: '{}' names {}", key, uri,
-                       is_peer ? "this node: write xl+ssh://root@%n/" : "a peer: write xl:///");
+    return fmt::format("{}: '{}' refers to {}", key, uri,
+                       is_peer ? "this node: use xl+ssh://root@%n/" : "another node: use xl:///");
   }
   return {};
 }
@@ -247,7 +241,8 @@ std::string find_nodes(const Options& o, const CallTime& time, bool goes_on, Res
     r.self = node_called(own, r.nodes);
   }
   if (r.self != NodeId::none) return {};
-  if (!goes_on) return fmt::format("this node, '{}', is not in it; add it or say --node NAME", own);
+  if (!goes_on)
+    return fmt::format("this node ('{}') is not listed; add it or use --node NAME", own);
   if (r.nodes.size() >= max_nodes) r.nodes.resize(max_nodes - 1);
   r.self = static_cast<NodeId>(r.nodes.size());
   r.nodes.push_back(own);
@@ -277,7 +272,7 @@ ClaimedNodes find_claimed_nodes(const Options& o, const LocalFolder& folder, con
 Prepared prepare_resource(const Options& options, const CallTime& time, bool goes_on) {
   Prepared p;
   if (FileStatus named = check_plain_name(options.resource); !named) {
-    p.errors.push_back(fmt::format("--resource: {}; name the resource as it is", named.text));
+    p.errors.push_back(fmt::format("--resource: {}; use the resource's exact name", named.text));
     return p;
   }
   const std::string base = state_folder(options, goes_on, p.notes);
@@ -288,7 +283,7 @@ Prepared prepare_resource(const Options& options, const CallTime& time, bool goe
     if (!config.domain.text.empty()) parsed = {std::move(config), {}};
   }
   if (parsed.errors.empty() && parsed.config.domain.text.empty()) {
-    p.errors.emplace_back("DOMAIN: must be given");
+    p.errors.emplace_back("DOMAIN: required, but missing");
   }
   for (const ConfigError& error : parsed.errors) p.errors.push_back(to_line(error));
   if (!p.errors.empty()) return p;
@@ -302,7 +297,7 @@ Prepared prepare_resource(const Options& options, const CallTime& time, bool goe
     return p;
   }
   if (base.empty()) {
-    p.errors.push_back(fmt::format("--state-folder: {}; it must be a writable folder of this node",
+    p.errors.push_back(fmt::format("--state-dir: {}; it must be a writable local directory",
                                    fault_of_state_folder(options.state_folder, options.resource)));
     return p;
   }

@@ -12,8 +12,6 @@
 
 namespace xvm::agent {
 
-// --- wrong settings ------------------------------------------------------------------------------
-
 // A stop and a probe go on whatever is wrong with the configuration, and never by a wrong name.
 
 namespace {
@@ -163,12 +161,6 @@ TEST(ClaimedNodes, NeedNoProofOfWhoReleasedTheGuest) {
       IsEmpty());
 }
 
-}  // namespace
-
-// --- setup ---------------------------------------------------------------------------------------
-
-namespace {
-
 using testing::_;
 using testing::HasSubstr;
 using testing::Return;
@@ -238,7 +230,7 @@ TEST_F(ResourceSetup, SaysWhichConfigurationIsMissing) {
 
 TEST_F(ResourceSetup, SaysThatAConfigurationIsAFolder) {
   options.config = path_;
-  EXPECT_THAT(errors(), ElementsAre(AllOf(StartsWith(path_), HasSubstr("is a folder"))));
+  EXPECT_THAT(errors(), ElementsAre(AllOf(StartsWith(path_), HasSubstr("is a directory"))));
 }
 
 TEST_F(ResourceSetup, SaysFileLineAndKeyOfAMistake) {
@@ -273,7 +265,7 @@ TEST_F(ResourceSetup, RefusesAStateFolderThatIsAFile) {
 
 TEST_F(ResourceSetup, RefusesAStateFolderWhoseParentIsMissing) {
   options.state_folder = path_ + "/no/such/folder";
-  EXPECT_THAT(errors(), ElementsAre(HasSubstr("cannot find folder " + path_ + "/no/such")));
+  EXPECT_THAT(errors(), ElementsAre(HasSubstr("cannot find directory " + path_ + "/no/such")));
   EXPECT_TRUE(nothing_was_made());
 }
 
@@ -289,8 +281,6 @@ TEST_F(ReadOnlyStateFolder, IsRefused) {
   EXPECT_THAT(prepare_resource(options).errors,
               ElementsAre(AllOf(StartsWith("--state-folder"), HasSubstr("Read-only"))));
 }
-
-// --- which node this is --------------------------------------------------------------------------
 
 TEST_F(ResourceSetup, KnowsANodeByItsShortAndByItsLongName) {
   EXPECT_EQ(self_among("n1,n2", "n2.example.org"), n2);
@@ -310,8 +300,6 @@ TEST_F(ResourceSetup, NeverTakesANodeOfAnotherDomainOrNetworkForThisOne) {
 TEST_F(ResourceSetup, DoesNotGuessBetweenTwoNodes) {
   EXPECT_EQ(self_among("n1.a.org,n1.b.org", "n1"), NodeId::none);
 }
-
-// --- which domain DOMAIN names -------------------------------------------------------------------
 
 class FindDomain : public ResourceSetup {
  protected:
@@ -386,14 +374,13 @@ TEST_F(FindDomain, SaysThatNobodyKnowsTheNameAndLeavesNothingBehind) {
   here_says(CallOutcome::refused);
   const FoundDomain nobody = found("web");
   EXPECT_EQ(nobody.key.uuid, "");
-  EXPECT_EQ(nobody.why.rfind("test:///own knows no domain 'web'", 0), 0U) << nobody.why;
+  EXPECT_EQ(nobody.why.rfind("domain 'web' not found on test:///own", 0), 0U) << nobody.why;
   EXPECT_TRUE(nothing_was_made());
 }
 
 TEST_F(FindDomain, TellsSilenceFromNo) {
   here_says(CallOutcome::unknown, "connection lost");
-  EXPECT_EQ(found("web").why,
-            "test:///own does not say whether domain 'web' exists: connection lost");
+  EXPECT_EQ(found("web").why, "cannot look up domain 'web' on test:///own: connection lost");
 }
 
 TEST_F(FindDomain, TakesAShareOfAShortBudgetWhenTheHypervisorHangs) {
@@ -408,7 +395,7 @@ TEST_F(FindDomain, TakesAShareOfAShortBudgetWhenTheHypervisorHangs) {
   const FoundDomain it = find_domain(
       prepared, [this](const std::string&, bool) { return here; }, CallTime(2'000));
   EXPECT_LT(Clock::now() - began, std::chrono::milliseconds(2'000));
-  EXPECT_THAT(it.why, HasSubstr("no answer"));
+  EXPECT_THAT(it.why, HasSubstr("no response"));
   over->set_value();
 }
 

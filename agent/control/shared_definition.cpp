@@ -54,9 +54,10 @@ void apply_edited_file(const Prepared& p, const Hypervisors::Make& make, const C
     }
     const std::string text = read_domain_file(places.file, places.exports()).text;
     const auto definition = definition_for(places.key.uuid, text);
-    if (!definition) return places.file + " is not used: " + definition.error().text;
+    if (!definition) return places.file + " is ignored: " + definition.error().text;
     const Delivered d = store_choice(places, *definition, content_hash(text));
-    return places.file + (d.is_safe ? " has changed, and is used" : " is not used: " + d.trouble);
+    return places.file +
+           (d.is_safe ? " has changed; using the new definition" : " is ignored: " + d.trouble);
   });
   if (!note.value_or("").empty()) log.warning(*note);
 }

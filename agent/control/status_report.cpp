@@ -27,21 +27,22 @@ ResourceStatus status_of(const Finish& finish) {
 
 std::string message_of(const Finish& finish) {
   switch (finish.reason) {
-    case Reason::healthy: return "the domain runs";
+    case Reason::healthy: return "the domain is running";
     case Reason::healthy_paused: return "the domain is paused";
-    case Reason::still_booting: return "the domain runs; its guest still boots";
-    case Reason::unknown_within_grace: return "the hypervisor does not answer; waiting";
-    case Reason::unknown_too_long: return "the hypervisor does not answer, for too long";
-    case Reason::emulator_alive: return "the hypervisor does not answer; the emulator lives";
-    case Reason::emulator_gone: return "the hypervisor does not answer; the emulator is gone";
+    case Reason::still_booting: return "the domain is running; the guest is still booting";
+    case Reason::unknown_within_grace: return "the hypervisor is not responding; waiting";
+    case Reason::unknown_too_long: return "the hypervisor has been unresponsive for too long";
+    case Reason::emulator_alive:
+      return "the hypervisor is not responding; the emulator is still running";
+    case Reason::emulator_gone: return "the hypervisor is not responding; the emulator has exited";
     case Reason::shut_off: return "the domain is shut off";
     case Reason::guest_crashed: return "the guest crashed";
-    case Reason::powered_off: return "the guest switched itself off and is left so";
-    case Reason::absent_here: return "there is no such domain on this node";
-    case Reason::claimed_elsewhere:
-      return "the domain runs here although another node holds its claim";
-    case Reason::plugin_said: return fmt::format("the plugin probe exits with {}", finish.plugin);
-    case Reason::plugin_timed_out: return "the plugin probe gave no answer in time";
+    case Reason::powered_off: return "the guest powered itself off and stays off";
+    case Reason::absent_here: return "the domain is not defined on this node";
+    case Reason::claimed_elsewhere: return "the domain is running here, but another node owns it";
+    case Reason::plugin_said:
+      return fmt::format("the plugin probe exited with status {}", finish.plugin);
+    case Reason::plugin_timed_out: return "the plugin probe timed out";
     case Reason::storage_unavailable: return "storage is unavailable";
     case Reason::mirror_degraded: return "the mirror is degraded";
     case Reason::plugin_broken: return "the plugin probe cannot be started";

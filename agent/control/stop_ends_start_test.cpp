@@ -49,15 +49,15 @@ TEST_F(StartThatHangs, IsNotTakenForASuccessByTheProbe) {
 TEST_F(StartThatHangs, IsEndedByAStopWhichThenStopsTheGuest) {
   const Called stop = call({"--stop-timeout", "20", "stop"});
   EXPECT_EQ(stop.code, 0);
-  EXPECT_THAT(stop.log, AllOf(HasSubstr("the start that still ran here"),
-                              HasSubstr("was ended for this stop"), HasSubstr("success: stopped")));
+  EXPECT_THAT(stop.log, AllOf(HasSubstr("the start that was still running here"),
+                              HasSubstr("was killed by this stop"), HasSubstr("success: stopped")));
   EXPECT_FALSE(start_runs());
 }
 
 TEST_F(StartThatHangs, IsNotEndedByABoot) {
   const Called boot = call({"boot"});
   EXPECT_NE(boot.code, 0);
-  EXPECT_THAT(boot.log, HasSubstr("another method of this resource runs on this node"));
+  EXPECT_THAT(boot.log, HasSubstr("another operation on this resource is running on this node"));
   EXPECT_TRUE(start_runs());
 }
 

@@ -22,7 +22,7 @@ void keep_file(const Prepared& p, Log& log) {
   const std::string& path = p.resource->config.domain.text;
   const std::string trouble = keep_libvirts_file(guest_of_libvirts_file(path).empty() ? "" : path,
                                                  p.state->folder().path(), p.resource->key.uuid);
-  if (!trouble.empty()) log.warning("no copy of libvirt's file was kept: " + trouble);
+  if (!trouble.empty()) log.warning("cannot save a copy of libvirt's file: " + trouble);
 }
 
 // Keeps the definition, then undefines it. Says what failed.
@@ -60,10 +60,10 @@ class Succession {
     });
     ClusterPicture::forget();
     if (!dropped || !*dropped) {
-      return fmt::format("cannot remove the claim of the former guest {}: {}", former.uuid,
-                         dropped ? dropped->text : "no answer");
+      return fmt::format("cannot remove the claim of the previous guest {}: {}", former.uuid,
+                         dropped ? dropped->text : "no response");
     }
-    log_.warning(fmt::format("the guest is now {}, no longer {}", r_.key.uuid, former.uuid));
+    log_.warning(fmt::format("the guest's UUID is now {} (was {})", r_.key.uuid, former.uuid));
     return {};
   }
 
@@ -86,11 +86,11 @@ class Succession {
         const DomainKey key{known.uuid, r_.key.name};
         const std::string trouble = bounded(time_.bound_ms(10'000), [own, key, place] {
                                       return retire_former(*own, key, place);
-                                    }).value_or("no answer");
+                                    }).value_or("no response");
         if (!trouble.empty()) {
-          return fmt::format("the former guest {} is still defined here: {}", key.uuid, trouble);
+          return fmt::format("the previous guest {} is still defined here: {}", key.uuid, trouble);
         }
-        log_.warning(fmt::format("undefined the former guest {}; see {}", key.uuid, place));
+        log_.warning(fmt::format("undefined the previous guest {}; see {}", key.uuid, place));
       }
     }
     (void)set_exports_aside(directory, r_.key.uuid);
@@ -121,8 +121,9 @@ class Succession {
   }
 
   std::string may_still_run(const std::string& uuid, const std::string& node) const {
-    return fmt::format("the former guest of {} ({}) may still run on {}: shut it down there",
-                       r_.name, uuid, node);
+    return fmt::format(
+        "the previous guest of {} ({}) may still be running on {}: shut it down there", r_.name,
+        uuid, node);
   }
 
   const Options& o_;
@@ -170,7 +171,7 @@ void note_end(const Options& o, const Prepared& p, const CallTime& time, Log& lo
   const auto trouble = bounded(time.bound_ms(3'000), [r = p.resource] {
     return free_guest(r->config.admin, {.resource = r->name, .uuid = r->key.uuid});
   });
-  if (trouble != "") log.warning("the deletion was not recorded: " + trouble.value_or("no answer"));
+  if (trouble != "") log.warning("cannot record the deletion: " + trouble.value_or("no response"));
 }
 
 void note_first_look(const LocalFolder& folder) {

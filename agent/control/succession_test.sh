@@ -101,7 +101,7 @@ node_was_down() { # ITS FIRST METHOD
 }
 stranger() {
   define n1 web $NEW && v n1 start web
-  refuses 'names two guests' n1 start
+  refuses 'matches two guests' n1 start
   refuses "empty the directory $ADMIN/r" n2 validate
   rm -r "$BASE/n1/state"
   fails call n1 probe
@@ -114,8 +114,8 @@ domain_changes() { # TO
   define n2 mail $NEW
   resource r "$1"
   call n1 probe
-  refuses 'may still run on n1' n2 start
-  refuses 'may still run on n1' n1 start
+  refuses 'may still be running on n1' n2 start
+  refuses 'may still be running on n1' n1 start
   call n1 stop
   serves n2 $NEW
   serves n1 $NEW

@@ -16,8 +16,6 @@
 
 namespace xvm::agent {
 
-// --- monitor turn --------------------------------------------------------------------------------
-
 namespace {
 
 std::string path_of(const LocalFolder& folder) { return folder.path() + "/last-monitor"; }
@@ -58,8 +56,6 @@ void leave_turn(const LocalFolder& folder, const MonitorTurn& turn) {
   const Descriptor file(::open(path_of(folder).c_str(), how, 0600));
   if (file.valid()) static_cast<void>(!::write(file.get(), text->data(), text->size()));
 }
-
-// --- waiting probe -------------------------------------------------------------------------------
 
 namespace {
 

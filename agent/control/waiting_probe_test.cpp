@@ -12,8 +12,6 @@
 
 namespace xvm::agent {
 
-// --- monitor turn --------------------------------------------------------------------------------
-
 namespace {
 
 MonitorTurn turn_at(std::uint64_t at_ms) {
@@ -74,12 +72,6 @@ TEST_F(TurnNote, ThatWasCutShortIsNone) {
   std::filesystem::resize_file(folder.path() + "/last-monitor", 40);
   EXPECT_FALSE(take_turn(folder));
 }
-
-}  // namespace
-
-// --- probe ---------------------------------------------------------------------------------------
-
-namespace {
 
 using std::chrono::milliseconds;
 using testing::ElementsAre;

@@ -98,14 +98,14 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
     const std::string where =
         r.holder == NodeId::none
             ? fmt::format(
-                  "the current definition cannot be read{}{}. Bring back the node where "
-                  "the guest ran last",
+                  "cannot read the current definition{}{}. Bring back the node where the guest "
+                  "last ran",
                   t.trouble.empty() ? "" : ": ", t.trouble)
             : fmt::format(
                   "the current definition is on {0}, and this node cannot fetch it. Bring "
                   "{0} back",
                   p.name_of(r.holder));
-    return {r.veto, fmt::format("{0}, or supply it with: {1} --use FILE; to give up the later "
+    return {r.veto, fmt::format("{0}, or supply it with: {1} --use FILE; to discard the later "
                                 "changes: {1} --use-stored",
                                 where, command)};
   }
@@ -116,16 +116,16 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
   const std::string advice =
       doubts && !doubts->empty() ? advice_on(*doubts, definition, command) : "";
   if (is_unconfirmed) {
-    const std::string by_hand = fmt::format(
-        "if the command had left it on {0}: {1} --use-stored; otherwise: {1} --use FILE",
-        list_of_disks(disks_written_by(definition)), command);
+    const std::string by_hand =
+        fmt::format("if the command left it on {0}: {1} --use-stored; otherwise: {1} --use FILE",
+                    list_of_disks(disks_written_by(definition)), command);
     return {r.veto, fmt::format("{0} failed during xvm change, so the guest's disks are not known. "
                                 "Bring {0} back, or decide: {1}",
                                 p.name_of(r.holder), advice.empty() ? by_hand : advice)};
   }
   if (!doubts) {
     return {Reason::disk_in_doubt,
-            "the guest's storage does not answer, so it was not searched for newer images"};
+            "cannot check for newer images: the guest's storage is not responding"};
   }
   return {advice.empty() ? Reason::none : Reason::disk_in_doubt, advice};
 }

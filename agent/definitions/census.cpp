@@ -17,8 +17,8 @@ using definitions::Occasion;
 using std::chrono::steady_clock;
 
 struct NodeAnswer {
-  StoreReading secret{.trouble = "no answer"};
-  DomainLook look{.trouble = "no answer"};
+  StoreReading secret{.trouble = "no response"};
+  DomainLook look{.trouble = "no response"};
 };
 
 class CensusTaker {
@@ -97,7 +97,7 @@ class CensusTaker {
     }
     auto asked = in_background([directory = p_.shared()] { return directory.read(); });
     StoreReading reading = answer_by(asked, began + p_.patience.needed)
-                               .value_or(StoreReading{.trouble = p_.admin + " does not answer"});
+                               .value_or(StoreReading{.trouble = p_.admin + " is not responding"});
     if (reading.answered) t_.census.directory = {true, reading.stored.version};
     if (!reading.answered) t_.add_trouble(reading.trouble);
     take(std::move(reading), "");
@@ -139,7 +139,7 @@ void prepare_for_boot(TakenCensus& taken, const DefinitionPlaces& p) {
   if (taken.newest.version.exists() || p.file.empty()) return;
   const auto file =
       answer_within(p.patience.needed, [p] { return read_domain_file(p.file, p.exports()); });
-  if (!file) return taken.add_trouble(p.file + " does not answer");
+  if (!file) return taken.add_trouble(p.file + " is not responding");
   if (file->error) return taken.add_trouble(to_line(*file->error));
   const auto text = definition_for(p.key.uuid, file->text);
   if (!text) return taken.add_trouble(fmt::format("{}: {}", p.file, text.error().text));

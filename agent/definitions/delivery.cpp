@@ -50,7 +50,7 @@ class DeliveryNote {
 template <class Call>
 FileStatus status_within(std::chrono::milliseconds patience, const std::string& whom, Call call) {
   return answer_within(patience, std::move(call))
-      .value_or(FileStatus{FileFault::silent, whom + " does not answer"});
+      .value_or(FileStatus{FileFault::silent, whom + " is not responding"});
 }
 
 Called send_version(const DefinitionPlaces& p, NodeId n, const StoredVersion& stored) {
@@ -61,7 +61,7 @@ Called send_version(const DefinitionPlaces& p, NodeId n, const StoredVersion& st
   // A secret cannot be replaced conditionally.
   const NodeLock lock = NodeLock::take(fmt::format("{}/send.{}.lock", p.own().path(), p.name_of(n)),
                                        static_cast<int>(p.patience.delivery.count()));
-  if (lock.status().fault == FileFault::silent) return {CallOutcome::unknown, "no answer"};
+  if (lock.status().fault == FileFault::silent) return {CallOutcome::unknown, "no response"};
   return keep_version_secret(*p.at(n), p.resource, p.owner(), stored, p.author());
 }
 
@@ -73,7 +73,7 @@ void send_to_nodes(const DefinitionPlaces& p, NodeSet nodes, const StoredVersion
     calls[n] = in_background([p, n, stored] { return send_version(p, n, stored); });
   }
   for (auto& [n, call] : calls) {
-    const Called end = answer_by(call, until).value_or(Called{CallOutcome::unknown, "no answer"});
+    const Called end = answer_by(call, until).value_or(Called{CallOutcome::unknown, "no response"});
     if (end.outcome == CallOutcome::ok) continue;
     d.where.missed = d.where.missed.with(n);
     if (n == p.self || p.has_directory()) continue;

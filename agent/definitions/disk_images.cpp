@@ -121,7 +121,7 @@ Checked<std::string> with_image(std::string_view definition, const DiskImage& im
     document.save(text, "", pugi::format_raw | pugi::format_no_declaration);
     return std::move(text).str() + "\n";
   }
-  return Problem{Fault::malformed, fmt::format("no domain XML with a disk {}", image.disk)};
+  return Problem{Fault::malformed, fmt::format("the domain XML has no disk {}", image.disk)};
 }
 
 }  // namespace xvm::agent

@@ -177,7 +177,7 @@ class Keeping {
     if (answer && answer->first.outcome == CallOutcome::ok) return;
     stored.version.snapshots_away = true;
     t_.add_trouble("snapshot metadata is not restored yet: " +
-                   (answer ? answer->first.detail : "no answer"));
+                   (answer ? answer->first.detail : "no response"));
     if (!answer || answer->second.outcome != CallOutcome::ok) return;
     for (const Snapshot& one : wanted) {
       const auto is_it = [&](const Snapshot& there) {
@@ -204,7 +204,7 @@ Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
     Saved saved = k.save(method);
     const bool removes_file = method == Method::stop || method == Method::hand_over;
     if (const auto kept = removes_file ? k.keep_edit_of_libvirts_file() : FileStatus{}; !kept) {
-      add_clause(saved.trouble, fmt::format("cannot keep the edit of {}: {}", p.file, kept.text));
+      add_clause(saved.trouble, fmt::format("cannot save the edit of {}: {}", p.file, kept.text));
       // A stop then leaves the file in place. A refused migration would end in a reboot.
       if (method == Method::stop) saved.outcome = ExportOutcome::failed;
     }
@@ -222,7 +222,7 @@ Saved quarantine_definition(const DefinitionPlaces& p, Method method, NodeId nod
   Keeping k(p, Occasion::save, node);
   // R8: it may be the only definition there is.
   if (!k.look().definition.empty() && !k.taken().newest.version.exists()) {
-    return {.trouble = "no intact export of this domain: its definition is left alone"};
+    return {.trouble = "no intact stored copy of this domain's definition; leaving it defined"};
   }
   Saved saved = k.save(method);
   if (saved.outcome == ExportOutcome::failed) return saved;
@@ -260,11 +260,11 @@ Called clear_for_removal(const DefinitionPlaces& p, NodeId node) {
   if (k.look().seen == Seen::absent) return {CallOutcome::ok, {}};
   const Saved saved = k.save(Method::reconcile);
   if (saved.outcome == ExportOutcome::failed) {
-    return {CallOutcome::refused, "its definition is not saved: " + saved.trouble};
+    return {CallOutcome::refused, "cannot save its definition: " + saved.trouble};
   }
   if (saved.stays_defined) {
     return {CallOutcome::refused,
-            "it stays defined, since an unreachable node may have missed its last disk change"};
+            "leaving it defined, because an unreachable node may have missed its last disk change"};
   }
   const Called end = is_active(k.look().seen) ? Called{CallOutcome::ok, {}} : k.forget_snapshots();
   return {end.outcome == CallOutcome::ok ? end.outcome : CallOutcome::refused, end.detail};
@@ -281,7 +281,7 @@ Called clear_for_migration(const DefinitionPlaces& p, NodeId source) {
   const Saved saved = k.save(Method::hand_over);
   if (!has_snapshots) return {CallOutcome::ok, {}};
   if (saved.outcome == ExportOutcome::failed || !saved.follows_guest) {
-    return {CallOutcome::refused, "its snapshot metadata is not saved: " + saved.trouble};
+    return {CallOutcome::refused, "cannot save its snapshot metadata: " + saved.trouble};
   }
   const Called end = k.forget_snapshots();
   return {end.outcome == CallOutcome::ok ? end.outcome : CallOutcome::refused, end.detail};

@@ -255,7 +255,7 @@ TEST_P(Keeper, LeavesAnUnsavedDiskDefinedWhileANodeIsUnreachable) {
   on(n1).xml = overlay;
   on(n1).runs = false;
   on(n2).is_down = true;
-  EXPECT_THAT(clear_for_removal(from(n1), n1).detail, HasSubstr("stays defined"));
+  EXPECT_THAT(clear_for_removal(from(n1), n1).detail, HasSubstr("leaving it defined"));
   on(n2).is_down = false;
   EXPECT_EQ(clear_for_removal(from(n1), n1).outcome, CallOutcome::ok);
 }

@@ -22,8 +22,8 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
   const definitions::Version& shared = c.directory.version;
   if (shared.exists() && shared.mark != mark) {
     review.remarks.push_back(
-        fmt::format("its definition has changed on {0}, and that is not saved in ADMIN yet; if "
-                    "this stays: xvm reconcile {1} on {0}",
+        fmt::format("its definition changed on {0} and is not yet saved in ADMIN; if this "
+                    "persists, run xvm reconcile {1} on {0}",
                     p.name_of(node), shell_quoted(p.resource)));
   }
   for (const NodeId n : c.has_directory ? NodeSet() : c.nodes.without(node)) {
@@ -32,7 +32,7 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
       continue;
     }
     review.lacks[p.name_of(n)] =
-        fmt::format("the guest's definition did not get there yet: it has {}",
+        fmt::format("the guest's definition has not reached that node yet: it has {}",
                     kept.version.exists() ? "an older one" : "none");
   }
   for (const std::string& path :
@@ -40,14 +40,14 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
     // Without its directory it is storage that only the hypervisor sees.
     if (::access(path.substr(0, path.rfind('/')).c_str(), F_OK) != 0) continue;
     review.remarks.push_back(fmt::format(
-        "its definition names {}, which does not exist, so it cannot boot again. If the guest "
-        "writes to that image, do not stop it: save the disk with virsh blockcopy --pivot",
+        "its definition refers to {}, which does not exist, so it cannot boot again. If the guest "
+        "is writing to that image, do not stop it: save the disk with virsh blockcopy --pivot",
         path));
   }
   if (const auto& names = t.newest.content.unrestored; !names.empty()) {
     review.remarks.push_back(
-        fmt::format("libvirt on {} has not accepted the metadata of {}; it stays stored, and the "
-                    "log there has libvirt's reason",
+        fmt::format("libvirt on {} rejected the metadata of {}; it remains stored. See that node's "
+                    "log for the reason",
                     p.name_of(node), fmt::join(names, ", ")));
   }
 }
@@ -70,8 +70,8 @@ bool is_file_edited(const DefinitionPlaces& p, const TakenCensus& t) {
 
 std::string advice_on_edit(const DefinitionPlaces& p, const std::string& node) {
   return fmt::format(
-      "a definition that was made on {} does not apply. See it with: xvm definition {} "
-      "--show-edit; then --use-edit or --discard-edit",
+      "a definition created on {} has not been applied. Review it with: xvm definition {} "
+      "--show-edit; then use --use-edit or --discard-edit",
       node, shell_quoted(p.resource));
 }
 

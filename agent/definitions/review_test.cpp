@@ -37,15 +37,15 @@ TEST_P(Review, TellsOfAChangeThatIsNotSaved) {
   start_first(n1);
   on(n1).xml = overlay;
   EXPECT_THAT(said(n2),
-              testing::HasSubstr(has_directory() ? "not saved in ADMIN" : "an older one"));
+              testing::HasSubstr(has_directory() ? "not yet saved in ADMIN" : "an older one"));
 }
 
 TEST_P(Review, TellsOfAnEditBeforeAndAfterItIsRemoved) {
   start_first(n1);
   on(n2).xml = overlay;
-  EXPECT_THAT(said(n3), testing::HasSubstr("made on n2 does not apply"));
+  EXPECT_THAT(said(n3), testing::HasSubstr("created on n2 has not been applied"));
   undefine(n2, n2);
-  EXPECT_THAT(said(n3), testing::HasSubstr("made on n2 does not apply"));
+  EXPECT_THAT(said(n3), testing::HasSubstr("created on n2 has not been applied"));
 }
 
 TEST_P(Review, SaysNothingOfAnEditThatWasAdoptedWhileANodeWasDown) {

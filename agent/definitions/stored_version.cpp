@@ -124,7 +124,7 @@ Checked<StoredVersion> parse_version(std::string_view text, const VersionOwner& 
   const auto head = parse_version_head(text, owner);
   if (!head) return head.error();
   const std::string_view body = text.substr(text.find('\n') + 1);
-  if (mark_of(body) != head->body) return Problem{Fault::malformed, "its checksum is wrong"};
+  if (mark_of(body) != head->body) return Problem{Fault::malformed, "checksum mismatch"};
   auto content = records::parse_record<VersionContent>(body);
   if (!content) return content.error();
   return StoredVersion{head->version, std::move(*content)};

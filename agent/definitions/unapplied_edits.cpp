@@ -126,7 +126,7 @@ std::string forget_edit(const DefinitionPlaces& p, const UnappliedEdit& edit) {
     return end.outcome == CallOutcome::ok ? "" : end.detail;
   });
   return remove_edit(p.own(), edit.node) +
-         answer_by(shared, steady_clock::now() + p.patience.needed).value_or("no answer");
+         answer_by(shared, steady_clock::now() + p.patience.needed).value_or("no response");
 }
 
 }  // namespace xvm::agent

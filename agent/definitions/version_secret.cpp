@@ -45,7 +45,7 @@ SecretReading read_secret_once(Hypervisor& node, const VersionOwner& owner) {
   if (stored) return {{.answered = true, .stored = std::move(*stored)}, head->body};
   return {{.answered = true,
            .damaged = notice_of(head->version, head->version.home),
-           .trouble = "its stored definition is damaged: " + stored.error().text},
+           .trouble = "its stored definition is corrupt: " + stored.error().text},
           head->body};
 }
 

@@ -9,8 +9,6 @@
 
 namespace xvm::agent {
 
-// --- mailbox -------------------------------------------------------------------------------------
-
 void Mailbox::post(Letter letter) {
   {
     const std::lock_guard lock(mutex_);
@@ -33,8 +31,6 @@ std::optional<Letter> Mailbox::take(Clock::time_point deadline) {
   if (letter.ticket == 0) nudged_ = nudged_.without(letter.nudged);
   return letter;
 }
-
-// --- driver --------------------------------------------------------------------------------------
 
 namespace {
 
@@ -74,7 +70,7 @@ Finish Driver::run() {
     if (!pending.if_silent) recorder_.gave_up(pending.what, pending.bound_ms);
   }
   if (finish_) return *finish_;
-  recorder_.detail("the time is over", "no verdict, so it failed: unsettled");
+  recorder_.detail("time limit reached", "the outcome is unknown; failing as unsettled");
   return {Result::failed, Reason::unsettled, run_.machine.context.setting.self};
 }
 
@@ -102,7 +98,7 @@ void Driver::ask(const Action& action, Asker asker) {
       bound_ms > 0 ? Clock::now() + milliseconds(bound_ms) : at_ms(plan_.loop_end_ms());
   pending_.emplace(ticket, Pending{action, job.what, silence, bound_ms, deadline, asker});
   if (bound_ms > 0) return start_call(job, ticket);
-  mailbox_->post({.ticket = ticket, .answer = {silence, "not begun: no time is left"}});
+  mailbox_->post({.ticket = ticket, .answer = {silence, "not attempted: no time left"}});
 }
 
 void Driver::start_call(Job& job, std::uint64_t ticket) {
@@ -114,7 +110,7 @@ void Driver::start_call(Job& job, std::uint64_t ticket) {
       } catch (const std::exception& e) {
         box->post({.ticket = ticket, .answer = {silent, e.what()}});
       } catch (...) {
-        box->post({.ticket = ticket, .answer = {silent, "failed for no known reason"}});
+        box->post({.ticket = ticket, .answer = {silent, "failed with an unknown error"}});
       }
     }).detach();
   } catch (const std::system_error& e) {
@@ -189,7 +185,7 @@ void Driver::give_up_on(std::uint64_t ticket) {
   recorder_.gave_up(pending.what, pending.bound_ms);
   if (pending.if_silent) {
     const double bound_s = static_cast<double>(pending.bound_ms) / 1000;
-    recorder_.answered(*pending.if_silent, fmt::format("no answer in {:.3g} s", bound_s));
+    recorder_.answered(*pending.if_silent, fmt::format("no response in {:.3g} s", bound_s));
   }
   jobs_.gave_up(pending.action);
   hear(pending, pending.if_silent);

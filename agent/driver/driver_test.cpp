@@ -12,8 +12,6 @@
 
 namespace xvm::agent {
 
-// --- mailbox -------------------------------------------------------------------------------------
-
 namespace {
 
 using std::chrono::milliseconds;
@@ -97,8 +95,6 @@ TEST(Mailbox, OutlivesItsReader) {
 }
 
 }  // namespace
-
-// --- driver --------------------------------------------------------------------------------------
 
 // What the loop promises of calls: bounded, unknown when silent, late answers never fed in.
 
@@ -185,8 +181,6 @@ TEST_F(DriverTest, CountsTheBudgetFromTheRealStartOfTheMethod) {
   EXPECT_THAT(recorder.details, Contains(HasSubstr("unsettled")));
 }
 
-// --- a migration is watched -------------------------------------------------------------------
-
 // A stop that switches the guest to a second node; claims are what was linked last.
 class SwitchOfAGuest : public DriverTest {
  protected:
@@ -242,8 +236,6 @@ TEST_F(SwitchOfAGuest, IsAbortedOnTheEventThatTheGuestCrashedInMidCopy) {
   EXPECT_THAT(recorder.asked<AbortJob>(), ElementsAre(AbortJob{self}));
   EXPECT_TRUE(recorder.nothing_impossible());
 }
-
-// --- what is owed is written before the program ends ---------------------------------------------
 
 class DebtOfAStop : public DriverTest {
  protected:

@@ -13,8 +13,6 @@ bool has(const std::vector<Act>& acts, Verb verb) {
   return std::any_of(acts.begin(), acts.end(), [&](const Act& a) { return a.verb == verb; });
 }
 
-// --- timers --------------------------------------------------------------------------------------
-
 TEST_F(DriverTest, TimersThatAreOverTogetherRunOutInOrderOfTheirDeadlines) {
   // Repeat ends after 150 ms, graceful after 2'100: the process sleeps through both.
   bool first = true;
@@ -88,8 +86,6 @@ TEST_F(DriverTest, AStormOfNudgesDoesNotHoldTimersUp) {
   EXPECT_TRUE(has(recorder.asked<Act>(), Verb::destroy)) << to_text(end.reason);
 }
 
-// --- the end of B, whatever hangs ----------------------------------------------------------------
-
 // A stop with a budget of 20 s, of which 16 are gone, in which the calls of these kinds never
 // answer.
 class HungStop : public DriverTest {
@@ -151,8 +147,6 @@ TEST_F(HungStop, BeginsNothingOnceItsTimeIsOver) {
             Result::failed);
   EXPECT_EQ(*begun, 0);
 }
-
-// --- watches and audits --------------------------------------------------------------------------
 
 TEST_F(DriverTest, ANudgeLeadsToAnObservation) {
   on<SendShutdown>([&](const SendShutdown& a) -> Turn {

@@ -55,7 +55,7 @@ bool is_idle_without_hypervisor(const Tools& t, const Shared& h) {
 std::optional<Answer> destroy_without_daemon(const Tools& t, const Shared& h, NodeId node) {
   if (const Shared direct = without_daemon(h)) {
     Called end = direct->act(Verb::destroy, t.resource->key);
-    return Answer{Acted{Verb::destroy, node, end.outcome}, "without the daemon: " + end.detail};
+    return Answer{Acted{Verb::destroy, node, end.outcome}, "bypassing the daemon: " + end.detail};
   }
   const std::optional<Emulator> emulator = present_emulator(t);
   if (!emulator) return std::nullopt;
@@ -128,19 +128,19 @@ Job ProductionJobs::make(const Observe& a) {
             // libvirt would answer only when it has removed the definition as well.
             if (left) {
               return {Observed{node, {.activity = Activity::inactive, .off = OffReason::migrated}},
-                      "the guest has left"};
+                      "the guest has left the source"};
             }
             // Whom this method ended itself it need not ask a dead daemon for. Nobody undefined it.
             if (ended && (*silent)[index(node)] && ask_witness(t, h) == Witness::gone) {
               return {Observed{node, {.activity = Activity::inactive, .defined = true}},
-                      "its emulator was ended, and the daemon is silent"};
+                      "its emulator was killed, and the daemon is not responding"};
             }
             Looked looked = h->observe(t.resource->key);
             (*silent)[index(node)] = looked.seen.activity == Activity::unknown;
             // Whose changes wait behind a call hears of its emulator's end no sooner than of them.
             if (hangs && is_active(classify(looked.seen)) && ask_witness(t, h) == Witness::gone) {
               looked.seen = {.activity = Activity::inactive, .defined = looked.seen.defined};
-              looked.detail = "its emulator is gone, and the daemon does not know yet";
+              looked.detail = "its emulator has exited, but the daemon has not noticed yet";
             }
             return {Observed{node, looked.seen}, std::move(looked.detail)};
           }};
@@ -227,7 +227,8 @@ Job ProductionJobs::make(const AskWitness& a) {
   return {
       what("ask witness of", *tools_.resource, a.node),
       [h = own ? hypervisors_.at(a.node) : nullptr, t = tools_, node = a.node, own]() -> Answer {
-        if (!own) return {Witnessed{node, Witness::unknown}, "no witness for a peer"};
+        if (!own)
+          return {Witnessed{node, Witness::unknown}, "cannot check the emulator of another node"};
         return {Witnessed{node, ask_witness(t, h)}};
       }};
 }

@@ -1,6 +1,7 @@
 #include "agent/driver/method_recorder.hpp"
 
 #include "agent/driver/log.hpp"
+#include "agent/driver/log_sentences.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -9,8 +10,6 @@
 #include <initializer_list>
 
 namespace xvm::agent {
-
-// --- refusals ------------------------------------------------------------------------------------
 
 namespace {
 
@@ -22,7 +21,7 @@ NodeId column_of(Subject subject) { return static_cast<NodeId>(subject); }
 
 std::string of_copy(const Observation& seen) {
   return is_active(classify(seen))
-             ? "it says that the guest is " + std::string(to_text(seen.activity))
+             ? "it reports that the guest is " + std::string(to_text(seen.activity))
              : std::string();
 }
 
@@ -120,21 +119,22 @@ std::string Refusals::behind(const Finish& finish) const {
   }
 }
 
-// --- method recorder -----------------------------------------------------------------------------
-
 using trace::place_of;
 using trace::text_of;
 
 namespace {
 
-// What an administrator wants to read even without debug: something is changed or decided. Mere
-// questions and timers are debug.
-bool is_worth_a_line(const Action& action) {
-  return std::holds_alternative<LinkClaim>(action) || std::holds_alternative<RecordDebt>(action) ||
-         std::holds_alternative<Define>(action) || std::holds_alternative<SendShutdown>(action) ||
-         std::holds_alternative<Act>(action) || std::holds_alternative<StartMigration>(action) ||
-         std::holds_alternative<AbortJob>(action) || std::holds_alternative<Quarantine>(action) ||
-         std::holds_alternative<Report>(action) || std::holds_alternative<Finish>(action);
+void log_verdict(Log& log, const Finish& finish, const std::string& sentence) {
+  // GDS probes while a start is still running, and a cancelled migration is what was asked for.
+  const bool is_expected =
+      finish.reason == Reason::method_running || finish.reason == Reason::called_off;
+  if (finish.result == Result::failed && !is_expected) {
+    log.error(sentence);
+  } else if (finish.result == Result::unhealthy) {
+    log.warning(sentence);
+  } else {
+    log.info(sentence);
+  }
 }
 
 // An answer without an outcome of its own is one all the same.
@@ -169,10 +169,8 @@ void MethodRecorder::stepped(std::int64_t at_us, const Machine& before, const Ev
                              Taken taken, const Outbox& actions, const Machine& after) {
   move_times_.feed(at_us, event, actions);
   std::string follows;
-  bool is_decision = false;
   for (const Action& action : actions) {
     follows += fmt::format("{}{}", follows.empty() ? "" : ", ", text_of(action, names_));
-    is_decision = is_decision || is_worth_a_line(action);
   }
   const std::string what = text_of(event, names_);
   story_.tell(follows.empty() ? what : what + " -> " + follows);
@@ -180,11 +178,18 @@ void MethodRecorder::stepped(std::int64_t at_us, const Machine& before, const Ev
       fmt::format("{} -> {} [{} to {}]", what, follows.empty() ? to_text(taken) : follows,
                   place_of(before), place_of(after));
   if (taken == Taken::impossible) {
-    log_.error("an answer that nobody asked for: " + line);
-  } else if (is_decision) {
-    log_.info(line);
+    log_.error("internal error, unexpected event: " + line);
   } else {
     log_.debug(line);
+  }
+  if (const std::string step = step_sentence(event, actions, names_); !step.empty())
+    log_.info(step);
+  for (const Action& action : actions) {
+    if (const auto* report = std::get_if<Report>(&action)) {
+      log_.warning(report_sentence(*report, names_));
+    } else if (const auto* finish = std::get_if<Finish>(&action)) {
+      log_verdict(log_, *finish, verdict_sentence(*finish, because(*finish), names_));
+    }
   }
   write(at_us,
         trace::Step{event, {actions.begin(), actions.end()}, place_of(before), place_of(after)});
@@ -210,14 +215,15 @@ void MethodRecorder::answered(const Event& event, std::string_view words) {
 
 void MethodRecorder::gave_up(std::string_view what, std::int64_t bound_ms) {
   const std::string line = fmt::format(
-      "{}: no answer within {} ms; it counts as unknown and may yet happen", what, bound_ms);
+      "{}: no response within {} ms; the outcome is unknown and the call may still complete", what,
+      bound_ms);
   story_.tell(line);
   log_.warning(line);
 }
 
 void MethodRecorder::late(std::int64_t at_us, std::string_view what, const Answer& answer) {
   const std::string said = answer.event ? text_of(*answer.event, names_) : answer.detail;
-  log_.warning(fmt::format("{}: answered after it was given up: {}", what, said));
+  log_.warning(fmt::format("{}: response arrived after the timeout: {}", what, said));
   write(at_us, trace::Late{std::string(what), outcome_of(answer),
                            answer.detail.empty() ? said : answer.detail});
 }

@@ -1,6 +1,6 @@
-// Makes the log and the trace of one method from what the driver tells. Each decision is one line:
-// what was observed, what follows, and where the table stands. With debug on, the whole trace is
-// written as NDJSON (model/trace), which can be fed back through the tables.
+// Makes the log and the trace of one method from what the driver tells. Each decision is a sentence
+// (log_sentences.hpp). With debug on, every step is logged with the state of the tables, and the
+// trace is written as NDJSON (model/trace), which can be fed back through them.
 //
 //   MethodRecorder recorder(log, names, {.node = "n1", .resource = "web-rs"}, trace_writer);
 #pragma once

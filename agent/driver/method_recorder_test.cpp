@@ -10,8 +10,6 @@
 
 namespace xvm::agent {
 
-// --- move times ----------------------------------------------------------------------------------
-
 namespace {
 
 using samples::off;
@@ -56,12 +54,6 @@ TEST(MoveTimes, KnowNoPauseThatNobodySawBegin) {
   EXPECT_EQ(times.move(), (Move{.took_ms = 5}));
 }
 
-}  // namespace
-
-// --- refusals ------------------------------------------------------------------------------------
-
-namespace {
-
 std::string because(const Refusals& refusals, Reason reason, NodeId node = n1) {
   return refusals.behind({Result::failed, reason, node});
 }
@@ -93,7 +85,7 @@ TEST(Refusals, EndWithAnAnswer) {
 TEST(Refusals, ANodeThatIsNoMemberMaySayThatItHasACopy) {
   Refusals refusals;
   refusals.note(Observed{n2, {.activity = Activity::running, .defined = true}}, "");
-  EXPECT_EQ(because(refusals, Reason::peer_not_proven, n2), "it says that the guest is running");
+  EXPECT_EQ(because(refusals, Reason::peer_not_proven, n2), "it reports that the guest is running");
 }
 
 TEST(Refusals, OfAnUnsettledMoveTheLastOneCounts) {
@@ -117,12 +109,6 @@ TEST(Refusals, AreOneLineOfText) {
   refusals.note(ClaimRead{StoreOutcome::unreadable, {}}, "a\n\x1b[31mb");
   EXPECT_EQ(because(refusals, Reason::admin_unreadable), "a\\n\\x1b[31mb");
 }
-
-}  // namespace
-
-// --- recorder ------------------------------------------------------------------------------------
-
-namespace {
 
 using testing::AllOf;
 using testing::HasSubstr;
@@ -177,13 +163,29 @@ class MethodRecorderTest : public testing::Test {
   std::int64_t at_us = 0;
 };
 
-TEST_F(MethodRecorderTest, ADecisionIsOneInfoLineOfWhatWasObservedAndWhatFollows) {
+TEST_F(MethodRecorderTest, AVerdictIsASentenceAndTheStatesAreDebug) {
   begin(Method::probe);
   EXPECT_EQ(logged([&] {
               feed(Observed{n1, running});
             }),
-            "SC[xvm,web-rg,web-rs,probe] info: n1: running -> success: healthy (n1) "
-            "[probe.Observing to over]\n");
+            "SC[xvm,web-rg,web-rs,probe] debug: n1: running -> success: healthy (n1) "
+            "[probe.Observing to over]\n"
+            "SC[xvm,web-rg,web-rs,probe] info: success: healthy (n1) - the guest is running\n");
+}
+
+TEST_F(MethodRecorderTest, AFailedValidationIsAnErrorWithItsCause) {
+  begin(Method::validate);
+  const Inspected found{Subject::domain, FindingSet{}.with(Finding::domain_malformed)};
+  recorder.answered(found, "invalid domain XML at line 5");
+  const std::string lines = logged([&] {
+    feed(Inspected{Subject::host, {}});
+    feed(found);
+    feed(Inspected{Subject::admin, {}});
+    feed(Inspected{Subject::policy, {}});
+  });
+  EXPECT_THAT(lines, AllOf(HasSubstr("error: failed: invalid-domain"),
+                           HasSubstr("definition: invalid domain XML at line 5\n"),
+                           Not(HasSubstr("info: "))));
 }
 
 TEST_F(MethodRecorderTest, AQuestionIsADebugLine) {
@@ -195,13 +197,14 @@ TEST_F(MethodRecorderTest, AnAnswerThatNobodyAskedForIsAnError) {
   begin(Method::probe);
   Taken taken{};
   EXPECT_THAT(logged([&] { taken = feed(Migrated{CallOutcome::ok}); }),
-              AllOf(HasSubstr("error: an answer that nobody asked for"), HasSubstr("migration")));
+              AllOf(HasSubstr("error: internal error, unexpected event"), HasSubstr("migration")));
   EXPECT_EQ(taken, Taken::impossible);
 }
 
 TEST_F(MethodRecorderTest, WhatWasGivenUpIsAWarningThatItMayYetHappen) {
   EXPECT_THAT(logged([&] { recorder.gave_up("destroy n1", 30'000); }),
-              AllOf(HasSubstr("warning: destroy n1"), HasSubstr("30000 ms"), HasSubstr("may yet")));
+              AllOf(HasSubstr("warning: destroy n1"), HasSubstr("30000 ms"),
+                    HasSubstr("may still complete")));
 }
 
 TEST_F(MethodRecorderTest, WhatACallSaidIsAnInfoLine) {
@@ -273,8 +276,6 @@ TEST_F(MethodRecorderTest, WithoutATraceTheLogGoesOn) {
   EXPECT_NE(logged([&] { blind.late(7, "observe n1", {Observed{n1, off}}); }), "");
 }
 
-// --- what is kept --------------------------------------------------------------------------------
-
 // What QEMU says has its reason at the end, after the whole option that it did not like.
 TEST(MethodStory, KeepsTheReasonAndCutsNoLetter) {
   const std::string reason = R"(Failed to get "write" lock)";
@@ -289,8 +290,6 @@ TEST(MethodStory, KeepsTheReasonAndCutsNoLetter) {
     EXPECT_THAT(line, AllOf(StartsWith("create A: "), HasSubstr(reason)));
   }
 }
-
-// --- the log itself ------------------------------------------------------------------------------
 
 std::string written(const LogSettings& settings) {
   testing::internal::CaptureStderr();

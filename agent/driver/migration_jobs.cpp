@@ -17,8 +17,6 @@
 
 namespace xvm::agent {
 
-// --- facts ahead ---------------------------------------------------------------------------------
-
 // The first answer is worth waiting for; later ones take its place when they are there.
 bool FactsAhead::ask(ClusterFacts& facts, unsigned copy) {
   std::packaged_task<Facts()> question([&facts] { return facts.read(); });
@@ -61,8 +59,6 @@ Facts FactsAhead::take(ClusterFacts& facts) {
   return answer.valid() ? answer.get() : facts.read();
 }
 
-// --- the copy ------------------------------------------------------------------------------------
-
 namespace {
 
 MigrationOrder order_for(const Resource& resource, const StartMigration& a) {
@@ -102,9 +98,10 @@ Called watch_copy(const std::shared_ptr<Hypervisor>& h, const Tools& t, const Mi
   const DomainKey key = t.resource->key;
   const MigrationTime time = time_for(*h, t);
   if (!time.fits) {
-    return {CallOutcome::refused, fmt::format("one pass over the memory takes {} ms at {} MiB/s, "
-                                              "and only {} ms are left",
-                                              time.pass_ms, m.bandwidth_mib_s, time.limit_ms)};
+    return {
+        CallOutcome::refused,
+        fmt::format("transferring the memory once takes {} ms at {} MiB/s, but only {} ms remain",
+                    time.pass_ms, m.bandwidth_mib_s, time.limit_ms)};
   }
   WatchedMigration migration{.migrate = [h, key, order] { return h->migrate(key, order); },
                              .look = [h, key] { return h->progress(key); },
@@ -176,7 +173,7 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t, const C
     const MigrationFacts now = h->migration_facts(key);
     const bool was_forestalled = !now.jobs.empty() || now.has_snapshots;
     if (!was_forestalled || attempt == most_attempts || t.until_abort_ms() <= 0) return end;
-    t.say("migration: trying again after: " + end.detail);
+    t.say("migration: retrying after: " + end.detail);
   }
 }
 
@@ -198,7 +195,7 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
     const PostCopyMove move = judge_post_copy(view);
     if (move == PostCopyMove::give_up) break;
     const bool resumes = move == PostCopyMove::resume;
-    if (resumes) t.say("the post-copy is interrupted, and is taken up again: " + end.detail);
+    if (resumes) t.say("resuming the interrupted post-copy: " + end.detail);
     std::this_thread::sleep_for(std::chrono::seconds(2));
     if (resumes) end = source->migrate(key, order);
   }
@@ -259,8 +256,6 @@ Job ProductionJobs::make(const StartMigration& a) {
           }};
 }
 
-// --- other nodes ---------------------------------------------------------------------------------
-
 namespace {
 
 struct Home {
@@ -307,11 +302,11 @@ Job ProductionJobs::make(const AskElsewhere& a) {
             }
             const auto end =
                 std::chrono::steady_clock::now() + std::chrono::milliseconds(t.bounds.question_ms);
-            std::string why = others.empty() ? "no other node is a member" : "";
+            std::string why = others.empty() ? "no other node is a cluster member" : "";
             for (Home& home : homes) {
               const bool is_told = home.answer.wait_until(end) == std::future_status::ready;
               const HomeAnswer answer =
-                  is_told ? home.answer.get() : HomeAnswer{!is_asked_for, "does not answer"};
+                  is_told ? home.answer.get() : HomeAnswer{!is_asked_for, "not responding"};
               if (answer.could_boot) told.homes = told.homes.with(home.node);
               if (!answer.could_boot)
                 why += fmt::format("{}{}: {}", why.empty() ? "" : "; ", home.name, answer.detail);

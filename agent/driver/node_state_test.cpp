@@ -184,8 +184,6 @@ TEST_F(NodeStateTest, LosesNothingWhenManyThreadsRemember) {
   EXPECT_THAT(state.read().calls, SizeIs(8));
 }
 
-// --- folders and files that are broken -----------------------------------------------------------
-
 TEST_F(NodeStateTest, ADamagedFileCountsAsEmptyAndSaysSo) {
   put("state/web-rs/state", "{ torn");
   EXPECT_EQ(state.last_seen(), Claim{});

@@ -14,8 +14,6 @@
 
 namespace xvm::agent {
 
-// --- hypervisors ---------------------------------------------------------------------------------
-
 Hypervisors::Hypervisors(const Resource& resource, Make make)
     : resource_(resource), make_(std::move(make)) {}
 
@@ -37,8 +35,6 @@ void Hypervisors::withdraw(NodeId node) {
   if (place) place->withdraw();
   place.reset();
 }
-
-// --- other jobs ----------------------------------------------------------------------------------
 
 // Facts, inspections, plugins, and what all jobs share.
 
@@ -128,8 +124,6 @@ Job ProductionJobs::make(const Inspect& a) {
 }
 
 Job ProductionJobs::make(const RunPlugin&) { return {"run the plugin probe", tools_.run_plugin}; }
-
-// --- store jobs ----------------------------------------------------------------------------------
 
 // The administrative store's requests as calls of agent/store, with the texts of model/records.
 

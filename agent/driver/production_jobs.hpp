@@ -112,9 +112,6 @@ class ProductionJobs final : public JobMaker {
   void watch(NodeId node, std::function<void()> nudge) override;
   void unwatch(NodeId node) override;
 
-  // A node whose hypervisor did not answer a call that changes something (R14).
-  bool has_abandoned_call(NodeId node) const { return abandoned_.contains(node); }
-
  private:
   // definition_jobs.cpp
   DefinitionPlaces places_for(NodeId subject);

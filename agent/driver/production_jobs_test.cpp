@@ -51,8 +51,6 @@ class JobsTest : public ResourceTest {
   ProductionJobs jobs{tools()};
 };
 
-// --- looking -------------------------------------------------------------------------------------
-
 TEST_F(JobsTest, ObservesEachNodeThroughItsOwnHypervisor) {
   EXPECT_CALL(*here, observe).WillOnce(Return(Looked{running, ""}));
   EXPECT_CALL(*there, observe).WillOnce(Return(Looked{off, ""}));
@@ -66,8 +64,6 @@ TEST_F(JobsTest, APeerThatCannotBeReachedIsUnknown) {
   EXPECT_EQ(answer.event, Event(Observed{n2, {}}));
   EXPECT_EQ(answer.detail, "no PEER_URI");
 }
-
-// --- acts and their traces on this node ----------------------------------------------------------
 
 class StartingAct : public JobsTest, public testing::WithParamInterface<Verb> {
  protected:
@@ -308,16 +304,6 @@ TEST_F(JobsTest, GivingUpWithdrawsTheHypervisorAndTheNextCallUsesAnother) {
   EXPECT_THAT(made, SizeIs(2));
 }
 
-TEST_F(JobsTest, OnlyCallsThatChangeSomethingAreAbandoned) {
-  jobs.gave_up(Observe{n1});
-  jobs.gave_up(AwaitIdle{n1});
-  EXPECT_FALSE(jobs.has_abandoned_call(n1));
-  jobs.gave_up(Act{Verb::destroy, n1});
-  EXPECT_TRUE(jobs.has_abandoned_call(n1));
-  jobs.gave_up(StartMigration{n1, n2, true});
-  EXPECT_TRUE(jobs.has_abandoned_call(n2));
-}
-
 TEST_F(JobsTest, DefinesWhatWasExported) {
   const std::string xml = definition_of(our_uuid);
   has_it_shut_off(*here);
@@ -333,8 +319,6 @@ TEST_F(JobsTest, RefusesToDefineFromNothing) {
   EXPECT_EQ(answer.event, Event(Defined{n1, CallOutcome::refused}));
   EXPECT_THAT(answer.detail, HasSubstr("no definition is stored in "));
 }
-
-// --- idle (R14) ----------------------------------------------------------------------------------
 
 TEST_F(JobsTest, OneLookProvesIdleWhenNoCallIsLeft) {
   EXPECT_CALL(*here, job_idle).WillOnce(Return(done));
@@ -409,8 +393,6 @@ TEST_F(JobsTest, WhoWasSilentIsNotAskedForJobsWhenTheEmulatorIsProvenGone) {
   EXPECT_EQ(event_of(AwaitIdle{n1}), Event(JobIdle{n1, CallOutcome::ok}));
 }
 
-// --- second witness ------------------------------------------------------------------------------
-
 TEST_F(JobsTest, TheWitnessSaysWhatBecameOfTheRecordedEmulator) {
   record_an_emulator_that_is_alive();
   EXPECT_EQ(event_of(AskWitness{n1}), Event(Witnessed{n1, Witness::alive}));
@@ -423,8 +405,6 @@ TEST_F(JobsTest, ThereIsNoWitnessForAPeerNorWithoutARecord) {
   record_an_emulator_that_is_gone();
   EXPECT_EQ(event_of(AskWitness{n2}), Event(Witnessed{n2, Witness::unknown}));
 }
-
-// --- migration -----------------------------------------------------------------------------------
 
 class Target : public JobsTest {
  protected:
@@ -453,6 +433,15 @@ TEST_F(Target, IsUnfitWhileACallThatWasGivenUpMayLandThere) {
   call(ReadFacts{});
   jobs.gave_up(Act{Verb::destroy, n2});
   EXPECT_EQ(report(), TargetReport{}.with(TargetFault::abandoned_call));
+}
+
+TEST_F(Target, IsUnfitAfterAMigrationThatWasGivenUpButNotAfterAQuestion) {
+  call(ReadFacts{});
+  jobs.gave_up(Observe{n2});
+  jobs.gave_up(AwaitIdle{n2});
+  EXPECT_FALSE(report().has(TargetFault::abandoned_call));
+  jobs.gave_up(StartMigration{n1, n2, true});
+  EXPECT_TRUE(report().has(TargetFault::abandoned_call));
 }
 
 TEST_F(Target, IsUnfitForWhatItsHypervisorFinds) {
@@ -502,7 +491,7 @@ TEST_F(Homes, MustReachAdminWhereThisNodeDoesNot) {
 TEST_F(Homes, AreNotAskedForAmongThoseThatAreNoMembers) {
   facts->facts.members = NodeSet::of(n1);
   EXPECT_CALL(*there, could_boot).Times(0);
-  EXPECT_EQ(ask().detail, "no other node is a member");
+  EXPECT_EQ(ask().detail, "no other node is a cluster member");
 }
 
 TEST_F(JobsTest, MigratesFromTheSourceByTheUrisOfTheTarget) {
@@ -564,7 +553,7 @@ TEST_F(JobsTest, RefusesAMigrationWhileAllSlotsOfTheNodeAreTaken) {
   hurried.migrate_until = std::chrono::steady_clock::now() + std::chrono::milliseconds(200);
   const Answer answer = ProductionJobs(hurried).job_for(StartMigration{n1, n2, true}).call();
   EXPECT_EQ(answer.event, Event(Migrated{CallOutcome::refused}));
-  EXPECT_THAT(answer.detail, HasSubstr("all 1 migration slots of this node were taken"));
+  EXPECT_THAT(answer.detail, HasSubstr("all 1 migration slots on this node were busy"));
 }
 
 TEST_F(JobsTest, RefusesAMigrationThatCannotEndInTime) {
@@ -584,8 +573,6 @@ TEST_F(JobsTest, RefusesAMigrationToWhereNobodyCanLook) {
   EXPECT_CALL(*here, migrate).Times(0);
   EXPECT_EQ(event_of(StartMigration{n1, n2, true}), Event(Migrated{CallOutcome::refused}));
 }
-
-// --- records -------------------------------------------------------------------------------------
 
 TEST_F(JobsTest, AClaimThatWasLinkedIsReadBackAndRemembered) {
   const Claim next = held(Claim{}, n1);

@@ -26,6 +26,7 @@ xvm_room(agent_registration
     registration_plan.cpp
     wanted_registration.cpp
   LINKS xvm_agent_config xvm_agent_control xvm_agent_gds xvm_agent_process xvm_command_line)
+target_compile_definitions(xvm_agent_registration PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 xvm_program(xvm_register SOURCES xvm_register.cpp LINKS xvm_agent_registration)
 
 xvm_test(agent_registration_files_test

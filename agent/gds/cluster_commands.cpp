@@ -16,8 +16,6 @@
 
 namespace xvm::agent {
 
-// --- scha answer ---------------------------------------------------------------------------------
-
 namespace {
 
 std::string_view without_trailing_blanks(std::string_view line) {
@@ -99,8 +97,6 @@ std::vector<std::string> names_of(const AnswerLines& answer) {
   return names;
 }
 
-// --- cluster commands ----------------------------------------------------------------------------
-
 namespace {
 
 using Clock = std::chrono::steady_clock;
@@ -157,7 +153,7 @@ ClusterAnswer ClusterCommands::ask(const ClusterQuestion& question) const {
       return {.end = AnswerEnd::none,
               .started = false,
               .lines = {},
-              .note = fmt::format("{} was not asked: no time is left", order.program)};
+              .note = fmt::format("{} was not run: no time left", order.program)};
     }
     order.timeout_ms = static_cast<std::uint32_t>(left);
     const CommandRun run = run_command(order);
@@ -168,7 +164,7 @@ ClusterAnswer ClusterCommands::ask(const ClusterQuestion& question) const {
     if (pause == 0) return answer;
     if (pause >= left_ms()) {
       answer.end = AnswerEnd::none;
-      answer.note += fmt::format("; asked {} times", asked);
+      answer.note += fmt::format("; tried {} times", asked);
       return answer;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(pause));
@@ -200,8 +196,6 @@ bool cluster_commands_present(const std::string& folder) {
   if (::stat(folder.c_str(), &found) == 0) return S_ISDIR(found.st_mode);
   return errno != ENOENT && errno != ENOTDIR;
 }
-
-// --- process monitor -----------------------------------------------------------------------------
 
 namespace {
 

@@ -7,7 +7,7 @@
 //   ClusterAnswer a = cluster.ask({"scha_resourcegroup_get", {"-O", "RG_STATE", "-G", "web-rg"}});
 //   if (a.end == AnswerEnd::given) use(a.lines);
 //
-// The numbers of the exit codes are remembered, not documented (facts: GDS, 6.4), so they decide
+// The numbers of the exit codes are remembered, not documented, so they decide
 // only about asking again, and the error's name on stderr does as well.
 #pragma once
 
@@ -25,7 +25,7 @@
 
 namespace xvm::agent {
 
-// What the words of the scha_* commands mean (scha_cmds(1HA); facts: GDS, 6.4 and 7.1). An answer
+// What the words of the scha_* commands mean (scha_cmds(1HA)). An answer
 // that is not exactly of the documented form says nothing: nullopt, or `unreadable`.
 //
 //   rg_state_of({"PENDING_OFFLINE"}) == RgState::pending_offline
@@ -110,7 +110,7 @@ bool cluster_commands_present(const std::string& folder);
 
 // Takes the resource out of the process monitor facility before the start function ends: the
 // processes of a guest domain are not its children, and PMF would restart the start command (2008
-// design, section 4; facts: GDS, 5.1 and 6.2). Blocks until the deadline of `cluster` at most.
+// design, section 4). Blocks until the deadline of `cluster` at most.
 //
 //   ProcessMonitorEnd end = silence_pmf(cluster, "web-rs", "web-rg");   // pmfadm -s
 //   web-rg,web-rs,0.svc end.outcome == CallOutcome::ok

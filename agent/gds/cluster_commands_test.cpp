@@ -5,8 +5,6 @@
 
 namespace xvm::agent {
 
-// --- scha answer ---------------------------------------------------------------------------------
-
 namespace {
 
 using testing::ElementsAre;
@@ -83,12 +81,6 @@ TEST(SchaAnswer, OfAStringArrayHasANamePerLine) {
   EXPECT_THAT(names_of({""}), IsEmpty());
 }
 
-}  // namespace
-
-// --- commands ------------------------------------------------------------------------------------
-
-namespace {
-
 using testing::HasSubstr;
 
 const ClusterQuestion state_of_group{"scha_resourcegroup_get", {"-O", "RG_STATE", "-G", "web-rg"}};
@@ -141,7 +133,7 @@ TEST_F(ClusterCommand, ThatIsBusyUntilTheDeadlineGivesNoAnswer) {
   const TimeTaken time;
   const ClusterAnswer a = ask(1'000);
   EXPECT_EQ(a.end, AnswerEnd::none);
-  EXPECT_THAT(a.note, HasSubstr("asked "));
+  EXPECT_THAT(a.note, HasSubstr("tried "));
   EXPECT_LT(time.ms(), 1'900);
 }
 
@@ -149,7 +141,7 @@ TEST_F(ClusterCommand, ThatRefusesIsNotAskedAgain) {
   is_no_tag("RG_STATE");
   const ClusterAnswer a = ask();
   EXPECT_EQ(a.end, AnswerEnd::refused);
-  EXPECT_EQ(a.note, at("scha_resourcegroup_get") + " exits with 4: SCHA_ERR_TAG");
+  EXPECT_EQ(a.note, at("scha_resourcegroup_get") + " exited with status 4: SCHA_ERR_TAG");
   EXPECT_EQ(said(), "scha_resourcegroup_get -O RG_STATE -G web-rg\n");
 }
 

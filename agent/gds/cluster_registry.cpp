@@ -42,7 +42,7 @@ class Reader {
   }
   std::string word(const AnswerLines& answer, const std::string& what) {
     if (answer.size() == 1) return answer.front();
-    if (error_.empty()) error_ = fmt::format("{}: the answer is not one line", what);
+    if (error_.empty()) error_ = fmt::format("{}: expected one line of output", what);
     return "";
   }
   const std::string& error() const { return error_; }

@@ -1,5 +1,5 @@
 // What the cluster holds already: its nodes, types and groups, and one resource with the properties
-// that a registration sets. Asked by scha_*, whose answers have documented forms (facts: GDS, 6.4).
+// that a registration sets. Asked by scha_*, whose answers have documented forms.
 // What is absent is known by the lists, never by an error: an error is not an absence. Blocks until
 // the bound of `cluster` at most.
 //

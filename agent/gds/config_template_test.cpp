@@ -41,9 +41,9 @@ class Template : public testing::Test {
     }
     return lines;
   }
-  // The keys with a default are those whose comment does not say "For instance".
+  // The keys with a default are those whose comment does not say "Example".
   std::string only_defaults() const {
-    const std::regex example(R"(For\s+#?\s*instance:\n#[A-Z_0-9]+=[^\n]*\n)");
+    const std::regex example(R"(Example:\n#[A-Z_0-9]+=[^\n]*\n)");
     return uncommented(std::regex_replace(filled(), example, ""));
   }
 

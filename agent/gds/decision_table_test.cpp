@@ -1,4 +1,4 @@
-// The stop decision table (facts: GDS, 7.3), from the commands' answers to the intent.
+// The stop decision table, from the commands' answers to the intent.
 #include "agent/gds/testing/fake_cluster.hpp"
 #include "model/methods/stop_judgement.hpp"
 

@@ -15,8 +15,6 @@
 
 namespace xvm::agent {
 
-// --- method timeout ------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::int64_t longest_s = 1'000'000'000;
@@ -37,7 +35,7 @@ std::string type_of(const AnswerLines& answer) {
 void note_missing(std::string& note, const std::string& tag, const ClusterAnswer& answer) {
   const std::string why =
       answer.end == AnswerEnd::given
-          ? fmt::format("the answer was {}",
+          ? fmt::format("unexpected output {}",
                         text::in_quotes(fmt::format("{}", fmt::join(answer.lines, "\n"))))
           : answer.note;
   note += fmt::format("{}{}: {}", note.empty() ? "" : "; ", tag, why);
@@ -66,12 +64,10 @@ TimeoutAnswer ask_timeout(const ClusterCommands& cluster, const TimeoutQuestion&
   return told;
 }
 
-// --- switch target -------------------------------------------------------------------------------
-
 SwitchTarget hinted_target(const AdminFolder& admin, const records::NodeNames& names,
                            const std::string& resource) {
   const auto without = [](const std::string& why) {
-    return SwitchTarget{std::nullopt, "the hint of xvm switch does not count: " + why};
+    return SwitchTarget{std::nullopt, "ignoring the target recorded by xvm switch: " + why};
   };
   const FileContent content = admin.read_hint();
   if (content.status.fault == FileFault::missing) return {};
@@ -79,15 +75,15 @@ SwitchTarget hinted_target(const AdminFolder& admin, const records::NodeNames& n
   const auto hint = records::parse_record<records::SwitchHint>(content.text);
   if (!hint) return without(hint.error().text);
   if (hint->resource != resource) {
-    return without(fmt::format("it is for the resource '{}'", hint->resource));
+    return without(fmt::format("it is for resource '{}'", hint->resource));
   }
   const auto [claim, note] = ClaimStore(admin, names, {resource, {}, {}}).read();
   if (claim.outcome != StoreOutcome::ok) return without(note);
   if (const auto target = records::target_of(*hint, claim.newest, names)) return {target, {}};
   if (hint->epoch == claim.newest.epoch) {
-    return without(fmt::format("'{}' is no node of {}", hint->target, names.text()));
+    return without(fmt::format("'{}' is not one of {}", hint->target, names.text()));
   }
-  return without(fmt::format("it was written for claim {}, the newest is {}", hint->epoch,
+  return without(fmt::format("it was written for claim {}, but the latest is {}", hint->epoch,
                              claim.newest.epoch));
 }
 
@@ -101,8 +97,6 @@ bool is_called_off(const AdminFolder& admin, const records::NodeNames& names,
   return claim.outcome == StoreOutcome::ok && newest > hint->epoch &&
          newest - hint->epoch <= claims_of_settling;
 }
-
-// --- gds facts -----------------------------------------------------------------------------------
 
 namespace {
 
@@ -165,7 +159,7 @@ void GdsFacts::read_targets(const ClusterAnswer& answer, Facts& facts) const {
                                         : TargetNodes::several;
     if (names.size() != 1) return;
     facts.target = node_called(names.front(), subject_.nodes);
-    if (facts.target == NodeId::none) note("TARGET_NODES: no node of the node list", answer);
+    if (facts.target == NodeId::none) note("TARGET_NODES: not in the node list", answer);
     return;
   }
   if (answer.end == AnswerEnd::none) return note("TARGET_NODES", answer);
@@ -176,8 +170,8 @@ void GdsFacts::read_targets(const ClusterAnswer& answer, Facts& facts) const {
   const std::optional<NodeId> target = sources_.hinted_target();
   if (!target) {
     return note(
-        "the cluster does not tell where this switch goes, so nothing can be migrated: use "
-        "xvm switch",
+        "cannot migrate, because the cluster does not report the target of this switch: use xvm "
+        "switch",
         {});
   }
   facts.targets = TargetNodes::one;
@@ -250,9 +244,9 @@ ElsewhereTold GdsFacts::ask_to_stay() {
 
 void GdsFacts::note(const std::string& what, const ClusterAnswer& answer) const {
   if (!sources_.note) return;
-  std::string line = "cluster facts: " + what;
+  std::string line = "cluster query: " + what;
   if (!answer.note.empty()) line += ": " + answer.note;
-  if (answer.end == AnswerEnd::given) line += ": the answer was " + shown(answer.lines);
+  if (answer.end == AnswerEnd::given) line += ": unexpected output " + shown(answer.lines);
   sources_.note(line);
 }
 

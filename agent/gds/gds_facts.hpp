@@ -1,6 +1,6 @@
-// The facts of one resource as RGM tells them, through the scha_* commands (facts: GDS, 6.4 and
-// 7.2). Called on worker threads; each call blocks for bound_ms at most, plus half a second when a
-// command had to be killed.
+// The facts of one resource as RGM tells them, through the scha_* commands. Called on worker
+// threads; each call blocks for bound_ms at most, plus half a second when a command had to be
+// killed.
 //
 //   GdsFacts facts(gds_subject(resource), {.hinted_target = ..., .last_plugin_ok = ...});
 //   Facts f = facts.read();   stop_intent(Engine::gds, f, self);
@@ -40,7 +40,7 @@
 namespace xvm::agent {
 
 // How long the cluster lets a method run: the resource's Start_timeout or Stop_timeout and, for a
-// stop, its type (facts: GDS, 5.2 and 6.4). Under SUNW.gds a stop command is killed after 80 % of
+// stop, its type. Under SUNW.gds a stop command is killed after 80 % of
 // Stop_timeout; under ORCL.gds all of it is the command's. Any thread; ask_timeout blocks as
 // ClusterCommands do.
 //

@@ -10,8 +10,6 @@
 
 namespace xvm::agent {
 
-// --- cluster nodes -------------------------------------------------------------------------------
-
 namespace {
 
 TEST(NodeNames, AreTheSameWithAndWithoutDomain) {
@@ -46,12 +44,6 @@ TEST(NodeNames, AreSaidAsTheClusterSaysThem) {
   EXPECT_EQ(name_in_cluster("n1.east", {"n2", "n1"}), "n1");
   EXPECT_EQ(name_in_cluster("n3", {"n2", "n1"}), "");
 }
-
-}  // namespace
-
-// --- method timeout ------------------------------------------------------------------------------
-
-namespace {
 
 using testing::AllOf;
 using testing::HasSubstr;
@@ -120,12 +112,6 @@ TEST(StopCommand, HasAllOfItsTimeoutUnderTypesThatAreMadeFromOrclGdsOnly) {
   }
 }
 
-}  // namespace
-
-// --- switch target -------------------------------------------------------------------------------
-
-namespace {
-
 class SwitchHintFile : public CommandFolder {
  protected:
   SwitchHintFile() {
@@ -162,7 +148,7 @@ TEST_F(SwitchHintFile, NeedNotBeThere) { EXPECT_EQ(why_not(), ""); }
 TEST_F(SwitchHintFile, OfAnOlderClaimDoesNotCount) {
   hint("web-rs", "n2", 1);
   claim(2);
-  EXPECT_THAT(why_not(), HasSubstr("written for claim 1, the newest is 2"));
+  EXPECT_THAT(why_not(), HasSubstr("written for claim 1, but the latest is 2"));
 }
 
 // Written while claim 1 was moving; settling links claim 2, and claim 3 when nothing is owed.
@@ -188,12 +174,12 @@ TEST_F(SwitchHintFile, OfAnotherResourceDoesNotCount) {
 
 TEST_F(SwitchHintFile, ThatNamesAStrangerDoesNotCount) {
   hint("web-rs", "n9", 1);
-  EXPECT_THAT(why_not(), HasSubstr("'n9' is no node of n1 n2"));
+  EXPECT_THAT(why_not(), HasSubstr("'n9' is not one of n1 n2"));
 }
 
 TEST_F(SwitchHintFile, ThatIsDamagedDoesNotCount) {
   EXPECT_TRUE(admin().write_hint("{\"record\":\"switch"));
-  EXPECT_THAT(why_not(), HasSubstr("does not count"));
+  EXPECT_THAT(why_not(), HasSubstr("ignoring the target"));
 }
 
 TEST_F(SwitchHintFile, DoesNotCountWhenTheClaimCannotBeRead) {
@@ -207,12 +193,6 @@ TEST_F(SwitchHintFile, OfAnAdminThatIsAwayDoesNotCount) {
   std::filesystem::remove_all(admin().path());
   EXPECT_THAT(why_not(), HasSubstr("web-rs"));
 }
-
-}  // namespace
-
-// --- facts ---------------------------------------------------------------------------------------
-
-namespace {
 
 using GdsFactsOf = FakeCluster;
 constexpr NodeSet all_three = NodeSet::first(3);
@@ -300,7 +280,7 @@ TEST_F(GdsFactsOf, AClusterWithoutANodeOfTheListAreUnreadable) {
   answer("ALL_NODENAMES", "n1\nn2");
   std::string noted;
   EXPECT_FALSE(read({.note = [&](const std::string& line) { noted += line; }}).readable);
-  EXPECT_EQ(noted, "cluster facts: NODELIST: the cluster has no node 'n3'");
+  EXPECT_EQ(noted, "cluster query: NODELIST: the cluster has no node 'n3'");
 }
 
 TEST_F(GdsFactsOf, NodesWithDomainFitNamesWithoutAndTheOtherWayRound) {
@@ -361,7 +341,7 @@ TEST_F(GdsFactsOf, AnOldClusterWithoutAHintSayWhyNothingCanBeMigrated) {
   std::vector<std::string> lines;
   read({.hinted_target = [] { return std::nullopt; },
         .note = [&](const std::string& line) { lines.push_back(line); }});
-  EXPECT_THAT(lines, testing::ElementsAre(HasSubstr("does not tell where this switch goes")));
+  EXPECT_THAT(lines, testing::ElementsAre(HasSubstr("does not report the target of this switch")));
 }
 
 TEST_F(GdsFactsOf, AStopThatIsNoSwitchDoNotAskForTheHint) {
@@ -415,8 +395,8 @@ TEST_F(GdsFactsOf, EveryUnreadableAnswerAreOneLineForTheLog) {
   answer("ON_OFF_SWITCH", "ENABLED\nmore");
   std::vector<std::string> lines;
   read({.note = [&](const std::string& line) { lines.push_back(line); }});
-  EXPECT_THAT(
-      lines, testing::ElementsAre("cluster facts: ON_OFF_SWITCH: the answer was 'ENABLED\\nmore'"));
+  EXPECT_THAT(lines, testing::ElementsAre(
+                         "cluster query: ON_OFF_SWITCH: unexpected output 'ENABLED\\nmore'"));
 }
 
 }  // namespace

@@ -32,26 +32,26 @@ TEST_F(RealControl, ValidatesHereAndOnTheNodesOfTheGroup) {
   good("register");
   EXPECT_EQ(t.good("clrs list"), "web-rs\n");
   t.good("clrs delete web-rs; sed -i s/^DOMAIN=.*/DOMAIN=nobody/ $RUN/config; rm -rf $RUN/state.A");
-  EXPECT_THAT(reg("register").out, HasSubstr("validate says no (exit code 1)"));
+  EXPECT_THAT(reg("register").out, HasSubstr("validate failed (exit code 1)"));
 }
 
 TEST_F(RealControl, HasItsWholeBudgetThroughOrclGds) {
   t.good("clresourcetype register ORCL.gds");
   good("register");
-  EXPECT_THAT(aloud("Stop_command"), HasSubstr("budget 600 s (Stop_timeout 600 s)"));
+  EXPECT_THAT(aloud("Stop_command"), HasSubstr("time limit 600 s (Stop_timeout 600 s)"));
 }
 
 TEST_F(RealControl, HasItsWholeBudgetThroughSunwGds) {
   good("register");
-  EXPECT_THAT(aloud("Stop_command"), HasSubstr("budget 600 s (Stop_timeout 750 s, 80 %"));
+  EXPECT_THAT(aloud("Stop_command"), HasSubstr("time limit 600 s (Stop_timeout 750 s, 80%"));
 }
 
 TEST_F(RealControl, HasItsWholeBudgetThroughPlainTypes) {
   good("register --type ORCL.gds");
-  EXPECT_THAT(aloud("Stop_command"), HasSubstr("budget 600 s (Stop_timeout 600 s)"));
+  EXPECT_THAT(aloud("Stop_command"), HasSubstr("time limit 600 s (Stop_timeout 600 s)"));
   t.good("clrs delete web-rs");
   good("register --type SUNW.gds");
-  EXPECT_THAT(aloud("Stop_command"), HasSubstr("budget 600 s (Stop_timeout 750 s, 80 %"));
+  EXPECT_THAT(aloud("Stop_command"), HasSubstr("time limit 600 s (Stop_timeout 750 s, 80%"));
 }
 
 TEST_F(RealControl, UnderstandsEveryCommand) {

@@ -85,8 +85,6 @@ TEST_F(Register, LetsEveryNodeValidate) {
   EXPECT_EQ(reg("register").code, 1);
 }
 
-// --- which type ----------------------------------------------------------------------------------
-
 TEST_F(Register, TakesSunwGdsWhereThereIsNoOrclGds) {
   good("register");
   EXPECT_EQ(t.good("scha_resourcetype_get -O RT_BASEDIR -T SUNW.xvm"), "/opt/SUNWscgds/bin\n");
@@ -140,16 +138,15 @@ TEST_F(Register, LeavesPreEvictAloneWhenItIsAskedTo) {
   EXPECT_EQ(property("Pre_evict"), "FALSE");
 }
 
-// --- times ---------------------------------------------------------------------------------------
-
 TEST_F(Register, GivesAStopItsBudgetThroughSunwGds) {
-  EXPECT_THAT(good("--stop-budget 601"), HasSubstr("a stop may use 601 s (Stop_timeout 752 s, 80"));
+  EXPECT_THAT(good("--stop-budget 601"),
+              HasSubstr("a stop may take 601 s (Stop_timeout 752 s, 80"));
   EXPECT_EQ(property("Stop_timeout"), "752");
 }
 
 TEST_F(Register, GivesAStopItsBudgetThroughOrclGds) {
   has_orcl_gds();
-  EXPECT_THAT(good("--stop-budget 601"), HasSubstr("a stop may use 601 s (Stop_timeout 601 s)"));
+  EXPECT_THAT(good("--stop-budget 601"), HasSubstr("a stop may take 601 s (Stop_timeout 601 s)"));
   EXPECT_EQ(property("Stop_timeout"), "601");
 }
 
@@ -168,11 +165,9 @@ TEST_F(Register, RaisesRetryIntervalForSlowGuests) {
 
 TEST_F(Register, SaysWhatItMeansThatRetryIntervalIsCapped) {
   EXPECT_THAT(good("--stop-budget 1200 --start-timeout 900"),
-              AllOf(HasSubstr("would have to be 5070 s"), HasSubstr("for ever")));
+              AllOf(HasSubstr("would have to be 5070 s"), HasSubstr("forever")));
   EXPECT_EQ(property("Retry_interval"), "3600");
 }
-
-// --- affinities ----------------------------------------------------------------------------------
 
 TEST_F(Register, PassesAffinitiesOfAllFiveKinds) {
   t.good("for g in a b c d e; do clrg create $g; done");
@@ -189,34 +184,32 @@ TEST_F(Register, RefusesAnAffinityToAGroupThatIsNotThere) {
 TEST_F(Register, RefusesAnAffinityToTheGroupItself) {
   configure("AFFINITIES=++web-rs\n");
   t.good("sed -i /^RG=/d $RUN/config");
-  EXPECT_TRUE(refuses("register", "AFFINITIES: ++web-rs names the resource's own group"));
+  EXPECT_TRUE(refuses("register", "AFFINITIES: ++web-rs refers to the resource's own group"));
 }
 
-// --- nothing is changed --------------------------------------------------------------------------
-
 TEST_F(Register, SaysAllMistakesOfTheFileAtOnce) {
-  put("config", "DOMAIN=web\nFAILOVER=live\nADMIN=admin\n");
+  put("config", "DOMAIN=web\nFAILOVER=fast\nADMIN=admin\n");
   EXPECT_TRUE(refuses("register", "config:2: FAILOVER"));
   EXPECT_THAT(reg("register").out, HasSubstr("config:3: ADMIN"));
 }
 
 TEST_F(Register, NeedsAResourceAndItsNodes) {
   put("config", "DOMAIN=web\nFAILOVER=normal\nADMIN=" + at("admin") + "\n");
-  EXPECT_TRUE(refuses("register", "config: RS: needed"));
-  EXPECT_THAT(reg("register").out, HasSubstr("config: NODELIST: needed"));
+  EXPECT_TRUE(refuses("register", "config: RS: required"));
+  EXPECT_THAT(reg("register").out, HasSubstr("config: NODELIST: required"));
 }
 
 TEST_F(Register, NeedsTheCommands) {
   control = "/no/control_xvm";
   commands = "/no/bin";
-  EXPECT_TRUE(refuses("register", "/no/control_xvm cannot be run"));
-  EXPECT_THAT(reg("register").out, HasSubstr("/no/bin is no folder"));
+  EXPECT_TRUE(refuses("register", "cannot run /no/control_xvm"));
+  EXPECT_THAT(reg("register").out, HasSubstr("/no/bin is not a directory"));
 }
 
 TEST_F(Register, NeedsANodeThatValidates) {
   validate_fails();
   EXPECT_TRUE(refuses("register", "no bridge br0"));
-  EXPECT_THAT(reg("register").out, HasSubstr("validate says no (exit code 1)"));
+  EXPECT_THAT(reg("register").out, HasSubstr("validate failed (exit code 1)"));
 }
 
 TEST_F(Register, PassesTheWarningsOfValidateOn) {
@@ -230,7 +223,7 @@ TEST_F(Register, NeedsNodesThatTheClusterHas) {
 }
 
 TEST_F(Register, NeedsAProbeThatOutlastsItsPlugin) {
-  EXPECT_TRUE(refuses("--probe-timeout 25", "must be above PLUGIN_TIMEOUT + 5 = 25"));
+  EXPECT_TRUE(refuses("--probe-timeout 25", "must be greater than PLUGIN_TIMEOUT + 5 = 25"));
 }
 
 TEST_F(Register, NeedsTheRegistrationFile) {
@@ -240,14 +233,14 @@ TEST_F(Register, NeedsTheRegistrationFile) {
 
 TEST_F(Register, NeedsAClusterThatAnswers) {
   t.good("fake-rgm-ctl fault scha_cluster_get optag=ALL_RESOURCEGROUPS answer=INTERNAL");
-  EXPECT_TRUE(refuses("register", "the cluster does not tell"));
+  EXPECT_TRUE(refuses("register", "cannot query the cluster"));
 }
 
 TEST_F(Register, DoesNotTakeAFileForTheFolderOfTheResource) {
   put("admin/web-rs", "");
   const Ran ran = reg("register");
   EXPECT_EQ(ran.code, 1);
-  EXPECT_THAT(ran.out, HasSubstr("admin/web-rs: is there and is no folder"));
+  EXPECT_THAT(ran.out, HasSubstr("admin/web-rs: exists but is not a directory"));
   EXPECT_EQ(given(), "");
 }
 
@@ -257,7 +250,7 @@ TEST_F(Register, RefusesAResourceOfAnotherGroupOrType) {
   EXPECT_THAT(reg("register").out, HasSubstr("web-rs is of type ORCL.gds, not SUNW.xvm"));
   configure("");
   t.good("sed -i s/^RG=.*/RG=other-rg/ $RUN/config");
-  EXPECT_THAT(reg("--type ORCL.gds").out, HasSubstr("web-rs is in group web-rg already"));
+  EXPECT_THAT(reg("--type ORCL.gds").out, HasSubstr("web-rs is already in group web-rg"));
   EXPECT_EQ(given(), "");
 }
 

@@ -18,8 +18,6 @@
 
 namespace xvm::agent {
 
-// --- preconditions -------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::uint32_t validate_timeout_ms = 330'000;  // validate ends itself within 300 s
@@ -27,17 +25,17 @@ constexpr std::uint32_t validate_timeout_ms = 330'000;  // validate ends itself 
 void add_key_faults(const RegisterOrder& o, const Config& config,
                     std::vector<std::string>& faults) {
   if (config.rs.empty()) {
-    faults.push_back(o.config + ": RS: needed here; write RS=NAME, the name of the resource");
+    faults.push_back(o.config + ": RS: required; set RS=NAME to the resource name");
   }
   if (config.nodelist.empty() && o.verb != RegistrationVerb::remove) {
-    faults.push_back(
-        o.config + ": NODELIST: needed here; write NODELIST=NODE1,NODE2, the preferred one first");
+    faults.push_back(o.config +
+                     ": NODELIST: required; set NODELIST=NODE1,NODE2 in order of preference");
   }
   const std::int64_t plugin_s = config.plugin_timeout_s;
   if (o.probe_timeout_s && *o.probe_timeout_s <= plugin_s + probe_after_plugin_s) {
-    faults.push_back(fmt::format("--probe-timeout {}: must be above PLUGIN_TIMEOUT + {} = {}",
-                                 *o.probe_timeout_s, probe_after_plugin_s,
-                                 plugin_s + probe_after_plugin_s));
+    faults.push_back(
+        fmt::format("--probe-timeout {}: must be greater than PLUGIN_TIMEOUT + {} = {}",
+                    *o.probe_timeout_s, probe_after_plugin_s, plugin_s + probe_after_plugin_s));
   }
 }
 
@@ -56,13 +54,13 @@ void add_command_faults(const RegisterOrder& o, std::vector<std::string>& faults
     add_cluster_programs(o.cluster_commands, programs);
   } else {
     faults.push_back(o.cluster_commands +
-                     " is no folder: is this a node of the cluster? else say --cluster-commands");
+                     " is not a directory: run this on a cluster node, or use --cluster-commands");
   }
   for (const std::string& program : programs) {
     if (::access(program.c_str(), X_OK) == 0) continue;
     faults.push_back(fmt::format(
-        "{} cannot be run: {}; {}", program, std::strerror(errno),
-        program == o.control ? "install the agent, or say --control" : "see --cluster-commands"));
+        "cannot run {}: {}; {}", program, std::strerror(errno),
+        program == o.control ? "install the agent, or use --control" : "see --cluster-commands"));
   }
 }
 
@@ -92,12 +90,10 @@ std::vector<std::string> validate_here(const RegisterOrder& o, const Config& con
   }
   std::vector<std::string> faults = lines;
   faults.push_back(fmt::format(
-      "{} says no ({}): fix what it names", shell_text(words),
+      "{} failed ({}): fix the errors that it reports", shell_text(words),
       run.end == CommandEnd::exited ? fmt::format("exit code {}", run.number) : run.note));
   return faults;
 }
-
-// --- step run ------------------------------------------------------------------------------------
 
 namespace {
 
@@ -122,16 +118,15 @@ void say_lines(const std::string& text, const Talk& talk) {
 void tell_undo(const std::vector<PlannedStep>& steps, std::size_t failed, const Talk& talk) {
   const std::vector<CommandWords> undo = undo_of(steps, failed);
   if (undo.empty()) {
-    talk.err("nothing was done before it");
+    talk.err("no earlier step changed anything");
   } else {
-    talk.err("to undo what was done before it:");
+    talk.err("to undo the earlier steps:");
   }
   for (const CommandWords& words : steps[failed].undo) {
-    talk.err("  # first, if the command that failed was carried out all the same: " +
-             shell_text(words));
+    talk.err("  # first, if the failed command took effect anyway: " + shell_text(words));
   }
   for (const CommandWords& words : undo) talk.err("  " + shell_text(words));
-  talk.err("to continue instead: fix the cause and call xvm_register again with the same options");
+  talk.err("to continue instead, fix the cause and run xvm_register again with the same options");
 }
 
 }  // namespace
@@ -158,8 +153,6 @@ bool run_steps(const std::vector<PlannedStep>& steps, const StepBounds& bounds, 
   }
   return true;
 }
-
-// --- registration --------------------------------------------------------------------------------
 
 namespace {
 
@@ -225,14 +218,14 @@ class Registration {
     Look look;
     const ClusterCommands cluster({.folder = o_.cluster_commands}, questions_ms);
     auto reading = read_registry(cluster, config.rs);
-    if (!reading) return failed("the cluster does not tell: " + reading.error());
+    if (!reading) return failed("cannot query the cluster: " + reading.error());
     look.registry = std::move(*reading);
     const auto form = form_for(cluster, look.registry);
-    if (!form) return failed("the cluster does not tell RT_basedir of SUNW.xvm");
+    if (!form) return failed("cannot query RT_basedir of SUNW.xvm");
     look.wanted = wanted_registration(o_, config, *form);
     if (look.registry.resource && look.registry.resource->type == look.wanted.type) {
       const std::string wrong = read_properties(cluster, look.wanted, look.registry);
-      if (!wrong.empty()) return failed("the cluster does not tell: " + wrong);
+      if (!wrong.empty()) return failed("cannot query the cluster: " + wrong);
     }
     if (!removes()) look_at_files(look);
     return look;
@@ -258,16 +251,16 @@ class Registration {
     if (!look.registry.has_type(look.wanted.type) && !file.empty() &&
         ::access(file.c_str(), R_OK) != 0) {
       look.error =
-          fmt::format("{}: {}; install the agent, or say --etc", file, std::strerror(errno));
+          fmt::format("{}: {}; install the agent, or use --etc", file, std::strerror(errno));
       return;
     }
     const auto there =
         bounded(admin_patience_ms, [path = look.wanted.admin_folder]() -> std::string {
           struct stat st {};
           if (::stat(path.c_str(), &st) != 0) return errno == ENOENT ? "" : std::strerror(errno);
-          return S_ISDIR(st.st_mode) ? "folder" : "is there and is no folder; move it aside";
+          return S_ISDIR(st.st_mode) ? "folder" : "exists but is not a directory; move it aside";
         });
-    const std::string said = there.value_or("no answer; is ADMIN mounted?");
+    const std::string said = there.value_or("not responding; check that ADMIN is mounted");
     look.admin_folder_is_there = said == "folder";
     if (!said.empty() && said != "folder") look.error = look.wanted.admin_folder + ": " + said;
   }

@@ -29,8 +29,6 @@ Json default_of(const Json& type, const char* property) {
   return type.at("rules").at(property).value("default", Json());
 }
 
-// --- what they hold ------------------------------------------------------------------------------
-
 class RegistrationFile : public testing::TestWithParam<const char*> {
  protected:
   Json type = type_of(GetParam());
@@ -116,8 +114,6 @@ TEST(RegistrationFileOfSunwGds, HasNoVariableAndNothingThatSunwGdsDoesNotKnow) {
     EXPECT_EQ(rule.dump().find("%R"), std::string::npos) << name;
   }
 }
-
-// --- the grammar ---------------------------------------------------------------------------------
 
 struct Mutation {
   const char* rule;

@@ -12,8 +12,6 @@
 
 namespace xvm::agent {
 
-// --- registration plan ---------------------------------------------------------------------------
-
 namespace {
 
 bool same_but_for_case(const std::string& a, const std::string& b) {
@@ -92,10 +90,10 @@ class Registering : Plan {
     for (const std::string& affinity : w_.affinities) {
       const std::string other = target_of(affinity);
       if (other == w_.group) {
-        plan_.refusals.push_back("AFFINITIES: " + affinity + " names the resource's own group");
+        plan_.refusals.push_back("AFFINITIES: " + affinity + " refers to the resource's own group");
       } else if (r_.groups.count(other) == 0) {
         plan_.refusals.push_back("AFFINITIES: there is no resource group " + other +
-                                 "; register that one first");
+                                 "; register it first");
       }
     }
     refuse_resource();
@@ -110,20 +108,19 @@ class Registering : Plan {
     }
     if (r_.resource->group != w_.group) {
       plan_.refusals.push_back(
-          fmt::format("RG: {} is in group {} already, not in {}; correct RG, "
-                      "or unregister it first",
+          fmt::format("RG: {} is already in group {}, not {}; correct RG, or unregister it first",
                       w_.resource, r_.resource->group, w_.group));
     }
     if (r_.resource->type != w_.type) {
       plan_.refusals.push_back(fmt::format(
-          "{} is of type {}, not {}; say --type {}, or unregister it first with that --type",
+          "{} is of type {}, not {}; use --type {}, or unregister it first with that --type",
           w_.resource, r_.resource->type, w_.type, r_.resource->type));
     }
   }
 
   void plan_admin_folder() {
     if (facts_.admin_folder_is_there) {
-      plan_.unchanged.push_back("folder " + w_.admin_folder);
+      plan_.unchanged.push_back("directory " + w_.admin_folder);
       return;
     }
     step({"/bin/mkdir", "-m", "0700", w_.admin_folder}, {{"/bin/rmdir", w_.admin_folder}});
@@ -167,7 +164,7 @@ class Registering : Plan {
     if (plan_.steps.size() == before) plan_.unchanged.push_back("resource group " + w_.group);
     if (w_.affinities.empty() && !present->affinities.empty()) {
       plan_.unchanged.push_back(
-          fmt::format("RG_affinities={} of {}: AFFINITIES is not set; to take them away: {}",
+          fmt::format("RG_affinities={} of {}: AFFINITIES is not set; to remove them: {}",
                       fmt::join(present->affinities, ","), w_.group,
                       shell_text(command("clrg", {"set", "-p", "RG_affinities=", w_.group}))));
     }
@@ -219,11 +216,12 @@ class Registering : Plan {
   }
 
   void wait_for(const WantedProperty& p, const std::string& present) {
-    const char* what = p.tunable == Tunable::at_creation
-                           ? "it is tunable at creation only: unregister and register again"
-                           : "it is tunable only when the resource is disabled, which shuts the "
-                             "guest down: clrs disable {0}; xvm_register update; clrs enable {0}";
-    plan_.waiting.push_back(fmt::format("{}: '{}' -> '{}' waits: {}", p.name, present, p.value,
+    const char* what =
+        p.tunable == Tunable::at_creation
+            ? "it can be set only at creation: unregister and register again"
+            : "it can be changed only while the resource is disabled, which shuts the guest down: "
+              "clrs disable {0}; xvm_register update; clrs enable {0}";
+    plan_.waiting.push_back(fmt::format("{}: '{}' -> '{}' is pending: {}", p.name, present, p.value,
                                         fmt::format(fmt::runtime(what), w_.resource)));
   }
 
@@ -256,8 +254,6 @@ RegistrationPlan plan_registration(const WantedRegistration& wanted, const Regis
   return Registering(wanted, registry, facts).plan();
 }
 
-// --- removal plan --------------------------------------------------------------------------------
-
 namespace {
 
 class Removing : Plan {
@@ -270,8 +266,7 @@ class Removing : Plan {
     plan_resource();
     plan_group();
     plan_type();
-    plan_.kept.push_back(
-        fmt::format("{}: the records and the definition of the guest stay", w_.admin_folder));
+    plan_.kept.push_back(fmt::format("{}: the guest's records and definition", w_.admin_folder));
     return std::move(plan_);
   }
 
@@ -280,22 +275,21 @@ class Removing : Plan {
     if (!r_.resource) return;
     if (r_.resource->group != w_.group || r_.resource->type != w_.type) {
       plan_.refusals.push_back(
-          fmt::format("{} is of type {} in group {}, not of {} in {}; correct "
-                      "RG or --type",
+          fmt::format("{} is of type {} in group {}, not {} in {}; correct RG or --type",
                       w_.resource, r_.resource->type, r_.resource->group, w_.type, w_.group));
       return;
     }
     if (r_.resource->enabled) {
       if (facts_.disable) return;
       plan_.refusals.push_back(
-          fmt::format("{} is enabled; {} shuts the guest down, or say --disable", w_.resource,
+          fmt::format("{} is enabled; shut the guest down with {}, or use --disable", w_.resource,
                       shell_text(command("clrs", {"disable", w_.resource}))));
       return;
     }
     for (const auto& [node, state] : r_.resource->states) {
       if (state == "OFFLINE") continue;
-      plan_.refusals.push_back(fmt::format("{} is {} on {}; bring it down first (manual: repairs)",
-                                           w_.resource, state, node));
+      plan_.refusals.push_back(
+          fmt::format("{} is {} on {}; take it offline first", w_.resource, state, node));
     }
   }
 
@@ -308,7 +302,7 @@ class Removing : Plan {
 
   void plan_resource() {
     if (!r_.resource) {
-      plan_.unchanged.push_back("resource " + w_.resource + ": there is none");
+      plan_.unchanged.push_back("resource " + w_.resource + ": does not exist");
       return;
     }
     if (r_.resource->enabled) {
@@ -321,7 +315,7 @@ class Removing : Plan {
   // Why the group is needed still; empty: it is not.
   std::string use_of_group(const PresentGroup& present) const {
     for (const std::string& other : present.resources) {
-      if (other != w_.resource) return "it has the resource " + other;
+      if (other != w_.resource) return "it contains resource " + other;
     }
     for (const auto& [name, group] : r_.groups) {
       for (const std::string& affinity : group.affinities) {
@@ -338,7 +332,7 @@ class Removing : Plan {
   void plan_group() {
     const auto found = r_.groups.find(w_.group);
     if (found == r_.groups.end()) {
-      plan_.unchanged.push_back("resource group " + w_.group + ": there is none");
+      plan_.unchanged.push_back("resource group " + w_.group + ": does not exist");
       return;
     }
     const PresentGroup& present = found->second;
@@ -369,7 +363,7 @@ class Removing : Plan {
     }
     for (const auto& [resource, type] : r_.types_in_use) {
       if (type != w_.type || resource == w_.resource) continue;
-      plan_.kept.push_back(fmt::format("resource type {}: {} is of it", w_.type, resource));
+      plan_.kept.push_back(fmt::format("resource type {}: used by {}", w_.type, resource));
       return;
     }
     std::vector<std::string> again{"register"};
@@ -379,8 +373,7 @@ class Removing : Plan {
     // GDS itself came with the cluster; others may count on it before they have a resource.
     if (w_.registration_file.empty()) {
       plan_.kept.push_back(
-          fmt::format("resource type {}: it is the cluster's own; nothing uses it "
-                      "now, {} would remove it",
+          fmt::format("resource type {}: provided by the cluster and now unused; to remove it: {}",
                       w_.type, shell_text(words)));
       return;
     }

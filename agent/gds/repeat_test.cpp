@@ -99,7 +99,8 @@ TEST_F(Again, LetsCommandsOfAnEnabledResourceWait) {
   config = "$RUN/other";
   const Ran ran = reg("update --start-timeout 900");
   EXPECT_EQ(ran.code, 3);
-  EXPECT_THAT(ran.out, HasSubstr("waits: it is tunable only when the resource is disabled"));
+  EXPECT_THAT(ran.out,
+              HasSubstr("is pending: it can be changed only while the resource is disabled"));
   EXPECT_THAT(ran.out, HasSubstr("clrs disable web-rs; xvm_register update; clrs enable web-rs"));
   EXPECT_EQ(property("Start_timeout"), "900");
   EXPECT_THAT(property("Stop_command"), Not(HasSubstr("other")));
@@ -116,8 +117,6 @@ TEST_F(Again, ValidatesFirst) {
   EXPECT_EQ(reg("update --start-timeout 900").code, 1);
   EXPECT_EQ(given(), "");
 }
-
-// --- unregister ----------------------------------------------------------------------------------
 
 TEST_F(Again, UnregisterTakesResourceGroupAndType) {
   good("unregister");
@@ -140,7 +139,7 @@ TEST_F(Again, UnregisterRefusesAnEnabledResource) {
   t.good("clrg online web-rg; clrs enable web-rs");
   const Ran ran = reg("unregister");
   EXPECT_EQ(ran.code, 1);
-  EXPECT_THAT(ran.out, HasSubstr("clrs disable web-rs shuts the guest down, or say --disable"));
+  EXPECT_THAT(ran.out, HasSubstr("shut the guest down with clrs disable web-rs, or use --disable"));
   EXPECT_EQ(given(), "");
 }
 
@@ -181,7 +180,7 @@ TEST_F(Again, UnregisterKeepsTheClustersOwnTypes) {
 TEST_F(Again, UnregisterOfNothingSaysSo) {
   good("unregister");
   forget();
-  EXPECT_THAT(good("unregister"), HasSubstr("unchanged: resource web-rs: there is none"));
+  EXPECT_THAT(good("unregister"), HasSubstr("unchanged: resource web-rs: does not exist"));
   EXPECT_EQ(given(), "");
 }
 
@@ -209,7 +208,7 @@ TEST_F(AgainThroughSunwGds, LetsWhatIsSetAtCreationOnlyWait) {
       "-p Network_aware=TRUE -p Port_list=22/tcp -p Validate_command=true web-rs");
   const Ran ran = reg("update");
   EXPECT_EQ(ran.code, 3);
-  EXPECT_THAT(ran.out, HasSubstr("at creation only: unregister and register again"));
+  EXPECT_THAT(ran.out, HasSubstr("only at creation: unregister and register again"));
 }
 
 }  // namespace

@@ -35,7 +35,8 @@ TimeoutAnswer ask_for_timeout(const Options& o) {
   const auto answer = bounded(question_end_ms, [question, folder = o.cluster_commands] {
     return ask_timeout(ClusterCommands({.folder = folder}, question_ms), question);
   });
-  return answer.value_or(TimeoutAnswer{std::nullopt, {}, "the cluster's commands hang"});
+  return answer.value_or(
+      TimeoutAnswer{std::nullopt, {}, "the cluster commands are not responding"});
 }
 
 MethodBudget ask_budget(const Options& o) {
@@ -57,8 +58,8 @@ class ResourceGroupManager final : public Cluster {
     ClusterAnswer answer =
         ask(time.bound_ms(8'000), {"scha_resourcegroup_get", {"-O", "NODELIST", "-G", group_}});
     if (answer.end != AnswerEnd::given) {
-      return fmt::format("the cluster does not tell the nodes of {}: {}; list them in NODELIST",
-                         group_, answer.note);
+      return fmt::format("cannot query the nodes of {}: {}; list them in NODELIST", group_,
+                         answer.note);
     }
     return std::move(answer.lines);
   }

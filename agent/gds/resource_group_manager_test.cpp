@@ -6,8 +6,6 @@
 
 namespace xvm::agent {
 
-// --- call time -----------------------------------------------------------------------------------
-
 namespace {
 
 using std::chrono::milliseconds;
@@ -41,12 +39,6 @@ TEST(CallTime, SaysWhatIsLeftWhateverIsUsual) {
   EXPECT_EQ(CallTime(20'000, Clock::now() - milliseconds(20'000)).left_ms(), 0);
 }
 
-}  // namespace
-
-// --- budget --------------------------------------------------------------------------------------
-
-namespace {
-
 using testing::AllOf;
 using testing::HasSubstr;
 using testing::IsEmpty;
@@ -79,25 +71,24 @@ class Budget : public FakeCluster {
   Options options;
 };
 
-// --- the cluster answers -------------------------------------------------------------------------
-
 TEST_F(Budget, OfAStopIsEightyPercentOfStopTimeoutThroughSunwGds) {
   const MethodBudget b = budget();
   EXPECT_EQ(b.ms, 480'000);
-  EXPECT_EQ(b.line, "budget 480 s (Stop_timeout 600 s, 80 % through SUNW.gds)");
+  EXPECT_EQ(b.line, "time limit 480 s (Stop_timeout 600 s, 80% under SUNW.gds)");
   EXPECT_FALSE(b.assumed);
 }
 
 TEST_F(Budget, OfAStopIsAllOfStopTimeoutUnderOrclGds) {
   answer("TYPE", "ORCL.gds:2");
   EXPECT_EQ(budget().ms, 600'000);
-  EXPECT_EQ(budget().line, "budget 600 s (Stop_timeout 600 s)");
+  EXPECT_EQ(budget().line, "time limit 600 s (Stop_timeout 600 s)");
 }
 
 TEST_F(Budget, OfAStopUnderATypeThatNobodyKnowsIsEightyPercent) {
   answer("TYPE", "SUNW.xvm:1");
-  EXPECT_EQ(budget().line,
-            "budget 480 s (Stop_timeout 600 s, 80 % as through SUNW.gds, the type is SUNW.xvm:1)");
+  EXPECT_EQ(
+      budget().line,
+      "time limit 480 s (Stop_timeout 600 s, 80% as under SUNW.gds, resource type SUNW.xvm:1)");
 }
 
 TEST_F(Budget, IsReadAnewAtEveryStop) {
@@ -108,7 +99,7 @@ TEST_F(Budget, IsReadAnewAtEveryStop) {
 
 TEST_F(Budget, OfAStartIsStartTimeout) {
   options.method = Method::start;
-  EXPECT_EQ(budget().line, "budget 250 s (Start_timeout 250 s)");
+  EXPECT_EQ(budget().line, "time limit 250 s (Start_timeout 250 s)");
   EXPECT_EQ(budget().ms, 250'000);
 }
 
@@ -131,12 +122,10 @@ TEST_F(Budget, OfOtherMethodsAsksNobody) {
   EXPECT_THAT(said(), IsEmpty());
 }
 
-// --- the command line wins -----------------------------------------------------------------------
-
 TEST_F(Budget, IsAsTheCommandLineSaysWhateverTheClusterHas) {
   options.stop_timeout_s = 100;
   EXPECT_EQ(budget().line,
-            "budget 80 s (Stop_timeout 100 s by --stop-timeout, 80 % through SUNW.gds)");
+            "time limit 80 s (Stop_timeout 100 s from --stop-timeout, 80% under SUNW.gds)");
   EXPECT_THAT(said(), Not(HasSubstr("STOP_TIMEOUT")));
 }
 
@@ -158,8 +147,6 @@ TEST_F(Budget, AsksNothingWhenAllIsGiven) {
   EXPECT_THAT(said(), IsEmpty());
 }
 
-// --- the cluster does not answer -----------------------------------------------------------------
-
 TEST_F(Budget, IsNotWaitedForWhenTheClusterHangs) {
   nothing_answers();
   const TimeTaken taken;
@@ -173,7 +160,7 @@ TEST_F(Budget, IsWhatTheClusterToldLastWhenItIsSilent) {
   const MethodBudget b = budget();
   EXPECT_EQ(b.ms, 480'000);
   EXPECT_TRUE(b.assumed);
-  EXPECT_THAT(b.line, AllOf(HasSubstr("Stop_timeout 600 s as last told"), HasSubstr("80 %"),
+  EXPECT_THAT(b.line, AllOf(HasSubstr("Stop_timeout 600 s as last reported"), HasSubstr("80%"),
                             HasSubstr("STOP_TIMEOUT: ")));
   EXPECT_FALSE(b.is_news);
 }
@@ -182,8 +169,8 @@ TEST_F(Budget, WithNothingKnownIsTheShortestThatAnyDefaultGives) {
   nothing_answers();
   const MethodBudget b = budget();
   EXPECT_EQ(b.ms, 240'000);
-  EXPECT_THAT(b.line, AllOf(HasSubstr("budget 240 s (Stop_timeout 300 s assumed"),
-                            HasSubstr("the type is not known"), HasSubstr("TYPE: ")));
+  EXPECT_THAT(b.line, AllOf(HasSubstr("time limit 240 s (Stop_timeout 300 s assumed"),
+                            HasSubstr("resource type unknown"), HasSubstr("TYPE: ")));
 }
 
 TEST_F(Budget, WithOnlyTheTypeMissingIsEightyPercent) {
@@ -223,12 +210,10 @@ TEST_F(Budget, IsNotConfusedByAFileOfTimeoutsThatIsTorn) {
   EXPECT_EQ(budget().ms, 240'000);
 }
 
-// --- no cluster at all ---------------------------------------------------------------------------
-
 TEST_F(Budget, WithoutAClusterIsTheDesignsSixHundredSeconds) {
   options.cluster_commands = path_ + "/nowhere";
   const MethodBudget b = budget();
-  EXPECT_EQ(b.line, "budget 600 s (Stop_timeout 600 s assumed, no cluster is here)");
+  EXPECT_EQ(b.line, "time limit 600 s (Stop_timeout 600 s assumed, no cluster found)");
   EXPECT_FALSE(b.assumed || b.is_news);
   options.through_sunw_gds = true;
   EXPECT_EQ(budget().ms, 480'000);

@@ -38,7 +38,7 @@ std::string show_status(const ClusterCommands& cluster, const GdsSubject& subjec
     order.words.push_back(word);
   const ClusterAnswer answer = cluster.ask(order);
   if (answer.end == AnswerEnd::given) return {};
-  return "the resource's status was not set: " + answer.note;
+  return "cannot set the resource status: " + answer.note;
 }
 
 }  // namespace xvm::agent

@@ -4,8 +4,6 @@
 
 namespace xvm::agent {
 
-// --- process monitor -----------------------------------------------------------------------------
-
 namespace {
 
 using testing::HasSubstr;
@@ -63,7 +61,7 @@ TEST_F(ProcessMonitor, ThatRefusesSaysWhy) {
   const ProcessMonitorEnd end =
       silence_pmf(ClusterCommands(settings(), 20'000), "web-rs", "web-rg");
   EXPECT_EQ(end.outcome, CallOutcome::refused);
-  EXPECT_EQ(end.note, at("pmfadm") + " exits with 1: not permitted");
+  EXPECT_EQ(end.note, at("pmfadm") + " exited with status 1: not permitted");
 }
 
 TEST_F(ProcessMonitor, ThatHangsMayHaveDoneIt) {
@@ -76,19 +74,13 @@ TEST_F(ProcessMonitor, ThatIsNotInstalledRefuses) {
   EXPECT_EQ(silence(), CallOutcome::refused);
 }
 
-}  // namespace
-
-// --- status --------------------------------------------------------------------------------------
-
-namespace {
-
 ResourceStatus shown(Result result, Reason reason, std::uint8_t plugin = 0) {
   return report_status({result, reason, NodeId::none, plugin}).status;
 }
 
 TEST(ResourceStatusOf, AHealthyDomainIsOk) {
   EXPECT_EQ(report_status({Result::success, Reason::healthy, NodeId::none}),
-            (StatusReport{ResourceStatus::ok, "the domain runs"}));
+            (StatusReport{ResourceStatus::ok, "the domain is running"}));
   EXPECT_EQ(shown(Result::plugin, Reason::plugin_said, 0), ResourceStatus::ok);
 }
 
@@ -109,7 +101,7 @@ TEST(ResourceStatusOf, ADomainThatIsNotServingIsFaulted) {
 
 TEST(ResourceStatusOf, APluginTellsItsNumber) {
   EXPECT_EQ(report_status({Result::plugin, Reason::plugin_said, NodeId::none, 50}).message,
-            "the plugin probe exits with 50");
+            "the plugin probe exited with status 50");
 }
 
 TEST(ResourceStatusOf, AnyReasonIsOneLineOfWords) {
@@ -131,7 +123,7 @@ class ShownStatus : public FakeCluster {
     return show_status(ClusterCommands(settings(), bound_ms), subject(), report);
   }
   const StatusReport paused_{ResourceStatus::degraded, "the domain is paused"};
-  const StatusReport runs_{ResourceStatus::ok, "the domain runs"};
+  const StatusReport runs_{ResourceStatus::ok, "the domain is running"};
 };
 
 TEST_F(ShownStatus, IsSetForTheResourceOnThisNode) {
@@ -144,7 +136,7 @@ TEST_F(ShownStatus, IsSetForTheResourceOnThisNode) {
 TEST_F(ShownStatus, IsOkAgainOnceAllIsWell) {
   answer("STATUS", "DEGRADED\nthe domain is paused");
   EXPECT_EQ(show(runs_), "");
-  EXPECT_THAT(said(), HasSubstr("-s OK -m the domain runs"));
+  EXPECT_THAT(said(), HasSubstr("-s OK -m the domain is running"));
 }
 
 TEST_F(ShownStatus, ThatIsShownAlreadyIsNotSetAgain) {
@@ -157,7 +149,7 @@ TEST_F(ShownStatus, ThatIsShownAlreadyIsNotSetAgain) {
 TEST_F(ShownStatus, StaysWhereTheResourceIsOffline) {
   answer("RESOURCE_STATE", "OFFLINE");
   answer("STATUS", "OFFLINE");
-  EXPECT_EQ(show({ResourceStatus::faulted, "there is no such domain on this node"}), "");
+  EXPECT_EQ(show({ResourceStatus::faulted, "the domain is not defined on this node"}), "");
   EXPECT_EQ(show(runs_), "");
   EXPECT_THAT(said(), Not(HasSubstr("setstatus")));
 }
@@ -171,8 +163,8 @@ TEST_F(ShownStatus, OfTroubleIsSetWhereNothingCanBeRead) {
 
 TEST_F(ShownStatus, ThatCannotBeSetIsALineForTheLog) {
   does("scha_resource_setstatus", "echo denied >&2; exit 6");
-  EXPECT_THAT(show(paused_), HasSubstr("the resource's status was not set"));
-  EXPECT_THAT(show(paused_), HasSubstr("exits with 6: denied"));
+  EXPECT_THAT(show(paused_), HasSubstr("cannot set the resource status"));
+  EXPECT_THAT(show(paused_), HasSubstr("exited with status 6: denied"));
 }
 
 TEST_F(ShownStatus, OfAHangingClusterKeepsNobodyWaiting) {

@@ -113,7 +113,7 @@ INSTANTIATE_TEST_SUITE_P(OfEachCourse, InTrouble, testing::ValuesIn(courses),
 TEST_P(InTrouble, SaysWhatFailedWithItsCodeAndWords) {
   at_each(fails_before, [&](const Ran& ran) {
     EXPECT_THAT(ran.out, AllOf(HasSubstr("(exit code 37)\n  out of order\n"),
-                               HasSubstr("to continue instead: fix the cause")));
+                               HasSubstr("to continue instead, fix the cause")));
     EXPECT_EQ(ran.code, 1);
     undo(ran, false);
   });
@@ -144,15 +144,15 @@ TEST_F(Trouble, OfACommandThatHangsIsBounded) {
   trouble_at(2, "sleep 100");
   const Ran ran = reg("--command-timeout 1");
   EXPECT_EQ(ran.code, 1);
-  EXPECT_THAT(ran.out, HasSubstr("clrg gave no answer within 1000 ms"));
-  EXPECT_THAT(ran.out, HasSubstr("if the command that failed was carried out all the same: "));
+  EXPECT_THAT(ran.out, HasSubstr("clrg timed out after 1000 ms"));
+  EXPECT_THAT(ran.out, HasSubstr("if the failed command took effect anyway: "));
 }
 
 TEST_F(Trouble, OfTheFirstCommandLeavesNothingToUndo) {
   std::filesystem::remove_all(at("admin"));
   const Ran ran = reg("register");
   EXPECT_THAT(ran.out, AllOf(HasSubstr("failed: /bin/mkdir -m 0700"),
-                             HasSubstr("nothing was done before it")));
+                             HasSubstr("no earlier step changed anything")));
   EXPECT_EQ(given(), "");
 }
 
@@ -162,8 +162,6 @@ TEST_F(Trouble, OfAnotherNodesValidationNamesTheCommand) {
   EXPECT_THAT(ran.out, HasSubstr("the validate method failed"));
   EXPECT_EQ(t.good("clrs list"), "");
 }
-
-// --- dry run -------------------------------------------------------------------------------------
 
 class DryRun : public RegistrationTest {
  protected:

@@ -15,8 +15,6 @@
 
 namespace xvm::agent {
 
-// --- registration times --------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::int64_t usual_probe_timeout_s = 30;    // GDS's own
@@ -29,7 +27,7 @@ std::int64_t stop_timeout_s(std::int64_t budget_s, GdsForm form) {
 }
 
 // Retry_count rounds of the slowest kind, and one round of probing more: the sum is compared after
-// the last of them (facts: GDS, 5.4).
+// the last of them.
 std::int64_t needed_retry_interval_s(const RegistrationTimes& t) {
   const std::int64_t probing_s = t.probe_interval_s + t.probe_timeout_s;
   return t.retry_count * (probing_s + t.stop_timeout_s + t.start_timeout_s) + probing_s;
@@ -61,23 +59,21 @@ std::int64_t results_until_restart(int severity) {
 std::vector<std::string> explain_times(const RegistrationTimes& t, GdsForm form) {
   const std::int64_t budget_ms = stop_budget_ms(t.stop_timeout_s * 1000, form == GdsForm::sunw);
   std::vector<std::string> lines{
-      fmt::format("a stop may use {} s (Stop_timeout {} s{})", budget_ms / 1000, t.stop_timeout_s,
-                  form == GdsForm::sunw ? ", 80 % of it through SUNW.gds" : ""),
+      fmt::format("a stop may take {} s (Stop_timeout {} s{})", budget_ms / 1000, t.stop_timeout_s,
+                  form == GdsForm::sunw ? ", 80% of it under SUNW.gds" : ""),
       fmt::format("probe results are summed over Retry_interval {} s: {} results of 50 (a plugin "
                   "that times out counts 50), {} of 25 or {} of 10 within it now restart the guest",
                   t.retry_interval_s, results_until_restart(50), results_until_restart(25),
                   results_until_restart(10))};
   if (t.capped()) {
     lines.push_back(fmt::format(
-        "Retry_interval would have to be {} s and cannot be above {}: when each stop and start "
-        "takes as long as it may, {} restarts do not fit into it, and a guest that always fails is "
-        "restarted on its node for ever; lower --retry-count, --stop-budget or --start-timeout",
+        "Retry_interval would need to be {} s, but the maximum is {}: if every stop and start "
+        "takes its full timeout, {} restarts do not fit into it, and a guest that always fails is "
+        "restarted on the same node forever; lower --retry-count, --stop-budget or --start-timeout",
         t.retry_interval_needed_s, most_retry_interval_s, t.retry_count));
   }
   return lines;
 }
-
-// --- register order ------------------------------------------------------------------------------
 
 namespace {
 
@@ -96,19 +92,23 @@ struct Words {
 };
 
 void add_what(CLI::App& app, RegisterOrder& o, Words& words) {
-  app.add_option("-f,--config", o.config, "configuration file, at the same place on every node")
+  app.add_option("-f,--config", o.config,
+                 "Configuration file; must have the same path on every node")
       ->capture_default_str();
   app.add_option("what", words.verb, "register, update or unregister")
       ->check(CLI::IsMember(words_of<RegistrationVerb>()))
       ->capture_default_str();
-  app.add_flag("-n,--dry-run", o.dry_run, "print the commands, change nothing");
-  app.add_flag("--online", o.online, "register, update: bring the resource online at the end");
-  app.add_flag("--disable", o.disable, "unregister: shut the guest down first when it is enabled");
+  app.add_flag("-n,--dry-run", o.dry_run, "Print the commands without running them");
+  app.add_flag("--online", o.online,
+               "With register or update: bring the resource online afterwards");
+  app.add_flag("--disable", o.disable,
+               "With unregister: shut the guest down first if it is enabled");
   app.add_option("--type", words.type, "SUNW.xvm, ORCL.gds or SUNW.gds")
       ->check(CLI::IsMember(words_of<TypeWish>()))
       ->capture_default_str();
   app.add_flag("!--no-pre-evict", o.pre_evict,
-               "leave Pre_evict alone [TRUE: a switch empties its target before the guest moves]");
+               "Do not set Pre_evict (default: TRUE, so a switch evicts other groups from the "
+               "target first)");
 }
 
 void add_times(CLI::App& app, RegisterOrder& o) {
@@ -117,37 +117,38 @@ void add_times(CLI::App& app, RegisterOrder& o) {
                            const char* what) {
     return app.add_option(name, into, what)->check(CLI::Range(least, most));
   };
-  seconds("--stop-budget", o.stop_budget_s, 60, day_s, "seconds that a stop may use")
+  seconds("--stop-budget", o.stop_budget_s, 60, day_s, "Time allowed for a stop, in seconds")
       ->capture_default_str();
-  seconds("--start-timeout", o.start_timeout_s, 60, day_s, "Start_timeout, seconds")
+  seconds("--start-timeout", o.start_timeout_s, 60, day_s, "Start_timeout in seconds")
       ->capture_default_str();
   seconds("--probe-timeout", o.probe_timeout_s, 2, day_s,
-          "Probe_timeout, seconds [30, or PLUGIN_TIMEOUT + 6]");
-  seconds("--probe-interval", o.probe_interval_s, 1, 3'600, "Thorough_probe_interval, seconds")
+          "Probe_timeout in seconds (default: 30, or PLUGIN_TIMEOUT + 6)");
+  seconds("--probe-interval", o.probe_interval_s, 1, 3'600, "Thorough_probe_interval in seconds")
       ->capture_default_str();
-  seconds("--retry-count", o.retry_count, 0, 10, "restarts on a node before the group moves")
+  seconds("--retry-count", o.retry_count, 0, 10,
+          "Number of local restarts before the group fails over")
       ->capture_default_str();
   seconds("--command-timeout", o.command_timeout_s, 1, day_s,
-          "seconds for one command of the cluster")
+          "Timeout for each cluster command, in seconds")
       ->capture_default_str();
 }
 
 void add_places(CLI::App& app, RegisterOrder& o) {
-  app.add_option("--control", o.control, "control_xvm, at the same place on every node")
+  app.add_option("--control", o.control, "Path of control_xvm; must be the same on every node")
       ->check(check_absolute)
       ->capture_default_str();
-  app.add_option("--etc", o.etc, "folder of the registration files")
+  app.add_option("--etc", o.etc, "Directory of the resource type registration files")
       ->check(check_absolute)
       ->capture_default_str();
-  app.add_option("--cluster-commands", o.cluster_commands, "folder of the cluster's commands")
+  app.add_option("--cluster-commands", o.cluster_commands, "Directory of the cluster commands")
       ->check(check_absolute)
       ->capture_default_str();
 }
 
 std::string fault_of(const RegisterOrder& o) {
   const bool removes = o.verb == RegistrationVerb::remove;
-  if (o.online && removes) return "--online is for register and update";
-  if (o.disable && !removes) return "--disable is for unregister";
+  if (o.online && removes) return "--online requires register or update";
+  if (o.disable && !removes) return "--disable requires unregister";
   return "";
 }
 
@@ -156,10 +157,11 @@ std::string fault_of(const RegisterOrder& o) {
 Checked<RegisterOrder, int> read_register_order(int argc, const char* const* argv) {
   RegisterOrder order;
   Words words;
-  CLI::App app("Registers a guest domain as a resource of the cluster", "xvm_register");
+  CLI::App app("Register a KVM or Xen guest as an Open HA Cluster resource", "xvm_register");
+  app.set_version_flag("xvm_register (ha-xvm) " XVM_VERSION);
   app.footer(
-      "Exit: 0 done or unchanged, 1 failed, 2 wrong words, 3 done, but some properties wait until "
-      "the resource is disabled.\n");
+      "Exit status: 0 done or unchanged, 1 failed, 2 usage error, 3 done, but some properties "
+      "cannot change until the resource is disabled.\n");
   add_what(app, order, words);
   add_times(app, order);
   add_places(app, order);
@@ -172,6 +174,9 @@ Checked<RegisterOrder, int> read_register_order(int argc, const char* const* arg
   } catch (const CLI::CallForHelp&) {
     std::fputs(app.help().c_str(), stdout);
     return 0;
+  } catch (const CLI::CallForVersion& e) {
+    std::puts(e.what());
+    return 0;
   } catch (const CLI::ParseError& e) {
     fault = e.what();
   }
@@ -183,8 +188,6 @@ Checked<RegisterOrder, int> read_register_order(int argc, const char* const* arg
   order.config = std::filesystem::absolute(order.config).lexically_normal();
   return order;
 }
-
-// --- wanted registration -------------------------------------------------------------------------
 
 namespace {
 

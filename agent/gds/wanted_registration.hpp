@@ -66,8 +66,8 @@ struct RegisterOrder {
 // exit code instead: 0 after --help, else 2.
 Checked<RegisterOrder, int> read_register_order(int argc, const char* const* argv);
 
-// The times that a resource is registered with, and what follows from them for its restarts (facts:
-// GDS, 5.2 to 5.4). All in seconds.
+// The times that a resource is registered with, and what follows from them for its restarts. All in
+// seconds.
 //
 //   RegistrationTimes t = registration_times(order, config, GdsForm::sunw);
 //   t.stop_timeout_s == 750;     // a stop through SUNW.gds has 80 % of it: 600

@@ -18,8 +18,6 @@ RegistrationTimes times(const RegisterOrder& order, GdsForm form = GdsForm::orcl
   return registration_times(order, config, form);
 }
 
-// --- the budget of a stop ------------------------------------------------------------------------
-
 class EveryBudget : public testing::TestWithParam<GdsForm> {};
 INSTANTIATE_TEST_SUITE_P(OfBothForms, EveryBudget, testing::Values(GdsForm::orcl, GdsForm::sunw),
                          [](const auto& form) { return form.index == 0 ? "orcl" : "sunw"; });
@@ -34,8 +32,6 @@ TEST_P(EveryBudget, FitsAndNoSecondIsGivenAway) {
     ASSERT_LT(stop_budget_ms((stop_timeout_s - 1) * 1000, sunw), budget_s * 1000);
   }
 }
-
-// --- probes and retries --------------------------------------------------------------------------
 
 TEST(ProbeTimeout, OutlastsThePluginByMoreThanFiveSeconds) {
   EXPECT_EQ(times({}, GdsForm::orcl, 1).probe_timeout_s, 30);
@@ -74,8 +70,6 @@ TEST(PartialResults, AddUpToARestartAtAHundred) {
                            results_until_restart(99), results_until_restart(100)}),
               ElementsAre(100, 4, 3, 2, 2, 1));
 }
-
-// --- commands ------------------------------------------------------------------------------------
 
 TEST(ShellText, LeavesPlainWordsAsTheyAre) {
   EXPECT_EQ(shell_text({"/usr/cluster/bin/clrg", "create", "-n", "A,B", "-p", "RG_affinities=--a"}),

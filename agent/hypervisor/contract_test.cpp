@@ -59,8 +59,6 @@ using Nodes = ::testing::Types<TestDriverNode, FakeNode, XlNode, XmNode, XlPeerN
                                Domain0LibvirtNode, Domain0XlNode>;
 TYPED_TEST_SUITE(HypervisorContract, Nodes, NodeName);
 
-// --- observing --------------------------------------------------------------------------------
-
 TYPED_TEST(HypervisorContract, AbsentDomainIsInactiveAndNotDefined) {
   EXPECT_EQ(this->seen(), absent);
 }
@@ -83,8 +81,6 @@ TYPED_TEST(HypervisorContract, NothingWorksOnADomainThatNobodyAskedAnythingOf) {
   this->act(Verb::create);
   EXPECT_EQ(this->node->job_idle(), ok) << this->node->detail;
 }
-
-// --- starting ---------------------------------------------------------------------------------
 
 TYPED_TEST(HypervisorContract, CreateSetsADefinedDomainGoing) {
   this->start();
@@ -123,8 +119,6 @@ TYPED_TEST(HypervisorContract, NameOfAnotherDomainRefusesTheDefinition) {
   EXPECT_EQ(this->seen(), absent);
 }
 
-// --- stopping ---------------------------------------------------------------------------------
-
 TYPED_TEST(HypervisorContract, GuestPowersOffWhenAskedAndStaysDefined) {
   this->start();
   EXPECT_TRUE(this->shuts_down());
@@ -150,8 +144,6 @@ TYPED_TEST(HypervisorContract, AbortWithoutAJobIsRefused) {
   EXPECT_EQ(this->node->abort_job(), refused);
   EXPECT_EQ(this->seen(), running);
 }
-
-// --- definitions ------------------------------------------------------------------------------
 
 TYPED_TEST(HypervisorContract, UndefineOfARunningDomainLeavesItTransientAndItVanishesAtDestroy) {
   this->start();
@@ -184,8 +176,6 @@ TYPED_TEST(HypervisorContract, UndefineOfATransientDomainIsRefused) {
   EXPECT_EQ(this->act(Verb::undefine), refused);
   EXPECT_EQ(this->seen(), running_transient);
 }
-
-// --- pausing ----------------------------------------------------------------------------------
 
 TYPED_TEST(HypervisorContract, SuspendedDomainIsPausedByAUserAndRunsOnWhenResumed) {
   this->start();
@@ -227,8 +217,6 @@ TYPED_TEST(HypervisorContract, PausedDomainCanBeDestroyed) {
   EXPECT_EQ(this->seen(), off(OffReason::destroyed));
 }
 
-// --- saving -----------------------------------------------------------------------------------
-
 // R8: it may be older than the claim, and nobody here can tell.
 TYPED_TEST(HypervisorContract, ManagedSaveIsNeitherResumedNorDeletedByTheAgent) {
   if (!TypeParam::has_managed_saves) GTEST_SKIP() << "xl and xm know no managed saves";
@@ -242,8 +230,6 @@ TYPED_TEST(HypervisorContract, ManagedSaveIsNeitherResumedNorDeletedByTheAgent) 
   EXPECT_EQ(this->seen(), running);
   EXPECT_EQ(this->act(Verb::undefine), ok);  // the save is used up
 }
-
-// --- nobody answers ---------------------------------------------------------------------------
 
 TYPED_TEST(HypervisorContract, DaemonThatIsDownRefusesChangesAndAnswersNoQuestion) {
   this->node->lose_the_daemon();
@@ -266,8 +252,6 @@ TYPED_TEST(HypervisorContract, HostThatIsDownRefusesChangesAndAnswersNoQuestion)
   EXPECT_EQ(this->seen(), Observation{});
   EXPECT_EQ(this->node->job_idle(), unknown);
 }
-
-// --- crashing ---------------------------------------------------------------------------------
 
 TYPED_TEST(HypervisorContract, CrashedDomainRefusesShutdownAndStartButNotDestroy) {
   if (!TypeParam::can_crash) GTEST_SKIP() << "the test driver's domains do not stay crashed";

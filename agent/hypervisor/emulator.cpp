@@ -23,8 +23,6 @@
 
 namespace xvm::agent {
 
-// --- proc stat -----------------------------------------------------------------------------------
-
 std::optional<ProcStat> parse_proc_stat(std::string_view text) {
   const std::size_t name_end = text.rfind(')');
   if (name_end == std::string_view::npos) return std::nullopt;
@@ -57,8 +55,6 @@ std::optional<ProcStat> read_proc_stat(std::int32_t pid) {
 }
 
 }  // namespace xvm::agent
-
-// --- emulator ------------------------------------------------------------------------------------
 
 extern "C" {
 #include <sys/pidfd.h>  // glibc 2.36 forgot the linkage
@@ -269,8 +265,10 @@ Called end_emulator(const Emulator& recorded, std::chrono::milliseconds patience
   const Descriptor process(recorded.pid > 0 ? ::pidfd_open(recorded.pid, 0) : -1);
   const int open_error = errno;
   switch (witness(recorded)) {
-    case Witness::gone: return conclude(CallOutcome::ok, "the emulator is gone");
-    case Witness::unknown: return conclude(CallOutcome::refused, "not known to be the emulator");
+    case Witness::gone: return conclude(CallOutcome::ok, "the emulator has exited");
+    case Witness::unknown:
+      return conclude(CallOutcome::refused,
+                      "cannot confirm that the process is the guest's emulator");
     case Witness::alive: break;
   }
   if (process.get() < 0) return conclude(CallOutcome::refused, std::strerror(open_error));
@@ -279,7 +277,7 @@ Called end_emulator(const Emulator& recorded, std::chrono::milliseconds patience
   }
   if (has_ended(process.get(), patience))
     return conclude(CallOutcome::ok, "the emulator was killed");
-  return conclude(CallOutcome::unknown, "the emulator was killed and has not ended yet");
+  return conclude(CallOutcome::unknown, "the emulator was killed but has not exited yet");
 }
 
 }  // namespace xvm::agent

@@ -14,8 +14,9 @@ namespace {
 
 std::string why_not_drained(const MigrationFacts& facts) {
   const MigrationVerdict verdict = judge_migration(facts, FailoverType::migrate_live);
-  if (verdict.passage == Passage::impossible) return "it cannot migrate: " + verdict.why;
-  return describe_jobs(facts.jobs) + " did not end in time: see virsh domjobinfo and blockjob";
+  if (verdict.passage == Passage::impossible) return "cannot migrate: " + verdict.why;
+  return describe_jobs(facts.jobs) +
+         " did not finish in time: see virsh domjobinfo and virsh blockjob";
 }
 
 }  // namespace

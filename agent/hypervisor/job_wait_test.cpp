@@ -47,7 +47,7 @@ TEST_F(AwaitedJobs, OneThatDoesNotIsCancelledWhenTheCopyNeedsTheTime) {
 }
 
 TEST_F(AwaitedJobs, OneThatCannotBeCancelledIsNotWaitedForWithoutEnd) {
-  EXPECT_THAT(await().detail, testing::HasSubstr("a block copy of vda did not end in time"));
+  EXPECT_THAT(await().detail, testing::HasSubstr("a block copy of vda did not finish in time"));
   EXPECT_EQ(left_ms, 0);
 }
 

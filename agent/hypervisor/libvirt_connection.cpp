@@ -17,10 +17,6 @@
 
 namespace xvm::agent {
 
-// --- libvirt connection --------------------------------------------------------------------------
-
-// --- event loop ----------------------------------------------------------------------------------
-
 namespace {
 
 [[noreturn]] void run_for_ever() {
@@ -46,8 +42,6 @@ bool start_event_loop() {
   return started;
 }
 
-// --- handle --------------------------------------------------------------------------------------
-
 std::string LibvirtError::text() const {
   return fmt::format("libvirt {}/{}: {}", code, domain, message);
 }
@@ -61,7 +55,7 @@ bool LibvirtError::says_no_domain() const { return code == VIR_ERR_NO_DOMAIN && 
 
 LibvirtError take_error() {
   const virError* last = virGetLastError();
-  if (last == nullptr) return {VIR_ERR_INTERNAL_ERROR, VIR_FROM_NONE, "failed without an error"};
+  if (last == nullptr) return {VIR_ERR_INTERNAL_ERROR, VIR_FROM_NONE, "unknown error"};
   LibvirtError taken{last->code, last->domain, last->message != nullptr ? last->message : "?"};
   if (last->code == VIR_ERR_SYSTEM_ERROR) taken.system_error = last->int1;
   std::replace(taken.message.begin(), taken.message.end(), '\n', ' ');
@@ -76,8 +70,6 @@ void silence_libvirt() {
     virSetErrorFunc(nullptr, [](void*, virErrorPtr) {});
   });
 }
-
-// --- libvirt connection --------------------------------------------------------------------------
 
 namespace {
 
@@ -212,7 +204,7 @@ LibvirtConnection::Opened LibvirtConnection::open() {
 
 LibvirtConnection::Opened LibvirtConnection::connect() {
   if (address_.uri.empty()) {
-    return not_opened({VIR_ERR_INVALID_ARG, VIR_FROM_NONE, "no URI: name the hypervisor"});
+    return not_opened({VIR_ERR_INVALID_ARG, VIR_FROM_NONE, "no hypervisor URI specified"});
   }
   silence_libvirt();
   survive_broken_connections();
@@ -232,10 +224,6 @@ LibvirtConnection::Opened LibvirtConnection::connect() {
   }
   return {{std::move(handle), pool_}, true, {}};
 }
-
-// --- libvirt words -------------------------------------------------------------------------------
-
-// --- call verdict --------------------------------------------------------------------------------
 
 namespace {
 
@@ -303,50 +291,54 @@ CallOutcome verdict(Change change, const LibvirtError& error) {
   return CallOutcome::unknown;
 }
 
-// --- libvirt words -------------------------------------------------------------------------------
-
 namespace {
 
-constexpr std::string_view login = "let root log in there without a question (manual, 1.2)";
-constexpr std::string_view certificate = "see to the certificates of both nodes (manual, 1.8)";
+constexpr std::string_view login = "allow root to log in to that node without a prompt";
+constexpr std::string_view certificate = "check the TLS certificates on both nodes";
 
 constexpr std::array cures{
-    ErrorCure{VIR_ERR_INTERNAL_ERROR, "its end says why; the whole is in /var/log/libvirt/"},
-    ErrorCure{VIR_ERR_NO_MEMORY, "free memory on that node"},
-    ErrorCure{VIR_ERR_UNKNOWN_HOST, "make that name known on this node (/etc/hosts, DNS)"},
-    ErrorCure{VIR_ERR_NO_CONNECT, "correct the URI, or install that driver of libvirt"},
-    ErrorCure{VIR_ERR_OPERATION_FAILED, "fix what it names; virsh list --all shows the guests"},
+    ErrorCure{VIR_ERR_INTERNAL_ERROR, "see the full error in /var/log/libvirt/"},
+    ErrorCure{VIR_ERR_NO_MEMORY, "free some memory on that node"},
+    ErrorCure{VIR_ERR_UNKNOWN_HOST, "make the host name resolvable on this node (/etc/hosts, DNS)"},
+    ErrorCure{VIR_ERR_NO_CONNECT, "correct the URI, or install that libvirt driver"},
+    ErrorCure{VIR_ERR_OPERATION_FAILED,
+              "fix the reported problem; virsh list --all shows the guests"},
     ErrorCure{VIR_ERR_NO_XEN, "boot this node under Xen"},
-    ErrorCure{VIR_ERR_OS_TYPE, "correct <os> in the definition; virsh capabilities has the types"},
-    ErrorCure{VIR_ERR_XML_ERROR, "correct the definition where it says"},
-    ErrorCure{VIR_ERR_OPERATION_DENIED, "connect as root, to /system and not read-only"},
-    ErrorCure{VIR_ERR_XML_DETAIL, "correct the definition where it says"},
+    ErrorCure{VIR_ERR_OS_TYPE,
+              "correct <os> in the domain XML; virsh capabilities lists the supported types"},
+    ErrorCure{VIR_ERR_XML_ERROR, "correct the domain XML"},
+    ErrorCure{VIR_ERR_OPERATION_DENIED, "connect as root, read-write, to the /system URI"},
+    ErrorCure{VIR_ERR_XML_DETAIL, "correct the domain XML"},
     ErrorCure{VIR_ERR_SYSTEM_ERROR,
-              "fix what it names: a daemon that does not run, a name, a port, a file"},
+              "check that the daemon is running, and the host name, port or file in the message"},
     ErrorCure{VIR_ERR_GNUTLS_ERROR, certificate},
-    ErrorCure{VIR_ERR_NO_NETWORK, "virsh net-define and virsh net-start it on that node"},
+    ErrorCure{VIR_ERR_NO_NETWORK,
+              "create the network on that node: virsh net-define, virsh net-start"},
     ErrorCure{VIR_ERR_AUTH_FAILED, login},
-    ErrorCure{VIR_ERR_NO_STORAGE_POOL, "virsh pool-define and virsh pool-start it on that node"},
-    ErrorCure{VIR_ERR_NO_STORAGE_VOL, "virsh pool-refresh the pool; is the disk there?"},
-    ErrorCure{VIR_ERR_OPERATION_INVALID, "see what the guest does: virsh domstate --reason"},
-    ErrorCure{VIR_ERR_NO_SECRET, "virsh secret-define it on that node, with its value"},
-    ErrorCure{VIR_ERR_CONFIG_UNSUPPORTED,
-              "that node lacks it: change the definition, or upgrade the node; virsh "
-              "domcapabilities shows what it has"},
-    ErrorCure{VIR_ERR_OPERATION_TIMEOUT,
-              "another call holds the guest: virsh domjobinfo; if there is none, restart libvirtd"},
+    ErrorCure{VIR_ERR_NO_STORAGE_POOL,
+              "create the pool on that node: virsh pool-define, virsh pool-start"},
+    ErrorCure{VIR_ERR_NO_STORAGE_VOL, "check that the volume exists, then run virsh pool-refresh"},
+    ErrorCure{VIR_ERR_OPERATION_INVALID, "check the guest's state: virsh domstate --reason"},
+    ErrorCure{VIR_ERR_NO_SECRET,
+              "create the secret on that node: virsh secret-define, virsh secret-set-value"},
+    ErrorCure{
+        VIR_ERR_CONFIG_UNSUPPORTED,
+        "change the domain XML or upgrade that node; virsh domcapabilities shows what it supports"},
+    ErrorCure{
+        VIR_ERR_OPERATION_TIMEOUT,
+        "another job is using the guest: see virsh domjobinfo; if there is none, restart libvirtd"},
     ErrorCure{VIR_ERR_HOOK_SCRIPT_FAILED, "fix the script in /etc/libvirt/hooks"},
     ErrorCure{VIR_ERR_AUTH_CANCELLED, login},
     ErrorCure{VIR_ERR_MIGRATE_UNSAFE, "put its disks on shared storage, with cache='none'"},
     ErrorCure{VIR_ERR_SSH, login},
-    ErrorCure{VIR_ERR_RESOURCE_BUSY, "end who uses it"},
-    ErrorCure{VIR_ERR_ACCESS_DENIED, "let root do that: rules of polkit on that node"},
+    ErrorCure{VIR_ERR_RESOURCE_BUSY, "stop the process that is using it"},
+    ErrorCure{VIR_ERR_ACCESS_DENIED, "grant root access in that node's polkit rules"},
     ErrorCure{VIR_ERR_CPU_INCOMPATIBLE,
-              "choose a CPU that all nodes have: virsh hypervisor-cpu-baseline"},
-    ErrorCure{VIR_ERR_XML_INVALID_SCHEMA, "correct the definition where it says"},
+              "choose a CPU model that all nodes support: virsh hypervisor-cpu-baseline"},
+    ErrorCure{VIR_ERR_XML_INVALID_SCHEMA, "correct the domain XML"},
     ErrorCure{VIR_ERR_AUTH_UNAVAILABLE, login},
     ErrorCure{VIR_ERR_LIBSSH, login},
-    ErrorCure{VIR_ERR_DEVICE_MISSING, "correct the definition: that device is not there"},
+    ErrorCure{VIR_ERR_DEVICE_MISSING, "correct the domain XML: the device does not exist"},
 };
 
 // "Operation is not valid" is said of everything: what cures it depends on the sentence.
@@ -356,14 +348,15 @@ struct SentenceCure {
 };
 constexpr std::array sentences{
     SentenceCure{"snapshots",
-                 "virsh snapshot-list there names them; virsh snapshot-delete --metadata forgets "
-                 "one and leaves the disks as they are"},
+                 "list them there with virsh snapshot-list; virsh snapshot-delete --metadata "
+                 "removes one without changing the disks"},
     SentenceCure{"checkpoints",
-                 "virsh checkpoint-list there names them; virsh checkpoint-delete --metadata "
-                 "forgets one and leaves the disks as they are"},
-    SentenceCure{"block job", "end the backup or the copy of its disk: virsh blockjob --abort"},
-    SentenceCure{"host device", "detach that device: a guest that has one cannot move alive"},
-    SentenceCure{"hostdev", "detach that device: a guest that has one cannot move alive"},
+                 "list them there with virsh checkpoint-list; virsh checkpoint-delete --metadata "
+                 "removes one without changing the disks"},
+    SentenceCure{"block job",
+                 "wait for the backup or block copy, or cancel it: virsh blockjob --abort"},
+    SentenceCure{"host device", "detach the host device: it prevents live migration"},
+    SentenceCure{"hostdev", "detach the host device: it prevents live migration"},
 };
 
 struct Numbers {

@@ -6,8 +6,6 @@
 
 namespace xvm::agent {
 
-// --- call verdict --------------------------------------------------------------------------------
-
 namespace {
 
 constexpr auto refused = CallOutcome::refused;
@@ -85,21 +83,15 @@ TEST(CallVerdict, NoSuchDomainCountsOnlyFromAHypervisorDriver) {
 
 TEST(CallVerdict, ErrorTextIsOneLine) {
   silence_libvirt();
-  EXPECT_EQ(take_error().text(), "libvirt 1/0: failed without an error");
+  EXPECT_EQ(take_error().text(), "libvirt 1/0: unknown error");
   EXPECT_EQ((LibvirtError{55, 10, "not running"}.text()), "libvirt 55/10: not running");
 }
-
-}  // namespace
-
-// --- words ---------------------------------------------------------------------------------------
-
-namespace {
 
 TEST(LibvirtWords, AreASentenceWithoutNumbers) {
   const LibvirtError error{VIR_ERR_NO_STORAGE_POOL, VIR_FROM_STORAGE, "Storage pool not found: x"};
   EXPECT_EQ(without_numbers(error.text()), "Storage pool not found: x");
-  EXPECT_EQ(without_numbers("nothing begun: libvirt 38/7: refused; libvirt 5/0: no"),
-            "nothing begun: refused; no");
+  EXPECT_EQ(without_numbers("not attempted: libvirt 38/7: refused; libvirt 5/0: no"),
+            "not attempted: refused; no");
 }
 
 TEST(LibvirtWords, KeepWhatIsNoNumberOfAnError) {

@@ -16,14 +16,12 @@
 
 namespace xvm::agent {
 
-// --- acts ----------------------------------------------------------------------------------------
-
 // What LibvirtHypervisor does to change something on its own node. Each is one libvirt call, made
 // once: nobody here knows better than the machine whether it may be repeated.
 
 namespace {
 
-constexpr const char* given_up = "nothing begun: the call was given up meanwhile";
+constexpr const char* given_up = "not attempted: the call had already timed out";
 
 Called ok() { return {CallOutcome::ok, {}}; }
 Called refused(std::string why) { return {CallOutcome::refused, std::move(why)}; }
@@ -55,7 +53,7 @@ int undefine_keeping_state(virDomainPtr domain) {
 
 // Nothing has been begun yet, so every failure up to here is a refusal, a silent network included.
 Called LibvirtHypervisor::before_call(const Located& located) const {
-  if (!located.domain) return refused("nothing begun: " + located.error.text());
+  if (!located.domain) return refused("not attempted: " + located.error.text());
   if (connection_->is_withdrawn()) return refused(given_up);
   return ok();
 }
@@ -79,13 +77,13 @@ Called LibvirtHypervisor::define(const DomainKey& key, const std::string& xml) {
   const DefinitionReading reading = read_any_definition(xml);
   if (!reading) return refused(reading.error());
   if (reading->uuid != key.uuid) {
-    return refused(fmt::format("the definition is of domain {} with UUID '{}', not of {}",
+    return refused(fmt::format("the definition is for domain {} with UUID '{}', not {}",
                                reading->name, reading->uuid, key.uuid));
   }
   // Looking it up first costs a call, and finds a connection that broke while nothing was begun.
   Located located = locate(key);
   if (!located.domain && !located.error.says_no_domain()) {
-    return refused("nothing begun: " + located.error.text());
+    return refused("not attempted: " + located.error.text());
   }
   if (connection_->is_withdrawn()) return refused(given_up);
   const DomainHandle defined(virDomainDefineXML(located.connection.get(), xml.c_str()));
@@ -102,13 +100,14 @@ Called LibvirtHypervisor::create(const DomainKey& key, ManagedSave save) {
   if (save == ManagedSave::refuse && located.domain) {
     const int has_save = virDomainHasManagedSaveImage(located.domain.get(), 0);
     if (has_save > 0) {
-      return refused("a managed save exists: remove it (virsh managedsave-remove) or resume it");
+      return refused(
+          "a managed save image exists: restore it, or remove it with virsh managedsave-remove");
     }
     if (has_save < 0) {
       const LibvirtError error = take_error();
       if (error.code != VIR_ERR_NO_SUPPORT) {
         if (error.is_transport()) located.connection.forget();
-        return refused("nothing begun: " + error.text());
+        return refused("not attempted: " + error.text());
       }
     }
   }
@@ -124,19 +123,17 @@ Called LibvirtHypervisor::act(Verb verb, const DomainKey& key) {
     case Verb::destroy: return make(Change::destroy, key, virDomainDestroy);
     case Verb::undefine: return make(Change::undefine, key, undefine_keeping_state);
   }
-  return refused("no such act");
+  return refused("unsupported action");
 }
 
 Called LibvirtHypervisor::abort_job(const DomainKey& key) {
   Located located = locate(key);
   if (located.domain && is_being_backed_up(located.domain.get()))
-    return refused("no migration runs, and its backup is left alone");
+    return refused("no migration is in progress; leaving the backup job running");
   if (Called fit = before_call(located); fit.outcome != CallOutcome::ok) return fit;
   return after_call(Change::abort_job, located.connection,
                     virDomainAbortJob(located.domain.get()) == 0);
 }
-
-// --- pulse ---------------------------------------------------------------------------------------
 
 // What LibvirtHypervisor sees of a guest's life: its agent, its disks and network cards.
 
@@ -191,8 +188,6 @@ std::optional<std::uint64_t> LibvirtHypervisor::count_deeds(const DomainKey& key
   virDomainStatsRecordListFree(records);
   return deeds;
 }
-
-// --- inspect -------------------------------------------------------------------------------------
 
 // What LibvirtHypervisor tells about a domain beyond its state: definition, policies, needs. Slower
 // than observe(), and never part of a bare probe.
@@ -317,8 +312,6 @@ Called LibvirtHypervisor::check_definition(const std::string& xml) {
   return {error.is_transport() ? CallOutcome::unknown : CallOutcome::ok, error.text()};
 }
 
-// --- kept texts ----------------------------------------------------------------------------------
-
 namespace {
 
 // Libvirt's protocol carries no more (REMOTE_SECRET_VALUE_MAX).
@@ -341,11 +334,11 @@ std::string secret_xml(const std::string& uuid, const std::string& about) {
 Called LibvirtHypervisor::keep_text(const std::string& uuid, const std::string& about,
                                     const std::string& text) {
   if (text.size() > longest_kept_text) {
-    return refused(fmt::format("{} bytes are too many: libvirt keeps {} at most", text.size(),
+    return refused(fmt::format("cannot store {} bytes: libvirt's limit is {}", text.size(),
                                longest_kept_text));
   }
   LibvirtConnection::Opened opened = connection_->open();
-  if (!opened.lease) return refused("nothing begun: " + opened.error.text());
+  if (!opened.lease) return refused("not attempted: " + opened.error.text());
   if (connection_->is_withdrawn()) return refused(given_up);
   const SecretHandle secret(
       virSecretDefineXML(opened.lease.get(), secret_xml(uuid, about).c_str(), 0));
@@ -373,7 +366,7 @@ KeptText LibvirtHypervisor::kept_text(const std::string& uuid) {
 
 Called LibvirtHypervisor::forget_text(const std::string& uuid) {
   LibvirtConnection::Opened opened = connection_->open();
-  if (!opened.lease) return refused("nothing begun: " + opened.error.text());
+  if (!opened.lease) return refused("not attempted: " + opened.error.text());
   const SecretHandle secret(virSecretLookupByUUIDString(opened.lease.get(), uuid.c_str()));
   if (connection_->is_withdrawn()) return refused(given_up);
   const bool is_gone = (secret && virSecretUndefine(secret.get()) == 0) ||

@@ -29,8 +29,6 @@ struct OnTheTestDriver : ::testing::Test {
   }
 };
 
-// --- who does not answer ------------------------------------------------------------------------
-
 TEST(NobodyAnswers, ObservationIsUnknownWithTheCauseInOneLine) {
   LibvirtHypervisor silent(LibvirtAddress{"qemu+tcp://127.0.0.1:1/system"});
   const Looked looked = silent.observe(DomainKey{});
@@ -42,7 +40,7 @@ TEST(NobodyAnswers, ChangeIsRefusedBecauseNothingWasBegun) {
   LibvirtHypervisor silent(LibvirtAddress{"qemu+tcp://127.0.0.1:1/system"});
   const Called called = silent.act(Verb::destroy, DomainKey{});
   EXPECT_EQ(called.outcome, CallOutcome::refused);
-  EXPECT_THAT(called.detail, HasSubstr("nothing begun"));
+  EXPECT_THAT(called.detail, HasSubstr("not attempted"));
 }
 
 TEST(NobodyAnswers, QuestionsAreUnknown) {
@@ -67,7 +65,7 @@ TEST(NobodyAnswers, GuestCouldBootThereUnlessNothingListens) {
 TEST(NobodyAnswers, NoUriIsNoHypervisorRatherThanLibvirtsChoice) {
   LibvirtHypervisor nameless(LibvirtAddress{""});
   EXPECT_EQ(nameless.observe({}).seen, Observation{});
-  EXPECT_THAT(nameless.observe({}).detail, HasSubstr("no URI"));
+  EXPECT_THAT(nameless.observe({}).detail, HasSubstr("no hypervisor URI"));
 }
 
 // Seen on a real Domain-0 whose libvirtd was restarted between two calls.
@@ -90,13 +88,11 @@ TEST_F(OnTheTestDriver, WithdrawnCallsBeginNothing) {
   EXPECT_EQ(node.observe(), (Observation{.activity = Activity::inactive, .defined = true}));
 }
 
-// --- definitions --------------------------------------------------------------------------------
-
 TEST_F(OnTheTestDriver, DefinitionOfAnotherDomainIsRefused) {
   const Called called =
       hypervisor.define({"99999999-2222-4333-8444-555555555555", "web"}, node.xml);
   EXPECT_EQ(called.outcome, CallOutcome::refused);
-  EXPECT_THAT(called.detail, HasSubstr("definition is of domain web"));
+  EXPECT_THAT(called.detail, HasSubstr("definition is for domain web"));
   EXPECT_EQ(hypervisor.resolve("web").outcome, CallOutcome::refused);
 }
 
@@ -150,8 +146,6 @@ TEST_F(OnTheTestDriver, AutostartIsSeen) {
   ASSERT_EQ(virDomainSetAutostart(node.domain().get(), 1), 0);
   EXPECT_TRUE(hypervisor.inspect_policy(key).autostart);
 }
-
-// --- targets ------------------------------------------------------------------------------------
 
 TEST_F(OnTheTestDriver, FreeTargetHasNoFault) {
   node.define();
@@ -261,8 +255,6 @@ TEST_F(OnTheTestDriver, MigrationThatTheDriverDoesNotOfferIsRefused) {
   EXPECT_THAT(called.detail, HasSubstr("not supported"));
   EXPECT_EQ(node.observe().activity, Activity::running);
 }
-
-// --- connections --------------------------------------------------------------------------------
 
 TEST(Connections, CallsOneAfterTheOtherShareOneAndCallsAtTheSameTimeDoNot) {
   LibvirtConnection way(LibvirtAddress{"test:///default"});

@@ -10,8 +10,6 @@
 
 namespace xvm::agent {
 
-// --- target --------------------------------------------------------------------------------------
-
 // What LibvirtHypervisor finds wrong with its node as the target of a migration (architecture,
 // section 6, step 1): whose the guest is there. What the node lacks is libvirt's to say, whose
 // refusal costs nothing, except on Xen: libvirt 9.0 leaks the source's job when a target refuses a
@@ -44,7 +42,7 @@ void check_name(virConnectPtr node, const DomainKey& key, Findings& found) {
   if (virDomainGetUUIDString(same_name.get(), uuid) < 0) return found.silent(take_error());
   if (key.uuid == uuid) return;
   found.add(TargetFault::name_taken,
-            fmt::format("the name {} belongs to the domain {} there", key.name, uuid));
+            fmt::format("the name {} is used by domain {} there", key.name, uuid));
 }
 
 void check_versions(virConnectPtr node, const TargetNeeds& needs, Findings& found) {
@@ -97,7 +95,7 @@ TargetAnswer LibvirtHypervisor::check_target(const TargetNeeds& needs) {
   check_name(node, needs.key, found);
   if (needs.definition.type != "xen") return found.take();
   if (needs.definition.nvram || needs.definition.tpm) {
-    found.add(TargetFault::local_state, "NVRAM or TPM state lies on the source");
+    found.add(TargetFault::local_state, "NVRAM or TPM state is local to the source");
   }
   check_versions(node, needs, found);
   check_memory(node, needs, found);
@@ -120,7 +118,7 @@ HomeAnswer LibvirtHypervisor::could_boot(const TargetNeeds& needs,
   virConnectPtr node = opened.lease.get();
   const bool is_local = connection_->address().is_local();
   if (!admin_folder.empty() && file_there(node, admin_folder, is_local) != There::yes) {
-    return {false, "it does not reach " + admin_folder + " either"};
+    return {false, "it cannot access " + admin_folder + " either"};
   }
   std::string lacks;
   for (const Lack& lack : missing_resources(node, needs.definition, is_local)) {
@@ -128,8 +126,6 @@ HomeAnswer LibvirtHypervisor::could_boot(const TargetNeeds& needs,
   }
   return {lacks.empty(), std::move(lacks)};
 }
-
-// --- libvirt migrate -----------------------------------------------------------------------------
 
 // What LibvirtHypervisor does to move a domain, and to learn whether something still works on it.
 
@@ -313,7 +309,7 @@ Called LibvirtHypervisor::migrate(const DomainKey& key, const MigrationOrder& or
   Called called = make(Change::migrate, key, [&](virDomainPtr domain) {
     const bool limits_downtime = order.downtime_ms != 0 && !is_xen;
     if (limits_downtime && virDomainMigrateSetMaxDowntime(domain, order.downtime_ms, 0) < 0) {
-      remarks.push_back("downtime limit not set: " + take_error().text());
+      remarks.push_back("cannot set the maximum downtime: " + take_error().text());
     }
     return move_as_both_can(domain, order, is_xen, remarks);
   });
@@ -359,10 +355,11 @@ Called LibvirtHypervisor::job_idle(const DomainKey& key) {
   LibvirtError error;
   const Work job = ask_job(located.domain.get(), error);
   if (job == Work::busy && is_broken_post_copy(located.domain.get()))
-    return {CallOutcome::ok, "its post-copy has failed"};
-  if (job == Work::busy) return {CallOutcome::refused, "a job runs"};
+    return {CallOutcome::ok, "post-copy has failed"};
+  if (job == Work::busy) return {CallOutcome::refused, "a job is running"};
   const Work control = ask_control(located.domain.get(), error);
-  if (control == Work::busy) return {CallOutcome::refused, "the daemon works on it"};
+  if (control == Work::busy)
+    return {CallOutcome::refused, "the daemon is still working on the domain"};
   const bool nobody_said = job != Work::idle && control != Work::idle;
   if (job == Work::unanswered || control == Work::unanswered || nobody_said) {
     if (error.is_transport()) located.connection.forget();

@@ -13,8 +13,6 @@
 
 namespace xvm::agent {
 
-// --- domain state --------------------------------------------------------------------------------
-
 namespace {
 
 Observation paused(PauseReason why) { return {.activity = Activity::paused, .pause = why}; }
@@ -82,8 +80,6 @@ Observation read_state(int state, int reason, bool shut_off_with_id) {
     default: return {};
   }
 }
-
-// --- all domains ---------------------------------------------------------------------------------
 
 namespace {
 
@@ -166,8 +162,6 @@ AllDomains look_at_all(const std::string& uri, bool is_peer) {
   return all;
 }
 
-// --- libvirt observe -----------------------------------------------------------------------------
-
 // What LibvirtHypervisor does to look: the path of every probe. No XML, no events, no thread.
 
 namespace {
@@ -211,7 +205,7 @@ Look look(virConnectPtr connection, const DomainKey& key, bool is_xen) {
       is_xen && state == VIR_DOMAIN_SHUTOFF && reason == VIR_DOMAIN_SHUTOFF_CRASHED && has_id;
   Observation seen = read_state(state, reason, crashed_but_kept);
   if (seen.activity == Activity::unknown) {
-    return {{}, {VIR_ERR_INTERNAL_ERROR, VIR_FROM_NONE, "a state that is not known here"}};
+    return {{}, {VIR_ERR_INTERNAL_ERROR, VIR_FROM_NONE, "unknown domain state"}};
   }
   if (seen.activity == Activity::inactive) {
     seen.defined = true;  // what is neither active nor defined would not have been found

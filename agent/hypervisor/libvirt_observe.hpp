@@ -18,7 +18,7 @@ namespace xvm::agent {
 //   read_state(VIR_DOMAIN_PAUSED, VIR_DOMAIN_PAUSED_IOERROR, false).pause == PauseReason::io_error
 
 // `shut_off_with_id`: libxl keeps a preserved crashed domain as "shut off (crashed)" that still has
-// an id: it occupies its memory and its name, so it is active (facts: Xen lab, "States").
+// an id: it occupies its memory and its name, so it is active.
 // The result says nothing of `defined`. Numbers that this libvirt does not know are unknown.
 Observation read_state(int state, int reason, bool shut_off_with_id);
 

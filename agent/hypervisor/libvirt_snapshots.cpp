@@ -136,8 +136,9 @@ class SnapshotMetadata {
     if (is_cut_off()) return false;
     const bool is_given_up = link_.is_withdrawn();
     if (!is_given_up && (Calls::is_checkpoint || !is_being_backed_up(domain_))) return true;
-    end_ = {CallOutcome::refused, is_given_up ? "the call was given up meanwhile"
-                                              : "snapshots cannot change while a backup runs"};
+    end_ = {CallOutcome::refused, is_given_up
+                                      ? "the call had already timed out"
+                                      : "cannot change snapshots while a backup is running"};
     return false;
   }
 

@@ -77,8 +77,6 @@ struct OnRealNodes : ::testing::Test {
   std::unique_ptr<NodeBehindLibvirt> peer;
 };
 
-// --- migration ----------------------------------------------------------------------------------
-
 TEST_F(OnRealNodes, MigrationLeavesAPausedDefinedCopyThereAndNothingHere) {
   const Called called = move();
   EXPECT_EQ(called.outcome, ok) << called.detail;
@@ -169,8 +167,6 @@ TEST_F(OnRealNodes, ProcessorThatNoNodeHasIsALackAndOneThatItHasIsNone) {
   EXPECT_THAT(lacks_here("qemu:///system", {with(neither), ""}), Optional(IsEmpty()));
 }
 
-// --- a daemon that does not answer --------------------------------------------------------------
-
 TEST_F(OnRealNodes, FrozenDaemonIsNoticedByKeepaliveInTheMiddleOfACall) {
   LibvirtHypervisor patient({"qemu:///system", {.interval_s = 1, .count = 1}});
   const auto sees_it_run = [&] { return patient.observe(node->key).seen == running; };
@@ -231,8 +227,6 @@ TEST_F(OnRealNodes, CallThatWasGivenUpTooLateStillActsWhenTheDaemonThaws) {
   EXPECT_EQ(node->observe().off, OffReason::destroyed);
 }
 
-// --- the emulator as second witness --------------------------------------------------------------
-
 TEST_F(OnRealNodes, EmulatorIsAliveWhileTheDomainIsActiveAndGoneAfterwards) {
   const Emulator recorded = emulator();
   EXPECT_EQ(witness(recorded), Witness::alive);
@@ -255,8 +249,6 @@ TEST_F(OnRealNodes, StopOfADomainWhoseDaemonIsSilentEndsTheEmulatorItself) {
   EXPECT_TRUE(comes_true([this] { return node->observe().activity == Activity::inactive; }));
   EXPECT_EQ(node->observe().off, OffReason::crashed);
 }
-
-// --- watching ------------------------------------------------------------------------------------
 
 struct Diary {
   std::mutex mutex;

@@ -18,8 +18,6 @@
 
 namespace xvm::agent {
 
-// --- listener ------------------------------------------------------------------------------------
-
 namespace {
 
 using Clock = std::chrono::steady_clock;
@@ -94,8 +92,6 @@ bool Listener::hear(Clock::time_point until) {
   bell_->silence();
   return first != First::none || mourns_;
 }
-
-// --- watch ---------------------------------------------------------------------------------------
 
 struct Watch::State {
   State(WatchOrder wanted, Sink to) : order(std::move(wanted)), sink(std::move(to)) {}

@@ -16,8 +16,6 @@
 
 namespace xvm::agent {
 
-// --- listener ------------------------------------------------------------------------------------
-
 namespace {
 
 using namespace std::chrono_literals;
@@ -111,12 +109,6 @@ TEST(SilentLibvirt, DoesNotHideTheEndOfTheEmulator) {
   EXPECT_TRUE(ears.hear(Clock::now() + 20s));
   EXPECT_LT(Clock::now() - began, 10s);
 }
-
-}  // namespace
-
-// --- watch ---------------------------------------------------------------------------------------
-
-namespace {
 
 // All connections of a process to test:///default share one node.
 struct Watched : ::testing::Test {

@@ -19,8 +19,6 @@
 
 namespace xvm::agent {
 
-// --- progress ------------------------------------------------------------------------------------
-
 constexpr std::uint32_t most_slowed_percent = 99;  // of QEMU, which never stops a guest
 
 Pace StallDetector::feed(const MigrationProgress& progress, std::int64_t now_ms) {
@@ -57,18 +55,16 @@ std::string text_of(const MigrationProgress& progress) {
   const std::uint64_t total = std::max<std::uint64_t>(progress.total_bytes, 1);
   const std::uint64_t left = std::min(progress.remaining_bytes, total);
   std::string text =
-      fmt::format("{} % of {} MiB copied, {} MiB remain", (total - left) * 100 / total,
+      fmt::format("{}% of {} MiB transferred, {} MiB remaining", (total - left) * 100 / total,
                   progress.total_bytes / mib, progress.remaining_bytes / mib);
-  if (progress.iteration != 0) text += fmt::format(", pass {}", progress.iteration);
+  if (progress.iteration != 0) text += fmt::format(", iteration {}", progress.iteration);
   if (progress.bytes_per_s != 0) text += fmt::format(", {} MiB/s", progress.bytes_per_s / mib);
   if (progress.slowed_percent != 0) {
-    text += fmt::format(", the guest is slowed down by {} %", progress.slowed_percent);
+    text += fmt::format(", vCPUs throttled by {}%", progress.slowed_percent);
   }
-  if (progress.pause_ms != 0) text += fmt::format(", then a pause of {} ms", progress.pause_ms);
+  if (progress.pause_ms != 0) text += fmt::format(", expected downtime {} ms", progress.pause_ms);
   return text;
 }
-
-// --- time needed ---------------------------------------------------------------------------------
 
 MigrationTime migration_time(const MigrationNeeds& needs) {
   const std::int64_t passes_allowed = needs.slows_down ? 25 : 10;
@@ -81,8 +77,6 @@ MigrationTime migration_time(const MigrationNeeds& needs) {
   return {pass_ms < available_ms, pass_ms, std::min(patience_ms, available_ms)};
 }
 
-// --- slots ---------------------------------------------------------------------------------------
-
 MigrationSlots::MigrationSlots(std::string folder, std::uint32_t count)
     : folder_(std::move(folder)), count_(count) {}
 
@@ -91,7 +85,7 @@ MigrationSlot MigrationSlots::look() const {
     NodeLock lock = NodeLock::take(fmt::format("{}/migration.slot.{}", folder_, i), 0);
     if (lock.held()) return {true, {}, std::move(lock)};
     if (lock.status().fault != FileFault::silent) {
-      return {true, "migrates without a slot: " + lock.status().text, {}};
+      return {true, "migrating without a slot: " + lock.status().text, {}};
     }
   }
   return {};
@@ -105,15 +99,13 @@ MigrationSlot MigrationSlots::take(std::int64_t patience_ms) const {
     MigrationSlot slot = look();
     if (slot.may_go) return slot;
     if (Clock::now() + look_again > deadline) {
-      slot.remark = fmt::format("all {} migration slots of this node were taken for {} ms", count_,
+      slot.remark = fmt::format("all {} migration slots on this node were busy for {} ms", count_,
                                 patience_ms);
       return slot;
     }
     std::this_thread::sleep_for(look_again);
   }
 }
-
-// --- watched migration ---------------------------------------------------------------------------
 
 namespace {
 
@@ -148,8 +140,8 @@ struct Shared {
 
 // The daemon's sentence comes two minutes later, when its connection is given up.
 constexpr std::string_view never_began =
-    "it never began: a firewall that drops the ports of the copy (by default 49152 to 49215) does "
-    "that";
+    "the transfer never started: check that no firewall blocks the migration ports (49152 to 49215 "
+    "by default)";
 
 std::string reason_to_abort(StallDetector& detector, const MigrationProgress& progress,
                             const WatchSettings& settings, std::int64_t now_ms) {
@@ -164,9 +156,10 @@ std::string reason_to_abort(StallDetector& detector, const MigrationProgress& pr
 void allow_long_pause(const WatchedMigration& migration) {
   constexpr std::uint32_t pause_ms = 5'000;
   const Called end = migration.allow_pause(pause_ms);
-  migration.say("migration: slowing the guest down is not enough: " +
-                (end.outcome == CallOutcome::ok ? fmt::format("it may pause for {} ms", pause_ms)
-                                                : end.detail));
+  migration.say("migration: throttling the guest is not enough: " +
+                (end.outcome == CallOutcome::ok
+                     ? fmt::format("allowing {} ms of downtime", pause_ms)
+                     : end.detail));
 }
 
 void keep_looking(Shared& shared, const WatchedMigration& migration,
@@ -186,13 +179,13 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
         std::chrono::duration_cast<milliseconds>(Clock::now() - began).count();
     std::string why = reason_to_abort(detector, progress, settings, now_ms);
     if (migration.outpaced && outpace.feed(progress, now_ms)) {
-      why = "given up for a post-copy, since the guest outpaces it: " + text_of(progress);
+      why = "is not converging, switching to post-copy: " + text_of(progress);
       migration.outpaced();
     }
     if (migration.switch_over && !has_switched && why.empty() && progress.processed_bytes != 0) {
       const Called switched = migration.switch_over();
       has_switched = switched.outcome == CallOutcome::ok;
-      if (!has_switched) why = "aborted: no switch to post-copy: " + switched.detail;
+      if (!has_switched) why = "aborted: cannot switch to post-copy: " + switched.detail;
     }
     if (!why.empty() && !has_switched) {
       if (!began_copy) why += fmt::format("; {}", never_began);
@@ -220,7 +213,7 @@ Called run_watched(const WatchedMigration& migration, const WatchSettings& setti
       keep_looking(*shared, migration, settings);
     }).detach();
   } catch (const std::system_error&) {
-    migration.say("nobody watches the migration's progress: no thread to be had");
+    migration.say("cannot monitor the migration's progress: failed to create a thread");
   }
   Called called = migration.migrate();
   const std::string aborted = shared->end();
@@ -228,8 +221,6 @@ Called run_watched(const WatchedMigration& migration, const WatchSettings& setti
   called.detail = called.detail.empty() ? aborted : aborted + "; " + called.detail;
   return called;
 }
-
-// --- departure -----------------------------------------------------------------------------------
 
 namespace {
 
@@ -269,7 +260,8 @@ Called await_departure(const Departure& departure, const Descriptor& emulator) {
     const std::scoped_lock lock(shared->mutex);
     if (!shared->is_over) {
       *departure.clears_up = true;
-      return {CallOutcome::ok, "the guest has left; the hypervisor still clears up after it"};
+      return {CallOutcome::ok,
+              "the guest has left the source; the hypervisor is still cleaning up"};
     }
   }
   return called.get();

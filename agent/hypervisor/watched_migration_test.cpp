@@ -15,8 +15,6 @@
 
 namespace xvm::agent {
 
-// --- progress ------------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::uint64_t mib = std::uint64_t{1} << 20;
@@ -107,32 +105,28 @@ TEST(ProgressText, SaysWhatPeopleWantToKnow) {
   MigrationProgress progress = remaining(430);
   progress.iteration = 2;
   progress.bytes_per_s = 118 * mib;
-  EXPECT_EQ(text_of(progress), "57 % of 1000 MiB copied, 430 MiB remain, pass 2, 118 MiB/s");
+  EXPECT_EQ(text_of(progress),
+            "57% of 1000 MiB transferred, 430 MiB remaining, iteration 2, 118 MiB/s");
   progress.slowed_percent = 20;
   EXPECT_EQ(text_of(progress),
-            "57 % of 1000 MiB copied, 430 MiB remain, pass 2, 118 MiB/s, the guest is slowed down "
-            "by 20 %");
+            "57% of 1000 MiB transferred, 430 MiB remaining, iteration 2, 118 MiB/s, vCPUs "
+            "throttled by 20%");
   progress.slowed_percent = 0;
   progress.pause_ms = 80;
   EXPECT_EQ(text_of(progress),
-            "57 % of 1000 MiB copied, 430 MiB remain, pass 2, 118 MiB/s, then a pause of 80 ms");
+            "57% of 1000 MiB transferred, 430 MiB remaining, iteration 2, 118 MiB/s, expected "
+            "downtime 80 ms");
 }
 
 TEST(ProgressText, LeavesOutWhatTheHypervisorDoesNotSay) {
-  EXPECT_EQ(text_of(remaining(1000)), "0 % of 1000 MiB copied, 1000 MiB remain");
+  EXPECT_EQ(text_of(remaining(1000)), "0% of 1000 MiB transferred, 1000 MiB remaining");
   EXPECT_EQ(text_of(MigrationProgress{}), "progress unknown");
 }
 
 TEST(ProgressText, SurvivesNonsense) {
   EXPECT_EQ(text_of({.known = true, .remaining_bytes = 5 * mib}),
-            "0 % of 0 MiB copied, 5 MiB remain");
+            "0% of 0 MiB transferred, 5 MiB remaining");
 }
-
-}  // namespace
-
-// --- time needed ---------------------------------------------------------------------------------
-
-namespace {
 
 TEST(MigrationTime, IsTheWholeBudgetWhenNoBandwidthIsGiven) {
   EXPECT_EQ(migration_time({.memory_mib = 4096, .until_abort_ms = 270'000}),
@@ -178,12 +172,6 @@ TEST(MigrationTime, DoesNotFitWhenTheTimeIsOverAlready) {
   EXPECT_EQ(migration_time({.memory_mib = 96, .until_abort_ms = -5}), (MigrationTime{false, 0, 0}));
 }
 
-}  // namespace
-
-// --- slots ---------------------------------------------------------------------------------------
-
-namespace {
-
 struct Folder {
   std::string path;
   Folder() : path(::testing::TempDir() + "xvm-slots-XXXXXX") {
@@ -198,7 +186,7 @@ TEST(MigrationSlots, LetAsManyGoAsThereAre) {
   const MigrationSlot first = slots.take(0), second = slots.take(0), third = slots.take(0);
   EXPECT_TRUE(first.may_go && second.may_go);
   EXPECT_FALSE(third.may_go);
-  EXPECT_EQ(third.remark, "all 2 migration slots of this node were taken for 0 ms");
+  EXPECT_EQ(third.remark, "all 2 migration slots on this node were busy for 0 ms");
 }
 
 TEST(MigrationSlots, LetTheNextGoWhenOneIsGivenBack) {
@@ -216,14 +204,8 @@ TEST(MigrationSlots, LetTheNextGoWhenOneIsGivenBack) {
 TEST(MigrationSlots, LetAGuestGoWhereNoLockCanBeMade) {
   const MigrationSlot slot = MigrationSlots("/nonexistent", 2).take(0);
   EXPECT_TRUE(slot.may_go);
-  EXPECT_NE(slot.remark.find("migrates without a slot"), std::string::npos) << slot.remark;
+  EXPECT_NE(slot.remark.find("migrating without a slot"), std::string::npos) << slot.remark;
 }
-
-}  // namespace
-
-// --- migration -----------------------------------------------------------------------------------
-
-namespace {
 
 using std::chrono::milliseconds;
 using ::testing::HasSubstr;
@@ -267,7 +249,7 @@ TEST(WatchedMigration, IsAbortedOnceWhenItStalls) {
   const Called end = run_watched(copy.functions(), quick);
   EXPECT_EQ(copy.aborts, 1);
   EXPECT_EQ(end.outcome, CallOutcome::unknown);
-  EXPECT_THAT(end.detail, HasSubstr("aborted: no progress for 60 ms: 0 % of 100 MiB copied"));
+  EXPECT_THAT(end.detail, HasSubstr("aborted: no progress for 60 ms: 0% of 100 MiB transferred"));
   EXPECT_THAT(end.detail, HasSubstr("libvirt 78/10: canceled"));
 }
 
@@ -301,14 +283,15 @@ TEST(WatchedMigration, ThatNeverBeganNamesWhatDoesThat) {
   functions.look = [] { return MigrationProgress{}; };
   WatchSettings settings = quick;
   settings.limit_ms = 50;
-  EXPECT_THAT(run_watched(functions, settings).detail, HasSubstr("never began: a firewall"));
+  EXPECT_THAT(run_watched(functions, settings).detail,
+              HasSubstr("never started: check that no firewall"));
 }
 
 TEST(WatchedMigration, TellsItsProgress) {
   Copy copy;
   run_watched(copy.functions(), talkative);
   const std::scoped_lock lock(copy.mutex);
-  EXPECT_THAT(copy.said, HasSubstr("migration: 0 % of 100 MiB copied, 100 MiB remain"));
+  EXPECT_THAT(copy.said, HasSubstr("migration: 0% of 100 MiB transferred, 100 MiB remaining"));
 }
 
 TEST(WatchedMigration, ThatEndsByItselfIsNotAborted) {
@@ -348,12 +331,6 @@ TEST(WatchedMigration, NeitherWaitsForALookThatHangsNorActsOnItsLateAnswer) {
   EXPECT_EQ(pauses_allowed, 0);
   EXPECT_EQ(copy.said, "");
 }
-
-}  // namespace
-
-// --- departure -----------------------------------------------------------------------------------
-
-namespace {
 
 // A process in the place of the emulator, and a migration whose call returns when it is told to.
 struct Leaving {

@@ -62,7 +62,7 @@ class XlParser {
     if (!error_.empty()) return;
     skip(false, false);
     const bool ends = at_ >= text_.size() || text_[at_] == '\n' || text_[at_] == ';';
-    if (!ends) return fail(fmt::format("something follows the value of {}", key));
+    if (!ends) return fail(fmt::format("unexpected text after the value of {}", key));
     if (appends && config_.values.contains(key)) return append(key, value);
     config_.values[key] = std::move(value);
   }
@@ -100,7 +100,7 @@ class XlParser {
       if (text_[at_] == '\\' && at_ + 1 < text_.size()) ++at_;
       value.text += text_[at_];
     }
-    if (at_ >= text_.size() || text_[at_] != quote) fail("a string is not closed");
+    if (at_ >= text_.size() || text_[at_] != quote) fail("unterminated string");
     ++at_;
     return value;
   }
@@ -111,7 +111,7 @@ class XlParser {
     if (depth == deepest) return fail("lists are nested too deeply"), list;
     ++at_;
     for (skip(true, false); error_.empty(); skip(true, false)) {
-      if (at_ >= text_.size()) return fail("a list is not closed"), list;
+      if (at_ >= text_.size()) return fail("unterminated list"), list;
       if (text_[at_] == ']') return ++at_, list;
       list.items.push_back(take_value(depth + 1).text);
       skip(true, false);

@@ -12,8 +12,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- exit reason ---------------------------------------------------------------------------------
-
 namespace {
 
 // What is so, and what to do about it where nobody else said why.
@@ -25,38 +23,40 @@ struct Sentence {
 Sentence about(Reason reason, const std::string& node) {
   switch (reason) {
     case Reason::admin_unreadable:
-      return {"who has the guest cannot be read",
-              "is admin mounted, and was its folder for this resource made?"};
+      return {"cannot read the guest's ownership record",
+              "check that admin is mounted and has a directory for this resource"};
     case Reason::admin_unwritable:
-      return {"this node cannot claim the guest", "admin cannot be written"};
+      return {"cannot record this node as the guest's owner", "admin is not writable"};
     case Reason::peer_not_proven:
-      return {node + " does not say that the guest is off there",
-              "fix its libvirt, peer_uri or nodelist, or fence it"};
-    case Reason::online_elsewhere: return {"the guest runs on " + node};
-    case Reason::self_unknown: return {"the hypervisor of this node cannot be asked"};
+      return {node + " has not confirmed that the guest is off",
+              "check libvirt there, peer_uri and nodelist, or fence it"};
+    case Reason::online_elsewhere: return {"the guest is running on " + node};
+    case Reason::self_unknown: return {"cannot query the local hypervisor"};
     case Reason::no_definition:
-      return {"the guest cannot be defined here", "nobody has its definition: name its file"};
-    case Reason::export_failed: return {"the guest's definition could not be kept"};
-    case Reason::not_executing: return {"the guest does not run"};
+      return {"cannot define the guest on this node",
+              "no node has its definition: set domain to its XML file"};
+    case Reason::export_failed: return {"cannot save the guest's definition"};
+    case Reason::not_executing: return {"the guest failed to start"};
     case Reason::nothing_arrived: return {"no migrated guest arrived on this node"};
     case Reason::managed_save:
-      return {node + " keeps memory of the guest that somebody saved",
-              "start it there by hand, or virsh managedsave-remove"};
+      return {node + " has a managed save image of the guest",
+              "start it there manually, or run virsh managedsave-remove"};
     case Reason::definition_outdated: return {"the definition here is outdated", "see xvm status"};
     case Reason::change_unconfirmed: return {"a disk change was interrupted", "see xvm status"};
     case Reason::disk_in_doubt: return {"another image may be newer", "see xvm status"};
-    case Reason::disk_locked: return {"a disk stayed locked"};
+    case Reason::disk_locked: return {"a disk is still locked"};
     case Reason::storage_unavailable: return {"storage is unavailable"};
-    case Reason::mirror_in_use: return {"the mirror stayed in use"};
-    case Reason::mirror_behind: return {"this side of the mirror may be behind"};
-    case Reason::still_active: return {"the guest could not be brought down"};
-    case Reason::job_busy: return {"a call for this guest has not ended yet"};
-    case Reason::unsettled: return {"a migration could not be settled in time"};
+    case Reason::mirror_in_use: return {"the DRBD mirror is still in use"};
+    case Reason::mirror_behind: return {"the local DRBD replica may be outdated"};
+    case Reason::still_active: return {"cannot stop the guest"};
+    case Reason::job_busy: return {"a job for this guest is still running"};
+    case Reason::unsettled: return {"the outcome of a migration is still unknown"};
     case Reason::migration_failed: return {"the migration to " + node + " failed"};
     case Reason::nowhere_else: return {"no other node could boot the guest"};
-    case Reason::nowhere: return {"the guest had ended before its move, or ended during it"};
+    case Reason::nowhere: return {"the guest stopped before or during the migration"};
     case Reason::overlap:
-      return {"the guest runs here and on " + node, "decide which copy is good, destroy the other"};
+      return {"the guest is running both here and on " + node,
+              "choose the instance to keep and destroy the other"};
     default: return {};
   }
 }
@@ -92,8 +92,6 @@ std::string fitted(std::string_view reason) {
   return fmt::format("{}{}", reason.substr(0, kept),
                      text::shortened(reason.substr(kept), longest_reason - kept));
 }
-
-// --- agent call ----------------------------------------------------------------------------------
 
 namespace {
 

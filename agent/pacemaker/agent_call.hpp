@@ -21,7 +21,7 @@ namespace xvm::agent::pacemaker {
 // refused; where nobody gave a reason, what to do.
 //
 //   exit_reason({Result::failed, Reason::peer_not_proven, NodeId{1}}, {"n1", "n2"})
-//   == "n2 does not say that the guest is off there: ..."
+//   == "n2 has not confirmed that the guest is off: ..."
 
 // model/vocabulary/method.hpp; `first_look`: Pacemaker's probe.
 int exit_code(const Finish& finish, bool first_look);

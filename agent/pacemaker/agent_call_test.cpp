@@ -9,8 +9,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- exit reason ---------------------------------------------------------------------------------
-
 namespace {
 
 using testing::EndsWith;
@@ -28,7 +26,7 @@ TEST(ExitCode, OfAProbeIsSuccessOnlyWhenTheGuestIsSeen) {
 
 TEST(ExitReason, NamesTheNodeThatItIsAbout) {
   EXPECT_THAT(exit_reason({Result::failed, Reason::peer_not_proven, NodeId{1}}, {"n1", "n2"}),
-              StartsWith("n2 does not say that the guest is off there"));
+              StartsWith("n2 has not confirmed that the guest is off"));
 }
 
 TEST(ExitReason, IsASentenceForEveryReason) {
@@ -44,8 +42,9 @@ TEST(ExitReason, IsASentenceForEveryReason) {
 
 TEST(ExitReason, GivesTheWordsOfWhoRefused) {
   const Finish finish{Result::failed, Reason::admin_unreadable, NodeId{0}};
-  EXPECT_EQ(exit_reason(finish, {"n1"}, "cannot open folder /global/xvm/web: No such file"),
-            "who has the guest cannot be read: cannot open folder /global/xvm/web: No such file");
+  EXPECT_EQ(exit_reason(finish, {"n1"}, "cannot open directory /global/xvm/web: No such file"),
+            "cannot read the guest's ownership record: cannot open directory /global/xvm/web: No "
+            "such file");
   const Finish silent{Result::unhealthy, Reason::unknown_too_long, NodeId{0}};
   EXPECT_THAT(exit_reason(silent, {"n1"}, "Connection refused"), HasSubstr(": Connection refused"));
 }
@@ -58,7 +57,7 @@ TEST(ExitReason, FitsIntoWhatPacemakerKeeps) {
           ": Failed to get \"write\" lock");
   const std::string fit = fitted(long_one);
   EXPECT_LE(fit.size(), longest_reason);
-  EXPECT_THAT(fit, StartsWith("the guest does not run: "));
+  EXPECT_THAT(fit, StartsWith("the guest failed to start: "));
   EXPECT_THAT(fit, EndsWith("Failed to get \"write\" lock"));
   EXPECT_EQ(fitted("short"), "short");
   EXPECT_LE(fitted(std::string(500, 'x')).size(), longest_reason);
@@ -100,12 +99,6 @@ TEST(ExitReason, IsExplainedByTheManualWhereItIsOurOwn) {
   }
   EXPECT_EQ(own + 1, rows.size());  // and the head of the table
 }
-
-}  // namespace
-
-// --- call ----------------------------------------------------------------------------------------
-
-namespace {
 
 using testing::ElementsAre;
 using testing::Pair;

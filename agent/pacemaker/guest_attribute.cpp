@@ -14,8 +14,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- utilization ---------------------------------------------------------------------------------
-
 namespace {
 
 constexpr const char* crm_resource = "/usr/sbin/crm_resource";
@@ -52,18 +50,16 @@ std::string write_utilization(const std::string& resource, const Utilization& u,
                               std::uint32_t bound_ms) {
   const std::array wanted{std::pair("cpu", u.cpus), std::pair("hv_memory", u.memory_mib)};
   for (const auto& [name, amount] : wanted) {
-    if (amount == 0) return "the guest's definition does not tell its utilization";
+    if (amount == 0) return "cannot determine the utilization from the guest's definition";
     const std::string value = std::to_string(amount);
     const CommandRun known = ask(resource, {"--get-parameter", name}, bound_ms / 4);
     if (known.succeeded() && known.output == value + "\n") continue;
     const CommandRun written =
         ask(resource, {"--set-parameter", name, "--parameter-value", value}, bound_ms / 4);
-    if (!written.succeeded()) return "the utilization was not written: " + written.note;
+    if (!written.succeeded()) return "cannot set the utilization: " + written.note;
   }
   return {};
 }
-
-// --- guest attribute -----------------------------------------------------------------------------
 
 namespace {
 
@@ -74,12 +70,12 @@ constexpr std::time_t patience_s = 60;
 std::string paused(PauseReason reason) {
   switch (reason) {
     case PauseReason::io_error: return "paused by an I/O error";
-    case PauseReason::user: return "paused by a person or a program";
+    case PauseReason::user: return "paused by a user or a program";
     case PauseReason::watchdog: return "paused by its watchdog";
     case PauseReason::migration:
     case PauseReason::postcopy: return "paused by a migration";
-    case PauseReason::saving: return "paused while it is saved";
-    case PauseReason::crashed: return "paused by its crash";
+    case PauseReason::saving: return "paused while being saved";
+    case PauseReason::crashed: return "paused after a crash";
     case PauseReason::none:
     case PauseReason::other: break;
   }
@@ -101,7 +97,7 @@ std::string seen_trouble(const CallResult& r) {
   }
   if (r.finish.result == Result::degraded) return report_status(r.finish).message;
   if (seen == Seen::executing && r.claim.unsettled()) {
-    return fmt::format("a migration between {} and {} is not settled",
+    return fmt::format("a migration between {} and {} is unresolved",
                        name_of(r.claim.owner, r.nodes), name_of(r.claim.other, r.nodes));
   }
   return {};
@@ -155,7 +151,7 @@ std::string show_attribute(const LocalFolder& local, const std::string& resource
                                       .environment = own_environment()});
   if (!run.succeeded()) {
     (void)folder.replace(told_file, fmt::format("{}{}", untold, trouble));
-    return fmt::format("the node attribute xvm-{} was not written: {}", resource, run.note);
+    return fmt::format("cannot set node attribute xvm-{}: {}", resource, run.note);
   }
   (void)(trouble.empty() ? folder.remove(told_file) : folder.replace(told_file, trouble));
   return {};

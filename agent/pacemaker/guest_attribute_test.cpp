@@ -12,8 +12,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- utilization ---------------------------------------------------------------------------------
-
 namespace {
 
 using testing::HasSubstr;
@@ -41,15 +39,10 @@ TEST(Utilization, IsWrittenIntoTheResource) {
                    .words = {"--resource", "vm1", "--utilization", "--get-parameter", "hv_memory"},
                    .environment = own_environment()});
   EXPECT_EQ(asked.output, "512\n");
-  EXPECT_THAT(write_utilization("no-such", {2, 512}, 60'000), HasSubstr("was not written"));
+  EXPECT_THAT(write_utilization("no-such", {2, 512}, 60'000),
+              HasSubstr("cannot set the utilization"));
   ::unsetenv("CIB_file");
 }
-
-}  // namespace
-
-// --- attribute -----------------------------------------------------------------------------------
-
-namespace {
 
 constexpr NodeId n1{0};
 constexpr NodeId n2{1};
@@ -69,7 +62,7 @@ TEST(GuestTrouble, SaysWhyAGuestIsPaused) {
                          Method::probe);
   };
   EXPECT_EQ(of(PauseReason::io_error), "paused by an I/O error");
-  EXPECT_EQ(of(PauseReason::user), "paused by a person or a program");
+  EXPECT_EQ(of(PauseReason::user), "paused by a user or a program");
   EXPECT_EQ(of(PauseReason::other), "paused");
 }
 
@@ -84,7 +77,7 @@ TEST(GuestTrouble, IsNoneOfAGuestThatIsWellOrNotHere) {
 TEST(GuestTrouble, TellsOfAMigrationThatIsNotSettled) {
   CallResult r = ended(Result::success, Reason::healthy, {.activity = Activity::running});
   r.claim = {.epoch = 3, .state = ClaimState::moving, .owner = n1, .other = n2};
-  EXPECT_EQ(guest_trouble(r, Method::probe), "a migration between n1 and n2 is not settled");
+  EXPECT_EQ(guest_trouble(r, Method::probe), "a migration between n1 and n2 is unresolved");
 }
 
 TEST(GuestTrouble, LeavesFailuresToPacemaker) {
@@ -147,18 +140,18 @@ TEST_F(GuestAttribute, IsWrittenAnewForAClusterThatForgotIt) {
 
 TEST_F(GuestAttribute, IsTriedAgainAfterAMinute) {
   cluster_ends_with(1);
-  EXPECT_THAT(show("paused"), testing::HasSubstr("xvm-web was not written"));
+  EXPECT_THAT(show("paused"), testing::HasSubstr("cannot set node attribute xvm-web"));
   EXPECT_EQ(show("paused"), "");
   EXPECT_EQ(asked(), "--name xvm-web --update paused\n");
   // Something new is told at once.
-  EXPECT_NE(show("paused by its crash"), "");
+  EXPECT_NE(show("paused after a crash"), "");
   asked();
   const std::time_t old = std::time(nullptr) - 61;
   const struct utimbuf times { old, old };
   ASSERT_EQ(::utime((folder_.path() + "/attribute").c_str(), &times), 0);
   cluster_ends_with(0);
-  EXPECT_EQ(show("paused by its crash"), "");
-  EXPECT_EQ(asked(), "--name xvm-web --update paused by its crash\n");
+  EXPECT_EQ(show("paused after a crash"), "");
+  EXPECT_EQ(asked(), "--name xvm-web --update paused after a crash\n");
 }
 
 TEST_F(GuestAttribute, EndsACommandThatHangs) {

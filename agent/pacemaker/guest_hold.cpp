@@ -140,12 +140,12 @@ std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold
 std::string hold_stranded_guest(const Cibadmin& cibadmin, const std::string& resource,
                                 const std::string& systemctl) {
   if (host_goes_down(systemctl) || pacemaker_stops(systemctl)) {
-    return "it is shut down with its cluster";
+    return "the whole cluster is shutting down";
   }
   const std::string trouble = take_hold(cibadmin, resource);
-  if (!trouble.empty()) return "Pacemaker shuts the guest down: " + trouble;
-  return "no other node could boot the guest, so Pacemaker leaves it alone here (unmanaged) and "
-         "tries again later";
+  if (!trouble.empty()) return "Pacemaker will shut the guest down: " + trouble;
+  return "no other node could boot the guest, so it stays here unmanaged; Pacemaker will retry "
+         "later";
 }
 
 }  // namespace xvm::agent::pacemaker

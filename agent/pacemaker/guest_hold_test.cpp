@@ -38,7 +38,7 @@ class HeldGuest : public CommandFolder {
 };
 
 TEST_F(HeldGuest, IsUnmanagedByAnAttributeOfOurOwn) {
-  EXPECT_THAT(hold(), HasSubstr("leaves it alone"));
+  EXPECT_THAT(hold(), HasSubstr("stays here unmanaged"));
   EXPECT_THAT(
       get("cib"),
       HasSubstr(R"(<nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>)"));
@@ -47,7 +47,7 @@ TEST_F(HeldGuest, IsUnmanagedByAnAttributeOfOurOwn) {
 
 TEST_F(HeldGuest, IsNoneWherePacemakerDoesNotObey) {
   script("cibadmin", "echo not connected >&2; exit 102");
-  EXPECT_THAT(hold(), HasSubstr("shuts the guest down"));
+  EXPECT_THAT(hold(), HasSubstr("will shut the guest down"));
 }
 
 TEST_F(HeldGuest, IsNoneWhileItsHostOrItsClusterStops) {

@@ -14,8 +14,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- peer address --------------------------------------------------------------------------------
-
 std::string peer_address(std::string_view uri) {
   const auto colon = uri.find("://");
   if (colon == std::string_view::npos) return "";
@@ -26,8 +24,6 @@ std::string peer_address(std::string_view uri) {
   if (driver == "test" || path == std::string_view::npos) return "";
   return std::string(driver) + "://%n" + std::string(uri.substr(path));
 }
-
-// --- known nodes ---------------------------------------------------------------------------------
 
 namespace {
 
@@ -52,8 +48,6 @@ void remember_nodes(const LocalFolder& folder, const std::vector<std::string>& n
   const auto text = records::print_record(KnownNodes{fmt::format("{}", fmt::join(nodes, " "))});
   if (opened.status && text) opened.folder.replace(file_name, *text);
 }
-
-// --- guest nodes ---------------------------------------------------------------------------------
 
 namespace {
 

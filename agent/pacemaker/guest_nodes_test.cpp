@@ -6,8 +6,6 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- peer address --------------------------------------------------------------------------------
-
 namespace {
 
 TEST(PeerAddress, IsTheSameHypervisorUnderTheNodesName) {
@@ -23,8 +21,6 @@ TEST(PeerAddress, IsNoneWhereOthersCannotBeReached) {
 }
 
 }  // namespace
-
-// --- nodes ---------------------------------------------------------------------------------------
 
 // Which nodes a guest has: every cluster here is larger, or other, than a rack of hypervisors.
 

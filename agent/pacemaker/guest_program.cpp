@@ -16,6 +16,7 @@
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
@@ -143,7 +144,7 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
 
 // Messages of agent/control name what control_xvm calls them.
 std::string in_words_of_ocf(std::string line) {
-  for (const auto& [theirs, ours] : {std::pair("--state-folder:", "parameter state_folder:"),
+  for (const auto& [theirs, ours] : {std::pair("--state-dir:", "parameter state_folder:"),
                                      std::pair("DOMAIN:", "parameter domain:")}) {
     if (line.rfind(theirs, 0) == 0) line.replace(0, std::string_view(theirs).size(), ours);
   }
@@ -189,7 +190,7 @@ std::optional<Ending> judge_parameters(const AgentCall& call, Method method, Tak
   }
   if (finds_out(method)) return std::nullopt;  // agent/control/resource_setup
   if (!is_identity && is_in_service(taken.settings, call.resource, time)) {
-    for (const ParameterError& e : taken.errors) warn(to_line(e) + "; its default counts");
+    for (const ParameterError& e : taken.errors) warn(to_line(e) + "; using the default");
     return std::nullopt;
   }
   return Ending{err_configured, line};
@@ -224,7 +225,7 @@ void tell_trouble(const AgentCall& call, const Settings& s, Method method, const
          .bound_ms = static_cast<std::uint32_t>(bound_ms)});
     if (!failure.empty()) warn(failure);
   } catch (const std::exception& e) {
-    warn(fmt::format("the node attribute was not written: {}", e.what()));
+    warn(fmt::format("cannot set the node attribute: {}", e.what()));
   }
 }
 
@@ -239,12 +240,13 @@ void warn_of_policy(const AgentCall& call, const CallTime& time) {
 // Whose claims cannot be read must not start anything; nor may one who does not know his own name.
 std::string who_is_unknown(const GuestNodes& nodes) {
   if (!nodes.trouble.empty()) {
-    return fmt::format("the cluster does not tell its nodes ({}); parameter nodelist names them",
+    return fmt::format("cannot query the cluster's nodes ({}); list them in the nodelist parameter",
                        nodes.trouble);
   }
   if (!nodes.self.empty()) return {};
-  return fmt::format("Pacemaker does not tell what it calls this node ({}): start it here first",
-                     host_name());
+  return fmt::format(
+      "cannot determine Pacemaker's name for this node ({}): start Pacemaker here first",
+      host_name());
 }
 
 // Pacemaker's executor is the parent of each monitor that it repeats, and of no other call.
@@ -260,7 +262,7 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
   const CallTime time(budget_ms(call));
   if (!check_plain_name(call.resource)) {
     const std::string why = fmt::format(
-        "OCF_RESOURCE_INSTANCE: '{}' cannot be the name of a folder: give the resource another id",
+        "OCF_RESOURCE_INSTANCE: '{}' is not a valid directory name: use a different resource ID",
         call.resource);
     return finds_out(method) ? nothing_is_here(method, why) : Ending{err_configured, why};
   }
@@ -341,8 +343,8 @@ int usage(std::FILE* out, int code) {
   for (const ActionAdvice& a : actions())
     words += fmt::format("{}{}", words.empty() ? "" : "|", a.name);
   fmt::print(out,
-             "usage: guest {}\nThe resource agent ocf:ha-xvm:guest; Pacemaker calls it, its "
-             "parameters come in OCF_RESKEY_* (man ocf_ha-xvm_guest)\n",
+             "usage: guest {}\nThe resource agent ocf:ha-xvm:guest. Pacemaker runs it with its "
+             "parameters in OCF_RESKEY_* variables; see ocf_ha-xvm_guest(7).\n",
              words);
   return code;
 }
@@ -354,6 +356,10 @@ int run_guest(int argc, char** argv, const std::vector<std::string>& environment
   const std::string_view action = argc == 2 ? argv[1] : "";
   if (action == "meta-data") {
     std::fputs(meta_data().c_str(), stdout);
+    return success;
+  }
+  if (action == "--version") {
+    std::puts("ocf:ha-xvm:guest (ha-xvm) " XVM_VERSION);
     return success;
   }
   if (action == "--help" || action == "-h" || action == "usage") return usage(stdout, success);

@@ -26,7 +26,7 @@ TEST(ManualPageOfTheAgent, SaysOfEveryParameterWhatTheMetaDataSays) {
   for (const Parameter& p : parameters()) {
     const std::string restart = is_reloadable(p) ? "" : "A change restarts the guest. ";
     const std::string value =
-        p.required ? "Mandatory. "
+        p.required ? "Required. "
                    : (p.default_value.empty() ? "" : fmt::format("Default: {}. ", p.default_value));
     EXPECT_THAT(text,
                 HasSubstr(fmt::format(".TP .B {} {} {}{}", p.name, text_of(p), value, restart)));

@@ -12,129 +12,111 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- parameters ----------------------------------------------------------------------------------
-
 namespace {
 
 using enum ParameterType;
 using enum Weight;
 
 constexpr std::array table{
-    Parameter{"domain", "DOMAIN", text, "", true, identity, "The guest domain"},
-    Parameter{
-        "admin", "ADMIN", text, "", false, identity, "Folder that all nodes share",
-        "Who owns the guest, so that no second node starts it, and the guest's definition: in "
-        "this folder on a cluster file system or NFS. Make the folder RESOURCE in it once by "
-        "hand (mkdir -m 0700). Default: private node attributes say who owns the "
-        "guest, and each node keeps the definition."},
-    Parameter{"uri", "URI", text, "", false, identity, "Hypervisor of this node"},
-    Parameter{"peer_uri", "PEER_URI", text, "", false, identity, "How nodes reach each other",
-              "The hypervisor of another node. It is asked before a guest is started, and guests "
-              "move through it. Default: made from uri, with libvirt's own transport (TLS). "
-              "With none the nodes are not connected: Pacemaker's probes and fencing prove that "
-              "the guest is off elsewhere, and it cannot migrate."},
-    Parameter{"nodelist", "NODELIST", text, "", false, identity, "Nodes of the guest",
-              "The nodes that may run the guest. Default: the nodes of the cluster that can run "
-              "guests. Systems inside guests and bundles cannot, nor can nodes without a "
-              "hypervisor."},
-    Parameter{"failover", "FAILOVER", text, "migrate-live", false, tuning, "How the guest moves",
-              "What a move does that Pacemaker asks for with allow-migrate=true: migrate-live "
-              "moves the running guest, migrate suspends it for the move, normal refuses, so that "
-              "the guest is shut down and booted there."},
-    Parameter{"migrate_uri", "MIGRATE_URI", text, "", false, tuning, "Network of the migration"},
+    Parameter{"domain", "DOMAIN", text, "", true, identity, "Domain name, UUID or XML file"},
+    Parameter{"admin", "ADMIN", text, "", false, identity, "Shared directory for ownership records",
+              "A directory on a cluster file system or NFS that stores the guest's definition and "
+              "records which node owns the guest, so that no other node starts it. Create the "
+              "subdirectory RESOURCE manually (mkdir -m 0700). Default: ownership is stored in "
+              "private node attributes, and each node keeps a copy of the definition."},
+    Parameter{"uri", "URI", text, "", false, identity, "Local hypervisor URI"},
+    Parameter{"peer_uri", "PEER_URI", text, "", false, identity, "Hypervisor URI of other nodes",
+              "The connection URI of the other nodes' hypervisors, used to check them before a "
+              "start and to migrate guests. Default: derived from uri, with libvirt's default "
+              "transport (TLS). With none, the nodes do not connect to each other: the agent "
+              "relies on Pacemaker's probes and fencing, and the guest cannot migrate."},
+    Parameter{"nodelist", "NODELIST", text, "", false, identity, "Nodes that may run the guest",
+              "The nodes that may run the guest. Default: all cluster nodes except guest nodes, "
+              "bundles and nodes without a hypervisor."},
+    Parameter{"failover", "FAILOVER", text, "migrate-live", false, tuning, "Migration mode",
+              "How the guest migrates when allow-migrate=true: migrate-live (or live) migrates it "
+              "live, migrate pauses it while it migrates, and normal refuses to migrate, so "
+              "Pacemaker shuts it down and boots it on the target."},
+    Parameter{"migrate_uri", "MIGRATE_URI", text, "", false, tuning, "Migration network URI"},
     Parameter{"migrate_bandwidth", "MIGRATE_BANDWIDTH", whole_number, "0", false, tuning,
-              "Limit of a migration"},
+              "Maximum migration bandwidth"},
     Parameter{"migrate_downtime", "MIGRATE_DOWNTIME", whole_number, "0", false, tuning,
-              "Longest pause of a migration"},
+              "Maximum migration downtime"},
     Parameter{"migrate_auto_converge", "MIGRATE_AUTO_CONVERGE", yes_no, "true", false, tuning,
-              "Slow down a busy guest"},
+              "Throttle a busy guest during migration"},
     Parameter{"migrate_parallel", "MIGRATE_PARALLEL", whole_number, "0", false, tuning,
-              "Connections of a migration"},
+              "Parallel migration connections"},
     Parameter{"migrate_compress", "MIGRATE_COMPRESS", yes_no, "false", false, tuning,
-              "Compress the memory stream"},
+              "Compress migration traffic"},
     Parameter{"migrate_post_copy", "MIGRATE_POST_COPY", yes_no, "false", false, tuning,
-              "Move a busy guest ahead of its memory"},
+              "Allow post-copy migration"},
     Parameter{"migrate_resume_first", "MIGRATE_RESUME_FIRST", yes_no, "true", false, tuning,
-              "Resume before the claim is written"},
+              "Resume before recording the new owner"},
     Parameter{"migrate_tls", "MIGRATE_TLS", yes_no, "false", false, tuning,
-              "Encrypt the memory stream"},
+              "Encrypt migration traffic"},
     Parameter{"migrate_stall", "MIGRATE_STALL", whole_number, "30", false, tuning,
-              "Patience with a stalled migration"},
+              "Timeout for a stalled migration"},
     Parameter{"migrate_slots", "MIGRATE_SLOTS", whole_number, "2", false, tuning,
-              "Guests that leave at the same time"},
-    Parameter{"stop_grace", "", whole_number, "", false, tuning, "Seconds for a clean shutdown",
-              "How long a guest may take to shut down before it is destroyed; 0: it is destroyed "
-              "at once. Default, and never more: 70 % of the stop's timeout."},
-    Parameter{"force_stop", "", yes_no, "false", false, tuning, "Never shut down, destroy",
-              "Whether a stop destroys the guest at once; the same as stop_grace=0."},
+              "Maximum concurrent migrations"},
+    Parameter{"stop_grace", "", whole_number, "", false, tuning, "Graceful shutdown timeout",
+              "How long to wait for the guest to shut down before destroying it; 0 destroys it "
+              "immediately. Default and maximum: 70% of the stop timeout."},
+    Parameter{"force_stop", "", yes_no, "false", false, tuning,
+              "Destroy the guest instead of shutting it down",
+              "Whether a stop destroys the guest immediately. Equivalent to stop_grace=0."},
     Parameter{"on_poweroff", "ON_POWEROFF", text, "restart", false, tuning,
-              "When the guest powers itself off"},
-    Parameter{"plugin_probe", "PLUGIN_PROBE", text, "", false, tuning, "Monitor inside the guest",
-              "Each monitor of a running guest runs this command, without a shell. It exits with 0 "
-              "when the guest is healthy; after anything else the guest is restarted."},
-    Parameter{"plugin_timeout", "PLUGIN_TIMEOUT", whole_number, "20", false, tuning,
-              "Seconds for plugin_probe",
-              "A plugin_probe that takes longer is killed and has "
-              "failed."},
-    Parameter{"wait_for_plugin", "WAIT_FOR_PLUGIN", yes_no, "false", false, tuning,
-              "A start waits for plugin_probe"},
-    Parameter{"probe_grace", "PROBE_GRACE", whole_number, "120", false, tuning,
-              "Seconds for the guest's boot"},
-    Parameter{"unknown_grace", "UNKNOWN_GRACE", whole_number, "300", false, tuning,
-              "Seconds without an answer"},
+              "Action when the guest powers itself off"},
+    Parameter{"plugin_probe", "PLUGIN_PROBE", text, "", false, tuning, "Health check command",
+              "A health check that every monitor of a running guest executes, without a shell. "
+              "Exit status 0 means healthy; any other status restarts the guest."},
     Parameter{
-        "wait_for_events", "WAIT_FOR_EVENTS", yes_no, "true", false, tuning, "See faults at once",
-        "Whether the monitor of a healthy guest listens to the hypervisor until shortly before "
-        "its timeout, and ends the moment something happens. Otherwise a fault is seen at the "
-        "next interval."},
+        "plugin_timeout", "PLUGIN_TIMEOUT", whole_number, "20", false, tuning,
+        "Health check timeout",
+        "The timeout of plugin_probe. A check that exceeds it is killed and counts as failed."},
+    Parameter{"wait_for_plugin", "WAIT_FOR_PLUGIN", yes_no, "false", false, tuning,
+              "Wait for the health check on start"},
+    Parameter{"probe_grace", "PROBE_GRACE", whole_number, "120", false, tuning,
+              "Grace period after boot"},
+    Parameter{"unknown_grace", "UNKNOWN_GRACE", whole_number, "300", false, tuning,
+              "Timeout for an unresponsive hypervisor"},
+    Parameter{"wait_for_events", "WAIT_FOR_EVENTS", yes_no, "true", false, tuning,
+              "Detect failures immediately",
+              "Whether the monitor of a healthy guest waits for hypervisor events until shortly "
+              "before its timeout, so that failures are detected immediately. If not, they are "
+              "detected at the next monitor interval."},
     Parameter{"on_io_error", "ON_IO_ERROR", text, "leave", false, tuning,
-              "When the guest's disk fails"},
+              "Action on a disk I/O error"},
     Parameter{"heartbeat", "HEARTBEAT", whole_number, "0", false, tuning,
-              "Seconds without a sign of life"},
+              "Guest agent heartbeat timeout"},
     Parameter{"strict_peers", "STRICT_PEERS", yes_no, "false", false, tuning,
-              "Every node must answer before a start"},
-    Parameter{"utilization", "", yes_no, "false", false, tuning, "Write utilization attributes",
-              "Whether a start writes the guest's processors (cpu) and memory in MiB (hv_memory) "
-              "into the resource's utilization, for placement by load."},
-    Parameter{"show_degraded", "", yes_no, "false", false, tuning,
-              "List a paused guest among the failures",
-              "Whether the monitor returns OCF_DEGRADED (190) for a guest that is paused or "
-              "otherwise needs attention: the cluster's tools then list it among the failed "
-              "actions. That entry outlives the trouble, and a careless removal restarts the guest "
-              "(manual, Monitoring). The node attribute xvm-RESOURCE tells the same and goes by "
-              "itself."},
+              "Require all nodes to respond before a start"},
+    Parameter{"utilization", "", yes_no, "false", false, tuning, "Set utilization attributes",
+              "Whether a start sets the resource's utilization attributes cpu (vCPUs) and "
+              "hv_memory (MiB), for utilization-based placement."},
+    Parameter{
+        "show_degraded", "", yes_no, "false", false, tuning, "Report a paused guest as degraded",
+        "Whether the monitor returns OCF_DEGRADED (190) for a guest that is paused or otherwise "
+        "needs attention. Cluster tools then list it under failed actions. The entry remains after "
+        "the problem is gone, and clearing it carelessly restarts the guest. The node attribute "
+        "xvm-RESOURCE carries the same information and clears itself."},
+    Parameter{"state_dir", "", text, "", false, identity, "Alias of state_folder",
+              "An alias of state_folder. Set only one of the two."},
     Parameter{"state_folder", "", text, "/var/lib/ha-xvm", false, identity,
-              "Folder of this node alone",
-              "What the node remembers of its guests; a local folder that survives a reboot."},
+              "Directory for node-local state",
+              "Where each node keeps the state of its guests. It must be on a local file system "
+              "and persist across reboots."},
+};
+
+// A stop has the 600 s of the 2008 design; a migration is given up at 45 % of its timeout.
+constexpr std::array advice{
+    ActionAdvice{"start", 300, 0},        ActionAdvice{"stop", 600, 0},
+    ActionAdvice{"monitor", 30, 1},       ActionAdvice{"migrate_to", 600, 0},
+    ActionAdvice{"migrate_from", 300, 0}, ActionAdvice{"reload-agent", 20, 0},
+    ActionAdvice{"validate-all", 60, 0},  ActionAdvice{"meta-data", 5, 0},
 };
 
 // Parameters that other programs put beside those of the resource (crmsh's tracing).
 constexpr std::array strangers{"trace_ra"sv, "trace_file"sv, "trace_dir"sv, "crm_feature_set"sv};
-
-std::string in_lower_case(std::string_view value) {
-  std::string out(value);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return out;
-}
-
-std::optional<bool> truth_of(std::string_view value) {
-  const std::string word = in_lower_case(value);
-  for (const auto yes : {"true", "yes", "1", "on", "y"}) {
-    if (word == yes) return true;
-  }
-  for (const auto no : {"false", "no", "0", "off", "n"}) {
-    if (word == no) return false;
-  }
-  return std::nullopt;
-}
-
-// The spelling of the configuration file.
-std::string as_in_file(const Parameter& p, std::string_view value) {
-  if (p.type == yes_no) return truth_of(value).value_or(false) ? "yes" : "no";
-  if (p.name == "failover" && value == "migrate-live") return "migrate -live";
-  return std::string(value);
-}
 
 const Key& key_of(const Parameter& p) {
   const auto keys = config_keys();
@@ -162,7 +144,7 @@ std::string with_parameters(std::string_view sentences) {
 std::string take_own(const Parameter& p, std::string_view value, Settings& s) {
   if (p.name == "stop_grace") {
     std::uint32_t seconds = 0;
-    const std::string bad = check_number(value, 0, 86'400, seconds);
+    const std::string bad = check_duration(value, TimeUnit::seconds, 0, 86'400, seconds);
     if (!bad.empty()) return bad + "; allowed: 0 to 86400 (seconds)";
     s.stop_grace_s = seconds;
   } else if (p.name == "force_stop") {
@@ -173,18 +155,18 @@ std::string take_own(const Parameter& p, std::string_view value, Settings& s) {
     s.show_degraded = *truth_of(value);
   } else {
     const std::string bad = check_absolute_path(value, s.state_folder);
-    if (!bad.empty()) return bad + "; allowed: the absolute path of a folder of this node";
+    if (!bad.empty()) return bad + "; allowed: the absolute path of a local directory";
   }
   return "";
 }
 
 std::string take_one(const Parameter& p, std::string_view value, Settings& s) {
   if (p.type == yes_no && !truth_of(value)) {
-    return fmt::format("'{}' is not allowed; allowed: true, false", value);
+    return fmt::format("invalid value '{}'; allowed: true, false", value);
   }
   if (p.key.empty()) return take_own(p, value, s);
   const Key& key = key_of(p);
-  const std::string bad = key.take(as_in_file(p, value), s.config);
+  const std::string bad = key.take(value, s.config);
   return bad.empty() ? "" : fmt::format("{}; allowed: {}", bad, allowed_of(p));
 }
 
@@ -193,14 +175,28 @@ ParameterError unknown(const std::string& name) {
   for (const Parameter& p : table) names.push_back(p.name);
   const std::string_view near = text::nearest(name, names);
   return {name,
-          fmt::format("is no parameter of this agent{}",
+          fmt::format("unknown parameter{}",
                       near.empty() ? "" : fmt::format("; did you mean {}?", near)),
           tuning};
+}
+
+std::optional<ParameterError> contradicting_aliases(
+    const std::map<std::string, std::string>& values) {
+  const auto folder = values.find("state_folder");
+  const auto dir = values.find("state_dir");
+  if (folder == values.end() || dir == values.end()) return std::nullopt;
+  if (folder->second.empty() || dir->second.empty() || folder->second == dir->second) {
+    return std::nullopt;
+  }
+  return ParameterError{"state_dir", "differs from state_folder; set only one of the two",
+                        identity};
 }
 
 }  // namespace
 
 std::span<const Parameter> parameters() { return table; }
+
+std::span<const ActionAdvice> actions() { return advice; }
 
 std::string text_of(const Parameter& p) {
   if (p.key.empty()) return std::string(p.text);
@@ -225,7 +221,7 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
     if (given == values.end() || given->second.empty()) {
       if (p.required) {
         taken.errors.push_back({std::string(p.name),
-                                fmt::format("must be given: {}", key_of(p).allowed), p.weight,
+                                fmt::format("required; expected {}", key_of(p).allowed), p.weight,
                                 true});
       }
       continue;
@@ -235,6 +231,7 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
     if (!bad.empty()) s = before;
     if (!bad.empty()) taken.errors.push_back({std::string(p.name), std::move(bad), p.weight});
   }
+  if (const auto error = contradicting_aliases(values)) taken.errors.push_back(*error);
   const auto admin = values.find("admin");
   if (admin == values.end() || admin->second.empty()) {
     s.config.admin = admin_in_cluster(s.state_folder);
@@ -247,87 +244,6 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
     if (!known) taken.errors.push_back(unknown(name));
   }
   return taken;
-}
-
-// --- meta data -----------------------------------------------------------------------------------
-
-namespace {
-
-// A stop has the 600 s of the 2008 design; a migration is given up at 45 % of its timeout.
-constexpr std::array advice{
-    ActionAdvice{"start", 300, 0},        ActionAdvice{"stop", 600, 0},
-    ActionAdvice{"monitor", 30, 1},       ActionAdvice{"migrate_to", 600, 0},
-    ActionAdvice{"migrate_from", 300, 0}, ActionAdvice{"reload-agent", 20, 0},
-    ActionAdvice{"validate-all", 60, 0},  ActionAdvice{"meta-data", 5, 0},
-};
-
-// The document type of OCF 1.0 is what ocf-tester checks by; it lacks what OCF 1.1 added, which the
-// document therefore declares itself.
-constexpr std::string_view head = R"(<?xml version="1.0"?>
-<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd" [
-<!ATTLIST parameter reloadable (1|0) "0">
-<!ATTLIST action name CDATA #REQUIRED>
-]>
-<resource-agent name="guest" version="{}">
-<version>1.1</version>
-<longdesc lang="en">
-Keeps a Xen or KVM guest domain available: starts, stops, monitors and migrates it live, and never
-runs it on two nodes. What no node can prove is taken for unknown, never for stopped. Needs fencing.
-</longdesc>
-<shortdesc lang="en">Keeps a Xen or KVM guest available</shortdesc>
-<parameters>
-)";
-
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : text) {
-    switch (c) {
-      case '&': out += "&amp;"; break;
-      case '<': out += "&lt;"; break;
-      case '>': out += "&gt;"; break;
-      case '"': out += "&quot;"; break;
-      default: out += c;
-    }
-  }
-  return out;
-}
-
-std::string_view type_of(ParameterType type) {
-  switch (type) {
-    case ParameterType::text: return "string";
-    case ParameterType::whole_number: return "integer";
-    case ParameterType::yes_no: return "boolean";
-  }
-  return "string";
-}
-
-std::string element_of(const Parameter& p) {
-  // No two resources may have the same guest.
-  const bool unique = p.name == "domain";
-  const std::string value =
-      p.default_value.empty() ? "" : fmt::format(" default=\"{}\"", escaped(p.default_value));
-  return fmt::format(
-      "<parameter name=\"{}\" unique=\"{:d}\" required=\"{:d}\" reloadable=\"{:d}\">\n"
-      "<longdesc lang=\"en\">\n{}\n</longdesc>\n<shortdesc lang=\"en\">{}</shortdesc>\n"
-      "<content type=\"{}\"{}/>\n</parameter>\n",
-      p.name, unique, p.required, is_reloadable(p), escaped(text_of(p)), escaped(p.brief),
-      type_of(p.type), value);
-}
-
-}  // namespace
-
-std::span<const ActionAdvice> actions() { return advice; }
-
-std::string meta_data() {
-  std::string out = fmt::format(head, XVM_VERSION);
-  for (const Parameter& p : parameters()) out += element_of(p);
-  out += "</parameters>\n<actions>\n";
-  for (const ActionAdvice& a : actions()) {
-    out += fmt::format("<action name=\"{}\" timeout=\"{}s\"", a.name, a.timeout_s);
-    if (a.interval_s != 0) out += fmt::format(" interval=\"{}s\" depth=\"0\"", a.interval_s);
-    out += "/>\n";
-  }
-  return out + "</actions>\n</resource-agent>\n";
 }
 
 }  // namespace xvm::agent::pacemaker

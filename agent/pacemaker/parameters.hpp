@@ -74,10 +74,6 @@ struct Taken {
 // `values` by name, as in OCF_RESKEY_NAME; an empty value is none.
 Taken take_parameters(const std::map<std::string, std::string>& values);
 
-// The meta-data of ocf:ha-xvm:guest as OCF 1.1 wants it, made from the table of parameters.
-//
-//   std::fputs(meta_data().c_str(), stdout);
-
 // What the agent can be asked for, and the time that it is best given.
 struct ActionAdvice {
   std::string_view name;
@@ -85,7 +81,5 @@ struct ActionAdvice {
   std::uint32_t interval_s;  // 0: not repeated
 };
 std::span<const ActionAdvice> actions();
-
-std::string meta_data();
 
 }  // namespace xvm::agent::pacemaker

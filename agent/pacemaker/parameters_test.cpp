@@ -1,6 +1,7 @@
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/config_file.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,8 +10,6 @@
 #include <set>
 
 namespace xvm::agent::pacemaker {
-
-// --- parameters ----------------------------------------------------------------------------------
 
 namespace {
 
@@ -60,7 +59,7 @@ TEST(Parameters, TakeWhatTheClustersToolsWriteForYesAndNo) {
   }
   EXPECT_FALSE(take_parameters(with({{"strict_peers", "0"}})).settings.config.strict_peers);
   EXPECT_THAT(lines_of(take_parameters(with({{"utilization", "maybe"}}))),
-              ElementsAre("parameter utilization: 'maybe' is not allowed; allowed: true, false"));
+              ElementsAre("parameter utilization: invalid value 'maybe'; allowed: true, false"));
 }
 
 TEST(Parameters, FailoverNeedsNoBlank) {
@@ -85,10 +84,33 @@ TEST(Parameters, EveryMistakeIsNamedAndLeavesTheDefault) {
                                        {"crm_feature_set", "3.16.2"}});
   EXPECT_THAT(lines_of(taken),
               ElementsAre(AllOf(HasSubstr("parameter domain: 'a b'"), HasSubstr("allowed: ")),
-                          HasSubstr("parameter migrate_slots: 'many' is no whole number"),
-                          HasSubstr("plugin_timeot: is no parameter of this agent; did you mean "
+                          HasSubstr("parameter migrate_slots: 'many' is not a whole number"),
+                          HasSubstr("plugin_timeot: unknown parameter; did you mean "
                                     "plugin_timeout?")));
   EXPECT_EQ(taken.settings.config.migration.slots, 2u);
+}
+
+TEST(Parameters, TakeWhatPeopleType) {
+  const Taken t = take_parameters({{"domain", "web"},
+                                   {"failover", "live"},
+                                   {"stop_grace", "2min"},
+                                   {"migrate_downtime", "1s"},
+                                   {"migrate_auto_converge", "No"}});
+  EXPECT_TRUE(t.errors.empty());
+  EXPECT_EQ(t.settings.config.failover, FailoverType::migrate_live);
+  EXPECT_EQ(t.settings.stop_grace_s, 120u);
+  EXPECT_EQ(t.settings.config.migration.downtime_ms, 1000u);
+  EXPECT_FALSE(t.settings.config.migration.auto_converge);
+}
+
+TEST(Parameters, StateDirIsAnotherNameOfStateFolder) {
+  EXPECT_EQ(take_parameters({{"domain", "web"}, {"state_dir", "/srv"}}).settings.state_folder,
+            "/srv");
+  const Taken both =
+      take_parameters({{"domain", "web"}, {"state_dir", "/a"}, {"state_folder", "/b"}});
+  ASSERT_EQ(both.errors.size(), 1u);
+  EXPECT_THAT(to_line(both.errors[0]), testing::HasSubstr("differs from state_folder"));
+  EXPECT_EQ(both.settings.state_folder, "/b");  // a stop still finds what the node remembers
 }
 
 TEST(Parameters, WithoutAFolderTheClusterKeepsTheClaims) {
@@ -102,14 +124,8 @@ TEST(Parameters, WithoutAFolderTheClusterKeepsTheClaims) {
 
 TEST(Parameters, OfVirtualDomainAreNotTakenSilently) {
   EXPECT_THAT(lines_of(take_parameters(with({{"config", "/etc/web1.xml"}}))),
-              ElementsAre(HasSubstr("config: is no parameter of this agent")));
+              ElementsAre(HasSubstr("config: unknown parameter")));
 }
-
-}  // namespace
-
-// --- meta data -----------------------------------------------------------------------------------
-
-namespace {
 
 pugi::xml_document parsed() {
   pugi::xml_document document;

@@ -160,7 +160,7 @@ TEST_F(Template, LeavesEverythingElseAsItWas) {
   }
 }
 
-// What another agent looked after, with its group and constraints (manual, 13.3).
+// What another agent looked after, with its group and constraints.
 TEST_F(Template, TakesThePlaceOfAnotherResource) {
   add_neighbours();
   shell(R"(cibadmin --modify --allow-create --scope configuration --xml-text '<configuration>

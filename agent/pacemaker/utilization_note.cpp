@@ -18,7 +18,7 @@ std::string note_utilization(const LocalFolder& folder, const Utilization& u) {
   const std::string text = fmt::format("{} {}\n", u.cpus, u.memory_mib);
   const FileStatus noted =
       opened.status ? opened.folder.replace(utilization_file, text) : opened.status;
-  return noted ? std::string() : "the utilization was not written: " + noted.text;
+  return noted ? std::string() : "cannot set the utilization: " + noted.text;
 }
 
 std::optional<Utilization> noted_utilization(const LocalFolder& folder) {

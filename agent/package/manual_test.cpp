@@ -89,7 +89,7 @@ TEST(ManualPage, SaysTheDefaultOfEveryKeyThatMayBeLeftOut) {
   for (const Key& key : config_keys()) {
     const std::string name(key.name);
     ASSERT_TRUE(entries.contains(name)) << name;
-    EXPECT_EQ(entries.at(name).find("Mandatory.") != std::string::npos, key.mandatory) << name;
+    EXPECT_EQ(entries.at(name).find("Required.") != std::string::npos, key.mandatory) << name;
     if (key.mandatory) continue;
     const auto value = values.find(name);
     EXPECT_THAT(entries.at(name),

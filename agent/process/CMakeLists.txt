@@ -2,12 +2,14 @@
 xvm_room(agent_process
   SOURCES
     command_run.cpp
+    command_words.cpp
     plugin_run.cpp
   LINKS xvm_text fmt::fmt)
 
 xvm_test(agent_process_test
   SOURCES
     command_run_test.cpp
+    command_words_test.cpp
   LINKS xvm_agent_process)
 
 # Apart from the others: it replaces kill(2), as they do.

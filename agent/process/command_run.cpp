@@ -20,10 +20,6 @@
 
 namespace xvm::agent {
 
-// --- command run ---------------------------------------------------------------------------------
-
-// --- output pipe ---------------------------------------------------------------------------------
-
 namespace {
 
 Descriptor above_standard(Descriptor descriptor) {
@@ -41,8 +37,6 @@ OutputPipe make_output_pipe() {
   ::fcntl(pipe.read_end.get(), F_SETFL, O_NONBLOCK);  // ours alone: the writer may block
   return pipe;
 }
-
-// --- child process -------------------------------------------------------------------------------
 
 namespace {
 
@@ -131,8 +125,6 @@ void ChildProcess::kill_group(int signal) const { (void)::kill(-pid_, signal); }
 void ChildProcess::release() {
   if (has_ended() && end_.known) (void)::waitpid(pid_, nullptr, WNOHANG);
 }
-
-// --- bounded run ---------------------------------------------------------------------------------
 
 namespace {
 
@@ -225,8 +217,6 @@ const char* signal_text(int signal) {
   return text == nullptr ? "unknown" : text;
 }
 
-// --- command run ---------------------------------------------------------------------------------
-
 namespace {
 
 CommandRun not_started(const CommandOrder& order, int error, std::string_view why) {
@@ -248,8 +238,8 @@ void judge(CommandRun& run, const RunEnd& end, const CommandOrder& order, pid_t 
   if (!end.in_time) {
     run.end = CommandEnd::timed_out;
     run.number = 0;
-    run.note = fmt::format("{} gave no answer within {} ms", order.program, order.timeout_ms);
-    if (!end.gone) run.note += fmt::format("; process {} survives SIGKILL", pid);
+    run.note = fmt::format("{} timed out after {} ms", order.program, order.timeout_ms);
+    if (!end.gone) run.note += fmt::format("; process {} is still running after SIGKILL", pid);
   } else if (!end.how.known) {
     run.end = CommandEnd::lost;
     run.note = fmt::format("the exit status of {} was lost", order.program);
@@ -259,7 +249,8 @@ void judge(CommandRun& run, const RunEnd& end, const CommandOrder& order, pid_t 
                            signal_text(run.number));
   } else {
     run.end = CommandEnd::exited;
-    if (run.number != 0) run.note = fmt::format("{} exits with {}", order.program, run.number);
+    if (run.number != 0)
+      run.note = fmt::format("{} exited with status {}", order.program, run.number);
   }
   const std::string said = first_line(run.errors);
   if (!run.note.empty() && !said.empty()) run.note += ": " + said;
@@ -269,12 +260,12 @@ void judge(CommandRun& run, const RunEnd& end, const CommandOrder& order, pid_t 
 
 CommandRun run_command(const CommandOrder& order) {
   if (order.program.empty() || order.program.front() != '/') {
-    return not_started(order, EINVAL, "its path must begin with /");
+    return not_started(order, EINVAL, "its path must be absolute");
   }
   OutputPipe output = make_output_pipe();
   OutputPipe errors = make_output_pipe();
   if (!output.read_end.valid() || !errors.read_end.valid()) {
-    return not_started(order, errno, "no pipe for its output");
+    return not_started(order, errno, "cannot create a pipe for its output");
   }
   std::vector<std::string> words{order.program};
   words.insert(words.end(), order.words.begin(), order.words.end());
@@ -329,135 +320,5 @@ std::vector<std::string> own_environment() {
   lines.emplace_back("CHARSET=UTF-8");
   return lines;
 }
-
-// --- command words -------------------------------------------------------------------------------
-
-// --- text ----------------------------------------------------------------------------------------
-
-// These commands are registered with the cluster, too, whose shell may be an old one: it does not
-// know the form $'...' in which shell_word shows what a terminal cannot.
-std::string shell_quoted(std::string_view word) {
-  if (text::shell_word(word) == word) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? "'\\''" : std::string(1, c);
-  return quoted + "'";
-}
-
-std::string shell_text(const CommandWords& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : " ") + shell_quoted(word);
-  return text;
-}
-
-// --- command words -------------------------------------------------------------------------------
-
-namespace {
-
-constexpr std::string_view separators = " \t\r\n";
-constexpr std::string_view operators = "|&;<>()";
-constexpr std::string_view kept_by_backslash_in_quotes = "\"\\$`\n";
-
-bool is_in(char c, std::string_view set) { return set.find(c) != std::string_view::npos; }
-
-class Splitter {
- public:
-  explicit Splitter(std::string_view text) : text_(text) {}
-
-  SplitWords run() {
-    while (error_.empty() && at_ < text_.size()) take(text_[at_]);
-    finish_word();
-    if (error_.empty() && words_.empty()) error_ = "the command is empty";
-    if (!error_.empty()) return {{}, std::move(error_)};
-    return {std::move(words_), {}};
-  }
-
- private:
-  void take(char c) {
-    if (c == '\0') {
-      error_ = fmt::format("a NUL byte at byte {}", at_);
-    } else if (is_in(c, separators)) {
-      finish_word();
-      ++at_;
-    } else if (c == '\\') {
-      take_backslash();
-    } else if (c == '\'') {
-      take_single_quotes();
-    } else if (c == '"') {
-      take_double_quotes();
-    } else if (is_in(c, operators)) {
-      error_ = fmt::format(
-          "unquoted '{}' at byte {}: no shell runs the command; quote it, or put the command into "
-          "a "
-          "script",
-          c, at_);
-    } else {
-      put(c);
-      ++at_;
-    }
-  }
-
-  void take_backslash() {
-    if (at_ + 1 == text_.size()) {
-      error_ = "a backslash at the end of the command";
-      return;
-    }
-    const char kept = text_[at_ + 1];
-    if (kept == '\0') {
-      error_ = fmt::format("a NUL byte at byte {}", at_ + 1);
-    } else if (kept != '\n') {
-      put(kept);
-    }
-    at_ += 2;
-  }
-
-  void take_single_quotes() {
-    const std::size_t end = text_.find('\'', at_ + 1);
-    if (end == std::string_view::npos) return unterminated();
-    for (std::size_t i = at_ + 1; i < end; ++i) put(text_[i]);
-    close_quotes(end);
-  }
-
-  void take_double_quotes() {
-    std::size_t i = at_ + 1;
-    for (; i < text_.size() && text_[i] != '"'; ++i) {
-      const bool escapes = text_[i] == '\\' && i + 1 < text_.size() &&
-                           is_in(text_[i + 1], kept_by_backslash_in_quotes);
-      if (escapes) ++i;
-      if (!escapes || text_[i] != '\n') put(text_[i]);
-    }
-    if (i >= text_.size()) return unterminated();
-    close_quotes(i);
-  }
-
-  void put(char c) {
-    if (c == '\0') error_ = "a NUL byte in quotes";
-    word_ += c;
-    in_word_ = true;
-  }
-  // Quotes make a word even when nothing is between them.
-  void close_quotes(std::size_t end) {
-    in_word_ = true;
-    at_ = end + 1;
-  }
-  void unterminated() {
-    error_ = fmt::format("the {} at byte {} is never closed", text_[at_], at_);
-  }
-  void finish_word() {
-    if (in_word_) words_.push_back(std::move(word_));
-    word_.clear();
-    in_word_ = false;
-  }
-
-  std::string_view text_;
-  std::size_t at_ = 0;
-  std::string word_;
-  bool in_word_ = false;
-  std::vector<std::string> words_;
-  std::string error_;
-};
-
-}  // namespace
-
-SplitWords split_words(std::string_view command_line) { return Splitter(command_line).run(); }
 
 }  // namespace xvm::agent

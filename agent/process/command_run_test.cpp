@@ -13,10 +13,6 @@
 
 namespace xvm::agent {
 
-// --- command run ---------------------------------------------------------------------------------
-
-// --- output pipe ---------------------------------------------------------------------------------
-
 namespace {
 
 int exit_status_of(bool (*check)()) {
@@ -59,16 +55,14 @@ TEST(OutputPipe, IsInvalidWhenDescriptorsHaveRunOut) {
 
 }  // namespace xvm::agent
 
-// --- run -----------------------------------------------------------------------------------------
-
 namespace {
 bool sigkill_is_lost = false;
 int really_kill(pid_t pid, int signal) {
   return static_cast<int>(::syscall(SYS_kill, pid, signal));
 }
 }  // namespace
-// A process that survives SIGKILL cannot be had on demand. The program's own function comes before
-// that of libc.
+// A process that is still running after SIGKILL cannot be had on demand. The program's own function
+// comes before that of libc.
 extern "C" int kill(pid_t pid, int signal) noexcept {
   return sigkill_is_lost ? 0 : really_kill(pid, signal);
 }
@@ -113,7 +107,7 @@ TEST_F(Command, ItsExitStatusIsPassedOnWithWhatItSaid) {
   EXPECT_EQ(r.end, CommandEnd::exited);
   EXPECT_EQ(r.number, 4);
   EXPECT_FALSE(r.succeeded());
-  EXPECT_EQ(r.note, at("c") + " exits with 4: no such tag");
+  EXPECT_EQ(r.note, at("c") + " exited with status 4: no such tag");
 }
 
 TEST_F(Command, ThatDiesByASignalDidNotSucceed) {
@@ -142,7 +136,7 @@ TEST_F(Command, ThatHangsIsKilledWithItsWholeGroup) {
       run_for("trap '' TERM; sleep 1000 & echo $! > " + at("pid") + "; echo begun; wait", 500);
   EXPECT_EQ(r.end, CommandEnd::timed_out);
   EXPECT_EQ(r.output, "begun\n");
-  EXPECT_THAT(r.note, HasSubstr("gave no answer within 500 ms"));
+  EXPECT_THAT(r.note, HasSubstr("timed out after 500 ms"));
   EXPECT_GE(time.ms(), 500);
   EXPECT_LT(time.ms(), 10'000);
   EXPECT_TRUE(is_gone(std::stoi(get("pid"))));
@@ -219,7 +213,8 @@ TEST_F(Command, ThatSurvivesSigkillIsLeftBehind) {
   EXPECT_EQ(r.end, CommandEnd::timed_out);
   ASSERT_NE(r.output, "");
   const pid_t pid = std::stoi(r.output);
-  EXPECT_THAT(r.note, HasSubstr("process " + std::to_string(pid) + " survives SIGKILL"));
+  EXPECT_THAT(r.note,
+              HasSubstr("process " + std::to_string(pid) + " is still running after SIGKILL"));
   really_kill(pid, SIGKILL);
   ::waitpid(pid, nullptr, 0);
 }
@@ -244,83 +239,6 @@ TEST_F(Command, KeepsOutputAndErrorsApartWhenOurOwnDescriptorsAreClosed) {
   int status = -1;
   ASSERT_EQ(::waitpid(child, &status, 0), child);
   EXPECT_EQ(status, 0);
-}
-
-}  // namespace
-
-// --- command words -------------------------------------------------------------------------------
-
-namespace {
-
-using namespace std::string_view_literals;
-using testing::ElementsAre;
-
-std::vector<std::string> words(std::string_view text) {
-  const SplitWords split = split_words(text);
-  EXPECT_EQ(split.error, "") << text;
-  return split.words;
-}
-std::string error(std::string_view text) {
-  const SplitWords split = split_words(text);
-  EXPECT_TRUE(split.words.empty()) << text;
-  return split.error;
-}
-
-TEST(CommandWords, BlanksTabsAndLineEndsSeparate) {
-  EXPECT_THAT(words("  /bin/p -h\tweb1 \n x "), ElementsAre("/bin/p", "-h", "web1", "x"));
-}
-
-TEST(CommandWords, SingleQuotesKeepEverything) {
-  EXPECT_THAT(words(R"(p 'a "b" \c $d | e')"), ElementsAre("p", R"(a "b" \c $d | e)"));
-}
-
-TEST(CommandWords, DoubleQuotesKnowFourEscapesOnly) {
-  EXPECT_THAT(words(R"(p "a\"b\\c\$d\`e\n 'f' ;")"), ElementsAre("p", R"(a"b\c$d`e\n 'f' ;)"));
-}
-
-TEST(CommandWords, ABackslashOutsideKeepsTheNextByte) {
-  EXPECT_THAT(words(R"(p a\ b \'c \\ \| )"), ElementsAre("p", "a b", "'c", "\\", "|"));
-}
-
-TEST(CommandWords, ABackslashBeforeALineEndJoinsTheLines) {
-  EXPECT_THAT(words("p a\\\nb \"c\\\nd\""), ElementsAre("p", "ab", "cd"));
-}
-
-TEST(CommandWords, PiecesSideBySideAreOneWord) {
-  EXPECT_THAT(words(R"(p a'b'"c"d)"), ElementsAre("p", "abcd"));
-}
-
-TEST(CommandWords, EmptyQuotesAreAnEmptyWord) {
-  EXPECT_THAT(words(R"(p '' "")"), ElementsAre("p", "", ""));
-}
-
-TEST(CommandWords, NothingIsExpanded) {
-  EXPECT_THAT(words("p $HOME `id` * ~ #x ${A} [a]"),
-              ElementsAre("p", "$HOME", "`id`", "*", "~", "#x", "${A}", "[a]"));
-}
-
-TEST(CommandWords, WhatOnlyAShellUnderstandsIsRefused) {
-  for (const char c : std::string("|&;<>()")) {
-    EXPECT_THAT(error(std::string("p ") + c),
-                HasSubstr(std::string("unquoted '") + c + "' at byte 2"));
-  }
-}
-
-TEST(CommandWords, BrokenQuotingIsRefusedWithItsPlace) {
-  EXPECT_EQ(error("p 'a"), "the ' at byte 2 is never closed");
-  EXPECT_EQ(error("p \"a\\\""), "the \" at byte 2 is never closed");
-  EXPECT_EQ(error("p a\\"), "a backslash at the end of the command");
-}
-
-TEST(CommandWords, NothingToRunIsRefused) {
-  EXPECT_EQ(error(""), "the command is empty");
-  EXPECT_EQ(error(" \t\n"), "the command is empty");
-}
-
-TEST(CommandWords, ANulByteIsRefusedWhereverItStands) {
-  for (const std::string_view text : {"p\0"sv, "'p\0'"sv, "\"p\0\""sv, "p\\\0"sv}) {
-    EXPECT_THAT(error(text), HasSubstr("NUL"));
-  }
 }
 
 }  // namespace

@@ -12,8 +12,6 @@
 
 namespace xvm::agent {
 
-// --- output --------------------------------------------------------------------------------------
-
 namespace {
 
 std::vector<std::string_view> split(std::string_view text) {
@@ -64,16 +62,14 @@ bool PluginOutput::is_cut() const {
                      [](std::string_view line) { return line.size() > plugin_output_line_bytes; });
 }
 
-// --- program file --------------------------------------------------------------------------------
-
 namespace {
 
 // Empty when the file can be executed.
 std::string refusal_of(const std::string& path) {
   struct stat st {};
   if (::stat(path.c_str(), &st) != 0) return fmt::format("{}: {}", path, std::strerror(errno));
-  if (S_ISDIR(st.st_mode)) return fmt::format("{} is a folder, not a program", path);
-  if (!S_ISREG(st.st_mode)) return fmt::format("{} is no regular file", path);
+  if (S_ISDIR(st.st_mode)) return fmt::format("{} is a directory, not a program", path);
+  if (!S_ISREG(st.st_mode)) return fmt::format("{} is not a regular file", path);
   if (::access(path.c_str(), X_OK) != 0) {
     return fmt::format("{} is not executable: chmod +x", path);
   }
@@ -88,23 +84,22 @@ ProgramFile look_up(const std::string& name) {
     if (refusal_of(path).empty()) return {std::move(path), {}};
     rest = end == std::string_view::npos ? std::string_view{} : rest.substr(end + 1);
   }
-  return {{}, fmt::format("no program '{}' in {}: give its absolute path", name, plugin_path)};
+  return {{},
+          fmt::format("program '{}' not found in {}: use its absolute path", name, plugin_path)};
 }
 
 }  // namespace
 
 ProgramFile find_program(const std::string& word) {
-  if (word.empty()) return {{}, "the name of the program is empty"};
+  if (word.empty()) return {{}, "the program name is empty"};
   if (word.find('/') == std::string::npos) return look_up(word);
   if (word.front() != '/') {
-    return {{}, fmt::format("'{}' is a relative path: give the absolute one", word)};
+    return {{}, fmt::format("'{}' is a relative path: use an absolute path", word)};
   }
   std::string error = refusal_of(word);
   if (!error.empty()) return {{}, std::move(error)};
   return {word, {}};
 }
-
-// --- plugin run ----------------------------------------------------------------------------------
 
 namespace {
 
@@ -121,8 +116,7 @@ PluginRun report(const PluginOrder& order, const RunEnd& end, pid_t pid,
   run.output_lines = output.lines();
   if (!end.in_time) {
     run.returned = {PluginEnd::timed_out, 0};
-    run.note =
-        fmt::format("not finished after {} ms: its process group was killed", order.timeout_ms);
+    run.note = fmt::format("timed out after {} ms; its process group was killed", order.timeout_ms);
   } else if (!end.how.known || end.how.by_signal) {
     run.returned = {PluginEnd::exited, complete_failure};
     run.note = end.how.known ? fmt::format("killed by signal {} ({})", end.how.number,
@@ -132,10 +126,10 @@ PluginRun report(const PluginOrder& order, const RunEnd& end, pid_t pid,
     run.returned = {PluginEnd::exited, static_cast<std::uint8_t>(end.how.number)};
   }
   if (!end.gone) {
-    add_to(run.note, fmt::format("process {} survives SIGKILL and is left behind", pid));
+    add_to(run.note, fmt::format("process {} is still running after SIGKILL", pid));
   }
   if (output.is_cut()) {
-    add_to(run.note, fmt::format("it printed more than is kept ({} lines of {} bytes)",
+    add_to(run.note, fmt::format("output truncated to {} lines of {} bytes",
                                  plugin_output_kept_lines, plugin_output_line_bytes));
   }
   return run;
@@ -145,9 +139,9 @@ PluginRun not_started(std::string why) { return {{PluginEnd::not_started, 0}, {}
 
 std::string refused_start(const std::string& program, int error) {
   if (error == ENOEXEC) {
-    return fmt::format("{} is neither a program nor a script that begins with #!", program);
+    return fmt::format("{} is neither a program nor a script that starts with #!", program);
   }
-  if (error == ENOENT) return fmt::format("{} names an interpreter that is not there", program);
+  if (error == ENOENT) return fmt::format("the interpreter of {} does not exist", program);
   return fmt::format("cannot start {}: {}", program, std::strerror(error));
 }
 
@@ -172,7 +166,8 @@ PluginRun run_plugin(const PluginOrder& order) {
   if (!program.error.empty()) return not_started(program.error);
   OutputPipe pipe = make_output_pipe();
   if (!pipe.read_end.valid()) {
-    return not_started(fmt::format("no pipe for its output: {}", std::strerror(errno)));
+    return not_started(
+        fmt::format("cannot create a pipe for its output: {}", std::strerror(errno)));
   }
   // One pipe for both streams: the order of writing is kept.
   ChildProcess child =

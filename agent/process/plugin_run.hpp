@@ -91,7 +91,7 @@ struct PluginRun {
   std::string note;  // one line: what was unusual; empty after an ordinary exit
 };
 
-// Death by a signal is {exited, 100}: complete failure (facts: GDS, 4.4), and the note names the
+// Death by a signal is {exited, 100}: complete failure, and the note names the
 // signal. {not_started} when there is nothing that can be executed; the note says why.
 PluginRun run_plugin(const PluginOrder& order);
 

@@ -13,8 +13,6 @@
 
 namespace xvm::agent {
 
-// --- output --------------------------------------------------------------------------------------
-
 namespace {
 
 using testing::ElementsAre;
@@ -56,12 +54,6 @@ TEST(PluginOutput, KeepsNoMoreBytesThanItSays) {
   EXPECT_TRUE(output.is_cut());
 }
 
-}  // namespace
-
-// --- program file --------------------------------------------------------------------------------
-
-namespace {
-
 using testing::EndsWith;
 using testing::HasSubstr;
 
@@ -76,14 +68,14 @@ TEST_F(ProgramFileOnDisk, AnExecutableFileIsFound) {
 TEST_F(ProgramFileOnDisk, ANameIsLookedUp) {
   EXPECT_THAT(find_program("true").path, EndsWith("/bin/true"));
   EXPECT_THAT(find_program("no-such-xvm-program").error,
-              HasSubstr("no program 'no-such-xvm-program' in /usr/sbin:"));
+              HasSubstr("program 'no-such-xvm-program' not found in /usr/sbin:"));
 }
 
 TEST_F(ProgramFileOnDisk, WhatCannotBeExecutedIsRefusedWithTheReason) {
   EXPECT_THAT(find_program(at("none")).error, HasSubstr("/none: No such file"));
-  EXPECT_THAT(find_program(path_).error, HasSubstr("is a folder"));
+  EXPECT_THAT(find_program(path_).error, HasSubstr("is a directory"));
   EXPECT_THAT(find_program(put("plain", "#!/bin/sh\n", 0644)).error, HasSubstr("chmod +x"));
-  EXPECT_THAT(find_program("/dev/null").error, HasSubstr("no regular file"));
+  EXPECT_THAT(find_program("/dev/null").error, HasSubstr("not a regular file"));
 }
 
 TEST_F(ProgramFileOnDisk, ARelativePathIsRefused) {
@@ -95,8 +87,6 @@ TEST_F(ProgramFileOnDisk, ARelativePathIsRefused) {
 
 }  // namespace xvm::agent
 
-// --- run -----------------------------------------------------------------------------------------
-
 namespace {
 bool sigkill_is_lost = false;
 int reads_with_data_left = 0;  // so many reads find data, whatever the pipe holds
@@ -104,8 +94,8 @@ int really_kill(pid_t pid, int signal) {
   return static_cast<int>(::syscall(SYS_kill, pid, signal));
 }
 }  // namespace
-// Two things cannot be had on demand: a process that survives SIGKILL, and a writer that is always
-// faster than the reader. The program's own functions come before those of libc.
+// Two things cannot be had on demand: a process that is still running after SIGKILL, and a writer
+// that is always faster than the reader. The program's own functions come before those of libc.
 extern "C" ssize_t read(int fd, void* at, size_t size) {
   if (reads_with_data_left == 0) return ::syscall(SYS_read, fd, at, size);
   --reads_with_data_left;
@@ -207,7 +197,7 @@ TEST_F(Plugin, ThatNeverEndsIsTimedOut) {
   const TimeTaken watch;
   const PluginRun r = run_for(script("echo begun; exec sleep 1000"), 300);
   EXPECT_EQ(r.returned, timed_out);
-  EXPECT_THAT(r.note, HasSubstr("not finished after 300 ms"));
+  EXPECT_THAT(r.note, HasSubstr("timed out after 300 ms"));
   EXPECT_THAT(r.output_lines, ElementsAre("begun"));
   EXPECT_GE(watch.ms(), 300);
   EXPECT_LT(watch.ms(), 10'000);
@@ -259,7 +249,7 @@ TEST_F(Plugin, MegabytesOfOutputNeitherBlockItNorUs) {
   EXPECT_EQ(r.returned, (PluginReturned{PluginEnd::exited, 5}));
   ASSERT_EQ(r.output_lines.size(), 1u);
   EXPECT_EQ(r.output_lines[0].size(), plugin_output_line_bytes);
-  EXPECT_EQ(r.note, "it printed more than is kept (50 lines of 500 bytes)");
+  EXPECT_EQ(r.note, "output truncated to 50 lines of 500 bytes");
 }
 
 TEST_F(Plugin, EndlessOutputEndsAtTheTimeOut) {
@@ -295,11 +285,11 @@ TEST_F(Plugin, WhatCannotBeExecutedIsNotStarted) {
   };
   EXPECT_THAT(note(at("none") + " -x"), HasSubstr("No such file"));
   EXPECT_THAT(note(put("plain", "#!/bin/sh\n", 0644)), HasSubstr("not executable"));
-  EXPECT_THAT(note(path_), HasSubstr("is a folder"));
+  EXPECT_THAT(note(path_), HasSubstr("is a directory"));
   EXPECT_THAT(note(""), HasSubstr("empty"));
-  EXPECT_THAT(note("'unclosed"), HasSubstr("never closed"));
+  EXPECT_THAT(note("'unclosed"), HasSubstr("unterminated"));
   EXPECT_THAT(note("true; false"), HasSubstr("unquoted ';'"));
-  EXPECT_THAT(note(put("bare", "exit 0\n", 0755)), HasSubstr("begins with #!"));
+  EXPECT_THAT(note(put("bare", "exit 0\n", 0755)), HasSubstr("starts with #!"));
   EXPECT_THAT(note(put("lost", "#!/no/such/sh\n", 0755)), HasSubstr("interpreter"));
 }
 
@@ -324,7 +314,8 @@ TEST_F(Plugin, ThatSurvivesSigkillIsLeftBehind) {
   EXPECT_EQ(r.returned, timed_out);
   EXPECT_LT(watch.ms(), 10'000);
   ASSERT_THAT(r.output_lines, testing::SizeIs(1));
-  EXPECT_THAT(r.note, HasSubstr("process " + r.output_lines[0] + " survives SIGKILL"));
+  EXPECT_THAT(r.note,
+              HasSubstr("process " + r.output_lines[0] + " is still running after SIGKILL"));
   const pid_t pid = std::stoi(r.output_lines[0]);
   really_kill(pid, SIGKILL);
   ::waitpid(pid, nullptr, 0);

@@ -5,6 +5,7 @@ xvm_room(agent_ssh_probe
     guest_probe.cpp
     probe_order.cpp
   LINKS xvm_agent_process xvm_command_line fmt::fmt)
+target_compile_definitions(xvm_agent_ssh_probe PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 xvm_program(ppkssh SOURCES ppkssh.cpp LINKS xvm_agent_ssh_probe)
 

@@ -11,8 +11,6 @@
 
 namespace xvm::agent {
 
-// --- answer --------------------------------------------------------------------------------------
-
 namespace {
 
 bool is_one_of(std::string_view word, std::initializer_list<std::string_view> words) {
@@ -68,7 +66,7 @@ std::optional<Finding> judge_systemd(const std::string& unit, std::string_view s
   constexpr int no_such_unit = 4;  // systemctl(1), exit status, as in LSB
   if (state == "unknown" || (status == no_such_unit && state == "inactive")) {
     return Finding{Outcome::set_up,
-                   fmt::format("it has no unit {}: correct the name, or install it", unit)};
+                   fmt::format("unit {} not found: correct the name, or install it", unit)};
   }
   std::string text = fmt::format("{} is {}", unit, state);
   if (is_one_of(state, {"active", "reloading", "refreshing"})) {
@@ -122,28 +120,27 @@ Finding judge_no_answer(const GuestCheck& check, const GuestAnswer& answer) {
   for (const std::string_view distress :
        {"Input/output error", "Cannot allocate memory", "Resource temporarily unavailable"}) {
     if (holds(answer, distress)) {
-      return {Outcome::unreachable, fmt::format("it is in distress: {}", distress)};
+      return {Outcome::unreachable, fmt::format("the guest cannot run commands: {}", distress)};
     }
   }
   if (answer.exit_status == not_found) {
-    return {Outcome::set_up, fmt::format("it has no {}: choose another check of --runlevel, "
-                                         "--target, --unit and --smf",
+    return {Outcome::set_up, fmt::format("{} not found in the guest: choose a different check "
+                                         "(--runlevel, --target, --unit or --smf)",
                                          program_of(check))};
   }
   if (holds(answer, "doesn't match any instances")) {
-    return {Outcome::set_up, fmt::format("it has no SMF service {}: correct the name", check.name)};
+    return {Outcome::set_up, fmt::format("SMF service {} not found: correct the name", check.name)};
   }
   if (!answer.whole) {
     return {Outcome::set_up,
-            "its answer is far too long: does a start-up file of the shell print, "
-            "or does authorized_keys force another command?"};
+            "too much output: check for shell startup files that print, or a forced command in "
+            "authorized_keys"};
   }
   std::string said = last_line_of(answer.errors);
   if (said.empty()) said = last_line_of(answer.output);
-  return {Outcome::set_up,
-          fmt::format("its answer '{}' (exit {}) is no state: does a start-up file of the shell "
-                      "print, or does authorized_keys force another command?",
-                      said, answer.exit_status)};
+  return {Outcome::set_up, fmt::format("unexpected output '{}' (exit {}): check for shell startup "
+                                       "files that print, or a forced command in authorized_keys",
+                                       said, answer.exit_status)};
 }
 
 }  // namespace
@@ -152,13 +149,11 @@ Finding judge_answer(const GuestCheck& check, const GuestAnswer& answer) {
   constexpr int killed_from = 129;  // 128 + signal, what a shell makes of it
   if (answer.exit_status >= killed_from) {
     return {Outcome::unreachable,
-            fmt::format("the command was killed there (exit {})", answer.exit_status)};
+            fmt::format("the remote command was killed (exit {})", answer.exit_status)};
   }
   if (auto found = judge_line(check, answer)) return *std::move(found);
   return judge_no_answer(check, answer);
 }
-
-// --- ssh trouble ---------------------------------------------------------------------------------
 
 namespace {
 
@@ -171,51 +166,52 @@ struct Sign {
 // In this order: what is wrong with the set-up often ends in a closed connection too.
 constexpr std::array signs{
     Sign{"REMOTE HOST IDENTIFICATION HAS CHANGED", Outcome::set_up,
-         "its host key has changed: was it installed anew? Compare the fingerprint on its console, "
-         "then replace the line in known_hosts (ssh-keygen -R)"},
+         "host key has changed: if the guest was reinstalled, verify the fingerprint on its "
+         "console, then replace the entry in known_hosts (ssh-keygen -R)"},
     Sign{"host key is known for", Outcome::set_up,
-         "its host key is not in known_hosts: ssh-keyscan, compare the fingerprint on its console, "
-         "add the line"},
+         "host key is not in known_hosts: get it with ssh-keyscan, verify the fingerprint on the "
+         "guest's console, and add it"},
     Sign{"Host key verification failed", Outcome::set_up,
-         "its host key cannot be verified: look at known_hosts"},
+         "cannot verify the host key: check known_hosts"},
     Sign{"UNPROTECTED PRIVATE KEY FILE", Outcome::set_up,
-         "the private key may be read by others, so that ssh ignores it: chmod 0600"},
+         "ssh ignores the private key because others can read it: chmod 0600"},
     Sign{"error in libcrypto", Outcome::set_up,
-         "the private key cannot be read: -i names a private key in OpenSSH's format"},
+         "cannot read the private key: -i must be a private key in OpenSSH format"},
     Sign{"invalid format", Outcome::set_up,
-         "the private key cannot be read: -i names a private key in OpenSSH's format"},
+         "cannot read the private key: -i must be a private key in OpenSSH format"},
     Sign{"Permission denied (", Outcome::set_up,
-         "it refuses the key: is the public key in authorized_keys of that user, is login allowed "
-         "for that user, and has the private key no passphrase?"},
+         "key rejected: check that the public key is in the user's authorized_keys, that the user "
+         "may log in, and that the private key has no passphrase"},
     Sign{"Too many authentication failures", Outcome::set_up,
-         "it refuses the keys: name the right one by -i"},
+         "too many keys rejected: select the right one with -i"},
     Sign{"Could not resolve hostname", Outcome::set_up,
-         "this node does not know that name: /etc/hosts, DNS, or give an address"},
-    Sign{"Network is unreachable", Outcome::set_up, "this node has no route to it: ip route"},
+         "cannot resolve the host name: check /etc/hosts and DNS, or use an IP address"},
+    Sign{"Network is unreachable", Outcome::set_up,
+         "network unreachable from this node: check ip route"},
     Sign{"Unable to negotiate", Outcome::set_up,
-         "it and this node's ssh have no algorithm in common: upgrade the older one"},
+         "no SSH algorithm in common with this node: upgrade the older side"},
     Sign{"Bad configuration option", Outcome::set_up,
-         "this node's ssh is too old: it does not know a setting of ppkssh"},
+         "this node's ssh is too old for an option that ppkssh uses"},
     Sign{"Connection refused", Outcome::unreachable,
-         "connection refused: does sshd run there, and is it the right port?"},
-    Sign{"timed out", Outcome::unreachable, "no answer in time: does it run, is its network up?"},
+         "connection refused: check that sshd is running and that the port is correct"},
+    Sign{"timed out", Outcome::unreachable,
+         "connection timed out: check that the guest and its network are up"},
     Sign{"No route to host", Outcome::unreachable,
-         "no route to it: does it run, is its network up?"},
-    Sign{"Host is down", Outcome::unreachable, "its host is down: does it run?"},
-    Sign{"Connection closed by", Outcome::unreachable, "it closed the connection before an answer"},
+         "no route to host: check that the guest and its network are up"},
+    Sign{"Host is down", Outcome::unreachable, "host is down: check that the guest is running"},
+    Sign{"Connection closed by", Outcome::unreachable, "connection closed before a response"},
     Sign{"closed by remote host", Outcome::unreachable,
-         "it closed the connection before the answer was complete"},
-    Sign{"Connection reset by", Outcome::unreachable, "it reset the connection"},
-    Sign{"Broken pipe", Outcome::unreachable, "the connection broke"},
+         "connection closed before the response was complete"},
+    Sign{"Connection reset by", Outcome::unreachable, "connection reset by the guest"},
+    Sign{"Broken pipe", Outcome::unreachable, "connection lost"},
     Sign{"kex_exchange_identification", Outcome::unreachable,
-         "it took the connection and then did not speak ssh"},
-    Sign{"banner exchange", Outcome::unreachable,
-         "it took the connection and then did not speak ssh"},
-    Sign{"Received disconnect", Outcome::unreachable, "it ended the connection before an answer"},
-    Sign{"Connection corrupted", Outcome::unreachable, "what it sent was damaged on its way"},
+         "connected, but the SSH handshake failed"},
+    Sign{"banner exchange", Outcome::unreachable, "connected, but the SSH handshake failed"},
+    Sign{"Received disconnect", Outcome::unreachable, "disconnected before a response"},
+    Sign{"Connection corrupted", Outcome::unreachable, "data was corrupted in transit"},
     Sign{"message authentication code incorrect", Outcome::unreachable,
-         "what it sent was damaged on its way"},
-    Sign{"Bad packet length", Outcome::unreachable, "what it sent was damaged on its way"},
+         "data was corrupted in transit"},
+    Sign{"Bad packet length", Outcome::unreachable, "data was corrupted in transit"},
 };
 
 }  // namespace
@@ -242,8 +238,8 @@ Finding judge_ssh_trouble(std::string_view said) {
   }
   const std::string last = last_line_of(said);
   // A fault of the set-up is never silent; a connection that is cut may be.
-  if (last.empty()) return {Outcome::unreachable, "the connection ended without an answer"};
-  return {Outcome::set_up, fmt::format("ssh cannot ask it: {}", last)};
+  if (last.empty()) return {Outcome::unreachable, "connection ended without a response"};
+  return {Outcome::set_up, fmt::format("ssh failed: {}", last)};
 }
 
 }  // namespace xvm::agent

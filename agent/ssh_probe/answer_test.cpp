@@ -7,8 +7,6 @@
 
 namespace xvm::agent {
 
-// --- answer --------------------------------------------------------------------------------------
-
 namespace {
 
 using testing::HasSubstr;
@@ -100,12 +98,12 @@ TEST(Answer, NamesWhatTheGuestLacks) {
   const auto text = [](const GuestCheck& check, const std::string& errors, int status) {
     return judge_answer(check, {.exit_status = status, .output = "", .errors = errors}).text;
   };
-  EXPECT_THAT(text(unit, "sh: 1: systemctl: not found\n", 127), HasSubstr("has no systemctl"));
-  EXPECT_THAT(text(runlevel_3, "", 127), HasSubstr("has no who or runlevel"));
+  EXPECT_THAT(text(unit, "sh: 1: systemctl: not found\n", 127), HasSubstr("systemctl not found"));
+  EXPECT_THAT(text(runlevel_3, "", 127), HasSubstr("who or runlevel not found"));
   EXPECT_THAT(text(service, "svcs: Pattern 'x' doesn't match any instances\n", 1),
-              HasSubstr("no SMF service svc:/a:b"));
+              HasSubstr("SMF service svc:/a:b not found"));
   EXPECT_THAT(text(unit, "Failed to connect to bus: Permission denied\n", 1),
-              HasSubstr("'Failed to connect to bus: Permission denied' (exit 1) is no state"));
+              HasSubstr("'Failed to connect to bus: Permission denied' (exit 1): check"));
 }
 
 TEST(Answer, OfAGuestInDistressIsSilence) {
@@ -133,8 +131,6 @@ TEST(ExitStatus, OfAWrongSetUpNeverAddsUpToARestartWithTheDefaultInterval) {
 }
 
 }  // namespace
-
-// --- ssh trouble ---------------------------------------------------------------------------------
 
 // What OpenSSH 9.2 printed, word for word.
 
@@ -164,8 +160,9 @@ INSTANTIATE_TEST_SUITE_P(
         Printed{"Refused", "ssh: connect to host web1 port 22: Connection refused\r\n", silence,
                 "refused"},
         Printed{"TimedOut", "ssh: connect to host web1 port 22: Connection timed out\r\n", silence,
-                "in time"},
-        Printed{"NoBanner", "Connection timed out during banner exchange\r\n", silence, "in time"},
+                "timed out"},
+        Printed{"NoBanner", "Connection timed out during banner exchange\r\n", silence,
+                "timed out"},
         Printed{"NoRoute", "ssh: connect to host web1 port 22: No route to host\r\n", silence,
                 "no route"},
         Printed{"ClosedAtOnce",
@@ -174,14 +171,13 @@ INSTANTIATE_TEST_SUITE_P(
                 silence, "reset"},
         Printed{"ClosedLater", "Connection closed by 10.0.0.7 port 22\r\n", silence, "closed"},
         Printed{"ClosedInMidAnswer", "Connection to web1 closed by remote host.\r\n", silence,
-                "before the answer was complete"},
-        Printed{"Silent", "", silence, "without an answer"},
-        Printed{"Denied", "root@web1: Permission denied (publickey).\r\n", set_up,
-                "refuses the key"},
+                "before the response was complete"},
+        Printed{"Silent", "", silence, "without a response"},
+        Printed{"Denied", "root@web1: Permission denied (publickey).\r\n", set_up, "key rejected"},
         Printed{"TooMany",
                 "Received disconnect from 10.0.0.7 port 22:2: Too many authentication failures\r\n"
                 "Disconnected from 10.0.0.7 port 22\r\n",
-                set_up, "refuses the keys"},
+                set_up, "too many keys rejected"},
         Printed{"Unknown",
                 "No ED25519 host key is known for web1 and you have requested strict checking.\r\n"
                 "Host key verification failed.\r\n",
@@ -191,17 +187,16 @@ INSTANTIATE_TEST_SUITE_P(
                 "Host key verification failed.\r\n",
                 set_up, "has changed"},
         Printed{"NoName", "ssh: Could not resolve hostname web1: Name or service not known\r\n",
-                set_up, "does not know that name"},
+                set_up, "cannot resolve the host name"},
         Printed{"NoNetworkHere", "ssh: connect to host web1 port 22: Network is unreachable\r\n",
                 set_up, "this node"},
         Printed{"NoKey",
                 "Load key \"/k\": error in libcrypto\r\nroot@web1: Permission denied "
                 "(publickey).\r\n",
-                set_up, "private key cannot be read"},
+                set_up, "cannot read the private key"},
         Printed{"OldClient", "command-line: line 0: Bad configuration option: x\r\n", set_up,
                 "too old"},
-        Printed{"NeverHeard", "something\r\nnobody knows\r\n", set_up,
-                "ssh cannot ask it: nobody knows"}),
+        Printed{"NeverHeard", "something\r\nnobody knows\r\n", set_up, "ssh failed: nobody knows"}),
     [](const auto& one) { return one.param.name; });
 
 TEST(LastLine, IsBoundedAndCannotReachATerminal) {

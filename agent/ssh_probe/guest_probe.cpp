@@ -14,8 +14,6 @@
 
 namespace xvm::agent {
 
-// --- ssh words -----------------------------------------------------------------------------------
-
 namespace {
 
 // What holds for every call; ssh_config(5) explains each.
@@ -66,8 +64,6 @@ std::vector<std::string> ssh_words(const ProbeOrder& order, const std::string& r
   return words;
 }
 
-// --- guest probe ---------------------------------------------------------------------------------
-
 namespace {
 
 using Clock = std::chrono::steady_clock;
@@ -94,11 +90,11 @@ Finding judge(const ProbeOrder& order, const CommandRun& run) {
     case CommandEnd::exited: break;
     case CommandEnd::timed_out:
       return {Outcome::unreachable,
-              fmt::format("no answer within {} s (--timeout)", order.timeout_s)};
+              fmt::format("no response within {} s (--timeout)", order.timeout_s)};
     case CommandEnd::not_started:
       return {Outcome::set_up, run.note + "; install util-linux on this node"};
     case CommandEnd::signalled:
-    case CommandEnd::lost: return {Outcome::set_up, "ssh did not end by itself: " + run.note};
+    case CommandEnd::lost: return {Outcome::set_up, "ssh did not exit normally: " + run.note};
   }
   if (run.number == trouble_of_ssh) return judge_ssh_trouble(run.errors);
   return judge_answer(order.check, {.exit_status = run.number,
@@ -117,7 +113,7 @@ bool is_worth_another(const CommandRun& run, const Finding& found) {
 
 Finding probe_guest(const ProbeOrder& order) {
   const Clock::time_point deadline = Clock::now() + std::chrono::seconds(order.timeout_s);
-  Finding found{Outcome::set_up, "nothing was asked"};
+  Finding found{Outcome::set_up, "no check was run"};
   for (const std::string& command : remote_commands(order.check)) {
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - Clock::now());
     if (left.count() <= 0) break;
@@ -127,8 +123,6 @@ Finding probe_guest(const ProbeOrder& order) {
   }
   return found;
 }
-
-// --- program -------------------------------------------------------------------------------------
 
 namespace {
 

@@ -16,8 +16,6 @@
 
 namespace xvm::agent {
 
-// --- guest check ---------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::size_t longest_name = 255;  // systemd's UNIT_NAME_MAX, and enough for an FMRI
@@ -48,18 +46,19 @@ std::string fault_of(const GuestCheck& check) {
           std::string_view("0123456Ss").find(check.name.front()) != std::string_view::npos) {
         return {};
       }
-      return refused(check, "no runlevel: 0 to 6, S or s");
+      return refused(check, "not a runlevel: use 0 to 6, S or s");
     case CheckKind::target:
       if (is_name(check.name, of_units) && check.name.ends_with(".target")) return {};
-      return refused(check, "no target of systemd: a name like multi-user.target");
+      return refused(check, "not a systemd target: use a name such as multi-user.target");
     case CheckKind::unit:
       if (is_name(check.name, of_units)) return {};
-      return refused(check, "no unit of systemd: letters, digits and : _ . @ -, as sshd.service");
+      return refused(check,
+                     "not a systemd unit: use letters, digits and : _ . @ -, as in sshd.service");
     case CheckKind::smf:
       if (is_name(check.name, ":/_.,-")) return {};
-      return refused(check, "no SMF service: a whole FMRI as svc:/network/ssh:default");
+      return refused(check, "not an SMF service: use a full FMRI such as svc:/network/ssh:default");
   }
-  return refused(check, "nothing that can be asked");
+  return refused(check, "not a supported check");
 }
 
 std::vector<std::string> remote_commands(const GuestCheck& check) {
@@ -73,8 +72,6 @@ std::vector<std::string> remote_commands(const GuestCheck& check) {
   return {};
 }
 
-// --- probe order ---------------------------------------------------------------------------------
-
 namespace {
 
 bool holds_only(std::string_view text, std::string_view others) {
@@ -87,7 +84,7 @@ bool holds_only(std::string_view text, std::string_view others) {
 std::string host_fault(const std::string& host) {
   constexpr std::size_t longest = 253;
   if (host.find('@') != std::string::npos) {
-    return fmt::format("HOST '{}': give the user by -u, as: -u root web1", host);
+    return fmt::format("HOST '{}': specify the user with -u, as in: -u root web1", host);
   }
   if (!host.empty() && host.size() <= longest && host.front() != '-' && holds_only(host, "._:-")) {
     return {};
@@ -100,7 +97,7 @@ std::string user_fault(const std::string& user) {
   if (!user.empty() && user.size() <= longest && user.front() != '-' && holds_only(user, "._-")) {
     return {};
   }
-  return fmt::format("-u '{}' is no user name: letters, digits and . _ -", user);
+  return fmt::format("-u '{}' is not a valid user name: use letters, digits and . _ -", user);
 }
 
 // ssh expands ~, % and ${} in the names of files, and cuts them at blanks.
@@ -108,7 +105,7 @@ std::string path_fault(std::string_view option, const std::string& path) {
   if (path.front() == '/' && holds_only(path, "/._+,:=@-")) return {};
   return fmt::format(
       "{} '{}' must be an absolute path of letters, digits and / . _ - + , : = @: ssh would expand "
-      "or cut other names",
+      "or split other characters",
       option, path);
 }
 
@@ -118,30 +115,31 @@ std::string unreadable(std::string_view option, const std::string& path, std::st
   struct stat st {};
   const bool is_file = ::fstat(fd, &st) == 0 && S_ISREG(st.st_mode);
   ::close(fd);
-  return is_file ? std::string() : fmt::format("{} {} is no regular file; {}", option, path, what);
+  return is_file ? std::string()
+                 : fmt::format("{} {} is not a regular file; {}", option, path, what);
 }
 
 std::string key_fault(const std::string& key) {
   if (std::string fault = path_fault("-i", key); !fault.empty()) return fault;
   if (std::string fault =
-          unreadable("-i", key, "make a key: ssh-keygen -t ed25519 -N '' -f " + key);
+          unreadable("-i", key, "create a key: ssh-keygen -t ed25519 -N '' -f " + key);
       !fault.empty()) {
     return fault;
   }
   struct stat st {};
   if (::stat(key.c_str(), &st) != 0 || (st.st_mode & 077u) == 0) return {};
-  return fmt::format("-i {} may be read or written by others (mode {:04o}): chmod 0600 {}", key,
+  return fmt::format("-i {} is accessible to others (mode {:04o}): chmod 0600 {}", key,
                      st.st_mode & 07777u, key);
 }
 
 std::string known_hosts_fault(const std::string& file) {
   if (std::string fault = path_fault("--known-hosts", file); !fault.empty()) return fault;
-  return unreadable("--known-hosts", file, "put the guest's host key there: ssh-keyscan");
+  return unreadable("--known-hosts", file, "add the guest's host key to it with ssh-keyscan");
 }
 
 std::string client_fault(const std::string& ssh) {
   if (::access(ssh.c_str(), X_OK) == 0) return {};
-  return fmt::format("{}: {}; install OpenSSH's client on this node", ssh, std::strerror(errno));
+  return fmt::format("{}: {}; install the OpenSSH client on this node", ssh, std::strerror(errno));
 }
 
 }  // namespace
@@ -157,32 +155,33 @@ std::string fault_of(const ProbeOrder& order) {
   return order.known_hosts.empty() ? std::string() : known_hosts_fault(order.known_hosts);
 }
 
-// --- options -------------------------------------------------------------------------------------
-
 namespace {
 
 void add_connection(CLI::App& app, ProbeOrder& o) {
   constexpr std::int64_t hour_s = 3600;
-  app.add_option("HOST", o.host, "name or address of the guest")->required();
-  app.add_option("-u,--user", o.user, "user in the guest")->capture_default_str();
-  app.add_option("-i,--identity", o.key, "private key without a passphrase [~/.ssh/id_*]");
-  app.add_option("-p,--port", o.port, "port of the guest's sshd")
+  app.add_option("HOST", o.host, "Host name or address of the guest")->required();
+  app.add_option("-u,--user", o.user, "User to log in as")->capture_default_str();
+  app.add_option("-i,--identity", o.key, "Private key without a passphrase (default: ~/.ssh/id_*)");
+  app.add_option("-p,--port", o.port, "SSH port of the guest")
       ->check(CLI::Range(1, 65535))
       ->capture_default_str();
-  app.add_option("--known-hosts", o.known_hosts, "file with the guest's host key [ssh's own]");
-  app.add_option("--timeout", o.timeout_s, "seconds for everything; less than PLUGIN_TIMEOUT")
+  app.add_option("--known-hosts", o.known_hosts,
+                 "File with the guest's host key (default: ssh's known_hosts)");
+  app.add_option("--timeout", o.timeout_s,
+                 "Overall timeout in seconds; keep it below PLUGIN_TIMEOUT")
       ->check(CLI::Range(std::int64_t{1}, hour_s))
       ->capture_default_str();
 }
 
 void add_weights(CLI::App& app, Weights& w) {
-  app.add_option("--weight", w.down, "exit status when the service is not up")
+  app.add_option("--weight", w.down, "Exit status if the service is down")
       ->check(CLI::Range(1, 100))
       ->capture_default_str();
-  app.add_option("--unreachable-weight", w.unreachable, "exit status when the guest is silent")
+  app.add_option("--unreachable-weight", w.unreachable, "Exit status if the guest is unreachable")
       ->check(CLI::Range(0, 100))
       ->capture_default_str();
-  app.add_option("--setup-weight", w.set_up, "exit status when keys, names or files are wrong")
+  app.add_option("--setup-weight", w.set_up,
+                 "Exit status if keys, names or files are misconfigured")
       ->check(CLI::Range(0, 100))
       ->capture_default_str();
 }
@@ -192,10 +191,10 @@ struct CheckWords {
 };
 
 void add_checks(CLI::App& app, CheckWords& c) {
-  app.add_option("--runlevel", c.runlevel, "Linux: this is the runlevel (0 to 6, S)");
-  app.add_option("--target", c.target, "Linux: this target of systemd is active");
-  app.add_option("--unit", c.unit, "Linux: this unit of systemd is active");
-  app.add_option("--smf", c.smf, "Solaris: this SMF service (FMRI) is online");
+  app.add_option("--runlevel", c.runlevel, "Linux: check for this runlevel (0 to 6, S)");
+  app.add_option("--target", c.target, "Linux: check that this systemd target is active");
+  app.add_option("--unit", c.unit, "Linux: check that this systemd unit is active");
+  app.add_option("--smf", c.smf, "Solaris: check that this SMF service (FMRI) is online");
 }
 
 // Exactly one is given; none otherwise.
@@ -217,24 +216,29 @@ std::optional<GuestCheck> only_check(const CLI::App& app, const CheckWords& c) {
 SshProbeWords read_ssh_probe_options(int argc, const char* const* argv) {
   SshProbeOptions options;
   CheckWords checks;
-  CLI::App app("Plugin probe: asks a guest over ssh whether a runlevel, target or service is up",
+  CLI::App app("Check over SSH that a runlevel, systemd unit or SMF service is up in a guest",
                "ppkssh");
+  app.set_version_flag("ppkssh (ha-xvm) " XVM_VERSION);
   add_connection(app, options.order);
   add_checks(app, checks);
   add_weights(app, options.order.weights);
-  app.add_flag("-v,--verbose", options.verbose, "say also that the service is up");
+  app.add_flag("-v,--verbose", options.verbose, "Also print a line on success");
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
     std::fputs(app.help().c_str(), stdout);
+    return {std::nullopt};
+  } catch (const CLI::CallForVersion& e) {
+    std::puts(e.what());
     return {std::nullopt};
   } catch (const CLI::ParseError& e) {
     return {std::nullopt, std::string(e.what()) + " (see ppkssh --help)"};
   }
   const auto check = only_check(app, checks);
   if (!check) {
-    return {std::nullopt,
-            "exactly one of --runlevel, --target, --unit and --smf is needed (see ppkssh --help)"};
+    return {
+        std::nullopt,
+        "exactly one of --runlevel, --target, --unit and --smf is required (see ppkssh --help)"};
   }
   options.order.check = *check;
   return {options};

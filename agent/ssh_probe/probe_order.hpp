@@ -36,7 +36,7 @@ std::string fault_of(const GuestCheck& check);
 std::vector<std::string> remote_commands(const GuestCheck& check);
 
 // What GDS is told. It adds up what comes within Retry_interval, and a sum of 100 restarts the
-// guest (facts: GDS, 5.4).
+// guest.
 struct Weights {
   int down = 100;        // 1..100: the service is not up, the guest says so itself
   int unreachable = 50;  // 0..100: no answer. One lost packet restarts nothing, two silences do

@@ -9,8 +9,6 @@
 
 namespace xvm::agent {
 
-// --- guest check ---------------------------------------------------------------------------------
-
 namespace {
 
 using testing::ElementsAre;
@@ -33,9 +31,11 @@ TEST(GuestCheck, TakesTheNamesOfTheField) {
 }
 
 TEST(GuestCheck, SaysWhichNameIsWrongAndWhatIsAllowed) {
-  EXPECT_EQ(fault(CheckKind::runlevel, "7"), "--runlevel '7' is no runlevel: 0 to 6, S or s");
-  EXPECT_THAT(fault(CheckKind::target, "multi-user"), HasSubstr("a name like multi-user.target"));
-  EXPECT_THAT(fault(CheckKind::unit, std::string(256, 'a')), HasSubstr("no unit of systemd"));
+  EXPECT_EQ(fault(CheckKind::runlevel, "7"),
+            "--runlevel '7' is not a runlevel: use 0 to 6, S or s");
+  EXPECT_THAT(fault(CheckKind::target, "multi-user"),
+              HasSubstr("a name such as multi-user.target"));
+  EXPECT_THAT(fault(CheckKind::unit, std::string(256, 'a')), HasSubstr("not a systemd unit"));
 }
 
 class EveryKind : public testing::TestWithParam<CheckKind> {};
@@ -64,12 +64,6 @@ TEST(RemoteCommand, IsWhatEachKindOfGuestUnderstands) {
               ElementsAre("svcs -H -o state svc:/x:y"));
 }
 
-}  // namespace
-
-// --- order ---------------------------------------------------------------------------------------
-
-namespace {
-
 // /bin/true stands for ssh: what is checked here is checked before any call.
 class Order : public RealFolder {
  protected:
@@ -95,13 +89,13 @@ TEST_F(Order, RefusesAHostThatIsNoneOrAnOption) {
     EXPECT_THAT(fault_of(order), HasSubstr("neither a host name nor an IP address")) << host;
   }
   order.host = "root@web1";
-  EXPECT_THAT(fault_of(order), HasSubstr("give the user by -u"));
+  EXPECT_THAT(fault_of(order), HasSubstr("specify the user with -u"));
 }
 
 TEST_F(Order, RefusesAUserThatIsNone) {
   for (const char* user : {"", "-l", "a b", "$x", "ro;ot"}) {
     order.user = user;
-    EXPECT_THAT(fault_of(order), HasSubstr("is no user name")) << user;
+    EXPECT_THAT(fault_of(order), HasSubstr("is not a valid user name")) << user;
   }
 }
 
@@ -115,7 +109,7 @@ TEST_F(Order, RefusesPathsThatSshWouldReadDifferently) {
 TEST_F(Order, SaysHowToMakeAKeyThatIsMissing) {
   order.key = path_ + "/none";
   EXPECT_EQ(fault_of(order), "-i " + order.key +
-                                 ": No such file or directory; make a key: ssh-keygen -t ed25519 "
+                                 ": No such file or directory; create a key: ssh-keygen -t ed25519 "
                                  "-N '' -f " +
                                  order.key);
 }
@@ -129,19 +123,13 @@ TEST_F(Order, RefusesAFolderForAKeyAndAMissingKnownHosts) {
   order.known_hosts = path_ + "/none";
   EXPECT_THAT(fault_of(order), HasSubstr("--known-hosts " + order.known_hosts + ": No such file"));
   order.key = path_;
-  EXPECT_THAT(fault_of(order), HasSubstr("no regular file"));
+  EXPECT_THAT(fault_of(order), HasSubstr("not a regular file"));
 }
 
 TEST_F(Order, SaysThatTheClientIsMissing) {
   order.ssh = path_ + "/ssh";
-  EXPECT_THAT(fault_of(order), HasSubstr("install OpenSSH's client"));
+  EXPECT_THAT(fault_of(order), HasSubstr("install the OpenSSH client"));
 }
-
-}  // namespace
-
-// --- options -------------------------------------------------------------------------------------
-
-namespace {
 
 using Arguments = std::vector<const char*>;
 
@@ -221,8 +209,8 @@ INSTANTIATE_TEST_SUITE_P(
                     Mistake{"NoWeight", {"web1", "--runlevel", "3", "--weight", "0"}, "--weight"},
                     Mistake{"TooHeavy", {"web1", "--runlevel", "3", "--weight", "101"}, "--weight"},
                     Mistake{"Unknown", {"web1", "--runlevel", "3", "--force"}, "--force"},
-                    Mistake{"BadName", {"web1", "--runlevel", "9"}, "no runlevel"},
-                    Mistake{"EmptyName", {"web1", "--unit", ""}, "no unit"}),
+                    Mistake{"BadName", {"web1", "--runlevel", "9"}, "not a runlevel"},
+                    Mistake{"EmptyName", {"web1", "--unit", ""}, "not a systemd unit"}),
     [](const auto& one) { return one.param.name; });
 
 TEST(PpksshOptions, HelpGoesToStandardOutputAndIsNoError) {

@@ -87,8 +87,6 @@ class Guest : public RealFolder {
   std::optional<RealSshd> guest_;
 };
 
-// --- up ------------------------------------------------------------------------------------------
-
 TEST_F(Guest, ThatHasReachedItsTargetIsHealthyAndNothingIsSaid) {
   const Said said = ask();
   EXPECT_EQ(said.code, 0);
@@ -121,8 +119,6 @@ TEST_F(Guest, OfSolarisTellsTheStateOfAService) {
   EXPECT_EQ(probe({"--smf", "svc:/network/http:apache24"}).code, 0);
 }
 
-// --- down ----------------------------------------------------------------------------------------
-
 TEST_F(Guest, WhoseUnitFailedIsACompleteFailure) {
   const Said said = ask("echo failed; exit 3");
   EXPECT_EQ(said.code, 100);
@@ -146,12 +142,10 @@ TEST_F(Guest, WhoseUnitIsStillStartingWeighsHalf) {
   EXPECT_EQ(ask("echo activating; exit 3").code, 50);
 }
 
-// --- the set-up is wrong: no fault of the guest --------------------------------------------------
-
 TEST_F(Guest, ThatDoesNotKnowTheKeyIsNotRestarted) {
   const Said said = probe_with_key(guest_->another_key("stranger"));
   EXPECT_EQ(said.code, 1);
-  EXPECT_THAT(said.err, AllOf(HasSubstr("refuses the key"), HasSubstr("authorized_keys")));
+  EXPECT_THAT(said.err, AllOf(HasSubstr("key rejected"), HasSubstr("authorized_keys")));
 }
 
 TEST_F(Guest, IsNotRestartedWhenTheKeyHasAPassphrase) {
@@ -190,31 +184,29 @@ TEST_F(Guest, WhoseHostKeyHasChangedIsNotTrustedAndNotRestarted) {
 TEST_F(Guest, WithoutSystemctlIsNotRestarted) {
   const Said said = probe(target_);
   EXPECT_EQ(said.code, 1);
-  EXPECT_THAT(said.err, HasSubstr("has no systemctl"));
+  EXPECT_THAT(said.err, HasSubstr("systemctl not found"));
 }
 
 TEST_F(Guest, ThatHasNoSuchUnitIsNotRestarted) {
-  EXPECT_THAT(ask("echo inactive; exit 4").err, HasSubstr("has no unit multi-user.target"));
+  EXPECT_THAT(ask("echo inactive; exit 4").err, HasSubstr("unit multi-user.target not found"));
   EXPECT_EQ(ask("echo inactive; exit 4").code, 1);
 }
 
 TEST_F(Guest, ThatSpeaksNonsenseIsNotRestartedAndIsQuoted) {
   const Said said = ask("echo Welcome; printf 'to \\033[2Jweb1\\n'");
   EXPECT_EQ(said.code, 1);
-  EXPECT_THAT(said.err, HasSubstr("answer 'to ?[2Jweb1' (exit 0) is no state"));
+  EXPECT_THAT(said.err, HasSubstr("unexpected output 'to ?[2Jweb1' (exit 0)"));
 }
 
 TEST_F(Guest, ThatSpeaksForLongIsNotRestarted) {
   const Said said = ask("echo active; yes active | head -c 3000000");
   EXPECT_EQ(said.code, 1);
-  EXPECT_THAT(said.err, HasSubstr("far too long"));
+  EXPECT_THAT(said.err, HasSubstr("too much output"));
 }
 
 TEST_F(Guest, WeighsWhatTheAdministratorSaysWhenTheSetUpIsWrong) {
   EXPECT_EQ(probe({"--unit", "nginx", "--setup-weight", "0"}).code, 0);
 }
-
-// --- silence -------------------------------------------------------------------------------------
 
 TEST_F(Guest, WhosePortIsClosedCountsHalf) {
   guest_->shut_down();
@@ -227,14 +219,16 @@ TEST_F(Guest, WhoseSshdIsFrozenCountsHalfInTime) {
   guest_->freeze();
   const Said said = ask("echo active", "3");
   EXPECT_EQ(said.code, 50);
-  EXPECT_THAT(said.err, HasSubstr("no answer"));  // ssh gives up, or is given up: by its version
+  EXPECT_THAT(said.err,
+              testing::ContainsRegex(
+                  "timed out|no response"));  // ssh gives up, or is given up: by its version
   EXPECT_LT(said.ms, 10'000);
 }
 
 TEST_F(Guest, ThatFreezesInMidAnswerIsEndedByTheBoundAlone) {
   const Said said = ask("echo acti; kill -STOP $SESSION; sleep 100", "4");
   EXPECT_EQ(said.code, 50);
-  EXPECT_THAT(said.err, HasSubstr("no answer within 4 s"));
+  EXPECT_THAT(said.err, HasSubstr("no response within 4 s"));
   EXPECT_GE(said.ms, 4'000);
   EXPECT_LT(said.ms, 20'000);
 }
@@ -254,7 +248,7 @@ TEST_F(Guest, ThatSpeaksForEverCountsHalfInTime) {
 TEST_F(Guest, WhoseCommandIsKilledCountsHalf) {
   const Said said = ask("echo active; kill -KILL $$");
   EXPECT_EQ(said.code, 50);
-  EXPECT_THAT(said.err, HasSubstr("killed there (exit 137)"));
+  EXPECT_THAT(said.err, HasSubstr("was killed (exit 137)"));
 }
 
 TEST_F(Guest, WhoseDiskIsGoneCountsHalf) {
@@ -266,13 +260,11 @@ TEST_F(Guest, WeighsWhatTheAdministratorSaysWhenItIsSilent) {
   EXPECT_EQ(probe({"--unit", "nginx", "--unreachable-weight", "25"}).code, 25);
 }
 
-// --- safety --------------------------------------------------------------------------------------
-
 TEST_F(Guest, IsNotEvenCalledWithAWordThatAShellWouldExpand) {
   for (const char* name : {"x;touch y", "$(touch y)", "`touch y`", "x\ny", "*", "-H", "a b"}) {
     const Said said = probe({"--unit=" + std::string(name)});
     EXPECT_EQ(said.code, 1) << name;
-    EXPECT_THAT(said.err, HasSubstr("no unit of systemd")) << name;
+    EXPECT_THAT(said.err, HasSubstr("not a systemd unit")) << name;
   }
   EXPECT_THAT(guest_->asked(), IsEmpty());
 }
@@ -288,7 +280,7 @@ TEST_F(Guest, MakesNobodyAnswerAQuestion) {
       {.program = "/usr/bin/script", .words = {"-qec", line, "/dev/null"}, .timeout_ms = 30'000});
   EXPECT_EQ(run.end, CommandEnd::exited) << run.note;
   EXPECT_EQ(run.number, 1);
-  EXPECT_THAT(run.output, AllOf(HasSubstr("refuses the key"), Not(HasSubstr("Enter passphrase"))));
+  EXPECT_THAT(run.output, AllOf(HasSubstr("key rejected"), Not(HasSubstr("Enter passphrase"))));
 }
 
 // GDS kills without a warning; PLUGIN_TIMEOUT kills a process group in which ssh is not.

@@ -16,8 +16,6 @@
 
 namespace xvm::agent {
 
-// --- claim files ---------------------------------------------------------------------------------
-
 namespace {
 
 // At most this many old claims are removed by one call: pruning must not take long.
@@ -42,7 +40,7 @@ Epochs list_epochs(const Folder& folder) {
 Linking taken_by_newer(const Folder& folder, std::uint32_t epoch, std::uint32_t newest) {
   return {LinkEnd::taken,
           {FileFault::exists,
-           fmt::format("{} already holds epoch {}, newer than {}", folder.path(), newest, epoch)}};
+           fmt::format("{} already has epoch {}, newer than {}", folder.path(), newest, epoch)}};
 }
 
 }  // namespace
@@ -84,8 +82,6 @@ void prune_claim_files(const Folder& folder, std::uint32_t newest_epoch) {
   }
 }
 
-// --- admin folder --------------------------------------------------------------------------------
-
 namespace {
 
 constexpr const char* hint_file = "hint";
@@ -103,7 +99,7 @@ FileStatus check_plain_name(std::string_view name) {
                      name.find('/') == std::string_view::npos &&
                      name.find('\0') == std::string_view::npos;
   if (plain) return {};
-  return {FileFault::wrong_kind, fmt::format("'{:.60}' cannot be the name of a folder", name)};
+  return {FileFault::wrong_kind, fmt::format("'{:.60}' is not a valid directory name", name)};
 }
 
 std::string place_of_records(const std::string& admin, const std::string& resource) {
@@ -250,8 +246,6 @@ FileStatus AdminFolder::remove_hint() const {
   return status.fault == FileFault::missing ? FileStatus{} : status;
 }
 
-// --- claim store ---------------------------------------------------------------------------------
-
 namespace {
 
 LinkOutcome outcome_of(LinkEnd end) {
@@ -272,7 +266,7 @@ ClaimStore::ClaimStore(AdminFolder folder, records::NodeNames names, ClaimIdenti
 // A folder that was copied or mounted from elsewhere must not decide where this domain runs.
 std::string ClaimStore::strangeness_of(const records::ClaimRecord& record) const {
   if (record.resource != identity_.resource) {
-    return fmt::format("is a claim of resource '{}', not '{}'", record.resource,
+    return fmt::format("is a claim for resource '{}', not '{}'", record.resource,
                        identity_.resource);
   }
   if (!identity_.uuid.empty() && record.uuid != identity_.uuid) {
@@ -305,13 +299,11 @@ ClaimStore::Link ClaimStore::link(const Claim& next, const std::string& written)
   const auto text = records::print_claim(record, names_);
   if (!text) {
     return {{LinkOutcome::failed, next},
-            fmt::format("claim {} not linked: {}", next.epoch, text.error().text)};
+            fmt::format("cannot write claim {}: {}", next.epoch, text.error().text)};
   }
   Linking linking = folder_.link_claim(next.epoch, *text, deputy_of(identity_.self, names_));
   return {{outcome_of(linking.end), next}, std::move(linking.status.text)};
 }
-
-// --- inspection ----------------------------------------------------------------------------------
 
 namespace {
 
@@ -346,12 +338,12 @@ class Inspection {
       return false;
     }
     if (!S_ISDIR(st.st_mode)) {
-      add(Finding::admin_not_a_folder, fmt::format("ADMIN {} is not a folder", admin_));
+      add(Finding::admin_not_a_folder, fmt::format("ADMIN {} is not a directory", admin_));
       return false;
     }
     if ((st.st_mode & S_IWOTH) != 0) {
       add(Finding::admin_world_accessible,
-          fmt::format("everybody may write to ADMIN {}: chmod o-w", admin_));
+          fmt::format("ADMIN {} is world-writable: chmod o-w", admin_));
     }
     return true;
   }
@@ -370,11 +362,14 @@ class Inspection {
     const bool is_there = ::lstat(path.c_str(), &st) == 0;
     if (!is_there && !resource.empty()) {
       result_.notes.push_back(
-          fmt::format("{}; a start needs it: is ADMIN mounted? Then: mkdir -m 0700 {}",
-                      failed_status("find folder", path, errno).text, path));
+          fmt::format("{}; the guest cannot start without it. Check that ADMIN is mounted, then "
+                      "run: mkdir -m 0700 {}",
+                      failed_status("find directory", path, errno).text, path));
     } else if (is_there && S_ISDIR(st.st_mode) && (st.st_mode & S_IRWXO) != 0) {
       add(Finding::admin_world_accessible,
-          fmt::format("others may enter {}: chmod 0700; definitions may hold passwords", path));
+          fmt::format(
+              "{} is accessible to other users: chmod 0700; definitions may contain passwords",
+              path));
     }
   }
 

@@ -8,8 +8,6 @@
 
 namespace xvm::agent {
 
-// --- claim files ---------------------------------------------------------------------------------
-
 namespace {
 
 using testing::HasSubstr;
@@ -99,12 +97,6 @@ TEST_F(ClaimFiles, AreAllKeptWhileTheyAreFew) {
   prune_claim_files(folder_, claims_kept);
   EXPECT_EQ(entries(), claims_kept);
 }
-
-}  // namespace
-
-// --- folder --------------------------------------------------------------------------------------
-
-namespace {
 
 using testing::SizeIs;
 
@@ -206,6 +198,14 @@ TEST_F(AdminOfResource, RefusesResourceNamesThatLeaveTheFolder) {
   }
 }
 
+std::vector<std::string> list_quarantine(const Folder& folder) {
+  std::vector<std::string> names = folder.list().names;
+  std::erase_if(names, [](const std::string& name) {
+    return !name.starts_with("quarantine.") || !name.ends_with(".xml");
+  });
+  return names;
+}
+
 TEST_F(AdminOfResource, QuarantinesTheSameDefinitionOnce) {
   EXPECT_TRUE(admin().write_quarantine("node2", "<domain/>", "m"));
   EXPECT_TRUE(admin().write_quarantine("node2", "<domain/>", "m"));
@@ -223,12 +223,6 @@ TEST_F(AdminOfResource, WritesADamagedQuarantineAgain) {
   EXPECT_TRUE(admin().write_quarantine("node2", "<domain/>", "m"));
   EXPECT_EQ(get("web/" + name), "<domain/>");
 }
-
-}  // namespace
-
-// --- claim store ---------------------------------------------------------------------------------
-
-namespace {
 
 constexpr NodeId n1{0};
 constexpr NodeId n2{1};
@@ -306,7 +300,7 @@ TEST_F(Claims, AreUnreadableWhenCopiedToAnotherEpoch) {
 
 TEST_F(Claims, AreUnreadableWhenOfAnotherResourceOrDomainOrNode) {
   (void)link(held({}, n2));
-  EXPECT_THAT(complaint(store({"db", uuid, "n1"})), HasSubstr("of resource 'web', not 'db'"));
+  EXPECT_THAT(complaint(store({"db", uuid, "n1"})), HasSubstr("for resource 'web', not 'db'"));
   EXPECT_THAT(complaint(store({"web", other_uuid, "n1"})), HasSubstr("for domain " + uuid));
   EXPECT_THAT(complaint(store({"web", uuid, "n1"}, {"n1", "n3"})), HasSubstr("n2"));
   EXPECT_EQ(complaint(store({"web", "", "n1"})), "readable");
@@ -314,15 +308,9 @@ TEST_F(Claims, AreUnreadableWhenOfAnotherResourceOrDomainOrNode) {
 
 TEST_F(Claims, AreUnreadableWhenTheFolderIsGone) {
   std::filesystem::remove_all(path_ + "/web");
-  EXPECT_THAT(complaint(store()), HasSubstr("cannot open folder"));
+  EXPECT_THAT(complaint(store()), HasSubstr("cannot open directory"));
   EXPECT_EQ(link(held({}, n1)), LinkOutcome::failed);
 }
-
-}  // namespace
-
-// --- inspection ----------------------------------------------------------------------------------
-
-namespace {
 
 using testing::ElementsAre;
 

@@ -14,8 +14,6 @@
 
 namespace xvm::agent {
 
-// --- file fault ----------------------------------------------------------------------------------
-
 FileFault fault_of(int error_number) {
   switch (error_number) {
     case 0: return FileFault::none;
@@ -77,8 +75,6 @@ FileStatus failed_status(std::string_view deed, std::string_view path, int error
                       std::error_code(error_number, std::generic_category()).message())};
 }
 
-// --- atomic file ---------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::string_view temporary_prefix = ".tmp.";
@@ -108,7 +104,7 @@ bool folders_cannot_be_synced(int error) { return error == EINVAL || error == EO
 OpenedFolder open_with(const std::string& path, int flags) {
   Descriptor directory(
       ::open(path.c_str(), flags | O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NONBLOCK));
-  if (!directory.valid()) return {failed_status("open folder", path, errno), {}};
+  if (!directory.valid()) return {failed_status("open directory", path, errno), {}};
   return {{}, Folder(std::move(directory), path)};
 }
 
@@ -130,14 +126,14 @@ OpenedFolder open_followed_folder(const std::string& path) { return open_with(pa
 FileStatus make_folder(const std::string& path) {
   if (::mkdir(path.c_str(), 0700) != 0) {
     const int error = errno;
-    if (error != EEXIST) return failed_status("make folder", path, error);
+    if (error != EEXIST) return failed_status("create directory", path, error);
     return open_folder(path).status;
   }
   const std::string parent = path.substr(0, std::max<std::size_t>(path.rfind('/'), 1));
   const Descriptor directory(::open(parent.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!directory.valid()) return failed_status("open folder", parent, errno);
+  if (!directory.valid()) return failed_status("open directory", parent, errno);
   if (::fsync(directory.get()) != 0 && !folders_cannot_be_synced(errno)) {
-    return failed_status("sync folder", parent, errno);
+    return failed_status("sync directory", parent, errno);
   }
   return {};
 }
@@ -148,7 +144,7 @@ FileContent Folder::read(const std::string& name, std::size_t limit) const {
                                  O_RDONLY | O_NOFOLLOW | O_CLOEXEC | O_NONBLOCK | O_NOCTTY));
   if (!file.valid()) return {failure("open", name, errno), ""};
   struct stat st {};
-  if (::fstat(file.get(), &st) != 0) return {failure("look at", name, errno), ""};
+  if (::fstat(file.get(), &st) != 0) return {failure("stat", name, errno), ""};
   if (!S_ISREG(st.st_mode)) {
     return {{FileFault::wrong_kind, full(name) + " is not a regular file"}, ""};
   }
@@ -182,7 +178,8 @@ FileStatus Folder::fill(const std::string& temporary, std::string_view content) 
 // Removing a temporary is no loss: it is this call's own, and no record was ever read from it.
 Folder::Temporary Folder::write_temporary(const std::string& name, std::string_view content) const {
   const std::string nonce = random_nonce();
-  if (nonce.empty()) return {{FileFault::other, "no random numbers for " + full(name)}, ""};
+  if (nonce.empty())
+    return {{FileFault::other, "cannot generate a temporary name for " + full(name)}, ""};
   Temporary temporary{{}, fmt::format("{}{}.{}", temporary_prefix, nonce, name)};
   temporary.status = fill(temporary.name, content);
   if (!temporary.status) ::unlinkat(directory_.get(), temporary.name.c_str(), 0);
@@ -191,7 +188,7 @@ Folder::Temporary Folder::write_temporary(const std::string& name, std::string_v
 
 FileStatus Folder::sync() const {
   if (::fsync(directory_.get()) == 0 || folders_cannot_be_synced(errno)) return {};
-  return failed_status("sync folder", path_, errno);
+  return failed_status("sync directory", path_, errno);
 }
 
 FileStatus Folder::prove_writable() const {
@@ -243,7 +240,7 @@ Linking Folder::link_new(const std::string& name, std::string_view content) cons
 
 FileStatus Folder::keep_as(const std::string& from, const std::string& to) const {
   const std::string nonce = random_nonce();
-  if (nonce.empty()) return {FileFault::other, "no random numbers for " + full(to)};
+  if (nonce.empty()) return {FileFault::other, "cannot generate a temporary name for " + full(to)};
   const std::string second = fmt::format("{}{}.{}", temporary_prefix, nonce, to);
   const int dir = directory_.get();
   if (::linkat(dir, from.c_str(), dir, second.c_str(), 0) != 0) return failure("keep", from, errno);
@@ -269,13 +266,14 @@ FolderListing Folder::list() const {
   ask_the_server(directory_.get());
   // A descriptor of its own: reading a folder moves the position that all copies share.
   Descriptor fresh(::openat(directory_.get(), ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (!fresh.valid()) return {failed_status("list folder", path_, errno), {}, {}};
+  if (!fresh.valid()) return {failed_status("list directory", path_, errno), {}, {}};
   // A removed folder lists as empty; that must not pass for "no claim was ever made".
   struct stat st {};
-  if (::fstat(fresh.get(), &st) != 0) return {failed_status("list folder", path_, errno), {}, {}};
-  if (st.st_nlink == 0) return {failed_status("list folder", path_, ENOENT), {}, {}};
+  if (::fstat(fresh.get(), &st) != 0)
+    return {failed_status("list directory", path_, errno), {}, {}};
+  if (st.st_nlink == 0) return {failed_status("list directory", path_, ENOENT), {}, {}};
   const std::unique_ptr<DIR, int (*)(DIR*)> stream(::fdopendir(fresh.get()), ::closedir);
-  if (!stream) return {failed_status("list folder", path_, errno), {}, {}};
+  if (!stream) return {failed_status("list directory", path_, errno), {}, {}};
   (void)fresh.release();  // the stream closes it
   FolderListing listing;
   while (true) {
@@ -287,10 +285,10 @@ FolderListing Folder::list() const {
     auto& names = is_temporary(name) ? listing.temporaries : listing.names;
     names.emplace_back(name);
     if (names.size() > max_folder_entries) {
-      return {{FileFault::too_large, path_ + " holds too many files"}, {}, {}};
+      return {{FileFault::too_large, path_ + " contains too many files"}, {}, {}};
     }
   }
-  if (errno != 0) return {failed_status("list folder", path_, errno), {}, {}};
+  if (errno != 0) return {failed_status("list directory", path_, errno), {}, {}};
   std::sort(listing.names.begin(), listing.names.end());
   return listing;
 }

@@ -84,11 +84,11 @@ FileFault fault_of(const CommandRun& run) {
 }
 
 FileStatus failed(const CommandRun& run) {
-  return {fault_of(run), fmt::format("the cluster does not tell its configuration: {}", why(run))};
+  return {fault_of(run), fmt::format("cannot query the CIB: {}", why(run))};
 }
 
 constexpr const char* without_quorum =
-    "this node is in no part of the cluster that has quorum, so its records do not count";
+    "this node is not in a partition with quorum, so its records cannot be trusted";
 
 struct Sets {
   FileStatus status;
@@ -106,7 +106,7 @@ Sets read_sets(const std::string& program, std::string_view condition) {
   } else if (!run.succeeded()) {
     sets.status = failed(run);
   } else if (!sets.document.load_string(run.output.c_str())) {
-    sets.status = {FileFault::io, "the cluster's configuration cannot be read"};
+    sets.status = {FileFault::io, "cannot parse the CIB"};
   }
   return sets;
 }
@@ -123,7 +123,7 @@ NumberedText text_of(const pugi::xml_node& set) {
   const char* const to = number.data() + number.size();
   const auto read = std::from_chars(from, to, found.number);
   if (!is_ours || read.ec != std::errc() || read.ptr != to) {
-    found.status = {FileFault::io, fmt::format("{} is damaged in the cluster's configuration", id)};
+    found.status = {FileFault::io, fmt::format("{} is corrupt in the CIB", id)};
     return found;
   }
   if (found.number > 0) found.text = std::string(pair.attribute("value").value()) + "\n";
@@ -171,7 +171,7 @@ std::string in_one_line(std::string_view text) {
 
 FileStatus check_record_name(const std::string& name) {
   if (is_id(name)) return {};
-  return {FileFault::wrong_kind, fmt::format("'{:.60}' cannot be the name of a record", name)};
+  return {FileFault::wrong_kind, fmt::format("'{:.60}' is not a valid record name", name)};
 }
 
 std::uint64_t ClusterPicture::serial() {
@@ -203,9 +203,7 @@ ClusterRecord::ClusterRecord(std::string_view kind, const std::string& name, std
       program_(std::move(program)),
       refusal_(check_record_name(name)) {}
 
-std::string ClusterRecord::place() const {
-  return fmt::format("{} in the cluster's configuration", id_);
-}
+std::string ClusterRecord::place() const { return fmt::format("{} in the CIB", id_); }
 
 NumberedText ClusterRecord::newest() const {
   if (!refusal_) return {refusal_, 0, ""};
@@ -253,7 +251,7 @@ FileStatus ClusterRecord::make_place(std::uint32_t before) const {
 
 Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   if (!refusal_) return {LinkEnd::failed, refusal_};
-  if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "records begin with 1"}};
+  if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "record numbers start at 1"}};
   ClusterPicture::forget();
   if (number == 1) {
     if (FileStatus made = make_place(0); !made) return {LinkEnd::failed, std::move(made)};
@@ -274,7 +272,7 @@ Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   if (now.number == number && in_one_line(now.text) == in_one_line(text)) {
     return {LinkEnd::linked, {}};
   }
-  const std::string newer = fmt::format("{} has number {} already", place(), now.number);
+  const std::string newer = fmt::format("{} already has number {}", place(), now.number);
   if (now.number >= number) return {LinkEnd::taken, {FileFault::exists, newer}};
   if (run.end == CommandEnd::exited && run.number == no_such_object) {
     return {LinkEnd::failed,

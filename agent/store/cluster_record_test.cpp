@@ -180,7 +180,8 @@ class LostRecords : public Records {
 TEST_F(LostRecords, CountForNothingWithoutQuorum) {
   ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
   set_cib(R"(have-quorum="1")", R"(have-quorum="0")");
-  EXPECT_THAT(web().newest().status.text, HasSubstr("has quorum, so its records do not count"));
+  EXPECT_THAT(web().newest().status.text,
+              HasSubstr("with quorum, so its records cannot be trusted"));
   EXPECT_EQ(web().link(2, "b").end, LinkEnd::failed);
   EXPECT_FALSE(all_of_kind("test", program()).status);
   EXPECT_FALSE(web().remove());
@@ -201,7 +202,7 @@ TEST_F(LostRecords, CountWhereTheClusterIgnoresItsQuorum) {
 TEST_F(LostRecords, CountForNothingOnANodeThatHasNotJoined) {
   ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
   set_cib(R"(join="member")", R"(join="down")");
-  EXPECT_THAT(web().newest().status.text, HasSubstr("no part of the cluster that has quorum"));
+  EXPECT_THAT(web().newest().status.text, HasSubstr("not in a partition with quorum"));
   EXPECT_EQ(web().link(2, "b").end, LinkEnd::failed);
 }
 

@@ -6,8 +6,6 @@
 
 #include <algorithm>
 
-// --- definition files ----------------------------------------------------------------------------
-
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -44,7 +42,8 @@ StoredDefinition look_once(const Folder& folder, const std::string& name, Genera
   }
   return not_intact(
       FileFault::io,
-      fmt::format("{}/{} is damaged: no metadata has its hash", folder.path(), file_name), which);
+      fmt::format("{}/{} is corrupt: no metadata matches its hash", folder.path(), file_name),
+      which);
 }
 
 // Others may write while we read: the XML may be old and its metadata pruned by the time we get
@@ -100,7 +99,7 @@ std::string made_uuid(std::string_view definition) {
 StoredDefinition write_definition(const Folder& folder, const std::string& name,
                                   std::string_view text, std::string_view metadata) {
   if (text.empty()) {
-    return not_intact(FileFault::other, "an empty definition is not written to " + folder.path(),
+    return not_intact(FileFault::other, "refusing to write an empty definition to " + folder.path(),
                       Generation::current);
   }
   StoredDefinition current = read_generation(folder, name, Generation::current);
@@ -133,8 +132,6 @@ StoredDefinition read_definition(const Folder& folder, const std::string& name) 
   return previous;
 }
 
-// --- export check --------------------------------------------------------------------------------
-
 records::ContentMark mark_of(std::string_view text) { return {text.size(), content_hash(text)}; }
 
 Checked<records::ExportRecord> check_export(const StoredDefinition& stored, std::string_view uuid) {
@@ -142,21 +139,18 @@ Checked<records::ExportRecord> check_export(const StoredDefinition& stored, std:
   auto record = records::parse_record<records::ExportRecord>(stored.metadata);
   if (!record) return record;
   if (!records::describes(record->content, stored.text.size(), content_hash(stored.text))) {
-    return Problem{Fault::malformed, "the export's metadata describes another text"};
+    return Problem{Fault::malformed, "the stored definition does not match its metadata"};
   }
   if (record->uuid != uuid) {
-    return Problem{Fault::malformed,
-                   fmt::format("the export is of domain {}, not {}", record->uuid, uuid)};
+    return Problem{Fault::malformed, fmt::format("the stored definition is for domain {}, not {}",
+                                                 record->uuid, uuid)};
   }
   return record;
 }
 
-// --- quarantine files ----------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::string_view prefix = "quarantine.";
-constexpr std::string_view suffix = ".xml";
 
 // Node names come from the cluster manager; this one becomes part of a file name.
 bool is_plain(std::string_view node) {
@@ -180,16 +174,9 @@ FileStatus write_quarantine(const Folder& folder, const std::string& node, std::
   const FileContent back = folder.read(name + ".xml");
   if (!back.status) return back.status;
   if (back.text != text)
-    return {FileFault::io, fmt::format("{}/{} reads back different", folder.path(), name + ".xml")};
+    return {FileFault::io,
+            fmt::format("{}/{} differs from what was just written", folder.path(), name + ".xml")};
   return {};
-}
-
-std::vector<std::string> list_quarantine(const Folder& folder) {
-  std::vector<std::string> names = folder.list().names;
-  std::erase_if(names, [](const std::string& name) {
-    return !name.starts_with(prefix) || !name.ends_with(suffix);
-  });
-  return names;
 }
 
 }  // namespace xvm::agent

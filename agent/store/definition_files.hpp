@@ -66,7 +66,4 @@ records::ContentMark mark_of(std::string_view text);
 FileStatus write_quarantine(const Folder& folder, const std::string& node, std::string_view text,
                             std::string_view metadata);
 
-// Names of the quarantined definitions (.xml), sorted.
-std::vector<std::string> list_quarantine(const Folder& folder);
-
 }  // namespace xvm::agent

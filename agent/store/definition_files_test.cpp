@@ -7,8 +7,6 @@
 
 namespace xvm::agent {
 
-// --- files ---------------------------------------------------------------------------------------
-
 namespace {
 
 using testing::HasSubstr;
@@ -158,12 +156,6 @@ TEST_F(DefinitionFiles, SurviveTwoWritersAtTheSameTime) {
     ASSERT_EQ(d.metadata, "meta of " + d.text);
   }
 }
-
-}  // namespace
-
-// --- export check --------------------------------------------------------------------------------
-
-namespace {
 
 const std::string web_uuid = "4dea22b3-1d52-d8f3-2516-782e98ab3fa0";
 

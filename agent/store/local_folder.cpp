@@ -17,8 +17,6 @@
 
 namespace xvm::agent {
 
-// --- node lock -----------------------------------------------------------------------------------
-
 namespace {
 
 // Always of one size, written over the line before: a full disk has room for it.
@@ -120,8 +118,6 @@ bool NodeLock::is_held_by(std::int32_t pid, const std::string& path) {
   }
   return false;
 }
-
-// --- local folder --------------------------------------------------------------------------------
 
 namespace {
 

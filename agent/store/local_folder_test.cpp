@@ -9,8 +9,6 @@
 
 namespace xvm::agent {
 
-// --- node lock -----------------------------------------------------------------------------------
-
 namespace {
 
 class LockOnNode : public RealFolder {
@@ -122,12 +120,6 @@ TEST_F(LockOnABadDisk, IsTakenUnsignedWhenTheDiskIsReadOnly) {
   EXPECT_FALSE(lock.sign("start 17"));
   EXPECT_FALSE(NodeLock::take(file(), 0).held());
 }
-
-}  // namespace
-
-// --- folder --------------------------------------------------------------------------------------
-
-namespace {
 
 class LocalOfResource : public RealFolder {
  protected:

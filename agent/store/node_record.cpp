@@ -62,7 +62,7 @@ NodeLock lock_record(const std::string& directory, const std::string& file) {
 
 Linking number_is_taken(const std::string& place, std::uint32_t number) {
   return {LinkEnd::taken,
-          {FileFault::exists, fmt::format("{} has number {} already", place, number)}};
+          {FileFault::exists, fmt::format("{} already has number {}", place, number)}};
 }
 
 }  // namespace
@@ -168,7 +168,7 @@ Linking NodeRecord::publish(const NodeCopy& copy, const Reading& before) const {
 Linking NodeRecord::link(std::uint32_t number, std::string_view text,
                          const std::string& deputy) const {
   if (!refusal_) return {LinkEnd::failed, refusal_};
-  if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "records begin with 1"}};
+  if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "record numbers start at 1"}};
   ClusterPicture::forget();
   const NodeLock lock = lock_record(directory_, file_);
   if (lock.status().fault == FileFault::silent) return {LinkEnd::unknown, lock.status()};

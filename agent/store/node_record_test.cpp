@@ -150,7 +150,7 @@ TEST_F(RecordsOfLostNodes, AreNoneWhenDamaged) {
 TEST_F(RecordsOfLostNodes, AreUnknownWhereNoClusterAnswers) {
   ASSERT_EQ(on("n1").link(1, "a").end, LinkEnd::linked);
   std::filesystem::remove_all(path_ + "/attributes");
-  EXPECT_THAT(on("n1").newest().status.text, testing::HasSubstr("cannot reach Pacemaker"));
+  EXPECT_THAT(on("n1").newest().status.text, testing::HasSubstr("cannot access Pacemaker"));
   EXPECT_EQ(on("n1").link(2, "b").end, LinkEnd::failed);
 }
 

@@ -27,7 +27,7 @@ FileStatus updater_failed(const CommandRun& run) {
   const FileFault fault = run.end == CommandEnd::not_started ? FileFault::missing
                           : is_down                          ? FileFault::stale
                                                              : FileFault::silent;
-  return {fault, fmt::format("cannot reach Pacemaker's node attributes: {}",
+  return {fault, fmt::format("cannot access Pacemaker's node attributes: {}",
                              words.empty() ? run.note : words)};
 }
 

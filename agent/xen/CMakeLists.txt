@@ -13,6 +13,7 @@ xvm_room(agent_toolstack
         fmt::fmt)
 
 xvm_program(xvm_toolstack SOURCES xvm_toolstack.cpp LINKS xvm_agent_toolstack xvm_command_line)
+target_compile_definitions(xvm_toolstack PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 xvm_test(agent_toolstack_test
   SOURCES

@@ -109,7 +109,10 @@ TEST_F(ControlXvmOverXl, UriThatIsMalformedIsOneLineOfTheConfiguration) {
   std::ofstream(folder + "/config.A") << "DOMAIN=web\nFAILOVER=normal\nADMIN=" + folder +
                                              "/admin\nPEER_URI=xl+ssh://root@%n/?socket=/x\n";
   EXPECT_EQ(alone("start"), 1);
-  EXPECT_THAT(said("A"), HasSubstr("PEER_URI: the URI 'xl+ssh://root@node/?socket=/x': 'socket'"));
+  EXPECT_THAT(
+      said("A"),
+      HasSubstr(
+          "PEER_URI: invalid URI 'xl+ssh://root@node/?socket=/x': unknown parameter 'socket'"));
 }
 
 TEST_F(ControlXvmOverXl, SwitchHandsTheRunningGuestOver) {

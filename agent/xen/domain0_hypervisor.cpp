@@ -12,8 +12,6 @@
 
 namespace xvm::agent {
 
-// --- domain0 hypervisor --------------------------------------------------------------------------
-
 namespace {
 
 // What libvirt refused: perhaps it does not know the guest, and xl does.
@@ -22,7 +20,7 @@ Called or_by_xl(Called by_libvirt, ByXl by_xl) {
   if (by_libvirt.outcome != CallOutcome::refused) return by_libvirt;
   Called called = by_xl();
   if (called.outcome == CallOutcome::refused) return by_libvirt;
-  called.detail = fmt::format("by xl, for libvirt refused it ({}); {}", by_libvirt.detail,
+  called.detail = fmt::format("used xl because libvirt refused ({}); {}", by_libvirt.detail,
                               called.detail.empty() ? "done" : called.detail);
   return called;
 }
@@ -75,7 +73,7 @@ Called Domain0Hypervisor::send_shutdown(const DomainKey& key, ShutdownBy by) {
   const Observation real = xen_->observe(key).seen;
   const Seen now = classify(real);
   if (is_paused_copy(now) || now == Seen::dead) {
-    return refused(fmt::format("it is {}", to_text(real.activity)));
+    return refused(fmt::format("the domain is {}", to_text(real.activity)));
   }
   return or_by_xl(libvirt_->send_shutdown(key, by), [&] { return xen_->send_shutdown(key, by); });
 }
@@ -103,7 +101,8 @@ Called Domain0Hypervisor::destroy(const DomainKey& key) {
 Called Domain0Hypervisor::create(const DomainKey& key, ManagedSave save) {
   const Observation real = xen_->observe(key).seen;
   if (is_active(classify(real))) {
-    return refused(fmt::format("Xen has it already: it is {}", to_text(real.activity)));
+    return refused(
+        fmt::format("the domain already exists in Xen and is {}", to_text(real.activity)));
   }
   return libvirt_->create(key, save);
 }
@@ -157,8 +156,6 @@ KeptText Domain0Hypervisor::kept_text(const std::string& uuid) { return libvirt_
 Called Domain0Hypervisor::forget_text(const std::string& uuid) {
   return libvirt_->forget_text(uuid);
 }
-
-// --- hypervisor choice ---------------------------------------------------------------------------
 
 namespace {
 

@@ -8,8 +8,6 @@
 
 namespace xvm::agent {
 
-// --- s expression --------------------------------------------------------------------------------
-
 namespace {
 
 bool is_gap(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
@@ -31,14 +29,14 @@ class Reader {
     while (at_ < text_.size() && is_gap(text_[at_])) ++at_;
   }
   void fail(std::string_view what) {
-    if (error_.empty()) error_ = fmt::format("no S-expression: {} at byte {}", what, at_);
+    if (error_.empty()) error_ = fmt::format("not a valid S-expression: {} at byte {}", what, at_);
     at_ = text_.size();
   }
 
   SExpression item(unsigned depth) {
     const char c = text_[at_];
     if (c == '(') return list(depth);
-    if (c == ')') return fail("a ')' too many"), SExpression{};
+    if (c == ')') return fail("unmatched ')'"), SExpression{};
     if (c == '\'' || c == '"') return quoted(c);
     SExpression word;
     while (at_ < text_.size() && !ends_atom(text_[at_])) word.atom += text_[at_++];
@@ -49,10 +47,10 @@ class Reader {
     SExpression list;
     list.is_list = true;
     constexpr unsigned deepest = 32;
-    if (depth == deepest) return fail("too deep"), list;
+    if (depth == deepest) return fail("nested too deeply"), list;
     ++at_;
     for (skip(); error_.empty(); skip()) {
-      if (at_ >= text_.size()) return fail("a list is not closed"), list;
+      if (at_ >= text_.size()) return fail("unterminated list"), list;
       if (text_[at_] == ')') return ++at_, list;
       list.items.push_back(item(depth + 1));
     }
@@ -65,7 +63,7 @@ class Reader {
       if (text_[at_] == '\\' && at_ + 1 < text_.size()) ++at_;
       text.atom += text_[at_];
     }
-    if (at_ >= text_.size()) return fail("a text is not closed"), text;
+    if (at_ >= text_.size()) return fail("unterminated string"), text;
     ++at_;
     return text;
   }
@@ -85,8 +83,6 @@ std::string SExpression::value_of(std::string_view key) const {
 }
 
 SReading read_s_expressions(std::string_view text) { return Reader(text).run(); }
-
-// --- listed domain -------------------------------------------------------------------------------
 
 namespace {
 
@@ -170,7 +166,7 @@ std::string shown(std::string_view text) {
 }
 
 Listing not_understood(std::string_view what) {
-  return {{}, fmt::format("the list of domains is not understood: '{}'", shown(what))};
+  return {{}, fmt::format("cannot parse the list of domains: '{}'", shown(what))};
 }
 
 // Two domains of one UUID, or no Domain-0: this is not what a toolstack says.

@@ -58,7 +58,7 @@ TEST(XlList, LineThatIsNotUnderstoodMakesTheWholeListUnknown) {
   for (const std::string& bad :
        {std::string("web 7 128\n"), line("web", "rb-x--"), line("web", "r----"),
         line("web", "r-----", "x"), std::string("libxl: error: something\n"), std::string("\n")}) {
-    EXPECT_THAT(listed(bad).error, HasSubstr("not understood")) << bad;
+    EXPECT_THAT(listed(bad).error, HasSubstr("cannot parse")) << bad;
     EXPECT_EQ(listed(bad).domains.size(), 0u);
   }
 }
@@ -66,7 +66,7 @@ TEST(XlList, LineThatIsNotUnderstoodMakesTheWholeListUnknown) {
 TEST(XlList, OutputThatIsCutOffIsNoList) {
   EXPECT_THAT(read_xl_list("").error, HasSubstr("empty"));
   EXPECT_THAT(read_xl_list(header).error, HasSubstr("no Domain-0"));
-  EXPECT_THAT(read_xl_list(domain0).error, HasSubstr("not understood"));
+  EXPECT_THAT(read_xl_list(domain0).error, HasSubstr("cannot parse"));
   const std::string whole = header + domain0 + line("web", "r-----");
   EXPECT_NE(read_xl_list(whole.substr(0, whole.size() - 30)).error, "");
 }

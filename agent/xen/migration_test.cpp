@@ -113,8 +113,6 @@ TEST_F(XmMoves, CopyThatDoesNotArriveIsRestoredAtHomePaused) {
   EXPECT_EQ(there(), absent);
 }
 
-// --- before it begins ----------------------------------------------------------------------------
-
 TEST_F(Moves, TargetThatCannotBeReachedRefusesAndNothingChanges) {
   start();
   xen.mark("n2", "unreachable");
@@ -145,8 +143,6 @@ TEST_F(Moves, GuestThatIsOffOrDeadIsNotMoved) {
   EXPECT_EQ(move().outcome, CallOutcome::refused);
 }
 
-// --- while it runs -------------------------------------------------------------------------------
-
 TEST_F(Moves, TargetWithoutMemoryLeavesTheGuestAtHome) {
   start();
   xen.node("n2").change([](fakes::toolstack::NodeNow& now) { now.free_mib = 10; });
@@ -173,7 +169,7 @@ TEST_F(Moves, CopyOfAGuestThatExecutedMeanwhileIsNotTakenForTheGuest) {
   restore_takes(0);
   mover.join();
   EXPECT_EQ(end.outcome, CallOutcome::unknown);
-  EXPECT_THAT(end.detail, HasSubstr("not as it was saved"));
+  EXPECT_THAT(end.detail, HasSubstr("changed after it was saved"));
   EXPECT_EQ(here(), paused);
   EXPECT_EQ(there(), paused);
 }
@@ -221,8 +217,6 @@ TEST_F(Moves, SecondMoveOfTheSameGuestIsRefused) {
   source->abort_job(web);
   mover.join();
 }
-
-// --- at its end ----------------------------------------------------------------------------------
 
 // What xl leaves to people: its own last step is done for it, since the copy is complete.
 TEST_F(Moves, LostReportOfTheTargetIsMadeUpForByLooking) {

@@ -27,8 +27,6 @@ struct BetweenDomain0s : OnDomain0 {
   std::unique_ptr<NodeBehindLibvirt> there;
 };
 
-// --- two phases ---------------------------------------------------------------------------------
-
 // A PV guest cannot be copied while it runs: it is moved nevertheless.
 TEST_F(BetweenDomain0s, MoveByLibvirtLeavesAPausedCopyThatWaitsForTheCommit) {
   boot();
@@ -85,8 +83,6 @@ TEST_F(ByXl, MoveLeavesAPausedCopyThatWaitsForTheCommit) {
 }
 
 TEST_F(ByXl, MoveThatIsNotLiveLeavesTheSame) { move(false); }
-
-// --- what a failure leaves ----------------------------------------------------------------------
 
 // (executing, off)
 TEST_F(BetweenDomain0s, TargetWithoutMemoryLeavesTheGuestHere) {

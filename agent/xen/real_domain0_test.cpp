@@ -14,8 +14,6 @@ constexpr auto refused = CallOutcome::refused;
 
 void restart_libvirtd() { Domain0::type("systemctl restart libvirtd"); }
 
-// --- the table of states ------------------------------------------------------------------------
-
 // No flag while it waits for the processor, which is ours as long as we look.
 TEST_F(OnDomain0, FreshGuestWaitsForAProcessorOrHasIt) {
   start();
@@ -95,8 +93,6 @@ TEST_F(OnDomain0, RestartOfLibvirtdChangesNothingForAGuestThatRuns) {
   EXPECT_EQ(seen(), running);
 }
 
-// --- guests that libvirt does not know ----------------------------------------------------------
-
 struct BehindLibvirt : OnDomain0 {
   void SetUp() override {
     OnDomain0::SetUp();
@@ -128,8 +124,6 @@ TEST_F(BehindLibvirt, GuestIsShutDownAndDestroyedByXl) {
   EXPECT_EQ(xl(), "gone");
   EXPECT_EQ(seen(), absent);
 }
-
-// --- libvirtd is silent -------------------------------------------------------------------------
 
 struct SilentLibvirtd : OnDomain0 {
   void SetUp() override {

@@ -53,7 +53,7 @@ template <class Answer>
 Answer read_or(const std::string& line, Answer otherwise, const char* what) {
   const auto read = from_line<Answer>(line);
   if (read) return *read;
-  otherwise.detail = fmt::format("the answer to {} is not understood: {}", what, read.error());
+  otherwise.detail = fmt::format("cannot parse the response to {}: {}", what, read.error());
   return otherwise;
 }
 
@@ -94,7 +94,7 @@ std::uint32_t RemoteToolstack::bound_of(const Request& request) const {
 RemoteToolstack::Reply RemoteToolstack::ask(const Request& request) const {
   const Descriptor input = request.input < 0 ? input_of(request.text) : Descriptor();
   if (request.input < 0 && !input.valid()) {
-    return {CallOutcome::refused, {}, "nothing begun: no room for the request"};
+    return {CallOutcome::refused, {}, "not attempted: cannot buffer the request"};
   }
   CommandOrder order{.program = address_.ssh,
                      .words = words_of(request),
@@ -104,11 +104,11 @@ RemoteToolstack::Reply RemoteToolstack::ask(const Request& request) const {
                      .input = request.input < 0 ? input.get() : request.input};
   if (!mark_.empty()) order.environment.push_back(mark_);
   const CommandRun run = run_command(order);
-  if (never_connected(run)) return {CallOutcome::refused, {}, "nothing begun: " + run.note};
+  if (never_connected(run)) return {CallOutcome::refused, {}, "not attempted: " + run.note};
   if (has_no_program(run)) {
     return {CallOutcome::refused,
             {},
-            fmt::format("nothing begun: {} cannot be run on {}: is ha-xvm installed there?",
+            fmt::format("not attempted: cannot run {} on {}; check that ha-xvm is installed there",
                         address_.program, address_.host)};
   }
   if (lacks_call(run, request.call)) {
@@ -120,14 +120,14 @@ RemoteToolstack::Reply RemoteToolstack::ask(const Request& request) const {
   if (!run.succeeded()) return {CallOutcome::unknown, {}, run.note};
   std::string answer = last_line(run.output);
   if (run.dropped_bytes != 0 || !answer.starts_with('{')) {
-    return {CallOutcome::unknown, {}, address_.host + " gave no answer that is understood"};
+    return {CallOutcome::unknown, {}, address_.host + " sent no valid response"};
   }
   return {CallOutcome::ok, std::move(answer), {}};
 }
 
 Called RemoteToolstack::change(Request request) const {
   if (withdrawn_) {
-    return {CallOutcome::refused, "nothing begun: the call was given up meanwhile"};
+    return {CallOutcome::refused, "not attempted: the call had already timed out"};
   }
   if (request.bound_ms < act_ms) request.bound_ms = act_ms;
   const Reply reply = ask(request);
@@ -185,7 +185,7 @@ Called RemoteToolstack::job_idle(const DomainKey& key) {
 
 Resolved RemoteToolstack::resolve(const std::string& name) {
   if (!is_plain_word(name)) {
-    return {CallOutcome::unknown, {}, fmt::format("the name '{}' cannot be asked by ssh", name)};
+    return {CallOutcome::unknown, {}, fmt::format("the name '{}' cannot be passed over ssh", name)};
   }
   const Reply reply = ask({.call = "resolve", .key = {name, name}});
   if (reply.outcome != CallOutcome::ok) return {CallOutcome::unknown, {}, reply.detail};

@@ -117,7 +117,7 @@ TEST_F(OnAPeer, WithoutTheProgramThereItIsRefusedAndSaidWhatIsMissing) {
   address.program = "/nonexistent/xvm_toolstack";
   const Called called = RemoteToolstack(address).act(Verb::create, web);
   EXPECT_EQ(called.outcome, CallOutcome::refused);
-  EXPECT_THAT(called.detail, HasSubstr("is ha-xvm installed there?"));
+  EXPECT_THAT(called.detail, HasSubstr("check that ha-xvm is installed there"));
 }
 
 TEST_F(OnAPeer, NothingIsThereForARemoteShellToExpand) {
@@ -136,8 +136,6 @@ TEST_F(OnAPeer, WithdrawnCallsBeginNothing) {
   EXPECT_EQ(peer->define(web, definition_of_web()).outcome, CallOutcome::refused);
   EXPECT_EQ(xen.hypervisor("n2")->observe(web).seen.defined, false);
 }
-
-// --- kept texts ----------------------------------------------------------------------------------
 
 struct TextOnAPeer : OnAPeer {
   CallOutcome keep(const std::string& text) { return peer->keep_text(web.uuid, "", text).outcome; }
@@ -197,8 +195,6 @@ TEST_F(TextOnAPeer, AnOlderReleaseTakesNoneAndHasNone) {
   EXPECT_THAT(kept.detail, HasSubstr("upgrade it"));
 }
 
-// --- the program ---------------------------------------------------------------------------------
-
 std::string complaint(const std::string& call, std::vector<std::string> words) {
   return serve({.call = call, .words = std::move(words)}, -1).error().text;
 }
@@ -206,20 +202,20 @@ std::string complaint(const std::string& call, std::vector<std::string> words) {
 TEST(Serve, RefusesEveryRequestThatIsNotQuiteRight) {
   EXPECT_THAT(complaint("dance", {web.uuid, "web"}), HasSubstr("'dance' is no call"));
   EXPECT_THAT(complaint("observe", {web.uuid}), HasSubstr("missing"));
-  EXPECT_THAT(complaint("observe", {"web", "web"}), HasSubstr("'web' is no UUID"));
-  EXPECT_THAT(complaint("observe", {web.uuid, "a b"}), HasSubstr("no plain word"));
+  EXPECT_THAT(complaint("observe", {"web", "web"}), HasSubstr("invalid UUID 'web'"));
+  EXPECT_THAT(complaint("observe", {web.uuid, "a b"}), HasSubstr("unsupported characters"));
   EXPECT_THAT(complaint("act", {web.uuid, "web", "explode"}), HasSubstr("create, resume"));
   EXPECT_THAT(complaint("shutdown", {web.uuid, "web"}), HasSubstr("either"));
-  EXPECT_THAT(complaint("receive", {web.uuid, "web", "-1"}), HasSubstr("plain word"));
-  EXPECT_THAT(complaint("receive", {web.uuid, "web", "1x"}), HasSubstr("number of bytes"));
-  EXPECT_THAT(complaint("check", {web.uuid, "web"}), HasSubstr("no needs"));
-  EXPECT_THAT(complaint("migrate", {web.uuid, "web"}), HasSubstr("no order"));
+  EXPECT_THAT(complaint("receive", {web.uuid, "web", "-1"}), HasSubstr("unsupported characters"));
+  EXPECT_THAT(complaint("receive", {web.uuid, "web", "1x"}), HasSubstr("byte count"));
+  EXPECT_THAT(complaint("check", {web.uuid, "web"}), HasSubstr("requirements are missing"));
+  EXPECT_THAT(complaint("migrate", {web.uuid, "web"}), HasSubstr("parameters are missing"));
 }
 
 TEST(XvmToolstack, SaysInOneLineWhatIsWrongWithItsWords) {
   const CommandRun run = run_command({.program = XVM_TOOLSTACK, .words = {"observe", "x", "y"}});
   EXPECT_EQ(run.number, 2);
-  EXPECT_EQ(run.errors, "xvm_toolstack: 'x' is no UUID\n");
+  EXPECT_EQ(run.errors, "xvm_toolstack: invalid UUID 'x'\n");
   EXPECT_EQ(run_command({.program = XVM_TOOLSTACK, .words = {"--tool", "virsh"}}).number, 2);
 }
 

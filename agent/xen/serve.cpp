@@ -16,8 +16,6 @@
 
 namespace xvm::json {
 
-// --- answer lines --------------------------------------------------------------------------------
-
 using namespace agent;
 
 template <>
@@ -151,7 +149,7 @@ struct Codec<Dumped> {
     if (!json::decode(*part, value, how)) return at_key(how, key);
     value = text::utf8_of_bytes(value);  // it was never packed
     if (value.find(replaced) == std::string::npos) return true;
-    how.expected = "letters of the definition were lost on the way: upgrade ha-xvm there";
+    how.expected = "characters of the definition were lost in transit: upgrade ha-xvm there";
     return false;
   }
 };
@@ -171,7 +169,7 @@ std::string to_line(const Value& value) {
 template <class Value>
 Checked<Value, std::string> from_line(std::string_view line) {
   auto object = json::parse_strict(line);
-  if (!object) return std::string("it is no JSON");
+  if (!object) return std::string("invalid JSON");
   json::unpack_texts(**object);
   Value value;
   json::Decoding how;
@@ -193,8 +191,6 @@ XVM_LINES_OF(PolicyAnswer)
 XVM_LINES_OF(KeptText)
 XVM_LINES_OF(MigrationOrder)
 #undef XVM_LINES_OF
-
-// --- serve ---------------------------------------------------------------------------------------
 
 namespace {
 
@@ -247,23 +243,25 @@ Served shut_down(ToolstackHypervisor& node, const Given& g) {
   if (g.more == "guest-agent") {
     return answer_with(node.send_shutdown(g.key, ShutdownBy::guest_agent));
   }
-  return wrong("shutdown: either, power-button or guest-agent");
+  return wrong("shutdown: expected either, power-button or guest-agent");
 }
 
 Served act(ToolstackHypervisor& node, const Given& g) {
   const auto verb = from_text<Verb>(g.more);
   return verb ? answer_with(node.act(*verb, g.key))
-              : wrong("act: create, resume, destroy or undefine");
+              : wrong("act: expected create, resume, destroy or undefine");
 }
 
 Served check(ToolstackHypervisor& node, const Given& g) {
   const auto needs = read_object<TargetNeeds>(g.input);
-  return needs ? answer_with(node.check_target(*needs)) : wrong("check: no needs are given");
+  return needs ? answer_with(node.check_target(*needs))
+               : wrong("check: the requirements are missing");
 }
 
 Served migrate(ToolstackHypervisor& node, const Given& g) {
   const auto order = read_object<MigrationOrder>(g.input);
-  return order ? answer_with(node.migrate(g.key, *order)) : wrong("migrate: no order is given");
+  return order ? answer_with(node.migrate(g.key, *order))
+               : wrong("migrate: the parameters are missing");
 }
 
 Served receive(ToolstackHypervisor& node, const Given& g) {
@@ -272,7 +270,7 @@ Served receive(ToolstackHypervisor& node, const Given& g) {
   const auto [stop, error] = std::from_chars(g.more.data(), end, bytes);
   const bool is_number = error == std::errc() && stop == end && bytes > 0;
   return is_number ? answer_with(node.receive(g.key, bytes, g.input))
-                   : wrong("receive: a number of bytes is missing");
+                   : wrong("receive: the byte count is missing");
 }
 
 // A broken connection looks like the end of the input: only the length tells them apart.
@@ -320,10 +318,11 @@ Served serve(const ServeOrder& order, int input) {
   if (found == calls().end()) return wrong(fmt::format("'{}' is no call", order.call));
   if (order.words.size() < 2 || order.words.size() > 3) return wrong("UUID and NAME are missing");
   for (const std::string& word : order.words) {
-    if (!is_plain_word(word)) return wrong(fmt::format("'{}' is no plain word", word));
+    if (!is_plain_word(word))
+      return wrong(fmt::format("'{}' contains unsupported characters", word));
   }
   if (order.call != "resolve" && !is_uuid_text(order.words[0])) {
-    return wrong(fmt::format("'{}' is no UUID", order.words[0]));
+    return wrong(fmt::format("invalid UUID '{}'", order.words[0]));
   }
   ToolstackHypervisor node({.paths = order.paths});
   const std::string more = order.words.size() == 3 ? order.words[2] : "";

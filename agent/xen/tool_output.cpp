@@ -13,8 +13,6 @@
 
 namespace xvm::agent {
 
-// --- copy progress -------------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::uint64_t page_bytes = 4096;
@@ -83,8 +81,6 @@ void CopyProgress::take_line(std::string_view line) {
   }
 }
 
-// --- host memory ---------------------------------------------------------------------------------
-
 namespace {
 
 std::string_view trimmed(std::string_view text) {
@@ -127,8 +123,6 @@ HostFacts read_info(std::string_view text) {
   if (major != 0) facts.xen_version = major * 1'000'000 + minor * 1'000 + release;
   return facts;
 }
-
-// --- shutdown log --------------------------------------------------------------------------------
 
 namespace {
 

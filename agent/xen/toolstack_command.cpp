@@ -20,8 +20,6 @@
 
 namespace xvm::agent {
 
-// --- address -------------------------------------------------------------------------------------
-
 namespace {
 
 std::string_view scheme_of(std::string_view uri) { return uri.substr(0, uri.find(':')); }
@@ -40,15 +38,15 @@ std::string read_authority(std::string_view text, ToolstackAddress& address) {
   const std::string_view host = text.substr(0, colon);
   const std::size_t at = host.find('@');
   const bool has_user = at != std::string_view::npos;
-  if (has_user && !is_user_or_host(host.substr(0, at))) return "its user is no plain name";
-  if (!is_user_or_host(has_user ? host.substr(at + 1) : host)) return "its host is no plain name";
+  if (has_user && !is_user_or_host(host.substr(0, at))) return "invalid user name";
+  if (!is_user_or_host(has_user ? host.substr(at + 1) : host)) return "invalid host name";
   address.host = host;
   if (colon == std::string_view::npos) return {};
   address.port = text.substr(colon + 1);
   const bool digits = !address.port.empty() && address.port.size() <= 5 &&
                       std::all_of(address.port.begin(), address.port.end(),
                                   [](char c) { return c >= '0' && c <= '9'; });
-  return digits ? "" : "its port is no number";
+  return digits ? "" : "invalid port number";
 }
 
 std::string* place_of(std::string_view key, ToolstackAddress& address) {
@@ -70,10 +68,13 @@ std::string read_query(std::string_view text, ToolstackAddress& address) {
     const std::string_view key = pair.substr(0, equals);
     std::string* place = place_of(key, address);
     if (place == nullptr) {
-      return fmt::format("'{}' is none of command, definitions, logs, ssh, keyfile, program", key);
+      return fmt::format(
+          "unknown parameter '{}'; expected command, definitions, logs, ssh, keyfile or program",
+          key);
     }
     const std::string_view value = pair.substr(std::min(equals + 1, pair.size()));
-    if (!is_path(value)) return fmt::format("{} is no plain absolute path", key);
+    if (!is_path(value))
+      return fmt::format("{} must be an absolute path without special characters", key);
     *place = value;
   }
   return {};
@@ -89,13 +90,13 @@ std::string read_parts(std::string_view uri, ToolstackAddress& address) {
   const std::size_t slash = std::min(rest.find('/'), rest.size());
   const std::string_view authority = rest.substr(0, slash);
   if (remote == authority.empty()) {
-    return remote ? "a host is missing" : "a host needs the scheme xl+ssh or xm+ssh";
+    return remote ? "the host is missing" : "a host requires the scheme xl+ssh or xm+ssh";
   }
   if (remote) {
     if (std::string bad = read_authority(authority, address); !bad.empty()) return bad;
   }
   rest.remove_prefix(std::min(slash + 1, rest.size()));
-  if (!rest.empty() && rest.front() != '?') return "a path means nothing here";
+  if (!rest.empty() && rest.front() != '?') return "a path is not allowed";
   return read_query(rest.empty() ? rest : rest.substr(1), address);
 }
 
@@ -117,11 +118,12 @@ bool is_plain_word(std::string_view word) {
 
 AddressReading read_toolstack_uri(std::string_view uri) {
   if (!is_toolstack_uri(uri)) {
-    return fmt::format("'{}' is none of xl:///, xm:///, xl+ssh://, xm+ssh://", uri);
+    return fmt::format("unsupported URI '{}'; expected xl:///, xm:///, xl+ssh:// or xm+ssh://",
+                       uri);
   }
   ToolstackAddress address;
   const std::string bad = read_parts(uri, address);
-  if (!bad.empty()) return fmt::format("the URI '{}': {}", uri, bad);
+  if (!bad.empty()) return fmt::format("invalid URI '{}': {}", uri, bad);
   return address;
 }
 
@@ -134,8 +136,6 @@ std::string ssh_command_line(const ToolstackAddress& address) {
   return line;
 }
 
-// --- text input ----------------------------------------------------------------------------------
-
 Descriptor input_of(std::string_view text) {
   const Descriptor file(::memfd_create("input", MFD_CLOEXEC));
   if (!file.valid()) return {};
@@ -147,8 +147,6 @@ Descriptor input_of(std::string_view text) {
   if (::lseek(file.get(), 0, SEEK_SET) != 0) return {};
   return Descriptor(::fcntl(file.get(), F_DUPFD_CLOEXEC, 3));
 }
-
-// --- marked processes ----------------------------------------------------------------------------
 
 namespace {
 
@@ -246,8 +244,6 @@ bool end_copy(const std::string& mark, int patience_ms) {
   return wait_until_gone(mark, 1'000);
 }
 
-// --- toolstack command ---------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::size_t most_output_bytes = std::size_t{1} << 20;
@@ -256,7 +252,7 @@ CommandRun no_program(Tool tool) {
   CommandRun run;
   run.end = CommandEnd::not_started;
   run.number = ENOENT;
-  run.note = fmt::format("there is no {} on this node", to_text(tool));
+  run.note = fmt::format("{} is not installed on this node", to_text(tool));
   return run;
 }
 

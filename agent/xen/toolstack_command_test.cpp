@@ -52,14 +52,14 @@ TEST(ToolstackUri, ThatAShellCouldExpandIsRefused) {
 }
 
 TEST(ToolstackUri, ThatIsMalformedIsOneLineThatSaysWhy) {
-  EXPECT_THAT(error("xl://node2/"), HasSubstr("a host needs the scheme xl+ssh"));
-  EXPECT_THAT(error("xl+ssh:///"), HasSubstr("a host is missing"));
+  EXPECT_THAT(error("xl://node2/"), HasSubstr("a host requires the scheme xl+ssh"));
+  EXPECT_THAT(error("xl+ssh:///"), HasSubstr("the host is missing"));
   EXPECT_THAT(error("xl:"), HasSubstr("'//' is missing"));
-  EXPECT_THAT(error("xl:///system"), HasSubstr("a path means nothing here"));
-  EXPECT_THAT(error("xl:///?socket=/x"), HasSubstr("'socket' is none of"));
-  EXPECT_THAT(error("xl:///?logs=x"), HasSubstr("logs is no plain absolute path"));
-  EXPECT_THAT(error("xl+ssh://n2:ssh/"), HasSubstr("its port is no number"));
-  EXPECT_THAT(error("xen:///system"), HasSubstr("none of xl:///"));
+  EXPECT_THAT(error("xl:///system"), HasSubstr("a path is not allowed"));
+  EXPECT_THAT(error("xl:///?socket=/x"), HasSubstr("unknown parameter 'socket'"));
+  EXPECT_THAT(error("xl:///?logs=x"), HasSubstr("logs must be an absolute path"));
+  EXPECT_THAT(error("xl+ssh://n2:ssh/"), HasSubstr("invalid port number"));
+  EXPECT_THAT(error("xen:///system"), HasSubstr("expected xl:///"));
 }
 
 TEST(ToolstackUri, IsToldFromLibvirts) {

@@ -16,8 +16,6 @@
 
 namespace xvm::agent {
 
-// --- definition folder ---------------------------------------------------------------------------
-
 namespace {
 
 constexpr std::string_view ending = ".cfg";
@@ -39,7 +37,7 @@ StoredFile DefinitionFolder::read(const std::string& uuid) const {
   const DefinitionReading reading = read_any_definition(file.text);
   if (!reading) return damaged(fmt::format("{}: {}", file_of(uuid), reading.error()));
   if (reading->uuid != uuid) {
-    return damaged(fmt::format("{} is of the domain '{}'", file_of(uuid), reading->uuid));
+    return damaged(fmt::format("{} belongs to domain '{}'", file_of(uuid), reading->uuid));
   }
   return file;
 }
@@ -87,8 +85,6 @@ StoredNames DefinitionFolder::all() const {
   return found;
 }
 
-// --- observe -------------------------------------------------------------------------------------
-
 // What ToolstackHypervisor does to look: one command, one file, and the log of a guest that has
 // gone.
 
@@ -98,8 +94,8 @@ constexpr std::string_view domain0_uuid = "00000000-0000-0000-0000-000000000000"
 
 // Empty: a guest may have this key.
 std::string fault_of(const DomainKey& key) {
-  if (!is_uuid_text(key.uuid)) return fmt::format("'{}' is no UUID", key.uuid);
-  return key.uuid == domain0_uuid ? "this is the UUID of Domain-0, which is no guest" : "";
+  if (!is_uuid_text(key.uuid)) return fmt::format("invalid UUID '{}'", key.uuid);
+  return key.uuid == domain0_uuid ? "this is the UUID of Domain-0, which is not a guest" : "";
 }
 
 }  // namespace
@@ -126,7 +122,7 @@ Looked ToolstackHypervisor::observe(const DomainKey& key) {
   if (now.domain) {
     Observation seen = observation_of(*now.domain);
     if (seen.activity == Activity::unknown) {
-      return {{}, fmt::format("the state '{}' is not understood", now.domain->state)};
+      return {{}, fmt::format("unknown domain state '{}'", now.domain->state)};
     }
     seen.defined = !now.file.is_missing();
     return {seen, {}};
@@ -144,12 +140,16 @@ Called ToolstackHypervisor::job_idle(const DomainKey& key) {
   const Standing now = stand(key);
   if (!now.error.empty()) return {CallOutcome::unknown, now.error};
   const NodeLock lock = NodeLock::take(folder_.lock_of(key.uuid), 0);
-  if (lock.status().fault == FileFault::silent) return {CallOutcome::refused, "it is being moved"};
+  if (lock.status().fault == FileFault::silent)
+    return {CallOutcome::refused, "the domain is being migrated"};
   const MarkedProcesses marked = find_marked(tools_.mark_of(key.uuid));
-  if (!marked.known) return {CallOutcome::unknown, "/proc does not tell what works on it"};
+  if (!marked.known)
+    return {CallOutcome::unknown,
+            "cannot determine from /proc which processes are using the domain"};
   if (marked.processes.empty()) return {CallOutcome::ok, {}};
   const MarkedProcess& one = marked.processes.front();
-  return {CallOutcome::refused, fmt::format("{} (process {}) works on it", one.program, one.pid)};
+  return {CallOutcome::refused,
+          fmt::format("{} (process {}) is working on the domain", one.program, one.pid)};
 }
 
 Resolved ToolstackHypervisor::resolve(const std::string& name) {
@@ -157,7 +157,7 @@ Resolved ToolstackHypervisor::resolve(const std::string& name) {
   if (!all.error.empty()) return {CallOutcome::unknown, {}, all.error};
   for (const ListedDomain& domain : all.domains) {
     if (domain.plain_name() != name) continue;
-    if (domain.is_domain0()) return {CallOutcome::refused, {}, name + " is no guest"};
+    if (domain.is_domain0()) return {CallOutcome::refused, {}, name + " is not a guest"};
     return {CallOutcome::ok, {domain.uuid, name}, {}};
   }
   const StoredNames stored = folder_.all();
@@ -165,7 +165,7 @@ Resolved ToolstackHypervisor::resolve(const std::string& name) {
   for (const DefinitionFacts& facts : stored.definitions) {
     if (facts.name == name) return {CallOutcome::ok, {facts.uuid, name}, {}};
   }
-  return {CallOutcome::refused, {}, fmt::format("no domain '{}'", name)};
+  return {CallOutcome::refused, {}, fmt::format("domain '{}' not found", name)};
 }
 
 StoredFile ToolstackHypervisor::definition_of(const DomainKey& key, const Standing& now) const {
@@ -177,8 +177,8 @@ StoredFile ToolstackHypervisor::definition_of(const DomainKey& key, const Standi
     if (ours && reading->uuid == key.uuid) return {{}, std::move(file.text)};
   }
   return {{FileFault::other,
-           "it was created by hand and ha-xvm has no definition of it: give its xl "
-           "configuration, with uuid, as DOMAIN"},
+           "the domain was created manually and ha-xvm has no definition of it: set DOMAIN to its "
+           "xl configuration file, which must include uuid"},
           {}};
 }
 
@@ -218,8 +218,6 @@ MigrationFacts ToolstackHypervisor::migration_facts(const DomainKey& key) {
 
 MigrationProgress ToolstackHypervisor::progress(const DomainKey&) { return progress_.now(); }
 
-// --- acts ----------------------------------------------------------------------------------------
-
 // What ToolstackHypervisor does to change something. Each is one command, run once.
 
 namespace {
@@ -229,7 +227,7 @@ constexpr int patience_with_xl_ms = 6'000;  // to take the guest back after a co
 constexpr std::size_t longest_text = std::size_t{1} << 20;
 
 Called ok() { return {CallOutcome::ok, {}}; }
-Called nothing_begun(const std::string& why) { return refused("nothing begun: " + why); }
+Called nothing_begun(const std::string& why) { return refused("not attempted: " + why); }
 
 Called of_file(const FileStatus& status) {
   if (status) return ok();
@@ -274,20 +272,19 @@ std::string ToolstackHypervisor::who_has_the_name(const DomainKey& key, const Li
 Called ToolstackHypervisor::define(const DomainKey& key, const std::string& text) {
   if (is_xml(text)) {
     return refused(
-        "the definition is libvirt's XML, and xl cannot read it: convert it with "
-        "virsh domxml-to-native xen-xl");
+        "xl cannot read libvirt domain XML: convert it with virsh domxml-to-native xen-xl");
   }
   const DefinitionReading reading = read_any_definition(text);
   if (!reading) return refused(reading.error());
   if (reading->uuid != key.uuid) {
-    return refused(fmt::format("the definition is of domain {} with UUID '{}', not of {}",
+    return refused(fmt::format("the definition is for domain {} with UUID '{}', not {}",
                                reading->name, reading->uuid, key.uuid));
   }
   const Standing now = stand(key);
   if (!now.error.empty()) return nothing_begun(now.error);
   const std::string other = who_has_the_name({key.uuid, reading->name}, now.all);
   if (!other.empty()) {
-    return refused(fmt::format("the name {} belongs to the domain {}", reading->name, other));
+    return refused(fmt::format("the name {} is used by domain {}", reading->name, other));
   }
   if (withdrawn_) return refused(given_up);
   return of_file(folder_.write(key.uuid, text));
@@ -296,10 +293,10 @@ Called ToolstackHypervisor::define(const DomainKey& key, const std::string& text
 Called ToolstackHypervisor::send_shutdown(const DomainKey& key, ShutdownBy by) {
   const Standing now = stand(key);
   if (!now.error.empty()) return nothing_begun(now.error);
-  if (!now.domain) return refused("it is not active");
+  if (!now.domain) return refused("the domain is not active");
   const Observation seen = observation_of(*now.domain);
   if (classify(seen) != Seen::executing || seen.activity == Activity::in_shutdown) {
-    return refused(fmt::format("it is {}", to_text(seen.activity)));
+    return refused(fmt::format("the domain is {}", to_text(seen.activity)));
   }
   if (withdrawn_) return refused(given_up);
   const std::string id = std::to_string(now.domain->id);
@@ -311,7 +308,7 @@ Called ToolstackHypervisor::send_shutdown(const DomainKey& key, ShutdownBy by) {
 Called ToolstackHypervisor::create(const DomainKey& key, ManagedSave) {
   const Standing now = stand(key);
   if (!now.error.empty()) return nothing_begun(now.error);
-  if (now.domain) return refused(fmt::format("it is active (number {})", now.domain->id));
+  if (now.domain) return refused(fmt::format("the domain is active (ID {})", now.domain->id));
   if (!now.file.status) return refused(now.file.status.text);
   if (withdrawn_) return refused(given_up);
   return after(key,
@@ -329,7 +326,7 @@ Called ToolstackHypervisor::act(Verb verb, const DomainKey& key) {
     case Verb::destroy: return destroy(key);
     case Verb::undefine: return undefine(key);
   }
-  return refused("no such act");
+  return refused("unsupported action");
 }
 
 // A suspended one (a copy or save was cut short) takes "xl resume", which only newer xl have; an
@@ -337,11 +334,11 @@ Called ToolstackHypervisor::act(Verb verb, const DomainKey& key) {
 Called ToolstackHypervisor::resume(const DomainKey& key) {
   const Standing now = stand(key);
   if (!now.error.empty()) return nothing_begun(now.error);
-  if (!now.domain) return refused("it is not active");
+  if (!now.domain) return refused("the domain is not active");
   const Observation seen = observation_of(*now.domain);
   const bool suspended = seen.activity == Activity::incomplete && now.domain->is_suspended();
   if (seen.activity != Activity::paused && !suspended) {
-    return refused(fmt::format("it is {}", to_text(seen.activity)));
+    return refused(fmt::format("the domain is {}", to_text(seen.activity)));
   }
   if (withdrawn_) return refused(given_up);
   const std::string id = std::to_string(now.domain->id);
@@ -353,7 +350,7 @@ Called ToolstackHypervisor::resume(const DomainKey& key) {
 Called ToolstackHypervisor::destroy(const DomainKey& key) {
   const Standing now = stand(key);
   if (!now.error.empty()) return nothing_begun(now.error);
-  if (!now.domain) return refused("it is not active");
+  if (!now.domain) return refused("the domain is not active");
   if (withdrawn_) return refused(given_up);
   const CommandRun run = tools_.change({key.uuid, {"destroy", std::to_string(now.domain->id)}});
   if (run.succeeded()) return ok();
@@ -362,8 +359,8 @@ Called ToolstackHypervisor::destroy(const DomainKey& key) {
 }
 
 Called ToolstackHypervisor::undefine(const DomainKey& key) {
-  if (!is_uuid_text(key.uuid)) return refused(fmt::format("'{}' is no UUID", key.uuid));
-  if (folder_.read(key.uuid).is_missing()) return refused("it is not defined here");
+  if (!is_uuid_text(key.uuid)) return refused(fmt::format("invalid UUID '{}'", key.uuid));
+  if (folder_.read(key.uuid).is_missing()) return refused("the domain is not defined here");
   if (withdrawn_) return refused(given_up);
   return of_file(folder_.remove(key.uuid));
 }
@@ -371,7 +368,7 @@ Called ToolstackHypervisor::undefine(const DomainKey& key) {
 // A save is not ended: xl would leave the guest suspended. Who moves the guest sees the request
 // when the save is over.
 Called ToolstackHypervisor::abort_job(const DomainKey& key) {
-  if (!is_uuid_text(key.uuid)) return refused(fmt::format("'{}' is no UUID", key.uuid));
+  if (!is_uuid_text(key.uuid)) return refused(fmt::format("invalid UUID '{}'", key.uuid));
   const std::string mark = tools_.mark_of(key.uuid);
   const MarkedProcesses marked = find_marked(mark);
   const NodeLock lock = NodeLock::take(folder_.lock_of(key.uuid), 0);
@@ -380,17 +377,15 @@ Called ToolstackHypervisor::abort_job(const DomainKey& key) {
     return std::any_of(marked.processes.begin(), marked.processes.end(),
                        [&](const MarkedProcess& p) { return p.verb == verb; });
   };
-  if (!moves && !does("migrate")) return refused("it is not being moved");
+  if (!moves && !does("migrate")) return refused("the domain is not being migrated");
   const std::string request = folder_.abort_of(key.uuid);
   const Descriptor file(::open(request.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC | O_NOFOLLOW, 0600));
   if (does("save") || does("restore")) {
-    return {CallOutcome::ok, "it ends when the guest's memory has been written"};
+    return {CallOutcome::ok, "the migration will stop once the guest's memory has been saved"};
   }
   if (end_copy(mark, patience_with_xl_ms)) return ok();
-  return {CallOutcome::unknown, "the copy was killed and has not ended yet"};
+  return {CallOutcome::unknown, "the migration process was killed but has not exited yet"};
 }
-
-// --- kept texts ----------------------------------------------------------------------------------
 
 Called ToolstackHypervisor::keep_text(const std::string& uuid, const std::string&,
                                       const std::string& text) {

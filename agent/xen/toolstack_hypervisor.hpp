@@ -23,7 +23,7 @@ namespace xvm::agent {
 
 // No bound of its own: the machine aborts a copy long before.
 inline constexpr std::uint32_t whole_move_ms = 86'400'000;
-inline constexpr const char* given_up = "nothing begun: the call was given up meanwhile";
+inline constexpr const char* given_up = "not attempted: the call had already timed out";
 
 inline Called refused(std::string why) { return {CallOutcome::refused, std::move(why)}; }
 inline Called unknown(std::string why) { return {CallOutcome::unknown, std::move(why)}; }

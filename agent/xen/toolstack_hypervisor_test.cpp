@@ -46,8 +46,6 @@ struct OnXl : testing::Test {
   std::shared_ptr<ToolstackHypervisor> node;
 };
 
-// --- answers that are none -----------------------------------------------------------------------
-
 TEST_F(OnXl, NoiseAHungListAndADeadOneAreUnknownAndNeverAbsent) {
   start();
   for (const char* fault : {"list garbage 1", "list hang 1", "list die 1", "list lie 1",
@@ -77,8 +75,6 @@ TEST_F(OnXl, ToolThatIsNotThereRefusesActsAndAnswersNothing) {
   EXPECT_EQ(lost.resolve("web").outcome, CallOutcome::unknown);
   EXPECT_EQ(lost.job_idle(web).outcome, CallOutcome::unknown);
 }
-
-// --- acts that end badly -------------------------------------------------------------------------
 
 TEST_F(OnXl, CreateThatHangsOrDiesIsUnknownWhetherItWasDoneOrNot) {
   node->define(web, definition_of_web());
@@ -145,8 +141,6 @@ TEST_F(OnXl, CommandOfAnAgentThatWasKilledIsStillFoundAtWork) {
   EXPECT_EQ(node->job_idle(web).outcome, CallOutcome::ok);
 }
 
-// --- definitions ---------------------------------------------------------------------------------
-
 TEST_F(OnXl, DefinitionRoundTripsAndBelongsToTheOwnerAlone) {
   node->define(web, definition_of_web());
   EXPECT_EQ(node->dump_definition(web).definition, definition_of_web());
@@ -157,7 +151,7 @@ TEST_F(OnXl, DefinitionRoundTripsAndBelongsToTheOwnerAlone) {
 TEST_F(OnXl, DefinitionsOfOthersAndOfLibvirtAreRefused) {
   EXPECT_THAT(node->define(web, "name='web'").detail, HasSubstr("UUID ''"));
   EXPECT_THAT(node->define(web, "<domain/>").detail, HasSubstr("domxml-to-native"));
-  EXPECT_THAT(node->define(web, "name=").detail, HasSubstr("no xl configuration"));
+  EXPECT_THAT(node->define(web, "name=").detail, HasSubstr("invalid xl configuration"));
   EXPECT_EQ(seen(), (Observation{.activity = Activity::inactive}));
 }
 
@@ -171,7 +165,7 @@ TEST_F(OnXl, DamagedDefinitionIsNeitherDefinedNorAbsent) {
 
 TEST_F(OnXl, GuestThatWasCreatedByHandIsAdoptedOnlyWithADefinition) {
   create_by_hand();
-  EXPECT_THAT(node->dump_definition(web).detail, HasSubstr("created by hand"));
+  EXPECT_THAT(node->dump_definition(web).detail, HasSubstr("created manually"));
   EXPECT_EQ(node->dump_definition(web).outcome, CallOutcome::unknown);
   std::ofstream(xen.at("n1") + "/domain.cfg") << definition_of_web("vcpus=1");
   EXPECT_EQ(node->dump_definition(web).definition, definition_of_web("vcpus=1"));
@@ -183,8 +177,6 @@ TEST_F(OnXl, DefinitionFileOfAnotherGuestIsNotAdopted) {
       << "name='web'\nuuid='99999999-2222-4333-8444-555555555555'\n";
   EXPECT_EQ(node->dump_definition(web).outcome, CallOutcome::unknown);
 }
-
-// --- identity ------------------------------------------------------------------------------------
 
 TEST_F(OnXl, NameLeadsToTheUuidOfWhatRunsOrIsDefined) {
   EXPECT_EQ(node->resolve("web").outcome, CallOutcome::refused);
@@ -234,8 +226,6 @@ TEST_F(OnXl, WithdrawnCallsBeginNothing) {
   EXPECT_EQ(node->define(web, definition_of_web("vcpus=2")).outcome, CallOutcome::refused);
   EXPECT_EQ(classify(seen()), Seen::defined);
 }
-
-// --- what a target lacks -------------------------------------------------------------------------
 
 TEST_F(OnXl, TargetIsFitForWhatItHas) {
   start();

@@ -23,8 +23,6 @@
 
 namespace xvm::agent {
 
-// --- target --------------------------------------------------------------------------------------
-
 // What a migration needs, told by the source, and what is wrong with this node as its target.
 // Unlike libvirt this code runs on the target itself, so that paths and bridges can be looked at.
 
@@ -82,7 +80,7 @@ NeedsAnswer ToolstackHypervisor::describe_needs(const DomainKey& key) {
 TargetAnswer ToolstackHypervisor::check_target(const TargetNeeds& needs) {
   TargetAnswer answer;
   if (needs.definition.nvram || needs.definition.tpm) {
-    add(answer, TargetFault::local_state, "NVRAM or TPM state lies on the source");
+    add(answer, TargetFault::local_state, "NVRAM or TPM state is local to the source");
   }
   const Standing now = stand(needs.key);
   const CommandRun info = tools_.ask({"info"});
@@ -100,14 +98,12 @@ TargetAnswer ToolstackHypervisor::check_target(const TargetNeeds& needs) {
   const std::string other = who_has_the_name(needs.key, now.all);
   if (!other.empty()) {
     add(answer, TargetFault::name_taken,
-        fmt::format("the name {} belongs to the domain {} there", needs.key.name, other));
+        fmt::format("the name {} is used by domain {} there", needs.key.name, other));
   }
   check_host(read_info(info.output), needs, answer);
   check_things(needs.definition, answer);
   return answer;
 }
-
-// --- save move -----------------------------------------------------------------------------------
 
 namespace {
 
@@ -139,7 +135,7 @@ std::string take_save(int input, std::uint64_t bytes, const std::string& path) {
     }
   }
   if (taken == bytes) return {};
-  return fmt::format("the guest's memory was cut short: {} of {} bytes", taken, bytes);
+  return fmt::format("the guest's memory image is truncated: {} of {} bytes", taken, bytes);
 }
 
 }  // namespace
@@ -163,19 +159,19 @@ Called SaveMove::run(const ListedDomain& source) {
   words.push_back(path);
   const CommandRun saved = here_.tools_.change(
       {.uuid = key_.uuid, .words = std::move(words), .timeout_ms = whole_move_ms});
-  if (saved.end == CommandEnd::not_started) return refused("nothing begun: " + saved.note);
+  if (saved.end == CommandEnd::not_started) return refused("not attempted: " + saved.note);
   if (!saved.succeeded()) return unknown(saved.note);
   const auto now = here_.stand(key_);
   if (!now.error.empty()) return unknown(now.error);
   const bool stands = now.domain && observation_of(*now.domain).activity == Activity::paused;
-  if (keeps_source() && !stands) return unknown("it was saved, but is not paused");
-  if (!keeps_source() && now.domain) return unknown("it was saved, but is active");
-  if (is_asked_to_stop()) return stays("aborted before the copy");
+  if (keeps_source() && !stands) return unknown("the domain was saved, but is not paused");
+  if (!keeps_source() && now.domain) return unknown("the domain was saved, but is still active");
+  if (is_asked_to_stop()) return stays("aborted before the transfer");
   const Called sent = send();
   const Looked there = look_for_copy(peer_, key_);
   if (!copy_is_there(there)) {
-    return stays(fmt::format("the target says {}; {} {}", to_text(there.seen.activity), sent.detail,
-                             there.detail));
+    return stays(fmt::format("the target reports {}; {} {}", to_text(there.seen.activity),
+                             sent.detail, there.detail));
   }
   if (sent.outcome != CallOutcome::ok) return unknown(sent.detail);
   return keeps_source() ? end_source(*now.domain) : here_.undefine_after_move(key_, {});
@@ -199,11 +195,11 @@ Called SaveMove::end_source(const ListedDomain& saved) {
   const bool same = now.domain && now.domain->id == saved.id &&
                     now.domain->processor_time == saved.processor_time &&
                     observation_of(*now.domain).activity == Activity::paused;
-  if (!same) return unknown("the source is not as it was saved");
+  if (!same) return unknown("the domain on the source changed after it was saved");
   const Called gone = here_.destroy(key_);
   const auto after = here_.stand(key_);
   if (gone.outcome != CallOutcome::ok || !after.error.empty() || after.domain) {
-    return unknown("the copy is on the target, but the source has not gone: " + gone.detail);
+    return unknown("the domain is on the target, but still exists on the source: " + gone.detail);
   }
   ::unlink(here_.folder_.save_of(key_.uuid).c_str());
   return here_.undefine_after_move(key_, {});
@@ -218,7 +214,7 @@ Called SaveMove::stays(std::string why) {
                                                  .timeout_ms = restore_ms,
                                                  .leaves_daemon = true});
     if (!back.succeeded()) {
-      return unknown(fmt::format("{}; its memory is kept in {}: {}", why, path, back.note));
+      return unknown(fmt::format("{}; its memory image is kept in {}: {}", why, path, back.note));
     }
   }
   ::unlink(path.c_str());
@@ -227,8 +223,8 @@ Called SaveMove::stays(std::string why) {
 
 Called ToolstackHypervisor::receive(const DomainKey& key, std::uint64_t bytes, int input) {
   const Standing now = stand(key);
-  if (!now.error.empty()) return refused("nothing begun: " + now.error);
-  if (now.domain) return refused("it is active here");
+  if (!now.error.empty()) return refused("not attempted: " + now.error);
+  if (now.domain) return refused("the domain is active here");
   if (!now.file.status) return refused(now.file.status.text);
   const std::string path = folder_.save_of(key.uuid);
   if (std::string fault = take_save(input, bytes, path); !fault.empty()) {
@@ -243,8 +239,6 @@ Called ToolstackHypervisor::receive(const DomainKey& key, std::uint64_t bytes, i
   ::unlink(path.c_str());  // a copy: the source has its own
   return end;
 }
-
-// --- toolstack migrate ---------------------------------------------------------------------------
 
 // How ToolstackHypervisor moves a domain, such that "source absent and undefined" stays the proof
 // of a complete copy (architecture, section 6): the target defines it first; the copy stays paused
@@ -304,17 +298,18 @@ class LiveMove {
          .timeout_ms = whole_move_ms,
          .watch_errors = [this](std::string_view bytes) { here_.progress_.feed(bytes); }});
     here_.progress_.end();
-    if (copied.end == CommandEnd::not_started) return refused("nothing begun: " + copied.note);
+    if (copied.end == CommandEnd::not_started) return refused("not attempted: " + copied.note);
     const auto now = here_.stand(key_);
     if (!now.error.empty()) return unknown(copied.note + "; then: " + now.error);
     if (!now.domain && !copied.succeeded()) return unknown(copied.note);
     if (now.domain && !is_left_in_handshake(*now.domain, copied)) {
-      return unknown(copied.note.empty() ? "xl said it has moved, but it is here" : copied.note);
+      return unknown(copied.note.empty() ? "xl reported success, but the domain is still here"
+                                         : copied.note);
     }
     const Looked there = look_for_copy(peer_, key_);
     if (now.domain && !ends_handshake(there)) return unknown(copied.note);
     if (!copy_is_there(there)) {
-      return unknown(fmt::format("it has left, but the target says {} ({})",
+      return unknown(fmt::format("the domain has left the source, but the target reports {} ({})",
                                  to_text(there.seen.activity), there.detail));
     }
     return here_.undefine_after_move(key_, {});
@@ -345,7 +340,7 @@ class LiveMove {
 Called ToolstackHypervisor::undefine_after_move(const DomainKey& key, std::string detail) {
   const FileStatus removed = folder_.remove(key.uuid);
   if (removed || removed.fault == FileFault::missing) return {CallOutcome::ok, std::move(detail)};
-  return unknown("it has moved, but stays defined here: " + removed.text);
+  return unknown("the domain has migrated, but is still defined here: " + removed.text);
 }
 
 Called ToolstackHypervisor::migrate(const DomainKey& key, const MigrationOrder& order) {
@@ -354,20 +349,21 @@ Called ToolstackHypervisor::migrate(const DomainKey& key, const MigrationOrder& 
   const ToolstackAddress& target = *reading;
   if (!target.is_remote()) return refused("the target's URI must be xl+ssh:// or xm+ssh://");
   const std::string host = stream_host(order, target);
-  if (host.empty()) return refused("MIGRATE_URI has no plain host: " + order.migrate_uri);
+  if (host.empty()) return refused("MIGRATE_URI has no valid host: " + order.migrate_uri);
   const Standing now = stand(key);
-  if (!now.error.empty()) return refused("nothing begun: " + now.error);
-  if (!now.domain) return refused("it is not active");
+  if (!now.error.empty()) return refused("not attempted: " + now.error);
+  if (!now.domain) return refused("the domain is not active");
   const Seen seen = classify(observation_of(*now.domain));
-  if (seen != Seen::executing && seen != Seen::paused) return refused("it cannot be moved now");
-  if (!now.file.status) return refused("it has no definition: " + now.file.status.text);
+  if (seen != Seen::executing && seen != Seen::paused)
+    return refused("the domain cannot be migrated in its current state");
+  if (!now.file.status) return refused("the domain has no definition: " + now.file.status.text);
   const NodeLock lock = NodeLock::take(folder_.lock_of(key.uuid), 500);
-  if (!lock.held()) return refused("it is being moved: " + lock.status().text);
+  if (!lock.held()) return refused("the domain is being migrated: " + lock.status().text);
   ::unlink(folder_.abort_of(key.uuid).c_str());
   RemoteToolstack peer(target, tools_.mark_of(key.uuid), 5'000);
   const Looked before = peer.observe(key);
   if (before.seen.activity != Activity::inactive) {
-    return refused(before.detail.empty() ? "it is active on the target" : before.detail);
+    return refused(before.detail.empty() ? "the domain is active on the target" : before.detail);
   }
   if (withdrawn_) return refused(given_up);
   if (Called defined = peer.define(key, now.file.text); defined.outcome != CallOutcome::ok) {

@@ -15,17 +15,24 @@ namespace CLI = xvm::CLI;
 int run(int argc, char** argv) {
   ServeOrder order;
   std::string tool = "xl";
-  CLI::App app("One call of another node's ha-xvm to xl or xm of this node", "xvm_toolstack");
+  CLI::App app("Run one xl or xm operation on this node for ha-xvm on another node",
+               "xvm_toolstack");
+  app.set_version_flag("xvm_toolstack (ha-xvm) " XVM_VERSION);
   app.add_option("--tool", tool, "xl or xm")->check(CLI::IsMember({"xl", "xm"}));
-  app.add_option("--command", order.paths.command, "where it is [the usual folders]");
-  app.add_option("--definitions", order.paths.definitions, "folder")->capture_default_str();
-  app.add_option("--logs", order.paths.logs, "folder of xl's logs")->capture_default_str();
+  app.add_option("--command", order.paths.command,
+                 "Path of the tool (default: search the standard directories)");
+  app.add_option("--definitions", order.paths.definitions, "Directory of the stored definitions")
+      ->capture_default_str();
+  app.add_option("--logs", order.paths.logs, "Directory of xl's logs")->capture_default_str();
   app.add_option("call", order.call, "observe, define, act, ...")->required();
   app.add_option("words", order.words, "UUID NAME [MORE]")->required();
   try {
     app.parse(argc, argv);
   } catch (const CLI::CallForHelp&) {
     std::fputs(app.help().c_str(), stdout);
+    return 0;
+  } catch (const CLI::CallForVersion& e) {
+    std::puts(e.what());
     return 0;
   } catch (const CLI::ParseError& e) {
     std::fprintf(stderr, "xvm_toolstack: %s (see xvm_toolstack --help)\n", e.what());

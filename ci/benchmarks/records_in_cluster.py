@@ -37,12 +37,12 @@ def life(cluster: Cluster, guest: str) -> tuple[float, ...]:
     source, target = ("n1", "n2") if cluster.place(guest) == "n1" else ("n2", "n1")
     there, here = partial(logged, cluster, source, guest), partial(logged, cluster, target, guest)
     runs_on, is_known = move(cluster, guest, target, [])
-    copying = there("resume on") - there("migrate -live")
+    copying = there("resuming the guest on") - there("live migration from")
     order(cluster, guest, "Stopped", "stop")
     started = order(cluster, guest, "Started", "start")
     wait_for("its boot", lambda: " tick " in cluster.news(cluster.console(target, guest)))
     time.sleep(1)
-    creating = here("success: started") - here("create on")
+    creating = here("success: started") - here("starting the guest on")
     return runs_on - copying, is_known - copying, started - creating
 
 

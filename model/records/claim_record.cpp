@@ -34,7 +34,7 @@ Checked<NodeNames> NodeNames::of(std::vector<std::string> names) {
       return Problem{Fault::malformed, std::move(fault)};
     }
     if (std::find(names.begin(), name, *name) != name) {
-      return Problem{Fault::malformed, fmt::format("node list: {} stands twice", *name)};
+      return Problem{Fault::malformed, fmt::format("node list: {} is listed twice", *name)};
     }
   }
   return NodeNames(std::move(names));
@@ -62,22 +62,22 @@ std::string name_fault(std::string_view key, const std::optional<std::string>& n
 }
 
 std::string far_end_fault(const NamedClaim& claim) {
-  if (claim.other && claim.other == claim.owner) return "other: is the owner";
+  if (claim.other && claim.other == claim.owner) return "other: must differ from the owner";
   switch (claim.state) {
     case ClaimState::moving:
-    case ClaimState::post_copy: return claim.other ? "" : "other: a moving claim needs one";
+    case ClaimState::post_copy: return claim.other ? "" : "other: required in a moving claim";
     case ClaimState::held: return "";
     case ClaimState::none:
     case ClaimState::released:
     case ClaimState::condemned: break;
   }
-  return claim.other ? "other: only held and moving claims have one" : "";
+  return claim.other ? "other: allowed only in held and moving claims" : "";
 }
 
 std::string resume_fault(const NamedClaim& claim) {
   if (!claim.resume_owed) return "";
   const bool after_migration = claim.state == ClaimState::held && claim.other;
-  return after_migration ? "" : "resume_owed: only a claim held after a migration owes one";
+  return after_migration ? "" : "resume_owed: allowed only in a claim held after a migration";
 }
 
 }  // namespace
@@ -120,8 +120,8 @@ Checked<Claim> with_positions(const NamedClaim& named, const NodeNames& names) {
     const auto id = names.id_of(**name);
     if (!id) {
       return Problem{Fault::unknown_node,
-                     fmt::format("claim of epoch {} names node {}, which is not in the node list "
-                                 "({}): add it, or settle the domain there first",
+                     fmt::format("claim of epoch {} refers to node {}, which is not in the node "
+                                 "list ({}): add it, or stop the domain there first",
                                  named.epoch, **name, names.text())};
     }
     *node = *id;
@@ -178,10 +178,9 @@ Checked<ClaimRecord> parse_claim(std::string_view text, std::uint32_t file_epoch
   const auto read = parse_record<ClaimText>(text);
   if (!read) return read.error();
   if (read->claim.epoch != file_epoch) {
-    return Problem{Fault::malformed,
-                   fmt::format("claim record: of epoch {}, but its file name says "
-                               "{}: copied or renamed by hand",
-                               read->claim.epoch, file_epoch)};
+    return Problem{Fault::malformed, fmt::format("claim record: has epoch {}, but its file name "
+                                                 "says {}; it may have been copied or renamed",
+                                                 read->claim.epoch, file_epoch)};
   }
   const auto claim = with_positions(read->claim, names);
   if (!claim) return claim.error();

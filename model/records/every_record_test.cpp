@@ -124,7 +124,7 @@ TYPED_TEST(EveryRecord, WithAnyKeyTwiceIsRefused) {
         fmt::format("{{\"{}\":{},{}", entry.key(), entry.value().dump(), this->text.substr(1));
     const auto value = this->parse(twice);
     ASSERT_FALSE(value) << entry.key();
-    EXPECT_THAT(value.error().text, HasSubstr("stands twice"));
+    EXPECT_THAT(value.error().text, HasSubstr("duplicate key"));
   }
 }
 

@@ -26,7 +26,7 @@ std::string uuid_fault(std::string_view key, std::string_view text) {
   constexpr std::string_view pattern = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
   const auto fits = [](char c, char p) { return p == '-' ? c == '-' : is_hex(c); };
   const bool good = std::equal(text.begin(), text.end(), pattern.begin(), pattern.end(), fits);
-  return good ? "" : fault(key, "a UUID in lower case with hyphens");
+  return good ? "" : fault(key, "a lower-case UUID with hyphens");
 }
 
 std::string hex_fault(std::string_view key, std::string_view text, std::size_t digits) {
@@ -38,7 +38,7 @@ std::string word_fault(std::string_view key, std::string_view text) {
   const auto fits = [](char c) { return c != ' ' && c != '/'; };
   const bool good = !text.empty() && text.size() <= 255 && text::one_line(text) == text &&
                     std::all_of(text.begin(), text.end(), fits);
-  return good ? "" : fault(key, "a word of 1..255 characters without blanks and '/'");
+  return good ? "" : fault(key, "1..255 characters without spaces or '/'");
 }
 
 // --- record text ---------------------------------------------------------------------------------
@@ -58,7 +58,7 @@ bool take_key(nlohmann::json& object, const char* key, T& value, json::Decoding&
 }
 
 Checked<std::shared_ptr<json::In>> open_record(std::string_view text, const Schema& schema) {
-  if (!text.ends_with('\n')) return malformed(schema, "cut off: the last line has no end");
+  if (!text.ends_with('\n')) return malformed(schema, "truncated: the last line is incomplete");
   auto parsed = json::parse_strict(text);
   if (!parsed) {
     Problem problem = malformed(schema, parsed.error().text);
@@ -84,7 +84,7 @@ Checked<std::shared_ptr<json::In>> open_record(std::string_view text, const Sche
   }
   for (std::uint64_t from = format; from < schema.format; ++from) {
     if (schema.upgrades[from - 1](object)) continue;
-    return malformed(schema, fmt::format("does not hold what format {} must hold", from));
+    return malformed(schema, fmt::format("lacks fields that format {} requires", from));
   }
   json::unpack_texts(object);
   return parsed;

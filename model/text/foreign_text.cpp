@@ -88,10 +88,10 @@ bool is_utf8(std::string_view text) {
 
 std::string foreign_form(std::string_view head) {
   if (head.starts_with("\xff\xfe") || head.starts_with("\xfe\xff")) {
-    return "is text in UTF-16; save it as UTF-8";
+    return "is encoded in UTF-16; save it as UTF-8";
   }
   for (const std::string_view packed : {"\x1f\x8b", "\x28\xb5\x2f\xfd", "\xfd\x37zXZ", "BZh"}) {
-    if (head.starts_with(packed)) return "is compressed; unpack it first";
+    if (head.starts_with(packed)) return "is compressed; decompress it first";
   }
   return "";
 }

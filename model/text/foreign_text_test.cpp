@@ -25,8 +25,8 @@ TEST(ForeignText, KnowsLettersFromOtherBytes) {
 }
 
 TEST(ForeignText, IsNamedWhenAFileHoldsSomethingElse) {
-  EXPECT_EQ(foreign_form("\xff\xfeN"), "is text in UTF-16; save it as UTF-8");
-  EXPECT_EQ(foreign_form("\xfd\x37zXZ"), "is compressed; unpack it first");
+  EXPECT_EQ(foreign_form("\xff\xfeN"), "is encoded in UTF-16; save it as UTF-8");
+  EXPECT_EQ(foreign_form("\xfd\x37zXZ"), "is compressed; decompress it first");
   EXPECT_EQ(foreign_form("\xef\xbb\xbfname: a"), "");
   EXPECT_EQ(line_end_of("a\rb\r"), '\r');
   EXPECT_EQ(line_end_of("a\r\nb"), '\n');

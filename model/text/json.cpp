@@ -173,7 +173,7 @@ class Builder : public nlohmann::json_sax<Value> {
 
   bool key(string_t& name) override {
     const auto [slot, added] = open_.back()->get_ptr<Value::object_t*>()->try_emplace(name);
-    if (!added) return fail(fmt::format("key \"{}\" stands twice", text::shortened(name, 60)));
+    if (!added) return fail(fmt::format("duplicate key \"{}\"", text::shortened(name, 60)));
     slot_ = &slot->second;
     return true;
   }
@@ -249,7 +249,7 @@ Checked<std::shared_ptr<In>> parse_strict(std::string_view text) {
   }
   Builder builder;
   if (!nlohmann::json::sax_parse(text, &builder)) {
-    return malformed("not JSON that can be read: " + builder.problem, builder.column);
+    return malformed("invalid JSON: " + builder.problem, builder.column);
   }
   return std::make_shared<In>(std::move(builder.root));
 }

@@ -23,8 +23,8 @@ TEST(StrictJson, ReadsEveryKindOfValue) {
 }
 
 TEST(StrictJson, RefusesTheSameKeyTwiceAtAnyDepth) {
-  EXPECT_THAT(problem_of(R"({"a":1,"a":1})"), HasSubstr("key \"a\" stands twice"));
-  EXPECT_THAT(problem_of(R"([{"b":{"a":1,"c":[],"a":1}}])"), HasSubstr("key \"a\" stands twice"));
+  EXPECT_THAT(problem_of(R"({"a":1,"a":1})"), HasSubstr("duplicate key \"a\""));
+  EXPECT_THAT(problem_of(R"([{"b":{"a":1,"c":[],"a":1}}])"), HasSubstr("duplicate key \"a\""));
   EXPECT_EQ(problem_of(R"([{"a":1},{"a":1}])"), "");
 }
 

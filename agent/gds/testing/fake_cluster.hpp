@@ -1,5 +1,5 @@
-// For tests only: a folder of small scripts that answer like the cluster's commands (facts: GDS,
-// 6.4). Each answer is a piece of shell, so that it can hang, fail or change with every call.
+// For tests only: a folder of small scripts that answer like the cluster's commands. Each answer is
+// a piece of shell, so that it can hang, fail or change with every call.
 //
 // At first it is a cluster of n1 (this node), n2 and n3 in which web-rg is switched from n1 to n2.
 #pragma once

@@ -118,8 +118,8 @@ std::string undo_in(const std::string& output, bool failed_was_done) {
   std::string shell;
   bool begun = false;
   for (std::string line; std::getline(lines, line);) {
-    if (line.find("to undo what was done") != std::string::npos ||
-        line.find("nothing was done before it") != std::string::npos) {
+    if (line.find("to undo the earlier steps") != std::string::npos ||
+        line.find("no earlier step changed anything") != std::string::npos) {
       begun = true;
     } else if (begun && line.rfind("  # first, ", 0) == 0) {
       if (failed_was_done) shell += line.substr(line.find(": ") + 2) + "\n";

@@ -186,9 +186,9 @@ edit_libvirts_file() {
   says "/etc/libvirt/qemu/$1.xml was edited" on n1 xvm status "$1"
 }
 apply_kept_edit() {
-  says 'made on n1 does not apply' on n2 xvm status "$1"
+  says 'created on n1 has not been applied' on n2 xvm status "$1"
   on n2 xvm definition "$1" --use-edit
-  fails says 'does not apply' on n2 xvm status "$1"
+  fails says 'has not been applied' on n2 xvm status "$1"
 }
 story_edited_file_of_libvirt() {
   start_on_n1

@@ -121,9 +121,9 @@ back_to_virtual_domain() {
   replace "$(primitive "$STORE-v" heartbeat VirtualDomain "config=$file" migration_transport=tcp \
     hypervisor=qemu:///system autoset_utilization_{cpu,hv_memory,host_memory}=false)"
   rest
-  on n1 xvm take-over --from VirtualDomain --dry-run | grep "libvirt removes its own file $file"
+  on n1 xvm take-over --from VirtualDomain --dry-run | grep "libvirt deletes $file"
   on n1 xvm take-over --from VirtualDomain
-  on n1 crm_resource -r "$STORE-v" --validate -V 2>&1 | grep 'libvirt removes its own file'
+  on n1 crm_resource -r "$STORE-v" --validate -V 2>&1 | grep 'libvirt deletes'
   visits_both 6
   role v Stopped
   fails on n1 test -e "$file"

@@ -51,7 +51,7 @@ TEST_F(Moves, FailoverWaitsForTheFencingOfALostNode) {
   a.tell_cluster({{"A", Told::lost}, {"B", Told::online}});
   const Ran early = a.call("B", "start");
   EXPECT_EQ(early.code, 1);
-  EXPECT_THAT(early.out, HasSubstr("ocf-exit-reason:A does not say that the guest is off there"));
+  EXPECT_THAT(early.out, HasSubstr("ocf-exit-reason:A has not confirmed that the guest is off"));
   a.tell_cluster({{"A", Told::fenced}, {"B", Told::online}});
   EXPECT_EQ(a.call("B", "start").code, 0);
   EXPECT_EQ(a.state("B"), "running");
@@ -103,7 +103,7 @@ TEST_F(Moves, TypingMistakeKeepsNoGuestInServiceFromStarting) {
   EXPECT_EQ(a.call("A", "stop", mistake).code, 0);
   const Ran start = a.call("B", "start", mistake);
   EXPECT_EQ(start.code, 0);
-  EXPECT_THAT(start.out, HasSubstr("migrate_slots: 'many' is no whole number"));
+  EXPECT_THAT(start.out, HasSubstr("migrate_slots: 'many' is not a whole number"));
   EXPECT_EQ(a.call("B", "validate-all", mistake).code, 6);
 }
 

@@ -44,7 +44,7 @@ edit_reaches_others() {
   lab shell "$home" sh -c 'virsh dumpxml --inactive --security-info web |
     sed "s#</name>#</name><title>edited</title>#" >/root/web.xml && virsh define /root/web.xml'
   within 40 has_edited "$other"
-  fails lab shell "$other" sh -c 'xvm status web | grep "did not get there"'
+  fails lab shell "$other" sh -c 'xvm status web | grep "has not reached that node"'
 }
 has_edited() {
   # shellcheck disable=SC2016 # for the node's shell

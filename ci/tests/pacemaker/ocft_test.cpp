@@ -29,7 +29,7 @@ TEST_F(Ocft, InvalidConfig) {
 TEST_F(Ocft, UnsetConfig) {
   const Ran start = a.call("A", "start", "OCF_RESKEY_domain=");
   EXPECT_EQ(start.code, err_configured);
-  EXPECT_THAT(start.out, HasSubstr("ocf-exit-reason:parameter domain: must be given"));
+  EXPECT_THAT(start.out, HasSubstr("ocf-exit-reason:parameter domain: required"));
 }
 
 TEST_F(Ocft, NormalStop) {

@@ -44,7 +44,7 @@ outlives_its_connection() {
   switched_over
   on "$from" virsh domjobabort busy --postcopy
   has_arrived
-  on "$from" journalctl --grep 'post-copy is interrupted, and is taken up again'
+  on "$from" journalctl --grep 'resuming the interrupted post-copy'
 }
 loses_its_target() {
   switched_over

@@ -186,7 +186,7 @@ TEST(HangingMonitorScript, UnderOursIsKilledAndSaid) {
   EXPECT_EQ(a.call("A", "start").code, 0);
   const Ran monitor = a.call("A", "monitor");
   EXPECT_EQ(monitor.code, 1);
-  EXPECT_THAT(monitor.out, HasSubstr("the plugin probe gave no answer in time"));
+  EXPECT_THAT(monitor.out, HasSubstr("the plugin probe timed out"));
 }
 
 }  // namespace

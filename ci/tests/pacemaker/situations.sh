@@ -169,7 +169,7 @@ cloned() {
   boot=$(boot_of web)
   on_n1 pcs resource clone web && settled
   on_n1 crm_mon -1 | tee "$BASE/said"
-  says "the guest runs on $(place web)"
+  says "the guest is running on $(place web)"
   [[ $(boot_of web) == "$boot" && $(lab status | grep -c ' web running') == 1 ]]
   on_n1 pcs resource unclone web
   on_n1 pcs resource cleanup web && settled

@@ -55,7 +55,7 @@ comes_back_after_failed_starts() {
     "//primitive[@id='web']//op[@name='start']" | grep -oP ' id="\K[^"]+')' timeout='30s'/>"
   lock_image
   set_role Started
-  within 120 cluster_says 'a disk stayed locked'
+  within 120 cluster_says 'a disk is still locked'
   within 120 cluster_says 'web start on n1'
   within 120 cluster_says 'web start on n2'
   unlock_image

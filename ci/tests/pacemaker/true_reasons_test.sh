@@ -70,7 +70,7 @@ starts() {
 case_missing_disk() {
   definition "$(disk_of file "file='$disk'")"
   rm -f "$disk"
-  refused "web.img'.*No such file" 'fix what it names'
+  refused "web.img'.*No such file" 'file in the message'
   truncate -s 1M "$disk" && chmod a+rw "$disk"
   starts
 }
@@ -79,13 +79,13 @@ case_disk_in_use() {
   definition "$(disk_of file "file='$disk'")"
   ci/node domain other | sed "s#<devices>#&$(disk_of file "file='$disk'")#" >"$BASE/other.xml"
   ci/node virsh A create "$BASE/other.xml"
-  refused 'Failed to get "write" lock' 'its end says why'
+  refused 'Failed to get "write" lock' 'see the full error'
   ci/node virsh A destroy other
   starts
 }
 case_no_such_pool() {
   definition "$(disk_of volume "pool='silver' volume='web'")"
-  refused "Storage pool not found.*silver" 'virsh pool-define and virsh pool-start'
+  refused "Storage pool not found.*silver" 'virsh pool-define, virsh pool-start'
   mkdir -p "$BASE/silver"
   ci/node virsh A pool-define-as silver dir --target "$BASE/silver"
   ci/node virsh A pool-start silver
@@ -111,20 +111,20 @@ case_broken_xml() {
 case_silent_daemon() {
   definition
   ci/node daemon A kill
-  refused 'libvirt-sock.*(refused|No such file)' 'fix what it names: a daemon'
+  refused 'libvirt-sock.*(refused|No such file)' 'check that the daemon is running'
   ci/node daemon A start
   starts
 }
 case_silent_peer() {
   definition
   ci/node daemon B kill
-  refused '^B .*Connection refused' 'fix what it names: a daemon'
+  refused '^B .*Connection refused' 'check that the daemon is running'
   ci/node daemon B start
   starts
 }
 case_unknown_peer() {
   definition
-  refused '^B .*resolve address' 'a name' 'peer_uri=qemu+tcp://%n.nowhere/system'
+  refused '^B .*resolve address' 'the host name' 'peer_uri=qemu+tcp://%n.nowhere/system'
   starts
 }
 case_admin_gone() {

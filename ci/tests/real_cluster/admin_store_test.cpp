@@ -74,7 +74,7 @@ TEST_P(AdminStore, LostInTheMiddleOfASwitchNeverMakesTwoCopies) {
   c.online();
   c.rgm("clrg switch -n B web-rg >/dev/null 2>&1 &");
   EXPECT_TRUE(
-      c.eventually([&] { return c.log().find("migrate -live from") != std::string::npos; }));
+      c.eventually([&] { return c.log().find("live migration from") != std::string::npos; }));
   c.node(fault());
   c.rgm("fake-rgm-ctl wait-idle");
   EXPECT_THAT(c.runs_on(), Not("AB"));

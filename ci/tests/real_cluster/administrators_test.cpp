@@ -52,7 +52,7 @@ TEST_F(Administrator, WhoSuspendsFindsTheResourceDegradedAndNotRestarted) {
 TEST_F(Administrator, WhoSuspendsAndSwitchesGetsAShutdownAndABootElsewhere) {
   virsh("suspend web");
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg").code, 0);
-  EXPECT_THAT(c.log(), Not(HasSubstr("migrate -live from")));
+  EXPECT_THAT(c.log(), Not(HasSubstr("live migration from")));
   EXPECT_TRUE(booted_anew("B"));
   c.expect_settled_on("B");
 }

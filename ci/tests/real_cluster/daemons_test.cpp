@@ -83,7 +83,7 @@ TEST_P(Daemons, SilentOnTheSwitchTargetBringTheGuestBackOrLeaveItAtHome) {
   fail(c, "B");
   c.rgm("clrg switch -n B web-rg");
   EXPECT_THAT(c.log(), HasSubstr("check target B: "));
-  EXPECT_THAT(c.log(), Not(HasSubstr("migrate -live from")));
+  EXPECT_THAT(c.log(), Not(HasSubstr("live migration from")));
   EXPECT_TRUE(c.eventually([&] { return c.runs_on() == "A"; }, 180));
   if (std::string(GetParam()) != "freeze") {
     EXPECT_THAT(c.log(), HasSubstr("failed: nowhere-else"));

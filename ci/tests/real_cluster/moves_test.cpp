@@ -28,7 +28,7 @@ TEST(Switch, SlowsAGuestDownThatDirtiesMoreThanIsSentUntilItArrives) {
       {.configuration = "MIGRATE_BANDWIDTH=256\n", .guest = "--dirty 96", .stop_timeout_s = 300});
   c.online();
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg").code, 0);
-  EXPECT_THAT(c.log(), HasSubstr("-> resume on B"));
+  EXPECT_THAT(c.log(), HasSubstr("resuming the guest on B"));
 }
 
 TEST(Switch, WithFailoverMigrateSuspendsTheGuestForTheCopy) {
@@ -36,7 +36,7 @@ TEST(Switch, WithFailoverMigrateSuspendsTheGuestForTheCopy) {
   c.online();
   const std::string boot = c.boot_id("A");
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg").code, 0);
-  EXPECT_THAT(c.log(), HasSubstr("migrate from A to B"));
+  EXPECT_THAT(c.log(), HasSubstr("paused migration from A to B"));
   EXPECT_TRUE(c.eventually([&] { return c.boot_id("B") == boot; }));
   c.expect_settled_on("B");
 }
@@ -63,7 +63,7 @@ TEST(Evacuation, ShutsDownAndBootsElsewhere) {
   RealCluster c;
   c.online();
   EXPECT_EQ(c.rgm("clrg evacuate -n A +").code, 0);
-  EXPECT_THAT(c.log(), Not(HasSubstr("migrate -live from")));
+  EXPECT_THAT(c.log(), Not(HasSubstr("live migration from")));
   c.expect_settled_on("B");
 }
 
@@ -123,7 +123,7 @@ TEST(Giveover, OfACrashedGuestBootsItElsewhereAndNeverMigratesIt) {
   EXPECT_TRUE(c.eventually([&] { return c.state("A") == "crashed"; }));
   c.rgm("scha_control -O GIVEOVER -G web-rg -R web-rs");
   EXPECT_TRUE(c.eventually([&] { return c.runs_on() == "B"; }));
-  EXPECT_THAT(c.log(), Not(HasSubstr("migrate -live from")));
+  EXPECT_THAT(c.log(), Not(HasSubstr("live migration from")));
   c.expect_settled_on("B");
 }
 

@@ -46,7 +46,7 @@ TEST_F(ThreeNodes, BootTheGuestOnceMoreWhenTheTargetDiesBetweenTheMigrationAndIt
 
 TEST_F(ThreeNodes, EvacuateTheGuestByAShutdownAndABoot) {
   EXPECT_EQ(c.rgm("clrg evacuate -n A +").code, 0);
-  EXPECT_THAT(c.log(), Not(HasSubstr("migrate -live from")));
+  EXPECT_THAT(c.log(), Not(HasSubstr("live migration from")));
   EXPECT_TRUE(c.eventually([&] { return c.boots().size() == 2; }));
   const std::string node = comes_online_on();
   EXPECT_THAT(node, ::testing::AnyOf("B", "C"));
@@ -75,7 +75,7 @@ TEST_F(ThreeNodes, PullACopyThatWasStartedElsewhereWhileTheGroupWasOffline) {
   administrator_on_c("create");
   EXPECT_TRUE(c.eventually([&] { return c.boots().size() == 2; }));
   EXPECT_EQ(c.rgm("clrs enable web-rs").code, 0);
-  EXPECT_THAT(c.log(), HasSubstr("migrate -live from C to A"));
+  EXPECT_THAT(c.log(), HasSubstr("live migration from C to A"));
   c.expect_settled_on("A");
   EXPECT_EQ(c.boots().size(), 2u);
 }

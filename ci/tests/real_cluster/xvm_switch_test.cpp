@@ -14,7 +14,7 @@ namespace {
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-constexpr const char* moves_alive = "migrate -live from";
+constexpr const char* moves_alive = "live migration from";
 
 class ClusterOf2008 : public ::testing::Test {
  protected:
@@ -43,7 +43,7 @@ class ClusterOf2008 : public ::testing::Test {
 
 TEST_F(ClusterOf2008, ShutsTheGuestDownAtAPlainSwitchAndSaysWhy) {
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg").code, 0);
-  EXPECT_THAT(c.log(), HasSubstr("the cluster does not tell where this switch goes"));
+  EXPECT_THAT(c.log(), HasSubstr("the cluster does not report the target of this switch"));
   EXPECT_THAT(c.log(), Not(HasSubstr(moves_alive)));
   EXPECT_TRUE(c.eventually([&] { return c.boots().size() == 2; }));
   c.expect_settled_on("B");
@@ -64,7 +64,7 @@ TEST_F(ClusterOf2008, DoesNotBelieveTheHintOfAnEarlierSwitch) {
   EXPECT_THAT(c.log(), HasSubstr(std::string(moves_alive) + " A to B"));
   EXPECT_EQ(c.rgm("clrg switch -n C web-rg").code, 0);
   EXPECT_THAT(c.log(),
-              HasSubstr("the hint of xvm switch does not count: it was written for claim "));
+              HasSubstr("ignoring the target recorded by xvm switch: it was written for claim "));
   EXPECT_THAT(c.log(), Not(HasSubstr(std::string(moves_alive) + " B")));
   c.expect_settled_on("C");
 }

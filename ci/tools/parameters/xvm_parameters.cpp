@@ -46,11 +46,11 @@ std::string wrapped(const std::string& text, std::size_t width, const std::strin
 
 std::string allowed_and_default(const Key& key) {
   return fmt::format("Allowed: {}. {}", key.allowed,
-                     key.mandatory ? "Mandatory." : fmt::format("Default: {}.", key.default_value));
+                     key.mandatory ? "Required." : fmt::format("Default: {}.", key.default_value));
 }
 
 std::string default_of(const Parameter& p) {
-  if (p.required) return " Mandatory.";
+  if (p.required) return " Required.";
   return p.default_value.empty() ? "" : fmt::format(" Default: {}.", p.default_value);
 }
 
@@ -76,7 +76,7 @@ std::string keys_of_the_manual() {
   std::string out;
   for (const Key& key : config_keys()) {
     if (!key.group.empty())
-      out += fmt::format("{}Keys of the {}:\n\n", out.empty() ? "" : "\n", key.group);
+      out += fmt::format("{}The {} keys:\n\n", out.empty() ? "" : "\n", key.group);
     out +=
         entry_of_the_manual(key.name, fmt::format("{} {}", key.meaning, allowed_and_default(key)));
   }
@@ -115,7 +115,7 @@ std::string keys_of_the_page() {
   for (const Key& key : config_keys()) {
     std::string group;
     for (const char c : key.group) group += static_cast<char>(std::toupper(c));
-    if (!group.empty()) out += fmt::format(".SH KEYS OF THE {}\n", group);
+    if (!group.empty()) out += fmt::format(".SH {} KEYS\n", group);
     out += entry_of_a_page(key.name, fmt::format("{} {}", key.meaning, allowed_and_default(key)));
   }
   return out;
@@ -131,7 +131,7 @@ std::string keys_to_fill_in() {
       out += line + std::string(100 - line.size(), '-') + "\n\n";
     }
     const std::string text = fmt::format("{} {}{}", key.meaning, allowed_and_default(key),
-                                         key.example.empty() ? "" : " For instance:");
+                                         key.example.empty() ? "" : " Example:");
     out += wrapped(text, 100, "# ", "# ");
     out += fmt::format("{}{}={}\n\n", key.mandatory ? "" : "#", key.name,
                        key.example.empty() ? key.default_value : key.example);
@@ -205,6 +205,10 @@ int check(const fs::path& folder) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (argc == 2 && std::string_view(argv[1]) == "--version") {
+    std::cout << "xvm-parameters (ha-xvm) " XVM_VERSION "\n";
+    return 0;
+  }
   const std::string_view mode = argc == 3 ? argv[1] : "";
   try {
     if (mode == "--write") return write(argv[2]);

@@ -1,0 +1,79 @@
+#include "agent/pacemaker/meta_data.hpp"
+
+#include "agent/pacemaker/parameters.hpp"
+
+#include <fmt/format.h>
+
+namespace xvm::agent::pacemaker {
+
+namespace {
+
+// The document type of OCF 1.0 is what ocf-tester checks by; it lacks what OCF 1.1 added, which the
+// document therefore declares itself.
+constexpr std::string_view head = R"(<?xml version="1.0"?>
+<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd" [
+<!ATTLIST parameter reloadable (1|0) "0">
+<!ATTLIST action name CDATA #REQUIRED>
+]>
+<resource-agent name="guest" version="{}">
+<version>1.1</version>
+<longdesc lang="en">
+Manages a KVM or Xen virtual machine as a highly available resource: starts, stops, monitors and
+live-migrates it. A guest whose state cannot be determined is treated as unknown, never as stopped,
+so the agent does not start it on a second node. Requires fencing.
+</longdesc>
+<shortdesc lang="en">Highly available KVM or Xen virtual machine</shortdesc>
+<parameters>
+)";
+
+std::string escaped(std::string_view text) {
+  std::string out;
+  for (const char c : text) {
+    switch (c) {
+      case '&': out += "&amp;"; break;
+      case '<': out += "&lt;"; break;
+      case '>': out += "&gt;"; break;
+      case '"': out += "&quot;"; break;
+      default: out += c;
+    }
+  }
+  return out;
+}
+
+std::string_view type_of(ParameterType type) {
+  switch (type) {
+    case ParameterType::text: return "string";
+    case ParameterType::whole_number: return "integer";
+    case ParameterType::yes_no: return "boolean";
+  }
+  return "string";
+}
+
+std::string element_of(const Parameter& p) {
+  // No two resources may have the same guest.
+  const bool unique = p.name == "domain";
+  const std::string value =
+      p.default_value.empty() ? "" : fmt::format(" default=\"{}\"", escaped(p.default_value));
+  return fmt::format(
+      "<parameter name=\"{}\" unique=\"{:d}\" required=\"{:d}\" reloadable=\"{:d}\">\n"
+      "<longdesc lang=\"en\">\n{}\n</longdesc>\n<shortdesc lang=\"en\">{}</shortdesc>\n"
+      "<content type=\"{}\"{}/>\n</parameter>\n",
+      p.name, unique, p.required, is_reloadable(p), escaped(text_of(p)), escaped(p.brief),
+      type_of(p.type), value);
+}
+
+}  // namespace
+
+std::string meta_data() {
+  std::string out = fmt::format(head, XVM_VERSION);
+  for (const Parameter& p : parameters()) out += element_of(p);
+  out += "</parameters>\n<actions>\n";
+  for (const ActionAdvice& a : actions()) {
+    out += fmt::format("<action name=\"{}\" timeout=\"{}s\"", a.name, a.timeout_s);
+    if (a.interval_s != 0) out += fmt::format(" interval=\"{}s\" depth=\"0\"", a.interval_s);
+    out += "/>\n";
+  }
+  return out + "</actions>\n</resource-agent>\n";
+}
+
+}  // namespace xvm::agent::pacemaker

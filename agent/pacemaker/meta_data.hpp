@@ -1,0 +1,13 @@
+// The meta-data of ocf:ha-xvm:guest in the form of OCF 1.1, made from the tables of parameters and
+// actions.
+//
+//   std::fputs(meta_data().c_str(), stdout);
+#pragma once
+
+#include <string>
+
+namespace xvm::agent::pacemaker {
+
+std::string meta_data();
+
+}  // namespace xvm::agent::pacemaker
