@@ -66,7 +66,7 @@ record_check() {
 left_out() {
   CHECK=$((CHECK + 1))
   TABLE+=("left-out|$STEP.$CHECK|$1|||")
-  tell "Left out: $1."
+  tell "Skipped: $1."
 }
 
 # until_is SECONDS TEXT CMD...: prints what CMD said last: TEXT, if it came in time.
@@ -89,7 +89,7 @@ print_row() {
       printf '%5s %-40s %-20s %-24s %s%s%s\n' "$number" "${text:0:40}" "${expected:0:20}" \
         "${observed:0:24}" "$(verdict_colour "$verdict")" "$verdict" "$PLAIN"
       ;;
-    left-out) printf '%5s %s%s%s\n' "$number" "$DIM" "left out: ${text:0:83}" "$PLAIN" ;;
+    left-out) printf '%5s %s%s%s\n' "$number" "$DIM" "skipped: ${text:0:83}" "$PLAIN" ;;
   esac
 }
 

@@ -68,7 +68,7 @@ step_form() {
   board
   check 'members' 3 "$(until_is "$PATIENCE_S" 3 members)"
   home=$(place)
-  check 'definitions of web are on' "$home" "$(definitions)"
+  check 'web is defined on' "$home" "$(definitions)"
 }
 
 # memory_went_on FROM TO BOOT: the guest made up its boot id at random and counts since.
@@ -77,20 +77,20 @@ memory_went_on() {
   until_is 20 "$boot" boots_on "$to" >/dev/null
   read -r _ before <<<"$(ticks_on "$from" "$boot")"
   read -r after _ <<<"$(ticks_on "$to" "$boot")"
-  tell "The console of $from ends with boot $boot, tick $before; that of $to goes on with tick" \
+  tell "The console of $from ends with boot $boot, tick $before; on $to it continues with tick" \
     "${after:-none}:"
   check "boot id on $to" "$boot" "$(boots_on "$to" | tail -n 1)"
   # The line that was half printed when the memory moved is on neither console.
-  check 'ticks that are missing between the consoles' 'at most 1' \
+  check 'ticks lost between the consoles' 'at most 1' \
     "$( ((${after:-0} - before >= 1 && ${after:-0} - before <= 2)) && echo 'at most 1' ||
       echo "$before to $after")"
 }
 
 step_migrate() {
   local boot
-  step 'The guest moves alive'
-  tell "The guest made up its boot id at random and counts since. If the same boot counts on, its" \
-    "memory moved and nothing was started anew."
+  step 'Live migration'
+  tell "The guest prints a random boot id and a counter. If both carry on at the target, its" \
+    "memory was migrated and it did not reboot."
   target=n1
   [[ $home != n1 ]] || target=n2
   boot=$(boots_on "$home" | tail -n 1)
@@ -109,7 +109,7 @@ step_reboot() {
   local boot rebooted=$home
   step 'Its host is rebooted'
   boot=$(boots_on "$home" | tail -n 1)
-  tell "systemd stops Pacemaker first, which moves the guest away; libvirt ends after it."
+  tell "systemd stops Pacemaker first, which migrates the guest away; libvirt stops last."
   show_command "$home#" systemctl reboot
   happened "$home" command what=reboot
   lab shell "$home" touch /run/before-the-reboot
@@ -117,7 +117,7 @@ step_reboot() {
   check 'web runs' elsewhere "$(until_is "$PATIENCE_S" elsewhere place_but "$rebooted")"
   home=$(place)
   memory_went_on "$rebooted" "$home" "$boot"
-  check "$rebooted booted anew: power, member" 'on yes' \
+  check "$rebooted rebooted: power, member" 'on yes' \
     "$(until_is "$PATIENCE_S" 'on yes' has_rebooted "$rebooted")"
   check 'web runs on' "$home" "$(place)"
   board
@@ -144,7 +144,7 @@ step_backup() {
   local snapshot=(virsh snapshot-create-as web --disk-only --atomic --no-metadata)
   step 'A backup begins'
   tell "The guest writes numbered records to its disk, and reports each once it is flushed. A" \
-    "backup script puts an overlay on the disk, to copy the image beneath. It tells nobody."
+    "backup script adds an overlay so that it can copy the base image, without telling the cluster."
   show_command "$home#" "${snapshot[@]}"
   lab shell "$home" "${snapshot[@]}" --diskspec "vda,file=$FOLDER/storage/web.overlay" >/dev/null
   check 'web writes to' web.overlay "$(image)"
@@ -154,7 +154,7 @@ step_backup() {
 
 step_power_off() {
   local began_ms boots
-  step 'Its node loses power in mid-backup'
+  step 'Its node loses power during the backup'
   boots=$(witnessed_boots)
   dead=$home
   show_command '#' ci/lab kill "$dead"
@@ -162,8 +162,8 @@ step_power_off() {
   happened "$dead" fault what=host-crash
   lab kill "$dead"
   happened "$dead" host state=down
-  tell "Corosync misses the node, Pacemaker has it fenced (the power switch confirms that it is" \
-    "off), and only then another node may start the guest."
+  tell "Corosync detects the loss, Pacemaker fences the node (the power switch confirms that it is" \
+    "off), and only then may another node start the guest."
   check 'web runs' elsewhere "$(until_is "$PATIENCE_S" elsewhere place_but "$dead")"
   home=$(place)
   tell "After $(seconds_of $(($(now_ms) - began_ms))) s it is on $home."
@@ -174,32 +174,32 @@ step_power_off() {
   show_command '#' ci/lab witness web
   check 'boots that have written' $((boots + 1)) "$(until_is 60 $((boots + 1)) witnessed_boots)"
   { lab witness web || true; } | sed 's/^/      /'
-  check 'acknowledged writes that are missing' none "$(missing_writes)"
+  check 'acknowledged writes lost' none "$(missing_writes)"
   board
 }
 new_boots() { boots_on "$home" | tail -n 1 | grep -cvxF "$(boots_on "$dead" | tail -n 1)" || true; }
 
 step_rejoin() {
-  step 'The dead node comes back, and what it remembers is swept'
+  step 'The failed node rejoins, and its stale definition is removed'
   show_command '#' ci/lab heal "$dead"
   happened "$dead" repair what=boot-host
   lab heal "$dead"
   happened "$dead" host state=up
   check "$dead: power, member" 'on yes' "$(until_is "$PATIENCE_S" 'on yes' is_member "$dead")"
   happened "$dead" member state=yes
-  tell "Its disk held the definition of web, from before the crash. Started there by mistake it" \
-    "would be a second copy. It names the old image, too. The agent removes it:"
-  check 'definitions of web are on' "$home" "$(until_is 120 "$home" definitions)"
+  tell "It still has the definition of web from before the crash. Starting that by mistake" \
+    "would run a second instance, on the old image. The agent removes it:"
+  check 'web is defined on' "$home" "$(until_is 120 "$home" definitions)"
   check 'web runs on' "$home" "$(place)"
 }
 
 step_timeline() {
-  step 'The timeline of this very run'
+  step 'The timeline of this run'
   local traces=("$FOLDER"/nodes/*/agent/web/trace.ndjson)
   tell "Every step of the agent on the three nodes was recorded, in the format of the simulator." \
-    "First the simulator's model is asked whether it would have made the same steps:"
+    "First, check that the simulator's model takes the same steps:"
   show_command '#' xvm-sim replay 'n*/trace.ndjson'
-  check 'traces whose every step the model makes' 3 \
+  check 'traces that match the model' 3 \
     "$("$PROGRAMS/xvm-sim" replay "${traces[@]}" | grep -c 'the model makes every step' || true)"
   show_command '#' xvm-sim report 'n*/trace.ndjson' -o "$TIMELINE"
   "$PROGRAMS/xvm-sim" report "$HAPPENINGS" "${traces[@]}" -o "$TIMELINE" | sed 's/^/      /'

@@ -26,47 +26,47 @@ newest_claim() {
 state_of() { ask_virsh domstate "$1" --reason 2>/dev/null | sed 's/ (.*//' || true; }
 
 step_validate() {
-  step 'Validate: can this resource work here?'
-  tell "A cluster manager asks this before it takes the resource. Warnings are for people: the" \
-    "demo's ADMIN is local and libvirt locks no disks, which a real cluster should change."
+  step 'Validate: can this node run the guest?'
+  tell "The cluster manager runs this before it accepts a resource. The warnings are expected: the" \
+    "demo's ADMIN is local and disk locking is off. Fix both in a production cluster."
   call_agent web "$WORK/web.conf" validate
   check 'exit code of validate' 0 "$CODE"
-  tell "A mistake in the configuration: FAILOVR instead of FAILOVER."
+  tell "Now with a typo in the configuration: FAILOVR instead of FAILOVER."
   sed 's/FAILOVER/FAILOVR/' "$WORK/web.conf" >"$WORK/wrong.conf"
   call_agent web "$WORK/wrong.conf" validate
-  check 'exit code with the mistake' 1 "$CODE"
-  check 'definitions of web (validate makes none)' 0 "$(definitions web)"
+  check 'exit code with the typo' 1 "$CODE"
+  check 'definitions of web (none expected)' 0 "$(definitions web)"
 }
 
 step_start() {
-  step 'Start: defined from the file, exported, created'
-  tell "The guest is not known here yet. The agent links a claim in ADMIN, so that no other node" \
-    "starts it, defines it, saves the definition (the export) in ADMIN and creates the guest."
+  step 'Start: define the guest, store its definition, boot it'
+  tell "The guest is not defined here yet. The agent records its claim in ADMIN, so that no other node" \
+    "starts the guest. It then defines the guest, stores the definition in ADMIN and boots it."
   call_agent web "$WORK/web.conf" start
   check 'exit code of start' 0 "$CODE"
   await_ready web
-  check 'state of web, says virsh' running "$(state_of web)"
+  check 'state of web (virsh)' running "$(state_of web)"
   check "$COUNTED of web" 1 "$(guests_running web)"
   check 'persistent definitions of web' 1 "$(definitions web)"
-  check 'export in ADMIN and definition' identical \
+  check 'definition stored in ADMIN' identical \
     "$(export_is_like web "$(definition_on_place web)")"
-  check 'newest claim in ADMIN' held "$(newest_claim web)"
+  check 'latest claim in ADMIN' held "$(newest_claim web)"
 }
 
 step_probe() {
-  step 'Probe: is it well?'
-  tell "The cluster manager asks this every minute or so. A probe changes nothing."
+  step 'Probe: is the guest healthy?'
+  tell "The cluster manager runs this about once a minute. It does not change the guest."
   call_agent web "$WORK/web.conf" probe
   check 'exit code of probe (0: healthy)' 0 "$CODE"
-  check 'the reason it logged' healthy "$(reason_logged healthy)"
+  check 'logged reason' healthy "$(reason_logged healthy)"
   check "$COUNTED of web" 1 "$(guests_running web)"
 }
 
 step_manual_start() {
   local before now
-  step "Manual start: an administrator acts behind the agent's back"
+  step "Manual start: an administrator bypasses the agent"
   before=$(boot_of web)
-  tell "An administrator shuts the guest down and starts it again with virsh alone:"
+  tell "An administrator shuts the guest down and starts it again with virsh:"
   show_command "$PROMPT" virsh shutdown web
   if ask_virsh shutdown web; then until_is 20 'shut off' state_of web >/dev/null; fi
   show_command "$PROMPT" virsh start web
@@ -74,10 +74,10 @@ step_manual_start() {
   await_ready web "$before"
   now=$(boot_of web)
   tell "The $BOOT was ${before:-none} and is ${now:-none}. Now the cluster starts the resource." \
-    "That must succeed, without a second guest and without booting this one again:"
+    "This must succeed without starting a second instance or rebooting the guest:"
   call_agent web "$WORK/web.conf" start
   check 'exit code of start' 0 "$CODE"
-  check 'the reason it logged' already-running "$(reason_logged already-running)"
+  check 'logged reason' already-running "$(reason_logged already-running)"
   check "$COUNTED of web" 1 "$(guests_running web)"
   await_sign web
   check "$BOOT" "${now:-one}" "$(boot_of web)"

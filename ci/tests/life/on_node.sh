@@ -3,7 +3,7 @@
 # QEMU guests. The observations use virsh, /proc, the console's log and libvirt's own files; none of
 # them asks control_xvm.
 
-PLACE='a real node: libvirtd and QEMU in namespaces of their own (docs/lab.md)'
+PLACE='a real node: libvirtd and QEMU in their own namespaces (docs/lab.md)'
 PROMPT='A#'
 COUNTED='emulator processes'
 BOOT='boot id on the console'
@@ -57,7 +57,7 @@ is_ready() { # NAME OLD_BOOT
 # await_ready NAME [OLD_BOOT]: until it says READY with another boot id; not when it is off.
 await_ready() {
   local deadline=$((SECONDS + 60))
-  tell "Waiting until the guest says READY on its console ..."
+  tell "Waiting until the guest prints READY on its console ..."
   until is_ready "$1" "${2:-}"; do
     ((SECONDS < deadline)) && [[ $(emulators "$1") != 0 ]] || return 0
     sleep 0.2

@@ -25,18 +25,18 @@ show_configuration() {
 }
 
 preparation() {
-  heading "Preparation, by hand"
-  tell "The guest 'web' is to live on $PLACE."
+  heading "Manual setup"
+  tell "The guest 'web' will run on $PLACE."
   # shellcheck disable=SC2016 # names for the reader
-  tell '$DEMO is' "$WORK, removed at the end;" '$ADMIN is' "$ADMIN, the folder that" \
+  tell '$DEMO is' "$WORK, removed at the end;" '$ADMIN is' "$ADMIN, the directory that" \
     "all nodes of a cluster would share. The agent under test is $PROGRAM." \
-    "What it logs is shown with the seconds since the call, in the words of docs/architecture.md."
-  has_console && tell "Lines that begin with 'A#' are typed on node A."
-  tell "An administrator makes the resource's folder in ADMIN once, by hand: the agent never" \
-    "does, so that a missing mount is not taken for a resource without history."
+    "Its log is shown with the seconds since each call."
+  has_console && tell "Lines that start with 'A#' are commands run on node A."
+  tell "An administrator creates the resource's directory in ADMIN manually. The agent never" \
+    "does, so that a missing mount is not mistaken for a new resource."
   prepare_admin web
   prepare_definition web
   prepare_configuration "$WORK/web.conf" "$WORK/web.xml"
-  tell "The definition of the guest, as libvirt wants it, is in a file that DOMAIN names:"
+  tell "DOMAIN points to the guest's domain XML file:"
   show_configuration "$WORK/web.conf"
 }
