@@ -1,6 +1,7 @@
 xvm_room(agent_control
   SOURCES
     cluster.cpp
+    crm_mon.cpp
     definition_watcher.cpp
     find_domain.cpp
     guest_care.cpp

@@ -1,6 +1,7 @@
 #include "agent/pacemaker/pacemaker.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/crm_mon.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/pacemaker/cib_archive.hpp"
 #include "agent/process/command_run.hpp"
@@ -92,47 +93,13 @@ std::vector<std::string> excluded_nodes(std::string_view constraints,
 
 namespace {
 
-constexpr const char* crm_mon = "/usr/sbin/crm_mon";
-constexpr int not_installed = 5;
-
-bool is_proven_dead(const pugi::xml_node& node) {
-  return !node.attribute("online").as_bool(true) && !node.attribute("unclean").as_bool(true) &&
-         !node.attribute("pending").as_bool(true);
-}
-
-bool is_settled_node(const pugi::xml_node& node) {
-  return node.attribute("online").as_bool() && !node.attribute("unclean").as_bool(true) &&
-         !node.attribute("pending").as_bool(true);
-}
-
-// Of the nodes of Pacemaker Remote, those inside a guest or a bundle name the resource that they
-// are; a host is one by itself. Pacemaker 2.0 wrote container_id.
-bool can_be_hypervisor(const pugi::xml_node& node) {
-  return std::string_view(node.attribute("type").value()) != "ping" &&
-         !node.attribute("id_as_resource") && !node.attribute("container_id");
-}
-
 // OCF's "not installed": the agent's own word for a node without a hypervisor, and Pacemaker's for
-// one without the agent. Whoever installs one there cleans the resource up, and is probed anew.
-bool was_found_without(const pugi::xml_node& root, const std::string& node,
+// one without the agent. Whoever installs one there cleans the resource up, and is probed again.
+bool was_found_without(const CrmStatus& status, const std::string& node,
                        std::string_view resource) {
-  for (const pugi::xml_node place : root.child("node_history").children("node")) {
-    if (place.attribute("name").value() != node) continue;
-    for (const pugi::xml_node history : place.children("resource_history")) {
-      if (history.attribute("id").value() != resource) continue;
-      for (const pugi::xml_node operation : history.children("operation_history")) {
-        const bool is_probe = std::string_view(operation.attribute("task").value()) == "probe";
-        if (is_probe && operation.attribute("rc").as_int() == not_installed) return true;
-      }
-    }
-  }
-  return false;
-}
-
-bool is_served_by_another_agent(const pugi::xml_node& resource) {
-  return runs_guests(resource.attribute("resource_agent").value()) &&
-         resource.attribute("managed").as_bool(true) &&
-         std::string_view(resource.attribute("target_role").value()) != "Stopped";
+  return std::ranges::any_of(status.history, [&](const CrmHistory& history) {
+    return history.is_not_installed && history.node == node && history.resource == resource;
+  });
 }
 
 PictureAnswer without(std::string note) { return {std::nullopt, false, std::move(note)}; }
@@ -142,53 +109,35 @@ PictureAnswer without(std::string note) { return {std::nullopt, false, std::move
 bool is_under_way(std::string_view role) { return role.ends_with("ing"); }
 
 PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resource) {
-  pugi::xml_document document;
-  if (!document.load_buffer(crm_mon_xml.data(), crm_mon_xml.size())) {
-    return without("crm_mon answered no XML");
-  }
-  const pugi::xml_node root = document.child("pacemaker-result");
+  const auto status = read_crm_status(crm_mon_xml);
+  if (!status) return without("crm_mon did not print valid XML");
+  if (status->nodes.empty()) return without("crm_mon names no nodes");
   ClusterPicture picture;
-  for (const pugi::xml_node node : root.child("nodes").children("node")) {
-    const std::string name = node.attribute("name").value();
-    picture.nodes.push_back({name, is_proven_dead(node),
-                             can_be_hypervisor(node) && !was_found_without(root, name, resource),
-                             is_settled_node(node)});
+  for (const CrmNode& node : status->nodes) {
+    const bool is_clean = node.unclean == false && node.pending == false;
+    picture.nodes.push_back(
+        {node.name, node.online == false && is_clean,
+         node.can_be_hypervisor && !was_found_without(*status, node.name, resource),
+         node.online == true && is_clean});
   }
-  if (picture.nodes.empty()) return without("crm_mon names no nodes");
-  for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
-    picture.resources.emplace_back(found.node().attribute("id").value());
-    if (found.node().attribute("orphaned").as_bool() ||
-        found.node().attribute("removed").as_bool()) {
-      picture.deleted.push_back(picture.resources.back());
+  for (const CrmResource& found : status->resources) {
+    picture.resources.push_back(found.id);
+    if (found.deleted) picture.deleted.push_back(found.id);
+    if (runs_guests(found.agent) && found.managed && !found.disabled) {
+      picture.of_other_agents.push_back(found.id);
     }
-    if (is_served_by_another_agent(found.node())) {
-      picture.of_other_agents.push_back(picture.resources.back());
-    }
-    if (picture.resources.back() != resource) continue;
-    picture.action_runs = is_under_way(found.node().attribute("role").value());
-    for (const pugi::xml_node node : found.node().children("node")) {
-      picture.active_on.emplace_back(node.attribute("name").value());
-    }
-    for (pugi::xml_node outer = found.node().parent(); outer; outer = outer.parent()) {
-      if (outer.attribute("id")) picture.groups.emplace_back(outer.attribute("id").value());
-    }
+    if (found.id != resource) continue;
+    picture.action_runs = is_under_way(found.role);
+    picture.active_on.insert(picture.active_on.end(), found.nodes.begin(), found.nodes.end());
+    picture.groups.insert(picture.groups.end(), found.groups.begin(), found.groups.end());
   }
   return {std::move(picture), false, ""};
 }
 
 PictureAnswer ask_cluster(const std::string& resource, std::uint32_t bound_ms) {
-  constexpr int not_connected = 102;
-  const CommandRun run = run_command({.program = crm_mon,
-                                      .words = {"--one-shot", "--inactive", "--output-as=xml"},
-                                      .timeout_ms = bound_ms,
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{16} * 1024 * 1024});
-  if (run.succeeded()) return read_picture(run.output, resource);
-  const bool is_missing = run.end == CommandEnd::not_started;
-  const bool no_cluster =
-      is_missing || (run.end == CommandEnd::exited && run.number == not_connected);
-  return {std::nullopt, no_cluster,
-          no_cluster && !is_missing ? "Pacemaker does not run on this node" : run.note};
+  const CrmMonAnswer answer = ask_crm_mon(bound_ms);
+  if (answer.succeeded) return read_picture(answer.xml, resource);
+  return {std::nullopt, answer.no_cluster, answer.note};
 }
 
 bool Pacemaker::is_no_resource(const std::string& name) const {

@@ -1,0 +1,112 @@
+#include "agent/control/crm_mon.hpp"
+
+#include "agent/process/command_run.hpp"
+
+#include <strings.h>
+#include <unistd.h>
+#include <pugixml.hpp>
+
+namespace xvm::agent {
+namespace {
+
+std::optional<bool> crm_flag(pugi::xml_node element, const char* name) {
+  const pugi::xml_attribute flag = element.attribute(name);
+  return flag ? std::optional(flag.as_bool()) : std::nullopt;
+}
+
+CrmNode read_crm_node(pugi::xml_node node) {
+  // Nodes of Pacemaker Remote inside a guest or a bundle name the resource that they are.
+  // Pacemaker 2.0 wrote container_id.
+  const bool is_inside = node.attribute("id_as_resource") || node.attribute("container_id");
+  return {.name = node.attribute("name").value(),
+          .online = crm_flag(node, "online"),
+          .unclean = crm_flag(node, "unclean"),
+          .pending = crm_flag(node, "pending"),
+          .shutdown = node.attribute("shutdown").as_bool(),
+          .standby = node.attribute("standby").as_bool(),
+          .maintenance = node.attribute("maintenance").as_bool(),
+          .can_be_hypervisor =
+              !is_inside && std::string_view(node.attribute("type").value()) != "ping"};
+}
+
+CrmResource read_crm_resource(pugi::xml_node element) {
+  CrmResource resource{
+      .id = element.attribute("id").value(),
+      .agent = element.attribute("resource_agent").value(),
+      .role = element.attribute("role").value(),
+      // It is printed as the administrator typed it.
+      .disabled = ::strcasecmp(element.attribute("target_role").value(), "Stopped") == 0,
+      .managed = element.attribute("managed").as_bool(true),
+      .maintenance = element.attribute("maintenance").as_bool(),
+      .blocked = element.attribute("blocked").as_bool(),
+      .failed = element.attribute("failed").as_bool(),
+      .deleted = element.attribute("orphaned").as_bool() || element.attribute("removed").as_bool()};
+  for (const pugi::xml_node node : element.children("node")) {
+    resource.nodes.emplace_back(node.attribute("name").value());
+  }
+  for (pugi::xml_node outer = element.parent(); outer; outer = outer.parent()) {
+    if (outer.attribute("id")) resource.groups.emplace_back(outer.attribute("id").value());
+  }
+  return resource;
+}
+
+CrmHistory read_crm_history(pugi::xml_node element) {
+  constexpr int ocf_not_installed = 5;
+  // Pacemaker writes infinity as 1000000; a threshold of 0 stands for none.
+  const long long threshold = element.attribute("migration-threshold").as_llong();
+  CrmHistory history{
+      .node = element.parent().attribute("name").value(),
+      .resource = element.attribute("id").value(),
+      .is_banned = threshold > 0 && element.attribute("fail-count").as_llong() >= threshold};
+  for (const pugi::xml_node operation : element.children("operation_history")) {
+    const bool is_probe = std::string_view(operation.attribute("task").value()) == "probe";
+    if (is_probe && operation.attribute("rc").as_int() == ocf_not_installed) {
+      history.is_not_installed = true;
+    }
+  }
+  return history;
+}
+
+}  // namespace
+
+CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program) {
+  constexpr int not_connected = 102;
+  if (::access(program.c_str(), X_OK) != 0) {
+    return {.no_cluster = true, .note = program + " is not installed"};
+  }
+  CommandRun run = run_command({.program = program,
+                                .words = {"--one-shot", "--inactive", "--output-as=xml"},
+                                .timeout_ms = bound_ms,
+                                .environment = own_environment(),
+                                .kept_bytes = std::size_t{16} * 1024 * 1024});
+  if (run.succeeded()) return {.succeeded = true, .xml = std::move(run.output)};
+  if (run.end == CommandEnd::exited && run.number == not_connected) {
+    return {.no_cluster = true, .note = "Pacemaker does not run on this node"};
+  }
+  return {.note = run.note};
+}
+
+std::optional<CrmStatus> read_crm_status(std::string_view xml) {
+  pugi::xml_document document;
+  if (!document.load_buffer(xml.data(), xml.size())) return std::nullopt;
+  pugi::xml_node root = document.document_element();
+  if (root.child("cluster_status")) root = root.child("cluster_status");
+  CrmStatus status;
+  for (const pugi::xml_node node : root.child("nodes").children("node")) {
+    status.nodes.push_back(read_crm_node(node));
+  }
+  for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
+    status.resources.push_back(read_crm_resource(found.node()));
+  }
+  for (const pugi::xml_node node : root.child("node_history").children("node")) {
+    for (const pugi::xml_node element : node.children("resource_history")) {
+      CrmHistory history = read_crm_history(element);
+      if (history.is_banned || history.is_not_installed) {
+        status.history.push_back(std::move(history));
+      }
+    }
+  }
+  return status;
+}
+
+}  // namespace xvm::agent
