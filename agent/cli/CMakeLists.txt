@@ -10,50 +10,63 @@ xvm_room(agent_cli
     cluster_sight.cpp
     configured_guests.cpp
     definition_command.cpp
-    former_claim_sets.cpp
     forget_command.cpp
+    former_claim_sets.cpp
     guest_places.cpp
+    host_programs.cpp
     host_service.cpp
+    joined_nodes.cpp
     known_resources.cpp
     leave_plan.cpp
     live_pacemaker.cpp
     metrics.cpp
     migration_outlook.cpp
-    orders.cpp
+    node_versions.cpp
+    pacemaker_sight.cpp
+    reason_words.cpp
     record_place.cpp
-    situation.cpp
+    recorded_trace.cpp
+    remarks.cpp
     situation_text.cpp
+    status_table.cpp
     status_watch.cpp
     survey.cpp
     switch_over.cpp
     take_over.cpp
+    take_over_checks.cpp
     tending.cpp
     terminal.cpp
-    take_over_checks.cpp
   LINKS xvm_agent_control xvm_agent_gds xvm_agent_process xvm_agent_pacemaker
         xvm_command_line pugixml::pugixml)
+target_compile_definitions(xvm_agent_cli PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 add_subdirectory(certificates)
 add_subdirectory(check)
+add_subdirectory(commands)
 add_subdirectory(lifecycle)
 xvm_program(xvm SOURCES xvm.cpp
-  LINKS xvm_agent_cli xvm_agent_cli_certificates xvm_agent_cli_check xvm_agent_cli_lifecycle)
+  LINKS xvm_agent_cli_commands xvm_agent_cli_certificates xvm_agent_cli_check
+        xvm_agent_cli_lifecycle)
 xvm_test(agent_cli_test
   SOURCES
     adoption_jobs_test.cpp
-    advised_commands_test.cpp
     attendance_test.cpp
     call_off_test.cpp
     cluster_sight_test.cpp
     former_claim_sets_test.cpp
     host_service_test.cpp
+    joined_nodes_test.cpp
     known_resources_test.cpp
     leave_plan_test.cpp
     live_pacemaker_test.cpp
     metrics_test.cpp
     migration_outlook_test.cpp
+    node_versions_test.cpp
+    pacemaker_sight_test.cpp
+    reason_words_test.cpp
     record_place_test.cpp
-    situation_test.cpp
+    remarks_test.cpp
     situation_text_test.cpp
+    status_table_test.cpp
     status_watch_test.cpp
     survey_test.cpp
     switch_over_test.cpp
@@ -65,7 +78,8 @@ target_compile_definitions(agent_cli_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOUR
 
 # The real programs over libvirt's test driver.
 xvm_test(agent_xvm_test
-  SOURCES ${PROJECT_SOURCE_DIR}/agent/hypervisor/testing/silent_daemon.cpp xvm_test.cpp
+  SOURCES ${PROJECT_SOURCE_DIR}/agent/hypervisor/testing/silent_daemon.cpp
+          advised_commands_test.cpp xvm_test.cpp
   LINKS xvm_agent_cli)
 target_compile_definitions(agent_xvm_test PRIVATE
   CONTROL_XVM="$<TARGET_FILE:control_xvm>" XVM="$<TARGET_FILE:xvm>"

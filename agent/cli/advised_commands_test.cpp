@@ -1,8 +1,7 @@
 // Every command that the agent or the manual advises exists, with its options: virsh, Pacemaker's
-// tools and xvm are asked for their own help. Whether it also helps: ci/tests/pacemaker, ci/cluster.
-#include "agent/cli/orders.hpp"
+// tools and xvm are asked for their own help. Whether it also helps: ci/tests/pacemaker,
+// ci/cluster.
 #include "agent/process/command_run.hpp"
-#include "model/text/command_line.hpp"
 
 #include <gmock/gmock.h>
 #include <unistd.h>
@@ -13,6 +12,7 @@
 #include <map>
 #include <regex>
 #include <set>
+#include <sstream>
 
 namespace xvm::agent {
 namespace {
@@ -85,6 +85,12 @@ std::string help_of(const std::string& program, const std::vector<std::string>& 
   return run.succeeded() ? run.output : std::string();
 }
 
+std::vector<std::string> xvm_completions(std::vector<std::string> words) {
+  words.insert(words.begin(), "complete");
+  std::istringstream lines(help_of(XVM, words));
+  return {std::istream_iterator<std::string>(lines), {}};
+}
+
 bool is_here(const std::string& program) {
   if (::access(program.c_str(), X_OK) == 0) return true;
   std::cout << "not checked: no " << program << " here\n";
@@ -129,8 +135,9 @@ TEST(AdvisedCommands, OfPacemakerExist) {
 
 TEST(AdvisedCommands, OfXvmExist) {
   const auto commands = commands_like(std::regex(R"(\bxvm ([a-z]+)((?: \S+)?(?: --[a-z-]+)+)?)"));
-  const std::vector<std::string> known = completions({});
+  const std::vector<std::string> known = xvm_completions({});
   const std::set<std::string> names(known.begin(), known.end());
+  std::map<std::string, std::vector<std::string>> has;
   std::size_t checked = 0;
   for (const auto& [command, where] : commands) {
     const std::string name = command.substr(4, command.find(' ', 4) - 4);
@@ -140,9 +147,9 @@ TEST(AdvisedCommands, OfXvmExist) {
       continue;
     }
     ++checked;
-    const std::vector<std::string> has = completions({name, ""});
+    if (!has.contains(name)) has[name] = xvm_completions({name});
     for (const std::string& option : options) {
-      EXPECT_THAT(has, testing::Contains(option)) << where << ": " << command;
+      EXPECT_THAT(has[name], testing::Contains(option)) << where << ": " << command;
     }
   }
   EXPECT_GT(checked, 10U);

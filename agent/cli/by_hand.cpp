@@ -2,7 +2,6 @@
 
 #include "agent/cli/adoption_jobs.hpp"
 #include "agent/cli/host_service.hpp"
-#include "agent/cli/leave_plan.hpp"
 #include "agent/cli/situation.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
@@ -22,9 +21,7 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
-#include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
@@ -38,12 +35,13 @@ HandEnd refuse(const std::string& why) { return {refused_or_failed, why + "\n"};
 std::string who_is_in_the_way(const Options& o) {
   const std::string method = running_method(LocalFolder(o.state_folder, o.resource));
   if (method.empty()) return {};
-  return fmt::format("a method of {} runs on this node: {}; nothing was done", o.resource, method);
+  return fmt::format("an action of {} is in progress on this node: {}; nothing was done",
+                     o.resource, method);
 }
 
 // Under Pacemaker its crm_mon says who is a member. Where nobody does, every node counts as one.
 void ask_pacemaker(Options& o, std::int64_t budget_ms) {
-  Config config = o.settings ? *o.settings : load(o.config).config;
+  Config config = settings_of(o);
   add_joined(config.nodelist, o.joined);
   if (config.nodelist.size() > max_nodes) config.nodelist.resize(max_nodes);
   const NodeId self = node_called(o.node, config.nodelist);
@@ -76,7 +74,7 @@ HandEnd run_method(Options o, Method method, std::int64_t budget_ms = 300'000) {
     if (!called.because.empty()) {
       end.text += fmt::format("  because: {}\n", without_numbers(called.because));
     }
-    end.text += fmt::format("  to do: {}\n  xvm explain {} tells what it saw\n",
+    end.text += fmt::format("  to do: {}\n  details: xvm explain {}\n",
                             cure.empty()
                                 ? words.remedy_in_full(cluster_of(o)->engine() == Engine::pacemaker)
                                 : std::string(cure),
@@ -95,19 +93,18 @@ const NodeSituation* here(const Situation& s) {
 // Why the guest cannot be taken from this node; empty: it can.
 std::string obstacle(const Situation& s, const NodeSituation& own) {
   if (own.seen.activity == Activity::unknown) {
-    return fmt::format("nobody can say whether {} runs here: {}", s.domain, own.trouble);
+    return fmt::format("cannot tell whether {} runs here: {}", s.domain, own.trouble);
   }
   for (const NodeSituation& n : s.nodes) {
     if (&n == &own || !is_active(classify(n.seen))) continue;
     return is_active(classify(own.seen))
-               ? fmt::format("{} is active on {} too: destroy the wrong copy first", s.domain,
+               ? fmt::format("{} is active on {} too: destroy the wrong instance first", s.domain,
                              n.node)
-               : fmt::format("{} runs on {}: call xvm adopt there", s.domain, n.node);
+               : fmt::format("{} runs on {}: run xvm adopt there", s.domain, n.node);
   }
   const Seen seen = classify(own.seen);
   if (seen == Seen::absent) {
-    return fmt::format("{} is not known to the hypervisor here: start or define it first",
-                       s.domain);
+    return fmt::format("{} is not defined on this node: start or define it first", s.domain);
   }
   if (seen != Seen::executing && seen != Seen::defined) {
     return fmt::format("{} is {} here: resume or destroy it first", s.domain,
@@ -127,7 +124,7 @@ HandEnd export_here(const Options& o) {
   const Saved saved =
       export_definition(places_of(p, make_hypervisor), Method::reconcile, p.resource->self);
   if (saved.outcome != ExportOutcome::intact) {
-    return refuse("the definition could not be exported to ADMIN: " + saved.trouble);
+    return refuse("cannot save the definition: " + saved.trouble);
   }
   if (!saved.is_current) {
     return refuse(
@@ -136,7 +133,7 @@ HandEnd export_here(const Options& o) {
                     "{0} --use FILE",
                     o.resource));
   }
-  return {all_is_well, fmt::format("{}: its definition is exported; the cluster can start it on "
+  return {all_is_well, fmt::format("{}: its definition is saved; the cluster can start it on "
                                    "any node\n",
                                    o.resource)};
 }
@@ -148,8 +145,7 @@ std::string next_step(const Situation& s, const NodeSituation& own) {
       s.cluster == "Pacemaker"
           ? fmt::format("crm_resource --refresh --resource {} --node {}", s.resource, own.node)
           : fmt::format("clrg switch -n {} {}", own.node, s.group);
-  return fmt::format("  the cluster does not know yet that it runs here; tell it by: {}\n",
-                     command);
+  return fmt::format("  the cluster does not know yet that it runs here; run: {}\n", command);
 }
 
 }  // namespace
@@ -171,9 +167,9 @@ HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostProg
   if (!may_shut_down(care, is_silent && host_goes_down(programs))) {
     return refuse(fmt::format(
         "{}: {}; nothing was done", o.resource,
-        is_silent ? "crm_mon does not tell whether Pacemaker manages it: try again, or stop "
+        is_silent ? "cannot tell whether Pacemaker manages it (crm_mon fails): try again, or stop "
                     "Pacemaker first"
-                  : "Pacemaker looks after it and would start it again: set its target-role to "
+                  : "Pacemaker manages it and would start it again: set its target-role to "
                     "Stopped instead"));
   }
   return run_method(o, Method::stop, timeout_ms);
@@ -194,7 +190,7 @@ HandEnd adopt(const Options& o, std::int64_t patience_ms) {
   start.adopts = true;
   HandEnd end = is_off ? export_here(o) : run_method(start, Method::start);
   if (end.code != all_is_well) return end;
-  const Config config = o.settings ? *o.settings : load(o.config).config;
+  const Config config = settings_of(o);
   if (config.domain.naming == DomainNaming::file) {
     take_as_applied(config.domain.text, AdminFolder(config.admin, o.resource));
   }

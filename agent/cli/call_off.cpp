@@ -55,7 +55,7 @@ class MoveUnderWay {
     if (found.key.uuid.empty()) return found.why;
     const std::string uri = Hypervisors(*p_.resource, nullptr).uri_of(moving.owner);
     const bool is_peer = moving.owner != p_.resource->self;
-    std::string said = "no PEER_URI leads to " + node(moving.owner);
+    std::string said = "PEER_URI is not set, so xvm cannot reach " + node(moving.owner);
     while (!uri.empty() && Clock::now() < end_) {
       const std::optional<Claim> now = newest_claim();
       if (now && now->epoch != moving.epoch && !now->unsettled()) {
@@ -79,7 +79,7 @@ class MoveUnderWay {
       }
       std::this_thread::sleep_for(pause);
     }
-    return said.empty() ? "it is not settled yet" : said;
+    return said.empty() ? "the migration has not ended yet" : said;
   }
 
   std::string too_late(const Claim& moving) const {
@@ -122,12 +122,11 @@ class MoveUnderWay {
 };
 
 SwitchEnd called_off(const MoveUnderWay& move, const Claim& moving, const std::string& remark) {
-  return {.exit_code = 0,
-          .output = fmt::format("{} stays on {}: the move to {} is called off\n{}", move.name(),
-                                move.node(moving.owner), move.node(moving.other), remark)};
+  return {
+      .exit_code = 0,
+      .output = fmt::format("{} stays on {}: the migration to {} was cancelled\n{}", move.name(),
+                            move.node(moving.owner), move.node(moving.other), remark)};
 }
-
-// --- Pacemaker -----------------------------------------------------------------------------------
 
 // A migrate_to that fails has the guest restarted, but for a resource that is not managed. If this
 // process is killed, `xvm attend` releases the hold.
@@ -137,9 +136,9 @@ SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& mo
   const std::string& name = move.name();
   const HostPrograms programs = programs_in(order.pacemaker_commands);
   if (const std::string why = pacemaker::take_hold({programs.cibadmin}, name); !why.empty()) {
-    return {.error = "nothing was called off: " + why};
+    return {.error = "cannot cancel: " + why};
   }
-  const std::string later = "; the service ha-xvm has Pacemaker manage " + name + " again later";
+  const std::string later = "; the service ha-xvm will make " + name + " managed again";
   const std::string trouble = move.abort(moving);
   if (!trouble.empty()) return {.error = trouble + later};
   const std::string late = move.too_late(moving);
@@ -152,13 +151,11 @@ SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& mo
   if (!end.trouble.empty()) return {.error = end.trouble + later};
   if (!late.empty()) return {.error = late};
   const std::string remark = fmt::format(
-      "Pacemaker would move it again: Pacemaker leaves {0} alone until that changes, its node "
+      "Pacemaker would migrate it again, so {0} stays unmanaged until that changes, its node "
       "stops, or you run crm_resource --resource {0} --meta --delete-parameter is-managed\n",
       name);
   return called_off(move, moving, end.remains ? remark : "");
 }
-
-// --- Resource Group Manager ----------------------------------------------------------------------
 
 // The stop fails, since the guest is not off. That failure is cleared, and the group brought online
 // where its guest runs.
@@ -169,13 +166,13 @@ SwitchEnd call_off_by_rgm(const SwitchOrder& order, const MoveUnderWay& move, co
       cluster.ask({"scha_resource_get", {"-O", "FAILOVER_MODE", "-R", o.resource, "-G", o.group}});
   if (mode.lines.size() != 1 || mode.lines.front() == "HARD") {
     return {.error = fmt::format(
-                "nothing was called off: {}",
+                "cannot cancel: {}",
                 mode.lines.size() == 1
                     ? "with Failover_mode HARD the cluster would reset " + move.node(moving.owner)
                     : mode.note)};
   }
   if (const std::string why = move.write_hint(moving); !why.empty()) {
-    return {.error = "nothing was called off: " + why};
+    return {.error = "cannot cancel: " + why};
   }
   const std::string trouble = move.abort(moving);
   const std::string source = move.node(moving.owner);
@@ -196,7 +193,7 @@ SwitchEnd call_off_by_rgm(const SwitchOrder& order, const MoveUnderWay& move, co
   std::string remark;
   if (!clear.succeeded() || !online.succeeded()) {
     remark = fmt::format(
-        "the cluster does not look after it yet: clrs clear -f STOP_FAILED {}; "
+        "the cluster does not manage it yet: clrs clear -f STOP_FAILED {}; "
         "clrg switch -n {} {}\n",
         o.resource, source, o.group);
   }
@@ -210,8 +207,8 @@ SwitchEnd call_off(const SwitchOrder& order) {
   if (!p.errors.empty()) return {.error = p.errors.front()};
   const MoveUnderWay move(order, p);
   const std::optional<Claim> claim = move.newest_claim();
-  if (!claim) return {.error = "the claims cannot be read: nobody knows whether it moves"};
-  if (!claim->is_moving()) return {.error = move.name() + " does not move: nothing to call off"};
+  if (!claim) return {.error = "cannot read the claims, so cannot tell whether it is migrating"};
+  if (!claim->is_moving()) return {.error = move.name() + " is not migrating: nothing to cancel"};
   return cluster_commands_present(order.common.cluster_commands)
              ? call_off_by_rgm(order, move, *claim)
              : call_off_by_pacemaker(order, move, *claim);

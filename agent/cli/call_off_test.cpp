@@ -67,7 +67,7 @@ class CallOff : public RealFolder {
 
 TEST_F(CallOff, TouchesNothingWhereNothingMoves) {
   claim({1, ClaimState::held, n1, NodeId::none, false});
-  EXPECT_THAT(call_off(order).error, HasSubstr("does not move"));
+  EXPECT_THAT(call_off(order).error, HasSubstr("is not migrating"));
   EXPECT_THAT(cluster->configuration(), ::testing::Not(HasSubstr("is-managed")));
 }
 
@@ -78,7 +78,7 @@ TEST_F(CallOff, HasPacemakerLeaveTheGuestAloneUntilItHasLookedAgain) {
   moves();
   const SwitchEnd end = call_off_while_it_settles(n1, n2);
   EXPECT_EQ(end.error, "");
-  EXPECT_EQ(end.output, "web-rs stays on n1: the move to n2 is called off\n");
+  EXPECT_EQ(end.output, "web-rs stays on n1: the migration to n2 was cancelled\n");
   EXPECT_EQ(cluster->said(),
             "--clear --resource web-rs --node n2\n--refresh --resource web-rs --force\n");
   EXPECT_EQ(cluster->configuration(), before);
@@ -89,7 +89,7 @@ TEST_F(CallOff, HasPacemakerLeaveTheGuestAloneWhileItWouldMoveItAgain) {
   moves();
   const SwitchEnd end = call_off_while_it_settles(n1, n2);
   EXPECT_EQ(end.exit_code, 0);
-  EXPECT_THAT(end.output, HasSubstr("Pacemaker would move it again"));
+  EXPECT_THAT(end.output, HasSubstr("Pacemaker would migrate it again"));
   EXPECT_THAT(cluster->configuration(), HasSubstr(".xvm-stay"));
 }
 

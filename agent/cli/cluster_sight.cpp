@@ -1,16 +1,10 @@
 #include "agent/cli/cluster_sight.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
-#include "agent/process/command_run.hpp"
-
-#include <fmt/format.h>
-#include <unistd.h>
-#include <pugixml.hpp>
-
-#include <algorithm>
 
 namespace xvm::agent {
 
@@ -52,35 +46,29 @@ ClusterSight ask_rgm(const Resource& resource, const std::string& commands,
   return sight;
 }
 
-std::string name_at(pugi::xml_node element) { return element.attribute("name").value(); }
+Order order_of(const CrmResource& resource) {
+  if (resource.disabled) return Order::disabled;
+  return resource.managed && !resource.maintenance ? Order::serve : Order::unmanaged;
+}
 
-Order order_of(pugi::xml_node resource) {
-  if (std::string_view(resource.attribute("target_role").value()) == "Stopped") {
-    return Order::disabled;
-  }
-  const bool is_served = resource.attribute("managed").as_bool(true) &&
-                         !resource.attribute("maintenance").as_bool(false);
-  return is_served ? Order::serve : Order::unmanaged;
+std::string action_of(const CrmResource& resource) {
+  if (resource.role == "Starting") return "starting";
+  if (resource.role == "Stopping") return "stopping";
+  return resource.role == "Migrating" ? "migrating" : "";
 }
 
 }  // namespace
 
 PacemakerCluster::PacemakerCluster(std::string_view xml) {
-  pugi::xml_document document;
-  if (!document.load_buffer(xml.data(), xml.size())) return;
-  for (const pugi::xml_node node : document.document_element().child("nodes").children("node")) {
-    members_.emplace_back(
-        name_at(node), node.attribute("online").as_bool() && !node.attribute("unclean").as_bool());
+  const CrmStatus status = read_crm_status(xml).value_or(CrmStatus{});
+  for (const CrmNode& node : status.nodes) {
+    members_.emplace_back(node.name, node.online == true && node.unclean != true);
   }
-  for (const auto& found : document.select_nodes("//resources//resource")) {
-    const pugi::xml_node resource = found.node();
-    Configured one{.order = order_of(resource)};
+  for (const CrmResource& resource : status.resources) {
+    Configured one{.order = order_of(resource), .action = action_of(resource)};
     // Instances of a clone have the same name.
-    const auto [place, is_new] =
-        resources_.try_emplace(resource.attribute("id").value(), std::move(one));
-    for (const pugi::xml_node node : resource.children("node")) {
-      place->second.active_on.push_back(name_at(node));
-    }
+    auto& active_on = resources_.try_emplace(resource.id, std::move(one)).first->second.active_on;
+    active_on.insert(active_on.end(), resource.nodes.begin(), resource.nodes.end());
   }
 }
 
@@ -100,6 +88,7 @@ ClusterSight PacemakerCluster::sight_of(const Resource& resource) const {
     return sight;
   }
   sight.order = own->second.order;
+  sight.action = own->second.action;
   for (const std::string& name : own->second.active_on) {
     const NodeId id = node_called(name, resource.nodes);
     if (id != NodeId::none) sight.online[index(id)] = true;
@@ -109,14 +98,7 @@ ClusterSight PacemakerCluster::sight_of(const Resource& resource) const {
 
 void CrmMon::ask() {
   std::call_once(asked_, [this] {
-    if (::access(program_.c_str(), X_OK) != 0) return;
-    CommandRun run = run_command({.program = program_,
-                                  .words = {"--one-shot", "--inactive", "--output-as=xml"},
-                                  .timeout_ms = bound_ms_,
-                                  .environment = own_environment(),
-                                  .kept_bytes = std::size_t{16} * 1024 * 1024});
-    if (!run.succeeded()) return;
-    text_ = std::move(run.output);
+    text_ = ask_crm_mon(bound_ms_, program_).xml;
     cluster_ = PacemakerCluster(text_);
   });
 }

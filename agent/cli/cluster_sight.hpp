@@ -30,6 +30,7 @@ struct ClusterSight {
   std::vector<std::optional<bool>> member{};  // by position in the node list
   std::vector<std::optional<bool>> online{};
   Order order = Order::serve;
+  std::string action{};  // "starting", "stopping", "migrating"; empty: none, or not told
 };
 
 // All that crm_mon tells of nodes and resources, read once for any number of them.
@@ -43,6 +44,7 @@ class PacemakerCluster {
  private:
   struct Configured {
     Order order = Order::serve;
+    std::string action{};
     std::vector<std::string> active_on{};
   };
   std::vector<std::pair<std::string, bool>> members_{};  // all nodes, and whether they are up

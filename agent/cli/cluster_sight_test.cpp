@@ -45,6 +45,7 @@ TEST(WhatPacemakerSays, IsAlsoWhatPeopleOrdered) {
   };
   EXPECT_EQ(order("<resource id='web' managed='true'/>"), Order::serve);
   EXPECT_EQ(order("<resource id='web' target_role='Stopped'/>"), Order::disabled);
+  EXPECT_EQ(order("<resource id='web' target_role='stopped'/>"), Order::disabled);
   EXPECT_EQ(order("<resource id='web' managed='false'/>"), Order::unmanaged);
   EXPECT_EQ(order("<resource id='web' maintenance='true'/>"), Order::unmanaged);
   EXPECT_EQ(order("<resource id='db'/>"), Order::deleted);

@@ -1,110 +1,13 @@
 #include "agent/cli/host_service.hpp"
 #include "agent/control/last_decision.hpp"
-#include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/process/testing/command_folder.hpp"
-#include "agent/store/testing/real_folder.hpp"
 #include "model/records/record_text.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
 namespace xvm::agent {
-
-// --- pacemaker sight -----------------------------------------------------------------------------
-
-namespace {
-
-using testing::ElementsAre;
-
-// As crm_mon 2.1.5 prints it, shortened.
-constexpr const char* two_nodes = R"(<pacemaker-result api-version="2.25">
-  <nodes>
-    <node name="n1" online="true" pending="false" unclean="false" shutdown="true"/>
-    <node name="n2" online="true" pending="false" unclean="false" shutdown="false"/>
-    <node name="n3" online="true" pending="false" unclean="true" shutdown="false"/>
-    <node name="n4" online="false" pending="false" unclean="false" shutdown="false"/>
-  </nodes>
-  <resources>
-    <resource id="web" blocked="true" managed="false" failed="true">
-      <node name="n1"/>
-      <node name="n2"/>
-    </resource>
-    <group id="g">
-      <resource id="db" blocked="false" managed="true" role="Starting"/>
-    </group>
-    <resource id="theirs" resource_agent="ocf:heartbeat:VirtualDomain"/>
-  </resources>
-  <node_history>
-    <node name="n1">
-      <resource_history id="web" migration-threshold="1000000"/>
-      <resource_history id="db" migration-threshold="1000000" fail-count="1000000"/>
-    </node>
-    <node name="n2">
-      <resource_history id="db" migration-threshold="3" fail-count="2"/>
-    </node>
-  </node_history>
-</pacemaker-result>)";
-
-TEST(PacemakerSight, TellsWhoTakesPartAndWhoLeaves) {
-  const auto sight = read_sight(two_nodes);
-  ASSERT_TRUE(sight);
-  EXPECT_THAT(sight->members, ElementsAre("n1", "n2"));
-  EXPECT_THAT(sight->leaving, ElementsAre("n1"));
-}
-
-TEST(PacemakerSight, TellsWhatItDoesWithEachGuest) {
-  const auto guests = read_sight(two_nodes)->guests;
-  EXPECT_EQ(guests.at("web"),
-            (GuestSight{.nodes = {"n1", "n2"}, .managed = false, .blocked = true, .failed = true}));
-  EXPECT_EQ(guests.at("db"), (GuestSight{.banned = {"n1"}, .pending = true}));
-  EXPECT_EQ(guests.at("theirs"), (GuestSight{.given_back = true}));
-}
-
-TEST(PacemakerSight, IsNoneWithoutNodes) {
-  EXPECT_FALSE(read_sight(""));
-  EXPECT_FALSE(read_sight("crm_mon: Connection to cluster failed"));
-  EXPECT_FALSE(read_sight("<pacemaker-result><nodes/></pacemaker-result>"));
-}
-
-}  // namespace
-
-// --- joined nodes --------------------------------------------------------------------------------
-
-namespace {
-
-using testing::IsEmpty;
-
-class NodesThatJoined : public RealFolder {
- protected:
-  NodesThatJoined() {
-    options.resource = "web";
-    options.state_folder = path_;
-  }
-  Options options;
-};
-
-constexpr const char* crm_mon =
-    "<pacemaker-result><nodes><node name='n1'/><node name='n2'/><node name='n3'/>"
-    "<node name='inside' type='remote' id_as_resource='app'/></nodes></pacemaker-result>";
-
-TEST_F(NodesThatJoined, AreThoseThatTheLastMethodDidNotKnow) {
-  const LocalFolder folder(path_, "web");
-  ASSERT_TRUE(folder.create());
-  pacemaker::remember_nodes(folder, {"n1", "n2"});
-  EXPECT_THAT(JoinedNodes(crm_mon).of(options), ElementsAre("n3"));
-  EXPECT_THAT(JoinedNodes("").of(options), IsEmpty());
-  JoinedNodes(crm_mon).remember(options);
-  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
-}
-
-TEST_F(NodesThatJoined, AreNoneWhereAnAdministratorListsTheNodes) {
-  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
-}
-
-}  // namespace
-
-// --- shutdown ------------------------------------------------------------------------------------
 
 namespace {
 

@@ -83,14 +83,15 @@ std::string_view state_of(const Observation& seen) {
 
 std::string of_guests(const std::vector<Measured>& all) {
   Metric state("xvm_guest_state", "gauge",
-               "1 for what the node's hypervisor says of the guest: running, paused, migrating, "
+               "1 for the guest's state on the node: running, paused, migrating, "
                "crashed, off or unknown.");
-  Metric copies("xvm_guest_copies", "gauge", "Nodes on which the guest is seen running.");
+  Metric copies("xvm_guest_copies", "gauge",
+                "Number of nodes that run the guest; more than 1 is a split brain.");
   Metric wanted("xvm_guest_wanted", "gauge",
-                "1 when the cluster shall run the guest; 0 when it is disabled, unmanaged or "
+                "1 when the cluster should run the guest; 0 when it is disabled, unmanaged or "
                 "deleted.");
   Metric remarks("xvm_guest_remarks", "gauge",
-                 "Lines of xvm status that need attention; a wrong configuration is one.");
+                 "Number of problems that xvm status reports, including configuration errors.");
   for (const Measured& m : all) {
     const Situation& s = m.situation;
     const Label resource{"resource", s.resource};
@@ -132,16 +133,16 @@ std::string of_storage(const std::vector<Measured>& all) {
 
 std::string of_records(const std::vector<Measured>& all) {
   Metric claim("xvm_claim_info", "gauge",
-               "1 for the claim: held, moving, released, condemned or none, and whose it is.");
+               "1 for the claim: its state (held, moving, released, condemned or none) and owner.");
   Metric epoch("xvm_claim_epoch", "gauge", "Number of the newest claim.");
   Metric settled("xvm_claim_settled", "gauge",
-                 "0 while a migration is under way or was cut short.");
+                 "0 while a migration is in progress or was interrupted.");
   Metric exported("xvm_export_timestamp_seconds", "gauge",
-                  "When the guest's definition was last exported; without it the guest can start "
-                  "nowhere else.");
+                  "When the guest's definition was last saved; without it the guest cannot fail "
+                  "over.");
   Metric peers("xvm_export_peers", "gauge",
-               "Without ADMIN: other nodes that answer and have the running guest's definition.");
-  Metric owed("xvm_debts", "gauge", "What nodes still owe: left copies and definitions.");
+               "Without ADMIN: reachable nodes that also have the running guest's definition.");
+  Metric owed("xvm_debts", "gauge", "Pending cleanups of stale instances and definitions.");
   for (const Measured& m : all) {
     const Situation& s = m.situation;
     if (!s.errors.empty()) continue;
@@ -168,14 +169,14 @@ std::string of_records(const std::vector<Measured>& all) {
 
 std::string of_methods(const std::vector<Measured>& all) {
   Metric ended("xvm_methods_total", "counter",
-               "Methods that ended on this node; a probe counts when it finds something new.");
-  Metric took("xvm_method_seconds_total", "counter", "How long they took, all together.");
-  Metric move("xvm_move_seconds", "summary",
-              "Guests that left this node alive, and how long it took.");
-  Metric pause("xvm_move_pause_seconds", "summary", "How long those guests stood still.");
-  Metric last("xvm_last_move_seconds", "gauge", "How long the last move from this node took.");
+               "Actions completed on this node; a monitor counts when its result changes.");
+  Metric took("xvm_method_seconds_total", "counter", "Total duration of the actions on this node.");
+  Metric move("xvm_move_seconds", "summary", "Duration of live migrations from this node.");
+  Metric pause("xvm_move_pause_seconds", "summary", "Downtime of live migrations from this node.");
+  Metric last("xvm_last_move_seconds", "gauge",
+              "Duration of the last live migration from this node.");
   Metric last_pause("xvm_last_move_pause_seconds", "gauge",
-                    "How long the guest stood still in the last move from this node.");
+                    "Downtime of the last live migration from this node.");
   for (const Measured& m : all) {
     const Label resource{"resource", m.situation.resource};
     for (const MethodCount& c : m.tally.methods) {
@@ -206,9 +207,9 @@ bool is_failure(const MethodCount& c) {
 std::string of_failures(const std::vector<Measured>& all) {
   constexpr std::array methods{Method::start, Method::stop, Method::probe, Method::hand_over,
                                Method::take_over};
-  Metric of_method("xvm_failures_total", "counter", "Methods that failed on this node.");
+  Metric of_method("xvm_failures_total", "counter", "Actions that failed on this node.");
   Metric of_reason("xvm_failures_by_reason_total", "counter",
-                   "The same for all resources together; reason none: refused before it began.");
+                   "Failed actions of all resources by reason; none: refused before they began.");
   std::array<std::uint64_t, enum_count<Reason>> reasons{};
   for (const Measured& m : all) {
     for (const Method method : methods) {
@@ -229,9 +230,9 @@ std::string of_failures(const std::vector<Measured>& all) {
 
 std::string of_node(const std::vector<Measured>& all, std::int64_t now_s) {
   Metric locked("xvm_disks_locked", "gauge",
-                "0 when nothing keeps a second copy of a guest from its disks on this node.");
+                "0 when no disk locking on this node keeps a guest from running twice.");
   Metric cluster("xvm_cluster_answers", "gauge", "1 when a cluster manager answers on this node.");
-  Metric made("xvm_metrics_timestamp_seconds", "gauge", "When these metrics were made.");
+  Metric made("xvm_metrics_timestamp_seconds", "gauge", "When these metrics were collected.");
   const auto none_is = [&](const auto& is_so) {
     return std::none_of(all.begin(), all.end(), [&](const Measured& m) {
       return m.situation.errors.empty() && is_so(m.situation);
@@ -261,7 +262,7 @@ std::string write_metrics(const std::string& path, const std::string& text) {
   const std::string temporary = fmt::format("{}.{}", path, ::getpid());
   (void)::unlink(temporary.c_str());
   Descriptor file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-  if (!file.valid()) return failure("make", temporary);
+  if (!file.valid()) return failure("create", temporary);
   std::string trouble;
   std::string_view left = text;
   while (!left.empty() && trouble.empty()) {
@@ -270,7 +271,7 @@ std::string write_metrics(const std::string& path, const std::string& text) {
     if (written < 0 && errno != EINTR) trouble = failure("write", temporary);
   }
   if (trouble.empty() && ::fchmod(file.get(), for_everybody) != 0) {
-    trouble = failure("give everybody", temporary);
+    trouble = failure("set the permissions of", temporary);
   }
   if (const int error = file.close(); error != 0 && trouble.empty()) {
     errno = error;

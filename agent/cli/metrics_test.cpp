@@ -112,7 +112,7 @@ TEST_F(MetricsFile, IsReplacedAsAWholeAndReadableForTheCollector) {
 
 TEST_F(MetricsFile, SaysWhyItCannotBeWritten) {
   EXPECT_THAT(write_metrics(at("none/ha-xvm.prom"), "x 1\n"),
-              AllOf(HasSubstr("--output: cannot make"), HasSubstr("No such file")));
+              AllOf(HasSubstr("--output: cannot create"), HasSubstr("No such file")));
   std::filesystem::create_directory(at("folder.prom"));
   EXPECT_THAT(write_metrics(at("folder.prom"), "x 1\n"), HasSubstr("cannot replace"));
 }

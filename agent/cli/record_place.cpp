@@ -38,23 +38,25 @@ CommandRun run(const std::string& program, std::vector<std::string> words) {
                       .environment = own_environment()});
 }
 
-// Pacemaker goes by what the agent that brought the guest up said of its parameters: an older one
-// could not do this, and the guest would be restarted. Empty: it will not be.
+// Pacemaker goes by the meta-data that it had when the guest started on its node or migrated
+// there, and an older agent could not reload `admin`. Each node caches the meta-data until it
+// starts a guest or Pacemaker restarts; a migration does not refresh it. Empty: no restart.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
   constexpr int no_such_object = 105;
   // No double quotes: Pacemaker 2.1.5 does not escape them behind an umlaut.
   const CommandRun found =
       run(programs.cibadmin,
           {"--query", "--xpath",
-           fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
+           fmt::format("//lrm_resource[@id='{}'][not(lrm_rsc_op[@operation='stop'][@rc-code='0'])]"
+                       "/lrm_rsc_op[@operation='start' or "
                        "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
                        "[contains(@op-force-restart,' admin ')]",
                        resource)});
   if (found.end == CommandEnd::exited && found.number == no_such_object) return {};
-  if (!found.succeeded()) return "Pacemaker does not tell whether it would restart the guest";
+  if (!found.succeeded()) return "cannot tell whether Pacemaker would restart the guest";
   return fmt::format(
-      "{0} was started by an older version of the agent, so Pacemaker would restart it: move it "
-      "once (xvm switch {0} --to NODE), then this",
+      "Pacemaker would restart {0}, because it still has an older agent's meta-data. Restart "
+      "Pacemaker on another node, run xvm migrate {0} THAT_NODE, and try again",
       resource);
 }
 
@@ -81,7 +83,7 @@ std::string why_unsettled(const NewestClaimFile& newest) {
   if (!claim) return newest.name + " cannot be read: " + claim.error().text;
   const bool settled =
       !is_migration(claim->state) && claim->state != ClaimState::condemned && !claim->resume_owed;
-  return settled ? std::string() : "a move of the guest is not settled: xvm reconcile";
+  return settled ? std::string() : "a migration is not finished: run xvm reconcile";
 }
 
 std::string await_settled(const AdminFolder& admin) {
@@ -112,7 +114,7 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
   if (!to_cluster) {
     if (const std::string wrong = check_absolute_path(to, folder); !wrong.empty()) {
       return refuse_to_move(
-          fmt::format("--in: {}; say cluster, or the folder that all nodes share", wrong));
+          fmt::format("--in: {}; specify cluster, or a directory that all nodes share", wrong));
     }
   }
   const Prepared p = prepare_resource(o);
@@ -123,7 +125,7 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
   const AdminFolder place(after, o.resource);
   const bool are_files = !to_cluster && !is_in_cluster(before);
   if (before == after || (are_files && is_same_place(from, place))) {
-    return {all_is_well, fmt::format("{}: its records are in {} already\n", o.resource,
+    return {all_is_well, fmt::format("{}: its records are already in {}\n", o.resource,
                                      place_of_records(after, o.resource))};
   }
   if (const std::string why = why_unsettled(from.read_newest_claim()); !why.empty()) {
@@ -133,16 +135,14 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
     return refuse_to_move(why + "; nothing was done");
   }
   const NewestClaimFile moved = place.take_over(from);
-  if (!moved.status) return refuse_to_move(moved.status.text + "; the records are where they were");
+  if (!moved.status) return refuse_to_move(moved.status.text + "; the records were not moved");
   if (const std::string why = move_definition(p, after); !why.empty()) {
-    return refuse_to_move(why + "; the records are where they were");
+    return refuse_to_move(why + "; the records were not moved");
   }
   const CommandRun set = set_parameter(o.resource, folder, programs);
   if (!set.succeeded()) {
     return refuse_to_move(
-        fmt::format("Pacemaker does not change the parameter: {}; the records are where "
-                    "they were",
-                    set.note));
+        fmt::format("cannot change the parameter admin: {}; the records were not moved", set.note));
   }
   // A method that began before may have claimed the guest in the old place, and still needs it.
   if (const std::string why = await_settled(from); !why.empty()) {

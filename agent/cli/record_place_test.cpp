@@ -84,7 +84,7 @@ TEST_F(MovedRecords, StayWhenPacemakerDoesNotTakeTheParameter) {
   program("crm_resource", "exit 1");
   const HandEnd end = move();
   EXPECT_EQ(end.code, refused_or_failed);
-  EXPECT_THAT(end.text, HasSubstr("the records are where they were"));
+  EXPECT_THAT(end.text, HasSubstr("the records were not moved"));
   EXPECT_EQ(before.read_newest_claim().epoch, 1u);
   program("crm_resource", "exit 0");
   EXPECT_EQ(move().code, all_is_well);
@@ -94,21 +94,21 @@ TEST_F(MovedRecords, WaitForAMoveToBeSettled) {
   const Claim first = held({}, n1);
   claim(first);
   claim(moving(first, n1, n2));
-  EXPECT_THAT(move().text, HasSubstr("a move of the guest is not settled"));
+  EXPECT_THAT(move().text, HasSubstr("a migration is not finished"));
   EXPECT_EQ(get("said"), "");
 }
 
 TEST_F(MovedRecords, StayWherePacemakerWouldRestartTheGuest) {
   claim(held({}, n1));
   program("cibadmin", "exit 0");
-  EXPECT_THAT(move().text, HasSubstr("xvm switch web --to NODE"));
+  EXPECT_THAT(move().text, HasSubstr("Restart Pacemaker on another node, run xvm migrate web"));
   EXPECT_EQ(before.read_newest_claim().epoch, 1u);
 }
 
 TEST_F(MovedRecords, StayWhenNobodyTellsWhetherTheGuestWouldBeRestarted) {
   claim(held({}, n1));
   program("cibadmin", "exit 102");
-  EXPECT_THAT(move().text, HasSubstr("does not tell whether it would restart"));
+  EXPECT_THAT(move().text, HasSubstr("cannot tell whether Pacemaker would restart"));
   EXPECT_EQ(before.read_newest_claim().epoch, 1u);
 }
 
@@ -121,7 +121,8 @@ TEST_F(MovedRecords, AreAtHomeUnderAnotherName) {
 }
 
 TEST_F(MovedRecords, HaveAPlaceThatAllNodesCanFind) {
-  EXPECT_THAT(move_records(options, "new", programs).text, HasSubstr("'new' is not absolute"));
+  EXPECT_THAT(move_records(options, "new", programs).text,
+              HasSubstr("'new' is not an absolute path"));
   EXPECT_THAT(move_records(options, path_ + "/old", programs).text, HasSubstr("already"));
 }
 

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/reason_words.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/storage/storage_report.hpp"
 #include "model/records/claim_record.hpp"
@@ -37,6 +38,7 @@ struct NodeSituation {
   std::vector<std::string> lacks{};       // why the guest could not run there
   bool is_asked = true;                   // false: peer_uri=none, and that is as it should be
   std::vector<StorageTrouble> storage{};  // of the guest there, or of a start that waits
+  std::string version{};                  // of ha-xvm there; empty: unknown, or older than 1.0
 };
 
 struct ClaimSituation {
@@ -53,6 +55,7 @@ struct ExportSituation {
   std::string written{};
   // Without ADMIN, while it runs: the other nodes that have its definition. None: none answers.
   std::optional<std::uint32_t> peers{};
+  bool is_known = true;  // false: its stores did not answer in time
 };
 
 struct OwedByNode {
@@ -80,6 +83,8 @@ struct Situation {
   std::vector<std::string> remarks{};  // what somebody should look at; the gravest first
   std::vector<std::string> errors{};   // the configuration is wrong: nothing else is known
   std::string uuid{};                  // of the guest; empty: not known
+  std::string action{};   // "starting", "stopping", "migrating": Pacemaker is at it, on any node
+  bool has_admin = true;  // false: the nodes share no directory
 };
 
 }  // namespace xvm::agent
@@ -97,7 +102,8 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"trouble"sv, &T::trouble},     Field{"emulator"sv, &T::emulator},
       Field{"member"sv, &T::member},       Field{"online"sv, &T::online},
       Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
-      Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage}};
+      Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage},
+      Field{"version"sv, &T::version}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {
@@ -109,9 +115,10 @@ struct xvm::json::Shape<xvm::agent::ClaimSituation> {
 template <>
 struct xvm::json::Shape<xvm::agent::ExportSituation> {
   using T = agent::ExportSituation;
-  static constexpr std::tuple fields{Field{"trouble"sv, &T::trouble}, Field{"intact"sv, &T::intact},
-                                     Field{"writer"sv, &T::writer}, Field{"written"sv, &T::written},
-                                     Field{"peers"sv, &T::peers}};
+  static constexpr std::tuple fields{
+      Field{"trouble"sv, &T::trouble}, Field{"intact"sv, &T::intact},
+      Field{"writer"sv, &T::writer},   Field{"written"sv, &T::written},
+      Field{"peers"sv, &T::peers},     Field{"known"sv, &T::is_known}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::OwedByNode> {
@@ -123,43 +130,14 @@ template <>
 struct xvm::json::Shape<xvm::agent::Situation> {
   using T = agent::Situation;
   static constexpr std::tuple fields{
-      Field{"resource"sv, &T::resource}, Field{"group"sv, &T::group},
-      Field{"domain"sv, &T::domain},     Field{"asked_on"sv, &T::asked_on},
-      Field{"cluster"sv, &T::cluster},   Field{"running_method"sv, &T::running},
-      Field{"nodes"sv, &T::nodes},       Field{"claim"sv, &T::claim},
-      Field{"export"sv, &T::exported},   Field{"owed"sv, &T::owed},
-      Field{"remarks"sv, &T::remarks},   Field{"errors"sv, &T::errors},
-      Field{"order"sv, &T::order},       Field{"copy"sv, &T::copy},
-      Field{"unlocked"sv, &T::unlocked}, Field{"new_owner"sv, &T::new_owner},
-      Field{"uuid"sv, &T::uuid}};
+      Field{"resource"sv, &T::resource},  Field{"group"sv, &T::group},
+      Field{"domain"sv, &T::domain},      Field{"asked_on"sv, &T::asked_on},
+      Field{"cluster"sv, &T::cluster},    Field{"running_method"sv, &T::running},
+      Field{"nodes"sv, &T::nodes},        Field{"claim"sv, &T::claim},
+      Field{"export"sv, &T::exported},    Field{"owed"sv, &T::owed},
+      Field{"remarks"sv, &T::remarks},    Field{"errors"sv, &T::errors},
+      Field{"order"sv, &T::order},        Field{"copy"sv, &T::copy},
+      Field{"unlocked"sv, &T::unlocked},  Field{"new_owner"sv, &T::new_owner},
+      Field{"uuid"sv, &T::uuid},          Field{"action"sv, &T::action},
+      Field{"has_admin"sv, &T::has_admin}};
 };
-
-namespace xvm::agent {
-
-// What each reason means and what to do about it, for people who read it at night. The manual
-// (docs/manual/messages.md) has the same words, and a test holds them together.
-//
-//   words_of(Reason::shut_off).means == "shut down from inside or by hand"
-
-// Where the package puts the manual.
-inline constexpr std::string_view manual_folder = "/usr/share/doc/sunwscxvm/manual";
-
-struct ReasonWords {
-  std::string_view means;
-  std::string_view remedy;
-  std::string_view under_pacemaker = {};  // where that is another one
-
-  std::string_view remedy_under(bool pacemaker) const {
-    return pacemaker && !under_pacemaker.empty() ? under_pacemaker : remedy;
-  }
-  // "see repairs": and where that page is.
-  std::string remedy_in_full(bool pacemaker) const;
-};
-
-const ReasonWords& words_of(Reason reason);
-
-// The last decision on the node, which must have one. A cluster manager follows a failed start with
-// a stop: while the guest is wanted and off, the start counts.
-const Decision& last_that_counts(const Situation& situation, const NodeSituation& node);
-
-}  // namespace xvm::agent

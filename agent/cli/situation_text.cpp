@@ -1,23 +1,18 @@
 #include "agent/cli/situation_text.hpp"
 
-#include "agent/cli/situation.hpp"
-
-#include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/node_versions.hpp"
+#include "agent/cli/remarks.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/store/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/trace/trace.hpp"
 
 #include <fmt/format.h>
-
 #include <algorithm>
 #include <array>
-#include <deque>
 #include <set>
 
 namespace xvm::agent {
-
-// --- situation text ------------------------------------------------------------------------------
 
 namespace {
 
@@ -138,7 +133,7 @@ std::string remedy_for(const Decision& d, const Situation& s) {
   if (!is_down || s.order != Order::unmanaged) {
     return words_of(d.reason).remedy_in_full(is_pacemaker);
   }
-  if (!is_pacemaker) return "the cluster leaves it alone and does not restart it; see clrs status";
+  if (!is_pacemaker) return "the cluster does not manage or restart it; see clrs status";
   return fmt::format(
       "Pacemaker does not restart it while it is unmanaged, in maintenance or blocked; if "
       "on-fail=block has blocked it: crm_resource --cleanup --resource {}",
@@ -158,7 +153,7 @@ std::string in_full(const KeptDecision& kept, const Situation& s, std::string_vi
   if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
   text += fmt::format("  to do:   {}\n", cure.empty() ? remedy_for(d, s) : std::string(cure));
   if (!kept.seen.empty() && kept.seen > d.ended) {
-    text += fmt::format("  last found the same {}\n", age_of(kept.seen, now));
+    text += fmt::format("  last confirmed {}\n", age_of(kept.seen, now));
   }
   text += "  what it saw -> what it did:\n";
   for (const std::string& line : d.story) text += "    " + line + "\n";
@@ -191,6 +186,9 @@ std::string to_text(const Situation& s, std::string_view now) {
   }
   std::string text = headline(s) + table(rows);
   text += fmt::format("  claim: {}; export: {}\n", claim_text(s, now), export_text(s, now));
+  if (std::ranges::any_of(s.nodes, [](const NodeSituation& n) { return !n.version.empty(); })) {
+    text += fmt::format("  versions: {}\n", text::one_line(versions_text(s.nodes)));
+  }
   if (!s.copy.empty()) text += fmt::format("  moves {}\n", s.copy);
   if (!s.running.empty()) text += fmt::format("  on this node runs: {}\n", s.running);
   if (s.cluster.empty()) text += "  no cluster manager answers here\n";
@@ -205,7 +203,7 @@ std::string disk_warnings(const std::vector<Situation>& all) {
   for (const std::string& reason : reasons) {
     if (reason.empty()) continue;
     text += fmt::format(
-        "{}. Without it, a guest that somebody starts by hand can run "
+        "{}. Without it, a guest that is started manually can run "
         "twice (see {}/nodes.md)\n",
         text::one_line(reason), manual_folder);
   }
@@ -232,73 +230,17 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   };
   auto chosen = std::find_if(all.begin(), all.end(), is_asked_for);
   if (chosen == all.end() && method) {
-    return fmt::format("{}: no {} is known of any node\n", s.resource, to_text(*method));
+    return fmt::format("{}: no {} is recorded on any node\n", s.resource, to_text(*method));
   }
-  if (all.empty()) return fmt::format("{}: no method is known of any node\n", s.resource);
+  if (all.empty()) return fmt::format("{}: no action is recorded on any node\n", s.resource);
   if (chosen == all.end()) chosen = all.begin();
   std::string text = s.resource + ": " + in_full(*chosen, s, now);
   all.erase(chosen);
-  if (!all.empty()) text += "  the last others:\n";
+  if (!all.empty()) text += "  other recent actions:\n";
   for (const KeptDecision& k : all) {
     text += fmt::format("    {} on {}, {}\n", verdict(k.decision), k.decision.node,
                         age_of(k.decision.ended, now));
   }
-  return text;
-}
-
-// --- recorded trace ------------------------------------------------------------------------------
-
-namespace {
-
-struct LineOf {
-  const trace::Entry& entry;
-  const std::vector<std::string>& nodes;
-
-  std::string at() const {
-    return fmt::format("  {:>9.3f} s  ", static_cast<double>(entry.at_us) / 1e6);
-  }
-  std::string operator()(const trace::Header&) const { return {}; }
-  std::string operator()(const trace::MethodCall&) const { return {}; }
-  std::string operator()(const trace::Step& s) const {
-    std::string follows;
-    for (const Action& action : s.actions) {
-      follows += (follows.empty() ? " -> " : ", ") + trace::text_of(action, nodes);
-    }
-    return fmt::format("{}{}{}  [{}]\n", at(), trace::text_of(s.event, nodes), follows, s.after);
-  }
-  std::string operator()(const trace::Note& n) const { return at() + n.text + "\n"; }
-  std::string operator()(const trace::Late& l) const {
-    return fmt::format("{}too late: {}: {}\n", at(), l.call, l.text);
-  }
-  std::string operator()(const trace::Fact& f) const { return at() + f.name + "\n"; }
-};
-
-}  // namespace
-
-std::string last_calls(std::istream& stream, const std::vector<std::string>& nodes,
-                       std::size_t count) {
-  std::deque<std::string> calls;
-  std::string started;
-  trace::Reader reader(stream);
-  for (;;) {
-    const trace::ReadResult next = reader.next();
-    if (std::holds_alternative<trace::EndOfTrace>(next)) break;
-    const auto* entry = std::get_if<trace::Entry>(&next);
-    if (entry == nullptr) {
-      if (!calls.empty()) calls.back() += "  " + std::get<trace::ReadError>(next).text() + "\n";
-      continue;
-    }
-    if (const auto* header = std::get_if<trace::Header>(&entry->payload)) started = header->started;
-    if (std::holds_alternative<trace::MethodCall>(entry->payload)) {
-      calls.push_back(fmt::format("{} of {} on {}, begun {}\n",
-                                  entry->method ? to_text(*entry->method) : "?"sv, entry->resource,
-                                  entry->node, started));
-      if (calls.size() > count) calls.pop_front();
-    }
-    if (!calls.empty()) calls.back() += std::visit(LineOf{*entry, nodes}, entry->payload);
-  }
-  std::string text;
-  for (const std::string& call : calls) text += call;
   return text;
 }
 

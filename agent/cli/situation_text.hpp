@@ -8,12 +8,9 @@
 #include "agent/cli/situation.hpp"
 #include "model/vocabulary/method.hpp"
 
-#include <cstddef>
-#include <istream>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 namespace xvm::agent {
@@ -29,15 +26,5 @@ std::string explain(const Situation& situation, std::optional<Method> method, st
 
 // "2 min ago", "3 days ago"; the time itself when it cannot be read, or lies ahead.
 std::string age_of(std::string_view then, std::string_view now);
-
-// `xvm trace`: what the methods of a resource recorded on this node while debug was on, as lines
-// for people: when, what was seen, what followed, where in the tables.
-//
-//   std::ifstream file("/var/lib/ha-xvm/web-rs/trace.ndjson");
-//   std::fputs(last_calls(file, {"n1", "n2"}, 1).c_str(), stdout);
-
-// The last `count` method calls; empty: the trace holds none.
-std::string last_calls(std::istream& trace, const std::vector<std::string>& nodes,
-                       std::size_t count);
 
 }  // namespace xvm::agent

@@ -116,13 +116,15 @@ TEST(Explanation, GivesTheWordsOfWhoRefusedAndTheirCure) {
   Situation s = night();
   s.nodes[1].decisions[0].decision.story = {"because: libvirt 49/18: Storage pool not found: x"};
   EXPECT_THAT(explain(s, Method::stop, now),
-              HasSubstr("  because: Storage pool not found: x\n  to do:   virsh pool-define"));
+              AllOf(HasSubstr("  because: Storage pool not found: x\n  to do:   "),
+                    HasSubstr("virsh pool-define")));
 }
 
 TEST(Explanation, IsOfTheLastMethodThatMatters) {
   EXPECT_THAT(explain(night(), std::nullopt, now),
               AllOf(StartsWith("web-rs: start on n1 ended 10 min ago (2026-12-18T01:50:00Z) after "
-                               "12.3 s\n  start: success, started\n  means:   booted here\n"),
+                               "12.3 s\n  start: success, started\n  means:   "
+                               "the guest was started on this node\n"),
                     HasSubstr("    n1: running -> link claim 3: held by n1\n"),
                     HasSubstr("    stop: failed, still-active on n2, 15 min ago\n")));
 }
@@ -130,7 +132,7 @@ TEST(Explanation, IsOfTheLastMethodThatMatters) {
 TEST(Explanation, IsOfTheMethodThatIsAskedFor) {
   EXPECT_THAT(explain(night(), Method::stop, now), StartsWith("web-rs: stop on n2 ended"));
   EXPECT_EQ(explain(night(), Method::hand_over, now),
-            "web-rs: no hand-over is known of any node\n");
+            "web-rs: no hand-over is recorded on any node\n");
 }
 
 TEST(Explanation, TellsWhyAMethodNeverBegan) {

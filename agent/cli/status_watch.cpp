@@ -44,7 +44,7 @@ std::set<Told> told_by(const std::vector<Block>& blocks) {
 
 std::string summary(const std::vector<Block>& blocks, std::string_view time) {
   const auto troubled = std::count_if(blocks.begin(), blocks.end(), has_remarks);
-  return troubled == 0 ? fmt::format("{}  all is well", time)
+  return troubled == 0 ? fmt::format("{}  no problems", time)
                        : fmt::format("{}  {} of {} need attention", time, troubled, blocks.size());
 }
 

@@ -15,7 +15,7 @@ const std::string paused =
 
 TEST(PictureOfTheStatus, IsAllOfItWhereItFits) {
   EXPECT_THAT(picture(blocks_of(well), 24, "12:00:01"),
-              ElementsAre("12:00:01  all is well", "db (guest db): runs on n1",
+              ElementsAre("12:00:01  no problems", "db (guest db): runs on n1",
                           "  n1  running  member, online", "  claim: n1"));
 }
 

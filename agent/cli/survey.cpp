@@ -19,6 +19,7 @@
 #include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/libvirt_observe.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
 #include "agent/inspection/competing_services.hpp"
 #include "agent/process/background_call.hpp"
@@ -92,7 +93,7 @@ DomainKey known_key(const Prepared& p, const CallTime& time) {
 Looked look_for(Hypervisor& hypervisor, const DomainKey& known) {
   if (!known.uuid.empty()) return hypervisor.observe(known);
   if (known.name.starts_with('/'))
-    return {{}, "nobody tells which guest " + known.name + " defines"};
+    return {{}, "cannot determine which guest " + known.name + " defines"};
   const Resolved found = hypervisor.resolve(known.name);
   if (found.outcome == CallOutcome::ok) return hypervisor.observe(found.key);
   if (found.outcome == CallOutcome::refused) return {{.activity = Activity::inactive}, {}};
@@ -283,7 +284,7 @@ NodeSituation node_situation(Asked& asked, NodeId node, Clock::time_point deadli
     s.is_asked = false;
     s.trouble = "peer_uri=none: this node is not asked";
   } else if (!answer.valid()) {
-    s.trouble = "PEER_URI is not set: nobody can ask this node";
+    s.trouble = "PEER_URI is not set, so this node cannot be queried";
   } else if (const auto looked = answer_by(answer, deadline)) {
     s.seen = looked->seen;
     s.trouble = looked->detail;
@@ -334,7 +335,7 @@ std::string copy_under_way(const Asked& asked, const records::NamedClaim& claim,
   const auto now = bounded(patience_ms, [uri, is_peer = source != r.self, key = asked.key] {
     const auto there = make_hypervisor(uri, is_peer);
     const MigrationProgress copy = there->progress(key);
-    if (copy.known) return copy.total_bytes == 0 ? "begins" : text_of(copy);
+    if (copy.known) return copy.total_bytes == 0 ? "starting" : text_of(copy);
     const std::string jobs = describe_jobs(there->migration_facts(key).jobs);
     return jobs.empty() ? jobs : "waits for " + jobs;
   });
@@ -369,7 +370,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
               .domain = r.config.domain.text,
               .asked_on = r.node_name(r.self),
               .running = running_method(p.state->folder()),
-              .uuid = asked.key.uuid};
+              .uuid = asked.key.uuid,
+              .has_admin = !is_in_cluster(r.config.admin)};
   for (const NodeId node : r.node_set()) {
     s.nodes.push_back(node_situation(asked, node, deadline, no_answer));
   }
@@ -389,8 +391,9 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (r.config.peer_uri == no_peer_uri && is_in_cluster(r.config.admin) && !s.exported.intact) {
     s.exported.trouble = "this node stores its own when it runs the guest";
   }
-  const DefinitionReview review =
-      answer_by(asked.definitions, deadline).value_or(DefinitionReview{});
+  const auto reviewed = answer_by(asked.definitions, deadline);
+  const DefinitionReview review = reviewed.value_or(DefinitionReview{});
+  s.exported.is_known = s.has_admin || reviewed.has_value();
   for (auto& [node, lacks] : admin->lacks) {
     std::erase_if(lacks,
                   [&](const std::string& lack) { return is_of_a_former_disk(lack, review); });
@@ -414,6 +417,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   const auto cluster = answer_by(asked.cluster, deadline);
   if (cluster) s.cluster = cluster->manager;
   if (cluster) s.order = cluster->order;
+  if (cluster) s.action = cluster->action;
   if (s.order == Order::deleted) s.new_owner = admin->owner;
   for (std::size_t i = 0; i < s.nodes.size(); ++i) {
     NodeSituation& node = s.nodes[i];
@@ -430,7 +434,12 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   add_storage(s, asked, deadline);
   add_debts(s);
   s.copy = copy_under_way(asked, s.claim.claim, deadline);
-  s.unlocked = disk_lock(r.config.uri, "").missing;
+  // A node that only votes is in the list because it asks.
+  if (s.nodes[index(r.self)].seen.activity == Activity::unknown && !has_hypervisor()) {
+    s.nodes.erase(s.nodes.begin() + static_cast<std::ptrdiff_t>(index(r.self)));
+  } else {
+    s.unlocked = disk_lock(r.config.uri, "").missing;
+  }
   s.remarks = remarks_on(s);
   if (s.order != Order::deleted)
     s.remarks.insert(s.remarks.end(), review.remarks.begin(), review.remarks.end());

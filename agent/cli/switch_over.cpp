@@ -1,17 +1,15 @@
 #include "agent/cli/switch_over.hpp"
 
-#include "agent/cli/leave_plan.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
-#include "agent/cli/take_over.hpp"
 #include "agent/cli/tending.hpp"
 #include "agent/control/cluster.hpp"
+#include "agent/control/crm_mon.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
@@ -77,8 +75,8 @@ void tell_when_interrupted(const SwitchOrder& order) {
     ::sigwait(&asked, &which);
     const char* const name = order.common.resource.c_str();
     std::fprintf(stderr,
-                 "\nxvm: a move that has begun goes on; xvm status %s tells how far it is, "
-                 "xvm switch %s --cancel calls it off\n",
+                 "\nxvm: a migration in progress continues; xvm status %s shows its progress, "
+                 "xvm migrate %s --cancel cancels it\n",
                  name, name);
     ::_exit(128 + which);
   }).detach();
@@ -98,12 +96,8 @@ CommandRun run_and_tell(const CommandOrder& command, const SwitchOrder& order) {
 
 // Where the cluster says that the resource is; nothing: it does not tell.
 std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
-  const CommandRun run = run_command({.program = order.pacemaker_commands + "/crm_mon",
-                                      .words = {"--one-shot", "--inactive", "--output-as=xml"},
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{16} * 1024 * 1024});
-  if (!run.succeeded()) return std::nullopt;
-  const auto answer = pacemaker::read_picture(run.output, order.common.resource);
+  const CrmMonAnswer status = ask_crm_mon(crm_mon_bound_ms, order.pacemaker_commands + "/crm_mon");
+  const auto answer = pacemaker::read_picture(status.xml, order.common.resource);
   return answer.picture ? std::optional(answer.picture->active_on) : std::nullopt;
 }
 
@@ -151,7 +145,7 @@ bool is_claimed_by(const Prepared& p, const std::string& node) {
 }
 
 SwitchEnd stays(const SwitchOrder& order) {
-  return {.error = order.common.resource + " stays where it runs: somebody called the move off"};
+  return {.error = order.common.resource + " stays where it runs: the migration was cancelled"};
 }
 
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
@@ -168,15 +162,15 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   if (is_there && why.empty()) return {.exit_code = 0};
   if (is_there) {
     return {.exit_code = booted_anew,
-            .output = fmt::format("{} is on {}, but it did not come alive: {}\n", name,
-                                  order.target, why)};
+            .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
+                                  name, order.target, why)};
   }
   const std::string where =
       now->empty() ? "runs nowhere" : fmt::format("is on {}", fmt::join(*now, " and "));
   if (why.empty() && !now->empty()) {
     return {.error = fmt::format(
-                "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity keeps it "
-                "from there; crm_simulate --live-check --show-scores tells which",
+                "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity prevents "
+                "that; see crm_simulate --live-check --show-scores",
                 name, where, order.target)};
   }
   return {.error = fmt::format("{} {}, not on {}{}{}; xvm explain {}", name, where, order.target,
@@ -188,23 +182,23 @@ std::optional<SwitchEnd> end_without_wish(const SwitchOrder& order, const Wished
   using attendance::SwitchMove;
   const std::string& name = order.common.resource;
   const auto refused = [](const std::string& why) {
-    return SwitchEnd{.error = "nothing was switched: " + why};
+    return SwitchEnd{.error = "cannot migrate: " + why};
   };
   if (!wished.trouble.empty()) return refused(wished.trouble);
   switch (wished.move) {
     case SwitchMove::wish: break;
     case SwitchMove::is_there:
       return SwitchEnd{.exit_code = 0,
-                       .output = fmt::format("{} is on {} already\n", name, order.target)};
+                       .output = fmt::format("{} is already on {}\n", name, order.target)};
     case SwitchMove::wait:
       return refused(
-          fmt::format("Pacemaker is still at work on {} after {} s", name, order.timeout_s));
+          fmt::format("Pacemaker is still busy with {} after {} s", name, order.timeout_s));
     case SwitchMove::unmanaged:
       return refused(
           fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
     case SwitchMove::offline: return refused(order.target + " is offline");
     case SwitchMove::closed:
-      return refused(order.target + " is in standby or maintenance, or shuts down");
+      return refused(order.target + " is in standby or maintenance, or shutting down");
   }
   return std::nullopt;
 }
@@ -227,13 +221,13 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
       order);
   const Tended tended = tend_wish(resource, programs, deadline);
   if (!tended.trouble.empty()) {
-    return {.error = fmt::format("{0} is still on its way after {1} s: {2}; xvm status {0}",
-                                 resource, order.timeout_s, tended.trouble)};
+    return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
+                                 order.timeout_s, tended.trouble)};
   }
   SwitchEnd end = judge_move(order, p, wished.time);
   if (tended.remains) {
     end.output += fmt::format(
-        "{0} prefers another node, so this one holds it: to let it go home, "
+        "{0} prefers another node, so a constraint keeps it here; to let it return: "
         "crm_resource --clear --resource {0}\n",
         resource);
   }
@@ -250,12 +244,12 @@ SwitchEnd switch_over(const SwitchOrder& order) {
   if (!p.errors.empty()) return {.error = p.errors.front()};
   const std::vector<std::string>& nodes = p.resource->nodes;
   if (std::find(nodes.begin(), nodes.end(), order.target) == nodes.end()) {
-    return {.error = fmt::format("--to '{}' is no node of this resource; it has {}", order.target,
-                                 fmt::join(nodes, ", "))};
+    return {.error = fmt::format("'{}' is not a node of this resource; its nodes are {}",
+                                 order.target, fmt::join(nodes, ", "))};
   }
   if (by_pacemaker) return switch_by_pacemaker(order, p);
   if (const std::string why = write_hint(p, order.target); !why.empty()) {
-    return {.error = "the hint for the stop cannot be written, nothing was switched: " + why};
+    return {.error = "cannot migrate: cannot record the destination: " + why};
   }
   const std::string began = wall_time_text();
   const CommandRun run =

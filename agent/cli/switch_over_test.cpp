@@ -75,8 +75,6 @@ TEST_F(SwitchOverTest, GivesUpAClusterCommandThatHangs) {
   EXPECT_FALSE(hint_is_there());
 }
 
-// --- Pacemaker -----------------------------------------------------------------------------------
-
 class SwitchByPacemaker : public SwitchOverTest {
  protected:
   SwitchByPacemaker() {
@@ -133,14 +131,14 @@ TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
   cluster.prefer("n2", "-INFINITY");
   left_by_move(Result::failed, Reason::migration_failed,
                "libvirt 78/10: Operation abgebrochen: vom Client abgebrochen");
-  EXPECT_EQ(switch_over(order).error, "web-rs stays where it runs: somebody called the move off");
+  EXPECT_EQ(switch_over(order).error, "web-rs stays where it runs: the migration was cancelled");
 }
 
 // As Pacemaker 2.1.5 does once the guest is unmanaged: --wait returns while the copy runs.
 TEST_F(SwitchByPacemaker, KeepsItsConstraintPastAWaitThatEndsEarlyAndPastTheTimeout) {
   cluster.command("crm_resource", "exit 0");
   order.timeout_s = 1;
-  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is still on its way after 1 s"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs has not arrived after 1 s"));
   EXPECT_TRUE(has_constraint());
 }
 
@@ -148,24 +146,24 @@ TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
   left_by_move(Result::failed, Reason::migration_failed, "no route");
   const SwitchEnd end = switch_over(order);
   EXPECT_EQ(end.exit_code, 3);
-  EXPECT_THAT(end.output, HasSubstr("did not come alive: hand-over on n1: migration-failed"));
+  EXPECT_THAT(end.output, HasSubstr("instead of migrated: hand-over on n1: migration-failed"));
 }
 
 TEST_F(SwitchByPacemaker, MovesNothingThatIsThereAlready) {
   order.target = "n1";
-  EXPECT_EQ(switch_over(order).output, "web-rs is on n1 already\n");
+  EXPECT_EQ(switch_over(order).output, "web-rs is already on n1\n");
   EXPECT_EQ(cluster.said(), "");
 }
 
 TEST_F(SwitchByPacemaker, SaysWhyNothingWasSwitched) {
   order.timeout_s = 1;
   cluster.begin_action();
-  EXPECT_THAT(switch_over(order).error, HasSubstr("Pacemaker is still at work on web-rs"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("Pacemaker is still busy with web-rs"));
   cluster.end_action();
   cluster.put_in_standby("n2");
-  EXPECT_THAT(switch_over(order).error, HasSubstr("nothing was switched: n2 is in standby"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("cannot migrate: n2 is in standby"));
   cluster.set_managed("false");
-  EXPECT_THAT(switch_over(order).error, HasSubstr("nothing was switched: web-rs is unmanaged"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("cannot migrate: web-rs is unmanaged"));
   EXPECT_FALSE(has_constraint());
   cluster.command("cibadmin", "echo refused >&2; exit 1");
   EXPECT_THAT(switch_over(order).error, HasSubstr("Pacemaker does not answer"));
@@ -173,13 +171,13 @@ TEST_F(SwitchByPacemaker, SaysWhyNothingWasSwitched) {
 
 TEST_F(SwitchOverTest, RefusesANodeThatTheResourceDoesNotHave) {
   order.target = "n3";
-  EXPECT_EQ(switch_over(order).error, "--to 'n3' is no node of this resource; it has n1, n2");
+  EXPECT_EQ(switch_over(order).error, "'n3' is not a node of this resource; its nodes are n1, n2");
   EXPECT_EQ(content("said"), "");
 }
 
 TEST_F(SwitchOverTest, SwitchesNothingWhenTheHintCannotBeWritten) {
   std::filesystem::remove_all(path_ + "/admin");
-  EXPECT_THAT(switch_over(order).error, HasSubstr("nothing was switched"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("cannot migrate"));
   EXPECT_EQ(content("said"), "");
 }
 

@@ -60,7 +60,7 @@ class GuestLook {
     (void)plan_.load_string(run.output.c_str());
     const auto read_as = read_sight(run.output);
     if (!run.succeeded() || !read_as) {
-      trouble = "crm_simulate does not tell Pacemaker's plan: " + run.note;
+      trouble = "crm_simulate failed: " + run.note;
       return;
     }
     sight = *read_as;
@@ -130,7 +130,7 @@ bool pause_before(Deadline deadline) {
 }
 
 std::string why_waiting(const GuestLook& look) {
-  return look.is_quorate() ? "Pacemaker is still at work on it" : "the cluster has no quorum";
+  return look.is_quorate() ? "Pacemaker is still busy with it" : "the cluster has no quorum";
 }
 
 attendance::HoldView view_of_hold(const GuestLook& look, const std::string& resource,
@@ -235,7 +235,7 @@ Tended tend_hold(const std::string& resource, const HoldErrand& errand,
       }
     }
   } while (pause_before(deadline));
-  if (end.trouble.empty()) end.trouble = "Pacemaker has not found out yet where it runs";
+  if (end.trouble.empty()) end.trouble = "Pacemaker has not finished probing it";
   return end;
 }
 

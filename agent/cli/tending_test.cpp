@@ -47,7 +47,7 @@ TEST_F(Tending, RefreshesAFailedGuestBeforeItsHoldEnds) {
 TEST_F(Tending, KeepsAHoldWhileAnActionRuns) {
   hold();
   cluster.begin_action();
-  EXPECT_THAT(tend_hold("web-rs", {}, programs, at_once()).trouble, HasSubstr("still at work"));
+  EXPECT_THAT(tend_hold("web-rs", {}, programs, at_once()).trouble, HasSubstr("still busy"));
   EXPECT_TRUE(marks().holds.contains("web-rs"));
 }
 

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 namespace xvm::agent {
 namespace {
@@ -92,13 +93,13 @@ TEST_F(XvmTest, ExplainsTheLastMethodByWhatItSaw) {
   EXPECT_EQ(said.code, 0);
   EXPECT_THAT(said.out,
               AllOf(StartsWith("r: start on n1 ended"),
-                    HasSubstr("means:   it was running here already"), HasSubstr("n1: running")));
+                    HasSubstr("means:   the guest was already running"), HasSubstr("n1: running")));
 }
 
 TEST_F(XvmTest, AdoptsAGuestThatWasStartedByHand) {
   const Said before = xvm({"status", "r", "--config", path_ + "/config", "--node", "n1"});
   EXPECT_EQ(before.code, 3);
-  EXPECT_THAT(before.out, HasSubstr("! it runs on n1, and nobody has the claim: xvm adopt"));
+  EXPECT_THAT(before.out, HasSubstr("! it runs on n1, and no node has the claim: run xvm adopt"));
   const Said said = xvm({"adopt", "r", "--config", path_ + "/config", "--node", "n1"});
   EXPECT_EQ(said.code, 0) << said.errors;
   EXPECT_EQ(xvm({"status", "r"}).code, 0);
@@ -123,7 +124,8 @@ TEST_F(XvmTest, RefusesToWorkBesideAMethod) {
   for (const char* deed : {"reconcile", "adopt"}) {
     const Said said = xvm({deed, "r"});
     EXPECT_EQ(said.code, 1);
-    EXPECT_THAT(said.errors, StartsWith("xvm: a method of r runs on this node: stop (pid "));
+    EXPECT_THAT(said.errors,
+                StartsWith("xvm: an action of r is in progress on this node: stop (pid "));
   }
 }
 
@@ -137,32 +139,34 @@ TEST_F(XvmTest, AnswersWhileAHypervisorIsFrozen) {
   const Said said = xvm({"status", "r", "--config", path_ + "/config"});
   EXPECT_EQ(said.code, 3);
   EXPECT_THAT(said.out, HasSubstr("n1  unknown: no answer in 2 s"));
-  EXPECT_THAT(said.out, HasSubstr("nobody can say whether it runs"));
+  EXPECT_THAT(said.out, HasSubstr("cannot tell whether it runs"));
 }
 
 TEST_F(XvmTest, ReconcilesByHand) {
   call({"start"});
   const Said said = xvm({"reconcile", "r"});
   EXPECT_EQ(said.code, 0) << said.errors;
-  EXPECT_EQ(said.out, "r: boot: nothing is left to do (nothing-to-do)\n");
+  EXPECT_EQ(said.out, "r: there is nothing to clean up (nothing-to-do)\n");
 }
 
 TEST_F(XvmTest, ShowsARecordedTrace) {
   call({"--debug", "start"});
   EXPECT_THAT(xvm({"trace", "r"}).out,
-              AllOf(StartsWith("start of r on n1, begun "), HasSubstr("n1: running")));
+              AllOf(StartsWith("start of r on n1, started "), HasSubstr("n1: running")));
 }
 
 TEST_F(XvmTest, SaysInOneLineWhatIsWrong) {
   const std::vector<std::pair<Words, std::string>> calls{
       {{"status"}, "no resource is known on this node"},
       {{"status", "nobody"}, "no resource 'nobody' is known here"},
-      {{"explain", "../r"}, "--resource: '../r' cannot be the name of a folder"},
+      {{"explain", "../r"}, "--resource: '../r' is not a valid directory name"},
       {{"trace", "r", "--config", path_ + "/config"}, "no trace: "},
       {{"adopt"}, "--resource is required"},
       {{"explain", "r", "--method", "dance"}, "--method"},
-      {{"status", "r", "--patience", "-1"}, "--patience"},
-      {{"nonsense"}, "there is no command 'nonsense'"},
+      {{"status", "r", "--patience", "-1"}, "--timeout"},
+      {{"nonsense"}, "unknown command 'nonsense'"},
+      {{"migarte"}, "did you mean migrate?"},
+      {{"status", "--brief", "--json"}, "excludes"},
   };
   for (const auto& [words, text] : calls) {
     const Said said = xvm(words);
@@ -172,7 +176,69 @@ TEST_F(XvmTest, SaysInOneLineWhatIsWrong) {
   }
 }
 
+TEST_F(XvmTest, PrintsATableOnATerminalAndDetailsElsewhere) {
+  if (::access("/usr/bin/script", X_OK) != 0) GTEST_SKIP() << "no script(1) to make a terminal";
+  call({"start"});
+  const auto on_terminal = [&](const std::string& variables, const std::string& words) {
+    const std::string line = "TERM=xterm " + variables + " " XVM " status " + words +
+                             " --state-dir " + path_ + "/state --cluster-commands /none";
+    return run_command({.program = "/usr/bin/script",
+                        .words = {"-qc", line, "/dev/null"},
+                        .timeout_ms = 60'000})
+        .output;
+  };
+  EXPECT_THAT(on_terminal("", ""), HasSubstr("r         test   \x1b[32mrunning\x1b[0m  n1"));
+  EXPECT_THAT(on_terminal("NO_COLOR=1", ""), HasSubstr("r         test   running  n1"));
+  EXPECT_THAT(on_terminal("", "--details"), StartsWith("r (guest test): runs on n1"));
+  EXPECT_THAT(on_terminal("", "r"), StartsWith("r (guest test): runs on n1"));
+  EXPECT_THAT(xvm({"status", "--brief"}).out, HasSubstr("\nr         test   running  n1\n"));
+}
+
+TEST_F(XvmTest, TellsItsVersionAndThatOfThisNode) {
+  call({"start"});
+  const std::string version =
+      nlohmann::json::parse(xvm({"status", "--json"}).out)[0]["nodes"][0]["version"];
+  EXPECT_EQ(xvm({"--version"}, false).out, "xvm (ha-xvm) " + version + "\n");
+  EXPECT_THAT(xvm({"status"}).out, HasSubstr("\n  versions: n1 " + version));
+}
+
+TEST_F(XvmTest, TakesTheNameOfAGuestAndTheNamesOfVirsh) {
+  call({"start"});
+  EXPECT_THAT(xvm({"dumpxml", "test"}).out, HasSubstr("<name>test</name>"));
+  for (const Words& words : {Words{"migrate", "test", "n9"}, Words{"switch", "r", "--to", "n9"}}) {
+    EXPECT_THAT(xvm(words).errors, StartsWith("xvm: 'n9' is not a node of this resource"));
+  }
+}
+
+TEST_F(XvmTest, ReadsWhatAnActionLeftOfAPluginWithBothKindsOfQuotes) {
+  call({"start"});
+  std::ofstream(path_ + "/state/r/configuration")
+      << "DOMAIN=test\nFAILOVER=normal\nPLUGIN_PROBE=\"/bin/test \"Bob's\"\"\nADMIN=" << path_
+      << "/admin\nURI=test:///default\nNODELIST=n1\n";
+  EXPECT_THAT(xvm({"status", "r"}).out, StartsWith("r (guest test): runs on n1\n"));
+}
+
+TEST_F(XvmTest, HasHelpThatFitsOnAScreen) {
+  const auto expect_narrow = [](const std::string& help) {
+    std::istringstream lines(help);
+    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80U) << line;
+  };
+  const std::string overview = xvm({"--help"}, false).out;
+  EXPECT_LT(std::ranges::count(overview, '\n'), 24);
+  expect_narrow(overview);
+  std::istringstream commands(xvm({"complete"}, false).out);
+  for (std::string name; commands >> name && !name.starts_with('-');) {
+    const std::string help = xvm({name, "--help"}, false).out;
+    EXPECT_THAT(overview, HasSubstr(" " + name));
+    EXPECT_THAT(help, AllOf(HasSubstr("Example"), testing::Not(HasSubstr("Excludes:")),
+                            testing::Not(testing::ContainsRegex(" (TEXT|FLOAT|U?INT)"))));
+    EXPECT_EQ(help.find("Usage:"), help.rfind("Usage:")) << name;
+  }
+}
+
 TEST_F(XvmTest, CompletesWhatCanFollow) {
+  EXPECT_THAT(xvm({"complete", "switch", "r"}, false).out, HasSubstr("--cancel\n"));
+  EXPECT_EQ(xvm({"complete", "status", "--output"}, false).out, "");
   EXPECT_THAT(xvm({"complete"}, false).out, AllOf(HasSubstr("status\n"), HasSubstr("adopt\n")));
   EXPECT_THAT(xvm({"complete", "explain"}, false).out, HasSubstr("--method\n"));
   EXPECT_THAT(xvm({"complete", "explain", "r", "--method"}, false).out, HasSubstr("take-over\n"));

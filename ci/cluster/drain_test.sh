@@ -117,7 +117,7 @@ cancelled_switch() {
   waits_for 'a backup'
   xvm switch "$RESOURCE" --cancel
   fails wait "$SWITCH"
-  says 'somebody called the move off' cat "$BASE/switch"
+  says 'the migration was cancelled' cat "$BASE/switch"
   virsh_here backup-dumpxml web
   runs_on
 }

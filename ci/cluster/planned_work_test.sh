@@ -59,7 +59,7 @@ is_called_off() {
   xvm "$THIRD" switch "$(resource)" --cancel
   fails wait $!
   cat "$BASE/switch"
-  grep -q 'somebody called the move off' "$BASE/switch"
+  grep -q 'the migration was cancelled' "$BASE/switch"
   within "$PATIENCE_S" is_the_same_at "$HOME_NODE"
   fails copies
   fails xvm "$THIRD" switch "$(resource)" --cancel # there is nothing left

@@ -30,7 +30,7 @@ TEST(AnAdministrator, SeesWhereTheGuestRunsAlsoWhileALibvirtdIsFrozen) {
 
   c.node("daemon A freeze");
   const Ran own = c.xvm("A", "status web-rs");
-  EXPECT_THAT(own.out, HasSubstr("A: no answer in 2 s; but the guest's own process lives there"));
+  EXPECT_THAT(own.out, HasSubstr("A: no answer in 2 s; but the guest's emulator is running"));
   EXPECT_LT(own.seconds, soon_s);
   c.node("daemon A thaw");
   c.expect_settled_on("A");
@@ -45,11 +45,11 @@ TEST(AnAdministrator, PutsAGuestUnderTheClustersCareThatWasStartedByHand) {
   c.virsh("B", "define " + c.admin() + "/web-rs/definition.xml");
   c.virsh("B", "start web");
   EXPECT_TRUE(c.eventually([&] { return !c.boot_id("B").empty(); }));
-  EXPECT_THAT(c.xvm("A", "adopt web-rs").out, HasSubstr("web runs on B: call xvm adopt there"));
+  EXPECT_THAT(c.xvm("A", "adopt web-rs").out, HasSubstr("web runs on B: run xvm adopt there"));
   const std::string places = "web-rs --config " + c.folder() + "/config";
   const Ran adopted = c.xvm("B", "adopt " + places);
   EXPECT_EQ(adopted.code, 0) << adopted.out;
-  EXPECT_THAT(adopted.out, HasSubstr("tell it by: clrg switch -n B web-rg"));
+  EXPECT_THAT(adopted.out, HasSubstr("run: clrg switch -n B web-rg"));
 
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg && fake-rgm-ctl wait-idle").code, 0);
   c.expect_settled_on("B");

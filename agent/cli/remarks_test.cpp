@@ -1,40 +1,19 @@
-#include "agent/cli/situation.hpp"
-#include "agent/cli/cluster_sight.hpp"
-#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/remarks.hpp"
 #include "agent/cli/situation_text.hpp"
-#include "agent/cli/survey.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
-#include <gtest/gtest.h>
-
-#include <fstream>
-#include <string>
 
 namespace xvm::agent {
-
-// --- reason words --------------------------------------------------------------------------------
 
 namespace {
 
 using samples::absent;
 using samples::off;
 using samples::running;
-
-// The row that explains it in the manual, without its marks.
-std::string row_of(Reason reason) {
-  std::ifstream page(XVM_SOURCE_DIR "/docs/manual/messages.md");
-  bool inside = false;
-  for (std::string line; std::getline(page, line);) {
-    if (line.rfind('#', 0) == 0) inside = line.rfind("## Reasons", 0) == 0;
-    const std::string name = "`" + std::string(to_text(reason)) + "`";
-    if (!inside || line.rfind("| ", 0) != 0 || line.find(name) > line.find(" | ")) continue;
-    std::erase_if(
-        line, [](char c) { return std::string_view("`*[]").find(c) != std::string_view::npos; });
-    return line.substr(line.find(" | "));
-  }
-  return "no row";
-}
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
 
 TEST(NodesWithoutAConnection, GoByWhatTheClusterSays) {
   Situation s{.resource = "web",
@@ -49,32 +28,6 @@ TEST(NodesWithoutAConnection, GoByWhatTheClusterSays) {
   s.nodes[0].online = false;
   EXPECT_THAT(remarks_on(s), testing::ElementsAre("n1 has the claim, but it does not run there"));
 }
-
-TEST(WordsOfAReason, AreThoseOfTheManual) {
-  for (std::size_t i = 0; i < enum_count<Reason>; ++i) {
-    const auto reason = static_cast<Reason>(i);
-    const ReasonWords& words = words_of(reason);
-    EXPECT_EQ(row_of(reason),
-              " | " + std::string(words.means) + " | " + std::string(words.remedy) + " |")
-        << to_text(reason);
-  }
-}
-
-TEST(WordsOfAReason, SayWhereTheManualIsWhenTheyNameAPageOfIt) {
-  EXPECT_EQ(words_of(Reason::still_active).remedy_in_full(true),
-            "see repairs, a stop that failed (in /usr/share/doc/sunwscxvm/manual)");
-  EXPECT_EQ(words_of(Reason::started).remedy_in_full(true), "nothing");
-}
-
-}  // namespace
-
-// --- remarks -------------------------------------------------------------------------------------
-
-namespace {
-
-using testing::ElementsAre;
-using testing::HasSubstr;
-using testing::IsEmpty;
 
 // A guest that runs on n1, as it should be.
 class RemarksTest : public testing::Test {
@@ -138,18 +91,47 @@ TEST_F(RemarksTest, NameAGuestThatRunsWhereItHasNoClaim) {
 
 TEST_F(RemarksTest, DoNotTakeASilentOwnerForStopped) {
   s.nodes[0] = {.node = "n1", .trouble = "no answer in 2 s"};
-  EXPECT_THAT(remarks_on(s), ElementsAre(HasSubstr("nobody can say whether it runs: n1"),
+  EXPECT_THAT(remarks_on(s), ElementsAre(HasSubstr("cannot tell whether it runs: n1"),
                                          HasSubstr("n1: no answer in 2 s")));
 }
 
 TEST_F(RemarksTest, SayThatTheGuestLivesWhereOnlyItsHypervisorIsSilent) {
   s.nodes[0] = {.node = "n1", .trouble = "no answer in 2 s", .emulator = Witness::alive};
-  EXPECT_THAT(remarks_on(s).back(), HasSubstr("the guest's own process lives there"));
+  EXPECT_THAT(remarks_on(s).back(), HasSubstr("the guest's emulator is running there"));
 }
 
 TEST_F(RemarksTest, NameAMissingExport) {
   s.exported.intact = false;
-  EXPECT_THAT(remarks_on(s), says("its definition is not saved in ADMIN"));
+  EXPECT_THAT(remarks_on(s), says("not saved in ADMIN, so it cannot fail over: run xvm reconcile"));
+  s.has_admin = false;
+  EXPECT_THAT(remarks_on(s), says("its definition is not saved, so"));
+  s.exported.is_known = false;
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+}
+
+TEST_F(RemarksTest, AskNoExportOfADisabledGuestThatCanStart) {
+  s.order = Order::disabled;
+  s.has_admin = s.exported.intact = false;
+  s.nodes[0] = {.node = "n1", .seen = off, .member = true, .online = false};
+  s.claim.claim.state = ClaimState::released;
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+  s.nodes[0].seen = absent;
+  EXPECT_THAT(remarks_on(s), says("no node has its definition, so it cannot start"));
+}
+
+TEST_F(RemarksTest, AreNoneWhilePacemakerStartsTheGuest) {
+  s.nodes[0].seen = off;
+  EXPECT_THAT(remarks_on(s), testing::SizeIs(2));
+  s.action = "starting";
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+  s.nodes[0].seen = s.nodes[1].seen = running;
+  EXPECT_THAT(remarks_on(s), says("IT RUNS TWICE"));
+}
+
+TEST_F(RemarksTest, AreNoneForAGuestThatMayStayPoweredOff) {
+  s.nodes[0].seen = off;
+  s.nodes[0].decisions = {{.decision = {.result = Result::success, .reason = Reason::powered_off}}};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
 }
 
 TEST_F(RemarksTest, NameDebts) {
@@ -160,7 +142,7 @@ TEST_F(RemarksTest, NameDebts) {
 TEST_F(RemarksTest, NameAGuestThatWasStartedByHand) {
   s.claim.claim = {};
   s.exported.intact = true;
-  EXPECT_THAT(remarks_on(s), says("nobody has the claim: xvm adopt"));
+  EXPECT_THAT(remarks_on(s), says("no node has the claim: run xvm adopt web-rs there"));
 }
 
 TEST_F(RemarksTest, NameAMigrationThatWasCutShort) {
@@ -181,7 +163,7 @@ TEST_F(RemarksTest, NameWhatTheClusterBelievesWrongly) {
 TEST_F(RemarksTest, NameAMethodThatFailed) {
   s.nodes[0].decisions = {{.decision = {.method = Method::stop, .result = Result::failed}}};
   EXPECT_THAT(remarks_on(s),
-              says("the last stop on n1 failed: no reason is given; see xvm explain web-rs"));
+              says("the last stop on n1 failed: no reason given; see xvm explain web-rs"));
 }
 
 TEST_F(RemarksTest, SayWhyAMethodFailed) {

@@ -1,0 +1,56 @@
+#include "agent/cli/commands/explain.hpp"
+
+#include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/known_resources.hpp"
+#include "agent/cli/situation_text.hpp"
+#include "agent/cli/survey.hpp"
+#include "agent/cli/terminal.hpp"
+#include "agent/store/wall_time.hpp"
+
+namespace xvm::agent {
+namespace {
+
+struct ExplainRequest {
+  Options resource{};
+  std::string method{};  // empty: the last one that matters
+  AnswerTimeout timeout{};
+  bool as_json = false;
+};
+
+int explain_last_action(ExplainRequest& request) {
+  if (const std::string wrong = complete(request.resource); !wrong.empty()) return complain(wrong);
+  const Situation s = survey({request.resource}, request.timeout.ms()).front();
+  if (!s.errors.empty()) return complain(s.errors.front());
+  if (request.as_json) {
+    std::vector<KeptDecision> all;
+    for (const NodeSituation& n : s.nodes) {
+      all.insert(all.end(), n.decisions.begin(), n.decisions.end());
+    }
+    print_json(all);
+  } else {
+    print(explain(s, from_text<Method>(request.method), wall_time_text()));
+  }
+  return all_is_well;
+}
+
+}  // namespace
+
+Subcommand add_explain_command(CLI::App& app) {
+  auto request = std::make_shared<ExplainRequest>();
+  CLI::App* command = add_command(
+      app, "explain", "Explain the agent's last significant action, on any node, and what to do.",
+      "xvm explain web --method stop");
+  add_resource_option(*command, request->resource);
+  command
+      ->add_option("--method", request->method,
+                   "The last start, stop, probe (monitor),\nreconcile, hand-over (migrate_to) or\n"
+                   "take-over (migrate_from)")
+      ->type_name("ACTION")
+      ->check(CLI::IsMember(explained_methods()));
+  add_json_option(*command, request->as_json);
+  add_timeout_option(*command, request->timeout);
+  add_location_options(*command, request->resource);
+  return {command, [request] { return explain_last_action(*request); }};
+}
+
+}  // namespace xvm::agent

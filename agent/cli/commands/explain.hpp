@@ -1,0 +1,17 @@
+// `xvm explain`.
+#pragma once
+
+#include "agent/cli/subcommand.hpp"
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+inline std::vector<std::string> explained_methods() {
+  return {"start", "stop", "probe", "reconcile", "hand-over", "take-over"};
+}
+
+Subcommand add_explain_command(CLI::App& app);
+
+}  // namespace xvm::agent

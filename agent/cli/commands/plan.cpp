@@ -1,0 +1,64 @@
+#include "agent/cli/commands/plan.hpp"
+
+#include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/migration_outlook.hpp"
+#include "agent/cli/survey.hpp"
+#include "agent/cli/terminal.hpp"
+#include "agent/gds/cluster_commands.hpp"
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+struct PlanRequest {
+  Options locations{};
+  std::string node{};
+  AnswerTimeout timeout{};
+  bool as_json = false;
+};
+
+int print_plan(const PlanRequest& request) {
+  const auto wanted = wanted_resources(request.locations, {});
+  if (!wanted || wanted->has_unusable) return refused_or_failed;
+  if (wanted->usable.empty()) return complain_of_no_resource();
+  Foresight foresight;
+  const bool is_pacemaker = !cluster_commands_present(request.locations.cluster_commands);
+  if (is_pacemaker) foresight = foresee_leaving(request.node, {});
+  if (!foresight.trouble.empty()) return complain(foresight.trouble);
+  const std::vector<Situation> all = survey(wanted->usable, request.timeout.ms());
+  const auto names_it = [&](const Situation& s) {
+    return std::ranges::count(s.nodes, request.node, &NodeSituation::node) > 0;
+  };
+  if (!is_pacemaker && std::ranges::none_of(all, names_it)) {
+    return complain(request.node + " is not in any resource's node list");
+  }
+  LeavePlan found = plan_leaving(request.node, all, is_pacemaker ? &foresight : nullptr);
+  foresee_migrations(found, wanted->usable, request.timeout.ms());
+  if (request.as_json) {
+    print_json(found);
+  } else {
+    print(to_text(found));
+  }
+  return found.is_well() ? all_is_well : somebody_should_look;
+}
+
+}  // namespace
+
+Subcommand add_plan_command(CLI::App& app) {
+  auto request = std::make_shared<PlanRequest>();
+  CLI::App* command = add_command(
+      app, "plan",
+      "Predict what happens to each guest when a node is drained or rebooted.\nChanges nothing.",
+      "xvm plan --leave node1");
+  command->add_option("--leave", request->node, "The node to drain (required)")
+      ->type_name("NODE")
+      ->required();
+  add_json_option(*command, request->as_json);
+  add_timeout_option(*command, request->timeout);
+  add_location_options(*command, request->locations);
+  return {command, [request] { return print_plan(*request); }};
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,53 @@
+#include "agent/cli/commands/shutdown.hpp"
+
+#include "agent/cli/by_hand.hpp"
+#include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/known_resources.hpp"
+#include "agent/cli/terminal.hpp"
+
+namespace xvm::agent {
+namespace {
+
+struct ShutdownRequest {
+  Options locations{};
+  std::vector<std::string> resources{};  // empty: all
+  std::int64_t timeout_s = 300;
+  bool with_host = false;
+};
+
+int shut_guests_down(const ShutdownRequest& request) {
+  const HostPrograms programs;
+  if (request.with_host && !host_goes_down(programs)) return all_is_well;
+  if (request.resources.size() == 1) {
+    Options o = request.locations;
+    o.resource = request.resources.front();
+    if (const std::string wrong = complete(o); !wrong.empty()) return complain(wrong);
+    return report(shut_down_here(o, request.timeout_s * 1000, programs));
+  }
+  std::vector<std::string> names = request.resources;
+  if (names.empty()) names = known_resources(request.locations.state_folder);
+  const bool are_off =
+      shut_down(names, request.locations, programs, request.timeout_s, tell_journal);
+  return are_off ? all_is_well : refused_or_failed;
+}
+
+}  // namespace
+
+Subcommand add_shutdown_command(CLI::App& app) {
+  auto request = std::make_shared<ShutdownRequest>();
+  CLI::App* command = add_command(
+      app, "shutdown",
+      "Shut down guests on this node that Pacemaker does not manage: it has stopped, or\n"
+      "they are unmanaged or blocked.",
+      "xvm shutdown web");
+  command
+      ->add_option("-R,--resource,RESOURCE", request->resources,
+                   "Only these resources or guests (default: all)")
+      ->type_name("NAME...");
+  command->add_flag("--with-host", request->with_host, "Only if this host is shutting down");
+  add_timeout_option(*command, request->timeout_s, "Time for each guest");
+  add_location_options(*command, request->locations);
+  return {command, [request] { return shut_guests_down(*request); }};
+}
+
+}  // namespace xvm::agent

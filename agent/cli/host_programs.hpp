@@ -1,0 +1,39 @@
+// The commands of Pacemaker, of systemd and of our own that the package's services call, and what
+// systemd says of this host. Each call is bounded. Any thread; blocks for seconds at most, a long
+// errand as long as its bound says.
+//
+//   if (host_goes_down(programs)) ...
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct HostPrograms {
+  std::string crm_mon = "/usr/sbin/crm_mon";
+  std::string crm_attribute = "/usr/sbin/crm_attribute";
+  std::string crm_resource = "/usr/sbin/crm_resource";
+  std::string crm_simulate = "/usr/sbin/crm_simulate";
+  std::string cibadmin = "/usr/sbin/cibadmin";
+  std::string systemctl = "/usr/bin/systemctl";
+  std::string xvm = "/proc/self/exe";
+};
+
+// Lines for the journal.
+using Tell = std::function<void(const std::string&)>;
+
+// Whether systemd stops everything, for a reboot or for good.
+bool host_goes_down(const HostPrograms& programs);
+
+// Whether Pacemaker stops at the moment, or is about to.
+bool pacemaker_stops(const HostPrograms& programs);
+
+// Runs it, tells what it said and returns its exit status; -1: it gave none. What is begun here for
+// one guest is a process of its own: a method may leave threads behind that hang.
+int run_errand(const std::string& program, const std::vector<std::string>& words,
+               std::int64_t bound_ms, const Tell& tell);
+
+}  // namespace xvm::agent

@@ -1,0 +1,28 @@
+// A resource's node list is that of its last action on this node. Other nodes may have joined the
+// cluster since, and may have the guest.
+//
+//   options.joined = JoinedNodes(crm_mon.text()).of(options);
+#pragma once
+
+#include "agent/control/options.hpp"
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+// Of the nodes that the cluster has now, those that a resource did not know when a method last ran.
+class JoinedNodes {
+ public:
+  explicit JoinedNodes(std::string crm_mon_xml);
+  // Those that can run its guest. None where an administrator lists the nodes.
+  std::vector<std::string> of(const Options& resource) const;
+  // For its monitor, which asks no cluster and sends the definition to the nodes that it knows.
+  void remember(const Options& resource) const;
+
+ private:
+  std::string crm_mon_xml_;
+  std::vector<std::string> all_;
+};
+
+}  // namespace xvm::agent

@@ -1,0 +1,21 @@
+#include "agent/cli/node_versions.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+TEST(VersionsOfTheNodes, AreWhatEachPublishedAndThisProgramsOwn) {
+  const NodeVersions published = read_node_versions(
+      "name=\"ha-xvm-version\" host=\"n1\" value=\"0.9\"\n"
+      "name=\"ha-xvm-version\" host=\"n2\" value=\"7.1.0\"\n"
+      "name=\"ha-xvm-version\" host=\"n3\" value=\"\"\nCould not query value\n");
+  std::vector<Situation> all{
+      {.asked_on = "n1", .nodes = {{.node = "n1"}, {.node = "n2"}, {.node = "n3"}}}};
+  add_versions(all, published);
+  EXPECT_EQ(versions_text(all[0].nodes),
+            "n1 " + std::string(own_version()) + ", n2 7.1.0, n3 older or unknown");
+}
+
+}  // namespace
+}  // namespace xvm::agent
