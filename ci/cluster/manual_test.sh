@@ -21,21 +21,12 @@ node() { XVM_LAB=$(lab folder) "$ROOM/../node" "$@"; }
 
 down_at_the_end lab down
 
-# What an administrator does in the editor: the lab has a fence device of its own, and no
-# certificates.
-fill_in() {
-  sed -i -E -e '/<primitive id="fence-/,/<\/primitive>/d' -e '/<rsc_location /d' \
-    -e 's/qemu[+]tls/qemu+tcp/' "$1"
-}
-
 # type_below PAGE#HEADING [NODE [N]]: the Nth block of commands below that heading, on that node.
 type_below() {
   local commands
-  commands=$(manual "$1" "${3:-1}" |
-    sed -E -e 's/\bnode([123])\b/n\1/g' -e 's/^vi ([^ ]+).*/fill_in \1/')
+  commands=$(manual "$1" "${3:-1}" | sed -E 's/\bnode([123])\b/n\1/g')
   [[ -n $commands ]] || { echo "the manual has no such commands" && return 1; }
   lab shell "${2:-n1}" bash -c "cd $BASE
-$(declare -f fill_in)
 set -euxo pipefail
 $commands"
 }
@@ -63,6 +54,7 @@ case $code in
   *) exit 1 ;;
 esac
 node domain web | lab shell n1 virsh define /dev/stdin
+lab shell n1 virsh start web
 
 eventually has_booted db
 home=$(place db) boot=$(boot_of db)
@@ -71,16 +63,10 @@ check '... its guest is found where it runs' pacemaker_says "db.*ha-xvm:guest.*S
 check '... without a stop' is_the_same_boot db "$boot"
 check '... and claimed there' eventually lab shell n1 /opt/SUNWscxvm/bin/xvm status db
 
-check 'the first ten minutes: one guest' type_below 'pacemaker.md#One guest'
-check '... runs' eventually has_booted web
-boot=$(boot_of web)
-check 'one move' type_below 'pacemaker.md#One move'
-check '... is where it should be' runs_on web n2
-check '... and is the same boot' is_the_same_boot web "$boot"
-check 'one failure' type_below 'pacemaker.md#One failure'
-check '... and the guest is elsewhere' runs_on_not web n2
-check '... power on again' type_below 'pacemaker.md#One failure' n1 2
-check '... and the node is back' eventually pacemaker_says 'Online: .* n2 '
+# The manual's first page is typed by ci/tests/quick_start, on hosts without TCP.
+check 'a guest is protected' lab shell n1 xvm protect web --peer-uri 'qemu+tcp://%n/system'
+check '... and runs' eventually has_booted web
+check '... and is valid' lab shell n1 crm_resource --resource web --validate
 check '... and all is well' eventually lab shell n1 xvm status web
 check 'looking' type_below 'pacemaker-tasks.md#Checking status' "$(place web)"
 check 'a trace' type_below 'pacemaker-tasks.md#Checking status' "$(place web)" 2

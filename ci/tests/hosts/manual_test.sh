@@ -37,6 +37,7 @@ xvm forget RESOURCE=as above
 xvm records RESOURCE --reset=as above
 virsh secret-list=as above
 xvm status=as above
+xvm certificates=it needs a cluster: ci/tests/quick_start does it
 dpkg=a name only, like the next
 certtool=a name only
 virsh edit=a name only
@@ -84,10 +85,8 @@ runs_on() { # it is the boot that it was, and the clock in it goes on
 }
 more_ticks_than() { (($(ticks) > $1)); }
 
-# What the manual says of modular daemons (XVM_LAB_DAEMONS=modular).
-DAEMON=libvirtd PORT=''
-[[ ${XVM_LAB_DAEMONS:-} != modular ]] ||
-  DAEMON=virtqemud PORT='s/libvirtd-tls/virtproxyd-tls/; s/libvirtd/virtproxyd/'
+DAEMON=libvirtd
+[[ ${XVM_LAB_DAEMONS:-} != modular ]] || DAEMON=virtqemud
 
 told_by nodes.md >"$BASE/told"
 told_by package.md >>"$BASE/told"
@@ -95,7 +94,7 @@ told_by package.md >>"$BASE/told"
 pki_is_good() {
   node fetch node1 gnutls-bin
   on node1 apt-get -qq -y --no-install-recommends install gnutls-bin >/dev/null 2>&1
-  type_line node1 virt-pki-validate 2>&1 | tee "$BASE/pki"
+  on node1 virt-pki-validate 2>&1 | tee "$BASE/pki"
   [[ $(grep -vE '^(\+|Found) ' "$BASE/pki" | grep -v clientkey.pem) == *'need to be read by'* ]]
   (($(grep -vcE '^(\+|Found) ' "$BASE/pki") == 2))
 }
@@ -132,15 +131,9 @@ check 'libc is new enough' type_line node1 'ldd --version'
 check 'ADMIN' type_line node1 'mkdir /global/xvm; chmod 0700 /global/xvm'
 check '... and the folder of the resource' type_line node1 'mkdir -m 0700 /global/xvm/web-rs'
 
-check 'certificates are made' type_below 'nodes.md#Certificates' node1
-for host in node1 node2; do
-  on node1 cat "/root/xvm-tls/ca.pem" | on "$host" tee /root/ca.pem >/dev/null
-  for kind in pem key; do
-    on node1 cat "/root/xvm-tls/$host.$kind" | on "$host" tee "/root/$host.$kind" >/dev/null
-  done
-  check "... and installed on $host" \
-    type_below 'nodes.md#Certificates' "$host" 2 "s/^n=node1/n=$host/"
-done
+check 'bundles of certificates are made' type_below 'certificates.md#Without ssh' node1
+on node1 cp /root/bundles/node1.bundle /root
+on node1 cat /root/bundles/node2.bundle | on node2 tee /root/node2.bundle >/dev/null
 
 node domain web | on node1 tee /global/xvm/web.xml >/dev/null
 for host in node1 node2; do
@@ -155,11 +148,11 @@ X
 done
 check '... before the port is open nobody answers' \
   fails on node1 virsh -c qemu+tls://node2/system list
-check '... it is opened' type_below 'nodes.md#Certificates' node2 3 "$PORT"
+check '... a bundle opens it' type_below 'certificates.md#Without ssh' node2 2 s/node1/node2/
 check 'a guest starts' agent node1 start
 within 60 more_ticks_than 3
 BOOT=$(boot_of)
-check '... the port is opened beside it' type_below 'nodes.md#Certificates' node1 3 "$PORT"
+check '... the port is opened beside it' type_below 'certificates.md#Without ssh' node1 2
 check '... which it survives' runs_on
 for host in node1 node2; do
   check "$host reaches node2" type_line "$host" 'virsh -c qemu+tls://node2/system list'

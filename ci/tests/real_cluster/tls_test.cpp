@@ -27,10 +27,6 @@ class Tls : public ::testing::Test {
     if (ours != nullptr) return;
     ours = std::make_unique<ManualCertificates>(std::vector<std::string>{"A", "B"});
     foreign = std::make_unique<ManualCertificates>(std::vector<std::string>{"A", "B"});
-    for (const std::string node : {"A", "B"}) {
-      ours->install(node);
-      ours->listen(node);
-    }
   }
   Tls() {
     for (const std::string node : {"A", "B"}) ours->install(node);
@@ -137,10 +133,9 @@ TEST_F(TlsPeers, PassTheGuestOnByMigrationWithoutABoot) {
 // A target that cannot be asked is refused: no failed migration that could stay.
 TEST_F(TlsPeers, ShutTheGuestDownForATargetOfAnotherCaAndSayWhy) {
   foreign_on_b();
-  ours->listen("B");
   EXPECT_EQ(c.rgm("clrg switch -n B web-rg").code, 0);
   EXPECT_THAT(c.log(), HasSubstr("certificate"));
-  EXPECT_THAT(c.log(), Not(HasSubstr("migrate -live from")));
+  EXPECT_THAT(c.log(), Not(HasSubstr("live migration from")));
   EXPECT_TRUE(c.eventually([&] { return c.boots().size() == 2; }));
   c.expect_settled_on("B");
 }
