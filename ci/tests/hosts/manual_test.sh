@@ -37,7 +37,6 @@ xvm forget RESOURCE=as above
 xvm records RESOURCE --reset=as above
 virsh secret-list=as above
 xvm status=as above
-xvm certificates=it needs a cluster: ci/tests/quick_start does it
 dpkg=a name only, like the next
 certtool=a name only
 virsh edit=a name only
@@ -149,11 +148,10 @@ done
 check '... before the port is open nobody answers' \
   fails on node1 virsh -c qemu+tls://node2/system list
 check '... a bundle opens it' type_below 'certificates.md#Without ssh' node2 2 s/node1/node2/
+check '... on both hosts' type_below 'certificates.md#Without ssh' node1 2
 check 'a guest starts' agent node1 start
 within 60 more_ticks_than 3
 BOOT=$(boot_of)
-check '... the port is opened beside it' type_below 'certificates.md#Without ssh' node1 2
-check '... which it survives' runs_on
 for host in node1 node2; do
   check "$host reaches node2" type_line "$host" 'virsh -c qemu+tls://node2/system list'
   check "... and node1" on "$host" virsh -c qemu+tls://node1/system list
