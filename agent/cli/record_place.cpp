@@ -43,14 +43,16 @@ CommandRun run(const std::string& program, std::vector<std::string> words) {
 // starts a guest or Pacemaker restarts; a migration does not refresh it. Empty: no restart.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
   constexpr int no_such_object = 105;
-  // No double quotes: Pacemaker 2.1.5 does not escape them behind an umlaut.
+  // What came before a node's last start or stop no longer counts. No double quotes and no "<":
+  // Pacemaker 2.1.5 does not escape them behind an umlaut.
   const CommandRun found =
       run(programs.cibadmin,
           {"--query", "--xpath",
-           fmt::format("//lrm_resource[@id='{}'][not(lrm_rsc_op[@operation='stop'][@rc-code='0'])]"
-                       "/lrm_rsc_op[@operation='start' or "
+           fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
                        "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
-                       "[contains(@op-force-restart,' admin ')]",
+                       "[contains(@op-force-restart,' admin ')]"
+                       "[not(../lrm_rsc_op[@operation='start' or @operation='stop']"
+                       "[@rc-code='0']/@call-id > @call-id)]",
                        resource)});
   if (found.end == CommandEnd::exited && found.number == no_such_object) return {};
   if (!found.succeeded()) return "cannot tell whether Pacemaker would restart the guest";

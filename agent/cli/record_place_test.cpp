@@ -105,6 +105,24 @@ TEST_F(MovedRecords, StayWherePacemakerWouldRestartTheGuest) {
   EXPECT_EQ(before.read_newest_claim().epoch, 1u);
 }
 
+// Pacemaker keeps the last migration beside the last start or stop, whichever came later.
+TEST_F(MovedRecords, GoOnlyByTheHistorySinceTheLastStop) {
+  if (::access("/usr/sbin/cibadmin", X_OK) != 0) GTEST_SKIP() << "Pacemaker is not installed";
+  claim(held({}, n1));
+  program("cibadmin", "CIB_file=" + path_ + "/cib exec /usr/sbin/cibadmin \"$@\"");
+  const auto after_stop = [&](const char* call) {
+    std::ofstream(path_ + "/cib") << R"(<cib validate-with="pacemaker-3.0" epoch="1" num_updates="0"
+admin_epoch="0"><configuration><crm_config/><nodes/><resources/><constraints/></configuration>
+<status><lrm_resource id="web">
+<lrm_rsc_op operation="migrate_from" rc-code="0" call-id="10" op-force-restart=" admin "/>
+<lrm_rsc_op operation="stop" rc-code="0" call-id=")"
+                                  << call << R"("/></lrm_resource></status></cib>)";
+    return move().text;
+  };
+  EXPECT_THAT(after_stop("9"), HasSubstr("Pacemaker would restart web"));
+  EXPECT_THAT(after_stop("11"), HasSubstr("its records are in"));
+}
+
 TEST_F(MovedRecords, StayWhenNobodyTellsWhetherTheGuestWouldBeRestarted) {
   claim(held({}, n1));
   program("cibadmin", "exit 102");

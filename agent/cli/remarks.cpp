@@ -159,7 +159,10 @@ void remark_on_methods(const Situation& s, Remarks& found) {
   for (const NodeSituation& n : s.nodes) {
     if (n.decisions.empty() || s.order == Order::deleted) continue;
     const Decision& last = last_that_counts(s, n);
-    if (last.result != Result::failed) continue;
+    // A node that never had the guest refuses its first probe, and Pacemaker hears "not running".
+    const bool found_nothing =
+        last.method == Method::probe && !last.refusal.empty() && seen(n) == Seen::absent;
+    if (last.result != Result::failed || found_nothing) continue;
     // A veto has a remark of its own, with the commands.
     const std::string because = definitions::is_veto(last.reason) ? "" : in_short(because_of(last));
     found.push_back(fmt::format(

@@ -166,6 +166,13 @@ TEST_F(RemarksTest, NameAMethodThatFailed) {
               says("the last stop on n1 failed: no reason given; see xvm explain web-rs"));
 }
 
+TEST_F(RemarksTest, AreNoneForTheProbeOfANodeThatNeverHadTheGuest) {
+  s.nodes[1].decisions = {{.decision = {.refusal = "domain 'web' not found"}}};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+  s.nodes[0].decisions = s.nodes[1].decisions;
+  EXPECT_THAT(remarks_on(s), says("the last probe on n1 failed"));
+}
+
 TEST_F(RemarksTest, SayWhyAMethodFailed) {
   s.nodes[0].decisions = {{.decision = {.method = Method::start,
                                         .result = Result::failed,

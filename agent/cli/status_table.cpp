@@ -64,7 +64,11 @@ std::string state_word(const Situation& s) {
   const auto running = std::ranges::count_if(s.nodes, runs_there);
   const auto active = std::ranges::find_if(s.nodes, is_there_at_all);
   if (running > 1) return "SPLIT BRAIN";
-  if (!s.copy.empty()) return "migrating";
+  // Pacemaker ends a migration with a stop on the source.
+  const bool has_left = running == 1 && std::ranges::any_of(s.nodes, [](const NodeSituation& n) {
+                          return n.online == true && proves_inactive(classify(n.seen));
+                        });
+  if (!s.copy.empty() || (s.action == "stopping" && has_left)) return "migrating";
   if (!s.action.empty()) return s.action;
   if (running == 1) return "running";
   if (active != s.nodes.end()) return classify(active->seen) == Seen::dead ? "crashed" : "paused";

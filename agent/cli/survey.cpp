@@ -411,6 +411,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
                                                       : s.exported.written};
     s.exported.peers = peers_with_definition(s, review);
   }
+  const bool never_ran = s.claim.trouble.empty() && s.claim.claim.state == ClaimState::none;
+  if (never_ran && !s.has_admin && !s.exported.intact) s.exported.trouble.clear();
   const records::LocalState known = p.state->read();
   if (!s.claim.trouble.empty()) s.claim.claim = known.last_seen;
   const std::vector<KeptDecision> own = read_decisions(p.state->folder().path());
