@@ -203,6 +203,9 @@ class DefinitionCommand {
     }
     const Delivered d = store_choice(p_, definition, hash);
     if (!d.is_safe) return refuse("the definition is not saved for the other nodes: " + d.trouble);
+    if (order_.keeps_name) {
+      return {true, p_.resource + ": saved; it takes effect when the guest is next started"};
+    }
     return {true,
             fmt::format("{}: its next start uses this definition, with {}. If the cluster has "
                         "given up on it, clear the failure (crm_resource --cleanup, clrg online)",

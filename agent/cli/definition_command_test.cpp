@@ -51,6 +51,20 @@ TEST_P(Commands, TakeNoFileThatIsInvalidOrNamesADiskOfThePast) {
   EXPECT_TRUE(order(old).is_done);
 }
 
+TEST_P(Commands, ApplyNoEditOfADefinitionThatHasChangedOrInADryRun) {
+  start_first(n1);
+  DefinitionOrder edit = use(xml_with(image("base"), "<title>new</title>"));
+  edit.replaces = base;
+  edit.only_checks = true;
+  EXPECT_TRUE(order(edit).is_done);
+  EXPECT_EQ(on(n1).xml, base);
+  change(n1, overlay);
+  edit.only_checks = false;
+  edit.forces = true;
+  EXPECT_TRUE(order(edit).is_conflict);
+  EXPECT_EQ(on(n1).xml, overlay);
+}
+
 TEST_P(Commands, CatchAMistypedDiskAndLetItBeCorrected) {
   start_first(n1);
   on(n1).live = base;

@@ -78,6 +78,13 @@ TEST_P(StoredDefinitions, AreRemovedEverywhere) {
   EXPECT_THAT(remove_stored(from(NodeId{1}), false), testing::IsEmpty());
 }
 
+TEST_P(StoredDefinitions, TakeNoFileOfTheAdministratorWithThem) {
+  std::filesystem::create_directories(path_ + "/admin/web");
+  put("admin/web/live.qcow2", "data");
+  EXPECT_THAT(remove_stored(from(first), false), testing::IsEmpty());
+  EXPECT_EQ(get("admin/web/live.qcow2"), "data");
+}
+
 TEST_P(StoredDefinitions, StayForAnHeir) {
   EXPECT_THAT(remove_stored(from(first), true), testing::IsEmpty());
   EXPECT_TRUE(std::filesystem::exists(from(first).own().path()));

@@ -300,7 +300,7 @@ TEST(TakeOverPlan, TellsEachParameter) {
             "  + admin=/global/xvm\n"
             "  + domain=/etc/libvirt/qemu/web.xml\n"
             "  + peer_uri=qemu+ssh://%n/system\n"
-            "  * config: libvirt removes its own file /etc/libvirt/qemu/web.xml when the guest "
+            "  * config: libvirt deletes /etc/libvirt/qemu/web.xml when the guest "
             "stops or leaves a node; each node keeps a copy in /var/lib/ha-xvm/web/domain.xml, "
             "which the saved resources name instead\n"
             "  * config: a restart no longer applies edits of the file: use xvm definition web "

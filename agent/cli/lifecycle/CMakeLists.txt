@@ -16,3 +16,6 @@ xvm_room(agent_cli_lifecycle
     release_plan.cpp
     virtual_domain_file.cpp
   LINKS xvm_agent_cli)
+
+xvm_test(agent_cli_lifecycle_test SOURCES protect_plan_test.cpp release_plan_test.cpp
+  LINKS xvm_agent_cli_lifecycle)

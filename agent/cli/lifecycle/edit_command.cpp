@@ -37,6 +37,7 @@ class Draft {
   }
 
   void remove() const {
+    if (path.empty()) return;
     std::error_code ignored;
     std::filesystem::remove_all(std::filesystem::path(path).parent_path(), ignored);
   }
@@ -60,6 +61,15 @@ bool wants_to_edit_again() {
   return std::getline(std::cin, answer) && !answer.starts_with('n') && !answer.starts_with('N');
 }
 
+// libvirt's parser ignores an element that it does not know. Empty also without the validator.
+std::string schema_violation(const std::string& path) {
+  constexpr int invalid = 3;
+  const CommandRun run = run_command({.program = "/usr/bin/virt-xml-validate",
+                                      .words = {std::filesystem::absolute(path), "domain"}});
+  const bool is_invalid = run.end == CommandEnd::exited && run.number == invalid;
+  return is_invalid ? text::one_line(run.errors) : "";
+}
+
 class EditCommand {
  public:
   explicit EditCommand(const EditWishes& wishes) : wishes_(wishes) {}
@@ -68,7 +78,7 @@ class EditCommand {
     if (wishes_.file.empty()) return use_editor();
     std::error_code unknown;
     const bool is_stream = wishes_.file == "-" || std::filesystem::is_fifo(wishes_.file, unknown);
-    return is_stream ? use_stream() : tell(obey({.file = wishes_.file}));
+    return is_stream ? use_stream() : tell(apply({.file = wishes_.file}));
   }
 
  private:
@@ -83,9 +93,24 @@ class EditCommand {
     const auto places = find_places(o);
     if (!places) return {false, places.error()};
     order.forces = wishes_.forces;
-    order.only_checks = wishes_.is_dry_run;
+    order.only_checks = order.only_checks || wishes_.is_dry_run;
     order.keeps_name = true;
     return obey_definition_order(*places, order);
+  }
+
+  DefinitionEnd apply(DefinitionOrder order) {
+    const std::string violation = wishes_.forces ? "" : schema_violation(order.file);
+    if (violation.empty()) return obey(std::move(order));
+    // Some definitions that libvirt itself has written do not match its schema.
+    const Draft current("current", obey({}).definition);
+    const bool was_valid = schema_violation(current.path).empty();
+    current.remove();
+    order.only_checks = was_valid;
+    DefinitionEnd end = obey(std::move(order));
+    if (!was_valid || !end.is_done) return end;
+    return {false,
+            fmt::format("the XML does not match libvirt's schema ({}); correct it, or add --force",
+                        violation)};
   }
 
   static int tell(const DefinitionEnd& end) {
@@ -119,7 +144,7 @@ class EditCommand {
     resource_ = wishes_.options.resource;
     const Draft draft("guest", text);
     if (!draft.trouble.empty()) return complain(draft.trouble);
-    return conclude(draft, tell(obey({.file = draft.path, .origin = origin})));
+    return conclude(draft, tell(apply({.file = draft.path, .origin = origin})));
   }
 
   int use_editor() {
@@ -145,7 +170,7 @@ class EditCommand {
         return code;
       }
       if (status != 0) return conclude(draft, code);
-      const DefinitionEnd end = obey({.file = draft.path, .replaces = current.definition});
+      const DefinitionEnd end = apply({.file = draft.path, .replaces = current.definition});
       const int told = tell(end);
       if (end.is_done || end.is_conflict || !wants_to_edit_again()) return conclude(draft, told);
     }

@@ -77,7 +77,8 @@ Subcommand add_edit(CLI::App& app) {
       ->add_option("--file", wishes->file,
                    "Take the XML from this file (- is standard input), not from $VISUAL or $EDITOR")
       ->type_name("FILE");
-  words->add_flag("--force", wishes->forces, "Accept a disk that is missing or was superseded");
+  words->add_flag("--force", wishes->forces,
+                  "Accept a missing or superseded disk, and schema violations");
   words->add_flag("--dry-run", wishes->is_dry_run, dry_run_help);
   words->footer(
       "The change takes effect when the guest is next started.\n\n"
@@ -94,8 +95,8 @@ Subcommand add_release(CLI::App& app) {
   };
   const auto given = std::make_shared<ReleaseWords>();
   ReleaseWishes& wishes = given->wishes;
-  CLI::App* words =
-      app.add_subcommand("release", "Take guests out of ha-xvm's care, without a restart");
+  CLI::App* words = app.add_subcommand(
+      "release", "Return guests to plain libvirt or to VirtualDomain, while they run");
   CLI::Option* guests =
       words->add_option("guest", wishes.guests, "A guest, or its resource")->type_name("GUEST");
   CLI::Option* to =

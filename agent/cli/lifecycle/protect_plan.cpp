@@ -466,6 +466,25 @@ class ProtectWriter {
   pugi::xml_node configuration_;
 };
 
+// Maintenance only postpones what Pacemaker would do to the added guests.
+Forecast forecast_beyond_maintenance(const std::string& cib, const pacemaker::Places& added,
+                                     const Forecaster& forecast) {
+  Forecast then = forecast(cib);
+  pugi::xml_document document;
+  (void)pacemaker::load_cib(document, cib);
+  const pugi::xpath_node_set switches = pacemaker::configuration_of(document).select_nodes(
+      "crm_config//nvpair[@name='maintenance-mode'] | nodes//nvpair[@name='maintenance'] | "
+      "rsc_defaults//nvpair[@name='is-managed' or @name='maintenance']");
+  if (switches.empty() || !then.trouble.empty()) return then;
+  for (const pugi::xpath_node& pair : switches) set_attribute(pair.node(), "name", "ignored");
+  const Forecast later = forecast(pacemaker::to_raw_xml(document));
+  then.trouble = later.trouble;
+  for (const auto& [subject, action] : later.deeds) {
+    if (added.contains(subject)) then.deeds[subject] = action;
+  }
+  return then;
+}
+
 // False: it cannot be raised any more.
 bool raise_stickiness(GuestToProtect& guest) {
   constexpr std::array<std::string_view, 5> steps{"", "1000", "10000", "100000", "INFINITY"};
@@ -487,8 +506,8 @@ NextCib with_protection(const std::string& cib, const Forecast& now, const Prote
     ProtectWriter writer(cib, wishes, plan);
     NextCib next = writer.run();
     if (next.configuration.empty()) return next;
-    const Forecast then =
-        forecast(pacemaker::as_probed(next.configuration, writer.added, now.online));
+    const Forecast then = forecast_beyond_maintenance(
+        pacemaker::as_probed(next.configuration, writer.added, now.online), writer.added, forecast);
     if (!then.trouble.empty()) return {.refusal = then.trouble};
     if (then.deeds.empty()) return next;
     bool is_replanned = false;
@@ -498,7 +517,7 @@ NextCib with_protection(const std::string& cib, const Forecast& now, const Prote
       is_replanned = true;
       if (!now.standby.contains(guest.node) && raise_stickiness(guest)) continue;
       guest.obstacle = fmt::format(
-          "Pacemaker would {} it at once, because {} {}", deed->second, guest.node,
+          "Pacemaker would {} it, because {} {}", deed->second, guest.node,
           now.standby.contains(guest.node) ? "is in standby" : "is not allowed to run it");
     }
     if (!is_replanned) return {.refusal = "Pacemaker would then " + describe_actions(then.deeds)};

@@ -148,19 +148,23 @@ void give_to_virtual_domain(pugi::xml_node configuration, pugi::xml_node primiti
   }
 }
 
-// Not those that are known to lack the package or a hypervisor: nobody there would clean up.
-std::set<std::string> nodes_to_clean(const std::string& cib, const Forecast& now,
-                                     const std::string& resource) {
+// Not those that lack the package, or are never probed and so may lack it: nobody there would
+// clean up.
+std::set<std::string> nodes_to_clean(const std::string& cib, pugi::xml_node configuration,
+                                     pugi::xml_node primitive, const Forecast& now) {
+  const std::string resource(attribute_of(primitive, "id"));
   std::set<std::string> nodes = now.offline;
-  pacemaker::Looks looks = pacemaker::first_looks(cib, {resource});
-  pugi::xml_document document;
-  (void)pacemaker::load_cib(document, cib);
-  for (const pugi::xml_node node : document.child("cib").child("status").children("node_state")) {
-    const std::string name(attribute_of(node, "uname"));
-    if (now.online.contains(name) && pacemaker::with_id(node.child("lrm"), resource)) {
-      nodes.insert(name);
-    }
+  nodes.insert(now.online.begin(), now.online.end());
+  std::vector<std::string> owners{resource};
+  if (const pugi::xml_attribute group = primitive.parent().attribute("id")) {
+    owners.emplace_back(group.value());
   }
+  const std::string constraints = pacemaker::to_raw_xml(configuration.child("constraints"));
+  for (const std::string& node :
+       pacemaker::barred_nodes(constraints, owners, {nodes.begin(), nodes.end()})) {
+    nodes.erase(node);
+  }
+  pacemaker::Looks looks = pacemaker::first_looks(cib, {resource});
   for (const auto& [node, look] : looks[resource]) {
     if (look.found == pacemaker::Found::no_agent) nodes.erase(node);
   }
@@ -277,6 +281,8 @@ NextCib with_release_begun(const std::string& cib, const Forecast& now,
       return {.refusal = fmt::format("Pacemaker now has {} on {}; try again", resource,
                                      fmt::join(place->second, " and "))};
     }
+    pacemaker::CleanupOrder order = guest.order;
+    order.nodes = nodes_to_clean(cib, configuration, primitive, now);
     guest.notes.clear();
     if (guest.config.empty()) {
       guest.notes = detach_resource(configuration, primitive);
@@ -285,8 +291,6 @@ NextCib with_release_begun(const std::string& cib, const Forecast& now,
       give_to_virtual_domain(configuration, primitive, guest);
     }
     unmanage(primitive, release_mark);
-    pacemaker::CleanupOrder order = guest.order;
-    order.nodes = nodes_to_clean(cib, now, resource);
     pacemaker::put_cleanup_order(configuration, order);
     begun[resource];
   }
