@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/life/checks.sh: steps and their checks. A check compares what was expected with what the demo
+# checks.sh: steps and their checks. A check compares what was expected with what the demo
 # saw by itself; it never stops the demo. The table at the end repeats all of them.
 
 STEP=0

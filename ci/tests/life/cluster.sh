@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/life/cluster.sh LAB PROGRAMS TIMELINE: the life of a guest in a cluster of three real nodes,
+# cluster.sh LAB PROGRAMS TIMELINE: the life of a guest in a cluster of three real nodes,
 # told and checked: Corosync, Pacemaker, libvirt and QEMU (docs/lab.md). ci/demo starts it. TIMELINE
 # is the HTML page that it leaves. Exit codes: 0 every check was good, 1 not, 3 not possible here.
 # shellcheck disable=SC2034,SC2317 # the names are read by the parts; all is called in the last line
@@ -162,8 +162,8 @@ step_power_off() {
   happened "$dead" fault what=host-crash
   lab kill "$dead"
   happened "$dead" host state=down
-  tell "Corosync detects the loss, Pacemaker fences the node (the power switch confirms that it is" \
-    "off), and only then may another node start the guest."
+  tell "Corosync detects the loss, Pacemaker fences the node (the power switch confirms that it" \
+    "is off), and only then may another node start the guest."
   check 'web runs' elsewhere "$(until_is "$PATIENCE_S" elsewhere place_but "$dead")"
   home=$(place)
   tell "After $(seconds_of $(($(now_ms) - began_ms))) s it is on $home."

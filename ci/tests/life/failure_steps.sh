@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/life/failure_steps.sh: a guest that crashes and one that hangs. Sections 5 and 6 of the 2008
+# failure_steps.sh: a guest that crashes and one that hangs. Sections 5 and 6 of the 2008
 # design.
 
 # Graceful for 70 % of it, immediate for a further 25 %: long enough for a machine that is busy.

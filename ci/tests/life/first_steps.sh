@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ci/tests/life/first_steps.sh: validate, start, probe, and an administrator who acts behind the agent's
+# first_steps.sh: validate, start, probe, and an administrator who acts behind the agent's
 # back. Sections 3, 4 and 6 of the 2008 design.
 
 # definition_on_place NAME: the persistent definition that libvirt holds.
@@ -27,8 +27,8 @@ state_of() { ask_virsh domstate "$1" --reason 2>/dev/null | sed 's/ (.*//' || tr
 
 step_validate() {
   step 'Validate: can this node run the guest?'
-  tell "The cluster manager runs this before it accepts a resource. The warnings are expected: the" \
-    "demo's ADMIN is local and disk locking is off. Fix both in a production cluster."
+  tell "The cluster manager runs this before it accepts a resource. The warnings are expected:" \
+    "the demo's ADMIN is local and disk locking is off. Fix both in a production cluster."
   call_agent web "$WORK/web.conf" validate
   check 'exit code of validate' 0 "$CODE"
   tell "Now with a typo in the configuration: FAILOVR instead of FAILOVER."
@@ -40,8 +40,9 @@ step_validate() {
 
 step_start() {
   step 'Start: define the guest, store its definition, boot it'
-  tell "The guest is not defined here yet. The agent records its claim in ADMIN, so that no other node" \
-    "starts the guest. It then defines the guest, stores the definition in ADMIN and boots it."
+  tell "The guest is not defined here yet. The agent records its claim in ADMIN, so that no" \
+    "other node starts the guest. It then defines the guest, stores the definition in ADMIN and" \
+    "boots it."
   call_agent web "$WORK/web.conf" start
   check 'exit code of start' 0 "$CODE"
   await_ready web

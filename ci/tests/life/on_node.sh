@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034 # its names are read by the other parts
-# ci/tests/life/on_node.sh: the place is node A of the lab that 'ci/node run' made: a real libvirtd, real
+# on_node.sh: the place is node A of the lab that 'ci/node run' made: a real libvirtd, real
 # QEMU guests. The observations use virsh, /proc, the console's log and libvirt's own files; none of
 # them asks control_xvm.
 

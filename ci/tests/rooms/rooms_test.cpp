@@ -124,7 +124,8 @@ TEST(Names, SaySomething) {
         "agent/store_manager.cpp", "ci/misc/a.sh", "agent/package/util/a"}) {
     EXPECT_THAT(check_names(file(path, "")), SizeIs(1)) << path;
   }
-  for (const char* path : {"sim/cluster_manager.hpp", "agent/lock_manager.cpp", "model/a.hpp"}) {
+  for (const char* path : {"sim/cluster_manager.hpp", "agent/lock_manager.cpp",
+                           "agent/resource_group_manager.cpp", "model/a.hpp"}) {
     EXPECT_THAT(check_names(file(path, "")), IsEmpty()) << path;
   }
 }

@@ -307,12 +307,13 @@ class Verbatim {
   std::string end_;  // the word that ends the here-document
 };
 
-// "cluster manager" and "lock manager" are terms of the field; a manager of nothing is not.
+// A cluster, lock or resource group manager is a term of the field; a manager of nothing is not.
 bool says_nothing(const std::vector<std::string>& words) {
   static constexpr std::array empty{"util", "utils", "helper", "helpers", "common", "misc"};
   for (std::size_t i = 0; i < words.size(); ++i) {
     if (std::find(empty.begin(), empty.end(), words[i]) != empty.end()) return true;
-    const bool of_something = i > 0 && (words[i - 1] == "cluster" || words[i - 1] == "lock");
+    const std::string before = i > 0 ? words[i - 1] : "";
+    const bool of_something = before == "cluster" || before == "lock" || before == "group";
     if ((words[i] == "manager" || words[i] == "managers") && !of_something) return true;
   }
   return false;
