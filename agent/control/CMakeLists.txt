@@ -71,7 +71,8 @@ target_compile_definitions(agent_plugin_probe_test PRIVATE
 add_dependencies(agent_plugin_probe_test control_xvm ppkssh)
 add_test(NAME agent.plugin_probe.test_driver
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/plugin_probe_test.sh
-          ${PROJECT_SOURCE_DIR}/ci/tests/life/with_test_driver.sh $<TARGET_FILE:agent_plugin_probe_test>)
+          ${PROJECT_SOURCE_DIR}/ci/tests/life/with_test_driver.sh
+          $<TARGET_FILE:agent_plugin_probe_test>)
 set_tests_properties(agent.plugin_probe.test_driver PROPERTIES SKIP_RETURN_CODE 3 TIMEOUT 300)
 
 add_test(NAME agent.succession.test_driver

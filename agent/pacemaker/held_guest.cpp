@@ -1,6 +1,6 @@
 #include "agent/pacemaker/held_guest.hpp"
 
-#include "agent/gds/cluster_commands.hpp"
+#include "agent/process/command_run.hpp"
 
 #include <sys/stat.h>
 #include <ctime>

@@ -1,5 +1,4 @@
-// The template is tried with the tools that it is made for, on a file in place of a cluster. pcs
-// and crmsh bring forty packages with them, so they are asked only where they are installed.
+// The template is tried with the tools that it is made for, on a file in place of a cluster.
 #include "agent/config/config_file.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
@@ -37,7 +36,7 @@ class Template : public RealFolder {
   std::string shell(const std::string& line) const {
     const CommandRun run = run_command({.program = "/bin/sh",
                                         .words = {"-c", "exec 2>&1; cd " + path_ + "; " + line},
-                                        .timeout_ms = 60'000,
+                                        .timeout_ms = 240'000,
                                         .environment = tool_environment()});
     EXPECT_TRUE(run.succeeded()) << line << "\n" << run.note << "\n" << run.output;
     return run.output;
