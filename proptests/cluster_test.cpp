@@ -1,7 +1,7 @@
 // Whatever administrators do and whatever breaks, in any order: the invariants hold after every
 // step, and once all is repaired every domain executes on exactly one node.
-#include "proptests/testing/property.hpp"
 #include "proptests/schedule/testing/schedule.hpp"
+#include "proptests/testing/property.hpp"
 #include "sim/program/simulator.hpp"
 
 namespace xvm {

@@ -1,5 +1,5 @@
-#include "agent/hypervisor/testing/contract.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/testing/contract.hpp"
 
 #include <gmock/gmock.h>
 

@@ -1,8 +1,8 @@
 // With the scheduler of the Pacemaker that is installed.
 #include "agent/pacemaker/placement_trial.hpp"
 
-#include "agent/process/testing/command_folder.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/process/testing/command_folder.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>

@@ -170,7 +170,7 @@ std::string Executor::tag_of(GroupId group) const {
   return fmt::format("{},{},0.svc", g.name, g.resource.value("name", ""));
 }
 
-// As under /var/cluster/logs/DS (facts: GDS, section 5.5).
+// As under /var/cluster/logs/DS.
 std::filesystem::path Executor::output_of(const ClusterGroup& group, Method method) const {
   const auto folder = options_.folder.path / "logs" / group.name / group.resource.value("name", "");
   std::error_code ignored;

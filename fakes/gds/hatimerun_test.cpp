@@ -1,5 +1,5 @@
-#include "fakes/gds/testing/cluster.hpp"
 #include "fakes/gds/commands.hpp"
+#include "fakes/gds/testing/cluster.hpp"
 
 #include <chrono>
 

@@ -60,7 +60,7 @@ class RtrTokens {
 };
 
 // Which names a resource type registration file may use without EXTENSION, and of which type each
-// is (rt_reg(4), r_properties(5); facts: GDS, chapter 8).
+// is (rt_reg(4), r_properties(5)).
 //
 //   type_property("API_version") == RtrValue::number
 //   system_property_type("Retry_count") == "INT";   method_of_timeout("Stop_timeout") == "STOP"

@@ -1,7 +1,6 @@
 // One migration in libvirt's five phases, over two fake nodes and the wire between them. Pure: the
 // caller chooses what happens next, between any two phases, and thereby every loss, crash, freeze
-// and abort of the lab (facts: libvirt lab, "Failed migrations", "The dangerous window", "Two-phase
-// migration with VIR_MIGRATE_PAUSED"). migration_test.cpp holds those tables.
+// and abort of the lab. migration_test.cpp holds those tables.
 //
 //   Crossing c{.source = running, .target = empty, .migration = {.plan = two_phase}};
 //   while (auto next = advance(c, Turn::proceed)) c = *next;

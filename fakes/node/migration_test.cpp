@@ -12,7 +12,7 @@ constexpr auto ok = CallOutcome::ok;
 constexpr auto refused = CallOutcome::refused;
 constexpr auto unknown = CallOutcome::unknown;
 
-// A row of the tables in the facts: what went wrong, and what is left where.
+// What went wrong, and what is left where.
 struct Row {
   const char* fault;
   const char* deeds;

@@ -112,7 +112,7 @@ Done abort_job(DomainCell cell) {
   return ok(cell);
 }
 
-// Begin does not mind a crashed domain (facts: libvirt lab): its copy then reads "running".
+// Begin does not mind a crashed domain: its copy then reads "running".
 Done migrate(DomainCell cell) {
   const bool movable = cell.activity == Activity::running || cell.activity == Activity::paused ||
                        cell.activity == Activity::crashed;

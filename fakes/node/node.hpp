@@ -83,7 +83,7 @@ struct Request {
   std::uint16_t incarnation = 0;  // of a boot; 0: one more than this node knows of
 };
 
-// What the guest makes of a shutdown request that it hears (facts: libvirt lab, "The tiny guest").
+// What the guest makes of a shutdown request that it hears.
 enum class Behaviour : std::uint8_t {
   graceful,   // powers off
   slow,       // the same, one step later: services take their time
@@ -104,7 +104,7 @@ enum class Role : std::uint8_t {
   copied,  // source, the copy is complete: only the target knows how it went on
   target,
 };
-// libvirt's drivers differ in a few failures (facts: Xen lab, "Failures and traps").
+// libvirt's drivers differ in a few failures.
 enum class Driver : std::uint8_t { qemu, libxl };
 
 // How far the execution of a domain has come, as its disk would know: which boot, and how often

@@ -214,7 +214,7 @@ namespace xvm::fakes::pacemaker {
 //   for (const Action& action : out) execute(action);
 
 // Call the resource agent there; its end comes back as OpEnded. The members are all that the agent
-// is told (facts: "What an OCF agent is given"): source and target with migrate_to and migrate_from
+// is told: source and target with migrate_to and migrate_from
 // alone, so that a stop after a migration does not know of it. A probe is monitor with interval 0.
 struct Launch {
   ResourceId resource = ResourceId::none;

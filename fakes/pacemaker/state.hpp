@@ -79,7 +79,7 @@ struct ClusterConfig {
 };
 
 // How long the others need to notice that a node is silent: the token, lost, and the consensus
-// about it, both stretched by 650 ms for each node above two (facts: measured for three nodes).
+// about it, both stretched by 650 ms for each node above two.
 constexpr std::uint32_t detection_ms(const ClusterConfig& c) {
   const std::uint32_t above_two = c.node_count > 2 ? c.node_count - 2u : 0u;
   const std::uint32_t token = c.token_ms + 650u * above_two;

@@ -1,4 +1,4 @@
-// Sections 7.4 and 7.8 of the facts: RG_affinities and Pre_evict.
+// RG_affinities and Pre_evict.
 #include "fakes/rgm/rehearsal_test.hpp"
 
 namespace xvm::fakes::rgm {

@@ -1,4 +1,4 @@
-// Table 7.7 of the facts: administrative actions as the agent sees them, and their answers.
+// Administrative actions as the agent sees them, and their answers.
 #include "fakes/rgm/rehearsal_test.hpp"
 
 namespace xvm::fakes::rgm {

@@ -1,4 +1,4 @@
-// Table 7.5 of the facts: Failover_mode, Start and Stop failures, ping-pong; giveover calls.
+// Failover_mode, Start and Stop failures, ping-pong; giveover calls.
 #include "fakes/rgm/rehearsal_test.hpp"
 
 namespace xvm::fakes::rgm {

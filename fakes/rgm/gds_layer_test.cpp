@@ -1,4 +1,4 @@
-// Sections 5.1 to 5.3 of the facts: START and STOP of plain SUNW.gds, and of own methods.
+// START and STOP of plain SUNW.gds, and of own methods.
 #include "fakes/rgm/rehearsal_test.hpp"
 
 namespace xvm::fakes::rgm {

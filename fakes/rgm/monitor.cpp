@@ -14,7 +14,7 @@ bool gives_over(Control what) {
   return what == Control::giveover || what == Control::check_giveover;
 }
 
-// LOG_ONLY allows nothing; RESTART_ONLY allows RESOURCE_RESTART alone (facts: GDS, section 7.5).
+// LOG_ONLY allows nothing; RESTART_ONLY allows RESOURCE_RESTART alone.
 bool mode_forbids(FailoverMode mode, Control what) {
   if (what == Control::resource_is_restarted) return false;
   if (mode == FailoverMode::log_only) return true;

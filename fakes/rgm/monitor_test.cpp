@@ -1,4 +1,4 @@
-// Table 5.4 of the facts: the fault monitor.
+// The fault monitor.
 #include "fakes/rgm/rehearsal_test.hpp"
 
 namespace xvm::fakes::rgm {

@@ -61,7 +61,7 @@ enum class Affinity : std::uint8_t {
 // command 80 % and hides its result, no BOOT); with ORCL.gds and PMF_managed=FALSE it owns them.
 enum class Form : std::uint8_t { sunw_gds, own_methods };
 
-// Why a group moves or a resource is restarted (facts: GDS, table 7.2).
+// Why a group moves or a resource is restarted.
 enum class Cause : std::uint8_t {
   none,
   switch_to,  // clrg switch

@@ -15,8 +15,8 @@
 namespace xvm::fakes::rgm {
 
 // What an administrator registered for one resource group and its guest resource. Defaults are
-// those of the 2008 design (Stop_timeout) and of SUNW.gds and ORCL.gds (facts: GDS, chapters 4 and
-// 7). All durations are seconds, 1..65535 unless said.
+// those of the 2008 design (Stop_timeout) and of SUNW.gds and ORCL.gds. All durations are
+// seconds, 1..65535 unless said.
 //
 //   GroupConfig c{.node_count = 2, .node_list = {NodeId{1}, NodeId{0}}};   // prefers node 1
 //   c.affinities[0] = {Affinity::strong_negative, GroupId{3}}; c.affinity_count = 1;
@@ -54,7 +54,7 @@ struct GroupConfig {
   friend constexpr bool operator==(const GroupConfig&, const GroupConfig&) = default;
 };
 
-// SUNW.gds gives the stop command 80 % of Stop_timeout (facts: GDS, section 5.2).
+// SUNW.gds gives the stop command 80 % of Stop_timeout.
 constexpr std::uint16_t stop_command_share_s(const GroupConfig& c) {
   return static_cast<std::uint16_t>(c.form == Form::sunw_gds ? c.stop_timeout_s * 80u / 100u
                                                              : c.stop_timeout_s);
@@ -179,7 +179,7 @@ using State = StateOf<max_nodes, max_groups>;
 static_assert(std::is_trivially_copyable_v<State>);
 static_assert(std::has_unique_object_representations_v<State>);  // no padding
 
-// What the scha_* commands answer, derived from a state (facts: GDS, section 6.4).
+// What the scha_* commands answer, derived from a state.
 //
 //   rg_state(s, group, node)       // scha_resourcegroup_get -O RG_STATE_NODE
 //   target_nodes(s, group)         // scha_resourcegroup_get -O TARGET_NODES
@@ -234,7 +234,7 @@ struct TargetNodesAnswer {
 };
 
 // Valid while the group is PENDING_OFFLINE on its master or PENDING_ONLINE on the target, else
-// empty (facts: GDS, section 7.2).
+// empty.
 template <class S>
 constexpr TargetNodesAnswer target_nodes(const S& s, GroupId g) {
   const Group& group = s.groups[index(g)];

@@ -1,5 +1,5 @@
 // The Resource Group Manager, with its fault monitors and its Generic Data Service layer, as one
-// pure function: no clock, no input or output, no allocation (facts: GDS, chapters 4 to 7).
+// pure function: no clock, no input or output, no allocation.
 // Executors differ (real time and processes; a virtual clock; every interleaving), this does not.
 //
 //   Outbox out;                                  // the caller clears it
@@ -152,8 +152,7 @@ void step(StateOf<Nodes, Groups>& state, const Event& event, Outbox& out) {
 
 // --- eligibility ---------------------------------------------------------------------------------
 
-// Where a group may run: node list, membership, affinities, ping-pong and evacuation (facts: GDS,
-// sections 7.5, 7.6, 7.8).
+// Where a group may run: node list, membership, affinities, ping-pong and evacuation.
 //
 //   NodeId n = best_node(v, g, every_node.without(source));   // NodeId::none: nowhere
 

@@ -1,4 +1,4 @@
-// Table 7.2 of the facts: what a stop method sees, by its cause.
+// What a stop method sees, by its cause.
 #include "fakes/rgm/rehearsal_test.hpp"
 
 namespace xvm::fakes::rgm {

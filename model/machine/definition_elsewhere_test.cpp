@@ -1,8 +1,8 @@
 // ADMIN was emptied, exports and all, and the only definition is on another member, shut off: the
 // start exports it from there instead of giving up (S3, R8, R9). A seed found that it gave up.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

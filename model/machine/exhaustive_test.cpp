@@ -2,8 +2,8 @@
 // in whatever order, they end, and no answer finds a hole. (The other methods loop over claims; the
 // explorer of sim/ walks them in a world that bounds those.)
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/machine/walk.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // A guest that its disk has paused keeps its memory when its node is drained (R10).
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -2,8 +2,8 @@
 // "running" on the target: the copy is aborted, and what arrives all the same is not committed
 // (R10; architecture, section 6). A scenario found that it was.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // A migration that is still under way, or was begun late, when a stop takes stock: what the stop
 // does then must neither destroy the evidence of how it ended nor overlook that it goes on.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // Starts that were overtaken by another node's claim, or by none at all. Seeds and the exhaustive
 // search found them.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // Cases that walks found once: walk 36654 of an early adversary, and seed 904 of the simulator.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // A guest that reboots on Xen is no domain for a moment: a probe looks twice before it says so.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 
 #include <gtest/gtest.h>
 

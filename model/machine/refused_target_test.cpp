@@ -1,8 +1,8 @@
 // A target that the check refuses: no failed migration, so ON_MIGRATE_FAIL has no say in it. What
 // becomes of the guest then is a question of who could boot it (R16).
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // A NO-OP start whose only question to its own hypervisor is lost: RGM would stop the sound guest
 // for that. It asks once more (R2). A scenario found it.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

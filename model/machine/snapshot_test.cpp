@@ -1,5 +1,5 @@
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 
 #include <gtest/gtest.h>
 

@@ -2,8 +2,8 @@
 // cleared at that time: the claim still names that node. The next start here finds the guest
 // executing and pays (architecture, section 6, step 4; R4, R9). A scenario found that nobody did.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 #include "model/machine/counted_new_test.hpp"
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 
 #include <gtest/gtest.h>
 

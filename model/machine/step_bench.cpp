@@ -3,8 +3,8 @@
 //
 //   build/release/bin/model_step_bench
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 
 #include <benchmark/benchmark.h>
 

@@ -2,8 +2,8 @@
 // answer only, but as long as its phases last. A story of a straggler found that it gave up after
 // 10 s.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

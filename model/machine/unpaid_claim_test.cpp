@@ -2,8 +2,8 @@
 // there. Settling clears the other copy and cannot link that nothing is owed any more:
 // nobody may settle again and again until the looks are used up. The simulator found it.
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 #include "model/machine/walk.hpp"
 
-#include "model/machine/testing/samples.hpp"
 #include "model/machine/step.hpp"
+#include "model/machine/testing/samples.hpp"
 
 #include <algorithm>
 #include <cstdlib>

@@ -36,7 +36,7 @@ ProbeVerdict judge_paused(const Setting& setting, const ClaimRead& claim);
 ProbeVerdict judge_witness(const Setting& setting, Witness witness);
 
 // The plugin's exit status, passed through as GDS understands it: 0 healthy, 1..100 severity, 201
-// immediate failover only where allowed, everything else complete failure (facts: GDS, 4.4).
+// immediate failover only where allowed, everything else complete failure.
 ProbeVerdict judge_plugin(const Setting& setting, const PluginReturned& plugin);
 
 }  // namespace xvm

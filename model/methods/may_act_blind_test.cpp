@@ -1,5 +1,5 @@
-#include "model/methods/testing/oracle.hpp"
 #include "model/methods/stop_judgement.hpp"
+#include "model/methods/testing/oracle.hpp"
 
 namespace xvm::oracle {
 namespace {

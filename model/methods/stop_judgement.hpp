@@ -14,7 +14,7 @@ namespace xvm {
 // --- stop intent ---------------------------------------------------------------------------------
 
 // What does this stop mean? 2008 design, section 5: "Determine if the resource is being disabled or
-// switched to another node"; facts: GDS, decision table 7.3.
+// switched to another node".
 //
 //   stop_intent(Engine::gds, facts, self) == StopIntent::switch_over
 

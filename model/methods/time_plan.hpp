@@ -23,7 +23,7 @@ namespace xvm {
 //
 // The 2008 design (section 5) says 70/25/5 % of 600 s is "450 and 150": it is 420, 150 and 30.
 
-// B. SUNW.gds kills the stop command after 80 % of Stop_timeout (facts: GDS, section 5.2).
+// B. SUNW.gds kills the stop command after 80 % of Stop_timeout.
 std::int64_t stop_budget_ms(std::int64_t stop_timeout_ms, bool through_sunw_gds);
 
 struct ShutdownPhases {

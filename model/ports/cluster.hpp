@@ -10,7 +10,7 @@ namespace xvm {
 // --- cluster facts -------------------------------------------------------------------------------
 
 // What the cluster manager says, as plain data: membership, where it believes the resource online,
-// and why a stop was called (facts: GDS, sections 6.4, 7.2, 7.3).
+// and why a stop was called.
 //
 //   ReadFacts{} -> FactsRead{Facts{.readable = true, .members = NodeSet{0b11}, ...}}
 

@@ -1,5 +1,5 @@
-#include "model/records/testing/records.hpp"
 #include "model/records/resource_records.hpp"
+#include "model/records/testing/records.hpp"
 
 #include <gtest/gtest.h>
 

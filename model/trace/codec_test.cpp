@@ -1,5 +1,5 @@
-#include "model/trace/trace.hpp"
 #include "model/trace/testing/trace.hpp"
+#include "model/trace/trace.hpp"
 #include "model/trace/vocabulary_json.hpp"
 
 #include <gtest/gtest.h>

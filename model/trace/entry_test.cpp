@@ -4,8 +4,8 @@
 
 #include <set>
 
-#include "model/trace/trace.hpp"
 #include "model/trace/testing/trace.hpp"
+#include "model/trace/trace.hpp"
 
 namespace xvm::trace {
 namespace {

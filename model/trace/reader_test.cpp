@@ -1,5 +1,5 @@
-#include "model/trace/trace.hpp"
 #include "model/trace/testing/trace.hpp"
+#include "model/trace/trace.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -45,7 +45,7 @@ enum class OnMigrateFail : std::uint8_t { shutdown, stay };
 // off is restartable).
 enum class OnPoweroff : std::uint8_t { restart, stay };
 
-// What a stop means, decided from cluster facts (facts: GDS, decision table 7.3).
+// What a stop means, decided from cluster facts.
 enum class StopIntent : std::uint8_t { disable, restart, evacuate, giveover, switch_over };
 template <>
 struct EnumText<StopIntent> {
@@ -172,7 +172,7 @@ enum class Reason : std::uint8_t {
 //
 //   ocf_exit_code(Result::not_running, 0) == 7
 
-// A method's end as the exit code that GDS expects (facts: GDS, 4.4): start, stop, validate 0 or 1;
+// A method's end as the exit code that GDS expects: start, stop, validate 0 or 1;
 // a probe 0 healthy, 1..100 severity, 201 immediate failover. Production and the simulated cluster
 // share it.
 //

@@ -26,7 +26,7 @@ enum class Activity : std::uint8_t {
 };
 
 // Why a domain is paused (virDomainPausedReason). Only the claim tells a migrated copy that waits
-// for its commit from an administrator's suspend: both read "user" (facts: libvirt lab).
+// for its commit from an administrator's suspend: both read "user".
 enum class PauseReason : std::uint8_t {
   none,
   user,

@@ -1,7 +1,7 @@
 // toy_search: visits the counting toy with 3 nodes, 3 domains and at most 4 crashes, to be compared
 // with Spin (ci/bench explore).
-#include "sim/explore/testing/counting_toy.hpp"
 #include "sim/explore/search.hpp"
+#include "sim/explore/testing/counting_toy.hpp"
 
 #include <fmt/format.h>
 

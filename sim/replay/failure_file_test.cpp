@@ -1,6 +1,6 @@
 #include "sim/replay/player.hpp"
-#include "sim/replay/testing/recorded_run.hpp"
 #include "sim/replay/shrink.hpp"
+#include "sim/replay/testing/recorded_run.hpp"
 #include "sim/scenario/parse.hpp"
 
 #include <gmock/gmock.h>

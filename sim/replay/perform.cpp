@@ -144,8 +144,7 @@ RunOptions options_for(const Scenario& s, EngineWord engine, std::uint64_t seed)
   o.formation.faults_of_a_kind = 255;
   o.formation.has_versions = true;
   if (engine == EngineWord::pacemaker) o.formation.engine = Engine::pacemaker;
-  // As in the recordings, whose machine was busy: one action at a time (facts: load and
-  // batch-limit).
+  // As in the recordings, whose machine was busy: one action at a time.
   o.formation.pacemaker.cluster.batch_limit = 1;
   for (const Option& option : s.cluster) set_cluster(o.formation.pacemaker, option);
   for (const DomainLine& line : s.domains) o.formation.domains.push_back(form_of(s, line, engine));

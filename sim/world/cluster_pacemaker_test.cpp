@@ -1,6 +1,6 @@
 // What Pacemaker does to the world, and what the agent is told by it.
-#include "sim/world/testing/pacemaker_world.hpp"
 #include "sim/world/recovery.hpp"
+#include "sim/world/testing/pacemaker_world.hpp"
 
 namespace xvm::sim {
 namespace {

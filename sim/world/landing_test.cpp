@@ -1,6 +1,6 @@
 // Requests where they arrive: hypervisors, the administrative file system, the cluster manager.
-#include "sim/world/testing/booted_world.hpp"
 #include "sim/world/choices.hpp"
+#include "sim/world/testing/booted_world.hpp"
 
 namespace xvm::sim {
 namespace {

@@ -1,6 +1,6 @@
 #include "sim/world/nodes.hpp"
-#include "sim/world/testing/booted_world.hpp"
 #include "sim/world/cluster.hpp"
+#include "sim/world/testing/booted_world.hpp"
 
 #include <gtest/gtest.h>
 

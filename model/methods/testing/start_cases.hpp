@@ -4,8 +4,8 @@
 //   for_every_start([](const StartView& view) { ... judge_start(view) ... });
 #pragma once
 
-#include "model/methods/testing/oracle.hpp"
 #include "model/methods/start_judgement.hpp"
+#include "model/methods/testing/oracle.hpp"
 
 namespace xvm::oracle {
 

@@ -4,12 +4,12 @@
 //   for_every_stop(Method::stop, [](const StopView& view) { ... judge_stop(view) ... });
 #pragma once
 
-#include "model/methods/testing/oracle.hpp"
 #include "model/methods/stop_judgement.hpp"
+#include "model/methods/testing/oracle.hpp"
 
 namespace xvm::oracle {
 
-// The facts that GDS shows for each cause of a stop (facts: GDS, section 7.2).
+// The facts that GDS shows for each cause of a stop.
 inline std::vector<Facts> every_cause() {
   Facts enabled;
   enabled.readable = true;
