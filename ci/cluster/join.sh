@@ -12,4 +12,11 @@ chown hacluster:haclient /var/lib/pacemaker/cib
 echo 'PCMK_logpriority=notice' >>/etc/default/pacemaker
 ln -sf /lib/systemd/system/{corosync,pacemaker}.service /etc/systemd/system/multi-user.target.wants/
 systemctl daemon-reload
+systemctl start corosync
+# A link takes up to two tokens to come up. Two quorate nodes would fence a third as unseen, and it
+# would stay off.
+wanted=$(grep -c ring0_addr "$cluster/corosync.conf")
+while ((SECONDS < 300 && $(corosync-cmapctl runtime.members | grep -c '= joined$') < wanted)); do
+  sleep 0.2
+done
 systemctl start pacemaker

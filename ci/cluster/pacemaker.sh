@@ -94,9 +94,7 @@ choose_agent() {
 
 # The first CIB of every node, so that its settings hold before the first election.
 pacemaker_cib() {
-  local node guest deadtime_s=1
-  # With a long token a node joins late, and the first coordinator would fence it as unseen.
-  ((TOKEN_MS <= 3000)) || deadtime_s=$((TOKEN_MS * 2 / 1000))
+  local node guest
   cat <<X
 <cib admin_epoch="0" epoch="1" num_updates="0" validate-with="pacemaker-3.9">
 <configuration>
@@ -104,7 +102,7 @@ pacemaker_cib() {
   $(nvpair options stonith-enabled true)
   $(nvpair options stonith-action off)
   $(nvpair options stonith-timeout 30s)
-  $(nvpair options dc-deadtime "${deadtime_s}s")
+  $(nvpair options dc-deadtime 1s)
   $(nvpair options cluster-recheck-interval 60s)
 </cluster_property_set></crm_config>
 <nodes>
