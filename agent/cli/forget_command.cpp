@@ -2,6 +2,7 @@
 
 #include "agent/cli/survey.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/control/stored_guests.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -146,6 +147,14 @@ bool order_cleanup(const Situation& s, const DefinitionPlaces& p, const std::str
                         pacemaker::to_raw_xml(configuration.child("crm_config").first_child())});
 }
 
+// A guest that has never run under the cluster has no claim that would tell.
+std::string uuid_sent_to_this_node(const Resource& r) {
+  const auto sent = bounded(removal_ms, [uri = r.uri, resource = r.name] {
+    return sent_to_node(*make_hypervisor(uri, false), resource);
+  });
+  return sent && !sent->empty() ? sent->front().key.uuid : "";
+}
+
 std::vector<Options> with_all_others(const Options& o) {
   std::vector<Options> all{o};
   for (const std::string& name : known_resources(o.state_folder)) {
@@ -254,14 +263,15 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
     return HandEnd{refused_or_failed,
                    fmt::format("{}: {}; nothing was removed\n", o.resource, why)};
   };
-  const std::vector<Situation> all = survey(with_all_others(o), patience_ms);
-  const Situation& s = all.front();
+  std::vector<Situation> all = survey(with_all_others(o), patience_ms);
+  Situation& s = all.front();
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return refuse(p.errors.front());
+  if (s.uuid.empty()) s.uuid = uuid_sent_to_this_node(*p.resource);
   const std::string heir = heir_of(s, all);
   if (const std::string why = obstacle_to_forgetting(s, !heir.empty()); !why.empty()) {
     return refuse(why);
   }
-  const Prepared p = prepare_resource(o);
-  if (!p.errors.empty()) return refuse(p.errors.front());
   if (s.cluster == "Pacemaker" && is_named_by_a_resource(p.state->folder().path())) {
     return refuse("another resource may use a file in " + p.state->folder().path());
   }

@@ -66,11 +66,11 @@ TEST(ComingFromVirtualDomain, HasEachOfItsParameters) {
 TEST(ComingFromVirtualDomain, TakesEachOfItsParameters) {
   for (const std::string& name : parameters_of_virtual_domain()) {
     for (const Remark& r : translate({{name, "1"}}, {.admin = "/global/xvm"}).remarks) {
-      EXPECT_EQ(r.text.find("is no parameter"), std::string::npos) << name;
+      EXPECT_EQ(r.text.find("is not a parameter"), std::string::npos) << name;
     }
   }
   const Translation typo = translate({{"confg", "1"}}, {});
-  EXPECT_NE(typo.remarks.at(0).text.find("is no parameter"), std::string::npos);
+  EXPECT_NE(typo.remarks.at(0).text.find("is not a parameter"), std::string::npos);
 }
 
 TEST(ComingFromVirtualDomain, NamesOnlyParametersThatThereAre) {

@@ -6,7 +6,7 @@ namespace xvm::agent::pacemaker {
 
 namespace {
 
-constexpr std::array options{
+constexpr std::array advised_options{
     Advice{"stonith-enabled", "true",
            "without fencing the guests of an unreachable node stay down, or run twice"},
     Advice{"no-quorum-policy", "stop",
@@ -16,7 +16,7 @@ constexpr std::array options{
            "slot counts against the timeout"},
 };
 
-constexpr std::array defaults{
+constexpr std::array advised_defaults{
     Advice{"allow-migrate", "true", "otherwise every move shuts the guest down"},
     Advice{"multiple-active", "stop_unexpected",
            "otherwise Pacemaker also stops the healthy instance when it finds a second one"},
@@ -41,8 +41,8 @@ constexpr std::array advised_operations{
 
 }  // namespace
 
-std::span<const Advice> cluster_options() { return options; }
-std::span<const Advice> guest_defaults() { return defaults; }
+std::span<const Advice> cluster_options() { return advised_options; }
+std::span<const Advice> guest_defaults() { return advised_defaults; }
 std::span<const OperationAdvice> guest_operations() { return advised_operations; }
 
 }  // namespace xvm::agent::pacemaker

@@ -112,7 +112,7 @@ TEST(VirtualDomain, SaysWhichOptionsOfMigrationsAreLost) {
   const Translation t = of({{"migrate_options", "--comp-methods mt --timeout 60 --new-one"}});
   ASSERT_EQ(t.remarks.size(), 3u);
   EXPECT_THAT(t.remarks[1].text, HasSubstr("throttled"));
-  EXPECT_EQ(t.remarks[2].text, "--new-one: moves go without it");
+  EXPECT_EQ(t.remarks[2].text, "--new-one: is not used for migrations");
   EXPECT_THAT(t.obstacles, IsEmpty());
 }
 

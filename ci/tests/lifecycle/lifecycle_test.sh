@@ -1,8 +1,9 @@
 #!/bin/bash
 # `xvm protect`, `xvm edit` and `xvm release` on three real nodes, also killed at random moments. No
 # guest is restarted or migrated by them. Arguments: the steps to run, on the lab in $XVM_LAB;
-# default: all, on a lab of its own. SEED repeats the moments of the kills. Exit codes: 0 good, 1 a
-# check failed, 3 not possible here (with the reason).
+# default: all, on a lab of its own. SEED repeats the moments of the kills, ROUNDS is their number,
+# and SYSTEM=debian13 selects Pacemaker 3. Exit codes: 0 good, 1 a check failed, 3 not possible here
+# (with the reason).
 # shellcheck disable=SC2317,SC2016 # called by check; expanded on the nodes
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
@@ -14,13 +15,13 @@ SEED=${SEED:-$RANDOM}
 ODD='2nd <büro>'
 
 if (($# == 0)); then
-  XVM_LAB_TICK_MS=1000 cluster_up lifecycle --nodes 3 --guests ''
+  XVM_LAB_TICK_MS=1000 cluster_up lifecycle --nodes 3 --guests '' --system "${SYSTEM:-here}"
 else
   trap 'rm -rf "$BASE"' EXIT
 fi
 SHARED=$XVM_LAB/cluster/guests
 
-# xvm NODE WORD...: what it prints is also in $BASE/said. Findings of the final check are no failure.
+# xvm NODE WORD...: what it prints is also in $BASE/said. Findings of its check are no failure.
 xvm() {
   local code=0
   on "$1" xvm "${@:2}" >"$BASE/said" 2>&1 || code=$?
@@ -31,7 +32,7 @@ said() { grep -qF -- "$1" "$BASE/said" || { echo "did not say: $1" && return 1; 
 refused() { ! xvm "${@:2}" && said "$1"; }
 cib() { on n1 cibadmin --query --scope configuration; }
 add() { on n1 cibadmin --create --scope "$1" --xml-text "$2" && settled; }
-delete() { on n1 cibadmin --delete --xpath "//*[@id='$1']" && settled; }
+delete() { on n1 cibadmin --delete --xpath "/cib/configuration/*/*[@id='$1']" && settled; }
 option() { on n1 crm_attribute --name "$1" --update "$2"; }
 disable() { on n1 crm_resource -Q -r "$1" --meta -p target-role -v Stopped && settled; }
 enable() { on n1 crm_resource -Q -r "$1" --meta -d target-role && settled; }
@@ -83,7 +84,9 @@ traces() {
       done; true' "$1" "$uuid" 2>/dev/null
   done | grep -E "\b$1\b|$uuid" || true
 }
-is_gone() { ! grep . <(traces "$1" n1 n2 n3 && cib | grep -E 'ha-xvm-(cleanup|release|def)'); }
+is_gone() {
+  ! grep -m 3 . <(traces "$1" n1 n2 n3 && cib | grep -E 'ha-xvm-(cleanup|release|def)')
+}
 has_title() { on "$2" xvm definition "$1" | grep -F "<title>$3</title>"; }
 
 create() { # GUEST NODE [OPTION...]
@@ -106,7 +109,7 @@ sets_up() {
 }
 
 refuses() {
-  unchanged refused 'cannot reach libvirt on n2' n1 protect --all --peer-uri 'qemu+tcp://%n:1/system'
+  unchanged refused 'cannot reach libvirt on n2' n1 protect --all # the lab has no TLS
   unchanged refused 'no node has a guest' n1 protect wbe "${PEERS[@]}"
   unchanged refused "no resource or protected guest 'bd'" n1 protect web --after bd "${PEERS[@]}"
   option stonith-enabled false
@@ -178,7 +181,8 @@ edits() {
   said 'changed while you were editing'
   kept_text n3 | grep '<title>three'
   has_title web n1 one
-  on n2 sh -c 'xvm definition spare | sed "s|</name>|&<title>off</title>|" | xvm edit spare --file -'
+  on n2 sh -c 'xvm definition spare | sed "s|</name>|&<title>off</title>|" |
+    xvm edit spare --file -'
   enable spare
   on "$(where spare)" virsh dumpxml spare | grep '<title>off'
   boot_of spare "$(where spare)"
@@ -187,7 +191,8 @@ edits() {
 order_costs_nothing() {
   local boot
   boot=$(boot_of web n2)
-  on n1 crm_resource -Q --restart -r db
+  disable db
+  enable db
   [[ $(boot_of web n2) == "$boot" ]]
   boot_of db "$(where db)"
   is db n2 running || xvm n1 switch db --to n2
@@ -260,7 +265,7 @@ killed() {
   echo "xvm ${*:3} on $2 is killed after $ms ms"
   on "$2" timeout --signal KILL "$((ms / 1000)).$(printf %03d $((ms % 1000)))" xvm "${@:3}" || true
 }
-is_not_releasing() { ! cib | grep -E 'ha-xvm-(release|cleanup)'; }
+is_not_releasing() { ! cib | grep -E 'ha-xvm-(release|cleanup)' >/dev/null; }
 kill_rounds() {
   local round node
   RANDOM=$SEED
@@ -293,7 +298,8 @@ is_finished_by_the_services() {
   xvm n1 protect db
   untouched kill_after_first_write --to VirtualDomain --config-dir "$SHARED"
   [[ $(agent_of db) == heartbeat:VirtualDomain ]]
-  on n1 crm_resource -Q --restart -r db
+  disable db
+  enable db
   boot_of db "$(where db)"
 }
 
