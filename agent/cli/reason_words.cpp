@@ -17,21 +17,20 @@ constexpr std::array reason_words{
     ReasonWords{"the guest arrived by migration; this start only verified it", "nothing"},
     ReasonWords{"the guest is on this node, but paused", "virsh resume when it may continue"},
     ReasonWords{"cannot read the claims",
-                "mount ADMIN and create the resource's directory in it; for a damaged claim see "
-                "repairs; then clrg switch -n NODE",
+                "mount ADMIN and create the resource's directory; damaged claim: see repairs; then "
+                "clrg switch -n NODE",
                 "start Pacemaker on this node; if admin is set, mount it and create the resource's "
                 "directory"},
     ReasonWords{
         "cannot write the claim",
         "check that ADMIN is not full, read-only or root-squashed; then start the resource again"},
-    ReasonWords{
-        "the named node did not confirm that the guest is off there, or left the cluster with it",
-        "start libvirtd there and check PEER_URI, or fence it"},
+    ReasonWords{"the named node did not confirm that the guest is off, or left with it",
+                "start libvirtd there and check PEER_URI, or fence it"},
     ReasonWords{
         "the named node has the guest, and the cluster reports it online there or did not answer",
         "clrg status; stop the wrong instance", "crm_resource --refresh; stop the wrong instance"},
     ReasonWords{"the local hypervisor is unresponsive", "restart libvirtd; guests keep running"},
-    ReasonWords{"no reachable node defines the guest, and no intact definition is stored",
+    ReasonWords{"no reachable node defines the guest, and no definition is stored",
                 "define it with virsh define, or see repairs, a lost definition"},
     ReasonWords{"cannot save the definition in ADMIN or on this node",
                 "check free space and permissions in ADMIN and the state directory"},

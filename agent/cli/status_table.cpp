@@ -60,6 +60,17 @@ bool is_there_at_all(const NodeSituation& n) {
   return runs_there(n) || is_active(classify(n.seen));
 }
 
+// A node that does not answer matters unless the claim leaves the guest to others.
+bool may_run_unseen(const Situation& s) {
+  const records::NamedClaim& claim = s.claim.claim;
+  const bool is_read = s.claim.trouble.empty();
+  if (is_read && claim.state == ClaimState::released) return false;
+  const bool is_held = is_read && claim.state == ClaimState::held && !claim.resume_owed;
+  return std::ranges::any_of(s.nodes, [&](const NodeSituation& n) {
+    return is_unreachable(n) && (!is_held || claim.owner == n.node);
+  });
+}
+
 std::string state_word(const Situation& s) {
   const auto running = std::ranges::count_if(s.nodes, runs_there);
   const auto active = std::ranges::find_if(s.nodes, is_there_at_all);
@@ -72,8 +83,7 @@ std::string state_word(const Situation& s) {
   if (!s.action.empty()) return s.action;
   if (running == 1) return "running";
   if (active != s.nodes.end()) return classify(active->seen) == Seen::dead ? "crashed" : "paused";
-  const bool is_released = s.claim.trouble.empty() && s.claim.claim.state == ClaimState::released;
-  if (!is_released && std::ranges::any_of(s.nodes, is_unreachable)) return "unknown";
+  if (may_run_unseen(s)) return "unknown";
   return s.order == Order::disabled ? "disabled" : "stopped";
 }
 

@@ -76,7 +76,7 @@ std::optional<int> answer_without_command(const CLI::App& app,
     print(fmt::format("xvm (ha-xvm) {}\n", own_version()));
   } else if (first == "--help" || first == "-h" || first == "help") {
     print(overview_of(app));
-  } else if (first == "--help-all") {
+  } else if (first == "--help-all" || (words.size() == 2 && words.back() == "--help-all")) {
     print(overview_of(app) + own_options());
     for (const CLI::App* command : app.all_subcommands())
       print("\n" + tidied_help(command->help()));

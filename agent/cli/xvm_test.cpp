@@ -230,8 +230,9 @@ TEST_F(XvmTest, HasHelpThatFitsOnAScreen) {
   for (std::string name; commands >> name && !name.starts_with('-');) {
     const std::string help = xvm({name, "--help"}, false).out;
     EXPECT_THAT(overview, HasSubstr(" " + name));
-    EXPECT_THAT(help, AllOf(HasSubstr("Example"), testing::Not(HasSubstr("Excludes:")),
-                            testing::Not(testing::ContainsRegex(" (TEXT|FLOAT|U?INT)"))));
+    EXPECT_THAT(help, testing::Not(testing::ContainsRegex(" (TEXT|FLOAT|U?INT|Excludes:)")));
+    // xvm certificates needs no argument.
+    EXPECT_TRUE(name == "certificates" || help.find("Example") != std::string::npos) << name;
     EXPECT_EQ(help.find("Usage:"), help.rfind("Usage:")) << name;
   }
 }

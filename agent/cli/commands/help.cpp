@@ -65,6 +65,9 @@ std::string own_options() {
 std::string tidied_help(const std::string& help) {
   constexpr std::size_t column = 30;
   std::string text = help;
+  for (std::size_t at = 0; (at = text.find(" TEXT ", at)) != std::string::npos;) {
+    text.replace(at, 5, " NAME");
+  }
   for (std::size_t at = 0; (at = text.find(" Excludes: ", at)) != std::string::npos;) {
     const std::size_t line = text.rfind('\n', at) + 1;
     const std::size_t end = text.find('\n', at);

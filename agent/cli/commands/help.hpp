@@ -13,7 +13,8 @@ std::string overview_of(const CLI::App& app);
 // Those that xvm takes without a subcommand.
 std::string own_options();
 
-// CLI11's help of one subcommand, or of all, without its notes on options that exclude each other.
+// CLI11's help of a subcommand, without its type names and its notes on options that exclude each
+// other.
 std::string tidied_help(const std::string& help);
 
 }  // namespace xvm::agent
