@@ -510,6 +510,10 @@ std::vector<UnmetNeed> NodeProbe::unmet(const std::vector<HostNeed>& needs,
     UnmetNeed found = place->second;
     if (found.how == Shortfall::none) continue;
     if (found.need.name.empty()) found.need = need;
+    // libvirt ignores a port group that it does not know.
+    if (need.kind == HostNeed::Kind::network && found.how == Shortfall::incomplete) {
+      found.need.weight = HostNeed::Weight::optional;
+    }
     if (need.weight == HostNeed::Weight::doubtful && found.how != Shortfall::unknown) {
       found.how = Shortfall::unknown;
       found.text += fmt::format(", which <{}> may need", need.element);

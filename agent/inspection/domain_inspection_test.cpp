@@ -49,7 +49,7 @@ TEST_F(Domain, IsNotCalledUnknownWhileSomebodyDidNotAnswer) {
   add_peer("n2", no_answer());
   add_peer("n3", not_defined());
   expect_nothing(Subject::domain);
-  EXPECT_THAT(remarks(), ElementsAre(HasSubstr("n2 did not say")));
+  EXPECT_THAT(remarks(), ElementsAre(HasSubstr("n2 did not report")));
   input.peers.clear();
   exported = {CallOutcome::unknown, {}, "ADMIN is away"};
   expect_nothing(Subject::domain);
@@ -91,7 +91,7 @@ TEST_F(Domain, WhoseFileIsGoodNeedsNothingElse) {
 TEST_F(Domain, WhoseFileGivesNoUuidIsRemarkedOnly) {
   name_file(put("/web1.xml", xml_of("web1", "")));
   expect_nothing(Subject::domain);
-  EXPECT_THAT(remarks(), ElementsAre(HasSubstr("gives no UUID")));
+  EXPECT_THAT(remarks(), ElementsAre(HasSubstr("has no UUID")));
 }
 
 TEST_F(Domain, WhoseExportIsMalformedIsFound) {

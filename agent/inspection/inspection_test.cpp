@@ -6,8 +6,6 @@
 
 namespace xvm::agent {
 
-// --- hypervisor questions ------------------------------------------------------------------------
-
 namespace {
 
 using testing::_;
@@ -61,12 +59,6 @@ TEST_F(Question, OfADomainThatIsNotFoundEndsThere) {
   EXPECT_EQ(silent.detail, "because");
 }
 
-}  // namespace
-
-// --- admin folder inspection ---------------------------------------------------------------------
-
-namespace {
-
 // The scratch tree may be on a local file system; that finding has its own tests (agent/store).
 class Admin : public NodeTree {
  protected:
@@ -91,7 +83,7 @@ TEST_F(Admin, RecordsOfANewerFormatAreFound) {
   EXPECT_EQ(found(), FindingSet{}.with(Finding::record_format_unknown));
   EXPECT_THAT(inspect(Subject::admin, input).lines,
               testing::Contains(testing::HasSubstr(
-                  "/admin/web-rs holds records of format 3, this agent knows 2 at most")));
+                  "/admin/web-rs holds records of format 3, this agent supports up to 2")));
   read_formats(2, 2);
   EXPECT_TRUE(found().empty());
   read_formats(1, 2);
@@ -104,12 +96,6 @@ TEST_F(Admin, RecordsThatCannotBeReadAreRemarkedOnly) {
   EXPECT_THAT(inspect(Subject::admin, input).remarks,
               testing::ElementsAre(testing::HasSubstr("could not be read")));
 }
-
-}  // namespace
-
-// --- host inspection -----------------------------------------------------------------------------
-
-namespace {
 
 class Host : public NodeTree {};
 

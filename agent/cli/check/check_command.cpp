@@ -66,6 +66,12 @@ int run_check(const CheckOrder& order) {
   ObservedCluster cluster = inquire_cluster(resources, order.common, timeout);
   cluster.findings.insert(cluster.findings.end(), unreadable.begin(), unreadable.end());
   const CheckReport report = judge_failovers(std::move(cluster), shown);
+  for (const std::string& name : shown) {
+    if (std::ranges::count(report.guests, name, &GuestOutlook::resource) > 0) continue;
+    const auto why = std::ranges::find(report.findings, name, &CheckFinding::resource);
+    return complain(why == report.findings.end() ? "the cluster has no resource " + name
+                                                 : why->text);
+  }
   if (order.as_metrics) return emit_check_metrics(order, report);
   if (order.as_json) {
     print_json(report);

@@ -115,7 +115,8 @@ CheckFinding finding_of(const UnmetNeed& unmet, const CureContext& context) {
   CheckFinding found{Severity::error, context.resource, context.node.name, unmet.text};
   if (!need.target.empty()) found.text += fmt::format(" (disk {})", need.target);
   if (need.weight == HostNeed::Weight::optional) {
-    found.severity = need.is_written ? Severity::warning : Severity::advice;
+    const bool matters = need.is_written || need.kind == HostNeed::Kind::network;
+    found.severity = matters ? Severity::warning : Severity::advice;
     found.text += "; the guest would start without it";
   } else if (unmet.how == Shortfall::unknown) {
     found.severity = Severity::unknown;

@@ -187,17 +187,6 @@ class LossReview {
   }
 
   Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
-    const std::string resource = shell_word(guest.resource);
-    const pugi::xml_node state = cib_.child("cib").child("status").find_child_by_attribute(
-        "node_state", "uname", node.c_str());
-    for (const pugi::xpath_node& pair : state.select_nodes("transient_attributes//nvpair")) {
-      if (std::string_view(pair.node().attribute("name").value())
-              .starts_with("fail-count-" + guest.resource + "#")) {
-        return {"it is banned there after a failure",
-                fmt::format("crm_resource --cleanup --resource {} --node {}", resource,
-                            shell_word(node))};
-      }
-    }
     const std::string_view group = primitives_[guest.resource].parent().attribute("id").value();
     for (const pugi::xml_node location :
          configuration_.child("constraints").children("rsc_location")) {
@@ -210,6 +199,17 @@ class LossReview {
       return {fmt::format("constraint {} keeps it from that node", id),
               "cibadmin --delete --xml-text " +
                   shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
+    }
+    const std::string resource = shell_word(guest.resource);
+    const pugi::xml_node state = cib_.child("cib").child("status").find_child_by_attribute(
+        "node_state", "uname", node.c_str());
+    for (const pugi::xpath_node& pair : state.select_nodes("transient_attributes//nvpair")) {
+      if (std::string_view(pair.node().attribute("name").value())
+              .starts_with("fail-count-" + guest.resource + "#")) {
+        return {"it is banned there after a failure",
+                fmt::format("crm_resource --cleanup --resource {} --node {}", resource,
+                            shell_word(node))};
+      }
     }
     return {
         fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
@@ -277,7 +277,10 @@ class LossReview {
         Severity::error, guest.resource, "",
         fmt::format("no fence device lists {} in pcmk_host_list or pcmk_host_map", guest.home)};
     for (const auto& [id, primitive] : primitives_) {
-      if (std::string_view(primitive.attribute("class").value()) != "stonith") continue;
+      const pugi::xml_attribute outline = primitive.attribute("template");
+      const pugi::xml_node kind =
+          outline ? pacemaker::with_id(configuration_, outline.value()) : primitive;
+      if (std::string_view(kind.attribute("class").value()) != "stonith") continue;
       const CibValues device(configuration_, primitive);
       const std::string hosts =
           device.parameter("pcmk_host_list") + " " + device.parameter("pcmk_host_map");

@@ -80,8 +80,8 @@ std::string summary_of(const CheckReport& report, std::size_t hidden) {
     return std::ranges::count(report.guests, kind, &GuestOutlook::recovers);
   };
   std::string summary =
-      report.guests.empty()
-          ? "No guest is protected."
+      std::ssize(report.guests) == count(Recovery::disabled)
+          ? "No enabled guest is protected."
           : fmt::format("{} of {} enabled guests would recover from the failure of any one node.",
                         count(Recovery::yes),
                         std::ssize(report.guests) - count(Recovery::disabled));

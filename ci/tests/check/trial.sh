@@ -9,23 +9,14 @@ n2() { on n2 bash -ec "$*"; }
 both() { n1 "$@" && n2 "$@"; }
 # afterwards NODE COMMAND: undoes a fault, however the trial ends.
 afterwards() { printf '%q ' "$@" >>"$BASE/undo" && echo >>"$BASE/undo"; }
-# crm_resource --wait looks only every two seconds.
-settled() {
-  # shellcheck disable=SC2016 # for the node's shell
-  on n1 timeout 200 sh -c 'dc=$(crmadmin -q -D)
-    until crmadmin -q -S "$dc" 2>&1 | grep -q S_IDLE; do sleep 0.3; done
-    crm_resource --wait'
-}
+settled() { on n1 timeout 280 crm_resource --wait; }
+POLL_S=2
 
-# Fixes reach other nodes by ssh. Disks are in /srv/vm, a mount of the shared storage.
+# Disks are in /srv/vm, a mount of the shared storage.
 prepare_cluster() {
-  local key=$XVM_LAB/cluster/ssh-key
-  [[ -e $key ]] || ssh-keygen -q -t ed25519 -N '' -f "$key"
+  n1 'crm_attribute --name load-threshold --update 10000%' # no throttling on a busy machine
   n1 "mkdir -p $XVM_LAB/storage/vm && touch $XVM_LAB/storage/vm/neighbour"
-  both "mkdir -p -m 0700 /root/.ssh /run/sshd && mkdir -p /srv/vm /srv/local
-    cp $key /root/.ssh/id_ed25519 && cp $key.pub /root/.ssh/authorized_keys
-    printf 'StrictHostKeyChecking accept-new\nLogLevel error\n' >/root/.ssh/config
-    ssh-keygen -A >/dev/null && systemctl --quiet enable --now ssh
+  both "mkdir -p /srv/vm /srv/local
     echo '$XVM_LAB/storage/vm /srv/vm none bind,noauto 0 0' >/etc/fstab
     mountpoint -q /srv/vm || mount /srv/vm
     sed -i s/,noauto// /etc/fstab"
@@ -53,6 +44,10 @@ nvpairs() {
 
 # start_guest DEVICES [OS [OTHER]]: one failure on a node sends it to the other.
 start_guest() {
+  add_guest "$@"
+  await_home
+}
+add_guest() {
   local file=$XVM_LAB/cluster/guests/$GUEST.xml
   definition "$@" >"$file"
   on n1 cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
@@ -61,18 +56,19 @@ start_guest() {
     peer_uri=qemu+tcp://%n/system force_stop=true "${PARAMETERS[@]}")
       </instance_attributes>
       <meta_attributes id='$GUEST-meta'>$(nvpairs migration-threshold=1)</meta_attributes>
-      <operations><op id='$GUEST-start' name='start' interval='0' timeout='60s'/>
+      <operations>
+        <op id='$GUEST-start' name='start' interval='0' timeout='${START_S:-180}s'/>
         <op id='$GUEST-stop' name='stop' interval='0' timeout='120s'/>
         <op id='$GUEST-monitor' name='monitor' interval='1s' timeout='60s'/></operations>
     </primitive></resources><constraints>
     <rsc_location id='$GUEST-home' rsc='$GUEST' node='n1' score='10'/>
     </constraints></configuration>"
-  await_home
 }
 PARAMETERS=()
+failures() { on n1 crm_mon -1 | grep -F "$GUEST"; }
 await_home() {
   settled
-  is "$GUEST" n1 running || { on n1 crm_mon -1 && return 1; }
+  is "$GUEST" n1 running || { failures && return 1; }
 }
 
 remove_guest() {
@@ -81,14 +77,13 @@ remove_guest() {
   done && rm "$BASE/undo"; }
   on n1 sh -c "cibadmin --delete-all --force --xpath \"//rsc_location[@rsc='$GUEST']\"
     crm_resource --delete --resource $GUEST --resource-type primitive" >/dev/null 2>&1 || true
-  settled || true
 }
 
 # ask [NODE]: the answer of xvm check is in $BASE/answer; prints its exit code and verdict.
 ask() {
   local code=0
-  on "${1:-n1}" xvm check --json "$GUEST" >"$BASE/answer" || code=$?
-  echo "$code $(answer 'all["guests"][0]["recovers"]')"
+  on "${1:-n1}" xvm check --timeout 60 --json "$GUEST" >"$BASE/answer" || code=$?
+  echo "$code $(sed -n 's/.*"recovers": *"\([a-z]*\)".*/\1/p' "$BASE/answer")"
 }
 answer() { python3 -c "import json, sys; all = json.load(sys.stdin); print($1)" <"$BASE/answer"; }
 findings() { # text|fix
@@ -117,7 +112,7 @@ has_failed_on_n1() {
 }
 fails_over() {
   crash
-  is "$GUEST" n2 running || { echo 'the failover failed:' && on n1 crm_mon -1 && return 1; }
+  is "$GUEST" n2 running || { echo 'the failover failed:' && failures && return 1; }
 }
 does_not_fail_over() {
   crash
@@ -125,21 +120,33 @@ does_not_fail_over() {
 }
 bring_home() {
   on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n1
-  within 90 is "$GUEST" n1 running
+  within 180 is "$GUEST" n1 running
   [[ ${1:-} == keeping-failures ]] || on n1 crm_resource -Q --cleanup -r "$GUEST" --node n2
   await_home
 }
 
+# as_typed_on NODE LINE: the nodes run no sshd, so this shell plays ssh and runs every other program
+# of the line on NODE.
+# shellcheck disable=SC2317,SC2123 # called by the line
+as_typed_on() (
+  local here=$1 path=$PATH
+  ssh() { PATH=$path on "$1" bash -c "${*:2}"; }
+  command_not_found_handle() { PATH=$path on "$here" env "EDITOR=$(editor)" "$@"; }
+  PATH=/nonexistent
+  eval "$2"
+)
+editor() { echo "$XVM_LAB/cluster/editor-$GUEST"; }
+
 # type_fixes [NODE]: EDIT is what the administrator does in the editor, as a sed script.
 type_fixes() {
   local fix fixes
-  printf '#!/bin/bash\nexec sed -i -E %q "$@"\n' "${EDIT:-}" >"$XVM_LAB/cluster/editor"
-  chmod +x "$XVM_LAB/cluster/editor"
+  printf '#!/bin/bash\nexec sed -i -E %q "$@"\n' "${EDIT:-}" >"$(editor)"
+  chmod +x "$(editor)"
   mapfile -t fixes < <(findings fix | grep . | uniq)
   ((${#fixes[@]} > 0))
   for fix in "${fixes[@]}"; do
     echo "# $fix"
-    on "${1:-n1}" env "EDITOR=$XVM_LAB/cluster/editor" bash -o pipefail -c "$fix" </dev/null
+    as_typed_on "${1:-n1}" "$fix" </dev/null
   done
   settled
 }
@@ -148,8 +155,17 @@ type_fixes() {
 breaks() {
   red "$1"
   does_not_fail_over
-  bring_home
-  is_cured "$1"
+  if findings fix | grep -qE 'change-media|xvm edit|crm_|cibadmin'; then
+    bring_home
+    is_cured "$1"
+    return
+  fi
+  # The other fixes need no running guest, so the failover is simply resumed.
+  type_fixes
+  ask >/dev/null
+  [[ $(answer 'all["guests"][0]["nodes"][1]["state"]') == ready ]] || { findings text && return 1; }
+  on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2
+  within 180 is "$GUEST" n2 running
 }
 is_cured() {
   red "$1"

@@ -23,8 +23,9 @@ network() { # NODE [XML]
 }
 bridge() { "$1" "ip link add name $(link) up type bridge"; }
 pool() {
+  n1 "mkdir -p /srv/vm/$GUEST"
   define_on "$1" pool- "<pool type='dir'><name>$GUEST</name>
-    <target><path>/srv/vm</path></target></pool>"
+    <target><path>/srv/vm/$GUEST</path></target></pool>"
 }
 secret() { define_on "$1" secret- "<secret private='yes'><uuid>$(uuid secret)</uuid></secret>"; }
 set_meta() { on n1 crm_resource --quiet --resource "$1" --meta -p "$2" -v "$3" && settled; }
@@ -86,10 +87,10 @@ way_read_only_mount() {
   fails_over
 }
 volume_guest() {
-  shared_image >/dev/null
-  pool n1 && n1 "virsh -q pool-start $GUEST"
-  afterwards both "virsh pool-destroy $GUEST; virsh pool-undefine $GUEST"
-  start_guest "$(disk "<source pool='$GUEST' volume='$GUEST.qcow2'/>" volume)"
+  pool n1
+  n1 "mv $(shared_image) /srv/vm/$GUEST && virsh -q pool-start $GUEST"
+  # A start waits for a pool as long as it may.
+  START_S=60 start_guest "$(disk "<source pool='$GUEST' volume='$GUEST.qcow2'/>" volume)"
 }
 way_pool_missing() {
   volume_guest
@@ -175,7 +176,10 @@ way_network_without_its_bridge() {
 way_port_group() {
   bridge n2 && network n2 && n2 "virsh -q net-start $GUEST"
   network_guest "<portgroup name='office'/>" "portgroup='office'"
-  breaks 'no port group office'
+  # libvirt starts the guest, but without the group's VLAN and bandwidth.
+  expect '3 yes'
+  type_fixes
+  is_harmless
 }
 way_unmanaged_tap() {
   n1 "ip tuntap add $(link) mode tap vnet_hdr"
@@ -325,6 +329,11 @@ way_fixed_port_is_free() {
   is_harmless
 }
 
+# The service ha-xvm sweeps once when it learns of a resource, and would remove the definition.
+leave_on_n2() {
+  within 120 n2 "journalctl -q -u ha-xvm | grep -F '$GUEST: boot' >/dev/null"
+  define_on n2 '' "$1"
+}
 way_name_taken() {
   start_guest
   define_on n2 '' "$(definition | sed "s/$(uuid)/$(uuid other)/")"
@@ -332,22 +341,18 @@ way_name_taken() {
 }
 way_uuid_taken() {
   start_guest
-  define_on n2 '' "$(definition | sed "s/<name>/&old-/")"
+  leave_on_n2 "$(definition | sed "s/<name>/&old-/")"
   breaks 'has its UUID'
 }
 way_autostart() {
   start_guest
-  define_on n2 '' "$(definition)" && n2 "virsh -q autostart $GUEST"
-  red autostarts
-  does_not_fail_over
-  bring_home
-  # The start on n1 has removed the definition from n2.
-  define_on n2 '' "$(definition)" && n2 "virsh -q autostart $GUEST"
-  is_cured autostarts
+  leave_on_n2 "$(definition)"
+  n2 "virsh -q autostart $GUEST"
+  breaks autostarts
 }
 way_leftover_definition() {
   start_guest
-  define_on n2 '' "$(definition)"
+  leave_on_n2 "$(definition)"
   is_harmless
 }
 way_plugin_probe() {
@@ -377,6 +382,19 @@ way_standby() {
   afterwards n1 'crm_standby --node n2 --delete'
   n1 'crm_standby --node n2 --update on' && settled
   breaks standby
+}
+way_node_that_only_votes() {
+  afterwards n1 'crm_standby --node n2 --delete'
+  afterwards ci/node daemon n2 start
+  n1 'crm_standby --node n2 --update on'
+  ci/node daemon n2 stop
+  add_guest
+  settled
+  fails is "$GUEST" n1 running
+  expect '3 stopped'
+  findings fix | grep -F nodelist >"$BASE/fix"
+  as_typed_on n1 "$(<"$BASE/fix")"
+  within 180 is "$GUEST" n1 running
 }
 way_forgotten_ban() {
   start_guest
@@ -417,7 +435,7 @@ way_fence_device_disabled() {
   red 'cannot be fenced'
   lose_n1 no
   # Only now can n1 be fenced.
-  on n2 bash -c "$(findings fix)"
+  as_typed_on n2 "$(findings fix)"
   within 180 is "$GUEST" n2 running
 }
 way_power_loss() {
