@@ -260,7 +260,7 @@ TEST_F(ResourceSetup, RefusesAResourceThatIsNoName) {
 
 TEST_F(ResourceSetup, RefusesAStateFolderThatIsAFile) {
   options.state_folder = options.config;
-  EXPECT_THAT(errors(), ElementsAre(AllOf(StartsWith("--state-folder"), HasSubstr("config"))));
+  EXPECT_THAT(errors(), ElementsAre(AllOf(StartsWith("--state-dir"), HasSubstr("config"))));
 }
 
 TEST_F(ResourceSetup, RefusesAStateFolderWhoseParentIsMissing) {
@@ -279,7 +279,7 @@ TEST_F(ReadOnlyStateFolder, IsRefused) {
   options.config = path_ + "/config";
   options.state_folder = path_ + "/state";
   EXPECT_THAT(prepare_resource(options).errors,
-              ElementsAre(AllOf(StartsWith("--state-folder"), HasSubstr("Read-only"))));
+              ElementsAre(AllOf(StartsWith("--state-dir"), HasSubstr("Read-only"))));
 }
 
 TEST_F(ResourceSetup, KnowsANodeByItsShortAndByItsLongName) {

@@ -165,7 +165,7 @@ TEST_F(Register, RaisesRetryIntervalForSlowGuests) {
 
 TEST_F(Register, SaysWhatItMeansThatRetryIntervalIsCapped) {
   EXPECT_THAT(good("--stop-budget 1200 --start-timeout 900"),
-              AllOf(HasSubstr("would have to be 5070 s"), HasSubstr("forever")));
+              AllOf(HasSubstr("would need to be 5070 s"), HasSubstr("forever")));
   EXPECT_EQ(property("Retry_interval"), "3600");
 }
 

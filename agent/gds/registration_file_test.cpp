@@ -138,7 +138,7 @@ TEST_P(MutatedFile, IsRefusedWithTheLine) {
 INSTANTIATE_TEST_SUITE_P(
     OfEveryRule, MutatedFile,
     testing::Values(
-        Mutation{"ascii", "through ORCL.gds", "through ORCL.gds \xc3\xa4", "ASCII"},
+        Mutation{"ascii", "based on ORCL.gds", "based on ORCL.gds \xc3\xa4", "ASCII"},
         Mutation{"a name is no sign", "\tTUNABLE = ANYTIME;", "\t= ANYTIME;", "a name wanted"},
         Mutation{"a value is no sign", "VENDOR_ID = SUNW;", "VENDOR_ID = ;", "a value wanted"},
         Mutation{"semicolon", "VENDOR_ID = SUNW;", "VENDOR_ID = SUNW", "';' wanted"},

@@ -23,7 +23,7 @@ class Again : public RegistrationTest {
 TEST_F(Again, SaysUnchangedAndChangesNothing) {
   const std::string before = cluster();
   const std::string out = good("register");
-  EXPECT_THAT(out, AllOf(HasSubstr("unchanged: folder " + at("admin/web-rs")),
+  EXPECT_THAT(out, AllOf(HasSubstr("unchanged: directory " + at("admin/web-rs")),
                          HasSubstr("unchanged: resource type SUNW.xvm"),
                          HasSubstr("unchanged: resource group web-rg"),
                          HasSubstr("unchanged: resource web-rs")));
@@ -139,7 +139,7 @@ TEST_F(Again, UnregisterRefusesAnEnabledResource) {
   t.good("clrg online web-rg; clrs enable web-rs");
   const Ran ran = reg("unregister");
   EXPECT_EQ(ran.code, 1);
-  EXPECT_THAT(ran.out, HasSubstr("shut the guest down with clrs disable web-rs, or use --disable"));
+  EXPECT_THAT(ran.out, HasSubstr("clrs disable web-rs, or use --disable"));
   EXPECT_EQ(given(), "");
 }
 
@@ -166,7 +166,7 @@ TEST_F(Again, UnregisterKeepsATypeThatOthersUse) {
   t.good(
       "clrg create db-rg; clrs create -d -t SUNW.xvm -g db-rg -p Domain=db "
       "-p Validate_command=true db-rs");
-  EXPECT_THAT(good("unregister"), HasSubstr("kept: resource type SUNW.xvm: db-rs is of it"));
+  EXPECT_THAT(good("unregister"), HasSubstr("kept: resource type SUNW.xvm: used by db-rs"));
   EXPECT_EQ(t.good("clresourcetype list"), "ORCL.gds:1\nSUNW.xvm:1\n");
 }
 

@@ -99,7 +99,7 @@ constexpr Course longest{"registering_with_orcl", "ORCL.gds", "", "register --on
 // Each command of the fake cluster takes a tenth of a second to begin there.
 constexpr Course courses[] = {longest};
 #else
-// Online through ORCL.gds only: a START of SUNW.gds waits 9 s before it probes.
+// Online based on ORCL.gds only: a START of SUNW.gds waits 9 s before it probes.
 constexpr Course courses[] = {
     longest,
     {"registering", "", "", "register", 4},

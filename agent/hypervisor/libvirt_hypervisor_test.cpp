@@ -83,7 +83,7 @@ TEST_F(OnTheTestDriver, WithdrawnCallsBeginNothing) {
   node.define();
   hypervisor.withdraw();
   EXPECT_EQ(node.act(Verb::create), CallOutcome::refused);
-  EXPECT_THAT(node.detail, HasSubstr("given up"));
+  EXPECT_THAT(node.detail, HasSubstr("had already timed out"));
   EXPECT_EQ(node.define(), CallOutcome::refused);
   EXPECT_EQ(node.observe(), (Observation{.activity = Activity::inactive, .defined = true}));
 }

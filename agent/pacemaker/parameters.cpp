@@ -99,8 +99,6 @@ constexpr std::array table{
         "needs attention. Cluster tools then list it under failed actions. The entry remains after "
         "the problem is gone, and clearing it carelessly restarts the guest. The node attribute "
         "xvm-RESOURCE carries the same information and clears itself."},
-    Parameter{"state_dir", "", text, "", false, identity, "Alias of state_folder",
-              "An alias of state_folder. Set only one of the two."},
     Parameter{"state_folder", "", text, "/var/lib/ha-xvm", false, identity,
               "Directory for node-local state",
               "Where each node keeps the state of its guests. It must be on a local file system "
@@ -173,23 +171,12 @@ std::string take_one(const Parameter& p, std::string_view value, Settings& s) {
 ParameterError unknown(const std::string& name) {
   std::vector<std::string_view> names;
   for (const Parameter& p : table) names.push_back(p.name);
-  const std::string_view near = text::nearest(name, names);
+  // The programs call it --state-dir.
+  const std::string_view near = name == "state_dir" ? "state_folder" : text::nearest(name, names);
   return {name,
           fmt::format("unknown parameter{}",
                       near.empty() ? "" : fmt::format("; did you mean {}?", near)),
           tuning};
-}
-
-std::optional<ParameterError> contradicting_aliases(
-    const std::map<std::string, std::string>& values) {
-  const auto folder = values.find("state_folder");
-  const auto dir = values.find("state_dir");
-  if (folder == values.end() || dir == values.end()) return std::nullopt;
-  if (folder->second.empty() || dir->second.empty() || folder->second == dir->second) {
-    return std::nullopt;
-  }
-  return ParameterError{"state_dir", "differs from state_folder; set only one of the two",
-                        identity};
 }
 
 }  // namespace
@@ -231,7 +218,6 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
     if (!bad.empty()) s = before;
     if (!bad.empty()) taken.errors.push_back({std::string(p.name), std::move(bad), p.weight});
   }
-  if (const auto error = contradicting_aliases(values)) taken.errors.push_back(*error);
   const auto admin = values.find("admin");
   if (admin == values.end() || admin->second.empty()) {
     s.config.admin = admin_in_cluster(s.state_folder);

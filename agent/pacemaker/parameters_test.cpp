@@ -103,14 +103,10 @@ TEST(Parameters, TakeWhatPeopleType) {
   EXPECT_FALSE(t.settings.config.migration.auto_converge);
 }
 
-TEST(Parameters, StateDirIsAnotherNameOfStateFolder) {
-  EXPECT_EQ(take_parameters({{"domain", "web"}, {"state_dir", "/srv"}}).settings.state_folder,
-            "/srv");
-  const Taken both =
-      take_parameters({{"domain", "web"}, {"state_dir", "/a"}, {"state_folder", "/b"}});
-  ASSERT_EQ(both.errors.size(), 1u);
-  EXPECT_THAT(to_line(both.errors[0]), testing::HasSubstr("differs from state_folder"));
-  EXPECT_EQ(both.settings.state_folder, "/b");  // a stop still finds what the node remembers
+TEST(Parameters, StateDirLeadsToStateFolder) {
+  const Taken t = take_parameters({{"domain", "web"}, {"state_dir", "/srv"}});
+  ASSERT_EQ(t.errors.size(), 1u);
+  EXPECT_THAT(to_line(t.errors[0]), testing::HasSubstr("did you mean state_folder?"));
 }
 
 TEST(Parameters, WithoutAFolderTheClusterKeepsTheClaims) {

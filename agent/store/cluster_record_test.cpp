@@ -218,7 +218,7 @@ TEST_F(LostRecords, AreUnknownWhereNoClusterAnswers) {
 TEST_F(LostRecords, AreDamagedRatherThanNone) {
   ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
   set_cib(name_ + ".1", name_ + ".x");
-  EXPECT_THAT(web().newest().status.text, HasSubstr("is damaged"));
+  EXPECT_THAT(web().newest().status.text, HasSubstr("is corrupt"));
 }
 
 }  // namespace

@@ -62,7 +62,7 @@ TEST_F(DefinitionFiles, FallBackToThePreviousGenerationAndSayWhy) {
   EXPECT_TRUE(d.intact);
   EXPECT_EQ(d.generation, Generation::previous);
   EXPECT_EQ(d.text, "one");
-  EXPECT_THAT(d.status.text, HasSubstr("definition.xml is damaged"));
+  EXPECT_THAT(d.status.text, HasSubstr("definition.xml is corrupt"));
 }
 
 TEST_F(DefinitionFiles, AreNotIntactWhenBothGenerationsAreDamaged) {

@@ -221,7 +221,7 @@ TEST_F(OnXl, GuestThatCrashedAndWasTakenAwayIsOffByACrash) {
 TEST_F(OnXl, WithdrawnCallsBeginNothing) {
   node->define(web, definition_of_web());
   node->withdraw();
-  EXPECT_THAT(act(Verb::create).detail, HasSubstr("given up"));
+  EXPECT_THAT(act(Verb::create).detail, HasSubstr("had already timed out"));
   EXPECT_EQ(act(Verb::undefine).outcome, CallOutcome::refused);
   EXPECT_EQ(node->define(web, definition_of_web("vcpus=2")).outcome, CallOutcome::refused);
   EXPECT_EQ(classify(seen()), Seen::defined);

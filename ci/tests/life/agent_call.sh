@@ -33,7 +33,7 @@ call_agent() {
   local resource=$1 config=$2 words
   shift 2
   words=("$PROGRAM" -R "$resource" -G "$resource-rg" --config "$config"
-    --state-folder "$STATE" "$@")
+    --state-dir "$STATE" "$@")
   show_command "$PROMPT" "${words[@]}"
   : >"$WORK/agent.log"
   CALL_BEGAN_MS=$(now_ms)
