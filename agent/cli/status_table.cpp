@@ -110,7 +110,8 @@ GuestLine line_of_guest(const Situation& s) {
   } else if (!is_wanted) {
     line.urgency = Urgency::idle;
   }
-  if (!is_wanted && line.state != "disabled") line.state += fmt::format(", {}", to_text(s.order));
+  if (!is_wanted && line.state != "disabled")
+    line.state += fmt::format(", {}", xvm::to_text(s.order));
   return line;
 }
 
