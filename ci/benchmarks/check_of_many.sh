@@ -37,7 +37,7 @@ mapfile -t times < <(for ((run = 0; run < runs; ++run)); do
   echo $((($(date +%s%N) - began) / 1000000))
 done | sort -n)
 median=${times[runs / 2]}
-answered=$(grep -cE '^vm[0-9]+( +(ok|runs)){3} +(restarts on|is disabled)' \
+answered=$(grep -cE '^vm[0-9]+( +(ok|runs))+ +(restarts on|is disabled)' \
   "$XVM_LAB/cluster/answer") || true
 printf 'answered  %s of %s guests, %s of them running\n' "$answered" "$guests" "$running"
 printf 'median    %s ms of %s runs (limit %s ms)\n' "$median" "$runs" "$limit_ms"

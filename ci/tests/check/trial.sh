@@ -10,6 +10,7 @@ both() { n1 "$@" && n2 "$@"; }
 # afterwards NODE COMMAND: undoes a fault, however the trial ends.
 afterwards() { printf '%q ' "$@" >>"$BASE/undo" && echo >>"$BASE/undo"; }
 settled() { on n1 timeout 280 crm_resource --wait; }
+# shellcheck disable=SC2034 # read by within
 POLL_S=2
 
 # Disks are in /srv/vm, a mount of the shared storage.
