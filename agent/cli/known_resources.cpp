@@ -186,7 +186,7 @@ std::string take_from_cib(Options& o, CibSnapshot& cib, const ConfiguredGuest& g
   return {};
 }
 
-// A parameter can hold what the file's syntax cannot, such as both kinds of quotes. xvm runs no
+// Release 0.1 wrote an unreadable line for a parameter with both kinds of quotes. xvm runs no
 // plugin, so it does without that line.
 void take_from_kept_copy(Options& o) {
   ParseResult kept = load(o.config);

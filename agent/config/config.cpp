@@ -10,9 +10,15 @@ namespace {
 
 void put(std::string& out, std::string_view key, std::string_view value) {
   if (value.empty()) return;
-  // A value that holds ' came in double quotes and therefore holds nothing that they forbid.
-  const char quote = value.find('\'') == std::string_view::npos ? '\'' : '"';
-  out += fmt::format("{}={}{}{}\n", key, quote, value, quote);
+  // Older releases read no value in several pieces, so only what needs them gets them.
+  if (value.find('\'') != std::string_view::npos &&
+      value.find_first_of("\"$`\\") == std::string_view::npos) {
+    out += fmt::format("{}=\"{}\"\n", key, value);
+    return;
+  }
+  out += fmt::format("{}='", key);
+  for (const char c : value) out += c == '\'' ? std::string(R"('"'"')") : std::string(1, c);
+  out += "'\n";
 }
 
 const char* yes_or_no(bool b) { return b ? "yes" : "no"; }

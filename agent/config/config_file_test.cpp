@@ -281,6 +281,15 @@ TEST(ConfigFile, IsWrittenSoThatItReadsBackEqual) {
   EXPECT_EQ(config_of(to_file_text(c)), c);
 }
 
+// Pacemaker's parameters can hold this, and the definition watcher reads them from such a file.
+TEST(ConfigFile, KeepsAValueWithBothKindsOfQuotes) {
+  Config c = config_of(minimal);
+  for (const char* probe : {R"(/bin/test "Bob's")", "/bin/sh -c 'test $HOME'"}) {
+    c.plugin_probe = probe;
+    EXPECT_EQ(config_of(to_file_text(c)), c);
+  }
+}
+
 TEST(ConfigFile, NamesWhatIsAllowedForEveryKey) {
   for (const Key& key : config_keys()) EXPECT_GT(key.allowed.size(), 5u) << key.name;
 }

@@ -97,23 +97,29 @@ class LineCutter {
     return rest_[0] == '\'' || rest_[0] == '"' ? take_quoted(entry) : take_bare(entry);
   }
 
+  // As in a shell, quoted pieces that touch are one value.
   std::optional<Problem> take_quoted(Assignment& entry) {
-    const char quote = rest_[0];
-    const auto end = rest_.find(quote, 1);
-    if (end == std::string_view::npos) {
-      return Problem{fmt::format("missing closing {} in {}", quote, in_quotes(rest_)),
-                     "a value cannot span lines"};
+    std::string value;
+    while (rest_.starts_with('\'') || rest_.starts_with('"')) {
+      const char quote = rest_[0];
+      const auto end = rest_.find(quote, 1);
+      if (end == std::string_view::npos) {
+        return Problem{fmt::format("missing closing {} in {}", quote, in_quotes(rest_)),
+                       "a value cannot span lines"};
+      }
+      const std::string_view piece = rest_.substr(1, end - 1);
+      if (quote == '"' && piece.find_first_of(expanded) != std::string_view::npos) {
+        return expansion(piece);
+      }
+      value += piece;
+      rest_.remove_prefix(end + 1);
     }
-    const std::string_view value = rest_.substr(1, end - 1);
-    const std::string_view after = rest_.substr(end + 1);
-    if (!after.empty() && (!is_blank(after[0]) || without_blanks(after)[0] != '#')) {
-      return Problem{
-          fmt::format("unexpected {} after the closing quote", in_quotes(without_blanks(after))),
-          "quote the whole value"};
+    const std::string_view after = without_blanks(rest_);
+    if (!after.empty() && (!is_blank(rest_[0]) || after[0] != '#')) {
+      return Problem{fmt::format("unexpected {} after the closing quote", in_quotes(after)),
+                     "quote the whole value"};
     }
-    if (quote == '"' && value.find_first_of(expanded) != std::string_view::npos)
-      return expansion(value);
-    entry.value = value;
+    entry.value = std::move(value);
     return std::nullopt;
   }
 
