@@ -419,7 +419,11 @@ std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& 
     ClusterPicture::forget();
     asked = ask_for_guest(o, p, time).value_or(*asked);
   }
-  if (!asked) return {};
+  if (!asked) {
+    // The store may answer in time for the claim, but another resource may have the guest.
+    if (starts) p.resource->config.strict_peers = true;
+    return {};
+  }
   if (!asked->note.empty()) log.warning(asked->note);
   if (asked->other.empty() && starts) {
     // Our claim does not tell where the guest ran under another resource.
