@@ -111,13 +111,14 @@ TEST(ClaimRecord, NamingANodeOutsideTheNodeListIsToldApart) {
   const auto read = parse_claim(*text, 1, *NodeNames::of({"n1", "n3"}));
   ASSERT_FALSE(read);
   EXPECT_EQ(read.error().fault, Fault::unknown_node);
-  EXPECT_THAT(read.error().text, HasSubstr("names node n2, which is not in the node list (n1 n3)"));
+  EXPECT_THAT(read.error().text,
+              HasSubstr("refers to node n2, which is not in the node list (n1 n3)"));
 }
 
 TEST(ClaimRecord, UnderAFileNameOfAnotherEpochIsRefused) {
   const auto text = Example<ClaimRecord>::print(Example<ClaimRecord>::value());
   EXPECT_THAT(parse_claim(*text, 8, example_nodes()).error().text,
-              HasSubstr("of epoch 7, but its file name says 8"));
+              HasSubstr("has epoch 7, but its file name says 8"));
 }
 
 TEST(ClaimRecord, LooksLikeThis) {

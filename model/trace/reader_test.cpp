@@ -105,7 +105,7 @@ TEST(TraceReader, ReturnsWhatWasWritten) {
 
 TEST(TraceReader, NamesLineAndColumnAndReadsOn) {
   EXPECT_THAT(Readings(header + "\n{\"a\":tru}\n" + note).all,
-              ElementsAre("ok", StartsWith("line 3, column 9: not JSON"), "ok"));
+              ElementsAre("ok", StartsWith("line 3, column 9: invalid JSON"), "ok"));
 }
 
 TEST(TraceReader, KnowsTheLineOfWhatItReturned) {

@@ -49,7 +49,7 @@ grep -qF 'expected web runs on n2, found web on n1 runs' pasted || miss "pasted:
 mv run.ndjson good.txt
 ended 0 'good.txt: the model makes every step' replay good.txt
 printf '\377\376n\0' >utf16.scn
-ended 2 'utf16.scn: is text in UTF-16; save it as UTF-8' replay utf16.scn
+ended 2 'utf16.scn: is encoded in UTF-16; save it as UTF-8' replay utf16.scn
 ended 2 '/dev/zero: has 1 MiB or more, and 1 MiB are the limit' replay /dev/zero
 sed 's/$/\r/' folder/good.scn >windows.scn
 ended 0 'its timeline is rewritten' replay --rewrite windows.scn
