@@ -329,9 +329,10 @@ way_fixed_port_is_free() {
   is_harmless
 }
 
-# The service ha-xvm sweeps once when it learns of a resource, and would remove the definition.
+# The service ha-xvm would remove the definition at its next sweep.
 leave_on_n2() {
-  within 120 n2 "journalctl -q -u ha-xvm | grep -F '$GUEST: boot' >/dev/null"
+  afterwards n2 'systemctl kill --signal CONT --kill-whom main ha-xvm'
+  n2 'systemctl kill --signal STOP --kill-whom main ha-xvm'
   define_on n2 '' "$1"
 }
 way_name_taken() {
@@ -342,13 +343,22 @@ way_name_taken() {
 way_uuid_taken() {
   start_guest
   leave_on_n2 "$(definition | sed "s/<name>/&old-/")"
-  breaks 'has its UUID'
+  red 'has its UUID'
+  does_not_fail_over
+  bring_home
+  leave_on_n2 "$(definition | sed "s/<name>/&old-/")" # the failed start has removed it
+  is_cured 'has its UUID'
 }
 way_autostart() {
   start_guest
   leave_on_n2 "$(definition)"
   n2 "virsh -q autostart $GUEST"
-  breaks autostarts
+  red autostarts
+  does_not_fail_over
+  bring_home
+  leave_on_n2 "$(definition)" # the failed start has removed it
+  n2 "virsh -q autostart $GUEST"
+  is_cured autostarts
 }
 way_leftover_definition() {
   start_guest
