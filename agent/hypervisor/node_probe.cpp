@@ -66,6 +66,18 @@ struct DomainPlatform {
   std::string type, architecture, machine, emulator;
 };
 
+// QEMU's driver opens any path as a saved guest, and reports errno.
+int errno_of_open(virConnectPtr node, const std::string& path) {
+  const CText saved(virDomainSaveImageGetXMLDesc(node, path.c_str(), 0));
+  if (saved) return 0;
+  const virError* why = virGetLastError();
+  const int system_error = why != nullptr && why->code == VIR_ERR_SYSTEM_ERROR ? why->int1 : 0;
+  const LibvirtError error = take_error();
+  if (system_error == EISDIR) return 0;
+  if (system_error > 0 && error.domain != VIR_FROM_RPC) return system_error;
+  return error.code == VIR_ERR_OPERATION_FAILED && !error.is_transport() ? 0 : -1;
+}
+
 bool is_exclusive(HostNeed::Kind kind) {
   return kind == HostNeed::Kind::port || kind == HostNeed::Kind::huge_pages ||
          kind == HostNeed::Kind::host_device || kind == HostNeed::Kind::usb_device;
@@ -73,19 +85,15 @@ bool is_exclusive(HostNeed::Kind kind) {
 
 }  // namespace
 
-// QEMU's driver opens any path as a saved guest, and reports errno. "PATH/." is looked up without
-// opening PATH: ENOTDIR then means that it exists.
 int errno_of_path(virConnectPtr node, const std::string& path, bool is_local, bool reads) {
   struct stat found {};
   if (is_local) return ::stat(path.c_str(), &found) == 0 ? 0 : errno;
-  const CText saved(virDomainSaveImageGetXMLDesc(node, (reads ? path : path + "/.").c_str(), 0));
-  if (saved) return 0;
-  const virError* why = virGetLastError();
-  const int system_error = why != nullptr && why->code == VIR_ERR_SYSTEM_ERROR ? why->int1 : 0;
-  const LibvirtError error = take_error();
-  if (system_error == EISDIR || (system_error == ENOTDIR && !reads)) return 0;
-  if (system_error > 0 && error.domain != VIR_FROM_RPC) return system_error;
-  return error.code == VIR_ERR_OPERATION_FAILED && !error.is_transport() ? 0 : -1;
+  if (reads) return errno_of_open(node, path);
+  // To open a FIFO would block the daemon. A name below it is looked up without opening it, and
+  // ENOTDIR means that it exists. What is left is a directory, or nothing.
+  const int below = errno_of_open(node, path + "/.ha-xvm-lookup");
+  if (below == ENOENT) return errno_of_open(node, path);
+  return below == ENOTDIR ? 0 : below;
 }
 
 std::string host_of_uri(const std::string& uri) {

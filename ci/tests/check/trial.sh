@@ -163,12 +163,8 @@ breaks() {
   fi
   # The other fixes need no running guest, so the failover is simply resumed.
   type_fixes
-  if is "$GUEST" n1 running; then # it has been retried there meanwhile
-    bring_home
-    is_harmless
-    return
-  fi
   ask >/dev/null
+  ! is "$GUEST" n2 running || return 0 # the service ha-xvm retries a start that lacked storage
   [[ $(answer 'all["guests"][0]["nodes"][1]["state"]') == ready ]] || { findings text && return 1; }
   on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2
   within 180 is "$GUEST" n2 running
