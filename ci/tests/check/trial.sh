@@ -164,6 +164,7 @@ breaks() {
   # The other fixes need no running guest, so the failover is simply resumed.
   type_fixes
   ask >/dev/null
+  ! is "$GUEST" n2 running || return 0 # the service ha-xvm retries a start that lacked storage
   [[ $(answer 'all["guests"][0]["nodes"][1]["state"]') == ready ]] || { findings text && return 1; }
   on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2
   within 180 is "$GUEST" n2 running
