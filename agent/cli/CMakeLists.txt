@@ -23,7 +23,6 @@ xvm_room(agent_cli
     migration_outlook.cpp
     node_versions.cpp
     pacemaker_sight.cpp
-    reason_words.cpp
     record_place.cpp
     recorded_trace.cpp
     remarks.cpp
@@ -62,7 +61,6 @@ xvm_test(agent_cli_test
     migration_outlook_test.cpp
     node_versions_test.cpp
     pacemaker_sight_test.cpp
-    reason_words_test.cpp
     record_place_test.cpp
     remarks_test.cpp
     situation_text_test.cpp

@@ -8,8 +8,8 @@
 #pragma once
 
 #include "agent/cli/cluster_sight.hpp"
-#include "agent/cli/reason_words.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/driver/reason_words.hpp"
 #include "agent/storage/storage_report.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/trace/vocabulary_json.hpp"

@@ -25,13 +25,12 @@ xvm_test(agent_jobs_test
 
 find_package(spdlog REQUIRED)
 xvm_room(agent_log
-  SOURCES method_recorder.cpp
-    log.cpp
-    log_sentences.cpp
+  SOURCES log.cpp log_sentences.cpp method_recorder.cpp reason_words.cpp
   LINKS xvm_trace xvm_text fmt::fmt)
 # Compiled in: no other room sees it, and a node needs no library of it.
 target_link_libraries(xvm_agent_log PRIVATE spdlog::spdlog_header_only)
 
 xvm_test(agent_log_test
-  SOURCES log_sentences_test.cpp method_recorder_test.cpp
+  SOURCES log_sentences_test.cpp method_recorder_test.cpp reason_words_test.cpp
   LINKS xvm_agent_log)
+target_compile_definitions(agent_log_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -1,6 +1,7 @@
 #include "agent/driver/log_sentences.hpp"
 
 #include <fmt/format.h>
+#include "agent/driver/reason_words.hpp"
 
 #include <variant>
 
@@ -122,84 +123,13 @@ std::string step_sentence(const Event& event, const Outbox& actions,
 
 std::string verdict_sentence(const Finish& finish, std::string_view because,
                              const trace::NodeNames& names) {
-  return fmt::format("{} - {}{}{}", trace::text_of(finish, names), meaning_of(finish.reason),
+  return fmt::format("{} - {}{}{}", trace::text_of(finish, names), words_of(finish.reason).means,
                      because.empty() ? "" : ": ", because);
 }
 
 std::string report_sentence(const Report& report, const trace::NodeNames& names) {
   return fmt::format("{} ({}) - {}", to_text(report.reason), logged_name(report.node, names),
-                     meaning_of(report.reason));
-}
-
-std::string_view meaning_of(Reason reason) {
-  switch (reason) {
-    case Reason::none: return "no reason given";
-    case Reason::started: return "the guest was started";
-    case Reason::already_running: return "the guest was already running here and has been adopted";
-    case Reason::migrated_here: return "the guest arrived by migration";
-    case Reason::paused_tolerated: return "the guest is here, but paused";
-    case Reason::admin_unreadable: return "cannot read the guest's ownership record";
-    case Reason::admin_unwritable: return "cannot write the guest's ownership record";
-    case Reason::peer_not_proven: return "another node has not confirmed that the guest is off";
-    case Reason::online_elsewhere: return "the guest is running on another node";
-    case Reason::self_unknown: return "the local hypervisor is not responding";
-    case Reason::no_definition: return "cannot define the guest on this node";
-    case Reason::export_failed: return "cannot save the guest's definition";
-    case Reason::not_executing: return "the guest failed to start";
-    case Reason::nothing_arrived: return "no migrated guest arrived on this node";
-    case Reason::managed_save: return "a node has a managed save image of the guest";
-    case Reason::looked_too_often: return "the guest's state kept changing";
-    case Reason::stopped: return "the guest is stopped";
-    case Reason::not_here: return "the guest was not running on this node";
-    case Reason::migrated_away: return "the guest has migrated to that node";
-    case Reason::still_active: return "the guest was still running at the timeout";
-    case Reason::job_busy: return "a job for this guest is still running";
-    case Reason::stayed_put: return "the migration failed, and the guest keeps running here";
-    case Reason::nowhere_else:
-      return "no other node could boot the guest, so it keeps running here";
-    case Reason::called_off: return "the migration was cancelled, and the guest keeps running here";
-    case Reason::unsettled: return "the outcome of a migration is still unknown";
-    case Reason::migration_failed: return "the migration failed, and the guest keeps running here";
-    case Reason::nowhere: return "the guest is running on neither node after the migration";
-    case Reason::healthy: return "the guest is running";
-    case Reason::healthy_paused: return "the guest is paused or migrating";
-    case Reason::unknown_within_grace: return "the hypervisor is not responding";
-    case Reason::unknown_too_long: return "the hypervisor has been unresponsive for too long";
-    case Reason::emulator_alive:
-      return "the hypervisor is not responding, but the guest's emulator is running";
-    case Reason::emulator_gone:
-      return "the hypervisor is not responding, and the guest's emulator has exited";
-    case Reason::shut_off: return "the guest is shut off";
-    case Reason::guest_crashed: return "the guest crashed";
-    case Reason::absent_here: return "the guest is not defined on this node";
-    case Reason::powered_off: return "the guest powered itself off and stays off";
-    case Reason::claimed_elsewhere: return "the guest is running here, but another node owns it";
-    case Reason::plugin_said: return "result of the plugin probe";
-    case Reason::plugin_timed_out: return "the plugin probe timed out";
-    case Reason::plugin_broken: return "cannot run the plugin probe";
-    case Reason::still_booting: return "the plugin probe failed, but the guest is still booting";
-    case Reason::valid: return "validation found no errors";
-    case Reason::invalid_host: return "validation found an error on this node";
-    case Reason::invalid_domain: return "validation found an error in the guest's definition";
-    case Reason::invalid_admin: return "validation found an error in ADMIN";
-    case Reason::invalid_policy: return "validation found an error in the settings";
-    case Reason::nothing_to_do: return "nothing to clean up";
-    case Reason::settled: return "an interrupted migration was resolved";
-    case Reason::swept: return "a stale definition or instance was removed";
-    case Reason::debts_left: return "some stale state could not be cleaned up yet";
-    case Reason::method_running: return "another operation on this guest is in progress";
-    case Reason::overlap: return "the guest is running on two nodes";
-    case Reason::definition_outdated:
-      return "a newer definition exists, but this node cannot fetch it";
-    case Reason::change_unconfirmed: return "a node failed during a disk change";
-    case Reason::disk_in_doubt: return "another image may contain the guest's latest writes";
-    case Reason::disk_locked: return "a disk is locked by another process or a failed node";
-    case Reason::storage_unavailable: return "the guest's storage is unavailable";
-    case Reason::mirror_in_use: return "a DRBD peer is still Primary";
-    case Reason::mirror_behind: return "the local DRBD replica may be outdated";
-    case Reason::mirror_degraded: return "the guest's writes are not reaching every DRBD replica";
-  }
-  return {};
+                     words_of(report.reason).means);
 }
 
 }  // namespace xvm::agent

@@ -23,6 +23,4 @@ std::string verdict_sentence(const Finish& finish, std::string_view because,
 
 std::string report_sentence(const Report& report, const trace::NodeNames& names);
 
-std::string_view meaning_of(Reason reason);
-
 }  // namespace xvm::agent

@@ -35,7 +35,7 @@ TEST(LogSentence, LeavesOutQuestionsAndTimers) {
 TEST(LogSentence, OfAVerdictStartsWithItsCodesAndEndsWithItsCause) {
   EXPECT_EQ(verdict_sentence({Result::failed, Reason::self_unknown, first_node},
                              "Connection refused", {"n1"}),
-            "failed: self-unknown (n1) - the local hypervisor is not responding: "
+            "failed: self-unknown (n1) - the local hypervisor is unresponsive: "
             "Connection refused");
 }
 

@@ -1,4 +1,4 @@
-#include "agent/cli/reason_words.hpp"
+#include "agent/driver/reason_words.hpp"
 
 #include "model/vocabulary/enum_text.hpp"
 
