@@ -36,7 +36,7 @@ TEST(WordsOfAReason, AreThoseOfTheManual) {
 
 TEST(WordsOfAReason, SayWhereTheManualIsWhenTheyNameAPageOfIt) {
   EXPECT_EQ(words_of(Reason::still_active).remedy_in_full(true),
-            "see repairs, a stop that failed (in /usr/share/doc/sunwscxvm/manual)");
+            "see repairs, a failed stop (in /usr/share/doc/sunwscxvm/manual)");
   EXPECT_EQ(words_of(Reason::started).remedy_in_full(true), "nothing");
 }
 

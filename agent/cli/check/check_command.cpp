@@ -106,7 +106,7 @@ std::vector<Subcommand> add_check_command(CLI::App& app) {
       ->needs(metrics);
   words
       ->add_option("--timeout", order->timeout_s,
-                   "Timeout for each round of questions (default: 10)")
+                   "How long to wait for the next answer (default: 10)")
       ->check(CLI::Range(0.1, 600.0))
       ->type_name("SECONDS");
   Options& common = order->common;

@@ -59,6 +59,15 @@ class ClusterInquiry {
  private:
   std::uint32_t bound_ms() const { return static_cast<std::uint32_t>(timeout_.count()); }
   Clock::time_point deadline() const { return Clock::now() + timeout_; }
+  // A busy node that keeps answering does not hang. Only an answer that was waited for extends the
+  // time, so a question that hangs costs it once, not once for each guest behind it.
+  template <class Answer>
+  std::optional<Answer> await(std::future<Answer>& question, Clock::time_point& end) const {
+    const bool is_in_time = Clock::now() < end;
+    std::optional<Answer> answer = answer_by(question, end);
+    if (answer && is_in_time) end = deadline();
+    return answer;
+  }
   std::string too_late() const {
     return fmt::format("no answer within {:.3g} s", bound_ms() / 1000.0);
   }
@@ -144,9 +153,9 @@ class ClusterInquiry {
           }));
     }
     questions.begin();
-    const auto end = deadline();
+    auto end = deadline();
     for (std::size_t i = 0; i < asked.size(); ++i) {
-      std::optional<InquiredGuest> answer = answer_by(asked[i], end);
+      std::optional<InquiredGuest> answer = await(asked[i], end);
       guests_->push_back(answer ? std::move(*answer) : unanswered(questions_[i]));
       if (answer) continue;
       cluster_.findings.push_back({Severity::unknown, guests_->back().guest.resource, "",
@@ -204,12 +213,12 @@ class ClusterInquiry {
       }
     }
     questions.begin();
-    const auto end = deadline();
-    for (auto& [node, question] : overviews) take_overview(node, answer_by(question, end));
+    auto end = deadline();
+    for (auto& [node, question] : overviews) take_overview(node, await(question, end));
     for (Asked& one : asked) {
       const CheckFinding late{Severity::unknown, one.resource, one.node,
                               "libvirt or the storage hangs there: " + too_late()};
-      add_all(answer_by(one.findings, end).value_or(std::vector{late}));
+      add_all(await(one.findings, end).value_or(std::vector{late}));
     }
   }
 
@@ -218,7 +227,10 @@ class ClusterInquiry {
     cluster_.nodes[node] = overview->node;
     add_all(overview->findings);
     for (const ProbedDomain& domain : overview->domains) {
-      const auto is_it = [&](const InquiredGuest& one) { return one.guest.uuid == domain.uuid; };
+      // A resource whose guest could not be identified may have any guest of its node.
+      const auto is_it = [&](const InquiredGuest& one) {
+        return one.guest.uuid == domain.uuid || (one.guest.uuid.empty() && one.guest.home == node);
+      };
       const auto is_listed = [&](const UnprotectedGuest& one) {
         return one.guest == domain.name && one.node == node;
       };
@@ -275,9 +287,9 @@ class ClusterInquiry {
                                [all = guests_, i] { return obstacle_to_migration((*all)[i]); });
     }
     questions.begin();
-    const auto end = deadline();
+    auto end = deadline();
     for (auto& [i, question] : asked) {
-      const std::optional<std::string> obstacle = answer_by(question, end).value_or(std::nullopt);
+      const std::optional<std::string> obstacle = await(question, end).value_or(std::nullopt);
       ObservedGuest& guest = cluster_.guests[i];
       if (!obstacle) continue;
       guest.migrates_live = obstacle->empty();
