@@ -81,13 +81,19 @@ class LossReview {
     for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
       primitives_[found.node().attribute("id").value()] = found.node();
     }
+    pugi::xml_node present = nodes_.append_child("nodes");  // each as it is while another one fails
     for (const auto& [node, xml] : answers.losses) {
       pugi::xml_document answer;
       (void)answer.load_string(xml.c_str());
       const pugi::xml_node status = answer.document_element().child("cluster_status");
-      if (!status) continue;
+      // Without scores, "no action" would read as "it starts nowhere".
+      if (!status || !answer.document_element().child("allocations")) continue;
       losses_[node] = read_loss(answer.document_element(), node);
-      if (!nodes_.first_child()) nodes_.append_copy(status.child("nodes"));
+      for (const pugi::xml_node other : status.child("nodes").children("node")) {
+        const char* name = other.attribute("name").value();
+        if (name != node && !present.find_child_by_attribute("name", name))
+          present.append_copy(other);
+      }
     }
   }
 
@@ -349,14 +355,20 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   std::map<std::string, std::future<CommandRun>> runs;
   // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
   for (const pugi::xpath_node& found :
-       cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]/@uname")) {
-    const std::string node = found.attribute().value();
-    runs[node] = std::async(std::launch::async, [&answers, node, bound_ms] {
-      return run_tool(
-          "crm_simulate",
-          {"--xml-pipe", "--run", "--show-scores", "--output-as=xml", "--node-fail", node},
-          bound_ms, answers.cib);
-    });
+       cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]")) {
+    // What --node-fail does. With that option, Pacemaker 3.0 prints no actions in XML.
+    pugi::xml_attribute is_member = found.node().attribute("in_ccm");
+    const std::string was = is_member.value();
+    is_member.set_value("false");
+    std::ostringstream failed;
+    cib.save(failed, "", pugi::format_raw);
+    is_member.set_value(was.c_str());
+    runs[found.node().attribute("uname").value()] =
+        std::async(std::launch::async, [input = failed.str(), bound_ms] {
+          return run_tool("crm_simulate",
+                          {"--xml-pipe", "--run", "--show-scores", "--output-as=xml"}, bound_ms,
+                          input);
+        });
   }
   for (auto& [node, run] : runs) answers.losses[node] = run.get().output;
   answers.quorum = quorum.get();
