@@ -164,9 +164,11 @@ breaks() {
   # The other fixes need no running guest, so the failover is simply resumed.
   type_fixes
   ask >/dev/null
-  ! is "$GUEST" n2 running || return 0 # the service ha-xvm retries a start that lacked storage
-  [[ $(answer 'all["guests"][0]["nodes"][1]["state"]') == ready ]] || { findings text && return 1; }
-  on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2
+  case $(answer 'all["guests"][0]["nodes"][1]["state"]') in
+    ready) on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2 ;;
+    runs) ;; # the service ha-xvm retries a start that lacked storage
+    *) findings text && return 1 ;;
+  esac
   within 180 is "$GUEST" n2 running
 }
 is_cured() {

@@ -259,7 +259,7 @@ way_numa_node() {
     'no NUMA node 9' '/<numatune/,/<.numatune/d'
 }
 way_cpu_feature() {
-  edited "s|check='none'|check='full'|; s|</cpu>|<feature name='vmx'/><feature name='svm'/>&|" \
+  edited "s|check='none'|check='partial'|; s|</cpu>|<feature name='vmx'/>&|" \
     CPU '/<feature /d'
 }
 way_memory() {
