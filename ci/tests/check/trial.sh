@@ -195,5 +195,6 @@ lose_n1() {
 rejoin_n1() {
   ci/lab heal n1
   within 180 both_are_members
+  prepare_cluster
   settled
 }

@@ -411,6 +411,22 @@ way_forgotten_ban() {
   n1 "crm_resource --quiet --ban --resource $GUEST --node n2" && settled
   breaks "cli-ban-$GUEST"
 }
+way_colocated_with_a_resource_of_n1() {
+  start_guest
+  afterwards n1 "crm_resource --delete --resource with-$GUEST --resource-type primitive"
+  on n1 cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
+    <resources><primitive id='with-$GUEST' class='ocf' provider='pacemaker' type='Dummy'/>
+    </resources><constraints>
+    <rsc_location id='with-$GUEST-ban' rsc='with-$GUEST' node='n2' score='-INFINITY'/>
+    <rsc_colocation id='$GUEST-with' rsc='$GUEST' with-rsc='with-$GUEST' score='INFINITY'/>
+    </constraints></configuration>"
+  settled
+  red 'Pacemaker would'
+  does_not_fail_over
+  bring_home
+  n1 "cibadmin --delete --xml-text '<rsc_location id=\"with-$GUEST-ban\"/>'" && settled
+  is_harmless
+}
 way_ban_after_a_failure() {
   start_guest
   n1 "crm_attribute --node n2 -l reboot --name 'fail-count-$GUEST#start_0' --update INFINITY"
@@ -447,6 +463,17 @@ way_fence_device_disabled() {
   # Only now can n1 be fenced.
   as_typed_on n2 "$(findings fix)"
   within 180 is "$GUEST" n2 running
+}
+set_two_node() {
+  both "sed -i 's/two_node: ./two_node: $1/' /etc/corosync/corosync.conf"
+  n1 'corosync-cfgtool -R'
+}
+way_quorum_needs_both() {
+  start_guest
+  afterwards set_two_node 1
+  set_two_node 0
+  red 'quorum is lost if'
+  lose_n1 no
 }
 way_power_loss() {
   start_guest "$(disk "<source file='$(shared_image)'/>")"
