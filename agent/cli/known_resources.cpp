@@ -10,6 +10,7 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/process/command_run.hpp"
@@ -291,11 +292,18 @@ std::string find_resource(Options& o, const std::string& base) {
     o.config = base;
     return {};
   }
+  const auto cib = cib_snapshot();
+  const pugi::xml_node other = pacemaker::with_id(cib->configuration(), o.resource);
+  if (cib->is_live() && std::string_view(other.attribute("type").value()) == "VirtualDomain") {
+    return fmt::format(
+        "VirtualDomain manages {0}; convert it: xvm take-over --from VirtualDomain {0}",
+        o.resource);
+  }
   const std::vector<std::string_view> names(all.begin(), all.end());
   const std::string_view near = text::nearest(o.resource, names);
   const std::string hint =
       !near.empty() ? fmt::format("did you mean {}?", near)
-      : cib_snapshot()->is_live()
+      : cib->is_live()
           ? "xvm status lists the resources"
           : fmt::format("start Pacemaker, or create {}.{}, or specify --config", base, o.resource);
   return fmt::format("no resource '{}' is known here, and no guest of that name; {}", o.resource,

@@ -1,6 +1,7 @@
 #include "agent/cli/leave_plan.hpp"
 
 #include "agent/cli/situation_text.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/foreign_text.hpp"
@@ -99,6 +100,8 @@ Foresight read_foresight(std::string_view simulated, std::string_view configurat
                       .to = action.attribute("dest").value(),
                       .may_migrate = may_migrate(cib, resource)};
     if (move.to.empty() && move.action != "stop") move.to = action.attribute("node").value();
+    const std::string_view type = pacemaker::with_id(cib, resource).attribute("type").value();
+    move.is_foreign_guest = type == "VirtualDomain" || type == "Xen";
     seen.moves[resource] = std::move(move);
   }
   return seen;

@@ -28,6 +28,7 @@ struct ForeseenMove {
   std::string action{};      // migrate, move, stop, start, recover or restart, as Pacemaker says
   std::string to{};          // empty: nowhere
   bool may_migrate = false;  // its allow-migrate
+  bool is_foreign_guest = false;  // of VirtualDomain or Xen
 
   friend bool operator==(const ForeseenMove&, const ForeseenMove&) = default;
 };

@@ -231,8 +231,7 @@ TEST_F(XvmTest, HasHelpThatFitsOnAScreen) {
     const std::string help = xvm({name, "--help"}, false).out;
     EXPECT_THAT(overview, HasSubstr(" " + name));
     EXPECT_THAT(help, testing::Not(testing::ContainsRegex(" (TEXT|FLOAT|U?INT|Excludes:)")));
-    // xvm certificates needs no argument.
-    EXPECT_TRUE(name == "certificates" || help.find("Example") != std::string::npos) << name;
+    EXPECT_THAT(help, HasSubstr("Example")) << name;
     EXPECT_EQ(help.find("Usage:"), help.rfind("Usage:")) << name;
   }
 }

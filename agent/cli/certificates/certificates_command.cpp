@@ -173,6 +173,7 @@ std::vector<Subcommand> add_certificates_command(CLI::App& app) {
       ->excludes(nodes)
       ->excludes(days);
   words->add_flag("--serve", order->serves, "Internal: the part that runs on each node");
+  words->footer("Examples:\n  xvm certificates\n  xvm certificates --nodes node1,node2 --dry-run");
   const auto run = [order] {
     if (order->serves) return certificates::serve_requests();
     try {

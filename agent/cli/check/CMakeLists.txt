@@ -12,6 +12,7 @@ xvm_room(agent_cli_check
     node_inquiry.cpp
     node_loss.cpp
     report_text.cpp
+    second_writers.cpp
   LINKS xvm_agent_cli GnuTLS::GnuTLS)
 
 xvm_test(agent_cli_check_test
@@ -21,4 +22,5 @@ xvm_test(agent_cli_check_test
     failover_verdict_test.cpp
     node_loss_test.cpp
     report_text_test.cpp
+    second_writers_test.cpp
   LINKS xvm_agent_cli_check)

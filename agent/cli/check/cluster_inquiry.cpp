@@ -3,6 +3,7 @@
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/check/node_inquiry.hpp"
 #include "agent/cli/check/node_loss.hpp"
+#include "agent/cli/check/second_writers.hpp"
 #include "agent/cli/host_service.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -48,6 +49,7 @@ class ClusterInquiry {
       cluster_.guests.push_back(answer.guest);
       add_all(answer.findings);
     }
+    add_all(find_second_writers(*guests_));
     ask_about_migrations();
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);

@@ -10,7 +10,7 @@
 
 namespace xvm::agent {
 
-// `common`: what the command line says of all resources. `timeout` is for each round of questions.
+// `common`: what the command line says of all resources. `timeout` is for the next answer.
 ObservedCluster inquire_cluster(const std::vector<Options>& resources, const Options& common,
                                 std::chrono::milliseconds timeout);
 

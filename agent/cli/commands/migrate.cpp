@@ -39,7 +39,12 @@ int migrate_or_cancel(MigrateRequest& request) {
   }
   order.tell = tell_progress;
   const SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
-  if (::isatty(STDERR_FILENO) != 0) std::fputs("\r\x1b[K", stderr);
+  if (::isatty(STDERR_FILENO) != 0) {
+    std::fputs("\r\x1b[K", stderr);
+    if (!request.cancels && end.exit_code == all_is_well && end.error.empty()) {
+      print(order.common.resource + " is on " + order.target + "\n");
+    }
+  }
   std::fputs(text::many_lines(end.output).c_str(), stderr);
   return end.error.empty() ? end.exit_code : complain(end.error);
 }

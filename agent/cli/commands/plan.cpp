@@ -7,6 +7,8 @@
 #include "agent/cli/terminal.hpp"
 #include "agent/gds/cluster_commands.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 namespace xvm::agent {
@@ -18,6 +20,16 @@ struct PlanRequest {
   AnswerTimeout timeout{};
   bool as_json = false;
 };
+
+std::string foreign_guests_in(const Foresight& foresight) {
+  std::string lines;
+  for (const auto& [resource, move] : foresight.moves) {
+    if (!move.is_foreign_guest) continue;
+    lines += fmt::format("{}  not checked, another agent manages it; Pacemaker will {} it{}\n",
+                         resource, move.action, move.to.empty() ? "" : " (" + move.to + ")");
+  }
+  return lines;
+}
 
 int print_plan(const PlanRequest& request) {
   const auto wanted = wanted_resources(request.locations, {});
@@ -39,7 +51,8 @@ int print_plan(const PlanRequest& request) {
   if (request.as_json) {
     print_json(found);
   } else {
-    print(to_text(found));
+    const std::string foreign = foreign_guests_in(foresight);
+    print((found.guests.empty() && !foreign.empty() ? "" : to_text(found)) + foreign);
   }
   return found.is_well() ? all_is_well : somebody_should_look;
 }

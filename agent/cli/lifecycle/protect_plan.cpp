@@ -448,6 +448,7 @@ class ProtectWriter {
     if (!resource(first)) {
       return fmt::format("--after: the cluster has no resource or protected guest '{}'", word);
     }
+    if (first == then && plan_.guests.size() == 1) return "--after: a guest cannot wait for itself";
     if (first == then || is_ordered(first, then)) return {};
     if (is_ordered(then, first)) {
       return fmt::format("--after: {} already starts after {}", first, then);

@@ -293,7 +293,7 @@ class ReleaseCommand {
                         wishes_.is_dry_run ? "would be " : "",
                         guest.config.empty() ? "" : " to VirtualDomain", place));
       print(guest.config.empty()
-                ? "  nothing restarts it any more; to start it with its host: virsh autostart\n"
+                ? "  nothing restarts it any more; use virsh autostart to start it with its host\n"
                 : fmt::format("  it now boots from {}; update that file after a snapshot or edit\n",
                               guest.config));
       for (const std::string& note : guest.notes) print("  " + note + "\n");
