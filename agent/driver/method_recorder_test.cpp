@@ -184,7 +184,7 @@ TEST_F(MethodRecorderTest, AFailedValidationIsAnErrorWithItsCause) {
     feed(Inspected{Subject::policy, {}});
   });
   EXPECT_THAT(lines, AllOf(HasSubstr("error: failed: invalid-domain"),
-                           HasSubstr("definition: invalid domain XML at line 5\n"),
+                           HasSubstr("the guest: invalid domain XML at line 5\n"),
                            Not(HasSubstr("info: "))));
 }
 

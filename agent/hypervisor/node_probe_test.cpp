@@ -28,11 +28,11 @@ TEST_F(NodeProbeOnTheTestDriver, TellsMissingFromIncomplete) {
   EXPECT_EQ(shortfall({Kind::cpus, "900"}), Shortfall::missing);
   EXPECT_EQ(shortfall({Kind::cpus, "0,900"}), Shortfall::unknown);
   EXPECT_EQ(shortfall({Kind::file, "/nonexistent", "/etc/passwd"}), Shortfall::none);
+  EXPECT_EQ(shortfall({Kind::file, "/etc/passwd"}, "peer"), Shortfall::none);
 }
 
 TEST_F(NodeProbeOnTheTestDriver, WhatTheDriverCannotTellIsUnknown) {
   EXPECT_EQ(shortfall({HostNeed::Kind::filter, "clean-traffic"}), Shortfall::unknown);
-  EXPECT_EQ(shortfall({HostNeed::Kind::file, "/etc/passwd"}, "peer"), Shortfall::unknown);
   EXPECT_EQ(shortfall({.name = "/nonexistent", .weight = HostNeed::Weight::doubtful}),
             Shortfall::unknown);
 }
