@@ -24,7 +24,7 @@ TEST(MigrationOutlook, PromisesOnlyWhatTheMigrationWouldDo) {
 TEST(MigrationOutlook, SaysWhatBecomesOfJobs) {
   EXPECT_EQ(plan_with({{Passage::running}, {GuestJob{}}}),
             "web  moves to n2 while it runs\n"
-            "     ! it waits for a backup; what takes too long is cancelled\n");
+            "     ! it waits for a backup; a job that takes too long is cancelled\n");
   EXPECT_EQ(plan_with({{Passage::impossible, "why"}, {GuestJob{}}}),
             "web  is shut down, and boots on n2: why\n     ! that ends a backup\n");
 }

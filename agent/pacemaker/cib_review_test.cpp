@@ -145,7 +145,8 @@ TEST(ReviewOfACib, FindsAFailedStopThatIsIgnored) {
 
 TEST(ReviewOfACib, FindsWhatAFailedMigrationMayNotDo) {
   const std::string op = R"(name="migrate_to" interval="0")";
-  EXPECT_THAT(review_with(op, op + R"( on-fail="ignore")"), grave("takes the guest for moved"));
+  EXPECT_THAT(review_with(op, op + R"( on-fail="ignore")"),
+              grave("assumes that the guest has migrated"));
   EXPECT_THAT(review_with(op, op + R"( on-fail="fence")"), advises("resets the node"));
   EXPECT_THAT(review_with(op, op + R"( on-fail="block")"), IsEmpty());
 }
