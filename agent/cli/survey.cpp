@@ -12,6 +12,7 @@
 #include "agent/control/start_conditions.hpp"
 #include "agent/control/stored_guests.hpp"
 #include "agent/definitions/review.hpp"
+#include "agent/definitions/storage_inspection.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
@@ -455,6 +456,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
   const std::string no_answer =
       fmt::format("no answer in {:.3g} s", static_cast<double>(patience_ms) / 1000);
   const SharedConnections one_for_each_node;
+  const SharedDirectoryScans one_for_each_directory;
   Questions questions;
   NodeSights sights;
   constexpr std::size_t many = 8;

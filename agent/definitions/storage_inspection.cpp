@@ -9,6 +9,10 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
 #include <set>
 
 namespace xvm::agent {
@@ -31,11 +35,17 @@ std::int64_t fresh_modified_ns_of(const std::string& path) {
   return modified_ns_of(path);
 }
 
+using ImageIdentity = std::pair<dev_t, ino_t>;
+
+std::optional<ImageIdentity> identity_of_image(const std::string& path) {
+  struct stat st {};
+  if (::stat(path.c_str(), &st) != 0) return std::nullopt;
+  return ImageIdentity{st.st_dev, st.st_ino};
+}
+
 bool is_same_image(const std::string& one, const std::string& other) {
-  struct stat a {};
-  struct stat b {};
-  return ::stat(one.c_str(), &a) == 0 && ::stat(other.c_str(), &b) == 0 && a.st_dev == b.st_dev &&
-         a.st_ino == b.st_ino;
+  const auto identity = identity_of_image(one);
+  return identity && identity == identity_of_image(other);
 }
 
 BackingFile backing_file_of(const std::string& path) {
@@ -60,15 +70,62 @@ std::vector<DiskImage> chain_below(DiskImage image) {
   return chain;
 }
 
-std::vector<std::string> files_in(const std::set<std::string>& directories) {
+std::vector<std::string> files_in(const std::string& directory) {
   std::vector<std::string> files;
-  for (const std::string& directory : directories) {
-    if (directory == "/dev" || directory.starts_with("/dev/")) continue;
-    std::error_code unreadable;
-    for (fs::directory_iterator at(directory, unreadable), end; !unreadable && at != end;
-         at.increment(unreadable)) {
-      files.push_back(at->path());
+  if (directory == "/dev" || directory.starts_with("/dev/")) return files;
+  std::error_code unreadable;
+  for (fs::directory_iterator at(directory, unreadable), end; !unreadable && at != end;
+       at.increment(unreadable)) {
+    files.push_back(at->path());
+  }
+  return files;
+}
+
+// The files of a directory, by each image that lies beneath them.
+using OverlaysByBase = std::multimap<ImageIdentity, std::string>;
+
+struct DirectoryScans {
+  std::mutex mutex;
+  int users = 0;
+  std::map<std::string, std::shared_ptr<const OverlaysByBase>> by_directory;
+};
+
+// Never destroyed: a worker may still be here when its process ends.
+DirectoryScans& directory_scans() {
+  static DirectoryScans& scans = *new DirectoryScans;
+  return scans;
+}
+
+// Null while scans are not shared. The storage may hang, so it is read without the lock.
+std::shared_ptr<const OverlaysByBase> shared_scan_of(const std::string& directory) {
+  DirectoryScans& scans = directory_scans();
+  {
+    const std::scoped_lock lock(scans.mutex);
+    if (scans.users == 0) return nullptr;
+    if (const auto& known = scans.by_directory[directory]) return known;
+  }
+  const auto overlays = std::make_shared<OverlaysByBase>();
+  for (const std::string& file : files_in(directory)) {
+    if (modified_ns_of(file) == 0) continue;
+    for (const DiskImage& base : chain_below({"", file, "qcow2"})) {
+      if (const auto identity = identity_of_image(base.path)) overlays->emplace(*identity, file);
     }
+  }
+  const std::scoped_lock lock(scans.mutex);
+  if (scans.users > 0) scans.by_directory[directory] = overlays;
+  return overlays;
+}
+
+std::vector<std::string> possible_overlays(const std::string& directory,
+                                           const std::vector<DiskImage>& disks) {
+  const auto scan = shared_scan_of(directory);
+  if (!scan) return files_in(directory);
+  std::vector<std::string> files;
+  for (const DiskImage& disk : disks) {
+    const auto identity = identity_of_image(disk.path);
+    if (!identity) continue;
+    const auto [first, last] = scan->equal_range(*identity);
+    for (auto at = first; at != last; ++at) files.push_back(at->second);
   }
   return files;
 }
@@ -86,7 +143,9 @@ class StorageSearch {
       }
       if (!disk.path.empty()) look_below(disk);
     }
-    for (const std::string& file : files_in(directories_)) look_above(file);
+    for (const std::string& directory : directories_) {
+      for (const std::string& file : possible_overlays(directory, q_.disks)) look_above(file);
+    }
     std::ranges::stable_sort(found_, std::greater(), &ImageInDoubt::modified_ns);
     return found_;
   }
@@ -129,6 +188,17 @@ class StorageSearch {
 };
 
 }  // namespace
+
+SharedDirectoryScans::SharedDirectoryScans() {
+  const std::scoped_lock lock(directory_scans().mutex);
+  ++directory_scans().users;
+}
+
+SharedDirectoryScans::~SharedDirectoryScans() {
+  DirectoryScans& scans = directory_scans();
+  const std::scoped_lock lock(scans.mutex);
+  if (--scans.users == 0) scans.by_directory.clear();
+}
 
 std::vector<std::string> missing_images(std::string_view definition) {
   std::vector<std::string> paths;

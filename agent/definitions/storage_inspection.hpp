@@ -33,6 +33,15 @@ struct ImageInDoubt {
 // Those that the guest would write to, and this node does not have.
 std::vector<std::string> missing_images(std::string_view definition);
 
+// For reports on many guests, never for a boot: while one lives, each directory is read only once.
+class SharedDirectoryScans {
+ public:
+  SharedDirectoryScans();
+  ~SharedDirectoryScans();
+  SharedDirectoryScans(const SharedDirectoryScans&) = delete;
+  SharedDirectoryScans& operator=(const SharedDirectoryScans&) = delete;
+};
+
 // The one that was written last comes first.
 std::vector<ImageInDoubt> images_in_doubt(const StorageQuestion& question);
 

@@ -13,10 +13,17 @@ class Storage : public ThreeNodes {
   std::vector<std::string> doubted(const std::string& format = "qcow2") {
     question.disks = {{"vda", image("disk"), format}};
     question.confirmed_ns = std::time(nullptr) * 1'000'000'000;
-    std::vector<std::string> found;
-    for (const ImageInDoubt& doubt : images_in_doubt(question)) {
-      found.push_back(std::filesystem::path(doubt.image.path).filename());
-    }
+    const auto search = [this] {
+      std::vector<std::string> found;
+      for (const ImageInDoubt& doubt : images_in_doubt(question)) {
+        found.push_back(std::filesystem::path(doubt.image.path).filename());
+      }
+      return found;
+    };
+    std::vector<std::string> found = search();
+    const SharedDirectoryScans shared;
+    EXPECT_EQ(search(), found);
+    EXPECT_EQ(search(), found) << "from the first scan";
     return found;
   }
   StorageQuestion question;

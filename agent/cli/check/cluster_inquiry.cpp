@@ -6,6 +6,7 @@
 #include "agent/cli/check/second_writers.hpp"
 #include "agent/cli/host_service.hpp"
 #include "agent/cli/survey.hpp"
+#include "agent/definitions/storage_inspection.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
@@ -326,6 +327,7 @@ class ClusterInquiry {
   const bool is_pacemaker_;
   const std::shared_ptr<CrmMon> crm_mon_;
   const SharedConnections one_for_each_node_{};
+  const SharedDirectoryScans one_for_each_directory_{};
   const ClusterPicture one_picture_{};
   std::string commands_;
   std::vector<GuestQuestion> questions_;
