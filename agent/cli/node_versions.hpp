@@ -24,9 +24,6 @@ using NodeVersions = std::map<std::string, std::string>;
 // Empty where Pacemaker does not answer within the bound.
 NodeVersions ask_node_versions(std::uint32_t bound_ms);
 
-// From what attrd_updater prints. Pure, like the rest.
-NodeVersions read_node_versions(std::string_view printed);
-
 // The node that asks knows its own.
 void add_versions(std::vector<Situation>& all, const NodeVersions& versions);
 

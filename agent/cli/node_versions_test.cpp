@@ -6,10 +6,7 @@ namespace xvm::agent {
 namespace {
 
 TEST(VersionsOfTheNodes, AreWhatEachPublishedAndThisProgramsOwn) {
-  const NodeVersions published = read_node_versions(
-      "name=\"ha-xvm-version\" host=\"n1\" value=\"0.9\"\n"
-      "name=\"ha-xvm-version\" host=\"n2\" value=\"7.1.0\"\n"
-      "name=\"ha-xvm-version\" host=\"n3\" value=\"\"\nCould not query value\n");
+  const NodeVersions published{{"n1", "0.9"}, {"n2", "7.1.0"}};
   std::vector<Situation> all{
       {.asked_on = "n1", .nodes = {{.node = "n1"}, {.node = "n2"}, {.node = "n3"}}}};
   add_versions(all, published);

@@ -394,6 +394,9 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   }
   const auto reviewed = answer_by(asked.definitions, deadline);
   const DefinitionReview review = reviewed.value_or(DefinitionReview{});
+  if (s.domain.starts_with('/')) {
+    if (const auto facts = read_any_definition(review.definition)) s.domain = facts->name;
+  }
   s.exported.is_known = s.has_admin || reviewed.has_value();
   for (auto& [node, lacks] : admin->lacks) {
     std::erase_if(lacks,
@@ -449,21 +452,10 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   return s;
 }
 
-// Node attributes are read by two processes for each guest. Many of them at once must not make
-// healthy nodes look unreachable.
-std::int64_t time_for_attributes_ms(const std::vector<Options>& resources) {
-  constexpr std::int64_t within_usual_time = 10;
-  constexpr std::int64_t each_ms = 150;
-  const std::int64_t guests = std::ranges::count_if(
-      resources, [](const Options& o) { return o.settings && is_in_cluster(o.settings->admin); });
-  return each_ms * std::max<std::int64_t>(guests - within_usual_time, 0);
-}
-
 }  // namespace
 
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
                               const std::string& crm_mon_program) {
-  patience_ms += time_for_attributes_ms(resources);
   const std::string no_answer =
       fmt::format("no answer in {:.3g} s", static_cast<double>(patience_ms) / 1000);
   const SharedConnections one_for_each_node;

@@ -74,11 +74,12 @@ CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program) {
   if (::access(program.c_str(), X_OK) != 0) {
     return {.no_cluster = true, .note = program + " is not installed"};
   }
-  CommandRun run = run_command({.program = program,
-                                .words = {"--one-shot", "--inactive", "--output-as=xml"},
-                                .timeout_ms = bound_ms,
-                                .environment = own_environment(),
-                                .kept_bytes = std::size_t{16} * 1024 * 1024});
+  CommandRun run =
+      run_command({.program = program,
+                   .words = {"--one-shot", "--inactive", "--fence-history=0", "--output-as=xml"},
+                   .timeout_ms = bound_ms,
+                   .environment = own_environment(),
+                   .kept_bytes = std::size_t{16} * 1024 * 1024});
   if (run.succeeded()) return {.succeeded = true, .xml = std::move(run.output)};
   if (run.end == CommandEnd::exited && run.number == not_connected) {
     return {.no_cluster = true, .note = "Pacemaker does not run on this node"};

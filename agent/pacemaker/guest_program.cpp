@@ -279,8 +279,6 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
   if (!is_repeated && method != Method::validate) {
     take_turn(LocalFolder(taken.settings.state_folder, call.resource));
   }
-  if (method != Method::probe && is_in_cluster(taken.settings.config.admin))
-    agent::ClusterPicture::take_ahead();
   GuestNodes nodes = find_nodes(call, taken.settings, method, time);
   if (const std::string why = who_is_unknown(nodes); !why.empty()) {
     // A configuration may be written before its cluster runs.

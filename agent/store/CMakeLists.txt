@@ -7,6 +7,7 @@ xvm_room(agent_store
   SOURCES
     admin_folder.cpp
     atomic_file.cpp
+    attrd_connection.cpp
     cluster_record.cpp
     definition_files.cpp
     former_guests.cpp
@@ -14,7 +15,7 @@ xvm_room(agent_store
     node_record.cpp
     private_attribute.cpp
     wall_time.cpp
-  LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt)
+  LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
 
 add_library(xvm_injected_fault STATIC testing/injected_fault.cpp)
 target_link_libraries(xvm_injected_fault PRIVATE xvm_build)
@@ -28,6 +29,7 @@ xvm_test(agent_store_test OPTIMISED
     definition_files_test.cpp
     local_folder_test.cpp
     node_record_test.cpp
+    private_attribute_test.cpp
     two_writers_test.cpp
   LINKS xvm_agent_store xvm_injected_fault)
 

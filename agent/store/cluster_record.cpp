@@ -11,7 +11,6 @@
 #include <memory>
 #include <mutex>
 #include <sstream>
-#include <thread>
 #include <utility>
 
 namespace xvm::agent {
@@ -136,7 +135,6 @@ struct Picture {
   const std::uint64_t serial = ++pictures_made;
   std::once_flag taken;
   Sets sets;
-  bool is_ahead = false;
 
   void take(const std::string& program) {
     std::call_once(taken, [&] {
@@ -181,14 +179,7 @@ std::uint64_t ClusterPicture::serial() {
 
 ClusterPicture::ClusterPicture() {
   const std::scoped_lock lock(picture_mutex);
-  if (!picture || !std::exchange(picture->is_ahead, false)) picture = std::make_shared<Picture>();
-}
-
-void ClusterPicture::take_ahead() {
-  const std::scoped_lock lock(picture_mutex);
   picture = std::make_shared<Picture>();
-  picture->is_ahead = true;
-  std::thread([shared = picture] { shared->take(cibadmin); }).detach();
 }
 
 void ClusterPicture::forget() {

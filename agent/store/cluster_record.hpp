@@ -73,8 +73,6 @@ class ClusterPicture {
  public:
   ClusterPicture();
   ~ClusterPicture();
-  // The next one begins to be taken now, while its process asks for something else.
-  static void take_ahead();
   // Ends it: the next answer is not older than its question.
   static void forget();
   // Differs for each picture; 0: there is none.

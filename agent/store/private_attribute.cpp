@@ -1,9 +1,12 @@
 #include "agent/store/private_attribute.hpp"
 
 #include "agent/process/command_run.hpp"
+#include "agent/store/attrd_connection.hpp"
 
 #include <fmt/format.h>
+#include <pugixml.hpp>
 
+#include <sstream>
 #include <utility>
 
 namespace xvm::agent {
@@ -31,7 +34,44 @@ FileStatus updater_failed(const CommandRun& run) {
                              words.empty() ? run.note : words)};
 }
 
+// Empty values are left out, as in Pacemaker's lib/common/ipc_attrd.c.
+std::string attrd_request(std::initializer_list<std::pair<const char*, std::string>> fields) {
+  pugi::xml_document document;
+  pugi::xml_node request = document.append_child("create_attrd_op");
+  request.append_attribute("t") = "attrd";
+  request.append_attribute("src") = "ha-xvm";
+  for (const auto& [name, value] : fields) {
+    if (!value.empty()) request.append_attribute(name) = value.c_str();
+  }
+  std::ostringstream text;
+  request.print(text, "", pugi::format_raw);
+  return text.str();
+}
+
+// Another program than Pacemaker's own stands in for the daemon as well.
+AttrdReply ask_directly(const std::string& program, const std::string& request) {
+  return program == attrd_updater ? ask_attrd(request, std::chrono::seconds(10)) : AttrdReply{};
+}
+
+FileStatus attrd_timed_out() {
+  return {FileFault::silent, "cannot access Pacemaker's node attributes: no answer within 10 s"};
+}
+
 }  // namespace
+
+std::optional<std::vector<NodeValue>> read_query_reply(const std::string& xml) {
+  pugi::xml_document document;
+  (void)document.load_string(xml.c_str());
+  const pugi::xml_node reply = document.document_element();
+  if (std::string_view(reply.attribute("subt").value()) != "query") return std::nullopt;
+  std::vector<NodeValue> all;
+  for (const pugi::xml_node node : reply.children("node")) {
+    NodeValue one{node.attribute("attr_host").value(), node.attribute("attr_value").value()};
+    if (one.node.empty()) return std::nullopt;
+    if (!one.value.empty()) all.push_back(std::move(one));
+  }
+  return all;
+}
 
 std::vector<NodeValue> read_node_values(std::string_view output) {
   constexpr std::string_view host = R"(" host=")";
@@ -62,6 +102,10 @@ PrivateAttribute::PrivateAttribute(std::string_view name, std::string program)
 }
 
 NodeValues PrivateAttribute::read() const {
+  const AttrdReply reply =
+      ask_directly(program_, attrd_request({{"task", "query"}, {"attr_name", name_}}));
+  if (reply.end == AttrdReply::End::timed_out) return {attrd_timed_out()};
+  if (auto all = read_query_reply(reply.xml)) return {{}, std::move(*all)};
   const CommandRun run = run_updater(program_, {"--name", name_, "--query", "--all"});
   if (run.succeeded()) return {{}, read_node_values(run.output)};
   const bool is_none = run.number == no_such_attribute || run.number == no_such_attribute_in_2_1_5;
@@ -70,6 +114,13 @@ NodeValues PrivateAttribute::read() const {
 }
 
 FileStatus PrivateAttribute::write(const std::string& value, const std::string& node) const {
+  const AttrdReply reply = ask_directly(program_, attrd_request({{"task", "update"},
+                                                                 {"attr_name", name_},
+                                                                 {"attr_value", value},
+                                                                 {"attr_host", node},
+                                                                 {"attr_is_private", "1"}}));
+  if (reply.end == AttrdReply::End::timed_out) return attrd_timed_out();
+  if (reply.xml.starts_with("<ack ")) return {};
   std::vector<std::string> words{"--name", name_, "--private"};
   words.push_back(value.empty() ? "--delete" : "--update=" + value);
   if (!node.empty()) words.push_back("--node=" + node);

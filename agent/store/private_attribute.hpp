@@ -1,12 +1,13 @@
-// One private node attribute of Pacemaker, by attrd_updater. It has a value for each node, which
-// every member knows; all members apply all changes in the same order. It is kept in memory only
-// and never reaches the CIB, so it aborts no transition. A node's value goes when the node leaves.
+// One private node attribute of Pacemaker. It has a value for each node, which every member knows;
+// all members apply all changes in the same order. It is kept in memory only and never reaches the
+// CIB, so it aborts no transition. A node's value goes when the node leaves.
 //
-// Any thread; each call is one command and blocks up to 10 s.
+// Any thread; a call blocks up to 10 s. What attrd_connection.hpp cannot do, attrd_updater does.
 #pragma once
 
 #include "agent/store/atomic_file.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,9 @@ struct NodeValues {
 
 // The nodes that have a value in the output of attrd_updater --query --all.
 std::vector<NodeValue> read_node_values(std::string_view output);
+
+// The same in the daemon's own reply. Nothing: it is no reply to a query.
+std::optional<std::vector<NodeValue>> read_query_reply(const std::string& xml);
 
 class PrivateAttribute {
  public:
