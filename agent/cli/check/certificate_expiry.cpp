@@ -5,6 +5,8 @@
 #include <fmt/format.h>
 #include <gnutls/x509.h>
 
+#include <sstream>
+
 namespace xvm::agent {
 namespace {
 
@@ -33,22 +35,34 @@ bool uses_tls_files(const std::string& uri) {
          uri.find(":///") == std::string::npos && uri.find("pkipath=") == std::string::npos;
 }
 
-std::vector<CheckFinding> review_certificates(const std::string& node, std::time_t now,
-                                              const std::string& root) {
-  constexpr std::time_t day_s = 86'400;
-  constexpr std::time_t notice_s = 30 * day_s;
-  std::vector<CheckFinding> findings;
+std::string certificate_dates(const std::string& root) {
+  std::string dates;
   for (const std::string& path : tls_files()) {
     if (!path.ends_with("cert.pem")) continue;
     const TextFile file = read_text_file(root + path);
-    if (file.missing) continue;  // every node is asked for its files
-    const std::time_t expiry = expiry_in(file.text);
+    // Every node is asked for its files.
+    if (!file.missing) dates += fmt::format("{} {} ", path, expiry_in(file.text));
+  }
+  return dates;
+}
+
+PrivateAttribute certificate_attribute() { return PrivateAttribute("ha-xvm-certificates"); }
+
+std::vector<CheckFinding> review_certificates(const std::string& node, const std::string& dates,
+                                              std::time_t now) {
+  constexpr std::time_t day_s = 86'400;
+  constexpr std::time_t notice_s = 30 * day_s;
+  std::vector<CheckFinding> findings;
+  std::istringstream words(dates);
+  std::string path;
+  for (std::time_t expiry = 0; words >> path >> expiry;) {
     if (expiry >= now + notice_s) continue;
     const std::string state = expiry < 0 ? "cannot be read as a certificate"
                               : expiry < now
                                   ? "has expired"
                                   : fmt::format("expires in {} days", (expiry - now) / day_s);
-    findings.push_back({Severity::warning, "", node, path + " " + state, "xvm certificates"});
+    findings.push_back(
+        {Severity::warning, "", node, fmt::format("{} {}", path, state), "xvm certificates"});
   }
   return findings;
 }

@@ -1,7 +1,8 @@
-// When the certificates expire with which libvirt on this node reaches the others.
+// When the certificates expire with which libvirt on each node reaches the others.
 #pragma once
 
 #include "agent/cli/check/check_report.hpp"
+#include "agent/store/private_attribute.hpp"
 
 #include <ctime>
 #include <string>
@@ -15,8 +16,13 @@ std::vector<std::string> tls_files();
 // Whether that URI of another node means TLS with those files.
 bool uses_tls_files(const std::string& uri);
 
-// `root` stands before the paths.
-std::vector<CheckFinding> review_certificates(const std::string& node, std::time_t now,
-                                              const std::string& root = "");
+// Of this node: "PATH UNIX_TIME ...". `root` stands before the paths.
+std::string certificate_dates(const std::string& root = "");
+
+// libvirt does not tell those dates, so under Pacemaker each node's service publishes them here.
+PrivateAttribute certificate_attribute();
+
+std::vector<CheckFinding> review_certificates(const std::string& node, const std::string& dates,
+                                              std::time_t now);
 
 }  // namespace xvm::agent

@@ -27,7 +27,8 @@ TEST(CertificateExpiry, IsReportedThirtyDaysAhead) {
   std::filesystem::create_directories(root + "/etc/pki/CA");
   std::ofstream(root + "/etc/pki/CA/cacert.pem") << certificate_for_tests;
   const auto said = [&root](std::time_t days_left) {
-    const auto found = review_certificates("n1", its_expiry - days_left * 86'400, root);
+    const auto found =
+        review_certificates("n1", certificate_dates(root), its_expiry - days_left * 86'400);
     return found.empty() ? "" : found.front().text;
   };
   EXPECT_EQ(said(31), "");

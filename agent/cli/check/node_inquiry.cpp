@@ -1,6 +1,7 @@
 #include "agent/cli/check/node_inquiry.hpp"
 
 #include "agent/cli/check/certificate_expiry.hpp"
+#include "agent/control/node_names.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "model/methods/migration_judgement.hpp"
@@ -58,7 +59,11 @@ NodeOverview NodeInquiry::about_itself(const std::vector<InquiredGuest>& guests)
     }
   }
   if (!uses_tls) return overview;
-  if (node_.is_self) overview.findings = review_certificates(node_.name, std::time(nullptr));
+  std::string dates = node_.is_self ? certificate_dates() : "";
+  for (const NodeValue& published : certificate_attribute().read().all) {
+    if (!node_.is_self && same_node(published.node, node_.name)) dates = published.value;
+  }
+  overview.findings = review_certificates(node_.name, dates, std::time(nullptr));
   for (const std::string& path : tls_files()) {
     // A server's files may be elsewhere, and it has answered.
     if (path.find("/server") != std::string::npos || probe_->has(path) != There::no) continue;

@@ -87,9 +87,8 @@ std::string summary_of(const CheckReport& report, std::size_t hidden) {
                         std::ssize(report.guests) - count(Recovery::disabled));
   if (hidden > 0) summary += fmt::format(" Recommendations: {} (--verbose).", hidden);
   if (report.nodes.size() < 2 || report.guests.empty()) return summary + "\n";
-  return fmt::format(
-      "{}\nFile permissions, certificates and outgoing connections were checked on {} only.\n",
-      summary, report.asked_on);
+  return fmt::format("{}\nFile permissions and outgoing connections were checked on {} only.\n",
+                     summary, report.asked_on);
 }
 
 std::string as_label(const std::string& value) {

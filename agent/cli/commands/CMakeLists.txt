@@ -21,4 +21,4 @@ xvm_room(agent_cli_commands
     template.cpp
     trace.cpp
     watch.cpp
-  LINKS xvm_agent_cli)
+  LINKS xvm_agent_cli xvm_agent_cli_check)

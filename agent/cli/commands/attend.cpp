@@ -1,6 +1,7 @@
 #include "agent/cli/commands/attend.hpp"
 
 #include "agent/cli/attendance.hpp"
+#include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/node_versions.hpp"
 #include "agent/cli/terminal.hpp"
@@ -12,9 +13,16 @@ namespace xvm::agent {
 namespace {
 
 // Pacemaker may not be ready yet, and forgets private attributes when its daemons restart.
-[[noreturn]] void keep_version_published() {
-  using namespace std::chrono_literals;
-  for (;;) std::this_thread::sleep_for(publish_own_version() ? 600s : 10s);
+[[noreturn]] void keep_node_published() {
+  constexpr int rounds_until_again = 60;
+  std::string published_dates;
+  for (int quiet = 0;; std::this_thread::sleep_for(std::chrono::seconds(10))) {
+    const std::string dates = certificate_dates();
+    if (--quiet > 0 && dates == published_dates) continue;
+    const bool is_taken = publish_own_version() && certificate_attribute().write(dates);
+    quiet = is_taken ? rounds_until_again : 0;
+    published_dates = dates;
+  }
 }
 
 }  // namespace
@@ -32,7 +40,7 @@ Subcommand add_attend_command(CLI::App& app) {
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
-            if (*rounds == 0) std::thread(keep_version_published).detach();
+            if (*rounds == 0) std::thread(keep_node_published).detach();
             attend(*locations, {}, *rounds, tell_journal);
             return all_is_well;
           }};
