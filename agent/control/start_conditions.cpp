@@ -408,9 +408,11 @@ std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& 
   const Resource& r = *p.resource;
   const bool starts = o.method == Method::start;
   if (!starts && o.method != Method::validate) return fault_of_holder(o, r, time);
-  // A warning: the peer may be repaired before the first start.
-  if (const std::string fault = starts ? "" : fault_of_peers(o, p, time); !fault.empty())
+  if (const std::string fault = starts ? "" : fault_of_peers(o, p, time); !fault.empty()) {
+    // Pacemaker's own probes may yet excuse that node. A guest in service must stay configurable.
+    if (cluster_of(o)->engine() == Engine::gds && !r.config.strict_peers) return fault;
     log.warning(fault);
+  }
   std::optional<Asked> asked = ask_for_guest(o, p, time);
   // Not for long: Pacemaker may have queued that stop behind this start.
   const auto until = Clock::now() + std::chrono::milliseconds(time.bound_ms(10'000));

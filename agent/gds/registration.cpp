@@ -77,10 +77,14 @@ std::vector<std::string> faults_before(const RegisterOrder& o, const ParseResult
 std::vector<std::string> validate_here(const RegisterOrder& o, const Config& config,
                                        const Talk& talk) {
   const CommandWords words = control_words(o, config, "validate");
+  // Validate demands the directory, which a registration that is refused must not leave behind.
+  const std::string directory = config.admin + "/" + config.rs;
+  const bool is_lent = ::mkdir(directory.c_str(), 0700) == 0;
   const CommandRun run = run_command({.program = words.front(),
                                       .words = {words.begin() + 1, words.end()},
                                       .timeout_ms = validate_timeout_ms,
                                       .environment = own_environment()});
+  if (is_lent) (void)::rmdir(directory.c_str());
   const AnswerLines lines = lines_of(run.errors);
   if (run.succeeded()) {
     for (const std::string& line : lines) {

@@ -357,15 +357,15 @@ class Inspection {
   }
 
   void look_at_resource(const std::string& resource) {
+    if (resource.empty()) return;
     const std::string path = admin_ + "/" + resource;
     struct stat st {};
-    const bool is_there = ::lstat(path.c_str(), &st) == 0;
-    if (!is_there && !resource.empty()) {
-      result_.notes.push_back(
+    if (::lstat(path.c_str(), &st) != 0) {
+      add(Finding::admin_missing,
           fmt::format("{}; the guest cannot start without it. Check that ADMIN is mounted, then "
                       "run: mkdir -m 0700 {}",
                       failed_status("find directory", path, errno).text, path));
-    } else if (is_there && S_ISDIR(st.st_mode) && (st.st_mode & S_IRWXO) != 0) {
+    } else if (S_ISDIR(st.st_mode) && (st.st_mode & S_IRWXO) != 0) {
       add(Finding::admin_world_accessible,
           fmt::format(
               "{} is accessible to other users: chmod 0700; definitions may contain passwords",

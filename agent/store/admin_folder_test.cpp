@@ -319,8 +319,8 @@ FindingSet of(Finding f) { return FindingSet{}.with(f); }
 class AdminOnDisk : public MountedFolder {
  protected:
   // A tmpfs is local; that finding is expected everywhere here.
-  FindingSet found() const {
-    const FindingSet all = inspect_admin(path_, "web").findings;
+  FindingSet found(const std::string& resource = "") const {
+    const FindingSet all = inspect_admin(path_, resource).findings;
     EXPECT_TRUE(all.contains(Finding::admin_local));
     return FindingSet(all.bits() & ~of(Finding::admin_local).bits());
   }
@@ -335,6 +335,10 @@ TEST_F(AdminOnDisk, MissingIsFound) {
   const AdminInspection i = inspect_admin(path_ + "/none", "web");
   EXPECT_EQ(i.findings, of(Finding::admin_missing));
   EXPECT_THAT(i.notes, ElementsAre(HasSubstr("cannot find ADMIN " + path_ + "/none: No such")));
+}
+
+TEST_F(AdminOnDisk, WithoutTheDirectoryThatEveryStartNeedsIsFound) {
+  EXPECT_EQ(found("web"), of(Finding::admin_missing));
 }
 
 TEST_F(AdminOnDisk, AFileIsFound) {
@@ -358,15 +362,15 @@ TEST_F(AdminOnDisk, OpenToTheWorldIsFound) {
   ::chmod(path_.c_str(), 0755);
   std::filesystem::create_directory(path_ + "/web");
   ::chmod((path_ + "/web").c_str(), 0701);
-  EXPECT_EQ(found(), of(Finding::admin_world_accessible));
+  EXPECT_EQ(found("web"), of(Finding::admin_world_accessible));
   ::chmod((path_ + "/web").c_str(), 0750);
-  EXPECT_TRUE(found().empty());
+  EXPECT_TRUE(found("web").empty());
 }
 
 TEST_F(AdminOnDisk, MayBeASymbolicLink) {
   std::filesystem::create_directory(path_ + "/real");
   std::filesystem::create_directory_symlink(path_ + "/real", path_ + "/link");
-  EXPECT_EQ(inspect_admin(path_ + "/link", "web").findings, of(Finding::admin_local));
+  EXPECT_EQ(inspect_admin(path_ + "/link", "").findings, of(Finding::admin_local));
 }
 
 }  // namespace

@@ -54,7 +54,8 @@ class NodeTree : public testing::Test {
     input.failover = "migrate";
     input.admin = at("/admin");
     input.node_count = 2;
-    std::filesystem::create_directory(input.admin);
+    std::filesystem::create_directories(input.admin + "/web-rs");
+    std::filesystem::permissions(input.admin + "/web-rs", std::filesystem::perms::owner_all);
     input.ask_host = [] { return Called{CallOutcome::refused, {}}; };
     input.ask_domain = [this] { return here; };
     input.read_export = [this] { return exported; };
