@@ -5,6 +5,7 @@
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/storage/image_access.hpp"
 #include "model/machine/step.hpp"
 
 #include <fmt/format.h>
@@ -144,8 +145,13 @@ class DefinitionCommand {
     }
     const auto missing = bounded(5'000, [definition] { return missing_images(definition); });
     for (const WritableDisk& added : disks_left(definition, used)) {
-      if (!missing || std::ranges::count(*missing, added.image.path) == 0) continue;
-      return fmt::format("names {}, which does not exist on this node", added.image.path);
+      const std::string& path = added.image.path;
+      if (missing && std::ranges::count(*missing, path) > 0) {
+        return fmt::format("names {}, which does not exist on this node", path);
+      }
+      if (bounded(5'000, [path] { return look_at_image(path).state; }) == ImageState::locked) {
+        return fmt::format("writes to {}, which another guest or program is using", path);
+      }
     }
     return {};
   }

@@ -202,7 +202,9 @@ void remark_on_lacks(const Situation& s, Remarks& found) {
 
 }  // namespace
 
-std::string remark_on_silence(const NodeSituation& n) { return n.node + ": " + n.trouble; }
+std::string remark_on_silence(const NodeSituation& n) {
+  return n.node + (n.member == false ? ": offline or fenced; " : ": ") + n.trouble;
+}
 
 const Decision& last_that_counts(const Situation& s, const NodeSituation& n) {
   const Decision& last = n.decisions.front().decision;

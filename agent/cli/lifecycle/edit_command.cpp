@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -67,7 +68,11 @@ std::string schema_violation(const std::string& path) {
   const CommandRun run = run_command({.program = "/usr/bin/virt-xml-validate",
                                       .words = {std::filesystem::absolute(path), "domain"}});
   const bool is_invalid = run.end == CommandEnd::exited && run.number == invalid;
-  return is_invalid ? text::one_line(run.errors) : "";
+  if (!is_invalid) return {};
+  // Its last line only says that the file fails.
+  std::string errors = run.errors.substr(0, run.errors.rfind('\n', run.errors.size() - 2));
+  std::ranges::replace(errors, '\n', ' ');
+  return text::one_line(errors);
 }
 
 class EditCommand {
