@@ -47,7 +47,7 @@ StorageWatcher::StorageWatcher(std::string state_base)
 
 void StorageWatcher::note(const std::string& uuid, const Resource& r,
                           const std::string& definition) {
-  StoreUser user{r.name, storage_of(definition, *make_hypervisor(r.uri, false)).written};
+  StoreUser user{r.name, storage_of(definition, *make_hypervisor(r.uri, false)).watched};
   for (const NodeId n : r.node_set().without(r.retired).without(r.self)) {
     user.other_nodes.push_back(r.node_name(n));
   }
@@ -131,7 +131,7 @@ storage::Reach reach_of_storage(const Prepared& p, const std::shared_ptr<Hypervi
   // all.
   const auto is_read = bounded(time.bound_ms(3'000), [own, key = p.resource->key] {
     return std::ranges::all_of(
-        storage_of(own->dump_definition(key).definition, *own).written,
+        storage_of(own->dump_definition(key).definition, *own).watched,
         [](const std::string& path) { return read_directly(path).error.empty(); });
   });
   return is_read.value_or(false) ? storage::Reach::readable : storage::Reach::lost;

@@ -21,6 +21,7 @@ xvm_room(agent_hypervisor
     libvirt_snapshots.cpp
     node_lacks.cpp
     node_probe.cpp
+    rbd_image.cpp
     tcp_endpoints.cpp
     watch.cpp
     watched_migration.cpp
@@ -44,6 +45,7 @@ xvm_test(agent_hypervisor_test
     libvirt_connection_test.cpp
     node_lacks_test.cpp
     node_probe_test.cpp
+    rbd_image_test.cpp
     tcp_endpoints_test.cpp
     testing/silent_daemon.cpp
     silent_daemon_test.cpp

@@ -4,6 +4,7 @@
 
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/node_probe.hpp"
+#include "agent/hypervisor/rbd_image.hpp"
 #include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
@@ -69,6 +70,7 @@ There file_there(virConnectPtr node, const std::string& path, bool is_local) {
 bool LibvirtHypervisor::can_read(const std::string& path) {
   const LibvirtConnection::Opened opened = connection_->open();
   if (!opened.lease) return false;
+  if (is_rbd_address(path)) return reaches_ceph(opened.lease.get(), path);
   const CText saved(virDomainSaveImageGetXMLDesc(opened.lease.get(), path.c_str(), 0));
   if (saved) return true;
   const LibvirtError error = take_error();

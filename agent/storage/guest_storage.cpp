@@ -1,6 +1,7 @@
 #include "agent/storage/guest_storage.hpp"
 
 #include "agent/definitions/disk_images.hpp"
+#include "agent/hypervisor/rbd_image.hpp"
 
 namespace xvm::agent {
 
@@ -17,6 +18,8 @@ GuestStorage storage_of(const std::string& definition, Hypervisor& own) {
       found.needed.push_back(path);
     }
   }
+  found.watched = rbd_images_written_by(definition);
+  found.watched.insert(found.watched.end(), found.written.begin(), found.written.end());
   return found;
 }
 

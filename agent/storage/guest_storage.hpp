@@ -1,5 +1,5 @@
-// The files and devices of a guest on this node. Disks that QEMU reaches over the network by itself
-// (RBD, iSCSI, NBD) have no path, and are left out.
+// The files, devices and RBD images of a guest on this node. Other disks that QEMU reaches over the
+// network by itself (iSCSI, NBD) are left out.
 #pragma once
 
 #include "agent/hypervisor/definition_facts.hpp"
@@ -14,6 +14,7 @@ struct GuestStorage {
   std::vector<std::string> written{};
   std::vector<std::string> needed{};     // those, and what it only reads
   std::vector<PoolVolume> unresolved{};  // the pool is inactive, or its volumes have no paths
+  std::vector<std::string> watched{};    // `written`, and the addresses of RBD images
 };
 
 // Asks `own` for the paths of volumes.

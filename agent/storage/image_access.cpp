@@ -1,5 +1,9 @@
 #include "agent/storage/image_access.hpp"
 
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/hypervisor/rbd_image.hpp"
+#include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <fcntl.h>
@@ -30,6 +34,20 @@ bool meets_lock(int file, short kind, off_t byte) {
   return ::fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
+// Ceph's client never gives up on a cluster that is silent. Any error is about the image or the
+// key.
+DirectRead read_from_ceph(const std::string& address) {
+  const LibvirtConnection::Opened own = LibvirtConnection({default_uri()}).open();
+  const std::string key = own.lease ? ceph_key_for(own.lease.get(), address) : "";
+  const Descriptor input = text_as_input(key);
+  CommandWords words{"--read-only", "--cmd=read 0 512", "--image-opts", qemu_options_for(address)};
+  if (!key.empty()) words.emplace_back("--object=secret,id=key,format=base64,file=/dev/stdin");
+  const CommandRun run = run_command(
+      {.program = "/usr/bin/qemu-io", .words = words, .timeout_ms = 9'000, .input = input.get()});
+  if (run.end == CommandEnd::timed_out) return {true, "Ceph does not answer"};
+  return {run.succeeded()};
+}
+
 }  // namespace
 
 ImageLook look_at_image(const std::string& path) {
@@ -46,6 +64,7 @@ ImageLook look_at_image(const std::string& path) {
 }
 
 DirectRead read_directly(const std::string& path) {
+  if (is_rbd_address(path)) return read_from_ceph(path);
   constexpr std::size_t block = 4096;
   alignas(block) std::array<char, block> bytes{};
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_DIRECT));

@@ -28,7 +28,7 @@ struct DirectRead {
   std::uint64_t file_system = 0;  // 0: not known, or a device
 };
 
-// The first block, past the page cache.
+// The first block, past the page cache. Also takes the address of an RBD image.
 DirectRead read_directly(const std::string& path);
 
 }  // namespace xvm::agent

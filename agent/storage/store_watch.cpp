@@ -1,5 +1,6 @@
 #include "agent/storage/store_watch.hpp"
 
+#include "agent/hypervisor/rbd_image.hpp"
 #include "agent/process/background_call.hpp"
 
 #include <fmt/format.h>
@@ -34,11 +35,14 @@ std::string StoreWatch::store_of(const std::string& path) const {
   if (path.starts_with("/dev/")) return path;
   const auto known = file_systems_.find(path);
   if (known != file_systems_.end()) return std::to_string(known->second);
-  return path.substr(0, path.rfind('/') + 1);
+  const std::string name = name_of_image(path);
+  return name.substr(0, name.rfind('/') + 1);
 }
 
 void StoreWatch::read(Store& store, std::int64_t now_ms) {
   if (store.read.is_due(now_ms)) store.path = store.paths[store.turn % store.paths.size()];
+  // A process and a login for each read.
+  if (is_rbd_address(store.path)) store.read.every_ms = 2 * storage::read_every_ms;
   const auto call = [read = senses_.read, path = store.path] { return read(path); };
   if (follow(store.read, now_ms, call)) {
     const DirectRead answer = store.read.last.value_or(DirectRead{});
@@ -124,8 +128,9 @@ StorageReport StoreWatch::look(const std::vector<StoreUser>& guests, std::int64_
     for (const std::string& path : guest.paths) {
       const auto store = stores_.find(store_of(path));
       if (store == stores_.end() || store->second.trouble.empty()) continue;
-      report.troubles.push_back({guest.resource, Reason::storage_unavailable, path,
-                                 fmt::format("{} {}", path, store->second.trouble),
+      const std::string name = name_of_image(path);
+      report.troubles.push_back({guest.resource, Reason::storage_unavailable, name,
+                                 fmt::format("{} {}", name, store->second.trouble),
                                  storage::is_local(store->second.outage, now_ms)});
     }
   }
@@ -136,7 +141,7 @@ StorageReport StoreWatch::look(const std::vector<StoreUser>& guests, std::int64_
 bool StoreWatch::has_hanging_read() const {
   return std::ranges::any_of(stores_, [](const auto& named) {
     const Store& store = named.second;
-    return store.read.answer.valid() && !store.trouble.empty();
+    return store.read.answer.valid() && !store.trouble.empty() && !is_rbd_address(store.path);
   });
 }
 

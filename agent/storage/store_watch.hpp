@@ -54,9 +54,10 @@ class StoreWatch {
     std::future<Answer> answer{};
     std::optional<std::int64_t> asked_ms{};
     std::optional<Answer> last{};
+    std::int64_t every_ms = storage::read_every_ms;
 
     bool is_due(std::int64_t now_ms) const {
-      return !answer.valid() && (!asked_ms || now_ms - *asked_ms >= storage::read_every_ms);
+      return !answer.valid() && (!asked_ms || now_ms - *asked_ms >= every_ms);
     }
     bool hangs(std::int64_t now_ms) const {
       return answer.valid() && now_ms - asked_ms.value_or(now_ms) >= storage::hung_after_ms;

@@ -70,6 +70,17 @@ TEST_F(WatchedStore, ThatHangsIsReportedWithEachPathAndNotReadAgain) {
   EXPECT_EQ(server_->reads, 1);
 }
 
+TEST_F(WatchedStore, OnCephIsReadOnceForEachPoolAndNamedWithoutItsXml) {
+  for (StoreUser& guest : guests_) guest.paths = {"rbd://m1/vms/" + guest.resource + "\n<source/>"};
+  watch_.senses().read = [s = server_](const std::string&) {
+    ++s->reads;
+    return DirectRead{true, "Ceph does not answer"};
+  };
+  server_->reads = 0;
+  EXPECT_EQ(pass(40).of("db").at(0).text, "rbd://m1/vms/db cannot be read: Ceph does not answer");
+  EXPECT_EQ(server_->reads, 5);
+}
+
 TEST_F(WatchedStore, IsALocalMatterWhenAnotherNodeGoesOnReadingIt) {
   server_->fails = true;
   EXPECT_FALSE(pass(25).of("web").at(0).is_local);
