@@ -34,23 +34,33 @@ course() {
     END { printf "%d %.1f\n", boots, pause }'
 }
 
+under_gds() { [[ $ROW == gds ]]; }
+resets() { sed -n 's/.*reboot node=//p' "$XVM_LAB/cluster/rgm/rgm.log"; }
+
 fenced() {
+  ! under_gds || { resets | tail -n "+$((EARLIER_RESETS + 1))" && return; }
   awk -v since="$BEGAN" '$1 > since && $5 == "ok" && !seen[$3]++ { print $3 }' \
     "$XVM_LAB/cluster/fencing.log" 2>/dev/null || true
 }
 
 are_members() { [[ $(on n1 crm_mon -1 2>&1) == *'Online: [ n1 n2 ]'* ]]; }
 mirrors_are_whole() { ! on n1 grep cs: /proc/drbd | grep -v 'Connected .*UpToDate/UpToDate'; }
-settle() { on "$1" timeout "$PATIENCE_S" crm_resource --wait; }
+settle() {
+  ! under_gds || { ci/lab rgm fake-rgm-ctl wait-idle && return; }
+  on "$1" timeout "$PATIENCE_S" crm_resource --wait
+}
 
 # The administrator's part, between two cells.
 repair() {
-  ci/lab heal n1 && ci/lab heal n2 && within "$PATIENCE_S" are_members || return
+  ci/lab heal n1 && ci/lab heal n2 || return
+  ! under_gds || { settle n1 && return; }
+  within "$PATIENCE_S" are_members || return
   [[ $ROW != drbd ]] || within "$PATIENCE_S" mirrors_are_whole || return
   on n1 crm_resource --quiet --cleanup && settle n1
 }
 
 move() { # GUEST NODE
+  ! under_gds || { ci/lab rgm clrg switch -n "$2" "$1-rg" && return; }
   on "$2" crm_resource --quiet --resource "$1" --move --node "$2"
   within "$PATIENCE_S" has_written "$1" "$(date +%s)" "$2"
   settle "$2"
@@ -71,7 +81,10 @@ gather() {
   on n2 sync
 }
 
-begin() { BEGAN=$(date +%s.%1N); }
+begin() {
+  BEGAN=$(date +%s.%1N)
+  ! under_gds || EARLIER_RESETS=$(resets | wc -l)
+}
 soon() { echo $(($(date +%s) + 2)); } # what was under way has arrived by then
 
 # recovers [NODE]: our guest writes again; theirs is given its time too.
@@ -160,6 +173,7 @@ report() {
 
 last_words() {
   local node
+  ! under_gds || tail -n 20 "$XVM_LAB/cluster/rgm/rgm.log"
   for node in n1 n2; do
     has_power "$node" || continue
     echo "--- $node"

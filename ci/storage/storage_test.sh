@@ -19,7 +19,7 @@ POLL_S=2 # the hosts want the CPUs
 # shellcheck source=ci/storage/events.sh
 . ci/storage/events.sh
 
-known=({nfs4,drbd,nfs3,iscsi,ceph}:{migration,power-loss,cut-one,cut-all} sbd:power-loss)
+known=({nfs4,drbd,nfs3,iscsi,ceph,gds}:{migration,power-loss,cut-one,cut-all} sbd:power-loss)
 known+=(drbd:contract)
 
 usage() { sed -n '2,11s/^# \{0,1\}//p' "$0" >&2 && exit 2; }
@@ -48,6 +48,7 @@ mapfile -t rows < <(printf '%s\n' "${cells[@]%:*}" | awk '!seen[$0]++')
 row_up() {
   local options=(--storage "$ROW")
   [[ $ROW != sbd ]] || options=(--storage iscsi --fencing sbd)
+  ! under_gds || options=(--storage nfs4 --engine gds)
   if [[ ! -e $XVM_LAB/complete ]]; then
     ci/lab up --kernel own "${options[@]}" "${package[@]}" --guests '' || return
   elif [[ $(<"$XVM_LAB/cluster/storage") != "${options[1]}" ]]; then
@@ -56,7 +57,7 @@ row_up() {
     repair && ci/lab install "${package[1]}" || return
   fi
   [[ -e $XVM_LAB/cluster/guests/$OURS.xml ]] || ci/lab guest "$OURS" ha-xvm || return
-  [[ $alone == yes || -e $XVM_LAB/cluster/guests/$THEIRS.xml ]] ||
+  [[ ${#GUESTS[@]} == 1 || -e $XVM_LAB/cluster/guests/$THEIRS.xml ]] ||
     ci/lab guest "$THEIRS" VirtualDomain
 }
 
@@ -68,7 +69,7 @@ if [[ -z $lab ]]; then down_at_the_end ci/lab down; else down_at_the_end true; f
 for ROW in "${rows[@]}"; do
   OURS=ours-$ROW THEIRS=theirs-$ROW code=0
   GUESTS=("$OURS")
-  [[ $alone == yes ]] || GUESTS+=("$THEIRS")
+  [[ $alone == yes ]] || under_gds || GUESTS+=("$THEIRS")
   row_up >/dev/null || code=$?
   if ((code == 3)); then
     echo 'skipped: no hosts with their own kernel are possible here; the reason stands above'
