@@ -104,7 +104,7 @@ newer_records_are_left_alone() {
     "${claims[-1]}" >"$ADMIN/old-rs/claim.0000000099"
   before=$(contents "$ADMIN/old-rs")
   check 'validate refuses a newer format, and says what to do' exits 1 \
-    says 'holds records of format 2, this agent knows 1 at most: upgrade the agent on this node' \
+    says 'holds records of format 2, this agent supports up to 1: upgrade the agent on this node' \
     old_agent validate
   check 'a start is refused, and names the record' exits 1 \
     says 'written by a newer version' old_agent start
