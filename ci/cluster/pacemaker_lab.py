@@ -38,7 +38,9 @@ class PacemakerLab:
                                   errors="replace", timeout=bound_s)
         except subprocess.TimeoutExpired as error:
             raise LabError(f"'{what}' did not end within {bound_s:.0f} s") from error
-        if done.returncode != 0:
+        # Pacemaker 3 calls it an error to delete what is not there.
+        is_gone = done.returncode == 105 and any(word.startswith("--delete") for word in words)
+        if done.returncode != 0 and not is_gone:
             said = " / ".join((done.stderr or done.stdout).strip().splitlines()[-3:])
             raise LabError(f"'{what}' exited with {done.returncode}: {said}")
         return done.stdout
