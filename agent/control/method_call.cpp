@@ -34,6 +34,7 @@
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/serve.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
+#include "model/storage/admin_lease.hpp"
 #include "model/storage/hindrance.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
@@ -187,6 +188,10 @@ void judge_further(CallResult& result, const Options& o, const Prepared& p, cons
   }
 }
 
+std::int64_t ms_since(Clock::time_point then) {
+  return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - then).count();
+}
+
 void note_unknown(const Prepared& p, const Finish& finish) {
   const bool unknown =
       finish.reason == Reason::unknown_within_grace || finish.reason == Reason::unknown_too_long;
@@ -198,13 +203,12 @@ void note_decision(const Options& o, const Prepared& p, const CallResult& result
                    const std::optional<Move>& move = {}) {
   const Finish& f = result.finish;
   tell_because(story, result.because);
-  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
   leave_decision(o, p,
                  {.result = f.result,
                   .reason = f.reason,
                   .subject = f.node == NodeId::none ? "" : p.resource->node_name(f.node),
                   .plugin = f.plugin,
-                  .took_ms = static_cast<std::uint64_t>(took.count()),
+                  .took_ms = static_cast<std::uint64_t>(ms_since(began)),
                   .story = std::move(story)},
                  time, move);
 }
@@ -289,6 +293,16 @@ void tell_refusal(const Options& o, const Prepared& p, const std::string& why,
       [](const std::string&) {}, time);
 }
 
+// Whether it has answered by then, if only with an error.
+bool await_admin(const Prepared& p, Clock::time_point until) {
+  if (Clock::now() >= until) return false;
+  auto answer = in_background([admin = AdminFolder(p.resource->config.admin, p.resource->name)] {
+    return admin.read_newest_claim().status.ok() &&
+           admin.read_export(DefinitionKind::persistent_xml).intact;
+  });
+  return answer_by(answer, until).has_value();
+}
+
 }  // namespace
 
 Method lock_of(const Options& o) {
@@ -327,6 +341,10 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   // The first method here has no folder to lock yet, and makes none for a DOMAIN that is nowhere.
   MethodLock lock;
   if (p.state->folder().is_there() && !take_lock(lock, o, p, time, *log, result)) return result;
+  const Clock::time_point admin_until =
+      began + std::chrono::milliseconds(
+                  storage::patience_with_admin_ms(cluster_of(o)->engine(), o.method, budget.ms));
+  await_admin(p, admin_until);
   if (const std::string damage = set_damaged_claim_aside(o, *p.resource, time); !damage.empty()) {
     log->warning(damage);
   }
@@ -377,7 +395,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       *log, p.resource->nodes,
       {p.resource->node_name(p.resource->self), p.resource->key.name, p.resource->name},
       trace.writer());
-  const Setting setting = setting_for(o, p);
+  Setting setting = setting_for(o, p);
   TimeSettings times = times_for(o, budget, setting);
   if (o.method == Method::stop && has_lost_storage(p)) {
     times.graceful_ms = 0;
@@ -387,10 +405,17 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   tools.migrate_until =
       began + std::chrono::milliseconds(migration_phases(times.budget_ms).abort_at_ms);
   if (Clock::now() - began > std::chrono::milliseconds(500)) records.reset();
-  ProductionJobs jobs(std::move(tools));
-  const std::unique_ptr<JobMaker> inserted = between ? between(jobs) : nullptr;
-  Driver driver(setting, inserted ? *inserted : jobs, times, recorder, began);
-  result.finish = driver.run();
+  // The lock is kept in between: a stop must find this start, and end it.
+  for (;;) {
+    const Clock::time_point attempt = Clock::now();
+    ProductionJobs jobs(tools);
+    const std::unique_ptr<JobMaker> inserted = between ? between(jobs) : nullptr;
+    result.finish = Driver(setting, inserted ? *inserted : jobs, times, recorder, began).run();
+    if (!storage::may_be_of_a_lease(result.finish, ms_since(attempt))) break;
+    if (!await_admin(p, admin_until)) break;
+    log->warning("ADMIN answers again; repeating the start");
+    setting = setting_for(o, p);
+  }
   result.because = recorder.because(result.finish);
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;

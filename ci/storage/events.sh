@@ -52,10 +52,13 @@ settle() {
 
 # The administrator's part, between two cells.
 repair() {
+  local node
   ci/lab heal n1 && ci/lab heal n2 || return
   ! under_gds || { settle n1 && return; }
   within "$PATIENCE_S" are_members || return
   [[ $ROW != drbd ]] || within "$PATIENCE_S" mirrors_are_whole || return
+  # VirtualDomain leaves a guest paused that an I/O error has paused.
+  for node in n1 n2; do on "$node" virsh -q resume "$THEIRS" >/dev/null 2>&1 || true; done
   on n1 crm_resource --quiet --cleanup && settle n1
 }
 

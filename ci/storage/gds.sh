@@ -53,5 +53,5 @@ gds_lose() { ! is_gds || rgm fake-rgm-ctl node-died "$1"; }
 gds_join() {
   is_gds && [[ $1 != nas ]] || return 0
   in_node "$1" systemctl is-system-running --wait </dev/null >/dev/null || true # or degraded
-  rgm clnode status "$1" | grep -qi online || rgm fake-rgm-ctl node-joined "$1"
+  rgm scha_cluster_get -O NODESTATE_NODE "$1" | grep -qx UP || rgm fake-rgm-ctl node-joined "$1"
 }
