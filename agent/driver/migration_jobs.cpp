@@ -38,7 +38,11 @@ void FactsAhead::follow(std::shared_ptr<ClusterFacts> facts, std::function<bool(
     do {
       std::this_thread::sleep_for(std::chrono::milliseconds(50));
     } while (copy == self->copy_ && !has_copy());
-    while (self->ask(*facts, copy)) std::this_thread::sleep_for(std::chrono::seconds(3));
+    // From question to question: a slow cluster must not let each answer get too old to be taken.
+    for (auto began = std::chrono::steady_clock::now(); self->ask(*facts, copy);
+         began = std::chrono::steady_clock::now()) {
+      std::this_thread::sleep_until(began + std::chrono::seconds(3));
+    }
   }).detach();
 }
 
