@@ -5,6 +5,7 @@
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/storage/disk_writers.hpp"
 #include "agent/storage/image_access.hpp"
 #include "model/machine/step.hpp"
 
@@ -29,6 +30,23 @@ std::vector<WritableDisk> disks_left(const std::string& before, const std::strin
     std::erase_if(disks, [&](const WritableDisk& disk) { return disk.source == kept.source; });
   }
   return disks;
+}
+
+// The images themselves tell, also of snapshots that are older than the resource.
+std::string base_among(const std::string& used, const std::string& definition) {
+  for (const WritableDisk& overlay : disks_written_by(used)) {
+    if (overlay.image.format != "qcow2") continue;
+    for (const std::string& base : backing_chain_of(overlay.image.path)) {
+      for (const WritableDisk& added : disks_left(definition, used)) {
+        if (!is_same_path(added.image.path, base)) continue;
+        return fmt::format(
+            "writes to {}, the backing file of {}, and would give up what the guest "
+            "wrote since that snapshot",
+            base, overlay.image.path);
+      }
+    }
+  }
+  return {};
 }
 
 class DefinitionCommand {
@@ -60,8 +78,10 @@ class DefinitionCommand {
       return {true, is_known ? "" : "a later definition may exist: see xvm status", current_};
     }
     if (host_ != NodeId::none) {
-      return refuse(fmt::format("the guest is active on {}, so there is nothing to choose",
-                                p_.name_of(host_)));
+      return refuse(
+          fmt::format("the guest is active on {}, so there is nothing to choose: change its disks "
+                      "with xvm edit",
+                      p_.name_of(host_)));
     }
     return order_.uses_stored ? choose(current_, "") : use_images();
   }
@@ -149,8 +169,29 @@ class DefinitionCommand {
       if (missing && std::ranges::count(*missing, path) > 0) {
         return fmt::format("names {}, which does not exist on this node", path);
       }
-      if (bounded(5'000, [path] { return look_at_image(path).state; }) == ImageState::locked) {
-        return fmt::format("writes to {}, which another guest or program is using", path);
+    }
+    const auto below = bounded(5'000, [used, definition] { return base_among(used, definition); });
+    if (!below.value_or("").empty()) return *below;
+    return doubt_about_writers(used, definition);
+  }
+
+  std::string doubt_about_writers(const std::string& used, const std::string& definition) const {
+    std::vector<std::string> added = exclusive_disks(definition);
+    for (const std::string& disk : exclusive_disks(used)) std::erase(added, disk);
+    if (added.empty()) return {};
+    std::vector<std::future<std::vector<RunningGuest>>> asked;
+    asked.reserve(order_.uris.size());
+    for (const std::string& uri : order_.uris) {
+      asked.push_back(in_background([uri] { return running_guests(uri); }));
+    }
+    const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+    for (auto& question : asked) {
+      for (const RunningGuest& other :
+           answer_by(question, until).value_or(std::vector<RunningGuest>())) {
+        const std::vector<std::string> theirs = exclusive_disks(other.live_xml);
+        const auto both = std::ranges::find_first_of(added, theirs);
+        if (other.uuid == p_.key.uuid || both == added.end()) continue;
+        return fmt::format("writes to {}, which guest {} is using", *both, other.name);
       }
     }
     return {};

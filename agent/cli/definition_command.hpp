@@ -22,6 +22,7 @@ struct DefinitionOrder {
   std::string replaces{};  // the definition that was edited, which must still be the current one
   bool keeps_name = false;
   bool only_checks = false;
+  std::vector<std::string> uris{};  // of the nodes, whose other guests must keep their disks
 };
 
 struct DefinitionEnd {

@@ -51,6 +51,15 @@ TEST_P(Commands, TakeNoFileThatIsInvalidOrNamesADiskOfThePast) {
   EXPECT_TRUE(order(old).is_done);
 }
 
+TEST_P(Commands, TakeNoBackingFileOfASnapshotThatIsOlderThanTheResource) {
+  write_image("older", "", -200);
+  write_image("base", "older", -100);
+  start_first(n1);
+  EXPECT_THAT(order(use(xml_with(image("older")))).message,
+              HasSubstr("the backing file of " + image("base")));
+  EXPECT_EQ(on(n1).xml, base);
+}
+
 TEST_P(Commands, ApplyNoEditOfADefinitionThatHasChangedOrInADryRun) {
   start_first(n1);
   DefinitionOrder edit = use(xml_with(image("base"), "<title>new</title>"));

@@ -23,4 +23,13 @@ Checked<DefinitionPlaces, std::string> find_places(const Options& o) {
   return places;
 }
 
+std::vector<std::string> uris_of_nodes(const Options& o) {
+  const Prepared p = prepare_resource(o);
+  if (!p.errors.empty()) return {};
+  const Hypervisors nodes(*p.resource, nullptr);
+  std::vector<std::string> uris;
+  for (const NodeId node : p.resource->node_set()) uris.push_back(nodes.uri_of(node));
+  return uris;
+}
+
 }  // namespace xvm::agent

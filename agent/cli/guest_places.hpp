@@ -11,4 +11,7 @@ namespace xvm::agent {
 // With the claim as the cluster has it. Blocks for some seconds at most.
 Checked<DefinitionPlaces, std::string> find_places(const Options& options);
 
+// Empty for a node that is not asked.
+std::vector<std::string> uris_of_nodes(const Options& o);
+
 }  // namespace xvm::agent

@@ -322,7 +322,7 @@ std::vector<std::string> local_resources(const std::string& state_folder, const 
     if (!name.starts_with(place.filename().string())) continue;
     // A copy that an editor left names a resource that its own file has.
     const ParseResult file = load(place.parent_path() / name);
-    if (file.ok() && !file.config.rs.empty()) found.insert(file.config.rs);
+    if (!file.config.rs.empty()) found.insert(file.config.rs);
   }
   return {found.begin(), found.end()};
 }

@@ -87,6 +87,32 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
   }
 }
 
+std::string obstacle_on_target(const Prepared& p, const std::string& target) {
+  const Resource& r = *p.resource;
+  // Other resources may bring the storage along, and a guest that never migrates needs no peer.
+  if (r.config.failover == FailoverType::normal || r.config.peer_uri == no_peer_uri ||
+      may_get_storage_from_pacemaker(r.name)) {
+    return {};
+  }
+  const auto ask = [p, target]() -> std::string {
+    const Resource& resource = *p.resource;
+    const NewestClaimFile newest =
+        AdminFolder(resource.config.admin, resource.name).read_newest_claim();
+    const auto record = records::parse_claim(newest.text, newest.epoch, *p.names);
+    const NodeId to = node_called(target, resource.nodes);
+    if (!record || record->claim.state != ClaimState::held || record->claim.owner == to) return {};
+    Hypervisors nodes(resource, make_hypervisor);
+    const auto source = nodes.at(record->claim.owner);
+    if (!source || !nodes.at(to) || is_toolstack(nodes.uri_of(to))) return {};
+    const Resolved answer = nodes.at(to)->resolve("ha-xvm-migrate");
+    if (answer.outcome == CallOutcome::unknown) return without_numbers(answer.detail);
+    const Dumped guest = source->dump_definition({record->uuid, {}});
+    const auto lacks = lacks_here(nodes.uri_of(to), {guest.definition, guest.live});
+    return lacks ? fmt::format("{}", fmt::join(*lacks, "; ")) : "";
+  };
+  return bounded(10'000, ask).value_or("");
+}
+
 void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
                         std::int64_t patience_ms) {
   std::map<std::string, std::shared_ptr<Hypervisor>> by_uri;

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "agent/cli/leave_plan.hpp"
+#include "agent/control/resource_setup.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/methods/migration_judgement.hpp"
 
@@ -22,6 +23,10 @@ struct MigrationOutlook {
 
 // For a guest that the cluster manager would migrate.
 void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook);
+
+// Why a migration to that node could only end in a reboot, and elsewhere or never; empty: nothing
+// is known against it.
+std::string obstacle_on_target(const Prepared& prepared, const std::string& target);
 
 void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
                         std::int64_t patience_ms);

@@ -121,7 +121,10 @@ std::string table(const std::vector<Row>& rows) {
 }
 
 bool is_worth_explaining(const Decision& d) {
-  return d.method != Method::probe || d.result != Result::success;
+  // Every node that does not have the guest says so, again and again.
+  const bool is_routine = d.reason == Reason::nothing_to_do || d.reason == Reason::not_here ||
+                          (d.method == Method::probe && d.result == Result::success);
+  return !is_routine;
 }
 
 // A monitor that finds the guest down leads to a restart only where the cluster looks after it.
@@ -226,6 +229,10 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   };
   const auto is_asked_for = [&](const KeptDecision& k) {
     if (method) return k.decision.method == *method;
+    const Decision& d = k.decision;
+    const bool finds_nothing =
+        d.method == Method::probe && (d.reason == Reason::absent_here || !d.refusal.empty());
+    if (finds_nothing && s.claim.claim.owner != d.node) return false;
     return is_worth_explaining(k.decision) && !hides_a_failure(k.decision);
   };
   auto chosen = std::find_if(all.begin(), all.end(), is_asked_for);

@@ -1,5 +1,6 @@
 #include "agent/cli/switch_over.hpp"
 
+#include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/cli/tending.hpp"
@@ -165,16 +166,21 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
             .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
                                   name, order.target, why)};
   }
+  if (why.empty() && now->empty()) {
+    return {.error = fmt::format("{0} runs nowhere: it is disabled or cannot start; xvm status {0}",
+                                 name)};
+  }
   const std::string where =
       now->empty() ? "runs nowhere" : fmt::format("is on {}", fmt::join(*now, " and "));
-  if (why.empty() && !now->empty()) {
+  if (why.empty()) {
     return {.error = fmt::format(
                 "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity prevents "
                 "that; see crm_simulate --live-check --show-scores",
                 name, where, order.target)};
   }
-  return {.error = fmt::format("{} {}, not on {}{}{}; xvm explain {}", name, where, order.target,
-                               why.empty() ? "" : ": ", why, name)};
+  return {.error = fmt::format("{0} {1}, not on {2}: {3}; Pacemaker restarts a guest whose "
+                               "migration has failed: xvm explain {0}",
+                               name, where, order.target, why)};
 }
 
 // Nothing: the constraint is set.
@@ -208,6 +214,12 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const HostPrograms programs = programs_in(order.pacemaker_commands);
   const Deadline deadline =
       std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
+  // Pacemaker answers a migration that has failed with a reboot.
+  if (const std::string why = obstacle_on_target(p, order.target); !why.empty()) {
+    return {.error = fmt::format("cannot migrate {0} to {1}: {2}; it stays where it runs, and xvm "
+                                 "check {0} tells what to do",
+                                 resource, order.target, why)};
+  }
   const Wished wished = make_wish(resource, order.target, programs, deadline);
   if (const auto end = end_without_wish(order, wished)) return *end;
   const auto left =

@@ -3,6 +3,7 @@ xvm_room(agent_storage
   SOURCES
     boot_attempt.cpp
     boot_hindrance.cpp
+    disk_writers.cpp
     drbd.cpp
     evacuation.cpp
     guest_storage.cpp
@@ -20,4 +21,5 @@ xvm_test(agent_storage_test
     evacuation_test.cpp
     storage_advice_test.cpp
     store_watch_test.cpp
+    ${PROJECT_SOURCE_DIR}/model/storage/admin_lease_test.cpp
   LINKS xvm_agent_storage)

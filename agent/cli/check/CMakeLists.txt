@@ -12,6 +12,7 @@ xvm_room(agent_cli_check
     node_inquiry.cpp
     node_loss.cpp
     report_text.cpp
+    resource_group.cpp
     second_writers.cpp
   LINKS xvm_agent_cli GnuTLS::GnuTLS)
 

@@ -3,6 +3,7 @@
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/check/node_inquiry.hpp"
 #include "agent/cli/check/node_loss.hpp"
+#include "agent/cli/check/resource_group.hpp"
 #include "agent/cli/check/second_writers.hpp"
 #include "agent/cli/host_service.hpp"
 #include "agent/cli/survey.hpp"
@@ -50,7 +51,7 @@ class ClusterInquiry {
       cluster_.guests.push_back(answer.guest);
       add_all(answer.findings);
     }
-    add_all(find_second_writers(*guests_));
+    add_all(find_second_writers(*guests_, running_));
     ask_about_migrations();
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);
@@ -104,6 +105,7 @@ class ClusterInquiry {
         if (is_pacemaker_ && question.cluster.member[index(node)] == false)
           silent_[uris.uri_of(node)];
       }
+      if (!is_pacemaker_ && !o.config.starts_with(o.state_folder)) question.config_file = o.config;
       commands_ = o.cluster_commands;
       questions_.push_back(std::move(question));
     }
@@ -152,6 +154,10 @@ class ClusterInquiry {
             }
             InquiredGuest answer = inquire_guest(question);
             add_cluster_order(question.cluster, answer);
+            if (cluster_commands_present(commands)) {
+              review_group({{.folder = commands}, bound}, question.prepared.resource->group,
+                           answer);
+            }
             return answer;
           }));
     }
@@ -229,6 +235,7 @@ class ClusterInquiry {
     if (!overview) return cluster_.findings.push_back({Severity::unknown, "", node, too_late()});
     cluster_.nodes[node] = overview->node;
     add_all(overview->findings);
+    running_.insert(running_.end(), overview->running.begin(), overview->running.end());
     for (const ProbedDomain& domain : overview->domains) {
       // A resource whose guest could not be identified may have any guest of its node.
       const auto is_it = [&](const InquiredGuest& one) {
@@ -337,6 +344,7 @@ class ClusterInquiry {
   // Shared with threads that may outlive this object; not changed once they run.
   const std::shared_ptr<std::vector<InquiredGuest>> guests_ =
       std::make_shared<std::vector<InquiredGuest>>();
+  std::vector<RunningGuest> running_;
   ObservedCluster cluster_;
 };
 

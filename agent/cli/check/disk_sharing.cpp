@@ -1,6 +1,5 @@
 #include "agent/cli/check/disk_sharing.hpp"
 
-#include "agent/definitions/qcow2_header.hpp"
 #include "agent/hypervisor/host_ties.hpp"
 
 #include <sys/vfs.h>
@@ -8,7 +7,6 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <fstream>
 
 namespace xvm::agent {
 namespace {
@@ -72,25 +70,6 @@ DiskSharing sharing_of(const std::string& path) {
     if (!std::filesystem::is_symlink(entries[i], error)) sharing.witnesses.push_back(entries[i]);
   }
   return sharing;
-}
-
-std::vector<std::string> backing_chain_of(const std::string& path) {
-  constexpr std::size_t deepest = 200;  // as in libvirt
-  std::vector<std::string> chain;
-  for (std::filesystem::path image = path; chain.size() < deepest;) {
-    std::error_code error;
-    if (!std::filesystem::is_regular_file(image, error)) break;
-    std::string header(qcow2_header_bytes, '\0');
-    std::ifstream(image, std::ios::binary).read(header.data(), std::ssize(header));
-    const BackingFile backing = backing_file_in(header);
-    if (backing.name.empty() ||
-        (!backing.name.starts_with('/') && backing.name.find(':') != std::string::npos))
-      break;
-    image = image.parent_path() / backing.name;
-    chain.push_back(image);
-    if (backing.format == "raw") break;  // its content is the guest's, and no header
-  }
-  return chain;
 }
 
 }  // namespace xvm::agent

@@ -22,7 +22,4 @@ struct DiskSharing {
 
 DiskSharing sharing_of(const std::string& path);
 
-// The files below a qcow2 image, the nearest first.
-std::vector<std::string> backing_chain_of(const std::string& path);
-
 }  // namespace xvm::agent

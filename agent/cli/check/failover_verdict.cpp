@@ -153,6 +153,12 @@ CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::stri
           {node, readiness_at(guest, node, guest.is_disabled ? unweighed : findings)});
     }
     add_recovery(guest, findings, outlook);
+    const auto has = [&outlook](Readiness state) {
+      return std::ranges::count(outlook.nodes, state, &NodeReadiness::state) > 0;
+    };
+    if (outlook.migrates_live == true && !has(Readiness::ready)) {
+      outlook.migrates_live = has(Readiness::unknown) ? std::nullopt : std::optional(false);
+    }
     if (outlook.recovers == Recovery::stopped) {
       findings.push_back(
           {Severity::warning, guest.resource, "", "it is not running; xvm explain tells why"});

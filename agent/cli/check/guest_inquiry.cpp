@@ -7,10 +7,12 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/storage/guest_storage.hpp"
+#include "agent/storage/image_access.hpp"
 #include "agent/storage/storage_advice.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -64,6 +66,9 @@ class GuestInquiry {
     const NewestClaimFile newest = p.exports().read_newest_claim();
     if (!newest.status)
       add(Severity::unknown, "", "its owner cannot be read: " + newest.status.text);
+    if (p.has_directory() && ::access(p.admin.c_str(), W_OK) != 0 && errno == EROFS) {
+      add(Severity::error, "", fmt::format("ADMIN {} is read-only: mount it for writing", p.admin));
+    }
     const auto record = records::parse_claim(newest.text, newest.epoch, p.names);
     if (record) {
       p.claim = record->claim;
@@ -168,8 +173,11 @@ class GuestInquiry {
             cure);
       } else if (!std::exchange(is_storage_searched, true)) {
         const BootVeto veto = veto_of_boot(*places_, taken, ruling);
-        if (veto.reason != Reason::none)
-          add(Severity::error, "", "a failover would wait for a decision: " + veto.text);
+        if (veto.reason == Reason::none) continue;
+        add(Severity::error, "",
+            "a failover would wait for a decision: " + veto.text +
+                "; while the guest runs, correct its disks with xvm edit instead",
+            "xvm edit " + text::shell_word(r_.name));
       }
     }
   }
@@ -291,7 +299,8 @@ InquiredGuest unanswered(const GuestQuestion& question) {
   const Resource& r = *question.prepared.resource;
   InquiredGuest answer{
       .guest = {.resource = r.name, .is_disabled = question.cluster.order == Order::disabled},
-      .config = r.config};
+      .config = r.config,
+      .config_file = question.config_file};
   for (const NodeId node : r.node_set().without(r.retired)) {
     const std::size_t i = index(node);
     answer.nodes.push_back(question.nodes[i]);

@@ -19,11 +19,13 @@ struct GuestQuestion {
   ClusterSight cluster{};
   std::vector<NodeAccess> nodes{};              // by position in the node list
   std::map<std::string, std::string> silent{};  // why, by URI
+  std::string config_file{};                    // that each node needs; empty: none does
 };
 
 struct InquiredGuest {
   ObservedGuest guest{};
   Config config{};
+  std::string config_file{};
   std::vector<NodeAccess> nodes{};
   std::string definition{};  // empty: not known
   std::string make{};

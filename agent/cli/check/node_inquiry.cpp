@@ -49,7 +49,9 @@ NodeInquiry::NodeInquiry(NodeAccess node)
 
 NodeOverview NodeInquiry::about_itself(const std::vector<InquiredGuest>& guests) {
   if (!probe_) return {};
-  NodeOverview overview{.node = {probe_->memory()}, .domains = probe_->domains()};
+  NodeOverview overview{.node = {probe_->memory()},
+                        .domains = probe_->domains(),
+                        .running = running_guests(node_.uri)};
   bool uses_tls = false;
   for (const InquiredGuest& one : guests) {
     uses_tls = uses_tls || std::ranges::any_of(one.nodes, uses_tls_files, &NodeAccess::uri);
@@ -113,6 +115,11 @@ void NodeInquiry::review_agent(const InquiredGuest& guest, const GuestSetting& s
   if (lacks(setting.agent_program)) {
     add(guest, Severity::error,
         fmt::format("no {}: install the package there", setting.agent_program));
+  }
+  if (lacks(guest.config_file)) {
+    const std::string file = text::shell_word(guest.config_file);
+    add(guest, Severity::error, "no " + guest.config_file,
+        fmt::format("scp -p {} {}:{}", file, text::shell_word(node_.name), file));
   }
   const std::string records = guest.config.admin + "/" + guest.guest.resource;
   if (lacks(records)) {

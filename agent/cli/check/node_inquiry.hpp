@@ -4,6 +4,7 @@
 
 #include "agent/cli/check/guest_inquiry.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/storage/disk_writers.hpp"
 #include "agent/storage/storage_report.hpp"
 
 #include <map>
@@ -16,6 +17,7 @@ namespace xvm::agent {
 struct NodeOverview {
   ObservedNode node{};
   std::vector<ProbedDomain> domains{};
+  std::vector<RunningGuest> running{};
   std::vector<CheckFinding> findings{};
 };
 

@@ -1,13 +1,15 @@
-// Disks that the definitions of two guests write to. Pure.
+// Disks that two guests write to, now or from their next start on. Pure.
 #pragma once
 
 #include "agent/cli/check/guest_inquiry.hpp"
+#include "agent/storage/disk_writers.hpp"
 
 #include <vector>
 
 namespace xvm::agent {
 
-// Not those that are marked <shareable/>, and not those of disabled guests.
-std::vector<CheckFinding> find_second_writers(const std::vector<InquiredGuest>& guests);
+// A finding for each of `guests` that is concerned. `running` may have guests of other agents.
+std::vector<CheckFinding> find_second_writers(const std::vector<InquiredGuest>& guests,
+                                              const std::vector<RunningGuest>& running = {});
 
 }  // namespace xvm::agent

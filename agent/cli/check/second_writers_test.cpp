@@ -21,6 +21,20 @@ TEST(SecondWriters, AreDataLossForBothGuests) {
   EXPECT_THAT(found[1].text, testing::StartsWith("db and web write to the same disk /vm/a"));
 }
 
+TEST(SecondWriters, IncludeWhatRunsUnderAnyAgent) {
+  const InquiredGuest web = writer_of("web", "/vm/a");
+  const auto found = find_second_writers({web}, {{"old", "1234", web.definition}});
+  ASSERT_EQ(found.size(), 1u);
+  EXPECT_THAT(found[0].text, testing::StartsWith("old and web write to the same disk /vm/a"));
+  EXPECT_TRUE(find_second_writers({web}, {{"itself", web.guest.uuid, web.definition}}).empty());
+}
+
+TEST(SecondWriters, AreOnlyAWarningWhileOneIsDisabled) {
+  InquiredGuest db = writer_of("db", "/vm/a");
+  db.guest.is_disabled = true;
+  EXPECT_EQ(find_second_writers({db, writer_of("web", "/vm/a")}).at(1).severity, Severity::warning);
+}
+
 TEST(SecondWriters, AreNoFindingWhereSharingIsIntended) {
   for (const char* mark : {"<shareable/>", "<readonly/>"}) {
     EXPECT_TRUE(

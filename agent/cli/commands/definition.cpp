@@ -10,10 +10,11 @@
 namespace xvm::agent {
 namespace {
 
-int print_or_replace_definition(Options& o, const DefinitionOrder& order) {
+int print_or_replace_definition(Options& o, DefinitionOrder order) {
   if (!find_resource_or_complain(o)) return refused_or_failed;
   const auto places = find_places(o);
   if (!places) return complain(places.error());
+  order.uris = uris_of_nodes(o);
   const DefinitionEnd end = obey_definition_order(*places, order);
   if (!end.is_done) return complain(end.message);
   if (end.definition.empty()) {
@@ -49,7 +50,7 @@ Subcommand add_definition_command(CLI::App& app) {
        command->add_flag("--show-edit", order->shows_edit, "Print the edit that was not applied"),
        command->add_flag("--use-edit", order->uses_edit, "Apply that edit"),
        command->add_flag("--discard-edit", order->discards_edit, "Stop reporting that edit")});
-  command->add_flag("--force", order->forces, "Accept a missing or outdated disk");
+  command->add_flag("--force", order->forces, "Accept a missing, outdated or used disk");
   add_location_options(*command, *resource);
   return {command, [resource, order] { return print_or_replace_definition(*resource, *order); }};
 }

@@ -100,6 +100,7 @@ class EditCommand {
     order.forces = wishes_.forces;
     order.only_checks = order.only_checks || wishes_.is_dry_run;
     order.keeps_name = true;
+    order.uris = uris_of_nodes(o);
     return obey_definition_order(*places, order);
   }
 
@@ -129,7 +130,7 @@ class EditCommand {
       draft.remove();
     } else {
       std::fflush(stdout);
-      complain(fmt::format("your text is kept in {0}; to apply it: xvm edit {1} --file {0}",
+      complain(fmt::format("your text is kept in {0}; to go on with it: xvm edit {1} --file {0}",
                            shell_quoted(draft.path), shell_quoted(resource_)));
     }
     return code;
