@@ -25,6 +25,7 @@ from under_pacemaker import Pacemaker
 from verdict import Verdict, fate_of, judge
 
 MONITORS_S = 11  # each guest's monitor has run once more
+RESTING_S = 2 * PATIENCE_S  # VirtualDomain waits out its migrate_to when the target dies
 BROKEN = "broken"  # a round that could not be performed
 OUTCOMES = [*(verdict.value for verdict in Verdict), BROKEN]  # the last of a round's steps counts
 FAILED = (Verdict.WORSE.value, BROKEN)
@@ -91,7 +92,7 @@ class Pair:
     def settle(self, step: Step) -> None:
         """Waits for rest, then for ticks that are newer than the rest, and finds it still there."""
         members = set(self.lab.nodes) - set(step.off)
-        until_s, was_known, self.status = time.monotonic() + PATIENCE_S, False, None
+        until_s, was_known, self.status = time.monotonic() + RESTING_S, False, None
         while time.monotonic() < until_s:
             self.boot_the_fenced(step)
             was_at_rest = self.status is not None
@@ -108,7 +109,7 @@ class Pair:
         time.sleep(MONITORS_S)
         self.boots = {guest: self.consoles.boot(guest) for guest in GUESTS}
         if self.status is None:
-            raise LabError(f"the cluster is not at rest {PATIENCE_S} s after: {step.what}")
+            raise LabError(f"the cluster is not at rest {RESTING_S} s after: {step.what}")
 
     def judge(self, step: Step) -> tuple[Verdict, str]:
         before, self.fenced = self.boots, []
