@@ -71,6 +71,9 @@ std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hyperv
 
 namespace {
 
+// In the state directory while the paused guest waits for storage that no node reads.
+constexpr const char* outage_note = "outage";
+
 bool is_paused_by_disk(const Observation& seen) {
   return seen.activity == Activity::paused && seen.pause == PauseReason::io_error;
 }
@@ -122,10 +125,18 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
   const NodeId self = p.resource->self;
   const OnIoError policy = p.resource->config.on_io_error;
   if (policy == OnIoError::leave) return DiskVerdict{found, fault};
-  if (policy != OnIoError::resume) {
-    if (!storage::may_reboot(reach_of_storage(p, h, time))) {
-      return DiskVerdict{found, fault + "; it stays paused until a node can read its storage"};
-    }
+  const OpenedFolder notes = open_folder(p.state->folder().path());
+  const storage::PausedRemedy remedy =
+      policy == OnIoError::resume
+          ? storage::PausedRemedy::resume
+          : storage::judge_paused(reach_of_storage(p, h, time),
+                                  notes.status && notes.folder.read(outage_note).status);
+  if (remedy == storage::PausedRemedy::wait) {
+    if (notes.status) (void)notes.folder.replace(outage_note, "");
+    return DiskVerdict{found, fault + "; it stays paused until a node can read its storage"};
+  }
+  if (remedy == storage::PausedRemedy::reboot) {
+    if (notes.status) (void)notes.folder.remove(outage_note);
     if (policy == OnIoError::restart) {
       return DiskVerdict{{Result::unhealthy, found.reason, self}, fault + "; restarting it"};
     }
@@ -140,6 +151,8 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
                                    is_silent ? "crm_mon does not answer" : "it is unmanaged")};
   }
   const Looked after = resume(p, h, time);
+  // The outage explains one error only.
+  if (notes.status && classify(after.seen) != Seen::unknown) (void)notes.folder.remove(outage_note);
   if (classify(after.seen) == Seen::executing) {
     return DiskVerdict{{Result::success, Reason::healthy, self}, {}};
   }

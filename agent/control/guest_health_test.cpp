@@ -80,6 +80,16 @@ TEST_F(FailedDisk, RestartsNothingWhileNoNodeReadsTheStorage) {
   EXPECT_EQ(end(OnIoError::move), paused);
 }
 
+TEST_F(FailedDisk, IsTriedOnceAfterAnOutageForAllBeforeTheGuestIsRebooted) {
+  write_storage_report(state->folder().base(),
+                       {{{"web-rs", Reason::storage_unavailable, "/a", "/a hangs", false}}});
+  EXPECT_EQ(end(OnIoError::restart), paused);
+  write_storage_report(state->folder().base(), {});
+  EXPECT_CALL(*here, act(Verb::resume, _)).WillOnce(Return(done));
+  EXPECT_THAT(judge(OnIoError::restart)->because, HasSubstr("the error persists"));
+  EXPECT_EQ(end(OnIoError::restart).result, Result::unhealthy);
+}
+
 TEST_F(FailedDisk, IsNotMeantWhereSomebodyPausedTheGuest) {
   ON_CALL(*here, observe).WillByDefault(Return(Looked{by_hand, {}}));
   EXPECT_CALL(*here, act).Times(0);

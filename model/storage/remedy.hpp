@@ -1,6 +1,6 @@
 // What is done for a guest whose storage has failed (R20).
 //
-//   if (may_reboot(reach)) ...                    // ON_IO_ERROR=restart or move acts
+//   switch (judge_paused(reach, has_waited))      // ON_IO_ERROR=restart or move
 //   switch (next_step(departure, sight, now_ms))  // before a QEMU that hangs is given up
 #pragma once
 
@@ -16,8 +16,14 @@ enum class Reach : std::uint8_t {
   lost,       // no node is known to read it
 };
 
-// A guest that waits loses nothing. One that is stopped while it can boot nowhere loses its memory.
-constexpr bool may_reboot(Reach reach) { return reach != Reach::lost; }
+enum class PausedRemedy : std::uint8_t { wait, resume, reboot };
+
+// Of a guest that an I/O error has paused. While it waits it loses nothing, and one that is stopped
+// loses its memory. `has_waited`: during this pause, for storage that no node was known to read.
+constexpr PausedRemedy judge_paused(Reach reach, bool has_waited) {
+  if (reach == Reach::lost) return PausedRemedy::wait;
+  return reach == Reach::readable && has_waited ? PausedRemedy::resume : PausedRemedy::reboot;
+}
 
 // A guest that still executes is given up only on request, and only for a better node.
 constexpr bool is_given_up(bool wants_move, Reach reach) {

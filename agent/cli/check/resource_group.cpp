@@ -27,7 +27,9 @@ void review_group(const ClusterCommands& cluster, const std::string& group, Inqu
     if (!listed.empty() && name_in_cluster(nodes[i], listed).empty()) {
       guest.guest.excluded[nodes[i]] = {
           "the node list of its resource group lacks that node",
-          fmt::format("clrg add-node -n {} {}", node, text::shell_word(group))};
+          fmt::format("clrg set -p Nodelist={},{} {}",
+                      text::shell_word(fmt::format("{}", fmt::join(listed, ","))), node,
+                      text::shell_word(group))};
     }
     if (answers[2 + i].lines != AnswerLines{"ERROR_STOP_FAILED"}) continue;
     guest.findings.push_back(
