@@ -2,6 +2,7 @@
 its nodes, what Pacemaker reports, and whether it is at rest. Every wait is bounded."""
 import contextlib
 import os
+import re
 import subprocess
 import time
 import xml.etree.ElementTree as ElementTree
@@ -39,7 +40,7 @@ class PacemakerLab:
         except subprocess.TimeoutExpired as error:
             raise LabError(f"'{what}' did not end within {bound_s:.0f} s") from error
         # Pacemaker 3 calls it an error to delete what is not there.
-        is_gone = done.returncode == 105 and any(word.startswith("--delete") for word in words)
+        is_gone = done.returncode == 105 and re.search(r" (-d|--delete)\b", " ".join(words))
         if done.returncode != 0 and not is_gone:
             said = " / ".join((done.stderr or done.stdout).strip().splitlines()[-3:])
             raise LabError(f"'{what}' exited with {done.returncode}: {said}")
