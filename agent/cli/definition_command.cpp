@@ -1,12 +1,12 @@
 #include "agent/cli/definition_command.hpp"
 
+#include "agent/definitions/backing_chain.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/storage/disk_writers.hpp"
-#include "agent/storage/image_access.hpp"
 #include "model/machine/step.hpp"
 
 #include <fmt/format.h>
@@ -35,14 +35,13 @@ std::vector<WritableDisk> disks_left(const std::string& before, const std::strin
 // The images themselves tell, also of snapshots that are older than the resource.
 std::string base_among(const std::string& used, const std::string& definition) {
   for (const WritableDisk& overlay : disks_written_by(used)) {
-    if (overlay.image.format != "qcow2") continue;
-    for (const std::string& base : backing_chain_of(overlay.image.path)) {
+    for (const DiskImage& base : backing_chain_of(overlay.image)) {
       for (const WritableDisk& added : disks_left(definition, used)) {
-        if (!is_same_path(added.image.path, base)) continue;
+        if (!is_same_path(added.image.path, base.path)) continue;
         return fmt::format(
             "writes to {}, the backing file of {}, and would give up what the guest "
             "wrote since that snapshot",
-            base, overlay.image.path);
+            base.path, overlay.image.path);
       }
     }
   }

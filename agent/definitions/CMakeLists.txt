@@ -2,6 +2,7 @@
 xvm_room(agent_definitions
   SOURCES
     announcement.cpp
+    backing_chain.cpp
     boot_veto.cpp
     census.cpp
     cluster_notice.cpp

@@ -1,6 +1,6 @@
 #include "agent/definitions/storage_inspection.hpp"
 
-#include "agent/definitions/qcow2_header.hpp"
+#include "agent/definitions/backing_chain.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <fcntl.h>
@@ -48,28 +48,6 @@ bool is_same_image(const std::string& one, const std::string& other) {
   return identity && identity == identity_of_image(other);
 }
 
-BackingFile backing_file_of(const std::string& path) {
-  const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
-  std::string header(qcow2_header_bytes, '\0');
-  const ssize_t size = file.valid() ? ::pread(file.get(), header.data(), header.size(), 0) : 0;
-  header.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-  return backing_file_in(header);
-}
-
-// What lies beneath the image, from the top. A raw image is the guest's to write, header and all.
-std::vector<DiskImage> chain_below(DiskImage image) {
-  constexpr std::size_t deepest = 200;  // libvirt's limit
-  std::vector<DiskImage> chain;
-  while (image.format == "qcow2" && chain.size() < deepest) {
-    const BackingFile backing = backing_file_of(image.path);
-    if (backing.name.empty()) break;
-    image.path = fs::path(image.path).parent_path() / backing.name;
-    image.format = backing.format.empty() ? "raw" : backing.format;
-    chain.push_back(image);
-  }
-  return chain;
-}
-
 std::vector<std::string> files_in(const std::string& directory) {
   std::vector<std::string> files;
   if (directory == "/dev" || directory.starts_with("/dev/")) return files;
@@ -107,7 +85,7 @@ std::shared_ptr<const OverlaysByBase> shared_scan_of(const std::string& director
   const auto overlays = std::make_shared<OverlaysByBase>();
   for (const std::string& file : files_in(directory)) {
     if (modified_ns_of(file) == 0) continue;
-    for (const DiskImage& base : chain_below({"", file, "qcow2"})) {
+    for (const DiskImage& base : backing_chain_of({"", file, "qcow2"})) {
       if (const auto identity = identity_of_image(base.path)) overlays->emplace(*identity, file);
     }
   }
@@ -160,7 +138,7 @@ class StorageSearch {
 
   void look_below(const DiskImage& disk) {
     directories_.insert(fs::path(disk.path).parent_path());
-    for (const DiskImage& base : chain_below(disk)) {
+    for (const DiskImage& base : backing_chain_of(disk)) {
       directories_.insert(fs::path(base.path).parent_path());
       judge(Kinship::backing, base, disk);
     }
@@ -174,7 +152,7 @@ class StorageSearch {
         std::ranges::any_of(q_.disks, is_file, &DiskImage::path)) {
       return;
     }
-    for (const DiskImage& base : chain_below({"", file, "qcow2"})) {
+    for (const DiskImage& base : backing_chain_of({"", file, "qcow2"})) {
       for (const DiskImage& disk : q_.disks) {
         if (!is_same_image(base.path, disk.path)) continue;
         return judge(Kinship::overlay, {disk.disk, file, "qcow2"}, disk);

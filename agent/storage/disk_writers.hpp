@@ -6,7 +6,7 @@
 
 namespace xvm::agent {
 
-// The disks that it writes to and that are not marked <shareable/>, by path, volume or name. Pure.
+// The disks that it writes to and that are not marked <shareable/>, by path, volume or URL. Pure.
 std::vector<std::string> exclusive_disks(const std::string& definition);
 
 struct RunningGuest {

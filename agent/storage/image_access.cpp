@@ -1,6 +1,5 @@
 #include "agent/storage/image_access.hpp"
 
-#include "agent/definitions/qcow2_header.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
@@ -12,8 +11,6 @@
 #include <sys/vfs.h>
 
 #include <array>
-#include <filesystem>
-#include <fstream>
 #include <system_error>
 
 namespace xvm::agent {
@@ -84,25 +81,6 @@ DirectRead read_directly(const std::string& path) {
     read.file_system = found.st_dev;
   }
   return read;
-}
-
-std::vector<std::string> backing_chain_of(const std::string& path) {
-  constexpr std::size_t deepest = 200;  // as in libvirt
-  std::vector<std::string> chain;
-  for (std::filesystem::path image = path; chain.size() < deepest;) {
-    std::error_code error;
-    if (!std::filesystem::is_regular_file(image, error)) break;
-    std::string header(qcow2_header_bytes, '\0');
-    std::ifstream(image, std::ios::binary).read(header.data(), std::ssize(header));
-    const BackingFile backing = backing_file_in(header);
-    if (backing.name.empty() ||
-        (!backing.name.starts_with('/') && backing.name.find(':') != std::string::npos))
-      break;
-    image = image.parent_path() / backing.name;
-    chain.push_back(image);
-    if (backing.format == "raw") break;  // its content is the guest's, and no header
-  }
-  return chain;
 }
 
 }  // namespace xvm::agent

@@ -32,7 +32,4 @@ struct DirectRead {
 // The first block, past the page cache. Also takes the address of an RBD image.
 DirectRead read_directly(const std::string& path);
 
-// The files below a qcow2 image, the nearest first.
-std::vector<std::string> backing_chain_of(const std::string& path);
-
 }  // namespace xvm::agent

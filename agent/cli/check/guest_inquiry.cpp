@@ -1,13 +1,13 @@
 #include "agent/cli/check/guest_inquiry.hpp"
 
 #include "agent/control/inspection_jobs.hpp"
+#include "agent/definitions/backing_chain.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/storage/guest_storage.hpp"
-#include "agent/storage/image_access.hpp"
 #include "agent/storage/storage_advice.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 
@@ -244,10 +244,10 @@ class GuestInquiry {
         storage_of(a_.definition, *places_->at(r_.self)).written;
     for (const std::string& path : written) a_.disks.push_back(sharing_of(path));
     for (const WritableDisk& disk : disks_written_by(a_.definition)) {
-      if (!reads_chains || disk.image.format != "qcow2") continue;
-      for (std::string& path : backing_chain_of(disk.image.path)) {
+      if (!reads_chains) continue;
+      for (DiskImage& base : backing_chain_of(disk.image)) {
         a_.needs.push_back({.kind = HostNeed::Kind::image,
-                            .name = std::move(path),
+                            .name = std::move(base.path),
                             .element = "disk",
                             .target = disk.image.disk});
       }

@@ -29,6 +29,25 @@ TEST(SecondWriters, IncludeWhatRunsUnderAnyAgent) {
   EXPECT_TRUE(find_second_writers({web}, {{"itself", web.guest.uuid, web.definition}}).empty());
 }
 
+TEST(SecondWriters, AreFoundOnNetworkDisks) {
+  const auto writer = [](const char* name, const std::string& source, const std::string& hosts) {
+    return InquiredGuest{.guest = {.resource = name},
+                         .definition = "<domain><devices><disk><source " + source + ">" + hosts +
+                                       "</source><target dev='vda'/></disk></devices></domain>"};
+  };
+  const std::string image = "protocol='rbd' name='vms/a'";
+  const auto found = find_second_writers(
+      {writer("db", image, "<host name='m1'/><host name='m2' port='6789'/>"),
+       writer("web", image, "<host name='m2'/><host name='m1'/>"),
+       writer("other-image", "protocol='rbd' name='vms/b'", "<host name='m1'/><host name='m2'/>"),
+       writer("other-cluster", image, "<host name='m9'/>"),
+       writer("one-port", "protocol='nbd'", "<host name='s'/>"),
+       writer("next-port", "protocol='nbd'", "<host name='s' port='10810'/>")});
+  ASSERT_EQ(found.size(), 2u);
+  EXPECT_THAT(found[0].text,
+              testing::StartsWith("db and web write to the same disk rbd://m1,m2/vms/a"));
+}
+
 TEST(SecondWriters, AreOnlyAWarningWhileOneIsDisabled) {
   InquiredGuest db = writer_of("db", "/vm/a");
   db.guest.is_disabled = true;

@@ -1,0 +1,15 @@
+// The files beneath an image, as the images themselves name them. Blocks as long as the storage
+// does.
+#pragma once
+
+#include "agent/definitions/disk_images.hpp"
+
+#include <vector>
+
+namespace xvm::agent {
+
+// The nearest first. It ends at a raw image, whose header is the guest's to write, and before one
+// on the network.
+std::vector<DiskImage> backing_chain_of(DiskImage image);
+
+}  // namespace xvm::agent
