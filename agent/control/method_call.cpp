@@ -338,8 +338,9 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   for (const ConfigError& error : selection.errors)
     log->warning("ignoring a debug setting: " + to_line(error));
   // Before anybody is asked: a probe must not take what is here already for the work of this start.
-  // The first method here has no folder to lock yet, and makes none for a DOMAIN that is nowhere.
+  // Only a start makes a directory to lock for a DOMAIN that may be nowhere: a stop must find it.
   MethodLock lock;
+  if (o.method == Method::start) p.state->folder().create();
   if (p.state->folder().is_there() && !take_lock(lock, o, p, time, *log, result)) return result;
   const Clock::time_point admin_until =
       began + std::chrono::milliseconds(
@@ -362,11 +363,11 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
     result.nothing_is_here =
         finds_out(o.method) &&
         (is_known || found.absent || proves_nothing_here(o, p.state->folder(), p.resource->uri));
-    // `xvm explain` tells of it, also where this was the first start; and `xvm status` knows the
-    // guest on each node of a cluster.
-    const bool is_looked_for = o.method == Method::probe && o.first_look;
-    if (o.method == Method::start || is_looked_for) p.state->folder().create();
-    if (is_looked_for) note_first_look(p.state->folder());
+    // So that `xvm status` knows the guest on each node of a cluster.
+    if (o.method == Method::probe && o.first_look) {
+      p.state->folder().create();
+      note_first_look(p.state->folder());
+    }
     leave_refusal(o, p, refusal, time, found.silence);
     tell_refusal(o, p, refusal, time);
     return result;
