@@ -353,7 +353,7 @@ int run_guest(int argc, char** argv, const std::vector<std::string>& environment
               const Carrier& carrier) {
   const std::string_view action = argc == 2 ? argv[1] : "";
   if (action == "meta-data") {
-    std::fputs(meta_data().c_str(), stdout);
+    std::fputs(meta_data(environment).c_str(), stdout);
     return success;
   }
   if (action == "--version") {

@@ -4,17 +4,20 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace xvm::agent::pacemaker {
 
 namespace {
 
-// The document type of OCF 1.0 is what ocf-tester checks by; it lacks what OCF 1.1 added, which the
-// document therefore declares itself.
-constexpr std::string_view head = R"(<?xml version="1.0"?>
-<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd" [
+// ocf-tester validates against the document type of OCF 1.0, which lacks what OCF 1.1 added.
+constexpr std::string_view additions_of_ocf_1_1 = R"( [
 <!ATTLIST parameter reloadable (1|0) "0">
 <!ATTLIST action name CDATA #REQUIRED>
-]>
+])";
+
+constexpr std::string_view head = R"(<?xml version="1.0"?>
+<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd"{}>
 <resource-agent name="guest" version="{}">
 <version>1.1</version>
 <longdesc lang="en">
@@ -64,8 +67,10 @@ std::string element_of(const Parameter& p) {
 
 }  // namespace
 
-std::string meta_data() {
-  std::string out = fmt::format(head, XVM_VERSION);
+std::string meta_data(const std::vector<std::string>& environment) {
+  // Pacemaker says that it knows them, and 3.0.0 logs a failed assertion for each declaration.
+  const bool knows_additions = std::ranges::count(environment, "OCF_RA_VERSION_MINOR=1") > 0;
+  std::string out = fmt::format(head, knows_additions ? "" : additions_of_ocf_1_1, XVM_VERSION);
   for (const Parameter& p : parameters()) out += element_of(p);
   out += "</parameters>\n<actions>\n";
   for (const ActionAdvice& a : actions()) {

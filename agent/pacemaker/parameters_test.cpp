@@ -125,9 +125,16 @@ TEST(Parameters, OfVirtualDomainAreNotTakenSilently) {
 
 pugi::xml_document parsed() {
   pugi::xml_document document;
-  const std::string text = meta_data();
+  const std::string text = meta_data({});
   EXPECT_TRUE(document.load_string(text.c_str()));
   return document;
+}
+
+TEST(MetaData, DeclaresNothingToACallerThatKnowsOcf11) {
+  EXPECT_NE(meta_data({}).find("<!ATTLIST"), std::string::npos);
+  const std::string text = meta_data({"OCF_RA_VERSION_MAJOR=1", "OCF_RA_VERSION_MINOR=1"});
+  EXPECT_EQ(text.find("<!ATTLIST"), std::string::npos);
+  EXPECT_TRUE(pugi::xml_document().load_string(text.c_str()));
 }
 
 TEST(MetaData, HasEveryParameterInTheOrderOfTheTable) {
