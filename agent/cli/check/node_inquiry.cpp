@@ -10,6 +10,8 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <iterator>
+#include <set>
 
 namespace xvm::agent {
 namespace {
@@ -38,6 +40,56 @@ std::string move_to_shared_storage(const std::string& path, const InquiredGuest&
                                 text::shell_word(copy)));
 }
 
+// Only of what runs now: the rest is an error for its guests already.
+bool is_lost_by_a_reboot(virConnectPtr node, HostNeed::Kind kind, const std::string& name) {
+  int autostart = 1;
+  if (kind == HostNeed::Kind::network) {
+    const NetworkHandle network(virNetworkLookupByName(node, name.c_str()));
+    if (network && virNetworkIsActive(network.get()) == 1)
+      virNetworkGetAutostart(network.get(), &autostart);
+  } else {
+    const PoolHandle pool(virStoragePoolLookupByName(node, name.c_str()));
+    if (pool && virStoragePoolIsActive(pool.get()) == 1)
+      virStoragePoolGetAutostart(pool.get(), &autostart);
+  }
+  take_error();
+  return autostart == 0;
+}
+
+std::vector<CheckFinding> review_autostarts(virConnectPtr connection, const NodeAccess& node,
+                                            const std::vector<InquiredGuest>& guests) {
+  std::set<std::pair<HostNeed::Kind, std::string>> used;
+  for (const InquiredGuest& guest : guests) {
+    for (const HostNeed& need : guest.needs) {
+      if (need.kind == HostNeed::Kind::network || need.kind == HostNeed::Kind::pool)
+        used.emplace(need.kind, need.name);
+    }
+  }
+  std::vector<CheckFinding> findings;
+  for (const auto& [kind, name] : used) {
+    if (!is_lost_by_a_reboot(connection, kind, name)) continue;
+    const bool is_network = kind == HostNeed::Kind::network;
+    findings.push_back(
+        {Severity::note, "", node.name,
+         fmt::format(
+             "{} {} has no autostart, so its guests cannot start there after the node reboots",
+             is_network ? "network" : "storage pool", name),
+         node.virsh(
+             fmt::format("{}-autostart {}", is_network ? "net" : "pool", text::shell_word(name)))});
+  }
+  return findings;
+}
+
+// systemd keeps a control group for each running service; the second path is that of version 1.
+bool lacks_our_service(NodeProbe& probe) {
+  for (const std::string root : {"/sys/fs/cgroup", "/sys/fs/cgroup/systemd"}) {
+    if (probe.has(root + "/system.slice/pacemaker.service") != There::yes) continue;
+    return probe.has(root + "/system.slice/ha-xvm.service") == There::no &&
+           probe.has("/usr/lib/systemd/system/ha-xvm.service") == There::yes;
+  }
+  return false;
+}
+
 }  // namespace
 
 NodeInquiry::NodeInquiry(NodeAccess node)
@@ -60,12 +112,21 @@ NodeOverview NodeInquiry::about_itself(const std::vector<InquiredGuest>& guests)
       overview.node.free_huge_kib[*size] = probe_->free_huge_kib(*size);
     }
   }
+  overview.findings = review_autostarts(lease_.get(), node_, guests);
+  if (lacks_our_service(*probe_)) {
+    overview.findings.push_back(
+        {Severity::warning, "", node_.name,
+         "ha-xvm.service is not running, so hung storage is not detected and failed starts are "
+         "not retried there",
+         node_.shell("systemctl start ha-xvm.service")});
+  }
   if (!uses_tls) return overview;
   std::string dates = node_.is_self ? certificate_dates() : "";
   for (const NodeValue& published : certificate_attribute().read().all) {
     if (!node_.is_self && same_node(published.node, node_.name)) dates = published.value;
   }
-  overview.findings = review_certificates(node_.name, dates, std::time(nullptr));
+  std::ranges::move(review_certificates(node_.name, dates, std::time(nullptr)),
+                    std::back_inserter(overview.findings));
   for (const std::string& path : tls_files()) {
     // A server's files may be elsewhere, and it has answered.
     if (path.find("/server") != std::string::npos || probe_->has(path) != There::no) continue;

@@ -168,6 +168,16 @@ way_network_inactive() {
   network_guest
   breaks 'no active network'
 }
+way_network_without_autostart() {
+  bridge n2 && network n2 && n2 "virsh -q net-start $GUEST"
+  network_guest
+  green
+  answer "[f['fix'] for f in all['findings'] if f['node'] == 'n2']" | grep -F "net-autostart $GUEST"
+  n2 "virsh -q net-autostart $GUEST"
+  green
+  answer "[f['fix'] for f in all['findings'] if f['node'] == 'n2']" | fails grep net-autostart
+  fails_over
+}
 way_network_without_its_bridge() {
   bridge n2 && network n2 && n2 "virsh -q net-start $GUEST && ip link delete $(link)"
   network_guest
@@ -452,6 +462,15 @@ way_unprotected_guest() {
   afterwards n2 "virsh destroy other-$GUEST"
   on n1 xvm check >"$BASE/all" || (($? == 3))
   grep -Fx "  fix: xvm protect other-$GUEST" "$BASE/all"
+  is_harmless
+}
+way_service_stopped() {
+  start_guest
+  afterwards n2 'systemctl start ha-xvm.service'
+  n2 'systemctl stop ha-xvm.service'
+  expect '3 yes'
+  findings text | grep -F 'ha-xvm.service is not running'
+  type_fixes
   is_harmless
 }
 way_fence_device_disabled() {
