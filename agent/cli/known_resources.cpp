@@ -359,6 +359,10 @@ Config settings_of(const Options& o) { return o.settings ? *o.settings : load(o.
 
 std::vector<std::string> configured_nodes() { return cib_snapshot()->nodes(); }
 
+bool migrates_under_pacemaker(const std::string& resource) {
+  return pacemaker::allows_migration(cib_snapshot()->configuration(), resource);
+}
+
 bool may_get_storage_from_pacemaker(const std::string& resource) {
   const auto cib = cib_snapshot();
   return pacemaker::follows_other_resources(cib->configuration(), resource);

@@ -34,6 +34,8 @@ Config settings_of(const Options& options);
 // The nodes in Pacemaker's configuration; empty without it.
 std::vector<std::string> configured_nodes();
 
+bool migrates_under_pacemaker(const std::string& resource);
+
 // Whether its disks may appear on a node only when the guest is about to start there.
 bool may_get_storage_from_pacemaker(const std::string& resource);
 

@@ -2,6 +2,7 @@
 
 #include "agent/cli/situation_text.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/cib_review.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/foreign_text.hpp"
@@ -19,22 +20,6 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::size_t kept_bytes = std::size_t{64} * 1024 * 1024;
-
-// Its own word counts first, then that of what it is in, then the default of all.
-bool may_migrate(const pugi::xml_document& cib, const std::string& resource) {
-  constexpr const char* word = "meta_attributes/nvpair[@name='allow-migrate']";
-  pugi::xml_node place;
-  for (const pugi::xpath_node& found : cib.select_nodes("//resources//primitive")) {
-    if (resource == found.node().attribute("id").value()) place = found.node();
-  }
-  for (; place && std::string_view(place.name()) != "resources"; place = place.parent()) {
-    if (const pugi::xpath_node said = place.select_node(word)) {
-      return said.node().attribute("value").as_bool();
-    }
-  }
-  const pugi::xml_node all = cib.select_node("//rsc_defaults").node();
-  return all && all.select_node(word).node().attribute("value").as_bool();
-}
 
 // Puts that node in standby; says why not, where there is no such node.
 std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
@@ -98,7 +83,8 @@ Foresight read_foresight(std::string_view simulated, std::string_view configurat
     const std::string resource = action.attribute("resource").value();
     ForeseenMove move{.action = action.attribute("action").value(),
                       .to = action.attribute("dest").value(),
-                      .may_migrate = may_migrate(cib, resource)};
+                      .may_migrate = pacemaker::allows_migration(
+                          cib.select_node("//configuration").node(), resource)};
     if (move.to.empty() && move.action != "stop") move.to = action.attribute("node").value();
     const std::string_view type = pacemaker::with_id(cib, resource).attribute("type").value();
     move.is_foreign_guest = type == "VirtualDomain" || type == "Xen";

@@ -94,7 +94,7 @@ std::string obstacle_on_target(const Prepared& p, const std::string& target) {
       may_get_storage_from_pacemaker(r.name)) {
     return {};
   }
-  const auto ask = [p, target]() -> std::string {
+  const auto ask = [p, target, migrates = migrates_under_pacemaker(r.name)]() -> std::string {
     const Resource& resource = *p.resource;
     const NewestClaimFile newest =
         AdminFolder(resource.config.admin, resource.name).read_newest_claim();
@@ -105,7 +105,9 @@ std::string obstacle_on_target(const Prepared& p, const std::string& target) {
     const auto source = nodes.at(record->claim.owner);
     if (!source || !nodes.at(to) || is_toolstack(nodes.uri_of(to))) return {};
     const Resolved answer = nodes.at(to)->resolve("ha-xvm-migrate");
-    if (answer.outcome == CallOutcome::unknown) return without_numbers(answer.detail);
+    // A shutdown here and a boot there need no connection between the two.
+    if (answer.outcome == CallOutcome::unknown)
+      return migrates ? without_numbers(answer.detail) : "";
     const Dumped guest = source->dump_definition({record->uuid, {}});
     const auto lacks = lacks_here(nodes.uri_of(to), {guest.definition, guest.live});
     return lacks ? fmt::format("{}", fmt::join(*lacks, "; ")) : "";

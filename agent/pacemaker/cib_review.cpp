@@ -113,9 +113,14 @@ CibOperation CibValues::operation(std::string_view name) const {
   return found;
 }
 
+bool allows_migration(pugi::xml_node configuration, const std::string& resource) {
+  const pugi::xml_node guest = by_id(configuration.child("resources"), "primitive", resource);
+  return guest && is_true(CibValues(configuration, guest).meta("allow-migrate"));
+}
+
 bool follows_other_resources(pugi::xml_node configuration, const std::string& resource) {
   const pugi::xml_node guest = by_id(configuration.child("resources"), "primitive", resource);
-  if (!guest || is_true(CibValues(configuration, guest).meta("allow-migrate"))) return false;
+  if (!guest || allows_migration(configuration, resource)) return false;
   if (guest.parent().attribute("id") && guest.previous_sibling("primitive")) return true;
   const auto ordered = configuration.select_nodes(
       "constraints/rsc_order/@then | constraints/rsc_order//resource_ref/@id");

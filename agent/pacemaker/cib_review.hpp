@@ -54,6 +54,8 @@ class CibValues {
   pugi::xml_node primitive_;
 };
 
+bool allows_migration(pugi::xml_node configuration, const std::string& resource);
+
 // Whether the guest never migrates, and starts only after other resources, such as a Filesystem.
 bool follows_other_resources(pugi::xml_node configuration, const std::string& resource);
 
