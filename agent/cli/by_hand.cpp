@@ -27,13 +27,23 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
+#include <thread>
+
 namespace xvm::agent {
 namespace {
 
 HandEnd refuse(const std::string& why) { return {refused_or_failed, why + "\n"}; }
 
+// Our service reconciles unasked and briefly: that is no reason to turn an administrator away.
 std::string who_is_in_the_way(const Options& o) {
-  const std::string method = running_method(LocalFolder(o.state_folder, o.resource));
+  const LocalFolder folder(o.state_folder, o.resource);
+  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  std::string method = running_method(folder);
+  while (method.starts_with(to_text(Method::reconcile)) && std::chrono::steady_clock::now() < end) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    method = running_method(folder);
+  }
   if (method.empty()) return {};
   return fmt::format("an action of {} is in progress on this node: {}; nothing was done",
                      o.resource, method);

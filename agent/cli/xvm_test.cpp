@@ -8,7 +8,9 @@
 #include <algorithm>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <sstream>
+#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -127,6 +129,18 @@ TEST_F(XvmTest, RefusesToWorkBesideAMethod) {
     EXPECT_THAT(said.errors,
                 StartsWith("xvm: an action of r is in progress on this node: stop (pid "));
   }
+}
+
+TEST_F(XvmTest, WaitsForAReconcileOfTheService) {
+  call({"start"});
+  std::optional service = LocalFolder(path_ + "/state", "r").take_method_lock(0);
+  ASSERT_TRUE(service->sign("reconcile " + identify(::getpid())->to_text()));
+  const std::jthread ends([&service] {
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+    service.reset();
+  });
+  const Said said = xvm({"reconcile", "r"});
+  EXPECT_EQ(said.code, 0) << said.errors;
 }
 
 // How soon is held on real nodes: ci/tests/real_cluster/xvm_test.cpp.
