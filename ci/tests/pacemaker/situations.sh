@@ -40,7 +40,7 @@ seventeen_nodes() {
 # far: a host without Corosync, under pacemaker-remote
 far_is_up() {
   node up far
-  lab shell far apt-get -qq install -y --no-install-recommends "$(lab folder)"/SUNWscxvm_*.deb
+  lab shell far apt-get -qq install -y --no-install-recommends "$(lab package)"
   lab shell far sh -c "dpkg-deb -x $BASE/packages/partial/pacemaker-remote_*.deb /opt/remote &&
     systemd-run --unit=pacemaker_remote /opt/remote/usr/sbin/pacemaker-remoted"
 }
