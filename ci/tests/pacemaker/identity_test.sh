@@ -104,7 +104,6 @@ node_was_down() {
   lab kill n2
   within 200 is_on n1 3
   configure
-  remove_claim u
   # A stop leaves the guest defined if no other place has a copy.
   ! on n1 virsh dominfo "$(uuid 3)" || on n1 virsh undefine "$(uuid 3)"
   define n1 web 5
