@@ -371,6 +371,13 @@ void RealCluster::print_what_happened() const {
                    "/cluster/rgm.log | sed 's/ command=.*//'")
                    .out
             << run("ls -l " + admin_ + "/web-rs").out;
+  for (const std::string& name : options_.nodes) {
+    std::cout << "--- " << name << "\n"
+              << node("exec " + name +
+                      " sh -c 'timeout 5 virsh domstate web --reason; "
+                      "tail -n 5 /var/log/libvirt/qemu/web.log; ps -eLo stat,time,wchan:24,comm'")
+                     .out;
+  }
 }
 
 }  // namespace xvm::real_cluster

@@ -32,7 +32,8 @@ TEST_F(ThreeNodes, BootTheGuestOnceMoreWhenTheTargetDiesBetweenTheMigrationAndIt
   c.hold("B", "start");
   c.rgm("clrg switch -n B web-rg >/dev/null 2>&1 &");
   EXPECT_TRUE(c.eventually([&] { return c.log().find("migrated-away (B)") != std::string::npos; }));
-  EXPECT_TRUE(c.eventually([&] { return c.runs_on() == "B"; }));
+  EXPECT_TRUE(c.eventually([&] { return c.runs_on() == "B"; }))
+      << "on A: " << c.state("A") << ", on B: " << c.state("B");
   c.power_off("B");
   EXPECT_TRUE(c.eventually([&] { return c.boots().size() == 2; }));
   const std::string node = comes_online_on();
