@@ -46,11 +46,13 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
   if (needs.outcome != CallOutcome::ok) return {{Passage::unknown, needs.detail}};
   const std::string target_uri = Hypervisors(r, nullptr).uri_of(node_called(to, r.nodes));
   const Dumped guest = source->dump_definition(key);
-  if (const auto lacks = is_toolstack(target_uri)
-                             ? std::nullopt
-                             : lacks_here(target_uri, {guest.definition, guest.live})) {
+  const auto lacks = is_toolstack(target_uri)
+                         ? std::nullopt
+                         : lacks_here(target_uri, {guest.definition, guest.live});
+  if (lacks && !lacks->empty()) {
     outlook.lacks = fmt::format("{}", fmt::join(*lacks, "; "));
   } else if (outlook.verdict.passage > Passage::paused) {
+    // These needs include what was hot-plugged.
     const HomeAnswer home = target->could_boot(needs.needs, {});
     if (!home.could_boot) outlook.lacks = home.detail;
   }

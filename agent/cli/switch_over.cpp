@@ -132,7 +132,8 @@ Failure failure_since(const Prepared& p, const std::string& began) {
     return {fmt::format("{} on {}: {}{}{}", to_text(d.method), d.node,
                         d.refusal.empty() ? to_text(d.reason) : "refused",
                         because.empty() ? "" : ": ", because),
-            d.reason == Reason::called_off || tells_of_abort(because_of(d))};
+            d.reason == Reason::called_off || because.starts_with(to_text(Reason::called_off)) ||
+                tells_of_abort(because_of(d))};
   }
   return {};
 }

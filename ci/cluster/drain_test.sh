@@ -150,13 +150,14 @@ endless_copy() {
 metadata() {
   virsh_here 'snapshot-list web --parent; snapshot-current web --name; checkpoint-list web --parent'
 }
+has_its_metadata() { metadata | diff "$BASE/metadata" -; }
 snapshots() {
   overlay first
   overlay second
   metadata >"$BASE/metadata"
   plan_says 'while it runs'
   migrates
-  metadata | diff "$BASE/metadata" -
+  has_its_metadata
 }
 aborted_copy() {
   virsh_here migrate-setspeed web 1
@@ -165,7 +166,7 @@ aborted_copy() {
   xvm switch "$RESOURCE" --cancel
   fails wait "$SWITCH"
   virsh_here migrate-setspeed web 10000
-  metadata | diff "$BASE/metadata" -
+  within "$PATIENCE_S" has_its_metadata # the next monitor restores it
   runs_on
 }
 # The first write to a new overlay needs room.
@@ -198,7 +199,7 @@ local_disk() {
   within "$PATIENCE_S" has_booted
   find_guest
   within "$PATIENCE_S" has_ticked "$(ticks)"
-  metadata | diff "$BASE/metadata" -
+  has_its_metadata
   lab witness web
 }
 
