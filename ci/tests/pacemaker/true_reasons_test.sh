@@ -59,7 +59,12 @@ refused() {
 fresh() {
   agent stop >/dev/null
   ci/node virsh A undefine web >/dev/null 2>&1 || true
-  rm -rf "$admin"/web/* "$admin/.guests" "$XVM_LAB"/nodes/?/xvm
+  rm -rf "$admin"/web/* "$admin"/.{guests,definitions} "$XVM_LAB"/nodes/?/xvm
+  for node in A B; do
+    # shellcheck disable=SC2016 # for the node's shell
+    ci/node exec "$node" sh -c 'for one in $(virsh -q secret-list | cut -d" " -f2); do
+      virsh -q secret-undefine "$one"; done'
+  done
 }
 starts() {
   agent start
@@ -124,7 +129,7 @@ case_silent_peer() {
 }
 case_unknown_peer() {
   definition
-  refused '^B .*resolve address' 'the host name' 'peer_uri=qemu+tcp://%n.nowhere/system'
+  refused '^B .*Unable to resolve' 'the host name' 'peer_uri=qemu+tcp://%n.nowhere/system'
   starts
 }
 case_admin_gone() {
