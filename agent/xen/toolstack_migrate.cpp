@@ -360,7 +360,8 @@ Called ToolstackHypervisor::migrate(const DomainKey& key, const MigrationOrder& 
   const NodeLock lock = NodeLock::take(folder_.lock_of(key.uuid), 500);
   if (!lock.held()) return refused("the domain is being migrated: " + lock.status().text);
   ::unlink(folder_.abort_of(key.uuid).c_str());
-  RemoteToolstack peer(target, tools_.mark_of(key.uuid), 5'000);
+  // A login alone takes 5 s where a name server does not answer.
+  RemoteToolstack peer(target, tools_.mark_of(key.uuid), 15'000);
   const Looked before = peer.observe(key);
   if (before.seen.activity != Activity::inactive) {
     return refused(before.detail.empty() ? "the domain is active on the target" : before.detail);
