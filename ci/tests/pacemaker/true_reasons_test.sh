@@ -11,6 +11,7 @@ bin=${XVM_PROGRAMS:-$PWD/build/release/bin}
 admin=$(ci/node admin path)
 disk=$BASE/web.img
 xml=$BASE/web.xml
+BRIEFLY=CRM_meta_timeout=25000 # a start waits for storage as long as it may
 
 # definition [WHAT]: the guest's, with that put into its devices
 definition() {
@@ -75,7 +76,7 @@ starts() {
 case_missing_disk() {
   definition "$(disk_of file "file='$disk'")"
   rm -f "$disk"
-  refused "web.img'.*No such file" 'file in the message'
+  refused 'web.img is missing' 'mount it' "$BRIEFLY"
   truncate -s 1M "$disk" && chmod a+rw "$disk"
   starts
 }
@@ -84,13 +85,13 @@ case_disk_in_use() {
   definition "$(disk_of file "file='$disk'")"
   ci/node domain other | sed "s#<devices>#&$(disk_of file "file='$disk'")#" >"$BASE/other.xml"
   ci/node virsh A create "$BASE/other.xml"
-  refused 'Failed to get "write" lock' 'see the full error'
+  refused 'web.img is locked' 'stop what uses the image' "$BRIEFLY"
   ci/node virsh A destroy other
   starts
 }
 case_no_such_pool() {
   definition "$(disk_of volume "pool='silver' volume='web'")"
-  refused "Storage pool not found.*silver" 'virsh pool-define, virsh pool-start'
+  refused 'no active storage pool silver' 'restore the path' "$BRIEFLY"
   mkdir -p "$BASE/silver"
   ci/node virsh A pool-define-as silver dir --target "$BASE/silver"
   ci/node virsh A pool-start silver
