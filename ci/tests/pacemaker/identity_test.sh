@@ -115,14 +115,15 @@ node_was_down() {
   visits_both 5
 }
 back_to_virtual_domain() {
-  local file=/etc/libvirt/qemu/$STORE-shop.xml
+  local file=/etc/libvirt/qemu/$STORE-shop.xml home=n1
   define n1 shop 6 && define n2 shop 6
   replace "$(primitive "$STORE-v" heartbeat VirtualDomain "config=$file" migration_transport=tcp \
     hypervisor=qemu:///system autoset_utilization_{cpu,hv_memory,host_memory}=false)"
   rest
   on n1 xvm take-over --from VirtualDomain --dry-run | grep "libvirt deletes $file"
   on n1 xvm take-over --from VirtualDomain
-  on n1 crm_resource -r "$STORE-v" --validate -V 2>&1 | grep 'libvirt deletes'
+  is_on n1 6 || home=n2 # the other node's file may be gone already
+  on "$home" crm_resource -r "$STORE-v" --validate -V 2>&1 | grep 'libvirt deletes'
   visits_both 6
   role v Stopped
   fails on n1 test -e "$file"
