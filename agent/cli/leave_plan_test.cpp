@@ -40,7 +40,7 @@ constexpr const char* configuration = R"(<cib><configuration>
       <meta_attributes><nvpair name="allow-migrate" value="false"/></meta_attributes></group>
     <primitive id="mail">
       <meta_attributes><nvpair name="allow-migrate" value="false"/></meta_attributes></primitive>
-    <primitive id="test"/>
+    <primitive id="test"/><primitive id="db"/>
   </resources></configuration></cib>)";
 
 std::string plan_by_pacemaker(const std::vector<Situation>& all) {
