@@ -109,7 +109,7 @@ constexpr std::array reason_words{
     ReasonWords{"a disk stayed locked by another process, or by a node that failed",
                 "stop what uses the image; with NFS 3, see storage"},
     ReasonWords{"a disk is missing, unresponsive or unreadable on that node",
-                "mount it, or restore the path to it"},
+                "mount it, restore its path, or start its pool (virsh pool-start)"},
     ReasonWords{"a DRBD peer stayed Primary",
                 "drbdadm secondary there, if the guest does not run there"},
     ReasonWords{"this side of the DRBD mirror may lack writes",

@@ -77,11 +77,13 @@ std::string exit_reason(const Finish& finish, const std::vector<std::string>& no
   // What is said of a veto is too long for Pacemaker, and cut it would advise wrongly.
   const std::string_view why =
       because.empty() || definitions::is_veto(finish.reason) ? sentence.advice : because;
-  // The usual cause in a new cluster is a node that only votes.
-  if (finish.reason == Reason::peer_not_proven && !because.empty()) {
-    return fmt::format("{} (xvm check has the fix): {}", sentence.what, why);
-  }
-  return why.empty() ? sentence.what : fmt::format("{}: {}", sentence.what, why);
+  const std::string reason =
+      why.empty() ? sentence.what : fmt::format("{}: {}", sentence.what, why);
+  // The usual cause in a new cluster is a node that only votes. The hint must not push it out.
+  constexpr std::string_view hint = " (see xvm check)";
+  const bool is_hinted = finish.reason == Reason::peer_not_proven && !because.empty() &&
+                         reason.size() + hint.size() <= longest_reason;
+  return is_hinted ? reason + std::string(hint) : reason;
 }
 
 // The end of a foreign sentence says why, ours begin with what is so.

@@ -29,6 +29,13 @@ TEST(ExitReason, NamesTheNodeThatItIsAbout) {
               StartsWith("n2 has not confirmed that the guest is off"));
 }
 
+TEST(ExitReason, PointsToCheckOnlyWhereTheCauseLeavesRoom) {
+  const Finish finish{Result::failed, Reason::peer_not_proven, NodeId{1}};
+  const std::string cause(80, 'c');
+  EXPECT_THAT(exit_reason(finish, {"n1", "n2"}, "refused"), HasSubstr("refused (see xvm check)"));
+  EXPECT_THAT(fitted(exit_reason(finish, {"n1", "n2"}, cause)), testing::EndsWith(cause));
+}
+
 TEST(ExitReason, IsASentenceForEveryReason) {
   for (std::size_t i = 0; i < enum_count<Reason>; ++i) {
     const auto reason = static_cast<Reason>(i);

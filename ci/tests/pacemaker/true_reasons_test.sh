@@ -91,7 +91,7 @@ case_disk_in_use() {
 }
 case_no_such_pool() {
   definition "$(disk_of volume "pool='silver' volume='web'")"
-  refused 'no active storage pool silver' 'restore the path' "$BRIEFLY"
+  refused 'no active storage pool silver' 'virsh pool-start' "$BRIEFLY"
   mkdir -p "$BASE/silver"
   ci/node virsh A pool-define-as silver dir --target "$BASE/silver"
   ci/node virsh A pool-start silver
@@ -130,7 +130,7 @@ case_silent_peer() {
 }
 case_unknown_peer() {
   definition
-  refused '^B .*Unable to resolve' 'the host name' 'peer_uri=qemu+tcp://%n.nowhere/system'
+  refused '^B .*resolve address' 'the host name' 'peer_uri=qemu+tcp://%n.nowhere/system'
   starts
 }
 case_admin_gone() {
