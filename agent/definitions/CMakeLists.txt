@@ -26,6 +26,7 @@ xvm_room(agent_definitions
 
 xvm_test(agent_definitions_test
   SOURCES
+    backing_chain_test.cpp
     disk_images_test.cpp
     domain_file_test.cpp
     keeper_test.cpp

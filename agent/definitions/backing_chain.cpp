@@ -12,12 +12,12 @@
 namespace xvm::agent {
 namespace {
 
-BackingFile backing_file_of(const std::string& path) {
+std::string header_of(const std::string& path) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
   std::string header(qcow2_header_bytes, '\0');
   const ssize_t size = file.valid() ? ::pread(file.get(), header.data(), header.size(), 0) : 0;
   header.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-  return backing_file_in(header);
+  return header;
 }
 
 // As QEMU's path_has_protocol(): "nbd:host:10809", "json:{...}".
@@ -32,10 +32,12 @@ std::vector<DiskImage> backing_chain_of(DiskImage image) {
   constexpr std::size_t deepest = 200;  // libvirt's limit
   std::vector<DiskImage> chain;
   while (image.format == "qcow2" && chain.size() < deepest) {
-    const BackingFile backing = backing_file_of(image.path);
+    const BackingFile backing = backing_file_in(header_of(image.path));
     if (backing.name.empty() || has_protocol(backing.name)) break;
     image.path = std::filesystem::path(image.path).parent_path() / backing.name;
-    image.format = backing.format.empty() ? "raw" : backing.format;
+    image.format = backing.format;
+    // Older versions of qemu-img did not record it, and QEMU then goes by the file's content.
+    if (image.format.empty()) image.format = is_qcow2(header_of(image.path)) ? "qcow2" : "raw";
     chain.push_back(image);
   }
   return chain;

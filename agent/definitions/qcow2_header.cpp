@@ -38,10 +38,12 @@ std::string plain_name(const std::string& name) {
 
 }  // namespace
 
+bool is_qcow2(std::string_view header) { return header.starts_with("QFI\xfb"); }
+
 BackingFile backing_file_in(std::string_view header) {
   constexpr std::uint64_t backing_format = 0xe2792aca;
   const std::uint64_t name_at = big_endian(header, 8, 8);
-  if (!header.starts_with("QFI\xfb") || name_at == 0) return {};
+  if (!is_qcow2(header) || name_at == 0) return {};
   BackingFile backing{plain_name(text_at(header, name_at, big_endian(header, 16, 4)))};
   std::uint64_t at = big_endian(header, 4, 4) >= 3 ? big_endian(header, 100, 4) : 72;
   while (at < name_at && big_endian(header, at, 4) != 0) {

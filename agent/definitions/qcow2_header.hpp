@@ -17,6 +17,8 @@ struct BackingFile {
   friend bool operator==(const BackingFile&, const BackingFile&) = default;
 };
 
+bool is_qcow2(std::string_view header);
+
 BackingFile backing_file_in(std::string_view header);
 
 }  // namespace xvm::agent
