@@ -22,6 +22,17 @@
 namespace xvm::agent {
 namespace {
 
+// Why the target could not even boot the guest. `needs` includes what was hot-plugged.
+std::string lacks_of(Hypervisor& target, const std::string& target_uri, const Dumped& guest,
+                     const TargetNeeds& needs) {
+  const auto lacks = is_toolstack(target_uri)
+                         ? std::nullopt
+                         : lacks_here(target_uri, {guest.definition, guest.live});
+  if (lacks && !lacks->empty()) return fmt::format("{}", fmt::join(*lacks, "; "));
+  const HomeAnswer home = target.could_boot(needs, {});
+  return home.could_boot ? "" : home.detail;
+}
+
 // The migration's own questions: the claim, the guest, the target.
 MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* target,
                             const std::string& to) {
@@ -45,17 +56,7 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
   const NeedsAnswer needs = source->describe_needs(key);
   if (needs.outcome != CallOutcome::ok) return {{Passage::unknown, needs.detail}};
   const std::string target_uri = Hypervisors(r, nullptr).uri_of(node_called(to, r.nodes));
-  const Dumped guest = source->dump_definition(key);
-  const auto lacks = is_toolstack(target_uri)
-                         ? std::nullopt
-                         : lacks_here(target_uri, {guest.definition, guest.live});
-  if (lacks && !lacks->empty()) {
-    outlook.lacks = fmt::format("{}", fmt::join(*lacks, "; "));
-  } else if (outlook.verdict.passage > Passage::paused) {
-    // These needs include what was hot-plugged.
-    const HomeAnswer home = target->could_boot(needs.needs, {});
-    if (!home.could_boot) outlook.lacks = home.detail;
-  }
+  outlook.lacks = lacks_of(*target, target_uri, source->dump_definition(key), needs.needs);
   if (outlook.verdict.passage > Passage::paused) return outlook;
   const TargetAnswer checked = target->check_target(needs.needs);
   if (first_fault(checked.report))
@@ -110,9 +111,10 @@ std::string obstacle_on_target(const Prepared& p, const std::string& target) {
     // A shutdown here and a boot there need no connection between the two.
     if (answer.outcome == CallOutcome::unknown)
       return migrates ? without_numbers(answer.detail) : "";
-    const Dumped guest = source->dump_definition({record->uuid, {}});
-    const auto lacks = lacks_here(nodes.uri_of(to), {guest.definition, guest.live});
-    return lacks ? fmt::format("{}", fmt::join(*lacks, "; ")) : "";
+    const DomainKey key{record->uuid, {}};
+    const NeedsAnswer needs = source->describe_needs(key);
+    if (needs.outcome != CallOutcome::ok) return {};
+    return lacks_of(*nodes.at(to), nodes.uri_of(to), source->dump_definition(key), needs.needs);
   };
   return bounded(10'000, ask).value_or("");
 }
