@@ -159,21 +159,46 @@ std::string NodeProbe::capability(const std::string& query) {
   return pugi::xpath_query(query.c_str()).evaluate_string(document.child("capabilities"));
 }
 
+std::vector<RunningGuest> NodeProbe::running() {
+  std::vector<RunningGuest> guests;
+  for (const ProbedDomain& listed : domains()) {
+    if (!listed.is_active) continue;
+    const DomainHandle domain(virDomainLookupByUUIDString(node_, listed.uuid.c_str()));
+    const CText xml(domain ? virDomainGetXMLDesc(domain.get(), 0) : nullptr);
+    if (!xml) take_error();
+    guests.push_back({listed.name, listed.uuid, xml ? xml.get() : ""});
+  }
+  return guests;
+}
+
+bool NodeProbe::lacks_autostart(HostNeed::Kind kind, const std::string& name) {
+  int autostart = 1;
+  if (kind == HostNeed::Kind::network) {
+    const NetworkHandle network(virNetworkLookupByName(node_, name.c_str()));
+    if (network && virNetworkIsActive(network.get()) == 1)
+      virNetworkGetAutostart(network.get(), &autostart);
+  } else {
+    const PoolHandle pool(virStoragePoolLookupByName(node_, name.c_str()));
+    if (pool && virStoragePoolIsActive(pool.get()) == 1)
+      virStoragePoolGetAutostart(pool.get(), &autostart);
+  }
+  take_error();
+  return autostart == 0;
+}
+
 std::string NodeProbe::user_of(const HostNeed& need) {
   if (!in_use_) {
     in_use_.emplace();
-    for (const ProbedDomain& listed : domains()) {
-      if (!listed.is_active) continue;
-      const DomainHandle domain(virDomainLookupByUUIDString(node_, listed.uuid.c_str()));
-      pugi::xml_document live =
-          parsed_answer(CText(domain ? virDomainGetXMLDesc(domain.get(), 0) : nullptr));
+    for (const RunningGuest& guest : running()) {
+      pugi::xml_document live;
+      (void)live.load_string(guest.live_xml.c_str());
       // A port that libvirt chose is taken like any other.
       for (const pugi::xpath_node& found : live.select_nodes("/domain/devices/graphics")) {
         found.node().remove_attribute("autoport");
       }
       std::ostringstream xml;
       live.print(xml);
-      for (HostNeed& used : needs_of(xml.str())) in_use_->emplace(listed.name, std::move(used));
+      for (HostNeed& used : needs_of(xml.str())) in_use_->emplace(guest.name, std::move(used));
     }
   }
   for (const auto& [name, used] : *in_use_) {

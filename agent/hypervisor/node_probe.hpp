@@ -40,6 +40,12 @@ struct ProbedDomain {
   bool is_active = false;
 };
 
+struct RunningGuest {
+  std::string name{};
+  std::string uuid{};
+  std::string live_xml{};
+};
+
 struct HostMemory {
   std::uint64_t total_kib = 0;  // 0: not known
   std::uint64_t available_kib = 0;
@@ -59,6 +65,9 @@ class NodeProbe {
 
   There has(const std::string& path);
   const std::vector<ProbedDomain>& domains();
+  std::vector<RunningGuest> running();
+  // A network or pool that is active now, and will not be after the node reboots.
+  bool lacks_autostart(HostNeed::Kind kind, const std::string& name);
   HostMemory memory();
   std::uint64_t free_huge_kib(const std::string& page_kib);
   // Empty: not known.

@@ -2,7 +2,6 @@
 
 #include "agent/definitions/disk_images.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/hypervisor/node_probe.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -52,16 +51,7 @@ std::vector<RunningGuest> running_guests(const std::string& uri) {
   if (uri.empty() || is_toolstack(uri)) return {};
   const LibvirtConnection::Opened opened = LibvirtConnection({uri}).open();
   if (!opened.lease) return {};
-  NodeProbe probe(opened.lease.get(), host_of_uri(uri));
-  std::vector<RunningGuest> guests;
-  for (const ProbedDomain& listed : probe.domains()) {
-    if (!listed.is_active) continue;
-    const DomainHandle domain(virDomainLookupByUUIDString(opened.lease.get(), listed.uuid.c_str()));
-    const CText xml(domain ? virDomainGetXMLDesc(domain.get(), 0) : nullptr);
-    if (!xml) take_error();
-    guests.push_back({listed.name, listed.uuid, xml ? xml.get() : ""});
-  }
-  return guests;
+  return NodeProbe(opened.lease.get(), host_of_uri(uri)).running();
 }
 
 }  // namespace xvm::agent

@@ -1,6 +1,8 @@
 // Who writes to which disk: two guests on one disk destroy its data.
 #pragma once
 
+#include "agent/hypervisor/node_probe.hpp"
+
 #include <string>
 #include <vector>
 
@@ -8,12 +10,6 @@ namespace xvm::agent {
 
 // The disks that it writes to and that are not marked <shareable/>, by path, volume or URL. Pure.
 std::vector<std::string> exclusive_disks(const std::string& definition);
-
-struct RunningGuest {
-  std::string name{};
-  std::string uuid{};
-  std::string live_xml{};
-};
 
 // All of that libvirt's, whoever manages them. None: it does not answer, or is Xen's toolstack.
 // Blocks as long as the daemon does.

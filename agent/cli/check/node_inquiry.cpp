@@ -40,23 +40,7 @@ std::string move_to_shared_storage(const std::string& path, const InquiredGuest&
                                 text::shell_word(copy)));
 }
 
-// Only of what runs now: the rest is an error for its guests already.
-bool is_lost_by_a_reboot(virConnectPtr node, HostNeed::Kind kind, const std::string& name) {
-  int autostart = 1;
-  if (kind == HostNeed::Kind::network) {
-    const NetworkHandle network(virNetworkLookupByName(node, name.c_str()));
-    if (network && virNetworkIsActive(network.get()) == 1)
-      virNetworkGetAutostart(network.get(), &autostart);
-  } else {
-    const PoolHandle pool(virStoragePoolLookupByName(node, name.c_str()));
-    if (pool && virStoragePoolIsActive(pool.get()) == 1)
-      virStoragePoolGetAutostart(pool.get(), &autostart);
-  }
-  take_error();
-  return autostart == 0;
-}
-
-std::vector<CheckFinding> review_autostarts(virConnectPtr connection, const NodeAccess& node,
+std::vector<CheckFinding> review_autostarts(NodeProbe& probe, const NodeAccess& node,
                                             const std::vector<InquiredGuest>& guests) {
   std::set<std::pair<HostNeed::Kind, std::string>> used;
   for (const InquiredGuest& guest : guests) {
@@ -67,7 +51,7 @@ std::vector<CheckFinding> review_autostarts(virConnectPtr connection, const Node
   }
   std::vector<CheckFinding> findings;
   for (const auto& [kind, name] : used) {
-    if (!is_lost_by_a_reboot(connection, kind, name)) continue;
+    if (!probe.lacks_autostart(kind, name)) continue;
     const bool is_network = kind == HostNeed::Kind::network;
     findings.push_back(
         {Severity::note, "", node.name,
@@ -101,9 +85,8 @@ NodeInquiry::NodeInquiry(NodeAccess node)
 
 NodeOverview NodeInquiry::about_itself(const std::vector<InquiredGuest>& guests) {
   if (!probe_) return {};
-  NodeOverview overview{.node = {probe_->memory()},
-                        .domains = probe_->domains(),
-                        .running = running_guests(node_.uri)};
+  NodeOverview overview{
+      .node = {probe_->memory()}, .domains = probe_->domains(), .running = probe_->running()};
   bool uses_tls = false;
   for (const InquiredGuest& one : guests) {
     uses_tls = uses_tls || std::ranges::any_of(one.nodes, uses_tls_files, &NodeAccess::uri);
@@ -112,7 +95,7 @@ NodeOverview NodeInquiry::about_itself(const std::vector<InquiredGuest>& guests)
       overview.node.free_huge_kib[*size] = probe_->free_huge_kib(*size);
     }
   }
-  overview.findings = review_autostarts(lease_.get(), node_, guests);
+  overview.findings = review_autostarts(*probe_, node_, guests);
   if (lacks_our_service(*probe_)) {
     overview.findings.push_back(
         {Severity::warning, "", node_.name,

@@ -86,6 +86,15 @@ way_read_only_mount() {
   green n2
   fails_over
 }
+advises_autostart() { # net|pool
+  local fixes="[f['fix'] for f in all['findings'] if f['node'] == 'n2']"
+  green
+  answer "$fixes" | grep -F "$1-autostart $GUEST"
+  n2 "virsh -q $1-autostart $GUEST"
+  green
+  answer "$fixes" | fails grep -F "$1-autostart"
+  fails_over
+}
 volume_guest() {
   pool n1
   n1 "mv $(shared_image) /srv/vm/$GUEST && virsh -q pool-start $GUEST"
@@ -100,6 +109,11 @@ way_pool_inactive() {
   pool n2
   volume_guest
   breaks 'no active storage pool'
+}
+way_pool_without_autostart() {
+  volume_guest
+  pool n2 && n2 "virsh -q pool-start $GUEST"
+  advises_autostart pool
 }
 way_pool_not_refreshed() {
   pool n2 && n2 "virsh -q pool-start $GUEST"
@@ -171,12 +185,7 @@ way_network_inactive() {
 way_network_without_autostart() {
   bridge n2 && network n2 && n2 "virsh -q net-start $GUEST"
   network_guest
-  green
-  answer "[f['fix'] for f in all['findings'] if f['node'] == 'n2']" | grep -F "net-autostart $GUEST"
-  n2 "virsh -q net-autostart $GUEST"
-  green
-  answer "[f['fix'] for f in all['findings'] if f['node'] == 'n2']" | fails grep net-autostart
-  fails_over
+  advises_autostart net
 }
 way_network_without_its_bridge() {
   bridge n2 && network n2 && n2 "virsh -q net-start $GUEST && ip link delete $(link)"
