@@ -89,23 +89,28 @@ lab_ensure() {
   : >"$LAB/complete"
 }
 
-# lab_claim_number: sets CLAIMED. ln -s is atomic; a number whose network the host uses is left out.
+# lab_claim_number: sets CLAIMED; a number whose network the host uses is left out. The cable's name
+# decides between labs that have different registries.
 lab_claim_number() {
+  local said
   for ((CLAIMED = 1; CLAIMED < 255; CLAIMED++)); do
     [[ -L $REGISTRY/$CLAIMED || -e /sys/class/net/xvm$CLAIMED ]] && continue
     [[ -z $(ip -4 route show root "10.77.$CLAIMED.0/24") ]] || continue
     mkdir -p "$REGISTRY"
-    ln -sT -- "$LAB" "$REGISTRY/$CLAIMED" 2>/dev/null && return 0
+    ln -sT -- "$LAB" "$REGISTRY/$CLAIMED" 2>/dev/null || continue
+    said=$(ip link add "xvm$CLAIMED" type veth peer name "xvm$CLAIMED-lab" 2>&1) && return 0
+    rm -f -- "${REGISTRY:?}/$CLAIMED"
+    [[ -e /sys/class/net/xvm$CLAIMED ]] || fail "cannot create the interface xvm$CLAIMED: $said"
   done
   fail "all 254 networks 10.77.x.0/24 are taken: 'ci/node down --all' ends every lab here"
 }
 
-# lab_wire NUMBER: a bridge in the lab's namespace, and a cable from it to the host.
+# lab_wire NUMBER: a bridge in the lab's namespace, and the cable from it to the host.
 lab_wire() {
   local init
   init=$(recorded_pid "$LAB/init")
-  ip link add "xvm$1" type veth peer name host netns "$init"
   ip -batch - <<X
+link set xvm$1-lab netns $init name host
 link set xvm$1 alias "${LAB:0:250}"
 addr add 10.77.$1.254/24 dev xvm$1
 link set xvm$1 up

@@ -106,11 +106,11 @@ terminated_run() {
   exits 143 wait "$run" && nothing_is_left
 }
 
-two_labs_side_by_side() {
+two_labs_side_by_side() { # [REGISTRY]: of the second
   local one two failed=0
   "$NODE" --lab one run -- "$NODE" virsh A list &
   one=$!
-  "$NODE" --lab two run -- "$NODE" exec A hostname &
+  XVM_LAB_REGISTRY=${1:-$XVM_LAB_REGISTRY} "$NODE" --lab two run -- "$NODE" exec A hostname &
   two=$!
   wait "$one" || failed=1
   wait "$two" || failed=1
@@ -242,6 +242,7 @@ check 'down' node down
 check 'nothing is left' nothing_is_left
 check 'down of nothing is fine' node down
 check 'two labs side by side' two_labs_side_by_side
+check '... also with a registry each' two_labs_side_by_side "$BASE/second-registry"
 check 'a lab below /run' lab_below_run
 check 'run gives the exit code of its command' exits 7 "$NODE" run -- sh -c 'exit 7'
 check 'run ends what it started when terminated' terminated_run
