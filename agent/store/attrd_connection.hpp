@@ -1,5 +1,5 @@
 // Requests to Pacemaker's attribute manager from this process, through the public IPC functions of
-// libcrmcommon. To start attrd_updater costs a hundred times as much as its request, and a live
+// libcrmcommon. To start attrd_updater costs far more than its request, and a live
 // migration makes 16 of them. The library is loaded at run time, because its name changes with
 // Pacemaker's major version. The messages are those that Pacemaker Remote nodes of other versions
 // send, so they stay compatible.
