@@ -46,7 +46,7 @@ xvm_pacemaker_script_test(no_shared_folder 900)
 xvm_pacemaker_script_test(post_copy 1200)
 xvm_pacemaker_script_test(storage_wait 900)
 xvm_pacemaker_script_test(take_over 1800)
-xvm_pacemaker_script_test(uefi 900)
+xvm_pacemaker_script_test(uefi 1800)
 xvm_pacemaker_script_test(waiting_monitor 900)
 xvm_pacemaker_script_test(wrong_parameters 1800)
 

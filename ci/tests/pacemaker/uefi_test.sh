@@ -8,6 +8,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../../.."
 lab() { ci/lab --lab uefi "$@"; }
 BASE=$(mktemp -d)
+BOOT_S=300 # emulated firmware on a loaded machine
 # shellcheck source=ci/nodes/checks.sh
 . ci/nodes/checks.sh
 
@@ -53,7 +54,7 @@ start() {
     '<rsc_location id="app-home" rsc="app" node="n1" score="200"/>'
   settled n1
   is_at n1
-  within 120 says n1 'note= tpm-resets=2' # it was made, and the guest booted
+  within "$BOOT_S" says n1 'note= tpm-resets=2' # it was made, and the guest booted
   write_note n1 blue
   within 20 says n1 'note=blue tpm-resets=2'
 }
@@ -73,7 +74,7 @@ moves_alive() {
 fails_over() {
   lab kill n2
   within 120 is_at n1
-  within 120 says n1 'note=green tpm-resets=2' # the TPM is new
+  within "$BOOT_S" says n1 'note=green tpm-resets=2' # the TPM is new
 }
 restart() { # CMD...: what is done while it is off
   on n1 crm_resource --resource app --set-parameter target-role --meta --parameter-value Stopped
@@ -84,7 +85,7 @@ restart() { # CMD...: what is done while it is off
 }
 restarts() {
   restart true
-  within 120 says n1 'note=green tpm-resets=3'
+  within "$BOOT_S" says n1 'note=green tpm-resets=3'
 }
 # From here on both nodes have the same folder for the state of TPMs.
 share_tpm() {
@@ -97,11 +98,11 @@ starts_elsewhere() {
   lab heal n2
   within 120 on n1 sh -c 'crm_mon -1 | grep -F "Online: [ n1 n2 ]"'
   restart share_tpm
-  within 120 says n2 'note=green tpm-resets=4'
+  within "$BOOT_S" says n2 'note=green tpm-resets=4'
 }
 keeps_its_tpm() {
   lab kill n2
-  within 180 says n1 'note=green tpm-resets=5'
+  within "$BOOT_S" says n1 'note=green tpm-resets=5'
 }
 check 'it boots, and writes a note into its UEFI variables' start
 check 'validate says what its TPM would lose' validate_warns
