@@ -2,6 +2,8 @@
 
 #include "agent/config/config_file.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -225,8 +227,17 @@ void review_meta(const std::string& resource, const CibValues& guest, Deviations
     const bool is_endless = std::string_view(name) == "migration-threshold" && value == "INFINITY";
     if (value.empty() || value == "0" || is_endless) deviates(name, value);
   }
+}
+
+void review_management(pugi::xml_node primitive, const CibValues& guest, Deviations& found) {
+  const std::string resource = primitive.attribute("id").value();
   const std::string managed = guest.meta("is-managed");
-  if (!managed.empty() && !is_true(managed)) {
+  if (is_ours(hold_of(primitive))) {
+    found.push_back({false,
+                     "the agent keeps it unmanaged after a failed or cancelled migration, and it "
+                     "still fails over; is-managed=true would let Pacemaker shut it down, even if "
+                     "no other node can boot it"});
+  } else if (!managed.empty() && !is_true(managed)) {
     found.push_back({true, "is-managed=false: the cluster does not recover this guest", false, true,
                      set_meta(resource, "is-managed", "true")});
   }
@@ -288,7 +299,14 @@ Deviations review_cluster(pugi::xml_node configuration) {
   review_fencing(configuration, found);
   const std::string quorum = cluster_option(configuration, "no-quorum-policy");
   if (quorum == "ignore") found.push_back(deviating_option(true, "no-quorum-policy", quorum));
-  if (is_true(cluster_option(configuration, "maintenance-mode"))) {
+  const bool is_in_maintenance = is_true(cluster_option(configuration, "maintenance-mode"));
+  // To end its maintenance mode manually would skip the proof that no guest is started twice.
+  if (has_unfinished_take_over(configuration)) {
+    found.push_back({is_in_maintenance,
+                     fmt::format("xvm take-over is still running, or was killed{}",
+                                 is_in_maintenance ? ": the cluster recovers no guest" : ""),
+                     false, is_in_maintenance, "xvm take-over --from VirtualDomain"});
+  } else if (is_in_maintenance) {
     found.push_back({true, "the cluster is in maintenance mode: it recovers no guest", false, true,
                      set_option("maintenance-mode", "false")});
   }
@@ -300,6 +318,7 @@ Deviations review_guest(pugi::xml_node configuration, pugi::xml_node primitive) 
   Deviations found;
   review_migration_limit(configuration, guest, found);
   review_meta(primitive.attribute("id").value(), guest, found);
+  review_management(primitive, guest, found);
   review_operations(guest, found);
   return found;
 }

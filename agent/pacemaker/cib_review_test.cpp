@@ -40,6 +40,26 @@ TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
               advises("recommended: allow-migrate=false"));
 }
 
+TEST(ReviewOfACib, OffersToEndAnAdministratorsHoldButNotTheAgents) {
+  const std::string pair = R"(name="allow-migrate" value="true"/>)";
+  const auto held_by = [&](const std::string& attributes) {
+    return review_with(pair, pair + R"(<nvpair name="is-managed" )" + attributes + "/>");
+  };
+  EXPECT_THAT(held_by(R"(id="m" value="false")"),
+              ElementsAre(Field(&Deviation::cure, HasSubstr("is-managed"))));
+  const auto ours = held_by(R"(id="m.xvm-retry" value="Off")");
+  EXPECT_THAT(ours, advises("the agent keeps it unmanaged"));
+  EXPECT_THAT(ours, ElementsAre(Field(&Deviation::cure, IsEmpty())));
+}
+
+TEST(ReviewOfACib, LeavesTheMaintenanceModeOfATakeOverToThatCommand) {
+  const auto found = review_with("</cluster_property_set>",
+                                 R"(<nvpair name="maintenance-mode" value="true"/>
+    </cluster_property_set><cluster_property_set id="xvm-take-over"/>)");
+  EXPECT_THAT(found, grave("recovers no guest"));
+  EXPECT_THAT(found, ElementsAre(Field(&Deviation::cure, "xvm take-over --from VirtualDomain")));
+}
+
 TEST(ReviewOfACib, KnowsWhoseStorageMayComeWithIt) {
   pugi::xml_document cib;
   ASSERT_TRUE(cib.load_string(R"(<configuration><resources><primitive id="fs"/>

@@ -427,6 +427,10 @@ std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
   return found;
 }
 
+bool has_unfinished_take_over(pugi::xml_node configuration) {
+  return !with_id(configuration.child("crm_config"), record_id).empty();
+}
+
 std::set<std::string> ours_among(std::string_view cib, const Places& resources) {
   pugi::xml_document document;
   std::set<std::string> ours;
