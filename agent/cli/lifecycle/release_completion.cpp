@@ -129,6 +129,9 @@ int resume_releases() {
   const auto turn = std::chrono::steady_clock::now() + std::chrono::seconds(15 + 10 * rank);
   while (!releases_in_progress(cluster.configuration()).empty() && pause_until(turn, cluster)) {
   }
+  for (const std::string& resource : releases_in_progress(cluster.configuration())) {
+    print(resource + ": finishing an interrupted xvm release\n");
+  }
   const std::string unfinished = complete_releases(cluster, 20);
   const std::string unclean = obey_cleanup_orders(cluster, self);
   if (!unfinished.empty()) return complain("cannot finish a release yet: " + unfinished);
