@@ -88,6 +88,9 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
       if (!jobs.empty()) guest.warning = "that ends " + jobs;
       break;
   }
+  if (guest.lacks.empty()) return;
+  guest.warning += fmt::format("{}if no other node could boot it, it keeps running on {} instead",
+                               guest.warning.empty() ? "" : "; ", guest.from);
 }
 
 std::string obstacle_on_target(const Prepared& p, const std::string& target) {

@@ -217,8 +217,8 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
       std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
   // Pacemaker answers a migration that has failed with a reboot.
   if (const std::string why = obstacle_on_target(p, order.target); !why.empty()) {
-    return {.error = fmt::format("cannot migrate {0} to {1}: {2}; it stays where it runs, and xvm "
-                                 "check {0} tells what to do",
+    return {.error = fmt::format("cannot migrate {0} to {1}: {2}; it stays where it runs. "
+                                 "Correct that, or see xvm check {0}",
                                  resource, order.target, why)};
   }
   const Wished wished = make_wish(resource, order.target, programs, deadline);

@@ -192,6 +192,7 @@ local_disk() {
   on "$HERE" truncate --size 1M /var/tmp/local
   virsh_here attach-disk web /var/tmp/local vdb --live
   plan_says '! it cannot run there'
+  plan_says "it keeps running on $HERE instead"
   [[ $ENGINE == gds ]] || says 'it stays where it runs' xvm migrate web "$THERE"
   on "$THERE" truncate --size 1M /var/tmp/local
   plan_says "boots on $THERE: disk vdb is not on shared storage"
