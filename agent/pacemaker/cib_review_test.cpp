@@ -41,7 +41,7 @@ TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
 }
 
 TEST(ReviewOfACib, OffersToEndAnAdministratorsHoldButNotTheAgents) {
-  const std::string pair = R"(name="allow-migrate" value="true"/>)";
+  const std::string pair = R"(name="allow-migrate" value="true" />)";
   const auto held_by = [&](const std::string& attributes) {
     return review_with(pair, pair + R"(<nvpair name="is-managed" )" + attributes + "/>");
   };
