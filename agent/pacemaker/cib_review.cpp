@@ -301,11 +301,14 @@ Deviations review_cluster(pugi::xml_node configuration) {
   if (quorum == "ignore") found.push_back(deviating_option(true, "no-quorum-policy", quorum));
   const bool is_in_maintenance = is_true(cluster_option(configuration, "maintenance-mode"));
   // To end its maintenance mode manually would skip the proof that no guest is started twice.
-  if (has_unfinished_take_over(configuration)) {
+  if (const auto resources = resources_in_take_over(configuration); !resources.empty()) {
+    // With names: it may have ended by the time this is typed, and must then convert no others.
+    std::string cure = "xvm take-over --from VirtualDomain";
+    for (const std::string& resource : resources) cure += " " + text::shell_word(resource);
     found.push_back({is_in_maintenance,
                      fmt::format("xvm take-over is still running, or was killed{}",
                                  is_in_maintenance ? ": the cluster recovers no guest" : ""),
-                     false, is_in_maintenance, "xvm take-over --from VirtualDomain"});
+                     false, is_in_maintenance, std::move(cure)});
   } else if (is_in_maintenance) {
     found.push_back({true, "the cluster is in maintenance mode: it recovers no guest", false, true,
                      set_option("maintenance-mode", "false")});

@@ -55,9 +55,11 @@ TEST(ReviewOfACib, OffersToEndAnAdministratorsHoldButNotTheAgents) {
 TEST(ReviewOfACib, LeavesTheMaintenanceModeOfATakeOverToThatCommand) {
   const auto found = review_with("</cluster_property_set>",
                                  R"(<nvpair name="maintenance-mode" value="true"/>
-    </cluster_property_set><cluster_property_set id="xvm-take-over"/>)");
+    </cluster_property_set><cluster_property_set id="xvm-take-over">
+    <nvpair value="&lt;take-over>&lt;guest resource='web'/>&lt;/take-over>"/>)");
   EXPECT_THAT(found, grave("recovers no guest"));
-  EXPECT_THAT(found, ElementsAre(Field(&Deviation::cure, "xvm take-over --from VirtualDomain")));
+  EXPECT_THAT(found,
+              ElementsAre(Field(&Deviation::cure, "xvm take-over --from VirtualDomain web")));
 }
 
 TEST(ReviewOfACib, KnowsWhoseStorageMayComeWithIt) {

@@ -427,8 +427,14 @@ std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
   return found;
 }
 
-bool has_unfinished_take_over(pugi::xml_node configuration) {
-  return !with_id(configuration.child("crm_config"), record_id).empty();
+std::vector<std::string> resources_in_take_over(pugi::xml_node configuration) {
+  pugi::xml_document record;
+  if (!read_record(with_id(configuration.child("crm_config"), record_id), record)) return {};
+  std::vector<std::string> resources;
+  for (const pugi::xml_node guest : record.child("take-over").children("guest")) {
+    resources.emplace_back(attribute_of(guest, "resource"));
+  }
+  return resources;
 }
 
 std::set<std::string> ours_among(std::string_view cib, const Places& resources) {

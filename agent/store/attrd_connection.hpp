@@ -1,8 +1,8 @@
 // Requests to Pacemaker's attribute manager from this process, through the public IPC functions of
-// libcrmcommon. To start attrd_updater costs far more than its request, and a live
-// migration makes 16 of them. The library is loaded at run time, because its name changes with
-// Pacemaker's major version. The messages are those that Pacemaker Remote nodes of other versions
-// send, so they stay compatible.
+// libcrmcommon. To start attrd_updater costs far more than its request, and a live migration makes
+// 16 of them. The library is loaded at run time, because its name changes with Pacemaker's major
+// version. The messages are those that Pacemaker Remote nodes of other versions send, so they stay
+// compatible.
 //
 // Any thread; blocks until the deadline.
 #pragma once
