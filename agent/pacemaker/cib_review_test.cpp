@@ -56,7 +56,8 @@ TEST(ReviewOfACib, LeavesTheMaintenanceModeOfATakeOverToThatCommand) {
   const auto found = review_with("</cluster_property_set>",
                                  R"(<nvpair name="maintenance-mode" value="true"/>
     </cluster_property_set><cluster_property_set id="xvm-take-over">
-    <nvpair value="&lt;take-over>&lt;guest resource='web'/>&lt;/take-over>"/>)");
+    <nvpair value="&lt;take-over>&lt;guest resource='web'/>&lt;/take-over>"/>
+    </cluster_property_set>)");
   EXPECT_THAT(found, grave("recovers no guest"));
   EXPECT_THAT(found,
               ElementsAre(Field(&Deviation::cure, "xvm take-over --from VirtualDomain web")));
