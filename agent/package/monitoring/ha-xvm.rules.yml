@@ -1,10 +1,10 @@
-# Alert rules for Prometheus over the metrics of `xvm status --metrics` (man xvm). An example: copy
-# it where rule_files of prometheus.yml look, and choose your own times.
-# Each node tells what it sees of all nodes, so whoever sees most counts.
+# Example Prometheus alerting rules for `xvm status --metrics` (see man xvm). Add a copy of this
+# file to rule_files in prometheus.yml and adjust the durations.
+# Each node reports its view of all nodes, so the rules aggregate across nodes.
 groups:
   - name: ha-xvm
     rules:
-      # The nodes are not looked at in the same instant, and with peer_uri=none each sees only
+      # Nodes are not sampled at the same instant, and with peer_uri=none each node reports only on
       # itself.
       - alert: GuestRunsTwice
         expr: >
@@ -13,7 +13,9 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.resource }} runs on {{ $value }} nodes: destroy the wrong copy"
+          summary: >-
+            split brain: {{ $labels.resource }} is running on {{ $value }} nodes;
+            destroy the stale instance
 
       - alert: GuestIsPaused
         expr: >
@@ -31,7 +33,7 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.resource }} runs nowhere: xvm explain {{ $labels.resource }}"
+          summary: "{{ $labels.resource }} is not running: run xvm explain {{ $labels.resource }}"
 
       - alert: GuestHasNoExport
         expr: >
@@ -41,7 +43,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.resource }} cannot start elsewhere: its definition is not saved"
+          summary: "{{ $labels.resource }} cannot fail over: its definition is not saved"
 
       - alert: MigrationIsNotSettled
         expr: min by (resource) (xvm_claim_settled) == 0
@@ -54,22 +56,22 @@ groups:
         expr: sum by (resource, method) (increase(xvm_failures_total[15m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.method }} of {{ $labels.resource }} failed: see xvm explain"
+          summary: "{{ $labels.method }} of {{ $labels.resource }} failed: run xvm explain"
 
       - alert: HypervisorIsSilent
         expr: max by (node) (xvm_guest_state{state="unknown"}) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "the hypervisor of {{ $labels.node }} is unreachable from some nodes"
+          summary: "the hypervisor on {{ $labels.node }} is unreachable from some nodes"
 
       - alert: MetricsAreOld
         expr: time() - xvm_metrics_timestamp_seconds > 300
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has outdated metrics: check ha-xvm-metrics.timer"
+          summary: "{{ $labels.instance }} has stale metrics: check ha-xvm-metrics.timer"
 
-      # From `xvm check`. Some faults are visible only on the node that has them.
+      # From `xvm check`. Some faults are visible only on the affected node.
       - alert: GuestWouldNotRecover
         expr: max by (resource) (xvm_check_recovers{answer="no"}) == 1
         for: 15m
@@ -84,7 +86,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "no node can tell whether {{ $labels.resource }} would recover: run xvm check"
+          summary: "cannot determine whether {{ $labels.resource }} would recover: run xvm check"
 
       - alert: GuestIsUnprotected
         expr: max(xvm_check_unprotected_guests) > 0

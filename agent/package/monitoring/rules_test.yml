@@ -1,8 +1,8 @@
-# promtool test rules: what happens, and who is called.
+# Unit tests for the alerting rules. Run with: promtool test rules rules_test.yml
 rule_files: [ha-xvm.rules.yml]
 evaluation_interval: 1m
 tests:
-  - name: two copies, one of which only n2 sees
+  - name: split brain that only n2 sees
     interval: 1m
     input_series:
       - {series: 'xvm_guest_copies{resource="web", instance="n1"}', values: '1x10'}
@@ -14,9 +14,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, resource: web}
             exp_annotations:
-              summary: "web runs on 2 nodes: destroy the wrong copy"
+              summary: "split brain: web is running on 2 nodes; destroy the stale instance"
 
-  - name: two copies on nodes that do not see each other
+  - name: split brain on nodes that cannot see each other
     interval: 1m
     input_series:
       - series: 'xvm_guest_state{resource="web", node="n1", state="running", instance="n1"}'
@@ -29,9 +29,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, resource: web}
             exp_annotations:
-              summary: "web runs on 2 nodes: destroy the wrong copy"
+              summary: "split brain: web is running on 2 nodes; destroy the stale instance"
 
-  - name: only its own node has the definition of web, and the peer of db is silent
+  - name: only its own node has the definition of web, and the peer of db is unreachable
     interval: 1m
     input_series:
       - {series: 'xvm_guest_wanted{resource="web"}', values: '1x20'}
@@ -45,9 +45,9 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, resource: web}
             exp_annotations:
-              summary: "web cannot start elsewhere: its definition is not saved"
+              summary: "web cannot fail over: its definition is not saved"
 
-  - name: an I/O error pauses a guest, a migration that ends pauses none
+  - name: a pause on an I/O error alerts, a pause for migration does not
     interval: 1m
     input_series:
       - {series: 'xvm_guest_wanted{resource="web"}', values: '1x20'}
@@ -64,7 +64,7 @@ tests:
             exp_annotations: {summary: "web is paused on n1: io-error"}
       - {eval_time: 10m, alertname: GuestIsOff, exp_alerts: []}
 
-  - name: off although it is wanted, and never exported
+  - name: a guest that should run is off, and its definition was never saved
     interval: 1m
     input_series:
       - {series: 'xvm_guest_wanted{resource="web"}', values: '1x20'}
@@ -79,15 +79,15 @@ tests:
         alertname: GuestIsOff
         exp_alerts:
           - exp_labels: {severity: critical, resource: web}
-            exp_annotations: {summary: "web runs nowhere: xvm explain web"}
+            exp_annotations: {summary: "web is not running: run xvm explain web"}
       - eval_time: 11m
         alertname: GuestHasNoExport
         exp_alerts:
           - exp_labels: {severity: warning, resource: web}
             exp_annotations:
-              summary: "web cannot start elsewhere: its definition is not saved"
+              summary: "web cannot fail over: its definition is not saved"
 
-  - name: the first failure counts, and an old file is told of
+  - name: the first failure alerts, and so do stale metrics
     interval: 1m
     input_series:
       - {series: 'xvm_failures_total{resource="web", method="start"}', values: '0x5 1x30'}
@@ -98,16 +98,16 @@ tests:
         alertname: MethodsFail
         exp_alerts:
           - exp_labels: {severity: warning, resource: web, method: start}
-            exp_annotations: {summary: "start of web failed: see xvm explain"}
+            exp_annotations: {summary: "start of web failed: run xvm explain"}
       - {eval_time: 30m, alertname: MethodsFail, exp_alerts: []}
       - eval_time: 6m
         alertname: MetricsAreOld
         exp_alerts:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
-              summary: "n1 has outdated metrics: check ha-xvm-metrics.timer"
+              summary: "n1 has stale metrics: check ha-xvm-metrics.timer"
 
-  - name: one node that sees a fault is enough, and so is one that can tell
+  - name: one node is enough to report a fault or to give a definite answer
     interval: 1m
     input_series:
       - {series: 'xvm_check_recovers{instance="n1", resource="web", answer="yes"}', values: '1x70'}
