@@ -1,5 +1,6 @@
 #include "agent/driver/method_recorder.hpp"
 #include "agent/driver/log.hpp"
+#include "model/text/testing/utf8.hpp"
 #include "model/trace/trace.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 

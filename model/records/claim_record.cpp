@@ -193,8 +193,4 @@ Checked<NamedClaim> parse_named_claim(std::string_view text) {
   return read->claim;
 }
 
-LinkOutcome judge_existing(const ClaimRecord& mine, const ClaimRecord& found) {
-  return mine == found ? LinkOutcome::won : LinkOutcome::lost;
-}
-
 }  // namespace xvm::records

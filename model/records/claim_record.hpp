@@ -106,9 +106,4 @@ Checked<ClaimRecord> parse_claim(std::string_view text, std::uint32_t file_epoch
 // The claim with its nodes by name, also those that have left the node list since.
 Checked<NamedClaim> parse_named_claim(std::string_view text);
 
-// What link(2) meant when it said EEXIST and `found` is what stands there: won when it is our own
-// write, nonce and all (an NFS server that answered a retransmission), else lost. Two records of
-// one epoch never both count: the one in the file does.
-LinkOutcome judge_existing(const ClaimRecord& mine, const ClaimRecord& found);
-
 }  // namespace xvm::records

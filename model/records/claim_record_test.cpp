@@ -141,17 +141,6 @@ TEST(ClaimRecord, LooksLikeThis) {
 )");
 }
 
-TEST(ClaimRecord, FoundInPlaceOfOursIsOursOnlyWithOurNonce) {
-  const ClaimRecord mine = Example<ClaimRecord>::value();
-  ClaimRecord same_claim_by_another = mine;
-  same_claim_by_another.nonce = "beef";
-  ClaimRecord same_nonce_other_claim = mine;
-  same_nonce_other_claim.claim.resume_owed = false;
-  EXPECT_EQ(judge_existing(mine, mine), LinkOutcome::won);
-  EXPECT_EQ(judge_existing(mine, same_claim_by_another), LinkOutcome::lost);
-  EXPECT_EQ(judge_existing(mine, same_nonce_other_claim), LinkOutcome::lost);
-}
-
 TEST(ClaimRecord, NeedsANonceAWriterAResourceAndAUuid) {
   for (std::string ClaimRecord::*part :
        {&ClaimRecord::nonce, &ClaimRecord::writer, &ClaimRecord::resource, &ClaimRecord::uuid}) {

@@ -7,6 +7,7 @@
 
 #include "model/records/testing/records.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/testing/utf8.hpp"
 
 namespace xvm::records {
 namespace {

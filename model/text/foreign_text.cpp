@@ -77,15 +77,6 @@ std::size_t letter_at(std::string_view text, std::size_t place) {
   return value < least || value > 0x10ffff || is_half ? 0 : size;
 }
 
-bool is_utf8(std::string_view text) {
-  for (std::size_t i = 0; i < text.size();) {
-    const std::size_t size = letter_at(text, i);
-    if (size == 0) return false;
-    i += size;
-  }
-  return true;
-}
-
 std::string foreign_form(std::string_view head) {
   if (head.starts_with("\xff\xfe") || head.starts_with("\xfe\xff")) {
     return "is encoded in UTF-16; save it as UTF-8";

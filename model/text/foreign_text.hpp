@@ -23,7 +23,6 @@ namespace xvm::text {
 
 // How many bytes the UTF-8 letter that begins at `at` has; 0: none begins there.
 std::size_t letter_at(std::string_view text, std::size_t at);
-bool is_utf8(std::string_view text);
 
 // Begins with the mark that editors of Windows write before UTF-8.
 inline constexpr std::string_view byte_order_mark = "\xef\xbb\xbf";

@@ -1,6 +1,7 @@
 // libFuzzer target: whatever the bytes are, they come back from JSON's letters, are shown as one
 // line of letters, and are shortened to what was asked for.
 #include "model/text/foreign_text.hpp"
+#include "model/text/testing/utf8.hpp"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,4 +1,5 @@
 #include "model/text/foreign_text.hpp"
+#include "model/text/testing/utf8.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
