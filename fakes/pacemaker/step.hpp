@@ -76,7 +76,7 @@ struct Machine {
 constexpr ResourceId resource_at(unsigned i) { return static_cast<ResourceId>(i); }
 constexpr NodeId node_at(unsigned i) { return static_cast<NodeId>(i); }
 
-// machine.cpp: single facts and actions.
+// step.cpp: single facts and actions.
 void log(Machine& m, Line line, ResourceId r, NodeId n, Op op = Op::none, unsigned number = 0);
 void arm(Machine& m, const Timer& timer, std::uint32_t ms);
 void cancel(Machine& m, const Timer& timer);
@@ -110,7 +110,7 @@ Status assess(const Machine& m, unsigned side, ResourceId r);
 NodeId current_node(const Status& s, NodeSet clean);  // that counts as the one where it runs
 NodeSet nodes_to_fence(const Machine& m, unsigned side);
 
-// assignment.cpp: where every resource shall run. assignment.cpp: the scores of one resource.
+// assignment.cpp: where every resource shall run, and the scores of one resource.
 struct Assignment {
   std::array<std::array<Score, max_nodes>, max_resources> scores{};
   std::array<Status, max_resources> status{};
@@ -160,7 +160,7 @@ void on_token_over(Machine& m, NodeId n);
 void on_join_over(Machine& m, unsigned side);
 void on_respawned(Machine& m, const Respawned& e);
 
-// commands.cpp
+// step.cpp
 void on_command(Machine& m, const Command& c);
 void end_restarts(Machine& m);  // of those that are stopped by now
 

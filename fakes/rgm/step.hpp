@@ -70,7 +70,7 @@ struct Machine {
 constexpr GroupId group_at(unsigned i) { return static_cast<GroupId>(i); }
 constexpr NodeId node_at(unsigned i) { return static_cast<NodeId>(i); }
 
-// machine.cpp: single facts and actions.
+// step.cpp: single facts and actions.
 void log(Machine& m, Line line, GroupId g, NodeId n, Method method = Method::none,
          unsigned number = 0);
 void arm(Machine& m, const Timer& timer, unsigned seconds);
@@ -129,7 +129,7 @@ void cancel_check(Machine& m, GroupId g, Why why);
 void on_check_ended(Machine& m, GroupId g, NodeId n, bool ok);
 void next_candidate(Machine& m, GroupId g);
 
-// commands.cpp, commands.cpp and monitor.cpp
+// commands.cpp and monitor.cpp
 void on_command(Machine& m, const Command& c);
 void on_resource_command(Machine& m, const Command& c);
 void on_control_call(Machine& m, const ControlCall& c);
