@@ -18,4 +18,5 @@ xvm_test(agent_config_test
   LINKS xvm_agent_config)
 
 xvm_fuzzed(xvm_agent_config)
-xvm_fuzzer(config SECONDS 2 SOURCES config_fuzz.cpp LINKS xvm_agent_config)
+xvm_fuzzer(config SECONDS 2 SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds
+  SOURCES config_fuzz.cpp LINKS xvm_agent_config)

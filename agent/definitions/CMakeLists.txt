@@ -40,4 +40,5 @@ target_compile_definitions(agent_definitions_test PRIVATE
 add_dependencies(agent_definitions_test cibadmin_fake)
 
 xvm_fuzzed(xvm_agent_definitions)
-xvm_fuzzer(stored_texts SECONDS 2 SOURCES stored_texts_fuzz.cpp LINKS xvm_agent_definitions)
+xvm_fuzzer(stored_texts SECONDS 2 SEEDS ${PROJECT_SOURCE_DIR}/agent/package/records/versions-1
+  SOURCES stored_texts_fuzz.cpp LINKS xvm_agent_definitions)
