@@ -4,8 +4,8 @@ xvm_room(agent_cli
   SOURCES
     adoption_jobs.cpp
     attendance.cpp
-    by_hand.cpp
-    call_off.cpp
+    manual_actions.cpp
+    migration_cancel.cpp
     change_command.cpp
     cluster_sight.cpp
     configured_guests.cpp
@@ -49,7 +49,7 @@ xvm_test(agent_cli_test
   SOURCES
     adoption_jobs_test.cpp
     attendance_test.cpp
-    call_off_test.cpp
+    migration_cancel_test.cpp
     cluster_sight_test.cpp
     former_claim_sets_test.cpp
     host_service_test.cpp

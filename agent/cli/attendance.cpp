@@ -1,18 +1,19 @@
 #include "agent/cli/attendance.hpp"
 
-#include "agent/cli/by_hand.hpp"
 #include "agent/cli/cluster_sight.hpp"
 #include "agent/cli/former_claim_sets.hpp"
+#include "agent/cli/manual_actions.hpp"
 #include "agent/cli/situation.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/cli/take_over.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/held_guest.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "model/definitions/ruling.hpp"
 #include "model/storage/hindrance.hpp"
@@ -67,8 +68,7 @@ class CleanupWatch {
   void look(const HostPrograms& programs, const Tell& tell) {
     const auto written = configuration_written();
     if (std::exchange(written_, written) == written && --quiet_ > 0) return;
-    const CommandRun read =
-        pacemaker::Cibadmin{programs.cibadmin}.run({"--query", "--scope", "configuration"});
+    const CommandRun read = Cibadmin{programs.cibadmin}.query("configuration");
     pugi::xml_document cib;
     quiet_ = read.succeeded() && cib.load_string(read.output.c_str()) ? ask_every : 0;
     if (!is_due(cib.child("configuration"))) return;

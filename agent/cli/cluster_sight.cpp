@@ -1,7 +1,7 @@
 #include "agent/cli/cluster_sight.hpp"
 
 #include "agent/control/cluster.hpp"
-#include "agent/control/crm_mon.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
@@ -65,7 +65,8 @@ PacemakerCluster::PacemakerCluster(std::string_view xml) {
     members_.emplace_back(node.name, node.online == true && node.unclean != true);
   }
   for (const CrmResource& resource : status.resources) {
-    Configured one{.order = order_of(resource), .action = action_of(resource)};
+    Configured one{
+        .order = order_of(resource), .action = action_of(resource), .is_blocked = resource.blocked};
     // Instances of a clone have the same name.
     auto& active_on = resources_.try_emplace(resource.id, std::move(one)).first->second.active_on;
     active_on.insert(active_on.end(), resource.nodes.begin(), resource.nodes.end());
@@ -89,6 +90,7 @@ ClusterSight PacemakerCluster::sight_of(const Resource& resource) const {
   }
   sight.order = own->second.order;
   sight.action = own->second.action;
+  sight.is_blocked = own->second.is_blocked;
   for (const std::string& name : own->second.active_on) {
     const NodeId id = node_called(name, resource.nodes);
     if (id != NodeId::none) sight.online[index(id)] = true;

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "agent/cli/known_resources.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/driver/job.hpp"
 #include "model/text/json.hpp"
 
@@ -31,6 +32,7 @@ struct ClusterSight {
   std::vector<std::optional<bool>> online{};
   Order order = Order::serve;
   std::string action{};  // "starting", "stopping", "migrating"; empty: none, or not told
+  bool is_blocked = false;
 };
 
 // All that crm_mon tells of nodes and resources, read once for any number of them.
@@ -45,6 +47,7 @@ class PacemakerCluster {
   struct Configured {
     Order order = Order::serve;
     std::string action{};
+    bool is_blocked = false;
     std::vector<std::string> active_on{};
   };
   std::vector<std::pair<std::string, bool>> members_{};  // all nodes, and whether they are up
@@ -54,7 +57,7 @@ class PacemakerCluster {
 // It is asked when the first resource wants to know.
 class CrmMon {
  public:
-  explicit CrmMon(std::uint32_t bound_ms, std::string program = "/usr/sbin/crm_mon")
+  explicit CrmMon(std::uint32_t bound_ms, std::string program = crm_mon_path)
       : bound_ms_(bound_ms), program_(std::move(program)) {}
   const PacemakerCluster& cluster();
   const std::string& text();  // XML

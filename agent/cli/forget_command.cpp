@@ -3,6 +3,7 @@
 #include "agent/cli/survey.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/stored_guests.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -20,7 +21,9 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <filesystem>
+#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -115,11 +118,7 @@ std::string remove_records(const DefinitionPlaces& p, bool has_heir) {
 
 // VirtualDomain may have been given the agent's copy of libvirt's file.
 bool is_named_by_a_resource(const std::string& directory) {
-  const CommandRun run = run_command({.program = cibadmin,
-                                      .words = {"--query", "--scope", "resources"},
-                                      .timeout_ms = 20'000,
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{64} * 1024 * 1024});
+  const CommandRun run = Cibadmin{.bound_ms = 20'000}.query("resources");
   return !run.succeeded() || run.output.find(directory + "/") != std::string::npos;
 }
 
@@ -134,17 +133,34 @@ bool order_cleanup(const Situation& s, const DefinitionPlaces& p, const std::str
   for (const NodeSituation& n : s.nodes) order.nodes.insert(n.node);
   pugi::xml_document configuration;
   pacemaker::put_cleanup_order(configuration, order);
-  const auto run = [](const char* program, std::vector<std::string> words) {
-    return run_command({.program = program,
-                        .words = std::move(words),
-                        .timeout_ms = 30'000,
-                        .environment = own_environment()})
-        .succeeded();
-  };
   // A write aborts Pacemaker's transition, which can restart a guest that is migrating.
-  return run("/usr/sbin/crm_resource", {"--wait", "--timeout=20s"}) &&
-         run(cibadmin, {"--modify", "--allow-create", "--scope", "crm_config", "--xml-text",
-                        pacemaker::to_raw_xml(configuration.child("crm_config").first_child())});
+  const CommandRun idle = run_command({.program = "/usr/sbin/crm_resource",
+                                       .words = {"--wait", "--timeout=20s"},
+                                       .timeout_ms = 30'000,
+                                       .environment = own_environment()});
+  if (!idle.succeeded()) return false;
+  const std::string set = pacemaker::to_raw_xml(configuration.child("crm_config").first_child());
+  const CommandRun written = Cibadmin{.bound_ms = 30'000}.run(
+      {"--modify", "--allow-create", "--scope", "crm_config", "--xml-text", set});
+  return written.succeeded();
+}
+
+// A resource of the same name, created at once, would boot what a node still has.
+void await_cleanup(const Situation& s) {
+  const auto is_pending = [&s](const pacemaker::CleanupOrder& order) {
+    return order.resource == s.resource &&
+           std::ranges::any_of(s.nodes, [&](const NodeSituation& n) {
+             return n.member == true && order.nodes.contains(n.node);
+           });
+  };
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+  while (std::chrono::steady_clock::now() < until) {
+    pugi::xml_document cib;
+    if (!cib.load_string(Cibadmin{}.query("configuration").output.c_str())) return;
+    if (std::ranges::none_of(pacemaker::cleanup_orders(cib.child("configuration")), is_pending))
+      return;
+    std::this_thread::sleep_for(std::chrono::seconds(1));
+  }
 }
 
 // A guest that has never run under the cluster has no claim that would tell.
@@ -289,6 +305,7 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   for (const std::string& line : failures) text += "  ! " + line + "\n";
   const bool is_ordered =
       s.cluster == "Pacemaker" && order_cleanup(s, places, p.resource->uri, !heir.empty());
+  if (is_ordered) await_cleanup(s);
   return {failures.empty() ? all_is_well : somebody_should_look,
           text + about_peers(s, is_ordered) + stays};
 }

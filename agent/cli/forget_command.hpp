@@ -6,7 +6,7 @@
 //   const HandEnd end = forget_resource(options, 2'000);
 #pragma once
 
-#include "agent/cli/by_hand.hpp"
+#include "agent/cli/manual_actions.hpp"
 #include "agent/cli/situation.hpp"
 #include "agent/definitions/places.hpp"
 

@@ -1,5 +1,8 @@
 #include "agent/cli/former_claim_sets.hpp"
 
+#include "agent/pacemaker/barred_nodes.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>

@@ -2,7 +2,7 @@
 // every node that could read them is upgraded, which each node shows by a private attribute.
 #pragma once
 
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/store/node_record.hpp"
 
 #include <string>

@@ -5,6 +5,9 @@
 //   if (host_goes_down(programs)) ...
 #pragma once
 
+#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/crm_mon.hpp"
+
 #include <cstdint>
 #include <functional>
 #include <string>
@@ -13,11 +16,11 @@
 namespace xvm::agent {
 
 struct HostPrograms {
-  std::string crm_mon = "/usr/sbin/crm_mon";
+  std::string crm_mon = crm_mon_path;
   std::string crm_attribute = "/usr/sbin/crm_attribute";
   std::string crm_resource = "/usr/sbin/crm_resource";
   std::string crm_simulate = "/usr/sbin/crm_simulate";
-  std::string cibadmin = "/usr/sbin/cibadmin";
+  std::string cibadmin = cibadmin_path;
   std::string systemctl = "/usr/bin/systemctl";
   std::string xvm = "/proc/self/exe";
 };

@@ -1,8 +1,8 @@
 #include "agent/cli/joined_nodes.hpp"
 
 #include "agent/control/resource_setup.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
 
 #include <algorithm>
 

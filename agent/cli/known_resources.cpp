@@ -7,12 +7,16 @@
 #include "agent/control/find_domain.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/stored_guests.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/barred_nodes.hpp"
+#include "agent/pacemaker/cib_values.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
@@ -34,11 +38,7 @@ constexpr std::uint32_t lookup_timeout_ms = 3'000;
 class CibSnapshot {
  public:
   CibSnapshot() {
-    const CommandRun run = run_command({.program = "/usr/sbin/cibadmin",
-                                        .words = {"--query", "--scope", "configuration"},
-                                        .timeout_ms = lookup_timeout_ms,
-                                        .environment = own_environment(),
-                                        .kept_bytes = std::size_t{64} * 1024 * 1024});
+    const CommandRun run = Cibadmin{.bound_ms = lookup_timeout_ms}.query("configuration");
     is_live_ = run.succeeded() && document_.load_string(run.output.c_str());
     if (!is_live_) document_.load_file("/var/lib/pacemaker/cib/cib.xml");
     guests_ = configured_guests(configuration());

@@ -1,8 +1,9 @@
 #include "agent/cli/leave_plan.hpp"
 
 #include "agent/cli/situation_text.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/foreign_text.hpp"
@@ -45,10 +46,7 @@ std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
 using CibEdit = std::function<std::string(pugi::xml_document&)>;
 
 Foresight foresee(const CibEdit& change, const HostPrograms& programs) {
-  const CommandRun present = run_command({.program = programs.cibadmin,
-                                          .words = {"--query"},
-                                          .environment = own_environment(),
-                                          .kept_bytes = kept_bytes});
+  const CommandRun present = Cibadmin{.program = programs.cibadmin}.query();
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
   pugi::xml_document cib;
   (void)cib.load_string(present.output.c_str());
@@ -173,14 +171,15 @@ void by_node_list(const Situation& s, LeavingGuest& guest) {
     return;
   }
   guest.to = next->node;
-  guest.because = fmt::format("an evacuation shuts guests down; xvm switch {} --to {} moves it",
+  guest.because = fmt::format("an evacuation shuts guests down; xvm migrate {} --to {} migrates it",
                               s.resource, next->node);
 }
 
 std::string fate_of(const LeavingGuest& g) {
   switch (g.how) {
     case Leaving::moves:
-      return "moves to " + g.to + (g.paused ? " while it is paused" : " while it runs");
+      if (!g.lacks.empty()) return "fails to migrate to " + g.to;
+      return "migrates to " + g.to + (g.paused ? " while it is paused" : " while it runs");
     case Leaving::boots: return "is shut down, and boots on " + g.to;
     case Leaving::ends: return "is shut down, and stays off";
     case Leaving::stays: break;
@@ -225,11 +224,12 @@ std::string to_text(const LeavePlan& plan) {
     text += fmt::format("{:<{}}  {}{}{}{}\n", text::one_line(g.resource), width,
                         g.from == plan.node ? "" : "on " + g.from + " makes room: ", fate_of(g),
                         g.because.empty() ? "" : ": ", text::one_line(g.because));
-    if (!g.warning.empty())
-      text += fmt::format("{:<{}}  ! {}\n", "", width, text::one_line(g.warning));
-    if (g.lacks.empty()) continue;
-    text += fmt::format("{:<{}}  ! it cannot run there: {}\n", "", width,
-                        text::one_line(fmt::format("{}", fmt::join(g.lacks, "; "))));
+    const auto add_warning = [&](const std::string& line) {
+      text += fmt::format("{:<{}}  ! {}\n", "", width, text::one_line(line));
+    };
+    if (!g.lacks.empty())
+      add_warning(fmt::format("it cannot run there: {}", fmt::join(g.lacks, "; ")));
+    if (!g.warning.empty()) add_warning(g.warning);
   }
   return text;
 }

@@ -49,7 +49,7 @@ std::string plan_by_pacemaker(const std::vector<Situation>& all) {
 }
 
 TEST(LeavePlan, SaysWherePacemakerMovesAGuest) {
-  EXPECT_EQ(plan_by_pacemaker({running_on("web", "n2")}), "web  moves to n3 while it runs\n");
+  EXPECT_EQ(plan_by_pacemaker({running_on("web", "n2")}), "web  migrates to n3 while it runs\n");
 }
 
 TEST(LeavePlan, SaysWhyAGuestIsShutDown) {
@@ -61,7 +61,7 @@ TEST(LeavePlan, SaysWhyAGuestIsShutDown) {
 
 TEST(LeavePlan, NamesGuestsOfOtherNodesThatMakeRoom) {
   EXPECT_EQ(plan_by_pacemaker({running_on("test", "n3"), running_on("idle", "n1")}),
-            "test  on n3 makes room: moves to n1 while it runs\n");
+            "test  on n3 makes room: migrates to n1 while it runs\n");
 }
 
 TEST(LeavePlan, SaysWhoStays) {
@@ -76,6 +76,7 @@ TEST(LeavePlan, WarnsOfATargetThatCannotRunTheGuest) {
   const Foresight foresight = read_foresight(simulated, configuration);
   const LeavePlan plan = plan_leaving("n2", {s}, &foresight);
   EXPECT_THAT(to_text(plan), HasSubstr("! it cannot run there: no /srv/iso/tools.iso"));
+  EXPECT_THAT(to_text(plan), HasSubstr("fails to migrate to n3\n"));
   EXPECT_FALSE(plan.is_well());
 }
 
@@ -84,7 +85,7 @@ TEST(LeavePlan, GoesByTheNodeListWithoutPacemaker) {
   s.nodes[1].member = false;
   const std::string text = to_text(plan_leaving("n1", {s}, nullptr));
   EXPECT_THAT(text, HasSubstr("web  is shut down, and boots on n3"));
-  EXPECT_THAT(text, HasSubstr("xvm switch web --to n3 moves it"));
+  EXPECT_THAT(text, HasSubstr("xvm migrate web --to n3 migrates it"));
 }
 
 TEST(LeavePlan, SaysThatAnEmptyNodeIsEmpty) {

@@ -2,10 +2,12 @@
 
 #include "agent/cli/take_over.hpp"
 #include "agent/config/config.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_review.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/cib_values.hpp"
+#include "agent/pacemaker/own_name.hpp"
+#include "agent/pacemaker/probe_history.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -103,7 +105,7 @@ bool LivePacemaker::is_told_to_end() const {
 }
 
 std::string LivePacemaker::configuration() {
-  const CommandRun run = run_command(ask(places_.commands + "/cibadmin", {"--query"}, 20'000));
+  const CommandRun run = Cibadmin{places_.commands + "/cibadmin", 20'000}.query();
   return run.succeeded() ? run.output : std::string();
 }
 
@@ -132,8 +134,8 @@ std::string LivePacemaker::commit(const std::string& present, const std::string&
   }
   const Descriptor patch = text_as_input(compared.output);
   if (!patch.valid()) return "out of memory for the change";
-  const CommandRun run = run_command(
-      ask(places_.commands + "/cibadmin", {"--patch", "--xml-pipe"}, 30'000, patch.get()));
+  const CommandRun run =
+      Cibadmin{places_.commands + "/cibadmin", 30'000}.run({"--patch", "--xml-pipe"}, patch.get());
   return run.succeeded() ? std::string() : "Pacemaker rejected the change: " + run.note;
 }
 
@@ -163,6 +165,10 @@ std::string LivePacemaker::look_again(const std::vector<std::string>& resources)
 bool LivePacemaker::rest() {
   return run_command(ask(places_.commands + "/crm_resource", {"--wait", "--timeout=5s"}, 10'000))
       .succeeded();
+}
+
+void LivePacemaker::allow_reloads() {
+  if (rest()) (void)pacemaker::remove_duplicate_probes({places_.commands + "/cibadmin"});
 }
 
 std::string LivePacemaker::fault_of_this_node(const std::string& admin) {

@@ -85,7 +85,7 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
     case Passage::impossible:
       guest.how = Leaving::boots;
       guest.because = why + (passage == Passage::unlikely ? " (a migration is tried first)" : "");
-      if (!jobs.empty()) guest.warning = "that ends " + jobs;
+      if (!jobs.empty()) guest.warning = "that cancels " + jobs;
       break;
   }
   if (guest.lacks.empty()) return;

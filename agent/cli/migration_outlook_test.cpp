@@ -13,20 +13,20 @@ std::string plan_with(const MigrationOutlook& outlook) {
 }
 
 TEST(MigrationOutlook, PromisesOnlyWhatTheMigrationWouldDo) {
-  EXPECT_EQ(plan_with({{Passage::running}}), "web  moves to n2 while it runs\n");
-  EXPECT_EQ(plan_with({{Passage::paused, "why"}}), "web  moves to n2 while it is paused: why\n");
+  EXPECT_EQ(plan_with({{Passage::running}}), "web  migrates to n2 while it runs\n");
+  EXPECT_EQ(plan_with({{Passage::paused, "why"}}), "web  migrates to n2 while it is paused: why\n");
   EXPECT_EQ(plan_with({{Passage::unlikely, "why"}}),
             "web  is shut down, and boots on n2: why (a migration is tried first)\n");
   EXPECT_EQ(plan_with({{Passage::unknown, "why"}}),
-            "web  moves to n2 while it runs\n     ! it may be shut down instead: why\n");
+            "web  migrates to n2 while it runs\n     ! it may be shut down instead: why\n");
 }
 
 TEST(MigrationOutlook, SaysWhatBecomesOfJobs) {
   EXPECT_EQ(plan_with({{Passage::running}, {GuestJob{}}}),
-            "web  moves to n2 while it runs\n"
+            "web  migrates to n2 while it runs\n"
             "     ! it waits for a backup; a job that takes too long is cancelled\n");
   EXPECT_EQ(plan_with({{Passage::impossible, "why"}, {GuestJob{}}}),
-            "web  is shut down, and boots on n2: why\n     ! that ends a backup\n");
+            "web  is shut down, and boots on n2: why\n     ! that cancels a backup\n");
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
 #include "agent/cli/pacemaker_sight.hpp"
 
-#include "agent/control/crm_mon.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/crm/crm_mon.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #include "agent/cli/record_place.hpp"
 
-#include "agent/cli/by_hand.hpp"
+#include "agent/cli/manual_actions.hpp"
 #include "agent/config/config.hpp"
 #include "agent/config/value_checks.hpp"
 #include "agent/control/method_budget.hpp"
@@ -8,8 +8,10 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/succession.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/pacemaker/probe_history.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -43,23 +45,40 @@ CommandRun run(const std::string& program, std::vector<std::string> words) {
 // starts a guest or Pacemaker restarts; a migration does not refresh it. Empty: no restart.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
   constexpr int no_such_object = 105;
+  constexpr const char* unknown = "cannot tell whether Pacemaker would restart the guest";
+  const Cibadmin cibadmin{programs.cibadmin, 60'000};
+  if (!pacemaker::remove_duplicate_probes(cibadmin)) return unknown;
   // What came before a node's last start or stop no longer counts. No double quotes and no "<":
   // Pacemaker 2.1.5 does not escape them behind an umlaut.
   const CommandRun found =
-      run(programs.cibadmin,
-          {"--query", "--xpath",
-           fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
-                       "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
-                       "[contains(@op-force-restart,' admin ')]"
-                       "[not(../lrm_rsc_op[@operation='start' or @operation='stop']"
-                       "[@rc-code='0']/@call-id > @call-id)]",
-                       resource)});
+      cibadmin.run({"--query", "--xpath",
+                    fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
+                                "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
+                                "[contains(@op-force-restart,' admin ')]"
+                                "[not(../lrm_rsc_op[@operation='start' or @operation='stop']"
+                                "[@rc-code='0']/@call-id > @call-id)]",
+                                resource)});
   if (found.end == CommandEnd::exited && found.number == no_such_object) return {};
-  if (!found.succeeded()) return "cannot tell whether Pacemaker would restart the guest";
+  if (!found.succeeded()) return unknown;
   return fmt::format(
       "Pacemaker would restart {0}, because it still has an older agent's meta-data. Restart "
       "Pacemaker on another node, run xvm migrate {0} THAT_NODE, and try again",
       resource);
+}
+
+// The nodes that answer and do not see it. Nodes with xl or xm cannot be asked for a directory.
+std::vector<std::string> nodes_without(const Resource& r, const std::string& directory) {
+  std::vector<std::string> blind;
+  if (is_toolstack(r.uri)) return blind;
+  Hypervisors hypervisors(r, make_hypervisor);
+  for (const NodeId node : r.node_set().without(r.self)) {
+    const auto lacks = [there = hypervisors.at(node), key = r.key, directory] {
+      return there && classify(there->observe(key).seen) != Seen::unknown &&
+             !there->could_boot({}, directory).could_boot;
+    };
+    if (bounded(10'000, lacks).value_or(false)) blind.push_back(r.node_name(node));
+  }
+  return blind;
 }
 
 // Also by another path: what is moved there would be put aside as what was there before.
@@ -138,6 +157,13 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
   }
   const NewestClaimFile moved = place.take_over(from);
   if (!moved.status) return refuse_to_move(moved.status.text + "; the records were not moved");
+  if (const auto blind =
+          to_cluster ? std::vector<std::string>() : nodes_without(*p.resource, place.path());
+      !blind.empty()) {
+    return refuse_to_move(fmt::format(
+        "{} is not visible on {}: use a directory that all nodes share; the records were not moved",
+        place.path(), fmt::join(blind, ", ")));
+  }
   if (const std::string why = move_definition(p, after); !why.empty()) {
     return refuse_to_move(why + "; the records were not moved");
   }

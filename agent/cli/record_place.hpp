@@ -7,7 +7,7 @@
 // changes after the new place has everything. Run again, it goes on.
 #pragma once
 
-#include "agent/cli/by_hand.hpp"
+#include "agent/cli/manual_actions.hpp"
 
 #include <string>
 

@@ -1,5 +1,5 @@
 #include "agent/cli/record_place.hpp"
-#include "agent/cli/by_hand.hpp"
+#include "agent/cli/manual_actions.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/testing/real_folder.hpp"
 #include "model/records/claim_record.hpp"

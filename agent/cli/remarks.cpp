@@ -143,7 +143,7 @@ void remark_on_cluster(const Situation& s, Remarks& found) {
   for (const NodeSituation& n : s.nodes) {
     if (is_served && n.online == true && proves_inactive(seen(n)) && !stays_powered_off(n)) {
       found.push_back(
-          fmt::format("the cluster says online on {}, but it does not run there", n.node));
+          fmt::format("the cluster reports it online on {}, but it does not run there", n.node));
     }
     if (n.online == false && executes(n) && s.order != Order::unmanaged && !is_in_transit(s)) {
       found.push_back(fmt::format("it runs on {}, but the cluster does not know", n.node));
@@ -156,13 +156,19 @@ void remark_on_cluster(const Situation& s, Remarks& found) {
 }
 
 void remark_on_methods(const Situation& s, Remarks& found) {
+  if (s.is_blocked) {
+    found.push_back(
+        fmt::format("Pacemaker has blocked it after a failure, and does not recover it "
+                    "(to unblock it, see {}/pacemaker-tasks.md, When a migration fails)",
+                    manual_folder));
+  }
   for (const NodeSituation& n : s.nodes) {
     if (n.decisions.empty() || s.order == Order::deleted) continue;
     const Decision& last = last_that_counts(s, n);
     // A node that never had the guest refuses its first probe, and Pacemaker hears "not running".
     const bool found_nothing =
         last.method == Method::probe && !last.refusal.empty() && seen(n) == Seen::absent;
-    if (last.result != Result::failed || found_nothing) continue;
+    if (last.result != Result::failed || found_nothing || was_cancelled(last)) continue;
     // A veto has a remark of its own, with the commands.
     const std::string because = definitions::is_veto(last.reason) ? "" : in_short(because_of(last));
     found.push_back(fmt::format(

@@ -24,7 +24,7 @@ TEST(NodesWithoutAConnection, GoByWhatTheClusterSays) {
                         {.node = "n2", .seen = absent, .member = true, .online = false}},
               .claim = {.claim = {3, ClaimState::held, "n1", {}, false}}};
   EXPECT_THAT(remarks_on(s), testing::IsEmpty());
-  EXPECT_THAT(to_text(s, ""), testing::HasSubstr("): runs on n1, says the cluster\n"));
+  EXPECT_THAT(to_text(s, ""), testing::HasSubstr("): runs on n1 according to the cluster\n"));
   s.nodes[0].online = false;
   EXPECT_THAT(remarks_on(s), testing::ElementsAre("n1 has the claim, but it does not run there"));
 }
@@ -164,6 +164,20 @@ TEST_F(RemarksTest, NameAMethodThatFailed) {
   s.nodes[0].decisions = {{.decision = {.method = Method::stop, .result = Result::failed}}};
   EXPECT_THAT(remarks_on(s),
               says("the last stop on n1 failed: no reason given; see xvm explain web-rs"));
+}
+
+TEST_F(RemarksTest, AreNoneForACancelledMigrationButNameOneThatStalled) {
+  s.nodes[0].decisions = {{.decision = {.method = Method::hand_over, .result = Result::failed}}};
+  auto& story = s.nodes[0].decisions[0].decision.story;
+  story = {"because: libvirt 78/10: canceled by client"};
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+  story = {"because: aborted: no progress; libvirt 78/10: canceled by client"};
+  EXPECT_THAT(remarks_on(s), says("the last hand-over on n1 failed"));
+}
+
+TEST_F(RemarksTest, SayHowToUnblock) {
+  s.is_blocked = true;
+  EXPECT_THAT(remarks_on(s), says("pacemaker-tasks.md, When a migration fails"));
 }
 
 TEST_F(RemarksTest, AreNoneForTheProbeOfANodeThatNeverHadTheGuest) {

@@ -83,8 +83,9 @@ struct Situation {
   std::vector<std::string> remarks{};  // what somebody should look at; the gravest first
   std::vector<std::string> errors{};   // the configuration is wrong: nothing else is known
   std::string uuid{};                  // of the guest; empty: not known
-  std::string action{};   // "starting", "stopping", "migrating": Pacemaker is at it, on any node
-  bool has_admin = true;  // false: the nodes share no directory
+  std::string action{};     // "starting", "stopping", "migrating": Pacemaker is at it, on any node
+  bool is_blocked = false;  // Pacemaker does nothing more for it after a failure
+  bool has_admin = true;    // false: the nodes share no directory
 };
 
 }  // namespace xvm::agent
@@ -130,14 +131,14 @@ template <>
 struct xvm::json::Shape<xvm::agent::Situation> {
   using T = agent::Situation;
   static constexpr std::tuple fields{
-      Field{"resource"sv, &T::resource},  Field{"group"sv, &T::group},
-      Field{"domain"sv, &T::domain},      Field{"asked_on"sv, &T::asked_on},
-      Field{"cluster"sv, &T::cluster},    Field{"running_method"sv, &T::running},
-      Field{"nodes"sv, &T::nodes},        Field{"claim"sv, &T::claim},
-      Field{"export"sv, &T::exported},    Field{"owed"sv, &T::owed},
-      Field{"remarks"sv, &T::remarks},    Field{"errors"sv, &T::errors},
-      Field{"order"sv, &T::order},        Field{"copy"sv, &T::copy},
-      Field{"unlocked"sv, &T::unlocked},  Field{"new_owner"sv, &T::new_owner},
-      Field{"uuid"sv, &T::uuid},          Field{"action"sv, &T::action},
-      Field{"has_admin"sv, &T::has_admin}};
+      Field{"resource"sv, &T::resource},   Field{"group"sv, &T::group},
+      Field{"domain"sv, &T::domain},       Field{"asked_on"sv, &T::asked_on},
+      Field{"cluster"sv, &T::cluster},     Field{"running_method"sv, &T::running},
+      Field{"nodes"sv, &T::nodes},         Field{"claim"sv, &T::claim},
+      Field{"export"sv, &T::exported},     Field{"owed"sv, &T::owed},
+      Field{"remarks"sv, &T::remarks},     Field{"errors"sv, &T::errors},
+      Field{"order"sv, &T::order},         Field{"copy"sv, &T::copy},
+      Field{"unlocked"sv, &T::unlocked},   Field{"new_owner"sv, &T::new_owner},
+      Field{"uuid"sv, &T::uuid},           Field{"action"sv, &T::action},
+      Field{"has_admin"sv, &T::has_admin}, Field{"blocked"sv, &T::is_blocked}};
 };

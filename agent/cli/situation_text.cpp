@@ -59,14 +59,14 @@ std::string claim_text(const Situation& s, std::string_view now) {
     case ClaimState::none: text = "nobody"; break;
     case ClaimState::held: text = owner; break;
     case ClaimState::moving:
-      text = fmt::format("moving from {} to {}", owner, c.other.value_or("?"));
+      text = fmt::format("migrating from {} to {}", owner, c.other.value_or("?"));
       break;
     case ClaimState::post_copy:
-      text = fmt::format("moving from {} to {} by post-copy, with no way back", owner,
+      text = fmt::format("migrating from {} to {} by post-copy, with no way back", owner,
                          c.other.value_or("?"));
       break;
     case ClaimState::released: text = "released by " + owner; break;
-    case ClaimState::condemned: text = "the copy on " + owner + " is condemned"; break;
+    case ClaimState::condemned: text = "the instance on " + owner + " must be destroyed"; break;
   }
   if (!s.claim.trouble.empty()) return text + ", as this node knew last";
   if (c.epoch > 0) text += fmt::format(" (claim {}, {})", c.epoch, age_of(s.claim.written, now));
@@ -87,11 +87,14 @@ std::string headline(const Situation& s) {
     const Seen seen = classify(n.seen);
     is_known = is_known && (seen != Seen::unknown || (!n.is_asked && n.online));
     if (!n.is_asked && n.online == true) {
-      where += fmt::format("{}runs on {}, says the cluster", where.empty() ? "" : ", ", n.node);
+      where +=
+          fmt::format("{}runs on {} according to the cluster", where.empty() ? "" : ", ", n.node);
     }
     if (!is_active(seen)) continue;
-    where += fmt::format("{}{} on {}", where.empty() ? "" : ", ",
-                         seen == Seen::executing ? "runs" : to_text(n.seen.activity), n.node);
+    std::string_view state = seen == Seen::executing ? "runs" : to_text(n.seen.activity);
+    // libvirt reports a guest that is being created like one that is arriving.
+    if (seen == Seen::incomplete) state = s.action == "starting" ? "starting" : "migrating";
+    where += fmt::format("{}{} on {}", where.empty() ? "" : ", ", state, n.node);
   }
   if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
   if (s.order == Order::disabled) where += "; disabled";
@@ -143,14 +146,16 @@ std::string remedy_for(const Decision& d, const Situation& s) {
       s.resource);
 }
 
-std::string in_full(const KeptDecision& kept, const Situation& s, std::string_view now) {
+std::string in_full(const KeptDecision& kept, const Situation& s, std::string_view now,
+                    bool with_steps) {
   const Decision& d = kept.decision;
   std::string text =
       fmt::format("{} on {} ended {} ({}) after {:.1f} s\n  {}\n", to_text(d.method), d.node,
                   age_of(d.ended, now), d.ended, static_cast<double>(d.took_ms) / 1000, verdict(d));
   const std::string because = because_of(d);
-  const std::string_view cure = cure_of(because);
-  const ReasonWords& reason = words_of(d.reason);
+  const bool is_cancelled = was_cancelled(d);
+  const ReasonWords& reason = words_of(is_cancelled ? Reason::called_off : d.reason);
+  const std::string_view cure = is_cancelled ? reason.remedy : cure_of(because);
   if (d.refusal.empty()) text += fmt::format("  means:   {}\n", reason.means);
   if (!because.empty()) text += fmt::format("  because: {}\n", as_line(because));
   if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
@@ -158,6 +163,7 @@ std::string in_full(const KeptDecision& kept, const Situation& s, std::string_vi
   if (!kept.seen.empty() && kept.seen > d.ended) {
     text += fmt::format("  last confirmed {}\n", age_of(kept.seen, now));
   }
+  if (!with_steps) return text;
   text += "  what it saw -> what it did:\n";
   for (const std::string& line : d.story) text += "    " + line + "\n";
   return text;
@@ -192,8 +198,8 @@ std::string to_text(const Situation& s, std::string_view now) {
   if (std::ranges::any_of(s.nodes, [](const NodeSituation& n) { return !n.version.empty(); })) {
     text += fmt::format("  versions: {}\n", text::one_line(versions_text(s.nodes)));
   }
-  if (!s.copy.empty()) text += fmt::format("  moves {}\n", s.copy);
-  if (!s.running.empty()) text += fmt::format("  on this node runs: {}\n", s.running);
+  if (!s.copy.empty()) text += fmt::format("  migrating {}\n", s.copy);
+  if (!s.running.empty()) text += fmt::format("  running on this node: {}\n", s.running);
   if (s.cluster.empty()) text += "  no cluster manager answers here\n";
   for (const std::string& remark : s.remarks) text += "  ! " + as_line(remark) + "\n";
   return text;
@@ -213,7 +219,8 @@ std::string disk_warnings(const std::vector<Situation>& all) {
   return text;
 }
 
-std::string explain(const Situation& s, std::optional<Method> method, std::string_view now) {
+std::string explain(const Situation& s, std::optional<Method> method, std::string_view now,
+                    bool with_steps) {
   std::vector<KeptDecision> all;
   for (const NodeSituation& n : s.nodes) {
     all.insert(all.end(), n.decisions.begin(), n.decisions.end());
@@ -241,7 +248,7 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   }
   if (all.empty()) return fmt::format("{}: no action is recorded on any node\n", s.resource);
   if (chosen == all.end()) chosen = all.begin();
-  std::string text = s.resource + ": " + in_full(*chosen, s, now);
+  std::string text = s.resource + ": " + in_full(*chosen, s, now, with_steps);
   all.erase(chosen);
   if (!all.empty()) text += "  other recent actions:\n";
   for (const KeptDecision& k : all) {

@@ -21,8 +21,10 @@ std::string to_text(const Situation& situation, std::string_view now);
 std::string disk_warnings(const std::vector<Situation>& all);
 
 // Why the last method did what it did: the newest one that changed something or complained, of
-// `method` alone when it is given; then one line for each other.
-std::string explain(const Situation& situation, std::optional<Method> method, std::string_view now);
+// `method` alone when it is given; then one line for each other. `with_steps`: of its state
+// machine.
+std::string explain(const Situation& situation, std::optional<Method> method, std::string_view now,
+                    bool with_steps = false);
 
 // "2 min ago", "3 days ago"; the time itself when it cannot be read, or lies ahead.
 std::string age_of(std::string_view then, std::string_view now);

@@ -120,8 +120,19 @@ TEST(Explanation, GivesTheWordsOfWhoRefusedAndTheirCure) {
                     HasSubstr("virsh pool-define")));
 }
 
+TEST(Explanation, OfACancelledMigrationAsksForNothing) {
+  Situation s = night();
+  s.nodes[1].decisions[0].decision.story = {"because: libvirt 78/10: canceled by client"};
+  EXPECT_THAT(explain(s, Method::stop, now),
+              AllOf(HasSubstr("was cancelled"), HasSubstr("to do:   nothing\n")));
+}
+
+TEST(Explanation, ShowsTheStateMachineOnlyOnRequest) {
+  EXPECT_THAT(explain(night(), std::nullopt, now), testing::Not(HasSubstr("link claim")));
+}
+
 TEST(Explanation, IsOfTheLastMethodThatMatters) {
-  EXPECT_THAT(explain(night(), std::nullopt, now),
+  EXPECT_THAT(explain(night(), std::nullopt, now, true),
               AllOf(StartsWith("web-rs: start on n1 ended 10 min ago (2026-12-18T01:50:00Z) after "
                                "12.3 s\n  start: success, started\n  means:   "
                                "the guest was started on this node\n"),

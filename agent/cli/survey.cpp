@@ -424,6 +424,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.cluster = cluster->manager;
   if (cluster) s.order = cluster->order;
   if (cluster) s.action = cluster->action;
+  s.is_blocked = cluster && cluster->is_blocked;
   if (s.order == Order::deleted) s.new_owner = admin->owner;
   for (std::size_t i = 0; i < s.nodes.size(); ++i) {
     NodeSituation& node = s.nodes[i];

@@ -9,6 +9,7 @@
 #include "agent/cli/remarks.hpp"
 #include "agent/cli/situation.hpp"
 #include "agent/control/options.hpp"
+#include "agent/crm/crm_mon.hpp"
 
 #include <cstdint>
 #include <string>
@@ -17,6 +18,6 @@
 namespace xvm::agent {
 
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
-                              const std::string& crm_mon = "/usr/sbin/crm_mon");
+                              const std::string& crm_mon = crm_mon_path);
 
 }  // namespace xvm::agent

@@ -5,13 +5,13 @@
 #include "agent/cli/survey.hpp"
 #include "agent/cli/tending.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/crm_mon.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -132,8 +132,7 @@ Failure failure_since(const Prepared& p, const std::string& began) {
     return {fmt::format("{} on {}: {}{}{}", to_text(d.method), d.node,
                         d.refusal.empty() ? to_text(d.reason) : "refused",
                         because.empty() ? "" : ": ", because),
-            d.reason == Reason::called_off || because.starts_with(to_text(Reason::called_off)) ||
-                tells_of_abort(because_of(d))};
+            was_cancelled(d)};
   }
   return {};
 }
@@ -168,11 +167,11 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                                   name, order.target, why)};
   }
   if (why.empty() && now->empty()) {
-    return {.error = fmt::format("{0} runs nowhere: it is disabled or cannot start; xvm status {0}",
-                                 name)};
+    return {.error = fmt::format(
+                "{0} is not running: it is disabled or cannot start; xvm status {0}", name)};
   }
   const std::string where =
-      now->empty() ? "runs nowhere" : fmt::format("is on {}", fmt::join(*now, " and "));
+      now->empty() ? "runs on no node" : fmt::format("is on {}", fmt::join(*now, " and "));
   if (why.empty()) {
     return {.error = fmt::format(
                 "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity prevents "

@@ -1,6 +1,6 @@
 // `xvm switch`: moves a resource to a node that the administrator names, and tells the stop which
 // this causes where it goes. Before Solaris Cluster 4.2 a stop is not told its target, and without
-// one it shuts the guest down (facts: GDS, 7.2; 2008 design, section 5: "determine the target
+// one it shuts the guest down (2008 design, section 5: "determine the target
 // host"). Main thread; blocks until the cluster's own command is over.
 //
 //   SwitchEnd end = switch_over({.common = options, .target = "n2"});

@@ -1,6 +1,7 @@
 #include "agent/cli/take_over.hpp"
 
-#include "agent/cli/by_hand.hpp"
+#include "agent/cli/manual_actions.hpp"
+#include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/placement_trial.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
@@ -231,7 +232,8 @@ class TakeOver {
                       name, fmt::join(nodes, " and ")));
     }
     if (!unclaimed.empty()) return somebody_should_look;
-    tell_(fmt::format("Done: {} under ocf:ha-xvm:guest, and no guest was touched.\n", names(left)));
+    tell_(fmt::format("Done: {} converted to ocf:ha-xvm:guest; no guest was restarted.\n",
+                      names(left)));
     return stay_behind_ ? somebody_should_look : all_is_well;
   }
 

@@ -1,6 +1,7 @@
 #include "agent/cli/tending.hpp"
 
 #include "agent/cli/leave_plan.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/wall_time.hpp"
@@ -45,7 +46,7 @@ std::string wish_xml(const std::string& resource, const std::string& node, const
 class GuestLook {
  public:
   GuestLook(const std::string& resource, const HostPrograms& programs) : resource_(resource) {
-    const CommandRun read = pacemaker::Cibadmin{programs.cibadmin}.run({"--query"});
+    const CommandRun read = Cibadmin{programs.cibadmin}.query();
     if (!read.succeeded() || !cib_.load_string(read.output.c_str())) {
       trouble = "Pacemaker does not answer: " + read.note;
       return;
@@ -166,7 +167,7 @@ std::string path_of_location(pugi::xml_node location) {
 }
 
 std::string write_wish(const GuestLook& look, const std::string& resource,
-                       const std::string& target, const pacemaker::Cibadmin& cib) {
+                       const std::string& target, const Cibadmin& cib) {
   const std::string xml = wish_xml(resource, target, wish_score);
   const CommandRun run = cib.run(
       {look.wish() ? "--replace" : "--create", "--scope", "constraints", "--xml-text", xml});
@@ -179,8 +180,7 @@ std::string write_wish(const GuestLook& look, const std::string& resource,
 }  // namespace
 
 std::optional<Marks> read_marks(const HostPrograms& programs) {
-  const CommandRun read =
-      pacemaker::Cibadmin{programs.cibadmin}.run({"--query", "--scope", "configuration"});
+  const CommandRun read = Cibadmin{programs.cibadmin}.query("configuration");
   pugi::xml_document cib;
   if (!read.succeeded() || !cib.load_string(read.output.c_str())) return std::nullopt;
   Marks marks;
@@ -196,7 +196,7 @@ std::optional<Marks> read_marks(const HostPrograms& programs) {
 
 Tended tend_hold(const std::string& resource, const HoldErrand& errand,
                  const HostPrograms& programs, Deadline deadline) {
-  const pacemaker::Cibadmin cib{programs.cibadmin};
+  const Cibadmin cib{programs.cibadmin};
   Tended end{.remains = true};
   bool has_refreshed = false;
   do {
@@ -269,7 +269,7 @@ Wished make_wish(const std::string& resource, const std::string& target,
 }
 
 Tended tend_wish(const std::string& resource, const HostPrograms& programs, Deadline deadline) {
-  const pacemaker::Cibadmin cib{programs.cibadmin};
+  const Cibadmin cib{programs.cibadmin};
   Tended end{.remains = true};
   bool has_written = false;
   // A write is checked by another look, also after the deadline.

@@ -122,7 +122,7 @@ TEST_F(XvmTest, RefusesToWorkBesideAMethod) {
   call({"start"});
   NodeLock method = LocalFolder(path_ + "/state", "r").take_method_lock(0);
   ASSERT_TRUE(method.sign("stop " + identify(::getpid())->to_text()));
-  EXPECT_THAT(xvm({"status", "r"}).out, HasSubstr("on this node runs: stop (pid "));
+  EXPECT_THAT(xvm({"status", "r"}).out, HasSubstr("running on this node: stop (pid "));
   for (const char* deed : {"reconcile", "adopt"}) {
     const Said said = xvm({deed, "r"});
     EXPECT_EQ(said.code, 1);

@@ -1,5 +1,6 @@
 #include "agent/config/text_file.hpp"
 
+#include "agent/process/descriptor.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fcntl.h>
@@ -12,20 +13,6 @@
 namespace xvm::agent {
 
 namespace {
-
-class Descriptor {
- public:
-  explicit Descriptor(int fd) : fd_(fd) {}
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-  Descriptor(const Descriptor&) = delete;
-  Descriptor& operator=(const Descriptor&) = delete;
-  int get() const { return fd_; }
-
- private:
-  int fd_;
-};
 
 TextFile failed(const std::string& path, std::string problem, std::string remedy) {
   return {"", ConfigError{path, 0, "", std::move(problem), std::move(remedy)}, false};

@@ -1,11 +1,11 @@
 xvm_room(agent_control
   SOURCES
     cluster.cpp
-    crm_mon.cpp
     definition_watcher.cpp
+    disk_fault.cpp
     find_domain.cpp
     guest_care.cpp
-    guest_health.cpp
+    heartbeat.cpp
     inspection_jobs.cpp
     last_decision.cpp
     libvirt_file.cpp
@@ -14,6 +14,7 @@ xvm_room(agent_control
     method_call.cpp
     node_names.cpp
     options.cpp
+    plugin_wait.cpp
     program.cpp
     record_upkeep.cpp
     resource_setup.cpp
@@ -25,19 +26,20 @@ xvm_room(agent_control
     succession.cpp
     waiting_probe.cpp
     watch_list.cpp
-  LINKS xvm_agent_driver xvm_agent_inspection xvm_agent_log xvm_agent_process
+  LINKS xvm_agent_crm xvm_agent_driver xvm_agent_inspection xvm_agent_log xvm_agent_process
         xvm_agent_toolstack xvm_command_line xvm_model_identity)
 target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 xvm_test(agent_control_test
   SOURCES
+    disk_fault_test.cpp
     guest_care_test.cpp
-    guest_health_test.cpp
     last_decision_test.cpp
     libvirt_file_test.cpp
     method_call_test.cpp
     method_lock_test.cpp
     options_test.cpp
+    plugin_wait_test.cpp
     probe_table_test.cpp
     resource_setup_test.cpp
     start_conditions_test.cpp

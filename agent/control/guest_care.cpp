@@ -1,6 +1,6 @@
 #include "agent/control/guest_care.hpp"
 
-#include "agent/control/crm_mon.hpp"
+#include "agent/crm/crm_mon.hpp"
 
 namespace xvm::agent {
 

@@ -3,6 +3,7 @@
 #include "agent/config/config.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/store/definition_files.hpp"
@@ -163,6 +164,12 @@ void tell_because(std::vector<std::string>& story, const std::string& because) {
 std::string because_of(const Decision& d) {
   const bool is_told = !d.story.empty() && d.story.back().starts_with(because_mark);
   return is_told ? d.story.back().substr(because_mark.size()) : d.refusal;
+}
+
+bool was_cancelled(const Decision& d) {
+  const std::string because = because_of(d);
+  return d.reason == Reason::called_off || because.starts_with(to_text(Reason::called_off)) ||
+         (because.starts_with("libvirt ") && tells_of_abort(because));
 }
 
 bool says_the_same(const Decision& a, const Decision& b) {

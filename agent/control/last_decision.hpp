@@ -47,6 +47,9 @@ struct Decision {
 void tell_because(std::vector<std::string>& story, const std::string& because);
 std::string because_of(const Decision& decision);
 
+// A migration that somebody cancelled. The agent's own abort names its cause first.
+bool was_cancelled(const Decision& decision);
+
 // The same verdict, whenever it was.
 bool says_the_same(const Decision& a, const Decision& b);
 

@@ -4,7 +4,7 @@
 //   if (auto verdict = judge_storage(prepared, found)) ...
 #pragma once
 
-#include "agent/control/guest_health.hpp"
+#include "agent/control/disk_fault.hpp"
 #include "agent/driver/log.hpp"
 #include "agent/inspection/inspection.hpp"
 #include "agent/storage/evacuation.hpp"

@@ -2,6 +2,7 @@
 // not boot an older one. It is written only then. Blocks as long as cibadmin does.
 #pragma once
 
+#include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/stored_version.hpp"
 #include "agent/store/admin_folder.hpp"
 
@@ -10,10 +11,11 @@
 namespace xvm::agent {
 
 // Empty also where the cluster does not answer: it then lets nothing start.
-definitions::Notice read_notice(const VersionOwner& owner, const std::string& program = cibadmin);
+definitions::Notice read_notice(const VersionOwner& owner,
+                                const std::string& program = cibadmin_path);
 
 // Unless there is a newer one.
 FileStatus keep_notice(const definitions::Notice& notice, const VersionOwner& owner,
-                       const std::string& program = cibadmin);
+                       const std::string& program = cibadmin_path);
 
 }  // namespace xvm::agent

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/config/config.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/version_directory.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -32,7 +33,7 @@ struct DefinitionPlaces {
   Claim claim{};
   std::array<std::shared_ptr<Hypervisor>, max_nodes> hypervisors{};  // null: it is not asked
   Patience patience{};
-  std::string cibadmin_program = cibadmin;
+  std::string cibadmin_program = cibadmin_path;
   bool is_unconnected = false;  // see Census
 
   bool has_directory() const { return !is_in_cluster(admin); }

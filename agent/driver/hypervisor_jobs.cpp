@@ -1,4 +1,5 @@
 // The hypervisor port's requests as calls of agent/hypervisor.
+// Implements part of production_jobs.hpp.
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/storage/drbd.hpp"

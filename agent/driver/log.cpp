@@ -38,9 +38,12 @@ Log::Log(const LogSettings& settings) {
   logger_->set_level(settings.debug ? spdlog::level::debug : spdlog::level::info);
   // A log that cannot be written must not stop a method.
   logger_->set_error_handler([](const std::string&) {});
+  routine_ = logger_->clone("ha-xvm");
+  if (settings.to_syslog && !settings.debug) routine_->sinks().erase(routine_->sinks().begin());
 }
 
 void Log::debug(std::string_view text) { logger_->debug(text::one_line(text)); }
+void Log::routine(std::string_view text) { routine_->info(text::one_line(text)); }
 void Log::info(std::string_view text) { logger_->info(text::one_line(text)); }
 void Log::warning(std::string_view text) { logger_->warn(text::one_line(text)); }
 void Log::error(std::string_view text) { logger_->error(text::one_line(text)); }

@@ -30,6 +30,8 @@ class Log {
   explicit Log(const LogSettings& settings);
 
   void debug(std::string_view text);
+  // What repeats every few seconds: like info, but syslog gets it only with debug.
+  void routine(std::string_view text);
   void info(std::string_view text);
   void warning(std::string_view text);
   void error(std::string_view text);
@@ -37,6 +39,7 @@ class Log {
 
  private:
   std::shared_ptr<spdlog::logger> logger_;
+  std::shared_ptr<spdlog::logger> routine_;
 };
 
 }  // namespace xvm::agent

@@ -132,6 +132,9 @@ void log_verdict(Log& log, const Finish& finish, const std::string& sentence) {
     log.error(sentence);
   } else if (finish.result == Result::unhealthy) {
     log.warning(sentence);
+  } else if (finish.result == Result::success &&
+             (finish.reason == Reason::healthy || finish.reason == Reason::plugin_said)) {
+    log.routine(sentence);
   } else {
     log.info(sentence);
   }

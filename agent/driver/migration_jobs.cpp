@@ -1,8 +1,10 @@
 // The requests that move a domain: is the target fit, the copy itself, who else could boot it.
+// Implements part of production_jobs.hpp.
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/job_wait.hpp"
+#include "agent/hypervisor/migration_slots.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
 #include "agent/storage/boot_hindrance.hpp"
 #include "model/attendance/post_copy.hpp"
@@ -290,7 +292,7 @@ Job ProductionJobs::make(const AskElsewhere& a) {
     const bool is_member = !last_facts_->readable || last_facts_->members.contains(n);
     if (is_member) others.emplace_back(n, hypervisors_.at(n));
   }
-  return {"ask who could boot it elsewhere",
+  return {"check whether another node could boot it",
           [own = hypervisors_.at(a.from), others, t = tools_, a]() -> Answer {
             ElsewhereTold told = t.facts->ask_to_stay();
             const Resource& r = *t.resource;

@@ -1,5 +1,5 @@
 #include "agent/driver/testing/jobs.hpp"
-#include "agent/hypervisor/watched_migration.hpp"
+#include "agent/hypervisor/migration_slots.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <chrono>

@@ -1,4 +1,5 @@
 // The request that boots a guest, with what its storage has to say (R20).
+// Implements part of production_jobs.hpp.
 #include "agent/driver/production_jobs.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/storage/boot_attempt.hpp"

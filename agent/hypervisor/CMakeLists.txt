@@ -24,6 +24,7 @@ xvm_room(agent_hypervisor
     rbd_image.cpp
     tcp_endpoints.cpp
     watch.cpp
+    migration_slots.cpp
     watched_migration.cpp
     xl_config.cpp
   LINKS xvm_model xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
@@ -50,12 +51,14 @@ xvm_test(agent_hypervisor_test
     testing/silent_daemon.cpp
     silent_daemon_test.cpp
     watch_test.cpp
+    migration_slots_test.cpp
     watched_migration_test.cpp
     xl_config_test.cpp
   LINKS xvm_agent_hypervisor xvm_fakes)
 
 xvm_fuzzed(xvm_agent_hypervisor)
-xvm_fuzzer(xl_config SECONDS 2 SOURCES xl_config_fuzz.cpp LINKS xvm_agent_hypervisor)
+xvm_fuzzer(xl_config SECONDS 2 SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds
+  SOURCES xl_config_fuzz.cpp LINKS xvm_agent_hypervisor)
 
 # The same sentences on the test driver, the fake and, under real_node_test.sh, a real QEMU node.
 xvm_test(agent_hypervisor_contract_test OPTIMISED SOURCES contract_test.cpp

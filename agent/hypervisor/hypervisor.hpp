@@ -228,12 +228,12 @@ class Hypervisor {
   virtual TargetAnswer check_target(const TargetNeeds& needs) = 0;
   // `admin_folder`: must be seen there as well, unless it is empty.
   virtual HomeAnswer could_boot(const TargetNeeds& needs, const std::string& admin_folder) {
-    if (!admin_folder.empty()) return {false, "nobody can tell whether it reaches ADMIN"};
+    if (!admin_folder.empty()) return {false, "cannot check its access to ADMIN"};
     return home_of(check_target(needs));
   }
   virtual PolicyAnswer inspect_policy(const DomainKey& key) = 0;
 
-  // What shows from outside that a guest lives (agent/control/guest_health).
+  // What shows from outside that a guest lives (agent/control/heartbeat).
   virtual GuestAgent ask_guest_agent(const DomainKey&) { return GuestAgent::absent; }
   // Requests to disks and packets sent since the guest was started; nothing if nobody can say.
   virtual std::optional<std::uint64_t> count_deeds(const DomainKey&) { return std::nullopt; }

@@ -341,22 +341,28 @@ constexpr std::array cures{
     ErrorCure{VIR_ERR_DEVICE_MISSING, "correct the domain XML: the device does not exist"},
 };
 
-// "Operation is not valid" is said of everything: what cures it depends on the sentence.
+// Some codes are used for everything: the cure then depends on the sentence.
 struct SentenceCure {
+  int code;
   std::string_view part;
   std::string_view cure;
 };
 constexpr std::array sentences{
-    SentenceCure{"snapshots",
+    SentenceCure{VIR_ERR_OPERATION_INVALID, "snapshots",
                  "list them there with virsh snapshot-list; virsh snapshot-delete --metadata "
                  "removes one without changing the disks"},
-    SentenceCure{"checkpoints",
+    SentenceCure{VIR_ERR_OPERATION_INVALID, "checkpoints",
                  "list them there with virsh checkpoint-list; virsh checkpoint-delete --metadata "
                  "removes one without changing the disks"},
-    SentenceCure{"block job",
+    SentenceCure{VIR_ERR_OPERATION_INVALID, "block job",
                  "wait for the backup or block copy, or cancel it: virsh blockjob --abort"},
-    SentenceCure{"host device", "detach the host device: it prevents live migration"},
-    SentenceCure{"hostdev", "detach the host device: it prevents live migration"},
+    SentenceCure{VIR_ERR_OPERATION_INVALID, "host device",
+                 "detach the host device: it prevents live migration"},
+    SentenceCure{VIR_ERR_OPERATION_INVALID, "hostdev",
+                 "detach the host device: it prevents live migration"},
+    SentenceCure{
+        VIR_ERR_SYSTEM_ERROR, "Cannot access storage file",
+        "make that file available on the node: mount its storage, or correct its permissions"},
 };
 
 struct Numbers {
@@ -422,7 +428,7 @@ std::string_view cure_of(std::string_view words) {
   if (first.begin == std::string_view::npos) return {};
   for (const SentenceCure& s : sentences) {
     const bool is_it = words.find(s.part, first.end) != std::string_view::npos;
-    if (first.code == VIR_ERR_OPERATION_INVALID && is_it) return s.cure;
+    if (first.code == s.code && is_it) return s.cure;
   }
   const auto found = std::find_if(cures.begin(), cures.end(),
                                   [&](const ErrorCure& c) { return c.code == first.code; });

@@ -124,6 +124,12 @@ TEST(LibvirtWords, OfEachErrorInTheTableHaveItsCure) {
   })) << "as virterror.h has them, each once";
 }
 
+TEST(LibvirtWords, OfAMissingDiskDoNotBlameTheDaemon) {
+  const LibvirtError error{VIR_ERR_SYSTEM_ERROR, VIR_FROM_STORAGE,
+                           "Cannot access storage file '/srv/a': No such file or directory"};
+  EXPECT_TRUE(cure_of(error.text()).starts_with("make that file available"));
+}
+
 TEST(LibvirtWords, OfAGuestWithSnapshotsSayHowToBeRidOfThem) {
   const auto cure = [](const std::string& words) {
     return std::string(

@@ -1,3 +1,5 @@
+// The migration itself, and its post-copy.
+// Implements part of libvirt_hypervisor.hpp.
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 

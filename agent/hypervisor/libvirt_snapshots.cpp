@@ -1,4 +1,5 @@
 // The metadata of a domain's snapshots and checkpoints. Nothing here reads or writes an image.
+// Implements part of libvirt_hypervisor.hpp.
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
 #include <fmt/format.h>

@@ -237,14 +237,6 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
   return {Shortfall::unusable, std::move(fault.text), std::move(fault.cure)};
 }
 
-std::string NodeProbe::path_of_volume(const std::string& pool, const std::string& volume) {
-  const PoolHandle found(virStoragePoolLookupByName(node_, pool.c_str()));
-  const VolumeHandle one(found ? virStorageVolLookupByName(found.get(), volume.c_str()) : nullptr);
-  const CText path(one ? virStorageVolGetPath(one.get()) : nullptr);
-  if (!path) take_error();
-  return path ? path.get() : "";
-}
-
 UnmetNeed NodeProbe::ask_pool(const HostNeed& need) {
   const std::string what = "active storage pool " + need.name;
   const PoolHandle pool(virStoragePoolLookupByName(node_, need.name.c_str()));

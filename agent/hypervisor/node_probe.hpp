@@ -71,7 +71,6 @@ class NodeProbe {
   HostMemory memory();
   std::uint64_t free_huge_kib(const std::string& page_kib);
   // Empty: not known.
-  std::string path_of_volume(const std::string& pool, const std::string& volume);
   std::string uuid_of_secret(const HostNeed& need);
 
  private:

@@ -1,3 +1,4 @@
+// The checks of a guest. Implements part of inspection.hpp.
 #include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/inspection/competing_services.hpp"

@@ -3,10 +3,14 @@ find_package(pugixml REQUIRED)
 xvm_room(agent_pacemaker
   SOURCES
     agent_call.cpp
+    barred_nodes.cpp
     cib_archive.cpp
     cib_edit.cpp
     cib_review.cpp
+    cib_values.cpp
     cleanup_order.cpp
+    cluster_picture.cpp
+    corosync_review.cpp
     first_looks.cpp
     present_cluster.cpp
     recommended_settings.cpp
@@ -19,8 +23,11 @@ xvm_room(agent_pacemaker
     guest_nodes.cpp
     guest_program.cpp
     meta_data.cpp
+    other_agents.cpp
+    own_name.cpp
     parameters.cpp
     placement_trial.cpp
+    probe_history.cpp
     take_over_plan.cpp
     utilization_note.cpp
     virtual_domain.cpp
@@ -34,18 +41,22 @@ set_target_properties(ocf_guest PROPERTIES OUTPUT_NAME guest)
 xvm_test(agent_pacemaker_test
   SOURCES
     agent_call_test.cpp
+    barred_nodes_test.cpp
     cib_archive_test.cpp
     cib_review_test.cpp
     pacemaker_test.cpp
     cluster_plan_test.cpp
     coming_from_virtualdomain_test.cpp
+    corosync_review_test.cpp
     first_looks_test.cpp
     guest_attribute_test.cpp
     guest_hold_test.cpp
     guest_nodes_test.cpp
     manual_test.cpp
+    other_agents_test.cpp
     parameters_test.cpp
     placement_trial_test.cpp
+    probe_history_test.cpp
     take_over_plan_test.cpp
     template_test.cpp
     virtual_domain_test.cpp

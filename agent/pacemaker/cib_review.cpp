@@ -1,8 +1,13 @@
 #include "agent/pacemaker/cib_review.hpp"
 
 #include "agent/config/config_file.hpp"
+#include "agent/crm/cibadmin.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/corosync_review.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/text/foreign_text.hpp"
@@ -10,127 +15,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
-#include <charconv>
-#include <sstream>
 #include <utility>
 
 namespace xvm::agent::pacemaker {
-
-namespace {
-
-pugi::xml_node by_id(pugi::xml_node below, std::string_view element, std::string_view id) {
-  return below.find_node([&](pugi::xml_node node) {
-    return node.name() == element && node.attribute("id").value() == id;
-  });
-}
-
-// In the sets `element` of `owner`, in their order. Sets that count at certain hours only, by a
-// rule, are passed over.
-std::string value_in(pugi::xml_node configuration, pugi::xml_node owner, const char* element,
-                     std::string_view name) {
-  for (pugi::xml_node set : owner.children(element)) {
-    if (const pugi::xml_attribute other = set.attribute("id-ref")) {
-      set = by_id(configuration, element, other.value());
-    }
-    if (set.child("rule")) continue;
-    for (const pugi::xml_node pair : set.children("nvpair")) {
-      if (pair.attribute("name").value() == name) return pair.attribute("value").value();
-    }
-  }
-  return {};
-}
-
-bool is_false(std::string_view value) { return value == "false" || value == "0" || value == "no"; }
-
-}  // namespace
-
-std::optional<std::uint32_t> seconds_of(std::string_view text) {
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || number > 1'000'000'000) return std::nullopt;
-  const std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
-  using Unit = std::pair<std::string_view, std::uint64_t>;  // milliseconds
-  constexpr std::array units{Unit{"", 1000},      Unit{"s", 1000},      Unit{"sec", 1000},
-                             Unit{"ms", 1},       Unit{"msec", 1},      Unit{"m", 60'000},
-                             Unit{"min", 60'000}, Unit{"h", 3'600'000}, Unit{"hr", 3'600'000}};
-  for (const auto& [name, ms] : units) {
-    if (unit == name) return static_cast<std::uint32_t>(number * ms / 1000);
-  }
-  return std::nullopt;
-}
-
-bool is_true(std::string_view value) {
-  std::string word(value);
-  std::transform(word.begin(), word.end(), word.begin(),
-                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
-  return word == "true" || word == "1" || word == "yes" || word == "on" || word == "y";
-}
-
-std::string cluster_option(pugi::xml_node configuration, std::string_view name) {
-  return value_in(configuration, configuration.child("crm_config"), "cluster_property_set", name);
-}
-
-pugi::xml_node CibValues::resource_template() const {
-  const char* id = primitive_.attribute("template").value();
-  return *id == '\0' ? pugi::xml_node() : by_id(configuration_, "template", id);
-}
-
-std::string CibValues::parameter(std::string_view name) const {
-  std::string value = value_in(configuration_, primitive_, "instance_attributes", name);
-  if (!value.empty()) return value;
-  return value_in(configuration_, resource_template(), "instance_attributes", name);
-}
-
-std::string CibValues::meta(std::string_view name) const {
-  std::string value = value_in(configuration_, primitive_, "meta_attributes", name);
-  if (value.empty()) {
-    value = value_in(configuration_, resource_template(), "meta_attributes", name);
-  }
-  for (pugi::xml_node outer = primitive_.parent(); value.empty() && outer; outer = outer.parent()) {
-    value = value_in(configuration_, outer, "meta_attributes", name);
-  }
-  if (!value.empty()) return value;
-  return value_in(configuration_, configuration_.child("rsc_defaults"), "meta_attributes", name);
-}
-
-CibOperation CibValues::operation(std::string_view name) const {
-  CibOperation found;
-  for (const pugi::xml_node owner : {primitive_, resource_template()}) {
-    for (const pugi::xml_node op : owner.child("operations").children("op")) {
-      if (found.is_there || op.attribute("name").value() != name) continue;
-      const auto value = [&](const char* key) -> std::string {
-        const pugi::xml_attribute own = op.attribute(key);
-        return own ? own.value() : value_in(configuration_, op, "meta_attributes", key);
-      };
-      if (is_false(value("enabled"))) continue;
-      found = {true, value("timeout"), value("on-fail")};
-    }
-  }
-  const pugi::xml_node defaults = configuration_.child("op_defaults");
-  for (const auto& [key, place] :
-       {std::pair("timeout", &found.timeout), std::pair("on-fail", &found.on_fail)}) {
-    if (place->empty()) *place = value_in(configuration_, defaults, "meta_attributes", key);
-  }
-  return found;
-}
-
-bool allows_migration(pugi::xml_node configuration, const std::string& resource) {
-  const pugi::xml_node guest = by_id(configuration.child("resources"), "primitive", resource);
-  return guest && is_true(CibValues(configuration, guest).meta("allow-migrate"));
-}
-
-bool follows_other_resources(pugi::xml_node configuration, const std::string& resource) {
-  const pugi::xml_node guest = by_id(configuration.child("resources"), "primitive", resource);
-  if (!guest || allows_migration(configuration, resource)) return false;
-  if (guest.parent().attribute("id") && guest.previous_sibling("primitive")) return true;
-  const auto ordered = configuration.select_nodes(
-      "constraints/rsc_order/@then | constraints/rsc_order//resource_ref/@id");
-  return std::any_of(ordered.begin(), ordered.end(), [&](const pugi::xpath_node& later) {
-    const std::string_view name = later.attribute().value();
-    return name == resource || name == guest.parent().attribute("id").value();
-  });
-}
 
 namespace {
 
@@ -229,14 +116,24 @@ void review_meta(const std::string& resource, const CibValues& guest, Deviations
   }
 }
 
+// The agent keeps a running guest despite them, so nothing else would show.
+void review_parameters(pugi::xml_node primitive, const CibValues& guest, Deviations& found) {
+  std::map<std::string, std::string> values;
+  for (const pugi::xpath_node& name : primitive.select_nodes("instance_attributes/nvpair/@name")) {
+    values[name.attribute().value()] = guest.parameter(name.attribute().value());
+  }
+  for (const ParameterError& error : take_parameters(values).errors) {
+    if (!error.is_missing) found.push_back({.is_grave = true, .text = to_line(error)});
+  }
+}
+
 void review_management(pugi::xml_node primitive, const CibValues& guest, Deviations& found) {
   const std::string resource = primitive.attribute("id").value();
   const std::string managed = guest.meta("is-managed");
   if (is_ours(hold_of(primitive))) {
     found.push_back({false,
-                     "the agent keeps it unmanaged after a failed or cancelled migration, and it "
-                     "still fails over; is-managed=true would let Pacemaker shut it down, even if "
-                     "no other node can boot it"});
+                     "the agent keeps it unmanaged after a failed or cancelled migration; it still "
+                     "fails over. Do not set is-managed=true: Pacemaker would shut it down"});
   } else if (!managed.empty() && !is_true(managed)) {
     found.push_back({true, "is-managed=false: the cluster does not recover this guest", false, true,
                      set_meta(resource, "is-managed", "true")});
@@ -260,9 +157,9 @@ void review_operations(const CibValues& guest, Deviations& found) {
     const auto timeout = op.timeout.empty() ? default_timeout_s : seconds_of(op.timeout);
     if (timeout && *timeout < advice.timeout_s) {
       found.push_back(
-          {false, fmt::format("{} has {} s{}; recommended: {} s ({})", advice.name, *timeout,
-                              op.timeout.empty() ? ", Pacemaker's default" : "", advice.timeout_s,
-                              advice.because)});
+          {false, fmt::format("the {} timeout is {} s{}; recommended: {} s ({})", advice.name,
+                              *timeout, op.timeout.empty() ? ", Pacemaker's default" : "",
+                              advice.timeout_s, advice.because)});
     }
   }
   for (const char* move : {"migrate_to", "migrate_from"}) {
@@ -301,10 +198,11 @@ Deviations review_cluster(pugi::xml_node configuration) {
   if (quorum == "ignore") found.push_back(deviating_option(true, "no-quorum-policy", quorum));
   const bool is_in_maintenance = is_true(cluster_option(configuration, "maintenance-mode"));
   // To end its maintenance mode manually would skip the proof that no guest is started twice.
-  if (const auto resources = resources_in_take_over(configuration); !resources.empty()) {
+  if (const auto take_over = unfinished_in(configuration)) {
     // With names: it may have ended by the time this is typed, and must then convert no others.
     std::string cure = "xvm take-over --from VirtualDomain";
-    for (const std::string& resource : resources) cure += " " + text::shell_word(resource);
+    for (const auto& [resource, nodes] : take_over->places)
+      cure += " " + text::shell_word(resource);
     found.push_back({is_in_maintenance,
                      fmt::format("xvm take-over is still running, or was killed{}",
                                  is_in_maintenance ? ": the cluster recovers no guest" : ""),
@@ -312,6 +210,12 @@ Deviations review_cluster(pugi::xml_node configuration) {
   } else if (is_in_maintenance) {
     found.push_back({true, "the cluster is in maintenance mode: it recovers no guest", false, true,
                      set_option("maintenance-mode", "false")});
+  }
+  if (has_duplicate_probes(configuration)) {
+    found.push_back({.text =
+                         "Pacemaker found guests already running, and would restart them if any "
+                         "of their parameters changed",
+                     .cure = command_against_duplicate_probes()});
   }
   return found;
 }
@@ -321,6 +225,7 @@ Deviations review_guest(pugi::xml_node configuration, pugi::xml_node primitive) 
   Deviations found;
   review_migration_limit(configuration, guest, found);
   review_meta(primitive.attribute("id").value(), guest, found);
+  review_parameters(primitive, guest, found);
   review_management(primitive, guest, found);
   review_operations(guest, found);
   return found;
@@ -351,74 +256,10 @@ Deviations review_cib(std::string_view xml, std::string_view resource) {
   return found;
 }
 
-namespace {
-
-struct Quorum {
-  int nodes = 0;
-  std::string two_node;
-  std::string wait_for_all;
-  bool has_device = false;  // a third vote from elsewhere
-};
-
-// "section {" opens, "}" closes, "key: value" is what it says; '#' begins a comment.
-Quorum read_quorum(std::string_view text) {
-  Quorum found;
-  std::vector<std::string> sections;
-  std::istringstream lines{std::string(text)};
-  for (std::string line; std::getline(lines, line);) {
-    std::istringstream words(line);
-    std::string word;
-    std::string value;
-    words >> word >> value;
-    if (word.empty() || word[0] == '#') continue;
-    const std::string section = sections.empty() ? "" : sections.back();
-    if (line.find('{') != std::string::npos) {
-      sections.push_back(word);
-      if (word == "node" && section == "nodelist") ++found.nodes;
-      if (word == "device" && section == "quorum") found.has_device = true;
-    } else if (word[0] == '}') {
-      if (!sections.empty()) sections.pop_back();
-    } else if (section == "quorum" && word == "two_node:") {
-      found.two_node = value;
-    } else if (section == "quorum" && word == "wait_for_all:") {
-      found.wait_for_all = value;
-    }
-  }
-  return found;
-}
-
-}  // namespace
-
-std::vector<Deviation> review_corosync(std::string_view text) {
-  const Quorum q = read_quorum(text);
-  const bool is_set = q.two_node == "1" || q.two_node == "yes";
-  if (q.nodes > 2 && is_set) {
-    return {{true, fmt::format("corosync.conf: two_node: 1 with {} nodes: parts of the cluster "
-                               "that lose contact both keep running; remove it",
-                               q.nodes)}};
-  }
-  if (q.nodes != 2 || q.has_device) return {};
-  if (!is_set) {
-    return {{false,
-             "corosync.conf: two nodes without two_node: 1: when one dies the other loses "
-             "its quorum and stops its guests"}};
-  }
-  if (q.wait_for_all == "0" || q.wait_for_all == "no") {
-    return {{true,
-             "corosync.conf: wait_for_all: 0 with two nodes: a node that boots while isolated "
-             "fences the other one; recommended: wait_for_all: 1"}};
-  }
-  return {};
-}
-
 std::vector<Deviation> review_live_cluster(const std::string& resource, std::uint32_t bound_ms,
                                            const std::string& corosync_conf) {
   std::vector<Deviation> found;
-  const CommandRun run = run_command({.program = "/usr/sbin/cibadmin",
-                                      .words = {"--query"},
-                                      .timeout_ms = bound_ms,
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{32} * 1024 * 1024});
+  const CommandRun run = Cibadmin{.bound_ms = bound_ms}.query();
   if (run.succeeded()) {
     found = review_cib(run.output, resource);
   } else {

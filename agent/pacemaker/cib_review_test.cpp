@@ -1,4 +1,5 @@
 #include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 
 #include <gmock/gmock.h>
@@ -78,6 +79,12 @@ TEST(ReviewOfACib, KnowsWhoseStorageMayComeWithIt) {
   }
 }
 
+TEST(ReviewOfACib, FindsAnInvalidParameter) {
+  EXPECT_THAT(
+      review_with(R"(name="domain")", R"(name="on_io_error" value="resum"/><nvpair name="domain")"),
+      grave("parameter on_io_error: invalid value 'resum'"));
+}
+
 TEST(ReviewOfACib, FindsFencingThatIsOff) {
   EXPECT_THAT(review_with(R"(name="stonith-enabled" value="true")",
                           R"(name="stonith-enabled" value="false")"),
@@ -132,13 +139,13 @@ TEST(ReviewOfACib, LetsAGuestBeThatIsNotToMigrate) {
 TEST(ReviewOfACib, FindsAStopThatIsTooShort) {
   EXPECT_THAT(review_with(R"(name="stop" interval="0" timeout="600s")",
                           R"(name="stop" interval="0" timeout="2min")"),
-              advises("stop has 120 s; recommended: 600 s"));
+              advises("the stop timeout is 120 s; recommended: 600 s"));
 }
 
 TEST(ReviewOfACib, FindsPacemakersOwnTimeoutWhereNoneIsGiven) {
   EXPECT_THAT(
       review_with(R"(name="start" interval="0" timeout="300s")", R"(name="start" interval="0")"),
-      advises("start has 20 s, Pacemaker's default; recommended: 300 s"));
+      advises("the start timeout is 20 s, Pacemaker's default; recommended: 300 s"));
 }
 
 TEST(ReviewOfACib, TakesTimeoutsFromTheDefaultsOfTheCluster) {
@@ -155,9 +162,12 @@ TEST(ReviewOfACib, TakesTimeoutsFromTheDefaultsOfTheCluster) {
 }
 
 TEST(ReviewOfACib, FindsAGuestThatNobodyMonitors) {
-  EXPECT_THAT(review_with(R"(name="monitor" interval="1s")",
-                          R"(name="monitor" enabled="false" interval="1s")"),
-              grave("no monitor is configured"));
+  const std::string monitor = R"(name="monitor" interval="1s")";
+  for (const char* no : {"false", "False", "off", "n", "0"}) {
+    EXPECT_THAT(review_with(monitor, monitor + " enabled=\"" + no + "\""),
+                grave("no monitor is configured"))
+        << no;
+  }
 }
 
 TEST(ReviewOfACib, FindsAFailedStopThatIsIgnored) {
@@ -190,45 +200,6 @@ TEST(ReviewOfACib, SaysWhatItCannotRead) {
   EXPECT_THAT(review_cib("<cib", "web"), advises("cannot be read"));
   EXPECT_THAT(review_cib("", "web"), advises("cannot be read"));
   EXPECT_THAT(review_cib("<cib><configuration/></cib>", "web"), advises("has no resource web"));
-}
-
-std::string conf(int nodes, const std::string& quorum) {
-  std::string text = "# two_node: 1\nquorum {\n  provider: corosync_votequorum\n" + quorum + "}\n";
-  text += "nodelist {\n";
-  for (int n = 1; n <= nodes; ++n) {
-    text += "  node {\n    nodeid: " + std::to_string(n) + "\n  }\n";
-  }
-  return text + "}\n";
-}
-
-auto one(const std::string& text) { return ElementsAre(Field(&Deviation::text, HasSubstr(text))); }
-
-TEST(ReviewOfCorosync, IsContentWithTwoNodesThatWaitForAll) {
-  EXPECT_THAT(review_corosync(conf(2, "  two_node: 1\n")), IsEmpty());
-  EXPECT_THAT(review_corosync(conf(2, "  two_node: 1\n  wait_for_all: 1\n")), IsEmpty());
-}
-
-TEST(ReviewOfCorosync, FindsTwoNodesThatCannotSurviveOneDeath) {
-  EXPECT_THAT(review_corosync(conf(2, "")), one("two nodes without two_node: 1"));
-}
-
-TEST(ReviewOfCorosync, FindsANodeThatWouldFenceTheOtherAtItsBoot) {
-  EXPECT_THAT(review_corosync(conf(2, "  two_node: 1\n  wait_for_all: 0\n")),
-              one("wait_for_all: 0 with two nodes"));
-}
-
-TEST(ReviewOfCorosync, FindsThreeNodesThatAreToldThatTheyAreTwo) {
-  EXPECT_THAT(review_corosync(conf(3, "  two_node: 1\n")), one("two_node: 1 with 3 nodes"));
-}
-
-TEST(ReviewOfCorosync, TakesAQuorumDeviceForAThirdVote) {
-  EXPECT_THAT(review_corosync(conf(2, "  device {\n    model: net\n  }\n")), IsEmpty());
-}
-
-TEST(ReviewOfCorosync, IsSilentAboutThreeNodesAndAboutNothing) {
-  EXPECT_THAT(review_corosync(conf(3, "")), IsEmpty());
-  EXPECT_THAT(review_corosync(""), IsEmpty());
-  EXPECT_THAT(review_corosync("}}}{{{"), IsEmpty());
 }
 
 }  // namespace

@@ -12,7 +12,8 @@
 
 namespace xvm::agent::pacemaker {
 
-inline constexpr std::string_view cleanup_order_prefix = "ha-xvm-cleanup.";
+// No dot: crmsh cannot parse one in the id of a property set.
+inline constexpr std::string_view cleanup_order_prefix = "ha-xvm-cleanup-for-";
 
 struct CleanupOrder {
   std::string resource{};

@@ -81,14 +81,6 @@ std::string usual_meta_set(pugi::xml_node primitive) {
 
 }  // namespace
 
-CommandRun Cibadmin::run(std::vector<std::string> words) const {
-  return run_command({.program = program,
-                      .words = std::move(words),
-                      .timeout_ms = bound_ms,
-                      .environment = own_environment(),
-                      .kept_bytes = std::size_t{64} * 1024 * 1024});
-}
-
 pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource) {
   return cib.find_node([&](pugi::xml_node n) {
     return std::string_view(n.name()) == "primitive" && resource == n.attribute("id").value();
@@ -103,7 +95,7 @@ std::string while_unchanged(pugi::xml_node read, const std::string& path) {
 }
 
 std::string take_hold(const Cibadmin& cibadmin, const std::string& resource) {
-  const CommandRun read = cibadmin.run({"--query", "--scope", "resources"});
+  const CommandRun read = cibadmin.query("resources");
   if (!read.succeeded()) return read.note;
   pugi::xml_document resources;
   (void)resources.load_string(read.output.c_str());

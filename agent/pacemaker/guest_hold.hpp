@@ -7,7 +7,7 @@
 //   <nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>
 #pragma once
 
-#include "agent/process/command_run.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "model/attendance/hold.hpp"
 
 #include <pugixml.hpp>
@@ -17,13 +17,6 @@
 #include <vector>
 
 namespace xvm::agent::pacemaker {
-
-struct Cibadmin {
-  std::string program = "/usr/sbin/cibadmin";
-  std::uint32_t bound_ms = 10'000;
-
-  CommandRun run(std::vector<std::string> words) const;
-};
 
 pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource);
 

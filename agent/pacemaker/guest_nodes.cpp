@@ -2,7 +2,9 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/barred_nodes.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"
 

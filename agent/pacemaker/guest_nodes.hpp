@@ -10,7 +10,7 @@
 
 #include "agent/control/method_budget.hpp"
 #include "agent/pacemaker/agent_call.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
 #include <optional>

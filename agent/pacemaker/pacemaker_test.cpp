@@ -2,7 +2,6 @@
 
 #include "agent/control/method_call.hpp"
 
-#include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -10,58 +9,13 @@
 
 namespace xvm::agent::pacemaker {
 
-// --- barred nodes --------------------------------------------------------------------------------
-
-namespace {
-
-using testing::ElementsAre;
-using testing::IsEmpty;
-
-std::vector<std::string> barred(const std::string& constraints) {
-  return barred_nodes("<constraints>" + constraints + "</constraints>", {"vm1", "group"},
-                      {"n1", "n2", "n3"});
-}
-
-TEST(BarredNodes, AreThoseWhereItNeverRunsAndIsNeverLookedFor) {
-  EXPECT_THAT(barred("<rsc_location id='a' rsc='vm1' node='n3' score='-INFINITY' "
-                     "resource-discovery='never'/>"),
-              ElementsAre("n3"));
-  EXPECT_THAT(barred("<rsc_location id='a' rsc='group' node='n3' score='-INFINITY' "
-                     "resource-discovery='never'/>"),
-              ElementsAre("n3"));
-}
-
-TEST(BarredNodes, AreNotThoseWhereItMayRunOrIsLookedFor) {
-  EXPECT_THAT(barred("<rsc_location id='a' rsc='vm1' node='n3' score='-INFINITY'/>"
-                     "<rsc_location id='b' rsc='vm1' node='n2' score='-5' "
-                     "resource-discovery='never'/>"
-                     "<rsc_location id='c' rsc='vm2' node='n1' score='-INFINITY' "
-                     "resource-discovery='never'/>"),
-              IsEmpty());
-}
-
-TEST(BarredNodes, AreTheOthersWhereSomeAreExclusive) {
-  EXPECT_THAT(barred("<rsc_location id='a' rsc='vm1' node='n1' score='0' "
-                     "resource-discovery='exclusive'/>"
-                     "<rsc_location id='b' rsc='vm1' node='n2' score='0' "
-                     "resource-discovery='exclusive'/>"),
-              ElementsAre("n3"));
-}
-
-TEST(BarredNodes, AreNoneWhereNobodyAnswers) {
-  EXPECT_THAT(barred_nodes("", {"vm1"}, {"n1"}), IsEmpty());
-  EXPECT_THAT(barred_nodes("crm: not connected", {"vm1"}, {"n1"}), IsEmpty());
-}
-
-}  // namespace
-
-// --- pacemaker facts -----------------------------------------------------------------------------
-
 // The picture is Pacemaker's own: its crm_mon reads a cluster's recorded state from a file.
 
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::IsEmpty;
 
 // n1 runs vm1, n2 starts vm2, n3 is lost and not fenced yet, n4 left in order.
 PictureAnswer recorded(const std::string& resource) {
@@ -90,21 +44,6 @@ TEST(ClusterPicture, ProvesTheGuestOffOnUnaskedNodesOnlyWhereItIsSure) {
   };
   EXPECT_EQ(members(NodeId{0}), NodeSet{0b0101});  // not n2, which was probed
   EXPECT_EQ(members(NodeId{1}), NodeSet{0b0111});  // n1 runs it
-}
-
-TEST(OtherAgents, AreKnownUnderAnyProvider) {
-  EXPECT_TRUE(runs_guests("ocf:site:VirtualDomain"));
-  EXPECT_FALSE(runs_guests("ocf:site:NoVirtualDomain"));
-}
-
-TEST(ExcludedNodes, AreThoseOfALastingConstraint) {
-  EXPECT_THAT(excluded_nodes("<constraints>"
-                             "<rsc_location id='a' rsc='vm1' node='n1' score='-INFINITY'/>"
-                             "<rsc_location id='cli-ban' rsc='vm1' node='n2' score='-INFINITY'/>"
-                             "<rsc_location id='c' rsc='vm2' node='n3' score='-INFINITY'/>"
-                             "<rsc_location id='d' rsc='vm1' node='n4' score='-5'/></constraints>",
-                             {"vm1"}),
-              ElementsAre("n1"));
 }
 
 TEST(ClusterPicture, HoldsAStartThatRuns) {
@@ -172,49 +111,6 @@ TEST(PacemakerFacts, OfANodeThatIsAloneNeedNoCluster) {
                          return PictureAnswer{{}, true, "no cluster"};
                        }});
   EXPECT_TRUE(facts.read().readable);
-}
-
-}  // namespace
-
-// --- other agents --------------------------------------------------------------------------------
-
-// A guest that VirtualDomain runs is none of ours: both would start it, on two nodes.
-
-namespace {
-
-std::vector<std::string> served(const std::string& resource) {
-  const std::string xml = fmt::format(
-      "<pacemaker-result><nodes><node name='n1'/></nodes><resources>{}</resources>"
-      "</pacemaker-result>",
-      resource);
-  return read_picture(xml, "vm1").picture.value_or(ClusterPicture{}).of_other_agents;
-}
-
-TEST(OtherAgents, AreThoseThatTheClusterIsToRun) {
-  const std::string agent = "<resource id='vd' resource_agent='ocf:heartbeat:VirtualDomain' {}/>";
-  EXPECT_THAT(served(fmt::format(fmt::runtime(agent), "managed='true'")), ElementsAre("vd"));
-  EXPECT_THAT(served(fmt::format(fmt::runtime(agent), "target_role='Stopped'")), IsEmpty());
-  EXPECT_THAT(served(fmt::format(fmt::runtime(agent), "managed='false'")), IsEmpty());
-  EXPECT_THAT(served("<resource id='web' resource_agent='ocf:ha-xvm:guest'/>"), IsEmpty());
-}
-
-TEST(OtherAgents, NameTheDefinitionOfTheirGuest) {
-  const std::string cib =
-      "<resources><template id='vms' class='ocf' provider='heartbeat' type='VirtualDomain'>"
-      "<instance_attributes id='v'><nvpair id='v1' name='config' value='/vm/all.xml'/>"
-      "</instance_attributes></template><group id='g'><primitive id='vd'><instance_attributes "
-      "id='a'><nvpair id='a1' name='hypervisor' value='qemu:///system'/><nvpair id='a2' "
-      "name='config' value='/vm/web.xml'/></instance_attributes></primitive></group>"
-      "<primitive id='of-a-template' template='vms'/><primitive id='old'><instance_attributes "
-      "id='o'><nvpair id='o1' name='xmfile' value='/etc/xen/old.cfg'/></instance_attributes>"
-      "</primitive></resources>";
-  std::vector<std::string> files;
-  for (const OtherGuest& g : definitions_in(cib, {"vd", "of-a-template", "old", "gone"})) {
-    files.push_back(g.resource + " " + g.file);
-  }
-  EXPECT_THAT(files,
-              ElementsAre("vd /vm/web.xml", "of-a-template /vm/all.xml", "old /etc/xen/old.cfg"));
-  EXPECT_THAT(definitions_in("no XML", {"vd"}), IsEmpty());
 }
 
 }  // namespace

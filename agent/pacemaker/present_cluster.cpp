@@ -1,6 +1,7 @@
 #include "agent/pacemaker/present_cluster.hpp"
 
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/crm/cibadmin.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <algorithm>
@@ -42,11 +43,7 @@ PresentCluster read_present(std::string_view xml) {
 }
 
 PresentCluster ask_present(std::uint32_t bound_ms) {
-  const CommandRun run = run_command({.program = "/usr/sbin/cibadmin",
-                                      .words = {"--query"},
-                                      .timeout_ms = bound_ms,
-                                      .environment = own_environment(),
-                                      .kept_bytes = std::size_t{32} * 1024 * 1024});
+  const CommandRun run = Cibadmin{.bound_ms = bound_ms}.query();
   return run.succeeded() ? read_present(run.output) : PresentCluster{};
 }
 

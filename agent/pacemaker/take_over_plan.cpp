@@ -1,7 +1,7 @@
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/control/libvirt_file.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/virtual_domain.hpp"
 #include "agent/store/local_folder.hpp"
@@ -412,8 +412,13 @@ std::string way_back(std::string_view cib, const TakeOverPlan& plan) {
 
 std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
   pugi::xml_document document;
+  return load_cib(document, cib) ? unfinished_in(configuration_of(document)) : std::nullopt;
+}
+
+std::optional<UnfinishedTakeOver> unfinished_in(pugi::xml_node configuration) {
   pugi::xml_document record;
-  if (!load_cib(document, cib) || !read_record(record_in(document), record)) return std::nullopt;
+  if (!read_record(with_id(configuration.child("crm_config"), record_id), record))
+    return std::nullopt;
   const pugi::xml_node root = record.child("take-over");
   UnfinishedTakeOver found{.gives_back = root.attribute("gives-back").as_bool()};
   for (const pugi::xml_node guest : root.children("guest")) {
@@ -425,16 +430,6 @@ std::optional<UnfinishedTakeOver> unfinished(std::string_view cib) {
     }
   }
   return found;
-}
-
-std::vector<std::string> resources_in_take_over(pugi::xml_node configuration) {
-  pugi::xml_document record;
-  if (!read_record(with_id(configuration.child("crm_config"), record_id), record)) return {};
-  std::vector<std::string> resources;
-  for (const pugi::xml_node guest : record.child("take-over").children("guest")) {
-    resources.emplace_back(attribute_of(guest, "resource"));
-  }
-  return resources;
 }
 
 std::set<std::string> ours_among(std::string_view cib, const Places& resources) {

@@ -81,7 +81,7 @@ struct UnfinishedTakeOver {
 };
 
 std::optional<UnfinishedTakeOver> unfinished(std::string_view cib);
-std::vector<std::string> resources_in_take_over(pugi::xml_node configuration);
+std::optional<UnfinishedTakeOver> unfinished_in(pugi::xml_node configuration);
 
 // Those of the resources that ocf:ha-xvm:guest runs.
 std::set<std::string> ours_among(std::string_view cib, const Places& resources);

@@ -1,7 +1,7 @@
 #include "agent/pacemaker/virtual_domain.hpp"
 
 #include "agent/config/config_file.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"

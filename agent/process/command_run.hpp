@@ -11,7 +11,7 @@
 #pragma once
 
 #include "agent/process/command_words.hpp"
-#include "agent/store/atomic_file.hpp"
+#include "agent/process/descriptor.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
 #include <sys/types.h>

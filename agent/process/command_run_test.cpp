@@ -1,6 +1,6 @@
 #include "agent/process/command_run.hpp"
+#include "agent/process/descriptor.hpp"
 #include "agent/process/testing/command_folder.hpp"
-#include "agent/store/atomic_file.hpp"
 
 #include <fcntl.h>
 #include <gmock/gmock.h>

@@ -105,7 +105,7 @@ void advise_on_drbd(const std::string& name, const StorageSetup& setup, AllAdvic
   if (!is_guarded(active)) {
     warn_of_storage(all,
                     "DRBD resource {} has neither 'fencing resource-and-stonith' nor quorum: "
-                    "after the loss of a node nobody can tell whether the other side is up to "
+                    "after the loss of a node it is unknown whether the other side is up to "
                     "date, and the guest does not fail over; see drbd.md",
                     name);
   } else if (drbd_option(active, "fencing") == "resource-and-stonith" && !written.empty() &&

@@ -15,7 +15,7 @@ xvm_room(agent_store
     node_record.cpp
     private_attribute.cpp
     wall_time.cpp
-  LINKS xvm_records xvm_agent_process pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
+  LINKS xvm_records xvm_agent_crm xvm_agent_process pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
 
 add_library(xvm_injected_fault STATIC testing/injected_fault.cpp)
 target_link_libraries(xvm_injected_fault PRIVATE xvm_build)

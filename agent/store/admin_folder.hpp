@@ -30,8 +30,6 @@
 
 namespace xvm::agent {
 
-// --- admin folder --------------------------------------------------------------------------------
-
 // The claim.<epoch> files of one resource as names and texts: finding the newest, linking the next,
 // pruning the old. What a text means is model/records' business.
 //

@@ -9,11 +9,9 @@
 //   FileStatus s = opened.folder.replace("hint", text);
 #pragma once
 
+#include "agent/process/descriptor.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
-#include <unistd.h>
-
-#include <cerrno>
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -21,36 +19,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-// Owns one file descriptor.
-//
-//   Descriptor file(::openat(folder, name, O_RDONLY | O_CLOEXEC));
-class Descriptor {
- public:
-  Descriptor() = default;
-  explicit Descriptor(int fd) : fd_(fd) {}
-  Descriptor(Descriptor&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-  Descriptor& operator=(Descriptor&& other) noexcept {
-    std::swap(fd_, other.fd_);
-    return *this;
-  }
-  ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
-  }
-
-  int get() const { return fd_; }
-  bool valid() const { return fd_ >= 0; }
-  // The caller owns the number from now on.
-  int release() { return std::exchange(fd_, -1); }
-  // Network file systems report lost writes only here. Returns an errno, 0 when all is well.
-  int close() {
-    const int fd = std::exchange(fd_, -1);
-    return ::close(fd) == 0 ? 0 : errno;
-  }
-
- private:
-  int fd_ = -1;
-};
 
 // The bounded list of ways in which a file operation can fail, and the one line that says what
 // failed where. Callers decide from the fault; people read the text.

@@ -35,6 +35,11 @@ constexpr std::string_view quorate =
     "/cib[(@have-quorum='1' or @have-quorum='true' or configuration/crm_config/*/"
     "nvpair[@name='no-quorum-policy' and @value='ignore']) and status/node_state[@join='member']]";
 
+// crmsh cannot parse a dot in the id of a property set, but version 0.1 stored its kinds with one.
+std::string prefix_of(std::string_view kind) {
+  return fmt::format("{}{}{}", record_prefix, kind, kind == "definition" ? '-' : '.');
+}
+
 // Names of elements are NCNames, as the ids of resources are; quotes would end the path early.
 bool is_id(std::string_view name) {
   return !name.empty() && name.size() <= 200 &&
@@ -190,7 +195,7 @@ void ClusterPicture::forget() {
 ClusterPicture::~ClusterPicture() { forget(); }
 
 ClusterRecord::ClusterRecord(std::string_view kind, const std::string& name, std::string program)
-    : id_(fmt::format("{}{}.{}", record_prefix, kind, name)),
+    : id_(prefix_of(kind) + name),
       program_(std::move(program)),
       refusal_(check_record_name(name)) {}
 
@@ -291,7 +296,7 @@ FileStatus ClusterRecord::remove() const {
 }
 
 AllOfKind all_of_kind(std::string_view kind, const std::string& program) {
-  const std::string start = fmt::format("{}{}.", record_prefix, kind);
+  const std::string start = prefix_of(kind);
   Sets sets = read_sets(program, fmt::format(R"(starts-with(@id,"{}"))", start));
   AllOfKind found{std::move(sets.status), {}};
   for (const pugi::xpath_node& set : sets.document.select_nodes("//cluster_property_set")) {

@@ -18,6 +18,7 @@
 // Each call is one or two short commands of Pacemaker. Any thread; blocks up to 10 s for each.
 #pragma once
 
+#include "agent/crm/cibadmin.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <cstdint>
@@ -40,12 +41,11 @@ std::string in_one_line(std::string_view text);
 // Whether the cluster would accept `name` for a resource.
 FileStatus check_record_name(const std::string& name);
 
-inline constexpr const char* cibadmin = "/usr/sbin/cibadmin";
-
 class ClusterRecord {
  public:
   // `name` as the cluster would accept it for a resource; anything else makes every call fail.
-  ClusterRecord(std::string_view kind, const std::string& name, std::string program = cibadmin);
+  ClusterRecord(std::string_view kind, const std::string& name,
+                std::string program = cibadmin_path);
 
   // For people: where it stands.
   std::string place() const;
@@ -90,6 +90,6 @@ struct AllOfKind {
   FileStatus status;
   std::vector<NamedText> all;
 };
-AllOfKind all_of_kind(std::string_view kind, const std::string& program = cibadmin);
+AllOfKind all_of_kind(std::string_view kind, const std::string& program = cibadmin_path);
 
 }  // namespace xvm::agent

@@ -171,12 +171,6 @@ StoredDefinition LocalFolder::write_copy(DefinitionKind kind, std::string_view t
   return write_definition(opened.folder, std::string(to_text(kind)), text, metadata);
 }
 
-StoredDefinition LocalFolder::read_copy(DefinitionKind kind) const {
-  const OpenedFolder opened = open();
-  if (!opened.status) return {opened.status, false, Generation::current, "", ""};
-  return read_definition(opened.folder, std::string(to_text(kind)));
-}
-
 FileStatus LocalFolder::write_quarantine(const std::string& node, std::string_view text,
                                          std::string_view metadata) const {
   const OpenedFolder opened = open();

@@ -95,7 +95,6 @@ class LocalFolder {
 
   StoredDefinition write_copy(DefinitionKind kind, std::string_view text,
                               std::string_view metadata) const;
-  StoredDefinition read_copy(DefinitionKind kind) const;
   FileStatus write_quarantine(const std::string& node, std::string_view text,
                               std::string_view metadata) const;
 

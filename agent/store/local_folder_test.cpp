@@ -206,7 +206,9 @@ TEST_F(LocalOfResource, SetsADamagedStateAsideForPeople) {
 
 TEST_F(LocalOfResource, KeepsACopyOfTheExportAndOfQuarantinedDefinitions) {
   EXPECT_TRUE(local().write_copy(DefinitionKind::persistent_xml, "<domain/>", "m").intact);
-  EXPECT_EQ(local().read_copy(DefinitionKind::persistent_xml).text, "<domain/>");
+  const OpenedFolder own = open_folder(local().path());
+  const std::string name(to_text(DefinitionKind::persistent_xml));
+  EXPECT_EQ(read_definition(own.folder, name).text, "<domain/>");
   EXPECT_TRUE(local().write_quarantine("node1", "<domain/>", "m"));
 }
 

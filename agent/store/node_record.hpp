@@ -10,6 +10,7 @@
 // written there as well. Any thread; blocks up to 10 s for each of a few commands.
 #pragma once
 
+#include "agent/crm/cibadmin.hpp"
 #include "agent/store/cluster_record.hpp"
 #include "agent/store/private_attribute.hpp"
 #include "model/records/node_copies.hpp"
@@ -22,7 +23,7 @@ std::optional<records::NodeCopy> parse_copy(std::string_view line);
 
 struct RecordPrograms {
   std::string attributes = attrd_updater;
-  std::string configuration = cibadmin;
+  std::string configuration = cibadmin_path;
 };
 
 class NodeRecord {

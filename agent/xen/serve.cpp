@@ -315,6 +315,7 @@ const std::map<std::string, Service>& calls() {
 
 Served serve(const ServeOrder& order, int input) {
   const auto found = calls().find(order.call);
+  // Other nodes recognise an older version by these words (remote_toolstack.cpp).
   if (found == calls().end()) return wrong(fmt::format("'{}' is no call", order.call));
   if (order.words.size() < 2 || order.words.size() > 3) return wrong("UUID and NAME are missing");
   for (const std::string& word : order.words) {

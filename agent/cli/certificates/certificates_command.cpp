@@ -8,7 +8,7 @@
 #include "agent/cli/terminal.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/gds/cluster_commands.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 
 #include <fmt/format.h>
 

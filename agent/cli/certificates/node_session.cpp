@@ -1,5 +1,7 @@
 #include "agent/cli/certificates/node_session.hpp"
 
+#include "agent/store/atomic_file.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <poll.h>

@@ -7,10 +7,14 @@
 #include "agent/cli/check/second_writers.hpp"
 #include "agent/cli/host_service.hpp"
 #include "agent/cli/survey.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/storage_inspection.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/other_agents.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/store/cluster_record.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -32,7 +36,7 @@ class ClusterInquiry {
   ClusterInquiry(const Options& common, std::chrono::milliseconds timeout)
       : timeout_(timeout),
         is_pacemaker_(!cluster_commands_present(common.cluster_commands) &&
-                      ::access("/usr/sbin/cibadmin", X_OK) == 0),
+                      ::access(cibadmin_path, X_OK) == 0),
         crm_mon_(std::make_shared<CrmMon>(bound_ms())) {}
 
   ObservedCluster run(const std::vector<Options>& resources) {

@@ -13,7 +13,7 @@ std::string cure_of_object(const std::string& kind, const UnmetNeed& unmet, cons
   const auto order = [&](const char* verb) {
     return c.node.virsh(fmt::format("{}-{} {}", kind, verb, name));
   };
-  const std::string start = order("start") + " && " + order("autostart");
+  std::string start = order("start") + " && " + order("autostart");
   if (unmet.how == Shortfall::inactive) return start;
   if (unmet.how != Shortfall::missing || c.home.uri.empty()) return {};
   return fmt::format("{} | {} && {}",
@@ -32,7 +32,7 @@ std::string cure_of_port_group(const HostNeed& need, const CureContext& c) {
 // A private secret's value cannot be read through libvirt.
 std::string cure_of_secret(const UnmetNeed& unmet, const CureContext& c) {
   const std::string uuid = text::shell_word(c.secret_uuid);
-  const std::string value =
+  std::string value =
       fmt::format("{} | {}", c.home.shell(fmt::format("cat /etc/libvirt/secrets/{}.base64", uuid)),
                   c.node.virsh(fmt::format("secret-set-value {} --file /dev/stdin", uuid)));
   if (unmet.how == Shortfall::incomplete) return value;

@@ -6,7 +6,7 @@
 #include "agent/definitions/domain_file.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/storage/storage_advice.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"

@@ -2,9 +2,12 @@
 
 #include "agent/config/config_file.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/crm/cibadmin.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/corosync_review.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
@@ -265,8 +268,8 @@ class LossReview {
     cluster_.findings.push_back(
         {Severity::error, guest.resource, "",
          fmt::format(
-             "Pacemaker would start it nowhere, for lack of capacity or of a resource that it "
-             "depends on: see crm_simulate --live-check --run --show-utilization --node-fail {}",
+             "Pacemaker would not start it on any node, for lack of capacity or of a resource that "
+             "it depends on: see crm_simulate --live-check --run --show-utilization --node-fail {}",
              failed)});
   }
 
@@ -347,7 +350,7 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   auto quorum = std::async(std::launch::async, [bound_ms] {
     return run_tool("corosync-quorumtool", {"-s"}, bound_ms).output;
   });
-  CommandRun present = run_tool("cibadmin", {"--query"}, bound_ms);
+  CommandRun present = Cibadmin{.bound_ms = bound_ms}.query();
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
   PacemakerAnswers answers{.cib = std::move(present.output)};
   pugi::xml_document cib;

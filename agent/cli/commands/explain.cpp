@@ -15,7 +15,15 @@ struct ExplainRequest {
   std::string method{};  // empty: the last one that matters
   AnswerTimeout timeout{};
   bool as_json = false;
+  bool is_verbose = false;
 };
+
+std::optional<Method> method_called(const std::string& name) {
+  if (name == "monitor") return Method::probe;
+  if (name == "migrate_to") return Method::hand_over;
+  if (name == "migrate_from") return Method::take_over;
+  return from_text<Method>(name);
+}
 
 int explain_last_action(ExplainRequest& request) {
   if (const std::string wrong = complete(request.resource); !wrong.empty()) return complain(wrong);
@@ -28,7 +36,7 @@ int explain_last_action(ExplainRequest& request) {
     }
     print_json(all);
   } else {
-    print(explain(s, from_text<Method>(request.method), wall_time_text()));
+    print(explain(s, method_called(request.method), wall_time_text(), request.is_verbose));
   }
   return all_is_well;
 }
@@ -47,6 +55,7 @@ Subcommand add_explain_command(CLI::App& app) {
                    "take-over (migrate_from)")
       ->type_name("ACTION")
       ->check(CLI::IsMember(explained_methods()));
+  command->add_flag("-v,--verbose", request->is_verbose, "Also print each step of that action");
   add_json_option(*command, request->as_json);
   add_timeout_option(*command, request->timeout);
   add_location_options(*command, request->resource);

@@ -1,7 +1,7 @@
 #include "agent/cli/commands/migrate.hpp"
 
-#include "agent/cli/call_off.hpp"
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/migration_cancel.hpp"
 #include "agent/cli/switch_over.hpp"
 #include "agent/cli/terminal.hpp"
 

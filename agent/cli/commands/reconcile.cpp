@@ -1,7 +1,7 @@
 #include "agent/cli/commands/reconcile.hpp"
 
-#include "agent/cli/by_hand.hpp"
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/manual_actions.hpp"
 #include "agent/cli/terminal.hpp"
 
 namespace xvm::agent {

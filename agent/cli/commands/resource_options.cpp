@@ -1,8 +1,8 @@
 #include "agent/cli/commands/resource_options.hpp"
 
-#include "agent/cli/by_hand.hpp"
 #include "agent/cli/known_resources.hpp"
-#include "agent/control/crm_mon.hpp"
+#include "agent/cli/manual_actions.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
 
 #include <fmt/format.h>

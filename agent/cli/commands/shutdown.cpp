@@ -1,8 +1,8 @@
 #include "agent/cli/commands/shutdown.hpp"
 
-#include "agent/cli/by_hand.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/known_resources.hpp"
+#include "agent/cli/manual_actions.hpp"
 #include "agent/cli/terminal.hpp"
 
 namespace xvm::agent {
@@ -35,11 +35,11 @@ int shut_guests_down(const ShutdownRequest& request) {
 
 Subcommand add_shutdown_command(CLI::App& app) {
   auto request = std::make_shared<ShutdownRequest>();
-  CLI::App* command = add_command(
-      app, "shutdown",
-      "Shut down guests on this node that Pacemaker does not manage: it has stopped, or\n"
-      "they are unmanaged or blocked.",
-      "xvm shutdown web");
+  CLI::App* command =
+      add_command(app, "shutdown",
+                  "Shut down guests on this node that Pacemaker does not manage, because\n"
+                  "Pacemaker is stopped, or they are unmanaged or blocked.",
+                  "xvm shutdown web");
   command
       ->add_option("-R,--resource,RESOURCE", request->resources,
                    "Only these resources or guests (default: all)")

@@ -28,10 +28,12 @@ int take_over_guests(const TakeOverRequest& request) {
                   .admin = request.admin,
                   .uri = default_uri(),
                   .given_up = {request.without.begin(), request.without.end()}};
-  return take_over(order, cluster, [](const std::string& text) {
+  const int code = take_over(order, cluster, [](const std::string& text) {
     print(text);
     std::fflush(stdout);
   });
+  if (!request.is_dry_run && code != refused_or_failed) cluster.allow_reloads();
+  return code;
 }
 
 }  // namespace

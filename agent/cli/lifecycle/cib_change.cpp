@@ -1,7 +1,7 @@
 #include "agent/cli/lifecycle/cib_change.hpp"
 
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 
 #include <fmt/format.h>
 

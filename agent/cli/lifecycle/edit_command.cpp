@@ -130,7 +130,7 @@ class EditCommand {
       draft.remove();
     } else {
       std::fflush(stdout);
-      complain(fmt::format("your text is kept in {0}; to go on with it: xvm edit {1} --file {0}",
+      complain(fmt::format("your changes are saved in {0}; to retry: xvm edit {1} --file {0}",
                            shell_quoted(draft.path), shell_quoted(resource_)));
     }
     return code;

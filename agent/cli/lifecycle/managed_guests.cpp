@@ -4,7 +4,7 @@
 #include "agent/control/find_domain.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/process/background_call.hpp"
 
 #include <algorithm>

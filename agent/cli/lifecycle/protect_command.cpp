@@ -9,6 +9,7 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -304,6 +305,7 @@ class ProtectCommand {
     for (int i = 0; i < 12 && !cluster_.is_told_to_end() && !cluster_.rest();) ++i;
     const pacemaker::Places unclaimed = cluster_.await_claims(running);
     if (cluster_.is_told_to_end()) return complain("interrupted; run xvm check");
+    if (!running.empty()) cluster_.allow_reloads();
     for (const auto& [resource, nodes] : unclaimed) {
       complain(fmt::format("{} has not claimed {} yet; check systemctl status ha-xvm there",
                            *nodes.begin(), resource));

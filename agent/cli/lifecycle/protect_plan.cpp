@@ -4,7 +4,7 @@
 #include "agent/hypervisor/host_ties.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/first_looks.hpp"

@@ -14,6 +14,7 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
 
 #include <fmt/format.h>
@@ -293,7 +294,7 @@ class ReleaseCommand {
                         wishes_.is_dry_run ? "would be " : "",
                         guest.config.empty() ? "" : " to VirtualDomain", place));
       print(guest.config.empty()
-                ? "  nothing restarts it any more; use virsh autostart to start it with its host\n"
+                ? "  it is no longer highly available; virsh autostart starts it with its host\n"
                 : fmt::format("  it now boots from {}; update that file after a snapshot or edit\n",
                               guest.config));
       for (const std::string& note : guest.notes) print("  " + note + "\n");

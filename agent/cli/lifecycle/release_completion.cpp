@@ -5,7 +5,7 @@
 #include "agent/cli/lifecycle/release_plan.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/pacemaker.hpp"
+#include "agent/pacemaker/own_name.hpp"
 
 #include <fmt/format.h>
 

@@ -2,8 +2,9 @@
 
 #include "agent/cli/lifecycle/constraint_removal.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/first_looks.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
@@ -176,7 +177,7 @@ void conclude_release(pugi::xml_node configuration, pugi::xml_node primitive,
   const std::string resource(attribute_of(primitive, "id"));
   pugi::xml_node properties = configuration.child("crm_config");
   for (const std::string& id :
-       {"ha-xvm-claim." + resource, "ha-xvm-guest." + uuid, "ha-xvm-definition." + uuid}) {
+       {"ha-xvm-claim." + resource, "ha-xvm-guest." + uuid, "ha-xvm-definition-" + uuid}) {
     properties.remove_child(properties.find_child_by_attribute("id", id.c_str()));
   }
   if (pacemaker::is_our_guest(configuration, primitive)) {

@@ -161,7 +161,7 @@ edit() {
   cat "$BASE/said"
   return "$code"
 }
-kept_text() { on "$1" cat "$(sed -n 's/.*is kept in \([^;]*\);.*/\1/p' "$BASE/said")"; }
+kept_text() { on "$1" cat "$(sed -n 's/.*are saved in \([^;]*\);.*/\1/p' "$BASE/said")"; }
 edits() {
   editor 'sed -i "s|</name>|&<title>one</title>|" "$1"'
   edit n1 web --dry-run

@@ -91,7 +91,7 @@ all_is_well() {
   xvm "$1" status shop
   xvm "$2" reconcile shop # as its service does within a minute
   xvm "$2" status shop | tee "$BASE/said"
-  grep "runs on $1, says the cluster" "$BASE/said"
+  grep "runs on $1 according to the cluster" "$BASE/said"
 }
 follows_its_storage() {
   xvm "$FIRST" plan --leave "$FIRST" | tee "$BASE/said"

@@ -156,7 +156,7 @@ image_on_some_nodes() {
   on_n1 pcs constraint location kiosk avoids "$(other_than "$home")"
   on_n1 pcs resource cleanup kiosk && settled
   on_n1 /opt/SUNWscxvm/bin/xvm plan --leave "$home" | tee "$BASE/said" || true
-  says 'moves to n3 while it runs'
+  says 'fails to migrate to n3'
   says 'it cannot run there: no /srv/tools.iso'
   lacking=$(on_n1 /opt/SUNWscxvm/bin/xvm plan --leave n3 | grep -c kiosk) || true
   [[ $lacking == 0 ]]

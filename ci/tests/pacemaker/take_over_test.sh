@@ -152,6 +152,26 @@ are_claimed() {
   within 120 all_is_well || { cat "$BASE/status" && return 1; }
   nothing_has_happened
 }
+# What the scheduler makes of a copy with another parameter.
+after_a_change() {
+  on_n1 sh -c 'cibadmin --query >/tmp/cib.xml &&
+    CIB_file=/tmp/cib.xml crm_resource -r mail -p migrate_bandwidth -v 500 &&
+    crm_simulate --xml-file /tmp/cib.xml --run' | grep -E "^ *\* $1 +mail"
+}
+# A refresh brings back what makes Pacemaker restart it; check knows the cure.
+reloads() {
+  local cure
+  after_a_change Reload
+  on_n1 crm_resource --refresh --resource mail && sleep 5 && settled
+  after_a_change Restart
+  cure=$( (on_n1 xvm check --verbose mail || true) | sed -n 's/.*fix: \(crm_resource --wait.*\)/\1/p')
+  on_n1 sh -c "${cure:?}"
+  after_a_change Reload
+}
+refuses_local_directory() {
+  on_n1 mkdir -m 700 /srv/local
+  (on_n1 xvm records mail --in /srv/local 2>&1 || true) | grep 'is not visible on n2, n3'
+}
 moves_on() {
   local home target=n1
   home=$(lab status | awk '/ mail running/ { print $1 }')
@@ -166,5 +186,7 @@ check 'without our agent on a node it is refused, by a dry run too' agent_is_mis
 check 'so it is when somebody interrupts it' interrupted
 check 'killed half-way, it goes on from another node' killed
 check 'each node claims its guests' are_claimed
+check 'a parameter changes without a restart' reloads
+check 'records do not go to a directory of one node' refuses_local_directory
 check 'and they move while they run' moves_on
 exit $((FAILURES > 0))

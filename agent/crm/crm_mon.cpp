@@ -1,4 +1,4 @@
-#include "agent/control/crm_mon.hpp"
+#include "agent/crm/crm_mon.hpp"
 
 #include "agent/process/command_run.hpp"
 

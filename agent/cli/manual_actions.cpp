@@ -1,4 +1,4 @@
-#include "agent/cli/by_hand.hpp"
+#include "agent/cli/manual_actions.hpp"
 
 #include "agent/cli/adoption_jobs.hpp"
 #include "agent/cli/host_service.hpp"
@@ -21,6 +21,7 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"

@@ -1,4 +1,4 @@
-#include "agent/cli/call_off.hpp"
+#include "agent/cli/migration_cancel.hpp"
 
 #include "agent/cli/switch_over.hpp"
 #include "agent/cli/tending.hpp"

@@ -1,0 +1,59 @@
+#include "agent/control/heartbeat.hpp"
+
+#include "agent/process/background_call.hpp"
+#include "agent/store/atomic_file.hpp"
+#include "model/records/record_text.hpp"
+
+#include <fmt/format.h>
+
+#include <memory>
+
+namespace xvm::agent {
+
+namespace {
+
+constexpr const char* pulse_file = "pulse";
+
+attendance::Reply reply_of(GuestAgent agent) {
+  if (agent == GuestAgent::answers) return attendance::Reply::answers;
+  return agent == GuestAgent::silent ? attendance::Reply::silent : attendance::Reply::absent;
+}
+
+PulseNote read_note(const Folder& folder) {
+  const FileContent content = folder.read(pulse_file);
+  const auto note = content.status ? records::parse_record<PulseNote>(content.text)
+                                   : Checked<PulseNote>(Problem{});
+  return note ? *note : PulseNote{};
+}
+
+}  // namespace
+
+std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hypervisors::Make& make,
+                            const CallTime& time) {
+  const std::uint32_t heartbeat_s = p.resource->config.heartbeat_s;
+  if (heartbeat_s == 0 || found.result != Result::success) return {};
+  const std::shared_ptr<Hypervisor> h = make(p.resource->uri, false);
+  const auto deeds =
+      bounded(time.bound_ms(3'000), [h, key = p.resource->key] { return h->count_deeds(key); });
+  const OpenedFolder own = open_folder(p.state->folder().path());
+  if (!deeds || !*deeds || !own.status) return {};
+  // The agent has 5 s. libvirt, which answered just now, waits longer if somebody asked it before.
+  const auto agent =
+      bounded(time.bound_ms(8'000), [h, key = p.resource->key] { return h->ask_guest_agent(key); });
+  const attendance::Pulse pulse{reply_of(agent.value_or(GuestAgent::silent)), **deeds};
+  const records::Stamp now = stamp_now();
+  const PulseNote before = read_note(own.folder);
+  const PulseNote note = judge_pulse(before, p.state->read().started, pulse, now);
+  // The disk is not written to for every answer.
+  PulseNote but_for_deeds = note;
+  but_for_deeds.deeds = before.deeds;
+  if (pulse.reply == attendance::Reply::silent ? note != before : but_for_deeds != before) {
+    const auto text = records::print_record(note);
+    if (text) own.folder.replace(pulse_file, *text);
+  }
+  if (!is_lifeless(note, now, heartbeat_s)) return {};
+  return fmt::format("no reply from the guest agent and no disk or network activity for {} s",
+                     (now.at_ms - note.silent_since->at_ms) / 1'000);
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,39 @@
+// Asks a guest's agent, and counts what the guest does to its disks and networks (HEARTBEAT;
+// model/attendance/pulse.hpp). Blocks some seconds, as the agent may.
+//
+//   if (std::string why = judge_heartbeat(prepared, found, make, time); !why.empty()) restart(why);
+#pragma once
+
+#include "agent/control/method_budget.hpp"
+#include "agent/control/resource_setup.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "model/attendance/pulse.hpp"
+#include "model/machine/context.hpp"
+#include "model/records/resource_records.hpp"
+
+#include <string>
+
+namespace xvm::agent {
+
+using attendance::PulseNote;  // `pulse` in the resource's node-local folder
+
+// Why the guest is taken for dead; empty: it is not.
+std::string judge_heartbeat(const Prepared& prepared, const Finish& found,
+                            const Hypervisors::Make& make, const CallTime& time);
+
+}  // namespace xvm::agent
+
+template <>
+struct xvm::records::RecordKind<xvm::agent::PulseNote> {
+  static constexpr Schema schema{"pulse", 1, {}};
+  static std::string fault_of(const agent::PulseNote&) { return {}; }
+};
+
+template <>
+struct xvm::json::Shape<xvm::agent::PulseNote> {
+  using T = agent::PulseNote;
+  static constexpr std::tuple fields{
+      Field{"started"sv, &T::started}, Field{"has_answered"sv, &T::has_answered},
+      Field{"deeds"sv, &T::deeds}, Field{"silent_since"sv, &T::silent_since},
+      Field{"silent_looks"sv, &T::silent_looks}};
+};
