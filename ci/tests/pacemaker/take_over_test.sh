@@ -140,7 +140,7 @@ killed() {
   within "$PATIENCE_S" all_boot
   diff "$BASE/boots" <(boots)
   fails lab shell n2 /opt/SUNWscxvm/bin/xvm check >"$BASE/said"
-  grep 'fix: xvm take-over --from VirtualDomain [a-z]' "$BASE/said"
+  grep 'fix: xvm take-over --from VirtualDomain .*web1' "$BASE/said"
   take_over n2 | tee "$BASE/said"
   grep 'was started but not finished' "$BASE/said"
   nothing_has_happened
