@@ -66,14 +66,13 @@ std::string why_restarted(const std::string& resource, const HostPrograms& progr
       resource);
 }
 
-// The nodes that answer and do not see it. Nodes with xl or xm cannot be asked for a directory.
+// The nodes that do not see it. One that does not see "/" either is down, or cannot be asked.
 std::vector<std::string> nodes_without(const Resource& r, const std::string& directory) {
   std::vector<std::string> blind;
-  if (is_toolstack(r.uri)) return blind;
   Hypervisors hypervisors(r, make_hypervisor);
   for (const NodeId node : r.node_set().without(r.self)) {
-    const auto lacks = [there = hypervisors.at(node), key = r.key, directory] {
-      return there && classify(there->observe(key).seen) != Seen::unknown &&
+    const auto lacks = [there = hypervisors.at(node), directory] {
+      return there && there->could_boot({}, "/").could_boot &&
              !there->could_boot({}, directory).could_boot;
     };
     if (bounded(10'000, lacks).value_or(false)) blind.push_back(r.node_name(node));

@@ -408,7 +408,7 @@ std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& 
   const Resource& r = *p.resource;
   const bool starts = o.method == Method::start;
   if (!starts && o.method != Method::validate) return fault_of_holder(o, r, time);
-  if (const std::string fault = starts ? "" : fault_of_peers(o, p, time); !fault.empty()) {
+  if (std::string fault = starts ? "" : fault_of_peers(o, p, time); !fault.empty()) {
     // Pacemaker's own probes may yet excuse that node. A guest in service must stay configurable.
     if (cluster_of(o)->engine() == Engine::gds && !r.config.strict_peers) return fault;
     log.warning(fault);

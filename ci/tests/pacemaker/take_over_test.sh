@@ -170,7 +170,8 @@ reloads() {
 }
 refuses_local_directory() {
   on_n1 mkdir -m 700 /srv/local
-  (on_n1 xvm records mail --in /srv/local 2>&1 || true) | grep 'is not visible on n2, n3'
+  (on_n1 xvm records mail --in /srv/local 2>&1 || true) | tee "$BASE/said"
+  grep 'is not visible on n2, n3' "$BASE/said"
 }
 moves_on() {
   local home target=n1
