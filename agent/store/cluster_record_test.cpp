@@ -32,7 +32,7 @@ class Records : public RealFolder {
   }
   ~Records() override { (void)web().remove(); }
 
-  std::string program() const { return is_real() ? cibadmin : path_ + "/cibadmin"; }
+  std::string program() const { return is_real() ? cibadmin_path : path_ + "/cibadmin"; }
   // Nobody else has it, also where tests of two nodes run at once.
   ClusterRecord web() const { return {"test", name_, program()}; }
   // A cluster that has lost something is made by the stand-in alone.
