@@ -118,7 +118,7 @@ TEST(AdvisedCommands, OfVirshExist) {
 
 TEST(AdvisedCommands, OfPacemakerExist) {
   const auto commands = commands_like(
-      std::regex(R"((crm_resource|crm_attribute|crm_standby|crm_mon|cibadmin)( [^\n`;|"]*)?)"));
+      std::regex(R"((crm_resource|crm_attribute|crm_standby|crm_mon|cibadmin)( [^\n`;|&"]*)?)"));
   EXPECT_GT(commands.size(), 10U);
   std::map<std::string, std::string> help;
   for (const auto& [command, where] : commands) {
