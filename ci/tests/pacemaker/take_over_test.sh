@@ -164,7 +164,8 @@ reloads() {
   after_a_change Reload
   on_n1 crm_resource --refresh --resource mail && sleep 5 && settled
   after_a_change Restart
-  cure=$( (on_n1 xvm check --verbose mail || true) | sed -n 's/.*fix: \(crm_resource --wait.*\)/\1/p')
+  cure=$( (on_n1 xvm check --verbose mail || true) |
+    sed -n 's/.*fix: \(crm_resource --wait.*\)/\1/p')
   on_n1 sh -c "${cure:?}"
   after_a_change Reload
 }
