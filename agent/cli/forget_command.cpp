@@ -23,6 +23,7 @@
 #include <array>
 #include <chrono>
 #include <filesystem>
+#include <set>
 #include <thread>
 
 namespace xvm::agent {
@@ -145,21 +146,24 @@ bool order_cleanup(const Situation& s, const DefinitionPlaces& p, const std::str
   return written.succeeded();
 }
 
-// A resource of the same name, created at once, would boot what a node still has.
-void await_cleanup(const Situation& s) {
-  const auto is_pending = [&s](const pacemaker::CleanupOrder& order) {
-    return order.resource == s.resource &&
-           std::ranges::any_of(s.nodes, [&](const NodeSituation& n) {
-             return n.member == true && order.nodes.contains(n.node);
-           });
+// A resource of the same name, created at once, would boot what a node still has. Returns the
+// nodes that have not cleaned up.
+std::set<std::string> await_cleanup(const Situation& s) {
+  std::set<std::string> pending;
+  for (const NodeSituation& n : s.nodes) pending.insert(n.node);
+  const auto is_awaited = [&pending](const NodeSituation& n) {
+    return n.member == true && pending.contains(n.node);
   };
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-  while (std::chrono::steady_clock::now() < until) {
+  for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
     pugi::xml_document cib;
-    if (!cib.load_string(Cibadmin{}.query("configuration").output.c_str())) return;
-    if (std::ranges::none_of(pacemaker::cleanup_orders(cib.child("configuration")), is_pending))
-      return;
-    std::this_thread::sleep_for(std::chrono::seconds(1));
+    if (!cib.load_string(Cibadmin{}.query("configuration").output.c_str())) return pending;
+    pending.clear();
+    for (const auto& order : pacemaker::cleanup_orders(cib.child("configuration"))) {
+      if (order.resource == s.resource) pending.insert(order.nodes.begin(), order.nodes.end());
+    }
+    if (std::ranges::none_of(s.nodes, is_awaited) || std::chrono::steady_clock::now() >= until)
+      return pending;
   }
 }
 
@@ -200,16 +204,20 @@ std::string what_stays(const Situation& s, const DefinitionPlaces& p, const std:
   return text;
 }
 
-std::string about_peers(const Situation& s, bool is_ordered) {
+std::string about_unchecked_peers(const Situation& s) {
   std::vector<std::string> peers;
   for (const NodeSituation& n : s.nodes) {
     if (n.node != s.asked_on) peers.push_back(n.node);
   }
   if (peers.empty()) return {};
-  return is_ordered
-             ? fmt::format("  the ha-xvm service cleans up on {}\n", fmt::join(peers, ", "))
-             : fmt::format("  not checked: the state directory on {}: run xvm forget {} there\n",
-                           fmt::join(peers, ", "), shell_quoted(s.resource));
+  return fmt::format("  not checked: the state directory on {}: run xvm forget {} there\n",
+                     fmt::join(peers, ", "), shell_quoted(s.resource));
+}
+
+std::string about_pending_nodes(const std::set<std::string>& nodes) {
+  if (nodes.empty()) return {};
+  return fmt::format("  pending on {}: the ha-xvm service cleans up there when it runs\n",
+                     fmt::join(nodes, ", "));
 }
 
 }  // namespace
@@ -305,9 +313,8 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   for (const std::string& line : failures) text += "  ! " + line + "\n";
   const bool is_ordered =
       s.cluster == "Pacemaker" && order_cleanup(s, places, p.resource->uri, !heir.empty());
-  if (is_ordered) await_cleanup(s);
-  return {failures.empty() ? all_is_well : somebody_should_look,
-          text + about_peers(s, is_ordered) + stays};
+  text += is_ordered ? about_pending_nodes(await_cleanup(s)) : about_unchecked_peers(s);
+  return {failures.empty() ? all_is_well : somebody_should_look, text + stays};
 }
 
 }  // namespace xvm::agent

@@ -240,16 +240,17 @@ TEST_F(XvmTest, ReadsWhatAnActionLeftOfAPluginWithBothKindsOfQuotes) {
 }
 
 TEST_F(XvmTest, HasHelpThatFitsOnAScreen) {
-  const auto expect_narrow = [](const std::string& help) {
+  const auto expect_narrow = [](const std::string& help, std::size_t columns) {
     std::istringstream lines(help);
-    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80U) << line;
+    for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), columns) << line;
   };
   const std::string overview = xvm({"--help"}, false).out;
   EXPECT_LT(std::ranges::count(overview, '\n'), 24);
-  expect_narrow(overview);
+  expect_narrow(overview, 80);
   std::istringstream commands(xvm({"complete"}, false).out);
   for (std::string name; commands >> name && !name.starts_with('-');) {
     const std::string help = xvm({name, "--help"}, false).out;
+    expect_narrow(help, 100);
     EXPECT_THAT(overview, HasSubstr(" " + name));
     EXPECT_THAT(help, testing::Not(testing::ContainsRegex(" (TEXT|FLOAT|U?INT|Excludes:)")));
     EXPECT_THAT(help, HasSubstr("Example")) << name;

@@ -48,7 +48,7 @@ Subcommand add_protect(CLI::App& app) {
       ->type_name("URI");
   words
       ->add_option("--admin", wishes.admin,
-                   "Store ownership and definitions in this shared directory, not on the nodes")
+                   "Store ownership and definitions in this shared directory")
       ->type_name("DIR");
   words->add_flag("--without-fencing", wishes.without_fencing,
                   "Accept a cluster without fencing (for tests only)");
@@ -75,7 +75,7 @@ Subcommand add_edit(CLI::App& app) {
       ->required();
   words
       ->add_option("--file", wishes->file,
-                   "Take the XML from this file (- is standard input), not from $VISUAL or $EDITOR")
+                   "Read the XML from this file (-: standard input), without an editor")
       ->type_name("FILE");
   words->add_flag("--force", wishes->forces,
                   "Accept a missing or superseded disk, and schema violations");
@@ -105,7 +105,7 @@ Subcommand add_release(CLI::App& app) {
           ->type_name("VirtualDomain");
   words
       ->add_option("--config-dir", wishes.config_directory,
-                   "Shared directory for VirtualDomain's XML (default: beside the guest's disk)")
+                   "Shared directory for VirtualDomain's XML (default: the disk's)")
       ->type_name("DIR")
       ->needs(to);
   words

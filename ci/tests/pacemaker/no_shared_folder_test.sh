@@ -142,7 +142,10 @@ a_claim_outlives_its_resource() {
   lab shell n1 cibadmin --delete --xml-text '<primitive id="web"/>'
   lab shell n1 timeout 120 crm_resource --wait
   claim n1
-  lab shell n1 xvm forget web
+  local said
+  said=$(lab shell n1 xvm forget web)
+  echo "$said"
+  [[ $said != *'cleans up'* ]] # it has waited for every node
   fails claim n1
 }
 all_are_members() { lab shell n2 crm_mon -1 | grep -F 'Online: [ n1 n2 n3 ]'; }
