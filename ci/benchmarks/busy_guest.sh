@@ -10,7 +10,7 @@ patience_s=60
 
 cluster_up "bench-$$"
 for node in n1 n2; do
-  link=$(on "$node" ip -o -4 address show scope global | awk '{ print $2; exit }')
+  link=$(on "$node" ip -o -4 address show scope global | awk 'NR == 1 { print $2 }')
   on "$node" tc qdisc add dev "$link" root tbf rate "${1:-48}mibps" burst 1mb latency 20ms
 done
 

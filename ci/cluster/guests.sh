@@ -21,7 +21,7 @@ on() { ci/lab shell "$@"; }
 other() { [[ $1 == n1 ]] && echo n2 || echo n1; }
 settled() { on n1 timeout 280 crm_resource --wait; }
 both_are_members() { on n1 crm_mon -1 2>&1 | grep -F 'Online: [ n1 n2 ]' >/dev/null; }
-state() { on "$2" virsh domstate --reason "$1" 2>&1 | head -n 1; } # GUEST NODE
+state() { on "$2" virsh domstate --reason "$1" 2>&1 | sed -n 1p; } # GUEST NODE
 is() { [[ $(state "$1" "$2") == "$3"* ]]; }                        # GUEST NODE STATE
 home_of() { if is "$1" n1 running; then echo n1; else echo n2; fi; }
 

@@ -43,7 +43,7 @@ cat >"$folder/cluster/guests/writer.xml" <<X
 X
 mkdir -m 700 "$(ci/node --lab disk-fails admin path)/writer"
 
-state() { lab shell "$1" virsh domstate --reason writer 2>&1 | head -n 1; }
+state() { lab shell "$1" virsh domstate --reason writer 2>&1 | sed -n 1p; }
 is() { [[ $(state "$1") == "$2" ]] || { state "$1" && return 1; }; }
 fill() { lab shell "$1" sh -c 'cat /dev/zero >/srv/small/filler 2>/dev/null || true'; }
 free() { lab shell "$1" rm -f /srv/small/filler; }

@@ -57,6 +57,7 @@ configure() {
 role() { on n1 crm_resource -Q -r "$STORE-$1" --meta -p target-role -v "$2" && rest; }
 drain() { on n1 crm_standby -N "$1" -v on && rest && on n1 crm_standby -N "$1" -v off && rest; }
 visits_both() { drain n1 && drain n2 && is_on n1 "$1" && is_well; }
+fail_with_history() { on n1 sh -c 'crm_mon -1r; journalctl -t ha-xvm -n 30 --no-pager' && false; }
 both_online() { on n1 crm_mon -1 | grep -F 'Online: [ n1 n2 ]'; }
 
 deleted_while_running() {
@@ -108,7 +109,7 @@ node_was_down() {
   ! on n1 virsh dominfo "$(uuid 3)" || on n1 virsh undefine "$(uuid 3)"
   define n1 web 5
   configure u=web
-  is_on n1 5
+  is_on n1 5 || fail_with_history
   lab heal n2
   within 200 both_online
   within 120 fails on n2 virsh dominfo "$(uuid 3)"

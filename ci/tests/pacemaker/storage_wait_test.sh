@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../../.."
 . ci/cluster/guests.sh
 
 cluster_up "${STORAGE_WAIT_LAB:-storage-wait}" --guests web
-image=$(on "$(home_of web)" virsh domblklist web | awk '$2 ~ /^\// { print $2; exit }')
+image=$(on "$(home_of web)" virsh domblklist web | awk '$2 ~ /^\// && !n++ { print $2 }')
 set_parameters web force_stop=true
 
 set_role() { on n1 crm_resource --quiet --resource web --meta -p target-role -v "$1"; }
