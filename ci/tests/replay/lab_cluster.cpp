@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <thread>
@@ -17,6 +18,12 @@ constexpr auto look_period = std::chrono::milliseconds(50);
 std::int64_t machine_us() {
   return std::chrono::duration_cast<std::chrono::microseconds>(Clock::now().time_since_epoch())
       .count();
+}
+
+// Corosync's token timeout, as ci/cluster/pacemaker.sh sets it.
+std::int64_t token_us() {
+  const char* const ms = std::getenv("XVM_LAB_TOKEN_MS");
+  return 1'000 * (ms != nullptr && *ms != '\0' ? std::stoll(ms) : 3'000);
 }
 
 // The word whose requests a scenario waits for.
@@ -282,7 +289,7 @@ bool LabCluster::is_as_told(unsigned domain, unsigned node) const {
 // is missed all the same, after Corosync's token and an election.
 std::int64_t LabCluster::patience_us() const {
   for (unsigned n = 0; n < node_count(); ++n) {
-    if (is_member(sim::node_at(n)) && !is_heard(sim::node_at(n))) return 2 * quiet_us;
+    if (is_member(sim::node_at(n)) && !is_heard(sim::node_at(n))) return quiet_us + 4 * token_us();
   }
   for (unsigned d = 0; d < domain_count(); ++d) {
     bool runs = false;
