@@ -14,6 +14,7 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::int64_t usual_patience_ms = 5'000;
+constexpr std::int64_t sweep_patience_ms = 200;  // of a start: the guest is down meanwhile
 constexpr std::string_view failed_start = "failed-start";
 
 bool needs_lock(Method method) { return method != Method::probe && method != Method::validate; }
@@ -56,6 +57,11 @@ bool gives_way(const Holder& holder, Method to) {
   return holder.method == to_text(Method::start) && to == Method::stop;
 }
 
+bool is_held_by_sweep(const LocalFolder& folder) {
+  const auto holder = proven_holder(folder);
+  return holder && holder->method == to_text(Method::reconcile);
+}
+
 // Only that process. What it has begun, a call to a daemon or a command of the toolstack, goes on
 // and is waited for like that of any method that was killed (R14).
 std::string end(const Holder& holder, Method by, std::int64_t patience_ms) {
@@ -87,7 +93,10 @@ MethodLock take_method_lock(const LocalFolder& folder, Method method, const Call
   const auto wait = [&](std::int64_t patience_ms) {
     taken.lock = folder.take_method_lock(static_cast<int>(patience_ms));
   };
-  wait(method == Method::reconcile ? 0 : time.bound_ms(usual_patience_ms));
+  if (method == Method::start) wait(time.bound_ms(sweep_patience_ms));
+  if (!taken.lock.held() && !(method == Method::start && is_held_by_sweep(folder))) {
+    wait(method == Method::reconcile ? 0 : time.bound_ms(usual_patience_ms));
+  }
   const auto holder = is_held_by_another(taken.lock) ? proven_holder(folder) : std::nullopt;
   if (holder && gives_way(*holder, method)) {
     taken.note = end(*holder, method, time.bound_ms(usual_patience_ms));

@@ -27,8 +27,8 @@ struct MethodLock {
   void leave_failed_start();
 };
 
-// Waits at most 5 s of a whole budget; a stop 5 s more for the end of whom it killed, and 5 s for
-// the lock then.
+// Waits at most 5 s of a whole budget, a start only 0.2 s for a reconcile. Then 5 s more for the
+// end of whom it killed, and 5 s for the lock.
 MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time);
 
 // Whether a start of this resource holds the lock now, or left it as a failure since the node has

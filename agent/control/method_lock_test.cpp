@@ -97,6 +97,17 @@ TEST_F(MethodsOfAResource, ASweepDoesNotPreventAFailover) {
   EXPECT_TRUE(take(Method::start).lock.held());
 }
 
+TEST_F(MethodsOfAResource, AStartDoesNotWaitForASweepToEnd) {
+  run_elsewhere([this] {
+    NodeLock lock = take(Method::reconcile).lock;
+    ::alarm(4);  // ends the sweep within the 5 s that a start would wait for another method
+    return lock;
+  });
+  const MethodLock start = take_method_lock(folder_, Method::start, CallTime());
+  EXPECT_TRUE(start.lock.held());
+  EXPECT_THAT(start.note, HasSubstr("was killed by this start"));
+}
+
 TEST_F(MethodsOfAResource, AStopLeavesAnotherStopAlone) {
   run_elsewhere(Method::stop);
   EXPECT_FALSE(take(Method::stop).lock.held());
