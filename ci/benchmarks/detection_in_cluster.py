@@ -31,11 +31,15 @@ MISFORTUNES = {
 
 
 BARE_STARTS = """
+set -e
+disk=$(virsh domblklist ours | awk '$1 == "vda" { print $2 }')
+qemu-img convert -U -O qcow2 "$disk" "${disk%/*}/bare.qcow2"
 virsh dumpxml --inactive ours | sed '/<uuid>/d; s/ours/bare/g' >/run/bare.xml
 virsh define /run/bare.xml >/dev/null
 for i in 1 2 3 4 5; do
   began=$(date +%s%N)
-  virsh start bare >/dev/null && echo $(($(date +%s%N) - began))
+  virsh start bare >/dev/null
+  echo $(($(date +%s%N) - began))
   virsh destroy bare >/dev/null
 done
 virsh undefine bare >/dev/null
