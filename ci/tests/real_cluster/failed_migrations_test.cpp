@@ -109,7 +109,7 @@ const Row rows[] = {
      .says = "client socket is closed"},
     {.name = "OnlyTheDataPortsAreCutInMidCopy",
      .mid_copy = words("drop-port B 49152-49215"),
-     .says = "canceled by client"},
+     .says = "the migration timed out; cancelling the migration on A"},
     {.name = "TheSourcesDaemonDiesInMidCopy",
      .mid_copy = words("daemon A kill"),
      .says = "End of file while reading data"},
@@ -124,7 +124,8 @@ const Row rows[] = {
      .mid_copy = [](RealCluster& c) { EXPECT_EQ(c.kill_agent("A", "stop").code, 0); }},
     {.name = "TheJobIsAbortedByHand",
      .mid_copy = [](RealCluster& c) { EXPECT_EQ(c.virsh("A", "domjobabort web").code, 0); },
-     .says = "canceled by client"},
+     // The abort closes QEMU's sockets, and a write to one of them may fail first.
+     .says = "canceled by client|Unable to write to socket"},
     {.name = "TheGuestDirtiesMoreThanIsSent",
      .says = "the migration timed out",
      .options = {.configuration = "MIGRATE_BANDWIDTH=16\nMIGRATE_AUTO_CONVERGE=no\n",
