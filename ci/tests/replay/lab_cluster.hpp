@@ -200,6 +200,7 @@ class LabCluster final : public sim::Cluster {
   void do_now(const Ran& ran);
   void on_host(const sim::Choice& choice);
   void kill_on(const std::string& node, const std::string& program);
+  void kill_process(const std::string& node, int pid);
   void on_network(const sim::Choice& choice);
   void on_admin(const sim::Choice& choice);
   void on_domain(const sim::Choice& choice);

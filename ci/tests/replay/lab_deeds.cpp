@@ -120,6 +120,12 @@ void LabCluster::kill_on(const std::string& node, const std::string& program) {
   do_now(place_.node(fmt::format("exec {} sh -c 'kill -9 $(pidof {})'", node, program)));
 }
 
+// A storm does not wait for its moment: the process may have ended since the last look.
+void LabCluster::kill_process(const std::string& node, int pid) {
+  const std::string or_gone = s_.storm ? fmt::format(" || test ! -e /proc/{}", pid) : "";
+  do_now(place_.node(fmt::format("exec {} sh -c 'kill -9 {}{}'", node, pid, or_gone)));
+}
+
 void LabCluster::on_network(const sim::Choice& c) {
   const auto ports = static_cast<sim::Ports>(c.detail);
   if (ports != sim::Ports::all) {
@@ -219,7 +225,7 @@ void LabCluster::by_hand(const sim::Choice& c) {
 
 void LabCluster::end_agent(const sim::Choice& c) {
   const Method& m = domains_[c.domain].places[index(c.node)].methods[c.probe];
-  do_now(place_.node(fmt::format("exec {} sh -c 'kill -9 {}'", name(c.node), m.pid)));
+  kill_process(name(c.node), m.pid);
 }
 
 void LabCluster::lose_answer(const sim::Choice& c) {
@@ -277,8 +283,8 @@ void LabCluster::on_domain(const sim::Choice& c) {
     case fakes::Ask::guest_reboots: return virsh((place_.is_xen() ? "reboot " : "reset ") + domain);
     default: break;  // kill_emulator
   }
-  const char* end = place_.is_xen() ? "xl destroy" : "kill -9";
-  do_now(place_.node(fmt::format("exec {} sh -c '{} {}'", node, end, emulator)));
+  if (!place_.is_xen()) return kill_process(node, emulator);
+  do_now(place_.node(fmt::format("exec {} sh -c 'xl destroy {}'", node, emulator)));
 }
 
 // --- at the end ----------------------------------------------------------------------------------
