@@ -7,6 +7,7 @@ xvm_room(agent_cli
     manual_actions.cpp
     migration_cancel.cpp
     change_command.cpp
+    cib_change.cpp
     cluster_sight.cpp
     configured_guests.cpp
     definition_command.cpp

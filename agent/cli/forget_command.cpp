@@ -1,5 +1,6 @@
 #include "agent/cli/forget_command.hpp"
 
+#include "agent/cli/cib_change.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/stored_guests.hpp"
@@ -123,32 +124,32 @@ bool is_named_by_a_resource(const std::string& directory) {
   return !run.succeeded() || run.output.find(directory + "/") != std::string::npos;
 }
 
-// Each node's service then cleans up, also that of a node which is down now.
-bool order_cleanup(const Situation& s, const DefinitionPlaces& p, const std::string& uri,
-                   bool has_heir) {
+// Each node's service then cleans up, also that of a node which is down now. The write needs a new
+// epoch: Pacemaker 2.1.5 gives none to a new property set, and so does not save it to the file that
+// the services watch.
+bool order_cleanup(LivePacemaker& cluster, const Situation& s, const DefinitionPlaces& p,
+                   const std::string& uri, bool has_heir) {
   pacemaker::CleanupOrder order{.resource = p.resource,
                                 .uuid = has_heir ? "" : p.key.uuid,
                                 .state_directory = p.state_base,
                                 .admin = p.has_directory() ? p.admin : "",
                                 .uri = uri};
   for (const NodeSituation& n : s.nodes) order.nodes.insert(n.node);
-  pugi::xml_document configuration;
-  pacemaker::put_cleanup_order(configuration, order);
-  // A write aborts Pacemaker's transition, which can restart a guest that is migrating.
-  const CommandRun idle = run_command({.program = "/usr/sbin/crm_resource",
-                                       .words = {"--wait", "--timeout=20s"},
-                                       .timeout_ms = 30'000,
-                                       .environment = own_environment()});
-  if (!idle.succeeded()) return false;
-  const std::string set = pacemaker::to_raw_xml(configuration.child("crm_config").first_child());
-  const CommandRun written = Cibadmin{.bound_ms = 30'000}.run(
-      {"--modify", "--allow-create", "--scope", "crm_config", "--xml-text", set});
-  return written.succeeded();
+  const auto with_order = [&](const std::string& cib, const Forecast&) -> NextCib {
+    pugi::xml_document document;
+    if (!pacemaker::load_cib(document, cib)) return {.refusal = "cannot parse the CIB"};
+    const pugi::xml_node configuration = pacemaker::configuration_of(document);
+    const std::string before = pacemaker::to_raw_xml(configuration);
+    pacemaker::put_cleanup_order(configuration, order);
+    if (pacemaker::to_raw_xml(configuration) == before) return {};
+    return {.configuration = pacemaker::next_epoch(document)};
+  };
+  return change_cib(cluster, with_order, 20).empty();
 }
 
 // A resource of the same name, created at once, would boot what a node still has. Returns the
 // nodes that have not cleaned up.
-std::set<std::string> await_cleanup(const Situation& s) {
+std::set<std::string> await_cleanup(const LivePacemaker& cluster, const Situation& s) {
   std::set<std::string> pending;
   for (const NodeSituation& n : s.nodes) pending.insert(n.node);
   const auto is_awaited = [&pending](const NodeSituation& n) {
@@ -162,7 +163,8 @@ std::set<std::string> await_cleanup(const Situation& s) {
     for (const auto& order : pacemaker::cleanup_orders(cib.child("configuration"))) {
       if (order.resource == s.resource) pending.insert(order.nodes.begin(), order.nodes.end());
     }
-    if (std::ranges::none_of(s.nodes, is_awaited) || std::chrono::steady_clock::now() >= until)
+    if (std::ranges::none_of(s.nodes, is_awaited) || cluster.is_told_to_end() ||
+        std::chrono::steady_clock::now() >= until)
       return pending;
   }
 }
@@ -311,9 +313,10 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   std::string text = fmt::format("{}: its stored definitions and records are {}removed\n",
                                  o.resource, failures.empty() ? "" : "partly ");
   for (const std::string& line : failures) text += "  ! " + line + "\n";
+  LivePacemaker cluster({});
   const bool is_ordered =
-      s.cluster == "Pacemaker" && order_cleanup(s, places, p.resource->uri, !heir.empty());
-  text += is_ordered ? about_pending_nodes(await_cleanup(s)) : about_unchecked_peers(s);
+      s.cluster == "Pacemaker" && order_cleanup(cluster, s, places, p.resource->uri, !heir.empty());
+  text += is_ordered ? about_pending_nodes(await_cleanup(cluster, s)) : about_unchecked_peers(s);
   return {failures.empty() ? all_is_well : somebody_should_look, text + stays};
 }
 

@@ -1,7 +1,6 @@
 # A guest's way into the cluster and out of it: xvm protect, xvm edit and xvm release.
 xvm_room(agent_cli_lifecycle
   SOURCES
-    cib_change.cpp
     constraint_removal.cpp
     edit_command.cpp
     foreground_program.cpp

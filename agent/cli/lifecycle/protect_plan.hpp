@@ -4,7 +4,7 @@
 //   const NextCib next = with_protection(cib, now, wishes, plan, forecast);
 #pragma once
 
-#include "agent/cli/lifecycle/cib_change.hpp"
+#include "agent/cli/cib_change.hpp"
 #include "agent/cli/lifecycle/guest_inventory.hpp"
 #include "agent/cli/lifecycle/managed_guests.hpp"
 

@@ -8,7 +8,7 @@
 //   3. One write deletes the resource, or lets VirtualDomain manage it.
 #pragma once
 
-#include "agent/cli/lifecycle/cib_change.hpp"
+#include "agent/cli/cib_change.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/virtual_domain.hpp"
 

@@ -147,6 +147,8 @@ a_claim_outlives_its_resource() {
   echo "$said"
   [[ $said != *'cleans up'* ]] # it has waited for every node
   fails claim n1
+  # The order was on disk, where the services notice it at once.
+  lab shell n2 grep -rl 'ha-xvm-cleanup-nodes.*"n1 n2 n3"' /var/lib/pacemaker/cib
 }
 all_are_members() { lab shell n2 crm_mon -1 | grep -F 'Online: [ n1 n2 n3 ]'; }
 

@@ -1,7 +1,7 @@
 // For tests only: the CIB of three online nodes with fencing, and Pacemaker's real scheduler.
 #pragma once
 
-#include "agent/cli/lifecycle/cib_change.hpp"
+#include "agent/cli/cib_change.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/process/command_run.hpp"
 

@@ -1,4 +1,4 @@
-#include "agent/cli/lifecycle/cib_change.hpp"
+#include "agent/cli/cib_change.hpp"
 
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
