@@ -56,7 +56,8 @@ class Cluster {
   // Whether it stops a resource that is no longer configured.
   virtual bool is_deleted(const std::string&) const { return false; }
   // Whether it is known to have been without that resource after `unix_s`.
-  virtual bool was_deleted_since(const std::string&, std::int64_t /*unix_s*/) const {
+  virtual bool was_deleted_since(const std::string&, std::int64_t /*unix_s*/,
+                                 bool /*was_member*/) const {
     return false;
   }
   // DOMAIN of another resource than that of `o`; empty: not known.

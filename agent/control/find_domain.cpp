@@ -122,7 +122,8 @@ class Search {
       return false;
     }
     const auto claimed_s = unix_time_of(claimed_.written);
-    return claimed_s && cluster_of(*options_)->was_deleted_since(r_.name, *claimed_s);
+    const bool is_own = claimed_.claim.owner == r_.node_name(r_.self);
+    return claimed_s && cluster_of(*options_)->was_deleted_since(r_.name, *claimed_s, is_own);
   }
 
   void read_domain() {

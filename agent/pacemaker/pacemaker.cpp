@@ -16,8 +16,9 @@ bool Pacemaker::is_no_resource(const std::string& name) const {
   return !all.empty() && std::ranges::count(all, name) == 0;
 }
 
-bool Pacemaker::was_deleted_since(const std::string& name, std::int64_t unix_s) const {
-  return archive_lacks("/var/lib/pacemaker/cib", name, unix_s);
+bool Pacemaker::was_deleted_since(const std::string& name, std::int64_t unix_s,
+                                  bool was_member) const {
+  return archive_lacks("/var/lib/pacemaker/cib", name, unix_s, was_member);
 }
 
 std::string Pacemaker::domain_of(const std::string& resource, const Options&) const {

@@ -80,7 +80,8 @@ class Pacemaker final : public Cluster {
   bool is_deleted(const std::string& name) const override {
     return std::ranges::count(told_.deleted, name) > 0;
   }
-  bool was_deleted_since(const std::string& name, std::int64_t unix_s) const override;
+  bool was_deleted_since(const std::string& name, std::int64_t unix_s,
+                         bool was_member) const override;
   std::string domain_of(const std::string& resource, const Options&) const override;
   std::vector<OtherGuest> other_guests() const override { return told_.other_guests; }
   std::shared_ptr<ClusterFacts> facts(const Prepared& prepared, const Say&,
