@@ -184,6 +184,10 @@ RunOptions under_pacemaker(RunOptions o) {
   const bool keeps_claims = dice.percent(50) || rollbacks_s != 0;
   const auto kinds = std::count_if(o.mean_s.begin(), o.mean_s.end(), [](auto s) { return s != 0; });
   const bool is_swarm = kinds > 2;
+  // Only a node that is unclean can be confirmed dead.
+  if (!is_swarm && mean_of(o, Fault::false_fencing) != 0) {
+    mean_of(o, Fault::isolate) = mean_of(o, Fault::fencing_fails) = 200;
+  }
   if (keeps_claims && is_swarm && dice.percent(30)) rollbacks_s = mean_between_faults_s(dice);
   // The configuration has claims only until every node is upgraded.
   if (keeps_claims) {

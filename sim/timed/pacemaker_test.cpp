@@ -57,9 +57,7 @@ TEST_P(OneFaultUnderPacemaker, BreaksNoInvariantAndEveryDomainComesBack) {
     ASSERT_TRUE(r.ok()) << what(r, options);
     struck += r.struck[static_cast<std::size_t>(GetParam())];
   }
-  // A confirmation needs a node that is unclean, and fencing works in these runs.
-  const bool may_strike = GetParam() != Fault::false_fencing;
-  EXPECT_GE(struck, may_strike ? 1u : 0u) << "the fault never struck";
+  EXPECT_GE(struck, 1u) << "the fault never struck";
 }
 
 std::vector<Fault> every_fault() {
