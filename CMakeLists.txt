@@ -6,7 +6,9 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+set(CMAKE_LINK_DEPENDS_NO_SHARED ON)  # a changed library is no reason to link its users again
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+set(CMAKE_LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/lib)
 
 option(XVM_SANITIZE "Build with address and undefined-behaviour sanitizers" OFF)
 option(XVM_UNIT_TESTS "Build all tests, not only those that an optimised build does better" ON)
@@ -36,27 +38,23 @@ set_target_properties(pugixml::pugixml PROPERTIES INTERFACE_LINK_LIBRARIES pugix
 enable_testing()
 include(GoogleTest)
 
+include(cmake/compiler_cache.cmake)
 include(cmake/warnings.cmake)
 include(cmake/hardening.cmake)
+include(cmake/long_tests.cmake)
 include(cmake/rooms.cmake)
 include(cmake/fuzzers.cmake)
 
-# The tests with the label "agent" often wait, so ci/test runs them while it builds the others.
 add_subdirectory(model)
-set(CMAKE_DIRECTORY_LABELS agent)
 add_subdirectory(fakes)
-unset(CMAKE_DIRECTORY_LABELS)
 add_subdirectory(sim)
-set(CMAKE_DIRECTORY_LABELS agent)
 add_subdirectory(agent)
-unset(CMAKE_DIRECTORY_LABELS)
 add_subdirectory(proptests)
 add_subdirectory(ci)
 
-# Only tests that are too slow under the sanitizers use these; ci/test runs them in preset release.
-if(XVM_SANITIZE AND XVM_WHOLE_TEST_PROGRAMS)
-  set_target_properties(planted_property_test twin-states xvm-coverage xvm-flaws
-    PROPERTIES EXCLUDE_FROM_ALL TRUE)
+# Only tests that are too slow under the sanitizers use these; they run in preset release.
+if(XVM_SANITIZE)
+  set_target_properties(xvm-coverage xvm-flaws PROPERTIES EXCLUDE_FROM_ALL TRUE)
 endif()
 
 # This test replaces read(2), which the hardened library may call by another name.

@@ -1,13 +1,11 @@
 # What drives real nodes, measures or packs says nothing new in the sanitizers' build.
 if(NOT XVM_SANITIZE)
   add_subdirectory(nodes)
-  add_subdirectory(cluster)
   add_subdirectory(tests/check)
   add_subdirectory(tests/disks)
   add_subdirectory(tests/hosts)
   add_subdirectory(tests/quick_start)
   add_subdirectory(storage)
-  add_subdirectory(tests/torture)
   add_subdirectory(benchmarks)
   add_subdirectory(tests/life)
   add_subdirectory(tests/lifecycle)
@@ -18,6 +16,8 @@ if(NOT XVM_SANITIZE)
   add_subdirectory(tests/package)
   add_subdirectory(tests/report)
 endif()
+add_subdirectory(cluster)
+add_subdirectory(tests/torture)
 add_subdirectory(tests/retrace)
 add_subdirectory(xen)
 add_subdirectory(tests/rooms)
@@ -25,21 +25,33 @@ add_subdirectory(tests/documents)
 add_subdirectory(tools/diagrams)
 add_subdirectory(tools/parameters)
 add_subdirectory(tools/scenarios)
-if(NOT XVM_SANITIZE)
-  add_test(NAME ci.hunt COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tests/hunt_test.sh
-    $<TARGET_FILE:xvm-sim> $<TARGET_FILE:xvm-flaws>)
+if(XVM_OPTIMISED)
+  xvm_long_test(ci.hunt TIMEOUT_S 600
+    COMMAND ci/tests/hunt_test.sh $<TARGET_FILE:xvm-sim> $<TARGET_FILE:xvm-flaws>
+    INPUTS ci/hunt bin/xvm-sim bin/xvm-flaws)
+  xvm_long_test(proof.all TIMEOUT_S 14400 ALONE COMMAND ci/prove --with $<TARGET_FILE:xvm-sim>
+    INPUTS ci/tools/proofs bin/xvm-sim)
+  # The other presets compile several files as one, which hides a missing include.
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/cmake/*)
+  foreach(room agent ci fakes model proptests sim)
+    file(GLOB_RECURSE found CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/${room}/*.[ch]pp)
+    list(APPEND sources ${found})
+  endforeach()
+  xvm_long_test(build.dev TIMEOUT_S 5400 ALONE LABELS in-checkout
+    COMMAND ci/tests/dev_build_test.sh INPUTS CMakePresets.json ${sources})
 endif()
-foreach(name steps tidy)
+foreach(name long_tests steps tidy)
   add_test(NAME ci.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tests/${name}_test.sh)
   set_tests_properties(ci.${name} PROPERTIES TIMEOUT 400)
 endforeach()
 
-set(tools xvm-diagrams xvm-parameters xvm-scenarios xvm-sim)
-if(NOT XVM_SANITIZE)
-  list(APPEND tools xvm-coverage xvm-flaws)
-endif()
-foreach(tool ${tools})
-  add_test(NAME version.${tool} COMMAND ${tool} --version)
-  set_tests_properties(version.${tool} PROPERTIES
-    PASS_REGULAR_EXPRESSION "^${tool} [(]ha-xvm[)] ${PROJECT_VERSION}\n$")
+foreach(tool xvm-diagrams xvm-parameters xvm-scenarios xvm-sim)
+  add_test(NAME version.${tool} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/tests/version_test.sh
+    $<TARGET_FILE:${tool}> ${PROJECT_VERSION})
 endforeach()
+if(NOT XVM_SANITIZE)  # that build leaves these two out
+  foreach(tool xvm-coverage xvm-flaws)
+    xvm_long_test(version.${tool} TIMEOUT_S 60 INPUTS bin/${tool}
+      COMMAND ci/tests/version_test.sh $<TARGET_FILE:${tool}> ${PROJECT_VERSION})
+  endforeach()
+endif()

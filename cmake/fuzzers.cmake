@@ -1,8 +1,7 @@
 # libFuzzer targets of the sanitizers' build (clang), each with a bounded time in its ctest:
 #   xvm_fuzzed(xvm_trace)                                    # its branches guide the fuzzers
 #   xvm_fuzzer(retrace SECONDS 10 SEEDS ${dir} SOURCES retrace_fuzz.cpp LINKS xvm_sim_retrace)
-# For longer: build/asan/bin/retrace-fuzz -max_total_time=600 build/asan/fuzz/retrace SEEDS
-set(XVM_FUZZ_FACTOR 1 CACHE STRING "Multiplies the time of each fuzzer")
+# ci/test --long runs each twenty times as long.
 set(XVM_FUZZERS OFF)
 if(XVM_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
   set(XVM_FUZZERS ON)
@@ -28,9 +27,11 @@ function(xvm_fuzzer name)
   # What is found new stays in the build folder: the next run goes on from there.
   set(found ${CMAKE_BINARY_DIR}/fuzz/${name})
   file(MAKE_DIRECTORY ${found})
-  math(EXPR seconds "${ARG_SECONDS} * ${XVM_FUZZ_FACTOR}")
-  add_test(NAME fuzz.${name}
-    COMMAND ${name}-fuzz -max_total_time=${seconds} -seed=1 -timeout=20 -rss_limit_mb=1024
-            -print_final_stats=1 -artifact_prefix=${found}- ${found} ${ARG_SEEDS})
+  set(words -seed=1 -timeout=20 -rss_limit_mb=1024 -print_final_stats=1
+    -artifact_prefix=${found}- ${found} ${ARG_SEEDS})
+  add_test(NAME fuzz.${name} COMMAND ${name}-fuzz -max_total_time=${ARG_SECONDS} ${words})
   set_tests_properties(fuzz.${name} PROPERTIES TIMEOUT 300)
+  math(EXPR seconds "${ARG_SECONDS} * 20")
+  xvm_long_test(fuzz.${name}.long TIMEOUT_S 300
+    COMMAND bin/${name}-fuzz -max_total_time=${seconds} ${words} INPUTS ${ARG_SEEDS})
 endfunction()

@@ -10,6 +10,9 @@ if(NOT XVM_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo)
   target_compile_options(xvm_test_build INTERFACE -g0 -O1)
 endif()
 
+# Optimises under the sanitizers. The precompiled headers serve, though they were read with -O0.
+set(xvm_optimise_sanitized -O1 -Xclang -fno-validate-pch)
+
 # Headers of the language and of the test framework take most of the time of most files: compiled
 # once. The sanitizers' build inlines nothing, so there their functions are a library as well.
 function(xvm_precompile name flags)
@@ -19,7 +22,7 @@ function(xvm_precompile name flags)
     add_library(${name} SHARED ${source})
     target_compile_options(${name} PRIVATE -fpch-codegen)
     set_source_files_properties(${source} PROPERTIES
-      COMPILE_OPTIONS "-Xclang;-building-pch-with-obj")
+      COMPILE_OPTIONS "-Xclang;-building-pch-with-obj;${xvm_optimise_sanitized}")
     # Among them are some that nobody calls, and whose callees nobody has.
     target_link_options(${name} INTERFACE LINKER:--allow-shlib-undefined)
   else()
@@ -59,11 +62,14 @@ endif()
 list(JOIN xvm_waits | xvm_waits)
 # Under the sanitizers little is optimised, for that takes longest; but these enumerate, search and
 # simulate, which takes them four to eight times as long then.
-set(xvm_computes xvm_model xvm_tables xvm_model_adversary xvm_fakes xvm_fakes_rgm xvm_sim_timed
-  model_decisions_test)
+set(xvm_computes xvm_model xvm_tables xvm_model_adversary xvm_model_identity xvm_text xvm_fakes
+  xvm_fakes_rgm xvm_sim_timed model_decisions_test model_identity_test)
 function(xvm_compile name)
   if(NOT "TEST_PROGRAM" IN_LIST ARGN)
     xvm_harden(${name})
+  elseif(XVM_SANITIZE AND NOT name IN_LIST xvm_computes)
+    # The same checks, by calls: less code to generate.
+    target_compile_options(${name} PRIVATE -fsanitize-address-outline-instrumentation)
   endif()
   if(name MATCHES "^xvm_schedule")
     set_target_properties(${name} PROPERTIES UNITY_BUILD OFF)
@@ -73,8 +79,8 @@ function(xvm_compile name)
     target_compile_options(${name} PRIVATE -Og)
   endif()
   if(name IN_LIST xvm_computes AND XVM_SANITIZE)
-    target_compile_options(${name} PRIVATE -O1)
-    set_target_properties(${name} PROPERTIES DISABLE_PRECOMPILE_HEADERS ON)
+    list(JOIN xvm_optimise_sanitized " " words)
+    target_compile_options(${name} PRIVATE "SHELL:${words}")
   endif()
 endfunction()
 
@@ -94,55 +100,71 @@ function(xvm_room name)
   target_link_libraries(xvm_${name} PUBLIC xvm_headers ${ARG_LINKS})
   target_precompile_headers(xvm_${name} REUSE_FROM xvm_headers)
   xvm_compile(xvm_${name})
+  # Binding calls within a library spares each process thousands of symbol lookups. But the planted
+  # bugs of sim/flaws replace functions of these.
+  if(XVM_SANITIZE AND NOT name MATCHES "^(model|fakes|sim_definitions)$")
+    target_link_options(xvm_${name} PRIVATE LINKER:-Bsymbolic-functions)
+  endif()
 endfunction()
 
-# A process for each test costs more than most tests, above all under the sanitizers. Parts, since
-# some tests wait for clocks; what each test did is in results/ (ci/tools/test_results.py).
-function(xvm_run_as_a_whole name)
-  set(parts 4)
-  foreach(part RANGE 1 ${parts})
+# A process for each test costs more than most tests, above all under the sanitizers. What each test
+# did is in results/ (ci/tools/test_results.py).
+function(xvm_run_as_a_whole name parts run_parts filter)
+  foreach(part RANGE 1 ${run_parts})
     math(EXPR shard "${part} - 1")
     set(result ${CMAKE_BINARY_DIR}/results/${name}.${part}.xml)
     add_test(NAME whole.${name}.${part}
-      COMMAND ${name} --gtest_brief=1 --gtest_output=xml:${result})
+      COMMAND ${name} --gtest_brief=1 ${filter} --gtest_output=xml:${result})
     set_tests_properties(whole.${name}.${part} PROPERTIES TIMEOUT 1200
       ENVIRONMENT "GTEST_TOTAL_SHARDS=${parts};GTEST_SHARD_INDEX=${shard}")
+    if(parts GREATER 1)
+      set_tests_properties(whole.${name}.${part} PROPERTIES COST 60)  # the longest begin first
+    endif()
   endforeach()
 endfunction()
+
+# Support code that several test programs share, compiled once.
+function(xvm_test_library name)
+  cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
+  add_library(xvm_${name} STATIC EXCLUDE_FROM_ALL ${ARG_SOURCES})
+  target_link_libraries(xvm_${name} PUBLIC xvm_test_headers ${ARG_LINKS})
+  target_precompile_headers(xvm_${name} REUSE_FROM xvm_test_headers)
+endfunction()
+xvm_test_library(test_main SOURCES ${PROJECT_SOURCE_DIR}/ci/tests/test_main.cpp)
 
 function(xvm_test_program name)
   cmake_parse_arguments(ARG "" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${ARG_SOURCES})
-  target_link_libraries(${name} PRIVATE xvm_test_headers ${ARG_LINKS} GTest::gtest_main)
+  target_link_libraries(${name} PRIVATE xvm_test_headers ${ARG_LINKS} xvm_test_main)
   target_precompile_headers(${name} REUSE_FROM xvm_test_headers)
   set_target_properties(${name} PROPERTIES
     RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
   xvm_compile(${name} TEST_PROGRAM)
 endfunction()
 
-# OPTIMISED: it searches further, counts allocations or runs on real nodes in the optimised build,
-# so ci/test --long runs it there too. All other tests run once there: under the sanitizers.
+# OPTIMISED: it searches further or counts allocations in the optimised build, so ci/test --long
+# runs it there too, with these INPUTS. All other tests run only under the sanitizers. There a slow
+# program runs as PARTS processes, and of an OPTIMISED one maybe just SANITIZED_PARTS of them, or
+# the tests of SANITIZED_FILTER.
 function(xvm_test name)
-  cmake_parse_arguments(ARG "OPTIMISED" "" "SOURCES;LINKS" ${ARGN})
+  cmake_parse_arguments(ARG "OPTIMISED" "PARTS;SANITIZED_PARTS;SANITIZED_FILTER"
+    "SOURCES;LINKS;INPUTS" ${ARGN})
   xvm_test_program(${name} SOURCES ${ARG_SOURCES} LINKS ${ARG_LINKS})
-  if(XVM_WHOLE_TEST_PROGRAMS)
-    xvm_run_as_a_whole(${name})
-  elseif(XVM_UNIT_TESTS OR ARG_OPTIMISED)
-    gtest_discover_tests(${name} PROPERTIES TIMEOUT 400 DISCOVERY_TIMEOUT 60)
-  else()
-    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL TRUE)
+  if(ARG_OPTIMISED AND XVM_OPTIMISED)
+    xvm_long_test(optimised.${name} TIMEOUT_S 1200
+      COMMAND tests/${name} --gtest_brief=1 INPUTS ${ARG_INPUTS})
   endif()
-endfunction()
-
-# xvm_real_node_tests(NAME... TIMEOUT_S N): tests on real hypervisors. Their guests boot in seconds
-# only when they need not share the processors with each other, so these tests take turns.
-# Exit code 3 means "not possible on this machine": a skip, or a failure if configured with CI=true.
-function(xvm_real_node_tests)
-  cmake_parse_arguments(ARG "" "TIMEOUT_S" "" ${ARGN})
-  set_tests_properties(${ARG_UNPARSED_ARGUMENTS} PROPERTIES
-    TIMEOUT ${ARG_TIMEOUT_S} RESOURCE_LOCK real-nodes PROCESSORS 2 COST 1000)
-  if(NOT "$ENV{CI}" STREQUAL "true")
-    set_tests_properties(${ARG_UNPARSED_ARGUMENTS} PROPERTIES SKIP_RETURN_CODE 3)
+  if(XVM_WHOLE_TEST_PROGRAMS)
+    list(APPEND ARG_PARTS 1)  # the defaults
+    list(GET ARG_PARTS 0 parts)
+    list(APPEND ARG_SANITIZED_PARTS ${parts})
+    list(GET ARG_SANITIZED_PARTS 0 run_parts)
+    list(TRANSFORM ARG_SANITIZED_FILTER PREPEND --gtest_filter=)
+    xvm_run_as_a_whole(${name} ${parts} ${run_parts} "${ARG_SANITIZED_FILTER}")
+  elseif(XVM_UNIT_TESTS)
+    gtest_discover_tests(${name} PROPERTIES TIMEOUT 400 DISCOVERY_TIMEOUT 60)
+  elseif(NOT ARG_OPTIMISED)
+    set_target_properties(${name} PROPERTIES EXCLUDE_FROM_ALL TRUE)
   endif()
 endfunction()
 

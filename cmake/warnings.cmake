@@ -42,7 +42,11 @@ if(XVM_SANITIZE)
   # which gives each function a symbol that every process has to look up at its start.
   target_compile_options(xvm_build INTERFACE
     -fsanitize=address,undefined -fno-sanitize=null,alignment,object-size,function
-    -fno-sanitize-recover=all -fno-omit-frame-pointer)
+    -fno-sanitize-recover=all -fno-omit-frame-pointer
+    -fsanitize-address-use-odr-indicator)  # else each process compares all globals at its start
+  if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 15)  # whose run-time library leaves that code unused
+    target_compile_options(xvm_build INTERFACE -fsanitize-address-use-after-return=never)
+  endif()
   target_link_options(xvm_build INTERFACE -fsanitize=address,undefined)
   # Programs and the libraries that they share here use the same precompiled headers.
   target_compile_options(xvm_build INTERFACE -fPIC)

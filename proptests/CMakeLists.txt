@@ -22,6 +22,10 @@ xvm_property_test(scenario_text LINKS xvm_any_scenario)
 xvm_property_test(shrinking LINKS xvm_any_scenario xvm_sim_replay)
 
 # The same schedules in front of a machine with planted bugs (sim/flaws/CMakeLists.txt).
+# Like the twin, they take minutes under the sanitizers.
+if(XVM_SANITIZE)
+  return()
+endif()
 set(commands $<FILTER:$<TARGET_OBJECTS:xvm-sim>,EXCLUDE,xvm_sim.cpp>)
 get_target_property(simulator xvm-sim LINK_LIBRARIES)
 xvm_test(planted_property_test OPTIMISED SOURCES planted_bugs_test.cpp ${commands}
@@ -29,9 +33,9 @@ xvm_test(planted_property_test OPTIMISED SOURCES planted_bugs_test.cpp ${command
 
 # The twin in Promela reaches the same states as the simulated world (docs/twin.md).
 xvm_program(twin-states SOURCES twin/testing/twin_states.cpp LINKS xvm_sim_explore)
-add_test(NAME twin.reaches_the_same_states
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/twin/compare_states.sh $<TARGET_FILE:twin-states>)
-set_tests_properties(twin.reaches_the_same_states PROPERTIES TIMEOUT 600)
-add_test(NAME twin.breaks_what_is_planted
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/twin/planted_bugs.sh $<TARGET_FILE:xvm-flaws>)
-set_tests_properties(twin.breaks_what_is_planted PROPERTIES TIMEOUT 600)
+xvm_long_test(twin.reaches_the_same_states TIMEOUT_S 600
+  COMMAND proptests/twin/compare_states.sh $<TARGET_FILE:twin-states>
+  INPUTS proptests/twin bin/twin-states)
+xvm_long_test(twin.breaks_what_is_planted TIMEOUT_S 600
+  COMMAND proptests/twin/planted_bugs.sh $<TARGET_FILE:xvm-flaws>
+  INPUTS proptests/twin bin/xvm-flaws)

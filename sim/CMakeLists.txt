@@ -26,13 +26,7 @@ set_source_files_properties(program/xvm_sim.cpp PROPERTIES SKIP_UNITY_BUILD_INCL
 
 xvm_test(sim_timed_test OPTIMISED
   SOURCES timed/planted_test.cpp timed/run_test.cpp LINKS xvm_sim_timed)
-if(XVM_SANITIZE)
-  target_compile_definitions(sim_timed_test PRIVATE XVM_SANITIZED)
-endif()
 xvm_test(sim_pacemaker_test OPTIMISED SOURCES timed/pacemaker_test.cpp LINKS xvm_sim_timed)
-if(XVM_SANITIZE)
-  target_compile_definitions(sim_pacemaker_test PRIVATE XVM_SANITIZED)
-endif()
 xvm_test(sim_pacemaker_world_test
   SOURCES
     world/cluster_pacemaker_test.cpp world/recovery_pacemaker_test.cpp
@@ -53,12 +47,22 @@ xvm_test(sim_clock_test
 # Alone in its program: it replaces the global operator new.
 xvm_test(sim_allocation_test OPTIMISED SOURCES timed/run_allocation_test.cpp LINKS xvm_sim_timed)
 
-add_test(NAME xvm_sim_run_words
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/program/run_words_test.sh $<TARGET_FILE:xvm-sim>)
-set_tests_properties(xvm_sim_run_words PROPERTIES TIMEOUT 400)
-add_test(NAME xvm_sim_explore_words
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/program/explore_words_test.sh $<TARGET_FILE:xvm-flaws>)
-set_tests_properties(xvm_sim_explore_words PROPERTIES TIMEOUT 400)
+# What the commands print. The sanitizers' build is too slow for these.
+function(xvm_words_test command program)
+  xvm_long_test(xvm_sim_${command}_words TIMEOUT_S 400
+    COMMAND sim/program/${command}_words_test.sh $<TARGET_FILE:${program}>
+    INPUTS sim/program/words_checks.sh bin/${program})
+endfunction()
+if(NOT XVM_SANITIZE)
+  foreach(command replay run shrink view)
+    xvm_words_test(${command} xvm-sim)
+  endforeach()
+  xvm_words_test(explore xvm-flaws)
+
+  # Seeds of the Pacemaker product, on every run of ci/test.
+  xvm_long_test(seeds.pacemaker TIMEOUT_S 900 COMMAND bin/xvm-sim run --engine pacemaker
+    --seeds 1..5000)
+endif()
 
 if(XVM_BENCHMARKS)
   find_package(benchmark REQUIRED)

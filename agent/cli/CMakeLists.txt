@@ -46,7 +46,7 @@ add_subdirectory(lifecycle)
 xvm_program(xvm SOURCES xvm.cpp
   LINKS xvm_agent_cli_commands xvm_agent_cli_certificates xvm_agent_cli_check
         xvm_agent_cli_lifecycle)
-xvm_test(agent_cli_test
+xvm_test(agent_cli_test PARTS 2
   SOURCES
     adoption_jobs_test.cpp
     attendance_test.cpp
@@ -76,7 +76,7 @@ xvm_test(agent_cli_test
 target_compile_definitions(agent_cli_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 # The real programs over libvirt's test driver.
-xvm_test(agent_xvm_test
+xvm_test(agent_xvm_test PARTS 2
   SOURCES ${PROJECT_SOURCE_DIR}/agent/hypervisor/testing/silent_daemon.cpp
           advised_commands_test.cpp xvm_test.cpp
   LINKS xvm_agent_cli)
@@ -86,7 +86,7 @@ target_compile_definitions(agent_xvm_test PRIVATE
 add_dependencies(agent_xvm_test control_xvm xvm)
 
 xvm_test(agent_definition_commands_test SOURCES definition_command_test.cpp forget_command_test.cpp
-  LINKS xvm_agent_cli)
+  LINKS xvm_agent_cli xvm_mock_hypervisor)
 target_compile_definitions(agent_definition_commands_test PRIVATE
   XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>")
 add_dependencies(agent_definition_commands_test cibadmin_fake)

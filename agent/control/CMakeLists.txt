@@ -45,9 +45,9 @@ xvm_test(agent_control_test
     start_conditions_test.cpp
     storage_health_test.cpp
     waiting_probe_test.cpp
-  LINKS xvm_agent_control)
+  LINKS xvm_agent_control xvm_mock_hypervisor)
 target_compile_definitions(agent_control_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-xvm_test(agent_bad_input_test SOURCES bad_input_test.cpp LINKS xvm_build)
+xvm_test(agent_bad_input_test PARTS 2 SOURCES bad_input_test.cpp LINKS xvm_build)
 target_compile_definitions(agent_bad_input_test
                            PRIVATE CONTROL_XVM="$<TARGET_FILE:control_xvm>")
 add_dependencies(agent_bad_input_test control_xvm)

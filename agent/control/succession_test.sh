@@ -48,6 +48,14 @@ serves() { # NODE UUID [RESOURCE]
 }
 create_again() { rm -r "$ADMIN/r" && resource r "${1:-web}"; }
 # The resource r has run the guest web on both nodes, and is stopped.
+mkdir "$ADMIN"
+resource r web
+define n1 web $OLD
+serves n1 $OLD
+serves n2 $OLD
+[[ -z $(v n1 list --all --uuid)$(v n2 list --all --uuid) ]] # so the files are all there is
+tar -C "$BASE" -cf "$BASE/beginning.tar" admin n{1,2}/{state,xvm_config.r}
+
 afresh() {
   local node uuid
   for node in n1 n2; do
@@ -55,10 +63,7 @@ afresh() {
     for uuid in $(v $node list --all --uuid); do v $node undefine "$uuid"; done
   done
   rm -rf "$ADMIN" "$BASE"/n?/{state,xvm_config.*}
-  mkdir "$ADMIN"
-  resource r web
-  define n1 web $OLD
-  { serves n1 $OLD && serves n2 $OLD; } 2>/dev/null
+  tar -C "$BASE" -xf "$BASE/beginning.tar"
   "$@"
 }
 

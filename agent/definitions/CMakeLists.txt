@@ -34,7 +34,7 @@ xvm_test(agent_definitions_test
     released_formats_test.cpp
     review_test.cpp
     storage_inspection_test.cpp
-  LINKS xvm_agent_definitions)
+  LINKS xvm_agent_definitions xvm_mock_hypervisor)
 target_compile_definitions(agent_definitions_test PRIVATE
   XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>" XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 add_dependencies(agent_definitions_test cibadmin_fake)

@@ -21,7 +21,7 @@ xvm_test(agent_jobs_test
     hypervisors_test.cpp
     node_state_test.cpp
     production_jobs_test.cpp
-  LINKS xvm_agent_driver)
+  LINKS xvm_agent_driver xvm_mock_hypervisor)
 
 find_package(spdlog REQUIRED)
 xvm_room(agent_log

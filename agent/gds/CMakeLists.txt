@@ -35,19 +35,22 @@ xvm_test(agent_registration_files_test
 target_compile_definitions(agent_registration_files_test
                            PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-# The real program over the fake cluster.
-xvm_test(agent_registration_test OPTIMISED
+# The real program over the fake cluster. These tests start thousands of processes: under the
+# sanitizers a quarter of them shows the same.
+xvm_test(agent_registration_test OPTIMISED PARTS 8 SANITIZED_PARTS 2
   SOURCES
-    ${PROJECT_SOURCE_DIR}/fakes/gds/testing/cluster.cpp
-    manual_test.cpp
+    testing/registration.cpp
     real_control_test.cpp
     register_test.cpp
-    testing/registration.cpp
     repeat_test.cpp
     trouble_test.cpp
     wanted_registration_test.cpp
-  LINKS xvm_agent_registration xvm_fakes_gds_commands)
-target_compile_definitions(agent_registration_test
-                           PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}"
-                                   CONTROL_XVM="$<TARGET_FILE:control_xvm>")
-add_dependencies(agent_registration_test control_xvm xvm_register fake-cluster fake-rgm)
+  LINKS xvm_agent_registration xvm_fake_cluster_fixture
+  INPUTS agent/package/etc bin/control_xvm bin/xvm_register ${xvm_gds})
+xvm_test(agent_registration_manual_test SOURCES testing/registration.cpp manual_test.cpp
+  LINKS xvm_agent_registration xvm_fake_cluster_fixture)
+foreach(test agent_registration_test agent_registration_manual_test)
+  target_compile_definitions(${test} PRIVATE
+    XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}" CONTROL_XVM="$<TARGET_FILE:control_xvm>")
+  add_dependencies(${test} control_xvm xvm_register fake-cluster fake-rgm)
+endforeach()

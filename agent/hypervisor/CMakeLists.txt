@@ -29,6 +29,8 @@ xvm_room(agent_hypervisor
     xl_config.cpp
   LINKS xvm_model xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
 
+xvm_test_library(mock_hypervisor SOURCES testing/mock_hypervisor.cpp LINKS xvm_agent_hypervisor)
+
 xvm_test(agent_hypervisor_test
   SOURCES
     definition_facts_test.cpp
@@ -54,15 +56,16 @@ xvm_test(agent_hypervisor_test
     migration_slots_test.cpp
     watched_migration_test.cpp
     xl_config_test.cpp
-  LINKS xvm_agent_hypervisor xvm_fakes)
+  LINKS xvm_agent_hypervisor xvm_fakes xvm_mock_hypervisor)
 
 xvm_fuzzed(xvm_agent_hypervisor)
 xvm_fuzzer(xl_config SECONDS 2 SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds
   SOURCES xl_config_fuzz.cpp LINKS xvm_agent_hypervisor)
 
 # The same sentences on the test driver, the fake and, under real_node_test.sh, a real QEMU node.
-xvm_test(agent_hypervisor_contract_test OPTIMISED SOURCES contract_test.cpp
-  LINKS xvm_agent_hypervisor xvm_agent_toolstack xvm_fakes_toolstack)
+xvm_test(agent_hypervisor_contract_test OPTIMISED PARTS 2 SOURCES contract_test.cpp
+  LINKS xvm_agent_hypervisor xvm_agent_toolstack xvm_fakes_toolstack
+  INPUTS bin/fake-xen bin/xvm_toolstack)
 target_compile_definitions(agent_hypervisor_contract_test PRIVATE
   FAKE_XEN="$<TARGET_FILE:fake-xen>" XVM_TOOLSTACK="$<TARGET_FILE:xvm_toolstack>")
 add_dependencies(agent_hypervisor_contract_test fake-xen xvm_toolstack)
@@ -70,8 +73,8 @@ add_dependencies(agent_hypervisor_contract_test fake-xen xvm_toolstack)
 # Needs root and the lab's packages; skipped, with the reason, where ci/node cannot make nodes.
 xvm_node_test_program(agent_hypervisor_real_node_test SOURCES real_node_test.cpp
   LINKS xvm_agent_hypervisor xvm_fakes)
-add_test(NAME agent.hypervisor.real_node
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/real_node_test.sh ${PROJECT_SOURCE_DIR}/ci/node
+xvm_lab_test(agent.hypervisor.real_node TIMEOUT_S 1800
+  COMMAND agent/hypervisor/real_node_test.sh ${PROJECT_SOURCE_DIR}/ci/node
           $<TARGET_FILE:agent_hypervisor_contract_test>
-          $<TARGET_FILE:agent_hypervisor_real_node_test>)
-xvm_real_node_tests(agent.hypervisor.real_node TIMEOUT_S 1800)
+          $<TARGET_FILE:agent_hypervisor_real_node_test>
+  INPUTS tests/agent_hypervisor_contract_test tests/agent_hypervisor_real_node_test)

@@ -11,4 +11,4 @@ xvm_test(agent_inspection_test
     competing_services_test.cpp
     domain_inspection_test.cpp
     inspection_test.cpp
-  LINKS xvm_agent_inspection)
+  LINKS xvm_agent_inspection xvm_mock_hypervisor)

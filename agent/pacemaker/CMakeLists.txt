@@ -38,7 +38,7 @@ target_compile_definitions(xvm_agent_pacemaker PRIVATE XVM_VERSION="${PROJECT_VE
 xvm_program(ocf_guest SOURCES guest.cpp LINKS xvm_agent_pacemaker)
 set_target_properties(ocf_guest PROPERTIES OUTPUT_NAME guest)
 
-xvm_test(agent_pacemaker_test
+xvm_test(agent_pacemaker_test PARTS 2
   SOURCES
     agent_call_test.cpp
     barred_nodes_test.cpp

@@ -9,6 +9,7 @@
 #include <chrono>
 #include <cstdint>
 #include <exception>
+#include <functional>
 #include <future>
 #include <optional>
 #include <thread>
@@ -16,12 +17,18 @@
 
 namespace xvm::agent {
 
-template <class Call>
-auto in_background(Call call) -> std::future<decltype(call())> {
-  std::packaged_task<decltype(call())()> task(std::move(call));
+// Compiled once for each type of answer. A task for each lambda is slow to compile.
+template <class Answer>
+std::future<Answer> run_detached(std::function<Answer()> call) {
+  std::packaged_task<Answer()> task(std::move(call));
   auto answer = task.get_future();
   std::thread(std::move(task)).detach();
   return answer;
+}
+
+template <class Call>
+auto in_background(Call call) -> std::future<decltype(call())> {
+  return run_detached<decltype(call())>(std::move(call));
 }
 
 // Nothing: no answer by then, or the call threw.

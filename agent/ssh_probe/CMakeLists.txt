@@ -19,6 +19,6 @@ xvm_test(agent_ssh_probe_test
 # Each test starts an sshd of its own on a loopback port, and ends it.
 add_library(xvm_real_sshd STATIC testing/real_sshd.cpp)
 target_link_libraries(xvm_real_sshd PUBLIC xvm_build xvm_agent_process GTest::gtest)
-xvm_test(agent_real_sshd_test SOURCES real_sshd_test.cpp LINKS xvm_real_sshd)
+xvm_test(agent_real_sshd_test PARTS 2 SOURCES real_sshd_test.cpp LINKS xvm_real_sshd)
 target_compile_definitions(agent_real_sshd_test PRIVATE PPKSSH="$<TARGET_FILE:ppkssh>")
 add_dependencies(agent_real_sshd_test ppkssh)

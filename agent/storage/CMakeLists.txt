@@ -22,4 +22,4 @@ xvm_test(agent_storage_test
     storage_advice_test.cpp
     store_watch_test.cpp
     ${PROJECT_SOURCE_DIR}/model/storage/admin_lease_test.cpp
-  LINKS xvm_agent_storage)
+  LINKS xvm_agent_storage xvm_mock_hypervisor)

@@ -31,7 +31,8 @@ xvm_test(agent_store_test OPTIMISED
     node_record_test.cpp
     private_attribute_test.cpp
     two_writers_test.cpp
-  LINKS xvm_agent_store xvm_injected_fault)
+  LINKS xvm_agent_store xvm_injected_fault
+  INPUTS tests/attrd_fake tests/cibadmin_fake)
 
 add_executable(cibadmin_fake testing/cibadmin_fake.cpp)
 target_link_libraries(cibadmin_fake PRIVATE xvm_build pugixml::pugixml)

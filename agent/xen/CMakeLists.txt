@@ -15,7 +15,7 @@ xvm_room(agent_toolstack
 xvm_program(xvm_toolstack SOURCES xvm_toolstack.cpp LINKS xvm_agent_toolstack xvm_command_line)
 target_compile_definitions(xvm_toolstack PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
-xvm_test(agent_toolstack_test
+xvm_test(agent_toolstack_test PARTS 2
   SOURCES
     domain0_hypervisor_test.cpp
     listed_domain_test.cpp
@@ -24,15 +24,15 @@ xvm_test(agent_toolstack_test
     remote_toolstack_test.cpp
     toolstack_command_test.cpp
     toolstack_hypervisor_test.cpp
-  LINKS xvm_agent_toolstack xvm_fakes_toolstack)
+  LINKS xvm_agent_toolstack xvm_fakes_toolstack xvm_mock_hypervisor)
 target_compile_definitions(agent_toolstack_test PRIVATE
   FAKE_XEN="$<TARGET_FILE:fake-xen>" XVM_TOOLSTACK="$<TARGET_FILE:xvm_toolstack>")
 add_dependencies(agent_toolstack_test fake-xen xvm_toolstack)
 
 # control_xvm itself, alone and under the fake Resource Group Manager.
-xvm_test(agent_toolstack_control_xvm_test
-  SOURCES ${PROJECT_SOURCE_DIR}/fakes/gds/testing/cluster.cpp control_xvm_test.cpp
-  LINKS xvm_agent_toolstack xvm_fakes_toolstack)
+xvm_test(agent_toolstack_control_xvm_test PARTS 2
+  SOURCES control_xvm_test.cpp
+  LINKS xvm_agent_toolstack xvm_fakes_toolstack xvm_fake_cluster_fixture)
 target_compile_definitions(agent_toolstack_control_xvm_test PRIVATE
   FAKE_XEN="$<TARGET_FILE:fake-xen>" XVM_TOOLSTACK="$<TARGET_FILE:xvm_toolstack>"
   CONTROL_XVM="$<TARGET_FILE:control_xvm>"

@@ -7,7 +7,7 @@ set -euo pipefail
 ENGINE=$1
 ROOM=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 BASE=$(mktemp -d /var/tmp/xvm-lab-test.XXXXXX)
-export XDG_RUNTIME_DIR=$BASE/runtime XVM_LAB_REGISTRY=$BASE/registry
+export XDG_RUNTIME_DIR=$BASE/runtime
 unset XVM_LAB XVM_LAB_RUN
 mkdir "$XDG_RUNTIME_DIR"
 # A crowded machine is slow, not broken.

@@ -6,7 +6,7 @@ set -euo pipefail
 
 ROOM=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 BASE=$(mktemp -d /var/tmp/xvm-manual-test.XXXXXX)
-export XDG_RUNTIME_DIR=$BASE/runtime XVM_LAB_REGISTRY=$BASE/registry
+export XDG_RUNTIME_DIR=$BASE/runtime
 unset XVM_LAB XVM_LAB_RUN
 mkdir "$XDG_RUNTIME_DIR"
 PATIENCE_S=300 # a crowded machine is slow, not broken

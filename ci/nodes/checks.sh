@@ -22,21 +22,27 @@ check() {
   ((code == 0)) || verdict=FAILED
   printf '%-6s %s (%d ms)\n' "$verdict" "$what" $(($(now_ms) - start))
   [[ $verdict == ok ]] && return 0
-  sed 's/^/         /' "$BASE/output"
+  uniq "$BASE/output" | sed 's/^/         /'
   FAILURES=$((FAILURES + 1))
 }
 
-# within SECONDS CMD...: until it succeeds.
+# within SECONDS CMD...: until it succeeds. Ever more seldom: asking takes the nodes' CPU time.
 within() {
-  local deadline=$((SECONDS + $1))
+  local deadline=$((SECONDS + $1)) pause_ms=20
   shift
   until "$@"; do
     ((SECONDS < deadline)) || { echo "not within the limit: $*" && return 1; }
-    sleep "${POLL_S:-0.02}"
+    sleep "${POLL_S:-${pause_ms}e-3}"
+    pause_ms=$((pause_ms < 500 ? pause_ms * 5 / 4 : pause_ms))
   done
 }
 
-fails() { ! "$@"; }
+# fails CMD...: a command that is missing, or a grep without its file, has shown nothing.
+fails() {
+  local code=0
+  "$@" || code=$?
+  ((code != 0 && code != 126 && code != 127)) && [[ $1:$code != grep:2 ]]
+}
 
 # down_at_the_end CMD...: however the test ends, CMD takes its lab down, and BASE goes with it. With
 # XVM_LAB_KEEP=1 both stay, to be looked at.

@@ -99,7 +99,7 @@ guest_build_initrd() {
 # guest_initrd_with_agent FILE: the same guest with Debian's qemu-guest-agent and its libraries.
 guest_initrd_with_agent() {
   local work root agent
-  work=$(mktemp -d "$CACHE/building.XXXXXX")
+  work=$(mktemp -d /var/tmp/xvm-guest.XXXXXX) # builders of the cache remove what they find there
   root=$work/root agent=$work/root/usr/sbin/qemu-ga
   (cd "$work" && apt-get -qq -o APT::Sandbox::User=root download qemu-guest-agent) >&2 ||
     impossible 'cannot fetch qemu-guest-agent: see the lines above'

@@ -13,7 +13,7 @@
 #   $LAB/complete       written last by the set-up; without it the lab is torn down and made again
 #   $REGISTRY/NUMBER    symbolic link to the folder: claims the number, finds the lab
 
-REGISTRY=${XVM_LAB_REGISTRY:-/run/ha-xvm-lab}
+REGISTRY=/run/ha-xvm-lab # one for the machine, like the interfaces and control groups of a number
 LAB_BASE=${XDG_RUNTIME_DIR:-/var/tmp}
 LAB_COMMAND=${LAB_COMMAND:-ci/node} # for advice
 SWITCH=br0       # the bridge inside the lab's network namespace
@@ -89,8 +89,7 @@ lab_ensure() {
   : >"$LAB/complete"
 }
 
-# lab_claim_number: sets CLAIMED; a number whose network the host uses is left out. The cable's name
-# decides between labs that have different registries.
+# lab_claim_number: sets CLAIMED; a number whose network the host uses is left out.
 lab_claim_number() {
   local said
   for ((CLAIMED = 1; CLAIMED < 255; CLAIMED++)); do
@@ -100,7 +99,7 @@ lab_claim_number() {
     ln -sT -- "$LAB" "$REGISTRY/$CLAIMED" 2>/dev/null || continue
     said=$(ip link add "xvm$CLAIMED" type veth peer name "xvm$CLAIMED-lab" 2>&1) && return 0
     rm -f -- "${REGISTRY:?}/$CLAIMED"
-    [[ -e /sys/class/net/xvm$CLAIMED ]] || fail "cannot create the interface xvm$CLAIMED: $said"
+    fail "cannot create the interface xvm$CLAIMED: $said"
   done
   fail "all 254 networks 10.77.x.0/24 are taken: 'ci/node down --all' ends every lab here"
 }
@@ -158,7 +157,6 @@ lab_clear() {
   find "$LAB" -mindepth 1 -maxdepth 1 ! -name .lock -exec rm -rf --one-file-system -- {} + ||
     fail "cannot empty $LAB: see the lines above"
   for number in $(lab_numbers); do rm -f -- "${REGISTRY:?}/$number"; done
-  rmdir --ignore-fail-on-non-empty "$REGISTRY" 2>/dev/null || true
 }
 
 lab_down() {
@@ -170,7 +168,7 @@ lab_down() {
   lab_unlock
 }
 
-# every_lab: the folders of all labs on this machine, torn ones included.
+# every_lab: the folders of all labs on this machine, or below XVM_LAB_SCOPE; torn ones included.
 every_lab() {
   local link folder
   {
@@ -182,5 +180,7 @@ every_lab() {
       [[ -d $folder && (-e $folder/.lock || -z $(ls -A -- "$folder")) ]] || continue
       printf '%s\n' "$folder"
     done
-  } | sort -u
+  } | sort -u | while read -r folder; do
+    [[ $folder != "${XVM_LAB_SCOPE:-}"/* ]] || printf '%s\n' "$folder"
+  done
 }

@@ -1,6 +1,6 @@
 #!/bin/bash
 # ci/nodes/node_test.sh: does ci/node do what docs/lab.md says, on real daemons, and does it leave
-# nothing behind? Works in a folder and a registry of its own, so other labs are not disturbed.
+# nothing behind? Works in a folder of its own, so other labs are not disturbed.
 # Exit codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
 set -euo pipefail
 
@@ -8,8 +8,10 @@ ROOM=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 NODE=$ROOM/../node
 # shellcheck source=/dev/null
 . "$ROOM/checks.sh"
+# shellcheck source=/dev/null
+. "$ROOM/process.sh"
 BASE=$(mktemp -d /var/tmp/xvm-lab-test.XXXXXX)
-export XDG_RUNTIME_DIR=$BASE/runtime XVM_LAB_REGISTRY=$BASE/registry
+export XDG_RUNTIME_DIR=$BASE/runtime XVM_LAB_SCOPE=$BASE
 unset XVM_LAB XVM_LAB_RUN
 mkdir "$XDG_RUNTIME_DIR"
 LIVE='--live --persistent --undefinesource --p2p'
@@ -51,37 +53,34 @@ memory_moved() {
   ((${after##* } > ${before##* } && ${after##* } < ${before##* } + 50))
 }
 
-# in_namespace_of FILE: processes in one of the namespaces listed there. A zombie whose parent is
-# the machine's own pid 1 is no longer ours to end.
-in_namespace_of() {
-  local link target
-  # Processes come and go meanwhile, so 'find' may complain.
-  { find /proc/[0-9]*/ns -maxdepth 1 -type l -printf '%p %l\n' 2>/dev/null || true; } |
-    { grep -Ff "$1" || true; } |
-    while read -r link target; do
-      ! grep -q '^State:[[:space:]]*[A-WYa-z]' "${link%/ns/*}/status" 2>/dev/null ||
-        echo "$link $target"
-    done
-}
-
-remember_namespaces() {
-  local record pid own
+# Each process on a lab's hosts, by pid and start time. The numbers of their namespaces would not
+# do: the kernel gives those to the next lab.
+remember_processes() {
+  local record pid process start
   for record in "$XDG_RUNTIME_DIR"/xvm-lab-*/init "$XDG_RUNTIME_DIR"/xvm-lab-*/nodes/*/init; do
-    read -r pid _ 2>/dev/null <"$record" || continue
-    readlink "/proc/$pid/ns/pid" "/proc/$pid/ns/net" "/proc/$pid/ns/mnt" || true
-  done >>"$BASE/ns.all"
-  own=$(readlink /proc/$$/ns/{pid,net,mnt}) # a lab's init shares the machine's mounts
-  grep -vxF "$own" "$BASE/ns.all" >"$BASE/ns" || true
+    pid=$(recorded_pid "$record") || continue
+    for process in /proc/[0-9]*; do
+      [[ $process/ns/pid -ef /proc/$pid/ns/pid || $process/ns/net -ef /proc/$pid/ns/net ]] ||
+        continue
+      ! start=$(process_start "${process#/proc/}") || echo "${process#/proc/} $start"
+    done
+  done >>"$BASE/processes"
+}
+still_running() {
+  local pid start
+  while read -r pid start; do
+    [[ $(process_start "$pid" || true) != "$start" ]] || ps -o pid=,args= -p "$pid"
+  done <"$BASE/processes"
 }
 
 nothing_is_left() {
   local left
-  left=$(in_namespace_of "$BASE/ns")
+  left=$(still_running)
   left+=$(grep -F "$BASE" /proc/self/mountinfo || true)
   left+=$(grep -lF "$BASE" /sys/class/net/*/ifalias 2>/dev/null || true)
   left+=$(grep -lzF "$XDG_RUNTIME_DIR" /proc/[0-9]*/cmdline 2>/dev/null || true)
   left+=$(ls -A "$XDG_RUNTIME_DIR")
-  left+=$(ls -d "$XVM_LAB_REGISTRY" 2>/dev/null || true)
+  left+=$(find /run/ha-xvm-lab -lname "$BASE/*" 2>/dev/null || true)
   echo "$left"
   [[ -z $left ]]
 }
@@ -91,7 +90,7 @@ killed_run() {
   "$NODE" run A B -- sleep 100 &
   local run=$!
   sleep "$1"
-  remember_namespaces
+  remember_processes
   kill -KILL "$run"
   wait "$run" || true
   "$NODE" down --all && nothing_is_left
@@ -101,19 +100,22 @@ terminated_run() {
   "$NODE" run -- sleep 100 &
   local run=$!
   sleep 1
-  remember_namespaces
+  remember_processes
   kill -TERM "$run"
   exits 143 wait "$run" && nothing_is_left
 }
 
-two_labs_side_by_side() { # [REGISTRY]: of the second
-  local one two failed=0
-  "$NODE" --lab one run -- "$NODE" virsh A list &
-  one=$!
-  XVM_LAB_REGISTRY=${1:-$XVM_LAB_REGISTRY} "$NODE" --lab two run -- "$NODE" exec A hostname &
-  two=$!
-  wait "$one" || failed=1
-  wait "$two" || failed=1
+# A number is given out again while others come and go, also to a lab of the same name elsewhere.
+labs_side_by_side() {
+  local user users=() failed=0
+  for user in one two three; do
+    mkdir -p "$BASE/$user"
+    for _ in 1 2; do
+      XDG_RUNTIME_DIR=$BASE/$user "$NODE" --lab same run -- "$NODE" virsh A list || exit
+    done &
+    users+=("$!")
+  done
+  for user in "${users[@]}"; do wait "$user" || failed=1; done
   return "$failed"
 }
 
@@ -236,13 +238,13 @@ check_guests
 check_daemon
 check_network
 check_power
-remember_namespaces
-check 'the test sees namespaces' test -s "$BASE/ns"
+remember_processes
+check 'a lab that is up counts as left' fails nothing_is_left
+check '... with its processes' test -n "$(still_running)"
 check 'down' node down
 check 'nothing is left' nothing_is_left
 check 'down of nothing is fine' node down
-check 'two labs side by side' two_labs_side_by_side
-check '... also with a registry each' two_labs_side_by_side "$BASE/second-registry"
+check 'labs side by side' labs_side_by_side
 check 'a lab below /run' lab_below_run
 check 'run gives the exit code of its command' exits 7 "$NODE" run -- sh -c 'exit 7'
 check 'run ends what it started when terminated' terminated_run

@@ -1,5 +1,5 @@
 #!/bin/bash
-# ci/tests/steps_test.sh: the order, resumption and table of ci/test (ci/tools/steps.sh), with
+# ci/tests/steps_test.sh: the order and table of ci/test (ci/tools/steps.sh), with
 # stub steps and a real ctest.
 set -euo pipefail
 checkout=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../..")
@@ -32,7 +32,7 @@ set -euo pipefail
 step build build '' './stub build'
 step check style '' './stub style'
 tests unit build release 1 "-E excluded -L '^t|excluded'"
-step lab xen unit './stub xen'
+step check last unit './stub last'
 "\$@"
 X
 chmod +x run
@@ -45,65 +45,35 @@ ends() {
   cat said
   ((code == $1))
 }
-ran() { [[ $(xargs <ran) == "$1" ]] || { echo "ran: $(xargs <ran)" && return 1; }; }
 row() { sed -n '/^Summary/,$p' said | grep -E -- "^  $1"; }
 last_line_is() { [[ $(tail -n 1 said) == "$1" ]]; }
 afresh() { rm -rf logs ./*.code ./*.hangs; }
 
 all_pass() {
   afresh
-  ends 0 ./run resume_steps logs one
-  ran 'build style t1 t2 t3 xen'
+  ends 0 ./run run_steps logs
+  [[ $(sort ran | xargs) == 'build last style t1 t2 t3' && $(tail -n 1 ran) == last ]]
   row 'ok +unit .* 3 passed, 0 failed, 0 skipped$'
   last_line_is '3 passed, 0 failed'
 }
 
-nothing_is_repeated() {
-  ends 0 ./run resume_steps logs one
-  ran build
-  row 'ok +xen .* in an earlier run'
-  last_line_is '3 passed, 0 failed'
-  ends 0 ./run resume_steps logs another
-  ran 'build style t1 t2 t3 xen'
-}
-
-failures_are_repeated() {
+a_failed_test_counts() {
   afresh
-  echo 1 | tee style.code >t2.code
-  ends 1 ./run resume_steps logs one
-  ran 'build style t1 t2 t3'
-  row 'FAILED +style'
-  row 'not run +xen'
+  echo 1 >t2.code
+  ends 1 ./run run_steps logs
+  row 'not run +last'
   last_line_is '2 passed, 1 failed'
-  rm ./*.code
-  ends 0 ./run resume_steps logs one
-  ran 'build style t2 xen'
-  last_line_is '3 passed, 0 failed'
 }
 
-an_interrupted_run_resumes() {
+an_interrupt_ends_the_steps() {
   afresh
-  rm -f build/release/Testing/Temporary/CTestCostData.txt
   touch t2.hangs
   : >ran
-  ./run resume_steps logs one >said 2>&1 &
+  ./run run_steps logs >said 2>&1 &
   within 60 grep -qx t2 ran
   kill $!
   fails wait $!
   row 'stopped +unit'
-  rm t2.hangs
-  ends 0 ./run resume_steps logs one
-  ran 'build t2 t3 xen'
-  last_line_is '3 passed, 0 failed'
-}
-
-a_skip_fails_in_ci() {
-  afresh
-  echo 3 >xen.code
-  ends 0 ./run resume_steps logs one
-  row 'skipped +xen'
-  CI=true ends 1 ./run resume_steps logs one
-  row 'FAILED +xen'
 }
 
 the_first_failure_ends_all() {
@@ -116,18 +86,8 @@ the_first_failure_ends_all() {
   grep -x '  ./stub style' said
 }
 
-nothing_is_remembered() {
-  afresh
-  ends 0 ./run run_steps logs
-  ends 0 ./run run_steps logs
-  [[ $(sort ran | xargs) == 'build style t1 t2 t3 xen' && $(tail -n 1 ran) == xen ]]
-}
-
 check 'the steps run in order, and the table counts their tests' all_pass
-check 'what has passed is repeated only under another key' nothing_is_repeated
-check 'a long run goes on after failures, and repeats only these' failures_are_repeated
-check 'an interrupted run resumes at its test' an_interrupted_run_resumes
-check 'a lab that cannot run is skipped, but fails with CI=true' a_skip_fails_in_ci
-check 'a usual run ends at its first failure' the_first_failure_ends_all
-check 'a usual run repeats everything' nothing_is_remembered
+check 'a test that fails is counted' a_failed_test_counts
+check 'an interrupt ends the steps' an_interrupt_ends_the_steps
+check 'a run ends at its first failure' the_first_failure_ends_all
 ((FAILURES == 0))

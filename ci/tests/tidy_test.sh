@@ -21,7 +21,7 @@ tidy() {
 said() { grep -qE -- "$1" "$BASE/said"; }
 findings() { sed -nE "s|^$PWD/([^:]+:[0-9]+):.*use-nullptr.*|\1|p" "$BASE/said" | sort | xargs; }
 
-mkdir -p "$BASE"/project/{ci,agent,model}
+mkdir -p "$BASE"/project/{ci/tools,agent,model}
 cd -P "$BASE/project"
 cp "$checkout"/{.clang-tidy,.gitignore,CMakePresets.json} .
 cp "$checkout/ci/tidy" ci/
@@ -44,6 +44,7 @@ echo '#include "model/row.hpp"' >model/start_table.hpp
 flawed row >model/row.hpp
 git init -q
 commit baseline
+git rev-parse HEAD >ci/tools/tidy-passed
 
 moved_lines_are_old() {
   flawed stays >agent/old.cpp
@@ -51,7 +52,7 @@ moved_lines_are_old() {
   git mv agent/former.cpp agent/renamed.cpp
   commit move
   tidy 0
-  said ' 0 files in 0 units'
+  said ' 0 files have new lines'
   tidy 1 --whole agent/split.cpp
   [[ $(findings) == agent/split.cpp:3 ]]
 }
@@ -78,24 +79,17 @@ tests_tools_and_fuzzers() {
   flawed tool >ci/tool.cpp
   commit tests
   flawed fuzzer >agent/old_fuzz.cpp
-  tidy 1 --newest 1
+  tidy 1 --since HEAD~
   [[ $(findings) == 'agent/old_fuzz.cpp:2 agent/old_test.cpp:2 ci/tool.cpp:2' ]]
-}
-
-the_newest_come_first() {
-  tidy 0 --newest 9 --most 2 --list
-  [[ $(grep ^selected "$BASE/said" | xargs) == \
-    'selected agent/old_fuzz.cpp selected agent/old_test.cpp ci/tool.cpp' ]]
-  said '^left out agent/old.cpp'
   rm agent/old_fuzz.cpp
 }
 
-time_is_bounded() {
+a_killed_linter_has_not_passed() {
   mkdir "$BASE/tools"
-  printf '#!/bin/sh\nwhile :; do :; done\n' >"$BASE/tools/clang-tidy"
+  printf '#!/bin/sh\nkill -KILL $$\n' >"$BASE/tools/clang-tidy"
   chmod +x "$BASE/tools/clang-tidy"
-  PATH=$BASE/tools:$PATH tidy 0 --seconds 1
-  said ' 0 clean, 0 with findings, 4 left out'
+  PATH=$BASE/tools:$PATH tidy 1
+  said ' 4 units with findings'
 }
 
 deep_follows_paths() {
@@ -105,28 +99,49 @@ deep_follows_paths() {
   rm ci/deep.cpp
 }
 
-shallow_clones() {
-  git clone -q --depth 2 "file://$PWD" "$BASE/shallow"
+only_a_pass_is_recorded() {
+  tidy 1 --record
+  git diff --exit-code ci/tools/tidy-passed
+  git ls-files '*pp' | xargs sed -i 's/return 0;/return nullptr;/'
+  tidy 2 --record
+  commit mend
+  tidy 0 --record
+  [[ $(<ci/tools/tidy-passed) == "$(git rev-parse HEAD)" ]]
+  commit record
+}
+
+a_file_is_checked_until_it_passes() {
+  echo 'int one() { return 1; }' >>agent/old.cpp
+  tidy 0
+  said ' 0 passed before, 1 checked'
+  tidy 0
+  said ' 1 passed before, 0 checked'
+  flawed later >>agent/old.cpp
+  tidy 1
+  tidy 1
+  git checkout agent/old.cpp
+}
+
+without_the_history_it_fails() {
+  git clone -q --depth 1 "file://$PWD" "$BASE/shallow"
   cd -P "$BASE/shallow"
-  tidy 1 --newest 10
-  said 'lacks the baseline'
-  [[ $(findings) == 'agent/old_test.cpp:2 ci/tool.cpp:2' ]]
+  tidy 1
+  said 'git fetch --unshallow'
   rm -rf .git
   export GIT_CEILING_DIRECTORIES=$BASE
-  tidy 0 --newest 10
-  said 'no history'
-  tidy 1 --whole ci
-  [[ $(findings) == ci/tool.cpp:2 ]]
+  tidy 1
+  tidy 0 --whole ci
 }
 
 check 'moved, split and renamed code is old' moved_lines_are_old
 check 'of an old file only the new lines count' only_new_lines_of_old_files
 check 'headers are checked, also through a generated source' headers_select_a_unit
 check 'tests, ci/ and sources that are neither committed nor built' tests_tools_and_fuzzers
-check 'a limit takes the newest and names the rest' the_newest_come_first
-check 'the CPU time is bounded' time_is_bounded
+check 'a linter that is killed has not passed' a_killed_linter_has_not_passed
 check '--deep runs the analyzer' deep_follows_paths
-check 'a shallow clone, and one without history' shallow_clones
+check 'only a commit that passes is recorded' only_a_pass_is_recorded
+check 'a file is checked until it has passed' a_file_is_checked_until_it_passes
+check 'without the commit that passed last, it fails' without_the_history_it_fails
 check 'an unknown path is refused' tidy 2 agent/none.cpp
 check 'an unknown baseline is refused' tidy 2 --since none
 ((FAILURES == 0))

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Adds up what ctest and GoogleTest wrote about one run; names what was skipped, with the reason.
 
-    ci/tools/test_results.py CTEST.xml RESULTS <EARLIER     prints "PASSED FAILED SKIPPED" last
+    ci/tools/test_results.py CTEST.xml RESULTS     prints "PASSED FAILED SKIPPED" last
 
 A ctest entry named whole.NAME ran a whole test program: GoogleTest wrote RESULTS/NAME.xml.
-EARLIER names the entries that passed in an interrupted run, one on each line.
 """
 import pathlib
 import re
@@ -35,7 +34,7 @@ def outcome(case: xml.Element) -> str:
     return "skipped" if case.find("skipped") is not None else "passed"
 
 
-def main(ctest_file: pathlib.Path, results: pathlib.Path, earlier: list[str]) -> None:
+def main(ctest_file: pathlib.Path, results: pathlib.Path) -> None:
     count = {"passed": 0, "failed": 0, "skipped": 0}
     skipped: dict[str, list[str]] = {}
 
@@ -45,9 +44,7 @@ def main(ctest_file: pathlib.Path, results: pathlib.Path, earlier: list[str]) ->
         if how == "skipped":
             skipped.setdefault(reason(case), []).append(name)
 
-    entries = [xml.Element("testcase", name=name) for name in earlier]
-    if ctest_file.exists():
-        entries += xml.parse(ctest_file).getroot().iter("testcase")
+    entries = xml.parse(ctest_file).getroot().iter("testcase") if ctest_file.exists() else []
     for entry in entries:
         name = entry.get("name", "")
         file = results / f"{name.removeprefix(WHOLE)}.xml"
@@ -68,4 +65,4 @@ def main(ctest_file: pathlib.Path, results: pathlib.Path, earlier: list[str]) ->
     print(count["passed"], count["failed"], count["skipped"])
 
 
-main(pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]), sys.stdin.read().splitlines())
+main(pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2]))

@@ -29,11 +29,13 @@ endforeach()
 add_custom_command(TARGET fake-cluster POST_BUILD
   COMMAND ${CMAKE_COMMAND} -E make_directory ${commands_folder} ${links} VERBATIM)
 
+xvm_test_library(fake_cluster_fixture SOURCES testing/cluster.cpp LINKS xvm_fakes_gds_commands)
+
 # Tests of commands run the programs that stand beside them in the build folder.
 xvm_test(fakes_gds_formats_test SOURCES
     faults_test.cpp rtr_file_test.cpp scha_commands_test.cpp LINKS xvm_fakes_gds_commands)
-xvm_test(fakes_gds_cluster_test SOURCES
-    cl_commands_test.cpp testing/cluster.cpp fake_rgm_kills_test.cpp
+xvm_test(fakes_gds_cluster_test PARTS 2 SOURCES
+    cl_commands_test.cpp fake_rgm_kills_test.cpp
     fake_rgm_monitor_test.cpp fake_rgm_moves_test.cpp hatimerun_test.cpp pmf_monitor_test.cpp
-  LINKS xvm_fakes_gds_commands)
+  LINKS xvm_fake_cluster_fixture)
 add_dependencies(fakes_gds_cluster_test fake-cluster fake-rgm)

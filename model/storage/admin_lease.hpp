@@ -3,6 +3,7 @@
 // group offline. There the start itself waits, and begins anew as after a kill (R12).
 #pragma once
 
+#include "model/machine/context.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <algorithm>

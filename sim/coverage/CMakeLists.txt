@@ -12,7 +12,9 @@ xvm_room(sim_coverage SOURCES matrix.cpp
   LINKS xvm_model_catalogue xvm_sim_explore xvm_sim_replay xvm_sim_timed)
 xvm_tool(xvm-coverage SOURCES xvm_coverage.cpp
   LINKS xvm_coverage xvm_sim_coverage xvm_command_line)
-add_test(NAME coverage.rows COMMAND xvm-coverage --brief ${PROJECT_SOURCE_DIR}/scenarios)
-set_tests_properties(coverage.rows PROPERTIES TIMEOUT 600)
+if(NOT XVM_SANITIZE)
+  xvm_long_test(coverage.rows TIMEOUT_S 600
+    COMMAND bin/xvm-coverage --brief ${PROJECT_SOURCE_DIR}/scenarios INPUTS scenarios)
+endif()
 # The counters' functions are declared in the room and defined in the object library.
 xvm_test(sim_coverage_test SOURCES matrix_test.cpp LINKS xvm_coverage xvm_sim_coverage)

@@ -12,9 +12,8 @@ xvm_test(sim_search_test OPTIMISED SOURCES
   LINKS xvm_sim_explore)
 if(NOT XVM_SANITIZE)
   # The small ones of the published bounds, with their exact numbers.
-  add_test(NAME xvm_sim_explore_bounds
-    COMMAND ${PROJECT_SOURCE_DIR}/ci/prove --quick --with $<TARGET_FILE:xvm-sim>)
-  set_tests_properties(xvm_sim_explore_bounds PROPERTIES TIMEOUT 600)
+  xvm_long_test(proof.quick TIMEOUT_S 600 COMMAND ci/prove --quick --with $<TARGET_FILE:xvm-sim>
+    INPUTS ci/tools/proofs bin/xvm-sim)
 endif()
 
 if(XVM_BENCHMARKS)

@@ -42,12 +42,14 @@ xvm_room(sim_planted_bugs
   LINKS xvm_model_adversary xvm_sim_explore xvm_sim_replay)
 xvm_program(xvm-flaws SOURCES xvm_flaws.cpp ${commands}
   LINKS xvm_sim_planted_bugs ${simulator})
-add_test(NAME flaws.none
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/no_flaws_test.sh $<TARGET_FILE:xvm-sim>
-          $<TARGET_FILE:xvm-flaws>)
-xvm_test(planted_bugs_test OPTIMISED SOURCES planted_bugs_test.cpp ${commands}
-  LINKS xvm_sim_planted_bugs ${simulator})
-target_compile_definitions(planted_bugs_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+if(NOT XVM_SANITIZE)
+  xvm_long_test(flaws.none TIMEOUT_S 600
+    COMMAND sim/flaws/no_flaws_test.sh $<TARGET_FILE:xvm-sim> $<TARGET_FILE:xvm-flaws>
+    INPUTS bin/xvm-sim bin/xvm-flaws)
+endif()
 # Searches take minutes; all others find each kind of planted bug in seconds, also unoptimised.
-add_test(NAME flaws.each_kind COMMAND planted_bugs_test --gtest_brief=1
-  --gtest_filter=By/*scenario_*:By/*seeds_*:By/*walks_*)
+xvm_test(planted_bugs_test OPTIMISED SANITIZED_FILTER By/*scenario_*:By/*seeds_*:By/*walks_*
+  SOURCES planted_bugs_test.cpp ${commands}
+  LINKS xvm_sim_planted_bugs ${simulator}
+  INPUTS scenarios docs/counterexamples.md)
+target_compile_definitions(planted_bugs_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

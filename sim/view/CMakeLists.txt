@@ -29,7 +29,3 @@ xvm_test(sim_view_test
   LINKS xvm_sim_view)
 target_compile_definitions(sim_view_test PRIVATE
   XVM_GOLDEN_DIR="${CMAKE_CURRENT_SOURCE_DIR}/golden")
-
-add_test(NAME xvm_sim_view_words
-  COMMAND ${PROJECT_SOURCE_DIR}/sim/program/view_words_test.sh $<TARGET_FILE:xvm-sim>)
-set_tests_properties(xvm_sim_view_words PROPERTIES TIMEOUT 400)

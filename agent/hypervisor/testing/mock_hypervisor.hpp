@@ -11,6 +11,10 @@ namespace xvm::agent {
 
 class MockHypervisor : public Hypervisor {
  public:
+  // Not inline: these two take seconds to compile.
+  MockHypervisor();
+  ~MockHypervisor() override;
+
   MOCK_METHOD(Looked, observe, (const DomainKey&), (override));
   MOCK_METHOD(Called, define, (const DomainKey&, const std::string&), (override));
   MOCK_METHOD(Called, send_shutdown, (const DomainKey&, ShutdownBy), (override));

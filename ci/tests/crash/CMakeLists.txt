@@ -5,18 +5,13 @@ target_link_libraries(xvm_agent_crash PUBLIC xvm_build xvm_agent_gds)
 add_executable(control_xvm_killed control_xvm_killed.cpp)
 target_link_libraries(control_xvm_killed PRIVATE xvm_agent_crash)
 add_executable(agent_crash_test crash_test.cpp guest_under_test.cpp)
-target_link_libraries(agent_crash_test PRIVATE xvm_agent_control xvm_fakes GTest::gtest
-                                               GTest::gtest_main)
+target_link_libraries(agent_crash_test PRIVATE xvm_agent_control xvm_fakes
+  GTest::gtest xvm_test_main)
 set_target_properties(control_xvm_killed agent_crash_test PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 # Needs root and the lab's packages; skipped, with the reason, where ci/node cannot make nodes.
-add_test(NAME agent.crash.real_node
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/crash_test.sh ${PROJECT_SOURCE_DIR}/ci/node
-          $<TARGET_FILE:agent_crash_test> $<TARGET_FILE:control_xvm_killed>)
-# Each action in each of three forms of death takes three times as long: ci/test --long.
-add_test(NAME agent.crash.every_death.real_node
-  COMMAND ${CMAKE_COMMAND} -E env XVM_EVERY_DEATH=1
-          ${CMAKE_CURRENT_SOURCE_DIR}/crash_test.sh ${PROJECT_SOURCE_DIR}/ci/node
-          $<TARGET_FILE:agent_crash_test> $<TARGET_FILE:control_xvm_killed>)
-xvm_real_node_tests(agent.crash.real_node agent.crash.every_death.real_node TIMEOUT_S 1200)
-set_tests_properties(agent.crash.every_death.real_node PROPERTIES LABELS long)
+# Each action in each of three forms of death.
+xvm_lab_test(agent.crash.real_node TIMEOUT_S 1200 ENVIRONMENT XVM_EVERY_DEATH=1
+  COMMAND ci/tests/crash/crash_test.sh ${PROJECT_SOURCE_DIR}/ci/node
+          $<TARGET_FILE:agent_crash_test> $<TARGET_FILE:control_xvm_killed>
+  INPUTS tests/agent_crash_test tests/control_xvm_killed)

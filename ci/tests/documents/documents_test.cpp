@@ -144,7 +144,9 @@ std::string all_tests() {
 bool is_a_test(const std::string& name, const std::string& tests) {
   const std::size_t dot = name.find('.');
   if (dot == std::string::npos) return false;
-  if (tests.find("NAME " + name) != std::string::npos) return true;
+  for (const char* declaration : {"add_test(NAME ", "xvm_long_test(", "xvm_lab_test("}) {
+    if (tests.find(declaration + name) != std::string::npos) return true;
+  }
   const std::string suite = name.substr(0, dot);
   for (const char* gap : {", ", ",\n       ", ",\n     "}) {
     if (tests.find("(" + suite + gap + name.substr(dot + 1) + ")") != std::string::npos)

@@ -1,15 +1,12 @@
 # Hosts that boot, shut down and are upgraded under their guests (docs/hosts.md).
-add_test(NAME lab.hosts COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/order_test.sh)
-xvm_real_node_tests(lab.hosts TIMEOUT_S 3600)
-set_tests_properties(lab.hosts PROPERTIES
-  LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
+xvm_lab_test(lab.hosts TIMEOUT_S 3600 COMMAND ci/tests/hosts/order_test.sh
+  INPUTS ${xvm_cluster} ci/tests/hosts)
 
 # What forbids two guests on one disk, whoever starts them.
-add_test(NAME lab.disk_lock COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/disk_lock_test.sh)
-xvm_real_node_tests(lab.disk_lock TIMEOUT_S 600)
+xvm_lab_test(lab.disk_lock TIMEOUT_S 600 COMMAND ci/tests/hosts/disk_lock_test.sh)
 
 # What the manual tells administrators of such hosts to type.
-add_test(NAME lab.hosts_manual COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.sh)
-xvm_real_node_tests(lab.hosts_manual TIMEOUT_S 1800)
-set_tests_properties(lab.hosts_manual PROPERTIES
-  LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
+xvm_lab_test(lab.hosts_manual TIMEOUT_S 1800 COMMAND ci/tests/hosts/manual_test.sh
+  LABELS inline-commands
+  INPUTS ${xvm_package} ci/tests/manual.sh
+    docs/manual/certificates.md docs/manual/nodes.md docs/manual/package.md)

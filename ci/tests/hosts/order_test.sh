@@ -5,7 +5,7 @@ set -euo pipefail
 
 CI=$(readlink -f "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../..")
 BASE=$(mktemp -d /var/tmp/xvm-hosts-test.XXXXXX)
-export XDG_RUNTIME_DIR=$BASE/runtime XVM_LAB_REGISTRY=$BASE/registry
+export XDG_RUNTIME_DIR=$BASE/runtime
 unset XVM_LAB XVM_LAB_RUN
 mkdir "$XDG_RUNTIME_DIR"
 

@@ -71,11 +71,12 @@ left_out() {
 
 # until_is SECONDS TEXT CMD...: prints what CMD said last: TEXT, if it came in time.
 until_is() {
-  local deadline_ms=$(($(now_ms) + $1 * 1000)) wanted=$2 said
+  local deadline_ms=$(($(now_ms) + $1 * 1000)) wanted=$2 said pause_ms=50
   shift 2
   until said=$("$@") && [[ $said == "$wanted" ]]; do
     (($(now_ms) < deadline_ms)) || break
-    sleep 0.05
+    sleep "${pause_ms}e-3"
+    pause_ms=$((pause_ms < 500 ? pause_ms * 2 : pause_ms)) # asking takes the nodes' CPU time
   done
   printf '%s\n' "$said"
 }

@@ -1,5 +1,3 @@
 # xvm protect, edit and release on a real cluster.
-add_test(NAME lab.lifecycle COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lifecycle_test.sh)
-xvm_real_node_tests(lab.lifecycle TIMEOUT_S 2400)
-set_tests_properties(lab.lifecycle PROPERTIES
-  LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
+xvm_lab_test(lab.lifecycle TIMEOUT_S 2400 COMMAND ci/tests/lifecycle/lifecycle_test.sh
+  INPUTS ${xvm_cluster})

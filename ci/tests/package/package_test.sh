@@ -1,7 +1,7 @@
 #!/bin/bash
-# ci/tests/package/package_test.sh BUILD_FOLDER CPACK [STEP...]: packs what BUILD_FOLDER built, and
-# installs, uses, upgrades and removes it in a scratch root (life_of_the_package.sh; STEP: these of
-# its steps only). The scratch root is an overlay on the running root inside namespaces of its own,
+# ci/tests/package/package_test.sh BUILD_FOLDER [STEP...]: installs, uses, upgrades and removes the
+# .deb and the .rpm of BUILD_FOLDER in a scratch root (life_of_the_package.sh; STEP: these of its
+# steps only). The scratch root is an overlay on the running root inside namespaces of its own,
 # written to memory: however this ends, nothing is left. Exit codes: 0 good, 1 not, 3 not possible
 # here, with the reason.
 set -euo pipefail
@@ -55,21 +55,14 @@ make_scratch_root() {
   bind "$scratch/packages" /packages
 }
 
-pack() {
-  "$cpack" -G 'DEB;RPM' --config "$build/CPackConfig.cmake" -B "$scratch/packages" \
-    >"$scratch/cpack.log" 2>&1 || { cat "$scratch/cpack.log" && return 1; }
-  rm -r "$scratch/packages/_CPack_Packages"
-}
-
 build=$(readlink -f "$1")
-cpack=$2
 [[ -n ${XVM_IN_NAMESPACES:-} ]] || in_own_namespaces "$@"
 unset XVM_IN_NAMESPACES
-shift 2
+shift
 scratch=/mnt
 umask 022
 { echo n1 >/proc/sys/kernel/hostname; } 2>/dev/null || impossible 'no host name can be set'
 make_scratch_root
-pack
+cp "$build"/*.deb "$build"/*.rpm "$scratch/packages"
 exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C.UTF-8 \
   chroot "$scratch/root" /checkout/ci/tests/package/life_of_the_package.sh "$@"

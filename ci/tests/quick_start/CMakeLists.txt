@@ -1,5 +1,4 @@
 # The manual's first page and its page on certificates, typed on three hosts.
-add_test(NAME lab.quick_start COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/quick_start_test.sh)
-xvm_real_node_tests(lab.quick_start TIMEOUT_S 2400)
-set_tests_properties(lab.quick_start PROPERTIES
-  LABELS long ENVIRONMENT XVM_PROGRAMS=${CMAKE_BINARY_DIR}/bin)
+xvm_lab_test(lab.quick_start TIMEOUT_S 2400 COMMAND ci/tests/quick_start/quick_start_test.sh
+  INPUTS ${xvm_cluster} ci/tests/quick_start
+    docs/manual/pacemaker.md docs/manual/certificates.md)

@@ -9,8 +9,6 @@ xvm_room(lab_replay
     pacemaker.cpp performance.cpp rgm.cpp
   LINKS xvm_lab_stage xvm_real_histories xvm_sim_replay xvm_agent_hypervisor xvm_agent_store
     pugixml::pugixml)
-# The simulator's headers cost more than these files: two compilations instead of nine.
-set_target_properties(xvm_lab_replay PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 5)
 
 xvm_program(control_xvm_staged SOURCES control_xvm_staged.cpp LINKS xvm_lab_stage)
 xvm_program(guest_staged SOURCES guest_staged.cpp LINKS xvm_lab_stage xvm_agent_pacemaker)
@@ -18,12 +16,13 @@ xvm_program(lab_replay SOURCES lab_replay.cpp LINKS xvm_lab_replay xvm_command_l
 set_target_properties(control_xvm_staged guest_staged lab_replay PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 
-xvm_test(lab_replay_test
+xvm_test(lab_replay_test OPTIMISED
   SOURCES
     fitness_test.cpp staged_jobs_test.cpp lab_node_test.cpp pacemaker_test.cpp performance_test.cpp
   LINKS xvm_lab_replay)
 
 # Skipped, with the reason, where ci/node cannot make nodes.
-add_test(NAME lab.replay
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/replay_test.sh ${CMAKE_BINARY_DIR}/bin)
-xvm_real_node_tests(lab.replay TIMEOUT_S 1800)
+xvm_lab_test(lab.replay TIMEOUT_S 1800 ALONE
+  COMMAND ci/tests/replay/replay_test.sh ${CMAKE_BINARY_DIR}/bin
+  INPUTS ci/tests/replay scenarios ${xvm_cluster} ${xvm_gds}
+    tests/lab_replay tests/control_xvm_staged tests/guest_staged)

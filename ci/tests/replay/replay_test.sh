@@ -7,7 +7,7 @@ set -euo pipefail
 ROOM=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 export XVM_PROGRAMS=$1
 BASE=$(mktemp -d /var/tmp/xvm-replay-test.XXXXXX)
-export XDG_RUNTIME_DIR=$BASE/runtime XVM_LAB_REGISTRY=$BASE/registry
+export XDG_RUNTIME_DIR=$BASE/runtime
 unset XVM_LAB XVM_LAB_RUN
 mkdir "$XDG_RUNTIME_DIR"
 cd "$ROOM/../../.."

@@ -1,6 +1,6 @@
 # The rules of the house that no compiler checks: each shown to fail on a text, then held against
 # the tree.
-xvm_test(rooms_test OPTIMISED
+xvm_test(rooms_test
   SOURCES
     rules.cpp
     rooms_test.cpp)

@@ -187,7 +187,7 @@ class Torture:
         """Every step that the agent recorded on the nodes must be one that the model makes."""
         traces, program = sorted(glob.glob(self.engine.traces())), self.wanted.programs + "/xvm-sim"
         if not os.path.exists(program):
-            self.note("xvm-sim is not built: what the agent did is not held against the model")
+            self.witness.say(f"model: cannot check the agent's steps: build {program}")
             return
         done = subprocess.run([program, "replay", *traces], check=False, capture_output=True,
                               text=True)
@@ -197,6 +197,8 @@ class Torture:
         if done.returncode != 0:
             wrong = [line for line in lines if "every step" not in line] or [done.stderr.strip()]
             self.witness.say("model: " + wrong[0])
+        elif steps == 0:
+            self.witness.say("model: the agent has recorded no step")
 
     def conclude(self, storm: int) -> None:
         histories = self.witness.histories.values()

@@ -6,8 +6,6 @@ xvm_room(ci_scenarios SOURCES catalogue.cpp
 xvm_tool(xvm-scenarios SOURCES xvm_scenarios.cpp
   LINKS xvm_ci_scenarios)
 xvm_test(scenarios_test OPTIMISED SOURCES scenarios_test.cpp
-  LINKS xvm_ci_scenarios xvm_sim_replay)
-if(XVM_SANITIZE)
-  target_compile_definitions(scenarios_test PRIVATE XVM_SANITIZED)
-endif()
+  LINKS xvm_ci_scenarios xvm_sim_replay
+  INPUTS scenarios scenarios/README.md docs/design-2008.md)
 target_compile_definitions(scenarios_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

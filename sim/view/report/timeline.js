@@ -112,6 +112,7 @@ const seen = (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`;
 const escaped = (text) =>
   String(text)
     .replace(/[&<>"']/g, (c) => escapes[c])
+    // eslint-disable-next-line no-control-regex -- these are what it looks for
     .replace(/[\u0000-\u001f\u007f-\u009f\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, seen);
 
 // An element as text. `inside` is markup; attributes are numbers and words of this script.

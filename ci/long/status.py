@@ -1,0 +1,81 @@
+"""Which long tests have passed on the present inputs, which come next, and how long they take."""
+import dataclasses
+import math
+import os
+
+from declaration import LongTest
+from inputs import Digests, digests_of
+from results import Run, runs_of
+
+PROCESSORS = len(os.sched_getaffinity(0))
+
+
+@dataclasses.dataclass(frozen=True)
+class Status:
+    test: LongTest
+    state: str  # passed, failed or outstanding
+    note: str
+    expected_s: float
+    is_measured: bool
+    priority: tuple[bool, float]  # the lowest runs first
+
+
+def duration(seconds: float) -> str:
+    minutes = math.ceil(seconds / 60)
+    if seconds < 90:
+        return f"{seconds:.0f} s"
+    return f"{minutes} min" if minutes < 120 else f"{minutes // 60} h {minutes % 60} min"
+
+
+def what_changed(before: Digests, now: Digests) -> str:
+    names = sorted(name for name in before | now if before.get(name) != now.get(name))
+    return f"changed: {names[0]}" + (f" and {len(names) - 1} more" if len(names) > 1 else "")
+
+
+def judge(runs: list[Run], digests: Digests) -> tuple[str, str]:
+    same = [run for run in runs if run.digests == digests]
+    verdicts = [run for run in same if run.outcome in ("passed", "failed")]
+    failures = [run for run in verdicts if run.outcome == "failed"]
+    if verdicts and verdicts[-1].outcome == "failed":
+        return "failed", failures[-1].log
+    if verdicts:
+        return "passed", f"but it failed on the same inputs: {failures[-1].log}" if failures else ""
+    if same:
+        return "outstanding", f"{same[-1].outcome}: {same[-1].log}"
+    return "outstanding", what_changed(runs[-1].digests, digests) if runs else "never run"
+
+
+def status_of(test: LongTest) -> Status:
+    runs = runs_of(test.name)
+    state, note = judge(runs, digests_of(test) if runs else {})
+    passes = [run.seconds for run in runs if run.outcome == "passed"]
+    longest_s = max([test.timeout_s / 5, *(run.seconds for run in runs)])
+    verdicts = [run for run in runs if run.outcome in ("passed", "failed")]
+    has_failed = bool(verdicts) and verdicts[-1].outcome == "failed"
+    return Status(
+        test, state, note, expected_s=passes[-1] if passes else longest_s, is_measured=bool(passes),
+        priority=(not has_failed, runs[-1].started if runs else 0),
+    )
+
+
+def processors_of(test: LongTest) -> int:
+    return min(test.processors, PROCESSORS)
+
+
+def time_left_s(statuses: list[Status]) -> float:
+    left = [one for one in statuses if one.state != "passed"]
+    shared_s = sum(one.expected_s * processors_of(one.test) for one in left) / PROCESSORS
+    return max([shared_s, *(one.expected_s for one in left)])
+
+
+def print_table(statuses: list[Status]) -> None:
+    width = max(len(one.test.name) for one in statuses)
+    states = ("passed", "outstanding", "failed")
+    for one in sorted(statuses, key=lambda one: (states.index(one.state), one.test.name)):
+        time = ("" if one.is_measured else "~") + duration(one.expected_s)
+        print(f"{one.state:12} {one.test.name:{width}} {time:>11}  {one.note}".rstrip())
+    count = {state: sum(one.state == state for one in statuses) for state in states}
+    print("\n{passed} passed, {failed} failed, {outstanding} outstanding".format(**count), end="")
+    if count["passed"] < len(statuses):
+        print(f"; about {duration(time_left_s(statuses))} left on {PROCESSORS} CPUs", end="")
+    print("" if all(one.is_measured for one in statuses) else " (~: a guess until it has passed)")
