@@ -110,11 +110,16 @@ endfunction()
 # A process for each test costs more than most tests, above all under the sanitizers. What each test
 # did is in results/ (ci/tools/test_results.py).
 function(xvm_run_as_a_whole name parts run_parts filter)
+  # A program that is given no path and needs no other program depends only on itself.
+  set(paths "$<FILTER:$<TARGET_PROPERTY:${name},COMPILE_DEFINITIONS>,INCLUDE,/|TARGET_FILE>")
+  set(needed "$<TARGET_PROPERTY:${name},MANUALLY_ADDED_DEPENDENCIES>")
+  set(is_closed "$<STREQUAL:${paths}$<FILTER:${needed},EXCLUDE,^xvm_test_headers$>,>")
   foreach(part RANGE 1 ${run_parts})
     math(EXPR shard "${part} - 1")
     set(result ${CMAKE_BINARY_DIR}/results/${name}.${part}.xml)
-    add_test(NAME whole.${name}.${part}
-      COMMAND ${name} --gtest_brief=1 ${filter} --gtest_output=xml:${result})
+    add_test(NAME whole.${name}.${part} COMMAND_EXPAND_LISTS
+      COMMAND "$<${is_closed}:${PROJECT_SOURCE_DIR}/ci/tools/unless_passed.sh;${result}>"
+              $<TARGET_FILE:${name}> --gtest_brief=1 ${filter} --gtest_output=xml:${result})
     set_tests_properties(whole.${name}.${part} PROPERTIES TIMEOUT 1200
       ENVIRONMENT "GTEST_TOTAL_SHARDS=${parts};GTEST_SHARD_INDEX=${shard}")
     if(parts GREATER 1)

@@ -5,6 +5,7 @@ import fcntl
 import math
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -21,10 +22,11 @@ RELEASE = CHECKOUT / "build" / "release"
 SANITIZED = CHECKOUT / "build" / "asan"
 
 
-def seconds(text: str) -> int:
-    if not (match := re.fullmatch(r"([1-9][0-9]{0,5})([smh])", text)):
-        raise argparse.ArgumentTypeError(f"'{text}' is not a duration such as 90s, 60m or 2h")
-    return int(match[1]) * {"s": 1, "m": 60, "h": 3600}[match[2]]
+def seconds(text: str) -> float:
+    match = re.fullmatch(r"([0-9]{1,6}(?:\.[0-9]+)?)([smh])", text)
+    if not match or float(match[1]) == 0:
+        raise argparse.ArgumentTypeError(f"'{text}' is not a time above 0, such as 90s, 60m or 2h")
+    return float(match[1]) * {"s": 1, "m": 60, "h": 3600}[match[2]]
 
 
 def pattern(text: str) -> re.Pattern[str]:
@@ -93,12 +95,15 @@ def main() -> int:
     prepare(["cmake", "--preset", "asan"], deadline)
     tests = [test for test in declared_tests(RELEASE, SANITIZED) if options.only.search(test.name)]
     if not tests:
-        sys.exit(f"ci/test: no long test matches '{options.only.pattern}': see --long --status")
+        print(f"ci/test: no long test matches '{options.only.pattern}': --status without --only "
+              "lists them", file=sys.stderr)
+        return 2
     # A test that has never run is outstanding, whatever its programs are.
     known = [test for test in tests if results.runs_of(test.name)]
     build_inputs(known if options.status else tests, not options.status, deadline)
     statuses = [status_of(test) for test in tests]
     if options.status:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for a pipe into head
         print_table(statuses)
         return 0 if all(one.state == "passed" for one in statuses) else 1
     if not can_isolate():

@@ -71,6 +71,7 @@ def time_left_s(statuses: list[Status]) -> float:
 def print_table(statuses: list[Status]) -> None:
     width = max(len(one.test.name) for one in statuses)
     states = ("passed", "outstanding", "failed")
+    print(f"{'STATE':12} {'TEST':{width}} {'TAKES':>11}")
     for one in sorted(statuses, key=lambda one: (states.index(one.state), one.test.name)):
         time = ("" if one.is_measured else "~") + duration(one.expected_s)
         print(f"{one.state:12} {one.test.name:{width}} {time:>11}  {one.note}".rstrip())

@@ -86,6 +86,22 @@ the_first_failure_ends_all() {
   grep -x '  ./stub style' said
 }
 
+a_program_is_repeated_until_it_passes_unchanged() {
+  local once=("$checkout/ci/tools/unless_passed.sh" "$BASE/build/results/copy.xml" ./copy)
+  cp /bin/sh copy
+  ends 1 "${once[@]}" -c './stub copy; : >build/results/copy.xml; test -e mended'
+  touch mended
+  for expected in copy ''; do
+    ends 0 "${once[@]}" -c './stub copy; : >build/results/copy.xml; test -e mended'
+    [[ $(<ran) == "$expected" ]]
+  done
+  echo >>copy
+  ends 0 "${once[@]}" -c './stub copy; : >build/results/copy.xml; test -e mended'
+  [[ $(<ran) == copy ]]
+}
+
+check 'a test program runs until it has passed, and again when it changes' \
+  a_program_is_repeated_until_it_passes_unchanged
 check 'the steps run in order, and the table counts their tests' all_pass
 check 'a test that fails is counted' a_failed_test_counts
 check 'an interrupt ends the steps' an_interrupt_ends_the_steps

@@ -45,8 +45,10 @@ def main(ctest_file: pathlib.Path, results: pathlib.Path) -> None:
             skipped.setdefault(reason(case), []).append(name)
 
     entries = xml.parse(ctest_file).getroot().iter("testcase") if ctest_file.exists() else []
+    unchanged = 0
     for entry in entries:
         name = entry.get("name", "")
+        unchanged += (entry.findtext("system-out") or "").startswith("not repeated:")
         file = results / f"{name.removeprefix(WHOLE)}.xml"
         if not name.startswith(WHOLE) or not file.exists():  # a program that died wrote no file
             add(name, entry)
@@ -59,6 +61,8 @@ def main(ctest_file: pathlib.Path, results: pathlib.Path) -> None:
         if outcome(entry) == "failed" and count["failed"] == failed_before:  # a leak, for one
             count["failed"] += 1
 
+    if unchanged:
+        print(f"not repeated: {unchanged} test programs that have passed and not changed since")
     for why, names in skipped.items():
         more = f" and {len(names) - 1} more" if len(names) > 1 else ""
         print(f"skipped: {names[0]}{more}: {why}")
