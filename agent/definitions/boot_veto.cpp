@@ -94,6 +94,12 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
                       const definitions::Ruling& r) {
   const std::string command = "xvm definition " + shell_quoted(p.resource);
   if (r.veto == Reason::admin_unreadable) return {r.veto, t.trouble};
+  if (r.veto == Reason::definition_outdated && r.holder != NodeId::none &&
+      t.census.found[index(r.holder)].seen == Seen::defined && !r.current.has_run()) {
+    return {r.veto, fmt::format("the guest is defined with other disks on {}, and no record tells "
+                                "which it used last. Choose with: {} --use FILE",
+                                p.name_of(r.holder), command)};
+  }
   if (r.veto == Reason::definition_outdated) {
     const std::string where =
         r.holder == NodeId::none

@@ -61,7 +61,8 @@ bool is_the_guest(const Census& c, const Version& v) {
   }
   // It has migrated here, and a commit may have brought an earlier definition back since.
   const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
-  return executes && (has_left_home || !is_superseded(v, here.mark));
+  const bool is_target = c.claim.is_moving() && c.claim.other == c.node;
+  return executes && (has_left_home || is_target || !is_superseded(v, here.mark));
 }
 
 void follow_guest(Ruling& r, const Census& c) {
@@ -142,6 +143,28 @@ bool is_sole_evidence(const Census& c, const Version& v) {
          counts && silent_peer(c) != NodeId::none && nodes_where(c, Seen::executing).empty();
 }
 
+// Where records were lost, a lower number proves nothing. So disks that the version has never seen
+// count against it: in any definition if it knows of no run, and otherwise in what was read on its
+// home after the guest had ended there.
+NodeId holder_of_unknown_disks(const Census& c, const Version& v) {
+  const auto is_unknown = [&](const Mark& m) {
+    return m != Mark{} && m.disks != v.mark.disks && !v.supersedes_disks(m);
+  };
+  const auto tells_of_its_end = [&](const Version& other) {
+    return newest(c).is_at_home() && other.exists() && other.home == v.home &&
+           other.phase == Phase::interrupted && other.number.amendment != 0 &&
+           is_unknown(other.mark);
+  };
+  const bool knows_no_run = v.number.stamp <= 1 && v.phase == Phase::interrupted;
+  const bool is_home_silent = found_on(c, v.home).seen == Seen::unknown;
+  if (is_home_silent && tells_of_its_end(c.directory.version)) return v.home;
+  for (const NodeId n : c.nodes) {
+    if (is_home_silent && tells_of_its_end(c.kept[index(n)].version)) return v.home;
+    if (knows_no_run && is_unknown(found_on(c, n).mark)) return n;
+  }
+  return NodeId::none;
+}
+
 std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
   const NodeId silent = c.has_directory ? NodeId::none : silent_peer(c);
   // Stamp 1 was made of whatever was found, and not of a guest that ran.
@@ -160,6 +183,9 @@ std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
     if (found_on(c, n).mark != r.current.mark) return {Reason::definition_outdated, n};
   }
   if (r.current.phase == Phase::changing) return {Reason::change_unconfirmed, r.current.home};
+  if (const NodeId n = holder_of_unknown_disks(c, r.current); n != NodeId::none) {
+    return {Reason::definition_outdated, n};
+  }
   return {Reason::none, NodeId::none};
 }
 

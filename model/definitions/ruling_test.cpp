@@ -74,6 +74,26 @@ TEST_F(ARuling, InheritsOtherDisksAtHomeAlsoWithoutTheDirectory) {
   EXPECT_EQ(rule(c).current.number.stamp, 100U);  // so a later run outranks it
 }
 
+TEST_F(ARuling, RefusesToChooseBetweenDisksWithoutAnyVersion) {
+  stored() = {};
+  has(n1, Seen::defined, overlay);
+  has(n2, Seen::defined, edited);
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  has(n2, Seen::defined, base);
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  EXPECT_EQ(rule(c).holder, n2);
+}
+
+TEST_F(ARuling, HeedsOtherDisksThatWereReadOnItsSilentHomeUnderALowerNumber) {
+  runs_on(n2);
+  c.kept[0] = c.directory;
+  silence(n2);
+  stored() = {{50, 1}, base, n2, Phase::interrupted};
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  stored().mark = {30, 3};
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+}
+
 TEST_F(ARuling, KeepsASnapshotOfAStoppedGuest) {
   c.occasion = Occasion::undefine;
   has(n1, Seen::defined, overlay);
