@@ -12,6 +12,7 @@ add_subdirectory(driver)
 add_subdirectory(gds)
 add_subdirectory(control)
 add_subdirectory(pacemaker)
+add_subdirectory(service)
 add_subdirectory(cli)
 # Last: it packs what the others build.
 add_subdirectory(package)

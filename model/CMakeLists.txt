@@ -31,6 +31,9 @@ xvm_room(model
     methods/stop_judgement.cpp
     machine/runner.cpp
     machine/step.cpp
+    node/permission.cpp
+    node/task.cpp
+    node/task_choice.cpp
     $<TARGET_OBJECTS:xvm_tables>
   LINKS xvm_msm)
 
@@ -61,8 +64,8 @@ include(machine/tests.cmake)
 include(invariants/invariants.cmake)
 include(methods/tests.cmake)
 
-add_subdirectory(attendance)
 add_subdirectory(identity)
+add_subdirectory(node)
 add_subdirectory(records)
 add_subdirectory(tables)
 add_subdirectory(text)

@@ -3,7 +3,7 @@
 xvm_room(sim_definitions
   SOURCES definitions/changes.cpp definitions/history.cpp definitions/stores.cpp
   LINKS xvm_model xvm_fakes)
-xvm_room(sim_world SOURCES world/call.cpp world/formation.cpp
+xvm_room(sim_world SOURCES world/call.cpp world/formation.cpp world/protected_setup.cpp
   LINKS xvm_sim_definitions xvm_model xvm_model_invariants xvm_fakes xvm_fakes_pacemaker
         xvm_fakes_rgm fmt::fmt)
 # A run is compiled for each capacity of a world.
@@ -59,8 +59,8 @@ if(NOT XVM_SANITIZE)
   endforeach()
   xvm_words_test(explore xvm-flaws)
 
-  # Seeds of the Pacemaker product, on every run of ci/test.
-  xvm_long_test(seeds.pacemaker TIMEOUT_S 900 COMMAND bin/xvm-sim run --engine pacemaker
+  # Seeds of what `xvm protect` sets up, on every run of ci/test.
+  xvm_long_test(seeds.pacemaker TIMEOUT_S 900 COMMAND bin/xvm-sim run --setup protect
     --seeds 1..5000)
 endif()
 
@@ -69,7 +69,6 @@ if(XVM_BENCHMARKS)
   xvm_program(sim_run_bench SOURCES timed/run_bench.cpp LINKS xvm_sim_timed benchmark::benchmark)
 endif()
 
-add_subdirectory(attendance)
 add_subdirectory(explore)
 add_subdirectory(scenario)
 add_subdirectory(replay)

@@ -2,8 +2,6 @@
 find_package(pugixml REQUIRED)
 xvm_room(agent_cli
   SOURCES
-    adoption_jobs.cpp
-    attendance.cpp
     manual_actions.cpp
     migration_cancel.cpp
     change_command.cpp
@@ -12,18 +10,13 @@ xvm_room(agent_cli
     configured_guests.cpp
     definition_command.cpp
     forget_command.cpp
-    former_claim_sets.cpp
     guest_places.cpp
-    host_programs.cpp
-    host_service.cpp
-    joined_nodes.cpp
     known_resources.cpp
     leave_plan.cpp
     live_pacemaker.cpp
     metrics.cpp
     migration_outlook.cpp
     node_versions.cpp
-    pacemaker_sight.cpp
     record_place.cpp
     recorded_trace.cpp
     remarks.cpp
@@ -34,9 +27,8 @@ xvm_room(agent_cli
     switch_over.cpp
     take_over.cpp
     take_over_checks.cpp
-    tending.cpp
     terminal.cpp
-  LINKS xvm_agent_control xvm_agent_gds xvm_agent_process xvm_agent_pacemaker
+  LINKS xvm_agent_control xvm_agent_gds xvm_agent_process xvm_agent_pacemaker xvm_agent_service
         xvm_command_line pugixml::pugixml)
 target_compile_definitions(xvm_agent_cli PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 add_subdirectory(certificates)
@@ -48,20 +40,14 @@ xvm_program(xvm SOURCES xvm.cpp
         xvm_agent_cli_lifecycle)
 xvm_test(agent_cli_test PARTS 2
   SOURCES
-    adoption_jobs_test.cpp
-    attendance_test.cpp
     migration_cancel_test.cpp
     cluster_sight_test.cpp
-    former_claim_sets_test.cpp
-    host_service_test.cpp
-    joined_nodes_test.cpp
     known_resources_test.cpp
     leave_plan_test.cpp
     live_pacemaker_test.cpp
     metrics_test.cpp
     migration_outlook_test.cpp
     node_versions_test.cpp
-    pacemaker_sight_test.cpp
     record_place_test.cpp
     remarks_test.cpp
     situation_text_test.cpp
@@ -71,7 +57,6 @@ xvm_test(agent_cli_test PARTS 2
     switch_over_test.cpp
     take_over_checks_test.cpp
     take_over_test.cpp
-    tending_test.cpp
   LINKS xvm_agent_cli)
 target_compile_definitions(agent_cli_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 

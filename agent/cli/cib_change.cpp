@@ -1,7 +1,7 @@
 #include "agent/cli/cib_change.hpp"
 
+#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 
 #include <fmt/format.h>
 
@@ -15,9 +15,7 @@ ClusterState read_cluster(LivePacemaker& cluster) {
   pugi::xml_document cib;
   if (!pacemaker::load_cib(cib, state.cib)) {
     state.now.trouble = "cannot reach Pacemaker on this node";
-  } else if (!cib.child("cib").attribute("have-quorum").as_bool() &&
-             pacemaker::cluster_option(pacemaker::configuration_of(cib), "no-quorum-policy") !=
-                 "ignore") {
+  } else if (!pacemaker::may_act(cib.child("cib"))) {
     state.now.trouble = "the cluster has no quorum";
   } else {
     state.now = cluster.forecast(state.cib);

@@ -1,6 +1,6 @@
 #include "agent/cli/configured_guests.hpp"
 
-#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
 #include <algorithm>
@@ -35,13 +35,11 @@ ConfiguredGuests configured_guests(pugi::xml_node configuration) {
         "template", "id", primitive.attribute("template").value());
     if (!is_guest_agent(outline ? outline : primitive)) continue;
     ConfiguredGuest& guest = guests[primitive.attribute("id").value()];
-    // The innermost value counts.
+    const pacemaker::CibValues values(configuration, primitive);
+    guest.values = values.parameters();
     for (pugi::xml_node owner = primitive; owner != resources; owner = owner.parent()) {
-      auto sets =
-          pacemaker::sets_of(configuration, owner == primitive ? outline : pugi::xml_node());
-      for (const auto& own : pacemaker::sets_of(configuration, owner)) sets.push_back(own);
-      if (std::ranges::any_of(sets, sets_identity_by_rule)) guest.depends_on_rule = true;
-      guest.values.merge(pacemaker::values_of(configuration, std::move(sets)));
+      guest.depends_on_rule |=
+          std::ranges::any_of(values.parameter_sets(owner), sets_identity_by_rule);
     }
   }
   return guests;

@@ -7,13 +7,13 @@
 #include "agent/control/find_domain.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/stored_guests.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
@@ -310,9 +310,8 @@ std::string find_resource(Options& o, const std::string& base) {
                      hint);
 }
 
-}  // namespace
-
-std::vector<std::string> local_resources(const std::string& state_folder, const std::string& base) {
+// Those that have a file or have had an action on this node.
+std::set<std::string> local_resources(const std::string& state_folder, const std::string& base) {
   std::set<std::string> found;
   for (const std::string& name : directory_listing(state_folder)) {
     if (is_there(kept_in(state_folder, name))) found.insert(name);
@@ -324,12 +323,13 @@ std::vector<std::string> local_resources(const std::string& state_folder, const 
     const ParseResult file = load(place.parent_path() / name);
     if (!file.config.rs.empty()) found.insert(file.config.rs);
   }
-  return {found.begin(), found.end()};
+  return found;
 }
 
+}  // namespace
+
 std::vector<std::string> known_resources(const std::string& state_folder, const std::string& base) {
-  const std::vector<std::string> local = local_resources(state_folder, base);
-  std::set<std::string> found(local.begin(), local.end());
+  std::set<std::string> found = local_resources(state_folder, base);
   const auto cib = cib_snapshot(SnapshotAge::fresh);
   for (const auto& [name, guest] : cib->guests()) {
     const std::string directory = state_parameter_of(guest);

@@ -20,10 +20,6 @@ namespace xvm::agent {
 std::vector<std::string> known_resources(const std::string& state_folder,
                                          const std::string& base = config_base);
 
-// The same without asking Pacemaker: those that have a file or have had an action on this node.
-std::vector<std::string> local_resources(const std::string& state_folder,
-                                         const std::string& base = config_base);
-
 // Fills in the settings, the state directory, the group and this node's name. A guest's name in
 // `resource` is replaced by that of its resource. Returns what is wrong, or nothing.
 std::string complete(Options& options, const std::string& base = config_base);

@@ -1,26 +1,20 @@
 #include "agent/cli/leave_plan.hpp"
 
 #include "agent/cli/situation_text.hpp"
-#include "agent/crm/cibadmin.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_values.hpp"
-#include "agent/process/command_run.hpp"
-#include "agent/store/atomic_file.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
-#include <functional>
 #include <sstream>
 #include <vector>
 
 namespace xvm::agent {
 
 namespace {
-
-constexpr std::size_t kept_bytes = std::size_t{64} * 1024 * 1024;
 
 // Puts that node in standby; says why not, where there is no such node.
 std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
@@ -42,84 +36,35 @@ std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
                      fmt::join(names, ", "));
 }
 
-// `change` says why it cannot be made; empty: it was.
-using CibEdit = std::function<std::string(pugi::xml_document&)>;
-
-Foresight foresee(const CibEdit& change, const HostPrograms& programs) {
-  const CommandRun present = Cibadmin{.program = programs.cibadmin}.query();
-  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
-  pugi::xml_document cib;
-  (void)cib.load_string(present.output.c_str());
-  if (std::string trouble = change(cib); !trouble.empty()) return {.trouble = std::move(trouble)};
-  std::ostringstream changed;
-  cib.save(changed);
-  const Descriptor input = text_as_input(changed.str());
-  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
-  const CommandRun simulated =
-      run_command({.program = programs.crm_simulate,
-                   .words = {"--xml-pipe", "--simulate", "--output-as=xml"},
-                   .environment = own_environment(),
-                   .kept_bytes = kept_bytes,
-                   .input = input.get()});
-  if (!simulated.succeeded()) return {.trouble = "crm_simulate: " + simulated.note};
-  return read_foresight(simulated.output, present.output);
-}
-
 }  // namespace
 
-Foresight read_foresight(std::string_view simulated, std::string_view configuration) {
-  pugi::xml_document answer;
+Foresight read_foresight(const Schedule& schedule, std::string_view configuration) {
+  if (!schedule.trouble.empty()) return {.trouble = schedule.trouble};
   pugi::xml_document cib;
-  const bool is_read = answer.load_buffer(simulated.data(), simulated.size()) &&
-                       cib.load_buffer(configuration.data(), configuration.size());
-  const pugi::xml_node root = answer.document_element();
-  if (!is_read || !root.child("cluster_status")) {
-    return {.trouble = "cannot parse the output of crm_simulate"};
-  }
+  (void)cib.load_buffer(configuration.data(), configuration.size());
+  const pugi::xml_node all = cib.select_node("//configuration").node();
   Foresight seen;
-  for (const pugi::xml_node action : root.child("actions").children("rsc_action")) {
-    const std::string resource = action.attribute("resource").value();
-    ForeseenMove move{.action = action.attribute("action").value(),
-                      .to = action.attribute("dest").value(),
-                      .may_migrate = pacemaker::allows_migration(
-                          cib.select_node("//configuration").node(), resource)};
-    if (move.to.empty() && move.action != "stop") move.to = action.attribute("node").value();
-    const std::string_view type = pacemaker::with_id(cib, resource).attribute("type").value();
-    move.is_foreign_guest = type == "VirtualDomain" || type == "Xen";
-    seen.moves[resource] = std::move(move);
+  for (const ScheduledAction& action : schedule.actions) {
+    if (!action.is_of_resource) continue;
+    const std::string_view type = pacemaker::with_id(all, action.subject).attribute("type").value();
+    seen.moves[action.subject] = {.action = action.action,
+                                  .to = action.to,
+                                  .may_migrate = pacemaker::allows_migration(all, action.subject),
+                                  .is_foreign_guest = type == "VirtualDomain" || type == "Xen"};
   }
   return seen;
 }
 
-Foresight foresee_leaving(const std::string& node, const HostPrograms& programs) {
-  return foresee([&](pugi::xml_document& cib) { return put_in_standby(cib, node); }, programs);
-}
-
-Foresight foresee_without_wish(const std::string& resource, const HostPrograms& programs) {
-  const auto take_away = [&](pugi::xml_document& cib) {
-    pugi::xml_node all = cib.select_node("//configuration/constraints").node();
-    const std::string wish = "cli-prefer-" + resource;
-    const bool was_there =
-        all.remove_child(all.find_child_by_attribute("rsc_location", "id", wish.c_str()));
-    return was_there ? std::string() : "Pacemaker has no " + wish;
-  };
-  return foresee(take_away, programs);
-}
-
-Foresight foresee_managed(const std::string& resource, const HostPrograms& programs) {
-  const auto look_after = [&](pugi::xml_document& cib) {
-    for (const pugi::xpath_node& found : cib.select_nodes("//resources//primitive")) {
-      pugi::xml_node primitive = found.node();
-      if (resource != primitive.attribute("id").value()) continue;
-      for (const pugi::xpath_node& pair :
-           primitive.select_nodes("meta_attributes/nvpair[@name='is-managed']")) {
-        pair.node().attribute("value") = "true";
-      }
-      return std::string();
-    }
-    return "Pacemaker has no " + resource;
-  };
-  return foresee(look_after, programs);
+Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
+  const CommandRun present = crm.within(10'000).cib().query();
+  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
+  pugi::xml_document cib;
+  (void)cib.load_string(present.output.c_str());
+  if (std::string trouble = put_in_standby(cib, node); !trouble.empty())
+    return {.trouble = std::move(trouble)};
+  std::ostringstream changed;
+  cib.save(changed);
+  return read_foresight(crm.schedule(changed.str()), present.output);
 }
 
 namespace {

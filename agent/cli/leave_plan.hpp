@@ -6,8 +6,8 @@
 //   print(to_text(plan));
 #pragma once
 
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/situation.hpp"
+#include "agent/crm/client.hpp"
 
 #include <cstdint>
 #include <exception>
@@ -22,7 +22,7 @@ namespace xvm::agent {
 // gets a changed copy. The cluster itself is only read. read_foresight is pure; the others block
 // for some seconds at most.
 //
-//   const Foresight f = foresee_leaving("n2", programs);
+//   const Foresight f = foresee_leaving("n2", crm);
 //   f.trouble.empty() ? f.moves.at("web").to : f.trouble
 struct ForeseenMove {
   std::string action{};      // migrate, move, stop, start, recover or restart, as Pacemaker says
@@ -38,17 +38,10 @@ struct Foresight {
   std::map<std::string, ForeseenMove> moves{};  // by resource; who is not here stays as it is
 };
 
-// The answer of crm_simulate and the configuration, both XML.
-Foresight read_foresight(std::string_view simulated, std::string_view configuration);
+Foresight read_foresight(const Schedule& schedule, std::string_view configuration);
 
 // If that node were emptied.
-Foresight foresee_leaving(const std::string& node, const HostPrograms& programs);
-
-// If nobody wished the resource to be anywhere any more, as `crm_resource --move` does.
-Foresight foresee_without_wish(const std::string& resource, const HostPrograms& programs);
-
-// The same once Pacemaker looks after a resource again that it leaves alone now (is-managed).
-Foresight foresee_managed(const std::string& resource, const HostPrograms& programs);
+Foresight foresee_leaving(const std::string& node, const CrmClient& crm);
 
 enum class Leaving : std::uint8_t {
   moves,  // with its memory

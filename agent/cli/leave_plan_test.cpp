@@ -44,7 +44,7 @@ constexpr const char* configuration = R"(<cib><configuration>
   </resources></configuration></cib>)";
 
 std::string plan_by_pacemaker(const std::vector<Situation>& all) {
-  const Foresight foresight = read_foresight(simulated, configuration);
+  const Foresight foresight = read_foresight(read_schedule(simulated), configuration);
   return to_text(plan_leaving("n2", all, &foresight));
 }
 
@@ -73,7 +73,7 @@ TEST(LeavePlan, SaysWhoStays) {
 TEST(LeavePlan, WarnsOfATargetThatCannotRunTheGuest) {
   Situation s = running_on("web", "n2");
   s.nodes[2].lacks = {"no /srv/iso/tools.iso"};
-  const Foresight foresight = read_foresight(simulated, configuration);
+  const Foresight foresight = read_foresight(read_schedule(simulated), configuration);
   const LeavePlan plan = plan_leaving("n2", {s}, &foresight);
   EXPECT_THAT(to_text(plan), HasSubstr("! it cannot run there: no /srv/iso/tools.iso"));
   EXPECT_THAT(to_text(plan), HasSubstr("fails to migrate to n3\n"));
@@ -94,14 +94,14 @@ TEST(LeavePlan, SaysThatAnEmptyNodeIsEmpty) {
 }
 
 TEST(Foresight, TakesTheNearestWordOnMigration) {
-  const Foresight f = read_foresight(simulated, configuration);
+  const Foresight f = read_foresight(read_schedule(simulated), configuration);
   EXPECT_FALSE(f.moves.at("web").may_migrate);
   EXPECT_TRUE(f.moves.at("test").may_migrate);
   EXPECT_EQ(f.moves.at("db"), (ForeseenMove{.action = "stop", .to = "", .may_migrate = true}));
 }
 
 TEST(Foresight, SaysWhenNobodyUnderstandsTheAnswer) {
-  EXPECT_FALSE(read_foresight("<x/>", configuration).trouble.empty());
+  EXPECT_FALSE(read_foresight(read_schedule("<x/>"), configuration).trouble.empty());
 }
 
 }  // namespace

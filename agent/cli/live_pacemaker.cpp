@@ -2,14 +2,12 @@
 
 #include "agent/cli/take_over.hpp"
 #include "agent/config/config.hpp"
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/probe_history.hpp"
 #include "agent/process/background_call.hpp"
-#include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
 
@@ -30,23 +28,6 @@
 namespace xvm::agent {
 namespace {
 
-constexpr std::size_t most_bytes = std::size_t{64} * 1024 * 1024;
-
-CommandOrder ask(const std::string& program, std::vector<std::string> words,
-                 std::uint32_t timeout_ms, int input = -1) {
-  return {.program = program,
-          .words = std::move(words),
-          .timeout_ms = timeout_ms,
-          .environment = own_environment(),
-          .kept_bytes = most_bytes,
-          .input = input};
-}
-
-// Another process opens it by that name; nothing of it lies on a disk.
-std::string name_of(const Descriptor& file) {
-  return fmt::format("/proc/{}/fd/{}", ::getpid(), file.get());
-}
-
 constexpr std::array asking_to_end{SIGINT, SIGTERM, SIGHUP, SIGQUIT};
 
 sigset_t ends() {
@@ -56,37 +37,20 @@ sigset_t ends() {
   return signals;
 }
 
-// Systems inside guests and bundles run none; nor do nodes that only vote.
-bool may_run_guests(const pugi::xml_node& node) {
-  return !node.attribute("id_as_resource") && !node.attribute("container_id") &&
-         std::string_view(node.attribute("type").value()) != "ping";
-}
-
 }  // namespace
 
-Forecast read_forecast(std::string_view simulated) {
-  pugi::xml_document answer;
-  const bool is_read = static_cast<bool>(answer.load_buffer(simulated.data(), simulated.size()));
-  const pugi::xml_node root = answer.document_element();
-  const pugi::xml_node status = root.child("cluster_status");
-  if (!is_read || !status) return {.trouble = "cannot parse the output of crm_simulate"};
-  Forecast seen;
-  for (const pugi::xml_node node : status.child("nodes").children("node")) {
-    if (!may_run_guests(node)) continue;
-    const char* name = node.attribute("name").value();
-    (node.attribute("online").as_bool() ? seen.online : seen.offline).emplace(name);
-    if (node.attribute("standby").as_bool()) seen.standby.emplace(name);
+Forecast forecast_of(const Schedule& schedule) {
+  Forecast seen{.trouble = schedule.trouble};
+  for (const CrmNode& node : schedule.status.nodes) {
+    if (!node.can_be_hypervisor) continue;
+    (node.online == true ? seen.online : seen.offline).insert(node.name);
+    if (node.standby) seen.standby.insert(node.name);
   }
-  for (const pugi::xpath_node& found : status.select_nodes("resources//resource/node")) {
-    seen.places[found.parent().attribute("id").value()].emplace(
-        found.node().attribute("name").value());
+  for (const CrmResource& resource : schedule.status.resources) {
+    for (const std::string& node : resource.nodes) seen.places[resource.id].insert(node);
   }
-  for (const pugi::xml_node action : root.child("actions").children()) {
-    // It cannot be done: what it needs is switched off, for as long as somebody likes.
-    if (action.attribute("blocked").as_bool()) continue;
-    const char* subject = action.attribute("resource") ? "resource" : "node";
-    const char* deed = action.attribute("action") ? "action" : "task";
-    seen.deeds[action.attribute(subject).value()] = action.attribute(deed).value();
+  for (const ScheduledAction& action : schedule.actions) {
+    if (!action.is_blocked) seen.deeds[action.subject] = action.action;
   }
   return seen;
 }
@@ -105,38 +69,16 @@ bool LivePacemaker::is_told_to_end() const {
 }
 
 std::string LivePacemaker::configuration() {
-  const CommandRun run = Cibadmin{places_.commands + "/cibadmin", 20'000}.query();
+  const CommandRun run = places_.crm.within(20'000).cib().query();
   return run.succeeded() ? run.output : std::string();
 }
 
 Forecast LivePacemaker::forecast(const std::string& configuration) {
-  const Descriptor input = text_as_input(configuration);
-  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
-  const CommandRun run =
-      run_command(ask(places_.commands + "/crm_simulate",
-                      {"--xml-pipe", "--run", "--output-as=xml"}, 60'000, input.get()));
-  return run.succeeded() ? read_forecast(run.output)
-                         : Forecast{.trouble = "crm_simulate: " + run.note};
+  return forecast_of(places_.crm.schedule(configuration));
 }
 
-// A patch has the number of the configuration that it was made for; Pacemaker refuses it for any
-// other.
 std::string LivePacemaker::commit(const std::string& present, const std::string& next) {
-  constexpr int they_differ = 1;
-  const Descriptor before = text_as_input(present);
-  const Descriptor after = text_as_input(next);
-  if (!before.valid() || !after.valid()) return "out of memory for a copy of the configuration";
-  const CommandRun compared =
-      run_command(ask(places_.commands + "/crm_diff",
-                      {"--original", name_of(before), "--new", name_of(after)}, 30'000));
-  if (compared.end != CommandEnd::exited || compared.number != they_differ) {
-    return "crm_diff: " + (compared.note.empty() ? "found no difference" : compared.note);
-  }
-  const Descriptor patch = text_as_input(compared.output);
-  if (!patch.valid()) return "out of memory for the change";
-  const CommandRun run =
-      Cibadmin{places_.commands + "/cibadmin", 30'000}.run({"--patch", "--xml-pipe"}, patch.get());
-  return run.succeeded() ? std::string() : "Pacemaker rejected the change: " + run.note;
+  return places_.crm.within(30'000).commit(present, next);
 }
 
 std::string LivePacemaker::look_again(const std::vector<std::string>& resources) {
@@ -144,9 +86,7 @@ std::string LivePacemaker::look_again(const std::vector<std::string>& resources)
   const auto forget = [&](std::size_t first) {
     std::string trouble;
     for (std::size_t i = first; i < resources.size(); i += at_once) {
-      const CommandRun run =
-          run_command(ask(places_.commands + "/crm_resource",
-                          {"--refresh", "--resource", resources[i], "--force"}, 60'000));
+      const CommandRun run = places_.crm.refresh(resources[i]);
       if (!run.succeeded()) trouble = run.note;
     }
     return trouble;
@@ -162,13 +102,10 @@ std::string LivePacemaker::look_again(const std::vector<std::string>& resources)
   return trouble;
 }
 
-bool LivePacemaker::rest() {
-  return run_command(ask(places_.commands + "/crm_resource", {"--wait", "--timeout=5s"}, 10'000))
-      .succeeded();
-}
+bool LivePacemaker::rest() { return places_.crm.within(5'000).await_idle(); }
 
 void LivePacemaker::allow_reloads() {
-  if (rest()) (void)pacemaker::remove_duplicate_probes({places_.commands + "/cibadmin"});
+  if (rest()) (void)pacemaker::remove_duplicate_probes(places_.crm.within(10'000).cib());
 }
 
 std::string LivePacemaker::fault_of_this_node(const std::string& admin) {

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "agent/cli/take_over.hpp"
+#include "agent/crm/client.hpp"
 
 #include <map>
 #include <set>
@@ -19,7 +20,7 @@ namespace xvm::agent {
 class LivePacemaker final : public TakeOverCluster {
  public:
   struct Places {
-    std::string commands = "/usr/sbin";
+    CrmClient crm{};
     std::string state_folder = "/var/lib/ha-xvm";  // for what save() keeps
   };
   explicit LivePacemaker(Places places);
@@ -47,7 +48,6 @@ class LivePacemaker final : public TakeOverCluster {
   std::map<std::string, std::string> silent_;  // hypervisors, by URI: why
 };
 
-// The answer of crm_simulate, XML. Pure.
-Forecast read_forecast(std::string_view simulated);
+Forecast forecast_of(const Schedule& schedule);
 
 }  // namespace xvm::agent

@@ -75,9 +75,11 @@ TEST_F(LivePacemakerTest, LetsSignalsWait) {
   ::sigwait(&asked, &which);
 }
 
+Forecast forecast_in(std::string_view xml) { return forecast_of(read_schedule(xml)); }
+
 // As Pacemaker 2.1.5 answers.
 TEST(Forecast, SaysWhereAllIsAndWhatWouldHappen) {
-  const Forecast seen = read_forecast(R"(<pacemaker-result><cluster_status><nodes>
+  const Forecast seen = forecast_in(R"(<pacemaker-result><cluster_status><nodes>
     <node name="n1" online="true" type="member"/><node name="n2" online="false" type="member"/>
     <node name="inside" online="true" type="remote" id_as_resource="app"/></nodes>
     <resources><resource id="ip" nodes_running_on="0"/><group id="g"><resource id="web">
@@ -89,8 +91,8 @@ TEST(Forecast, SaysWhereAllIsAndWhatWouldHappen) {
   EXPECT_THAT(seen.online, ElementsAre("n1"));
   EXPECT_THAT(seen.places, ElementsAre(Pair("web", ElementsAre("n1"))));
   EXPECT_THAT(seen.deeds, ElementsAre(Pair("n2", "fence"), Pair("web", "restart")));
-  EXPECT_THAT(read_forecast("crm_simulate: no").trouble, HasSubstr("cannot parse"));
-  EXPECT_THAT(read_forecast("<pacemaker-result><cluster_status/></pacemaker-result>").deeds,
+  EXPECT_THAT(forecast_in("crm_simulate: no").trouble, HasSubstr("cannot parse"));
+  EXPECT_THAT(forecast_in("<pacemaker-result><cluster_status/></pacemaker-result>").deeds,
               IsEmpty());
 }
 

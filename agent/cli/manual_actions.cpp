@@ -1,7 +1,5 @@
 #include "agent/cli/manual_actions.hpp"
 
-#include "agent/cli/adoption_jobs.hpp"
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/situation.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
@@ -23,6 +21,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
+#include "agent/service/adoption_jobs.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
@@ -173,8 +172,8 @@ HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostProg
                     "offline {}; nothing was done",
                     o.resource, o.group));
   }
-  const attendance::Care care = ask_care(o.resource, crm_mon_bound_ms, programs.crm_mon);
-  const bool is_silent = care == attendance::Care::silent;
+  const node::Care care = ask_care(o.resource, programs.crm);
+  const bool is_silent = care == node::Care::silent;
   if (!may_shut_down(care, is_silent && host_goes_down(programs))) {
     return refuse(fmt::format(
         "{}: {}; nothing was done", o.resource,

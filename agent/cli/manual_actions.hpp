@@ -8,8 +8,9 @@
 //   std::fputs(end.text.c_str(), end.code == 1 ? stderr : stdout);
 #pragma once
 
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/control/options.hpp"
+#include "agent/service/host_programs.hpp"
 
 #include <cstdint>
 #include <string>

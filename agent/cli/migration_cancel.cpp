@@ -1,16 +1,15 @@
 #include "agent/cli/migration_cancel.hpp"
 
 #include "agent/cli/switch_over.hpp"
-#include "agent/cli/tending.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/find_domain.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/job_wait.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/service/task_executor.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
@@ -37,7 +36,7 @@ class MoveUnderWay {
       : p_(p), end_(Clock::now() + std::chrono::seconds(order.timeout_s)) {}
 
   const std::string& name() const { return p_.resource->name; }
-  Deadline deadline() const { return std::max(end_, Clock::now() + std::chrono::seconds(10)); }
+  Deadline deadline() const { return end_; }
   std::string node(NodeId n) const { return p_.resource->node_name(n); }
 
   std::optional<Claim> newest_claim() const {
@@ -128,33 +127,33 @@ SwitchEnd called_off(const MoveUnderWay& move, const Claim& moving, const std::s
                             move.node(moving.owner), move.node(moving.other), remark)};
 }
 
-// A migrate_to that fails has the guest restarted, but for a resource that is not managed. If this
-// process is killed, `xvm attend` releases the hold.
+// If this process is killed, `xvm attend` releases the hold.
 SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& move,
                                 const Claim& moving) {
-  using attendance::HoldPurpose;
   const std::string& name = move.name();
-  const HostPrograms programs = programs_in(order.pacemaker_commands);
-  if (const std::string why = pacemaker::take_hold({programs.cibadmin}, name); !why.empty()) {
-    return {.error = "cannot cancel: " + why};
-  }
+  std::string not_aborted;
+  std::string late;
+  const auto abort = [&](node::Request) {
+    not_aborted = move.abort(moving);
+    if (not_aborted.empty()) late = move.too_late(moving);
+    return node::Reply{.ok = not_aborted.empty(), .moves = !late.empty()};
+  };
+  const TaskResult end =
+      run_task(begin_task(node::Task::cancel_migration), {.resource = name,
+                                                          .crm = order.crm,
+                                                          .deadline = move.deadline(),
+                                                          .node = move.node(moving.other),
+                                                          .perform = abort});
   const std::string later = "; the service ha-xvm will make " + name + " managed again";
-  const std::string trouble = move.abort(moving);
-  if (!trouble.empty()) return {.error = trouble + later};
-  const std::string late = move.too_late(moving);
-  if (late.empty()) {
-    (void)move.run(programs.crm_resource,
-                   {"--clear", "--resource", name, "--node", move.node(moving.other)});
-  }
-  const HoldPurpose purpose = late.empty() ? HoldPurpose::cancel : HoldPurpose::let_move;
-  const Tended end = tend_hold(name, {.purpose = purpose}, programs, move.deadline());
+  if (!not_aborted.empty()) return {.error = not_aborted + later};
+  if (end.run.stage == node::Stage::beginning) return {.error = "cannot cancel: " + end.trouble};
   if (!end.trouble.empty()) return {.error = end.trouble + later};
   if (!late.empty()) return {.error = late};
   const std::string remark = fmt::format(
       "Pacemaker would migrate it again, so {0} stays unmanaged until that changes, its node "
       "stops, or you run crm_resource --resource {0} --meta --delete-parameter is-managed\n",
       name);
-  return called_off(move, moving, end.remains ? remark : "");
+  return called_off(move, moving, end.run.leaves_hold() ? remark : "");
 }
 
 // The stop fails, since the guest is not off. That failure is cleared, and the group brought online

@@ -1,6 +1,6 @@
 #include "agent/cli/migration_cancel.hpp"
 #include "agent/cli/switch_over.hpp"
-#include "agent/cli/testing/file_cluster.hpp"
+#include "agent/service/testing/file_cluster.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
@@ -32,7 +32,7 @@ class CallOff : public RealFolder {
     order.common.state_folder = path_ + "/state";
     order.common.cluster_commands = path_ + "/none";
     order.common.node = "n1";
-    order.pacemaker_commands = path_ + "/bin";
+    order.crm.directory = path_ + "/bin";
     order.timeout_s = 180;
     cluster.emplace(path_ + "/bin");
   }

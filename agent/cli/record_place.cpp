@@ -33,20 +33,13 @@ namespace {
 
 HandEnd refuse_to_move(const std::string& why) { return {refused_or_failed, why + "\n"}; }
 
-CommandRun run(const std::string& program, std::vector<std::string> words) {
-  return run_command({.program = program,
-                      .words = std::move(words),
-                      .timeout_ms = 60'000,
-                      .environment = own_environment()});
-}
-
 // Pacemaker goes by the meta-data that it had when the guest started on its node or migrated
 // there, and an older agent could not reload `admin`. Each node caches the meta-data until it
 // starts a guest or Pacemaker restarts; a migration does not refresh it. Empty: no restart.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
   constexpr int no_such_object = 105;
   constexpr const char* unknown = "cannot tell whether Pacemaker would restart the guest";
-  const Cibadmin cibadmin{programs.cibadmin, 60'000};
+  const Cibadmin cibadmin = programs.crm.cib();
   if (!pacemaker::remove_duplicate_probes(cibadmin)) return unknown;
   // What came before a node's last start or stop no longer counts. No double quotes and no "<":
   // Pacemaker 2.1.5 does not escape them behind an umlaut.
@@ -84,16 +77,6 @@ std::vector<std::string> nodes_without(const Resource& r, const std::string& dir
 bool is_same_place(const AdminFolder& one, const AdminFolder& other) {
   std::error_code ignored;
   return std::filesystem::equivalent(one.path(), other.path(), ignored);
-}
-
-// In the words of the parameter; empty: none, the cluster keeps them.
-CommandRun set_parameter(const std::string& resource, const std::string& folder,
-                         const HostPrograms& programs) {
-  if (folder.empty()) {
-    return run(programs.crm_resource, {"--resource", resource, "--delete-parameter", "admin"});
-  }
-  return run(programs.crm_resource,
-             {"--resource", resource, "--set-parameter", "admin", "--parameter-value", folder});
 }
 
 std::string why_unsettled(const NewestClaimFile& newest) {
@@ -166,7 +149,7 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
   if (const std::string why = move_definition(p, after); !why.empty()) {
     return refuse_to_move(why + "; the records were not moved");
   }
-  const CommandRun set = set_parameter(o.resource, folder, programs);
+  const CommandRun set = programs.crm.set(o.resource, AttributeKind::parameter, "admin", folder);
   if (!set.succeeded()) {
     return refuse_to_move(
         fmt::format("cannot change the parameter admin: {}; the records were not moved", set.note));

@@ -31,8 +31,7 @@ class MovedRecords : public RealFolder {
     options.config = path_ + "/config";
     options.state_folder = path_ + "/state";
     options.node = "n1";
-    programs.crm_resource = path_ + "/bin/crm_resource";
-    programs.cibadmin = path_ + "/bin/cibadmin";
+    programs.crm.directory = path_ + "/bin";
     EXPECT_TRUE(before.create());
   }
   void program(const std::string& name, const std::string& text) const {

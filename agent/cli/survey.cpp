@@ -1,7 +1,6 @@
 #include "agent/cli/survey.hpp"
 
 #include "agent/cli/cluster_sight.hpp"
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/situation.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/find_domain.hpp"
@@ -24,6 +23,7 @@
 #include "agent/hypervisor/watched_migration.hpp"
 #include "agent/inspection/competing_services.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/service/joined_nodes.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/definition_files.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"

@@ -3,17 +3,15 @@
 #include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
-#include "agent/cli/tending.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/resource_setup.hpp"
-#include "agent/crm/crm_mon.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/service/task_executor.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
@@ -60,10 +58,6 @@ void remove_hint(const Prepared& p) {
   });
 }
 
-std::string crm_resource(const SwitchOrder& order) {
-  return order.pacemaker_commands + "/crm_resource";
-}
-
 // Before any other thread is begun: each inherits who hears of signals. The cluster's command goes
 // on, and so does the move; `xvm attend` removes its constraint afterwards.
 void tell_when_interrupted(const SwitchOrder& order) {
@@ -83,23 +77,26 @@ void tell_when_interrupted(const SwitchOrder& order) {
   }).detach();
 }
 
+void tell_progress_of(const SwitchOrder& order) {
+  if (!order.tell) return;
+  const std::string copy = survey({order.common}, 900).front().copy;
+  if (!copy.empty()) order.tell(copy);
+}
+
 // Waits for the cluster's command, and tells meanwhile how far the copy is.
 CommandRun run_and_tell(const CommandOrder& command, const SwitchOrder& order) {
-  if (!order.tell) return run_command(command);
-  constexpr auto pause = std::chrono::seconds(1);
   auto end = std::async(std::launch::async, [&command] { return run_command(command); });
-  while (end.wait_for(pause) != std::future_status::ready) {
-    const std::string copy = survey({order.common}, 900).front().copy;
-    if (!copy.empty()) order.tell(copy);
-  }
+  while (end.wait_for(std::chrono::seconds(1)) != std::future_status::ready)
+    tell_progress_of(order);
   return end.get();
 }
 
 // Where the cluster says that the resource is; nothing: it does not tell.
 std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
-  const CrmMonAnswer status = ask_crm_mon(crm_mon_bound_ms, order.pacemaker_commands + "/crm_mon");
-  const auto answer = pacemaker::read_picture(status.xml, order.common.resource);
-  return answer.picture ? std::optional(answer.picture->active_on) : std::nullopt;
+  const auto status = order.crm.status();
+  if (!status) return std::nullopt;
+  const CrmResource* guest = status->resource(order.common.resource);
+  return guest != nullptr ? guest->nodes : std::vector<std::string>{};
 }
 
 // Of all nodes. Without a shared folder each is asked for its own.
@@ -183,61 +180,51 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                                name, where, order.target, why)};
 }
 
-// Nothing: the constraint is set.
-std::optional<SwitchEnd> end_without_wish(const SwitchOrder& order, const Wished& wished) {
-  using attendance::SwitchMove;
+// The task has ended before it set its constraint.
+SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
   const std::string& name = order.common.resource;
   const auto refused = [](const std::string& why) {
     return SwitchEnd{.error = "cannot migrate: " + why};
   };
-  if (!wished.trouble.empty()) return refused(wished.trouble);
-  switch (wished.move) {
-    case SwitchMove::wish: break;
-    case SwitchMove::is_there:
-      return SwitchEnd{.exit_code = 0,
-                       .output = fmt::format("{} is already on {}\n", name, order.target)};
-    case SwitchMove::wait:
+  switch (result.run.end) {
+    case node::TaskEnd::already_there:
+      return {.exit_code = 0, .output = fmt::format("{} is already on {}\n", name, order.target)};
+    case node::TaskEnd::busy:
       return refused(
           fmt::format("Pacemaker is still busy with {} after {} s", name, order.timeout_s));
-    case SwitchMove::unmanaged:
+    case node::TaskEnd::no_resource: return refused("Pacemaker has no resource " + name);
+    case node::TaskEnd::unmanaged:
       return refused(
           fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
-    case SwitchMove::offline: return refused(order.target + " is offline");
-    case SwitchMove::closed:
+    case node::TaskEnd::target_offline: return refused(order.target + " is offline");
+    case node::TaskEnd::target_closed:
       return refused(order.target + " is in standby or maintenance, or shutting down");
+    default: return refused(result.trouble);
   }
-  return std::nullopt;
 }
 
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const std::string& resource = order.common.resource;
-  const HostPrograms programs = programs_in(order.pacemaker_commands);
-  const Deadline deadline =
-      std::chrono::steady_clock::now() + std::chrono::seconds(order.timeout_s);
+  const Deadline deadline = in_seconds(order.timeout_s);
   // Pacemaker answers a migration that has failed with a reboot.
   if (const std::string why = obstacle_on_target(p, order.target); !why.empty()) {
     return {.error = fmt::format("cannot migrate {0} to {1}: {2}; it stays where it runs. "
                                  "Correct that, or see xvm check {0}",
                                  resource, order.target, why)};
   }
-  const Wished wished = make_wish(resource, order.target, programs, deadline);
-  if (const auto end = end_without_wish(order, wished)) return *end;
-  const auto left =
-      std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
-  // It also returns when the guest becomes unmanaged in mid-migration, as by --cancel.
-  (void)run_and_tell(
-      {.program = programs.crm_resource,
-       .words = {"--wait"},
-       .timeout_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(left.count(), 1)),
-       .environment = own_environment()},
-      order);
-  const Tended tended = tend_wish(resource, programs, deadline);
-  if (!tended.trouble.empty()) {
+  const TaskResult result = run_task(begin_task(node::Task::migrate),
+                                     {.resource = resource,
+                                      .crm = order.crm,
+                                      .deadline = deadline,
+                                      .node = order.target,
+                                      .show_progress = [&] { tell_progress_of(order); }});
+  if (result.run.stage == node::Stage::beginning) return refusal_of(order, result);
+  if (!result.trouble.empty()) {
     return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
-                                 order.timeout_s, tended.trouble)};
+                                 order.timeout_s, result.trouble)};
   }
-  SwitchEnd end = judge_move(order, p, wished.time);
-  if (tended.remains) {
+  SwitchEnd end = judge_move(order, p, result.constrained_at);
+  if (result.run.leaves_constraint()) {
     end.output += fmt::format(
         "{0} prefers another node, so a constraint keeps it here; to let it return: "
         "crm_resource --clear --resource {0}\n",
@@ -249,8 +236,8 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
 }  // namespace
 
 SwitchEnd switch_over(const SwitchOrder& order) {
-  const bool by_pacemaker = !cluster_commands_present(order.common.cluster_commands) &&
-                            ::access(crm_resource(order).c_str(), X_OK) == 0;
+  const bool by_pacemaker =
+      !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
   tell_when_interrupted(order);
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};

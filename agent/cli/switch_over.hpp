@@ -8,6 +8,7 @@
 #pragma once
 
 #include "agent/control/options.hpp"
+#include "agent/crm/client.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -19,7 +20,7 @@ struct SwitchOrder {
   Options common{};      // resource, group, configuration, folders
   std::string target{};  // a node of the resource's node list
   std::int64_t timeout_s = 1'800;
-  std::string pacemaker_commands = "/usr/sbin";  // crm_resource, where there is no other cluster
+  CrmClient crm{};  // where there is no other cluster
   // Hears each second how far the copy is. Not set: nobody does.
   std::function<void(const std::string&)> tell{};
 };

@@ -1,6 +1,6 @@
 #include "agent/cli/switch_over.hpp"
-#include "agent/cli/testing/file_cluster.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/service/testing/file_cluster.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
 #include <gmock/gmock.h>
@@ -79,7 +79,7 @@ class SwitchByPacemaker : public SwitchOverTest {
  protected:
   SwitchByPacemaker() {
     order.common.cluster_commands = path_ + "/none";
-    order.pacemaker_commands = path_ + "/bin";
+    order.crm.directory = path_ + "/bin";
   }
   bool has_constraint() const {
     return cluster.configuration().find("cli-prefer") != std::string::npos;

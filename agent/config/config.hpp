@@ -6,6 +6,7 @@
 //   uri_for_node(c.peer_uri, "node2");   // "qemu+tls://%n/system" -> "qemu+tls://node2/system"
 #pragma once
 
+#include "model/settings/recommended_settings.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
 
@@ -70,8 +71,10 @@ struct MigrationSettings {
   std::uint32_t stall_s = 30;         // 0..86400: aborted after no progress for so long; 0: never
   std::uint32_t slots = 2;            // 1..64 guests that leave this node at the same time
   bool compress = false;              // QEMU only
-  bool post_copy = false;             // for a guest that outpaces its copy; QEMU only
-  bool resume_first = true;           // the copy runs on before the claim says that it has arrived
+  // For a guest that outpaces its copy; QEMU only.
+  bool post_copy = settings::default_post_copy;
+  // The copy runs on before the claim says that it has arrived.
+  bool resume_first = settings::default_resume_first;
 
   friend bool operator==(const MigrationSettings&, const MigrationSettings&) = default;
 };

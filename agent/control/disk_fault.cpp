@@ -61,7 +61,7 @@ Looked resume(const Prepared& p, const std::shared_ptr<Hypervisor>& h, const Cal
 
 std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& found,
                                             const Hypervisors::Make& make, const CallTime& time,
-                                            std::optional<attendance::Care> care) {
+                                            std::optional<node::Care> care) {
   if (found.result != Result::degraded || found.reason != Reason::healthy_paused) return {};
   const std::shared_ptr<Hypervisor> h = make(p.resource->uri, false);
   const auto seen =
@@ -89,9 +89,9 @@ std::optional<DiskVerdict> judge_disk_fault(const Prepared& p, const Finish& fou
     return DiskVerdict{{Result::plugin, found.reason, self, wants_another_node},
                        fault + "; failing over to another node"};
   }
-  if (!care) care = ask_care(p.resource->name, static_cast<std::uint32_t>(time.bound_ms(5'000)));
+  if (!care) care = ask_care(p.resource->name, CrmClient{}.within(time.bound_ms(5'000)));
   if (!may_resume(*care)) {
-    const bool is_silent = *care == attendance::Care::silent;
+    const bool is_silent = *care == node::Care::silent;
     return DiskVerdict{found,
                        fmt::format("{}; not resumed: {}", fault,
                                    is_silent ? "crm_mon does not answer" : "it is unmanaged")};

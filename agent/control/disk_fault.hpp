@@ -11,8 +11,8 @@
 #include "agent/control/method_budget.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
-#include "model/attendance/permission.hpp"
 #include "model/machine/context.hpp"
+#include "model/node/permission.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -29,7 +29,7 @@ struct DiskVerdict {
 // not tell a monitor that its guest became unmanaged.
 std::optional<DiskVerdict> judge_disk_fault(const Prepared& prepared, const Finish& found,
                                             const Hypervisors::Make& make, const CallTime& time,
-                                            std::optional<attendance::Care> care = {});
+                                            std::optional<node::Care> care = {});
 
 // The probe asks for another node: immediate failover, as GDS calls it.
 inline constexpr std::uint8_t wants_another_node = 201;

@@ -44,14 +44,14 @@ struct FailedDisk : ResourceTest {
     return verdict ? verdict->finish : Finish{Result::failed, Reason::none, n2};
   }
 
-  attendance::Care care = attendance::Care::managed;
+  node::Care care = node::Care::managed;
 };
 
 TEST_F(FailedDisk, IsNotTriedWhileAnAdministratorMayRepairIt) {
   EXPECT_CALL(*here, act).Times(0);
-  care = attendance::Care::unmanaged;
+  care = node::Care::unmanaged;
   EXPECT_THAT(judge(OnIoError::resume)->because, HasSubstr("not resumed: it is unmanaged"));
-  care = attendance::Care::silent;
+  care = node::Care::silent;
   EXPECT_EQ(end(OnIoError::resume), paused);
 }
 

@@ -1,13 +1,12 @@
 #include "agent/control/guest_care.hpp"
 
-#include "agent/crm/crm_mon.hpp"
+#include "agent/crm/client.hpp"
 
 namespace xvm::agent {
 
-attendance::Care ask_care(const std::string& resource, std::uint32_t bound_ms,
-                          const std::string& program) {
-  using attendance::Care;
-  const CrmMonAnswer answer = ask_crm_mon(bound_ms, program);
+node::Care ask_care(const std::string& resource, const CrmClient& crm) {
+  using node::Care;
+  const CrmMonAnswer answer = crm.ask_status();
   if (answer.no_cluster) return Care::no_cluster;
   const auto status = read_crm_status(answer.xml);
   if (!status) return Care::silent;

@@ -1,17 +1,16 @@
 // Whether Pacemaker manages a guest. Any thread; blocks until the bound.
 //
-//   if (may_resume(ask_care("web", 5'000))) ...
+//   if (may_resume(ask_care("web", crm))) ...
 #pragma once
 
-#include "agent/crm/crm_mon.hpp"
-#include "model/attendance/permission.hpp"
+#include "agent/crm/client.hpp"
+#include "model/node/permission.hpp"
 
 #include <cstdint>
 #include <string>
 
 namespace xvm::agent {
 
-attendance::Care ask_care(const std::string& resource, std::uint32_t bound_ms,
-                          const std::string& program = crm_mon_path);
+node::Care ask_care(const std::string& resource, const CrmClient& crm);
 
 }  // namespace xvm::agent

@@ -5,12 +5,13 @@
 namespace xvm::agent {
 namespace {
 
-using attendance::Care;
+using node::Care;
 
 class CareOfAGuest : public CommandFolder {
  protected:
   Care after(const std::string& crm_mon) const {
-    return ask_care("web", 60'000, script("crm_mon", crm_mon));
+    script("crm_mon", crm_mon);
+    return ask_care("web", {path_});
   }
   Care of(const std::string& attributes) const {
     return after("echo \"<r><resources><resource " + attributes + "/></resources></r>\"");
@@ -26,10 +27,11 @@ TEST_F(CareOfAGuest, IsWhatCrmMonSays) {
 
 TEST_F(CareOfAGuest, IsNobodysOnlyWherePacemakerDoesNotRun) {
   EXPECT_EQ(after("exit 102"), Care::no_cluster);
-  EXPECT_EQ(ask_care("web", 60'000, at("not-installed")), Care::no_cluster);
+  EXPECT_EQ(ask_care("web", {at("not-installed")}), Care::no_cluster);
   EXPECT_EQ(after("exit 1"), Care::silent);
   EXPECT_EQ(after("echo no XML"), Care::silent);
-  EXPECT_EQ(ask_care("web", 100, script("crm_mon", "exec sleep 600")), Care::silent);
+  script("crm_mon", "exec sleep 600");
+  EXPECT_EQ(ask_care("web", {path_, 100}), Care::silent);
 }
 
 }  // namespace

@@ -14,16 +14,16 @@ namespace {
 
 constexpr const char* pulse_file = "pulse";
 
-attendance::Reply reply_of(GuestAgent agent) {
-  if (agent == GuestAgent::answers) return attendance::Reply::answers;
-  return agent == GuestAgent::silent ? attendance::Reply::silent : attendance::Reply::absent;
+node::AgentReply reply_of(GuestAgent agent) {
+  if (agent == GuestAgent::answers) return node::AgentReply::answers;
+  return agent == GuestAgent::silent ? node::AgentReply::silent : node::AgentReply::absent;
 }
 
-PulseNote read_note(const Folder& folder) {
+HeartbeatNote read_note(const Folder& folder) {
   const FileContent content = folder.read(pulse_file);
-  const auto note = content.status ? records::parse_record<PulseNote>(content.text)
-                                   : Checked<PulseNote>(Problem{});
-  return note ? *note : PulseNote{};
+  const auto note = content.status ? records::parse_record<HeartbeatNote>(content.text)
+                                   : Checked<HeartbeatNote>(Problem{});
+  return note ? *note : HeartbeatNote{};
 }
 
 }  // namespace
@@ -40,14 +40,14 @@ std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hyperv
   // The agent has 5 s. libvirt, which answered just now, waits longer if somebody asked it before.
   const auto agent =
       bounded(time.bound_ms(8'000), [h, key = p.resource->key] { return h->ask_guest_agent(key); });
-  const attendance::Pulse pulse{reply_of(agent.value_or(GuestAgent::silent)), **deeds};
+  const node::Heartbeat beat{reply_of(agent.value_or(GuestAgent::silent)), **deeds};
   const records::Stamp now = stamp_now();
-  const PulseNote before = read_note(own.folder);
-  const PulseNote note = judge_pulse(before, p.state->read().started, pulse, now);
+  const HeartbeatNote before = read_note(own.folder);
+  const HeartbeatNote note = note_heartbeat(before, p.state->read().started, beat, now);
   // The disk is not written to for every answer.
-  PulseNote but_for_deeds = note;
+  HeartbeatNote but_for_deeds = note;
   but_for_deeds.deeds = before.deeds;
-  if (pulse.reply == attendance::Reply::silent ? note != before : but_for_deeds != before) {
+  if (beat.reply == node::AgentReply::silent ? note != before : but_for_deeds != before) {
     const auto text = records::print_record(note);
     if (text) own.folder.replace(pulse_file, *text);
   }

@@ -1,5 +1,5 @@
 // Asks a guest's agent, and counts what the guest does to its disks and networks (HEARTBEAT;
-// model/attendance/pulse.hpp). Blocks some seconds, as the agent may.
+// model/node/heartbeat.hpp). Blocks some seconds, as the agent may.
 //
 //   if (std::string why = judge_heartbeat(prepared, found, make, time); !why.empty()) restart(why);
 #pragma once
@@ -7,15 +7,15 @@
 #include "agent/control/method_budget.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
-#include "model/attendance/pulse.hpp"
 #include "model/machine/context.hpp"
+#include "model/node/heartbeat.hpp"
 #include "model/records/resource_records.hpp"
 
 #include <string>
 
 namespace xvm::agent {
 
-using attendance::PulseNote;  // `pulse` in the resource's node-local folder
+using node::HeartbeatNote;  // `pulse` in the resource's node-local folder
 
 // Why the guest is taken for dead; empty: it is not.
 std::string judge_heartbeat(const Prepared& prepared, const Finish& found,
@@ -24,14 +24,14 @@ std::string judge_heartbeat(const Prepared& prepared, const Finish& found,
 }  // namespace xvm::agent
 
 template <>
-struct xvm::records::RecordKind<xvm::agent::PulseNote> {
+struct xvm::records::RecordKind<xvm::agent::HeartbeatNote> {
   static constexpr Schema schema{"pulse", 1, {}};
-  static std::string fault_of(const agent::PulseNote&) { return {}; }
+  static std::string fault_of(const agent::HeartbeatNote&) { return {}; }
 };
 
 template <>
-struct xvm::json::Shape<xvm::agent::PulseNote> {
-  using T = agent::PulseNote;
+struct xvm::json::Shape<xvm::agent::HeartbeatNote> {
+  using T = agent::HeartbeatNote;
   static constexpr std::tuple fields{
       Field{"started"sv, &T::started}, Field{"has_answered"sv, &T::has_answered},
       Field{"deeds"sv, &T::deeds}, Field{"silent_since"sv, &T::silent_since},

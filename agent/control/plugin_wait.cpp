@@ -1,6 +1,6 @@
 #include "agent/control/plugin_wait.hpp"
 
-#include "model/attendance/pulse.hpp"
+#include "model/node/heartbeat.hpp"
 
 #include <algorithm>
 #include <thread>
@@ -20,10 +20,10 @@ CallResult await_plugin(const Options& start, CallResult started, const CallTime
     const std::int64_t left_ms = time.left_ms();
     if (look.budget_ms) look.budget_ms = std::min(look_ms, left_ms);
     CallResult found = probe(look);
-    using attendance::Readiness;
-    const Readiness now =
-        found.errors.empty() ? attendance::judge_readiness(found.finish.result, found.finish.reason)
-                             : Readiness::not_yet;
+    using node::Readiness;
+    const Readiness now = found.errors.empty()
+                              ? node::judge_readiness(found.finish.result, found.finish.reason)
+                              : Readiness::not_yet;
     if (now == Readiness::ready) return started;
     const bool goes_on = now == Readiness::not_yet && time.left_ms() > pause.count() + 2'000;
     if (!goes_on) {

@@ -7,6 +7,7 @@
 #include "agent/hypervisor/watch.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"
+#include "model/settings/recommended_settings.hpp"
 
 #include <fcntl.h>
 #include <malloc.h>
@@ -150,12 +151,11 @@ MonitorCall this_call(std::int64_t budget_ms) {
 }
 
 WaitPlan plan_wait(const MonitorCall& call, const Config& config) {
-  constexpr std::int64_t usual_look_ms = 10'000;
   constexpr std::int64_t after_plugin_ms = 5'000;
   const auto interval_ms = static_cast<std::int64_t>(call.turn.interval_ms);
   WaitPlan plan;
-  plan.polls = interval_ms >= 2'000;
-  plan.look_every_ms = plan.polls ? interval_ms : usual_look_ms;
+  plan.polls = settings::is_polling_interval(interval_ms);
+  plan.look_every_ms = settings::look_every_ms(interval_ms);
   // What happens last must be looked at, too.
   plan.end_ms = call.budget_ms - std::clamp<std::int64_t>(call.budget_ms / 5, 2'000, 10'000);
   if (!config.plugin_probe.empty()) {

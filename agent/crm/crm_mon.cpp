@@ -6,6 +6,8 @@
 #include <unistd.h>
 #include <pugixml.hpp>
 
+#include <algorithm>
+
 namespace xvm::agent {
 namespace {
 
@@ -68,6 +70,28 @@ CrmHistory read_crm_history(pugi::xml_node element) {
 }
 
 }  // namespace
+
+bool CrmResource::is_on(std::string_view node) const { return std::ranges::count(nodes, node) > 0; }
+
+const CrmNode* CrmStatus::node(std::string_view name) const {
+  const auto found = std::ranges::find(nodes, name, &CrmNode::name);
+  return found == nodes.end() ? nullptr : &*found;
+}
+
+const CrmResource* CrmStatus::resource(std::string_view id) const {
+  const auto found = std::ranges::find(resources, id, &CrmResource::id);
+  return found == resources.end() ? nullptr : &*found;
+}
+
+bool CrmStatus::is_member(std::string_view name) const {
+  return node(name) != nullptr && node(name)->is_member();
+}
+
+bool CrmStatus::is_banned(std::string_view id, std::string_view from) const {
+  return std::ranges::any_of(history, [&](const CrmHistory& h) {
+    return h.is_banned && h.resource == id && h.node == from;
+  });
+}
 
 CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program) {
   constexpr int not_connected = 102;

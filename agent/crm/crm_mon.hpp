@@ -14,6 +14,7 @@
 namespace xvm::agent {
 
 inline constexpr const char* crm_mon_path = "/usr/sbin/crm_mon";
+inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
 
 struct CrmMonAnswer {
   bool succeeded = false;
@@ -32,8 +33,12 @@ struct CrmNode {
   std::optional<bool> pending{};
   bool shutdown = false;
   bool standby = false;
+  bool standby_on_fail = false;  // by on-fail=standby
   bool maintenance = false;
   bool can_be_hypervisor = true;  // false: it only votes, or is inside a guest or a bundle
+
+  bool is_member() const { return online == true && unclean != true && pending != true; }
+  bool takes_resources() const { return !shutdown && !standby && !maintenance; }
 };
 
 struct CrmResource {
@@ -48,6 +53,10 @@ struct CrmResource {
   bool deleted = false;               // listed only until it has stopped
   std::vector<std::string> nodes{};   // where it is active
   std::vector<std::string> groups{};  // and clones that it is in, the innermost first
+
+  // An action starts, stops or moves it. The attribute `pending` tells of monitors alone.
+  bool is_pending() const { return role.ends_with("ing"); }
+  bool is_on(std::string_view node) const;
 };
 
 // Why a node does not run a resource.
@@ -62,6 +71,12 @@ struct CrmStatus {
   std::vector<CrmNode> nodes{};
   std::vector<CrmResource> resources{};
   std::vector<CrmHistory> history{};
+
+  // Null: the cluster has none of that name.
+  const CrmNode* node(std::string_view name) const;
+  const CrmResource* resource(std::string_view id) const;
+  bool is_member(std::string_view name) const;
+  bool is_banned(std::string_view id, std::string_view from) const;
 };
 
 // Also reads crm_simulate's XML. None: it is not XML.

@@ -7,7 +7,7 @@
 #include "agent/hypervisor/migration_slots.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
 #include "agent/storage/boot_hindrance.hpp"
-#include "model/attendance/post_copy.hpp"
+#include "model/node/post_copy.hpp"
 
 #include <fmt/format.h>
 
@@ -191,8 +191,8 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
   Called end = copy_domain(source, t, clear, order, {});
   order.post_copy = PostCopy::resume;
   while (end.outcome != CallOutcome::ok && t.until_abort_ms() > 0) {
-    using attendance::PostCopyMove;
-    attendance::PostCopyView view{.source = source->observe(key).seen};
+    using node::PostCopyMove;
+    node::PostCopyView view{.source = source->observe(key).seen};
     // A target that hangs must not delay the end of a copy that never switched.
     if (judge_post_copy(view) == PostCopyMove::give_up) break;
     const Facts now = t.facts->read();

@@ -7,14 +7,11 @@ xvm_room(agent_pacemaker
     cib_archive.cpp
     cib_edit.cpp
     cib_review.cpp
-    cib_values.cpp
     cleanup_order.cpp
     cluster_picture.cpp
     corosync_review.cpp
     first_looks.cpp
     present_cluster.cpp
-    recommended_settings.cpp
-    attribute_sets.cpp
     pacemaker.cpp
     cluster_plan.cpp
     guest_attribute.cpp

@@ -1,6 +1,6 @@
 #include "agent/pacemaker/cib_edit.hpp"
 
-#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/crm/attribute_sets.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 #include "agent/pacemaker/cib_review.hpp"
 
 #include "agent/config/config_file.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/crm/cibadmin.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
@@ -23,16 +23,17 @@ namespace {
 
 using Deviations = std::vector<Deviation>;
 
-std::string_view because(std::span<const Advice> table, std::string_view name) {
-  const auto found =
-      std::find_if(table.begin(), table.end(), [&](const Advice& a) { return a.name == name; });
+std::string_view because(std::span<const settings::Advice> table, std::string_view name) {
+  const auto found = std::find_if(table.begin(), table.end(),
+                                  [&](const settings::Advice& a) { return a.name == name; });
   return found == table.end() ? std::string_view() : found->because;
 }
 
 // "stonith-enabled=false; recommended: true (without fencing ...)"
-std::string line(std::span<const Advice> table, std::string_view name, const std::string& value) {
-  const auto advice =
-      std::find_if(table.begin(), table.end(), [&](const Advice& a) { return a.name == name; });
+std::string line(std::span<const settings::Advice> table, std::string_view name,
+                 const std::string& value) {
+  const auto advice = std::find_if(table.begin(), table.end(),
+                                   [&](const settings::Advice& a) { return a.name == name; });
   const std::string now =
       value.empty() ? fmt::format("{} is not set", name) : fmt::format("{}={}", name, value);
   return fmt::format("{}; recommended: {} ({})", now, advice->value, because(table, name));
@@ -53,20 +54,20 @@ std::string set_meta(const std::string& resource, std::string_view name, std::st
                      text::shell_word(resource), name, value);
 }
 
-std::string_view recommended(std::span<const Advice> table, std::string_view name) {
-  return std::ranges::find(table, name, &Advice::name)->value;
+std::string_view recommended(std::span<const settings::Advice> table, std::string_view name) {
+  return std::ranges::find(table, name, &settings::Advice::name)->value;
 }
 
 Deviation deviating_option(bool is_grave, std::string_view name, const std::string& value) {
   return {.is_grave = is_grave,
-          .text = "the cluster's " + line(cluster_options(), name, value),
-          .cure = set_option(name, recommended(cluster_options(), name))};
+          .text = "the cluster's " + line(settings::cluster_options, name, value),
+          .cure = set_option(name, recommended(settings::cluster_options, name))};
 }
 
 void review_fencing(pugi::xml_node configuration, Deviations& found) {
   const char* name = fencing_option(configuration);
   if (!is_fencing_enabled(configuration)) {
-    const Advice& advice = cluster_options().front();
+    const settings::Advice& advice = settings::cluster_options.front();
     // Without a device, Pacemaker would start nothing any more.
     found.push_back(
         {.is_grave = true,
@@ -94,8 +95,9 @@ void review_migration_limit(pugi::xml_node configuration, const CibValues& guest
 
 void review_meta(const std::string& resource, const CibValues& guest, Deviations& found) {
   const auto deviates = [&](std::string_view name, const std::string& value) {
-    found.push_back({.text = line(guest_defaults(), name, value),
-                     .cure = set_meta(resource, name, recommended(guest_defaults(), name))});
+    found.push_back(
+        {.text = line(settings::guest_defaults, name, value),
+         .cure = set_meta(resource, name, recommended(settings::guest_defaults, name))});
   };
   const std::string migrate = guest.meta("allow-migrate");
   if (guest.parameter("peer_uri") != "none") {
@@ -145,7 +147,7 @@ void review_management(pugi::xml_node primitive, const CibValues& guest, Deviati
 }
 
 void review_operations(const CibValues& guest, Deviations& found) {
-  for (const OperationAdvice& advice : guest_operations()) {
+  for (const settings::OperationAdvice& advice : settings::guest_operations) {
     if (advice.name.starts_with("migrate_") && guest.parameter("peer_uri") == "none") continue;
     const CibOperation op = guest.operation(advice.name);
     if (advice.interval_s != 0 && !op.is_there) {
@@ -154,7 +156,7 @@ void review_operations(const CibValues& guest, Deviations& found) {
                                          advice.name, advice.interval_s, advice.timeout_s)});
       continue;
     }
-    const auto timeout = op.timeout.empty() ? default_timeout_s : seconds_of(op.timeout);
+    const auto timeout = op.timeout.empty() ? settings::default_timeout_s : seconds_of(op.timeout);
     if (timeout && *timeout < advice.timeout_s) {
       found.push_back(
           {false, fmt::format("the {} timeout is {} s{}; recommended: {} s ({})", advice.name,

@@ -1,5 +1,5 @@
 #include "agent/pacemaker/cib_review.hpp"
-#include "agent/pacemaker/cib_values.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 
 #include <gmock/gmock.h>

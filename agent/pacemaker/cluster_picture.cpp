@@ -23,8 +23,6 @@ PictureAnswer without(std::string note) { return {std::nullopt, false, std::move
 
 }  // namespace
 
-bool is_under_way(std::string_view role) { return role.ends_with("ing"); }
-
 PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resource) {
   const auto status = read_crm_status(crm_mon_xml);
   if (!status) return without("crm_mon did not print valid XML");
@@ -44,7 +42,7 @@ PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resour
       picture.of_other_agents.push_back(found.id);
     }
     if (found.id != resource) continue;
-    picture.action_runs = is_under_way(found.role);
+    picture.action_runs = found.is_pending();
     picture.active_on.insert(picture.active_on.end(), found.nodes.begin(), found.nodes.end());
     picture.groups.insert(picture.groups.end(), found.groups.begin(), found.groups.end());
   }

@@ -43,10 +43,6 @@ struct PictureAnswer {
   std::string note;         // one line: why there is no picture
 };
 
-// An action starts, stops or moves a resource of that role in crm_mon's XML: "Starting",
-// "Stopping", "Migrating". The attribute `pending` beside it tells of monitors alone.
-bool is_under_way(std::string_view role);
-
 PictureAnswer read_picture(std::string_view crm_mon_xml, std::string_view resource);
 
 PictureAnswer ask_cluster(const std::string& resource, std::uint32_t bound_ms);

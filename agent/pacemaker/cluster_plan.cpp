@@ -36,10 +36,10 @@ PlannedResource guest_of(const PlanWishes& wishes) {
                         .operations = {}};
   if (!wishes.admin.empty()) guest.parameters.push_back({"admin", wishes.admin});
   if (!wishes.peer_uri.empty()) guest.parameters.push_back({"peer_uri", wishes.peer_uri});
-  for (const Advice& a : guest_defaults()) {
+  for (const settings::Advice& a : settings::guest_defaults) {
     guest.meta.push_back({std::string(a.name), std::string(a.value)});
   }
-  for (const OperationAdvice& a : guest_operations()) {
+  for (const settings::OperationAdvice& a : settings::guest_operations) {
     const bool stays = wishes.stays_after_failed_move && a.name == "migrate_to";
     guest.operations.push_back(
         {std::string(a.name), a.interval_s, a.timeout_s, stays ? "block" : ""});
@@ -68,7 +68,7 @@ ClusterPlan make_plan(const PlanWishes& wishes, const PresentCluster& present) {
     plan.only_guest = true;
     return plan;
   }
-  for (const Advice& a : cluster_options()) {
+  for (const settings::Advice& a : settings::cluster_options) {
     const bool is_set =
         present.has(present.options, a.name) ||
         (a.name == "stonith-enabled" && present.has(present.options, "fencing-enabled"));

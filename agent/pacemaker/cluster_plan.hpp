@@ -8,7 +8,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/pacemaker/present_cluster.hpp"
-#include "agent/pacemaker/recommended_settings.hpp"
+#include "model/settings/recommended_settings.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
 #include <pugixml.hpp>

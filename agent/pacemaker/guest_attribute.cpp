@@ -16,8 +16,6 @@ namespace xvm::agent::pacemaker {
 
 namespace {
 
-constexpr const char* crm_resource = "/usr/sbin/crm_resource";
-
 // libvirt writes KiB where it says no unit.
 std::uint64_t mib_of(const pugi::xml_node& memory) {
   const std::string_view unit = memory.attribute("unit").as_string("KiB");
@@ -26,15 +24,6 @@ std::uint64_t mib_of(const pugi::xml_node& memory) {
   if (unit == "MiB" || unit == "M") return amount;
   if (unit == "GiB" || unit == "G") return amount << 10;
   return unit == "KiB" || unit == "k" || unit == "K" ? amount >> 10 : 0;
-}
-
-CommandRun ask(const std::string& resource, std::vector<std::string> words,
-               std::uint32_t bound_ms) {
-  words.insert(words.begin(), {"--resource", resource, "--utilization"});
-  return run_command({.program = crm_resource,
-                      .words = std::move(words),
-                      .timeout_ms = bound_ms,
-                      .environment = own_environment()});
 }
 
 }  // namespace
@@ -47,15 +36,13 @@ Utilization utilization_of(std::string_view definition_xml) {
 }
 
 std::string write_utilization(const std::string& resource, const Utilization& u,
-                              std::uint32_t bound_ms) {
+                              const CrmClient& crm) {
   const std::array wanted{std::pair("cpu", u.cpus), std::pair("hv_memory", u.memory_mib)};
   for (const auto& [name, amount] : wanted) {
     if (amount == 0) return "cannot determine the utilization from the guest's definition";
     const std::string value = std::to_string(amount);
-    const CommandRun known = ask(resource, {"--get-parameter", name}, bound_ms / 4);
-    if (known.succeeded() && known.output == value + "\n") continue;
-    const CommandRun written =
-        ask(resource, {"--set-parameter", name, "--parameter-value", value}, bound_ms / 4);
+    if (crm.get(resource, AttributeKind::utilization, name) == value) continue;
+    const CommandRun written = crm.set(resource, AttributeKind::utilization, name, value);
     if (!written.succeeded()) return "cannot set the utilization: " + written.note;
   }
   return {};
@@ -145,10 +132,8 @@ std::string show_attribute(const LocalFolder& local, const std::string& resource
   } else {
     words.insert(words.end(), {"--update", trouble});
   }
-  const CommandRun run = run_command({.program = order.program,
-                                      .words = std::move(words),
-                                      .timeout_ms = order.bound_ms,
-                                      .environment = own_environment()});
+  const CommandRun run =
+      run_attrd_updater(order.program, std::move(words), order.bound_ms, own_environment());
   if (!run.succeeded()) {
     (void)folder.replace(told_file, fmt::format("{}{}", untold, trouble));
     return fmt::format("cannot set node attribute xvm-{}: {}", resource, run.note);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/control/method_call.hpp"
+#include "agent/crm/client.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -23,7 +24,7 @@ namespace xvm::agent::pacemaker {
 // write makes the cluster think again, and a value that fits no node keeps the guest from running.
 //
 //   Utilization u = utilization_of(definition_xml);
-//   write_utilization("vm1", u, 5'000);          // a line for the log when it could not be done
+//   write_utilization("vm1", u, crm);          // a line for the log when it could not be done
 struct Utilization {
   std::uint64_t cpus = 0;  // 0: not known, nothing is written
   std::uint64_t memory_mib = 0;
@@ -33,7 +34,7 @@ struct Utilization {
 Utilization utilization_of(std::string_view definition_xml);
 
 std::string write_utilization(const std::string& resource, const Utilization& utilization,
-                              std::uint32_t bound_ms);
+                              const CrmClient& crm);
 
 // What a method found of the guest on this node, in a few words; empty: it is well or is not here.
 // None: the method failed. Pacemaker shows that itself, and what stood there before stays.
@@ -42,7 +43,7 @@ std::optional<std::string> guest_trouble(const CallResult& result, Method method
 struct AttributeOrder {
   bool anew = false;  // the cluster may have forgotten what it was told
   std::uint32_t bound_ms = 2'000;
-  std::string program = "/usr/sbin/attrd_updater";
+  std::string program = attrd_updater;
 };
 
 // Returns a line for the log when it could not be done; it is then tried again after a minute.

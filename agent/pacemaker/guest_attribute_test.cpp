@@ -33,14 +33,13 @@ TEST(Utilization, IsWrittenIntoTheResource) {
   std::filesystem::copy_file(XVM_SOURCE_DIR "/agent/pacemaker/recorded/four_nodes.xml", file,
                              std::filesystem::copy_options::overwrite_existing);
   ::setenv("CIB_file", file.c_str(), 1);
-  EXPECT_EQ(write_utilization("vm1", {2, 512}, 60'000), "");
+  EXPECT_EQ(write_utilization("vm1", {2, 512}, {}), "");
   const CommandRun asked =
       run_command({.program = "/usr/sbin/crm_resource",
                    .words = {"--resource", "vm1", "--utilization", "--get-parameter", "hv_memory"},
                    .environment = own_environment()});
   EXPECT_EQ(asked.output, "512\n");
-  EXPECT_THAT(write_utilization("no-such", {2, 512}, 60'000),
-              HasSubstr("cannot set the utilization"));
+  EXPECT_THAT(write_utilization("no-such", {2, 512}, {}), HasSubstr("cannot set the utilization"));
   ::unsetenv("CIB_file");
 }
 

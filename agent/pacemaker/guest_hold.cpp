@@ -12,7 +12,7 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-using attendance::Hold;
+using node::Hold;
 
 constexpr std::string_view held_value = "Off";
 constexpr std::string_view hold_suffix = ".xvm-";
@@ -79,6 +79,16 @@ std::string usual_meta_set(pugi::xml_node primitive) {
   return fmt::format("{}-xvm-meta_attributes", primitive.attribute("id").value());
 }
 
+// Pacemaker fences a node that has left meanwhile, once its guest is managed. Other changes of the
+// status do not count: a rescue must not wait for a calm cluster.
+std::string while_members_unchanged(pugi::xml_node read, const std::string& path) {
+  const pugi::xml_node cib = read.root().child("cib");
+  const char* members = "status/node_state[@crmd='online' or @crmd>0]";
+  return fmt::format("/cib[@epoch='{}' and count({})={}]/configuration{}",
+                     cib.attribute("epoch").value(), members, cib.select_nodes(members).size(),
+                     path);
+}
+
 }  // namespace
 
 pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource) {
@@ -89,12 +99,7 @@ pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource) {
 
 Hold hold_of(pugi::xml_node primitive) { return read_managed(find_managed(primitive)).hold; }
 
-std::string while_unchanged(pugi::xml_node read, const std::string& path) {
-  return fmt::format("/cib[@epoch='{}']/configuration{}",
-                     read.root().child("cib").attribute("epoch").value(), path);
-}
-
-std::string take_hold(const Cibadmin& cibadmin, const std::string& resource) {
+std::string take_hold(const Cibadmin& cibadmin, const std::string& resource, Hold kind) {
   const CommandRun read = cibadmin.query("resources");
   if (!read.succeeded()) return read.note;
   pugi::xml_document resources;
@@ -104,7 +109,7 @@ std::string take_hold(const Cibadmin& cibadmin, const std::string& resource) {
   const pugi::xml_node pair = find_managed(primitive);
   ManagedPair next = read_managed(pair);
   if (next.hold != Hold::none) return {};
-  next.hold = Hold::retry;
+  next.hold = kind;
   if (pair) {
     return cibadmin
         .run({"--replace", "--xpath", path_of_pair(pair), "--xml-text", managed_xml(next)})
@@ -122,7 +127,7 @@ std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold
   ManagedPair next = read_managed(pair);
   if (next.hold == Hold::foreign) next.value.clear();
   next.hold = to;
-  const std::string path = while_unchanged(primitive, path_of_pair(pair));
+  const std::string path = while_members_unchanged(primitive, path_of_pair(pair));
   if (to == Hold::none && next.value.empty()) {
     return cibadmin.run({"--delete", "--xpath", path}).note;
   }
@@ -130,10 +135,10 @@ std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold
 }
 
 std::string hold_stranded_guest(const Cibadmin& cibadmin, const std::string& resource,
-                                const std::string& systemctl) {
-  if (host_goes_down(systemctl) || pacemaker_stops(systemctl)) {
-    return "the whole cluster is shutting down";
-  }
+                                node::MigrationEnd end, const std::string& systemctl) {
+  if (!takes_hold(end)) return {};
+  end.node_stops = host_goes_down(systemctl) || pacemaker_stops(systemctl);
+  if (!takes_hold(end)) return "the whole cluster is shutting down";
   const std::string trouble = take_hold(cibadmin, resource);
   if (!trouble.empty()) return "Pacemaker will shut the guest down: " + trouble;
   return "no other node could boot the guest, so it stays here unmanaged; Pacemaker will retry "

@@ -28,9 +28,10 @@ class HeldGuest : public CommandFolder {
                             ";; *) echo ActiveState=" + pacemaker + "; echo Job=0;; esac");
   }
   std::string hold() const {
-    return hold_stranded_guest({at("cibadmin"), 60'000}, "web", at("systemctl"));
+    return hold_stranded_guest({at("cibadmin"), 60'000}, "web",
+                               {Result::failed, Reason::nowhere_else}, at("systemctl"));
   }
-  attendance::Hold held() const {
+  node::Hold held() const {
     pugi::xml_document cib;
     EXPECT_TRUE(cib.load_string(get("cib").c_str()));
     return hold_of(find_primitive(cib, "web"));
@@ -42,7 +43,7 @@ TEST_F(HeldGuest, IsUnmanagedByAnAttributeOfOurOwn) {
   EXPECT_THAT(
       get("cib"),
       HasSubstr(R"(<nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>)"));
-  EXPECT_EQ(held(), attendance::Hold::retry);
+  EXPECT_EQ(held(), node::Hold::retry);
 }
 
 TEST_F(HeldGuest, IsNoneWherePacemakerDoesNotObey) {
@@ -55,14 +56,7 @@ TEST_F(HeldGuest, IsNoneWhileItsHostOrItsClusterStops) {
   hold();
   host_is("running", "deactivating");
   hold();
-  EXPECT_EQ(held(), attendance::Hold::none);
-}
-
-TEST(MoveThatFailed, LeavesAGuestThatIsWantedNowhere) {
-  EXPECT_TRUE(is_wanted_nowhere({Result::failed, Reason::nowhere_else, NodeId{1}}));
-  EXPECT_TRUE(is_wanted_nowhere({Result::failed, Reason::admin_unreadable, NodeId{1}}));
-  EXPECT_FALSE(is_wanted_nowhere({Result::failed, Reason::migration_failed, NodeId{1}}));
-  EXPECT_FALSE(is_wanted_nowhere({Result::success, Reason::migrated_away, NodeId{1}}));
+  EXPECT_EQ(held(), node::Hold::none);
 }
 
 }  // namespace

@@ -312,12 +312,12 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
     remember_nodes(LocalFolder(taken.settings.state_folder, call.resource), nodes.names);
   }
   Ending end = ending_of(result, method, options);
-  // With on-fail=block it stays anyhow, until somebody has looked.
-  const bool holds = method == Method::hand_over && call.by_cluster && call.on_fail != "block" &&
-                     result.errors.empty() && is_wanted_nowhere(result.finish);
-  if (holds) {
-    const auto bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000));
-    warn(hold_stranded_guest({.bound_ms = bound_ms / 2}, call.resource));
+  if (method == Method::hand_over && call.by_cluster && result.errors.empty()) {
+    const Cibadmin cibadmin{.bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000) / 2)};
+    const std::string news =
+        hold_stranded_guest(cibadmin, call.resource,
+                            {result.finish.result, result.finish.reason, call.on_fail == "block"});
+    if (!news.empty()) warn(news);
   }
   tell_trouble(call, taken.settings, method, result, time);
   if (taken.settings.show_degraded && end.code == success && !call.is_first_look() &&

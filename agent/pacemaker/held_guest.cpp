@@ -14,11 +14,6 @@ constexpr const char* held_file = "held";  // only earlier versions write it
 
 }  // namespace
 
-bool is_wanted_nowhere(const Finish& hand_over) {
-  return hand_over.result == Result::failed &&
-         (hand_over.reason == Reason::nowhere_else || hand_over.reason == Reason::admin_unreadable);
-}
-
 bool is_held(const LocalFolder& local) {
   const OpenedFolder opened = open_folder(local.path());
   return opened.status && opened.folder.read(held_file).status;

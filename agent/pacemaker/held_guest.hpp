@@ -2,14 +2,10 @@
 #pragma once
 
 #include "agent/store/local_folder.hpp"
-#include "model/machine/context.hpp"
 
 #include <string>
 
 namespace xvm::agent::pacemaker {
-
-// A sound guest whose move failed, and that no other node could boot now (R16): see guest_hold.hpp.
-bool is_wanted_nowhere(const Finish& hand_over);
 
 // The note by which older versions told their holds from an administrator's.
 bool is_held(const LocalFolder& folder);

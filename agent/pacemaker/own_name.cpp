@@ -2,22 +2,13 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
-#include "agent/process/command_run.hpp"
+#include "agent/crm/client.hpp"
 
 namespace xvm::agent::pacemaker {
 
-namespace {
-
-constexpr const char* crm_node = "/usr/sbin/crm_node";
-
-}  // namespace
-
 std::string own_name(const AgentCall& call, std::uint32_t bound_ms) {
   if (!call.node.empty()) return call.node;
-  const CommandRun run = run_command({.program = crm_node,
-                                      .words = {"--name"},
-                                      .timeout_ms = bound_ms,
-                                      .environment = own_environment()});
+  const CommandRun run = CrmClient{}.within(bound_ms).ask_node_name();
   if (run.end == CommandEnd::not_started) return host_name();
   return run.succeeded() ? run.output.substr(0, run.output.find('\n')) : std::string();
 }

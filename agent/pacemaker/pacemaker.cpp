@@ -2,8 +2,8 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/pacemaker/cib_archive.hpp"
-#include "agent/process/command_run.hpp"
 
 #include <algorithm>
 
@@ -22,12 +22,7 @@ bool Pacemaker::was_deleted_since(const std::string& name, std::int64_t unix_s,
 }
 
 std::string Pacemaker::domain_of(const std::string& resource, const Options&) const {
-  const CommandRun run =
-      run_command({.program = "/usr/sbin/crm_resource",
-                   .words = {"--resource", resource, "--get-parameter", "domain"},
-                   .timeout_ms = 4'000,
-                   .environment = own_environment()});
-  return run.succeeded() ? run.output.substr(0, run.output.find('\n')) : std::string();
+  return CrmClient{}.within(4'000).get(resource, AttributeKind::parameter, "domain").value_or("");
 }
 
 Facts facts_of(const ClusterPicture& picture, const FactsSubject& subject) {

@@ -201,8 +201,8 @@ std::string to_line(const ParameterError& e) {
 Taken take_parameters(const std::map<std::string, std::string>& values) {
   Taken taken;
   Settings& s = taken.settings;
-  s.config.failover = FailoverType::migrate_live;
-  s.config.wait_for_events = true;
+  s.config.failover = settings::default_failover;
+  s.config.wait_for_events = settings::default_wait_for_events;
   for (const Parameter& p : table) {
     const auto given = values.find(std::string(p.name));
     if (given == values.end() || given->second.empty()) {

@@ -1,7 +1,7 @@
 #include "agent/pacemaker/present_cluster.hpp"
 
+#include "agent/crm/cib_values.hpp"
 #include "agent/crm/cibadmin.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/control/libvirt_file.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
-#include "agent/pacemaker/cib_values.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/virtual_domain.hpp"
 #include "agent/store/local_folder.hpp"
@@ -142,11 +142,9 @@ class Planner {
   PlannedGuest plan_for(pugi::xml_node primitive) const {
     PlannedGuest guest{.resource = std::string(attribute_of(primitive, "id"))};
     if (const auto at = places_.find(guest.resource); at != places_.end()) guest.nodes = at->second;
-    std::vector<AttributeSet> sets = sets_of(configuration_, template_of(primitive));
-    const std::vector<AttributeSet> own = sets_of(configuration_, primitive);
-    sets.insert(sets.end(), own.begin(), own.end());
-    guest.before = values_of(configuration_, sets);
     const CibValues values(configuration_, primitive);
+    const std::vector<AttributeSet> sets = values.parameter_sets(primitive);
+    guest.before = values_of(configuration_, sets);
     guest.provider =
         attribute_of(template_of(primitive) ? template_of(primitive) : primitive, "provider");
     guest.migrates = is_true(values.meta("allow-migrate"));

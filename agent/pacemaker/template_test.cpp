@@ -212,7 +212,7 @@ INSTANTIATE_TEST_SUITE_P(
     [](const auto& one) { return std::string(one.param.name); });
 
 TEST(Policy, HasTheTimesOfTheAgentsMetaData) {
-  for (const OperationAdvice& advised : guest_operations()) {
+  for (const settings::OperationAdvice& advised : settings::guest_operations) {
     bool found = false;
     for (const ActionAdvice& action : actions()) {
       if (action.name != advised.name) continue;

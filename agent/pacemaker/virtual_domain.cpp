@@ -1,7 +1,7 @@
 #include "agent/pacemaker/virtual_domain.hpp"
 
 #include "agent/config/config_file.hpp"
-#include "agent/pacemaker/cib_values.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/command_run.hpp"
@@ -292,7 +292,7 @@ class Translator {
     // A plugin runs only where the monitor has 5 s more.
     constexpr std::uint32_t reserve_s = 6;
     const std::uint32_t monitor_s =
-        around_.monitor_timeout_s == 0 ? default_timeout_s : around_.monitor_timeout_s;
+        around_.monitor_timeout_s == 0 ? settings::default_timeout_s : around_.monitor_timeout_s;
     put("plugin_timeout",
         std::to_string(std::clamp(monitor_s, reserve_s + 1, 3'600 + reserve_s) - reserve_s));
   }

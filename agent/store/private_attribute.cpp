@@ -18,10 +18,7 @@ constexpr int no_such_attribute_in_2_1_5 = 78;
 constexpr int attrd_not_connected = 102;
 
 CommandRun run_updater(const std::string& program, std::vector<std::string> words) {
-  return run_command({.program = program,
-                      .words = std::move(words),
-                      .environment = {"LC_ALL=C", "CHARSET=UTF-8"},
-                      .kept_bytes = max_file_bytes});
+  return run_attrd_updater(program, std::move(words), 10'000, {"LC_ALL=C", "CHARSET=UTF-8"});
 }
 
 FileStatus updater_failed(const CommandRun& run) {

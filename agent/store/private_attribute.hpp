@@ -5,6 +5,7 @@
 // Any thread; a call blocks up to 10 s. What attrd_connection.hpp cannot do, attrd_updater does.
 #pragma once
 
+#include "agent/crm/client.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <optional>
@@ -13,8 +14,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-inline constexpr const char* attrd_updater = "/usr/sbin/attrd_updater";
 
 struct NodeValue {
   std::string node;

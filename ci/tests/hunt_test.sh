@@ -21,7 +21,7 @@ hunt "$folder/planted" || code=$?
 [ "$code" = 1 ] || miss "the planted bug ends the hunt with $code, not with 1"
 grep -q 'times: S2-defined-twice' "$folder/said" || miss 'its kind is not told'
 kinds=$(grep -c ' times: ' "$folder/said")
-scenarios=("failures/hunt-$seed"/*/*.scn)
+scenarios=("failures/hunt-$seed"/*.scn)
 [ "${#scenarios[@]}" = "$kinds" ] || miss "$kinds kinds, but ${#scenarios[@]} scenarios"
 for scenario in "${scenarios[@]}"; do
   if "$folder/planted" replay "$scenario" >/dev/null 2>&1; then miss "$scenario shows nothing"; fi

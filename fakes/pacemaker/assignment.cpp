@@ -9,12 +9,6 @@ namespace xvm::fakes::pacemaker {
 
 namespace {
 
-bool banned_by_failures(const Machine& m, ResourceId r, NodeId n) {
-  const Cell& cell = m.v.cell(r, n);
-  const std::uint16_t threshold = m.v.config(r).migration_threshold;
-  return cell.start_failed || (threshold != 0 && cell.failures >= threshold);
-}
-
 // A small factor must not swallow a wish.
 Score attenuated(Score score, float factor) {
   const float exact = factor * static_cast<float>(score);
@@ -86,7 +80,7 @@ Scores own_scores(const Machine& m, const Assignment& a, ResourceId r) {
     } else if (s.active == NodeSet::of(n)) {
       score = add_scores(score, resource.config.stickiness);
     }
-    if (banned_by_failures(m, r, n)) score = -infinity;
+    if (is_banned_by_failures(m.v.cell(r, n), m.v.config(r))) score = -infinity;
     scores[i] = score;
   }
   return scores;
@@ -331,7 +325,7 @@ void assign_all(const Machine& m, unsigned side, Assignment& a) {
   const NodeSet online = online_members(m, side);
   a.clean = online.without(nodes_to_fence(m, side));
   for (const NodeId n : a.clean) {
-    if (!m.v.node(n).standby) a.available = a.available.with(n);
+    if (!m.v.node(n).standby && !m.v.node(n).shuts_down) a.available = a.available.with(n);
   }
   a.chosen.fill(NodeId::none);
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {

@@ -31,7 +31,18 @@ using Score = std::int32_t;
 inline constexpr Score infinity = 1'000'000;
 
 // A probe is a monitor with interval 0; it is an action of its own here, as crm_mon shows it.
-enum class Op : std::uint8_t { none, probe, start, stop, monitor, migrate_to, migrate_from };
+enum class Op : std::uint8_t {
+  none,
+  probe,
+  start,
+  stop,
+  monitor,
+  migrate_to,
+  migrate_from,
+  // The node's service calls the agent for these; Pacemaker never hears of them.
+  reconcile,
+  adopt,
+};
 
 // What an agent's exit code means here (OCF): 0 and 7 are the two that are no failure.
 inline constexpr std::uint8_t ocf_success = 0;
@@ -79,8 +90,9 @@ enum class Why : std::uint8_t {
 namespace xvm {
 template <>
 struct EnumText<fakes::pacemaker::Op> {
-  static constexpr std::array text{"none"sv,    "probe"sv,      "start"sv,       "stop"sv,
-                                   "monitor"sv, "migrate_to"sv, "migrate_from"sv};
+  static constexpr std::array text{"none"sv,         "probe"sv,     "start"sv,
+                                   "stop"sv,         "monitor"sv,   "migrate_to"sv,
+                                   "migrate_from"sv, "reconcile"sv, "adopt"sv};
 };
 template <>
 struct EnumText<fakes::pacemaker::MultipleActive> {
@@ -110,11 +122,12 @@ namespace xvm::fakes::pacemaker {
 //
 //   Timer t{.name = TimerName::operation, .resource = ResourceId{0}, .node = NodeId{1}};
 enum class TimerName : std::uint8_t {
-  operation,    // the running action of (resource, node): its timeout
-  monitor_due,  // the next recurring monitor of (resource, node)
-  token,        // (-, node): the others notice that the node is silent or parted from them
-  join,         // (-, -), slot: the side: joined nodes take part from now on
-  fence_again,  // (-, node): the fence agent is called again
+  operation,       // the running action of (resource, node): its timeout
+  monitor_due,     // the next recurring monitor of (resource, node)
+  token,           // (-, node): the others notice that the node is silent or parted from them
+  join,            // (-, -), slot: the side: joined nodes take part from now on
+  fence_again,     // (-, node): the fence agent is called again
+  failure_expiry,  // the failure-timeout of (resource, node)
 };
 
 struct Timer {
@@ -191,8 +204,27 @@ struct Reconfigured {  // a change of the configuration that the scheduler has n
   friend constexpr bool operator==(const Reconfigured&, const Reconfigured&) = default;
 };
 
+// Changes of the status section, on the side of the node `by`.
+enum class Erasure : std::uint8_t {
+  refresh,           // crm_resource --refresh: the history on every member
+  offline_history,   // that on nodes where Pacemaker was stopped
+  start_fail_count,  // on `by`
+};
+struct Erase {
+  Erasure what = Erasure::refresh;
+  ResourceId resource = ResourceId::none;
+  NodeId by = NodeId::none;
+  friend constexpr bool operator==(const Erase&, const Erase&) = default;
+};
+
+// SIGTERM to pacemakerd: the node leaves once its managed resources have (Line::node_left).
+struct Shutdown {
+  NodeId node = NodeId::none;
+  friend constexpr bool operator==(const Shutdown&, const Shutdown&) = default;
+};
+
 using Event = std::variant<Command, OpEnded, TimerExpired, NodeJoined, NodeLost, Parted, Healed,
-                           FenceEnded, Respawned, Reconfigured>;
+                           FenceEnded, Respawned, Reconfigured, Erase, Shutdown>;
 static_assert(std::is_trivially_copyable_v<Event>);
 
 }  // namespace xvm::fakes::pacemaker
@@ -261,6 +293,7 @@ enum class Line : std::uint8_t {
   node_terminated,
   node_lost,
   node_joined,
+  node_left,  // its executor ends what it runs
   quorum_lost,
   quorum_acquired,
   unexpected,  // an event that fits nothing; ignored
@@ -292,6 +325,7 @@ struct EnumText<fakes::pacemaker::Line> {
                                    "node was terminated"sv,
                                    "node is lost"sv,
                                    "node joined"sv,
+                                   "node left"sv,
                                    "quorum lost"sv,
                                    "quorum acquired"sv,
                                    "unexpected event"sv};

@@ -94,7 +94,8 @@ struct Pass {
     }
   }
   void monitor(ResourceId r, Plan& p) {
-    const bool up = p.start == Progress::none || p.start == Progress::done;
+    const bool up =
+        p.start == Progress::done || (p.start == Progress::none && !stopping(p).contains(p.node));
     if (p.monitor != Progress::wanted || !up || !room()) return;
     p.monitor = Progress::fired;
     fire(r, p.node, Op::monitor);
@@ -190,6 +191,8 @@ void settle_step(Machine& m, unsigned side, ResourceId r, NodeId n, Op op, bool 
     case Op::migrate_to: p.migrate_to = Progress::done; return;
     case Op::migrate_from: p.migrate_from = Progress::done; return;
     case Op::probe:
+    case Op::reconcile:
+    case Op::adopt:
     case Op::none: return;
   }
 }
@@ -209,6 +212,7 @@ void proceed(Machine& m, unsigned side) {
   if (s.busy) run_graph(m, side);
   if (s.busy || s.aborted) return;
   end_restarts(m);
+  if (!s.aborted) end_shutdowns(m, side);
   if (s.aborted) proceed(m, side);
 }
 

@@ -152,7 +152,7 @@ void terminated(Machine& m, NodeId n) {
   log(m, Line::node_terminated, ResourceId::none, n);
   leave_side(m, n);
   forget_node(m, n);
-  m.v.node(n).unclean = false;
+  m.v.node(n).unclean = m.v.node(n).has_left = false;
   cancel(m, {TimerName::token, ResourceId::none, n});
   fencing_is_over(m, n);
   for (unsigned side = 0; side < sides; ++side) {
@@ -238,7 +238,7 @@ void suspect_the_others(Machine& m, unsigned side) {
 void on_node_joined(Machine& m, const NodeJoined& e) {
   Node& node = m.v.node(e.node);
   // Nobody fenced it: until it takes part again, and is probed, what was seen there counts.
-  const bool counts = !node.fenced && (node.unclean || node.side != no_side);
+  const bool counts = !node.fenced && (node.unclean || node.has_left || node.side != no_side);
   leave_unnoticed(m, e.node, e.alone);
   cancel(m, {TimerName::token, ResourceId::none, e.node});
   fencing_is_over(m, e.node);
@@ -249,7 +249,7 @@ void on_node_joined(Machine& m, const NodeJoined& e) {
   node.state = NodeState::joining;
   // Those on the other side do not hear of it, and whatever it runs from now on is unknown to them.
   node.unclean = e.alone ? node.unclean : !m.v.parts[1].members.empty();
-  node.silent = node.respawned = node.seen_all = false;
+  node.silent = node.respawned = node.seen_all = node.shuts_down = node.has_left = false;
   Side& s = m.v.parts[side];
   if (e.alone && s.members.empty()) suspect_the_others(m, side);
   s.members = s.members.with(e.node);
@@ -269,6 +269,26 @@ void on_join_over(Machine& m, unsigned side) {
   }
   abort_transition(m, side);
   proceed(m, side);
+}
+
+void on_shutdown(Machine& m, NodeId n) {
+  const unsigned side = m.v.node(n).side;
+  if (side == no_side) return;
+  m.v.node(n).shuts_down = true;
+  abort_transition(m, side);
+  proceed(m, side);
+}
+
+void end_shutdowns(Machine& m, unsigned side) {
+  for (const NodeId n : online_members(m, side)) {
+    Node& node = m.v.node(n);
+    if (!node.shuts_down || node.silent || has_managed_resource(m, side, n)) continue;
+    log(m, Line::node_left, ResourceId::none, n);
+    remember(m, n);
+    leave_side(m, n);
+    node.has_left = true;
+    abort_transition(m, side);
+  }
 }
 
 void on_respawned(Machine& m, const Respawned& e) {

@@ -19,6 +19,8 @@ std::uint16_t timeout_of(const ResourceConfig& c, Op op) {
     case Op::migrate_from: return c.migrate_from_timeout_s;
     case Op::probe:
     case Op::monitor:
+    case Op::reconcile:
+    case Op::adopt:
     case Op::none: break;
   }
   return c.monitor_timeout_s;
@@ -73,6 +75,7 @@ void submit(Machine& m, ResourceId r, NodeId n, Op op, bool in_graph, NodeId pee
   Cell& cell = m.v.cell(r, n);
   if (op == Op::stop || op == Op::migrate_to) stop_monitoring(m, r, n);
   if (op == Op::monitor) cell.monitored = true;
+  if (op == Op::monitor && cell.role == Role::stopped) cell.role = Role::started;
   if (op == Op::migrate_to) {
     cell.target = peer;
     cell.migrate_to = {.order = next_order(m), .result = Result::pending, .peer = peer};
@@ -102,6 +105,20 @@ void on_monitor_due(Machine& m, ResourceId r, NodeId n) {
   if (!cell.monitored || m.v.node(n).silent) return;
   if (cell.running == Op::none) return begin(m, r, n, Op::monitor, false);
   repeat_monitor(m, r, n);  // something else runs: next time
+}
+
+void on_failure_expiry(Machine& m, ResourceId r, NodeId n) {
+  Cell& cell = m.v.cell(r, n);
+  const unsigned side = m.v.node(n).side;
+  if (cell.failures == 0 || cell.failure == Failure::block || side == no_side) return;
+  if (cell.failure != Failure::none) {
+    constexpr std::uint32_t recheck_ms = 900'000;  // cluster-recheck-interval
+    return arm(m, {TimerName::failure_expiry, r, n}, recheck_ms);
+  }
+  cell.failures = cell.fail_count = 0;
+  cell.start_failed = false;
+  abort_transition(m, side);
+  proceed(m, side);
 }
 
 void on_op_ended(Machine& m, const OpEnded& e) {
@@ -164,6 +181,11 @@ struct HistoryLine {
     cell.role = Role::started;                       // Pacemaker expects the worst
     cell.failure = std::max(cell.failure, failure);  // cmp_on_fail(): the graver answer stays
     if (cell.failures < 0xffff) ++cell.failures;
+    const ResourceConfig& c = m.v.config(e.resource);
+    if (e.op == Op::monitor && cell.fail_count < c.migration_threshold) ++cell.fail_count;
+    if (c.failure_timeout_s != 0) {
+      arm(m, {TimerName::failure_expiry, e.resource, e.node}, c.failure_timeout_s * 1000u);
+    }
     const Line line = e.killed ? Line::op_timed_out : Line::op_failed;
     if (!e.killed) log(m, line, e.resource, e.node, e.op, e.exit_code);
     return !known || e.op != Op::monitor;  // a monitor that goes on failing is no news
@@ -251,6 +273,8 @@ bool record(Machine& m, const OpEnded& e, bool in_graph) {
     case Op::monitor: return entry.monitor();
     case Op::migrate_to: return entry.migrate_to() || foreign;
     case Op::migrate_from: return entry.migrate_from() || foreign;
+    case Op::reconcile:
+    case Op::adopt:
     case Op::none: break;
   }
   return false;

@@ -1,11 +1,14 @@
 #include "fakes/pacemaker/oracle_cluster_test.hpp"
 
+#include "model/settings/recommended_settings.hpp"
+
 #include <sys/wait.h>
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
 #include <sstream>
+#include <utility>
 
 namespace xvm::fakes::pacemaker {
 namespace {
@@ -47,9 +50,9 @@ std::string output_of(const std::string& command, int& status) {
 
 }  // namespace
 
-Twins::Twins(std::uint64_t seed, std::string folder)
-    : dice_(seed), folder_(std::move(folder)), file_(folder_ + "/cib.xml") {
-  draw_cluster();
+Twins::Twins(std::uint64_t seed, std::string folder, Settings settings)
+    : dice_(seed), settings_(settings), folder_(std::move(folder)), file_(folder_ + "/cib.xml") {
+  settings == Settings::protect ? draw_protected_cluster() : draw_cluster();
   write_cib();
   for (unsigned i = 0; i < nodes_; ++i) tell(NodeJoined{node_at(i)});
 }
@@ -92,6 +95,31 @@ void Twins::draw_resource(unsigned i) {
   }
 }
 
+void Twins::draw_protected_cluster() {
+  const auto advised = [](std::string_view name) {
+    return std::ranges::find(settings::guest_defaults, name, &settings::Advice::name)->value;
+  };
+  const auto number = [&](std::string_view name) {
+    return static_cast<std::uint16_t>(std::stoi(std::string(advised(name))));
+  };
+  nodes_ = 2 + roll(3);
+  resources_ = 2 + roll(2);
+  s_.cluster.node_count = static_cast<std::uint8_t>(nodes_);
+  s_.cluster.no_quorum_policy = NoQuorumPolicy::ignore;
+  for (unsigned i = 0; i < resources_; ++i) {
+    ResourceConfig& c = s_.resources[i].config;
+    c.exists = true;
+    c.kind = i == 0 ? ResourceClass::stonith : ResourceClass::ocf;
+    c.monitor_interval_s = i == 0 ? 0 : 5;
+    c.stickiness = number("resource-stickiness");
+    if (i == 0) continue;
+    c.allow_migrate = true;
+    c.migration_threshold = number("migration-threshold");
+    c.failure_timeout_s = number("failure-timeout");
+    c.multiple_active = from_text<MultipleActive>(advised("multiple-active")).value();
+  }
+}
+
 // Without circles: a resource is placed with those before it.
 void Twins::draw_colocations() {
   const unsigned count = chance(60) ? roll(4) : 0;
@@ -127,6 +155,10 @@ void Twins::write_resource(pugi::xml_node resources, unsigned i) {
   meta("priority", text_of(c.priority));
   if (c.allow_migrate) meta("allow-migrate", "true");
   if (c.migration_threshold != 0) meta("migration-threshold", text_of(c.migration_threshold));
+  for (const settings::Advice& advice : settings::guest_defaults) {
+    if (device || settings_ != Settings::protect) break;
+    meta(std::string(advice.name).c_str(), std::string(advice.value));
+  }
   if (!device) {
     pugi::xml_node op = add(node.append_child("operations"), "op", id + "-monitor");
     op.append_attribute("name").set_value("monitor");
@@ -269,8 +301,7 @@ void Twins::command(Verb verb, ResourceId r, NodeId n) {
               (n == NodeId::none ? "" : " " + name_of(n)) + ";";
 }
 
-bool Twins::fail_monitor() {
-  const ResourceId r = some_resource();
+bool Twins::fail_monitor(ResourceId r) {
   for (unsigned i = 0; i < nodes_; ++i) {
     if (s_.cells[index(r)][i].role != Role::started || !s_.cells[index(r)][i].monitored) continue;
     const NodeId n = node_at(i);
@@ -282,6 +313,68 @@ bool Twins::fail_monitor() {
     return true;
   }
   return false;
+}
+
+void Twins::erase(const std::string& xpath) {
+  for (const pugi::xpath_node& found : cib_.select_nodes(xpath.c_str())) {
+    found.parent().remove_child(found.node());
+  }
+}
+
+// Both sides go as far as the failure; what they make of it is compared.
+bool Twins::fail_migration(ResourceId r, Then then) {
+  command(Verb::move, r, some_node());
+  const auto found = std::ranges::find_if(pending_, [](const Action& a) {
+    return std::holds_alternative<Launch>(a) && std::get<Launch>(a).op == Op::migrate_to;
+  });
+  if (found == pending_.end()) return changed_;
+  const Launch launch = std::get<Launch>(*found);
+  pending_.erase(found);
+  const std::string failed = folder_ + "/failed-" + std::to_string(++files_) + ".xml";
+  cib_.save_file(file_.c_str());
+  int status = 0;
+  simulate(failed,
+           " --simulate --op-fail=" + name_of(launch.resource) + "_migrate_to_0@" +
+               name_of(launch.node) + "=1",
+           status);
+  cib_.load_file(failed.c_str());
+  erase(
+      "//nvpair[contains(@name, '#migrate_to_0')]");  // the real controller counts no such failure
+  changes_ += " migrate_to of " + name_of(launch.resource) + " fails;";
+  unmigrated_ = launch.resource;
+  if (then == Then::hold) command(Verb::unmanage, launch.resource);
+  if (then == Then::ban) command(Verb::ban, launch.resource, launch.target);
+  tell(OpEnded{.resource = launch.resource, .node = launch.node, .op = launch.op, .exit_code = 1});
+  return true;
+}
+
+bool Twins::refresh(ResourceId r) {
+  const std::string members = "//node_state[@crmd='online']";
+  erase(members + "//lrm_resource[@id='" + name_of(r) + "']");
+  erase(members + "//nvpair[contains(@name, '-" + name_of(r) + "#')]");
+  changes_ += " refresh " + name_of(r) + ";";
+  tell(Erase{Erasure::refresh, r, *s_.parts[0].members.begin()});
+  return true;
+}
+
+// The failure-timeout passes.
+bool Twins::expire_failures() {
+  const auto is_open = [](const Cell& cell) { return cell.failure != Failure::none; };
+  const auto has_open = [&](const auto& cells) { return std::ranges::any_of(cells, is_open); };
+  if (std::ranges::any_of(s_.cells, has_open)) return false;  // not modelled (step.hpp)
+  const char* times = "//@last-rc-change | //nvpair[starts-with(@name, 'last-failure-')]/@value";
+  for (const pugi::xpath_node& time : cib_.select_nodes(times)) {
+    time.attribute().set_value(time.attribute().as_llong() -
+                               2LL * s_.resources[1].config.failure_timeout_s);
+  }
+  changes_ += " failures expire;";
+  have_expired_ = true;
+  for (unsigned i = 0; i < resources_; ++i) {
+    for (const NodeId n : NodeSet::first(nodes_)) {
+      tell(TimerExpired{{TimerName::failure_expiry, resource_at(i), n}});
+    }
+  }
+  return false;  // so that a transition follows, whether or not any has expired
 }
 
 bool Twins::lose_node() {
@@ -296,10 +389,7 @@ bool Twins::lose_node() {
   return true;
 }
 
-void Twins::change() {
-  actions_.clear();
-  options_.clear();
-  changed_ = false;
+void Twins::change_any() {
   const unsigned what = roll(11);
   if (what == 0) command(Verb::move, some_resource(), some_node());
   if (what == 1) command(Verb::ban, some_resource(), some_node());
@@ -310,8 +400,34 @@ void Twins::change() {
   if (what == 6) command(Verb::unstandby, ResourceId::none, some_node());
   if (what == 7) command(Verb::unmanage, some_resource());
   if (what == 8) command(Verb::manage, some_resource());
-  if (what == 9) changed_ = fail_monitor();
+  if (what == 9) changed_ = fail_monitor(some_resource());
   if (what == 10) changed_ = lose_node();
+}
+
+void Twins::change_protected() {
+  if (std::exchange(have_expired_, false)) {
+    erase("//nvpair[contains(@name, '#')] | //lrm_rsc_op[contains(@id, '_last_failure_')]");
+  }
+  if (unmigrated_ != ResourceId::none) {
+    changed_ = refresh(std::exchange(unmigrated_, ResourceId::none));
+    return;
+  }
+  const ResourceId r = resource_at(1 + roll(resources_ - 1));
+  const unsigned what = roll(14);
+  if (what < 3) changed_ = fail_migration(r, static_cast<Then>(what));
+  if (what >= 3 && what < 8) changed_ = fail_monitor(r);
+  if (what == 8) command(Verb::move, r, some_node());
+  if (what == 9) command(Verb::manage, r);
+  if (what == 10) changed_ = refresh(r);
+  if (what == 11) changed_ = lose_node();
+  if (what > 11) changed_ = expire_failures();
+}
+
+void Twins::change() {
+  actions_.clear();
+  options_.clear();
+  changed_ = false;
+  settings_ == Settings::protect ? change_protected() : change_any();
   // crm_simulate plans anew whether something changed or not.
   if (changed_) return;
   tell(Command{static_cast<std::uint16_t>(++last_id_), Verb::unstandby, ResourceId::none,
@@ -356,12 +472,18 @@ void Twins::perform() {
 Outcome Twins::model() {
   perform();
   Outcome outcome{.actions = actions_, .placed = {}, .trouble = ""};
-  for (unsigned i = 0; i < resources_; ++i) {
-    for (const NodeId n : started_on(s_, resource_at(i))) {
+  for (unsigned i = 0; i < resources_ && unmigrated_ == ResourceId::none; ++i) {
+    for (const NodeId n : status_of(s_, 0, resource_at(i)).active) {
       outcome.placed.insert(name_of(resource_at(i)) + "@" + name_of(n));
     }
   }
   return outcome;
+}
+
+std::string Twins::simulate(const std::string& to, const std::string& options, int& status) const {
+  return output_of("PATH=$PATH:/usr/sbin crm_simulate --xml-file=" + file_ + " --save-output=" +
+                       to + options + " --output-as=xml 2>" + folder_ + "/errors",
+                   status);
 }
 
 // Pacemaker 3 either changes a CIB or goes on from it: two calls, with any version.
@@ -372,17 +494,12 @@ Outcome Twins::crm_simulate() {
   const std::string after = folder_ + "/after-" + number;
   cib_.save_file(file_.c_str());
   int status = 0;
-  const auto run = [&](const std::string& from, const std::string& to, const std::string& options) {
-    return output_of("PATH=$PATH:/usr/sbin crm_simulate --xml-file=" + from + " --save-output=" +
-                         to + options + " --output-as=xml 2>" + folder_ + "/errors",
-                     status);
-  };
   if (!options_.empty()) {
     const std::string changed = folder_ + "/changed-" + number;
-    run(file_, changed, options_);
+    simulate(changed, options_, status);
     file_ = changed;
   }
-  const std::string text = status == 0 ? run(file_, after, " --simulate") : std::string();
+  const std::string text = status == 0 ? simulate(after, " --simulate", status) : std::string();
   pugi::xml_document answer;
   if (status != 0 || !answer.load_string(text.c_str())) {
     outcome.trouble = "crm_simulate ended with " + std::to_string(WEXITSTATUS(status)) + " on " +
@@ -403,6 +520,7 @@ Outcome Twins::crm_simulate() {
                             n.attribute("name").value());
     }
   }
+  if (unmigrated_ != ResourceId::none) outcome.placed.clear();
   cib_.load_file(after.c_str());
   return outcome;
 }

@@ -25,12 +25,15 @@ struct Outcome {
   friend bool operator==(const Outcome&, const Outcome&) = default;
 };
 
+// protect: few guests, with the settings of `xvm protect` and the changes that the service makes.
+enum class Settings : std::uint8_t { any, protect };
+
 class Twins {
  public:
   static constexpr unsigned most_nodes = 6, most_resources = 9;
   using S = StateOf<most_nodes, most_resources>;
 
-  Twins(std::uint64_t seed, std::string folder);
+  Twins(std::uint64_t seed, std::string folder, Settings settings);
 
   void change();  // one command, failure or death, the same to both
   Outcome model();
@@ -46,6 +49,7 @@ class Twins {
   void draw_cluster();
   void draw_resource(unsigned i);
   void draw_colocations();
+  void draw_protected_cluster();
   Score some_score();
 
   pugi::xml_node configuration() { return cib_.child("cib").child("configuration"); }
@@ -59,17 +63,31 @@ class Twins {
 
   void command(Verb verb, ResourceId r, NodeId n = NodeId::none);
   void mutate_cib(Verb verb, ResourceId r, NodeId n);
-  bool fail_monitor();
+  void change_any();
+  void change_protected();
+  bool fail_monitor(ResourceId r);
+  enum class Then : std::uint8_t { nothing, hold, ban };
+  bool fail_migration(ResourceId r, Then then);
+  bool refresh(ResourceId r);
+  bool expire_failures();
   bool lose_node();
   NodeId unchanged_node() const;
+
+  void erase(const std::string& xpath);
+  std::string simulate(const std::string& to, const std::string& options, int& status) const;
 
   void tell(const Event& event);
   void perform();
 
   std::mt19937_64 dice_;
+  Settings settings_;
   std::string folder_, file_, changes_, options_;
   unsigned nodes_ = 0, resources_ = 0, last_id_ = 0, files_ = 0;
   bool changed_ = false;
+  // Its migration has just failed. Only the actions are compared then, and it is refreshed next:
+  // crm_simulate lets a monitor succeed where nothing runs, and does everything in one second.
+  ResourceId unmigrated_ = ResourceId::none;
+  bool have_expired_ = false;  // crm_simulate plans to erase such failures, but does not
   S s_{};
   std::vector<Action> pending_;
   std::set<std::string> actions_;

@@ -19,7 +19,6 @@ constexpr unsigned clusters = 6;
 #else
 constexpr unsigned clusters = 60;
 #endif
-constexpr unsigned changes = 2;
 
 class Folder {
  public:
@@ -64,7 +63,7 @@ bool runs(const std::string& command) {
   return std::system(("PATH=$PATH:/usr/sbin " + command + " >/dev/null 2>&1").c_str()) == 0;
 }
 
-TEST(Oracle, the_model_does_what_crm_simulate_does) {
+void compare(Settings settings, unsigned changes) {
   if (!runs("crm_simulate --version")) {
     FAIL() << "crm_simulate does not run here; install pacemaker-cli-utils (ci/install does)";
   }
@@ -74,7 +73,7 @@ TEST(Oracle, the_model_does_what_crm_simulate_does) {
   std::string differences;
   for (unsigned seed = 1; seed <= clusters; ++seed) {
     Folder folder(seed);
-    Twins twins(seed, folder.path());
+    Twins twins(seed, folder.path(), settings);
     std::string found = disagreement(twins, seed);
     for (unsigned i = 0; found.empty() && i < changes; ++i) {
       twins.change();
@@ -85,6 +84,12 @@ TEST(Oracle, the_model_does_what_crm_simulate_does) {
     differences += found;
   }
   EXPECT_LE(differ, allowed) << differences;
+}
+
+TEST(Oracle, the_model_does_what_crm_simulate_does) { compare(Settings::any, 2); }
+
+TEST(Oracle, also_for_protected_guests_with_failed_migrations_holds_and_expiring_failures) {
+  compare(Settings::protect, 10);
 }
 
 }  // namespace

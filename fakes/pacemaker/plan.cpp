@@ -115,12 +115,21 @@ NodeId current_node(const Status& s, NodeSet clean) {
   return NodeId::none;
 }
 
+bool has_managed_resource(const Machine& m, unsigned side, NodeId n) {
+  for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
+    const ResourceId r = resource_at(i);
+    if (m.v.has(r) && m.v.resource(r).managed && assess(m, side, r).active.contains(n)) return true;
+  }
+  return false;
+}
+
 NodeSet nodes_to_fence(const Machine& m, unsigned side) {
   const NodeSet online = online_members(m, side);
   NodeSet fence;
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
     const NodeId n = node_at(i);
     if (m.v.node(n).unclean && !m.v.parts[side].members.contains(n)) fence = fence.with(n);
+    if (m.v.node(n).has_left && has_managed_resource(m, side, n)) fence = fence.with(n);
     if (!online.contains(n)) continue;
     for (unsigned k = 0; k < m.v.resource_capacity; ++k) {
       const ResourceId r = resource_at(k);
@@ -192,10 +201,13 @@ struct Planner {
     const Status& s = status(r);
     NodeSet stops = everywhere(s);
     const bool unexpected = m.v.config(r).multiple_active == MultipleActive::stop_unexpected;
-    const bool good_here = s.active.contains(p.node) && !s.failed.contains(p.node);
-    if (unexpected && good_here && s.active.size() > 1) {
-      stop(p, s, stops.without(p.node));
-      return stay(p, r);
+    if (unexpected && s.active.size() > 1) {
+      // It is not started on its node, even if it has never run there: only its monitor will tell.
+      const bool has_failed = s.failed.contains(p.node);
+      stop(p, s, has_failed ? stops : stops.without(p.node));
+      const bool is_monitored = m.v.cell(r, p.node).monitored && !has_failed;
+      if (!is_monitored && m.v.config(r).monitor_interval_s != 0) p.monitor = Progress::wanted;
+      return;
     }
     stop(p, s, stops);
     start(p, r);
@@ -284,6 +296,35 @@ void make_plan(Machine& m, unsigned side) {
     if (m.v.has(resource_at(i))) planner.plan_resource(resource_at(i));
   }
   planner.orders();
+}
+
+// --- questions -----------------------------------------------------------------------------------
+
+namespace {
+
+Outbox& unused_outbox() {
+  static Outbox none;  // neither assessing nor planning writes to it
+  return none;
+}
+
+}  // namespace
+
+Status status_in(View view, unsigned side, ResourceId r) {
+  const Machine m{view, unused_outbox()};
+  Status s = assess(m, side, r);
+  // Of an unmanaged resource, "not running" is no failure.
+  for (const NodeId n : online_members(m, side)) {
+    if (view.resource(r).managed || !view.cell(r, n).absent) continue;
+    s.active = s.active.without(n);
+    s.failed = s.failed.without(n);
+  }
+  return s;
+}
+
+Plan plan_in(View view, unsigned side, ResourceId r) {
+  Machine m{view, unused_outbox()};
+  make_plan(m, side);
+  return view.plan(side, r);
 }
 
 }  // namespace xvm::fakes::pacemaker

@@ -42,6 +42,7 @@ struct ResourceConfig {
   std::uint16_t migrate_from_timeout_s = 30;
   std::uint16_t monitor_interval_s = 5;   // 0: no recurring monitor
   std::uint16_t migration_threshold = 0;  // failures on a node that ban it from there; 0: no limit
+  std::uint16_t failure_timeout_s = 0;    // 0: failures never expire
   std::uint16_t memory = 0;               // utilization
   std::array<ResourceId, max_orders> after{};  // rsc_order: these start before it (mandatory)
   std::uint8_t colocation_count = 0;
@@ -52,6 +53,7 @@ struct ResourceConfig {
   MultipleActive multiple_active = MultipleActive::stop_start;
   bool exists = false;
   bool allow_migrate = false;
+  std::array<std::uint8_t, 2> even{};  // always 0: no padding
 
   friend constexpr bool operator==(const ResourceConfig&, const ResourceConfig&) = default;
 };
@@ -115,7 +117,7 @@ enum class Failure : std::uint8_t { none, restart, block, fence };  // the grave
 // A resource on one node.
 struct Cell {
   Record start{}, stop{}, migrate_to{}, migrate_from{}, not_running{};
-  std::uint16_t failures = 0;  // fail-count
+  std::uint16_t failures = 0;  // in the history
   Role role = Role::unknown;   // unknown: not probed since the node joined
   Role seen = Role::unknown;   // what those know who lost sight of the node
   Failure failure = Failure::none;
@@ -130,9 +132,15 @@ struct Cell {
   NodeId target = NodeId::none;  // of a migrate_to that runs or waits
   bool in_graph = false;         // the transition waits for `running`
   std::array<bool, 2> waiting_in_graph{};
-  std::array<std::uint8_t, 2> even{};  // always 0: no padding
+  // Of recurring monitors, up to the threshold. Probes and migrations raise no fail count.
+  std::uint16_t fail_count = 0;
   friend constexpr bool operator==(const Cell&, const Cell&) = default;
 };
+
+constexpr bool is_banned_by_failures(const Cell& cell, const ResourceConfig& config) {
+  const std::uint16_t threshold = config.migration_threshold;
+  return cell.start_failed || (threshold != 0 && cell.fail_count >= threshold);
+}
 
 enum class NodeState : std::uint8_t { down, joining, online };
 
@@ -151,7 +159,8 @@ struct Node {
   bool standby = false;
   bool respawned = false;
   bool seen_all = false;  // wait_for_all is satisfied
-  std::array<std::uint8_t, 2> even{};
+  bool shuts_down = false;
+  bool has_left = false;  // cleanly; its history stays, with what is unmanaged there
   friend constexpr bool operator==(const Node&, const Node&) = default;
 };
 
@@ -242,7 +251,7 @@ constexpr NodeSet started_on(const S& s, ResourceId r, unsigned side = 0) {
     const Cell& cell = s.cells[index(r)][i];
     const bool here = s.parts[side].members.contains(n);
     const bool takes_part = here && s.nodes[i].state == NodeState::online;
-    const bool lost = s.nodes[i].unclean;
+    const bool lost = s.nodes[i].unclean || s.nodes[i].has_left;
     const bool started = (takes_part ? cell.role : cell.seen) == Role::started && !cell.absent;
     if (started && (here || lost)) nodes = nodes.with(n);
   }

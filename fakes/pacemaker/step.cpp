@@ -24,7 +24,7 @@ std::uint32_t next_order(Machine& m) { return ++*m.v.last_order; }
 
 void forget(Cell& cell) {
   cell.start = cell.stop = cell.migrate_to = cell.migrate_from = cell.not_running = Record{};
-  cell.failures = 0;
+  cell.failures = cell.fail_count = 0;
   cell.role = cell.seen = Role::unknown;
   cell.failure = Failure::none;
   cell.start_failed = cell.absent = cell.found = false;
@@ -63,6 +63,12 @@ struct Dispatch {
     for (unsigned side = 0; side < sides; ++side) abort_transition(m, side);
     for (unsigned side = 0; side < sides; ++side) proceed(m, side);
   }
+  void operator()(const Erase& e) {
+    if (known(e.resource, e.by)) on_erase(m, e);
+  }
+  void operator()(const Shutdown& e) {
+    if (known(e.node)) on_shutdown(m, e.node);
+  }
   void operator()(const Healed&) { on_healed(m); }
   void operator()(const FenceEnded& e) {
     if (known(e.node)) on_fence_ended(m, e);
@@ -78,6 +84,9 @@ struct Dispatch {
         return;
       case TimerName::monitor_due:
         if (known(t.resource, t.node)) on_monitor_due(m, t.resource, t.node);
+        return;
+      case TimerName::failure_expiry:
+        if (known(t.resource, t.node)) on_failure_expiry(m, t.resource, t.node);
         return;
       case TimerName::token:
         if (known(t.node)) on_token_over(m, t.node);
@@ -329,6 +338,23 @@ void end_restarts(Machine& m) {
     resource.enabled = true;
     for (unsigned side = 0; side < sides; ++side) abort_transition(m, side);
   }
+}
+
+void on_erase(Machine& m, const Erase& e) {
+  const unsigned side = m.v.node(e.by).side;
+  if (side == no_side) return;
+  for (const NodeId n : NodeSet::first(m.v.cluster->node_count)) {
+    Cell& cell = m.v.cell(e.resource, n);
+    if (e.what == Erasure::start_fail_count && n == e.by) cell.start_failed = false;
+    if (e.what == Erasure::offline_history && m.v.node(n).has_left) forget(cell);
+    const bool is_idle = cell.running == Op::none || cell.running == Op::monitor;
+    if (e.what != Erasure::refresh || !online_members(m, side).contains(n) || !is_idle) continue;
+    m.v.node(n).respawned = false;
+    stop_monitoring(m, e.resource, n);
+    forget(cell);
+  }
+  abort_transition(m, side);
+  proceed(m, side);
 }
 
 void on_command(Machine& m, const Command& c) {

@@ -9,8 +9,11 @@
 // (Cell::seen), plans for itself and has a controller of its own. What it leaves out:
 // - A transition that is aborted waits for the actions that are under way, as the real one does;
 //   when a partition is noticed, both sides begin anew at once.
-// - More than two parts; a clean stop of the cluster stack on a node; startup-fencing of nodes that
-//   were never seen; failure-timeout; clones, groups and promotable resources.
+// - More than two parts; startup-fencing of nodes that were never seen; the expiry of a failure
+//   that was never recovered from; clones, groups and promotable resources.
+// - The monitor of an unmanaged resource whose migration has failed goes to the target; here it
+// goes
+//   to the source. The service refreshes such a resource first.
 // - no-quorum-policy suicide and demote; nodes that fence themselves with sbd.
 #pragma once
 
@@ -90,6 +93,7 @@ void stop_monitoring(Machine& m, ResourceId r, NodeId n);
 void on_op_ended(Machine& m, const OpEnded& e);
 void on_op_timeout(Machine& m, ResourceId r, NodeId n);
 void on_monitor_due(Machine& m, ResourceId r, NodeId n);
+void on_failure_expiry(Machine& m, ResourceId r, NodeId n);
 void drop_operations(Machine& m, NodeId n);  // the node is gone, and they with it
 
 // operations.cpp: results become what is known. True: the transition did not reckon with it.
@@ -108,6 +112,7 @@ struct Status {
 };
 Status assess(const Machine& m, unsigned side, ResourceId r);
 NodeId current_node(const Status& s, NodeSet clean);  // that counts as the one where it runs
+bool has_managed_resource(const Machine& m, unsigned side, NodeId n);
 NodeSet nodes_to_fence(const Machine& m, unsigned side);
 
 // assignment.cpp: where every resource shall run, and the scores of one resource.
@@ -159,9 +164,12 @@ void on_healed(Machine& m);
 void on_token_over(Machine& m, NodeId n);
 void on_join_over(Machine& m, unsigned side);
 void on_respawned(Machine& m, const Respawned& e);
+void on_shutdown(Machine& m, NodeId n);
+void end_shutdowns(Machine& m, unsigned side);  // after a transition
 
 // step.cpp
 void on_command(Machine& m, const Command& c);
+void on_erase(Machine& m, const Erase& e);
 void end_restarts(Machine& m);  // of those that are stopped by now
 
 void step_view(View view, const Event& event, Outbox& out);
@@ -169,6 +177,19 @@ void step_view(View view, const Event& event, Outbox& out);
 template <unsigned Nodes, unsigned Resources>
 void step(StateOf<Nodes, Resources>& state, const Event& event, Outbox& out) {
   step_view(view_of(state), event, out);
+}
+
+// What crm_mon says of a resource on that side, and what crm_simulate would do with it.
+Status status_in(View view, unsigned side, ResourceId r);
+Plan plan_in(View view, unsigned side, ResourceId r);
+
+template <class S>
+Status status_of(const S& state, unsigned side, ResourceId r) {
+  return status_in(view_of(const_cast<S&>(state)), side, r);
+}
+template <class S>
+Plan plan_for(S copy, unsigned side, ResourceId r) {
+  return plan_in(view_of(copy), side, r);
 }
 
 }  // namespace xvm::fakes::pacemaker

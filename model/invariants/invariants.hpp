@@ -43,6 +43,9 @@ enum class Violation : std::uint8_t {
   good_copy_refused,      // S8b
   affinity_broken,        // S9
   superseded_boot,        // S10
+  healthy_rebooted,       // S11
+  setting_overridden,     // S12
+  booted_by_adoption,     // S12
 };
 template <>
 struct EnumText<Violation> {
@@ -63,9 +66,12 @@ struct EnumText<Violation> {
                                    "S8b-good-copy-destroyed"sv,
                                    "S8b-good-copy-refused"sv,
                                    "S9-affinity-broken"sv,
-                                   "S10-superseded-boot"sv};
+                                   "S10-superseded-boot"sv,
+                                   "S11-healthy-rebooted"sv,
+                                   "S12-setting-overridden"sv,
+                                   "S12-booted-by-adoption"sv};
 };
-static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::superseded_boot) + 1);
+static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::booted_by_adoption) + 1);
 
 struct Broken {
   Violation violation = Violation::none;

@@ -10,7 +10,8 @@ flaws=$1
 
 # Two nodes, one order of an administrator, and one crash: the twin's own bounds. Exit 1: violated.
 search() {
-  "$flaws" --plant "$1" explore --faults command=1,host-crash=1 --save "$folder" >"$folder/found" ||
+  "$flaws" --plant "$1" explore --engine gds --faults command=1,host-crash=1 \
+    --save "$folder" >"$folder/found" ||
     [ $? = 1 ]
   sed -n 's/^VIOLATED: \([^ ]*\) .*/\1/p' "$folder/found"
 }

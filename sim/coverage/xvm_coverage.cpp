@@ -36,7 +36,8 @@ constexpr ClusterSize size{.nodes = 3, .domains = 3};
 RunOptions options_of(Engine engine, std::uint64_t seed) {
   const auto fault = static_cast<Fault>(seed / 3 % fault_kinds);
   const RunOptions o = seed % 3 == 0 ? draw_one_fault(seed, fault, size) : draw_options(seed, size);
-  return engine == Engine::gds ? o : under_pacemaker(o);
+  if (engine == Engine::gds) return with_setup(o, Setup::gds);
+  return with_setup(o, seed % 2 == 0 ? Setup::protect : Setup::varied);
 }
 
 template <class Sums, class Counts>

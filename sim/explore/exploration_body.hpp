@@ -55,12 +55,14 @@ W settled(const W& w) {
     put_in_normal_form(quiet);
     moves.list(quiet, Order::reduced);
     if (moves.size() == 0) break;
-    if (moves.is_at_rest() && all_run_quietly(quiet)) {
+    const auto* const work = std::find_if(moves.begin(), moves.end(), [](const Move& m) {
+      return !is_probe_due<W>(m.choice) || m.choice.kind == Kind::service_look;
+    });
+    const bool has_look = work != moves.end() && work->choice.kind == Kind::service_look;
+    if (moves.is_at_rest() && !has_look && all_run_quietly(quiet)) {
       quiet.faults_left = w.faults_left;
       return quiet;
     }
-    const auto* const work = std::find_if(moves.begin(), moves.end(),
-                                          [](const Move& m) { return !is_probe_due<W>(m.choice); });
     apply(quiet, (work == moves.end() ? moves.begin() : work)->choice, scratch);
   }
   return w;
@@ -151,6 +153,8 @@ inline RunResult result_of(const Failure& f) {
   r.unfit_domain = static_cast<std::uint8_t>(f.domain);
   if (f.stands_still) r.unfit = Unfit::stands_still;
   if (f.executing != 1) r.unfit = f.executing == 0 ? Unfit::nowhere : Unfit::twice;
+  if (f.lapse != Lapse::none) r.unfit = Unfit::unwatched;
+  r.lapse = f.lapse;
   return r;
 }
 
@@ -205,9 +209,7 @@ RunResult judge_end(W& w) {
   if (!moves.is_at_rest()) return result;
   result.verdict = RestJudge<W>(w).check(w);
   for (unsigned d = 0; d < w.domain_count && !result.verdict; ++d) {
-    const Recovery r = recovery_of(w, d);
-    if (r.executing == 1 || (r.executing == 0 && r.why != NoRecovery::none)) continue;
-    return result_of({.domain = d, .executing = r.executing});
+    if (const Failure f = failure_at_rest(w, d)) return result_of(f);
   }
   return result;
 }

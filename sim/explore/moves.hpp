@@ -58,8 +58,9 @@ Haste haste_of_timer(const W& w, const Choice& c) {
 }
 template <PacemakerWorld W>
 Haste haste_of_timer(const W& w, const Choice& c) {
-  const bool times_method =
-      static_cast<pacemaker::TimerName>(c.detail) == pacemaker::TimerName::operation;
+  const auto name = static_cast<pacemaker::TimerName>(c.detail);
+  if (name == pacemaker::TimerName::failure_expiry) return Haste::at_rest;
+  const bool times_method = name == pacemaker::TimerName::operation;
   return times_method && in_touch(w, c.node) ? Haste::never : Haste::in_time;
 }
 
@@ -72,9 +73,24 @@ inline Haste haste_of_turn(const Choice& c) {
   return phase == fakes::Phase::perform ? Haste::in_time : Haste::at_once;
 }
 
+// The service's pauses are over whenever the search likes, and so is a monitor's wait. Its
+// requests start a tool of Pacemaker each, which takes longer than a method's call.
+inline Haste haste_of_controller(const Choice& c) {
+  const auto request = static_cast<node::Request>(c.detail);
+  const bool is_method = request == node::Request::adopt || request == node::Request::reconcile;
+  switch (c.kind) {
+    case Kind::service_look:
+      return static_cast<Urgency>(c.detail) == Urgency::due ? Haste::in_time : Haste::never;
+    case Kind::task_timeout: return is_method ? Haste::never : Haste::in_time;
+    case Kind::monitor_wakes: return Haste::never;
+    default: return Haste::in_time;
+  }
+}
+
 template <class W>
 Haste haste_of(W& w, const Choice& c) {
   if (is_repair(c)) return Haste::any_time;
+  if (is_of_controller(c.kind)) return haste_of_controller(c);
   switch (c.kind) {
     case Kind::begin:
     case Kind::land:
@@ -95,9 +111,10 @@ Haste haste_of(W& w, const Choice& c) {
   }
 }
 
-// Nothing but the next probe is awaited: it changes nothing.
+// Nothing but the next probe is awaited, or the service's next look: it may change nothing.
 template <class W>
 bool is_probe_due(const Choice& c) {
+  if (c.kind == Kind::service_look) return true;
   if (c.kind != Kind::rgm_timer) return false;
   if constexpr (W::engine == Engine::gds) {
     return static_cast<rgm::TimerName>(c.detail) == rgm::TimerName::probe_due;

@@ -272,6 +272,41 @@ void rank_records(W& w) {
   });
 }
 
+// A task that reads the status next decides nothing by what it read before.
+inline void forget_reading(TaskProcess& task) {
+  if (!is_wait(task.run.request) && task.run.request != node::Request::read_status) return;
+  task.run.status = {};
+  task.run.end = {};
+  task.is_outdated = task.has_old_status = false;
+}
+
+// Without a clock every pause of the service is over, and it sweeps once after each move.
+template <RgmWorld W>
+void forget_times(W&) {}
+template <PacemakerWorld W>
+void forget_times(W& w) {
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    forget_reading(w.controls[d].command);
+    for (unsigned n = 0; n < w.node_count; ++n) {
+      GuestOnNode& guest = w.controls[d].nodes[n];
+      guest.monitored_as = 0;
+      if (!w.has_service) continue;
+      const node::GuestMemory m = guest.memory;
+      guest.memory = {.hold = {.next_s = 1},
+                      .start = {.next_s = 1},
+                      .nodes = m.nodes,
+                      .sweeps = m.sweeps == 0 ? 0 : 3,
+                      .sweep_s = 2,
+                      .left_s = -1'000};
+      guest.was_ill = false;  // only chooses between two causes that S11 does not report
+      forget_reading(guest.task);
+      std::uint16_t& failures = w.pacemaker.cells[d][n].failures;  // the service lets starts repeat
+      failures = std::min<std::uint16_t>(failures, 1);
+      if (w.pacemaker.cells[d][n].failure == pacemaker::Failure::none) guest.failure = {};
+    }
+  }
+}
+
 // The bytes of a world that no == looks at: found by changing them one by one.
 template <class W>
 class Padding {
@@ -309,6 +344,7 @@ void put_in_normal_form(W& w) {
   }
   for (unsigned d = 0; d < w.domain_count && w.has_versions; ++d) rank_times(scene_of(w, d));
   rank_records(w);
+  forget_times(w);
   padding.clear(w);
 }
 

@@ -52,6 +52,9 @@ class Parts {
     } else {
       for (const auto& resource : w.pacemaker.resources) cut(resource);
       for (const auto& cells : w.pacemaker.cells) cut(cells);
+      for (unsigned d = 0; w.has_service && d < w.domain_count; ++d) {
+        for (const GuestOnNode& guest : w.controls[d].nodes) cut(guest);
+      }
     }
     cuts_.push_back(0);
     cuts_.push_back(sizeof(W));
@@ -88,8 +91,23 @@ struct Failure {
   unsigned domain = 0;
   unsigned executing = 1;     // nodes, at rest
   bool stands_still = false;  // nothing can happen any more, and the cluster is not at rest
-  explicit operator bool() const { return verdict || executing != 1 || stands_still; }
+  Lapse lapse = Lapse::none;
+  explicit operator bool() const {
+    return verdict || executing != 1 || stands_still || lapse != Lapse::none;
+  }
 };
+
+// L1 and L2. A guest that was given up is tried again when its failures expire, which is still to
+// come.
+template <class W>
+Failure failure_at_rest(W& w, unsigned domain) {
+  const Recovery r = recovery_of(w, domain);
+  if (r.executing > 1 || (r.executing == 0 && r.why == NoRecovery::none)) {
+    return {.domain = domain, .executing = r.executing};
+  }
+  const Lapse lapse = lapse_of(w, domain);
+  return {.domain = domain, .lapse = lapse == Lapse::given_up ? Lapse::none : lapse};
+}
 
 template <class W>
 class WorldModel {
@@ -246,10 +264,8 @@ class WorldModel {
   }
   bool rests_well() {
     for (unsigned d = 0; d < now_.domain_count; ++d) {
-      const Recovery r = recovery_of(now_, d);
-      if (r.executing == 1 || (r.executing == 0 && r.why != NoRecovery::none)) continue;
-      failure_ = {.domain = d, .executing = r.executing};
-      return false;
+      failure_ = failure_at_rest(now_, d);
+      if (failure_) return false;
     }
     failure_ = {.verdict = rest_judge_.check(now_)};
     return !failure_;

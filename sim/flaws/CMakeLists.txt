@@ -10,6 +10,9 @@ set(behind_flaws
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
   model/methods/stop_judgement.cpp=judge_stop
+  model/node/permission.cpp=refusal_in_adoption
+  model/node/task.cpp=begin_task,step_task
+  model/node/task_choice.cpp=next_task
   fakes/node/migration.cpp=advance
   sim/definitions/stores.cpp=save_before_undefine)
 set(sound "")
@@ -30,7 +33,7 @@ set_source_files_properties(${stepper} ${sound}
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # a member of its archive each
 
 add_library(xvm_flaws OBJECT
-  flawed_feeds.cpp misjudged.cpp ${stepper} ${sound})
+  flawed_controller.cpp flawed_feeds.cpp misjudged.cpp ${stepper} ${sound})
 target_link_libraries(xvm_flaws PUBLIC xvm_build xvm_model xvm_fakes)
 
 # The commands of xvm-sim, without its main, and whatever it links.

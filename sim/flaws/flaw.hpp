@@ -77,6 +77,16 @@ enum class Flaw : std::uint8_t {
   no_save_before_undefine,
   edit_not_reported,
   unclean_end_vetoes,
+  // the node controller
+  hold_ends_unrefreshed,
+  hold_never_reviewed,
+  only_the_holder_rescues,
+  foreign_hold_released,
+  constraint_removed_early,
+  constraint_left_behind,
+  cancel_without_hold,
+  start_never_retried,
+  adoption_boots,
 };
 
 class FlawSet {

@@ -36,22 +36,21 @@ void allow(Exploration& e, std::string_view faults) {
 }  // namespace
 
 Catch catch_by_seeds(const Campaign& campaign, std::string_view trips) {
-  return with_world(campaign.engine, campaign.size, [&]<class W>(CapacityOf<W>) {
-    Catch result;
-    result.repeat =
-        fmt::format("run --seeds {}..{} {}", campaign.first, campaign.last, repeat_words(campaign));
-    for (std::uint64_t seed = campaign.first; seed <= campaign.last; ++seed) {
-      const RunResult r = std::make_unique<Course<W>>(options_for(campaign, seed))->go();
-      result.events += r.events;
-      if (r.ok()) continue;
-      result.by = what_kind(r);
-      if (!result.by.starts_with(trips)) continue;
-      result.is_caught = true;
-      result.repeat = fmt::format("run --seed {} {}", seed, repeat_words(campaign));
-      break;
-    }
-    return result;
-  });
+  Catch result;
+  result.repeat =
+      fmt::format("run --seeds {}..{} {}", campaign.first, campaign.last, repeat_words(campaign));
+  for (std::uint64_t seed = campaign.first; seed <= campaign.last; ++seed) {
+    const RunResult r =
+        with_course(options_for(campaign, seed), [](auto& run) { return run.go(); });
+    result.events += r.events;
+    if (r.ok()) continue;
+    result.by = what_kind(r);
+    if (!result.by.starts_with(trips)) continue;
+    result.is_caught = true;
+    result.repeat = fmt::format("run --seed {} {}", seed, repeat_words(campaign));
+    break;
+  }
+  return result;
 }
 
 Catch catch_by_scenario(const std::string& file, std::string_view trips) {
@@ -141,7 +140,7 @@ constexpr std::array harmless_within{
 Campaign campaign_of(const BySeeds& s) {
   Campaign campaign;
   campaign.last = s.last;
-  campaign.engine = s.engine;
+  campaign.setup = s.setup;
   campaign.size = s.size;
   campaign.fault = s.fault;
   return campaign;
@@ -161,6 +160,13 @@ constexpr PlantedBug harmless(Flaw f, std::string_view rule, std::string_view mi
 using F = Flaw;
 
 constexpr std::string_view s10 = "S10-superseded-boot";
+
+constexpr std::string_view s11 = "S11-healthy-rebooted";
+constexpr std::string_view l2 = "L2: left unwatched";
+
+constexpr BySeeds protected_seeds(std::string_view trips) {
+  return {.trips = trips, .setup = Setup::protect, .last = 200};
+}
 
 constexpr std::array leave_calls_behind{Fault::daemon_freeze, Fault::agent_kill};
 constexpr std::array lose_exports{Fault::admin_emptied, Fault::state_lost};
@@ -183,7 +189,7 @@ constexpr std::array bugs{
          .walks = {"R4: act without"},
          .properties = {"S7-act-of-old-epoch", Engine::pacemaker}}),
     bug(F::boots_unclaimed, "R3", "boots the guest without a claim that says whose it is",
-        {.seeds = {.trips = "S2-defined-twice", .engine = Engine::pacemaker, .last = 160},
+        {.seeds = {.trips = "S2-defined-twice", .setup = Setup::pacemaker, .last = 160},
          .scenario = {"expect web is online on n2",
                       "cluster/frozen-daemon-is-stopped-by-its-emulator.scn"},
          .walks = {"R4: create"},
@@ -198,7 +204,7 @@ constexpr std::array bugs{
         {.scenario = {"S7-act-of-old-epoch", "rules/a-part-without-quorum-claims-nothing.scn"}}),
     bug(F::lost_write_believed, "R4", "goes by a claim that it wrote and that the cluster has lost",
         {.seeds = {.trips = "S7-act-of-old-epoch",
-                   .engine = Engine::pacemaker,
+                   .setup = Setup::pacemaker,
                    .fault = "claim-rolled-back"},
          .scenario = {"S7-act-of-old-epoch", "rules/a-claim-that-was-lost-is-written-again.scn"},
          .search = {"S7-act-of-old-epoch",
@@ -298,7 +304,7 @@ constexpr std::array bugs{
     // --- migration -------------------------------------------------------------------------------
     bug(F::plain_migration, "R7", "lets libvirt set the copy going: the commit is not ours",
         {.seeds = {.trips = "S1b-stale-executes",
-                   .engine = Engine::pacemaker,
+                   .setup = Setup::pacemaker,
                    .fault = "daemon-freeze",
                    .last = 1'000},
          .scenario = {"S1-two-execute", "migration/finish-reply-lost.scn"},
@@ -390,7 +396,7 @@ constexpr std::array bugs{
     bug(F::notice_ignored, "R18", "boots its own version although the cluster knows of a newer one",
         {.scenario = {s10, "disks/a-node-that-missed-a-change-refuses.scn"}}),
     bug(F::version_not_sent, "R18", "keeps a new version of the definition to itself",
-        {.seeds = {.trips = s10, .engine = Engine::pacemaker, .last = 200},
+        {.seeds = {.trips = s10, .setup = Setup::pacemaker, .last = 200},
          .scenario = {s10, "disks/a-pivot-reaches-the-other-nodes.scn"}}),
     bug(F::no_save_before_undefine, "R18", "undefines a guest that changed during its shutdown",
         {.scenario = {s10, "disks/a-pivot-during-the-shutdown-is-saved.scn"},
@@ -399,7 +405,37 @@ constexpr std::array bugs{
         {.seeds = {.trips = s10},
          .scenario = {s10, "disks/an-edit-on-another-node-is-reported.scn"}}),
     bug(F::unclean_end_vetoes, "R18", "refuses every boot after an unclean end",
-        {.seeds = {.trips = "L1-needless-veto"}})};
+        {.seeds = {.trips = "L1-needless-veto"}}),
+    // --- the node controller ---------------------------------------------------------------------
+    bug(F::hold_ends_unrefreshed, "R21",
+        "ends a hold while Pacemaker remembers the failed migration",
+        {.seeds = protected_seeds(s11),
+         .scenario = {s11, "service/a-hold-ends-when-the-guest-can-move.scn"}}),
+    bug(F::hold_never_reviewed, "R21", "leaves a guest unmanaged although it could move by now",
+        {.seeds = protected_seeds(l2),
+         .scenario = {"expect web is online on n2",
+                      "service/a-hold-ends-when-the-guest-can-move.scn"}}),
+    bug(F::only_the_holder_rescues, "R21", "leaves a held guest down when its node has died",
+        {.scenario = {"expect web runs", "service/a-held-guest-fails-over.scn"}}),
+    bug(F::foreign_hold_released, "R21",
+        "manages a guest again that an administrator has unmanaged",
+        {.seeds = protected_seeds("S12-setting-overridden")}),
+    bug(F::constraint_removed_early, "R21",
+        "removes the constraint of `xvm migrate` in mid-migration",
+        {.seeds = protected_seeds(s11),
+         .scenario = {s11, "service/xvm-migrate-leaves-no-constraint.scn"}}),
+    bug(F::constraint_left_behind, "R21",
+        "leaves the constraint of a killed `xvm migrate` for ever",
+        {.seeds = protected_seeds(l2),
+         .scenario = {"expect web is protected",
+                      "service/the-service-finishes-a-killed-xvm-migrate.scn"}}),
+    bug(F::cancel_without_hold, "R16", "aborts a migration while Pacemaker manages the guest",
+        {.scenario = {"expect web is unmanaged",
+                      "service/a-cancelled-migration-keeps-the-guest.scn"}}),
+    bug(F::start_never_retried, "R21", "leaves a guest banned whose storage is back",
+        {.scenario = {"expect web runs", "service/a-start-is-allowed-again.scn"}}),
+    bug(F::adoption_boots, "R21", "boots a guest that has ended while it was adopted",
+        {.scenario = {"S12-booted-by-adoption", "service/an-adoption-boots-nothing.scn"}})};
 
 }  // namespace
 

@@ -63,7 +63,7 @@ Catch catch_by_walks(std::uint64_t last, std::string_view trips);
 // Seeds 1 to `last` of this cluster; one of them must trip it.
 struct BySeeds {
   std::string_view trips{};  // the invariant; empty: this engine claims nothing
-  Engine engine = Engine::gds;
+  Setup setup = Setup::gds;
   ClusterSize size{.nodes = 3, .domains = 1};
   std::string_view fault{};  // alone, as of xvm-sim run --fault; empty: swarms
   std::uint64_t last = 100;

@@ -69,12 +69,12 @@ void hunt_by_explorer(const std::string& name, std::size_t megabytes) {
 
 // Each kind of fault alone, under both cluster managers.
 void hunt_by_seeds(const std::string& name, std::uint64_t last) {
-  for (const Engine engine : {Engine::gds, Engine::pacemaker}) {
+  for (const Setup setup : {Setup::protect, Setup::gds, Setup::pacemaker}) {
     for (const std::string& fault : fault_words()) {
       Campaign campaign;
       campaign.last = last;
       campaign.size = {.nodes = 3, .domains = 1};
-      campaign.engine = engine;
+      campaign.setup = setup;
       campaign.fault = fault;
       show(name, catch_by_seeds(campaign, ""));
     }

@@ -4,6 +4,7 @@
 #include "sim/replay/shrink.hpp"
 #include "sim/view/timeline.hpp"
 #include "sim/view/views.hpp"
+#include "sim/world/protected_setup.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -57,7 +58,7 @@ using explore::Tally;
 
 struct ExploreWords {
   ClusterSize size{.nodes = 2, .domains = 1};
-  std::string engine = "gds";
+  std::string engine = "protect";  // or another Setup
   std::vector<std::string> faults;
   unsigned any_faults = 0;
   bool apart = false;
@@ -88,6 +89,7 @@ bool take_faults(const std::string& word, std::array<std::uint8_t, fault_count>&
   const auto count = static_cast<std::uint8_t>(number[0] - '0');
   if (kind == "all") {
     std::fill_n(faults.begin(), first_definition_fault, count);
+    std::fill(faults.begin() + first_service_fault, faults.end(), count);
     return true;
   }
   if (kind == "definitions") {
@@ -112,6 +114,7 @@ std::string check_fault(const std::string& word) {
 Formation formation_of(const ExploreWords& words) {
   Formation f = alike(words.size);
   f.engine = words.engine == "gds" ? Engine::gds : Engine::pacemaker;
+  if (words.engine == "protect") protect(f);
   if (words.apart && f.domains.size() == 2) {
     f.domains[1].group.affinity_count = 1;
     f.domains[1].group.affinities[0] = {rgm::Affinity::strong_negative, rgm::GroupId{0}};
@@ -129,6 +132,8 @@ Formation formation_of(const ExploreWords& words) {
 Exploration exploration_of(const ExploreWords& words) {
   Exploration e{.formation = formation_of(words), .cold = words.cold};
   for (const std::string& word : words.faults) take_faults(word, e.faults);
+  if (!e.formation.pacemaker.has_service)
+    std::fill(e.faults.begin() + first_service_fault, e.faults.end(), 0);
   const unsigned all = std::accumulate(e.faults.begin(), e.faults.end(), 0u);
   const unsigned any = words.any_faults == 0 ? all : std::min(words.any_faults, all);
   e.any_faults = static_cast<std::uint8_t>(std::min(any, 255u));
@@ -142,9 +147,9 @@ Exploration exploration_of(const ExploreWords& words) {
 
 std::string repeat_words(const ExploreWords& words) {
   return fmt::format(
-      "{} explore --nodes {} --domains {} --engine {}{}{}{}{}{}{}{}{}{}{}", called_as(),
-      words.size.nodes, words.size.domains, words.engine, words.faults.empty() ? "" : " --faults ",
-      fmt::join(words.faults, ","),
+      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}", called_as(), words.size.nodes,
+      words.size.domains, words_for(from_text<Setup>(words.engine).value_or(Setup::protect)),
+      words.faults.empty() ? "" : " --faults ", fmt::join(words.faults, ","),
       words.any_faults == 0 ? std::string() : fmt::format(" --any-faults {}", words.any_faults),
       words.apart ? " --apart" : "", words.voter ? " --voter" : "", words.cold ? " --cold" : "",
       words.on_nodes    ? " --on-nodes"
@@ -182,7 +187,7 @@ void save_path(const ExploreWords& words, const Exploration& e, const Explored& 
   AboutRun about;
   about.version = XVM_VERSION;
   about.name = what_failed(found.failure);
-  about.engine = words.engine;
+  about.engine = to_text(e.formation.engine);
   about.repeat = repeat_words(words);
   explore::follow(e, found.path,
                   {about, [&](const trace::Entry& entry) { entries.push_back(entry); }});
@@ -306,8 +311,11 @@ void add_explore(CLI::App& app, int& exit_code) {
       "violated, 2 wrong use, 3 incomplete");
   command->add_option("--nodes", words->size.nodes, "1 to 3 [2]")->check(CLI::Range(1, 3));
   command->add_option("--domains", words->size.domains, "1 or 2 [1]")->check(CLI::Range(1, 2));
-  command->add_option("--engine", words->engine, "the cluster manager: gds or pacemaker [gds]")
+  command->add_option("--engine", words->engine, "gds, or pacemaker without the service")
       ->check(CLI::IsMember({"gds", "pacemaker"}));
+  command->add_option("--setup", words->engine, "protect: what xvm protect sets up [protect]")
+      ->check(CLI::IsMember({"protect"}))
+      ->excludes("--engine");
   command
       ->add_option("--faults", words->faults,
                    "KIND=COUNT,...: how many of each kind can strike; definitions=1 is one of each "

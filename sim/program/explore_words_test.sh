@@ -16,8 +16,9 @@ found() {
   local bug=$1 what=$2
   shift 2
   rm -rf failures
-  ended 1 "VIOLATED: $what" --plant "$bug" explore "$@"
-  ended 1 "VIOLATED: $what" --plant "$bug" explore "$@" --follow failures/explored-2x1-gds.path
+  ended 1 "VIOLATED: $what" --plant "$bug" explore --engine gds "$@"
+  ended 1 "VIOLATED: $what" --plant "$bug" explore --engine gds "$@" \
+    --follow failures/explored-2x1-gds.path
   grep -q "$what" failures/explored-2x1-gds.html || miss "the page of $bug does not name $what"
 }
 # ... and the scenario fails in the same way, but for the shipped machine.

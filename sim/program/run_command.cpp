@@ -44,6 +44,7 @@ void Totals::add(const RunResult& r) {
   excused_overlaps += r.excused_overlaps;
   migrations += r.migrations;
   add_to(boots, r.boots);
+  add_to(reboots, r.reboots);
   add_to(ended, r.ended);
   add_to(failed, r.failed);
   add_to(struck, r.struck);
@@ -64,6 +65,7 @@ std::string text_of(const Totals& t) {
   text += "\n";
   text += counts_text<Fault>("faults", t.struck);
   text += counts_text<BootFinding>("boots, current or with their excuse (S10)", t.boots);
+  text += counts_text<RebootCause>("guests stopped while healthy, by cause (S11)", t.reboots);
   text += counts_text<NoRecovery>("executed nowhere when left alone, because", t.left_alone);
   text += counts_text<NoRecovery>("executes nowhere in the end, because", t.unrecovered);
   return text;
@@ -121,7 +123,6 @@ std::string save_again(const Campaign& c, const RunOptions& options) {
   return save_failure(options, watch.done(), r, c.save);
 }
 
-template <class W>
 struct Runner {
   const Campaign& c;
   Progress progress{};
@@ -131,18 +132,21 @@ struct Runner {
   // False: nothing further is to be run.
   bool run(std::uint64_t seed) {
     const RunOptions options = options_for(c, seed);
-    const auto course = std::make_unique<Course<W>>(options);
-    const RunResult r =
-        c.trace ? run_traced(*course, about_seed(c, options), c.trace) : course->go();
+    return with_course(options, [&](auto& course) { return run(course, options); });
+  }
+  template <class W>
+  bool run(Course<W>& course, const RunOptions& options) {
+    const RunResult r = c.trace ? run_traced(course, about_seed(c, options), c.trace) : course.go();
     totals.add(r);
     progress.add(r);
     if (c.tells_events) {
-      for (std::size_t i = 0; i < course->count(); ++i)
-        fmt::print("{}\n", line_of(course->at(i), W::engine));
+      for (std::size_t i = 0; i < course.count(); ++i)
+        fmt::print("{}\n", line_of(course.at(i), W::engine));
     }
-    if (!r.ok() && !note_failure(*course, options, r)) return false;
+    if (!r.ok() && !note_failure(course, options, r)) return false;
     return c.seconds <= 0 || progress.seconds() < c.seconds;
   }
+  template <class W>
   bool note_failure(const Course<W>& course, const RunOptions& options, const RunResult& r) {
     const auto [kind, is_new] = failures.try_emplace(what_kind(r), 0);
     ++kind->second;
@@ -184,12 +188,12 @@ RunOptions options_for(const Campaign& c, std::uint64_t seed) {
   const RunOptions o = c.fault.empty()     ? draw_options(seed, c.size)
                        : c.fault == "none" ? draw_quiet(seed, c.size)
                                            : draw_one_fault(seed, fault_called(c.fault), c.size);
-  return c.engine == Engine::gds ? o : under_pacemaker(o);
+  return with_setup(o, c.setup.value_or(usual_setup(seed)));
 }
 
 std::string repeat_words(const Campaign& c) {
   return fmt::format("--nodes {} --domains {}{}{}", c.size.nodes, c.size.domains,
-                     c.engine == Engine::gds ? "" : " --engine pacemaker",
+                     c.setup ? " " + words_for(*c.setup) : "",
                      c.fault.empty() ? "" : " --fault " + c.fault);
 }
 
@@ -200,12 +204,10 @@ std::vector<std::string> fault_words() {
 }
 
 int run_campaign(const Campaign& c) {
-  return with_world(c.engine, c.size, [&]<class W>(CapacityOf<W>) {
-    Runner<W> runner{c};
-    std::uint64_t seed = c.first;
-    while (runner.run(seed) && seed != c.last) ++seed;
-    return runner.finish();
-  });
+  Runner runner{c};
+  std::uint64_t seed = c.first;
+  while (runner.run(seed) && seed != c.last) ++seed;
+  return runner.finish();
 }
 
 // --- run command ---------------------------------------------------------------------------------
@@ -216,7 +218,7 @@ struct RunWords {
   Campaign campaign{};
   std::string trace;
   std::string seeds;
-  std::string engine = "gds";
+  std::string setup;
   std::uint64_t seed = 0;
 };
 
@@ -258,8 +260,13 @@ void add_run(CLI::App& app, int& exit_code) {
   many->excludes(one);
   run->add_option("--nodes", c.size.nodes, "1 to 16 [3]")->check(CLI::Range(1, 16));
   run->add_option("--domains", c.size.domains, "1 to 64 [3]")->check(CLI::Range(1, 64));
-  run->add_option("--engine", words->engine, "the cluster manager: gds or pacemaker [gds]")
-      ->check(CLI::IsMember({"gds", "pacemaker"}));
+  auto* engine = run->add_option("--engine", words->setup, "gds, or pacemaker without the service");
+  engine->check(CLI::IsMember({"gds", "pacemaker"}));
+  run->add_option("--setup", words->setup,
+                  "protect: what xvm protect sets up; varied: other settings [half of the seeds "
+                  "protect, a quarter varied, a quarter gds]")
+      ->check(CLI::IsMember({"protect", "varied"}))
+      ->excludes(engine);
   run->add_option("--time", c.seconds,
                   "stop after so many seconds of real time; new seeds unless they are given")
       ->check(CLI::PositiveNumber());
@@ -272,7 +279,7 @@ void add_run(CLI::App& app, int& exit_code) {
   run->add_flag("--go-on", c.goes_on, "do not stop at a failure: count each kind of them");
   run->callback([words, one, many, &exit_code] {
     Campaign campaign = words->campaign;
-    campaign.engine = words->engine == "gds" ? Engine::gds : Engine::pacemaker;
+    campaign.setup = from_text<Setup>(words->setup);
     if (*one) {
       campaign.first = campaign.last = words->seed;
     } else if (*many) {

@@ -17,6 +17,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -56,6 +57,7 @@ struct Totals {
   std::uint64_t overtaken_acts = 0;
   std::uint64_t excused_overlaps = 0;
   std::array<std::uint64_t, enum_count<BootFinding>> boots{};
+  std::array<std::uint64_t, enum_count<RebootCause>> reboots{};
   std::uint64_t migrations = 0;
   std::array<std::uint64_t, enum_count<Method>> ended{};
   std::array<std::uint64_t, enum_count<Method>> failed{};
@@ -102,7 +104,7 @@ struct Campaign {
   std::uint64_t first = 1;
   std::uint64_t last = 100;
   ClusterSize size{};
-  Engine engine = Engine::gds;
+  std::optional<Setup> setup{};   // none: usual_setup() of each seed
   double seconds = 0;             // of real time; 0: no limit
   std::string fault;              // a kind of fault, "none", or empty: swarms
   bool goes_on = false;           // after a failure
@@ -116,6 +118,15 @@ bool parse_seeds(const std::string& text, Campaign& campaign);
 
 // Everything that a seed of the campaign draws.
 RunOptions options_for(const Campaign& campaign, std::uint64_t seed);
+
+// Calls use(course) with a run of those options, in the smallest world that fits.
+template <class Use>
+auto with_course(const RunOptions& options, Use&& use) {
+  const Formation& f = options.formation;
+  return with_world(f.engine, size_of(f), [&]<class W>(CapacityOf<W>) {
+    return use(*std::make_unique<Course<W>>(options));
+  });
+}
 
 // The options of xvm-sim run that repeat a seed, after --seed N.
 std::string repeat_words(const Campaign& campaign);
@@ -198,9 +209,9 @@ template <PacemakerWorld W>
 std::string group_text(const W& w, unsigned domain) {
   const pacemaker::Resource& r = w.pacemaker.resources[domain];
   const pacemaker::Side& side = w.pacemaker.parts[0];
-  return fmt::format("resource preferred {} bans {:#x}{}{}; dc {}{}{}", node_text(r.preferred),
-                     r.bans.bits(), r.enabled ? "" : " disabled", r.managed ? "" : " unmanaged",
-                     node_text(side.dc), side.busy ? " busy" : "",
+  return fmt::format("resource preferred {} bans {:#x}{} hold {}; dc {}{}{}",
+                     node_text(r.preferred), r.bans.bits(), r.enabled ? "" : " disabled",
+                     to_text(hold_of(w, domain)), node_text(side.dc), side.busy ? " busy" : "",
                      side.quorate ? "" : " no quorum");
 }
 

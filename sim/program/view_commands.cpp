@@ -19,18 +19,16 @@ AboutRun about_seed(const Campaign& c, const RunOptions& options) {
   AboutRun about;
   about.version = XVM_VERSION;
   about.name = fmt::format("seed {}", options.seed);
-  about.engine = std::string(to_text(c.engine));
+  about.engine = std::string(to_text(options.formation.engine));
   about.repeat = fmt::format("{} run --seed {} {}", called_as(), options.seed, repeat_words(c));
   about.drawn = text_of(options);
   return about;
 }
 
 RunResult trace_first_seed(const Campaign& c, const EntrySink& sink) {
-  return with_world(c.engine, c.size, [&]<class W>(CapacityOf<W>) {
-    const RunOptions options = options_for(c, c.first);
-    const auto course = std::make_unique<Course<W>>(options);
-    return run_traced(*course, about_seed(c, options), sink);
-  });
+  const RunOptions options = options_for(c, c.first);
+  return with_course(
+      options, [&](auto& course) { return run_traced(course, about_seed(c, options), sink); });
 }
 
 // --- source --------------------------------------------------------------------------------------
@@ -45,6 +43,10 @@ void ViewSource::add_to(CLI::App& command) {
       ->check(CLI::IsMember({"gds", "gds-80", "pacemaker"}));
   auto* seed = command.add_option("--seed", seed_, "run this seed instead");
   seed->excludes(files);
+  command.add_option("--setup", engine_, "of the seed: protect or varied")
+      ->check(CLI::IsMember({"protect", "varied"}))
+      ->needs(seed)
+      ->excludes("--engine");
   command.add_option("--nodes", campaign_.size.nodes, "of the seed: 1 to 16 [3]")
       ->check(CLI::Range(1, 16))
       ->needs(seed);
@@ -104,7 +106,7 @@ std::optional<std::vector<trace::Entry>> ViewSource::load_entries() const {
   }
   Campaign campaign = campaign_;
   campaign.first = campaign.last = *seed_;
-  if (engine_ == "pacemaker") campaign.engine = Engine::pacemaker;
+  if (!engine_.empty()) campaign.setup = from_text<Setup>(engine_).value_or(Setup::gds);
   std::vector<trace::Entry> entries;
   trace_first_seed(campaign, [&](const trace::Entry& e) { entries.push_back(e); });
   return entries;

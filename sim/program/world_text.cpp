@@ -10,6 +10,12 @@ std::string word(Engine engine, std::uint8_t detail) {
                                            : to_text(static_cast<OfPacemaker>(detail)));
 }
 
+// Empty: there is none.
+std::string reason_of(const RunResult& r) {
+  if (r.lapse != Lapse::none) return std::string(to_text(r.lapse));
+  return r.unfit_reason == NoRecovery::none ? "" : std::string(to_text(r.unfit_reason));
+}
+
 }  // namespace
 
 std::string line_of(const Happened& h, Engine engine) {
@@ -21,6 +27,10 @@ std::string line_of(const Happened& h, Engine engine) {
     return text + std::string(to_text(static_cast<fakes::Ask>(c.detail)));
   if (c.kind == Kind::change || c.kind == Kind::announced_change) {
     return text + std::string(to_text(static_cast<Alteration>(c.detail)));
+  }
+  if (c.kind == Kind::task_step || c.kind == Kind::task_timeout) {
+    return text + fmt::format("{}: {}", to_text(static_cast<Process>(c.slot)),
+                              to_text(static_cast<node::Request>(c.detail)));
   }
   if (c.kind == Kind::expire) return text + std::string(to_text(static_cast<Timer>(c.detail)));
   if (c.kind == Kind::turn) return text + std::string(to_text(static_cast<fakes::Turn>(c.detail)));
@@ -40,16 +50,15 @@ std::string what_failed(const RunResult& r) {
     return fmt::format("{} of {}{}", name_of(r.verdict), domain_name(r.verdict.domain),
                        n == NodeId::none ? std::string() : " on " + node_text(n));
   }
-  const bool has_reason = r.unfit_reason != NoRecovery::none;
+  const std::string reason = reason_of(r);
   return fmt::format("{} ({}{})", to_text(r.unfit), domain_name(r.unfit_domain),
-                     has_reason ? fmt::format(": {}", to_text(r.unfit_reason)) : std::string());
+                     reason.empty() ? "" : ": " + reason);
 }
 
 std::string what_kind(const RunResult& r) {
   if (r.verdict) return std::string(name_of(r.verdict));
-  const bool has_reason = r.unfit_reason != NoRecovery::none;
-  return fmt::format("{}{}", to_text(r.unfit),
-                     has_reason ? fmt::format(" ({})", to_text(r.unfit_reason)) : std::string());
+  const std::string reason = reason_of(r);
+  return fmt::format("{}{}", to_text(r.unfit), reason.empty() ? "" : " (" + reason + ")");
 }
 
 }  // namespace xvm::sim

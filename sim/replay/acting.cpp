@@ -89,6 +89,10 @@ class Act {
       return unless(c_.allows(choice_), fmt::format("the state of {} on {} does not allow it",
                                                     domain(), name(f_.node)));
     }
+    if (is_of_controller(choice_.kind)) {
+      return unless(c_.allows(choice_),
+                    "the service does not run there, or the guest's state does not allow it");
+    }
     switch (choice_.kind) {
       case Kind::command: return obstacle_to_command();
       case Kind::by_hand:

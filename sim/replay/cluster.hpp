@@ -11,7 +11,7 @@
 #include "sim/world/call.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/judge.hpp"
-#include "sim/world/recovery.hpp"
+#include "sim/world/protection.hpp"
 
 #include <functional>
 #include <span>
@@ -121,6 +121,9 @@ class Cluster {
   virtual bool allows(const Choice&) const { return false; }
   virtual Xml live_xml(unsigned /*domain*/, NodeId) const { return {}; }
   virtual unsigned reported_edit(unsigned /*domain*/) const { return 0; }
+  // Of the service, which only a simulated cluster shows.
+  virtual bool is_held(unsigned /*domain*/) const { return false; }
+  virtual Lapse lapse(unsigned /*domain*/) const { return Lapse::none; }
 };
 
 // --- diary ---------------------------------------------------------------------------------------

@@ -103,6 +103,12 @@ Options cluster_options(const PacemakerForm& f) {
   const auto seconds = [](std::uint16_t ms) { return static_cast<std::uint16_t>(ms / 1000); };
   options.set(token, seconds(f.cluster.token_ms), seconds(usual.token_ms));
   options.set(records, static_cast<std::uint8_t>(f.cluster.claims), 0);
+  options.set(service, f.has_service, 0);
+  options.set(wait_for_events, f.waits_for_events, 0);
+  options.set(location_scores, f.has_location_scores ? 0 : 1, 0);
+  options.set(migration_threshold, f.migration_threshold, 0);
+  options.set(failure_timeout, f.failure_timeout_s, 0);
+  options.set(multiple_active, static_cast<std::uint16_t>(f.multiple_active), 0);
   return options.all;
 }
 
@@ -113,11 +119,10 @@ Scenario header_of(const RunOptions& o) {
   Scenario s;
   s.name = fmt::format("a run of seed {}", o.seed);
   s.description = "Faults, repairs and commands of a seeded run, each at its moment.";
-  s.origin = fmt::format("xvm-sim run --seed {} --nodes {} --domains {}", o.seed, f.node_count,
-                         f.domains.size());
+  s.origin = fmt::format("xvm-sim run --seed {} --nodes {} --domains {} {}", o.seed, f.node_count,
+                         f.domains.size(), words_for(o.setup));
   s.engines = {EngineWord::gds};
   if (f.engine == Engine::pacemaker) {
-    s.origin += " --engine pacemaker";
     s.engines = {EngineWord::pacemaker};
     s.cluster = cluster_options(f.pacemaker);
   }
@@ -148,6 +153,9 @@ std::string failed_kind(const RunResult& r, const Scenario& s) {
   if (r.ok()) return {};
   if (r.verdict) return std::string(name_of(r.verdict));
   if (r.unfit == Unfit::stands_still) return "expect all is quiet";
+  if (r.unfit == Unfit::unwatched) {
+    return fmt::format("expect {} is protected", s.domains[r.unfit_domain].name);
+  }
   return because(fmt::format("expect {} runs", s.domains[r.unfit_domain].name), r.unfit_reason);
 }
 
@@ -155,7 +163,7 @@ std::string failed_kind(const RunResult& r, const Scenario& s) {
 Statement ending(const RunResult& r) {
   Condition expected{ConditionWord::all_quiet, {}};
   if (r.unfit != Unfit::stands_still) {
-    expected.word = ConditionWord::runs;
+    expected.word = r.unfit == Unfit::unwatched ? ConditionWord::is_protected : ConditionWord::runs;
     expected.with.domain = r.unfit_domain;
   }
   return {{}, {TriggerKind::at, r.simulated_us, {}}, Expectation{Scope::now, {expected}}};

@@ -3,6 +3,7 @@
 #include "sim/replay/world_cluster.hpp"
 #include "sim/scenario/parse.hpp"
 #include "sim/timed/run.hpp"
+#include "sim/world/protected_setup.hpp"
 
 #include <fmt/format.h>
 
@@ -99,8 +100,14 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
   }
 }
 
+bool has_protected_setup(const Scenario& s, EngineWord engine) {
+  const auto says_so = [](const Option& o) { return o.word == setup && o.number == 1; };
+  return engine == EngineWord::pacemaker && std::ranges::any_of(s.cluster, says_so);
+}
+
 DomainForm form_of(const Scenario& s, const DomainLine& line, EngineWord engine) {
   DomainForm f;
+  if (has_protected_setup(s, engine)) protect(f);
   prefer_nodes(f.group, s, {});
   if (engine == EngineWord::gds_80) f.group.form = rgm::Form::sunw_gds;
   for (const Option& o : s.group) set_group(f.group, o);
@@ -125,6 +132,14 @@ void set_cluster(PacemakerForm& f, const Option& o) {
       f.cluster.token_ms = static_cast<std::uint16_t>(std::min(o.number * 1000u, most_ms));
       return;
     case records: f.cluster.claims = static_cast<pacemaker::Claims>(o.number); return;
+    case service: f.has_service = o.number == 1; return;
+    case wait_for_events: f.waits_for_events = o.number == 1; return;
+    case location_scores: f.has_location_scores = o.number == 0; return;
+    case migration_threshold: f.migration_threshold = o.number; return;
+    case failure_timeout: f.failure_timeout_s = o.number; return;
+    case multiple_active:
+      f.multiple_active = static_cast<pacemaker::MultipleActive>(o.number);
+      return;
     default: return;
   }
 }
@@ -146,6 +161,7 @@ RunOptions options_for(const Scenario& s, EngineWord engine, std::uint64_t seed)
   if (engine == EngineWord::pacemaker) o.formation.engine = Engine::pacemaker;
   // As in the recordings, whose machine was busy: one action at a time.
   o.formation.pacemaker.cluster.batch_limit = 1;
+  if (has_protected_setup(s, engine)) o.formation.pacemaker = protected_cluster();
   for (const Option& option : s.cluster) set_cluster(o.formation.pacemaker, option);
   for (const DomainLine& line : s.domains) o.formation.domains.push_back(form_of(s, line, engine));
   return o;

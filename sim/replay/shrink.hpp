@@ -198,6 +198,11 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::admin_lost_here:
     case Kind::admin_stale:
     case Kind::admin_emptied:
+    case Kind::xvm_migrate:
+    case Kind::xvm_cancel:
+    case Kind::kill_command:
+    case Kind::kill_service:
+    case Kind::stop_pacemaker:
     case Kind::kill_corosync:
     case Kind::respawn: return true;
     case Kind::life: {

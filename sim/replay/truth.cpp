@@ -254,6 +254,8 @@ bool Truth::holds(const Condition& c) const {
       return xml != Xml{} && (c.word == uses_image ? xml.image : xml.edit) == c.with.number;
     }
     case edit_reported: return cluster_.reported_edit(c.with.domain) == c.with.number;
+    case is_held: return cluster_.is_held(c.with.domain);
+    case is_protected: return cluster_.lapse(c.with.domain) == Lapse::none;
     case no_recovery: return executing(c.with.domain) == 0;
     default: break;
   }
@@ -360,6 +362,8 @@ std::string Truth::found(const Condition& c) const {
       if (xml == Xml{}) return places_text(domain);
       return fmt::format("image {} and edit {}", xml.image, xml.edit);
     }
+    case is_held: return cluster_.is_held(domain) ? "a hold" : "no hold";
+    case is_protected: return fmt::format("lapse: {}", to_text(cluster_.lapse(domain)));
     case edit_reported: return fmt::format("edit {} reported", cluster_.reported_edit(domain));
     default: break;
   }

@@ -27,6 +27,8 @@ constexpr Work work_of(pacemaker::Op op) {
     case pacemaker::Op::monitor: return Work::monitor;
     case pacemaker::Op::migrate_to: return Work::migrate_to;
     case pacemaker::Op::migrate_from: return Work::migrate_from;
+    case pacemaker::Op::reconcile: return Work::reconcile;
+    case pacemaker::Op::adopt: return Work::adopt;
     default: return Work::probe;
   }
 }
@@ -143,7 +145,9 @@ class WorldCluster final : public Cluster, private RunWatch<W> {
   GroupWord group(unsigned domain, NodeId n) const override {
     return group_at_node(world(), domain, n);
   }
-  bool group_moves(unsigned domain) const override { return !is_idle(world(), domain); }
+  bool group_moves(unsigned domain) const override {
+    return !is_idle(world(), domain) || has_task(world(), domain);
+  }
   bool is_unclean(NodeId n) const override { return is_unclean_node(world(), n); }
   bool membership_changes() const override {
     for (unsigned i = 0; i < world().node_count; ++i) {
@@ -153,7 +157,17 @@ class WorldCluster final : public Cluster, private RunWatch<W> {
   }
   NoRecovery why_not_running(unsigned domain) override { return why_nowhere(world(), domain); }
   std::vector<Choice> repairs() override;
-  bool allows(const Choice& choice) const override { return can_befall(world(), choice); }
+  bool allows(const Choice& choice) const override {
+    return is_of_controller(choice.kind) ? controller_allows(world(), choice)
+                                         : can_befall(world(), choice);
+  }
+  bool is_held(unsigned domain) const override {
+    if constexpr (PacemakerWorld<W>) return is_ours(hold_of(world(), domain));
+    return false;
+  }
+  Lapse lapse(unsigned domain) const override {
+    return lapse_of(*std::make_unique<W>(world()), domain);
+  }
   Xml live_xml(unsigned domain, NodeId n) const override {
     return world().domains[domain].definitions.nodes[index(n)].live;
   }

@@ -162,7 +162,7 @@ TEST(RubbishOfAnyKind, IsUnderstoodOrRefusedInOneLine) {
     if (row.under != Under::pacemaker) whole += "at 5 s: " + filled(row.shape, row.under) + "\n";
   }
   for (const ConditionRow& row : condition_rows()) {
-    whole += "expect " + filled(row.shape, row.under) + "\n";
+    if (row.under != Under::pacemaker) whole += "expect " + filled(row.shape, row.under) + "\n";
   }
   const std::string text = with_header(whole + "timeline:\n  n1 x\n");
   ASSERT_EQ(complaint(text), "");

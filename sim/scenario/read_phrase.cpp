@@ -149,8 +149,7 @@ void check_under(const Scenario& s, std::size_t line, std::string_view shape, Un
 
 Under where_is(Work w) {
   if (w == Work::start || w == Work::stop || w == Work::probe) return Under::both;
-  const bool pacemaker = w == Work::monitor || w == Work::migrate_to || w == Work::migrate_from;
-  return pacemaker ? Under::pacemaker : Under::gds;
+  return w == Work::validate || w == Work::boot ? Under::gds : Under::pacemaker;
 }
 
 void check_methods(const Scenario& s, std::size_t line, const Filling& f) {

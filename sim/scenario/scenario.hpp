@@ -80,6 +80,13 @@ enum class OptionWord : std::uint8_t {
   batch_limit,
   token,
   records,
+  setup,
+  service,
+  wait_for_events,
+  location_scores,
+  migration_threshold,
+  failure_timeout,
+  multiple_active,
 };
 
 enum class ValueKind : std::uint8_t {

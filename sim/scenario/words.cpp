@@ -62,6 +62,8 @@ constexpr std::array conditions{
     ConditionRow{uses_image, "DOMAIN uses image NUMBER on NODE", "it is active there with this image; the first is 1, and each new one gets the next number"},
     ConditionRow{has_edit, "DOMAIN has edit NUMBER on NODE", "it is active there, and this is the last edit of its definition; 0: none"},
     ConditionRow{edit_reported, "DOMAIN has edit NUMBER reported", "the last edit that the agent has reported as not applied; 0: none"},
+    ConditionRow{is_held, "DOMAIN is unmanaged by the agent", "the agent has a hold on it", pacemaker},
+    ConditionRow{is_protected, "DOMAIN is protected", "L2: it runs, is monitored and is managed, or a person has seen to it that it is not", pacemaker},
     ConditionRow{all_quiet, "all is quiet", "no method but probes, no migration and no call is under way, no group moves, nobody is to be fenced or to join"},
     ConditionRow{no_recovery, "no recovery of DOMAIN because EXCUSE", "with `expect` alone: it need not run at the end of the file, and does not; nothing is repaired then"},
 };
@@ -253,6 +255,12 @@ constexpr std::array deeds{
     DeedRow{storage_in_use, "storage of DOMAIN on NODE is primary elsewhere", "DRBD still shows a peer as Primary", both, is(Kind::hindrance, Reason::mirror_in_use), storage_ready, simulated},
     DeedRow{storage_behind, "storage of DOMAIN on NODE is behind", "its DRBD side is not connected and up to date", both, is(Kind::hindrance, Reason::mirror_behind), storage_ready, simulated},
     DeedRow{storage_ready, "storage of DOMAIN on NODE is ready", "... and no longer: it can boot there", both, is(Kind::hindrance, Reason::none), nothing, simulated},
+    DeedRow{xvm_migrate, "xvm migrate DOMAIN to NODE", "the command begins on the first node where the service runs", pacemaker, is(Kind::xvm_migrate), nothing, simulated},
+    DeedRow{xvm_cancel, "xvm cancel migration of DOMAIN", "`xvm migrate --cancel` begins there, in place of an `xvm migrate` that still waits", pacemaker, is(Kind::xvm_cancel), nothing, simulated},
+    DeedRow{kill_xvm, "kill xvm of DOMAIN", "SIGKILL to that command", pacemaker, is(Kind::kill_command), nothing, simulated},
+    DeedRow{kill_service, "kill ha-xvm on NODE", "SIGKILL to the service and its methods; systemd restarts it after 10 s", pacemaker, is(Kind::kill_service), nothing, simulated},
+    DeedRow{stop_pacemaker, "stop pacemaker on NODE", "`systemctl stop pacemaker`: our holds there end, and the node leaves", pacemaker, is(Kind::stop_pacemaker), start_pacemaker, simulated},
+    DeedRow{start_pacemaker, "start pacemaker on NODE", "... and joins again, also after `kill corosync`", pacemaker, is(Kind::start_corosync), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on
@@ -315,6 +323,13 @@ constexpr std::array options{
     OptionRow{batch_limit, "batch-limit", Place::cluster, count, "", "Pacemaker: how many actions go on at once; default 1, as in the recordings, whose machine was busy; 0: any number"},
     OptionRow{token, "token", Place::cluster, duration, "", "Corosync: how long a silent node is waited for"},
     OptionRow{records, "records", Place::cluster, choice, "folder|cluster|nodes", "Pacemaker: where claims are kept; `nodes`: in node attributes; `cluster`: in its configuration, with quorum alone"},
+    OptionRow{setup, "setup", Place::cluster, choice, "none|protect", "Pacemaker: `protect` makes all that `xvm protect` sets up the default of the other options"},
+    OptionRow{service, "service", Place::cluster, choice, "no|yes", "Pacemaker: the service ha-xvm runs on every node, and S11, S12 and L2 are judged"},
+    OptionRow{wait_for_events, "wait-for-events", Place::cluster, choice, "no|yes", "Pacemaker: the monitor sees a change at once"},
+    OptionRow{location_scores, "location-scores", Place::cluster, choice, "yes|no", "Pacemaker: the order of a node list gives location scores"},
+    OptionRow{migration_threshold, "migration-threshold", Place::cluster, count, "", "Pacemaker: monitor failures on a node that ban a guest from it"},
+    OptionRow{failure_timeout, "failure-timeout", Place::cluster, duration, "", "Pacemaker: when failures expire"},
+    OptionRow{multiple_active, "multiple-active", Place::cluster, choice, "stop_start|stop_unexpected|block", "Pacemaker"},
 };
 
 constexpr std::array keys{
@@ -336,7 +351,7 @@ constexpr std::array keys{
 };
 // clang-format on
 
-static_assert(is_one_row_each<&OptionRow::word, records>(options));
+static_assert(is_one_row_each<&OptionRow::word, multiple_active>(options));
 static_assert(is_one_row_each<&KeyRow::key, Key::storm>(keys));
 
 }  // namespace

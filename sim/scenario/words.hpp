@@ -143,6 +143,13 @@ enum class DeedWord : std::uint8_t {
   storage_in_use,
   storage_behind,
   storage_ready,
+  // the service and the commands of xvm
+  xvm_migrate,
+  xvm_cancel,
+  kill_xvm,
+  kill_service,
+  stop_pacemaker,
+  start_pacemaker,
   nothing,
 };
 
@@ -201,6 +208,9 @@ enum class ConditionWord : std::uint8_t {
   uses_image,
   has_edit,
   edit_reported,
+  // the service
+  is_held,
+  is_protected,
   // all
   all_quiet,
   no_recovery,
@@ -231,6 +241,8 @@ enum class Work : std::uint8_t {
   monitor,
   migrate_to,
   migrate_from,
+  reconcile,
+  adopt,
 };
 
 // What a method asks of hypervisors, of ADMIN, of the cluster manager and of its own host.
@@ -359,8 +371,9 @@ struct EnumText<sim::Hole> {
 static_assert(enum_count<sim::Hole> == static_cast<std::size_t>(sim::Hole::obstacle) + 1);
 template <>
 struct EnumText<sim::Work> {
-  static constexpr std::array text{"validate"sv, "start"sv,   "stop"sv,       "probe"sv,
-                                   "boot"sv,     "monitor"sv, "migrate_to"sv, "migrate_from"sv};
+  static constexpr std::array text{"validate"sv,  "start"sv,   "stop"sv,       "probe"sv,
+                                   "boot"sv,      "monitor"sv, "migrate_to"sv, "migrate_from"sv,
+                                   "reconcile"sv, "adopt"sv};
 };
-static_assert(enum_count<sim::Work> == static_cast<std::size_t>(sim::Work::migrate_from) + 1);
+static_assert(enum_count<sim::Work> == static_cast<std::size_t>(sim::Work::adopt) + 1);
 }  // namespace xvm

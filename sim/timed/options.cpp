@@ -2,6 +2,7 @@
 
 #include "model/machine/dice.hpp"
 #include "sim/world/faults.hpp"
+#include "sim/world/protected_setup.hpp"
 
 #include <fmt/format.h>
 
@@ -131,13 +132,41 @@ std::string domain_text(const DomainForm& f) {
 std::string pacemaker_text(const PacemakerForm& f) {
   return fmt::format(
       "\n  pacemaker: stickiness={} token-ms={} migration-limit={} no-quorum-policy={} "
-      "records={}",
+      "records={}{}",
       f.stickiness, f.cluster.token_ms, f.cluster.migration_limit,
       to_text(f.cluster.no_quorum_policy),
-      std::array{"folder", "cluster", "nodes"}[static_cast<std::size_t>(f.cluster.claims)]);
+      std::array{"folder", "cluster", "nodes"}[static_cast<std::size_t>(f.cluster.claims)],
+      f.has_service ? fmt::format(" service=yes migration-threshold={} failure-timeout={} "
+                                  "multiple-active={} wait-for-events={}",
+                                  f.migration_threshold, f.failure_timeout_s,
+                                  to_text(f.multiple_active), f.waits_for_events)
+                    : "");
 }
 
 std::uint32_t& mean_of(RunOptions& o, Fault f) { return o.mean_s[static_cast<std::size_t>(f)]; }
+
+bool is_swarm(const RunOptions& o) {
+  return std::count_if(o.mean_s.begin(), o.mean_s.end(), [](auto s) { return s != 0; }) > 2;
+}
+
+void vary_settings(PacemakerForm& form, Dice& dice) {
+  const PacemakerForm advised = protected_cluster();
+  form.has_service = true;
+  form.waits_for_events = dice.percent(70);
+  if (dice.coin()) form.multiple_active = advised.multiple_active;
+  if (dice.coin()) form.migration_threshold = advised.migration_threshold;
+  if (dice.coin() || form.migration_threshold != 0)
+    form.failure_timeout_s = advised.failure_timeout_s;
+}
+
+void draw_service_faults(RunOptions& o, Dice& dice) {
+  if (mean_of(o, Fault::xvm_cancel) != 0) mean_of(o, Fault::xvm_migrate) = 200;
+  if (!is_swarm(o)) return;
+  for (std::size_t f = first_service_fault; f < fault_kinds; ++f) {
+    if (dice.percent(swarm_percent(static_cast<Fault>(f))))
+      o.mean_s[f] = mean_between_faults_s(dice);
+  }
+}
 
 }  // namespace
 
@@ -174,6 +203,7 @@ RunOptions draw_one_fault(std::uint64_t seed, Fault fault, ClusterSize size) {
 
 RunOptions under_pacemaker(RunOptions o) {
   Dice dice(o.seed ^ 0x70636d6bu);
+  o.setup = Setup::pacemaker;
   o.formation.engine = Engine::pacemaker;
   PacemakerForm& form = o.formation.pacemaker;
   form.stickiness = dice.pick(std::array<pacemaker::Score, 3>{0, 1, 100});
@@ -182,19 +212,37 @@ RunOptions under_pacemaker(RunOptions o) {
   if (dice.percent(25)) form.cluster.no_quorum_policy = pacemaker::NoQuorumPolicy::freeze;
   std::uint32_t& rollbacks_s = mean_of(o, Fault::claim_rolled_back);
   const bool keeps_claims = dice.percent(50) || rollbacks_s != 0;
-  const auto kinds = std::count_if(o.mean_s.begin(), o.mean_s.end(), [](auto s) { return s != 0; });
-  const bool is_swarm = kinds > 2;
+  const bool has_many = is_swarm(o);
   // Only a node that is unclean can be confirmed dead.
-  if (!is_swarm && mean_of(o, Fault::false_fencing) != 0) {
+  if (!has_many && mean_of(o, Fault::false_fencing) != 0) {
     mean_of(o, Fault::isolate) = mean_of(o, Fault::fencing_fails) = 200;
   }
-  if (keeps_claims && is_swarm && dice.percent(30)) rollbacks_s = mean_between_faults_s(dice);
+  if (keeps_claims && has_many && dice.percent(30)) rollbacks_s = mean_between_faults_s(dice);
   // The configuration has claims only until every node is upgraded.
   if (keeps_claims) {
     form.cluster.claims =
         dice.percent(75) ? pacemaker::Claims::nodes : pacemaker::Claims::configuration;
   }
   return o;
+}
+
+RunOptions with_setup(RunOptions o, Setup setup) {
+  if (setup == Setup::gds) return o;
+  Dice dice(o.seed ^ 0x70726f74u);
+  if (setup != Setup::pacemaker) draw_service_faults(o, dice);
+  o = under_pacemaker(o);
+  o.setup = setup;
+  if (setup == Setup::varied) vary_settings(o.formation.pacemaker, dice);
+  if (setup == Setup::protect) {
+    const std::uint16_t token_ms = o.formation.pacemaker.cluster.token_ms;
+    protect(o.formation);
+    o.formation.pacemaker.cluster.token_ms = token_ms;
+  }
+  return o;
+}
+
+std::string words_for(Setup setup) {
+  return fmt::format("{} {}", setup < Setup::protect ? "--engine" : "--setup", to_text(setup));
 }
 
 std::string text_of(const RunOptions& o) {

@@ -29,8 +29,20 @@ struct Pace {
   std::uint8_t slow_repairs = 1;
 };
 
+// The cluster of a seed. The first two have no service.
+enum class Setup : std::uint8_t { gds, pacemaker, protect, varied };
+
+// Where nobody names one: half of all seeds run what `xvm protect` sets up.
+constexpr Setup usual_setup(std::uint64_t seed) {
+  return std::array{Setup::protect, Setup::protect, Setup::varied, Setup::gds}[seed % 4];
+}
+
+// The options of xvm-sim that choose it.
+std::string words_for(Setup setup);
+
 struct RunOptions : Pace {
   std::uint64_t seed = 0;
+  Setup setup = Setup::gds;
   Formation formation{};
   std::array<std::uint32_t, fault_kinds> mean_s{};  // between two faults of a kind; 0: none
   std::uint32_t storm_s = 3600;                     // faults strike for so long
@@ -51,6 +63,10 @@ RunOptions draw_one_fault(std::uint64_t seed, Fault fault, ClusterSize size = {}
 
 // The same under Pacemaker. Its own options are drawn from the seed too.
 RunOptions under_pacemaker(RunOptions options);
+
+// The same in that cluster. Setup::protect is exactly what `xvm protect` sets up, with the seed's
+// guests, latencies and faults. Setup::varied has the service beside other settings.
+RunOptions with_setup(RunOptions options, Setup setup);
 
 // In one line, for people; domains that differ from the first add a line each.
 std::string text_of(const RunOptions& options);

@@ -1,6 +1,7 @@
 // Seeded runs under Pacemaker: quiet ones stay quiet, each kind of fault alone does no harm, and
 // the same seed is the same run.
 #include "sim/timed/run.hpp"
+#include "sim/world/protected_setup.hpp"
 
 #include <gtest/gtest.h>
 
@@ -62,7 +63,7 @@ TEST_P(OneFaultUnderPacemaker, BreaksNoInvariantAndEveryDomainComesBack) {
 
 std::vector<Fault> every_fault() {
   std::vector<Fault> all;
-  for (std::size_t i = 0; i < fault_kinds; ++i) all.push_back(static_cast<Fault>(i));
+  for (std::size_t i = 0; i < first_service_fault; ++i) all.push_back(static_cast<Fault>(i));
   return all;
 }
 
@@ -72,6 +73,36 @@ INSTANTIATE_TEST_SUITE_P(Timed, OneFaultUnderPacemaker, testing::ValuesIn(every_
                            for (char& c : name) c = c == '-' ? '_' : c;
                            return name;
                          });
+
+TEST(ProtectedGuests, SurviveEachFaultOfTheServiceAndTheCommands) {
+  for (std::size_t f = first_service_fault; f < fault_kinds; ++f) {
+    std::uint32_t struck = 0;
+    for (std::uint64_t seed = 1; seed <= 3 * depth; ++seed) {
+      const RunOptions options =
+          with_setup(draw_one_fault(seed, static_cast<Fault>(f)), Setup::protect);
+      const RunResult r = run_of(options);
+      ASSERT_TRUE(r.ok()) << what(r, options);
+      struck += r.struck[f];
+    }
+    EXPECT_GE(struck, 1U) << to_text(static_cast<Fault>(f)) << " never struck";
+  }
+}
+
+TEST(ProtectedGuests, AreHalfOfAllSeedsAndDifferInNoSetting) {
+  const PacemakerForm advised = protected_cluster();
+  int count = 0;
+  for (std::uint64_t seed = 1; seed <= 100; ++seed) {
+    if (usual_setup(seed) != Setup::protect) continue;
+    ++count;
+    const PacemakerForm form = with_setup(draw_options(seed), Setup::protect).formation.pacemaker;
+    EXPECT_TRUE(form.has_service && form.waits_for_events);
+    EXPECT_EQ(form.cluster.claims, pacemaker::Claims::nodes);
+    EXPECT_EQ(form.cluster.migration_limit, advised.cluster.migration_limit);
+    EXPECT_EQ(form.stickiness, advised.stickiness);
+    EXPECT_EQ(form.failure_timeout_s, advised.failure_timeout_s);
+  }
+  EXPECT_EQ(count, 50);
+}
 
 TEST(SwarmUnderPacemaker, BreaksNoInvariantAndEveryDomainComesBack) {
   for (std::uint64_t seed = 1; seed <= 10 * depth; ++seed) {

@@ -14,6 +14,7 @@
 #include "sim/world/faults.hpp"
 #include "sim/world/formation.hpp"
 #include "sim/world/judge.hpp"
+#include "sim/world/protection.hpp"
 
 #include <cstdint>
 #include <limits>
@@ -142,22 +143,24 @@ auto with_world(Engine engine, ClusterSize size, F&& use) {
 }
 
 // Why a domain does not execute on exactly one node after the calm.
-enum class Unfit : std::uint8_t { none, stands_still, nowhere, twice };
+enum class Unfit : std::uint8_t { none, stands_still, nowhere, twice, unwatched };
 
 struct RunResult {
   Verdict verdict{};
   Unfit unfit = Unfit::none;
   std::uint8_t unfit_domain = 0;
   NoRecovery unfit_reason = NoRecovery::none;  // that does not count any more
+  Lapse lapse = Lapse::none;
   std::uint64_t events = 0;
   std::uint64_t hash = 0;
   std::uint64_t overtaken_acts = 0;
   std::uint64_t excused_overlaps = 0;  // made by hand or by a false fencing (section 7)
   std::int64_t simulated_us = 0;
   std::array<std::uint32_t, fault_kinds> struck{};
-  std::array<std::uint32_t, enum_count<Method>> ended{};       // methods, by kind
-  std::array<std::uint32_t, enum_count<Method>> failed{};      // of these
-  std::array<std::uint32_t, enum_count<BootFinding>> boots{};  // by the agent (S10)
+  std::array<std::uint32_t, enum_count<Method>> ended{};         // methods, by kind
+  std::array<std::uint32_t, enum_count<Method>> failed{};        // of these
+  std::array<std::uint32_t, enum_count<BootFinding>> boots{};    // by the agent (S10)
+  std::array<std::uint32_t, enum_count<RebootCause>> reboots{};  // of healthy guests (S11)
   std::uint32_t migrations = 0;
   std::uint32_t migrated = 0;  // a migration that came to its commit
   // Domains that executed nowhere for a reason: left alone, and after administrators had helped.
@@ -258,6 +261,7 @@ class Course {
   bool waits_for_another_start();
   void judge_recovery(unsigned domain, bool last);
   void judge_rest(bool last);
+  void judge_protection();
 
   RunOptions options_;
   Latency latency_;
@@ -270,6 +274,7 @@ class Course {
   RestJudge<W> rest_;
   RunResult result_{};
   std::int64_t now_us_ = 0;
+  std::int64_t repaired_us_ = 0;  // the last time
   std::array<std::int64_t, fault_kinds> fault_due_us_{};
   std::size_t next_fault_ = 0;  // the first of the earliest
   std::uint64_t pending_ = 0;   // faults that wait for something to disturb, a bit for each kind
@@ -299,6 +304,6 @@ namespace xvm {
 template <>
 struct EnumText<sim::Unfit> {
   static constexpr std::array text{"none"sv, "no rest within the calm"sv, "L1: executes nowhere"sv,
-                                   "L1: executes twice"sv};
+                                   "L1: executes twice"sv, "L2: left unwatched"sv};
 };
 }  // namespace xvm

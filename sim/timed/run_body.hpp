@@ -4,6 +4,7 @@
 //   template class Course<World33>;
 #pragma once
 
+#include "sim/timed/controller_times.hpp"
 #include "sim/timed/run_calm.hpp"
 
 namespace xvm::sim {
@@ -36,6 +37,8 @@ TimeSettings time_of(const W& w, std::uint8_t domain, pacemaker::Op op) {
       case pacemaker::Op::stop: return c.stop_timeout_s;
       case pacemaker::Op::migrate_to: return c.migrate_to_timeout_s;
       case pacemaker::Op::migrate_from: return c.migrate_from_timeout_s;
+      case pacemaker::Op::reconcile:
+      case pacemaker::Op::adopt: return 300;  // agent/cli/manual_actions.cpp
       default: return c.monitor_timeout_s;
     }
   }();
@@ -99,6 +102,7 @@ std::int64_t Course<W>::due_us(const Choice& c) {
   if (is_repair(c)) {
     return options_.repairs_itself ? now_us_ + repairs_.of_repair(c.kind) : AgendaList<1>::never;
   }
+  if (is_of_controller(c.kind)) return controller_due_us(world_, c, latency_, now_us_);
   switch (c.kind) {
     case Kind::begin: return now_us_ + latency_.between(20 * ms, 200 * ms);
     case Kind::tell_end: return now_us_ + latency_.between(ms, 20 * ms);
@@ -128,7 +132,7 @@ std::int64_t Course<W>::due_us(const Choice& c) {
         const auto& t = d.timers[i].timer;
         const bool same =
             static_cast<std::uint8_t>(t.name) == c.detail && t.node == c.node && t.slot == c.slot;
-        if (same) return now_us_ + d.timers[i].length_us();
+        if (same) return now_us_ + length_us(world_, d.timers[i]);
       }
       return now_us_;
     }
@@ -170,7 +174,7 @@ void Course<W>::begin_clock(const Choice& c) {
 template <class W>
 bool Course<W>::is_busy(std::uint8_t domain) const {
   const auto& d = world_.domains[domain];
-  if (has_journey(d)) return true;
+  if (has_journey(d) || has_task(world_, domain)) return true;
   for (unsigned n = 0; n < world_.node_count; ++n) {
     if (d.places[n].runs[0].life == Life::running) return true;
   }
@@ -226,6 +230,8 @@ void Course<W>::note_end() {
   const Deeds& deeds = scratch_.deeds;
   if (deeds.stays_in_run) return;
   for (std::size_t i = 0; i < result_.boots.size(); ++i) result_.boots[i] += deeds.booted.boots[i];
+  for (std::size_t i = 0; i < result_.reboots.size(); ++i)
+    result_.reboots[i] += deeds.harm.reboots[i];
   if (deeds.migrates) ++result_.migrations;
   if (!deeds.ended) return;
   const auto method = static_cast<std::size_t>(deeds.end.setting.method);
@@ -265,6 +271,7 @@ Timing Course<W>::timing_of(const Choice& c) {
 template <class W>
 void Course<W>::carry_out(const Choice& choice) {
   if (choice.kind == Kind::begin) begin_clock(choice);
+  if (is_repair(choice)) repaired_us_ = now_us_;
   if (watch_ != nullptr) watch_->before(now_us_, choice, world_);
   const Timing timing = timing_of(choice);
   tell_time(world_, now_us_);

@@ -29,8 +29,10 @@ template <class W>
 void Course<W>::fall_due(std::size_t f) {
   const auto fault = static_cast<Fault>(f);
   const bool needs_a_method = fault == Fault::agent_kill || fault == Fault::lost_call ||
-                              fault == Fault::data_cut || fault == Fault::hand_abort;
-  const bool waits = needs_a_method || (options_.eager && fault != Fault::command);
+                              fault == Fault::data_cut || fault == Fault::hand_abort ||
+                              fault == Fault::xvm_cancel;
+  const bool waits =
+      needs_a_method || (options_.eager && fault != Fault::command && fault != Fault::xvm_migrate);
   if (!waits) return strike(f);
   pending_ |= std::uint64_t{1} << f;
   draw_fault(f);
@@ -194,6 +196,24 @@ void Course<W>::judge_rest(bool last) {
   if (result_.unfit == Unfit::none) result_.verdict = rest_.check(world_);
 }
 
+// L2. Whoever is protected earlier need not be waited for.
+template <class W>
+void Course<W>::judge_protection() {
+  constexpr std::int64_t step_s = 60;
+  const std::int64_t storm_end_us = std::int64_t{options_.storm_s} * second;
+  for (unsigned d = 0; d < world_.domain_count && result_.ok(); ++d) {
+    const auto has_time = [&] {
+      return now_us_ < std::max(repaired_us_, storm_end_us) + protected_within_s * second;
+    };
+    while (lapse_of(world_, d) != Lapse::none && has_time() && pass(step_s)) {
+    }
+    result_.lapse = result_.verdict ? Lapse::none : lapse_of(world_, d);
+    if (result_.lapse == Lapse::none) continue;
+    result_.unfit = Unfit::unwatched;
+    result_.unfit_domain = static_cast<std::uint8_t>(d);
+  }
+}
+
 template <class W>
 RunResult Course<W>::go() {
   while (advance(std::int64_t{options_.storm_s} * second)) {
@@ -203,6 +223,7 @@ RunResult Course<W>::go() {
   const std::int64_t calm_s = options_.calm_s;
   if (!result_.verdict) settle(calm_s / 2, 2 * calm_s);
   judge_rest(false);
+  judge_protection();
   // Commands that come while a group is busy are refused: twice.
   for (int i = 0; i < 2 && result_.ok(); ++i) {
     repair();

@@ -112,7 +112,7 @@ TEST_P(OneFault, AloneBreaksNoInvariantAndEveryDomainComesBack) {
 
 std::vector<Fault> every_fault() {
   std::vector<Fault> all;
-  for (std::size_t i = 0; i < fault_count; ++i) all.push_back(static_cast<Fault>(i));
+  for (std::size_t i = 0; i < first_service_fault; ++i) all.push_back(static_cast<Fault>(i));
   std::erase(all, Fault::claim_rolled_back);
   return all;
 }

@@ -36,6 +36,12 @@ bool is_progress(Kind kind) {
     case Kind::change_saved:
     case Kind::join:
     case Kind::evacuated:
+    case Kind::service_look:
+    case Kind::task_step:
+    case Kind::task_timeout:
+    case Kind::monitor_wakes:
+    case Kind::restart_service:
+    case Kind::signal_pacemaker:
     case Kind::stack_timer: return true;
     default: return false;
   }
@@ -49,7 +55,10 @@ bool is_guests_own(std::uint8_t detail) {
 
 const char* name_for(const Choice& c) {
   switch (c.kind) {
-    case Kind::command: return "command";
+    case Kind::command:
+    case Kind::xvm_migrate:
+    case Kind::xvm_cancel:
+    case Kind::stop_pacemaker: return "command";
     case Kind::by_hand:
     case Kind::change:
     case Kind::announced_change:

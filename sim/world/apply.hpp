@@ -8,6 +8,7 @@
 #include "sim/world/by_hand.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/cluster.hpp"
+#include "sim/world/controller.hpp"
 #include "sim/world/judge.hpp"
 #include "sim/world/landing.hpp"
 
@@ -107,6 +108,8 @@ struct Applier {
 
   void domain_choice() const {
     if (is_of_definitions(c.kind)) return befall(w, c);
+    if (is_of_controller(c.kind)) return apply_to_controller(w, c, s);
+    prepare_controller(w, c, s.deeds);
     switch (c.kind) {
       case Kind::begin: return begin_run(at(), s);
       case Kind::land:
@@ -160,6 +163,7 @@ struct Applier {
   }
   void cluster_choice() const {
     s.deeds.touch_all();
+    if (is_of_controller(c.kind)) return apply_to_controller(w, c, s);
     const std::size_t n = index(c.node);
     switch (c.kind) {
       case Kind::fence: return fence(w, c.node, s);
@@ -227,6 +231,7 @@ void apply(W& w, const Choice& choice, Scratch& s) {
     s.deeds.stays_in_run = stays_in_run(w, choice, s.deeds);
     if (s.deeds.stays_in_run) return;
   }
+  follow_controller(w, choice, s.deeds);
   if (s.deeds.cluster) settle_membership(w, s);
   for (unsigned d = 0; d < w.domain_count; ++d) {
     if ((s.deeds.touched >> d & 1u) == 0) continue;

@@ -83,7 +83,7 @@ using ChoiceListOf = FixedList<Choice, Capacity>;
 // All choices about one domain: two runs on each node with their requests, timers and watches.
 template <unsigned Nodes>
 inline constexpr std::size_t domain_choices = std::size_t{Nodes} *
-                                                  (2 * (3 * (Nodes + 5) + 10 + Nodes) + 18) +
+                                                  (2 * (3 * (Nodes + 5) + 10 + Nodes) + 24) +
                                               160;
 // All choices about the cluster.
 template <unsigned Nodes>
@@ -126,6 +126,13 @@ class StepWatch {
   virtual void stepped(const SteppedRun& step) = 0;
 };
 
+// S11 and S12.
+struct GuestHarm {
+  std::array<std::uint8_t, enum_count<RebootCause>> reboots{};  // of healthy guests
+  Broken broken{};
+  std::uint8_t domain = 0;
+};
+
 struct Deeds {
   std::uint64_t touched = 0;  // domains
   bool cluster = false;       // what concerns no single domain
@@ -142,6 +149,7 @@ struct Deeds {
   MigrationBegun begun{};
   MethodEnded end{};
   BootDeeds booted{};
+  GuestHarm harm{};
 
   void touch(std::size_t d) { touched |= std::uint64_t{1} << d; }
   void touch_all() {
@@ -151,6 +159,7 @@ struct Deeds {
   void forget() {
     touched = 0;
     booted = {};
+    harm = {};
     cluster = impossible = acted = migrates = ended = claims_struck = debts = stays_in_run = false;
   }
 };

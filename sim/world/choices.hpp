@@ -9,6 +9,7 @@
 #include "sim/world/by_hand.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/cluster.hpp"
+#include "sim/world/controller.hpp"
 #include "sim/world/landing.hpp"
 
 #include <optional>
@@ -183,6 +184,9 @@ struct Lister {
       push(Kind::rgm_timer, t.node, 0, t.slot, static_cast<unsigned>(t.name),
            method_timed_by(w, domain, t));
     }
+    list_controller(w, domain, [this](Kind kind, NodeId n, unsigned slot, unsigned detail) {
+      push(kind, n, 0, slot, detail);
+    });
   }
 };
 
@@ -216,6 +220,7 @@ void list_waits(const W& w, Push&& push) {
   for (const NodeId n : w.no_corosync) {
     if (awake(w, n)) push(Kind::start_corosync, n, 0u, 0u);
   }
+  list_units(w, push);
 }
 
 // What repairs itself, or is repaired, after a while.

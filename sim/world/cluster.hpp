@@ -159,6 +159,7 @@ void fence(W& w, NodeId n, Scratch& s) {
   const bool calls = by == NodeId::none || awake(w, by);
   const bool ok = calls && !w.unfenceable.contains(n);
   if (ok) {
+    if (w.has_service) note_fencing(w, n, s.deeds);
     if (w.hosts[index(n)].up) crash_host(w, n, s);
     lose_processes(w, n);  // what was launched there before anybody noticed
     if (counts_as_heard(w, n)) tell(w, pacemaker::NodeLost{n}, s);
@@ -304,6 +305,8 @@ void form_groups(W& w, const Formation& f) {
 template <PacemakerWorld W>
 void form_groups(W& w, const Formation& f) {
   w.pacemaker.cluster = cluster_config(f);
+  w.has_service = f.pacemaker.has_service;
+  w.waits_for_events = f.pacemaker.waits_for_events;
   for (unsigned i = 0; i < w.node_count; ++i) w.pacemaker.nodes[i].memory = f.pacemaker.node_memory;
   for (unsigned i = 0; i < w.domain_count; ++i) {
     w.pacemaker.resources[i].config = resource_config(f, i);

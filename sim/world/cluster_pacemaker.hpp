@@ -7,12 +7,9 @@
 
 #include "fakes/pacemaker/step.hpp"
 #include "sim/world/methods.hpp"
+#include "sim/world/reboots.hpp"
 
 namespace xvm::sim {
-
-constexpr pacemaker::ResourceId resource_at(std::size_t i) {
-  return static_cast<pacemaker::ResourceId>(i);
-}
 
 // Who is not proven dead, as crm_mon says on one side of the cluster: also whom it calls UNCLEAN,
 // and who joins. Only what is offline and clean was fenced, or left.
@@ -72,6 +69,19 @@ void arm(std::array<ArmedPacemakerTimer, Capacity>& timers, std::uint8_t& count,
   timers[count++] = timer;
 }
 
+// A node where Pacemaker has stopped counts as dead. A paused copy there is swept when it joins;
+// one that executes although its stop was proven (S4) was started by a person.
+template <PacemakerWorld W>
+void note_left_behind(W& w, NodeId n) {
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    auto& d = w.domains[domain];
+    auto& place = d.places[index(n)];
+    place.stray |= is_paused_copy(classify(fakes::observe(place.cell)));
+    const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
+    if (fakes::executing(place.cell) && !is_known) place.by_hand.started = d.excused = true;
+  }
+}
+
 template <PacemakerWorld W>
 struct PacemakerActions {
   W& w;
@@ -84,6 +94,12 @@ struct PacemakerActions {
   }
   void operator()(const pacemaker::Launch& a) const {
     const At<W> there = at(a.resource, a.node, a.op);
+    // An action ends a method of the service that holds the lock (agent/control/method_lock).
+    if (is_of_service(there.run().method)) {
+      kill_run(there);
+      there.run() = {};
+    }
+    if (w.has_service && a.op == pacemaker::Op::stop) note_stop(w, there.domain, a.node, s.deeds);
     if (there.run().life != Life::none) std::abort();  // one action of a resource at a time
     launch(there, a.op);
     w.began_s[there.domain][index(a.node)] = w.now_s;
@@ -112,7 +128,13 @@ struct PacemakerActions {
     s.deeds.cluster = true;
   }
   void operator()(const pacemaker::Answer&) const {}
-  void operator()(const pacemaker::Log&) const {}
+  void operator()(const pacemaker::Log& a) const {
+    if (a.line != pacemaker::Line::node_left) return;
+    kill_processes(w, a.node);
+    note_left_behind(w, a.node);
+    w.no_corosync = w.no_corosync.with(a.node);
+    s.deeds.touch_all();
+  }
 
  private:
   auto& domain_of(const pacemaker::Timer& timer) const {
@@ -121,10 +143,41 @@ struct PacemakerActions {
   }
 };
 
+inline bool changes_configuration(const pacemaker::Event& event) {
+  const auto* order = std::get_if<pacemaker::Command>(&event);
+  if (order == nullptr) return std::holds_alternative<pacemaker::Reconfigured>(event);
+  return order->verb != pacemaker::Verb::cleanup && order->verb != pacemaker::Verb::confirm;
+}
+
+inline bool changes_status(const pacemaker::Event& event) {
+  const auto* end = std::get_if<pacemaker::OpEnded>(&event);
+  if (end != nullptr) return end->op != pacemaker::Op::monitor || end->exit_code != 0;
+  const auto* expired = std::get_if<pacemaker::TimerExpired>(&event);
+  return expired == nullptr || expired->timer.name != pacemaker::TimerName::monitor_due;
+}
+
+// For the conditions of writes.
+template <PacemakerWorld W>
+void outdate_readings(W& w, bool is_more_than_status) {
+  const auto outdate = [is_more_than_status](TaskProcess& task) {
+    task.has_old_status = task.is_running();
+    task.is_outdated |= task.is_running() && is_more_than_status;
+  };
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    outdate(w.controls[d].command);
+    for (GuestOnNode& guest : w.controls[d].nodes) outdate(guest.task);
+  }
+}
+
 template <PacemakerWorld W>
 void tell(W& w, const pacemaker::Event& event, Scratch& s) {
+  const NodeSet members = w.pacemaker.parts[0].members;
   s.pacemaker.clear();
   pacemaker::step(w.pacemaker, event, s.pacemaker);
+  const bool has_other_members = members != w.pacemaker.parts[0].members;
+  if (w.has_service && (has_other_members || changes_status(event))) {
+    outdate_readings(w, has_other_members || changes_configuration(event));
+  }
   for (const pacemaker::Action& action : s.pacemaker) {
     std::visit(PacemakerActions<W>{w, s}, action);
   }
@@ -168,8 +221,8 @@ void note_confirmation(W& w, NodeId n) {
 }
 
 template <PacemakerWorld W>
-void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scratch& s,
-             pacemaker::Score score = 0) {
+void send_command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scratch& s,
+                  pacemaker::Score score = 0) {
   w.last_command = static_cast<std::uint16_t>(w.last_command + 1);
   if (w.last_command == 0) w.last_command = 1;
   if (verb == pacemaker::Verb::confirm) note_confirmation(w, node);
@@ -178,21 +231,57 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
   tell(w, order, s);
 }
 
-// A guest that could boot nowhere else: the agent has Pacemaker leave it alone before it says that
-// the move failed (agent/pacemaker/pacemaker.hpp). Somebody lets go of it, as `xvm attend` does.
+// What an administrator sets replaces what is ours.
+template <PacemakerWorld W>
+void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scratch& s,
+             pacemaker::Score score = 0) {
+  auto& control = w.controls[domain];
+  if (verb == pacemaker::Verb::manage || verb == pacemaker::Verb::unmanage) {
+    control.hold = node::Hold::none;
+    control.command.is_overruled = control.command.is_running();
+    excuse_hold(control, RebootCause::requested);
+  }
+  send_command(w, domain, verb, node, s, score);
+  const NodeId preferred = w.pacemaker.resources[domain].preferred;
+  if (preferred == NodeId::none || (verb == pacemaker::Verb::move && preferred == node)) {
+    control.owns_constraint = false;
+  }
+}
+
+template <PacemakerWorld W>
+void take_hold(W& w, std::uint8_t domain, node::Hold kind, Scratch& s) {
+  if (w.has_service && !w.pacemaker.resources[domain].managed) return;
+  if (w.has_service) w.controls[domain].hold = kind;
+  send_command(w, domain, pacemaker::Verb::unmanage, NodeId::none, s);
+}
+
+template <PacemakerWorld W>
+bool pacemaker_stops(const W& w, NodeId n) {
+  return w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down;
+}
+
 template <PacemakerWorld W>
 bool holds_guest(const At<W>& at) {
   const auto& run = at.run();
-  const Reason why = run.machine.context.reason;
-  return run.method == pacemaker::Op::migrate_to && run.exit_code != 0 && !run.killed &&
-         (why == Reason::nowhere_else || why == Reason::admin_unreadable);
+  return run.method == pacemaker::Op::migrate_to && !run.killed &&
+         node::takes_hold({.result = run.exit_code == 0 ? Result::success : Result::failed,
+                           .reason = run.machine.context.reason,
+                           .node_stops = pacemaker_stops(at.w, at.node)});
 }
 
 // The end of an action, as the executor tells it.
 template <PacemakerWorld W>
 void tell_end(const At<W>& at, Scratch& s) {
   auto& run = at.run();
-  if (holds_guest(at)) command(at.w, at.domain, pacemaker::Verb::unmanage, NodeId::none, s);
+  const bool has_failed = run.killed || run.exit_code != 0;
+  if (is_of_service(run.method)) {
+    TaskProcess& task = at.w.controls[at.domain].nodes[index(at.node)].task;
+    task.has_succeeded = task.has_launched && !has_failed;
+    run = {};
+    return;
+  }
+  if (holds_guest(at)) take_hold(at.w, at.domain, node::Hold::retry, s);
+  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run.method, has_failed);
   const pacemaker::OpEnded end{.began_s = at.w.began_s[at.domain][index(at.node)],
                                .resource = resource_at(at.domain),
                                .node = at.node,

@@ -238,6 +238,21 @@ struct FaultLister {
       });
     }
   }
+  void on_controller(Kind kind, unsigned domain, NodeId n) const {
+    const Choice c{.kind = kind, .domain = static_cast<std::uint8_t>(domain), .node = n};
+    if (controller_allows(w, c)) list.push(c);
+  }
+  void on_services(Kind kind) const {
+    for (const NodeId n : NodeSet::first(w.node_count)) on_controller(kind, Choice::no_domain, n);
+  }
+  void on_commands(Kind kind) const {
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      if (kind != Kind::xvm_migrate) on_controller(kind, d, NodeId::none);
+      for (const NodeId n : kind == Kind::xvm_migrate ? w.domains[d].node_list : NodeSet{}) {
+        on_controller(kind, d, n);
+      }
+    }
+  }
   void all(Fault fault) const {
     switch (fault) {
       case Fault::host_crash: return on_hosts(Kind::crash_host, false);
@@ -287,6 +302,12 @@ struct FaultLister {
       case Fault::watcher_kill: return on_definitions(Kind::kill_watcher);
       case Fault::state_lost: return on_definitions(Kind::state_lost);
       case Fault::storage_hindered: return on_storage();
+      case Fault::service_kill:
+        on_services(Kind::kill_service);
+        return on_commands(Kind::kill_command);
+      case Fault::pacemaker_stop: return on_services(Kind::stop_pacemaker);
+      case Fault::xvm_migrate: return on_commands(Kind::xvm_migrate);
+      case Fault::xvm_cancel: return on_commands(Kind::xvm_cancel);
     }
   }
 };

@@ -23,7 +23,7 @@ constexpr bool needs_more(Fault f) {
 }
 
 TEST_F(Faults, CanStrikeAQuietClusterUnlessTheyNeedAMethodOrAPausedGuest) {
-  for (std::size_t f = 0; f < fault_count; ++f) {
+  for (std::size_t f = 0; f < first_service_fault; ++f) {
     const auto fault = static_cast<Fault>(f);
     EXPECT_EQ(faults(fault).empty(), needs_more(fault)) << to_text(fault);
   }
@@ -31,7 +31,7 @@ TEST_F(Faults, CanStrikeAQuietClusterUnlessTheyNeedAMethodOrAPausedGuest) {
 
 TEST_F(Faults, CanAllBeDoneAndEachChangesTheWorld) {
   const World21 before = *w_;
-  for (std::size_t f = 0; f < fault_count; ++f) {
+  for (std::size_t f = 0; f < first_service_fault; ++f) {
     const auto fault = static_cast<Fault>(f);
     const FaultChoices<2, 1> list = faults(fault);
     for (const Choice& c : list) {

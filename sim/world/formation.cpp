@@ -79,9 +79,13 @@ pacemaker::ResourceConfig resource_config(const Formation& f, unsigned domain) {
   c.exists = true;
   c.allow_migrate = f.domains[domain].policy.failover != FailoverType::normal;
   c.stickiness = f.pacemaker.stickiness;
+  c.migration_threshold = f.pacemaker.migration_threshold;
+  c.failure_timeout_s = f.pacemaker.failure_timeout_s;
+  c.multiple_active = f.pacemaker.multiple_active;
   c.location.fill(-pacemaker::infinity);
   for (unsigned i = 0; i < group.node_count; ++i) {
-    c.location[index(group.node_list[i])] = static_cast<pacemaker::Score>(group.node_count - i);
+    c.location[index(group.node_list[i])] =
+        f.pacemaker.has_location_scores ? static_cast<pacemaker::Score>(group.node_count - i) : 0;
   }
   c.start_timeout_s = c.migrate_from_timeout_s = group.start_timeout_s;
   c.stop_timeout_s = c.migrate_to_timeout_s = group.stop_timeout_s;

@@ -47,6 +47,12 @@ struct PacemakerForm {
   pacemaker::ClusterConfig cluster{};  // votes and two_node follow from the nodes
   pacemaker::Score stickiness = 0;     // resource-stickiness
   std::uint16_t node_memory = 0;       // capacity of every node
+  std::uint16_t migration_threshold = 0;
+  std::uint16_t failure_timeout_s = 0;
+  pacemaker::MultipleActive multiple_active = pacemaker::MultipleActive::stop_start;
+  bool has_location_scores = true;  // in the order of a node list
+  bool has_service = false;
+  bool waits_for_events = false;
 };
 
 struct Formation {

@@ -147,6 +147,7 @@ class Judge {
   // After a choice: `views` still show what was before.
   Verdict check(const W& w, const Deeds& deeds) {
     if (deeds.impossible) return {{}, deeds.domain, true};
+    if (deeds.harm.broken) return {deeds.harm.broken, deeds.harm.domain};
     if (deeds.stays_in_run) return {};
     if (const Verdict v = verdict_of(deeds.booted)) return v;
     for (unsigned d = 0; d < w.domain_count; ++d) {

@@ -87,7 +87,22 @@ enum class Kind : std::uint8_t {
   definition_chosen,  // detail: Chosen
   // The storage of a domain, on a node.
   hindrance,  // detail: the Reason that keeps it from booting there; none: no longer
+  // The node controller and the commands of xvm, about a domain (sim/world/controller.hpp).
+  service_look,   // detail: Urgency
+  task_step,      // slot: Process; detail: its node::Request
+  task_timeout,   // the same
+  monitor_wakes,  // detail: 1 if no event tells of the change
+  xvm_migrate,    // fault: to node
+  xvm_cancel,     // fault
+  kill_command,   // fault
+  // ... and about a node.
+  kill_service,  // fault
+  restart_service,
+  stop_pacemaker,  // fault
+  signal_pacemaker,
 };
+
+constexpr bool is_of_controller(Kind kind) { return kind >= Kind::service_look; }
 
 constexpr bool is_of_definitions(Kind kind) {
   return kind >= Kind::change && kind <= Kind::definition_chosen;

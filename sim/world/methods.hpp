@@ -8,6 +8,7 @@
 
 #include "model/machine/runner.hpp"
 #include "model/methods/stop_judgement.hpp"
+#include "model/node/permission.hpp"
 #include "model/vocabulary/method.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/nodes.hpp"
@@ -46,7 +47,9 @@ inline Method method_for(rgm::Method m) {
 
 inline Method method_for(pacemaker::Op op) {
   switch (op) {
-    case pacemaker::Op::start: return Method::start;
+    case pacemaker::Op::start:
+    case pacemaker::Op::adopt: return Method::start;
+    case pacemaker::Op::reconcile: return Method::reconcile;
     case pacemaker::Op::stop: return Method::stop;
     case pacemaker::Op::migrate_to: return Method::hand_over;
     case pacemaker::Op::migrate_from: return Method::take_over;
@@ -82,7 +85,8 @@ template <class W>
 bool start_is_not_over(const At<W>& at) {
   const auto& run = at.place().runs[0];
   const bool failed = W::engine == Engine::gds && at.place().notes.start_failed;
-  return failed || (run.life == Life::running && method_for(run.method) == Method::start);
+  const bool starts = method_for(run.method) == Method::start && !is_of_service(run.method);
+  return failed || (run.life == Life::running && starts);
 }
 
 template <class W>
@@ -356,6 +360,11 @@ class RunHost {
     }
     std::optional<Call> call = call_for(action);
     if (!call) return;
+    if (is_refused(action)) {
+      call->stage = Stage::landed;
+      call->outcome = static_cast<std::uint8_t>(CallOutcome::refused);
+      return open_call(at_, *call);
+    }
     if (const auto* a = std::get_if<StartMigration>(&action)) note_migration(at_, *a, s_.deeds);
     if (call->asked == Asked::act) call = act_call(at_, *call, is_blind_);
     const bool acts = call->asked == Asked::act || call->asked == Asked::shutdown ||
@@ -381,6 +390,12 @@ class RunHost {
   void unwatch(NodeId) {}
 
  private:
+  bool is_refused(const Action& action) const {
+    const auto method = at_.run().method;
+    return is_of_service(method) && method_for(method) == Method::start &&
+           node::refusal_in_adoption(action).has_value();
+  }
+
   At<W> at_;
   Scratch& s_;
   bool is_blind_ = false;

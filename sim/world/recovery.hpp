@@ -308,13 +308,14 @@ NoRecovery why_offline(const W& w, unsigned domain) {
   bool free = false;
   for (const NodeId n : w.domains[domain].node_list) {
     if (is_lost_unclean(w, n) || waits_for_fencing_at(w, n)) return NoRecovery::not_fenced;
-    if (!pacemaker::is_online(p, n) || p.nodes[index(n)].standby) continue;
+    const pacemaker::Node& node = p.nodes[index(n)];
+    if (!pacemaker::is_online(p, n) || node.standby || node.shuts_down) continue;
     member = true;
     if (resource.bans.contains(n)) continue;
     free = true;
     if (!colocations_allow(w, domain, n)) continue;
     allowed = true;
-    eligible = eligible || !p.cells[domain][index(n)].start_failed;
+    eligible = eligible || !is_banned_by_failures(p.cells[domain][index(n)], resource.config);
   }
   if (!p.parts[0].quorate && !p.parts[1].quorate) return NoRecovery::no_quorum;
   if (!member) return NoRecovery::no_member;

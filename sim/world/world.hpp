@@ -23,6 +23,7 @@
 #include "model/vocabulary/method.hpp"
 #include "sim/definitions/state.hpp"
 #include "sim/world/call.hpp"
+#include "sim/world/controller_state.hpp"
 #include "sim/world/kind.hpp"
 
 #include <span>
@@ -83,7 +84,8 @@ struct PacemakerEngine {
   static constexpr Engine engine = Engine::pacemaker;
   static constexpr unsigned node_capacity = Nodes;
   static constexpr unsigned domain_capacity = Domains;
-  static constexpr unsigned timer_capacity = 2 * Nodes;  // of one resource: operation, monitor_due
+  // Of one resource: operation, monitor_due, failure_expiry.
+  static constexpr unsigned timer_capacity = 3 * Nodes;
   // Of no resource: token and fence_again of each node, join of each side.
   static constexpr unsigned stack_timer_capacity = 2 * Nodes + pacemaker::sides;
   using EngineMethod = pacemaker::Op;
@@ -99,12 +101,22 @@ struct PacemakerEngine {
   NodeSet no_corosync = {};  // it was killed there, and nobody started it again
   NodeSet parted = {};       // told to be apart from the others
   std::uint8_t stack_timer_count = 0;
+  bool has_service = false;       // ha-xvm.service, beside Pacemaker on every node
+  bool waits_for_events = false;  // every monitor
+  NodeSet no_service = {};        // it was killed there, and systemd has not restarted it yet
+  NodeSet stopping = {};          // systemd stops Pacemaker there, and has not signalled it yet
+  std::array<ControlOf<Nodes>, Domains> controls{};
 
   friend constexpr bool operator==(const PacemakerEngine&, const PacemakerEngine&) = default;
 };
 
 constexpr bool is_probe(pacemaker::Op op) {
   return op == pacemaker::Op::probe || op == pacemaker::Op::monitor;
+}
+
+constexpr bool is_of_service(rgm::Method) { return false; }
+constexpr bool is_of_service(pacemaker::Op op) {
+  return op == pacemaker::Op::reconcile || op == pacemaker::Op::adopt;
 }
 
 constexpr NodeId node_at(std::size_t i) { return static_cast<NodeId>(i); }
@@ -320,8 +332,14 @@ enum class Fault : std::uint8_t {
   state_lost,
   // Only where it is asked for by name.
   storage_hindered,  // a lock, a late mount or DRBD keeps a guest from booting on a node
+  // Only where the service runs.
+  service_kill,    // or a command of xvm is killed
+  pacemaker_stop,  // systemctl stop pacemaker
+  xvm_migrate,
+  xvm_cancel,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::storage_hindered) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::xvm_cancel) + 1;
+inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
 inline constexpr std::size_t definition_faults_end =
     static_cast<std::size_t>(Fault::state_lost) + 1;

@@ -2,6 +2,7 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 
@@ -142,8 +143,7 @@ std::vector<std::string> own_names_and_addresses() {
 
 bool is_this_host(const std::string& node) {
   if (same_node(node, host_name())) return true;
-  static const std::string in_pacemaker =
-      run_command({.program = "/usr/sbin/crm_node", .words = {"--name"}}).output;
+  static const std::string in_pacemaker = CrmClient{}.within(10'000).ask_node_name().output;
   if (in_pacemaker == node + "\n") return true;
   const auto has_own_address = [node] {
     const AddressList list = look_up_host(node, 0);

@@ -5,7 +5,6 @@
 #include "agent/cli/check/node_loss.hpp"
 #include "agent/cli/check/resource_group.hpp"
 #include "agent/cli/check/second_writers.hpp"
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/storage_inspection.hpp"
@@ -16,6 +15,7 @@
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/service/joined_nodes.hpp"
 #include "agent/store/cluster_record.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 

@@ -2,10 +2,10 @@
 
 #include "agent/config/config_file.hpp"
 #include "agent/control/node_names.hpp"
-#include "agent/crm/cibadmin.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/pacemaker/cib_review.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/process/command_run.hpp"
@@ -24,43 +24,22 @@ namespace {
 using pacemaker::CibValues;
 using text::shell_word;
 
-CommandRun run_tool(const std::string& name, std::vector<std::string> words, std::uint32_t bound_ms,
-                    const std::string& input = {}) {
-  const Descriptor file = input.empty() ? Descriptor() : text_as_input(input);
-  return run_command({.program = "/usr/sbin/" + name,
-                      .words = std::move(words),
-                      .timeout_ms = bound_ms,
-                      .kept_bytes = std::size_t{64} * 1024 * 1024,
-                      .input = file.get()});
-}
-
 // The cluster after the failure of one node.
 struct SimulatedLoss {
   std::map<std::string, std::string> place{};             // by resource; empty: it does not run
   std::map<std::string, std::set<std::string>> banned{};  // by resource
 };
 
-SimulatedLoss read_loss(pugi::xml_node root, const std::string& failed) {
-  SimulatedLoss loss;
-  for (const pugi::xpath_node& found :
-       root.select_nodes("cluster_status/resources//resource/node")) {
-    const std::string node = found.node().attribute("name").value();
-    std::string& place = loss.place[found.parent().attribute("id").value()];
-    if (node != failed) place = node;
+SimulatedLoss read_loss(const Schedule& schedule, const std::string& failed) {
+  SimulatedLoss loss{.banned = schedule.banned};
+  for (const CrmResource& resource : schedule.status.resources) {
+    for (const std::string& node : resource.nodes) {
+      if (node != failed) loss.place[resource.id] = node;
+    }
   }
-  for (const pugi::xml_node action : root.child("actions").children("rsc_action")) {
-    const bool ends = std::string_view(action.attribute("action").value()) == "stop" ||
-                      action.attribute("blocked").as_bool();
-    const pugi::xml_attribute to = action.attribute("dest")   ? action.attribute("dest")
-                                   : action.attribute("node") ? action.attribute("node")
-                                                              : action.attribute("source");
-    loss.place[action.attribute("resource").value()] =
-        ends || to.value() == failed ? "" : to.value();
-  }
-  for (const pugi::xml_node weight : root.child("allocations").children("node_weight")) {
-    std::set<std::string>& banned = loss.banned[weight.attribute("id").value()];
-    banned.erase(weight.attribute("node").value());
-    if (*weight.attribute("score").value() == '-') banned.insert(weight.attribute("node").value());
+  for (const ScheduledAction& action : schedule.actions) {
+    if (!action.is_of_resource) continue;
+    loss.place[action.subject] = action.is_blocked || action.to == failed ? "" : action.to;
   }
   return loss;
 }
@@ -84,18 +63,11 @@ class LossReview {
     for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
       primitives_[found.node().attribute("id").value()] = found.node();
     }
-    pugi::xml_node present = nodes_.append_child("nodes");  // each as it is while another one fails
-    for (const auto& [node, xml] : answers.losses) {
-      pugi::xml_document answer;
-      (void)answer.load_string(xml.c_str());
-      const pugi::xml_node status = answer.document_element().child("cluster_status");
-      // Without scores, "no action" would read as "it starts nowhere".
-      if (!status || !answer.document_element().child("allocations")) continue;
-      losses_[node] = read_loss(answer.document_element(), node);
-      for (const pugi::xml_node other : status.child("nodes").children("node")) {
-        const char* name = other.attribute("name").value();
-        if (name != node && !present.find_child_by_attribute("name", name))
-          present.append_copy(other);
+    for (const auto& [node, schedule] : answers.losses) {
+      if (!schedule.trouble.empty()) continue;
+      losses_[node] = read_loss(schedule, node);
+      for (const CrmNode& other : schedule.status.nodes) {
+        if (other.name != node) nodes_.emplace(other.name, other);
       }
     }
   }
@@ -148,9 +120,8 @@ class LossReview {
     const std::vector<std::string> needed = nodes_that_quorum_needs(answers_.quorum);
     if (needed.empty()) return;
     std::vector<std::string> cures;
-    for (const pugi::xml_node node : nodes_.child("nodes").children("node")) {
-      if (node.attribute("online").as_bool()) continue;
-      cures.push_back(start_cluster_on(node.attribute("name").value()));
+    for (const auto& [name, node] : nodes_) {
+      if (node.online != true) cures.push_back(start_cluster_on(name));
     }
     cluster_.findings.push_back(
         {Severity::error, "", "",
@@ -166,9 +137,9 @@ class LossReview {
   }
 
   void exclude_unavailable(ObservedGuest& guest) {
-    for (const pugi::xml_node node : nodes_.child("nodes").children("node")) {
-      const std::string name = node.attribute("name").value();
-      const auto is = [&node](const char* state) { return node.attribute(state).as_bool(); };
+    for (const auto& listed_node : nodes_) {
+      const CrmNode& node = listed_node.second;
+      const std::string& name = node.name;
       const auto unset = [&name](const char* attribute) {
         return fmt::format(
             "for l in forever reboot; do crm_attribute --node {} --name {} --lifetime $l --delete; "
@@ -177,14 +148,14 @@ class LossReview {
       };
       const std::string own = listed(guest, name);
       if (own.empty()) continue;
-      if (!is("online") || is("shutdown")) {
+      if (node.online != true || node.shutdown) {
         guest.excluded[own] = {"the node is offline", start_cluster_on(name)};
-      } else if (is("standby_onfail")) {
+      } else if (node.standby_on_fail) {
         guest.excluded[own] = {"the node is in standby after a failure",
                                "crm_resource --cleanup --node " + shell_word(name)};
-      } else if (is("standby")) {
+      } else if (node.standby) {
         guest.excluded[own] = {"the node is in standby", unset("standby")};
-      } else if (is("maintenance")) {
+      } else if (node.maintenance) {
         guest.excluded[own] = {"the node is in maintenance mode", unset("maintenance")};
         if (own != guest.home) continue;
         cluster_.findings.push_back(
@@ -321,7 +292,7 @@ class LossReview {
   const PacemakerAnswers& answers_;
   ObservedCluster& cluster_;
   pugi::xml_document cib_;
-  pugi::xml_document nodes_;
+  std::map<std::string, CrmNode> nodes_;  // each as it is while another one fails
   pugi::xml_node configuration_;
   std::map<std::string, pugi::xml_node> primitives_;
   std::map<std::string, SimulatedLoss> losses_;
@@ -348,14 +319,18 @@ void add_provisions(pugi::xml_node configuration, pugi::xml_node resource,
 
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   auto quorum = std::async(std::launch::async, [bound_ms] {
-    return run_tool("corosync-quorumtool", {"-s"}, bound_ms).output;
+    return run_command({.program = "/usr/sbin/corosync-quorumtool",
+                        .words = {"-s"},
+                        .timeout_ms = bound_ms})
+        .output;
   });
-  CommandRun present = Cibadmin{.bound_ms = bound_ms}.query();
+  const CrmClient crm{.bound_ms = bound_ms};
+  CommandRun present = crm.cib().query();
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
   PacemakerAnswers answers{.cib = std::move(present.output)};
   pugi::xml_document cib;
   (void)cib.load_string(answers.cib.c_str());
-  std::map<std::string, std::future<CommandRun>> runs;
+  std::map<std::string, std::future<Schedule>> runs;
   // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
   for (const pugi::xpath_node& found :
        cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]")) {
@@ -366,14 +341,11 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
     std::ostringstream failed;
     cib.save(failed, "", pugi::format_raw);
     is_member.set_value(was.c_str());
-    runs[found.node().attribute("uname").value()] =
-        std::async(std::launch::async, [input = failed.str(), bound_ms] {
-          return run_tool("crm_simulate",
-                          {"--xml-pipe", "--run", "--show-scores", "--output-as=xml"}, bound_ms,
-                          input);
-        });
+    runs[found.node().attribute("uname").value()] = std::async(
+        std::launch::async,
+        [input = failed.str(), crm] { return crm.schedule(input, ScheduleDetail::scores); });
   }
-  for (auto& [node, run] : runs) answers.losses[node] = run.get().output;
+  for (auto& [node, run] : runs) answers.losses[node] = run.get();
   answers.quorum = quorum.get();
   answers.corosync_conf = read_text_file("/etc/corosync/corosync.conf").text;
   return answers;

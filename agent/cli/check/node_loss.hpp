@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/cli/check/failover_verdict.hpp"
+#include "agent/crm/schedule.hpp"
 
 #include <cstdint>
 #include <map>
@@ -14,9 +15,8 @@ namespace xvm::agent {
 struct PacemakerAnswers {
   std::string trouble{};  // why nothing is known
   std::string cib{};
-  std::map<std::string, std::string>
-      losses{};          // crm_simulate's XML by failed node; empty: it failed
-  std::string quorum{};  // corosync-quorumtool -s
+  std::map<std::string, Schedule> losses{};  // by failed node
+  std::string quorum{};                      // corosync-quorumtool -s
   std::string corosync_conf{};
 };
 

@@ -52,7 +52,7 @@ TEST(NodeLoss, ASimulationThatFailedIsUnknown) {
       {.cib =
            "<cib><configuration><resources><primitive id='web'/><primitive id='f' class='stonith'/>"
            "</resources></configuration></cib>",
-       .losses = {{"n1", ""}},
+       .losses = {{"n1", read_schedule("")}},
        .quorum = votes(2, 2, 1, "2Node", "Name\n")},
       cluster);
   EXPECT_EQ(judge_failovers(cluster).guests.at(0).recovers, Recovery::unknown);

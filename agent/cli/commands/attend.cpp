@@ -1,11 +1,13 @@
 #include "agent/cli/commands/attend.hpp"
 
-#include "agent/cli/attendance.hpp"
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/node_versions.hpp"
+#include "agent/cli/survey.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/service/service_loop.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 
@@ -25,6 +27,15 @@ namespace {
   }
 }
 
+Seen observe_guest(Options resource, const std::string& node) {
+  if (!complete(resource).empty()) return Seen::unknown;
+  for (const Situation& s : survey({resource}, 5'000)) {
+    const auto there = std::ranges::find(s.nodes, node, &NodeSituation::node);
+    if (there != s.nodes.end()) return classify(there->seen);
+  }
+  return Seen::unknown;
+}
+
 }  // namespace
 
 Subcommand add_attend_command(CLI::App& app) {
@@ -41,7 +52,7 @@ Subcommand add_attend_command(CLI::App& app) {
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
             if (*rounds == 0) std::thread(keep_node_published).detach();
-            attend(*locations, {}, *rounds, tell_journal);
+            run_service(*locations, {}, *rounds, observe_guest, tell_journal);
             return all_is_well;
           }};
 }

@@ -1,8 +1,9 @@
 #include "agent/cli/commands/leave.hpp"
 
-#include "agent/cli/attendance.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/service/node_shutdown.hpp"
+#include "agent/service/service_loop.hpp"
 
 namespace xvm::agent {
 namespace {

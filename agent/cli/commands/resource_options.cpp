@@ -4,6 +4,7 @@
 #include "agent/cli/manual_actions.hpp"
 #include "agent/crm/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/service/joined_nodes.hpp"
 
 #include <fmt/format.h>
 

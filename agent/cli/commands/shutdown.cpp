@@ -4,6 +4,7 @@
 #include "agent/cli/known_resources.hpp"
 #include "agent/cli/manual_actions.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/service/node_shutdown.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,7 +1,6 @@
 #include "agent/cli/commands/status.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/host_programs.hpp"
 #include "agent/cli/metrics.hpp"
 #include "agent/cli/node_versions.hpp"
 #include "agent/cli/situation_text.hpp"
@@ -10,6 +9,7 @@
 #include "agent/cli/survey.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/service/host_programs.hpp"
 #include "agent/store/wall_time.hpp"
 
 #include <fmt/format.h>

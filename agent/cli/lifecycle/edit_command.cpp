@@ -3,11 +3,11 @@
 #include "agent/cli/cluster_sight.hpp"
 #include "agent/cli/definition_command.hpp"
 #include "agent/cli/guest_places.hpp"
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/lifecycle/foreground_program.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/service/joined_nodes.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

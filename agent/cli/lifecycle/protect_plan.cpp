@@ -1,10 +1,10 @@
 #include "agent/cli/lifecycle/protect_plan.hpp"
 
 #include "agent/config/value_checks.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/hypervisor/host_ties.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/first_looks.hpp"

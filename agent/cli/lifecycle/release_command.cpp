@@ -2,7 +2,6 @@
 
 #include "agent/cli/cluster_sight.hpp"
 #include "agent/cli/guest_places.hpp"
-#include "agent/cli/host_service.hpp"
 #include "agent/cli/lifecycle/guest_inventory.hpp"
 #include "agent/cli/lifecycle/protect_plan.hpp"
 #include "agent/cli/lifecycle/release_completion.hpp"
@@ -16,6 +15,7 @@
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/service/joined_nodes.hpp"
 
 #include <fmt/format.h>
 

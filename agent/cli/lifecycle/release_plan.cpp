@@ -1,10 +1,10 @@
 #include "agent/cli/lifecycle/release_plan.hpp"
 
 #include "agent/cli/lifecycle/constraint_removal.hpp"
-#include "agent/pacemaker/attribute_sets.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/first_looks.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"

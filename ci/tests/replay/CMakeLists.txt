@@ -9,6 +9,8 @@ xvm_room(lab_replay
     pacemaker.cpp performance.cpp rgm.cpp
   LINKS xvm_lab_stage xvm_real_histories xvm_sim_replay xvm_agent_hypervisor xvm_agent_store
     pugixml::pugixml)
+# Its `using enum` clashes with that of the others.
+set_source_files_properties(lab_deeds.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 xvm_program(control_xvm_staged SOURCES control_xvm_staged.cpp LINKS xvm_lab_stage)
 xvm_program(guest_staged SOURCES guest_staged.cpp LINKS xvm_lab_stage xvm_agent_pacemaker)

@@ -36,6 +36,7 @@ bool can_do(const sim::Deed& deed, Platform platform) {
 bool can_see(const sim::Condition& c) {
   using enum sim::ConditionWord;
   if (c.word == uses_image || c.word == has_edit || c.word == edit_reported) return false;
+  if (c.word == is_held || c.word == is_protected) return false;
   return c.word != sim::ConditionWord::migrates_phase ||
          static_cast<fakes::Phase>(c.with.word) == fakes::Phase::perform;
 }

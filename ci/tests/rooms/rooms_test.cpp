@@ -77,6 +77,26 @@ TEST(Purity, LeavesCommentsStringsAndOtherWordsAlone) {
   }
 }
 
+TEST(PacemakerTools, AreRunByItsClientAlone) {
+  for (const char* code :
+       {R"(run("/usr/sbin/crm_resource");)", R"(run(directory + "/cibadmin");)",
+        R"(run_tool("crm_simulate");)", "run_command({.program = crm_mon_path});"}) {
+    EXPECT_THAT(check_pacemaker_tools(file("agent/cli/a.cpp", code)), SizeIs(1)) << code;
+    EXPECT_THAT(check_pacemaker_tools(file("agent/crm/a.cpp", code)), IsEmpty()) << code;
+  }
+  for (const char* code : {R"(advise("crm_resource --cleanup");)", R"(child("crm_config");)"}) {
+    EXPECT_THAT(check_pacemaker_tools(file("agent/cli/a.cpp", code)), IsEmpty()) << code;
+  }
+}
+
+TEST(Executors, AloneActOnAGuest) {
+  for (const char* code : {"h->act(Verb::resume, key);", "own.migrate(key, order);",
+                           "h->send_shutdown(key);", "pacemaker::take_hold(cib, name);"}) {
+    EXPECT_THAT(check_executors(file("agent/cli/a.cpp", code)), SizeIs(1)) << code;
+    EXPECT_THAT(check_executors(file("agent/driver/a.cpp", code)), IsEmpty()) << code;
+  }
+}
+
 TEST(Length, EndsAt800Lines) {
   const std::string line = "int i;\n";
   std::string text;
@@ -196,9 +216,10 @@ TEST_P(TreeKeeps, TheRule) {
 INSTANTIATE_TEST_SUITE_P(
     House, TreeKeeps,
     testing::Values(NamedRule{"includes", check_includes}, NamedRule{"purity", check_purity},
-                    NamedRule{"length", check_length}, NamedRule{"width", check_width},
-                    NamedRule{"names", check_names}, NamedRule{"rows", check_rows},
-                    NamedRule{"leftovers", check_leftovers}),
+                    NamedRule{"pacemaker_tools", check_pacemaker_tools},
+                    NamedRule{"executors", check_executors}, NamedRule{"length", check_length},
+                    NamedRule{"width", check_width}, NamedRule{"names", check_names},
+                    NamedRule{"rows", check_rows}, NamedRule{"leftovers", check_leftovers}),
     [](const auto& tested) { return std::string(tested.param.name); });
 
 }  // namespace

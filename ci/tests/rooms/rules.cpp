@@ -235,6 +235,51 @@ Complaints check_purity(const SourceFile& file) {
   return found;
 }
 
+namespace {
+
+// The lines of `text` that match, in production code of agent/ outside those paths.
+Complaints find_in_agent(const SourceFile& file, std::initializer_list<std::string_view> allowed,
+                         const std::string& text, const std::regex& forbidden, const char* advice) {
+  const auto is_in = [&](std::string_view path) { return file.path.starts_with(path); };
+  Complaints found;
+  if (room_of(file) != "agent" || !is_cpp(file) || is_test(file) ||
+      std::ranges::any_of(allowed, is_in))
+    return found;
+  std::size_t number = 0;
+  for (const std::string& line : lines_of(text)) {
+    ++number;
+    std::smatch match;
+    if (std::regex_search(line, match, forbidden))
+      found.push_back(complaint(file, number, match.str() + advice));
+  }
+  return found;
+}
+
+}  // namespace
+
+Complaints check_pacemaker_tools(const SourceFile& file) {
+  static const std::regex tool(
+      R"re(["/](cibadmin|crmadmin|attrd_updater|stonith_admin|crm_(?!config|feature|ipc)\w+)")re"
+      R"(|\.program = \w*(crm_|cibadmin|attrd)\w*)");
+  const auto has = [&](const char* part) { return file.text.find(part) != std::string::npos; };
+  if (!has("crm") && !has("admin") && !has("attrd")) return {};  // expressions are slow
+  return find_in_agent(file, {"agent/crm/"}, file.text, tool, " is run by agent/crm alone");
+}
+
+Complaints check_executors(const SourceFile& file) {
+  static const std::regex call(
+      R"((\.|->)(act\((?!Verb::undefine)|create\(key|migrate\(|send_shutdown\())"
+      R"(|\b(take|change)_hold\()");
+  if (room_of(file) != "agent" || !is_cpp(file)) return {};
+  return find_in_agent(file,
+                       {"agent/driver/", "agent/service/task_executor.cpp",
+                        // What they call.
+                        "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
+                        // The resume after an I/O error is not simulated yet.
+                        "agent/control/disk_fault.cpp"},
+                       code_of(file.text), call, " must be an action of the model");
+}
+
 Complaints check_rows(const SourceFile& file) {
   static const std::regex source(R"(\b[Ss]ection [0-9]+|\b([RS][0-9]+b?|L[0-9]+)\b)");
   static const std::regex row(R"(^\s*Row<.*)");

@@ -50,6 +50,13 @@ Complaints check_includes(const SourceFile& file);
 // model/, but for its tests, touches no clock, file, environment, thread or random number.
 Complaints check_purity(const SourceFile& file);
 
+// In agent/, only agent/crm names a tool of Pacemaker as a program to run.
+Complaints check_pacemaker_tools(const SourceFile& file);
+
+// In agent/, only the executors of the model's actions start, stop, migrate, resume or hold a
+// guest.
+Complaints check_executors(const SourceFile& file);
+
 // No source file passes 800 lines.
 Complaints check_length(const SourceFile& file);
 

@@ -21,6 +21,8 @@ std::optional<ConditionWord> opposite(ConditionWord word) {
     case ConditionWord::is_defined: return ConditionWord::is_undefined;
     case ConditionWord::defined_only_on: return ConditionWord::is_undefined;
     case ConditionWord::is_undefined: return ConditionWord::is_defined;
+    case ConditionWord::is_held: return ConditionWord::is_protected;
+    case ConditionWord::is_protected: return ConditionWord::is_held;
     case ConditionWord::kept_memory: return ConditionWord::lost_memory;
     case ConditionWord::lost_memory: return ConditionWord::kept_memory;
     case ConditionWord::node_up: return ConditionWord::node_down;

@@ -40,12 +40,7 @@ struct SampleCib {
 };
 
 inline Forecast run_scheduler(const std::string& cib) {
-  const Descriptor input = text_as_input(cib);
-  const CommandRun run = run_command({.program = "/usr/sbin/crm_simulate",
-                                      .words = {"--xml-pipe", "--run", "--output-as=xml"},
-                                      .timeout_ms = 120'000,
-                                      .input = input.get()});
-  return run.succeeded() ? read_forecast(run.output) : Forecast{.trouble = run.note};
+  return forecast_of(CrmClient{}.within(120'000).schedule(cib));
 }
 
 inline std::size_t count_in_cib(const std::string& cib, const char* xpath) {

@@ -1,0 +1,142 @@
+#include "agent/crm/client.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::size_t most_answer_bytes = std::size_t{64} * 1024 * 1024;
+
+CommandRun run_crm_tool(const CrmClient& crm, const char* name, std::vector<std::string> words,
+                        int input = -1) {
+  return run_command({.program = crm.directory + "/" + name,
+                      .words = std::move(words),
+                      .timeout_ms = crm.bound_ms,
+                      .environment = own_environment(),
+                      .kept_bytes = most_answer_bytes,
+                      .input = input});
+}
+
+CommandRun run_on_attribute(const CrmClient& crm, const std::string& resource, AttributeKind kind,
+                            std::vector<std::string> words) {
+  if (kind == AttributeKind::utilization) words.insert(words.begin(), "--utilization");
+  words.insert(words.begin(), {"--resource", resource});
+  return run_crm_tool(crm, "crm_resource", std::move(words));
+}
+
+// Another process opens it by that name; nothing of it lies on a disk.
+std::string path_in_proc(const Descriptor& file) {
+  return fmt::format("/proc/{}/fd/{}", ::getpid(), file.get());
+}
+
+}  // namespace
+
+bool CrmClient::is_installed() const {
+  return ::access((directory + "/crm_resource").c_str(), X_OK) == 0;
+}
+
+Cibadmin CrmClient::cib() const { return {directory + "/cibadmin", bound_ms}; }
+
+CrmMonAnswer CrmClient::ask_status() const {
+  return ask_crm_mon(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon");
+}
+
+std::optional<CrmStatus> CrmClient::status() const {
+  std::optional<CrmStatus> read = read_crm_status(ask_status().xml);
+  return read && !read->nodes.empty() ? read : std::nullopt;
+}
+
+CommandRun CrmClient::ask_node_name() const { return run_crm_tool(*this, "crm_node", {"--name"}); }
+
+Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) const {
+  const Descriptor input = text_as_input(cib);
+  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
+  std::vector<std::string> words{"--xml-pipe", "--output-as=xml"};
+  words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");
+  if (detail == ScheduleDetail::scores) words.emplace_back("--show-scores");
+  const CommandRun run = run_crm_tool(*this, "crm_simulate", std::move(words), input.get());
+  if (!run.succeeded()) return {.trouble = "crm_simulate: " + run.note};
+  return read_schedule(run.output, detail);
+}
+
+// A patch has the number of the configuration that it was made for; Pacemaker refuses it for any
+// other.
+std::string CrmClient::commit(const std::string& present, const std::string& next) const {
+  constexpr int they_differ = 1;
+  const Descriptor before = text_as_input(present);
+  const Descriptor after = text_as_input(next);
+  if (!before.valid() || !after.valid()) return "out of memory for a copy of the configuration";
+  const CommandRun compared = run_crm_tool(
+      *this, "crm_diff", {"--original", path_in_proc(before), "--new", path_in_proc(after)});
+  if (compared.end != CommandEnd::exited || compared.number != they_differ) {
+    return "crm_diff: " + (compared.note.empty() ? "found no difference" : compared.note);
+  }
+  const Descriptor patch = text_as_input(compared.output);
+  if (!patch.valid()) return "out of memory for the change";
+  const CommandRun run = cib().run({"--patch", "--xml-pipe"}, patch.get());
+  return run.succeeded() ? std::string() : "Pacemaker rejected the change: " + run.note;
+}
+
+bool CrmClient::await_idle() const {
+  constexpr std::uint32_t to_exit_ms = 5'000;
+  const std::string timeout = fmt::format("--timeout={}s", std::max(bound_ms / 1'000, 1U));
+  return run_crm_tool(within(bound_ms + to_exit_ms), "crm_resource", {"--wait", timeout})
+      .succeeded();
+}
+
+CommandRun CrmClient::refresh(const std::string& resource) const {
+  return run_crm_tool(*this, "crm_resource", {"--refresh", "--resource", resource, "--force"});
+}
+
+CommandRun CrmClient::refresh_on(const std::string& resource, const std::string& node) const {
+  return run_crm_tool(*this, "crm_resource", {"--refresh", "--resource", resource, "--node", node});
+}
+
+CommandRun CrmClient::clean_up(const std::string& resource, const std::string& node) const {
+  return run_crm_tool(*this, "crm_resource", {"--cleanup", "--resource", resource, "--node", node});
+}
+
+CommandRun CrmClient::clear_start_failures(const std::string& resource,
+                                           const std::string& node) const {
+  const auto remove = [&](const char* count) {
+    return run_crm_tool(*this, "crm_attribute",
+                        {"--node", node, "--lifetime", "reboot", "--name",
+                         fmt::format("{}-{}#start_0", count, resource), "--delete", "--quiet"});
+  };
+  (void)remove("last-failure");
+  return remove("fail-count");
+}
+
+CommandRun CrmClient::clear_constraints(const std::string& resource,
+                                        const std::string& node) const {
+  return run_crm_tool(*this, "crm_resource", {"--clear", "--resource", resource, "--node", node});
+}
+
+std::optional<std::string> CrmClient::get(const std::string& resource, AttributeKind kind,
+                                          const std::string& name) const {
+  const CommandRun run = run_on_attribute(*this, resource, kind, {"--get-parameter", name});
+  if (!run.succeeded()) return std::nullopt;
+  return run.output.substr(0, run.output.find('\n'));
+}
+
+CommandRun CrmClient::set(const std::string& resource, AttributeKind kind, const std::string& name,
+                          const std::string& value) const {
+  if (value.empty()) return run_on_attribute(*this, resource, kind, {"--delete-parameter", name});
+  return run_on_attribute(*this, resource, kind,
+                          {"--set-parameter", name, "--parameter-value", value});
+}
+
+CommandRun run_attrd_updater(const std::string& program, std::vector<std::string> words,
+                             std::uint32_t bound_ms, std::vector<std::string> environment) {
+  return run_command({.program = program,
+                      .words = std::move(words),
+                      .timeout_ms = bound_ms,
+                      .environment = std::move(environment),
+                      .kept_bytes = most_answer_bytes});
+}
+
+}  // namespace xvm::agent

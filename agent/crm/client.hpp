@@ -1,0 +1,68 @@
+// The client of Pacemaker: nothing outside this directory runs its tools. Any thread; each call
+// blocks until its bound.
+//
+//   const CrmClient crm;
+//   if (const auto status = crm.status()) ...
+//   crm.refresh("web").succeeded()
+#pragma once
+
+#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/crm_mon.hpp"
+#include "agent/crm/schedule.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+inline constexpr const char* attrd_updater = "/usr/sbin/attrd_updater";
+
+enum class AttributeKind : std::uint8_t { parameter, utilization };
+
+struct CrmClient {
+  std::string directory = "/usr/sbin";  // of the tools
+  std::uint32_t bound_ms = 60'000;
+
+  CrmClient within(std::int64_t ms) const { return {directory, static_cast<std::uint32_t>(ms)}; }
+  bool is_installed() const;
+
+  Cibadmin cib() const;
+  CrmMonAnswer ask_status() const;
+  std::optional<CrmStatus> status() const;  // none: no cluster answers
+  CommandRun ask_node_name() const;         // as the cluster calls this node
+
+  // What the scheduler makes of that CIB. The cluster is not asked.
+  Schedule schedule(const std::string& cib, ScheduleDetail detail = ScheduleDetail::actions) const;
+
+  // Puts `next` in the place of `present`, unless the configuration has changed since that was
+  // read. Returns why it was not done, or may not have been.
+  std::string commit(const std::string& present, const std::string& next) const;
+
+  // Until the cluster has nothing to do. False: it still has.
+  bool await_idle() const;
+
+  // Pacemaker forgets the resource's history, and probes it anew.
+  CommandRun refresh(const std::string& resource) const;
+  CommandRun refresh_on(const std::string& resource, const std::string& node) const;
+  // The same, if the resource has failed there.
+  CommandRun clean_up(const std::string& resource, const std::string& node) const;
+  // Only the fail count: without its records of a migration Pacemaker would restart a guest.
+  CommandRun clear_start_failures(const std::string& resource, const std::string& node) const;
+  // Those of crm_resource --move and --ban.
+  CommandRun clear_constraints(const std::string& resource, const std::string& node) const;
+
+  // None: it is not set, or nobody answers.
+  std::optional<std::string> get(const std::string& resource, AttributeKind kind,
+                                 const std::string& name) const;
+  // An empty value deletes it.
+  CommandRun set(const std::string& resource, AttributeKind kind, const std::string& name,
+                 const std::string& value) const;
+};
+
+// `program`: attrd_updater, or what stands in for it.
+CommandRun run_attrd_updater(const std::string& program, std::vector<std::string> words,
+                             std::uint32_t bound_ms, std::vector<std::string> environment);
+
+}  // namespace xvm::agent

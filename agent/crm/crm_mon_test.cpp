@@ -1,0 +1,71 @@
+#include "agent/crm/crm_mon.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+
+namespace {
+
+using testing::ElementsAre;
+
+// As crm_mon 2.1.5 prints it, shortened.
+constexpr const char* two_nodes = R"(<pacemaker-result api-version="2.25">
+  <nodes>
+    <node name="n1" online="true" pending="false" unclean="false" shutdown="true"/>
+    <node name="n2" online="true" pending="false" unclean="false" shutdown="false"/>
+    <node name="n3" online="true" pending="false" unclean="true" shutdown="false"/>
+    <node name="n4" online="false" pending="false" unclean="false" shutdown="false"/>
+  </nodes>
+  <resources>
+    <resource id="web" blocked="true" managed="false" failed="true">
+      <node name="n1"/>
+      <node name="n2"/>
+    </resource>
+    <group id="g">
+      <resource id="db" blocked="false" managed="true" role="Starting"/>
+    </group>
+    <resource id="theirs" resource_agent="ocf:heartbeat:VirtualDomain"/>
+  </resources>
+  <node_history>
+    <node name="n1">
+      <resource_history id="web" migration-threshold="1000000"/>
+      <resource_history id="db" migration-threshold="1000000" fail-count="1000000"/>
+    </node>
+    <node name="n2">
+      <resource_history id="db" migration-threshold="3" fail-count="2"/>
+    </node>
+  </node_history>
+</pacemaker-result>)";
+
+CrmStatus sample_status() { return read_crm_status(two_nodes).value_or(CrmStatus{}); }
+
+TEST(CrmStatus, TellsWhoTakesPartAndWhoLeaves) {
+  const CrmStatus status = sample_status();
+  std::vector<std::string> members;
+  for (const char* name : {"n1", "n2", "n3", "n4", "n5"}) {
+    if (status.is_member(name)) members.emplace_back(name);
+  }
+  ASSERT_THAT(members, ElementsAre("n1", "n2"));
+  EXPECT_FALSE(status.node("n1")->takes_resources());
+  EXPECT_TRUE(status.node("n2")->takes_resources());
+}
+
+TEST(CrmStatus, TellsWhatPacemakerDoesWithEachResource) {
+  const CrmStatus status = sample_status();
+  ASSERT_EQ(status.resources.size(), 3U);
+  const CrmResource& web = *status.resource("web");
+  EXPECT_THAT(web.nodes, ElementsAre("n1", "n2"));
+  EXPECT_TRUE(web.blocked && web.failed && !web.managed && !web.is_pending());
+  EXPECT_TRUE(status.resource("db")->is_pending());
+  EXPECT_TRUE(status.is_banned("db", "n1"));
+  EXPECT_FALSE(status.is_banned("db", "n2") || status.is_banned("web", "n1"));
+}
+
+TEST(CrmStatus, IsNoneWithoutXml) {
+  EXPECT_FALSE(read_crm_status(""));
+  EXPECT_FALSE(read_crm_status("crm_mon: Connection to cluster failed"));
+}
+
+}  // namespace
+
+}  // namespace xvm::agent

@@ -1,0 +1,57 @@
+#include "agent/crm/schedule.hpp"
+
+#include <pugixml.hpp>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+ScheduledAction read_scheduled_action(pugi::xml_node element) {
+  const auto first_of = [&](std::initializer_list<const char*> names) -> std::string {
+    for (const char* name : names) {
+      if (element.attribute(name)) return element.attribute(name).value();
+    }
+    return {};
+  };
+  ScheduledAction a{.subject = first_of({"resource", "node"}),
+                    .action = first_of({"action", "task"}),
+                    .is_of_resource = static_cast<bool>(element.attribute("resource")),
+                    .is_blocked = element.attribute("blocked").as_bool()};
+  if (a.is_of_resource && a.action != "stop") a.to = first_of({"dest", "node", "source"});
+  return a;
+}
+
+}  // namespace
+
+const ScheduledAction* Schedule::action_on(std::string_view resource) const {
+  const auto found = std::ranges::find_if(
+      actions, [&](const ScheduledAction& a) { return a.is_of_resource && a.subject == resource; });
+  return found == actions.end() ? nullptr : &*found;
+}
+
+Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
+  pugi::xml_document answer;
+  const bool is_read = static_cast<bool>(answer.load_buffer(xml.data(), xml.size()));
+  const pugi::xml_node root = answer.document_element();
+  const bool lacks_scores = detail == ScheduleDetail::scores && !root.child("allocations");
+  if (!is_read || !root.child("cluster_status") || lacks_scores) {
+    return {.trouble = "cannot parse the output of crm_simulate"};
+  }
+  Schedule schedule{.status = read_crm_status(xml).value_or(CrmStatus{})};
+  for (const pugi::xml_node action : root.child("actions").children()) {
+    schedule.actions.push_back(read_scheduled_action(action));
+  }
+  for (const pugi::xpath_node& probe :
+       root.select_nodes("transition/rsc_action[@op='monitor' and not(@interval)]")) {
+    schedule.probed.emplace(probe.node().attribute("resource").value());
+  }
+  for (const pugi::xml_node weight : root.child("allocations").children("node_weight")) {
+    std::set<std::string>& banned = schedule.banned[weight.attribute("id").value()];
+    banned.erase(weight.attribute("node").value());  // the last score counts
+    if (*weight.attribute("score").value() == '-') banned.emplace(weight.attribute("node").value());
+  }
+  return schedule;
+}
+
+}  // namespace xvm::agent

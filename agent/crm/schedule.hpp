@@ -1,0 +1,41 @@
+// What Pacemaker's scheduler makes of a CIB: the one reader of crm_simulate's XML. Pure.
+//
+//   for (const ScheduledAction& a : crm.schedule(cib).actions) ...
+#pragma once
+
+#include "agent/crm/crm_mon.hpp"
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace xvm::agent {
+
+// What is asked for beside the status and the actions.
+enum class ScheduleDetail : std::uint8_t { actions, probes, scores };
+
+struct ScheduledAction {
+  std::string subject{};  // a resource; of a fencing or a shutdown, the node
+  std::string action{};   // migrate, move, stop, start, recover, restart, fence, ...
+  std::string to{};       // where the resource runs afterwards; empty: nowhere
+  bool is_of_resource = true;
+  bool is_blocked = false;  // it cannot be done: what it needs is switched off
+};
+
+struct Schedule {
+  std::string trouble{};  // why nobody can tell
+  CrmStatus status{};     // before the actions
+  std::vector<ScheduledAction> actions{};
+  std::set<std::string> probed{};  // resources that are due for a probe
+  std::map<std::string, std::set<std::string>>
+      banned{};  // by resource: nodes with a negative score
+
+  const ScheduledAction* action_on(std::string_view resource) const;
+};
+
+Schedule read_schedule(std::string_view xml, ScheduleDetail detail = ScheduleDetail::actions);
+
+}  // namespace xvm::agent

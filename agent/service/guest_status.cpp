@@ -1,0 +1,108 @@
+#include "agent/service/guest_status.hpp"
+
+#include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/service/move_constraint.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+node::Place place_of(const CrmResource& guest, const CrmStatus& status) {
+  const auto is_on = [&](const auto& which) {
+    return std::ranges::any_of(status.nodes,
+                               [&](const CrmNode& n) { return guest.is_on(n.name) && which(n); });
+  };
+  if (is_on([](const CrmNode& n) { return n.is_member(); })) return node::Place::member;
+  if (is_on([](const CrmNode& n) { return n.unclean == true; })) return node::Place::lost;
+  return guest.nodes.empty() ? node::Place::nowhere : node::Place::left;
+}
+
+// On a member: nobody can erase that of another node.
+bool has_history(pugi::xml_node cib, const CrmStatus& status, const std::string& resource,
+                 const char* condition) {
+  const std::string path = fmt::format("lrm/*/lrm_resource[lrm_rsc_op[{}]]", condition);
+  for (const pugi::xml_node state : cib.child("status").children("node_state")) {
+    if (!status.is_member(state.attribute("uname").value())) continue;
+    for (const pugi::xpath_node& found : state.select_nodes(path.c_str())) {
+      if (resource == found.node().attribute("id").value()) return true;
+    }
+  }
+  return false;
+}
+
+}  // namespace
+
+Marks marks_in(pugi::xml_node configuration) {
+  Marks marks;
+  for (const pugi::xpath_node& found : configuration.select_nodes(".//primitive")) {
+    const node::Hold hold = pacemaker::hold_of(found.node());
+    if (is_ours(hold)) marks.holds[found.node().attribute("id").value()] = hold;
+  }
+  for (const pugi::xml_node location :
+       configuration.child("constraints").children("rsc_location")) {
+    if (owner_of_constraint(location) != node::Constraint::ours) continue;
+    marks.constraints.emplace(location.attribute("rsc").value());
+  }
+  return marks;
+}
+
+std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus& status,
+                                       const Marks& marks) {
+  const CrmResource* seen = status.resource(guest.resource);
+  const bool takes_part = status.is_member(guest.node) && !status.node(guest.node)->shutdown;
+  // Given back by `xvm release`.
+  if (seen == nullptr || seen->agent.ends_with(":VirtualDomain") || !takes_part)
+    return std::nullopt;
+  const auto hold = marks.holds.find(guest.resource);
+  const bool is_here = seen->is_on(guest.node);
+  const std::set<std::string> nodes(seen->nodes.begin(), seen->nodes.end());
+  return node::GuestView{
+      .place = place_of(*seen, status),
+      .nodes = std::hash<std::string>{}(fmt::format("{}", fmt::join(nodes, " "))),
+      .members = static_cast<std::size_t>(std::ranges::count_if(status.nodes, &CrmNode::is_member)),
+      .is_here = is_here,
+      .is_elsewhere = nodes.size() > (is_here ? 1U : 0U),
+      .is_managed = seen->managed,
+      .is_blocked = seen->blocked,
+      .is_pending = seen->is_pending(),
+      .is_banned_here = status.is_banned(guest.resource, guest.node),
+      .hold = hold == marks.holds.end() ? node::Hold::none : hold->second,
+      .has_constraint = marks.constraints.contains(guest.resource),
+      .local = guest.history,
+      .is_calm = std::ranges::none_of(status.resources, &CrmResource::is_pending)};
+}
+
+node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedule,
+                                     const std::string& resource, std::string target) {
+  const CrmStatus& status = schedule.status;
+  const CrmResource* found = status.resource(resource);
+  const CrmResource guest = found != nullptr ? *found : CrmResource{};
+  const pugi::xml_node primitive = pacemaker::find_primitive(cib, resource);
+  const pugi::xml_node constraint = move_constraint_of(cib, resource);
+  if (target.empty()) target = constraint.attribute("node").value();
+  const bool is_busy = schedule.probed.contains(resource) ||
+                       has_history(cib, status, resource, "@op-status='-1' and @interval='0'");
+  const ScheduledAction* action = schedule.action_on(resource);
+  const bool is_half_way = guest.nodes.size() > 1 && !guest.failed;
+  return {
+      .exists = !primitive.empty(),
+      .hold = pacemaker::hold_of(primitive),
+      .constraint = owner_of_constraint(constraint),
+      .place = place_of(guest, status),
+      .is_quorate = pacemaker::may_act(cib),
+      .is_managed = guest.managed && !guest.blocked,
+      .is_busy = is_busy,
+      .is_under_way = is_half_way || is_busy || (action != nullptr && !action->is_blocked),
+      .has_traces = guest.failed || guest.nodes.size() > 1 ||
+                    has_history(cib, status, resource, "starts-with(@operation, 'migrate_')"),
+      .is_multiple_active = guest.nodes.size() > 1,
+      .is_on_target = guest.nodes == std::vector{target},
+      .target_is_member = status.is_member(target),
+      .target_takes_guests = status.is_member(target) && status.node(target)->takes_resources()};
+}
+
+}  // namespace xvm::agent

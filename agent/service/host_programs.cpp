@@ -1,0 +1,41 @@
+#include "agent/service/host_programs.hpp"
+
+#include "agent/control/cluster.hpp"
+#include "agent/pacemaker/held_guest.hpp"
+#include "agent/process/command_run.hpp"
+
+#include <sstream>
+
+namespace xvm::agent {
+
+namespace {
+
+void tell_lines(const std::string& text, const Tell& tell) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.empty()) tell(line);
+  }
+}
+
+}  // namespace
+
+bool host_goes_down(const HostPrograms& programs) { return host_goes_down(programs.systemctl); }
+
+bool pacemaker_stops(const HostPrograms& programs) {
+  return pacemaker::pacemaker_stops(programs.systemctl);
+}
+
+int run_and_tell_output(const std::string& program, const std::vector<std::string>& words,
+                        std::int64_t bound_ms, const Tell& tell) {
+  const CommandRun run = run_command({.program = program,
+                                      .words = words,
+                                      .timeout_ms = static_cast<std::uint32_t>(bound_ms),
+                                      .environment = own_environment()});
+  tell_lines(run.output, tell);
+  tell_lines(run.errors, tell);
+  if (run.end == CommandEnd::exited) return run.number;
+  tell(run.note);
+  return -1;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,39 @@
+#include "agent/service/known_guests.hpp"
+
+#include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/utilization_note.hpp"
+
+#include <filesystem>
+#include <set>
+
+namespace xvm::agent {
+
+std::vector<KnownGuest> remembered_guests(const std::string& state_folder) {
+  std::vector<KnownGuest> guests;
+  std::set<std::string> names;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(state_folder, error), end; !error && entry != end;
+       entry.increment(error)) {
+    names.insert(entry->path().filename());
+  }
+  for (const std::string& name : names) {
+    const auto decisions = read_decisions(state_folder + "/" + name);
+    if (decisions.empty()) continue;  // no method ever ran here
+    KnownGuest guest{.resource = name, .node = decisions.front().decision.node};
+    // The oldest first.
+    for (auto kept = decisions.rbegin(); kept != decisions.rend(); ++kept) {
+      const Decision& d = kept->decision;
+      if (d.node != guest.node) continue;
+      guest.history.note(d.method, d.result, d.reason);
+      if (d.method == Method::start) guest.start_reason = d.reason;
+    }
+    const LocalFolder folder(state_folder, name);
+    guest.history.has_hold_note = pacemaker::is_held(folder);
+    guest.history.has_utilization_note = pacemaker::noted_utilization(folder).has_value();
+    guests.push_back(std::move(guest));
+  }
+  return guests;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,31 @@
+// The location constraint of `xvm migrate`, as it stands in Pacemaker's configuration. It is that
+// of crm_resource --move, so crm_resource --clear removes it. Its score is spelled +INFINITY, which
+// another --move replaces. When it is set and removed: model/node/constraint.hpp. The writers
+// return why they failed.
+//
+//   <rsc_location id="cli-prefer-web" rsc="web" role="Started" node="n2" score="+INFINITY"/>
+#pragma once
+
+#include "agent/crm/cibadmin.hpp"
+#include "model/node/task.hpp"
+
+#include <pugixml.hpp>
+
+#include <string>
+
+namespace xvm::agent {
+
+// Whoever set it.
+pugi::xml_node move_constraint_of(pugi::xml_node cib, const std::string& resource);
+
+node::Constraint owner_of_constraint(pugi::xml_node location);
+
+std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
+                                const std::string& resource, const std::string& target);
+
+// Without effect if the configuration has changed since `location` was read.
+std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location);
+// It becomes an administrator's.
+std::string keep_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location);
+
+}  // namespace xvm::agent

@@ -1,0 +1,102 @@
+#include "agent/service/node_shutdown.hpp"
+
+#include "agent/service/known_guests.hpp"
+#include "model/node/permission.hpp"
+
+#include <fmt/format.h>
+#include <chrono>
+#include <future>
+#include <map>
+#include <thread>
+
+namespace xvm::agent {
+
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+constexpr auto look_every = std::chrono::seconds(2);
+// As long as Pacemaker may need to act on what it was told before.
+constexpr auto act_every = std::chrono::seconds(10);
+constexpr std::int64_t stop_timeout_s = 300;
+
+struct Blocked {
+  bool was_retried = false;
+  Clock::time_point next{};
+};
+
+// The other nodes first, while the failure here still blocks the guest: with their half of its
+// last migration alone, Pacemaker 2.1.5 would restart it.
+void forget_failures(const KnownGuest& guest, const CrmStatus& status, const CrmClient& crm,
+                     const Tell& tell) {
+  const auto report = [&](const CommandRun& run) {
+    if (!run.succeeded()) tell(guest.resource + ": cannot clean up its failure: " + run.note);
+  };
+  for (const CrmNode& other : status.nodes) {
+    if (other.is_member() && other.name != guest.node)
+      report(crm.refresh_on(guest.resource, other.name));
+  }
+  report(crm.clean_up(guest.resource, guest.node));
+}
+
+// Whether Pacemaker was asked to act, or the guest to shut down.
+bool unblock(const KnownGuest& guest, const CrmStatus& status, bool was_retried,
+             const Options& common, const HostPrograms& programs, const Tell& tell) {
+  const CrmResource* seen = status.resource(guest.resource);
+  const CrmNode* self = status.node(guest.node);
+  if (seen == nullptr || self == nullptr) return false;
+  switch (node::judge_blocked({.node_leaves = self->shutdown,
+                               .is_blocked_here = seen->blocked && seen->is_on(guest.node),
+                               .is_pending = seen->is_pending(),
+                               .was_retried = was_retried})) {
+    case node::BlockedMove::none: return false;
+    case node::BlockedMove::retry:
+      tell(fmt::format("{}: blocked, and Pacemaker waits for it: retrying its migration or stop",
+                       guest.resource));
+      break;
+    case node::BlockedMove::shut_down:
+      tell(fmt::format("{}: still blocked: shutting it down", guest.resource));
+      if (!shut_down({guest.resource}, common, programs, stop_timeout_s, tell)) return true;
+  }
+  forget_failures(guest, status, programs.crm.within(30'000), tell);
+  return true;
+}
+
+}  // namespace
+
+void leave(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
+           const Tell& tell) {
+  const Clock::time_point end = Clock::now() + std::chrono::seconds(timeout_s);
+  const std::vector<KnownGuest> guests = remembered_guests(common.state_folder);
+  std::map<std::string, Blocked> held;
+  while (!guests.empty() && Clock::now() < end && pacemaker_stops(programs)) {
+    auto status = programs.crm.status();
+    for (const KnownGuest& guest : guests) {
+      Blocked& h = held[guest.resource];
+      if (!status || Clock::now() < h.next) continue;
+      if (!unblock(guest, *status, h.was_retried, common, programs, tell)) continue;
+      h = {.was_retried = true, .next = Clock::now() + act_every};
+      status = programs.crm.status();  // a shutdown takes minutes
+    }
+    std::this_thread::sleep_for(look_every);
+  }
+}
+
+bool shut_down(const std::vector<std::string>& resources, const Options& common,
+               const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell) {
+  constexpr std::int64_t reserve_ms = 5'000;
+  std::vector<std::future<bool>> stops;
+  for (const std::string& resource : resources) {
+    stops.push_back(std::async(std::launch::async, [&, resource] {
+      return run_and_tell_output(programs.xvm,
+                                 {"shutdown", resource, "--timeout", std::to_string(timeout_s),
+                                  "--state-folder", common.state_folder},
+                                 timeout_s * 1000 + reserve_ms, tell) == 0;
+    }));
+  }
+  bool all_off = true;
+  for (std::future<bool>& stop : stops) all_off = stop.get() && all_off;
+  return all_off;
+}
+
+}  // namespace xvm::agent

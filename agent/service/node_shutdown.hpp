@@ -1,0 +1,30 @@
+// Guests that Pacemaker leaves alone when it stops or when their host goes down. One that is
+// blocked would hold Pacemaker for half an hour (`xvm leave`, when the service ha-xvm stops); one
+// that is unmanaged, or was left behind, would be killed with its host (`xvm shutdown`, when the
+// service ha-xvm-guests stops). Main thread; both block until the guests are off, within their
+// bound.
+//
+//   leave(options, programs, 1'800, tell);
+//   return shut_down(names, options, programs, 300, tell);
+#pragma once
+
+#include "agent/control/options.hpp"
+#include "agent/service/host_programs.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+// Returns once Pacemaker has stopped, or goes on. A blocked guest may first move once more; if that
+// fails again it is shut down in its phases, and another node boots it. Where nobody can tell
+// whether it is off, Pacemaker waits: unknown is not stopped.
+void leave(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
+           const Tell& tell);
+
+// Shuts these guests down side by side, each in its phases. False: not all are proven off.
+bool shut_down(const std::vector<std::string>& resources, const Options& common,
+               const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell);
+
+}  // namespace xvm::agent

@@ -1,0 +1,264 @@
+#include "agent/service/service_loop.hpp"
+
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/driver/reason_words.hpp"
+#include "agent/pacemaker/cleanup_order.hpp"
+#include "agent/pacemaker/guest_attribute.hpp"
+#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/own_name.hpp"
+#include "agent/pacemaker/utilization_note.hpp"
+#include "agent/service/former_claim_sets.hpp"
+#include "agent/service/guest_status.hpp"
+#include "agent/service/joined_nodes.hpp"
+#include "agent/service/task_executor.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <thread>
+
+namespace xvm::agent {
+
+namespace {
+
+using node::Task;
+
+constexpr std::int64_t ask_every = node::idle_look_every_s / node::look_every_s;  // looks
+constexpr int chores_each_look = 4;
+constexpr std::int64_t oldest_status_s = 3;
+constexpr std::int64_t cleanup_bound_ms = 120'000;
+
+std::int64_t uptime_s() {
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::seconds>(now).count() + 1;
+}
+
+// Only a hint to ask sooner: a remote node has no such file.
+std::filesystem::file_time_type configuration_written() {
+  std::error_code missing;
+  return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
+}
+
+// Runs `xvm release --resume` while the cluster has a cleanup order for this node, or for one that
+// it no longer has. A node needs no guest for that.
+class CleanupWatch {
+ public:
+  void look(const HostPrograms& programs, const Tell& tell) {
+    const auto written = configuration_written();
+    if (std::exchange(written_, written) == written && --quiet_ > 0) return;
+    const CommandRun read = programs.crm.within(10'000).cib().query("configuration");
+    pugi::xml_document cib;
+    quiet_ = read.succeeded() && cib.load_string(read.output.c_str()) ? ask_every : 0;
+    if (!is_due(cib.child("configuration"))) return;
+    std::string said;
+    const int code = run_and_tell_output(programs.xvm, {"release", "--resume"}, cleanup_bound_ms,
+                                         [&](const std::string& line) { said += line; });
+    if (std::exchange(told_, said) != said && !said.empty()) tell(said);
+    failures_ = code == 0 ? 0 : failures_ + 1;
+    quiet_ = std::min(failures_, ask_every);
+  }
+
+ private:
+  bool is_due(pugi::xml_node configuration) {
+    for (const pacemaker::CleanupOrder& order : pacemaker::cleanup_orders(configuration)) {
+      if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
+      const auto is_removed = [&](const std::string& node) {
+        return !configuration.child("nodes").find_child_by_attribute("uname", node.c_str()) &&
+               !pacemaker::with_id(configuration.child("resources"), node);
+      };
+      if (order.nodes.contains(self_) || std::ranges::any_of(order.nodes, is_removed)) return true;
+    }
+    return false;
+  }
+
+  std::filesystem::file_time_type written_;
+  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
+  std::int64_t failures_ = 0;
+  std::string self_;
+  std::string told_;
+};
+
+Marks read_marks(const CrmClient& crm) {
+  pugi::xml_document cib;
+  (void)cib.load_string(crm.within(10'000).cib().query("configuration").output.c_str());
+  return marks_in(cib.child("configuration"));
+}
+
+class GuestLoop {
+ public:
+  GuestLoop(const Options& common, const HostPrograms& programs, const ObserveGuest& observe,
+            const Tell& tell)
+      : common_(common), programs_(programs), observe_(observe), tell_(tell) {}
+
+  void look() {
+    const std::vector<KnownGuest> guests = remembered_guests(common_.state_folder);
+    if (guests.empty() || !is_time_to_ask(guests)) return;
+    const JoinedNodes joined(ask());
+    for (const KnownGuest& guest : guests) joined.remember(options_of(guest));
+    if (status_.nodes.empty()) return;
+    chores_ = 0;
+    // The chores go round, so that no guest's turn is always taken by another.
+    const std::size_t first = after_chore_;
+    for (std::size_t i = first; i < first + guests.size() && !status_.nodes.empty(); ++i) {
+      const int before = chores_;
+      look_at(guests[i % guests.size()]);
+      if (chores_ != before) after_chore_ = (i + 1) % guests.size();
+      if (uptime_s() - asked_s_ > oldest_status_s) ask();
+    }
+    const bool is_settled = status_.is_member(guests.front().node) && marks_.holds.empty() &&
+                            marks_.constraints.empty() && chores_ == 0;
+    quiet_ = is_settled ? ask_every : 0;
+  }
+
+ private:
+  bool is_time_to_ask(const std::vector<KnownGuest>& guests) {
+    const auto written = configuration_written();
+    const bool has_changed = std::exchange(written_, written) != written;
+    return --quiet_ <= 0 || has_changed ||
+           std::ranges::any_of(guests, &node::LocalHistory::needs_attention, &KnownGuest::history);
+  }
+
+  std::string ask() {
+    std::string told = programs_.crm.ask_status().xml;
+    status_ = read_crm_status(told).value_or(CrmStatus{});
+    marks_ = status_.nodes.empty() ? Marks{} : read_marks(programs_.crm);
+    asked_s_ = uptime_s();
+    return told;
+  }
+
+  Options options_of(const KnownGuest& guest) const {
+    Options o = common_;
+    o.resource = guest.resource;
+    return o;
+  }
+  LocalFolder folder_of(const KnownGuest& guest) const {
+    return {common_.state_folder, guest.resource};
+  }
+
+  void look_at(const KnownGuest& guest) {
+    auto view = view_of(guest, status_, marks_);
+    if (!view) return;
+    if (guest.history.has_utilization_note && !view->is_here && !view->is_pending) {
+      pacemaker::forget_utilization(folder_of(guest));
+    }
+    view->is_calm = view->is_calm && chores_ < chores_each_look;
+    node::GuestMemory& memory = memories_[guest.resource];
+    const Task task = next_task(*view, memory, uptime_s());
+    if (task == Task::none) return;
+    const TaskResult end = run_task(
+        begin_task(task, memory.is_overdue(uptime_s())),
+        {.resource = guest.resource,
+         .crm = programs_.crm,
+         .deadline = in_seconds(timeout_s(task)),
+         .node = guest.node,
+         .observe = [&](const std::string& node) { return observe_(options_of(guest), node); },
+         .perform = [&](node::Request) { return node::Reply{.ok = perform(task, guest)}; }});
+    memory.note_end(end.run, uptime_s());
+    report(guest, end);
+  }
+
+  void report(const KnownGuest& guest, const TaskResult& end) {
+    const Task task = end.run.task;
+    if (task == Task::convert_hold && end.run.end == node::TaskEnd::done) {
+      pacemaker::forget_hold(folder_of(guest));
+    }
+    if (task == Task::allow_start) {
+      tell_(fmt::format("{}: its last start here failed: {}. {}", guest.resource,
+                        words_of(guest.start_reason).means,
+                        end.trouble.empty() ? "Pacemaker may try again" : end.trouble));
+    }
+    if (task != Task::review_hold && task != Task::rescue) return;
+    if (!end.trouble.empty()) {
+      tell_once(guest, fmt::format("{}: it stays unmanaged: {}", guest.resource, end.trouble));
+    } else if (!end.run.leaves_hold()) {
+      tell_(guest.resource + ": Pacemaker manages it again");
+    }
+  }
+
+  void tell_once(const KnownGuest& guest, const std::string& text) {
+    if (std::exchange(told_[guest.resource], text) != text) tell_(text);
+  }
+
+  bool perform(Task task, const KnownGuest& guest) {
+    if (task == Task::adopt) return run_xvm(task, guest, tell_);
+    ++chores_;
+    if (task == Task::write_utilization) return write_utilization(guest);
+    std::string said;
+    const bool has_ended_well = run_xvm(
+        task, guest, [&](const std::string& line) { said += (said.empty() ? "" : "\n") + line; });
+    tell_once(guest, said);
+    return has_ended_well;
+  }
+
+  // The command of the same name.
+  bool run_xvm(Task task, const KnownGuest& guest, const Tell& tell) const {
+    constexpr int degraded = 3;
+    const int code = run_and_tell_output(
+        programs_.xvm,
+        {std::string(to_text(task)), guest.resource, "--state-folder", common_.state_folder},
+        timeout_s(task) * 1'000, tell);
+    return code == 0 || code == degraded;
+  }
+
+  bool write_utilization(const KnownGuest& guest) const {
+    const auto noted = pacemaker::noted_utilization(folder_of(guest));
+    if (!noted || !programs_.crm.within(2'000).await_idle()) return false;
+    const std::string trouble =
+        pacemaker::write_utilization(guest.resource, *noted, programs_.crm.within(10'000));
+    if (!trouble.empty()) tell_(guest.resource + ": " + trouble);
+    pacemaker::forget_utilization(folder_of(guest));
+    return trouble.empty();
+  }
+
+  const Options& common_;
+  const HostPrograms& programs_;
+  const ObserveGuest& observe_;
+  const Tell& tell_;
+  CrmStatus status_;  // without nodes: Pacemaker does not answer
+  Marks marks_;
+  std::int64_t asked_s_ = 0;
+  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
+  std::filesystem::file_time_type written_;
+  int chores_ = 0;
+  std::size_t after_chore_ = 0;
+  std::map<std::string, node::GuestMemory> memories_;
+  std::map<std::string, std::string> told_;
+};
+
+}  // namespace
+
+void run_service(const Options& common, const HostPrograms& programs, std::int64_t rounds,
+                 const ObserveGuest& observe, const Tell& tell) {
+  GuestLoop guests(common, programs, observe, tell);
+  FormerClaimSets former(common.state_folder);
+  CleanupWatch cleanup;
+  for (std::int64_t round = 1;; ++round) {
+    guests.look();
+    cleanup.look(programs, tell);
+    if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
+    if (round == rounds) return;
+    std::this_thread::sleep_for(std::chrono::seconds(node::look_every_s));
+  }
+}
+
+void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
+                   const Tell& tell) {
+  const Deadline deadline = in_seconds(timeout_s);
+  const Marks marks = read_marks(programs.crm);
+  if (marks.holds.empty()) return;
+  const CrmStatus status = programs.crm.status().value_or(CrmStatus{});
+  for (const KnownGuest& guest : remembered_guests(common.state_folder)) {
+    const CrmResource* seen = status.resource(guest.resource);
+    if (seen == nullptr || !seen->is_on(guest.node) || !marks.holds.contains(guest.resource))
+      continue;
+    const TaskResult end =
+        run_task(begin_task(Task::release_hold), {guest.resource, programs.crm, deadline});
+    tell(guest.resource + (end.trouble.empty()
+                               ? ": Pacemaker manages it again, because it stops on this node"
+                               : ": it stays unmanaged: " + end.trouble));
+  }
+}
+
+}  // namespace xvm::agent

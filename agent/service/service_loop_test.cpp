@@ -1,0 +1,119 @@
+#include "agent/service/service_loop.hpp"
+
+#include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/utilization_note.hpp"
+#include "agent/process/testing/command_folder.hpp"
+#include "agent/service/guest_status.hpp"
+#include "agent/service/testing/file_cluster.hpp"
+#include "model/records/record_text.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+CrmStatus status_with_web() {
+  return {.nodes = {{.name = "n1", .online = true}},
+          .resources = {{.id = "web"}},
+          .history = {{.node = "n1", .resource = "web", .is_banned = true}}};
+}
+
+TEST(ViewOfAGuest, IsNoneUnlessThisNodeTakesPartAndTheResourceIsOurs) {
+  const KnownGuest guest{.resource = "web", .node = "n1"};
+  EXPECT_TRUE(view_of(guest, status_with_web(), {}).value_or(node::GuestView{}).is_banned_here);
+  std::vector<CrmStatus> others(4, status_with_web());
+  others[0].nodes[0].online = false;
+  others[1].nodes[0].shutdown = true;
+  others[2].resources[0].agent = "ocf:heartbeat:VirtualDomain";
+  others[3].resources.clear();
+  for (const CrmStatus& status : others) EXPECT_FALSE(view_of(guest, status, {}));
+}
+
+class Service : public CommandFolder {
+ protected:
+  Service() {
+    common.state_folder = at("state");
+    EXPECT_TRUE(folder.create());
+    put("state/web-rs/configuration", "DOMAIN=web\n", 0600);
+    programs.xvm = script("xvm", "echo $1 $2 >> " + at("calls"));
+  }
+  void this_node_is(const std::string& node) const {
+    const Decision start{
+        .resource = "web-rs", .node = node, .method = Method::start, .result = Result::success};
+    put("state/web-rs/decision." + node + ".start", *records::print_record(start), 0600);
+  }
+  void look() const {
+    run_service(
+        common, programs, 1, [](auto&&...) { return Seen::unknown; }, tell);
+  }
+
+  FileCluster cluster{path_};
+  HostPrograms programs = cluster.programs();
+  LocalFolder folder{at("state"), "web-rs"};
+  Options common;
+  Tell tell = [](const std::string&) {};
+};
+
+TEST_F(Service, SweepsWhereAnotherNodeRunsTheGuest) {
+  this_node_is("n2");
+  look();
+  EXPECT_EQ(get("calls"), "reconcile web-rs\n");
+}
+
+TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
+  this_node_is("n2");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
+  cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
+TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
+  this_node_is("n1");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");
+  cluster.put_in_standby("n1");
+  release_holds(common, programs, 180, tell);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
+TEST_F(Service, MovesTheNoteOfAnEarlierVersionIntoTheConfiguration) {
+  this_node_is("n1");
+  cluster.set_managed("false");
+  put("state/web-rs/held", "1\n", 0600);
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr(".xvm-retry"));
+  EXPECT_FALSE(pacemaker::is_held(folder));
+}
+
+TEST_F(Service, RemovesTheConstraintOfASwitchThatWasKilled) {
+  this_node_is("n1");
+  cluster.ask_for_migration();
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr("cli-prefer"));
+  cluster.run("./crm_resource --wait");
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(Service, WritesTheUtilizationThatAStartNotedOnceTheClusterIsIdle) {
+  this_node_is("n1");
+  EXPECT_EQ(pacemaker::note_utilization(folder, {2, 512}), "");
+  cluster.command("crm_resource", "exit 124");
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("hv_memory")));
+  cluster.command("crm_resource",
+                  R"([ $1 = --wait ] || CIB_file=cib exec /usr/sbin/crm_resource "$@")");
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr(R"(name="hv_memory" value="512")"));
+  EXPECT_FALSE(pacemaker::noted_utilization(folder));
+}
+
+}  // namespace
+}  // namespace xvm::agent

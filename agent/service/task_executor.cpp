@@ -1,0 +1,180 @@
+#include "agent/service/task_executor.hpp"
+
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/service/guest_status.hpp"
+#include "agent/service/move_constraint.hpp"
+#include "agent/store/wall_time.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <future>
+#include <sstream>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+class TaskExecutor {
+ public:
+  explicit TaskExecutor(const TaskOrder& order)
+      : order_(order), cibadmin_(order.crm.within(10'000).cib()), deadline_(order.deadline) {}
+
+  node::Reply execute(const node::TaskRun& run) {
+    using enum node::Request;
+    const std::string& resource = order_.resource;
+    const CrmClient& crm = order_.crm;
+    switch (run.request) {
+      case pause: return {.ok = pause_briefly()};
+      case read_status: return read(run.stage == node::Stage::beginning ? order_.node : "");
+      case forecast_managed: return would_move_if_managed();
+      case forecast_unconstrained: return would_go_back();
+      case observe_home: return {.seen = order_.observe ? order_.observe(home()) : Seen::unknown};
+      case await_idle: return {.ok = await_cluster()};
+      case take_hold:
+        return reply_to(pacemaker::take_hold(cibadmin_, resource, node::hold_of_cancellation));
+      case convert_hold: return change_hold(node::Hold::retry);
+      case keep_hold: return change_hold(node::Hold::stay);
+      case release_hold: return change_hold(node::Hold::none);
+      case refresh: return reply_to(crm.refresh(resource).note);
+      case forget_node:
+        return reply_to(cibadmin_.run({"--delete", "--xpath", history_path()}).note);
+      case add_constraint:
+        constrained_at_ = wall_time_text();
+        return reply_to(add_move_constraint(cibadmin_, cib(), resource, order_.node));
+      case keep_constraint: return reply_to(keep_move_constraint(cibadmin_, constraint()));
+      case remove_constraint: return reply_to(remove_move_constraint(cibadmin_, constraint()));
+      case clear_constraint: return reply_to(crm.clear_constraints(resource, order_.node).note);
+      case clear_fail_count:
+        return reply_to(crm.within(20'000).clear_start_failures(resource, order_.node).note);
+      case abort_migration:
+      case adopt:
+      case reconcile:
+      case write_utilization:
+      case none: break;
+    }
+    const node::Reply reply = order_.perform(run.request);
+    // A cancellation that has used up its time must still end its hold.
+    deadline_ = std::max(deadline_, in_seconds(10));
+    return reply;
+  }
+
+  TaskResult result_of(const node::TaskRun& run) const {
+    return {run, trouble_of(run.end), constrained_at_};
+  }
+
+ private:
+  std::string trouble_of(node::TaskEnd end) const {
+    switch (end) {
+      case node::TaskEnd::failed: return failure_;
+      case node::TaskEnd::busy: return "Pacemaker is still busy with it";
+      case node::TaskEnd::no_quorum: return "the cluster has no quorum";
+      case node::TaskEnd::not_probed: return "Pacemaker has not finished probing it";
+      default: return {};
+    }
+  }
+
+  pugi::xml_node cib() const { return read_.child("cib"); }
+  pugi::xml_node constraint() const { return move_constraint_of(cib(), order_.resource); }
+  std::string home() const {
+    const CrmResource* guest = status_.resource(order_.resource);
+    return guest == nullptr || guest->nodes.empty() ? "" : guest->nodes.front();
+  }
+  std::string history_path() const {
+    return fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']", home(),
+                       order_.resource);
+  }
+
+  node::Reply reply_to(std::string failure) {
+    if (failure.empty()) return {};
+    failure_ = std::move(failure);
+    return {.ok = false};
+  }
+
+  bool pause_briefly() const {
+    if (std::chrono::steady_clock::now() >= deadline_) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    return true;
+  }
+
+  bool await_cluster() const {
+    const auto left =
+        std::chrono::ceil<std::chrono::milliseconds>(deadline_ - std::chrono::steady_clock::now());
+    auto is_idle = std::async(std::launch::async, &CrmClient::await_idle,
+                              order_.crm.within(std::max<std::int64_t>(left.count(), 1)));
+    while (is_idle.wait_for(std::chrono::seconds(1)) != std::future_status::ready) {
+      if (order_.show_progress) order_.show_progress();
+    }
+    return is_idle.get();
+  }
+
+  node::Reply read(const std::string& target) {
+    const CommandRun answer = cibadmin_.query();
+    if (!answer.succeeded() || !read_.load_string(answer.output.c_str())) {
+      return reply_to("Pacemaker does not answer: " + answer.note);
+    }
+    const Schedule schedule = order_.crm.schedule(answer.output, ScheduleDetail::probes);
+    if (!schedule.trouble.empty()) return reply_to(schedule.trouble);
+    status_ = schedule.status;
+    return {.status = resource_status(cib(), schedule, order_.resource, target)};
+  }
+
+  node::Reply change_hold(node::Hold to) {
+    return reply_to(
+        pacemaker::change_hold(cibadmin_, pacemaker::find_primitive(cib(), order_.resource), to));
+  }
+
+  // Of the CIB that was read, with that change.
+  template <class Change>
+  Schedule forecast(const Change& change) const {
+    pugi::xml_document copy;
+    copy.reset(read_);
+    change(copy.child("cib"));
+    std::ostringstream text;
+    copy.save(text, "", pugi::format_raw);
+    return order_.crm.schedule(text.str());
+  }
+
+  node::Reply would_move_if_managed() const {
+    const Schedule next = forecast([this](pugi::xml_node copy) {
+      const pugi::xml_node primitive = pacemaker::find_primitive(copy, order_.resource);
+      for (const pugi::xpath_node& pair :
+           primitive.select_nodes("meta_attributes/nvpair[@name='is-managed']")) {
+        pair.node().attribute("value") = "true";
+      }
+    });
+    return {.ok = next.trouble.empty(), .moves = next.action_on(order_.resource) != nullptr};
+  }
+
+  node::Reply would_go_back() const {
+    const Schedule next = forecast([this](pugi::xml_node copy) {
+      const pugi::xml_node location = move_constraint_of(copy, order_.resource);
+      location.parent().remove_child(location);
+    });
+    const ScheduledAction* action = next.action_on(order_.resource);
+    return {.ok = next.trouble.empty(),
+            .moves = action != nullptr && !action->to.empty() && action->to != home()};
+  }
+
+  const TaskOrder& order_;
+  Cibadmin cibadmin_;
+  Deadline deadline_;
+  pugi::xml_document read_;
+  CrmStatus status_;  // of that CIB
+  std::string failure_;
+  std::string constrained_at_;
+};
+
+}  // namespace
+
+Deadline in_seconds(std::int64_t s) {
+  return std::chrono::steady_clock::now() + std::chrono::seconds(s);
+}
+
+TaskResult run_task(node::TaskRun run, const TaskOrder& order) {
+  TaskExecutor executor(order);
+  while (run.request != node::Request::none) step_task(run, executor.execute(run));
+  return executor.result_of(run);
+}
+
+}  // namespace xvm::agent

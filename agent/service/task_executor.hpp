@@ -1,0 +1,42 @@
+// Carries out the requests of model/node/task.hpp on the cluster; it decides nothing. Main thread;
+// blocks until the deadline, and for a few requests more.
+//
+//   const TaskResult end = run_task(node::begin_task(Task::review_hold), {"web", crm, deadline});
+#pragma once
+
+#include "agent/crm/client.hpp"
+#include "model/node/task.hpp"
+
+#include <chrono>
+#include <functional>
+#include <string>
+
+namespace xvm::agent {
+
+using Deadline = std::chrono::steady_clock::time_point;
+
+Deadline in_seconds(std::int64_t s);
+
+struct TaskOrder {
+  std::string resource{};
+  CrmClient crm{};
+  Deadline deadline{};
+  std::string node{};  // the migration's target; for allow_start, this node
+  // Asks the hypervisor of a node that left the cluster. Not set: nobody does.
+  std::function<Seen(const std::string& node)> observe{};
+  // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and
+  // write_utilization.
+  std::function<node::Reply(node::Request)> perform{};
+  // Each second of await_idle.
+  std::function<void()> show_progress{};
+};
+
+struct TaskResult {
+  node::TaskRun run{};
+  std::string trouble{};         // why it failed or ran out of time; empty: it did neither
+  std::string constrained_at{};  // the time just before add_constraint
+};
+
+TaskResult run_task(node::TaskRun run, const TaskOrder& order);
+
+}  // namespace xvm::agent

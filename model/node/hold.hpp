@@ -1,0 +1,104 @@
+// When a hold ends. Pacemaker restarts a resource whose migration failed, unless it is unmanaged;
+// so the agent holds a guest (is-managed) that no other node could boot, or whose migration is
+// cancelled. Each verdict follows from one look at the cluster and from no memory: any process on
+// any node can continue what another one began.
+//
+//   judge_hold({.hold = Hold::retry, .place = Place::lost}) == HoldMove::release
+#pragma once
+
+#include "model/vocabulary/method.hpp"
+#include "model/vocabulary/observation.hpp"
+
+#include <cstdint>
+
+namespace xvm::node {
+
+enum class Hold : std::uint8_t {
+  none,
+  retry,    // ours: Pacemaker may try again to move the guest
+  stay,     // ours: an administrator was told that the guest stays
+  foreign,  // an administrator's is-managed=false
+};
+
+constexpr bool is_ours(Hold hold) { return hold == Hold::retry || hold == Hold::stay; }
+
+// From its first moment: if the service ended it beside a slow command, the migration would begin
+// again, and lose its constraint in mid-copy.
+inline constexpr Hold hold_of_cancellation = Hold::stay;
+
+// The end of a migrate_to, and its circumstances.
+struct MigrationEnd {
+  Result result = Result::success;
+  Reason reason = Reason::none;
+  bool blocks_on_failure = false;  // on-fail=block: it stays anyhow
+  bool node_stops = false;         // Pacemaker or the host: a held guest would be left behind
+};
+
+// R16: a healthy guest that no other node could boot now.
+constexpr bool takes_hold(const MigrationEnd& e) {
+  const bool is_stranded = e.reason == Reason::nowhere_else || e.reason == Reason::admin_unreadable;
+  return e.result == Result::failed && is_stranded && !e.blocks_on_failure && !e.node_stops;
+}
+
+// Where Pacemaker takes the guest for active. Of several nodes the first that applies counts.
+enum class Place : std::uint8_t {
+  member,
+  lost,  // a node that is still to be fenced
+  left,  // a node where Pacemaker was stopped
+  nowhere,
+};
+
+enum class HoldPurpose : std::uint8_t {
+  review,    // the hold's own kind decides
+  cancel,    // the guest is to stay where it is
+  let_move,  // its node stops, or the cancellation came too late
+  rescue,    // it seemed to be on no member, as it also does during another process's refresh
+};
+
+struct HoldView {
+  Hold hold = Hold::none;
+  HoldPurpose purpose = HoldPurpose::review;
+  Place place = Place::member;
+  bool is_quorate = true;
+  bool is_busy = false;        // an action for it runs, or a probe is due
+  bool has_traces = false;     // of a failure or a migration, in Pacemaker's history
+  bool would_move = false;     // without the hold; also if nobody can tell
+  Seen there = Seen::unknown;  // on its node; asked if that has left, or the probe keeps failing
+  bool is_overdue = false;     // that node left longer ago than its guests need to shut down
+};
+
+enum class HoldMove : std::uint8_t {
+  done,         // nothing more is to be done now
+  wait,         // look again soon
+  refresh,      // Pacemaker is to probe the guest anew
+  forget_node,  // remove the guest's history on the node that left
+  make_stay,    // Hold::retry becomes Hold::stay
+  release,
+};
+
+// Pacemaker fences an offline node that it believes to have a managed resource.
+constexpr HoldMove judge_left(const HoldView& v) {
+  if (proves_inactive(v.there)) return HoldMove::forget_node;
+  return v.there == Seen::unknown && v.is_overdue ? HoldMove::release : HoldMove::done;
+}
+
+constexpr HoldMove judge_hold(const HoldView& v) {
+  const bool cancels = v.purpose == HoldPurpose::cancel;
+  if (v.hold == Hold::none || (v.hold == Hold::foreign && !cancels)) return HoldMove::done;
+  if (v.purpose == HoldPurpose::rescue && v.place == Place::member) return HoldMove::done;
+  // A change in a minority could later replace the majority's configuration.
+  if (!v.is_quorate) return HoldMove::wait;
+  if (v.is_busy && v.place != Place::lost) return HoldMove::wait;
+  // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
+  const bool is_down = v.there == Seen::dead || proves_inactive(v.there);
+  if (v.place == Place::member && is_down && is_ours(v.hold)) return HoldMove::release;
+  if (v.place == Place::member && v.has_traces) return HoldMove::refresh;
+  if (v.hold == Hold::foreign) return HoldMove::done;
+  if (v.place == Place::left) return judge_left(v);
+  if (v.place != Place::member || !v.would_move) return HoldMove::release;
+  if (v.purpose == HoldPurpose::let_move) return HoldMove::release;
+  if (v.hold == Hold::stay) return HoldMove::done;
+  return cancels ? HoldMove::make_stay : HoldMove::release;
+}
+
+}  // namespace xvm::node

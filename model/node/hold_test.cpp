@@ -1,0 +1,97 @@
+#include "model/node/hold.hpp"
+
+#include <gtest/gtest.h>
+
+#include <vector>
+
+namespace xvm::node {
+namespace {
+
+std::vector<HoldView> every_hold_view() {
+  std::vector<HoldView> all;
+  for (unsigned n = 0; n < 4 * 4 * 4 * 7 * 32; ++n) {
+    unsigned rest = n;
+    const auto take = [&rest](unsigned of) {
+      const unsigned digit = rest % of;
+      rest /= of;
+      return digit;
+    };
+    all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(4)),
+                   static_cast<Place>(take(4)), take(2) == 1, take(2) == 1, take(2) == 1,
+                   take(2) == 1, static_cast<Seen>(take(7)), take(2) == 1});
+  }
+  return all;
+}
+
+TEST(EveryHold, IsChangedOnlyIfOursAndWithQuorum) {
+  for (const HoldView& v : every_hold_view()) {
+    const HoldMove move = judge_hold(v);
+    if (move == HoldMove::done || move == HoldMove::wait) continue;
+    EXPECT_TRUE(v.is_quorate);
+    const bool cancels = v.hold == Hold::foreign && v.purpose == HoldPurpose::cancel;
+    EXPECT_TRUE(is_ours(v.hold) || (cancels && move == HoldMove::refresh));
+  }
+}
+
+TEST(EveryHold, EndsOnAMemberOnlyWhenPacemakerKnowsThatTheGuestIsWellOrItIsDown) {
+  for (const HoldView& v : every_hold_view()) {
+    if (v.place != Place::member) continue;
+    const HoldMove move = judge_hold(v);
+    EXPECT_FALSE(v.is_busy && move != HoldMove::wait && move != HoldMove::done);
+    const bool is_down = v.there == Seen::dead || proves_inactive(v.there);
+    EXPECT_FALSE(v.has_traces && move == HoldMove::release && !is_down);
+  }
+}
+
+TEST(EveryHold, OnAMemberNeedsNoRescue) {
+  for (const HoldView& v : every_hold_view()) {
+    if (v.place != Place::member || v.purpose != HoldPurpose::rescue) continue;
+    EXPECT_EQ(judge_hold(v), HoldMove::done);
+  }
+}
+
+TEST(EveryHold, OfOursEndsWhenTheGuestOrItsNodeIsGone) {
+  for (const HoldView& v : every_hold_view()) {
+    const bool is_gone = v.place == Place::lost || (v.place == Place::nowhere && !v.is_busy);
+    if (!is_ours(v.hold) || !v.is_quorate || !is_gone) continue;
+    EXPECT_EQ(judge_hold(v), HoldMove::release);
+  }
+}
+
+TEST(EveryHold, GetsNoNodeFencedThatAnswersOrMayStillBeShuttingDown) {
+  for (const HoldView& v : every_hold_view()) {
+    if (v.place != Place::left) continue;
+    const HoldMove move = judge_hold(v);
+    EXPECT_FALSE(move == HoldMove::release && (v.there != Seen::unknown || !v.is_overdue));
+    EXPECT_FALSE(move == HoldMove::forget_node && !proves_inactive(v.there));
+  }
+}
+
+TEST(FailedMigration, IsHeldOnlyIfNoOtherNodeCouldBootTheGuest) {
+  EXPECT_TRUE(takes_hold({Result::failed, Reason::nowhere_else}));
+  EXPECT_TRUE(takes_hold({Result::failed, Reason::admin_unreadable}));
+  EXPECT_FALSE(takes_hold({Result::failed, Reason::migration_failed}));
+  EXPECT_FALSE(takes_hold({Result::success, Reason::migrated_away}));
+  EXPECT_FALSE(takes_hold({Result::failed, Reason::nowhere_else, true, false}));
+  EXPECT_FALSE(takes_hold({Result::failed, Reason::nowhere_else, false, true}));
+}
+
+TEST(HoldOfAGuestThatWouldMove, EndsByItsKindAndPurpose) {
+  struct Case {
+    Hold hold;
+    HoldPurpose purpose;
+    HoldMove move;
+  };
+  for (const Case& c : {Case{Hold::retry, HoldPurpose::review, HoldMove::release},
+                        Case{Hold::retry, HoldPurpose::cancel, HoldMove::make_stay},
+                        Case{Hold::retry, HoldPurpose::let_move, HoldMove::release},
+                        Case{Hold::stay, HoldPurpose::review, HoldMove::done},
+                        Case{Hold::stay, HoldPurpose::cancel, HoldMove::done},
+                        Case{Hold::stay, HoldPurpose::let_move, HoldMove::release}}) {
+    EXPECT_EQ(judge_hold({.hold = c.hold, .purpose = c.purpose, .would_move = true}), c.move);
+    EXPECT_EQ(judge_hold({.hold = c.hold, .purpose = c.purpose}), HoldMove::release);
+  }
+}
+
+}  // namespace
+}  // namespace xvm::node

@@ -1,0 +1,49 @@
+// What may be done to a guest when Pacemaker did not ask for it: by an adoption, by `xvm shutdown`
+// and `xvm leave`, and by a monitor that finds it paused by its disk.
+//
+//   may_resume(Care::unmanaged) == false
+#pragma once
+
+#include "model/machine/context.hpp"
+
+#include <cstdint>
+#include <optional>
+
+namespace xvm::node {
+
+// An adoption is a start that only takes what runs: the guest may have been stopped or moved since
+// it was found. Returns the answer to an action that it must not carry out.
+std::optional<Event> refusal_in_adoption(const Action& action);
+
+// What Pacemaker says of a guest.
+enum class Care : std::uint8_t {
+  no_cluster,  // it does not run on this node, or has no such resource
+  silent,      // it may run, and did not answer
+  managed,
+  unmanaged,  // or blocked, or in maintenance
+};
+
+// A host that goes down would kill the guest.
+constexpr bool may_shut_down(Care care, bool host_goes_down) {
+  return care == Care::silent ? host_goes_down : care != Care::managed;
+}
+
+// An administrator may be repairing the disk of an unmanaged guest.
+constexpr bool may_resume(Care care) { return care == Care::managed || care == Care::no_cluster; }
+
+// Pacemaker does not stop while it has a blocked guest on this node.
+struct BlockedView {
+  bool node_leaves = false;
+  bool is_blocked_here = false;
+  bool is_pending = false;
+  bool was_retried = false;
+};
+
+enum class BlockedMove : std::uint8_t { none, retry, shut_down };
+
+constexpr BlockedMove judge_blocked(const BlockedView& v) {
+  if (!v.node_leaves || !v.is_blocked_here || v.is_pending) return BlockedMove::none;
+  return v.was_retried ? BlockedMove::shut_down : BlockedMove::retry;
+}
+
+}  // namespace xvm::node

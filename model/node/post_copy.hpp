@@ -1,0 +1,27 @@
+// Whether a post-copy migration whose call failed is resumed. The guest lives on both nodes and
+// cannot go back, so only an answer ends the attempts, never silence.
+//
+//   judge_post_copy({.source = {}}) == PostCopyMove::look_again
+#pragma once
+
+#include "model/vocabulary/observation.hpp"
+
+#include <cstdint>
+
+namespace xvm::node {
+
+struct PostCopyView {
+  Observation source{};
+  Seen target = Seen::unknown;
+  bool target_is_fenced = false;
+};
+
+enum class PostCopyMove : std::uint8_t { resume, look_again, give_up };
+
+constexpr PostCopyMove judge_post_copy(const PostCopyView& v) {
+  if (v.target_is_fenced || proves_inactive(v.target)) return PostCopyMove::give_up;
+  if (classify(v.source) == Seen::unknown) return PostCopyMove::look_again;
+  return v.source.pause == PauseReason::postcopy ? PostCopyMove::resume : PostCopyMove::give_up;
+}
+
+}  // namespace xvm::node

@@ -1,0 +1,211 @@
+#include "model/node/task.hpp"
+
+#include <utility>
+
+namespace xvm::node {
+namespace {
+
+Request end_as(TaskRun& r, TaskEnd end) {
+  r.end = end;
+  return Request::none;
+}
+
+Request pause_as(TaskRun& r, TaskEnd end) {
+  r.end = end;
+  return Request::pause;
+}
+
+Request await_cluster(TaskRun& r) {
+  return pause_as(r, r.status.is_quorate ? TaskEnd::busy : TaskEnd::no_quorum);
+}
+
+Request enter(TaskRun& r, Stage stage) {
+  r.stage = stage;
+  return Request::read_status;
+}
+
+Request enter_hold(TaskRun& r, HoldPurpose purpose) {
+  r.purpose = purpose;
+  return enter(r, Stage::hold);
+}
+
+// A conditional write does not tell whether its condition held.
+Request verify(TaskRun& r) {
+  r.verifies = true;
+  return Request::read_status;
+}
+
+// --- holds ---------------------------------------------------------------------------------------
+
+Request end_of_hold(TaskRun& r) {
+  const bool is_late = r.task == Task::cancel_migration && r.purpose == HoldPurpose::let_move;
+  return end_as(r, is_late ? TaskEnd::too_late : TaskEnd::done);
+}
+
+Request move_hold(TaskRun& r, bool would_move, Seen there) {
+  const ResourceStatus& s = r.status;
+  switch (judge_hold({.hold = s.hold,
+                      .purpose = r.purpose,
+                      .place = s.place,
+                      .is_quorate = s.is_quorate,
+                      .is_busy = s.is_busy,
+                      .has_traces = s.has_traces,
+                      .would_move = would_move,
+                      .there = there,
+                      .is_overdue = r.is_overdue})) {
+    case HoldMove::done: break;
+    case HoldMove::wait: return await_cluster(r);
+    // Each one aborts Pacemaker's transition.
+    case HoldMove::refresh:
+      return r.has_refreshed ? pause_as(r, TaskEnd::not_probed) : Request::refresh;
+    case HoldMove::forget_node: return Request::forget_node;
+    case HoldMove::make_stay: return Request::keep_hold;
+    case HoldMove::release: return Request::release_hold;
+  }
+  return end_of_hold(r);
+}
+
+Request review_hold(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  // At once: after a pause, another migration may have failed.
+  if (std::exchange(r.verifies, false)) {
+    return is_ours(s.hold) ? pause_as(r, TaskEnd::busy) : end_of_hold(r);
+  }
+  if (is_ours(s.hold) && !s.is_busy) {
+    const bool keeps_failing = s.has_traces && r.has_refreshed && !s.is_multiple_active;
+    if (s.place == Place::left || keeps_failing) return Request::observe_home;
+    if (s.place == Place::member && !s.has_traces) return Request::forecast_managed;
+  }
+  return move_hold(r, true, Seen::unknown);
+}
+
+Request convert_hold(TaskRun& r) {
+  if (!r.status.is_quorate) return end_as(r, TaskEnd::no_quorum);
+  if (r.status.hold != Hold::foreign) return end_as(r, TaskEnd::done);
+  return r.verifies ? end_as(r, TaskEnd::busy) : Request::convert_hold;
+}
+
+// --- constraints ---------------------------------------------------------------------------------
+
+Request move_constraint(TaskRun& r, bool would_go_back) {
+  const ResourceStatus& s = r.status;
+  const ConstraintMove move = judge_constraint({.is_ours = s.constraint == Constraint::ours,
+                                                .is_quorate = s.is_quorate,
+                                                .is_under_way = s.is_under_way,
+                                                .is_there = s.is_on_target,
+                                                .would_go_back = would_go_back});
+  const bool has_just_written = std::exchange(r.verifies, false);
+  if (move == ConstraintMove::done) return end_as(r, TaskEnd::done);
+  if (move == ConstraintMove::wait || has_just_written) return await_cluster(r);
+  return move == ConstraintMove::keep ? Request::keep_constraint : Request::remove_constraint;
+}
+
+Request review_constraint(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  const bool has_arrived = s.constraint == Constraint::ours && s.is_on_target && !s.is_under_way;
+  return has_arrived && !r.verifies ? Request::forecast_unconstrained : move_constraint(r, false);
+}
+
+Request begin_migration(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  if (!s.exists) return end_as(r, TaskEnd::no_resource);
+  switch (judge_migrate({.is_under_way = s.is_under_way,
+                         .is_there = s.is_on_target,
+                         .is_managed = s.is_managed,
+                         .target_is_member = s.target_is_member,
+                         .target_takes_guests = s.target_takes_guests})) {
+    case MigrateMove::wait: return pause_as(r, TaskEnd::busy);
+    case MigrateMove::is_there: return end_as(r, TaskEnd::already_there);
+    case MigrateMove::unmanaged: return end_as(r, TaskEnd::unmanaged);
+    case MigrateMove::offline: return end_as(r, TaskEnd::target_offline);
+    case MigrateMove::closed: return end_as(r, TaskEnd::target_closed);
+    case MigrateMove::constrain: break;
+  }
+  return Request::add_constraint;
+}
+
+// --- replies -------------------------------------------------------------------------------------
+
+Request after_status(TaskRun& r) {
+  if (r.stage == Stage::hold) return review_hold(r);
+  if (r.stage == Stage::constraint) return review_constraint(r);
+  return r.task == Task::migrate ? begin_migration(r) : convert_hold(r);
+}
+
+// Until a task has changed something, a failure ends it. From then on it keeps trying.
+Request after_failure(TaskRun& r) {
+  switch (r.request) {
+    case Request::pause: return Request::none;
+    case Request::forecast_managed:
+    case Request::observe_home: return move_hold(r, true, Seen::unknown);
+    case Request::forecast_unconstrained: return move_constraint(r, false);
+    // It also returns when the guest becomes unmanaged in mid-migration.
+    case Request::await_idle: return enter(r, Stage::constraint);
+    case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
+    default: break;
+  }
+  r.verifies = false;
+  return r.stage == Stage::beginning ? end_as(r, TaskEnd::failed) : pause_as(r, TaskEnd::failed);
+}
+
+Request after_success(TaskRun& r, const Reply& reply) {
+  switch (r.request) {
+    case Request::pause: return Request::read_status;
+    case Request::read_status: r.status = reply.status; return after_status(r);
+    case Request::forecast_managed: return move_hold(r, reply.moves, Seen::unknown);
+    case Request::observe_home: return move_hold(r, true, reply.seen);
+    case Request::forecast_unconstrained: return move_constraint(r, reply.moves);
+    case Request::add_constraint: return Request::await_idle;
+    case Request::await_idle: return enter(r, Stage::constraint);
+    // Pacemaker restarts a guest whose migrate_to fails, unless it is unmanaged.
+    case Request::take_hold: return Request::abort_migration;
+    case Request::abort_migration:
+      return reply.moves ? enter_hold(r, HoldPurpose::let_move) : Request::clear_constraint;
+    case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
+    case Request::refresh: r.has_refreshed = true; return pause_as(r, TaskEnd::not_probed);
+    case Request::forget_node:
+    case Request::keep_hold: return pause_as(r, TaskEnd::busy);
+    case Request::convert_hold:
+    case Request::release_hold:
+    case Request::keep_constraint:
+    case Request::remove_constraint: return verify(r);
+    case Request::clear_fail_count:
+    case Request::adopt:
+    case Request::reconcile:
+    case Request::write_utilization:
+    case Request::none: break;
+  }
+  return end_as(r, TaskEnd::done);
+}
+
+Request first_request(TaskRun& r) {
+  switch (r.task) {
+    case Task::none: break;
+    case Task::convert_hold:
+    case Task::migrate: return Request::read_status;
+    case Task::review_hold: return enter_hold(r, HoldPurpose::review);
+    case Task::rescue: return enter_hold(r, HoldPurpose::rescue);
+    case Task::release_hold: return enter_hold(r, HoldPurpose::let_move);
+    case Task::review_constraint: return enter(r, Stage::constraint);
+    case Task::adopt: return Request::adopt;
+    case Task::allow_start: return Request::clear_fail_count;
+    case Task::write_utilization: return Request::write_utilization;
+    case Task::reconcile: return Request::reconcile;
+    case Task::cancel_migration: return Request::take_hold;
+  }
+  return Request::none;
+}
+
+}  // namespace
+
+TaskRun begin_task(Task task, bool is_overdue) {
+  TaskRun run{.task = task, .is_overdue = is_overdue};
+  run.request = first_request(run);
+  return run;
+}
+
+void step_task(TaskRun& run, const Reply& reply) {
+  run.request = reply.ok ? after_success(run, reply) : after_failure(run);
+}
+
+}  // namespace xvm::node

@@ -1,0 +1,150 @@
+#include "model/node/task_choice.hpp"
+
+#include <gmock/gmock.h>
+
+#include <bitset>
+#include <vector>
+
+namespace xvm::node {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+struct TaskChoice : testing::Test {
+  // The seconds, counted from now, at which that task is due.
+  std::vector<std::int64_t> times_of(Task task, std::int64_t duration_s) {
+    std::vector<std::int64_t> times;
+    for (std::int64_t s = 0; s <= duration_s; ++s) {
+      if (next_task(view, memory, ++now_s) == task) times.push_back(s);
+    }
+    return times;
+  }
+  void runs_here() { view = {.place = Place::member, .nodes = 1, .is_here = true}; }
+  void runs_elsewhere() { view = {.place = Place::member, .nodes = 2, .is_elsewhere = true}; }
+
+  GuestView view;
+  GuestMemory memory;
+  std::int64_t now_s = 0;
+};
+
+TEST_F(TaskChoice, GuestThatWasNeverHereIsSweptOnceAnHour) {
+  runs_elsewhere();
+  EXPECT_THAT(times_of(Task::reconcile, 3'700), ElementsAre(0, 3'600));
+}
+
+TEST_F(TaskChoice, GuestThatWasHereIsSweptThreeTimesAfterEachMove) {
+  for (int move = 0; move < 2; ++move) {
+    runs_here();
+    EXPECT_THAT(times_of(Task::reconcile, 10), IsEmpty());
+    runs_elsewhere();
+    view.local.was_here = true;
+    EXPECT_THAT(times_of(Task::reconcile, 100), ElementsAre(0, 1, 2));
+  }
+}
+
+TEST_F(TaskChoice, SweepThatFailedIsRepeatedAfterAMinute) {
+  runs_elsewhere();
+  EXPECT_THAT(times_of(Task::reconcile, 0), ElementsAre(0));
+  memory.note_end({.task = Task::reconcile, .end = TaskEnd::failed}, now_s);
+  EXPECT_THAT(times_of(Task::reconcile, 200), ElementsAre(59));
+}
+
+TEST_F(TaskChoice, HeldGuestMayTryToLeaveEverLater) {
+  runs_here();
+  view.hold = Hold::retry;
+  EXPECT_THAT(times_of(Task::review_hold, 2'800), ElementsAre(60, 181, 422, 903, 1'804, 2'705));
+}
+
+TEST_F(TaskChoice, HoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
+  runs_elsewhere();
+  view.hold = Hold::stay;
+  EXPECT_THAT(times_of(Task::review_hold, 1'000), IsEmpty());
+  for (const Place place : {Place::lost, Place::nowhere, Place::left}) {
+    view.place = place;
+    EXPECT_THAT(times_of(Task::rescue, 0), ElementsAre(0));
+  }
+  EXPECT_FALSE(memory.is_overdue(now_s + 359));
+  EXPECT_TRUE(memory.is_overdue(now_s + 360));
+}
+
+TEST_F(TaskChoice, HoldIsReviewedAtOnceWhenANodeIsLost) {
+  runs_here();
+  view.hold = Hold::retry;
+  view.members = 2;
+  EXPECT_THAT(times_of(Task::review_hold, 500), ElementsAre(60, 181, 422));
+  view.members = 1;
+  EXPECT_THAT(times_of(Task::review_hold, 100), ElementsAre(0, 61));
+}
+
+TEST_F(TaskChoice, HeldGuestThatStaysActiveOnTwoNodesIsSwept) {
+  runs_here();
+  view.is_elsewhere = true;
+  EXPECT_THAT(times_of(Task::reconcile, 100), IsEmpty());
+  view.hold = Hold::retry;
+  EXPECT_THAT(times_of(Task::reconcile, 100), ElementsAre(61));
+}
+
+TEST_F(TaskChoice, FoundGuestIsAdoptedUntilThatWorks) {
+  runs_here();
+  view.local.note(Method::probe, Result::success, Reason::healthy);
+  EXPECT_THAT(times_of(Task::adopt, 100), ElementsAre(0, 30, 90));
+}
+
+TEST_F(TaskChoice, StartIsAllowedEverLaterIfItsFailureMayPass) {
+  view = {.is_banned_here = true};
+  view.local.note(Method::start, Result::failed, Reason::no_definition);
+  EXPECT_THAT(times_of(Task::allow_start, 300), IsEmpty());
+  view.local.note(Method::start, Result::failed, Reason::admin_unreadable);
+  EXPECT_THAT(times_of(Task::allow_start, 300), ElementsAre(10, 31, 72, 133, 194, 255));
+}
+
+bool is_permitted(Task task, const GuestView& v) {
+  switch (task) {
+    case Task::none: return true;
+    case Task::migrate:
+    case Task::cancel_migration:
+    case Task::release_hold: return false;
+    case Task::convert_hold: return v.local.has_hold_note && !v.is_pending;
+    case Task::review_hold: return is_ours(v.hold) && v.is_here && !v.is_pending;
+    case Task::rescue: return is_ours(v.hold) && v.place != Place::member;
+    case Task::review_constraint: return v.has_constraint && !v.is_pending;
+    case Task::adopt:
+      return v.local.was_found() && v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked &&
+             !v.is_pending;
+    case Task::allow_start: return v.is_managed && !v.is_pending && v.local.failure_may_pass;
+    case Task::write_utilization: return v.is_calm && !v.is_pending && v.local.has_utilization_note;
+    case Task::reconcile:
+      return v.is_calm && v.is_elsewhere && !v.is_here && !v.is_pending && !v.is_blocked;
+  }
+  return false;
+}
+
+TEST(EveryTask, HasItsCause) {
+  for (unsigned n = 0; n < 1U << 18; ++n) {
+    const std::bitset<14> is(n >> 4);
+    const GuestView v{.place = static_cast<Place>(n % 4),
+                      .is_here = is[0],
+                      .is_elsewhere = is[1],
+                      .is_managed = is[2],
+                      .is_blocked = is[3],
+                      .is_pending = is[4],
+                      .is_banned_here = is[5],
+                      .hold = static_cast<Hold>(n / 4 % 4),
+                      .has_constraint = is[6],
+                      .local = {.was_here = is[8],
+                                .was_seen = is[7],
+                                .start_failed = is[9],
+                                .failure_may_pass = is[10],
+                                .has_hold_note = is[11],
+                                .has_utilization_note = is[12]},
+                      .is_calm = is[13]};
+    GuestMemory memory;
+    for (const std::int64_t now_s : {1, 1'000}) {
+      ASSERT_TRUE(is_permitted(next_task(v, memory, now_s), v)) << n;
+    }
+  }
+}
+
+}  // namespace
+}  // namespace xvm::node

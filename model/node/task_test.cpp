@@ -1,0 +1,86 @@
+#include "model/node/task.hpp"
+
+#include "model/machine/dice.hpp"
+
+#include <gmock/gmock.h>
+
+#include <vector>
+
+namespace xvm::node {
+namespace {
+
+using testing::ElementsAre;
+
+// The requests of a task that gets these replies.
+std::vector<Request> requests_of(TaskRun& run, const std::vector<Reply>& replies) {
+  std::vector<Request> all{run.request};
+  for (const Reply& reply : replies) {
+    step_task(run, reply);
+    all.push_back(run.request);
+  }
+  return all;
+}
+
+TEST(HoldReview, RefreshesOnceAndThenReleases) {
+  const Reply failed{.status = {.hold = Hold::retry, .has_traces = true}};
+  const Reply probed{.status = {.hold = Hold::retry}};
+  TaskRun run = begin_task(Task::review_hold);
+  using enum Request;
+  EXPECT_THAT(requests_of(run, {failed, {}, {}, failed, {}, {}, probed, {}, {}, {}}),
+              ElementsAre(read_status, refresh, pause, read_status, observe_home, pause,
+                          read_status, forecast_managed, release_hold, read_status, none));
+  EXPECT_EQ(run.end, TaskEnd::done);
+  EXPECT_FALSE(run.leaves_hold());
+}
+
+TEST(HoldReview, ReleasesAGuestThatHasCrashed) {
+  const Reply failed{.status = {.hold = Hold::stay, .has_traces = true}};
+  TaskRun run = begin_task(Task::review_hold);
+  using enum Request;
+  EXPECT_THAT(requests_of(run, {failed, {}, {}, failed, {.seen = Seen::dead}}),
+              ElementsAre(read_status, refresh, pause, read_status, observe_home, release_hold));
+}
+
+TEST(Cancellation, HoldsBeforeItAbortsAndLeavesTheConstraintOfAGuestThatHasArrived) {
+  TaskRun run = begin_task(Task::cancel_migration);
+  using enum Request;
+  EXPECT_THAT(requests_of(run, {{}, {.moves = true}, {}}),
+              ElementsAre(take_hold, abort_migration, read_status, none));
+  EXPECT_EQ(run.end, TaskEnd::too_late);
+}
+
+TEST(Cancellation, AbortsNothingWithoutItsHold) {
+  TaskRun run = begin_task(Task::cancel_migration);
+  step_task(run, {.ok = false});
+  EXPECT_EQ(run.request, Request::none);
+  EXPECT_EQ(run.end, TaskEnd::failed);
+}
+
+Reply any_reply(Dice& dice) {
+  return {.ok = dice.percent(85),
+          .status = {.hold = dice.any<Hold>(),
+                     .constraint = dice.any<Constraint>(),
+                     .place = dice.any<Place>(),
+                     .is_quorate = dice.percent(80),
+                     .is_busy = dice.percent(20),
+                     .is_under_way = dice.percent(20),
+                     .has_traces = dice.coin(),
+                     .is_on_target = dice.coin()},
+          .moves = dice.coin(),
+          .seen = dice.any<Seen>()};
+}
+
+TEST(EveryTask, EndsSoonAfterItsTimeoutWhateverItIsTold) {
+  constexpr int most_requests = 12;
+  for (std::uint64_t seed = 1; seed <= 20'000; ++seed) {
+    Dice dice(seed);
+    TaskRun run = begin_task(dice.any<Task>());
+    for (int i = 0; i < most_requests && run.request != Request::none; ++i) {
+      step_task(run, run.request == Request::pause ? Reply{.ok = false} : any_reply(dice));
+    }
+    ASSERT_EQ(run.request, Request::none) << "seed " << seed;
+  }
+}
+
+}  // namespace
+}  // namespace xvm::node

@@ -1,0 +1,57 @@
+// The flawed node controller: the shipped one, told something else than what was observed.
+#include "model/node/permission.hpp"
+#include "model/node/task_choice.hpp"
+#include "sim/flaws/flaw.hpp"
+
+namespace xvm::node {
+
+// The shipped ones, compiled once more under these names (CMakeLists.txt).
+std::optional<Event> sound_refusal_in_adoption(const Action& action);
+TaskRun sound_begin_task(Task task, bool is_overdue);
+void sound_step_task(TaskRun& run, const Reply& reply);
+Task sound_next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s);
+
+using sim::Flaw;
+using sim::planted;
+
+namespace {
+
+Hold as_seen(Hold hold) {
+  return planted(Flaw::foreign_hold_released) && hold == Hold::foreign ? Hold::retry : hold;
+}
+
+}  // namespace
+
+std::optional<Event> refusal_in_adoption(const Action& action) {
+  return planted(Flaw::adoption_boots) ? std::nullopt : sound_refusal_in_adoption(action);
+}
+
+TaskRun begin_task(Task task, bool is_overdue) {
+  TaskRun run = sound_begin_task(task, is_overdue);
+  if (planted(Flaw::cancel_without_hold) && run.request == Request::take_hold) {
+    sound_step_task(run, {});
+  }
+  return run;
+}
+
+void step_task(TaskRun& run, const Reply& reply) {
+  Reply heard = reply;
+  heard.status.hold = as_seen(reply.status.hold);
+  if (planted(Flaw::hold_ends_unrefreshed)) heard.status.has_traces = false;
+  const bool hurries = planted(Flaw::constraint_removed_early);
+  if (hurries && run.stage == Stage::constraint) heard.status.is_under_way = false;
+  sound_step_task(run, heard);
+  if (hurries && run.request == Request::await_idle) sound_step_task(run, {});
+}
+
+Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
+  GuestView v = view;
+  v.hold = as_seen(v.hold);
+  if (planted(Flaw::hold_never_reviewed) && v.place == Place::member) v.hold = Hold::none;
+  if (planted(Flaw::only_the_holder_rescues) && !v.is_here) v.hold = Hold::none;
+  if (planted(Flaw::constraint_left_behind)) v.has_constraint = false;
+  if (planted(Flaw::start_never_retried)) v.is_banned_here = false;
+  return sound_next_task(v, memory, now_s);
+}
+
+}  // namespace xvm::node

@@ -1,0 +1,314 @@
+// The service ha-xvm on every simulated node, the commands `xvm migrate` and `--cancel`, and the
+// monitor that waits for events. They decide by model/node, as the real ones do. A real service
+// takes its guests in turn; here each has a process of its own, which allows more orders.
+//
+//   list_controller(world, 0, push);
+//   apply_to_controller(world, choice, scratch);        // is_of_controller(choice.kind)
+#pragma once
+
+#include "sim/world/task_requests.hpp"
+
+namespace xvm::sim {
+
+enum class Process : std::uint8_t { service, command };
+
+// Of the service's next look at a guest.
+enum class Urgency : std::uint8_t { idle, waiting, due };
+
+constexpr bool is_wait(node::Request request) {
+  return request == node::Request::pause || request == node::Request::await_idle ||
+         request == node::Request::abort_migration;
+}
+
+inline constexpr std::uint32_t command_timeout_s = 1'800;  // xvm migrate --timeout
+inline constexpr std::uint32_t release_timeout_s = 120;    // 60-ha-xvm-holds.conf
+
+template <PacemakerWorld W>
+std::int64_t uptime_s(const W& w) {
+  return std::int64_t{w.now_s} + 1;
+}
+
+template <PacemakerWorld W>
+auto& process_of(W& w, const Choice& c) {
+  auto& control = w.controls[c.domain];
+  return static_cast<Process>(c.slot) == Process::command ? control.command
+                                                          : control.nodes[index(c.node)].task;
+}
+
+// It starts and stops with Pacemaker.
+template <PacemakerWorld W>
+bool runs_service(const W& w, NodeId n) {
+  return w.has_service && in_touch(w, n) && !w.no_service.contains(n) && !pacemaker_stops(w, n);
+}
+
+// --- the waiting monitor -------------------------------------------------------------------------
+
+// Pacemaker cannot tell a monitor that waits, and is killed when it is cancelled, from a pause
+// between two monitors. So the wait is that pause, and ends when there is something new to see. Of
+// the looks that would see nothing new, one a minute is simulated.
+
+// The low byte is what libvirt's events tell.
+template <PacemakerWorld W>
+std::uint16_t appearance_of(const W& w, unsigned domain, NodeId n) {
+  const auto& d = w.domains[domain];
+  const auto& place = d.places[index(n)];
+  const auto bits = [](auto value, unsigned at) { return static_cast<unsigned>(value) << at; };
+  return static_cast<std::uint16_t>(bits(place.cell.activity, 0) | bits(place.cell.pause, 4) |
+                                    bits(w.hosts[index(n)].daemon, 8) | bits(d.plugin, 10) |
+                                    bits(place.notes.booting && d.policy.has_plugin, 13) |
+                                    bits(place.notes.grace_over, 14));
+}
+
+template <PacemakerWorld W, class Push>
+void list_monitor(const W& w, unsigned domain, NodeId n, Push& push) {
+  const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
+  if (!cell.monitored || cell.running != pacemaker::Op::none || !in_touch(w, n)) return;
+  const unsigned news =
+      appearance_of(w, domain, n) ^ w.controls[domain].nodes[index(n)].monitored_as;
+  if (news != 0) push(Kind::monitor_wakes, n, 0u, (news & 0xffu) == 0 ? 1u : 0u);
+}
+
+// --- what can happen -----------------------------------------------------------------------------
+
+template <PacemakerWorld W>
+Urgency urgency_of(const W& w, const node::GuestView& view, node::GuestMemory memory) {
+  if (next_task(view, memory, uptime_s(w)) != node::Task::none) return Urgency::due;
+  const bool waits =
+      is_ours(view.hold) || memory.start.next_s != 0 || (view.is_here && view.local.was_found());
+  return waits ? Urgency::waiting : Urgency::idle;
+}
+
+template <PacemakerWorld W>
+bool awaits_method(const W& w, unsigned domain, const TaskProcess& task) {
+  return task.has_launched &&
+         is_of_service(w.domains[domain].places[index(task.host)].runs[0].method);
+}
+
+template <PacemakerWorld W, class Push>
+void list_task(const W& w, unsigned domain, const TaskProcess& task, Process process, Push& push) {
+  if (!task.is_running() || !awake(w, task.host)) return;
+  const node::Request request = task.run.request;
+  const auto push_kind = [&](Kind kind) {
+    push(kind, task.host, static_cast<unsigned>(process), static_cast<unsigned>(request));
+  };
+  if (is_wait(request) || awaits_method(w, domain, task)) push_kind(Kind::task_timeout);
+  if (!awaits_method(w, domain, task)) push_kind(Kind::task_step);
+}
+
+// Calls push(kind, node, slot, detail).
+template <RgmWorld W, class Push>
+void list_controller(const W&, unsigned, Push&&) {}
+template <PacemakerWorld W, class Push>
+void list_controller(const W& w, unsigned domain, Push&& push) {
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    if (w.waits_for_events) list_monitor(w, domain, n, push);
+    if (!w.has_service) continue;
+    const GuestOnNode& guest = w.controls[domain].nodes[index(n)];
+    list_task(w, domain, guest.task, Process::service, push);
+    if (guest.task.is_running() || !runs_service(w, n)) continue;
+    if (const auto view = guest_view(w, domain, n)) {
+      push(Kind::service_look, n, 0u, static_cast<unsigned>(urgency_of(w, *view, guest.memory)));
+    }
+  }
+  list_task(w, domain, w.controls[domain].command, Process::command, push);
+}
+
+template <RgmWorld W>
+bool has_task(const W&, unsigned) {
+  return false;
+}
+template <PacemakerWorld W>
+bool has_task(const W& w, unsigned domain) {
+  const auto& control = w.controls[domain];
+  const auto runs = [](const GuestOnNode& guest) { return guest.task.is_running(); };
+  return w.has_service &&
+         (control.command.is_running() || std::ranges::any_of(control.nodes, runs));
+}
+
+template <PacemakerWorld W, class Push>
+void list_units(const W& w, Push&& push) {
+  for (const NodeId n : w.no_service) push(Kind::restart_service, n, 0u, 0u);
+  for (const NodeId n : w.stopping) {
+    const auto runs = [n](const auto& control) {
+      return control.nodes[index(n)].task.is_running();
+    };
+    if (awake(w, n) && std::ranges::none_of(w.controls, runs))
+      push(Kind::signal_pacemaker, n, 0u, 0u);
+  }
+}
+
+// Where an administrator types a command; none: nowhere.
+template <PacemakerWorld W>
+NodeId console_of(const W& w) {
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    if (runs_service(w, n)) return n;
+  }
+  return NodeId::none;
+}
+
+// Of faults and commands.
+template <RgmWorld W>
+bool controller_allows(const W&, const Choice&) {
+  return false;
+}
+template <PacemakerWorld W>
+bool controller_allows(const W& w, const Choice& c) {
+  if (c.domain == Choice::no_domain) return runs_service(w, c.node);
+  const TaskProcess& command = w.controls[c.domain].command;
+  if (c.kind == Kind::kill_command) return command.is_running();
+  const auto& d = w.domains[c.domain];
+  if (console_of(w) == NodeId::none) return false;
+  if (c.kind == Kind::xvm_migrate) return !command.is_running() && d.node_list.contains(c.node);
+  return d.newest.is_moving() && command.run.task != node::Task::cancel_migration;
+}
+
+// --- what happens --------------------------------------------------------------------------------
+
+template <PacemakerWorld W>
+TaskProcess process_for(const W& w, const node::TaskRun& run, NodeId host, std::int64_t timeout_s) {
+  if (run.request == node::Request::none) return {};
+  return {.run = run, .host = host, .deadline_s = static_cast<std::uint32_t>(w.now_s + timeout_s)};
+}
+
+template <PacemakerWorld W>
+void look_at_guest(W& w, unsigned domain, NodeId n) {
+  GuestOnNode& guest = w.controls[domain].nodes[index(n)];
+  std::optional<node::GuestView> view = guest_view(w, domain, n);
+  if (!view) return;
+  view->is_calm = is_calm(w, n);
+  const node::Task task = next_task(*view, guest.memory, uptime_s(w));
+  const node::TaskRun run = begin_task(task, guest.memory.is_overdue(uptime_s(w)));
+  guest.task = process_for(w, run, n, timeout_s(task));
+}
+
+template <PacemakerWorld W>
+void kill_service_method(const At<W>& at) {
+  if (!is_of_service(at.run().method)) return;
+  kill_run(at);
+  at.run() = {};
+}
+
+template <PacemakerWorld W>
+void step_process(W& w, const Choice& c, Scratch& s) {
+  TaskProcess& task = process_of(w, c);
+  std::optional<node::Reply> reply = node::Reply{.ok = false};
+  if (c.kind == Kind::task_step) {
+    reply = TaskRequest<W>{w, c.domain, task, s}.carry_out();
+  } else if (task.has_launched) {
+    kill_service_method(At<W>{w, c.domain, task.host, 0});
+  }
+  if (!reply) return;
+  step_task(task.run, *reply);
+  if (task.is_running()) return;
+  w.controls[c.domain].nodes[index(task.host)].memory.note_end(task.run, uptime_s(w));
+  s.deeds.cluster = w.stopping.contains(task.host) || s.deeds.cluster;
+  task = {};
+}
+
+// With the methods that it has called, and all that it had in memory.
+template <PacemakerWorld W>
+void end_service(W& w, NodeId n) {
+  for (std::uint8_t domain = 0; domain < w.domain_count; ++domain) {
+    GuestOnNode& guest = w.controls[domain].nodes[index(n)];
+    kill_service_method(At<W>{w, domain, n, 0});
+    guest.task = {};
+    guest.memory = {};
+  }
+}
+
+// `xvm leave --holds` comes first.
+template <PacemakerWorld W>
+void stop_pacemaker(W& w, NodeId n) {
+  end_service(w, n);
+  w.stopping = w.stopping.with(n);
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    const std::optional<node::GuestView> view = guest_view(w, domain, n);
+    if (!view || !view->is_here || !is_ours(view->hold)) continue;
+    w.controls[domain].nodes[index(n)].task =
+        process_for(w, begin_task(node::Task::release_hold), n, release_timeout_s);
+  }
+}
+
+template <PacemakerWorld W>
+void begin_command(W& w, const Choice& c) {
+  if (!controller_allows(w, c)) return;
+  const bool cancels = c.kind == Kind::xvm_cancel;
+  const Claim& claim = w.domains[c.domain].newest;
+  TaskProcess& command = w.controls[c.domain].command;
+  command = process_for(w, begin_task(cancels ? node::Task::cancel_migration : node::Task::migrate),
+                        console_of(w), command_timeout_s);
+  command.source = cancels ? claim.owner : NodeId::none;
+  command.target = cancels ? claim.other : c.node;
+}
+
+template <RgmWorld W>
+void apply_to_controller(W&, const Choice&, Scratch&) {
+  std::abort();  // it has none
+}
+template <PacemakerWorld W>
+void apply_to_controller(W& w, const Choice& c, Scratch& s) {
+  constexpr auto monitor_due = static_cast<std::uint8_t>(pacemaker::TimerName::monitor_due);
+  switch (c.kind) {
+    case Kind::service_look: return look_at_guest(w, c.domain, c.node);
+    case Kind::task_step:
+    case Kind::task_timeout: return step_process(w, c, s);
+    case Kind::monitor_wakes: return expire_timer(w, c.domain, c.node, monitor_due, 0, s);
+    case Kind::xvm_migrate:
+    case Kind::xvm_cancel: return begin_command(w, c);
+    case Kind::kill_command: w.controls[c.domain].command = {}; return;
+    case Kind::kill_service:
+      w.no_service = w.no_service.with(c.node);
+      return end_service(w, c.node);
+    case Kind::restart_service: w.no_service = w.no_service.without(c.node); return;
+    case Kind::stop_pacemaker: return stop_pacemaker(w, c.node);
+    default:
+      w.stopping = w.stopping.without(c.node);
+      return tell(w, pacemaker::Shutdown{c.node}, s);
+  }
+}
+
+// --- what it learns of other events --------------------------------------------------------------
+
+template <RgmWorld W>
+void prepare_controller(W&, const Choice&, Deeds&) {}
+template <PacemakerWorld W>
+void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
+  if (c.kind != Kind::begin && c.kind != Kind::land) return;
+  const auto& run = w.domains[c.domain].places[index(c.node)].runs[c.probe];
+  GuestOnNode& guest = w.controls[c.domain].nodes[index(c.node)];
+  if (is_of_service(run.method)) {
+    if (c.kind == Kind::land) note_service_call(w, c.domain, run.calls[c.slot], deeds);
+  } else if (c.kind == Kind::begin) {
+    if (w.has_service) guest.was_ill = !is_well_on(w.domains[c.domain], c.node);
+    if (w.waits_for_events) guest.monitored_as = appearance_of(w, c.domain, c.node);
+  }
+}
+
+// Its host has lost power, or Pacemaker starts anew there.
+template <PacemakerWorld W>
+void lose_controller(W& w, NodeId n) {
+  end_service(w, n);
+  w.stopping = w.stopping.without(n);
+  for (auto& control : w.controls) {
+    if (control.command.host == n) control.command = {};
+  }
+}
+
+template <RgmWorld W>
+void follow_controller(W&, const Choice&, const Deeds&) {}
+template <PacemakerWorld W>
+void follow_controller(W& w, const Choice& c, const Deeds& deeds) {
+  if (!w.has_service) return;
+  if (deeds.ended) {
+    const MethodEnded& end = deeds.end;
+    node::LocalHistory& history = w.controls[deeds.domain].nodes[index(end.setting.self)].history;
+    history.note(end.setting.method, end.result, end.reason);
+  }
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    if ((deeds.touched >> domain & 1u) != 0) note_circumstances(w, domain);
+  }
+  const bool ends_all = c.kind == Kind::crash_host || c.kind == Kind::fence;
+  if (c.kind == Kind::join || (ends_all && !w.hosts[index(c.node)].up)) lose_controller(w, c.node);
+}
+
+}  // namespace xvm::sim

@@ -1,0 +1,52 @@
+// What a world under Pacemaker holds of the node controller and of the commands of xvm, for one
+// guest (sim/world/controller.hpp), and what S11 must remember of it (sim/world/reboots.hpp).
+#pragma once
+
+#include "model/invariants/healthy_guest.hpp"
+#include "model/node/task_choice.hpp"
+
+#include <array>
+
+namespace xvm::sim {
+
+// A process that runs a task.
+struct TaskProcess {
+  node::TaskRun run{};
+  NodeId host = NodeId::none;
+  NodeId source = NodeId::none;  // of the migration that it cancels
+  NodeId target = NodeId::none;  // of that one, or of the one that it asks for
+  bool is_outdated = false;      // the configuration or the members, since its last reading
+  bool has_old_status = false;
+  bool is_overruled = false;   // a person has set is-managed meanwhile
+  bool has_launched = false;   // the method that its request stands for
+  bool has_succeeded = false;  // ... and that has ended well
+  bool met_silence = false;    // of an offline node's hypervisor
+  std::uint32_t deadline_s = 0;
+
+  constexpr bool is_running() const { return run.request != node::Request::none; }
+  friend constexpr bool operator==(const TaskProcess&, const TaskProcess&) = default;
+};
+
+struct GuestOnNode {
+  node::LocalHistory history{};
+  node::GuestMemory memory{};
+  TaskProcess task{};
+  std::uint16_t monitored_as = 0;               // what the last monitor began with, as one number
+  bool was_ill = false;                         // at some moment since the last action began
+  RebootCause queued_stop = RebootCause::none;  // of one that waits behind another action
+  RebootCause failure = RebootCause::none;      // of the last action that failed
+  friend constexpr bool operator==(const GuestOnNode&, const GuestOnNode&) = default;
+};
+
+template <unsigned Nodes>
+struct ControlOf {
+  std::array<GuestOnNode, Nodes> nodes{};
+  TaskProcess command{};               // xvm migrate, or its --cancel
+  node::Hold hold = node::Hold::none;  // of ours; Pacemaker only knows is-managed
+  bool owns_constraint = false;
+  bool was_disturbed = false;               // see HealthyStop
+  RebootCause fencing = RebootCause::none;  // of the offline node on which our hold ended
+  friend constexpr bool operator==(const ControlOf&, const ControlOf&) = default;
+};
+
+}  // namespace xvm::sim

@@ -1,0 +1,128 @@
+// What the node controller reads in the simulated Pacemaker: the counterpart of
+// agent/service/guest_status.cpp.
+//
+//   if (const auto view = guest_view(world, 0, NodeId{1})) next_task(*view, memory, now_s);
+#pragma once
+
+#include "sim/world/cluster_pacemaker.hpp"
+
+#include <optional>
+
+namespace xvm::sim {
+
+template <PacemakerWorld W>
+node::Hold hold_of(const W& w, unsigned domain) {
+  if (w.pacemaker.resources[domain].managed) return node::Hold::none;
+  return is_ours(w.controls[domain].hold) ? w.controls[domain].hold : node::Hold::foreign;
+}
+
+template <PacemakerWorld W>
+node::Place place_of(const W& w, unsigned side, NodeSet active) {
+  if (active.empty()) return node::Place::nowhere;
+  if (!(active & pacemaker::members(w.pacemaker, side)).empty()) return node::Place::member;
+  for (const NodeId n : active) {
+    if (pacemaker::is_unclean(w.pacemaker, n)) return node::Place::lost;
+  }
+  return node::Place::left;
+}
+
+// "Starting", "Stopping" or "Migrating".
+template <PacemakerWorld W>
+bool is_pending(const W& w, unsigned side, unsigned domain) {
+  for (const NodeId n : w.pacemaker.parts[side].members) {
+    const pacemaker::Op op = w.pacemaker.cells[domain][index(n)].running;
+    if (op != pacemaker::Op::none && !is_probe(op)) return true;
+  }
+  return false;
+}
+
+template <PacemakerWorld W>
+bool is_calm(const W& w, NodeId self) {
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    if (is_pending(w, w.pacemaker.nodes[index(self)].side, domain)) return false;
+  }
+  return true;
+}
+
+// Nothing: this node takes no part in the cluster, or has never heard of the guest.
+template <PacemakerWorld W>
+std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self) {
+  const auto& p = w.pacemaker;
+  const unsigned side = p.nodes[index(self)].side;
+  const node::LocalHistory& history = w.controls[domain].nodes[index(self)].history;
+  if (!history.is_known || !in_touch(w, self) || !pacemaker::is_online(p, self, side)) return {};
+  const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
+  return node::GuestView{.place = place_of(w, side, status.active),
+                         .nodes = status.active.bits(),
+                         .members = static_cast<std::size_t>(pacemaker::members(p, side).size()),
+                         .is_here = status.active.contains(self),
+                         .is_elsewhere = !status.active.without(self).empty(),
+                         .is_managed = p.resources[domain].managed && !status.blocked,
+                         .is_blocked = status.blocked,
+                         .is_pending = is_pending(w, side, domain),
+                         .is_banned_here = is_banned_by_failures(p.cells[domain][index(self)],
+                                                                 p.resources[domain].config),
+                         .hold = hold_of(w, domain),
+                         .has_constraint = w.controls[domain].owns_constraint,
+                         .local = history};
+}
+
+constexpr bool has_action(const pacemaker::Plan& plan) {
+  return !plan.blocked &&
+         (plan.start != pacemaker::Progress::none || !(plan.stops | plan.stops_implied).empty());
+}
+
+template <PacemakerWorld W>
+node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProcess& task) {
+  const auto& p = w.pacemaker;
+  const unsigned side = p.nodes[index(task.host)].side;
+  const pacemaker::Resource& resource = p.resources[domain];
+  const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
+  const pacemaker::Plan plan = pacemaker::plan_for(p, side, resource_at(domain));
+  const NodeSet members = pacemaker::members(p, side);
+  node::ResourceStatus s{
+      .hold = hold_of(w, domain),
+      .place = place_of(w, side, status.active),
+      .is_quorate =
+          p.parts[side].quorate || p.cluster.no_quorum_policy == pacemaker::NoQuorumPolicy::ignore,
+      .is_managed = resource.managed && !status.blocked,
+      .is_busy = !plan.probes.empty(),
+      .has_traces = !status.failed.empty() || status.active.size() > 1,
+      .is_multiple_active = status.active.size() > 1};
+  for (const NodeId n : members) {
+    const pacemaker::Cell& cell = p.cells[domain][index(n)];
+    s.is_busy |= cell.running != pacemaker::Op::none && cell.running != pacemaker::Op::monitor;
+    s.has_traces |= cell.failure != pacemaker::Failure::none;
+    s.has_traces |= cell.migrate_to.result != pacemaker::Result::none ||
+                    cell.migrate_from.result != pacemaker::Result::none;
+  }
+  const bool is_half_way = status.active.size() > 1 && status.failed.empty();
+  s.is_under_way = is_half_way || s.is_busy || has_action(plan);
+  if (resource.preferred != NodeId::none) {
+    s.constraint =
+        w.controls[domain].owns_constraint ? node::Constraint::ours : node::Constraint::foreign;
+  }
+  const NodeId target = task.run.stage == node::Stage::beginning ? task.target : resource.preferred;
+  if (target == NodeId::none) return s;
+  s.is_on_target = status.active == NodeSet::of(target);
+  s.target_is_member = members.contains(target);
+  s.target_takes_guests = !p.nodes[index(target)].standby && !p.nodes[index(target)].shuts_down;
+  return s;
+}
+
+template <PacemakerWorld W>
+bool would_move_if_managed(const W& w, unsigned side, unsigned domain) {
+  auto changed = w.pacemaker;
+  changed.resources[domain].managed = true;
+  return has_action(pacemaker::plan_for(changed, side, resource_at(domain)));
+}
+
+template <PacemakerWorld W>
+bool would_go_back(const W& w, unsigned side, unsigned domain) {
+  auto changed = w.pacemaker;
+  const NodeId target = std::exchange(changed.resources[domain].preferred, NodeId::none);
+  const pacemaker::Plan plan = pacemaker::plan_for(changed, side, resource_at(domain));
+  return has_action(plan) && plan.chosen != NodeId::none && plan.chosen != target;
+}
+
+}  // namespace xvm::sim

@@ -1,0 +1,142 @@
+// Carries out the requests of model/node/task.hpp in the simulated cluster: the counterpart of
+// agent/service/task_executor.cpp. Each request is one event; whatever else happens comes between.
+//
+//   if (const auto reply = TaskRequest<W>{world, 0, task, scratch}.carry_out()) step_task(...);
+#pragma once
+
+#include "sim/world/by_hand.hpp"
+#include "sim/world/controller_view.hpp"
+
+namespace xvm::sim {
+
+template <PacemakerWorld W>
+struct TaskRequest {
+  using Request = node::Request;
+  using Reply = std::optional<node::Reply>;  // nothing: it is still waited for
+  static constexpr node::Reply done{};
+  static constexpr node::Reply failed{.ok = false};
+
+  W& w;
+  std::uint8_t domain;
+  TaskProcess& task;
+  Scratch& s;
+
+  Reply carry_out() const {
+    const Request request = task.run.request;
+    if (request == Request::pause) return done;
+    if (task.has_launched) return node::Reply{.ok = task.has_succeeded};
+    if (!in_touch(w, task.host)) return failed;
+    switch (request) {
+      case Request::read_status:
+        task.is_outdated = task.has_old_status = false;
+        return node::Reply{.status = resource_status(w, domain, task)};
+      case Request::forecast_managed:
+        return node::Reply{.moves = would_move_if_managed(w, side(), domain)};
+      case Request::forecast_unconstrained:
+        return node::Reply{.moves = would_go_back(w, side(), domain)};
+      case Request::observe_home: return observe_home();
+      case Request::await_idle:
+        return w.pacemaker.parts[side()].busy && resource().managed ? Reply{} : done;
+      case Request::take_hold: take_hold(w, domain, node::hold_of_cancellation, s); return done;
+      case Request::refresh: return erase(pacemaker::Erasure::refresh);
+      case Request::forget_node: return erase(pacemaker::Erasure::offline_history);
+      case Request::clear_fail_count: return erase(pacemaker::Erasure::start_fail_count);
+      case Request::add_constraint: return add_constraint();
+      case Request::clear_constraint:
+        if (resource().preferred == task.target) drop_constraint();
+        return done;
+      case Request::abort_migration: return abort_migration();
+      case Request::adopt: return may_adopt() ? begin(pacemaker::Op::adopt) : failed;
+      case Request::reconcile: return begin(pacemaker::Op::reconcile);
+      default: break;
+    }
+    write(request);
+    return done;
+  }
+
+ private:
+  auto& control() const { return w.controls[domain]; }
+  auto& d() const { return w.domains[domain]; }
+  pacemaker::Resource& resource() const { return w.pacemaker.resources[domain]; }
+  unsigned side() const { return w.pacemaker.nodes[index(task.host)].side; }
+  NodeSet active() const {
+    return pacemaker::status_of(w.pacemaker, side(), resource_at(domain)).active;
+  }
+  bool reaches(NodeId n) const { return can_type(w, n) && talk(w, task.host, n); }
+  Seen seen_on(NodeId n) const {
+    return reaches(n) ? classify(fakes::observe(d().places[index(n)].cell)) : Seen::unknown;
+  }
+
+  Reply erase(pacemaker::Erasure what) const {
+    tell(w, pacemaker::Erase{what, resource_at(domain), task.host}, s);
+    return done;
+  }
+  Reply observe_home() const {
+    const Seen seen = active().empty() ? Seen::unknown : seen_on(*active().begin());
+    task.met_silence = seen == Seen::unknown;
+    return node::Reply{.seen = seen};
+  }
+
+  void change_constraint(NodeId preferred) const {
+    control().owns_constraint = preferred != NodeId::none;
+    resource().preferred = preferred;
+    tell(w, pacemaker::Reconfigured{}, s);
+  }
+  void drop_constraint() const {
+    control().was_disturbed |= is_migrating(w, domain) && resource().managed && !task.is_overruled;
+    change_constraint(NodeId::none);
+  }
+  Reply add_constraint() const {
+    resource().bans = resource().bans.without(task.target);
+    change_constraint(task.target);
+    return done;
+  }
+
+  void write(Request request) const {
+    const bool is_of_hold = request == Request::keep_hold || request == Request::release_hold;
+    if (is_of_hold ? task.is_outdated : task.has_old_status) return;
+    if (is_of_hold ? !is_ours(hold_of(w, domain)) : !control().owns_constraint) {
+      return note_harm(s.deeds, domain, {Violation::setting_overridden, task.host});
+    }
+    if (request == Request::remove_constraint) return drop_constraint();
+    if (request == Request::release_hold) return release_hold();
+    if (request == Request::keep_hold) control().hold = node::Hold::stay;
+    if (request == Request::keep_constraint) control().owns_constraint = false;
+    tell(w, pacemaker::Reconfigured{}, s);
+  }
+  void release_hold() const {
+    const node::Place place = place_of(w, side(), active());
+    if (place == node::Place::lost) excuse_hold(control(), RebootCause::node_lost);
+    const bool is_left = place == node::Place::left;
+    const RebootCause cause =
+        task.met_silence ? RebootCause::unreachable_offline : RebootCause::unexplained;
+    control().fencing = is_left ? cause : RebootCause::none;
+    control().hold = node::Hold::none;
+    send_command(w, domain, pacemaker::Verb::manage, NodeId::none, s);
+  }
+
+  // Again and again, until the migration's method has settled.
+  Reply abort_migration() const {
+    if (!d().newest.unsettled()) return node::Reply{.moves = !d().newest.held_by(task.source)};
+    if (d().newest.moving_from(task.source) && reaches(task.source)) {
+      ask_node(w, d(), task.source, fakes::Ask::abort_job);
+    }
+    return {};
+  }
+
+  bool may_adopt() const {
+    for (const NodeId n : d().node_list.without(task.host)) {
+      if (is_active(seen_on(n))) return false;
+    }
+    return seen_on(task.host) == Seen::executing;
+  }
+  Reply begin(pacemaker::Op op) const {
+    const At<W> at{w, domain, task.host, 0};
+    if (at.run().life != Life::none) return failed;  // the lock
+    launch(at, op);
+    task.has_launched = true;
+    return {};
+  }
+};
+
+}  // namespace xvm::sim
