@@ -95,9 +95,10 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
   const std::string command = "xvm definition " + shell_quoted(p.resource);
   if (r.veto == Reason::admin_unreadable) return {r.veto, t.trouble};
   if (r.veto == Reason::definition_outdated && r.holder != NodeId::none &&
-      t.census.found[index(r.holder)].seen == Seen::defined && !r.current.has_run()) {
-    return {r.veto, fmt::format("the guest is defined with other disks on {}, and no record tells "
-                                "which it used last. Choose with: {} --use FILE",
+      proves_inactive(t.census.found[index(r.holder)].seen) && !r.current.has_run() &&
+      t.census.notice == definitions::Notice{}) {
+    return {r.veto, fmt::format("{} has a definition with other disks, and no record tells "
+                                "which the guest used last. Choose with: {} --use FILE",
                                 p.name_of(r.holder), command)};
   }
   if (r.veto == Reason::definition_outdated) {

@@ -144,8 +144,8 @@ bool is_sole_evidence(const Census& c, const Version& v) {
 }
 
 // Where records were lost, a lower number proves nothing. So disks that the version has never seen
-// count against it: in any definition if it knows of no run, and otherwise in what was read on its
-// home after the guest had ended there.
+// count against it: anywhere if it was made of what was found, and otherwise in what was read on
+// its home after the guest had ended there.
 NodeId holder_of_unknown_disks(const Census& c, const Version& v) {
   const auto is_unknown = [&](const Mark& m) {
     return m != Mark{} && m.disks != v.mark.disks && !v.supersedes_disks(m);
@@ -155,12 +155,14 @@ NodeId holder_of_unknown_disks(const Census& c, const Version& v) {
            other.phase == Phase::interrupted && other.number.amendment != 0 &&
            is_unknown(other.mark);
   };
-  const bool knows_no_run = v.number.stamp <= 1 && v.phase == Phase::interrupted;
+  const bool has_no_past =
+      v.number.stamp <= 1 && v.phase == Phase::interrupted && v.former[0] == Mark{};
   const bool is_home_silent = found_on(c, v.home).seen == Seen::unknown;
   if (is_home_silent && tells_of_its_end(c.directory.version)) return v.home;
   for (const NodeId n : c.nodes) {
-    if (is_home_silent && tells_of_its_end(c.kept[index(n)].version)) return v.home;
-    if (knows_no_run && is_unknown(found_on(c, n).mark)) return n;
+    const Version& kept = c.kept[index(n)].version;
+    if (is_home_silent && tells_of_its_end(kept)) return v.home;
+    if (has_no_past && (is_unknown(found_on(c, n).mark) || is_unknown(kept.mark))) return n;
   }
   return NodeId::none;
 }
