@@ -10,6 +10,7 @@
 
 #include "sim/explore/search.hpp"
 #include "sim/world/cluster.hpp"
+#include "sim/world/controller.hpp"
 
 #include <algorithm>
 #include <array>

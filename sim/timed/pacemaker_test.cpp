@@ -77,7 +77,7 @@ INSTANTIATE_TEST_SUITE_P(Timed, OneFaultUnderPacemaker, testing::ValuesIn(every_
 TEST(ProtectedGuests, SurviveEachFaultOfTheServiceAndTheCommands) {
   for (std::size_t f = first_service_fault; f < fault_kinds; ++f) {
     std::uint32_t struck = 0;
-    for (std::uint64_t seed = 1; seed <= 3 * depth; ++seed) {
+    for (unsigned seed = 1; seed <= 3 * depth; ++seed) {
       const RunOptions options =
           with_setup(draw_one_fault(seed, static_cast<Fault>(f)), Setup::protect);
       const RunResult r = run_of(options);

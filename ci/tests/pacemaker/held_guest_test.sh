@@ -22,7 +22,13 @@ has_booted() { [[ -n $(boot) ]]; }
 runs_on() { [[ $(place) == "$1" ]]; }
 configured() { on "$AWAY" cibadmin --query --scope configuration | grep -F "$1"; }
 settled() { on "$AWAY" timeout 240 crm_resource --wait; }
-is_alive_on() { within 240 runs_on "$1" && settled && [[ $(boot) == "$BOOT" ]]; }
+has_same_boot() {
+  [[ $(boot) != "$BOOT" ]] || return 0
+  echo "it was in boot $BOOT:" && lab status
+  on "$AWAY" journalctl --no-pager --lines 60 --grep web
+  return 1
+}
+is_alive_on() { within 240 runs_on "$1" && settled && has_same_boot; }
 copies() { on "$HERE" virsh domjobinfo web | grep 'Data processed'; }
 is_online() { on "$AWAY" crm_mon -1 | grep "Online: .*$1"; }
 look() {
@@ -65,9 +71,9 @@ killed_cancel() {
   within 60 copies
   # shellcheck disable=SC2016 # for the node's shell
   on "$AWAY" timeout 90 bash -c 'xvm switch web --cancel &
-    until cibadmin --query --scope resources | grep -q xvm-retry; do :; done
+    until cibadmin --query --scope resources | grep -q xvm-stay; do :; done
     kill -KILL $!'
-  configured .xvm-retry
+  configured .xvm-stay
   within 240 fails configured is-managed
   wait
   within 90 fails configured cli-prefer-web
