@@ -27,7 +27,8 @@ foreach(name IN LISTS command_names)
                             ${commands_folder}/${name})
 endforeach()
 add_custom_command(TARGET fake-cluster POST_BUILD
-  COMMAND ${CMAKE_COMMAND} -E make_directory ${commands_folder} ${links} VERBATIM)
+  COMMAND ${CMAKE_COMMAND} -E make_directory ${commands_folder} ${links}
+  BYPRODUCTS ${commands_folder} VERBATIM)
 
 xvm_test_library(fake_cluster_fixture SOURCES testing/cluster.cpp LINKS xvm_fakes_gds_commands)
 
