@@ -22,6 +22,7 @@ xvm_room(model
     definitions/heir.cpp
     definitions/ruling.cpp
     methods/settling.cpp
+    methods/examination.cpp
     methods/findings.cpp
     methods/health.cpp
     methods/migration_judgement.cpp

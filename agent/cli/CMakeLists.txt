@@ -7,7 +7,6 @@ xvm_room(agent_cli
     change_command.cpp
     cib_change.cpp
     cluster_sight.cpp
-    configured_guests.cpp
     definition_command.cpp
     forget_command.cpp
     guest_places.cpp
@@ -35,6 +34,7 @@ add_subdirectory(certificates)
 add_subdirectory(check)
 add_subdirectory(commands)
 add_subdirectory(lifecycle)
+add_subdirectory(operations)
 xvm_program(xvm SOURCES xvm.cpp
   LINKS xvm_agent_cli_commands xvm_agent_cli_certificates xvm_agent_cli_check
         xvm_agent_cli_lifecycle)

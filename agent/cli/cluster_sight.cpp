@@ -5,6 +5,10 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
+#include "agent/service/guest_status.hpp"
+
+#include <algorithm>
+#include <filesystem>
 
 namespace xvm::agent {
 
@@ -63,6 +67,7 @@ PacemakerCluster::PacemakerCluster(std::string_view xml) {
   const CrmStatus status = read_crm_status(xml).value_or(CrmStatus{});
   for (const CrmNode& node : status.nodes) {
     members_.emplace_back(node.name, node.online == true && node.unclean != true);
+    if (node.standby) standby_.insert(node.name);
   }
   for (const CrmResource& resource : status.resources) {
     Configured one{
@@ -71,6 +76,15 @@ PacemakerCluster::PacemakerCluster(std::string_view xml) {
     auto& active_on = resources_.try_emplace(resource.id, std::move(one)).first->second.active_on;
     active_on.insert(active_on.end(), resource.nodes.begin(), resource.nodes.end());
   }
+  for (const CrmHistory& h : status.history) {
+    const auto known = resources_.find(h.resource);
+    if (h.is_banned && known != resources_.end()) known->second.banned.insert(h.node);
+  }
+}
+
+bool PacemakerCluster::has_unmanaged_resources() const {
+  return std::ranges::any_of(resources_,
+                             [](const auto& r) { return r.second.order == Order::unmanaged; });
 }
 
 ClusterSight PacemakerCluster::sight_of(const Resource& resource) const {
@@ -91,6 +105,9 @@ ClusterSight PacemakerCluster::sight_of(const Resource& resource) const {
   sight.order = own->second.order;
   sight.action = own->second.action;
   sight.is_blocked = own->second.is_blocked;
+  sight.is_held = own->second.is_held;
+  sight.banned = own->second.banned;
+  sight.standby = standby_;
   for (const std::string& name : own->second.active_on) {
     const NodeId id = node_called(name, resource.nodes);
     if (id != NodeId::none) sight.online[index(id)] = true;
@@ -102,6 +119,9 @@ void CrmMon::ask() {
   std::call_once(asked_, [this] {
     text_ = ask_crm_mon(bound_ms_, program_).xml;
     cluster_ = PacemakerCluster(text_);
+    if (!cluster_.has_unmanaged_resources()) return;
+    const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
+    for (const auto& [resource, hold] : read_marks(crm).holds) cluster_.note_hold(resource);
   });
 }
 

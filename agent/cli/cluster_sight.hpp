@@ -15,6 +15,7 @@
 #include <cstdint>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -33,6 +34,9 @@ struct ClusterSight {
   Order order = Order::serve;
   std::string action{};  // "starting", "stopping", "migrating"; empty: none, or not told
   bool is_blocked = false;
+  bool is_held = false;             // unmanaged by the agent
+  std::set<std::string> standby{};  // nodes
+  std::set<std::string> banned{};   // ... where it failed too often
 };
 
 // All that crm_mon tells of nodes and resources, read once for any number of them.
@@ -41,6 +45,8 @@ class PacemakerCluster {
   PacemakerCluster() = default;  // no cluster answers
   explicit PacemakerCluster(std::string_view crm_mon_xml);
 
+  bool has_unmanaged_resources() const;
+  void note_hold(const std::string& resource) { resources_[resource].is_held = true; }
   ClusterSight sight_of(const Resource& resource) const;
 
  private:
@@ -48,8 +54,11 @@ class PacemakerCluster {
     Order order = Order::serve;
     std::string action{};
     bool is_blocked = false;
+    bool is_held = false;
     std::vector<std::string> active_on{};
+    std::set<std::string> banned{};
   };
+  std::set<std::string> standby_{};
   std::vector<std::pair<std::string, bool>> members_{};  // all nodes, and whether they are up
   std::unordered_map<std::string, Configured> resources_{};
 };

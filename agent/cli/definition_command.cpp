@@ -254,7 +254,7 @@ class DefinitionCommand {
     }
     return {true,
             fmt::format("{}: its next start uses this definition, with {}. If the cluster has "
-                        "given up on it, clear the failure (crm_resource --cleanup, clrg online)",
+                        "given up on it, start it (xvm start, clrg online)",
                         p_.resource, list_of_disks(disks_written_by(definition)))};
   }
 

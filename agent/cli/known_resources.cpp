@@ -1,7 +1,6 @@
 #include "agent/cli/known_resources.hpp"
 
 #include "agent/cli/cluster_sight.hpp"
-#include "agent/cli/configured_guests.hpp"
 #include "agent/config/value_checks.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/find_domain.hpp"
@@ -15,6 +14,7 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/cluster_picture.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/command_run.hpp"

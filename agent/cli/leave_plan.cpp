@@ -3,47 +3,27 @@
 #include "agent/cli/situation_text.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
-#include <sstream>
 #include <vector>
 
 namespace xvm::agent {
-
-namespace {
-
-// Puts that node in standby; says why not, where there is no such node.
-std::string put_in_standby(pugi::xml_document& cib, const std::string& node) {
-  std::vector<std::string> names;
-  for (const pugi::xpath_node& found : cib.select_nodes("//configuration/nodes/node")) {
-    names.emplace_back(found.node().attribute("uname").value());
-    if (names.back() != node) continue;
-    pugi::xml_node attributes = found.node().child("instance_attributes");
-    if (!attributes) attributes = found.node().append_child("instance_attributes");
-    if (!attributes.attribute("id")) attributes.append_attribute("id") = "xvm-plan";
-    attributes.remove_child(attributes.find_child_by_attribute("nvpair", "name", "standby"));
-    pugi::xml_node standby = attributes.append_child("nvpair");
-    standby.append_attribute("id") = "xvm-plan-standby";
-    standby.append_attribute("name") = "standby";
-    standby.append_attribute("value") = "on";
-    return {};
-  }
-  return fmt::format("{} is not a node of this cluster; its nodes are {}", node,
-                     fmt::join(names, ", "));
-}
-
-}  // namespace
 
 Foresight read_foresight(const Schedule& schedule, std::string_view configuration) {
   if (!schedule.trouble.empty()) return {.trouble = schedule.trouble};
   pugi::xml_document cib;
   (void)cib.load_buffer(configuration.data(), configuration.size());
   const pugi::xml_node all = cib.select_node("//configuration").node();
-  Foresight seen;
+  Foresight seen{.allowed = schedule.allowed};
+  for (const CrmNode& node : schedule.status.nodes) {
+    if (schedule.status.is_member(node.name) && node.takes_resources()) seen.open.insert(node.name);
+  }
   for (const ScheduledAction& action : schedule.actions) {
     if (!action.is_of_resource) continue;
     const std::string_view type = pacemaker::with_id(all, action.subject).attribute("type").value();
@@ -60,11 +40,17 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
   pugi::xml_document cib;
   (void)cib.load_string(present.output.c_str());
-  if (std::string trouble = put_in_standby(cib, node); !trouble.empty())
+  if (std::string trouble = pacemaker::set_standby(cib.child("cib"), node, true);
+      !trouble.empty()) {
     return {.trouble = std::move(trouble)};
-  std::ostringstream changed;
-  cib.save(changed);
-  return read_foresight(crm.schedule(changed.str()), present.output);
+  }
+  // Until its failure is cleared, a held guest would be recovered instead.
+  for (const CrmResource& guest : crm.schedule(present.output).status.resources) {
+    if (guest.managed || guest.failed || guest.nodes.size() > 1) continue;
+    pacemaker::lift_hold_in_place(pacemaker::find_primitive(cib, guest.id));
+  }
+  return read_foresight(crm.schedule(pacemaker::to_raw_xml(cib), ScheduleDetail::scores),
+                        present.output);
 }
 
 namespace {
@@ -93,6 +79,7 @@ void by_pacemaker(const Situation& s, const Foresight& foresight, LeavingGuest& 
   if (found == foresight.moves.end()) {
     guest.because = s.order == Order::unmanaged ? "it is unmanaged; a shutdown of the host stops it"
                                                 : "Pacemaker does not move it";
+    if (s.is_held) guest.because = "its last migration failed";
     return;
   }
   const ForeseenMove& move = found->second;
@@ -129,7 +116,7 @@ std::string fate_of(const LeavingGuest& g) {
     case Leaving::ends: return "is shut down, and stays off";
     case Leaving::stays: break;
   }
-  return "stays";
+  return "keeps running on " + g.from;
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include <cstdint>
 #include <exception>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +37,8 @@ struct ForeseenMove {
 struct Foresight {
   std::string trouble{};                        // why nobody can tell
   std::map<std::string, ForeseenMove> moves{};  // by resource; who is not here stays as it is
+  std::map<std::string, std::set<std::string>> allowed{};  // by resource: nodes that may run it
+  std::set<std::string> open{};  // nodes that are online, and not in standby or maintenance
 };
 
 Foresight read_foresight(const Schedule& schedule, std::string_view configuration);

@@ -67,7 +67,7 @@ TEST(LeavePlan, NamesGuestsOfOtherNodesThatMakeRoom) {
 TEST(LeavePlan, SaysWhoStays) {
   Situation s = running_on("idle", "n2");
   s.order = Order::unmanaged;
-  EXPECT_THAT(plan_by_pacemaker({s}), HasSubstr("idle  stays: it is unmanaged"));
+  EXPECT_THAT(plan_by_pacemaker({s}), HasSubstr("idle  keeps running on n2: it is unmanaged"));
 }
 
 TEST(LeavePlan, WarnsOfATargetThatCannotRunTheGuest) {

@@ -1,5 +1,6 @@
 #include "agent/cli/migration_cancel.hpp"
 
+#include "agent/cli/known_resources.hpp"
 #include "agent/cli/switch_over.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/find_domain.hpp"
@@ -32,8 +33,7 @@ constexpr auto pause = std::chrono::milliseconds(500);
 // One move, from the moment that it was looked for.
 class MoveUnderWay {
  public:
-  MoveUnderWay(const SwitchOrder& order, const Prepared& p)
-      : p_(p), end_(Clock::now() + std::chrono::seconds(order.timeout_s)) {}
+  MoveUnderWay(const Prepared& p, Deadline end) : p_(p), end_(end) {}
 
   const std::string& name() const { return p_.resource->name; }
   Deadline deadline() const { return end_; }
@@ -201,10 +201,21 @@ SwitchEnd call_off_by_rgm(const SwitchOrder& order, const MoveUnderWay& move, co
 
 }  // namespace
 
+node::Reply abort_migration(Options resource, Deadline deadline) {
+  if (!complete(resource).empty()) return {.ok = false};
+  const Prepared p = prepare_resource(resource);
+  if (!p.errors.empty()) return {.ok = false};
+  const MoveUnderWay move(p, deadline);
+  const std::optional<Claim> claim = move.newest_claim();
+  if (!claim) return {.ok = false};
+  if (!claim->is_moving()) return {.moves = !claim->held_by(p.resource->self)};
+  return {.ok = move.abort(*claim).empty(), .moves = !move.too_late(*claim).empty()};
+}
+
 SwitchEnd call_off(const SwitchOrder& order) {
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};
-  const MoveUnderWay move(order, p);
+  const MoveUnderWay move(p, in_seconds(order.timeout_s));
   const std::optional<Claim> claim = move.newest_claim();
   if (!claim) return {.error = "cannot read the claims, so cannot tell whether it is migrating"};
   if (!claim->is_moving()) return {.error = move.name() + " is not migrating: nothing to cancel"};

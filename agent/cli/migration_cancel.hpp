@@ -6,6 +6,7 @@
 #pragma once
 
 #include "agent/cli/switch_over.hpp"
+#include "agent/service/task_executor.hpp"
 
 namespace xvm::agent {
 
@@ -14,5 +15,8 @@ namespace xvm::agent {
 // alone until it has looked again, and for good where it would move the guest at once (a node in
 // standby); the stop of the Resource Group Manager finds a hint that the guest is to stay.
 SwitchEnd call_off(const SwitchOrder& order);
+
+// The request of that name (model/node/task.hpp), for a migration from this node.
+node::Reply abort_migration(Options resource, Deadline deadline);
 
 }  // namespace xvm::agent

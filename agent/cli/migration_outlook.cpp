@@ -12,6 +12,7 @@
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 #include "model/methods/settling.hpp"
+#include "model/node/hold.hpp"
 #include "model/records/claim_record.hpp"
 
 #include <fmt/format.h>
@@ -67,12 +68,14 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
 
 }  // namespace
 
-void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
+void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook, bool stays) {
   const auto& [passage, why] = outlook.verdict;
   const std::string jobs = describe_jobs(outlook.jobs);
   if (guest.lacks.empty() && !outlook.lacks.empty()) guest.lacks = {outlook.lacks};
   switch (passage) {
-    case Passage::unknown: guest.warning = "it may be shut down instead: " + why; break;
+    case Passage::unknown:
+      guest.warning = (stays ? "its migration may fail: " : "it may be shut down instead: ") + why;
+      break;
     case Passage::running:
     case Passage::paused:
       guest.paused = passage == Passage::paused;
@@ -83,14 +86,16 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook) {
       break;
     case Passage::unlikely:
     case Passage::impossible:
-      guest.how = Leaving::boots;
-      guest.because = why + (passage == Passage::unlikely ? " (a migration is tried first)" : "");
-      if (!jobs.empty()) guest.warning = "that cancels " + jobs;
+      guest.how = stays ? Leaving::stays : Leaving::boots;
+      guest.because = (stays ? "it cannot migrate: " : "") + why +
+                      (passage == Passage::unlikely ? " (a migration is tried first)" : "");
+      if (!jobs.empty() && !stays) guest.warning = "that cancels " + jobs;
       break;
   }
-  if (guest.lacks.empty()) return;
-  guest.warning += fmt::format("{}if no other node could boot it, it keeps running on {} instead",
-                               guest.warning.empty() ? "" : "; ", guest.from);
+  if (guest.lacks.empty() || guest.how == Leaving::stays) return;
+  guest.warning +=
+      fmt::format("{}if no other node {} it, it keeps running on {} instead",
+                  guest.warning.empty() ? "" : "; ", stays ? "takes" : "could boot", guest.from);
 }
 
 std::string obstacle_on_target(const Prepared& p, const std::string& target) {
@@ -133,7 +138,7 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
   const SharedConnections one_for_each_node;
   const ClusterPicture one_picture;
   Questions questions;
-  std::vector<std::pair<LeavingGuest*, std::future<MigrationOutlook>>> asked;
+  std::vector<std::tuple<LeavingGuest*, bool, std::future<MigrationOutlook>>> asked;
   for (LeavingGuest& guest : plan.guests) {
     const auto options = std::find_if(resources.begin(), resources.end(), [&](const Options& o) {
       return o.resource == guest.resource;
@@ -141,7 +146,7 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
     if (guest.how != Leaving::moves || options == resources.end()) continue;
     const Prepared p = prepare_resource(*options, CallTime(10'000));
     if (!p.errors.empty()) {
-      apply_outlook(guest, {{Passage::unknown, p.errors.front()}});
+      apply_outlook(guest, {{Passage::unknown, p.errors.front()}}, true);
       continue;
     }
     Hypervisors nodes(*p.resource, shared);
@@ -151,15 +156,18 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
     };
     constexpr std::size_t at_once = 4;  // for each target; libvirtd has 20 workers
     asked.emplace_back(
-        &guest, questions.ask(fmt::format("{} {}", guest.to, asked.size() % at_once),
-                              [p, source = at(guest.from), target = at(guest.to), to = guest.to] {
-                                return outlook_of(p, source.get(), target.get(), to);
-                              }));
+        &guest,
+        node::stays_on_failure(p.resource->config.failover, p.resource->config.on_migrate_fail),
+        questions.ask(fmt::format("{} {}", guest.to, asked.size() % at_once),
+                      [p, source = at(guest.from), target = at(guest.to), to = guest.to] {
+                        return outlook_of(p, source.get(), target.get(), to);
+                      }));
   }
   questions.begin();
   const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
   const MigrationOutlook late{{Passage::unknown, "its nodes did not answer in time"}};
-  for (auto& [guest, answer] : asked) apply_outlook(*guest, answer_by(answer, end).value_or(late));
+  for (auto& [guest, stays, answer] : asked)
+    apply_outlook(*guest, answer_by(answer, end).value_or(late), stays);
 }
 
 }  // namespace xvm::agent

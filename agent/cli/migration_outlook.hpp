@@ -21,11 +21,11 @@ struct MigrationOutlook {
   std::string lacks{};  // why the target could not even boot it
 };
 
-// For a guest that the cluster manager would migrate.
-void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook);
+// For a guest that the cluster manager would migrate. `stays`: after a migration that fails.
+void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook, bool stays);
 
-// Why a migration to that node could only end in a reboot, and elsewhere or never; empty: nothing
-// is known against it.
+// Why the guest could neither migrate to that node nor boot there; empty: nothing is known against
+// it.
 std::string obstacle_on_target(const Prepared& prepared, const std::string& target);
 
 void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,

@@ -6,9 +6,9 @@
 namespace xvm::agent {
 namespace {
 
-std::string plan_with(const MigrationOutlook& outlook) {
+std::string plan_with(const MigrationOutlook& outlook, bool stays = false) {
   LeavingGuest guest{.resource = "web", .how = Leaving::moves, .from = "n1", .to = "n2"};
-  apply_outlook(guest, outlook);
+  apply_outlook(guest, outlook, stays);
   return to_text(LeavePlan{"n1", {guest}});
 }
 
@@ -19,6 +19,11 @@ TEST(MigrationOutlook, PromisesOnlyWhatTheMigrationWouldDo) {
             "web  is shut down, and boots on n2: why (a migration is tried first)\n");
   EXPECT_EQ(plan_with({{Passage::unknown, "why"}}),
             "web  migrates to n2 while it runs\n     ! it may be shut down instead: why\n");
+}
+
+TEST(MigrationOutlook, ThreatensNoRebootOfAGuestThatStays) {
+  EXPECT_EQ(plan_with({{Passage::impossible, "why"}}, true),
+            "web  keeps running on n1: it cannot migrate: why\n");
 }
 
 TEST(MigrationOutlook, SaysWhatBecomesOfJobs) {

@@ -159,7 +159,7 @@ void remark_on_methods(const Situation& s, Remarks& found) {
   if (s.is_blocked) {
     found.push_back(
         fmt::format("Pacemaker has blocked it after a failure, and does not recover it "
-                    "(to unblock it, see {}/pacemaker-tasks.md, When a migration fails)",
+                    "(to unblock it, see {}/pacemaker-tasks.md, A blocked guest)",
                     manual_folder));
   }
   for (const NodeSituation& n : s.nodes) {
@@ -168,6 +168,9 @@ void remark_on_methods(const Situation& s, Remarks& found) {
     // A node that never had the guest refuses its first probe, and Pacemaker hears "not running".
     const bool found_nothing =
         last.method == Method::probe && !last.refusal.empty() && seen(n) == Seen::absent;
+    // Pacemaker's migration has left nothing behind but a hold, which has its own remark.
+    const bool migrated = last.method == Method::hand_over || last.method == Method::take_over;
+    if (migrated && !s.is_blocked && std::ranges::any_of(s.nodes, is_active_here)) continue;
     if (last.result != Result::failed || found_nothing || was_cancelled(last)) continue;
     // A veto has a remark of its own, with the commands.
     const std::string because = definitions::is_veto(last.reason) ? "" : in_short(because_of(last));
@@ -179,6 +182,54 @@ void remark_on_methods(const Situation& s, Remarks& found) {
     found.push_back(
         fmt::format("{} could not finish: {} on {} (claim {}); run xvm reconcile {} there", d.by,
                     to_text(d.debt), d.node, d.epoch, s.resource));
+  }
+}
+
+bool is_banned(const NodeSituation& n) { return n.is_banned; }
+
+void remark_on_hold(const Situation& s, Remarks& found) {
+  if (!s.is_held) return;
+  const auto home = std::ranges::find_if(s.nodes, is_active_here);
+  if (home == s.nodes.end() || !home->is_in_standby) {
+    found.emplace_back(
+        "its migration failed or was cancelled; it is unmanaged until the service ha-xvm has "
+        "cleared that");
+    return;
+  }
+  const auto sent =
+      std::ranges::find(home->decisions, Method::hand_over,
+                        [](const KeptDecision& kept) { return kept.decision.method; });
+  const std::string because =
+      sent == home->decisions.end() ? "" : in_short(because_of(sent->decision));
+  const bool is_cancelled = sent != home->decisions.end() && was_cancelled(sent->decision);
+  found.push_back(
+      fmt::format("it waits to leave {0}: its migration {1}{2}; {3}xvm drain {0} tries now",
+                  home->node, is_cancelled ? "was cancelled" : "failed",
+                  because.empty() || is_cancelled ? "" : " (" + because + ")",
+                  is_cancelled ? "" : "the service ha-xvm retries, and "));
+}
+
+// Whatever leaves it down, unprotected, or with fewer nodes.
+void remark_on_protection(const Situation& s, Remarks& found) {
+  if (s.cluster != "Pacemaker") return;
+  if (s.order == Order::unmanaged && !s.is_held && !s.is_blocked) {
+    found.push_back(fmt::format(
+        "it is unmanaged or in maintenance, so nothing restarts it: xvm maintenance {} off",
+        s.resource));
+  }
+  if (s.order != Order::serve || is_in_transit(s)) return;
+  const auto banned = nodes_that(s, is_banned);
+  const bool is_down = std::ranges::none_of(
+      s.nodes, [](const NodeSituation& n) { return n.online == true || is_active_here(n); });
+  if (!banned.empty()) {
+    found.push_back(
+        fmt::format("{} too often on {}, so Pacemaker avoids {}; {}to lift that now: xvm start {}",
+                    is_down ? "it is down: it failed" : "it failed", list(banned),
+                    banned.size() == 1 ? "that node" : "those nodes",
+                    is_down ? "the service ha-xvm retries; " : "", s.resource));
+  } else if (is_down && found.empty()) {
+    found.push_back(fmt::format("it is enabled, but Pacemaker runs it on no node; see xvm check {}",
+                                s.resource));
   }
 }
 
@@ -239,8 +290,10 @@ std::vector<std::string> remarks_on(const Situation& s) {
   remark_on_claim(s, found);
   remark_on_cluster(s, found);
   remark_on_export(s, found);
+  remark_on_hold(s, found);
   remark_on_methods(s, found);
   remark_on_lacks(s, found);
+  remark_on_protection(s, found);
   return found;
 }
 

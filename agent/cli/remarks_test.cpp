@@ -166,18 +166,20 @@ TEST_F(RemarksTest, NameAMethodThatFailed) {
               says("the last stop on n1 failed: no reason given; see xvm explain web-rs"));
 }
 
-TEST_F(RemarksTest, AreNoneForACancelledMigrationButNameOneThatStalled) {
+TEST_F(RemarksTest, AreNoneForAFailedMigrationThatLeftTheGuestRunning) {
   s.nodes[0].decisions = {{.decision = {.method = Method::hand_over, .result = Result::failed}}};
   auto& story = s.nodes[0].decisions[0].decision.story;
   story = {"because: libvirt 78/10: canceled by client"};
   EXPECT_THAT(remarks_on(s), IsEmpty());
   story = {"because: aborted: no progress; libvirt 78/10: canceled by client"};
-  EXPECT_THAT(remarks_on(s), says("the last hand-over on n1 failed"));
+  EXPECT_THAT(remarks_on(s), IsEmpty());
+  s.is_blocked = true;
+  EXPECT_THAT(remarks_on(s), testing::Contains(HasSubstr("the last hand-over on n1 failed")));
 }
 
 TEST_F(RemarksTest, SayHowToUnblock) {
   s.is_blocked = true;
-  EXPECT_THAT(remarks_on(s), says("pacemaker-tasks.md, When a migration fails"));
+  EXPECT_THAT(remarks_on(s), says("pacemaker-tasks.md, A blocked guest"));
 }
 
 TEST_F(RemarksTest, AreNoneForTheProbeOfANodeThatNeverHadTheGuest) {

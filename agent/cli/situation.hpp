@@ -39,6 +39,8 @@ struct NodeSituation {
   bool is_asked = true;                   // false: peer_uri=none, and that is as it should be
   std::vector<StorageTrouble> storage{};  // of the guest there, or of a start that waits
   std::string version{};                  // of ha-xvm there; empty: unknown, or older than 1.0
+  bool is_in_standby = false;
+  bool is_banned = false;  // the guest failed too often there
 };
 
 struct ClaimSituation {
@@ -86,6 +88,8 @@ struct Situation {
   std::string action{};     // "starting", "stopping", "migrating": Pacemaker is at it, on any node
   bool is_blocked = false;  // Pacemaker does nothing more for it after a failure
   bool has_admin = true;    // false: the nodes share no directory
+  bool is_held = false;  // unmanaged by the agent, after a migration that failed or was cancelled
+  std::vector<std::string> pending{};  // what its next boot changes: "memory", "disks"
 };
 
 }  // namespace xvm::agent
@@ -104,7 +108,8 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"member"sv, &T::member},       Field{"online"sv, &T::online},
       Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
       Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage},
-      Field{"version"sv, &T::version}};
+      Field{"version"sv, &T::version},     Field{"standby"sv, &T::is_in_standby},
+      Field{"banned"sv, &T::is_banned}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {
@@ -140,5 +145,6 @@ struct xvm::json::Shape<xvm::agent::Situation> {
       Field{"order"sv, &T::order},         Field{"copy"sv, &T::copy},
       Field{"unlocked"sv, &T::unlocked},   Field{"new_owner"sv, &T::new_owner},
       Field{"uuid"sv, &T::uuid},           Field{"action"sv, &T::action},
-      Field{"has_admin"sv, &T::has_admin}, Field{"blocked"sv, &T::is_blocked}};
+      Field{"has_admin"sv, &T::has_admin}, Field{"blocked"sv, &T::is_blocked},
+      Field{"held"sv, &T::is_held},        Field{"pending"sv, &T::pending}};
 };

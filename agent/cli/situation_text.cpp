@@ -28,7 +28,8 @@ std::string guest_text(const NodeSituation& n) {
 std::string cluster_text(const NodeSituation& n) {
   if (!n.member) return "";
   if (!*n.member) return "not a member";
-  return n.online == true ? "member, online" : "member";
+  return fmt::format("member{}{}", n.is_in_standby ? ", standby" : "",
+                     n.online == true ? ", online" : "");
 }
 
 // "probe: success, healthy", "stop: failed, still-active (n2)", "start: refused"
@@ -98,7 +99,11 @@ std::string headline(const Situation& s) {
   }
   if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
   if (s.order == Order::disabled) where += "; disabled";
-  if (s.order == Order::unmanaged) where += "; unmanaged: the cluster leaves it alone";
+  if (!s.pending.empty())
+    where += fmt::format("; xvm restart would change its {}", fmt::join(s.pending, ", "));
+  if (s.is_held) where += "; held there by ha-xvm";
+  if (s.order == Order::unmanaged && !s.is_held)
+    where += "; unmanaged: the cluster leaves it alone";
   if (s.order == Order::deleted) where += "; the cluster has no such resource";
   if (!s.new_owner.empty()) where += ", the guest is that of " + text::one_line(s.new_owner);
   return fmt::format("{} (guest {}): {}\n", text::one_line(s.resource), text::one_line(s.domain),
@@ -136,7 +141,13 @@ std::string remedy_for(const Decision& d, const Situation& s) {
   const bool is_down = d.reason == Reason::shut_off || d.reason == Reason::guest_crashed ||
                        d.reason == Reason::absent_here || d.reason == Reason::emulator_gone;
   if (is_down && s.order == Order::disabled) return "nothing: the resource is disabled";
-  if (!is_down || s.order != Order::unmanaged) {
+  const auto is_closed = [](const NodeSituation& n) {
+    return n.is_banned || n.is_in_standby || n.member == false;
+  };
+  if (is_down && s.order == Order::serve && std::ranges::all_of(s.nodes, is_closed)) {
+    return fmt::format("no node may run it now; see xvm status {}", s.resource);
+  }
+  if (!is_down || s.order != Order::unmanaged || s.is_held) {
     return words_of(d.reason).remedy_in_full(is_pacemaker);
   }
   if (!is_pacemaker) return "the cluster does not manage or restart it; see clrs status";

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 
 namespace xvm::agent {
 namespace {
@@ -110,8 +111,9 @@ GuestLine line_of_guest(const Situation& s) {
   } else if (!is_wanted) {
     line.urgency = Urgency::idle;
   }
+  if (!s.pending.empty()) line.state += ", edit pending";
   if (!is_wanted && line.state != "disabled")
-    line.state += fmt::format(", {}", xvm::to_text(s.order));
+    line.state += fmt::format(", {}", s.is_held ? "held" : xvm::to_text(s.order));
   return line;
 }
 
@@ -158,11 +160,13 @@ std::string guest_rows(const std::vector<GuestLine>& lines, const TableStyle& st
 std::string node_notes(const std::vector<Situation>& all, const TableStyle& style) {
   std::map<std::string, NodeSituation> nodes;
   std::map<std::string, std::string> unreachable;
+  std::set<std::string> standby;
   bool is_clustered = false;
   for (const Situation& s : all) {
     is_clustered = is_clustered || !s.cluster.empty();
     for (const NodeSituation& n : s.nodes) {
       nodes.try_emplace(n.node, NodeSituation{.node = n.node, .version = n.version});
+      if (n.is_in_standby) standby.insert(text::one_line(n.node));
       if (is_unreachable(n)) unreachable.try_emplace(n.node, remark_on_silence(n));
     }
   }
@@ -171,6 +175,8 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   sorted.reserve(nodes.size());
   for (const auto& [name, node] : nodes) sorted.push_back(node);
   std::string text = "ha-xvm versions: " + text::one_line(versions_text(sorted)) + "\n";
+  if (!standby.empty())
+    text += fmt::format("In standby: {} (xvm undrain ends it)\n", fmt::join(standby, ", "));
   if (!is_clustered) text += "No cluster manager answers on this node.\n";
   for (const auto& [name, remark] : unreachable) {
     text += painted("! " + text::one_line(without_numbers(remark)), Urgency::warning, style) + "\n";

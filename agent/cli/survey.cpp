@@ -397,6 +397,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (s.domain.starts_with('/')) {
     if (const auto facts = read_any_definition(review.definition)) s.domain = facts->name;
   }
+  s.pending = review.pending;
   s.exported.is_known = s.has_admin || reviewed.has_value();
   for (auto& [node, lacks] : admin->lacks) {
     std::erase_if(lacks,
@@ -425,6 +426,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.order = cluster->order;
   if (cluster) s.action = cluster->action;
   s.is_blocked = cluster && cluster->is_blocked;
+  s.is_held = cluster && cluster->is_held;
   if (s.order == Order::deleted) s.new_owner = admin->owner;
   for (std::size_t i = 0; i < s.nodes.size(); ++i) {
     NodeSituation& node = s.nodes[i];
@@ -433,6 +435,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
     if (cluster) {
       node.member = cluster->member[i];
       node.online = cluster->online[i];
+      node.is_in_standby = cluster->standby.contains(node.node);
+      node.is_banned = cluster->banned.contains(node.node);
     }
   }
   for (const records::OwedDebt& d : known.debts) {

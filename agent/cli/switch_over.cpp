@@ -116,22 +116,26 @@ std::vector<KeptDecision> all_decisions(const Prepared& p) {
 struct Failure {
   std::string why{};           // empty: no method of this move has failed
   bool was_cancelled = false;  // by `xvm switch --cancel`, or through libvirt
+  bool was_rebooted = false;
 };
 
 Failure failure_since(const Prepared& p, const std::string& began) {
   const auto decisions = bounded(admin_patience_ms, [p] { return all_decisions(p); });
+  Failure failure;
   for (const KeptDecision& kept : decisions.value_or(std::vector<KeptDecision>{})) {
     const Decision& d = kept.decision;
     const bool moves = d.method == Method::hand_over || d.method == Method::take_over ||
                        d.method == Method::start || d.method == Method::stop;
-    if (!moves || d.ended < began || d.result != Result::failed) continue;
+    if (!moves || d.ended < began) continue;
+    failure.was_rebooted = failure.was_rebooted || d.reason == Reason::started;
+    if (d.result != Result::failed || !failure.why.empty()) continue;
     const std::string because = without_numbers(because_of(d));
-    return {fmt::format("{} on {}: {}{}{}", to_text(d.method), d.node,
-                        d.refusal.empty() ? to_text(d.reason) : "refused",
-                        because.empty() ? "" : ": ", because),
-            was_cancelled(d)};
+    const std::string_view what = d.refusal.empty() ? words_of(d.reason).means : "refused";
+    failure.why =
+        fmt::format("{} on {}: {}", to_text(d.method), d.node, because.empty() ? what : because);
+    failure.was_cancelled = was_cancelled(d);
   }
-  return {};
+  return failure;
 }
 
 bool is_claimed_by(const Prepared& p, const std::string& node) {
@@ -151,13 +155,13 @@ SwitchEnd stays(const SwitchOrder& order) {
 SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
   constexpr int booted_anew = 3;
   const auto now = places(order);
-  const auto [why, was_cancelled] = failure_since(p, began);
+  const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
   const std::string& name = order.common.resource;
   if (!now) return {.exit_code = why.empty() ? 0 : 1, .output = why.empty() ? why : why + "\n"};
   // Pacemaker may still look where the guest is.
   if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
   const bool is_there = now->size() == 1 && now->front() == order.target;
-  if (is_there && why.empty()) return {.exit_code = 0};
+  if (is_there && (why.empty() || !was_rebooted)) return {.exit_code = 0};
   if (is_there) {
     return {.exit_code = booted_anew,
             .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
@@ -175,9 +179,14 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                 "that; see crm_simulate --live-check --show-scores",
                 name, where, order.target)};
   }
-  return {.error = fmt::format("{0} {1}, not on {2}: {3}; Pacemaker restarts a guest whose "
-                               "migration has failed: xvm explain {0}",
-                               name, where, order.target, why)};
+  if (now->size() == 1 && !was_rebooted) {
+    return {.error = fmt::format(
+                "{0} keeps running on {1}: its migration to {2} failed: {3}; see xvm explain {0}",
+                name, now->front(), order.target, why),
+            .has_stayed = true};
+  }
+  return {.error = fmt::format("{0} {1}{2}, not on {3}: {4}; see xvm explain {0}", name,
+                               was_rebooted ? "was rebooted and " : "", where, order.target, why)};
 }
 
 // The task has ended before it set its constraint.
@@ -206,7 +215,6 @@ SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const std::string& resource = order.common.resource;
   const Deadline deadline = in_seconds(order.timeout_s);
-  // Pacemaker answers a migration that has failed with a reboot.
   if (const std::string why = obstacle_on_target(p, order.target); !why.empty()) {
     return {.error = fmt::format("cannot migrate {0} to {1}: {2}; it stays where it runs. "
                                  "Correct that, or see xvm check {0}",

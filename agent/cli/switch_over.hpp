@@ -28,8 +28,9 @@ struct SwitchOrder {
 struct SwitchEnd {
   // Of clrg, when there is no error. Under Pacemaker 0: it is there; 3: it is, but was booted anew.
   int exit_code = 1;
-  std::string output{};  // what it said
-  std::string error{};   // one line: it is not there
+  std::string output{};     // what it said
+  std::string error{};      // one line: it is not there
+  bool has_stayed = false;  // its migration failed, and it runs on where it was
 };
 
 // Under Pacemaker: asks it to prefer the target, waits until all is done, and takes the preference

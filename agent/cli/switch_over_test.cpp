@@ -85,14 +85,15 @@ class SwitchByPacemaker : public SwitchOverTest {
     return cluster.configuration().find("cli-prefer") != std::string::npos;
   }
   // As the source's method leaves it in ADMIN, a moment after the move began.
-  void left_by_move(Result result, Reason reason, const std::string& because) {
+  void left_by_move(Result result, Reason reason, const std::string& because,
+                    Method method = Method::hand_over) {
     Options o = order.common;
-    o.method = Method::hand_over;
+    o.method = method;
     Decision decision{.result = result, .reason = reason};
     tell_because(decision.story, because);
     std::filesystem::create_directory(path_ + "/state/web-rs");
     leave_decision(o, prepare_resource(o), decision, CallTime());
-    const std::string file = "admin/web-rs/decision.n1.hand-over";
+    const std::string file = "admin/web-rs/decision.n1." + std::string(to_text(method));
     std::string text = content(file);
     const std::string ended = "\"ended\": \"2";
     ASSERT_NE(text.find(ended), std::string::npos) << text;
@@ -123,8 +124,9 @@ TEST_F(SwitchByPacemaker, SaysThatTheGuestIsNotThere) {
   EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is on n1, not on n2: a constraint"));
   EXPECT_FALSE(has_constraint());
   left_by_move(Result::failed, Reason::migration_failed, "libvirt 38/7: no route to host");
-  EXPECT_THAT(switch_over(order).error,
-              HasSubstr("web-rs is on n1, not on n2: hand-over on n1: migration-failed: no route"));
+  EXPECT_THAT(
+      switch_over(order).error,
+      HasSubstr("keeps running on n1: its migration to n2 failed: hand-over on n1: no route"));
 }
 
 TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
@@ -144,9 +146,10 @@ TEST_F(SwitchByPacemaker, KeepsItsConstraintPastAWaitThatEndsEarlyAndPastTheTime
 
 TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
   left_by_move(Result::failed, Reason::migration_failed, "no route");
+  left_by_move(Result::success, Reason::started, "", Method::start);
   const SwitchEnd end = switch_over(order);
   EXPECT_EQ(end.exit_code, 3);
-  EXPECT_THAT(end.output, HasSubstr("instead of migrated: hand-over on n1: migration-failed"));
+  EXPECT_THAT(end.output, HasSubstr("instead of migrated: hand-over on n1: no route"));
 }
 
 TEST_F(SwitchByPacemaker, MovesNothingThatIsThereAlready) {

@@ -58,7 +58,7 @@ class TakeOver {
       if (order_.only_tells) return somebody_should_look;
       return left->gives_back ? give_back(*left, "") : go_on(*left);
     }
-    return begin(present);
+    return order_.only_resumes ? all_is_well : begin(present);
   }
 
  private:
@@ -224,7 +224,8 @@ class TakeOver {
     if (trouble.empty()) trouble = change([&](const auto& now) { return last(now, left, true); });
     // The answer may have been lost, not the write.
     if (!trouble.empty()) return give_back(left, trouble);
-    const pacemaker::Places unclaimed = cluster_.await_claims(left.places);
+    const pacemaker::Places unclaimed =
+        order_.only_resumes ? pacemaker::Places{} : cluster_.await_claims(left.places);
     for (const auto& [name, nodes] : unclaimed) {
       tell_(
           fmt::format("{0} is under ocf:ha-xvm:guest and was not touched, but {1} has not claimed "

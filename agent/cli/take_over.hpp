@@ -60,6 +60,7 @@ struct TakeOverOrder {
   pacemaker::TakeOverWishes wishes{};
   bool only_tells = false;                 // --dry-run
   std::function<bool()> is_interrupted{};  // somebody wants it to end
+  bool only_resumes = false;  // and does not wait for the claims: the service makes them
 };
 
 // Whole lines for people.

@@ -70,8 +70,8 @@ void examine_node(const std::string& node, const NodeFindings& there, const Gues
   }
   if (there.autostarts) {
     result.obstacles.push_back(
-        {"autostart", fmt::format("libvirt on {} starts the guest by itself, so the agent would "
-                                  "refuse to start it: virsh autostart --disable {}",
+        {"autostart", fmt::format("libvirt on {} starts the guest by itself, where only the "
+                                  "cluster may: virsh autostart --disable {}",
                                   node, found.name)});
   }
   if (there.has_saved_memory) {

@@ -240,6 +240,12 @@ TEST_F(TakeOverTest, ChangesTheAgentOfGuestsThatRun) {
   EXPECT_THAT(said, HasSubstr("Done: db, web"));
 }
 
+TEST_F(TakeOverTest, BeginsNoneWhenItIsToResume) {
+  order.only_resumes = true;
+  EXPECT_EQ(run(), 0);
+  expect_all(their_agent);
+}
+
 TEST_F(TakeOverTest, OnlyTellsWhereThatIsWanted) {
   order.only_tells = true;
   EXPECT_EQ(run(), 0);

@@ -6,13 +6,18 @@
 #include "agent/cli/commands/attend.hpp"
 #include "agent/cli/commands/change.hpp"
 #include "agent/cli/commands/completion.hpp"
+#include "agent/cli/commands/console.hpp"
 #include "agent/cli/commands/definition.hpp"
+#include "agent/cli/commands/drain.hpp"
 #include "agent/cli/commands/explain.hpp"
 #include "agent/cli/commands/forget.hpp"
 #include "agent/cli/commands/help.hpp"
 #include "agent/cli/commands/leave.hpp"
+#include "agent/cli/commands/maintenance.hpp"
 #include "agent/cli/commands/migrate.hpp"
 #include "agent/cli/commands/plan.hpp"
+#include "agent/cli/commands/power.hpp"
+#include "agent/cli/commands/prepare_boot.hpp"
 #include "agent/cli/commands/reconcile.hpp"
 #include "agent/cli/commands/records.hpp"
 #include "agent/cli/commands/shutdown.hpp"
@@ -39,11 +44,13 @@ namespace CLI = xvm::CLI;
 std::vector<Subcommand> add_all_commands(CLI::App& app) {
   std::vector<Subcommand> all;
   for (const auto add :
-       {add_status_command, add_explain_command, add_trace_command, add_plan_command,
-        add_migrate_command, add_definition_command, add_change_command, add_take_over_command,
-        add_template_command, add_records_command, add_adopt_command, add_reconcile_command,
-        add_shutdown_command, add_forget_command, add_attend_command, add_leave_command,
-        add_watch_command}) {
+       {add_status_command,      add_explain_command, add_trace_command,     add_plan_command,
+        add_start_command,       add_stop_command,    add_restart_command,   add_console_command,
+        add_maintenance_command, add_drain_command,   add_undrain_command,   add_migrate_command,
+        add_definition_command,  add_change_command,  add_take_over_command, add_template_command,
+        add_records_command,     add_adopt_command,   add_reconcile_command, add_shutdown_command,
+        add_forget_command,      add_attend_command,  add_leave_command,     add_watch_command,
+        add_prepare_boot_command}) {
     all.push_back(add(app));
   }
   for (const auto add : {add_check_command, add_lifecycle_commands, add_certificates_command}) {

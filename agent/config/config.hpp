@@ -58,9 +58,6 @@ struct Affinity {
   friend bool operator==(const Affinity&, const Affinity&) = default;
 };
 
-// What a probe makes of a guest that the hypervisor paused because its disk failed.
-enum class OnIoError : std::uint8_t { leave, resume, restart, move };
-
 // How a guest is moved (architecture, section 6).
 struct MigrationSettings {
   std::uint32_t bandwidth_mib_s = 0;  // 0..1048576; 0: not limited

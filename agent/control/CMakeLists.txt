@@ -2,7 +2,7 @@ xvm_room(agent_control
   SOURCES
     cluster.cpp
     definition_watcher.cpp
-    disk_fault.cpp
+    examiner.cpp
     find_domain.cpp
     guest_care.cpp
     heartbeat.cpp
@@ -32,7 +32,7 @@ target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERS
 
 xvm_test(agent_control_test
   SOURCES
-    disk_fault_test.cpp
+    examiner_test.cpp
     guest_care_test.cpp
     last_decision_test.cpp
     libvirt_file_test.cpp

@@ -28,10 +28,10 @@ HeartbeatNote read_note(const Folder& folder) {
 
 }  // namespace
 
-std::string judge_heartbeat(const Prepared& p, const Finish& found, const Hypervisors::Make& make,
+std::string judge_heartbeat(const Prepared& p, const Hypervisors::Make& make,
                             const CallTime& time) {
   const std::uint32_t heartbeat_s = p.resource->config.heartbeat_s;
-  if (heartbeat_s == 0 || found.result != Result::success) return {};
+  if (heartbeat_s == 0) return {};
   const std::shared_ptr<Hypervisor> h = make(p.resource->uri, false);
   const auto deeds =
       bounded(time.bound_ms(3'000), [h, key = p.resource->key] { return h->count_deeds(key); });

@@ -1,13 +1,12 @@
 // Asks a guest's agent, and counts what the guest does to its disks and networks (HEARTBEAT;
 // model/node/heartbeat.hpp). Blocks some seconds, as the agent may.
 //
-//   if (std::string why = judge_heartbeat(prepared, found, make, time); !why.empty()) restart(why);
+//   if (std::string why = judge_heartbeat(prepared, make, time); !why.empty()) ...
 #pragma once
 
 #include "agent/control/method_budget.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
-#include "model/machine/context.hpp"
 #include "model/node/heartbeat.hpp"
 #include "model/records/resource_records.hpp"
 
@@ -18,8 +17,8 @@ namespace xvm::agent {
 using node::HeartbeatNote;  // `pulse` in the resource's node-local folder
 
 // Why the guest is taken for dead; empty: it is not.
-std::string judge_heartbeat(const Prepared& prepared, const Finish& found,
-                            const Hypervisors::Make& make, const CallTime& time);
+std::string judge_heartbeat(const Prepared& prepared, const Hypervisors::Make& make,
+                            const CallTime& time);
 
 }  // namespace xvm::agent
 

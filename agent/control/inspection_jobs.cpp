@@ -185,6 +185,14 @@ std::function<Answer(Subject)> inspection_for(InspectionInput input,
   };
 }
 
+std::function<Answer(Subject)> admission_for(InspectionInput input) {
+  return [in = std::move(input)](Subject subject) -> Answer {
+    const Inspection found = inspect(subject, in);
+    if (errors_of(found.inspected.findings).empty()) return {found.inspected};
+    return {found.inspected, fmt::format("{}", fmt::join(found.lines, "; ")), true};
+  };
+}
+
 std::function<Answer()> plugin_for(const Prepared& p, const std::shared_ptr<Log>& log,
                                    const CallTime& time) {
   PluginOrder order;

@@ -63,6 +63,9 @@ InspectionInput inspection_input(const Prepared& prepared, const Hypervisors::Ma
 std::function<Answer(Subject)> inspection_for(InspectionInput input,
                                               const std::shared_ptr<Log>& log);
 
+// For a start, which says only what it refuses.
+std::function<Answer(Subject)> admission_for(InspectionInput input);
+
 // A plugin is killed in time for the probe to say so, should PLUGIN_TIMEOUT be longer than what is
 // left by then: nobody else would end it.
 std::function<Answer()> plugin_for(const Prepared& prepared, const std::shared_ptr<Log>& log,

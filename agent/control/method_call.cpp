@@ -4,9 +4,8 @@
 #include "agent/config/config_file.hpp"
 #include "agent/config/debug_selection.hpp"
 #include "agent/control/cluster.hpp"
-#include "agent/control/disk_fault.hpp"
+#include "agent/control/examiner.hpp"
 #include "agent/control/find_domain.hpp"
-#include "agent/control/heartbeat.hpp"
 #include "agent/control/inspection_jobs.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_budget.hpp"
@@ -97,6 +96,9 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.post_copy = config.migration.post_copy;
   s.migrates_on_io_error = true;
   s.retries_io = config.on_io_error != OnIoError::leave;
+  s.examines = o.method == Method::probe && !o.first_look;
+  s.on_io_error = config.on_io_error;
+  s.inspects_domain = o.method == Method::start;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
   s.allow_201 = config.allow_201;
   // Who waits for the plugin gets no grace before its first 0, nor after it.
@@ -144,7 +146,7 @@ void note_budget(Log& log, const Prepared& p, const MethodBudget& budget) {
 }
 
 Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>& log,
-                const CallTime& time) {
+                const std::shared_ptr<Examiner>& examiner, const CallTime& time) {
   const Say say = [log](const std::string& line) { log->info(line); };
   const Hypervisors::Make make = maker_for(p);
   Tools t{.resource = p.resource,
@@ -154,39 +156,24 @@ Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>&
           .state = p.state,
           .names = *p.names,
           .bounds = time.call_bounds()};
-  t.facts = cluster_of(o)->facts(p, say, t.bounds.question_ms);
+  t.bounds.stop_facts_ms =
+      stop_facts_ms(cluster_of(o)->engine(), o.method, p.resource->config.failover, time.left_ms());
+  t.facts = cluster_of(o)->facts(p, say, t.bounds.facts_ms());
   InspectionInput input = inspection_input(p, make);
   if (o.has_no_name) input.resource.clear();
   input.inspect_storage = [p, make](Report& report) {
     inspect_guest_storage(p, *make(p.resource->uri, false), report);
   };
-  t.inspect = inspection_for(std::move(input), log);
+  t.inspect = o.method == Method::start ? admission_for(std::move(input))
+                                        : inspection_for(std::move(input), log);
+  t.examine = std::bind_front(&Examiner::examine, examiner);
+  t.note_resume = std::bind_front(&Examiner::note_resume, examiner);
   t.run_plugin = plugin_for(p, log, time);
   t.method = o.method;
   t.node_folder = o.state_folder;
   t.say = say;
   t.bounds.plugin_ms = std::int64_t{p.resource->config.plugin_timeout_s} * 1000 + 3'000;
   return t;
-}
-
-// What the tables cannot see: why a disk failed, whether anybody in there is alive.
-void judge_further(CallResult& result, const Options& o, const Prepared& p, const CallTime& time) {
-  if (o.first_look) return;
-  if (auto disk = judge_disk_fault(p, result.finish, maker_for(p), time)) {
-    result.finish = disk->finish;
-    result.because = std::move(disk->because);
-  }
-  auto storage = judge_storage(p, result.finish);
-  // A guest that waits for its disk is silent too, and a restart would not help it.
-  const bool waits = storage && storage->finish.reason == Reason::storage_unavailable;
-  if (std::string silence = waits ? "" : judge_heartbeat(p, result.finish, maker_for(p), time);
-      !silence.empty()) {
-    result.finish = {Result::unhealthy, Reason::guest_crashed, p.resource->self};
-    result.because = std::move(silence);
-  } else if (storage) {
-    result.finish = storage->finish;
-    result.because = std::move(storage->because);
-  }
 }
 
 std::int64_t ms_since(Clock::time_point then) {
@@ -280,8 +267,7 @@ std::string why_refused(const Options& o, const Prepared& p, FoundDomain& found,
   if (!rival.empty()) return "DOMAIN: " + rival;
   const std::string owner =
       o.has_no_name ? std::string() : fault_of_owner(o, p, time, log, found.silence);
-  if (!owner.empty()) return "DOMAIN: " + owner;
-  return o.method == Method::start ? fault_of_start(p, maker_for(p), time) : std::string();
+  return owner.empty() ? owner : "DOMAIN: " + owner;
 }
 
 // The program prints what is wrong; who looks for it later reads the log and the cluster's status.
@@ -403,7 +389,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
     times.graceful_ms = 0;
     times.budget_ms = std::min(times.budget_ms, storage::longest_hopeless_stop_ms);
   }
-  Tools tools = tools_for(o, p, log, time);
+  const auto examiner = std::make_shared<Examiner>(p, maker_for(p), time);
+  Tools tools = tools_for(o, p, log, examiner, time);
   tools.migrate_until =
       began + std::chrono::milliseconds(migration_phases(times.budget_ms).abort_at_ms);
   if (Clock::now() - began > std::chrono::milliseconds(500)) records.reset();
@@ -426,7 +413,15 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       return publish_storage_report(*own, {}, name);
     });
   }
-  if (o.method == Method::probe) judge_further(result, o, p, time);
+  if (std::string found = examiner->explain(result.finish); !found.empty())
+    result.because = std::move(found);
+  if (o.method == Method::start && result.finish.reason == Reason::invalid_domain) {
+    result.errors.push_back(result.because);
+    result.obstacle = Obstacle::settings;
+    leave_refusal(o, p, result.because, time);
+    tell_refusal(o, p, result.because, time);
+    return result;
+  }
   if (o.method == Method::validate || o.method == Method::reconcile) look_ahead(p, time, *log);
   // The others of its findings are in the log by now.
   if (o.method == Method::validate && !refusal.empty()) {

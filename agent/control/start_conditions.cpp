@@ -3,7 +3,6 @@
 #include "agent/config/value_checks.hpp"
 #include "agent/control/cluster.hpp"
 #include "agent/control/find_domain.hpp"
-#include "agent/control/inspection_jobs.hpp"
 #include "agent/control/libvirt_file.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/control/node_names.hpp"
@@ -19,7 +18,6 @@
 #include "agent/store/local_folder.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "model/identity/succession.hpp"
-#include "model/ports/inspection.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/records/record_text.hpp"
 #include "model/records/resource_records.hpp"
@@ -484,22 +482,6 @@ std::string note_on_file(const Prepared& p, const Hypervisors::Make& make, const
     return was_edited(places.file, places.exports(), newer.content.applied_file);
   });
   return edited.value_or(false) ? advice_on_edited_file(path, r.name) : "";
-}
-
-std::string fault_of_start(const Prepared& p, const Hypervisors::Make& make, const CallTime& time) {
-  const Resource& r = *p.resource;
-  const auto here = bounded(time.bound_ms(10'000), [make, uri = r.uri, key = r.key] {
-    return classify(make(uri, false)->observe(key).seen);
-  });
-  if (!here || is_active(*here)) return {};
-  for (const Subject subject : {Subject::domain, Subject::policy}) {
-    const auto found = bounded(time.bound_ms(10'000), [input = inspection_input(p, make), subject] {
-      return inspect(subject, input);
-    });
-    if (!found || errors_of(found->inspected.findings).empty()) continue;
-    return fmt::format("{}", fmt::join(found->lines, "; "));
-  }
-  return {};
 }
 
 }  // namespace xvm::agent

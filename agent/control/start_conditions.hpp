@@ -1,9 +1,7 @@
-// What must be true before a guest is brought up: it is this resource's own, and validate finds
-// nothing wrong with domain and policy (2008 design, section 3). Host and ADMIN are the start's own
-// business: it waits for them and proves them. Main thread; each question is bounded.
+// What must be true before a guest is brought up: it is this resource's own, and no node outside
+// the method's sight runs it. Main thread; each question is bounded.
 //
-//   std::string why = fault_of_owner(options, prepared, time, log);
-//   if (why.empty() && starts) why = fault_of_start(prepared, make, time);
+//   const std::string why = fault_of_owner(options, prepared, time, log, passing);
 #pragma once
 
 #include "agent/control/method_budget.hpp"
@@ -87,11 +85,6 @@ std::string fault_of_other_agent(const Options& options, const Prepared& prepare
 // What a user has to know of DOMAIN's file: an edit does not apply, or libvirt will remove it.
 std::string note_on_file(const Prepared& prepared, const Hypervisors::Make& make,
                          const CallTime& time);
-
-// What validate refuses, in its words; empty: nothing, or the guest is here already and a start has
-// nothing to bring up.
-std::string fault_of_start(const Prepared& prepared, const Hypervisors::Make& make,
-                           const CallTime& time);
 
 // A machine asks max_nodes nodes. Before the first start of a guest, which no claim speaks of yet,
 // and with strict_peers, each other node that may run it has to say here that it is off there (R3).

@@ -14,10 +14,6 @@
 namespace xvm::agent {
 namespace {
 
-std::vector<StorageTrouble> troubles_of(const Prepared& p) {
-  return read_storage_report(p.state->folder().base()).of(p.resource->name);
-}
-
 bool migrate_by_cluster(const std::string& state_base, const std::string& resource,
                         const std::string& node) {
   std::error_code unknown;
@@ -108,24 +104,13 @@ void StorageWatcher::end() {
   }
 }
 
-std::optional<DiskVerdict> judge_storage(const Prepared& p, const Finish& found) {
-  const bool is_well = found.result == Result::success || found.reason == Reason::emulator_alive ||
-                       (found.result == Result::plugin && found.plugin == 0);
-  const std::vector<StorageTrouble> troubles =
-      is_well ? troubles_of(p) : std::vector<StorageTrouble>{};
-  if (troubles.empty()) return std::nullopt;
-  const StorageTrouble& gravest = troubles.front();
-  const NodeId self = p.resource->self;
-  if (storage::is_given_up(p.resource->config.on_io_error == OnIoError::move, reach_in(troubles))) {
-    return DiskVerdict{{Result::plugin, gravest.reason, self, wants_another_node},
-                       gravest.text + "; failing over to another node"};
-  }
-  return DiskVerdict{{Result::degraded, gravest.reason, self}, gravest.text};
+std::vector<StorageTrouble> storage_troubles(const Prepared& p) {
+  return read_storage_report(p.state->folder().base()).of(p.resource->name);
 }
 
 storage::Reach reach_of_storage(const Prepared& p, const std::shared_ptr<Hypervisor>& own,
                                 const CallTime& time) {
-  const std::vector<StorageTrouble> troubles = troubles_of(p);
+  const std::vector<StorageTrouble> troubles = storage_troubles(p);
   if (!troubles.empty()) return reach_in(troubles);
   // The error may be younger than the watcher's last read. What this node reads is not lost for
   // all.
@@ -154,7 +139,7 @@ void inspect_guest_storage(const Prepared& p, Hypervisor& own, Report& report) {
 
 bool has_lost_storage(const Prepared& p) {
   return storage::is_given_up(p.resource->config.on_io_error == OnIoError::move,
-                              reach_in(troubles_of(p)));
+                              reach_in(storage_troubles(p)));
 }
 
 }  // namespace xvm::agent

@@ -1,10 +1,11 @@
 // The storage of the guests that run here: the watcher reads it, and a probe goes by its report.
 //
 //   StorageWatcher storage(state_base);  storage.note(uuid, resource, definition);
-//   if (auto verdict = judge_storage(prepared, found)) ...
+//   for (const StorageTrouble& trouble : storage_troubles(prepared)) ...
 #pragma once
 
-#include "agent/control/disk_fault.hpp"
+#include "agent/control/method_budget.hpp"
+#include "agent/control/resource_setup.hpp"
 #include "agent/driver/log.hpp"
 #include "agent/inspection/inspection.hpp"
 #include "agent/storage/evacuation.hpp"
@@ -41,8 +42,8 @@ class StorageWatcher {
   std::future<std::optional<StorageReport>> publishing_;
 };
 
-// Of a guest that is otherwise well. Nothing: so is its storage, as far as the watcher knows.
-std::optional<DiskVerdict> judge_storage(const Prepared& prepared, const Finish& found);
+// As the watcher last reported them; the gravest first.
+std::vector<StorageTrouble> storage_troubles(const Prepared& prepared);
 
 // Of a guest that an I/O error has paused.
 storage::Reach reach_of_storage(const Prepared& prepared, const std::shared_ptr<Hypervisor>& own,

@@ -100,15 +100,18 @@ CommandRun CrmClient::clean_up(const std::string& resource, const std::string& n
   return run_crm_tool(*this, "crm_resource", {"--cleanup", "--resource", resource, "--node", node});
 }
 
-CommandRun CrmClient::clear_start_failures(const std::string& resource,
-                                           const std::string& node) const {
-  const auto remove = [&](const char* count) {
-    return run_crm_tool(*this, "crm_attribute",
-                        {"--node", node, "--lifetime", "reboot", "--name",
-                         fmt::format("{}-{}#start_0", count, resource), "--delete", "--quiet"});
-  };
-  (void)remove("last-failure");
-  return remove("fail-count");
+CommandRun CrmClient::clear_fail_count(const std::string& resource, const std::string& node) const {
+  std::string name;
+  for (const char c : resource) name += c == '.' ? std::string("[.]") : std::string(1, c);
+  return run_crm_tool(*this, "crm_attribute",
+                      {"--node", node, "--lifetime", "reboot", "--pattern",
+                       fmt::format("^(fail-count|last-failure)-{}#", name), "--delete", "--quiet"});
+}
+
+CommandRun CrmClient::clear_transient_standby(const std::string& node) const {
+  return run_crm_tool(
+      *this, "crm_attribute",
+      {"--node", node, "--lifetime", "reboot", "--name", "standby", "--delete", "--quiet"});
 }
 
 CommandRun CrmClient::clear_constraints(const std::string& resource,

@@ -49,7 +49,9 @@ struct CrmClient {
   // The same, if the resource has failed there.
   CommandRun clean_up(const std::string& resource, const std::string& node) const;
   // Only the fail count: without its records of a migration Pacemaker would restart a guest.
-  CommandRun clear_start_failures(const std::string& resource, const std::string& node) const;
+  CommandRun clear_fail_count(const std::string& resource, const std::string& node) const;
+  // That of crm_standby --lifetime reboot.
+  CommandRun clear_transient_standby(const std::string& node) const;
   // Those of crm_resource --move and --ban.
   CommandRun clear_constraints(const std::string& resource, const std::string& node) const;
 

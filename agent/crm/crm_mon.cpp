@@ -59,6 +59,7 @@ CrmHistory read_crm_history(pugi::xml_node element) {
   CrmHistory history{
       .node = element.parent().attribute("name").value(),
       .resource = element.attribute("id").value(),
+      .has_failed = element.attribute("fail-count").as_llong() > 0,
       .is_banned = threshold > 0 && element.attribute("fail-count").as_llong() >= threshold};
   for (const pugi::xml_node operation : element.children("operation_history")) {
     const bool is_probe = std::string_view(operation.attribute("task").value()) == "probe";
@@ -85,6 +86,12 @@ const CrmResource* CrmStatus::resource(std::string_view id) const {
 
 bool CrmStatus::is_member(std::string_view name) const {
   return node(name) != nullptr && node(name)->is_member();
+}
+
+bool CrmStatus::has_failed(std::string_view id, std::string_view on) const {
+  return std::ranges::any_of(history, [&](const CrmHistory& h) {
+    return h.has_failed && h.resource == id && h.node == on;
+  });
 }
 
 bool CrmStatus::is_banned(std::string_view id, std::string_view from) const {
@@ -126,7 +133,7 @@ std::optional<CrmStatus> read_crm_status(std::string_view xml) {
   for (const pugi::xml_node node : root.child("node_history").children("node")) {
     for (const pugi::xml_node element : node.children("resource_history")) {
       CrmHistory history = read_crm_history(element);
-      if (history.is_banned || history.is_not_installed) {
+      if (history.has_failed || history.is_not_installed) {
         status.history.push_back(std::move(history));
       }
     }

@@ -56,13 +56,15 @@ struct CrmResource {
 
   // An action starts, stops or moves it. The attribute `pending` tells of monitors alone.
   bool is_pending() const { return role.ends_with("ing"); }
+  bool is_guest() const { return agent.ends_with(":ha-xvm:guest"); }
   bool is_on(std::string_view node) const;
 };
 
-// Why a node does not run a resource.
+// What went wrong with a resource on a node.
 struct CrmHistory {
   std::string node{};
   std::string resource{};
+  bool has_failed = false;        // it has a fail count
   bool is_banned = false;         // it failed too often there
   bool is_not_installed = false;  // the probe found no agent or no hypervisor
 };
@@ -76,6 +78,7 @@ struct CrmStatus {
   const CrmNode* node(std::string_view name) const;
   const CrmResource* resource(std::string_view id) const;
   bool is_member(std::string_view name) const;
+  bool has_failed(std::string_view id, std::string_view on) const;
   bool is_banned(std::string_view id, std::string_view from) const;
 };
 

@@ -47,9 +47,12 @@ Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
     schedule.probed.emplace(probe.node().attribute("resource").value());
   }
   for (const pugi::xml_node weight : root.child("allocations").children("node_weight")) {
+    const std::string node = weight.attribute("node").value();
     std::set<std::string>& banned = schedule.banned[weight.attribute("id").value()];
-    banned.erase(weight.attribute("node").value());  // the last score counts
-    if (*weight.attribute("score").value() == '-') banned.emplace(weight.attribute("node").value());
+    std::set<std::string>& allowed = schedule.allowed[weight.attribute("id").value()];
+    const bool is_banned = *weight.attribute("score").value() == '-';
+    (is_banned ? banned : allowed).insert(node);
+    (is_banned ? allowed : banned).erase(node);  // the last score counts
   }
   return schedule;
 }

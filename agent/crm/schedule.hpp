@@ -32,6 +32,7 @@ struct Schedule {
   std::set<std::string> probed{};  // resources that are due for a probe
   std::map<std::string, std::set<std::string>>
       banned{};  // by resource: nodes with a negative score
+  std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
 
   const ScheduledAction* action_on(std::string_view resource) const;
 };

@@ -3,6 +3,7 @@
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
+#include "agent/hypervisor/pending_changes.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 
@@ -20,6 +21,7 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
   const Census& c = t.census;
   const definitions::Mark& mark = c.found[index(node)].mark;
   const definitions::Version& shared = c.directory.version;
+  review.pending = pending_changes(t.looks[index(node)].live, t.looks[index(node)].definition);
   if (shared.exists() && shared.mark != mark) {
     review.remarks.push_back(
         fmt::format("its definition changed on {0} and is not yet saved in ADMIN; if this "

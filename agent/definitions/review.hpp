@@ -13,6 +13,7 @@ struct DefinitionReview {
   definitions::Version version{};  // the newest that is stored
   std::string definition{};
   std::vector<std::string> remarks{};
+  std::vector<std::string> pending{};          // what the next boot of the running guest changes
   std::map<std::string, std::string> lacks{};  // by node: why it could not define the guest
 };
 

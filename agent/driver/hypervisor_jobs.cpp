@@ -186,7 +186,10 @@ Job ProductionJobs::make(const Act& a) {
             if (starts) t.state->begin_call(call, t.resource->node_name(a.node));
             Called end = h->act(a.verb, t.resource->key);
             if (starts && end.outcome != CallOutcome::unknown) t.state->end_call(call);
-            if (starts && end.outcome == CallOutcome::ok) remember_started(t);
+            if (starts && end.outcome == CallOutcome::ok) {
+              // A probe's resume begins no grace period.
+              t.method == Method::probe ? t.note_resume() : remember_started(t);
+            }
             if (!own && a.verb == Verb::resume) await_clearing_up(*clears_up);
             return {Acted{a.verb, a.node, end.outcome}, std::move(end.detail)};
           }};

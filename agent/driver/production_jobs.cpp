@@ -125,6 +125,11 @@ Job ProductionJobs::make(const Inspect& a) {
 
 Job ProductionJobs::make(const RunPlugin&) { return {"run the plugin probe", tools_.run_plugin}; }
 
+Job ProductionJobs::make(const Examine& a) {
+  return {"examine storage and heartbeat",
+          [examine = tools_.examine, a] { return Answer{examine(a)}; }};
+}
+
 // The administrative store's requests as calls of agent/store, with the texts of model/records.
 
 namespace {

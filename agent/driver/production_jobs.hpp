@@ -65,8 +65,10 @@ struct Tools {
   std::shared_ptr<const AdminFolder> admin;
   std::shared_ptr<const NodeState> state;
   records::NodeNames names;
-  std::function<Answer(Subject)> inspect = {};  // validate
-  std::function<Answer()> run_plugin = {};      // probe
+  std::function<Answer(Subject)> inspect = {};           // validate and start
+  std::function<Answer()> run_plugin = {};               // probe
+  std::function<Examined(const Examine&)> examine = {};  // probe
+  std::function<void()> note_resume = [] {};             // probe: it has resumed the guest
   CallBounds bounds = {};
   // When the machine's migration_limit runs out (R11).
   std::chrono::steady_clock::time_point migrate_until = {};
@@ -141,6 +143,7 @@ class ProductionJobs final : public JobMaker {
   Job make(const SilenceProcessMonitor& a);
   Job make(const Inspect& a);
   Job make(const RunPlugin& a);
+  Job make(const Examine& a);
   template <class Other>
   Job make(const Other& a);  // timers and the like never get here
 

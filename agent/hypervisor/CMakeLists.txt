@@ -21,6 +21,7 @@ xvm_room(agent_hypervisor
     libvirt_snapshots.cpp
     node_lacks.cpp
     node_probe.cpp
+    pending_changes.cpp
     rbd_image.cpp
     tcp_endpoints.cpp
     watch.cpp
@@ -48,6 +49,7 @@ xvm_test(agent_hypervisor_test
     libvirt_connection_test.cpp
     node_lacks_test.cpp
     node_probe_test.cpp
+    pending_changes_test.cpp
     rbd_image_test.cpp
     tcp_endpoints_test.cpp
     testing/silent_daemon.cpp

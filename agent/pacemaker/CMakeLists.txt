@@ -9,6 +9,7 @@ xvm_room(agent_pacemaker
     cib_review.cpp
     cleanup_order.cpp
     cluster_picture.cpp
+    configured_guests.cpp
     corosync_review.cpp
     first_looks.cpp
     present_cluster.cpp
@@ -19,12 +20,15 @@ xvm_room(agent_pacemaker
     guest_hold.cpp
     guest_nodes.cpp
     guest_program.cpp
+    marked_attribute.cpp
     meta_data.cpp
+    move_constraint.cpp
     other_agents.cpp
     own_name.cpp
     parameters.cpp
     placement_trial.cpp
     probe_history.cpp
+    restart_mark.cpp
     take_over_plan.cpp
     utilization_note.cpp
     virtual_domain.cpp

@@ -65,7 +65,7 @@ Sentence about(Reason reason, const std::string& node) {
 
 int exit_code(const Finish& finish, bool first_look) {
   return first_look ? ocf_probe_exit_code(finish.result, finish.reason, finish.plugin)
-                    : ocf_exit_code(finish.result, finish.plugin);
+                    : ocf_monitor_exit_code(finish.result, finish.reason, finish.plugin);
 }
 
 std::string exit_reason(const Finish& finish, const std::vector<std::string>& nodes,

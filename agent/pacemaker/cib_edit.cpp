@@ -1,10 +1,12 @@
 #include "agent/pacemaker/cib_edit.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/pacemaker/marked_attribute.hpp"
 
 #include <fmt/format.h>
 
 #include <sstream>
+#include <vector>
 
 namespace xvm::agent::pacemaker {
 namespace {
@@ -42,6 +44,35 @@ void add_probe_result(pugi::xml_node node_state, const std::string& resource, pu
   set_attribute(probe, "rc-code", code);
   set_attribute(probe, "op-status", "0");
   set_attribute(probe, "op-digest", digest_of_no_parameters);
+}
+
+// Those that depend on no rule.
+std::vector<pugi::xml_node> pairs_called(pugi::xml_node owner, const char* sets,
+                                         const std::string& name) {
+  std::vector<pugi::xml_node> pairs;
+  for (const pugi::xml_node set : owner.children(sets)) {
+    for (const pugi::xml_node pair : set.children("nvpair")) {
+      if (!set.child("rule") && attribute_of(pair, "name") == name) pairs.push_back(pair);
+    }
+  }
+  return pairs;
+}
+
+void set_pair(pugi::xml_node owner, const char* sets, const std::string& set_id,
+              const std::string& name, const std::string& value) {
+  const std::vector<pugi::xml_node> pairs = pairs_called(owner, sets, name);
+  for (const pugi::xml_node pair : pairs) {
+    if (value.empty()) {
+      pair.parent().remove_child(pair);
+    } else {
+      set_attribute(pair, "value", value);
+    }
+  }
+  if (value.empty() || !pairs.empty()) return;
+  pugi::xml_node set = owner.find_child_by_attribute(sets, "id", set_id.c_str());
+  if (!set) set = owner.append_child(sets);
+  set_attribute(set, "id", set_id);
+  add_pair(set, name, value);
 }
 
 }  // namespace
@@ -83,6 +114,29 @@ void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_
   set_attribute(pair, "id", fmt::format("{}-{}", attribute_of(set_of_pairs, "id"), name));
   set_attribute(pair, "name", name);
   set_attribute(pair, "value", text);
+}
+
+std::string own_meta(pugi::xml_node primitive, const std::string& name) {
+  const std::vector<pugi::xml_node> pairs = pairs_called(primitive, "meta_attributes", name);
+  return pairs.empty() ? "" : pairs.front().attribute("value").value();
+}
+
+void set_meta(pugi::xml_node primitive, const std::string& name, const std::string& value) {
+  set_pair(primitive, "meta_attributes", usual_meta_set(primitive), name, value);
+}
+
+std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on) {
+  std::vector<std::string_view> names;
+  for (const pugi::xml_node entry : cib.child("configuration").child("nodes").children("node")) {
+    names.push_back(attribute_of(entry, "uname"));
+    if (names.back() != node) continue;
+    // The set that crm_standby writes to.
+    const std::string set = fmt::format("nodes-{}", attribute_of(entry, "id"));
+    set_pair(entry, "instance_attributes", set, "standby", is_on ? "on" : "");
+    return {};
+  }
+  return fmt::format("{} is not a node of this cluster; its nodes are {}", node,
+                     fmt::join(names, ", "));
 }
 
 pugi::xml_node bootstrap_options(pugi::xml_node configuration) {

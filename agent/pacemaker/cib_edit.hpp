@@ -28,6 +28,14 @@ std::string_view attribute_of(pugi::xml_node node, const char* name);
 void set_attribute(pugi::xml_node node, const char* name, std::string_view text);
 void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_view text);
 
+// Of the primitive itself; empty: it has none.
+std::string own_meta(pugi::xml_node primitive, const std::string& name);
+// An empty value removes it.
+void set_meta(pugi::xml_node primitive, const std::string& name, const std::string& value);
+
+// Returns why not: the cluster has no such node.
+std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on);
+
 // The property set that takes precedence over all others. It is created if missing.
 inline constexpr const char* bootstrap_options_id = "cib-bootstrap-options";
 pugi::xml_node bootstrap_options(pugi::xml_node configuration);

@@ -28,8 +28,8 @@ class HeldGuest : public CommandFolder {
                             ";; *) echo ActiveState=" + pacemaker + "; echo Job=0;; esac");
   }
   std::string hold() const {
-    return hold_stranded_guest({at("cibadmin"), 60'000}, "web",
-                               {Result::failed, Reason::nowhere_else}, at("systemctl"));
+    return hold_after_migration({at("cibadmin"), 60'000}, "web",
+                                {Result::failed, Reason::migration_failed}, 0, at("systemctl"));
   }
   node::Hold held() const {
     pugi::xml_document cib;
@@ -39,7 +39,7 @@ class HeldGuest : public CommandFolder {
 };
 
 TEST_F(HeldGuest, IsUnmanagedByAnAttributeOfOurOwn) {
-  EXPECT_THAT(hold(), HasSubstr("stays here unmanaged"));
+  EXPECT_THAT(hold(), HasSubstr("keeps running"));
   EXPECT_THAT(
       get("cib"),
       HasSubstr(R"(<nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>)"));

@@ -135,11 +135,12 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   const bool knows_nobody = s.config.nodelist.empty() && known.empty();
   std::optional<PictureAnswer> answer;
   std::future<std::string> constraints;
-  if (method == Method::start && s.config.nodelist.empty()) {
+  const bool is_very_first_look = method == Method::probe && call.is_first_look() && knows_nobody;
+  if ((method == Method::start || is_very_first_look) && s.config.nodelist.empty()) {
     constraints = std::async(std::launch::async, ask_constraints,
                              static_cast<std::uint32_t>(time.bound_ms(4'000)));
   }
-  if (method != Method::probe || (call.is_first_look() && knows_nobody)) {
+  if (method != Method::probe || is_very_first_look) {
     // Without an answer such a start fails, and Pacemaker bans the node.
     const std::int64_t patience_ms = method == Method::start && knows_nobody ? 30'000 : 8'000;
     answer = ask_cluster(call.resource, static_cast<std::uint32_t>(time.bound_ms(patience_ms)));
@@ -149,7 +150,7 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
     const std::string told = constraints.get();
     leave_out_barred(*answer->picture, call.resource, told);
     // Only before its own start has Pacemaker surely probed every node.
-    if (call.by_cluster)
+    if (call.by_cluster && method == Method::start)
       excluded = excluded_nodes(told, with_groups(*answer->picture, call.resource));
   }
   const std::optional<ClusterPicture> picture = answer ? answer->picture : std::nullopt;

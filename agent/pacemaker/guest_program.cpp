@@ -1,7 +1,6 @@
 #include "agent/pacemaker/guest_program.hpp"
 
 #include "agent/control/cluster.hpp"
-#include "agent/control/disk_fault.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/control/method_call.hpp"
 #include "agent/control/plugin_wait.hpp"
@@ -51,7 +50,8 @@ enum Ocf {
 
 struct Ending {
   int code = err_generic;
-  std::string reason;  // one line; empty: nothing to explain
+  std::string reason;           // one line; empty: nothing to explain
+  Reason cause = Reason::none;  // of a method that was begun
 };
 
 std::optional<Method> method_of(std::string_view action) {
@@ -158,12 +158,9 @@ Ending ending_of(const CallResult& result, Method method, const Options& o) {
   if (result.errors.empty()) {
     const Finish& f = result.finish;
     const bool first_look = method == Method::probe && o.first_look;
-    if (method == Method::probe && f.plugin == wants_another_node &&
-        (f.reason == Reason::healthy_paused || f.reason == Reason::storage_unavailable)) {
-      return {err_installed, exit_reason(f, result.nodes, in_short(result.because))};
-    }
     const int code = exit_code(f, first_look);
-    return {code, code == success ? "" : exit_reason(f, result.nodes, in_short(result.because))};
+    return {code, code == success ? "" : exit_reason(f, result.nodes, in_short(result.because)),
+            f.reason};
   }
   const std::string why = in_words_of_ocf(result.errors.front());
   if (result.nothing_is_here) return nothing_is_here(method, why);
@@ -261,8 +258,8 @@ CallResult repeat_monitor(const AgentCall& call, const Options& options, const P
   return probe_and_wait(options, monitor, probe);
 }
 
-Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) {
-  const CallTime time(budget_ms(call));
+Ending run_method(const AgentCall& call, Method method, const Carrier& carrier,
+                  const CallTime& time) {
   if (!check_plain_name(call.resource)) {
     const std::string why = fmt::format(
         "OCF_RESOURCE_INSTANCE: '{}' is not a valid directory name: use a different resource ID",
@@ -312,13 +309,6 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
     remember_nodes(LocalFolder(taken.settings.state_folder, call.resource), nodes.names);
   }
   Ending end = ending_of(result, method, options);
-  if (method == Method::hand_over && call.by_cluster && result.errors.empty()) {
-    const Cibadmin cibadmin{.bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000) / 2)};
-    const std::string news =
-        hold_stranded_guest(cibadmin, call.resource,
-                            {result.finish.result, result.finish.reason, call.on_fail == "block"});
-    if (!news.empty()) warn(news);
-  }
   tell_trouble(call, taken.settings, method, result, time);
   if (taken.settings.show_degraded && end.code == success && !call.is_first_look() &&
       method == Method::probe && result.finish.result == Result::degraded) {
@@ -328,6 +318,24 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier) 
     tell_utilization(options, nodes.names, time);
   }
   return end;
+}
+
+// Before Pacemaker hears of the failure, whatever it was.
+void hold_if_migration_failed(const AgentCall& call, Method method, const Ending& end,
+                              const CallTime& time) {
+  if (!call.by_cluster || end.code == success) return;
+  if (method != Method::hand_over && method != Method::take_over) return;
+  const Config config = take_parameters(call.values).settings.config;
+  const bool stays = node::stays_on_failure(config.failover, config.on_migrate_fail);
+  if (method == Method::take_over && !stays) return;
+  const Cibadmin cibadmin{.bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000) / 2)};
+  const std::string news = hold_after_migration(cibadmin, call.resource,
+                                                {.result = Result::failed,
+                                                 .reason = end.cause,
+                                                 .stays = stays,
+                                                 .blocks_on_failure = call.on_fail == "block"},
+                                                std::min<std::int64_t>(30'000, time.left_ms() / 2));
+  if (!news.empty()) warn(news);
 }
 
 // The next action reads the parameters anew; there is nothing to tell the guest. A wrong value must
@@ -368,7 +376,9 @@ int run_guest(int argc, char** argv, const std::vector<std::string>& environment
   if (action == "reload-agent") return reload(call);
   const auto method = method_of(action);
   if (!method) return usage(stderr, err_unimplemented);
-  const Ending end = run_method(call, *method, carrier);
+  const CallTime time(budget_ms(call));
+  const Ending end = run_method(call, *method, carrier, time);
+  hold_if_migration_failed(call, *method, end, time);
   const bool expected = end.code == success || (end.code == not_running && call.is_first_look());
   if (!expected && !end.reason.empty()) {
     const std::string reason = text::one_line(end.reason);

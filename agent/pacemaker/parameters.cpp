@@ -37,6 +37,11 @@ constexpr std::array table{
               "How the guest migrates when allow-migrate=true: migrate-live (or live) migrates it "
               "live, migrate pauses it while it migrates, and normal refuses to migrate, so "
               "Pacemaker shuts it down and boots it on the target."},
+    Parameter{"on_migrate_fail", "ON_MIGRATE_FAIL", text, "stay", false, tuning,
+              "Action after a failed migration",
+              "What becomes of a guest whose migration has failed: stay leaves it running where it "
+              "is, and a drain tries again; shutdown lets Pacemaker shut it down and boot it on "
+              "another node."},
     Parameter{"migrate_uri", "MIGRATE_URI", text, "", false, tuning, "Migration network URI"},
     Parameter{"migrate_bandwidth", "MIGRATE_BANDWIDTH", whole_number, "0", false, tuning,
               "Maximum migration bandwidth"},
@@ -202,6 +207,7 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
   Taken taken;
   Settings& s = taken.settings;
   s.config.failover = settings::default_failover;
+  s.config.on_migrate_fail = settings::default_on_migrate_fail;
   s.config.wait_for_events = settings::default_wait_for_events;
   for (const Parameter& p : table) {
     const auto given = values.find(std::string(p.name));

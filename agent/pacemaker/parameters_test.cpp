@@ -35,8 +35,7 @@ TEST(Parameters, AreTheKeysOfTheFileButThoseOfAnotherClusterManager) {
   std::set<std::string_view> missing;
   for (const Key& key : config_keys()) missing.insert(key.name);
   for (const Parameter& p : parameters()) missing.erase(p.key);
-  EXPECT_EQ(missing,
-            (std::set<std::string_view>{"RS", "RG", "AFFINITIES", "ALLOW_201", "ON_MIGRATE_FAIL"}));
+  EXPECT_EQ(missing, (std::set<std::string_view>{"RS", "RG", "AFFINITIES", "ALLOW_201"}));
 }
 
 TEST(Parameters, DefaultsOfTheMetaDataAreThoseThatCount) {

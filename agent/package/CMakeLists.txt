@@ -43,7 +43,7 @@ install(FILES completion/xvm DESTINATION usr/share/bash-completion/completions)
 
 # systemd's order at boot and at shutdown, and our services, which come with Pacemaker.
 set(units usr/lib/systemd/system)
-install(FILES systemd/ha-xvm.service systemd/ha-xvm-guests.service
+install(FILES systemd/ha-xvm.service systemd/ha-xvm-guests.service systemd/ha-xvm-autostart.service
   systemd/ha-xvm-metrics.service systemd/ha-xvm-metrics.timer DESTINATION ${units})
 foreach(ordered pacemaker pacemaker_remote ha-xvm ha-xvm-guests)
   install(FILES systemd/50-ha-xvm.conf DESTINATION ${units}/${ordered}.service.d)
@@ -58,6 +58,11 @@ foreach(service ha-xvm ha-xvm-guests)
   foreach(cluster pacemaker pacemaker_remote)
     install(FILES ${link} DESTINATION ${units}/${cluster}.service.wants)
   endforeach()
+endforeach()
+set(link ${CMAKE_CURRENT_BINARY_DIR}/links/ha-xvm-autostart.service)
+file(CREATE_LINK ../ha-xvm-autostart.service ${link} SYMBOLIC)
+foreach(starter libvirtd virtqemud virtxend libvirt-guests xendomains)
+  install(FILES ${link} DESTINATION ${units}/${starter}.service.wants)
 endforeach()
 
 # xvm_package_link(FILE FOLDER): FILE of the package is found in FOLDER too.

@@ -5,18 +5,20 @@ xvm_room(agent_service
     adoption_jobs.cpp
     former_claim_sets.cpp
     guest_status.cpp
+    host_autostart.cpp
     host_programs.cpp
     joined_nodes.cpp
     known_guests.cpp
-    move_constraint.cpp
     node_shutdown.cpp
     service_loop.cpp
+    take_over_lock.cpp
     task_executor.cpp
   LINKS xvm_agent_control xvm_agent_pacemaker pugixml::pugixml)
 xvm_test(agent_service_test PARTS 2
   SOURCES
     adoption_jobs_test.cpp
     former_claim_sets_test.cpp
+    host_autostart_test.cpp
     joined_nodes_test.cpp
     node_shutdown_test.cpp
     service_loop_test.cpp

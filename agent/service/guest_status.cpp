@@ -1,8 +1,10 @@
 #include "agent/service/guest_status.hpp"
 
 #include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
-#include "agent/service/move_constraint.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/restart_mark.hpp"
 
 #include <fmt/format.h>
 
@@ -34,17 +36,54 @@ bool has_history(pugi::xml_node cib, const CrmStatus& status, const std::string&
   return false;
 }
 
+bool others_wait(const CrmResource& guest, const CrmStatus& status) {
+  return std::ranges::any_of(status.nodes, [](const CrmNode& n) { return n.unclean == true; }) ||
+         std::ranges::any_of(status.resources, [&](const CrmResource& other) {
+           return &other != &guest && other.is_guest() && other.failed && other.managed &&
+                  !other.blocked;
+         });
+}
+
+bool is_drained(pugi::xml_node cib, const CrmResource& guest, const CrmStatus& status) {
+  const pugi::xml_node constraints = cib.child("configuration").child("constraints");
+  return std::ranges::any_of(status.nodes, [&](const CrmNode& n) {
+    const std::string ban = fmt::format("cli-ban-{}-on-{}", guest.id, n.name);
+    return guest.is_on(n.name) &&
+           (n.standby || constraints.find_child_by_attribute("id", ban.c_str()));
+  });
+}
+
 }  // namespace
+
+std::set<std::string> Marks::resources() const {
+  std::set<std::string> all = constraints;
+  all.insert(restarts.begin(), restarts.end());
+  for (const auto& [resource, hold] : holds) all.insert(resource);
+  return all;
+}
+
+Marks read_marks(const CrmClient& crm) {
+  pugi::xml_document cib;
+  (void)cib.load_string(
+      crm.within(std::min(crm.bound_ms, 10'000U)).cib().query("configuration").output.c_str());
+  return marks_in(cib.child("configuration"));
+}
 
 Marks marks_in(pugi::xml_node configuration) {
   Marks marks;
   for (const pugi::xpath_node& found : configuration.select_nodes(".//primitive")) {
     const node::Hold hold = pacemaker::hold_of(found.node());
-    if (is_ours(hold)) marks.holds[found.node().attribute("id").value()] = hold;
+    const std::string resource = found.node().attribute("id").value();
+    if (is_ours(hold)) marks.holds[resource] = hold;
+    if (pacemaker::is_restarting(found.node())) marks.restarts.insert(resource);
+  }
+  for (auto& [resource, guest] : configured_guests(configuration)) {
+    const std::string& folder = guest.values["state_folder"];
+    if (folder.starts_with('/')) marks.state_folders[resource] = folder;
   }
   for (const pugi::xml_node location :
        configuration.child("constraints").children("rsc_location")) {
-    if (owner_of_constraint(location) != node::Constraint::ours) continue;
+    if (!is_ours(owner_of_constraint(location))) continue;
     marks.constraints.emplace(location.attribute("rsc").value());
   }
   return marks;
@@ -69,7 +108,13 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
       .is_managed = seen->managed,
       .is_blocked = seen->blocked,
       .is_pending = seen->is_pending(),
+      .is_failed = seen->failed,
+      .is_disabled = seen->disabled,
+      .is_restarting = marks.restarts.contains(guest.resource),
+      .is_in_standby = status.node(guest.node)->standby,
+      .has_failed_here = status.has_failed(guest.resource, guest.node),
       .is_banned_here = status.is_banned(guest.resource, guest.node),
+      .others_wait = guest.history.is_sending && others_wait(*seen, status),
       .hold = hold == marks.holds.end() ? node::Hold::none : hold->second,
       .has_constraint = marks.constraints.contains(guest.resource),
       .local = guest.history,
@@ -100,6 +145,9 @@ node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedul
       .has_traces = guest.failed || guest.nodes.size() > 1 ||
                     has_history(cib, status, resource, "starts-with(@operation, 'migrate_')"),
       .is_multiple_active = guest.nodes.size() > 1,
+      .is_disabled = guest.disabled,
+      .is_restarting = pacemaker::is_restarting(primitive),
+      .is_drained = is_drained(cib, guest, status),
       .is_on_target = guest.nodes == std::vector{target},
       .target_is_member = status.is_member(target),
       .target_takes_guests = status.is_member(target) && status.node(target)->takes_resources()};

@@ -1,9 +1,9 @@
-// What Pacemaker says of a guest, in the terms of model/node. Pure.
+// What Pacemaker says of a guest, in the terms of model/node.
 //
-//   if (const auto view = view_of(guest, status, read_marks(configuration))) ...
+//   if (const auto view = view_of(guest, status, read_marks(crm))) ...
 #pragma once
 
-#include "agent/crm/schedule.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/service/known_guests.hpp"
 
 #include <pugixml.hpp>
@@ -19,8 +19,14 @@ namespace xvm::agent {
 struct Marks {
   std::map<std::string, node::Hold> holds{};
   std::set<std::string> constraints{};
+  std::set<std::string> restarts{};
+  StateFolders state_folders{};
+
+  std::set<std::string> resources() const;  // with a hold, a constraint or a restart
 };
 Marks marks_in(pugi::xml_node configuration);
+// None if Pacemaker does not answer.
+Marks read_marks(const CrmClient& crm);
 
 // Nothing: this node takes no part in the cluster, or the resource is not ours.
 std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus& status,

@@ -1,6 +1,7 @@
 #include "agent/service/joined_nodes.hpp"
 
 #include "agent/control/resource_setup.hpp"
+#include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 
@@ -27,6 +28,13 @@ std::vector<std::string> JoinedNodes::of(const Options& o) const {
   const auto answer = pacemaker::read_picture(crm_mon_xml_, o.resource);
   for (const pacemaker::ClusterNode& node : answer.picture->nodes) {
     if (node.can_run_guests && is_new(node.name)) joined.push_back(node.name);
+  }
+  if (joined.empty()) return joined;
+  if (!constraints_) constraints_ = pacemaker::ask_constraints(1'000);
+  std::vector<std::string> owners = answer.picture->groups;
+  owners.push_back(o.resource);
+  for (const std::string& barred : pacemaker::barred_nodes(*constraints_, owners, all_)) {
+    std::erase(joined, barred);
   }
   return joined;
 }

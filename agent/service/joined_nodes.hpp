@@ -6,6 +6,7 @@
 
 #include "agent/control/options.hpp"
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@ class JoinedNodes {
  private:
   std::string crm_mon_xml_;
   std::vector<std::string> all_;
+  mutable std::optional<std::string> constraints_;  // asked for when a node is new
 };
 
 }  // namespace xvm::agent

@@ -1,10 +1,11 @@
-// The resources that this node remembers in its state directory.
+// The resources that this node remembers in its state directories.
 //
-//   for (const KnownGuest& guest : remembered_guests(state_folder)) ...
+//   for (const KnownGuest& guest : remembered_guests(state_folder, marks.state_folders)) ...
 #pragma once
 
 #include "model/node/task_choice.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -13,10 +14,14 @@ namespace xvm::agent {
 struct KnownGuest {
   std::string resource{};
   std::string node{};  // this node, as the cluster calls it
+  std::string state_folder{};
   node::LocalHistory history{};
   Reason start_reason = Reason::none;  // with which its last start here ended
 };
 
-std::vector<KnownGuest> remembered_guests(const std::string& state_folder);
+// By resource: those that have a state directory of their own.
+using StateFolders = std::map<std::string, std::string>;
+
+std::vector<KnownGuest> remembered_guests(const std::string& state_folder, StateFolders own = {});
 
 }  // namespace xvm::agent

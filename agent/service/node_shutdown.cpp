@@ -1,6 +1,6 @@
 #include "agent/service/node_shutdown.hpp"
 
-#include "agent/service/known_guests.hpp"
+#include "agent/service/guest_status.hpp"
 #include "model/node/permission.hpp"
 
 #include <fmt/format.h>
@@ -67,7 +67,8 @@ bool unblock(const KnownGuest& guest, const CrmStatus& status, bool was_retried,
 void leave(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
            const Tell& tell) {
   const Clock::time_point end = Clock::now() + std::chrono::seconds(timeout_s);
-  const std::vector<KnownGuest> guests = remembered_guests(common.state_folder);
+  const std::vector<KnownGuest> guests =
+      remembered_guests(common.state_folder, read_marks(programs.crm).state_folders);
   std::map<std::string, Blocked> held;
   while (!guests.empty() && Clock::now() < end && pacemaker_stops(programs)) {
     auto status = programs.crm.status();

@@ -1,6 +1,7 @@
 #include "agent/service/service_loop.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/driver/reason_words.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
@@ -10,6 +11,7 @@
 #include "agent/service/former_claim_sets.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/service/joined_nodes.hpp"
+#include "agent/service/take_over_lock.hpp"
 #include "agent/service/task_executor.hpp"
 
 #include <fmt/format.h>
@@ -29,6 +31,7 @@ constexpr std::int64_t ask_every = node::idle_look_every_s / node::look_every_s;
 constexpr int chores_each_look = 4;
 constexpr std::int64_t oldest_status_s = 3;
 constexpr std::int64_t cleanup_bound_ms = 120'000;
+constexpr std::int64_t take_over_bound_ms = 600'000;
 
 std::int64_t uptime_s() {
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
@@ -80,24 +83,67 @@ class CleanupWatch {
   std::string told_;
 };
 
-Marks read_marks(const CrmClient& crm) {
+// It may have left the cluster in maintenance mode, where no guest is recovered.
+void finish_killed_take_over(const std::string& state_folder, const HostPrograms& programs,
+                             const Tell& tell) {
+  if (!was_take_over_killed(state_folder)) return;
   pugi::xml_document cib;
-  (void)cib.load_string(crm.within(10'000).cib().query("configuration").output.c_str());
-  return marks_in(cib.child("configuration"));
+  (void)cib.load_string(programs.crm.within(10'000).cib().query().output.c_str());
+  if (!pacemaker::may_act(cib.child("cib"))) return;
+  (void)run_and_tell_output(
+      programs.xvm,
+      {"take-over", "--from", "VirtualDomain", "--resume", "--state-folder", state_folder},
+      take_over_bound_ms, tell);
 }
 
 class GuestLoop {
  public:
-  GuestLoop(const Options& common, const HostPrograms& programs, const ObserveGuest& observe,
+  GuestLoop(const Options& common, const HostPrograms& programs, const GuestAccess& access,
             const Tell& tell)
-      : common_(common), programs_(programs), observe_(observe), tell_(tell) {}
+      : common_(common), programs_(programs), access_(access), tell_(tell) {}
 
   void look() {
-    const std::vector<KnownGuest> guests = remembered_guests(common_.state_folder);
-    if (guests.empty() || !is_time_to_ask(guests)) return;
+    const auto needs_attention = &node::LocalHistory::needs_attention;
+    if (--quiet_ <= 0 || is_urgent() ||
+        std::ranges::any_of(remembered(), needs_attention, &KnownGuest::history)) {
+      ask_and_act();
+    }
+  }
+
+  // Between two looks: a held guest has no cluster to restart it.
+  void glance() {
+    if (is_urgent()) ask_and_act();
+  }
+
+ private:
+  bool is_urgent() const { return is_alert_ || configuration_written() != written_; }
+
+  std::vector<KnownGuest> remembered() const {
+    return remembered_guests(common_.state_folder, state_folders_);
+  }
+
+  // A mark is taken back by any node, also by one that has never had the guest.
+  void add_marked(std::vector<KnownGuest>& guests) {
+    for (const std::string& resource : marks_.resources()) {
+      if (std::ranges::count(guests, resource, &KnownGuest::resource) > 0) continue;
+      if (self_.empty())
+        self_ = guests.empty() ? pacemaker::own_name({}, 5'000) : guests.front().node;
+      const auto own = state_folders_.find(resource);
+      guests.push_back(
+          {resource, self_, own == state_folders_.end() ? common_.state_folder : own->second});
+    }
+  }
+
+  void ask_and_act() {
+    written_ = configuration_written();
+    is_alert_ = false;
     const JoinedNodes joined(ask());
+    std::vector<KnownGuest> guests = remembered();
     for (const KnownGuest& guest : guests) joined.remember(options_of(guest));
-    if (status_.nodes.empty()) return;
+    add_marked(guests);
+    quiet_ = guests.empty() ? ask_every : 0;
+    if (status_.nodes.empty() || guests.empty()) return;
+    is_waiting_ = false;
     chores_ = 0;
     // The chores go round, so that no guest's turn is always taken by another.
     const std::size_t first = after_chore_;
@@ -107,23 +153,16 @@ class GuestLoop {
       if (chores_ != before) after_chore_ = (i + 1) % guests.size();
       if (uptime_s() - asked_s_ > oldest_status_s) ask();
     }
-    const bool is_settled = status_.is_member(guests.front().node) && marks_.holds.empty() &&
-                            marks_.constraints.empty() && chores_ == 0;
+    const bool is_settled = status_.is_member(guests.front().node) && marks_.resources().empty() &&
+                            chores_ == 0 && !is_waiting_;
     quiet_ = is_settled ? ask_every : 0;
-  }
-
- private:
-  bool is_time_to_ask(const std::vector<KnownGuest>& guests) {
-    const auto written = configuration_written();
-    const bool has_changed = std::exchange(written_, written) != written;
-    return --quiet_ <= 0 || has_changed ||
-           std::ranges::any_of(guests, &node::LocalHistory::needs_attention, &KnownGuest::history);
   }
 
   std::string ask() {
     std::string told = programs_.crm.ask_status().xml;
     status_ = read_crm_status(told).value_or(CrmStatus{});
     marks_ = status_.nodes.empty() ? Marks{} : read_marks(programs_.crm);
+    if (!status_.nodes.empty()) state_folders_ = marks_.state_folders;
     asked_s_ = uptime_s();
     return told;
   }
@@ -131,10 +170,11 @@ class GuestLoop {
   Options options_of(const KnownGuest& guest) const {
     Options o = common_;
     o.resource = guest.resource;
+    o.state_folder = guest.state_folder;
     return o;
   }
-  LocalFolder folder_of(const KnownGuest& guest) const {
-    return {common_.state_folder, guest.resource};
+  static LocalFolder folder_of(const KnownGuest& guest) {
+    return {guest.state_folder, guest.resource};
   }
 
   void look_at(const KnownGuest& guest) {
@@ -146,15 +186,24 @@ class GuestLoop {
     view->is_calm = view->is_calm && chores_ < chores_each_look;
     node::GuestMemory& memory = memories_[guest.resource];
     const Task task = next_task(*view, memory, uptime_s());
+    is_alert_ |= (is_ours(view->hold) && view->is_here) || view->is_restarting;
+    is_waiting_ |= memory.start.next_s != 0;
     if (task == Task::none) return;
     const TaskResult end = run_task(
-        begin_task(task, memory.is_overdue(uptime_s())),
+        begin_task(task, memory.task_setting(uptime_s())),
         {.resource = guest.resource,
          .crm = programs_.crm,
          .deadline = in_seconds(timeout_s(task)),
          .node = guest.node,
-         .observe = [&](const std::string& node) { return observe_(options_of(guest), node); },
-         .perform = [&](node::Request) { return node::Reply{.ok = perform(task, guest)}; }});
+         .observe =
+             [&](const std::string& node) { return access_.observe(options_of(guest), node); },
+         .perform =
+             [&](node::Request request) {
+               if (request != node::Request::abort_migration)
+                 return node::Reply{.ok = perform(task, guest)};
+               tell_(guest.resource + ": cancelling its migration, which delays a recovery");
+               return access_.abort_migration(options_of(guest), in_seconds(timeout_s(task)));
+             }});
     memory.note_end(end.run, uptime_s());
     report(guest, end);
   }
@@ -164,12 +213,15 @@ class GuestLoop {
     if (task == Task::convert_hold && end.run.end == node::TaskEnd::done) {
       pacemaker::forget_hold(folder_of(guest));
     }
-    if (task == Task::allow_start) {
+    const std::string outcome = end.trouble.empty() ? "Pacemaker may try again" : end.trouble;
+    const bool allows_start = task == Task::allow_start || task == Task::retry_start;
+    if (allows_start && guest.history.start_failed) {
       tell_(fmt::format("{}: its last start here failed: {}. {}", guest.resource,
-                        words_of(guest.start_reason).means,
-                        end.trouble.empty() ? "Pacemaker may try again" : end.trouble));
+                        words_of(guest.start_reason).means, outcome));
+    } else if (allows_start) {
+      tell_(fmt::format("{}: clearing its fail count. {}", guest.resource, outcome));
     }
-    if (task != Task::review_hold && task != Task::rescue) return;
+    if (end.run.stage != node::Stage::hold) return;
     if (!end.trouble.empty()) {
       tell_once(guest, fmt::format("{}: it stays unmanaged: {}", guest.resource, end.trouble));
     } else if (!end.run.leaves_hold()) {
@@ -197,7 +249,7 @@ class GuestLoop {
     constexpr int degraded = 3;
     const int code = run_and_tell_output(
         programs_.xvm,
-        {std::string(to_text(task)), guest.resource, "--state-folder", common_.state_folder},
+        {std::string(to_text(task)), guest.resource, "--state-folder", guest.state_folder},
         timeout_s(task) * 1'000, tell);
     return code == 0 || code == degraded;
   }
@@ -214,10 +266,14 @@ class GuestLoop {
 
   const Options& common_;
   const HostPrograms& programs_;
-  const ObserveGuest& observe_;
+  const GuestAccess& access_;
   const Tell& tell_;
   CrmStatus status_;  // without nodes: Pacemaker does not answer
   Marks marks_;
+  StateFolders state_folders_;  // as Pacemaker told them last
+  std::string self_;
+  bool is_alert_ = false;
+  bool is_waiting_ = false;  // for the end of a pause
   std::int64_t asked_s_ = 0;
   std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
   std::filesystem::file_time_type written_;
@@ -230,16 +286,21 @@ class GuestLoop {
 }  // namespace
 
 void run_service(const Options& common, const HostPrograms& programs, std::int64_t rounds,
-                 const ObserveGuest& observe, const Tell& tell) {
-  GuestLoop guests(common, programs, observe, tell);
+                 const GuestAccess& access, const Tell& tell) {
+  GuestLoop guests(common, programs, access, tell);
   FormerClaimSets former(common.state_folder);
   CleanupWatch cleanup;
   for (std::int64_t round = 1;; ++round) {
     guests.look();
     cleanup.look(programs, tell);
+    finish_killed_take_over(common.state_folder, programs, tell);
     if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
     if (round == rounds) return;
-    std::this_thread::sleep_for(std::chrono::seconds(node::look_every_s));
+    for (std::int64_t left_s = node::look_every_s; left_s > 0;) {
+      std::this_thread::sleep_for(std::chrono::seconds(node::alert_look_every_s));
+      left_s -= node::alert_look_every_s;
+      if (left_s > 0) guests.glance();
+    }
   }
 }
 
@@ -249,7 +310,7 @@ void release_holds(const Options& common, const HostPrograms& programs, std::int
   const Marks marks = read_marks(programs.crm);
   if (marks.holds.empty()) return;
   const CrmStatus status = programs.crm.status().value_or(CrmStatus{});
-  for (const KnownGuest& guest : remembered_guests(common.state_folder)) {
+  for (const KnownGuest& guest : remembered_guests(common.state_folder, marks.state_folders)) {
     const CrmResource* seen = status.resource(guest.resource);
     if (seen == nullptr || !seen->is_on(guest.node) || !marks.holds.contains(guest.resource))
       continue;

@@ -2,12 +2,12 @@
 // asks for it. It observes and executes; model/node decides. A process of its own, which ends by a
 // signal.
 //
-//   run_service(options, {}, 0, observe, tell);
+//   run_service(options, {}, 0, guests, tell);
 #pragma once
 
 #include "agent/control/options.hpp"
 #include "agent/service/host_programs.hpp"
-#include "model/vocabulary/observation.hpp"
+#include "agent/service/task_executor.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -15,12 +15,15 @@
 
 namespace xvm::agent {
 
-// What the hypervisor of that node says of the resource's guest.
-using ObserveGuest = std::function<Seen(const Options& resource, const std::string& node)>;
+// What the service asks of a resource's hypervisors.
+struct GuestAccess {
+  std::function<Seen(const Options& resource, const std::string& node)> observe{};
+  std::function<node::Reply(const Options& resource, Deadline deadline)> abort_migration{};
+};
 
 // Looks every few seconds; `rounds` 0: until it is ended.
 void run_service(const Options& common, const HostPrograms& programs, std::int64_t rounds,
-                 const ObserveGuest& observe, const Tell& tell);
+                 const GuestAccess& access, const Tell& tell);
 
 // Before Pacemaker is told to stop (`xvm leave --holds`): it would leave the guests behind that the
 // agent holds on this node.

@@ -6,6 +6,7 @@
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/service/guest_status.hpp"
+#include "agent/service/take_over_lock.hpp"
 #include "agent/service/testing/file_cluster.hpp"
 #include "model/records/record_text.hpp"
 
@@ -48,8 +49,7 @@ class Service : public CommandFolder {
     put("state/web-rs/decision." + node + ".start", *records::print_record(start), 0600);
   }
   void look() const {
-    run_service(
-        common, programs, 1, [](auto&&...) { return Seen::unknown; }, tell);
+    run_service(common, programs, 1, {.observe = [](auto&&...) { return Seen::unknown; }}, tell);
   }
 
   FileCluster cluster{path_};
@@ -63,6 +63,17 @@ TEST_F(Service, SweepsWhereAnotherNodeRunsTheGuest) {
   this_node_is("n2");
   look();
   EXPECT_EQ(get("calls"), "reconcile web-rs\n");
+}
+
+TEST_F(Service, FinishesATakeOverOnlyIfItWasKilled) {
+  {
+    const NodeLock running = lock_take_over(at("state"));
+    EXPECT_FALSE(was_take_over_killed(at("state")));
+  }
+  EXPECT_FALSE(was_take_over_killed(at("state")));
+  ASSERT_TRUE(lock_take_over(at("state")).leave("running"));
+  look();
+  EXPECT_EQ(get("calls"), "take-over --from\n");
 }
 
 TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {

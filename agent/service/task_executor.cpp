@@ -1,8 +1,9 @@
 #include "agent/service/task_executor.hpp"
 
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/restart_mark.hpp"
 #include "agent/service/guest_status.hpp"
-#include "agent/service/move_constraint.hpp"
 #include "agent/store/wall_time.hpp"
 
 #include <fmt/format.h>
@@ -29,10 +30,10 @@ class TaskExecutor {
       case read_status: return read(run.stage == node::Stage::beginning ? order_.node : "");
       case forecast_managed: return would_move_if_managed();
       case forecast_unconstrained: return would_go_back();
-      case observe_home: return {.seen = order_.observe ? order_.observe(home()) : Seen::unknown};
+      case observe_home: return {.seen = observe_copies()};
       case await_idle: return {.ok = await_cluster()};
       case take_hold:
-        return reply_to(pacemaker::take_hold(cibadmin_, resource, node::hold_of_cancellation));
+        return reply_to(pacemaker::take_hold(cibadmin_, resource, run.hold_to_take()));
       case convert_hold: return change_hold(node::Hold::retry);
       case keep_hold: return change_hold(node::Hold::stay);
       case release_hold: return change_hold(node::Hold::none);
@@ -46,7 +47,12 @@ class TaskExecutor {
       case remove_constraint: return reply_to(remove_move_constraint(cibadmin_, constraint()));
       case clear_constraint: return reply_to(crm.clear_constraints(resource, order_.node).note);
       case clear_fail_count:
-        return reply_to(crm.within(20'000).clear_start_failures(resource, order_.node).note);
+        return reply_to(crm.within(20'000).clear_fail_count(resource, order_.node).note);
+      case pin_migrations: agent::pin_migrations(cibadmin_); return {};
+      case pin_here: return pin(home());
+      case pin_alternative: return pin(alternatives_.at(run.alternative - 1U));
+      case mark_restart: return reply_to(pacemaker::mark_restart(cibadmin_, primitive()));
+      case unmark_restart: return reply_to(pacemaker::unmark_restart(cibadmin_, primitive()));
       case abort_migration:
       case adopt:
       case reconcile:
@@ -75,10 +81,21 @@ class TaskExecutor {
   }
 
   pugi::xml_node cib() const { return read_.child("cib"); }
+  pugi::xml_node primitive() const { return pacemaker::find_primitive(cib(), order_.resource); }
   pugi::xml_node constraint() const { return move_constraint_of(cib(), order_.resource); }
   std::string home() const {
     const CrmResource* guest = status_.resource(order_.resource);
     return guest == nullptr || guest->nodes.empty() ? "" : guest->nodes.front();
+  }
+  Seen observe_copies() const {
+    const CrmResource* guest = status_.resource(order_.resource);
+    if (guest == nullptr || !order_.observe) return Seen::unknown;
+    std::optional<Seen> all;
+    for (const std::string& node : guest->nodes) {
+      const Seen there = order_.observe(node);
+      all = node::seen_of_both(all.value_or(there), there);
+    }
+    return all.value_or(Seen::unknown);
   }
   std::string history_path() const {
     return fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']", home(),
@@ -120,34 +137,43 @@ class TaskExecutor {
   }
 
   node::Reply change_hold(node::Hold to) {
-    return reply_to(
-        pacemaker::change_hold(cibadmin_, pacemaker::find_primitive(cib(), order_.resource), to));
+    return reply_to(pacemaker::change_hold(cibadmin_, primitive(), to));
+  }
+
+  node::Reply pin(const std::string& node) {
+    return node.empty() ? node::Reply{} : reply_to(add_pin(cibadmin_, order_.resource, node));
   }
 
   // Of the CIB that was read, with that change.
   template <class Change>
-  Schedule forecast(const Change& change) const {
+  Schedule forecast(ScheduleDetail detail, const Change& change) const {
     pugi::xml_document copy;
     copy.reset(read_);
     change(copy.child("cib"));
     std::ostringstream text;
     copy.save(text, "", pugi::format_raw);
-    return order_.crm.schedule(text.str());
+    return order_.crm.schedule(text.str(), detail);
   }
 
-  node::Reply would_move_if_managed() const {
-    const Schedule next = forecast([this](pugi::xml_node copy) {
-      const pugi::xml_node primitive = pacemaker::find_primitive(copy, order_.resource);
-      for (const pugi::xpath_node& pair :
-           primitive.select_nodes("meta_attributes/nvpair[@name='is-managed']")) {
-        pair.node().attribute("value") = "true";
-      }
+  node::Reply would_move_if_managed() {
+    Schedule next = forecast(ScheduleDetail::scores, [this](pugi::xml_node copy) {
+      pacemaker::lift_hold_in_place(pacemaker::find_primitive(copy, order_.resource));
     });
-    return {.ok = next.trouble.empty(), .moves = next.action_on(order_.resource) != nullptr};
+    const ScheduledAction* action = next.action_on(order_.resource);
+    if (action == nullptr) return {.ok = next.trouble.empty()};
+    alternatives_.clear();
+    for (const std::string& node : next.allowed[order_.resource]) {
+      const bool is_open = status_.is_member(node) && status_.node(node)->takes_resources();
+      if (is_open && node != action->to) alternatives_.push_back(node);
+    }
+    return {.moves = true,
+            .stops = action->to.empty(),
+            .alternatives =
+                static_cast<std::uint8_t>(std::min<std::size_t>(alternatives_.size(), 255))};
   }
 
   node::Reply would_go_back() const {
-    const Schedule next = forecast([this](pugi::xml_node copy) {
+    const Schedule next = forecast(ScheduleDetail::actions, [this](pugi::xml_node copy) {
       const pugi::xml_node location = move_constraint_of(copy, order_.resource);
       location.parent().remove_child(location);
     });
@@ -160,7 +186,8 @@ class TaskExecutor {
   Cibadmin cibadmin_;
   Deadline deadline_;
   pugi::xml_document read_;
-  CrmStatus status_;  // of that CIB
+  CrmStatus status_;                       // of that CIB
+  std::vector<std::string> alternatives_;  // of the last forecast
   std::string failure_;
   std::string constrained_at_;
 };

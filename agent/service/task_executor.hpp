@@ -1,7 +1,7 @@
 // Carries out the requests of model/node/task.hpp on the cluster; it decides nothing. Main thread;
 // blocks until the deadline, and for a few requests more.
 //
-//   const TaskResult end = run_task(node::begin_task(Task::review_hold), {"web", crm, deadline});
+//   const TaskResult end = run_task(node::begin_task(Task::check_hold), {"web", crm, deadline});
 #pragma once
 
 #include "agent/crm/client.hpp"
@@ -21,7 +21,7 @@ struct TaskOrder {
   std::string resource{};
   CrmClient crm{};
   Deadline deadline{};
-  std::string node{};  // the migration's target; for allow_start, this node
+  std::string node{};  // the migration's target; for allow_start, the banned node
   // Asks the hypervisor of a node that left the cluster. Not set: nobody does.
   std::function<Seen(const std::string& node)> observe{};
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and

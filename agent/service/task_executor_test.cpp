@@ -28,7 +28,7 @@ class Tasks : public CommandFolder {
                                        .perform = [](node::Request) { return node::Reply{}; }});
   }
   bool stays_held(Seen there = Seen::unknown) const {
-    return run(Task::review_hold, 180, there).run.leaves_hold();
+    return run(Task::retry_migration, 180, there).run.leaves_hold();
   }
   Marks marks() const {
     pugi::xml_document cib;
@@ -57,7 +57,7 @@ TEST_F(Tasks, RefreshesAFailedGuestBeforeItsHoldEnds) {
 TEST_F(Tasks, KeepsAHoldWhileAnActionRuns) {
   hold();
   cluster.begin_action();
-  EXPECT_THAT(run(Task::review_hold, 0).trouble, HasSubstr("still busy"));
+  EXPECT_THAT(run(Task::retry_migration, 0).trouble, HasSubstr("still busy"));
   EXPECT_TRUE(marks().holds.contains("web-rs"));
 }
 
@@ -75,7 +75,7 @@ TEST_F(Tasks, LeavesAGuestUnmanagedThatAnAdministratorWantsSoBeforeOrAfterTheHol
     cluster.set_managed(was_first ? "false" : "true");
     hold();
     if (!was_first) cluster.set_managed("false");
-    EXPECT_EQ(run(Task::review_hold).trouble, "");
+    EXPECT_EQ(run(Task::retry_migration).trouble, "");
     EXPECT_THAT(cluster.configuration(), HasSubstr(R"(name="is-managed" value="false")"));
   }
 }

@@ -71,6 +71,10 @@ check '... and all is well' eventually lab shell n1 xvm status web
 check 'looking' type_below 'pacemaker-tasks.md#Checking status' "$(place web)"
 check 'a trace' type_below 'pacemaker-tasks.md#Checking status' "$(place web)" 2
 
+check 'stop, start and restart' type_below 'pacemaker-tasks.md#Starting and stopping'
+check 'power maintenance' type_below 'pacemaker-tasks.md#Starting and stopping' n1 2
+eventually has_booted web
+
 boot=$(boot_of web)
 check 'xvm switch' type_below 'pacemaker-tasks.md#Moving and evacuating'
 check '... moves it' runs_on web n2
@@ -83,20 +87,22 @@ check '... alive' is_the_same_boot web "$boot"
 check '... and n2 is back in service' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 4
 
 check 'Pacemaker keeps its hands off' type_below 'pacemaker-tasks.md#Unmanaging a guest'
-check '... and says so' pacemaker_says 'web.*unmanaged'
+check '... and says so' pacemaker_says 'web.*(unmanaged|maintenance)'
 check '... and comes back' type_below 'pacemaker-tasks.md#Unmanaging a guest' "$(place web)" 2
 check '... to the same boot' is_the_same_boot web "$boot"
 
-check 'a failed migration shall not restart the guest' \
-  type_below 'pacemaker-tasks.md#When a migration fails'
+migrate_to=$(lab shell n1 cibadmin --query --xpath "//primitive[@id='web']//op[@name='migrate_to']")
+op_id=$(grep -om1 ' id="[^"]*"' <<<"$migrate_to")
+lab shell n1 cibadmin --modify --xml-text "<op $op_id on-fail='block'/>"
 home=$(place web) target=n1
 [[ $home != n1 ]] || target=n3
 node daemon "$target" kill
 lab shell n1 crm_resource --resource web --move --node "$target"
-check '... it fails' eventually pacemaker_says 'web.*blocked'
+check 'a migration fails' eventually pacemaker_says 'web.*(unmanaged|blocked)'
 check '... the guest runs on' is_the_same_boot web "$boot"
+lab shell n1 crm_resource --resource web --clear
 node daemon "$target" start
-check '... until somebody cleans up' type_below 'pacemaker-tasks.md#When a migration fails' n1 2
+check '... it is unblocked' type_below 'pacemaker-tasks.md#A blocked guest'
 check '... and afterwards' is_the_same_boot web "$boot"
 check '... and Pacemaker looks after it' pacemaker_says "web.*Started $home"
 

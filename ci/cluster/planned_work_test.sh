@@ -74,10 +74,7 @@ stays_pacemaker() {
 }
 # As the manual says: pacemaker-tasks.md, a guest that cannot leave.
 leaves_pacemaker() {
-  lab shell n1 crm_resource --resource web --refresh
-  lab shell n1 timeout "$PATIENCE_S" crm_resource --wait
-  lab shell n1 crm_resource --resource web --meta --delete-parameter is-managed
-  lab shell n1 timeout "$PATIENCE_S" crm_resource --wait
+  xvm n1 drain "$HOME_NODE"
   fails is_the_same_at "$HOME_NODE"
   is_the_same_at "$(place)"
 }

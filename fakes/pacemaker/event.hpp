@@ -206,9 +206,9 @@ struct Reconfigured {  // a change of the configuration that the scheduler has n
 
 // Changes of the status section, on the side of the node `by`.
 enum class Erasure : std::uint8_t {
-  refresh,           // crm_resource --refresh: the history on every member
-  offline_history,   // that on nodes where Pacemaker was stopped
-  start_fail_count,  // on `by`
+  refresh,          // crm_resource --refresh: the history on every member
+  offline_history,  // that on nodes where Pacemaker was stopped
+  fail_count,       // on `by`
 };
 struct Erase {
   Erasure what = Erasure::refresh;

@@ -345,7 +345,10 @@ void on_erase(Machine& m, const Erase& e) {
   if (side == no_side) return;
   for (const NodeId n : NodeSet::first(m.v.cluster->node_count)) {
     Cell& cell = m.v.cell(e.resource, n);
-    if (e.what == Erasure::start_fail_count && n == e.by) cell.start_failed = false;
+    if (e.what == Erasure::fail_count && n == e.by) {
+      cell.start_failed = false;
+      cell.fail_count = 0;
+    }
     if (e.what == Erasure::offline_history && m.v.node(n).has_left) forget(cell);
     const bool is_idle = cell.running == Op::none || cell.running == Op::monitor;
     if (e.what != Erasure::refresh || !online_members(m, side).contains(n) || !is_idle) continue;

@@ -17,12 +17,11 @@ enum class RebootCause : std::uint8_t {
   node_shut_down,
   no_quorum,
   requested,
-  configured,  // it may not migrate, or constraints leave it no node
+  configured,  // it may not migrate, may be rebooted if that fails, or constraints leave it no node
   // Known counterexamples.
-  failed_migration,
   interrupted_migration,  // Pacemaker planned anew between migrate_to and the stop of the source
   unsettled_migration,    // its source was lost while the libvirt of its target did not answer
-  failed_action,          // a monitor, probe or start that was killed, or got no answer
+  failed_action,          // one that was killed; a monitor, probe or start without an answer
   multiple_active,        // Pacemaker took it for active on another node as well
   controller_restart,     // of pacemaker-controld
   fenced,                 // its node, after a stop had failed there

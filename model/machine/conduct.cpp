@@ -158,7 +158,8 @@ void Conduct::check_act(const Machine& before, const Event& event, const Act& ac
       check(r8_create_is_saved, saved_.without(not_for_boot_).contains(act.node));
       break;
     case Verb::resume:
-      check(r4_resume_is_owed, believed.held_by(act.node) && believed.resume_owed);
+      check(r4_resume_is_owed, believed.held_by(act.node) &&
+                                   believed.resume_owed != (setting_.method == Method::probe));
       break;
     case Verb::undefine:
       check(r8_undefine_is_saved, saved_.contains(act.node));
@@ -303,10 +304,14 @@ void Conduct::check_finish(const Finish& finish, const Machine& after) {
 void Conduct::check_scope(const Action& action) {
   using enum ConductRule;
   switch (setting_.method) {
-    case Method::probe:
-      check(r13_probe_only_looks,
-            is_one_of<Observe, ReadClaim, AskWitness, RunPlugin, ArmTimer, Finish>(action));
+    case Method::probe: {
+      const bool resumes = action == Action{Act{Verb::resume, setting_.self}} &&
+                           setting_.on_io_error != OnIoError::leave;
+      const bool looks =
+          is_one_of<Observe, ReadClaim, AskWitness, RunPlugin, Examine, ArmTimer, Finish>(action);
+      check(r13_probe_only_looks, looks || resumes);
       break;
+    }
     case Method::validate: check(validate_only_inspects, is_one_of<Inspect, Finish>(action)); break;
     case Method::reconcile: {
       const auto* act = std::get_if<Act>(&action);

@@ -9,6 +9,7 @@
 #include "model/methods/settling.hpp"
 #include "model/methods/start_judgement.hpp"
 #include "model/ports/cluster.hpp"
+#include "model/ports/examination.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/ports/inspection.hpp"
 #include "model/vocabulary/fixed_list.hpp"
@@ -48,7 +49,7 @@ struct Expired {
 using Event = std::variant<Begin, FactsRead, ProcessMonitorSilenced, ClaimRead, ClaimLinked,
                            Exported, Quarantined, Observed, Witnessed, Defined, ShutdownSent, Acted,
                            Migrated, JobAborted, JobIdle, TargetChecked, ElsewhereTold,
-                           PluginReturned, Inspected, Expired>;
+                           PluginReturned, Examined, Inspected, Expired>;
 static_assert(std::is_trivially_copyable_v<Event>);
 
 struct ArmTimer {  // (re)start the named timer
@@ -75,7 +76,7 @@ using Action =
     std::variant<ReadFacts, SilenceProcessMonitor, ReadClaim, LinkClaim, Export, Quarantine,
                  RecordDebt, SettleDebts, Observe, Watch, Unwatch, AskWitness, Define, SendShutdown,
                  Act, StartMigration, AbortJob, AwaitIdle, CheckTarget, AskElsewhere, RunPlugin,
-                 Inspect, ArmTimer, DisarmTimers, Report, Finish>;
+                 Examine, Inspect, ArmTimer, DisarmTimers, Report, Finish>;
 static_assert(std::is_trivially_copyable_v<Action>);
 
 // A survey asks every node; a step adds at most a few more. No alias: that would put every kind of
@@ -169,6 +170,7 @@ struct Context {
   bool just_copied = false;     // settling: the copy that this method made has ended well, just now
   bool resumed_first = false;   // ... and was resumed before its claim
   bool suspended = false;       // hand-over: somebody paused the guest, and so it moves and stays
+  bool waits_for_disk = false;  // probe: an I/O error has paused it
   bool outpaced = false;        // migration: the guest outpaced the first copy
   bool post_copy = false;       // ... and this is the second one
   bool has_linked = false;      // start: a claim of its own, or ADMIN takes none

@@ -30,6 +30,7 @@ struct Silence {
   }
   Heard operator()(const AskElsewhere&) const { return ElsewhereTold{}; }
   Heard operator()(const RunPlugin&) const { return PluginReturned{PluginEnd::timed_out, 0}; }
+  Heard operator()(const Examine&) const { return Examined{}; }
   // An inspection that does not answer is a finding of its own: the node cannot be judged.
   Heard operator()(const Inspect& a) const {
     return Inspected{a.subject, FindingSet{}.with(Finding::hypervisor_silent)};
@@ -50,6 +51,7 @@ struct Bound {
   std::int64_t operator()(const Act& a) const {
     return a.verb == Verb::create ? bounds.create_ms : bounds.act_ms;
   }
+  std::int64_t operator()(const ReadFacts&) const { return bounds.facts_ms(); }
   std::int64_t operator()(const Define&) const { return bounds.act_ms; }
   std::int64_t operator()(const SendShutdown&) const { return bounds.act_ms; }
   // The call itself waits, and then it has to answer.
@@ -61,6 +63,7 @@ struct Bound {
   std::int64_t operator()(const Quarantine&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const CheckTarget&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const AskElsewhere&) const { return 2 * bounds.question_ms; }
+  std::int64_t operator()(const Examine&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const Inspect&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const RunPlugin&) const { return bounds.plugin_ms; }
   std::int64_t operator()(const StartMigration&) const {

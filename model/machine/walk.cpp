@@ -77,6 +77,9 @@ Setting setting_of(std::uint64_t seed) {
   s.post_copy = dice.coin();
   s.migrates_on_io_error = dice.coin();
   s.retries_io = dice.coin();
+  s.examines = dice.coin();
+  s.on_io_error = dice.any<OnIoError>();
+  s.inspects_domain = dice.percent(20);
   return s;
 }
 
@@ -100,6 +103,12 @@ Adversary::Adversary(const Setting& setting, std::uint64_t seed)
   }
   facts_ = std::get<FactsRead>(read_facts()).facts;
   bare_ = dice_.percent(5);
+  // Dice alone hardly ever lead a probe to a guest of its own that waits for its disk.
+  disk_fails_ = setting.method == Method::probe && setting.examines && dice_.percent(20);
+  if (disk_fails_) {
+    truth(setting.self).activity = Activity::paused;
+    newest_ = {.epoch = first_epoch, .state = ClaimState::held, .owner = setting.self};
+  }
 }
 
 void Adversary::note_requests(const Outbox& out) {
@@ -207,6 +216,11 @@ Event Adversary::answer(const Action& request) {
             const auto status = static_cast<std::uint8_t>(dice_.roll());
             return Event{PluginReturned{end, end == PluginEnd::exited ? status : std::uint8_t{0}}};
           },
+          [this](const Examine&) {
+            const Reason trouble = lies() ? Reason::storage_unavailable : Reason::none;
+            return Event{Examined{trouble, dice_.any<storage::Reach>(), lies(), dice_.coin(),
+                                  dice_.percent(80)}};
+          },
           [this](const Inspect& r) {
             FindingSet found;
             while (lies() && dice_.coin()) found = found.with(dice_.any<Finding>());
@@ -232,7 +246,8 @@ NodeId Adversary::any_node() {
 Event Adversary::observe(NodeId node) {
   Observation seen{.activity = truth(node).activity, .defined = truth(node).defined};
   if (lies()) seen = {.activity = dice_.any<Activity>(), .defined = dice_.coin()};
-  if (seen.activity == Activity::paused) seen.pause = dice_.any<PauseReason>();
+  if (seen.activity == Activity::paused)
+    seen.pause = disk_fails_ ? PauseReason::io_error : dice_.any<PauseReason>();
   if (seen.activity == Activity::inactive) seen.off = dice_.any<OffReason>();
   return Observed{node, seen};
 }

@@ -213,6 +213,7 @@ class Adversary {
   bool meddlers_;      // others link claims, too
   bool starves_;       // timers run out rarely, although nothing else happens but chatter
   bool bare_ = false;  // nothing was exported yet: there is nothing to define from
+  bool disk_fails_ = false;
   bool fair_ = false;
   Facts facts_;
   Claim newest_;

@@ -31,6 +31,13 @@ ProbeVerdict judge_inactive(const Setting& setting, const Observation& here) {
   if (here.off == OffReason::shutdown && setting.on_poweroff == OnPoweroff::stay) {
     return finish(Result::degraded, Reason::powered_off);
   }
+  // A person's doing, which the node controller does not count against the node.
+  if (setting.examines && here.off == OffReason::saved) {
+    return finish(Result::not_running, Reason::managed_save);
+  }
+  if (setting.examines && here.off == OffReason::migrated) {
+    return finish(Result::not_running, Reason::migrated_away);
+  }
   return finish(Result::not_running, here.defined ? Reason::shut_off : Reason::absent_here);
 }
 
@@ -88,7 +95,6 @@ ProbeVerdict judge_witnessed(const Setting& setting, Witness witness) {
 ProbeVerdict judge_returned(const Setting& setting, const PluginReturned& plugin) {
   constexpr std::uint8_t complete_failure = 100;
   constexpr std::uint8_t half_failure = 50;
-  constexpr std::uint8_t immediate_failover = 201;
   if (plugin.end == PluginEnd::not_started) return finish(Result::degraded, Reason::plugin_broken);
   if (plugin.end == PluginEnd::exited && plugin.status == 0) {
     return finish(Result::success, Reason::plugin_said);
@@ -99,7 +105,7 @@ ProbeVerdict judge_returned(const Setting& setting, const PluginReturned& plugin
     return {ProbeMove::finish, Result::plugin, Reason::plugin_timed_out, half_failure};
   }
   std::uint8_t status = plugin.status;
-  const bool failover = status == immediate_failover && setting.allow_201;
+  const bool failover = status == wants_another_node && setting.allow_201;
   if (status > complete_failure && !failover) status = complete_failure;
   return {ProbeMove::finish, Result::plugin, Reason::plugin_said, status};
 }

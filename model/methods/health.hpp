@@ -10,7 +10,15 @@
 
 namespace xvm {
 
-enum class ProbeMove : std::uint8_t { finish, ask_witness, run_plugin, look_again, ask_claim };
+enum class ProbeMove : std::uint8_t {
+  finish,
+  ask_witness,
+  run_plugin,
+  look_again,
+  ask_claim,
+  examine,
+  resume
+};
 
 struct ProbeVerdict {
   ProbeMove move = ProbeMove::finish;

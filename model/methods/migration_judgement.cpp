@@ -60,6 +60,9 @@ MigrationVerdict judge_migration(const MigrationFacts& facts, FailoverType failo
     if (seen.pause != PauseReason::none) why += " (" + std::string(to_text(seen.pause)) + ")";
     return {Passage::impossible, std::move(why)};
   }
+  // QEMU 7.2 resets it and hangs. Waking it reboots a guest that cannot resume.
+  if (seen.activity == Activity::pmsuspended)
+    return {Passage::impossible, "it is suspended to RAM; virsh dompmwakeup wakes it"};
   if (!facts.ties.empty()) return verdict_on_ties(facts.ties);
   if (facts.is_partly_known)
     return {Passage::unknown, "its disks or jobs cannot be inspected from this node"};
@@ -78,6 +81,7 @@ MigrationVerdict judge_migration(const MigrationFacts& facts, FailoverType failo
 // refusal costs the guest its memory.
 DrainStep judge_drain(const MigrationFacts& facts, DrainTime time) {
   if (verdict_on_ties(facts.ties).passage == Passage::impossible) return DrainStep::refuse;
+  if (facts.seen.activity == Activity::pmsuspended) return DrainStep::refuse;
   if (facts.jobs.empty()) return DrainStep::copy;
   if (time.left_ms <= 0) return DrainStep::refuse;
   return time.left_ms > time.copy_ms ? DrainStep::wait : DrainStep::cancel_jobs;

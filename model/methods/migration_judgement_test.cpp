@@ -25,6 +25,12 @@ TEST(MigrationJudgement, OnlyAnAdministratorsPauseAndADisksMigrate) {
   }
 }
 
+TEST(MigrationJudgement, AGuestThatSleepsIsNotTried) {
+  const MigrationFacts facts{.seen = {Activity::pmsuspended}};
+  EXPECT_EQ(live_passage(facts), Passage::impossible);
+  EXPECT_EQ(judge_drain(facts, {60, 30}), DrainStep::refuse);
+}
+
 TEST(MigrationJudgement, TheFailoverTypeAndTheHypervisorLimitIt) {
   EXPECT_EQ(judge_migration({samples::running}, FailoverType::normal).passage, Passage::impossible);
   EXPECT_EQ(judge_migration({samples::running}, FailoverType::migrate).passage, Passage::paused);

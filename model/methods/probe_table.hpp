@@ -1,8 +1,9 @@
-// The probe (2008 design, section 6). It changes nothing (R13), never needs ADMIN (R1), and takes
-// unknown for unknown (R2).
+// The probe (2008 design, section 6). It only ever resumes a guest after an I/O error (R13), needs
+// ADMIN for nothing else (R1), and takes unknown for unknown (R2).
 #pragma once
 
-#include "model/methods/health.hpp"
+#include "model/methods/examination.hpp"
+#include "model/methods/migration_judgement.hpp"
 #include "model/tables/row.hpp"
 
 namespace xvm {
@@ -14,6 +15,11 @@ struct ProbeTable : TableOf<ProbeTable> {
   struct ReadingClaim : State {};  // paused: by whom?
   struct Witnessing : State {};
   struct Probing : State {};  // the plugin runs
+  struct Examining : State {};
+  struct CheckingOwner : State {};  // before a resume
+  struct Resuming : State {};
+  struct Retrying : State {};  // the hypervisor repeats the request that failed
+  struct Confirming : State {};
   struct Done : State {};
   using initial_state = Idle;
 
@@ -23,10 +29,16 @@ struct ProbeTable : TableOf<ProbeTable> {
     c.reason = verdict.reason;
     c.plugin = verdict.plugin;
     c.subject = c.setting.self;
+    c.next = Next::judged;
+  }
+  static void keep_for_examination(Context& c, ProbeVerdict verdict) {
+    if (needs_examination(c.setting, verdict, c.waits_for_disk)) verdict.move = ProbeMove::examine;
+    keep(c, verdict);
   }
   static void judge(Context& c, Outbox&, const Observed& e) {
-    keep(c, judge_health(c.setting, e.seen, c.tried ? ProbeLook::second : ProbeLook::first));
-    c.next = Next::judged;
+    c.waits_for_disk = c.setting.examines && is_paused_by_io_error(e.seen);
+    keep_for_examination(
+        c, judge_health(c.setting, e.seen, c.tried ? ProbeLook::second : ProbeLook::first));
   }
   static void look_for_the_last_time(Context& c, Outbox& out) {
     c.tried = true;
@@ -34,19 +46,34 @@ struct ProbeTable : TableOf<ProbeTable> {
   }
   static void ask_witness(Context& c, Outbox& out) { out.push(AskWitness{c.setting.self}); }
   static void run_plugin(Context&, Outbox& out) { out.push(RunPlugin{}); }
-  static void finish_as_claimed(Context& c, Outbox& out, const ClaimRead& e) {
-    keep(c, judge_paused(c.setting, e));
-    finish_as_judged(c, out);
+  static void judge_by_claim(Context& c, Outbox&, const ClaimRead& e) {
+    keep_for_examination(c, judge_paused(c.setting, e));
   }
-  static void finish_as_witnessed(Context& c, Outbox& out, const Witnessed& e) {
-    keep(c, judge_witness(c.setting, e.witness));
-    finish_as_judged(c, out);
+  static void judge_by_witness(Context& c, Outbox&, const Witnessed& e) {
+    keep_for_examination(c, judge_witness(c.setting, e.witness));
   }
-  static void finish_as_plugin_said(Context& c, Outbox& out, const PluginReturned& e) {
-    keep(c, judge_plugin(c.setting, e));
-    finish_as_judged(c, out);
+  static void judge_by_plugin(Context& c, Outbox&, const PluginReturned& e) {
+    keep_for_examination(c, judge_plugin(c.setting, e));
+  }
+  static void examine(Context& c, Outbox& out) {
+    out.push(Examine{c.waits_for_disk, c.result == Result::success});
+  }
+  static void judge_by_examination(Context& c, Outbox&, const Examined& e) {
+    const ProbeVerdict found{.result = c.result, .reason = c.reason, .plugin = c.plugin};
+    keep(c, judge_examined(c.setting, found, c.waits_for_disk, e));
   }
 
+  // A paused copy may be half of a migration, or another node's by now.
+  static bool is_ours_alone(const Context& c, const ClaimRead& e) {
+    return is_readable(c, e) && e.newest.held_by(c.setting.self) && !e.newest.unsettled();
+  }
+  static bool is_not_ours_alone(const Context& c, const ClaimRead& e) {
+    return !is_ours_alone(c, e);
+  }
+  static bool is_resumed(const Context& c) { return c.returned == Return::ok; }
+  static bool is_not_resumed(const Context& c) { return !is_resumed(c); }
+
+  static constexpr auto resume = act_here<Verb::resume>;
   using M = ProbeMove;
 
   // clang-format off
@@ -63,13 +90,25 @@ struct ProbeTable : TableOf<ProbeTable> {
     // R12: a guest that waits for the end of a migration whose method died waits for ever, unless the
     // cluster starts it anew. Section 6: paused by a person is acceptable.
     Row<Observing,    Judged,         ReadingClaim, Do<ask_claim>, When<M::ask_claim>>,
-    Row<ReadingClaim, ClaimRead,      Done,         Do<finish_as_claimed>>,
+    Row<ReadingClaim, ClaimRead,      Observing,    Do<judge_by_claim>>,
     // R2: no answer is no verdict; the second witness is asked, then the grace counts.
     Row<Observing,    Judged,         Witnessing,   Do<ask_witness>, When<M::ask_witness>>,
-    Row<Witnessing,   Witnessed,      Done,         Do<finish_as_witnessed>>,
+    Row<Witnessing,   Witnessed,      Observing,    Do<judge_by_witness>>,
     // Section 6: "The agent probe will call the plugin probe."
     Row<Observing,    Judged,         Probing,      Do<run_plugin>, When<M::run_plugin>>,
-    Row<Probing,      PluginReturned, Done,         Do<finish_as_plugin_said>>
+    Row<Probing,      PluginReturned, Observing,    Do<judge_by_plugin>>,
+    // R20: the hypervisor calls a guest running whose storage hangs, or whose kernel does.
+    Row<Observing,     Judged,        Examining,     Do<examine>, When<M::examine>>,
+    Row<Examining,     Examined,      Observing,     Do<judge_by_examination>>,
+    // R13: the disk is tried by a resume; if the request fails again, the guest is paused anew.
+    Row<Observing,     Judged,        CheckingOwner, Do<ask_claim>, When<M::resume>>,
+    Row<CheckingOwner, ClaimRead,     Resuming,      Do<note_claim, resume>, When<is_ours_alone>>,
+    Row<CheckingOwner, ClaimRead,     Done,          Do<finish_as_judged>, When<is_not_ours_alone>>,
+    Row<Resuming,      Returned,      Retrying,      Do<arm<Timer::repeat>>, When<is_resumed>>,
+    Row<Resuming,      Returned,      Done,          Do<finish_as_judged>, When<is_not_resumed>>,
+    Row<Retrying,      Expired,       Confirming,    Do<observe_here>, When<is<Timer::repeat>>>,
+    Row<Confirming,    Observed,      Done,          Do<finish<Result::success, Reason::healthy>>, When<is_seen_executing>>,
+    Row<Confirming,    Observed,      Done,          Do<finish_as_judged>, When<is_not_seen_executing>>
   >;
   // clang-format on
 };

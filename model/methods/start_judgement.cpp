@@ -139,6 +139,7 @@ StartVerdict judge_start(const StartView& v) {
   const NodeSet others = v.setting.nodes.without(self);
   const Seen here = v.survey.at(self);
   if (here == Seen::unknown) return refuse(Reason::self_unknown, self);
+  if (v.is_invalid && proves_inactive(here)) return refuse(Reason::invalid_domain, self);
   if (v.claim.unsettled()) return {StartMove::settle, Reason::none, NodeId::none};
   if (here == Seen::executing && v.claim.held_by(self)) return acknowledge(v);
   if (v.setting.method == Method::take_over && here != Seen::executing) {

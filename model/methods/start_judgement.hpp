@@ -85,6 +85,7 @@ struct StartView {
   NodeSet suspects = {};    // claims that this start replaced named them, or it saw a copy there
   NodeSet cleared = {};     // nodes whose leftover copy this start tried to destroy
   bool has_linked = false;  // this start linked a claim, or nobody can
+  bool is_invalid = false;  // validate refuses the domain
 };
 
 StartVerdict judge_start(const StartView& view);

@@ -13,6 +13,7 @@ namespace xvm {
 struct StartTable : TableOf<StartTable> {
   struct Idle : State {};
   struct SilencingMonitor : State {};
+  struct Inspecting : State {};
   struct ReadingFacts : State {};
   struct ReadingClaim : State {};
   struct Surveying : State {};
@@ -42,18 +43,22 @@ struct StartTable : TableOf<StartTable> {
 
   // --- looking and judging -----------------------------------------------------------------------
   static void silence_process_monitor(Context&, Outbox& out) { out.push(SilenceProcessMonitor{}); }
+  static void inspect_domain(Context&, Outbox& out) { out.push(Inspect{Subject::domain}); }
+  static void note_findings(Context& c, Outbox&, const Inspected& e) { c.findings = e.findings; }
   static void survey_all(Context& c, Outbox& out) { ask_about(c, out, c.setting.nodes); }
   static void judge(Context& c, Outbox&) {
     if (!c.survey.complete()) return;
-    const StartVerdict verdict = judge_start({.setting = c.setting,
-                                              .facts = c.facts,
-                                              .claim = c.claim,
-                                              .survey = c.survey,
-                                              .may_pull = !c.migration_spent,
-                                              .unretired = c.unretired,
-                                              .suspects = c.suspects,
-                                              .cleared = c.cleared,
-                                              .has_linked = c.has_linked});
+    const StartVerdict verdict =
+        judge_start({.setting = c.setting,
+                     .facts = c.facts,
+                     .claim = c.claim,
+                     .survey = c.survey,
+                     .may_pull = !c.migration_spent,
+                     .unretired = c.unretired,
+                     .suspects = c.suspects,
+                     .cleared = c.cleared,
+                     .has_linked = c.has_linked,
+                     .is_invalid = judge_findings(c.findings) == Reason::invalid_domain});
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
     c.subject = verdict.node;
@@ -122,6 +127,10 @@ struct StartTable : TableOf<StartTable> {
   using R = Return;
 
   // --- guards ------------------------------------------------------------------------------------
+  static bool inspects(const Context& c) {
+    return c.setting.inspects_domain && c.setting.method == Method::start;
+  }
+  static bool does_not_inspect(const Context& c) { return !inspects(c); }
   // One lost answer is no reason to fail a start, whose stop would bring a sound guest down.
   static bool asks_again(const Context& c) {
     return c.reason == Reason::self_unknown && !c.asked_twice;
@@ -206,7 +215,10 @@ struct StartTable : TableOf<StartTable> {
   using transition_table = Rows<
     // Section 4: "Ensure that the Process Monitor Facility (PMF) is turned off."
     Row<Idle,             Begin,       SilencingMonitor, Do<silence_process_monitor>>,
-    Row<SilencingMonitor, ProcessMonitorSilenced, ReadingClaim, Do<ask_claim>>,
+    Row<SilencingMonitor, ProcessMonitorSilenced, ReadingClaim, Do<ask_claim>, When<does_not_inspect>>,
+    // Section 3: what validate refuses in the domain is not booted.
+    Row<SilencingMonitor, ProcessMonitorSilenced, Inspecting, Do<inspect_domain>, When<inspects>>,
+    Row<Inspecting,       Inspected,   ReadingClaim,     Do<note_findings, ask_claim>>,
     // R3: "if ADMIN cannot be read start fails".
     Row<ReadingClaim,     ClaimRead,   Done,             Do<finish<Result::failed, Reason::admin_unreadable>>, When<is_unreadable>>,
     Row<ReadingClaim,     ClaimRead,   ReadingFacts,     Do<note_claim, ask_facts>, When<is_readable, has_looks_left>>,

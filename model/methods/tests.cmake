@@ -1,6 +1,7 @@
 # Every pure decision against a written oracle, in every combination of its inputs.
 xvm_test(model_decisions_test
   SOURCES
+    ${CMAKE_CURRENT_LIST_DIR}/examination_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/exit_code_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/findings_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/health_test.cpp

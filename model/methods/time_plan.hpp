@@ -83,7 +83,12 @@ struct CallBounds {
   std::int64_t create_ms = 120'000;
   std::int64_t idle_wait_ms = 10'000;         // R14: how long a stop waits for calls to end
   std::int64_t migration_return_ms = 10'000;  // from the abort of a copy until its call is back
-  std::int64_t plugin_ms = 28'000;            // PLUGIN_TIMEOUT, and the end of the plugin
+  std::int64_t stop_facts_ms = 0;   // a longer time for the cluster's answers: stop_facts_ms()
+  std::int64_t plugin_ms = 28'000;  // PLUGIN_TIMEOUT, and the end of the plugin
+
+  std::int64_t facts_ms() const {
+    return question_ms > stop_facts_ms ? question_ms : stop_facts_ms;
+  }
 
   // For a look at a node. No answer of one that is no member is needed (R3), and a node without
   // power gives none: a failover must not wait for it as for the others, and not twice.
@@ -92,6 +97,13 @@ struct CallBounds {
     return was_silent ? silent_stranger_ms : stranger_ms;
   }
 };
+// Only the Resource Group Manager can tell a stop that it is a switch. Without its answer the guest
+// is shut down.
+constexpr std::int64_t stop_facts_ms(Engine engine, Method method, FailoverType failover,
+                                     std::int64_t budget_ms) {
+  const bool may_migrate = method == Method::stop && failover != FailoverType::normal;
+  return engine == Engine::gds && may_migrate ? budget_ms / 10 : 0;
+}
 // Those of a method with this budget, of which `spent_ms` are over.
 CallBounds call_bounds(std::int64_t budget_ms, std::int64_t spent_ms, std::int64_t whole_from_ms);
 

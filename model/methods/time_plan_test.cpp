@@ -270,6 +270,17 @@ TEST(LongestCall, DoesNotShortenAnyUsualBoundOfADesignStopBeforeItsReserve) {
   EXPECT_GE(longest_call_ms(600'000, phases.immediate_end_ms), 10'000);
 }
 
+TEST(SlowClusterManager, IsAwaitedLongerOnlyByAStopThatMayBeASwitch) {
+  const auto awaited_ms = [](Engine engine, Method method,
+                             FailoverType type = FailoverType::migrate) {
+    return CallBounds{.stop_facts_ms = stop_facts_ms(engine, method, type, 600'000)}.facts_ms();
+  };
+  EXPECT_EQ(awaited_ms(Engine::gds, Method::stop), 60'000);
+  EXPECT_EQ(awaited_ms(Engine::gds, Method::stop, FailoverType::normal), 10'000);
+  EXPECT_EQ(awaited_ms(Engine::gds, Method::start), 10'000);
+  EXPECT_EQ(awaited_ms(Engine::pacemaker, Method::stop), 10'000);
+}
+
 TEST(TimePlan, LetsANoteUseTheReserve) {
   const TimePlan plan({.budget_ms = 20'000});
   EXPECT_EQ(plan.call_ms(2'000, 19'500), 0);

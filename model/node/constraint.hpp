@@ -12,7 +12,7 @@ namespace xvm::node {
 struct MigrateView {
   bool is_under_way = false;  // an action runs or is planned, or a migration is half done
   bool is_there = false;      // on the target alone
-  bool is_managed = true;
+  bool is_managed = true;     // or held by us
   bool target_is_member = true;
   bool target_takes_guests = true;  // neither in standby nor in maintenance, and not stopping
 };

@@ -1,7 +1,7 @@
-// When a hold ends. Pacemaker restarts a resource whose migration failed, unless it is unmanaged;
-// so the agent holds a guest (is-managed) that no other node could boot, or whose migration is
-// cancelled. Each verdict follows from one look at the cluster and from no memory: any process on
-// any node can continue what another one began.
+// When a hold begins and ends. Pacemaker restarts a resource whose migration failed, unless it is
+// unmanaged; so the agent holds the guest (is-managed) until Pacemaker has forgotten the failure
+// and would leave it alone, or until the next try. Each verdict follows from one look at the
+// cluster and from no memory: any process on any node can continue what another one began.
 //
 //   judge_hold({.hold = Hold::retry, .place = Place::lost}) == HoldMove::release
 #pragma once
@@ -22,22 +22,26 @@ enum class Hold : std::uint8_t {
 
 constexpr bool is_ours(Hold hold) { return hold == Hold::retry || hold == Hold::stay; }
 
-// From its first moment: if the service ended it beside a slow command, the migration would begin
-// again, and lose its constraint in mid-copy.
-inline constexpr Hold hold_of_cancellation = Hold::stay;
-
-// The end of a migrate_to, and its circumstances.
+// The end of a migrate_to or migrate_from, and its circumstances.
 struct MigrationEnd {
   Result result = Result::success;
   Reason reason = Reason::none;
-  bool blocks_on_failure = false;  // on-fail=block: it stays anyhow
+  bool stays = true;               // see stays_on_failure()
+  bool blocks_on_failure = false;  // on-fail=block
   bool node_stops = false;         // Pacemaker or the host: a held guest would be left behind
 };
 
-// R16: a healthy guest that no other node could boot now.
+// failover=normal moves a guest by failing its migration.
+constexpr bool stays_on_failure(FailoverType failover, OnMigrateFail on_migrate_fail) {
+  return failover != FailoverType::normal && on_migrate_fail == OnMigrateFail::stay;
+}
+
+// R16. A guest that may be rebooted is held only if no other node could boot it now.
 constexpr bool takes_hold(const MigrationEnd& e) {
+  if (e.result != Result::failed || e.node_stops) return false;
+  if (e.stays) return e.reason != Reason::nowhere && e.reason != Reason::nothing_arrived;
   const bool is_stranded = e.reason == Reason::nowhere_else || e.reason == Reason::admin_unreadable;
-  return e.result == Result::failed && is_stranded && !e.blocks_on_failure && !e.node_stops;
+  return is_stranded && !e.blocks_on_failure;
 }
 
 // Where Pacemaker takes the guest for active. Of several nodes the first that applies counts.
@@ -49,20 +53,30 @@ enum class Place : std::uint8_t {
 };
 
 enum class HoldPurpose : std::uint8_t {
-  review,    // the hold's own kind decides
+  check,     // it ends if the guest would stay
+  retry,     // ... or would migrate, unless an administrator was told that it stays
+  recover,   // the guest's monitor has failed
   cancel,    // the guest is to stay where it is
   let_move,  // its node stops, or the cancellation came too late
   rescue,    // it seemed to be on no member, as it also does during another process's refresh
 };
 
+// What Pacemaker would do with the guest without the hold.
+enum class Outlook : std::uint8_t {
+  stays,
+  moves,  // also if nobody can tell
+  stops,  // its node is drained, and no other one can take it
+};
+
 struct HoldView {
   Hold hold = Hold::none;
-  HoldPurpose purpose = HoldPurpose::review;
+  HoldPurpose purpose = HoldPurpose::check;
   Place place = Place::member;
   bool is_quorate = true;
-  bool is_busy = false;        // an action for it runs, or a probe is due
-  bool has_traces = false;     // of a failure or a migration, in Pacemaker's history
-  bool would_move = false;     // without the hold; also if nobody can tell
+  bool is_busy = false;     // an action for it runs, or a probe is due
+  bool has_traces = false;  // of a failure or a migration, in Pacemaker's history
+  bool is_disabled = false;
+  Outlook outlook = Outlook::stays;
   Seen there = Seen::unknown;  // on its node; asked if that has left, or the probe keeps failing
   bool is_overdue = false;     // that node left longer ago than its guests need to shut down
 };
@@ -75,6 +89,15 @@ enum class HoldMove : std::uint8_t {
   make_stay,    // Hold::retry becomes Hold::stay
   release,
 };
+
+// Of a guest that is active on two nodes. Only a copy that has executed can crash, so a paused one
+// beside it is what a migration left.
+constexpr Seen seen_of_both(Seen a, Seen b) {
+  const auto is_idle = [](Seen s) { return s == Seen::paused || proves_inactive(s); };
+  if (a == b || (proves_inactive(a) && proves_inactive(b))) return a;
+  const bool has_crashed = (a == Seen::dead && is_idle(b)) || (b == Seen::dead && is_idle(a));
+  return has_crashed ? Seen::dead : Seen::unknown;
+}
 
 // Pacemaker fences an offline node that it believes to have a managed resource.
 constexpr HoldMove judge_left(const HoldView& v) {
@@ -90,15 +113,20 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   if (!v.is_quorate) return HoldMove::wait;
   if (v.is_busy && v.place != Place::lost) return HoldMove::wait;
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
-  const bool is_down = v.there == Seen::dead || proves_inactive(v.there);
-  if (v.place == Place::member && is_down && is_ours(v.hold)) return HoldMove::release;
+  const bool is_down =
+      v.purpose == HoldPurpose::recover || v.there == Seen::dead || proves_inactive(v.there);
+  if (v.place == Place::member && (is_down || v.is_disabled) && is_ours(v.hold)) {
+    return HoldMove::release;
+  }
   if (v.place == Place::member && v.has_traces) return HoldMove::refresh;
   if (v.hold == Hold::foreign) return HoldMove::done;
   if (v.place == Place::left) return judge_left(v);
-  if (v.place != Place::member || !v.would_move) return HoldMove::release;
+  if (v.place != Place::member || v.outlook == Outlook::stays) return HoldMove::release;
   if (v.purpose == HoldPurpose::let_move) return HoldMove::release;
   if (v.hold == Hold::stay) return HoldMove::done;
-  return cancels ? HoldMove::make_stay : HoldMove::release;
+  if (cancels) return HoldMove::make_stay;
+  const bool tries_again = v.purpose == HoldPurpose::retry && v.outlook == Outlook::moves;
+  return tries_again ? HoldMove::release : HoldMove::done;
 }
 
 }  // namespace xvm::node

@@ -9,16 +9,17 @@ namespace {
 
 std::vector<HoldView> every_hold_view() {
   std::vector<HoldView> all;
-  for (unsigned n = 0; n < 4 * 4 * 4 * 7 * 32; ++n) {
+  for (unsigned n = 0; n < 4 * 6 * 4 * 3 * 7 * 32; ++n) {
     unsigned rest = n;
     const auto take = [&rest](unsigned of) {
       const unsigned digit = rest % of;
       rest /= of;
       return digit;
     };
-    all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(4)),
+    all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(6)),
                    static_cast<Place>(take(4)), take(2) == 1, take(2) == 1, take(2) == 1,
-                   take(2) == 1, static_cast<Seen>(take(7)), take(2) == 1});
+                   take(2) == 1, static_cast<Outlook>(take(3)), static_cast<Seen>(take(7)),
+                   take(2) == 1});
   }
   return all;
 }
@@ -38,8 +39,9 @@ TEST(EveryHold, EndsOnAMemberOnlyWhenPacemakerKnowsThatTheGuestIsWellOrItIsDown)
     if (v.place != Place::member) continue;
     const HoldMove move = judge_hold(v);
     EXPECT_FALSE(v.is_busy && move != HoldMove::wait && move != HoldMove::done);
-    const bool is_down = v.there == Seen::dead || proves_inactive(v.there);
-    EXPECT_FALSE(v.has_traces && move == HoldMove::release && !is_down);
+    const bool is_down =
+        v.there == Seen::dead || proves_inactive(v.there) || v.purpose == HoldPurpose::recover;
+    EXPECT_FALSE(v.has_traces && move == HoldMove::release && !is_down && !v.is_disabled);
   }
 }
 
@@ -67,13 +69,25 @@ TEST(EveryHold, GetsNoNodeFencedThatAnswersOrMayStillBeShuttingDown) {
   }
 }
 
-TEST(FailedMigration, IsHeldOnlyIfNoOtherNodeCouldBootTheGuest) {
-  EXPECT_TRUE(takes_hold({Result::failed, Reason::nowhere_else}));
-  EXPECT_TRUE(takes_hold({Result::failed, Reason::admin_unreadable}));
-  EXPECT_FALSE(takes_hold({Result::failed, Reason::migration_failed}));
+TEST(FailedMigration, IsHeldUnlessTheGuestIsGoneOrItsNodeStops) {
+  EXPECT_TRUE(takes_hold({Result::failed, Reason::migration_failed}));
+  EXPECT_TRUE(takes_hold({Result::failed, Reason::unsettled}));
   EXPECT_FALSE(takes_hold({Result::success, Reason::migrated_away}));
-  EXPECT_FALSE(takes_hold({Result::failed, Reason::nowhere_else, true, false}));
+  EXPECT_FALSE(takes_hold({Result::failed, Reason::nowhere}));
+  EXPECT_FALSE(takes_hold({Result::failed, Reason::migration_failed, true, false, true}));
+}
+
+TEST(FailedMigration, ThatMayRebootIsHeldOnlyIfNoOtherNodeCouldBootTheGuest) {
+  EXPECT_TRUE(takes_hold({Result::failed, Reason::nowhere_else, false}));
+  EXPECT_TRUE(takes_hold({Result::failed, Reason::admin_unreadable, false}));
+  EXPECT_FALSE(takes_hold({Result::failed, Reason::migration_failed, false}));
   EXPECT_FALSE(takes_hold({Result::failed, Reason::nowhere_else, false, true}));
+}
+
+TEST(HoldOfAGuestThatNoNodeTakes, OutlastsARetry) {
+  EXPECT_EQ(
+      judge_hold({.hold = Hold::retry, .purpose = HoldPurpose::retry, .outlook = Outlook::stops}),
+      HoldMove::done);
 }
 
 TEST(HoldOfAGuestThatWouldMove, EndsByItsKindAndPurpose) {
@@ -82,15 +96,24 @@ TEST(HoldOfAGuestThatWouldMove, EndsByItsKindAndPurpose) {
     HoldPurpose purpose;
     HoldMove move;
   };
-  for (const Case& c : {Case{Hold::retry, HoldPurpose::review, HoldMove::release},
+  for (const Case& c : {Case{Hold::retry, HoldPurpose::retry, HoldMove::release},
+                        Case{Hold::retry, HoldPurpose::check, HoldMove::done},
                         Case{Hold::retry, HoldPurpose::cancel, HoldMove::make_stay},
                         Case{Hold::retry, HoldPurpose::let_move, HoldMove::release},
-                        Case{Hold::stay, HoldPurpose::review, HoldMove::done},
+                        Case{Hold::stay, HoldPurpose::retry, HoldMove::done},
                         Case{Hold::stay, HoldPurpose::cancel, HoldMove::done},
                         Case{Hold::stay, HoldPurpose::let_move, HoldMove::release}}) {
-    EXPECT_EQ(judge_hold({.hold = c.hold, .purpose = c.purpose, .would_move = true}), c.move);
+    EXPECT_EQ(judge_hold({.hold = c.hold, .purpose = c.purpose, .outlook = Outlook::moves}),
+              c.move);
     EXPECT_EQ(judge_hold({.hold = c.hold, .purpose = c.purpose}), HoldMove::release);
   }
+}
+
+TEST(TwoCopies, AreDownOnlyIfOneHasCrashedAndTheOtherCannotBeTheGuest) {
+  EXPECT_EQ(seen_of_both(Seen::paused, Seen::dead), Seen::dead);
+  EXPECT_EQ(seen_of_both(Seen::dead, Seen::executing), Seen::unknown);
+  EXPECT_EQ(seen_of_both(Seen::dead, Seen::unknown), Seen::unknown);
+  EXPECT_EQ(seen_of_both(Seen::absent, Seen::paused), Seen::unknown);
 }
 
 }  // namespace

@@ -14,4 +14,6 @@ std::optional<Event> refusal_in_adoption(const Action& action) {
   return std::nullopt;
 }
 
+bool may_start_with_host(bool is_protected) { return !is_protected; }
+
 }  // namespace xvm::node

@@ -1,5 +1,5 @@
 // What may be done to a guest when Pacemaker did not ask for it: by an adoption, by `xvm shutdown`
-// and `xvm leave`, and by a monitor that finds it paused by its disk.
+// and `xvm leave`, by its host at boot, and by a monitor that finds it paused by its disk.
 //
 //   may_resume(Care::unmanaged) == false
 #pragma once
@@ -14,6 +14,10 @@ namespace xvm::node {
 // An adoption is a start that only takes what runs: the guest may have been stopped or moved since
 // it was found. Returns the answer to an action that it must not carry out.
 std::optional<Event> refusal_in_adoption(const Action& action);
+
+// By autostart, libvirt-guests or xendomains. A host that returns cannot know where a protected
+// guest runs now (R22).
+bool may_start_with_host(bool is_protected);
 
 // What Pacemaker says of a guest.
 enum class Care : std::uint8_t {
@@ -30,6 +34,16 @@ constexpr bool may_shut_down(Care care, bool host_goes_down) {
 
 // An administrator may be repairing the disk of an unmanaged guest.
 constexpr bool may_resume(Care care) { return care == Care::managed || care == Care::no_cluster; }
+
+// What an administrator accepts for a drain.
+struct Consent {
+  bool reboot = false;
+  bool stop = false;
+};
+
+constexpr bool may_drain(bool reboots_guest, bool stops_guest, Consent consent) {
+  return stops_guest ? consent.stop : !reboots_guest || consent.reboot;
+}
 
 // Pacemaker does not stop while it has a blocked guest on this node.
 struct BlockedView {

@@ -32,6 +32,14 @@ TEST(EveryCare, PermitsWhatTheTableSays) {
   }
 }
 
+TEST(Drain, RebootsAndStopsOnlyWithConsentToEach) {
+  EXPECT_TRUE(may_drain(false, false, {}));
+  EXPECT_FALSE(may_drain(true, false, {.stop = true}));
+  EXPECT_TRUE(may_drain(true, false, {.reboot = true}));
+  EXPECT_FALSE(may_drain(false, true, {.reboot = true}));
+  EXPECT_TRUE(may_drain(false, true, {.stop = true}));
+}
+
 TEST(EveryBlockedGuest, IsShutDownOnlyAfterAnotherTry) {
   for (unsigned n = 0; n < 16; ++n) {
     const std::bitset<4> is(n);

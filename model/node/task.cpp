@@ -38,11 +38,13 @@ Request verify(TaskRun& r) {
 // --- holds ---------------------------------------------------------------------------------------
 
 Request end_of_hold(TaskRun& r) {
-  const bool is_late = r.task == Task::cancel_migration && r.purpose == HoldPurpose::let_move;
-  return end_as(r, is_late ? TaskEnd::too_late : TaskEnd::done);
+  const bool lets_move = r.purpose == HoldPurpose::let_move;
+  if (r.task == Task::migrate && lets_move) return Request::await_idle;
+  return end_as(r,
+                r.task == Task::cancel_migration && lets_move ? TaskEnd::too_late : TaskEnd::done);
 }
 
-Request move_hold(TaskRun& r, bool would_move, Seen there) {
+Request move_hold(TaskRun& r, Outlook outlook, Seen there) {
   const ResourceStatus& s = r.status;
   switch (judge_hold({.hold = s.hold,
                       .purpose = r.purpose,
@@ -50,9 +52,10 @@ Request move_hold(TaskRun& r, bool would_move, Seen there) {
                       .is_quorate = s.is_quorate,
                       .is_busy = s.is_busy,
                       .has_traces = s.has_traces,
-                      .would_move = would_move,
+                      .is_disabled = s.is_disabled,
+                      .outlook = outlook,
                       .there = there,
-                      .is_overdue = r.is_overdue})) {
+                      .is_overdue = r.setting.is_overdue})) {
     case HoldMove::done: break;
     case HoldMove::wait: return await_cluster(r);
     // Each one aborts Pacemaker's transition.
@@ -65,18 +68,33 @@ Request move_hold(TaskRun& r, bool would_move, Seen there) {
   return end_of_hold(r);
 }
 
+// Pacemaker would choose the same target each time, so a drain goes round the other nodes.
+Request after_forecast(TaskRun& r, const Reply& forecast) {
+  const ResourceStatus& s = r.status;
+  Outlook outlook = forecast.moves ? Outlook::moves : Outlook::stays;
+  if (forecast.stops && s.is_drained) outlook = Outlook::stops;
+  const Request next = move_hold(r, outlook, Seen::unknown);
+  const bool may_divert = next == Request::release_hold && r.purpose == HoldPurpose::retry &&
+                          s.is_drained && s.constraint == Constraint::none && r.alternative == 0;
+  if (!may_divert || outlook != Outlook::moves) return next;
+  r.alternative = static_cast<std::uint8_t>(r.setting.attempt % (forecast.alternatives + 1));
+  return r.alternative == 0 ? next : Request::pin_alternative;
+}
+
 Request review_hold(TaskRun& r) {
   const ResourceStatus& s = r.status;
   // At once: after a pause, another migration may have failed.
   if (std::exchange(r.verifies, false)) {
     return is_ours(s.hold) ? pause_as(r, TaskEnd::busy) : end_of_hold(r);
   }
-  if (is_ours(s.hold) && !s.is_busy) {
-    const bool keeps_failing = s.has_traces && r.has_refreshed && !s.is_multiple_active;
+  // Active on two nodes, it has had another migration since its monitor failed.
+  if (r.purpose == HoldPurpose::recover && s.is_multiple_active) r.purpose = HoldPurpose::check;
+  if (is_ours(s.hold) && !s.is_busy && r.purpose != HoldPurpose::recover) {
+    const bool keeps_failing = s.has_traces && r.has_refreshed;
     if (s.place == Place::left || keeps_failing) return Request::observe_home;
     if (s.place == Place::member && !s.has_traces) return Request::forecast_managed;
   }
-  return move_hold(r, true, Seen::unknown);
+  return move_hold(r, Outlook::moves, Seen::unknown);
 }
 
 Request convert_hold(TaskRun& r) {
@@ -89,13 +107,16 @@ Request convert_hold(TaskRun& r) {
 
 Request move_constraint(TaskRun& r, bool would_go_back) {
   const ResourceStatus& s = r.status;
-  const ConstraintMove move = judge_constraint({.is_ours = s.constraint == Constraint::ours,
+  const ConstraintMove move = judge_constraint({.is_ours = is_ours(s.constraint),
                                                 .is_quorate = s.is_quorate,
-                                                .is_under_way = s.is_under_way,
+                                                .is_under_way = s.is_under_way || s.is_restarting,
                                                 .is_there = s.is_on_target,
                                                 .would_go_back = would_go_back});
   const bool has_just_written = std::exchange(r.verifies, false);
-  if (move == ConstraintMove::done) return end_as(r, TaskEnd::done);
+  if (move == ConstraintMove::done) {
+    const bool has_failed = r.task == Task::migrate && s.hold == Hold::retry;
+    return has_failed ? enter_hold(r, HoldPurpose::check) : end_as(r, TaskEnd::done);
+  }
   if (move == ConstraintMove::wait || has_just_written) return await_cluster(r);
   return move == ConstraintMove::keep ? Request::keep_constraint : Request::remove_constraint;
 }
@@ -106,12 +127,14 @@ Request review_constraint(TaskRun& r) {
   return has_arrived && !r.verifies ? Request::forecast_unconstrained : move_constraint(r, false);
 }
 
-Request begin_migration(TaskRun& r) {
+// Of `xvm migrate`, and of a restart on another node.
+Request begin_move(TaskRun& r) {
   const ResourceStatus& s = r.status;
-  if (!s.exists) return end_as(r, TaskEnd::no_resource);
-  switch (judge_migrate({.is_under_way = s.is_under_way,
+  const bool migrates = r.task == Task::migrate;
+  const bool is_held = is_ours(s.hold);
+  switch (judge_migrate({.is_under_way = s.is_under_way || (migrates && is_held && s.has_traces),
                          .is_there = s.is_on_target,
-                         .is_managed = s.is_managed,
+                         .is_managed = s.is_managed || is_held,
                          .target_is_member = s.target_is_member,
                          .target_takes_guests = s.target_takes_guests})) {
     case MigrateMove::wait: return pause_as(r, TaskEnd::busy);
@@ -121,7 +144,43 @@ Request begin_migration(TaskRun& r) {
     case MigrateMove::closed: return end_as(r, TaskEnd::target_closed);
     case MigrateMove::constrain: break;
   }
-  return Request::add_constraint;
+  return migrates ? Request::add_constraint : Request::mark_restart;
+}
+
+// --- restarts ------------------------------------------------------------------------------------
+
+Request begin_restart(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  if (s.is_restarting) return enter(r, Stage::restart);
+  if (s.is_disabled) return end_as(r, TaskEnd::disabled);
+  if (!s.is_quorate) return end_as(r, TaskEnd::no_quorum);
+  if (r.setting.has_target) return begin_move(r);
+  if (!s.is_managed && !is_ours(s.hold)) return end_as(r, TaskEnd::unmanaged);
+  return s.is_under_way ? pause_as(r, TaskEnd::busy) : Request::mark_restart;
+}
+
+// A stopped guest has no stickiness.
+Request place_restart(TaskRun& r) {
+  r.stage = Stage::restart;
+  if (r.setting.has_target) return Request::add_constraint;
+  return r.status.is_drained ? Request::read_status : Request::pin_here;
+}
+
+Request continue_restart(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  const bool has_just_written = std::exchange(r.verifies, false);
+  if (!s.is_restarting) {
+    return r.task == Task::restart ? Request::await_idle : end_as(r, TaskEnd::done);
+  }
+  const bool is_off = s.place == Place::nowhere && !s.is_busy && s.is_quorate;
+  return is_off && !has_just_written ? Request::unmark_restart : await_cluster(r);
+}
+
+// Only while it runs nowhere: a refresh also erases what Pacemaker knows of a migration.
+Request retry_start(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  const bool is_given_up = s.place == Place::nowhere && s.is_managed && !s.is_under_way;
+  return is_given_up && s.is_quorate ? Request::refresh : end_as(r, TaskEnd::busy);
 }
 
 // --- replies -------------------------------------------------------------------------------------
@@ -129,7 +188,11 @@ Request begin_migration(TaskRun& r) {
 Request after_status(TaskRun& r) {
   if (r.stage == Stage::hold) return review_hold(r);
   if (r.stage == Stage::constraint) return review_constraint(r);
-  return r.task == Task::migrate ? begin_migration(r) : convert_hold(r);
+  if (r.stage == Stage::restart) return continue_restart(r);
+  if (r.task == Task::convert_hold) return convert_hold(r);
+  if (!r.status.exists) return end_as(r, TaskEnd::no_resource);
+  if (r.task == Task::retry_start) return retry_start(r);
+  return r.task == Task::migrate ? begin_move(r) : begin_restart(r);
 }
 
 // Until a task has changed something, a failure ends it. From then on it keeps trying.
@@ -137,11 +200,13 @@ Request after_failure(TaskRun& r) {
   switch (r.request) {
     case Request::pause: return Request::none;
     case Request::forecast_managed:
-    case Request::observe_home: return move_hold(r, true, Seen::unknown);
+    case Request::observe_home: return move_hold(r, Outlook::moves, Seen::unknown);
     case Request::forecast_unconstrained: return move_constraint(r, false);
     // It also returns when the guest becomes unmanaged in mid-migration.
     case Request::await_idle: return enter(r, Stage::constraint);
     case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
+    case Request::pin_here:
+    case Request::pin_alternative: return Request::read_status;
     default: break;
   }
   r.verifies = false;
@@ -152,27 +217,39 @@ Request after_success(TaskRun& r, const Reply& reply) {
   switch (r.request) {
     case Request::pause: return Request::read_status;
     case Request::read_status: r.status = reply.status; return after_status(r);
-    case Request::forecast_managed: return move_hold(r, reply.moves, Seen::unknown);
-    case Request::observe_home: return move_hold(r, true, reply.seen);
+    case Request::forecast_managed: return after_forecast(r, reply);
+    case Request::observe_home: return move_hold(r, Outlook::moves, reply.seen);
     case Request::forecast_unconstrained: return move_constraint(r, reply.moves);
-    case Request::add_constraint: return Request::await_idle;
+    case Request::add_constraint:
+      if (r.stage == Stage::restart) return Request::read_status;
+      return r.leaves_hold() ? enter_hold(r, HoldPurpose::let_move) : Request::await_idle;
+    case Request::pin_here:
+    case Request::pin_alternative: return Request::read_status;
+    case Request::mark_restart: return place_restart(r);
     case Request::await_idle: return enter(r, Stage::constraint);
     // Pacemaker restarts a guest whose migrate_to fails, unless it is unmanaged.
     case Request::take_hold: return Request::abort_migration;
     case Request::abort_migration:
-      return reply.moves ? enter_hold(r, HoldPurpose::let_move) : Request::clear_constraint;
+      if (reply.moves) return enter_hold(r, HoldPurpose::let_move);
+      if (r.task == Task::yield_migration) return enter_hold(r, HoldPurpose::check);
+      return Request::clear_constraint;
     case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
-    case Request::refresh: r.has_refreshed = true; return pause_as(r, TaskEnd::not_probed);
+    case Request::refresh:
+      if (r.task == Task::retry_start) break;
+      r.has_refreshed = true;
+      return pause_as(r, TaskEnd::not_probed);
     case Request::forget_node:
     case Request::keep_hold: return pause_as(r, TaskEnd::busy);
     case Request::convert_hold:
     case Request::release_hold:
+    case Request::unmark_restart:
     case Request::keep_constraint:
     case Request::remove_constraint: return verify(r);
     case Request::clear_fail_count:
     case Request::adopt:
     case Request::reconcile:
     case Request::write_utilization:
+    case Request::pin_migrations:
     case Request::none: break;
   }
   return end_as(r, TaskEnd::done);
@@ -182,8 +259,13 @@ Request first_request(TaskRun& r) {
   switch (r.task) {
     case Task::none: break;
     case Task::convert_hold:
+    case Task::retry_start:
+    case Task::restart:
     case Task::migrate: return Request::read_status;
-    case Task::review_hold: return enter_hold(r, HoldPurpose::review);
+    case Task::check_hold: return enter_hold(r, HoldPurpose::check);
+    case Task::retry_migration: return enter_hold(r, HoldPurpose::retry);
+    case Task::recover: return enter_hold(r, HoldPurpose::recover);
+    case Task::finish_restart: return enter(r, Stage::restart);
     case Task::rescue: return enter_hold(r, HoldPurpose::rescue);
     case Task::release_hold: return enter_hold(r, HoldPurpose::let_move);
     case Task::review_constraint: return enter(r, Stage::constraint);
@@ -191,21 +273,32 @@ Request first_request(TaskRun& r) {
     case Task::allow_start: return Request::clear_fail_count;
     case Task::write_utilization: return Request::write_utilization;
     case Task::reconcile: return Request::reconcile;
+    case Task::yield_migration:
     case Task::cancel_migration: return Request::take_hold;
   }
   return Request::none;
 }
 
+// Pacemaker then plans anew, and reboots a guest whose migration is half done if it chooses another
+// node for it.
+bool aborts_transition(Request request) { return request >= Request::take_hold; }
+
 }  // namespace
 
-TaskRun begin_task(Task task, bool is_overdue) {
-  TaskRun run{.task = task, .is_overdue = is_overdue};
+TaskRun begin_task(Task task, TaskSetting setting) {
+  TaskRun run{.task = task, .setting = setting};
   run.request = first_request(run);
   return run;
 }
 
 void step_task(TaskRun& run, const Reply& reply) {
+  if (run.request == Request::pin_migrations) {
+    run.request = std::exchange(run.then, Request::none);
+    return;
+  }
+  const bool must_pin = aborts_transition(run.request);
   run.request = reply.ok ? after_success(run, reply) : after_failure(run);
+  if (must_pin) run.then = std::exchange(run.request, Request::pin_migrations);
 }
 
 }  // namespace xvm::node

@@ -3,7 +3,7 @@
 // on the simulated one. Several tasks may work on a guest at once, and each may be killed at any
 // moment: a write takes effect only if the configuration is still the one that was read.
 //
-//   TaskRun run = begin_task(Task::review_hold);
+//   TaskRun run = begin_task(Task::check_hold);
 //   while (run.request != Request::none) step_task(run, execute(run.request));
 #pragma once
 
@@ -18,16 +18,22 @@ enum class Task : std::uint8_t {
   none,
   // Of the service.
   convert_hold,  // one that an earlier version noted in this node's state directory
-  review_hold,
-  rescue,  // a held guest that is on no member
+  check_hold,
+  retry_migration,
+  recover,          // a held guest that has failed
+  rescue,           // a held guest that is on no member
+  yield_migration,  // it keeps the recovery of another guest waiting
+  finish_restart,
   review_constraint,
   adopt,
-  allow_start,
+  allow_start,  // on this node
+  retry_start,  // on all nodes, of a guest that runs nowhere
   write_utilization,
   reconcile,
   // Of commands.
   migrate,
   cancel_migration,
+  restart,
   release_hold,  // before Pacemaker stops on this node
 };
 
@@ -35,30 +41,44 @@ enum class Request : std::uint8_t {
   none,  // the task has ended
   pause,
   read_status,
-  forecast_managed,        // would it move without the hold?
+  forecast_managed,        // what would become of it without the hold?
   forecast_unconstrained,  // would it go back without the constraint?
-  observe_home,            // the hypervisor where Pacemaker takes it for active
+  observe_home,            // the hypervisors where Pacemaker takes it for active
   await_idle,
-  take_hold,
-  refresh,
-  forget_node,  // the guest's history on the offline node
-  add_constraint,
-  clear_constraint,  // whoever set it, if it names the migration's target
   abort_migration,
-  clear_fail_count,
   adopt,
   reconcile,
   write_utilization,
+  pin_migrations,  // every managed guest that migrates now, to its target
+  // From here on they change the CIB.
+  take_hold,
+  refresh,
+  forget_node,  // the guest's history on the offline node
+  clear_fail_count,
+  add_constraint,
+  clear_constraint,  // whoever set it, if it names the migration's target
+  pin_here,          // a pin is a temporary constraint, and replaces none
+  pin_alternative,
+  mark_restart,  // a target-role of ours
   // Only while the configuration and the members are those of the last read_status.
   convert_hold,
   keep_hold,
   release_hold,
+  unmark_restart,
   // Only while nothing at all has changed since.
   keep_constraint,
   remove_constraint,
 };
 
-enum class Constraint : std::uint8_t { none, ours, foreign };  // cli-prefer
+// cli-prefer
+enum class Constraint : std::uint8_t {
+  none,
+  ours,       // of `xvm migrate`
+  temporary,  // ours too, and removed even if the guest then moves
+  foreign,
+};
+
+constexpr bool is_ours(Constraint c) { return c == Constraint::ours || c == Constraint::temporary; }
 
 // One guest in one version of the CIB, and what the scheduler makes of that. The target is that of
 // `xvm migrate`; otherwise the node of the constraint.
@@ -73,7 +93,10 @@ struct ResourceStatus {
   bool is_under_way = false;  // ... or an action is planned, or a migration is half done
   bool has_traces = false;    // of a failure or a migration, in Pacemaker's history
   bool is_multiple_active = false;
-  bool is_on_target = false;  // and nowhere else
+  bool is_disabled = false;    // also by our mark
+  bool is_restarting = false;  // it has that mark
+  bool is_drained = false;     // its node is in standby, or an administrator banned it there
+  bool is_on_target = false;   // and nowhere else
   bool target_is_member = true;
   bool target_takes_guests = true;
 
@@ -84,7 +107,11 @@ struct Reply {
   bool ok = true;  // of a pause: the task has time left
   ResourceStatus status{};
   bool moves = false;  // the answer of a forecast; of an abort: the guest has arrived already
+  bool stops = false;  // ... and no node would take it
+  std::uint8_t alternatives = 0;  // other nodes than the forecast one that could
   Seen seen = Seen::unknown;
+
+  friend constexpr bool operator==(const Reply&, const Reply&) = default;
 };
 
 enum class TaskEnd : std::uint8_t {
@@ -98,33 +125,49 @@ enum class TaskEnd : std::uint8_t {
   no_resource,
   already_there,
   unmanaged,
+  disabled,
   target_offline,
   target_closed,
   too_late,
 };
 
-enum class Stage : std::uint8_t { beginning, hold, constraint };
+enum class Stage : std::uint8_t { beginning, hold, restart, constraint };
+
+struct TaskSetting {
+  bool is_overdue = false;   // see HoldView
+  std::uint8_t attempt = 0;  // of retry_migration, from 1
+  bool has_target = false;   // of restart: the guest is to boot there
+
+  friend constexpr bool operator==(const TaskSetting&, const TaskSetting&) = default;
+};
 
 struct TaskRun {
   Task task = Task::none;
+  TaskSetting setting{};
   Request request = Request::none;
-  TaskEnd end = TaskEnd::done;  // until then: how it would end now
+  Request then = Request::none;  // after pin_migrations
+  TaskEnd end = TaskEnd::done;   // until then: how it would end now
   Stage stage = Stage::beginning;
-  HoldPurpose purpose = HoldPurpose::review;
-  ResourceStatus status{};  // as it was read last
-  bool is_overdue = false;  // see HoldView
+  HoldPurpose purpose = HoldPurpose::check;
+  ResourceStatus status{};       // as it was read last
+  std::uint8_t alternative = 0;  // which of Reply::alternatives is tried, from 1
   bool has_refreshed = false;
   bool verifies = false;  // this reading follows a write at once
 
+  // A cancellation's is to stay from its first moment: if the service ended it beside a slow
+  // command, the migration would begin again, and lose its constraint in mid-copy.
+  constexpr Hold hold_to_take() const {
+    return task == Task::cancel_migration ? Hold::stay : Hold::retry;
+  }
   // Our hold, or a constraint that keeps the guest on its target.
   constexpr bool leaves_hold() const { return is_ours(status.hold); }
   constexpr bool leaves_constraint() const {
-    return status.constraint != Constraint::none && status.is_on_target;
+    return status.constraint == Constraint::foreign && status.is_on_target;
   }
   friend constexpr bool operator==(const TaskRun&, const TaskRun&) = default;
 };
 
-TaskRun begin_task(Task task, bool is_overdue = false);
+TaskRun begin_task(Task task, TaskSetting setting = {});
 
 // Takes the reply to run.request, and sets the next one.
 void step_task(TaskRun& run, const Reply& reply);

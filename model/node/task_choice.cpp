@@ -3,42 +3,95 @@
 #include "model/definitions/ruling.hpp"
 #include "model/storage/hindrance.hpp"
 
+#include <utility>
+
 namespace xvm::node {
 namespace {
 
-constexpr std::int64_t first_review_s = 60;
+constexpr std::int64_t check_every_s = 60;
+constexpr std::int64_t first_retry_s = 60;
+constexpr std::int64_t longest_pause_s = 900;
+constexpr std::int64_t longest_wait_for_migration_s = 20;
 
 // It may be over by now, and nobody has to mend anything on this node first.
 bool may_pass(Reason reason) {
   return reason == Reason::admin_unreadable || reason == Reason::admin_unwritable ||
          reason == Reason::export_failed || reason == Reason::peer_not_proven ||
          reason == Reason::self_unknown || reason == Reason::method_running ||
-         definitions::is_veto(reason) || storage::is_hindrance(reason);
+         reason == Reason::managed_save || reason == Reason::online_elsewhere ||
+         reason == Reason::overlap || reason == Reason::unsettled || definitions::is_veto(reason) ||
+         storage::is_hindrance(reason);
 }
 
-// While the guest is on a member, only that node acts, and not at once: a command may be at work.
-bool hold_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
-  if (!v.is_here) m.hold = {};
-  // After a failed migration Pacemaker lists the guest on the target too, also when its node died.
-  if (v.members < m.members) m.hold = {.next_s = now_s};
-  if (!v.is_pending) m.members = v.members;
-  if (!is_ours(v.hold) || v.is_pending) m.hold.next_s = 0;
-  return is_ours(v.hold) && v.is_here && !v.is_pending && m.hold.is_due(now_s, first_review_s, 900);
+// After a failed migration Pacemaker lists the guest on the target too, also when its node died.
+std::uint64_t circumstances_of(const GuestView& v) {
+  std::uint64_t all = v.nodes * 64 + v.members;
+  for (const bool is : {v.is_failed, v.is_disabled, v.is_in_standby, v.has_constraint}) {
+    all = 2 * all + (is ? 1 : 0);
+  }
+  return all;
 }
 
-bool start_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
-  if (!v.local.start_failed) m.start = {};
-  const bool is_wanted =
-      v.is_banned_here && v.is_managed && !v.is_pending && v.local.failure_may_pass;
-  if (!is_wanted) m.start.next_s = 0;
-  return is_wanted && m.start.is_due(now_s, 10, 60);
+// Each other node gets its turn at once; after that the pauses double.
+bool retry_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
+  const bool has_untried_node = m.attempts + 2U < v.members;
+  if (has_untried_node && m.retry.next_s == 0) m.retry.next_s = now_s + 5;
+  if (!v.is_calm || !m.retry.is_due(now_s, first_retry_s, longest_pause_s)) return false;
+  m.attempts = static_cast<std::uint8_t>(m.attempts == 255 ? 128 : m.attempts + 1);
+  return true;
+}
+
+// While the guest is on a member, only that node acts.
+Task task_of_hold(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
+  if (v.is_elsewhere && !v.is_here) {
+    m.retry = {};
+    m.attempts = 0;
+  }
+  if (!is_ours(v.hold)) m.check_s = m.retry.next_s = 0;
+  if (!is_ours(v.hold) || !v.is_here || v.is_pending) return Task::none;
+  if (v.is_failed && v.local.is_ill && !v.is_elsewhere) return Task::recover;
+  const bool has_changed =
+      std::exchange(m.circumstances, circumstances_of(v)) != circumstances_of(v);
+  if (has_changed || now_s >= m.check_s) {
+    m.check_s = now_s + check_every_s;
+    return Task::check_hold;
+  }
+  return v.hold == Hold::retry && retry_is_due(v, m, now_s) ? Task::retry_migration : Task::none;
+}
+
+// Pacemaker recovers nothing while an action runs. Once: what waits may never be recovered.
+bool must_yield(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
+  if (!v.others_wait) m.has_yielded = false;
+  if (!v.others_wait || !v.local.is_sending || !v.is_managed || m.has_yielded) {
+    m.yield_s = 0;
+    return false;
+  }
+  if (m.yield_s == 0) m.yield_s = now_s + longest_wait_for_migration_s;
+  m.has_yielded = now_s >= m.yield_s;
+  return m.has_yielded;
+}
+
+// No guest is given up, and what was no fault of this node does not count against it.
+Task task_of_failures(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
+  const bool is_excused = (v.is_banned_here && v.local.failure_may_pass) ||
+                          (v.has_failed_here && v.local.is_blameless() && !v.is_failed);
+  const bool is_given_up = v.is_banned_here && v.place == Place::nowhere && !v.is_disabled;
+  if ((!is_excused && !is_given_up) || !v.is_managed || v.is_pending) {
+    m.start.next_s = 0;
+    if (!v.has_failed_here && now_s - m.allowed_s > longest_pause_s) m.start = {};
+    return Task::none;
+  }
+  if (!m.start.is_due(now_s, 10, is_excused ? 60 : longest_pause_s)) return Task::none;
+  m.allowed_s = now_s;
+  // Its probes find a guest that a person has started meanwhile, which then stays where it is.
+  return is_given_up ? Task::retry_start : Task::allow_start;
 }
 
 // A sweep leaves alone what it cannot judge, so it is repeated where something may be left. The
 // hourly one finds out what this node lacks for the guest.
 bool sweep_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   // Pacemaker stops no leftover copy of a held guest, and the hold does not end beside one.
-  const bool hold_lasts = is_ours(v.hold) && m.hold.pause_s > first_review_s;
+  const bool hold_lasts = is_ours(v.hold) && v.is_failed;
   if (!v.is_elsewhere || (v.is_here && !hold_lasts) || v.is_blocked) return false;
   if (m.sweeps >= (v.local.was_here ? 3 : 1) && now_s < m.sweep_s) return false;
   m.sweeps = std::min(m.sweeps + 1, 3);
@@ -52,12 +105,32 @@ void LocalHistory::note(Method method, Result result, Reason reason) {
   const bool went_well = result == Result::success || result == Result::degraded;
   is_known = true;
   was_here |= method == Method::start || method == Method::take_over || method == Method::stop;
-  if (method == Method::probe) was_seen = went_well;
+  if (method == Method::probe) {
+    was_seen = went_well;
+    is_ill = result == Result::unhealthy || result == Result::plugin;
+    was_brought_back = was_brought_back && went_well;
+    was_taken_away = reason == Reason::absent_here || reason == Reason::migrated_away ||
+                     reason == Reason::managed_save;
+  }
+  if (method == Method::start || method == Method::take_over || method == Method::stop)
+    is_ill = false;
   if (method == Method::take_over) has_arrived = went_well;
   if (method != Method::start) return;
   was_started = went_well;
   start_failed = result == Result::failed;
   failure_may_pass = start_failed && may_pass(reason);
+  was_brought_back = went_well && reason != Reason::started;
+}
+
+void GuestMemory::note_end(const TaskRun& run, std::int64_t now_s) {
+  const bool is_done = run.end == TaskEnd::done;
+  if (run.task == Task::reconcile && !is_done) sweep_s = now_s + 60;
+  if (run.task != Task::check_hold) return;
+  if (!is_done) check_s = now_s + look_every_s;
+  if (is_done && !run.leaves_hold()) {
+    retry = {};
+    attempts = 0;
+  }
 }
 
 Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
@@ -66,9 +139,11 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (v.place != Place::left) m.left_s = 0;
   if (v.place == Place::left && m.left_s == 0) m.left_s = now_s;
   if (is_ours(v.hold) && v.place != Place::member) return Task::rescue;
-  if (hold_is_due(v, m, now_s)) return Task::review_hold;
-  if (start_is_due(v, m, now_s)) return Task::allow_start;
+  if (must_yield(v, m, now_s)) return Task::yield_migration;
+  if (const Task task = task_of_hold(v, m, now_s); task != Task::none) return task;
+  if (const Task task = task_of_failures(v, m, now_s); task != Task::none) return task;
   if (v.is_pending) return Task::none;
+  if (v.is_restarting && v.place == Place::nowhere) return Task::finish_restart;
   if (v.local.has_hold_note) return Task::convert_hold;
   const bool is_ours_alone = v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked;
   if (!v.local.was_found()) m.adopt_pause_s = 0;
@@ -78,7 +153,9 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
     m.adopt_s = now_s + m.adopt_pause_s;
     return Task::adopt;
   }
-  if (v.has_constraint) return Task::review_constraint;
+  if (v.has_constraint && !v.is_restarting && (v.is_calm || is_ours(v.hold))) {
+    return Task::review_constraint;
+  }
   if (!v.is_calm) return Task::none;
   if (v.local.has_utilization_note && v.is_here) return Task::write_utilization;
   return sweep_is_due(v, m, now_s) ? Task::reconcile : Task::none;

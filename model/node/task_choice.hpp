@@ -18,14 +18,22 @@ struct LocalHistory {
 
   // It runs here, and no start or migration of ours brought it.
   constexpr bool was_found() const { return was_seen && !was_started && !has_arrived; }
+  // The last failure here was a person's doing.
+  constexpr bool is_blameless() const {
+    return !start_failed && (was_taken_away || was_brought_back);
+  }
   constexpr bool needs_attention() const {
-    return was_found() || failure_may_pass || has_hold_note || has_utilization_note;
+    return was_found() || failure_may_pass || is_sending || has_hold_note || has_utilization_note;
   }
 
-  bool is_known = false;  // some method has ended here
-  bool was_here = false;  // so its definition may have stayed behind
-  bool was_seen = false;  // by the last monitor
+  bool is_known = false;        // some method has ended here
+  bool was_here = false;        // so its definition may have stayed behind
+  bool was_seen = false;        // by the last monitor
+  bool is_ill = false;          // ... which found it failed
+  bool was_taken_away = false;  // ... or gone: a person has migrated or saved it
+  bool is_sending = false;      // migrate_to runs here now
   bool was_started = false;
+  bool was_brought_back = false;  // that start found it running somewhere
   bool has_arrived = false;
   bool start_failed = false;
   bool failure_may_pass = false;  // something that the start needs was away
@@ -45,7 +53,13 @@ struct GuestView {
   bool is_managed = true;
   bool is_blocked = false;
   bool is_pending = false;
-  bool is_banned_here = false;
+  bool is_failed = false;
+  bool is_disabled = false;
+  bool is_restarting = false;    // it is disabled by our mark
+  bool is_in_standby = false;    // this node
+  bool has_failed_here = false;  // it has a fail count
+  bool is_banned_here = false;   // ... that has reached the threshold
+  bool others_wait = false;      // another guest is to be recovered, or a node to be fenced
   Hold hold = Hold::none;
   bool has_constraint = false;
   LocalHistory local{};
@@ -72,23 +86,25 @@ struct Backoff {
 
 // Losing it costs time, never a guest.
 struct GuestMemory {
-  Backoff hold{};
+  Backoff retry{};
+  std::uint8_t attempts = 0;        // to migrate from this node
+  std::uint64_t circumstances = 0;  // in which the hold was last checked
+  std::int64_t check_s = 0;         // when that is due in the same ones
+  std::int64_t yield_s = 0;         // when its migration gives way; 0: nobody waits
+  bool has_yielded = false;
   Backoff start{};
-  std::size_t members = 0;   // when the hold was last judged
-  std::int64_t adopt_s = 0;  // not before
+  std::int64_t allowed_s = 0;  // when a start last was
+  std::int64_t adopt_s = 0;    // not before
   std::int64_t adopt_pause_s = 0;
   std::uint64_t nodes = 0;
   int sweeps = 0;  // since it came to these nodes
   std::int64_t sweep_s = 0;
   std::int64_t left_s = 0;  // since when it is on a node that left; 0: it is not
 
-  // Until the next hourly one, a sweep that failed is repeated each minute.
-  constexpr void note_end(const TaskRun& run, std::int64_t now_s) {
-    if (run.task == Task::reconcile && run.end == TaskEnd::failed) sweep_s = now_s + 60;
-  }
+  void note_end(const TaskRun& run, std::int64_t now_s);
   // ha-xvm-guests.service has 320 s.
-  constexpr bool is_overdue(std::int64_t now_s) const {
-    return left_s != 0 && now_s - left_s >= 360;
+  constexpr TaskSetting task_setting(std::int64_t now_s) const {
+    return {.is_overdue = left_s != 0 && now_s - left_s >= 360, .attempt = attempts};
   }
   friend constexpr bool operator==(const GuestMemory&, const GuestMemory&) = default;
 };
@@ -96,14 +112,18 @@ struct GuestMemory {
 // `now_s` is above 0.
 Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s);
 
-// How often the service asks Pacemaker: while something waits, and otherwise.
+// How often the service asks Pacemaker: while a guest is held, while something else waits, and
+// otherwise.
+inline constexpr std::int64_t alert_look_every_s = 2;
 inline constexpr std::int64_t look_every_s = 10;
 inline constexpr std::int64_t idle_look_every_s = 60;
 
 // The service's timeout for a task. What is left to do then is taken up by a later look.
 constexpr std::int64_t timeout_s(Task task) {
   if (task == Task::adopt || task == Task::reconcile) return 120;
-  return task == Task::review_hold || task == Task::rescue ? 30 : 0;
+  const bool waits = task == Task::check_hold || task == Task::retry_migration ||
+                     task == Task::rescue || task == Task::yield_migration;
+  return waits ? 30 : 0;
 }
 
 }  // namespace xvm::node

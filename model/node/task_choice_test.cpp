@@ -53,28 +53,57 @@ TEST_F(TaskChoice, SweepThatFailedIsRepeatedAfterAMinute) {
 TEST_F(TaskChoice, HeldGuestMayTryToLeaveEverLater) {
   runs_here();
   view.hold = Hold::retry;
-  EXPECT_THAT(times_of(Task::review_hold, 2'800), ElementsAre(60, 181, 422, 903, 1'804, 2'705));
+  const std::vector<std::int64_t> times = times_of(Task::retry_migration, 3'000);
+  std::vector<std::int64_t> minutes;
+  for (std::size_t i = 0; i < times.size(); ++i) {
+    minutes.push_back((times[i] - (i == 0 ? 0 : times[i - 1])) / 60);
+  }
+  EXPECT_THAT(minutes, ElementsAre(1, 2, 4, 8, 15, 15));
+}
+
+TEST_F(TaskChoice, EachOtherNodeIsTriedAtOnce) {
+  runs_here();
+  view.hold = Hold::retry;
+  view.members = 4;
+  EXPECT_THAT(times_of(Task::retry_migration, 59), ElementsAre(6, 12));
+}
+
+TEST_F(TaskChoice, HeldGuestThatHasFailedIsRecoveredAtOnce) {
+  runs_here();
+  view.hold = Hold::stay;
+  view.is_failed = true;
+  EXPECT_THAT(times_of(Task::recover, 100), IsEmpty()) << "only its migration has";
+  view.local.note(Method::probe, Result::unhealthy, Reason::guest_crashed);
+  EXPECT_THAT(times_of(Task::recover, 0), ElementsAre(0));
+}
+
+TEST_F(TaskChoice, MigrationGivesWayOnceToARecovery) {
+  runs_here();
+  view.local.is_sending = true;
+  EXPECT_THAT(times_of(Task::yield_migration, 100), IsEmpty());
+  view.others_wait = true;
+  EXPECT_THAT(times_of(Task::yield_migration, 100), ElementsAre(20));
 }
 
 TEST_F(TaskChoice, HoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
   runs_elsewhere();
   view.hold = Hold::stay;
-  EXPECT_THAT(times_of(Task::review_hold, 1'000), IsEmpty());
+  EXPECT_THAT(times_of(Task::check_hold, 1'000), IsEmpty());
   for (const Place place : {Place::lost, Place::nowhere, Place::left}) {
     view.place = place;
     EXPECT_THAT(times_of(Task::rescue, 0), ElementsAre(0));
   }
-  EXPECT_FALSE(memory.is_overdue(now_s + 359));
-  EXPECT_TRUE(memory.is_overdue(now_s + 360));
+  EXPECT_FALSE(memory.task_setting(now_s + 359).is_overdue);
+  EXPECT_TRUE(memory.task_setting(now_s + 360).is_overdue);
 }
 
 TEST_F(TaskChoice, HoldIsReviewedAtOnceWhenANodeIsLost) {
   runs_here();
   view.hold = Hold::retry;
   view.members = 2;
-  EXPECT_THAT(times_of(Task::review_hold, 500), ElementsAre(60, 181, 422));
+  EXPECT_THAT(times_of(Task::check_hold, 130), ElementsAre(0, 60, 120));
   view.members = 1;
-  EXPECT_THAT(times_of(Task::review_hold, 100), ElementsAre(0, 61));
+  EXPECT_THAT(times_of(Task::check_hold, 100), ElementsAre(0, 60));
 }
 
 TEST_F(TaskChoice, HeldGuestThatStaysActiveOnTwoNodesIsSwept) {
@@ -82,7 +111,8 @@ TEST_F(TaskChoice, HeldGuestThatStaysActiveOnTwoNodesIsSwept) {
   view.is_elsewhere = true;
   EXPECT_THAT(times_of(Task::reconcile, 100), IsEmpty());
   view.hold = Hold::retry;
-  EXPECT_THAT(times_of(Task::reconcile, 100), ElementsAre(61));
+  view.is_failed = true;
+  EXPECT_THAT(times_of(Task::reconcile, 100), ElementsAre(1));
 }
 
 TEST_F(TaskChoice, FoundGuestIsAdoptedUntilThatWorks) {
@@ -92,21 +122,45 @@ TEST_F(TaskChoice, FoundGuestIsAdoptedUntilThatWorks) {
 }
 
 TEST_F(TaskChoice, StartIsAllowedEverLaterIfItsFailureMayPass) {
-  view = {.is_banned_here = true};
+  runs_elsewhere();
+  view.is_banned_here = true;
   view.local.note(Method::start, Result::failed, Reason::no_definition);
   EXPECT_THAT(times_of(Task::allow_start, 300), IsEmpty());
   view.local.note(Method::start, Result::failed, Reason::admin_unreadable);
   EXPECT_THAT(times_of(Task::allow_start, 300), ElementsAre(10, 31, 72, 133, 194, 255));
 }
 
+TEST_F(TaskChoice, GuestThatNoNodeTakesAnyMoreIsTriedEverLater) {
+  view = {.has_failed_here = true, .is_banned_here = true};
+  EXPECT_THAT(times_of(Task::retry_start, 400), ElementsAre(10, 31, 72, 153, 314));
+  view.is_disabled = true;
+  EXPECT_THAT(times_of(Task::retry_start, 2'000), IsEmpty());
+}
+
+TEST_F(TaskChoice, MigrationByHandDoesNotCountAgainstTheNode) {
+  runs_elsewhere();
+  view.has_failed_here = true;
+  view.local.note(Method::probe, Result::unhealthy, Reason::guest_crashed);
+  EXPECT_THAT(times_of(Task::allow_start, 100), IsEmpty());
+  view.local.note(Method::probe, Result::not_running, Reason::migrated_away);
+  EXPECT_THAT(times_of(Task::allow_start, 20), ElementsAre(10));
+}
+
 bool is_permitted(Task task, const GuestView& v) {
   switch (task) {
     case Task::none: return true;
+    // Those of commands, and those whose causes these views lack.
     case Task::migrate:
     case Task::cancel_migration:
-    case Task::release_hold: return false;
+    case Task::restart:
+    case Task::release_hold:
+    case Task::recover:
+    case Task::yield_migration:
+    case Task::finish_restart: return false;
+    case Task::retry_start: return v.is_banned_here && v.is_managed && v.place == Place::nowhere;
+    case Task::retry_migration: return v.hold == Hold::retry && v.is_here && !v.is_pending;
     case Task::convert_hold: return v.local.has_hold_note && !v.is_pending;
-    case Task::review_hold: return is_ours(v.hold) && v.is_here && !v.is_pending;
+    case Task::check_hold: return is_ours(v.hold) && v.is_here && !v.is_pending;
     case Task::rescue: return is_ours(v.hold) && v.place != Place::member;
     case Task::review_constraint: return v.has_constraint && !v.is_pending;
     case Task::adopt:

@@ -24,36 +24,59 @@ std::vector<Request> requests_of(TaskRun& run, const std::vector<Reply>& replies
 TEST(HoldReview, RefreshesOnceAndThenReleases) {
   const Reply failed{.status = {.hold = Hold::retry, .has_traces = true}};
   const Reply probed{.status = {.hold = Hold::retry}};
-  TaskRun run = begin_task(Task::review_hold);
+  TaskRun run = begin_task(Task::check_hold);
   using enum Request;
-  EXPECT_THAT(requests_of(run, {failed, {}, {}, failed, {}, {}, probed, {}, {}, {}}),
-              ElementsAre(read_status, refresh, pause, read_status, observe_home, pause,
-                          read_status, forecast_managed, release_hold, read_status, none));
+  EXPECT_THAT(
+      requests_of(run, {failed, {}, {}, {}, failed, {}, {}, probed, {}, {}, {}, {}}),
+      ElementsAre(read_status, refresh, pin_migrations, pause, read_status, observe_home, pause,
+                  read_status, forecast_managed, release_hold, pin_migrations, read_status, none));
   EXPECT_EQ(run.end, TaskEnd::done);
   EXPECT_FALSE(run.leaves_hold());
 }
 
 TEST(HoldReview, ReleasesAGuestThatHasCrashed) {
   const Reply failed{.status = {.hold = Hold::stay, .has_traces = true}};
-  TaskRun run = begin_task(Task::review_hold);
+  TaskRun run = begin_task(Task::check_hold);
   using enum Request;
-  EXPECT_THAT(requests_of(run, {failed, {}, {}, failed, {.seen = Seen::dead}}),
-              ElementsAre(read_status, refresh, pause, read_status, observe_home, release_hold));
+  EXPECT_THAT(requests_of(run, {failed, {}, {}, {}, failed, {.seen = Seen::dead}}),
+              ElementsAre(read_status, refresh, pin_migrations, pause, read_status, observe_home,
+                          release_hold));
 }
 
 TEST(Cancellation, HoldsBeforeItAbortsAndLeavesTheConstraintOfAGuestThatHasArrived) {
   TaskRun run = begin_task(Task::cancel_migration);
   using enum Request;
-  EXPECT_THAT(requests_of(run, {{}, {.moves = true}, {}}),
-              ElementsAre(take_hold, abort_migration, read_status, none));
+  EXPECT_THAT(requests_of(run, {{}, {}, {.moves = true}, {}}),
+              ElementsAre(take_hold, pin_migrations, abort_migration, read_status, none));
   EXPECT_EQ(run.end, TaskEnd::too_late);
 }
 
 TEST(Cancellation, AbortsNothingWithoutItsHold) {
   TaskRun run = begin_task(Task::cancel_migration);
-  step_task(run, {.ok = false});
-  EXPECT_EQ(run.request, Request::none);
+  EXPECT_THAT(requests_of(run, {{.ok = false}, {}}),
+              ElementsAre(Request::take_hold, Request::pin_migrations, Request::none));
   EXPECT_EQ(run.end, TaskEnd::failed);
+}
+
+TEST(RetryOfADrain, GoesRoundTheOtherNodes) {
+  for (std::uint8_t attempt = 1; attempt <= 6; ++attempt) {
+    TaskRun run = begin_task(Task::retry_migration, {.attempt = attempt});
+    step_task(run, {.status = {.hold = Hold::retry, .is_drained = true}});
+    step_task(run, {.moves = true, .alternatives = 2});
+    EXPECT_EQ(run.alternative, attempt % 3);
+    EXPECT_EQ(run.request, attempt % 3 == 0 ? Request::release_hold : Request::pin_alternative);
+  }
+}
+
+TEST(Restart, StartsTheGuestOnlyOnceItIsOff) {
+  const Reply stopping{.status = {.is_disabled = true, .is_restarting = true}};
+  Reply off = stopping;
+  off.status.place = Place::nowhere;
+  TaskRun run = begin_task(Task::restart);
+  using enum Request;
+  EXPECT_THAT(requests_of(run, {{}, {}, {}, {}, {}, stopping, {}, off}),
+              ElementsAre(read_status, mark_restart, pin_migrations, pin_here, pin_migrations,
+                          read_status, pause, read_status, unmark_restart));
 }
 
 Reply any_reply(Dice& dice) {
@@ -65,13 +88,15 @@ Reply any_reply(Dice& dice) {
                      .is_busy = dice.percent(20),
                      .is_under_way = dice.percent(20),
                      .has_traces = dice.coin(),
+                     .is_restarting = dice.percent(20),
+                     .is_drained = dice.coin(),
                      .is_on_target = dice.coin()},
           .moves = dice.coin(),
           .seen = dice.any<Seen>()};
 }
 
 TEST(EveryTask, EndsSoonAfterItsTimeoutWhateverItIsTold) {
-  constexpr int most_requests = 12;
+  constexpr int most_requests = 24;
   for (std::uint64_t seed = 1; seed <= 20'000; ++seed) {
     Dice dice(seed);
     TaskRun run = begin_task(dice.any<Task>());

@@ -66,6 +66,7 @@ inline constexpr std::uint32_t default_timeout_s = 20;
 
 // Of the resource agent's parameters, which `xvm protect` leaves unset.
 inline constexpr FailoverType default_failover = FailoverType::migrate_live;
+inline constexpr OnMigrateFail default_on_migrate_fail = OnMigrateFail::stay;
 inline constexpr bool default_wait_for_events = true;
 inline constexpr bool default_resume_first = true;
 inline constexpr bool default_post_copy = false;

@@ -53,7 +53,10 @@ struct Shape<Setting> {
       LaterField{"resumes_first"sv, &Setting::resumes_first},
       LaterField{"post_copy"sv, &Setting::post_copy},
       LaterField{"migrates_on_io_error"sv, &Setting::migrates_on_io_error},
-      LaterField{"retries_io"sv, &Setting::retries_io}};
+      LaterField{"retries_io"sv, &Setting::retries_io},
+      LaterField{"examines"sv, &Setting::examines},
+      LaterField{"on_io_error"sv, &Setting::on_io_error},
+      LaterField{"inspects_domain"sv, &Setting::inspects_domain}};
 };
 
 // --- events --------------------------------------------------------------------------------------
@@ -166,6 +169,14 @@ struct Shape<PluginReturned> {
   static constexpr auto kind = "plugin-returned"sv;
   static constexpr std::tuple fields{Field{"end"sv, &PluginReturned::end},
                                      Field{"status"sv, &PluginReturned::status}};
+};
+template <>
+struct Shape<Examined> {
+  static constexpr auto kind = "examined"sv;
+  static constexpr std::tuple fields{
+      Field{"trouble"sv, &Examined::trouble}, Field{"reach"sv, &Examined::reach},
+      Field{"is_lifeless"sv, &Examined::is_lifeless}, Field{"has_waited"sv, &Examined::has_waited},
+      Field{"may_resume"sv, &Examined::may_resume}};
 };
 template <>
 struct Shape<Inspected> {
@@ -291,6 +302,12 @@ template <>
 struct Shape<RunPlugin> {
   static constexpr auto kind = "run-plugin"sv;
   static constexpr std::tuple<> fields{};
+};
+template <>
+struct Shape<Examine> {
+  static constexpr auto kind = "examine"sv;
+  static constexpr std::tuple fields{Field{"waits_for_disk"sv, &Examine::waits_for_disk},
+                                     Field{"asks_guest"sv, &Examine::asks_guest}};
 };
 template <>
 struct Shape<Inspect> {

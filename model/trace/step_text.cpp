@@ -83,6 +83,11 @@ struct EventText {
   std::string operator()(const PluginReturned& e) const {
     return fmt::format("plugin {} {}", to_text(e.end), e.status);
   }
+  std::string operator()(const Examined& e) const {
+    const bool is_well = e.trouble == Reason::none;
+    return fmt::format("storage: {}{}", is_well ? "no trouble reported" : to_text(e.trouble),
+                       e.is_lifeless ? "; no heartbeat" : "");
+  }
   std::string operator()(const Inspected& e) const {
     std::string found;
     for (std::size_t i = 0; i < enum_count<Finding>; ++i) {
@@ -143,6 +148,7 @@ struct ActionText {
                        a.needs_admin ? " reaches ADMIN and" : "", name_of(a.from, names));
   }
   std::string operator()(const RunPlugin&) const { return "run plugin"; }
+  std::string operator()(const Examine&) const { return "examine storage and heartbeat"; }
   std::string operator()(const Inspect& a) const {
     return fmt::format("inspect {}", to_text(a.subject));
   }

@@ -37,13 +37,16 @@ struct EnumText<FailoverType> {
   static constexpr std::array text{"normal"sv, "migrate"sv, "migrate -live"sv};
 };
 
-// ON_MIGRATE_FAIL: what a GDS stop does after a failed migration (2008 design, section 5:
+// ON_MIGRATE_FAIL: what becomes of a guest whose migration has failed (2008 design, section 5:
 // shutdown).
 enum class OnMigrateFail : std::uint8_t { shutdown, stay };
 
 // ON_POWEROFF: what a probe says of a guest that powered itself off (2008 design, section 6: shut
 // off is restartable).
 enum class OnPoweroff : std::uint8_t { restart, stay };
+
+// ON_IO_ERROR: what a probe makes of a guest that the hypervisor paused because its disk failed.
+enum class OnIoError : std::uint8_t { leave, resume, restart, move };
 
 // What a stop means, decided from cluster facts.
 enum class StopIntent : std::uint8_t { disable, restart, evacuate, giveover, switch_over };
@@ -76,6 +79,9 @@ struct Setting {
   bool post_copy = false;      // R17: a guest that outpaces its copy moves ahead of its memory
   bool migrates_on_io_error = false;  // R10: a guest that its disk paused migrates as it is
   bool retries_io = false;  // ... and then tries its disk again: ON_IO_ERROR is not "leave"
+  bool examines = false;    // probe: storage and heartbeat count too; not in Pacemaker's first one
+  OnIoError on_io_error = OnIoError::leave;
+  bool inspects_domain = false;  // start: it boots no domain that validate refuses
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };
@@ -209,6 +215,9 @@ constexpr std::uint8_t ocf_exit_code(Result result, std::uint8_t plugin) {
   return err_generic;
 }
 
+// A probe asks for another node: immediate failover, as GDS calls it.
+inline constexpr std::uint8_t wants_another_node = 201;
+
 // Pacemaker's probe (a monitor without an interval) asks whether the guest is here at all; a 0
 // beside the copy that really runs would stop both. So a silent hypervisor is no "running", and an
 // emulator that is proven gone is "not running".
@@ -216,6 +225,13 @@ constexpr std::uint8_t ocf_probe_exit_code(Result result, Reason reason, std::ui
   if (reason == Reason::emulator_gone) return ocf_exit_code(Result::not_running, 0);
   if (reason == Reason::unknown_within_grace) return ocf_exit_code(Result::failed, 0);
   return ocf_exit_code(result, plugin);
+}
+
+// Of a recurring monitor. OCF_ERR_INSTALLED keeps the guest from the node whose storage has failed.
+constexpr std::uint8_t ocf_monitor_exit_code(Result result, Reason reason, std::uint8_t plugin) {
+  constexpr std::uint8_t err_installed = 5;
+  const bool is_of_disk = reason == Reason::healthy_paused || reason == Reason::storage_unavailable;
+  return is_of_disk && plugin == wants_another_node ? err_installed : ocf_exit_code(result, plugin);
 }
 
 }  // namespace xvm

@@ -76,6 +76,7 @@ void choose(const Scene& s, Xml xml) {
   for (NodeDefinitions& node : s.nodes) {
     node.has_edit = node.has_edit && node.defined.edit > overruled.edit;
   }
+  if (h.host == NodeId::none && h.arrived != 0) h.overruled_image = h.current.image;
   make_current(s, xml);
   h.host = NodeId::none;
   h.arrived = h.changed;  // a choice outranks edits as a run does

@@ -63,7 +63,8 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
           .due_edit = h.due_edit,
           .saved = h.saved,
           .reachable = node.could_know,
-          .storage_shows = is_related && h.left[xml.image] <= node.decided &&
+          .storage_shows = is_related && xml.image != h.overruled_image &&
+                           h.left[xml.image] <= node.decided &&
                            h.written[h.current.image] > h.written[xml.image],
           .is_forked = ran_beside || is_rival};
 }
@@ -79,7 +80,7 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   make_current(s, s.on(n).live);
   arrive(h, n);
   h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = false;
-  h.forked_images = h.forked_edit = h.rival_edit = 0;
+  h.forked_images = h.forked_edit = h.rival_edit = h.overruled_image = 0;
 }
 
 void follow_definition(const Scene& s, NodeId n) {

@@ -293,7 +293,11 @@ void forget_times(W& w) {
       guest.monitored_as = 0;
       if (!w.has_service) continue;
       const node::GuestMemory m = guest.memory;
-      guest.memory = {.hold = {.next_s = 1},
+      guest.memory = {.retry = {.next_s = 1},
+                      .circumstances = m.check_s == 0 ? 0 : m.circumstances,
+                      .check_s = m.check_s == 0 ? 0 : 2,
+                      .yield_s = m.yield_s == 0 ? 0 : 1,
+                      .has_yielded = m.has_yielded,
                       .start = {.next_s = 1},
                       .nodes = m.nodes,
                       .sweeps = m.sweeps == 0 ? 0 : 3,

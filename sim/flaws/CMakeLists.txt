@@ -10,7 +10,7 @@ set(behind_flaws
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
   model/methods/stop_judgement.cpp=judge_stop
-  model/node/permission.cpp=refusal_in_adoption
+  model/node/permission.cpp=refusal_in_adoption,may_start_with_host
   model/node/task.cpp=begin_task,step_task
   model/node/task_choice.cpp=next_task
   fakes/node/migration.cpp=advance

@@ -87,6 +87,9 @@ enum class Flaw : std::uint8_t {
   cancel_without_hold,
   start_never_retried,
   adoption_boots,
+  host_autostarts,
+  restart_left_stopped,
+  migration_never_yields,
 };
 
 class FlawSet {

@@ -7,7 +7,8 @@ namespace xvm::node {
 
 // The shipped ones, compiled once more under these names (CMakeLists.txt).
 std::optional<Event> sound_refusal_in_adoption(const Action& action);
-TaskRun sound_begin_task(Task task, bool is_overdue);
+bool sound_may_start_with_host(bool is_protected);
+TaskRun sound_begin_task(Task task, TaskSetting setting);
 void sound_step_task(TaskRun& run, const Reply& reply);
 Task sound_next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s);
 
@@ -26,8 +27,12 @@ std::optional<Event> refusal_in_adoption(const Action& action) {
   return planted(Flaw::adoption_boots) ? std::nullopt : sound_refusal_in_adoption(action);
 }
 
-TaskRun begin_task(Task task, bool is_overdue) {
-  TaskRun run = sound_begin_task(task, is_overdue);
+bool may_start_with_host(bool is_protected) {
+  return sound_may_start_with_host(is_protected && !planted(Flaw::host_autostarts));
+}
+
+TaskRun begin_task(Task task, TaskSetting setting) {
+  TaskRun run = sound_begin_task(task, setting);
   if (planted(Flaw::cancel_without_hold) && run.request == Request::take_hold) {
     sound_step_task(run, {});
   }
@@ -51,6 +56,8 @@ Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
   if (planted(Flaw::only_the_holder_rescues) && !v.is_here) v.hold = Hold::none;
   if (planted(Flaw::constraint_left_behind)) v.has_constraint = false;
   if (planted(Flaw::start_never_retried)) v.is_banned_here = false;
+  if (planted(Flaw::restart_left_stopped)) v.is_restarting = false;
+  if (planted(Flaw::migration_never_yields)) v.others_wait = false;
   return sound_next_task(v, memory, now_s);
 }
 

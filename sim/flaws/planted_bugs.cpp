@@ -435,7 +435,13 @@ constexpr std::array bugs{
     bug(F::start_never_retried, "R21", "leaves a guest banned whose storage is back",
         {.scenario = {"expect web runs", "service/a-start-is-allowed-again.scn"}}),
     bug(F::adoption_boots, "R21", "boots a guest that has ended while it was adopted",
-        {.scenario = {"S12-booted-by-adoption", "service/an-adoption-boots-nothing.scn"}})};
+        {.scenario = {"S12-booted-by-adoption", "service/an-adoption-boots-nothing.scn"}}),
+    bug(F::host_autostarts, "R22", "lets a host that returns start a guest that has failed over",
+        {.scenario = {"S1-two-execute", "service/autostart-does-not-start-a-protected-guest.scn"}}),
+    bug(F::restart_left_stopped, "R21", "leaves a guest disabled whose xvm restart was killed",
+        {.scenario = {"expect web runs", "service/the-service-finishes-a-killed-xvm-restart.scn"}}),
+    bug(F::migration_never_yields, "R21", "lets a crashed guest wait for an endless migration",
+        {.scenario = {"expect db runs", "service/a-migration-gives-way-to-a-recovery.scn"}})};
 
 }  // namespace
 

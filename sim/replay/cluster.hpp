@@ -43,6 +43,7 @@ constexpr Request request_of(const Call& call) {
     case Asked::check_target:
     case Asked::elsewhere: return Request::check;
     case Asked::plugin: return Request::plugin;
+    case Asked::examine:
     case Asked::inspect: return Request::inspect;
     case Asked::act:
       switch (verb_of(call)) {

@@ -42,6 +42,7 @@ class DomainOptions {
     set(allow_201, p.allow_201, 0);
     set(resume_first, p.resumes_first, 0);
     set(post_copy, p.post_copy, 0);
+    set(on_io_error, static_cast<std::uint16_t>(p.on_io_error), 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);

@@ -85,6 +85,7 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
     case strict_peers: p.strict_peers = o.number == 1; return;
     case plugin: p.has_plugin = o.number == 1; return;
     case resume_first: p.resumes_first = o.number == 1; return;
+    case on_io_error: p.on_io_error = static_cast<OnIoError>(o.number); return;
     case post_copy: p.post_copy = o.number == 1; return;
     case allow_201: p.allow_201 = o.number == 1; return;
     case guest: f.behaviour = static_cast<fakes::Behaviour>(o.number); return;

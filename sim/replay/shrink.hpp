@@ -200,6 +200,8 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::admin_emptied:
     case Kind::xvm_migrate:
     case Kind::xvm_cancel:
+    case Kind::xvm_restart:
+    case Kind::autostart:
     case Kind::kill_command:
     case Kind::kill_service:
     case Kind::stop_pacemaker:

@@ -50,6 +50,7 @@ enum class OptionWord : std::uint8_t {
   allow_201,
   resume_first,
   post_copy,
+  on_io_error,
   guest,
   on_crash,
   image_lock,

@@ -146,7 +146,10 @@ enum class DeedWord : std::uint8_t {
   // the service and the commands of xvm
   xvm_migrate,
   xvm_cancel,
+  xvm_restart,
+  xvm_restart_on,
   kill_xvm,
+  autostart,
   kill_service,
   stop_pacemaker,
   start_pacemaker,

@@ -121,12 +121,16 @@ std::string domain_text(const DomainForm& f) {
   return fmt::format(
       "failover={} on-migrate-fail={} strict-peers={} on-poweroff={} plugin={} allow-201={} "
       "resume-first={} post-copy={} guest={} on-crash={} locks-image={} form={} "
-      "failover-mode={} failback={} pre-evict={} stop-timeout={} start-timeout={} retry-count={}{}",
+      "failover-mode={} failback={} pre-evict={} stop-timeout={} start-timeout={} "
+      "retry-count={}{}{}",
       to_text(f.policy.failover), to_text(f.policy.on_migrate_fail), f.policy.strict_peers,
       to_text(f.policy.on_poweroff), f.policy.has_plugin, f.policy.allow_201,
       f.policy.resumes_first, f.policy.post_copy, to_text(f.behaviour), to_text(f.on_crash),
       f.locks_image, to_text(g.form), to_text(g.failover_mode), g.failback, g.pre_evict,
-      g.stop_timeout_s, g.start_timeout_s, g.retry_count, affinities_text(g));
+      g.stop_timeout_s, g.start_timeout_s, g.retry_count, affinities_text(g),
+      f.policy.on_io_error == OnIoError::leave
+          ? ""
+          : fmt::format(" on-io-error={}", to_text(f.policy.on_io_error)));
 }
 
 std::string pacemaker_text(const PacemakerForm& f) {
@@ -149,7 +153,14 @@ bool is_swarm(const RunOptions& o) {
   return std::count_if(o.mean_s.begin(), o.mean_s.end(), [](auto s) { return s != 0; }) > 2;
 }
 
-void vary_settings(PacemakerForm& form, Dice& dice) {
+void vary_settings(Formation& f, Dice& dice) {
+  for (DomainForm& d : f.domains) {
+    if (dice.percent(70)) d.policy.on_migrate_fail = OnMigrateFail::stay;
+    // The simulated Pacemaker has no hard errors, which `move` needs.
+    d.policy.on_io_error =
+        dice.pick(std::array{OnIoError::leave, OnIoError::resume, OnIoError::restart});
+  }
+  PacemakerForm& form = f.pacemaker;
   const PacemakerForm advised = protected_cluster();
   form.has_service = true;
   form.waits_for_events = dice.percent(70);
@@ -232,7 +243,7 @@ RunOptions with_setup(RunOptions o, Setup setup) {
   if (setup != Setup::pacemaker) draw_service_faults(o, dice);
   o = under_pacemaker(o);
   o.setup = setup;
-  if (setup == Setup::varied) vary_settings(o.formation.pacemaker, dice);
+  if (setup == Setup::varied) vary_settings(o.formation, dice);
   if (setup == Setup::protect) {
     const std::uint16_t token_ms = o.formation.pacemaker.cluster.token_ms;
     protect(o.formation);

@@ -32,7 +32,8 @@ void Course<W>::fall_due(std::size_t f) {
                               fault == Fault::data_cut || fault == Fault::hand_abort ||
                               fault == Fault::xvm_cancel;
   const bool waits =
-      needs_a_method || (options_.eager && fault != Fault::command && fault != Fault::xvm_migrate);
+      needs_a_method || (options_.eager && fault != Fault::command && fault != Fault::xvm_migrate &&
+                         fault != Fault::hand_autostart);
   if (!waits) return strike(f);
   pending_ |= std::uint64_t{1} << f;
   draw_fault(f);
@@ -201,13 +202,17 @@ template <class W>
 void Course<W>::judge_protection() {
   constexpr std::int64_t step_s = 60;
   const std::int64_t storm_end_us = std::int64_t{options_.storm_s} * second;
+  // That is a fault which does not end: the retries of one guest keep the cluster busy.
+  const bool has_slow_network = options_.slow_copies > 1;
+  const std::int64_t limit_s = protected_within_s * (has_slow_network ? 2 : 1);
   for (unsigned d = 0; d < world_.domain_count && result_.ok(); ++d) {
     const auto has_time = [&] {
-      return now_us_ < std::max(repaired_us_, storm_end_us) + protected_within_s * second;
+      return now_us_ < std::max(repaired_us_, storm_end_us) + limit_s * second;
     };
-    while (lapse_of(world_, d) != Lapse::none && has_time() && pass(step_s)) {
+    const auto lapse = [&] { return lapse_of(world_, d, has_slow_network); };
+    while (lapse() != Lapse::none && has_time() && pass(step_s)) {
     }
-    result_.lapse = result_.verdict ? Lapse::none : lapse_of(world_, d);
+    result_.lapse = result_.verdict ? Lapse::none : lapse();
     if (result_.lapse == Lapse::none) continue;
     result_.unfit = Unfit::unwatched;
     result_.unfit_domain = static_cast<std::uint8_t>(d);

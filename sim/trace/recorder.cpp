@@ -58,8 +58,10 @@ const char* name_for(const Choice& c) {
     case Kind::command:
     case Kind::xvm_migrate:
     case Kind::xvm_cancel:
+    case Kind::xvm_restart:
     case Kind::stop_pacemaker: return "command";
     case Kind::by_hand:
+    case Kind::autostart:
     case Kind::change:
     case Kind::announced_change:
     case Kind::hand_migrate: return "by-hand";

@@ -79,6 +79,7 @@ struct Answers {
   bool operator()(const CheckTarget& a, const TargetChecked& e) const { return a.target == e.node; }
   bool operator()(const AskElsewhere&, const ElsewhereTold&) const { return true; }
   bool operator()(const RunPlugin&, const PluginReturned&) const { return true; }
+  bool operator()(const Examine&, const Examined&) const { return true; }
   bool operator()(const Inspect& a, const Inspected& e) const { return a.subject == e.subject; }
   template <class Request, class Told>
   bool operator()(const Request&, const Told&) const {

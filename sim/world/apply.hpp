@@ -169,7 +169,8 @@ struct Applier {
       case Kind::fence: return fence(w, c.node, s);
       case Kind::boot_host:
         w.stale_admin = w.stale_admin.without(c.node);  // its caches went with its memory
-        return strike_host(w, c.node, fakes::Ask::boot_host);
+        strike_host(w, c.node, fakes::Ask::boot_host);
+        return start_with_host(w, c.node);
       case Kind::join: return join(w, c.node, s);
       case Kind::start_daemon: return strike_host(w, c.node, fakes::Ask::start_daemon);
       case Kind::thaw_daemon: return strike_host(w, c.node, fakes::Ask::thaw_daemon);

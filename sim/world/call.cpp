@@ -35,6 +35,11 @@ struct Ask {
     c.detail = static_cast<std::uint8_t>(a.subject);
     return c;
   }
+  Maybe operator()(const Examine& a) const {
+    Call c = to(Asked::examine);
+    c.detail = static_cast<std::uint8_t>((a.waits_for_disk ? 1U : 0U) | (a.asks_guest ? 2U : 0U));
+    return c;
+  }
   Maybe operator()(const Act& a) const {
     Call c = to(Asked::act, a.node);
     c.detail = static_cast<std::uint8_t>(a.verb);
@@ -88,6 +93,9 @@ Event answer(const Call& c, std::uint8_t outcome, const Observation& seen, std::
     case Asked::plugin:
       return PluginReturned{static_cast<PluginEnd>(outcome), static_cast<std::uint8_t>(faults)};
     case Asked::inspect: return Inspected{static_cast<Subject>(c.detail), FindingSet{faults}};
+    case Asked::examine:
+      return Examined{static_cast<Reason>(outcome), static_cast<storage::Reach>(faults & 3U),
+                      (faults & 4U) != 0, (faults & 8U) != 0, (faults & 16U) != 0};
     case Asked::nothing: break;
   }
   std::abort();  // a free slot asks nothing
@@ -123,6 +131,7 @@ Action action_of(const Call& c) {
     case Asked::elsewhere: return AskElsewhere{c.other, c.detail != 0};
     case Asked::plugin: return RunPlugin{};
     case Asked::inspect: return Inspect{static_cast<Subject>(c.detail)};
+    case Asked::examine: return Examine{(c.detail & 1U) != 0, (c.detail & 2U) != 0};
     case Asked::nothing: break;
   }
   std::abort();  // a free slot asks nothing

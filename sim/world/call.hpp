@@ -31,6 +31,7 @@ enum class Asked : std::uint8_t {
   elsewhere,
   plugin,
   inspect,
+  examine,
 };
 
 enum class Stage : std::uint8_t {
@@ -75,6 +76,12 @@ enum class Copying : std::uint8_t { suspended, live, post_copy };
 
 constexpr Copying copying_of(const Call& c) { return static_cast<Copying>(c.detail); }
 constexpr Verb verb_of(const Call& c) { return static_cast<Verb>(c.detail); }
+
+// The answer to an Examine, beside its trouble.
+constexpr std::uint16_t packed(const Examined& e) {
+  return static_cast<std::uint16_t>(static_cast<unsigned>(e.reach) | (e.is_lifeless ? 4U : 0U) |
+                                    (e.has_waited ? 8U : 0U) | (e.may_resume ? 16U : 0U));
+}
 
 // nullopt: timers, watches, notes and ends, which nobody answers.
 std::optional<Call> call_for(const Action& action);

@@ -241,10 +241,13 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
     control.command.is_overruled = control.command.is_running();
     excuse_hold(control, RebootCause::requested);
   }
+  if (verb == pacemaker::Verb::enable || verb == pacemaker::Verb::disable) {
+    control.is_restarting = false;
+  }
   send_command(w, domain, verb, node, s, score);
   const NodeId preferred = w.pacemaker.resources[domain].preferred;
   if (preferred == NodeId::none || (verb == pacemaker::Verb::move && preferred == node)) {
-    control.owns_constraint = false;
+    control.constraint = node::Constraint::none;
   }
 }
 
@@ -256,6 +259,25 @@ void take_hold(W& w, std::uint8_t domain, node::Hold kind, Scratch& s) {
 }
 
 template <PacemakerWorld W>
+void pin(W& w, unsigned domain, NodeId n, Scratch& s) {
+  if (w.pacemaker.resources[domain].preferred != NodeId::none) return;
+  w.pacemaker.resources[domain].preferred = n;
+  w.controls[domain].constraint = node::Constraint::temporary;
+  s.deeds.touch(domain);
+  tell(w, pacemaker::Reconfigured{}, s);
+}
+
+template <PacemakerWorld W>
+void pin_migrations(W& w, Scratch& s) {
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
+      const bool sends = cell.migrate_to.result == pacemaker::Result::pending;
+      if (sends && w.pacemaker.resources[domain].managed) pin(w, domain, cell.migrate_to.peer, s);
+    }
+  }
+}
+
+template <PacemakerWorld W>
 bool pacemaker_stops(const W& w, NodeId n) {
   return w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down;
 }
@@ -263,9 +285,15 @@ bool pacemaker_stops(const W& w, NodeId n) {
 template <PacemakerWorld W>
 bool holds_guest(const At<W>& at) {
   const auto& run = at.run();
-  return run.method == pacemaker::Op::migrate_to && !run.killed &&
+  const Policy& policy = at.d().policy;
+  const bool stays =
+      at.w.has_service && node::stays_on_failure(policy.failover, policy.on_migrate_fail);
+  const bool migrates = run.method == pacemaker::Op::migrate_to ||
+                        (stays && run.method == pacemaker::Op::migrate_from);
+  return migrates && !run.killed &&
          node::takes_hold({.result = run.exit_code == 0 ? Result::success : Result::failed,
                            .reason = run.machine.context.reason,
+                           .stays = stays,
                            .node_stops = pacemaker_stops(at.w, at.node)});
 }
 
@@ -280,8 +308,11 @@ void tell_end(const At<W>& at, Scratch& s) {
     run = {};
     return;
   }
-  if (holds_guest(at)) take_hold(at.w, at.domain, node::Hold::retry, s);
-  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run.method, has_failed);
+  if (holds_guest(at)) {
+    take_hold(at.w, at.domain, node::Hold::retry, s);
+    if (at.w.has_service) pin_migrations(at.w, s);
+  }
+  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run, has_failed);
   const pacemaker::OpEnded end{.began_s = at.w.began_s[at.domain][index(at.node)],
                                .resource = resource_at(at.domain),
                                .node = at.node,

@@ -1,4 +1,4 @@
-// The service ha-xvm on every simulated node, the commands `xvm migrate` and `--cancel`, and the
+// The service ha-xvm on every simulated node, the commands `xvm migrate` and `xvm restart`, and the
 // monitor that waits for events. They decide by model/node, as the real ones do. A real service
 // takes its guests in turn; here each has a process of its own, which allows more orders.
 //
@@ -73,8 +73,9 @@ void list_monitor(const W& w, unsigned domain, NodeId n, Push& push) {
 template <PacemakerWorld W>
 Urgency urgency_of(const W& w, const node::GuestView& view, node::GuestMemory memory) {
   if (next_task(view, memory, uptime_s(w)) != node::Task::none) return Urgency::due;
-  const bool waits =
-      is_ours(view.hold) || memory.start.next_s != 0 || (view.is_here && view.local.was_found());
+  const bool waits = is_ours(view.hold) || view.is_restarting || view.has_constraint ||
+                     memory.yield_s != 0 || memory.start.next_s != 0 ||
+                     (view.is_here && view.local.was_found());
   return waits ? Urgency::waiting : Urgency::idle;
 }
 
@@ -157,8 +158,12 @@ bool controller_allows(const W& w, const Choice& c) {
   const TaskProcess& command = w.controls[c.domain].command;
   if (c.kind == Kind::kill_command) return command.is_running();
   const auto& d = w.domains[c.domain];
+  if (c.kind == Kind::autostart) {
+    return w.has_service && can_type(w, c.node) && d.places[index(c.node)].cell.defined;
+  }
   if (console_of(w) == NodeId::none) return false;
-  if (c.kind == Kind::xvm_migrate) return !command.is_running() && d.node_list.contains(c.node);
+  if (c.kind == Kind::xvm_restart && c.node == NodeId::none) return !command.is_running();
+  if (c.kind != Kind::xvm_cancel) return !command.is_running() && d.node_list.contains(c.node);
   return d.newest.is_moving() && command.run.task != node::Task::cancel_migration;
 }
 
@@ -177,8 +182,9 @@ void look_at_guest(W& w, unsigned domain, NodeId n) {
   if (!view) return;
   view->is_calm = is_calm(w, n);
   const node::Task task = next_task(*view, guest.memory, uptime_s(w));
-  const node::TaskRun run = begin_task(task, guest.memory.is_overdue(uptime_s(w)));
+  const node::TaskRun run = begin_task(task, guest.memory.task_setting(uptime_s(w)));
   guest.task = process_for(w, run, n, timeout_s(task));
+  if (task == node::Task::yield_migration) guest.task.source = n;
 }
 
 template <PacemakerWorld W>
@@ -235,8 +241,11 @@ void begin_command(W& w, const Choice& c) {
   const bool cancels = c.kind == Kind::xvm_cancel;
   const Claim& claim = w.domains[c.domain].newest;
   TaskProcess& command = w.controls[c.domain].command;
-  command = process_for(w, begin_task(cancels ? node::Task::cancel_migration : node::Task::migrate),
-                        console_of(w), command_timeout_s);
+  node::TaskRun run = begin_task(cancels ? node::Task::cancel_migration : node::Task::migrate);
+  if (c.kind == Kind::xvm_restart) {
+    run = begin_task(node::Task::restart, {.has_target = c.node != NodeId::none});
+  }
+  command = process_for(w, run, console_of(w), command_timeout_s);
   command.source = cancels ? claim.owner : NodeId::none;
   command.target = cancels ? claim.other : c.node;
 }
@@ -254,7 +263,11 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::task_timeout: return step_process(w, c, s);
     case Kind::monitor_wakes: return expire_timer(w, c.domain, c.node, monitor_due, 0, s);
     case Kind::xvm_migrate:
+    case Kind::xvm_restart:
     case Kind::xvm_cancel: return begin_command(w, c);
+    case Kind::autostart:
+      w.controls[c.domain].nodes[index(c.node)].autostarts |= controller_allows(w, c);
+      return;
     case Kind::kill_command: w.controls[c.domain].command = {}; return;
     case Kind::kill_service:
       w.no_service = w.no_service.with(c.node);
@@ -264,6 +277,18 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     default:
       w.stopping = w.stopping.without(c.node);
       return tell(w, pacemaker::Shutdown{c.node}, s);
+  }
+}
+
+// ha-xvm-autostart.service runs before libvirt.
+template <RgmWorld W>
+void start_with_host(W&, NodeId) {}
+template <PacemakerWorld W>
+void start_with_host(W& w, NodeId n) {
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    GuestOnNode& guest = w.controls[domain].nodes[index(n)];
+    guest.autostarts = guest.autostarts && node::may_start_with_host(true);
+    if (guest.autostarts) ask_node(w, w.domains[domain], n, fakes::Ask::start);
   }
 }
 

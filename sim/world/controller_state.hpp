@@ -31,7 +31,8 @@ struct GuestOnNode {
   node::LocalHistory history{};
   node::GuestMemory memory{};
   TaskProcess task{};
-  std::uint16_t monitored_as = 0;               // what the last monitor began with, as one number
+  std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
+  bool autostarts = false;
   bool was_ill = false;                         // at some moment since the last action began
   RebootCause queued_stop = RebootCause::none;  // of one that waits behind another action
   RebootCause failure = RebootCause::none;      // of the last action that failed
@@ -41,10 +42,11 @@ struct GuestOnNode {
 template <unsigned Nodes>
 struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
-  TaskProcess command{};               // xvm migrate, or its --cancel
+  TaskProcess command{};               // xvm migrate, its --cancel, or xvm restart
   node::Hold hold = node::Hold::none;  // of ours; Pacemaker only knows is-managed
-  bool owns_constraint = false;
-  bool was_disturbed = false;               // see HealthyStop
+  node::Constraint constraint = node::Constraint::none;  // of ours
+  bool is_restarting = false;                            // its target-role is ours
+  bool was_disturbed = false;                            // see HealthyStop
   RebootCause fencing = RebootCause::none;  // of the offline node on which our hold ended
   friend constexpr bool operator==(const ControlOf&, const ControlOf&) = default;
 };

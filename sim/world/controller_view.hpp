@@ -44,14 +44,29 @@ bool is_calm(const W& w, NodeId self) {
   return true;
 }
 
+template <PacemakerWorld W>
+bool others_wait(const W& w, unsigned side, unsigned domain) {
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    if (pacemaker::is_unclean(w.pacemaker, n)) return true;
+  }
+  for (unsigned other = 0; other < w.domain_count; ++other) {
+    if (other == domain || !w.pacemaker.resources[other].managed) continue;
+    const pacemaker::Status status = pacemaker::status_of(w.pacemaker, side, resource_at(other));
+    if (!status.failed.empty() && !status.blocked) return true;
+  }
+  return false;
+}
+
 // Nothing: this node takes no part in the cluster, or has never heard of the guest.
 template <PacemakerWorld W>
 std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self) {
   const auto& p = w.pacemaker;
   const unsigned side = p.nodes[index(self)].side;
-  const node::LocalHistory& history = w.controls[domain].nodes[index(self)].history;
+  node::LocalHistory history = w.controls[domain].nodes[index(self)].history;
   if (!history.is_known || !in_touch(w, self) || !pacemaker::is_online(p, self, side)) return {};
   const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
+  const pacemaker::Cell& cell = p.cells[domain][index(self)];
+  history.is_sending = cell.running == pacemaker::Op::migrate_to;
   return node::GuestView{.place = place_of(w, side, status.active),
                          .nodes = status.active.bits(),
                          .members = static_cast<std::size_t>(pacemaker::members(p, side).size()),
@@ -60,16 +75,30 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
                          .is_managed = p.resources[domain].managed && !status.blocked,
                          .is_blocked = status.blocked,
                          .is_pending = is_pending(w, side, domain),
-                         .is_banned_here = is_banned_by_failures(p.cells[domain][index(self)],
-                                                                 p.resources[domain].config),
+                         .is_failed = !status.failed.empty(),
+                         .is_disabled = !p.resources[domain].enabled,
+                         .is_restarting = w.controls[domain].is_restarting,
+                         .is_in_standby = p.nodes[index(self)].standby,
+                         .has_failed_here = cell.start_failed || cell.fail_count != 0,
+                         .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
+                         .others_wait = history.is_sending && others_wait(w, side, domain),
                          .hold = hold_of(w, domain),
-                         .has_constraint = w.controls[domain].owns_constraint,
+                         .has_constraint = is_ours(w.controls[domain].constraint),
                          .local = history};
 }
 
 constexpr bool has_action(const pacemaker::Plan& plan) {
   return !plan.blocked &&
          (plan.start != pacemaker::Progress::none || !(plan.stops | plan.stops_implied).empty());
+}
+
+template <PacemakerWorld W>
+bool is_drained(const W& w, unsigned side, unsigned domain) {
+  const auto& p = w.pacemaker;
+  for (const NodeId n : pacemaker::status_of(p, side, resource_at(domain)).active) {
+    if (p.nodes[index(n)].standby || p.resources[domain].bans.contains(n)) return true;
+  }
+  return false;
 }
 
 template <PacemakerWorld W>
@@ -88,7 +117,10 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
       .is_managed = resource.managed && !status.blocked,
       .is_busy = !plan.probes.empty(),
       .has_traces = !status.failed.empty() || status.active.size() > 1,
-      .is_multiple_active = status.active.size() > 1};
+      .is_multiple_active = status.active.size() > 1,
+      .is_disabled = !resource.enabled,
+      .is_restarting = w.controls[domain].is_restarting,
+      .is_drained = is_drained(w, side, domain)};
   for (const NodeId n : members) {
     const pacemaker::Cell& cell = p.cells[domain][index(n)];
     s.is_busy |= cell.running != pacemaker::Op::none && cell.running != pacemaker::Op::monitor;
@@ -99,8 +131,8 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
   const bool is_half_way = status.active.size() > 1 && status.failed.empty();
   s.is_under_way = is_half_way || s.is_busy || has_action(plan);
   if (resource.preferred != NodeId::none) {
-    s.constraint =
-        w.controls[domain].owns_constraint ? node::Constraint::ours : node::Constraint::foreign;
+    const node::Constraint own = w.controls[domain].constraint;
+    s.constraint = is_ours(own) ? own : node::Constraint::foreign;
   }
   const NodeId target = task.run.stage == node::Stage::beginning ? task.target : resource.preferred;
   if (target == NodeId::none) return s;
@@ -111,10 +143,24 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
 }
 
 template <PacemakerWorld W>
-bool would_move_if_managed(const W& w, unsigned side, unsigned domain) {
+pacemaker::Plan plan_if_managed(const W& w, unsigned side, unsigned domain) {
   auto changed = w.pacemaker;
   changed.resources[domain].managed = true;
-  return has_action(pacemaker::plan_for(changed, side, resource_at(domain)));
+  return pacemaker::plan_for(changed, side, resource_at(domain));
+}
+
+template <PacemakerWorld W>
+NodeSet alternatives_to(NodeId chosen, const W& w, unsigned side, unsigned domain) {
+  const auto& p = w.pacemaker;
+  const pacemaker::Resource& resource = p.resources[domain];
+  NodeSet nodes;
+  for (const NodeId n : pacemaker::members(p, side).without(resource.bans)) {
+    const bool is_closed = p.nodes[index(n)].standby || p.nodes[index(n)].shuts_down ||
+                           resource.config.location[index(n)] < 0 ||
+                           is_banned_by_failures(p.cells[domain][index(n)], resource.config);
+    if (n != chosen && !is_closed) nodes = nodes.with(n);
+  }
+  return nodes;
 }
 
 template <PacemakerWorld W>

@@ -247,8 +247,10 @@ struct FaultLister {
   }
   void on_commands(Kind kind) const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
-      if (kind != Kind::xvm_migrate) on_controller(kind, d, NodeId::none);
-      for (const NodeId n : kind == Kind::xvm_migrate ? w.domains[d].node_list : NodeSet{}) {
+      if (kind != Kind::xvm_migrate && kind != Kind::autostart)
+        on_controller(kind, d, NodeId::none);
+      const bool names_node = kind != Kind::xvm_cancel && kind != Kind::kill_command;
+      for (const NodeId n : names_node ? w.domains[d].node_list : NodeSet{}) {
         on_controller(kind, d, n);
       }
     }
@@ -308,6 +310,8 @@ struct FaultLister {
       case Fault::pacemaker_stop: return on_services(Kind::stop_pacemaker);
       case Fault::xvm_migrate: return on_commands(Kind::xvm_migrate);
       case Fault::xvm_cancel: return on_commands(Kind::xvm_cancel);
+      case Fault::xvm_restart: return on_commands(Kind::xvm_restart);
+      case Fault::hand_autostart: return on_commands(Kind::autostart);
     }
   }
 };

@@ -94,7 +94,9 @@ enum class Kind : std::uint8_t {
   monitor_wakes,  // detail: 1 if no event tells of the change
   xvm_migrate,    // fault: to node
   xvm_cancel,     // fault
+  xvm_restart,    // fault: on node, or where it is
   kill_command,   // fault
+  autostart,      // fault: it is turned on there
   // ... and about a node.
   kill_service,  // fault
   restart_service,

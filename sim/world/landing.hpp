@@ -302,7 +302,8 @@ void land_act(const At<W>& at, Call& call, Deeds& deeds) {
   const bool starts =
       call.node == at.node && (verb_of(call) == Verb::create || verb_of(call) == Verb::resume);
   if (starts && outcome != CallOutcome::unknown) notes.call_begun = false;
-  if (starts && outcome == CallOutcome::ok) {
+  if (starts && outcome == CallOutcome::ok && at.probe != 0) notes.has_waited = false;
+  if (starts && outcome == CallOutcome::ok && at.probe == 0) {
     notes.booting = true;
     ++notes.starts;
   }
@@ -365,6 +366,16 @@ bool may_stay(const W& w, std::uint8_t domain) {
 template <PacemakerWorld W>
 bool may_stay(const W&, std::uint8_t) {
   return false;
+}
+
+template <RgmWorld W>
+node::Care care_of(const At<W>&) {
+  return node::Care::no_cluster;
+}
+template <PacemakerWorld W>
+node::Care care_of(const At<W>& at) {
+  if (!in_touch(at.w, at.node)) return node::Care::silent;
+  return at.w.pacemaker.resources[at.domain].managed ? node::Care::managed : node::Care::unmanaged;
 }
 
 // Who is silent may well boot it. But where this node has lost ADMIN, who reaches it must be seen.
@@ -450,6 +461,21 @@ void land_plugin(const At<W>& at, Call& call) {
   call.faults = exit_status_of(state);
 }
 
+// Storage that is late on a node also hangs there under a running guest.
+template <class W>
+void land_examination(const At<W>& at, Call& call) {
+  using storage::Reach;
+  const bool hangs = at.place().hindrance == Reason::storage_unavailable;
+  Examined e{.reach = Reach::readable,
+             .has_waited = at.place().notes.has_waited,
+             .may_resume = at.place().runs[0].life == Life::none && may_resume(care_of(at))};
+  if (hangs) e.reach = spares_another(at, at.place().hindrance) ? Reach::lost_here : Reach::lost;
+  const bool waits_for_disk = std::get<Examine>(action_of(call)).waits_for_disk;
+  at.place().notes.has_waited = waits_for_disk && (e.has_waited || e.reach == Reach::lost);
+  call.outcome = told(hangs ? Reason::storage_unavailable : Reason::none);
+  call.faults = packed(e);
+}
+
 // A frozen daemon reads nothing: what it keeps is carried out when it thaws, and nobody is told.
 template <class W>
 bool is_swallowed(const At<W>& at, const Call& call) {
@@ -475,6 +501,8 @@ void land(const At<W>& at, Call& call, Deeds& deeds) {
     land_elsewhere(at, call);
   } else if (call.asked == Asked::plugin) {
     land_plugin(at, call);
+  } else if (call.asked == Asked::examine) {
+    land_examination(at, call);
   } else if (call.asked == Asked::inspect) {
     const bool silent = !at.w.hosts[index(at.node)].answers();
     const FindingSet found = silent ? FindingSet{}.with(Finding::hypervisor_silent) : FindingSet{};

@@ -65,7 +65,7 @@ constexpr std::uint8_t exit_code_for(rgm::Method, const Finish& f) {
 }
 constexpr std::uint8_t exit_code_for(pacemaker::Op op, const Finish& f) {
   return op == pacemaker::Op::probe ? ocf_probe_exit_code(f.result, f.reason, f.plugin)
-                                    : ocf_exit_code(f.result, f.plugin);
+                                    : ocf_monitor_exit_code(f.result, f.reason, f.plugin);
 }
 
 // OCF_RESKEY_CRM_meta_migrate_target. A stop is told nothing, not even that it follows a migration.
@@ -89,6 +89,17 @@ bool start_is_not_over(const At<W>& at) {
   return failed || (run.life == Life::running && starts);
 }
 
+// The steps that seeds without the service never had are left out there, unless they matter.
+template <RgmWorld W>
+void add_examinations(const At<W>&, Setting& s) {
+  s.examines = s.retries_io;
+}
+template <PacemakerWorld W>
+void add_examinations(const At<W>& at, Setting& s) {
+  s.examines = (at.w.has_service || s.retries_io) && at.run().method != pacemaker::Op::probe;
+  s.inspects_domain = at.w.has_service;
+}
+
 template <class W>
 Setting setting_for(const At<W>& at) {
   const Notes& notes = at.place().notes;
@@ -108,6 +119,9 @@ Setting setting_for(const At<W>& at) {
   s.resumes_first = policy.resumes_first;
   s.post_copy = policy.post_copy;
   s.migrates_on_io_error = true;
+  s.on_io_error = policy.on_io_error;
+  s.retries_io = policy.on_io_error != OnIoError::leave;
+  add_examinations(at, s);
   s.booting = notes.booting;
   s.starting = s.method == Method::probe && start_is_not_over(at);
   s.unknown_grace_over = notes.grace_over;

@@ -61,6 +61,7 @@ PacemakerForm protected_cluster() {
 
 void protect(DomainForm& guest) {
   guest.policy = {.failover = settings::default_failover,
+                  .on_migrate_fail = settings::default_on_migrate_fail,
                   .resumes_first = settings::default_resume_first,
                   .post_copy = settings::default_post_copy};
   rgm::GroupConfig group;

@@ -9,36 +9,38 @@
 
 namespace xvm::sim {
 
-// The longest wait is that for the failure-timeout, then for the review of a hold.
+// The longest wait is that for the failure-timeout, then for the next try of a held guest.
 inline constexpr std::int64_t protected_within_s = 3'600 + 900;
 
-enum class Lapse : std::uint8_t { none, held, constrained, unmonitored, given_up };
+enum class Lapse : std::uint8_t { none, held, constrained, unmonitored, given_up, restarting };
 
-// Without a failure-timeout, only those that the service lifts.
-template <PacemakerWorld W>
-bool bans_end(const W& w, unsigned domain) {
-  for (const NodeId n : NodeSet::first(w.node_count)) {
-    const bool may_pass = w.controls[domain].nodes[index(n)].history.failure_may_pass;
-    if (may_pass && w.pacemaker.cells[domain][index(n)].start_failed) return true;
-  }
-  return w.pacemaker.resources[domain].config.failure_timeout_s != 0;
-}
-
+// `has_slow_network`: migrations may time out however often they are tried.
 template <RgmWorld W>
-Lapse lapse_of(W&, unsigned) {
+Lapse lapse_of(W&, unsigned, bool /*has_slow_network*/ = false) {
   return Lapse::none;
 }
 template <PacemakerWorld W>
-Lapse lapse_of(W& w, unsigned domain) {
+Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const node::Hold hold = hold_of(w, domain);
-  if (!w.has_service || hold == node::Hold::foreign || !is_enabled(w, domain)) return Lapse::none;
+  if (!w.has_service || hold == node::Hold::foreign) return Lapse::none;
+  if (w.controls[domain].is_restarting) return Lapse::restarting;
+  if (!is_enabled(w, domain)) return Lapse::none;
   const Recovery r = recovery_of(w, domain);
-  if (hold == node::Hold::retry || (hold == node::Hold::stay && r.executing == 0))
+  // People have left it no node, and it waits for one.
+  const bool has_no_node =
+      is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
+  const auto has_retried = [](const GuestOnNode& guest) { return guest.memory.attempts >= 3; };
+  const bool may_wait = has_no_node || (has_slow_network &&
+                                        std::ranges::any_of(w.controls[domain].nodes, has_retried));
+  const bool stays_off = w.domains[domain].policy.on_poweroff == OnPoweroff::stay &&
+                         pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).failed.empty();
+  if (r.executing == 0 && stays_off && is_ours(hold)) return Lapse::none;
+  if (is_ours(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
     return Lapse::held;
-  if (w.controls[domain].owns_constraint) return Lapse::constrained;
+  }
+  if (is_ours(w.controls[domain].constraint)) return Lapse::constrained;
   if (r.executing == 0) {
-    const bool is_banned = r.why == NoRecovery::starts_failed_about;
-    return is_banned && bans_end(w, domain) ? Lapse::given_up : Lapse::none;
+    return r.why == NoRecovery::starts_failed_about ? Lapse::given_up : Lapse::none;
   }
   // Not a guest that is blocked by on-fail=block, or was started behind Pacemaker's back.
   if (pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked) return Lapse::none;

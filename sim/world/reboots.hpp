@@ -41,8 +41,24 @@ inline bool awaits_stop(const pacemaker::Cell& cell) {
   return std::ranges::count(cell.waiting, pacemaker::Op::stop) != 0;
 }
 
-template <PacemakerWorld W>
-void note_action_end(W& w, unsigned domain, NodeId n, pacemaker::Op op, bool has_failed) {
+// Of a migration that has failed without a hold.
+template <PacemakerWorld W, class Run>
+RebootCause cause_without_hold(const W& w, unsigned domain, NodeId n, const Run& run) {
+  const Policy& policy = w.domains[domain].policy;
+  if (!node::stays_on_failure(policy.failover, policy.on_migrate_fail))
+    return RebootCause::configured;
+  if (run.killed) return RebootCause::failed_action;
+  if (!w.pacemaker.resources[domain].managed) return RebootCause::requested;
+  if (w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down) {
+    return RebootCause::node_shut_down;
+  }
+  return w.controls[domain].nodes[index(n)].was_ill ? RebootCause::guest_failed
+                                                    : RebootCause::unexplained;
+}
+
+template <PacemakerWorld W, class Run>
+void note_action_end(W& w, unsigned domain, NodeId n, const Run& run, bool has_failed) {
+  const pacemaker::Op op = run.method;
   auto& control = w.controls[domain];
   GuestOnNode& here = control.nodes[index(n)];
   const bool migrates = op == pacemaker::Op::migrate_to || op == pacemaker::Op::migrate_from;
@@ -50,9 +66,11 @@ void note_action_end(W& w, unsigned domain, NodeId n, pacemaker::Op op, bool has
     if (op == pacemaker::Op::start || op == pacemaker::Op::probe) control.was_disturbed = false;
   } else if (migrates) {
     // A hold promises that this failure costs no reboot, unless the stop was already sent.
-    const bool is_in_time =
-        is_ours(control.hold) && !awaits_stop(w.pacemaker.cells[domain][index(n)]);
-    here.failure = is_in_time ? RebootCause::unexplained : RebootCause::failed_migration;
+    here.failure =
+        is_ours(control.hold) ? RebootCause::unexplained : cause_without_hold(w, domain, n, run);
+    if (awaits_stop(w.pacemaker.cells[domain][index(n)])) {
+      here.failure = RebootCause::interrupted_migration;
+    }
   } else if (w.pacemaker.cells[domain][index(n)].failure == pacemaker::Failure::none) {
     here.failure = here.was_ill ? RebootCause::guest_failed : RebootCause::failed_action;
   }

@@ -30,17 +30,23 @@ struct TaskRequest {
       case Request::read_status:
         task.is_outdated = task.has_old_status = false;
         return node::Reply{.status = resource_status(w, domain, task)};
-      case Request::forecast_managed:
-        return node::Reply{.moves = would_move_if_managed(w, side(), domain)};
+      case Request::forecast_managed: return forecast_managed();
       case Request::forecast_unconstrained:
         return node::Reply{.moves = would_go_back(w, side(), domain)};
       case Request::observe_home: return observe_home();
       case Request::await_idle:
         return w.pacemaker.parts[side()].busy && resource().managed ? Reply{} : done;
-      case Request::take_hold: take_hold(w, domain, node::hold_of_cancellation, s); return done;
+      case Request::take_hold: take_hold(w, domain, task.run.hold_to_take(), s); return done;
+      case Request::pin_migrations: pin_migrations(w, s); return done;
+      case Request::pin_here: return pin_one_of(active(), 1);
+      case Request::pin_alternative:
+        return pin_one_of(
+            alternatives_to(plan_if_managed(w, side(), domain).chosen, w, side(), domain),
+            task.run.alternative);
+      case Request::mark_restart: return mark_restart();
       case Request::refresh: return erase(pacemaker::Erasure::refresh);
       case Request::forget_node: return erase(pacemaker::Erasure::offline_history);
-      case Request::clear_fail_count: return erase(pacemaker::Erasure::start_fail_count);
+      case Request::clear_fail_count: return erase(pacemaker::Erasure::fail_count);
       case Request::add_constraint: return add_constraint();
       case Request::clear_constraint:
         if (resource().preferred == task.target) drop_constraint();
@@ -72,13 +78,42 @@ struct TaskRequest {
     return done;
   }
   Reply observe_home() const {
-    const Seen seen = active().empty() ? Seen::unknown : seen_on(*active().begin());
+    Seen seen = active().empty() ? Seen::unknown : seen_on(*active().begin());
+    for (const NodeId n : active()) seen = node::seen_of_both(seen, seen_on(n));
     task.met_silence = seen == Seen::unknown;
     return node::Reply{.seen = seen};
   }
 
+  Reply forecast_managed() const {
+    const pacemaker::Plan plan = plan_if_managed(w, side(), domain);
+    const NodeSet others = alternatives_to(plan.chosen, w, side(), domain);
+    return node::Reply{.moves = has_action(plan),
+                       .stops = has_action(plan) && plan.chosen == NodeId::none,
+                       .alternatives = static_cast<std::uint8_t>(others.size())};
+  }
+  Reply pin_one_of(NodeSet nodes, unsigned number) const {
+    for (const NodeId n : nodes) {
+      if (--number == 0) pin(w, domain, n, s);
+    }
+    return done;
+  }
+  Reply mark_restart() const {
+    if (!resource().enabled && !control().is_restarting) return failed;
+    control().is_restarting = true;
+    send_command(w, domain, pacemaker::Verb::disable, NodeId::none, s);
+    return done;
+  }
+  void unmark_restart() const {
+    if (task.is_outdated) return;
+    if (!std::exchange(control().is_restarting, false)) {
+      return note_harm(s.deeds, domain, {Violation::setting_overridden, task.host});
+    }
+    send_command(w, domain, pacemaker::Verb::enable, NodeId::none, s);
+  }
+
   void change_constraint(NodeId preferred) const {
-    control().owns_constraint = preferred != NodeId::none;
+    control().constraint =
+        preferred == NodeId::none ? node::Constraint::none : node::Constraint::ours;
     resource().preferred = preferred;
     tell(w, pacemaker::Reconfigured{}, s);
   }
@@ -93,20 +128,22 @@ struct TaskRequest {
   }
 
   void write(Request request) const {
+    if (request == Request::unmark_restart) return unmark_restart();
     const bool is_of_hold = request == Request::keep_hold || request == Request::release_hold;
     if (is_of_hold ? task.is_outdated : task.has_old_status) return;
-    if (is_of_hold ? !is_ours(hold_of(w, domain)) : !control().owns_constraint) {
+    if (is_of_hold ? !is_ours(hold_of(w, domain)) : !is_ours(control().constraint)) {
       return note_harm(s.deeds, domain, {Violation::setting_overridden, task.host});
     }
     if (request == Request::remove_constraint) return drop_constraint();
     if (request == Request::release_hold) return release_hold();
     if (request == Request::keep_hold) control().hold = node::Hold::stay;
-    if (request == Request::keep_constraint) control().owns_constraint = false;
+    if (request == Request::keep_constraint) control().constraint = node::Constraint::none;
     tell(w, pacemaker::Reconfigured{}, s);
   }
   void release_hold() const {
     const node::Place place = place_of(w, side(), active());
     if (place == node::Place::lost) excuse_hold(control(), RebootCause::node_lost);
+    if (!resource().enabled) excuse_hold(control(), RebootCause::requested);
     const bool is_left = place == node::Place::left;
     const RebootCause cause =
         task.met_silence ? RebootCause::unreachable_offline : RebootCause::unexplained;

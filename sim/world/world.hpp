@@ -135,7 +135,8 @@ struct Notes {
   bool plugin_failed = false;  // the last time it was asked (R10)
   std::uint8_t starts = 0;     // modulo 256: PROBE_GRACE counts from the last one
   bool start_failed = false;   // the last start here, and no stop since (agent/control/method_lock)
-  std::array<std::uint8_t, 3> even{};  // always 0: no padding
+  bool has_waited = false;     // see Examined
+  std::array<std::uint8_t, 2> even{};  // always 0: no padding
   friend constexpr bool operator==(const Notes&, const Notes&) = default;
 };
 static_assert(std::has_unique_object_representations_v<Notes>);
@@ -242,6 +243,7 @@ struct Policy {
   bool allow_201 = false;
   bool resumes_first = false;
   bool post_copy = false;
+  OnIoError on_io_error = OnIoError::leave;
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 
@@ -337,8 +339,10 @@ enum class Fault : std::uint8_t {
   pacemaker_stop,  // systemctl stop pacemaker
   xvm_migrate,
   xvm_cancel,
+  xvm_restart,
+  hand_autostart,  // or libvirt-guests is to start it when its host boots
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::xvm_cancel) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::hand_autostart) + 1;
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
 inline constexpr std::size_t definition_faults_end =

@@ -241,7 +241,8 @@ void NodeInquiry::review_domains(const InquiredGuest& guest) {
     }
     const PolicyAnswer policy = hypervisor_->inspect_policy({uuid, other.name});
     if (policy.autostart) {
-      add(guest, Severity::error, "libvirt autostarts it there, so the agent refuses to start it",
+      add(guest, Severity::warning,
+          "it has autostart there, which ha-xvm turns off when that node boots",
           node_.virsh("autostart --disable " + uuid));
     }
     if (policy.managed_save) {

@@ -186,9 +186,7 @@ class LossReview {
     for (const pugi::xpath_node& pair : state.select_nodes("transient_attributes//nvpair")) {
       if (std::string_view(pair.node().attribute("name").value())
               .starts_with("fail-count-" + guest.resource + "#")) {
-        return {"it is banned there after a failure",
-                fmt::format("crm_resource --cleanup --resource {} --node {}", resource,
-                            shell_word(node))};
+        return {"it is banned there after a failure", "xvm start " + resource};
       }
     }
     return {
@@ -317,13 +315,14 @@ void add_provisions(pugi::xml_node configuration, pugi::xml_node resource,
 
 }  // namespace
 
+std::string ask_quorum(std::uint32_t bound_ms) {
+  return run_command(
+             {.program = "/usr/sbin/corosync-quorumtool", .words = {"-s"}, .timeout_ms = bound_ms})
+      .output;
+}
+
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
-  auto quorum = std::async(std::launch::async, [bound_ms] {
-    return run_command({.program = "/usr/sbin/corosync-quorumtool",
-                        .words = {"-s"},
-                        .timeout_ms = bound_ms})
-        .output;
-  });
+  auto quorum = std::async(std::launch::async, ask_quorum, bound_ms);
   const CrmClient crm{.bound_ms = bound_ms};
   CommandRun present = crm.cib().query();
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};

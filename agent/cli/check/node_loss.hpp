@@ -20,6 +20,9 @@ struct PacemakerAnswers {
   std::string corosync_conf{};
 };
 
+// What corosync-quorumtool -s prints.
+std::string ask_quorum(std::uint32_t bound_ms);
+
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms);
 
 // Orders and excludes each guest's nodes, and adds findings. Pure.

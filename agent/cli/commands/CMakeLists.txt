@@ -5,13 +5,19 @@ xvm_room(agent_cli_commands
     attend.cpp
     change.cpp
     completion.cpp
+    console.cpp
     definition.cpp
+    drain.cpp
     explain.cpp
     forget.cpp
     help.cpp
     leave.cpp
+    maintenance.cpp
     migrate.cpp
+    operation_options.cpp
     plan.cpp
+    power.cpp
+    prepare_boot.cpp
     reconcile.cpp
     records.cpp
     resource_options.cpp
@@ -21,4 +27,4 @@ xvm_room(agent_cli_commands
     template.cpp
     trace.cpp
     watch.cpp
-  LINKS xvm_agent_cli xvm_agent_cli_check)
+  LINKS xvm_agent_cli xvm_agent_cli_check xvm_agent_cli_lifecycle xvm_agent_cli_operations)

@@ -2,6 +2,7 @@
 
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/migration_cancel.hpp"
 #include "agent/cli/node_versions.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/cli/terminal.hpp"
@@ -43,8 +44,8 @@ Subcommand add_attend_command(CLI::App& app) {
   auto rounds = std::make_shared<std::int64_t>(0);
   CLI::App* command =
       add_command(app, "attend",
-                  "Clean up stale state and retry failed starts while Pacemaker runs. The service\n"
-                  "ha-xvm runs this.",
+                  "Retry failed starts and migrations, and clean up, while Pacemaker runs. The\n"
+                  "service ha-xvm runs this.",
                   "xvm attend --rounds 1");
   command->add_option("--rounds", *rounds, "Exit after so many rounds (default: never)")
       ->type_name("NUMBER")
@@ -52,7 +53,7 @@ Subcommand add_attend_command(CLI::App& app) {
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
             if (*rounds == 0) std::thread(keep_node_published).detach();
-            run_service(*locations, {}, *rounds, observe_guest, tell_journal);
+            run_service(*locations, {}, *rounds, {observe_guest, abort_migration}, tell_journal);
             return all_is_well;
           }};
 }

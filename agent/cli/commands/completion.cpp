@@ -75,11 +75,14 @@ Candidates local_domains() {
 
 Candidates operands_of(const std::string& command, std::size_t given) {
   if (command == "migrate" && given > 0) return given == 1 ? all_nodes() : Candidates{};
+  if (command == "maintenance" && given == 1) return {"on", "off"};
+  if (is_among(command, {"drain", "undrain"})) return given == 0 ? all_nodes() : Candidates{};
   if (command == "protect") return local_domains();
-  if (is_among(command,
-               {"certificates", "template", "take-over", "plan", "attend", "leave", "watch"}))
+  if (is_among(command, {"certificates", "template", "take-over", "plan", "attend", "leave",
+                         "watch", "prepare-boot"}))
     return {};
-  const bool takes_many = is_among(command, {"status", "check", "release", "shutdown"});
+  const bool takes_many =
+      is_among(command, {"status", "check", "release", "shutdown", "start", "stop"});
   return given == 0 || takes_many ? all_resources() : Candidates{};
 }
 

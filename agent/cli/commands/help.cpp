@@ -10,47 +10,51 @@ namespace {
 
 struct HelpLine {
   std::string_view task;
-  std::string_view command;
+  std::string_view commands;
   std::string_view summary;
 };
 
 constexpr std::array help_lines{
     HelpLine{"Inspect", "status", "Show where the guests run and what needs attention"},
     HelpLine{"", "check", "Predict whether every guest survives a node failure"},
-    HelpLine{"", "plan", "Predict what happens when a node is drained"},
     HelpLine{"", "explain", "Explain the agent's last action and what to do"},
-    HelpLine{"", "trace", "Print the debug trace of the last actions"},
-    HelpLine{"Guests", "protect", "Make libvirt guests highly available"},
+    HelpLine{"Guests", "protect, release", "Make libvirt guests highly available, or end that"},
+    HelpLine{"", "start, stop", "Start or shut down guests (--all: on all nodes)"},
+    HelpLine{"", "restart", "Shut a guest down and boot it"},
+    HelpLine{"", "console", "Connect to a guest's serial console"},
+    HelpLine{"", "maintenance", "Make the cluster leave a guest alone, or end that"},
     HelpLine{"", "migrate", "Live-migrate a guest to another node (alias: switch)"},
-    HelpLine{"", "edit", "Edit a guest's domain XML"},
-    HelpLine{"", "definition", "Print or replace a guest's domain XML (alias: dumpxml)"},
+    HelpLine{"", "edit, definition", "Edit, print or replace domain XML (alias: dumpxml)"},
     HelpLine{"", "change", "Run a snapshot or backup command safely"},
-    HelpLine{"", "release", "Return guests to plain libvirt or to VirtualDomain"},
+    HelpLine{"Nodes", "drain, undrain", "Migrate all guests away from a node, and back"},
+    HelpLine{"", "plan", "Predict what happens when a node is drained"},
     HelpLine{"Setup", "certificates", "Set up or renew libvirt's TLS on all nodes"},
     HelpLine{"", "take-over", "Convert VirtualDomain resources without a restart"},
-    HelpLine{"", "template", "Print the recommended Pacemaker configuration"},
-    HelpLine{"", "records", "Move a guest's ownership records to another store"},
-    HelpLine{"Repair", "adopt", "Claim a guest that was started manually"},
-    HelpLine{"", "reconcile", "Clean up after an interrupted migration"},
-    HelpLine{"", "shutdown", "Shut down guests that Pacemaker does not manage"},
-    HelpLine{"", "forget", "Remove what is stored for a deleted resource"},
+    HelpLine{"", "template, records", "Print recommended settings; move ownership records"},
+    HelpLine{"Repair", "adopt, reconcile", "Claim a guest started by hand; finish a migration"},
+    HelpLine{"", "shutdown, forget", "Stop unmanaged guests; remove a deleted one's data"},
+    HelpLine{"", "trace", "Print the debug trace of the last actions"},
 };
+
+bool is_listed(const std::string& command) {
+  return std::ranges::any_of(help_lines, [&command](const HelpLine& line) {
+    return fmt::format(" {},", line.commands).find(" " + command + ",") != std::string::npos;
+  });
+}
 
 }  // namespace
 
 std::string overview_of(const CLI::App& app) {
   std::string text = app.get_description() + "\nUsage: xvm COMMAND [GUEST] [OPTION]...\n";
   for (const HelpLine& line : help_lines) {
-    text += fmt::format("{:<10}{:<14}{}\n", line.task, line.command, line.summary);
+    text += fmt::format("{:<9}{:<19}{}\n", line.task, line.commands, line.summary);
   }
   std::vector<std::string> internal;
   for (const CLI::App* command : app.all_subcommands()) {
-    if (std::ranges::count(help_lines, command->get_name(), &HelpLine::command) == 0) {
-      internal.push_back(command->get_name());
-    }
+    if (!is_listed(command->get_name())) internal.push_back(command->get_name());
   }
   return text +
-         fmt::format("{:<10}{}\nMore: xvm COMMAND --help, xvm --help-all, xvm --version, man xvm\n",
+         fmt::format("{:<9}{}\nMore: xvm COMMAND --help, xvm --help-all, xvm --version, man xvm\n",
                      "Internal", fmt::join(internal, ", "));
 }
 

@@ -1,7 +1,9 @@
 #include "agent/cli/commands/migrate.hpp"
 
+#include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/migration_cancel.hpp"
+#include "agent/cli/operations/guest_operations.hpp"
 #include "agent/cli/switch_over.hpp"
 #include "agent/cli/terminal.hpp"
 
@@ -14,20 +16,21 @@ namespace {
 struct MigrateRequest {
   SwitchOrder order{};
   bool cancels = false;
+  bool allows_reboot = false;
 };
 
-// A terminal gets one line that changes, a file or a pipe one every ten seconds.
-void tell_progress(const std::string& copy) {
-  const std::string line = text::one_line(copy);
-  constexpr int looks_between = 10;
-  static int looks = 0;
-  if (::isatty(STDERR_FILENO) != 0) {
-    // Without wrapping: a narrow terminal cuts it.
-    std::fprintf(stderr, "\r\x1b[?7l%s\x1b[K\x1b[?7h", line.c_str());
-  } else if (looks++ % looks_between == 0) {
-    std::fprintf(stderr, "%s\n", line.c_str());
+SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
+  end_progress();
+  complain(failure);
+  const std::string& name = order.common.resource;
+  const Outcome outcome =
+      restart_guest(name, order.target, {.crm = order.crm, .timeout_s = order.timeout_s});
+  if (!outcome.error.empty()) return {.error = outcome.error};
+  if (outcome.needs_attention || outcome.resources.front().node != order.target) {
+    return {.error = name + " did not boot on " + order.target + "; see xvm status " + name};
   }
-  std::fflush(stderr);
+  return {.exit_code = somebody_should_look,
+          .output = name + " was rebooted on " + order.target + "\n"};
 }
 
 int migrate_or_cancel(MigrateRequest& request) {
@@ -37,10 +40,11 @@ int migrate_or_cancel(MigrateRequest& request) {
     complain("specify the destination node, or --cancel (see xvm migrate --help)");
     return wrong_usage;
   }
-  order.tell = tell_progress;
-  const SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
+  order.tell = show_progress;
+  SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
+  if (end.has_stayed && request.allows_reboot) end = reboot_on_target(order, end.error);
   if (::isatty(STDERR_FILENO) != 0) {
-    std::fputs("\r\x1b[K", stderr);
+    end_progress();
     if (!request.cancels && end.exit_code == all_is_well && end.error.empty()) {
       print(order.common.resource + " is on " + order.target + "\n");
     }
@@ -67,6 +71,8 @@ Subcommand add_migrate_command(CLI::App& app) {
       ->add_flag("--cancel", request->cancels,
                  "Cancel the migration in progress; the guest\nstays on the source")
       ->excludes(to);
+  command->add_flag("--allow-reboot", request->allows_reboot,
+                    "If the migration fails, reboot the guest\non the destination");
   add_timeout_option(*command, order.timeout_s, "Time to wait for the cluster");
   command->add_option("-G,--group", order.common.group, "Its resource group in Open HA Cluster")
       ->type_name("NAME");

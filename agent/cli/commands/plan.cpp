@@ -35,19 +35,10 @@ int print_plan(const PlanRequest& request) {
   const auto wanted = wanted_resources(request.locations, {});
   if (!wanted || wanted->has_unusable) return refused_or_failed;
   if (wanted->usable.empty()) return complain_of_no_resource();
-  Foresight foresight;
   const bool is_pacemaker = !cluster_commands_present(request.locations.cluster_commands);
-  if (is_pacemaker) foresight = foresee_leaving(request.node, {});
-  if (!foresight.trouble.empty()) return complain(foresight.trouble);
-  const std::vector<Situation> all = survey(wanted->usable, request.timeout.ms());
-  const auto names_it = [&](const Situation& s) {
-    return std::ranges::count(s.nodes, request.node, &NodeSituation::node) > 0;
-  };
-  if (!is_pacemaker && std::ranges::none_of(all, names_it)) {
-    return complain(request.node + " is not in any resource's node list");
-  }
-  LeavePlan found = plan_leaving(request.node, all, is_pacemaker ? &foresight : nullptr);
-  foresee_migrations(found, wanted->usable, request.timeout.ms());
+  const auto [error, foresight, found] =
+      predict_leaving(request.node, wanted->usable, is_pacemaker, request.timeout.ms());
+  if (!error.empty()) return complain(error);
   if (request.as_json) {
     print_json(found);
   } else {
@@ -58,6 +49,23 @@ int print_plan(const PlanRequest& request) {
 }
 
 }  // namespace
+
+Prediction predict_leaving(const std::string& node, const std::vector<Options>& resources,
+                           bool is_pacemaker, std::int64_t timeout_ms) {
+  Prediction p;
+  if (is_pacemaker) p.foresight = foresee_leaving(node, {});
+  if (!p.foresight.trouble.empty()) return {.error = p.foresight.trouble};
+  const std::vector<Situation> all = survey(resources, timeout_ms);
+  const auto names_it = [&](const Situation& s) {
+    return std::ranges::count(s.nodes, node, &NodeSituation::node) > 0;
+  };
+  if (!is_pacemaker && std::ranges::none_of(all, names_it)) {
+    return {.error = node + " is not in any resource's node list"};
+  }
+  p.plan = plan_leaving(node, all, is_pacemaker ? &p.foresight : nullptr);
+  foresee_migrations(p.plan, resources, timeout_ms);
+  return p;
+}
 
 Subcommand add_plan_command(CLI::App& app) {
   auto request = std::make_shared<PlanRequest>();

@@ -1,9 +1,18 @@
 // `xvm plan`.
 #pragma once
 
+#include "agent/cli/leave_plan.hpp"
 #include "agent/cli/subcommand.hpp"
 
 namespace xvm::agent {
+
+struct Prediction {
+  std::string error{};
+  Foresight foresight{};
+  LeavePlan plan{};
+};
+Prediction predict_leaving(const std::string& node, const std::vector<Options>& resources,
+                           bool is_pacemaker, std::int64_t timeout_ms);
 
 Subcommand add_plan_command(CLI::App& app);
 

@@ -5,6 +5,7 @@
 #include "agent/cli/take_over.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/service/take_over_lock.hpp"
 
 #include <cstdio>
 
@@ -18,12 +19,15 @@ struct TakeOverRequest {
   std::vector<std::string> without{};
   std::string state_folder = Options().state_folder;
   bool is_dry_run = false;
+  bool only_resumes = false;
 };
 
 int take_over_guests(const TakeOverRequest& request) {
+  const NodeLock running = request.is_dry_run ? NodeLock() : lock_take_over(request.state_folder);
   LivePacemaker cluster({.state_folder = request.state_folder});
   TakeOverOrder order{.only_tells = request.is_dry_run,
-                      .is_interrupted = [&cluster] { return cluster.is_told_to_end(); }};
+                      .is_interrupted = [&cluster] { return cluster.is_told_to_end(); },
+                      .only_resumes = request.only_resumes};
   order.wishes = {.resources = request.resources,
                   .admin = request.admin,
                   .uri = default_uri(),
@@ -57,6 +61,7 @@ Subcommand add_take_over_command(CLI::App& app) {
       ->type_name("NAME,...")
       ->delimiter(',');
   command->add_flag("--dry-run", request->is_dry_run, "Only show what would change");
+  command->add_flag("--resume", request->only_resumes, "Only finish one that was killed");
   add_state_directory_option(*command, request->state_folder);
   return {command, [request] { return take_over_guests(*request); }};
 }

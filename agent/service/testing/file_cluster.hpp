@@ -34,6 +34,7 @@ class FileCluster {
       command(name, fmt::format("CIB_file=cib exec /usr/sbin/{} \"$@\"", name));
     }
     command("crm_simulate", "exec /usr/sbin/crm_simulate \"$@\"");
+    command("crm_diff", "exec /usr/sbin/crm_diff \"$@\"");
     command("happen", R"(./crm_simulate -Q -x cib "$@" -O next >/dev/null && mv next cib)");
     command("crm_resource", R"(echo "$@" >>said
 case $1 in

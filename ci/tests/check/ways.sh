@@ -372,12 +372,9 @@ way_autostart() {
   start_guest
   leave_on_n2 "$(definition)"
   n2 "virsh -q autostart $GUEST"
-  red autostarts
-  does_not_fail_over
-  bring_home
-  leave_on_n2 "$(definition)" # the failed start has removed it
-  n2 "virsh -q autostart $GUEST"
-  is_cured autostarts
+  ask
+  findings text | grep -F 'it has autostart there'
+  fails_over
 }
 way_leftover_definition() {
   start_guest

@@ -1,7 +1,7 @@
 #!/bin/bash
 # `xvm take-over --from VirtualDomain` on a real cluster: ten guests in groups and with constraints
-# change their agent while they run. What fails on the way is given back, and whoever is killed goes
-# on at the next call. No guest is ever booted anew. Exit codes: 0 good, 1 a check failed, 3 not
+# change their agent while they run. What fails on the way is given back, and the service finishes
+# what is killed. No guest is ever booted anew. Exit codes: 0 good, 1 a check failed, 3 not
 # possible here (with the reason).
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -137,12 +137,7 @@ interrupted() {
 }
 killed() {
   ended KILL
-  within "$PATIENCE_S" all_boot
-  diff "$BASE/boots" <(boots)
-  fails lab shell n2 /opt/SUNWscxvm/bin/xvm check >"$BASE/said"
-  grep 'fix: xvm take-over --from VirtualDomain .*web1' "$BASE/said"
-  take_over n2 | tee "$BASE/said"
-  grep 'was started but not finished' "$BASE/said"
+  within "$PATIENCE_S" on_n1 journalctl --quiet --unit ha-xvm --grep 'Done: .* converted'
   nothing_has_happened
   are_under ha-xvm:guest
   diff "$BASE/constraints" <(configuration constraints)
@@ -186,7 +181,7 @@ moves_on() {
 check 'a dry run changes nothing' only_tells
 check 'without our agent on a node it is refused, by a dry run too' agent_is_missing
 check 'so it is when somebody interrupts it' interrupted
-check 'killed half-way, it goes on from another node' killed
+check 'killed half-way, it is finished by the service' killed
 check 'each node claims its guests' are_claimed
 check 'a parameter changes without a restart' reloads
 check 'records do not go to a directory of one node' refuses_local_directory

@@ -199,6 +199,19 @@ std::vector<PluginReturned> events<PluginReturned>() {
 }
 
 template <>
+std::vector<Examined> events<Examined>() {
+  std::vector<Examined> list;
+  for (Reason trouble : {Reason::none, Reason::storage_unavailable, Reason::mirror_degraded}) {
+    for (storage::Reach reach : all_of<storage::Reach>()) {
+      for (unsigned is = 0; is < 8; ++is) {
+        list.push_back({trouble, reach, (is & 1U) != 0, (is & 2U) != 0, (is & 4U) != 0});
+      }
+    }
+  }
+  return list;
+}
+
+template <>
 std::vector<Inspected> events<Inspected>() {
   std::vector<Inspected> list;
   for (Subject subject : all_of<Subject>()) {

@@ -65,6 +65,8 @@ std::vector<ElsewhereTold> events<ElsewhereTold>();
 template <>
 std::vector<PluginReturned> events<PluginReturned>();
 template <>
+std::vector<Examined> events<Examined>();
+template <>
 std::vector<Inspected> events<Inspected>();
 template <>
 std::vector<Expired> events<Expired>();

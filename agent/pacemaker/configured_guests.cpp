@@ -1,4 +1,4 @@
-#include "agent/cli/configured_guests.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
 
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/parameters.hpp"

@@ -1,27 +1,32 @@
-#include "agent/service/move_constraint.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 
 #include <fmt/format.h>
-
-#include <sstream>
 
 namespace xvm::agent {
 namespace {
 
 constexpr std::string_view move_prefix = "cli-prefer-";
 constexpr const char* our_score = "+INFINITY";
+constexpr const char* pin_score = "+1000000";
 
-std::string constraint_xml(const std::string& resource, const std::string& node,
-                           const char* score) {
-  pugi::xml_document document;
-  pugi::xml_node location = document.append_child("rsc_location");
+pugi::xml_node append_constraint(pugi::xml_node parent, const std::string& resource,
+                                 const std::string& node, const char* score) {
+  pugi::xml_node location = parent.append_child("rsc_location");
   location.append_attribute("id") = fmt::format("{}{}", move_prefix, resource).c_str();
   location.append_attribute("rsc") = resource.c_str();
   location.append_attribute("role") = "Started";
   location.append_attribute("node") = node.c_str();
   location.append_attribute("score") = score;
-  std::ostringstream text;
-  location.print(text, "", pugi::format_raw);
-  return text.str();
+  return location;
+}
+
+std::string constraint_xml(const std::string& resource, const std::string& node,
+                           const char* score) {
+  pugi::xml_document document;
+  return pacemaker::to_raw_xml(append_constraint(document, resource, node, score));
 }
 
 pugi::xml_node location_called(pugi::xml_node cib, const std::string& id) {
@@ -51,8 +56,9 @@ node::Constraint owner_of_constraint(pugi::xml_node location) {
   if (!std::string_view(location.attribute("id").value()).starts_with(move_prefix)) {
     return node::Constraint::none;
   }
-  const bool is_ours = std::string_view(location.attribute("score").value()) == our_score;
-  return is_ours ? node::Constraint::ours : node::Constraint::foreign;
+  const std::string_view score = location.attribute("score").value();
+  if (score == pin_score) return node::Constraint::temporary;
+  return score == our_score ? node::Constraint::ours : node::Constraint::foreign;
 }
 
 std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
@@ -65,6 +71,42 @@ std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
       location_called(cib, fmt::format("cli-ban-{}-on-{}", resource, target));
   if (!run.succeeded() || !ban) return run.note;
   return cibadmin.run({"--delete", "--xpath", "/cib/configuration" + path_of_location(ban)}).note;
+}
+
+std::string add_pin(const Cibadmin& cibadmin, const std::string& resource,
+                    const std::string& node) {
+  return cibadmin
+      .run({"--create", "--scope", "constraints", "--xml-text",
+            constraint_xml(resource, node, pin_score)})
+      .note;
+}
+
+void add_pin_in_place(pugi::xml_node cib, const std::string& resource, const std::string& node) {
+  if (move_constraint_of(cib, resource)) return;
+  append_constraint(cib.child("configuration").child("constraints"), resource, node, pin_score);
+}
+
+std::map<std::string, std::string> unpinned_migrations(pugi::xml_node cib) {
+  std::map<std::string, std::string> targets;
+  const char* path =
+      "status/node_state/lrm/*/lrm_resource[@provider='ha-xvm']/"
+      "lrm_rsc_op[@operation='migrate_to' and @op-status='-1' and @migrate_target]";
+  for (const pugi::xpath_node& found : cib.select_nodes(path)) {
+    const std::string resource = found.parent().attribute("id").value();
+    const pugi::xml_node primitive = pacemaker::find_primitive(cib, resource);
+    const bool is_managed = primitive && pacemaker::hold_of(primitive) == node::Hold::none;
+    if (!is_managed || move_constraint_of(cib, resource)) continue;
+    targets[resource] = found.node().attribute("migrate_target").value();
+  }
+  return targets;
+}
+
+void pin_migrations(const Cibadmin& cibadmin) {
+  pugi::xml_document cib;
+  (void)cib.load_string(cibadmin.query().output.c_str());
+  for (const auto& [resource, target] : unpinned_migrations(cib.child("cib"))) {
+    (void)add_pin(cibadmin, resource, target);
+  }
 }
 
 std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location) {

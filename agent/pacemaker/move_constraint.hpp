@@ -1,7 +1,7 @@
 // The location constraint of `xvm migrate`, as it stands in Pacemaker's configuration. It is that
 // of crm_resource --move, so crm_resource --clear removes it. Its score is spelled +INFINITY, which
-// another --move replaces. When it is set and removed: model/node/constraint.hpp. The writers
-// return why they failed.
+// another --move replaces; that of a pin is spelled +1000000. When it is set and removed:
+// model/node/constraint.hpp. The writers return why they failed.
 //
 //   <rsc_location id="cli-prefer-web" rsc="web" role="Started" node="n2" score="+INFINITY"/>
 #pragma once
@@ -11,6 +11,7 @@
 
 #include <pugixml.hpp>
 
+#include <map>
 #include <string>
 
 namespace xvm::agent {
@@ -22,6 +23,15 @@ node::Constraint owner_of_constraint(pugi::xml_node location);
 
 std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
                                 const std::string& resource, const std::string& target);
+
+// A pin replaces no constraint.
+std::string add_pin(const Cibadmin& cibadmin, const std::string& resource, const std::string& node);
+void add_pin_in_place(pugi::xml_node cib, const std::string& resource, const std::string& node);
+
+// The targets of the managed guests whose migrate_to runs, and that have no constraint.
+std::map<std::string, std::string> unpinned_migrations(pugi::xml_node cib);
+// Whatever fails here leaves things as they were.
+void pin_migrations(const Cibadmin& cibadmin);
 
 // Without effect if the configuration has changed since `location` was read.
 std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location);

@@ -1,0 +1,117 @@
+#include "agent/cli/commands/drain.hpp"
+
+#include "agent/cli/check/node_loss.hpp"
+#include "agent/cli/commands/operation_options.hpp"
+#include "agent/cli/commands/plan.hpp"
+#include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/migration_outlook.hpp"
+#include "agent/cli/operations/node_operations.hpp"
+#include "agent/cli/terminal.hpp"
+
+#include <algorithm>
+#include <cstdio>
+
+namespace xvm::agent {
+namespace {
+
+struct DrainRequest {
+  OperationRequest operation{};
+  std::string node{};
+  node::Consent consent{};
+  bool guests_stay = false;
+};
+
+void add_foreign_guests(Prediction& p) {
+  for (const auto& [resource, move] : p.foresight.moves) {
+    if (!move.is_foreign_guest || move.action == "start") continue;
+    const Leaving how = move.action == "migrate" ? Leaving::moves
+                        : move.to.empty()        ? Leaving::ends
+                                                 : Leaving::boots;
+    p.plan.guests.push_back({.resource = resource,
+                             .how = how,
+                             .from = p.plan.node,
+                             .to = move.to,
+                             .warning = "not checked: another agent manages it"});
+  }
+}
+
+std::string bootable_node(const Prediction& p, const std::vector<Options>& resources,
+                          const std::string& resource) {
+  const auto options = std::ranges::find(resources, resource, &Options::resource);
+  const auto allowed = p.foresight.allowed.find(resource);
+  if (options == resources.end() || allowed == p.foresight.allowed.end()) return {};
+  const Prepared prepared = prepare_resource(*options);
+  for (const std::string& node : allowed->second) {
+    if (prepared.errors.empty() && p.foresight.open.contains(node) &&
+        obstacle_on_target(prepared, node).empty())
+      return node;
+  }
+  return {};
+}
+
+Outcome plan_and_drain(DrainRequest& request) {
+  ResourceNames none;
+  if (std::string wrong = prepare_operation(request.operation, none); !wrong.empty())
+    return {.error = std::move(wrong)};
+  if (std::string trouble = await_settled_guests(request.operation.order); !trouble.empty())
+    return {.error = std::move(trouble)};
+  const auto wanted = wanted_resources(request.operation.locations, {});
+  if (!wanted || wanted->has_unusable)
+    return {.error = "cannot predict what happens to that resource"};
+  Prediction p = predict_leaving(request.node, wanted->usable, true, 10'000);
+  if (!p.error.empty()) return {.error = p.error};
+  add_foreign_guests(p);
+  if (!request.operation.as_json) print(to_text(p.plan));
+  std::fflush(stdout);
+  const bool costs_quorum =
+      std::ranges::count(nodes_that_quorum_needs(ask_quorum(5'000)), request.node) > 0;
+  return drain_node(
+      {.plan = p.plan,
+       .consent = request.consent,
+       .costs_quorum = costs_quorum,
+       .find_home =
+           [&](const std::string& resource) { return bootable_node(p, wanted->usable, resource); }},
+      request.operation.order);
+}
+
+void add_node_option(CLI::App& command, std::string& node) {
+  command.add_option("NODE", node, "The node")->type_name("NAME")->required();
+}
+
+}  // namespace
+
+Subcommand add_drain_command(CLI::App& app) {
+  auto request = std::make_shared<DrainRequest>();
+  CLI::App* command =
+      add_command(app, "drain",
+                  "Put a node in standby and live-migrate its guests to the others. A guest whose\n"
+                  "migration fails keeps running on the node.",
+                  "xvm drain node1 && ssh node1 reboot");
+  add_node_option(*command, request->node);
+  command->add_flag("--allow-reboot", request->consent.reboot, "Reboot guests that cannot migrate");
+  command->add_flag("--allow-stop", request->consent.stop,
+                    "Stop guests that no other node can run");
+  add_operation_options(*command, request->operation);
+  return {command, [request] { return report(request->operation, plan_and_drain(*request)); }};
+}
+
+Subcommand add_undrain_command(CLI::App& app) {
+  auto request = std::make_shared<DrainRequest>();
+  CLI::App* command = add_command(
+      app, "undrain",
+      "End a node's standby, and live-migrate back the guests that xvm drain sent away.",
+      "xvm undrain node1");
+  add_node_option(*command, request->node);
+  command->add_flag("--stay", request->guests_stay, "Leave those guests where they are");
+  add_operation_options(*command, request->operation);
+  return {command, [request] {
+            ResourceNames none;
+            const std::string wrong = prepare_operation(request->operation, none);
+            return report(request->operation,
+                          wrong.empty() ? undrain_node(request->node, request->guests_stay,
+                                                       request->operation.order)
+                                        : Outcome{.error = wrong});
+          }};
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,171 @@
+#include "agent/cli/operations/cluster_operation.hpp"
+
+#include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/service/guest_status.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+bool has_passed(Deadline deadline) { return std::chrono::steady_clock::now() >= deadline; }
+
+std::string state_word(const CrmResource& resource) {
+  if (resource.nodes.empty()) return "stopped";
+  if (resource.role == "Migrating" || (resource.nodes.size() > 1 && !resource.failed))
+    return "migrating";
+  if (resource.role == "Starting") return "starting";
+  if (resource.role == "Stopping") return "stopping";
+  return resource.failed ? "failed" : "running";
+}
+
+}  // namespace
+
+ClusterOperation::ClusterOperation(OperationOrder order)
+    : order_(std::move(order)), deadline_(in_seconds(order_.timeout_s)) {}
+
+std::string ClusterOperation::try_read() {
+  CommandRun answer = order_.crm.within(20'000).cib().query();
+  if (!answer.succeeded()) return "Pacemaker does not answer on this node: " + answer.note;
+  Schedule schedule = order_.crm.schedule(answer.output, ScheduleDetail::probes);
+  if (!schedule.trouble.empty()) return schedule.trouble;
+  schedule_ = std::move(schedule);
+  text_ = std::move(answer.output);
+  return pacemaker::load_cib(cib_, text_) ? "" : "cannot parse the output of cibadmin";
+}
+
+bool ClusterOperation::read() {
+  outcome.error = try_read();
+  return outcome.error.empty();
+}
+
+Schedule ClusterOperation::forecast(pugi::xml_node changed_cib) const {
+  return order_.crm.schedule(pacemaker::to_raw_xml(changed_cib));
+}
+
+// Pacemaker refuses the write if anything has changed since the reading, so the pins are complete.
+bool ClusterOperation::change(const Edit& edit) {
+  const Deadline last_try = std::min(deadline_, in_seconds(60));
+  while (read()) {
+    pugi::xml_document next;
+    next.reset(cib_);
+    const pugi::xml_node root = next.child("cib");
+    outcome.error = pacemaker::may_act(root) ? edit(root) : "the cluster has no quorum";
+    if (!outcome.error.empty()) return false;
+    const bool differs = pacemaker::to_raw_xml(root) != pacemaker::to_raw_xml(cib());
+    if (differs) {
+      for (const auto& [resource, target] : unpinned_migrations(root))
+        add_pin_in_place(root, resource, target);
+    }
+    if (order_.is_dry_run || !differs) {
+      outcome.summary = order_.is_dry_run ? "Dry run: nothing was changed." : "";
+    } else {
+      outcome.error = order_.crm.within(30'000).commit(text_, pacemaker::next_epoch(next));
+      outcome.has_changed = outcome.error.empty();
+    }
+    if (outcome.error.empty()) {
+      for (const ScheduledAction& a : forecast(root).actions) {
+        if (a.is_of_resource && !a.is_blocked)
+          outcome.planned.push_back({a.subject, a.action, a.to});
+      }
+      return !order_.is_dry_run && !order_.does_not_wait;
+    }
+    if (has_passed(last_try)) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+  return false;
+}
+
+bool ClusterOperation::follow(const ResourceNames& resources,
+                              const std::function<bool()>& is_over) {
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(500))) {
+    const std::string trouble = try_read();
+    if (trouble.empty() && is_over()) return true;
+    for (const std::string& resource : resources) {
+      ResourceOutcome now = state_of(resource);
+      if (now.state == "held") now = {resource, "held after a migration that failed"};
+      if (now.state == "migrating") now.node.clear();
+      const std::string line = to_text({.resources = {now}});
+      const bool is_at_rest = now.state == "running" || now.state == "stopped";
+      const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;
+      if (std::exchange(known->second, line) != line) order_.tell(line.substr(0, line.size() - 1));
+      if (now.state == "migrating") order_.show_copy(resource);
+    }
+    if (!has_passed(deadline_)) continue;
+    outcome.error =
+        trouble.empty()
+            ? fmt::format("Pacemaker is still busy after {} s, and goes on; see xvm status",
+                          order_.timeout_s)
+            : trouble;
+    return false;
+  }
+}
+
+void ClusterOperation::settle(const ResourceNames& resources) {
+  const auto is_idle = [&] { return !is_busy_with(resources); };
+  if (!follow(resources, is_idle)) return;
+  bool has_acted = false;
+  for (const std::string& resource : resources) {
+    const node::ResourceStatus s = status_of(resource);
+    if (is_ours(s.constraint)) (void)run(begin_task(node::Task::review_constraint), resource);
+    if (is_ours(s.hold)) (void)run(begin_task(node::Task::check_hold), resource);
+    has_acted = has_acted || is_ours(s.constraint) || is_ours(s.hold);
+  }
+  if (has_acted) (void)follow(resources, is_idle);
+}
+
+TaskResult ClusterOperation::run(node::TaskRun task, const std::string& resource,
+                                 const std::string& node) {
+  return run_task(task,
+                  {.resource = resource, .crm = order_.crm, .deadline = deadline_, .node = node});
+}
+
+node::ResourceStatus ClusterOperation::status_of(const std::string& resource) const {
+  return resource_status(cib(), schedule_, resource, "");
+}
+
+bool ClusterOperation::is_busy_with(const ResourceNames& resources) const {
+  return std::ranges::any_of(resources, [&](const std::string& resource) {
+    const node::ResourceStatus s = status_of(resource);
+    return s.is_under_way && (s.is_managed || s.is_busy);
+  });
+}
+
+std::string ClusterOperation::node_of(const std::string& resource) const {
+  const CrmResource* seen = cluster().resource(resource);
+  return seen == nullptr || seen->nodes.empty() ? "" : seen->nodes.front();
+}
+
+ResourceNames ClusterOperation::guests() const {
+  ResourceNames names;
+  for (const CrmResource& resource : cluster().resources) {
+    if (resource.is_guest() && !resource.deleted) names.push_back(resource.id);
+  }
+  return names;
+}
+
+ResourceOutcome ClusterOperation::state_of(const std::string& resource) const {
+  const CrmResource* seen = cluster().resource(resource);
+  if (seen == nullptr) return {resource, "stopped"};
+  // Until it has probed a held guest, Pacemaker takes it for failed, or for stopped.
+  const std::string state = is_ours(status_of(resource).hold) ? "held" : state_word(*seen);
+  return {resource, state, seen->nodes.size() == 1 ? seen->nodes.front() : ""};
+}
+
+void ClusterOperation::report(const std::string& resource, std::string problem) {
+  outcome.needs_attention = outcome.needs_attention || !problem.empty();
+  outcome.resources.push_back(state_of(resource));
+  outcome.resources.back().problem = std::move(problem);
+}
+
+void ClusterOperation::report_trouble(const std::string& resource, const std::string& otherwise) {
+  std::string known = order_.diagnose(resource);
+  report(resource, known.empty() ? otherwise : std::move(known));
+}
+
+}  // namespace xvm::agent

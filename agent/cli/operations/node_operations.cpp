@@ -1,0 +1,256 @@
+#include "agent/cli/operations/node_operations.hpp"
+
+#include "agent/cli/operations/guest_operations.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
+#include "agent/pacemaker/marked_attribute.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+using pacemaker::find_primitive;
+
+constexpr const char* drained_from = "xvm-drained-from";
+
+std::string refusal_of_plan(const DrainOrder& drain) {
+  ResourceNames rebooted;
+  ResourceNames stopped;
+  for (const LeavingGuest& guest : drain.plan.guests) {
+    // One that is shut down for a node where it cannot boot may stay off.
+    const bool stops =
+        guest.how == Leaving::ends || (guest.how == Leaving::boots && !guest.lacks.empty());
+    if (may_drain(guest.how == Leaving::boots, stops, drain.consent)) continue;
+    (stops ? stopped : rebooted).push_back(guest.resource);
+  }
+  if (!stopped.empty()) {
+    return fmt::format(
+        "no other node can run {}; nothing was changed. Make room, or add --allow-stop",
+        fmt::join(stopped, ", "));
+  }
+  if (rebooted.empty()) return {};
+  return fmt::format(
+      "the drain would reboot {}; nothing was changed. To accept that, add --allow-reboot",
+      fmt::join(rebooted, ", "));
+}
+
+ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
+  ResourceNames names;
+  for (const CrmResource& resource : cluster.resources) {
+    if (resource.is_on(node)) names.push_back(resource.id);
+  }
+  return names;
+}
+
+// Until the node is empty, or what is left has been tried on every other node.
+void await_departure(ClusterOperation& operation, const DrainOrder& drain,
+                     const ResourceNames& guests) {
+  Deadline quiet_until = in_seconds(drain.retry_s);
+  (void)operation.follow(guests, [&] {
+    const ResourceNames left = resources_on(operation.cluster(), drain.plan.node);
+    const auto is_held = [&](const std::string& name) {
+      return is_ours(operation.status_of(name).hold);
+    };
+    if (operation.is_busy_with(left) || operation.is_busy_with(guests)) {
+      quiet_until = in_seconds(drain.retry_s);
+      return false;
+    }
+    return std::ranges::none_of(left, is_held) || std::chrono::steady_clock::now() >= quiet_until;
+  });
+}
+
+void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
+                        const OperationOrder& order) {
+  for (const std::string& resource : resources_on(operation.cluster(), drain.plan.node)) {
+    const std::string home =
+        is_ours(operation.status_of(resource).hold) ? drain.find_home(resource) : "";
+    if (home.empty()) continue;
+    order.tell(fmt::format("{}: cannot migrate; rebooting it on {}", resource, home));
+    const std::string error = restart_guest(resource, home, order).error;
+    operation.outcome.warnings.push_back(error.empty() ? resource + " was rebooted" : error);
+  }
+}
+
+void report_drain(ClusterOperation& operation, const DrainOrder& drain,
+                  const ResourceNames& guests) {
+  const std::string& node = drain.plan.node;
+  const ResourceNames left = resources_on(operation.cluster(), node);
+  for (const LeavingGuest& guest : drain.plan.guests) {
+    if (std::ranges::count(left, guest.resource) > 0) continue;
+    if (guest.how != Leaving::ends && operation.node_of(guest.resource).empty()) {
+      operation.report_trouble(guest.resource, "it has not started on another node");
+    } else {
+      operation.report(guest.resource);
+    }
+  }
+  for (const std::string& resource : left) {
+    const bool is_guest = std::ranges::count(guests, resource) > 0;
+    const char* why = operation.status_of(resource).is_managed
+                          ? "Pacemaker has not moved it"
+                          : "it is unmanaged, blocked or in maintenance";
+    is_guest ? operation.report_trouble(resource, why) : operation.report(resource, why);
+  }
+  if (left.empty() && drain.costs_quorum) {
+    operation.outcome.needs_attention = true;
+    operation.outcome.summary =
+        node +
+        " runs no cluster resource, but is NOT safe to reboot until quorum no longer needs it.";
+    return;
+  }
+  operation.outcome.summary =
+      left.empty()
+          ? fmt::format("{0} runs no cluster resource: safe to reboot. Afterwards: xvm undrain {0}",
+                        node)
+          : fmt::format(
+                "{0} is in standby, but NOT safe to reboot. Correct the cause and repeat "
+                "xvm drain {0}, add --allow-reboot, or give up with xvm undrain {0}",
+                node);
+}
+
+// What Pacemaker would shut down or fail to run.
+std::size_t interruptions(const Schedule& schedule) {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(schedule.actions, [&](const ScheduledAction& a) {
+        const CrmResource* resource = schedule.status.resource(a.subject);
+        return resource != nullptr && resource->is_guest() && a.action != "migrate" &&
+               a.action != "start";
+      }));
+}
+
+// All at once, or else one by one. Returns those that cannot return without a reboot of some guest.
+ResourceNames pin_live_returns(const ClusterOperation& operation, pugi::xml_node cib,
+                               const ResourceNames& guests, const std::string& node) {
+  if (guests.empty()) return {};
+  const std::size_t anyway = interruptions(operation.forecast(cib));
+  const auto try_pins = [&](const ResourceNames& some) {
+    pugi::xml_document copy;
+    const pugi::xml_node trial = copy.append_copy(cib);
+    for (const std::string& resource : some) add_pin_in_place(trial, resource, node);
+    const Schedule next = operation.forecast(trial);
+    if (!next.trouble.empty() || interruptions(next) > anyway) return false;
+    for (const std::string& resource : some) add_pin_in_place(cib, resource, node);
+    return true;
+  };
+  ResourceNames staying;
+  ResourceNames live;
+  ConfiguredGuests configured = configured_guests(cib.child("configuration"));
+  for (const std::string& resource : guests) {
+    (configured[resource].values["failover"] == "normal" ? staying : live).push_back(resource);
+  }
+  if (try_pins(live)) return staying;
+  for (const std::string& resource : live) {
+    if (!try_pins({resource})) staying.push_back(resource);
+  }
+  return staying;
+}
+
+// Its host may be booting, and this command may run on it. Returns why it is no member.
+std::string await_member(const std::string& node, OperationOrder order) {
+  order.timeout_s = std::min<std::int64_t>(order.timeout_s, 300);
+  ClusterOperation operation(order);
+  const auto is_over = [&] {
+    const CrmNode* seen = operation.cluster().node(node);
+    return seen == nullptr ||
+           (seen->is_member() && !seen->shutdown && pacemaker::may_act(operation.cib()));
+  };
+  if (operation.read() && is_over()) return {};
+  order.tell("waiting for " + node + " to join the cluster");
+  if (operation.follow({}, is_over)) return {};
+  return node + " has not joined the cluster: start Pacemaker there, or add --stay";
+}
+
+}  // namespace
+
+std::string await_settled_guests(const OperationOrder& order) {
+  ClusterOperation operation(order);
+  if (!order.is_dry_run && !order.does_not_wait && operation.read())
+    operation.settle(operation.guests());
+  return operation.outcome.error;
+}
+
+Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
+  if (std::string refusal = refusal_of_plan(drain); !refusal.empty())
+    return {.error = std::move(refusal)};
+  const std::string& node = drain.plan.node;
+  ClusterOperation operation(order);
+  if (drain.costs_quorum)
+    operation.outcome.warnings.push_back("without " + node +
+                                         " the cluster loses quorum, and may stop all guests");
+  ResourceNames guests;
+  const bool waits = operation.change([&](pugi::xml_node cib) {
+    guests = operation.guests();
+    for (const std::string& resource : guests) {
+      const pugi::xml_node primitive = find_primitive(cib, resource);
+      const bool has_home = !pacemaker::own_meta(primitive, drained_from).empty();
+      if (operation.node_of(resource) == node && !has_home)
+        pacemaker::set_meta(primitive, drained_from, node);
+    }
+    return pacemaker::set_standby(cib, node, true);
+  });
+  if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
+  // A drain that is repeated tries again at once.
+  for (const LeavingGuest& guest : drain.plan.guests) {
+    if (guest.how == Leaving::stays || !is_ours(operation.status_of(guest.resource).hold)) continue;
+    (void)operation.run(begin_task(node::Task::release_hold), guest.resource);
+  }
+  if (!waits) return operation.outcome;
+  await_departure(operation, drain, guests);
+  if (operation.outcome.error.empty() && drain.consent.reboot)
+    reboot_held_guests(operation, drain, order);
+  if (operation.outcome.error.empty()) operation.settle(guests);
+  report_drain(operation, drain, guests);
+  return operation.outcome;
+}
+
+Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  if (!guests_stay && !order.is_dry_run) {
+    if (std::string absence = await_member(node, order); !absence.empty())
+      return {.error = std::move(absence)};
+    if (!operation.follow({}, [&] { return !operation.is_busy_with(operation.guests()); }))
+      return operation.outcome;
+  }
+  if (!operation.read()) return operation.outcome;
+  if (!order.is_dry_run && operation.cluster().is_member(node))
+    (void)order.crm.clear_transient_standby(node);
+  ResourceNames away;
+  ResourceNames staying;
+  const bool waits = operation.change([&](pugi::xml_node cib) {
+    away.clear();
+    for (const std::string& resource : operation.guests()) {
+      const pugi::xml_node primitive = find_primitive(cib, resource);
+      if (pacemaker::own_meta(primitive, drained_from) != node) continue;
+      pacemaker::set_meta(primitive, drained_from, "");
+      const std::string place = operation.node_of(resource);
+      if (!guests_stay && !place.empty() && place != node) away.push_back(resource);
+    }
+    std::string refusal = pacemaker::set_standby(cib, node, false);
+    if (refusal.empty()) staying = pin_live_returns(operation, cib, away, node);
+    return refusal;
+  });
+  for (const std::string& resource : staying) {
+    std::erase(away, resource);
+    operation.outcome.warnings.push_back(
+        fmt::format("{0} stays on {1}, because its return needs a reboot: xvm migrate {0} {2}",
+                    resource, operation.node_of(resource), node));
+  }
+  if (!waits) return operation.outcome;
+  operation.settle(operation.guests());
+  for (const std::string& resource : away) {
+    if (operation.node_of(resource) == node) {
+      operation.report(resource);
+    } else {
+      operation.report_trouble(
+          resource, fmt::format("it has not returned; try xvm migrate {} {}", resource, node));
+    }
+  }
+  operation.outcome.summary = node + " is no longer in standby.";
+  return operation.outcome;
+}
+
+}  // namespace xvm::agent

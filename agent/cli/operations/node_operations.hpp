@@ -1,0 +1,30 @@
+// `xvm drain` and `xvm undrain`. A drain is a standby that remembers, in the CIB, which guests it
+// sends away. The service ha-xvm retries what fails.
+#pragma once
+
+#include "agent/cli/leave_plan.hpp"
+#include "agent/cli/operations/cluster_operation.hpp"
+#include "model/node/permission.hpp"
+
+namespace xvm::agent {
+
+struct DrainOrder {
+  LeavePlan plan{};
+  node::Consent consent{};
+  bool costs_quorum = false;  // a reboot of the node
+  // A node where the guest is known to be able to boot; empty: none.
+  std::function<std::string(const std::string& resource)> find_home = [](const std::string&) {
+    return std::string();
+  };
+  // The service tries the other nodes within that time after a failure.
+  std::int64_t retry_s = 20;
+};
+
+// Before a plan is made: amid a migration or its failure, Pacemaker's forecast is a reboot. Returns
+// why it did not happen.
+std::string await_settled_guests(const OperationOrder& order);
+
+Outcome drain_node(const DrainOrder& drain, const OperationOrder& order);
+Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order);
+
+}  // namespace xvm::agent

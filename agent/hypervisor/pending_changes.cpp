@@ -1,0 +1,60 @@
+#include "agent/hypervisor/pending_changes.hpp"
+
+#include <pugixml.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace xvm::agent {
+namespace {
+
+struct ComparedPart {
+  const char* name;
+  const char* elements;  // XPath below <domain>
+  const char* value;     // of each
+};
+
+// QEMU rounds the memory up to whole MiB. A network's bridge is only in the live XML.
+constexpr std::array compared_parts{
+    ComparedPart{"memory", "memory", "string(ceiling(. div 1024))"},
+    ComparedPart{"vCPUs", "vcpu | cpu/topology",
+                 "concat(text(), @sockets, ' ', @cores, ' ', @threads)"},
+    ComparedPart{"machine type", "os/type", "string(@machine)"},
+    ComparedPart{"boot order", "os/boot", "concat(count(preceding-sibling::boot), @dev)"},
+    ComparedPart{"disks", "devices/disk",
+                 "concat(target/@dev, ' ', target/@bus, ' ', source/@file[not(../@pool)], "
+                 "source/@dev[not(../@pool)], source/@name[not(../@pool)], source/@volume)"},
+    ComparedPart{"network interfaces", "devices/interface",
+                 "concat(mac/@address, ' ', source/@network, source/@bridge[not(../@network)])"},
+    ComparedPart{"devices",
+                 "devices/*[self::hostdev or self::filesystem or self::tpm or self::rng or "
+                 "self::watchdog or self::channel or self::graphics or self::sound]",
+                 "name()"},
+};
+
+std::vector<std::string> values_of(const ComparedPart& part, pugi::xml_node domain) {
+  const pugi::xpath_query value(part.value);
+  std::vector<std::string> values;
+  for (const pugi::xpath_node& element : domain.select_nodes(part.elements)) {
+    values.push_back(value.evaluate_string(element));
+  }
+  std::ranges::sort(values);
+  return values;
+}
+
+}  // namespace
+
+std::vector<std::string> pending_changes(const std::string& live, const std::string& persistent) {
+  pugi::xml_document now;
+  pugi::xml_document next;
+  if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return {};
+  std::vector<std::string> changes;
+  for (const ComparedPart& part : compared_parts) {
+    if (values_of(part, now.child("domain")) != values_of(part, next.child("domain"))) {
+      changes.emplace_back(part.name);
+    }
+  }
+  return changes;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,15 @@
+// What a running guest's next boot will change. libvirt fills in much of the live XML, so only the
+// parts are compared that it leaves as they were defined.
+//
+//   pending_changes(live_xml, persistent_xml) -> {"memory", "disks"}
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+// Empty also if either is no domain XML.
+std::vector<std::string> pending_changes(const std::string& live, const std::string& persistent);
+
+}  // namespace xvm::agent

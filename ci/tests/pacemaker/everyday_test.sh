@@ -1,0 +1,170 @@
+#!/bin/bash
+# everyday: xvm start, stop, restart, maintenance, drain and undrain on three hosts, one of which
+# refuses migrations; the manual's Ansible play; autostart. No guest is rebooted unasked.
+# Exit codes as ci/lab: 3 where no cluster can be made.
+# shellcheck disable=SC2317 # called by check
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+LAB=${XVM_TEST_LAB:-everyday}
+lab() { ci/lab --lab "$LAB" "$@"; }
+on() { lab shell "$@"; }
+BASE=$(mktemp -d)
+POLL_S=1
+# shellcheck source=ci/nodes/checks.sh
+. ci/nodes/checks.sh
+
+command -v ansible-playbook >/dev/null || ci/install --ansible
+down_at_the_end lab down
+lab up --nodes 3 --guests web,db "$@" || exit
+
+place() { lab status | awk -v guest="$1" '$0 ~ " " guest " running" { printf "%s", $1 }'; }
+boot() { lab status | sed -nE "s/.* $1 running \(boot ([0-9a-f]{8}),.*/\1/p"; }
+has_booted() { [[ -n $(boot "$1") ]]; }
+is_rebooted() { [[ $(boot "$1") =~ ^[0-9a-f]+$ && ${BASH_REMATCH[0]} != "$2" ]]; }
+boots() { within 120 has_booted web && within 120 has_booted db && echo "$(boot web) $(boot db)"; }
+same() { [[ $1 == "$2" ]] || { echo "'$1' is not '$2'" && lab status && return 1; }; }
+# ends CODE TEXT NODE WORD...: xvm with these words.
+ends() {
+  local code=0
+  on "$3" xvm "${@:4}" >"$BASE/said" 2>&1 || code=$?
+  cat "$BASE/said"
+  same "$code" "$1"
+  grep -qF -- "$2" "$BASE/said"
+}
+has_no_marks() {
+  fails grep -E '[."]xvm-[rsd]|cli-prefer' <(on n1 cibadmin --query --scope configuration)
+}
+is_held() { on n1 cibadmin --query --scope resources | grep -F .xvm-retry; }
+gather_on() { on n1 xvm migrate web "$1" && on n1 xvm migrate db "$1"; }
+is_well() { within 90 has_no_marks && within 60 on n1 xvm status; }
+
+refuse_migrations() {
+  # shellcheck disable=SC2016 # for the hook
+  printf '#!/bin/sh\n[ "$2" != migrate ] || { echo closed today >&2; exit 1; }\n' |
+    on "$1" sh -c 'mkdir -p /etc/libvirt/hooks; cd /etc/libvirt/hooks; cat >qemu; chmod +x qemu'
+  on "$1" systemctl restart libvirtd
+}
+
+stops_and_starts() {
+  ends 0 'would stop web' n2 stop web --dry-run
+  ends 0 'web: stopped' n2 stop web
+  same "$(place web)" ''
+  ends 0 'web: running on' n3 start web
+  ends 2 'mean restart' n1 restrat web
+  is_well
+}
+restarts() {
+  local before home
+  before=$(boots) home=$(place web)
+  on "$home" virsh setmaxmem web 200M --config
+  within 30 ends 0 'restart would change its memory' n2 status web
+  ends 0 "web: running on $home" n2 restart web
+  fails grep 'would change' <(on n2 xvm status)
+  within 120 is_rebooted web "${before% *}"
+  before=$(boots)
+  on n2 xvm restart web --no-wait
+  within 120 is_rebooted web "${before% *}"
+  same "$(place web) $(boot db)" "$home ${before#* }"
+  is_well
+}
+leaves_alone() {
+  ends 0 'xvm maintenance web off' n1 maintenance web on
+  ends 3 'xvm maintenance web off' n1 status web
+  on "$(place web)" virsh destroy web
+  sleep 10
+  same "$(place web)" ''
+  ends 0 'web: running' n1 maintenance web off
+  is_well
+}
+powers_down_and_up() {
+  on n1 xvm migrate web n3
+  on n1 xvm migrate db n2
+  ends 0 'db: stopped' n1 stop --all
+  same "$(place web)$(place db)" ''
+  ends 0 'web: running on n3' n1 start --all
+  same "$(place db)" n2
+  is_well
+}
+stays_after_a_refusal() {
+  local before
+  gather_on n1
+  before=$(boots)
+  refuse_migrations n3
+  ends 1 'web keeps running on n1' n2 migrate web n3
+  is_well
+  on n2 crm_resource --resource web --move --node n3
+  within 60 is_held
+  on n2 crm_resource --resource web --clear
+  is_well
+  same "$(boots)" "$before"
+}
+drains_past_a_refusal() {
+  local before
+  before=$(boots)
+  ends 0 'safe to reboot' n1 drain n1
+  same "$(place web) $(place db)" 'n2 n2'
+  on n2 xvm status --brief | grep 'In standby: n1'
+  ends 0 'web: running on n1' n3 undrain n1
+  same "$(boots)" "$before"
+  is_well
+}
+waits_and_is_watched() {
+  local before
+  before=$(boots)
+  on n1 xvm drain n2
+  ends 3 'NOT safe to reboot' n1 drain n1
+  ends 3 'it waits to leave n1' n2 status web
+  same "$(boots)" "$before"
+  on n1 virsh destroy db
+  within 60 is_rebooted db "${before#* }"
+  same "$(boot web)" "${before% *}"
+  ends 0 'web was rebooted' n1 drain n1 --allow-reboot
+  on n1 xvm undrain n2
+  on n1 xvm undrain n1
+  is_well
+}
+
+# The lab's shell stands in for ssh. Its hosts share this machine's boot ID.
+patches() {
+  local before
+  before=$(boots)
+  awk '/^```yaml/ { on = 1; next } /^```/ { on = 0 } on' docs/hosts.md >"$BASE/play.yml"
+  printf '[cluster]\nn1\nn2\nn3\n' >"$BASE/hosts"
+  cat >"$BASE/ssh" <<X
+#!/bin/bash
+words=\${*: -1}
+words=\${words//cat \/proc\/sys\/kernel\/random\/boot_id/systemctl show -p UserspaceTimestampMonotonic}
+"$PWD/ci/lab" --lab "$LAB" shell "\${*: -2:1}" true </dev/null || exit 255
+exec "$PWD/ci/lab" --lab "$LAB" shell "\${*: -2:1}" sh -c "\$words"
+X
+  chmod +x "$BASE/ssh"
+  LC_ALL=C.UTF-8 ANSIBLE_LOCAL_TEMP=$BASE/temp ANSIBLE_SSH_CONTROL_PATH_DIR=$BASE \
+    ANSIBLE_SSH_EXECUTABLE=$BASE/ssh ANSIBLE_PIPELINING=1 \
+    ansible-playbook -v -i "$BASE/hosts" --skip-tags update "$BASE/play.yml" </dev/null
+  for node in n1 n2 n3; do on "$node" journalctl --quiet --grep 'System is rebooting'; done
+  same "$(boots)" "$before"
+  lab witness web
+  lab witness db
+  is_well
+}
+ignores_autostart() {
+  on n1 xvm migrate web n2
+  on n2 virsh autostart web
+  lab kill n2
+  within 180 has_booted web
+  lab heal n2
+  within 120 on n2 journalctl --quiet --unit ha-xvm-autostart --grep 'web: turned off autostart'
+  fails grep -x web <(on n2 virsh list --name)
+  lab witness web
+}
+
+check 'a guest is stopped and started' stops_and_starts
+check '... restarted, also by a command that does not wait' restarts
+check '... left alone in maintenance' leaves_alone
+check 'all guests stop, and start where they were' powers_down_and_up
+check 'a guest stays when the target refuses it' stays_after_a_refusal
+check 'a drain finds the node that takes them, and they return' drains_past_a_refusal
+check 'three hosts are rebooted in turn by the play of the manual' patches
+check 'a drain that no node takes waits, with its guests watched' waits_and_is_watched
+check 'autostart starts no guest on a node that returns' ignores_autostart
+exit $((FAILURES > 0))
