@@ -49,6 +49,7 @@ add_subdirectory(model)
 add_subdirectory(fakes)
 add_subdirectory(sim)
 add_subdirectory(agent)
+add_subdirectory(cockpit)
 add_subdirectory(proptests)
 add_subdirectory(ci)
 

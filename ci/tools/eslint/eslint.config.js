@@ -33,8 +33,26 @@ function settingsOf(script) {
   };
 }
 
+// The page in Cockpit runs commands as root, and shows names that others have chosen.
+const cockpitPage = {
+  files: ['cockpit/page/**'],
+  languageOptions: { globals: { ...globals.browser, cockpit: 'readonly' } },
+  rules: {
+    eqeqeq: 'error',
+    'max-len': ['error', 100],
+    'no-eval': 'error',
+    'no-restricted-properties': [
+      'error',
+      ...['innerHTML', 'outerHTML', 'insertAdjacentHTML', 'setHTMLUnsafe', 'write'].map(
+        (property) => ({ property, message: 'Names and messages are text: use h() of dom.js.' }),
+      ),
+    ],
+  },
+};
+
 module.exports = [
   js.configs.recommended,
   { files: ['ci/**'], languageOptions: { sourceType: 'commonjs', globals: globals.node } },
   ...scripts.map(settingsOf),
+  cockpitPage,
 ];

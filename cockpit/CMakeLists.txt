@@ -1,0 +1,12 @@
+# The page in Cockpit, a package of its own: the targets cockpit-deb and cockpit-rpm. They write to
+# cockpit/ of the build directory, because scripts take any package at its top for the agent's.
+foreach(kind deb rpm)
+  add_custom_target(cockpit-${kind}
+    COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/pack.sh ${kind} ${PROJECT_VERSION}
+            ${CMAKE_CURRENT_BINARY_DIR}
+    VERBATIM USES_TERMINAL)
+endforeach()
+
+xvm_lab_test(lab.cockpit TIMEOUT_S 1800
+  COMMAND cockpit/tests/cockpit_test.sh
+  INPUTS ${xvm_cluster} cockpit/package cockpit/page cockpit/tests LICENSE)

@@ -1,0 +1,101 @@
+// What xvm history tells: where each guest ran, its availability, and the events.
+import { h, repaint } from './dom.js';
+import { passes } from './filter.js';
+import { Poll } from './poll.js';
+import { Timeline } from './timeline.js';
+import {
+  button, card, cell, empty, failureOf, nameCell, notice, select, table, waiting,
+} from './widgets.js';
+import { byName, durationText, timeText } from './wording.js';
+import { xvm } from './xvm.js';
+
+// The events must not be 500 lanes away.
+const FIRST_LANES = 20;
+const EVENTS_AT_ONCE = 100;
+
+/** @type {[string, string][]} */
+const ranges = [['1h', 'hour'], ['1d', 'day'], ['7d', '7 days'], ['30d', '30 days']];
+
+/** @param {Availability | undefined} availability none: it was never meant to run */
+function figures(availability) {
+  if (!availability) return [cell('–'), cell('–'), cell('–')];
+  const { ppm, observed_ms: observed, downtime_ms: downtime, estimated, outages } = availability;
+  const about = estimated ? '≈ ' : '';
+  // Rounded down: only a guest that was never down has 100%.
+  const percent = (Math.floor(ppm / 10) / 1000).toFixed(3);
+  return [
+    h('td', { class: 'word', title: `of ${durationText(observed)}` }, `${about}${percent}%`),
+    h('td', { class: 'word' }, about + durationText(downtime)),
+    cell(String(outages)),
+  ];
+}
+
+export class HistoryTab {
+  #since = '7d';
+  #laneCount = FIRST_LANES;
+  #eventCount = EVENTS_AT_ONCE;
+
+  /** @type {Poll<ClusterHistory>} */
+  poll = new Poll(() => xvm(['history', '--since', this.#since], [], 120_000));
+
+  view() {
+    const history = this.poll.data;
+    if (!history) return [failureOf(this.poll) || waiting('Reading the history…')];
+    const silent = history.not_asked.join(', ');
+    return [
+      failureOf(this.poll),
+      silent && notice('warning', `Events may be missing: no answer from ${silent}.`),
+      this.#availability(history),
+      this.#events(history),
+    ];
+  }
+
+  /** @param {ClusterHistory} history */
+  #availability({ availability, periods, events }) {
+    const timeline = new Timeline(periods);
+    const names = new Map(events.filter((e) => e.guest).map((e) => [e.resource, e.guest]));
+    const byResource = new Map(availability.map((row) => [row.resource, row]));
+    const downtimeOf = (/** @type {string} */ name) => byResource.get(name)?.downtime_ms ?? 0;
+    const found = [...new Set([...availability, ...periods].map(({ resource }) => resource))]
+      .filter((resource) => passes(resource, names.get(resource) ?? ''))
+      .sort((a, b) => downtimeOf(b) - downtimeOf(a) || byName(a, b));
+    const rows = found.slice(0, this.#laneCount).map((resource) =>
+      h('tr', { key: resource },
+        nameCell(resource, names.get(resource)),
+        h('td', { class: 'lanes' }, timeline.lane(resource)),
+        figures(byResource.get(resource))));
+    const all = () => {
+      this.#laneCount = Infinity;
+      repaint();
+    };
+    const range = select('Last', ranges, this.#since, (since) => {
+      this.#since = since;
+      this.poll.expire();
+    });
+    const titles = ['Resource', 'Timeline', 'Availability', 'Downtime', 'Outages'];
+    const tools = [this.poll.isBusy && waiting(''), range];
+    return card({ id: 'availability', title: 'Availability', note: timeline.scale(), tools },
+      rows.length > 0 ? [timeline.legend(), table(titles, rows)] : empty('No guest to show.'),
+      rows.length < found.length &&
+        h('p', {}, button(`Show all ${found.length} guests`, all, { kind: 'link' })));
+  }
+
+  /** @param {ClusterHistory} history */
+  #events({ events }) {
+    const found = events.filter(({ resource, guest, text }) => passes(resource, guest, text));
+    const rows = found.slice(-this.#eventCount).reverse().map(({ time_ms: ms, resource, text }) =>
+      h('tr', {},
+        h('td', { class: 'word' }, timeText(ms)),
+        nameCell(resource),
+        h('td', { class: 'prose' }, text)));
+    const more = () => {
+      this.#eventCount += EVENTS_AT_ONCE;
+      repaint();
+    };
+    const isCut = rows.length < found.length;
+    const note = isCut ? `the newest ${rows.length} of ${found.length}` : '';
+    return card({ id: 'events', title: 'Events', note },
+      rows.length > 0 ? table(['Time', 'Resource', 'Event'], rows) : empty('No event to show.'),
+      isCut && h('p', {}, button('Show older events', more, { kind: 'link' })));
+  }
+}

@@ -1,0 +1,59 @@
+// What an operation would do, and what it has done.
+import { h } from './dom.js';
+import { cell, nameCell, table } from './widgets.js';
+
+/** @param {LeavingGuest} guest */
+function fateOf({ how, from, to, lacks, paused }) {
+  if (how === 'moves' && lacks.length > 0) return `fails to migrate to ${to}`;
+  if (how === 'moves') return `migrates to ${to} while it ${paused ? 'is paused' : 'runs'}`;
+  if (how === 'boots') return `is shut down, and boots on ${to}`;
+  if (how === 'ends') return 'is shut down, and stays off';
+  return how === 'stays' ? `keeps running on ${from}` : how;
+}
+
+/** @param {LeavingGuest} guest */
+function leavingRow(guest) {
+  const { resource, because, lacks, warning } = guest;
+  const warnings = [lacks.length > 0 && `it cannot run there: ${lacks.join('; ')}`, warning];
+  return h('tr', {},
+    nameCell(resource),
+    cell(fateOf(guest), because && `: ${because}`,
+      warnings.map((line) => line && h('small', { class: 'problem' }, line))));
+}
+
+/** @param {Outcome['planned'][number]} planned */
+export function actionText({ action, node }) {
+  return node ? `${action} ${['migrate', 'move'].includes(action) ? 'to' : 'on'} ${node}` : action;
+}
+
+/**
+ * @param {Outcome | null} dryRun
+ * @param {LeavePlan | null} leaving says more about the guests of a node than the dry run
+ */
+export function planView(dryRun, leaving) {
+  const isSmooth = (/** @type {LeavingGuest} */ { how, lacks, warning }) =>
+    Number(how === 'moves' && lacks.length === 0 && !warning);
+  const guests = [...(leaving?.guests ?? [])].sort((a, b) => isSmooth(a) - isSmooth(b));
+  const told = new Set(guests.map(({ resource }) => resource));
+  const rows = [
+    ...guests.map(leavingRow),
+    ...(dryRun?.planned ?? []).filter(({ resource }) => !told.has(resource)).map((planned) =>
+      h('tr', {}, nameCell(planned.resource), cell(actionText(planned)))),
+  ];
+  return rows.length > 0 && table(['Resource', 'Plan'], rows);
+}
+
+/**
+ * Problems first.
+ * @param {Outcome} outcome
+ */
+export function outcomeLines({ resources, warnings }) {
+  /** @param {Outcome['resources'][number]} told */
+  const line = ({ resource, state, node, problem }) =>
+    `${resource}: ${state}${node && ` on ${node}`}${problem && `: ${problem}`}`;
+  return [
+    ...resources.filter(({ problem }) => problem).map(line),
+    ...warnings.map((warning) => `Warning: ${warning}`),
+    ...resources.filter(({ problem }) => !problem).map(line),
+  ];
+}

@@ -1,0 +1,30 @@
+// Times, numbers and lists as text.
+
+const clock = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+
+/** @param {number} ms since 1970 */
+export const timeText = (ms) => (Number.isFinite(ms) ? clock.format(ms) : '?');
+
+/** @param {number} ms */
+export function durationText(ms) {
+  if (ms < 1000) return ms === 0 ? '0 s' : `${ms} ms`;
+  const s = Math.round(ms / 1000);
+  if (s < 120) return `${s} s`;
+  if (s < 7200) return `${Math.floor(s / 60)} min ${s % 60} s`;
+  const hours = Math.floor(s / 3600);
+  if (hours < 48) return `${hours} h ${Math.floor(s / 60) % 60} min`;
+  return `${Math.floor(hours / 24)} d ${hours % 24} h`;
+}
+
+/**
+ * @param {number} count
+ * @param {string} noun
+ */
+export const counted = (count, noun) => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+/** @param {string[]} names */
+export const someOf = (names) =>
+  names.length > 4 ? `${names[0]} and ${names.length - 1} others` : names.join(', ');
+
+/** The order of names: vm2 before vm10. */
+export const byName = new Intl.Collator(undefined, { numeric: true }).compare;

@@ -1,0 +1,39 @@
+#!/bin/bash
+# cockpit_test.sh [FOLDER]: the package cockpit-ha-xvm in Debian's Cockpit on a node, in Chromium:
+# first with the real cluster, then with 500 made-up guests. Screenshots are kept in FOLDER.
+# Exit codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
+# shellcheck disable=SC2317 # called by check
+set -euo pipefail
+pictures=$(realpath -m "${1:-$(dirname "$0")/../../failures/cockpit}")
+cd "$(dirname "$(readlink -f "$0")")/../.."
+# shellcheck source=cockpit/tests/cockpit_lab.sh
+. cockpit/tests/cockpit_lab.sh
+cockpit_up cockpit web
+
+# libvirt allows all but a slash.
+protect_markup() {
+  local name='<img src=x onerror=alert(1)>'
+  ci/node domain odd |
+    sed 's|<name>odd<|<name>\&lt;img src=x onerror=alert(1)\&gt;<|' >"$XVM_LAB/odd.xml"
+  on n1 virsh define "$XVM_LAB/odd.xml"
+  on n1 virsh start "$name"
+  on n1 xvm protect "$name"
+}
+rpm_has_the_page() {
+  local package
+  package=$(cockpit/package/pack.sh rpm "$VERSION" "$BASE")
+  [[ $(rpm -qp --queryformat '%{NAME} %{ARCH}' "$package") == 'cockpit-ha-xvm noarch' ]]
+  rpm2cpio "$package" | cpio --quiet -id -D "$BASE/rpm"
+  diff -r cockpit/page "$BASE/rpm/usr/share/cockpit/ha-xvm"
+}
+leaves_nothing() {
+  on n1 dpkg --purge cockpit-ha-xvm
+  on n1 test ! -e /usr/share/cockpit/ha-xvm
+}
+
+check 'the .rpm has the same page' rpm_has_the_page
+check 'a guest whose name is HTML is protected' protect_markup
+browse real_cluster.py "$pictures" || FAILURES=$((FAILURES + 1))
+browse made_up_cluster.py "$pictures" || FAILURES=$((FAILURES + 1))
+check 'the package is removed without a trace' leaves_nothing
+exit $((FAILURES > 0))
