@@ -39,7 +39,7 @@ endfunction()
 # Inputs that many tests have.
 set(xvm_programs
   bin/control_xvm bin/guest bin/ppkssh bin/xvm bin/xvm_register bin/xvm_toolstack)
-set(xvm_package bin completion debian etc systemd xvm_config CMakeLists.txt packages.cmake)
+set(xvm_package bin completion debian etc events systemd xvm_config CMakeLists.txt packages.cmake)
 list(TRANSFORM xvm_package PREPEND agent/package/)
 list(APPEND xvm_package
   ${xvm_programs} ${CMAKE_BINARY_DIR}/SUNWscxvm_${PROJECT_VERSION}_amd64.deb)

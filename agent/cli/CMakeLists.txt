@@ -7,6 +7,7 @@ xvm_room(agent_cli
     change_command.cpp
     cib_change.cpp
     cluster_sight.cpp
+    command_history.cpp
     definition_command.cpp
     forget_command.cpp
     guest_places.cpp
@@ -16,6 +17,7 @@ xvm_room(agent_cli
     metrics.cpp
     migration_outlook.cpp
     node_versions.cpp
+    present_state.cpp
     record_place.cpp
     recorded_trace.cpp
     remarks.cpp
@@ -42,6 +44,7 @@ xvm_test(agent_cli_test PARTS 2
   SOURCES
     migration_cancel_test.cpp
     cluster_sight_test.cpp
+    command_history_test.cpp
     known_resources_test.cpp
     leave_plan_test.cpp
     live_pacemaker_test.cpp

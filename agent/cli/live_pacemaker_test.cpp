@@ -57,6 +57,15 @@ TEST_F(LivePacemakerTest, ChangesNothingThatSomebodyElseChangedMeanwhile) {
   EXPECT_EQ(cluster.configuration(), now);
 }
 
+// As on a node that has just joined: the others would apply the change, and that one would not.
+TEST_F(LivePacemakerTest, ChangesACopyThatHasCountedOtherStatusUpdates) {
+  std::string present = cluster.configuration();
+  present.insert(present.find("num_updates=\"") + std::string_view("num_updates=\"").size(), "7");
+  const auto plan = pacemaker::plan_take_over(present, {.admin = "/global/xvm"}, {});
+  EXPECT_EQ(cluster.commit(present, plan.begun), "");
+  EXPECT_THAT(cluster.configuration(), HasSubstr("type=\"guest\""));
+}
+
 TEST_F(LivePacemakerTest, KeepsTheResourcesForPeople) {
   const std::string kept = cluster.save(cluster.configuration());
   EXPECT_THAT(kept, HasSubstr("/state/before-take-over-"));

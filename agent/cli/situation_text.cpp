@@ -10,7 +10,6 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <array>
-#include <set>
 
 namespace xvm::agent {
 
@@ -81,35 +80,6 @@ std::string export_text(const Situation& s, std::string_view now) {
   return fmt::format("by {}, {}", s.exported.writer, age_of(s.exported.written, now));
 }
 
-std::string headline(const Situation& s) {
-  std::string where;
-  bool is_known = true;
-  for (const NodeSituation& n : s.nodes) {
-    const Seen seen = classify(n.seen);
-    is_known = is_known && (seen != Seen::unknown || (!n.is_asked && n.online));
-    if (!n.is_asked && n.online == true) {
-      where +=
-          fmt::format("{}runs on {} according to the cluster", where.empty() ? "" : ", ", n.node);
-    }
-    if (!is_active(seen)) continue;
-    std::string_view state = seen == Seen::executing ? "runs" : to_text(n.seen.activity);
-    // libvirt reports a guest that is being created like one that is arriving.
-    if (seen == Seen::incomplete) state = s.action == "starting" ? "starting" : "migrating";
-    where += fmt::format("{}{} on {}", where.empty() ? "" : ", ", state, n.node);
-  }
-  if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
-  if (s.order == Order::disabled) where += "; disabled";
-  if (!s.pending.empty())
-    where += fmt::format("; xvm restart would change its {}", fmt::join(s.pending, ", "));
-  if (s.is_held) where += "; held there by ha-xvm";
-  if (s.order == Order::unmanaged && !s.is_held)
-    where += "; unmanaged: the cluster leaves it alone";
-  if (s.order == Order::deleted) where += "; the cluster has no such resource";
-  if (!s.new_owner.empty()) where += ", the guest is that of " + text::one_line(s.new_owner);
-  return fmt::format("{} (guest {}): {}\n", text::one_line(s.resource), text::one_line(s.domain),
-                     where);
-}
-
 using Row = std::array<std::string, 4>;
 
 std::string table(const std::vector<Row>& rows) {
@@ -152,9 +122,27 @@ std::string remedy_for(const Decision& d, const Situation& s) {
   }
   if (!is_pacemaker) return "the cluster does not manage or restart it; see clrs status";
   return fmt::format(
-      "Pacemaker does not restart it while it is unmanaged, in maintenance or blocked; if "
-      "on-fail=block has blocked it: crm_resource --cleanup --resource {}",
+      "Pacemaker does not restart it while it is unmanaged, in maintenance or blocked; see xvm "
+      "status {}",
       s.resource);
+}
+
+// Each node probes for the guest, and refuses to where it has never had it.
+bool is_of_another_node(const Decision& d, const Situation& s) {
+  const bool finds_nothing = d.result == Result::not_running || !d.refusal.empty();
+  return d.method == Method::probe && finds_nothing && s.claim.claim.owner != d.node;
+}
+
+// What an action said of the guest's state holds no longer after a start or a stop.
+bool is_outdated(const Decision& d, const Situation& s) {
+  return std::ranges::any_of(s.nodes, [&](const NodeSituation& n) {
+    return std::ranges::any_of(n.decisions, [&](const KeptDecision& other) {
+      const Reason reason = other.decision.reason;
+      const bool has_changed = reason == Reason::started || reason == Reason::migrated_away ||
+                               (reason == Reason::stopped && d.method == Method::hand_over);
+      return has_changed && other.decision.ended >= d.ended && other.decision != d;
+    });
+  });
 }
 
 std::string in_full(const KeptDecision& kept, const Situation& s, std::string_view now,
@@ -167,10 +155,16 @@ std::string in_full(const KeptDecision& kept, const Situation& s, std::string_vi
   const bool is_cancelled = was_cancelled(d);
   const ReasonWords& reason = words_of(is_cancelled ? Reason::called_off : d.reason);
   const std::string_view cure = is_cancelled ? reason.remedy : cure_of(because);
-  if (d.refusal.empty()) text += fmt::format("  means:   {}\n", reason.means);
+  const bool is_past = d.result != Result::success && is_outdated(d, s);
+  std::string means(reason.means);
+  if (const std::size_t at = means.find("keeps running here"); is_past && at != std::string::npos)
+    means.replace(at, std::string_view("keeps running here").size(),
+                  "ran on, until a later action");
+  if (d.refusal.empty()) text += fmt::format("  means:   {}\n", means);
   if (!because.empty()) text += fmt::format("  because: {}\n", as_line(because));
   if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
-  text += fmt::format("  to do:   {}\n", cure.empty() ? remedy_for(d, s) : std::string(cure));
+  const std::string remedy = cure.empty() ? remedy_for(d, s) : std::string(cure);
+  if (!is_past || !remedy.starts_with("nothing")) text += fmt::format("  to do:   {}\n", remedy);
   if (!kept.seen.empty() && kept.seen > d.ended) {
     text += fmt::format("  last confirmed {}\n", age_of(kept.seen, now));
   }
@@ -194,6 +188,35 @@ std::string age_of(std::string_view then, std::string_view now) {
   return fmt::format("{} days ago", age / 86'400);
 }
 
+std::string headline_of(const Situation& s) {
+  std::string where;
+  bool is_known = true;
+  for (const NodeSituation& n : s.nodes) {
+    const Seen seen = classify(n.seen);
+    is_known = is_known && (seen != Seen::unknown || (!n.is_asked && n.online));
+    if (!n.is_asked && n.online == true) {
+      where +=
+          fmt::format("{}runs on {} according to the cluster", where.empty() ? "" : ", ", n.node);
+    }
+    if (!is_active(seen)) continue;
+    std::string_view state = seen == Seen::executing ? "runs" : to_text(n.seen.activity);
+    // libvirt reports a guest that is being created like one that is arriving.
+    if (seen == Seen::incomplete) state = s.action == "starting" ? "starting" : "migrating";
+    where += fmt::format("{}{} on {}", where.empty() ? "" : ", ", state, n.node);
+  }
+  if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
+  if (s.order == Order::disabled) where += "; disabled";
+  if (!s.pending.empty())
+    where += fmt::format("; xvm restart would change its {}", fmt::join(s.pending, ", "));
+  if (s.is_held) where += "; held there by ha-xvm";
+  if (s.order == Order::unmanaged && !s.is_held)
+    where += "; unmanaged: the cluster leaves it alone";
+  if (s.order == Order::deleted) where += "; the cluster has no such resource";
+  if (!s.new_owner.empty()) where += ", the guest is that of " + text::one_line(s.new_owner);
+  return fmt::format("{} (guest {}): {}\n", text::one_line(s.resource), text::one_line(s.domain),
+                     where);
+}
+
 std::string to_text(const Situation& s, std::string_view now) {
   if (!s.errors.empty()) {
     std::string text = text::one_line(s.resource) + ": its configuration is wrong\n";
@@ -204,7 +227,7 @@ std::string to_text(const Situation& s, std::string_view now) {
   for (const NodeSituation& n : s.nodes) {
     rows.push_back({n.node, guest_text(n), cluster_text(n), last_text(n, now)});
   }
-  std::string text = headline(s) + table(rows);
+  std::string text = headline_of(s) + table(rows);
   text += fmt::format("  claim: {}; export: {}\n", claim_text(s, now), export_text(s, now));
   if (std::ranges::any_of(s.nodes, [](const NodeSituation& n) { return !n.version.empty(); })) {
     text += fmt::format("  versions: {}\n", text::one_line(versions_text(s.nodes)));
@@ -213,20 +236,6 @@ std::string to_text(const Situation& s, std::string_view now) {
   if (!s.running.empty()) text += fmt::format("  running on this node: {}\n", s.running);
   if (s.cluster.empty()) text += "  no cluster manager answers here\n";
   for (const std::string& remark : s.remarks) text += "  ! " + as_line(remark) + "\n";
-  return text;
-}
-
-std::string disk_warnings(const std::vector<Situation>& all) {
-  std::set<std::string> reasons;
-  for (const Situation& s : all) reasons.insert(s.unlocked);
-  std::string text;
-  for (const std::string& reason : reasons) {
-    if (reason.empty()) continue;
-    text += fmt::format(
-        "{}. Without it, a guest that is started manually can run "
-        "twice (see {}/nodes.md)\n",
-        text::one_line(reason), manual_folder);
-  }
   return text;
 }
 
@@ -248,9 +257,7 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   const auto is_asked_for = [&](const KeptDecision& k) {
     if (method) return k.decision.method == *method;
     const Decision& d = k.decision;
-    const bool finds_nothing =
-        d.method == Method::probe && (d.reason == Reason::absent_here || !d.refusal.empty());
-    if (finds_nothing && s.claim.claim.owner != d.node) return false;
+    if (is_of_another_node(d, s)) return false;
     return is_worth_explaining(k.decision) && !hides_a_failure(k.decision);
   };
   auto chosen = std::find_if(all.begin(), all.end(), is_asked_for);
@@ -261,6 +268,9 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   if (chosen == all.end()) chosen = all.begin();
   std::string text = s.resource + ": " + in_full(*chosen, s, now, with_steps);
   all.erase(chosen);
+  std::erase_if(all, [&](const KeptDecision& k) { return is_of_another_node(k.decision, s); });
+  constexpr std::size_t usually_shown = 6;
+  if (!with_steps) all.resize(std::min(all.size(), usually_shown));
   if (!all.empty()) text += "  other recent actions:\n";
   for (const KeptDecision& k : all) {
     text += fmt::format("    {} on {}, {}\n", verdict(k.decision), k.decision.node,

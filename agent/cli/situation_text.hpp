@@ -17,8 +17,8 @@ namespace xvm::agent {
 
 std::string to_text(const Situation& situation, std::string_view now);
 
-// What holds for the whole node, said once: nothing would keep a second copy from the disks.
-std::string disk_warnings(const std::vector<Situation>& all);
+// Its first line: where the guest runs.
+std::string headline_of(const Situation& situation);
 
 // Why the last method did what it did: the newest one that changed something or complained, of
 // `method` alone when it is given; then one line for each other. `with_steps`: of its state

@@ -1,5 +1,7 @@
 #include "agent/cli/situation_text.hpp"
+
 #include "agent/cli/cluster_sight.hpp"
+#include "agent/cli/present_state.hpp"
 #include "agent/cli/situation.hpp"
 
 #include <gmock/gmock.h>
@@ -87,17 +89,6 @@ TEST(Status, SaysWhatIsSoOnPurpose) {
   EXPECT_THAT(to_text(s, now), StartsWith("web-rs (guest web): runs on n1; disabled\n"));
 }
 
-TEST(DiskWarnings, SayOnceWhatHoldsForAllGuests) {
-  Situation locked = night();
-  Situation open = night();
-  open.unlocked = "libvirt locks no disks: set lock_manager";
-  EXPECT_EQ(disk_warnings({locked}), "");
-  EXPECT_THAT(disk_warnings({open, locked, open}),
-              AllOf(StartsWith("libvirt locks no disks: set lock_manager. Without it, a guest"),
-                    EndsWith("/nodes.md)\n")));
-  EXPECT_EQ(disk_warnings({open, open}), disk_warnings({open}));
-}
-
 TEST(Explanation, PromisesNoRestartWhereTheClusterLeavesTheGuestAlone) {
   Situation s = night();
   s.nodes[0].decisions = {
@@ -158,6 +149,22 @@ TEST(Ages, AreCountedInWhatAPersonCounts) {
   EXPECT_EQ(age_of("2026-12-17T22:00:00Z", now), "4 h ago");
   EXPECT_EQ(age_of("2026-12-18T03:00:00Z", now), "2026-12-18T03:00:00Z");
   EXPECT_EQ(age_of("", now), "at an unknown time");
+}
+
+TEST(PresentState, LeadsWithNowAndNamesWhoWasNotAsked) {
+  Situation s = night();
+  s.remarks.clear();
+  s.nodes.back().seen = {};
+  s.nodes.back().member = false;
+  const History history{
+      .events = {{.time = "then", .text = "first"}, {.time = "now", .text = "last"}}};
+  EXPECT_EQ(present_state(s, history, ""),
+            headline_of(s) + "  history:   now: last
+             then: first
+  to do now: nothing
+  not asked: " +
+                s.nodes.back().node + ": not a member
+");
 }
 
 }  // namespace

@@ -212,14 +212,13 @@ SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
   }
 }
 
+bool is_by_pacemaker(const SwitchOrder& order) {
+  return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
+}
+
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const std::string& resource = order.common.resource;
   const Deadline deadline = in_seconds(order.timeout_s);
-  if (const std::string why = obstacle_on_target(p, order.target); !why.empty()) {
-    return {.error = fmt::format("cannot migrate {0} to {1}: {2}; it stays where it runs. "
-                                 "Correct that, or see xvm check {0}",
-                                 resource, order.target, why)};
-  }
   const TaskResult result = run_task(begin_task(node::Task::migrate),
                                      {.resource = resource,
                                       .crm = order.crm,
@@ -243,18 +242,25 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
 
 }  // namespace
 
+std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
+  const std::vector<std::string>& nodes = p.resource->nodes;
+  if (std::ranges::count(nodes, order.target) == 0) {
+    return fmt::format("'{}' is not a node of this resource; its nodes are {}", order.target,
+                       fmt::join(nodes, ", "));
+  }
+  const std::string why = is_by_pacemaker(order) ? obstacle_on_target(p, order.target) : "";
+  if (why.empty()) return {};
+  return fmt::format(
+      "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check {0}",
+      order.common.resource, order.target, why);
+}
+
 SwitchEnd switch_over(const SwitchOrder& order) {
-  const bool by_pacemaker =
-      !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
   tell_when_interrupted(order);
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};
-  const std::vector<std::string>& nodes = p.resource->nodes;
-  if (std::find(nodes.begin(), nodes.end(), order.target) == nodes.end()) {
-    return {.error = fmt::format("'{}' is not a node of this resource; its nodes are {}",
-                                 order.target, fmt::join(nodes, ", "))};
-  }
-  if (by_pacemaker) return switch_by_pacemaker(order, p);
+  if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
+  if (is_by_pacemaker(order)) return switch_by_pacemaker(order, p);
   if (const std::string why = write_hint(p, order.target); !why.empty()) {
     return {.error = "cannot migrate: cannot record the destination: " + why};
   }

@@ -2,6 +2,7 @@
 // write a file in commands/, and name it below and in commands/help.cpp.
 #include "agent/cli/certificates/certificates_command.hpp"
 #include "agent/cli/check/check_command.hpp"
+#include "agent/cli/command_history.hpp"
 #include "agent/cli/commands/adopt.hpp"
 #include "agent/cli/commands/attend.hpp"
 #include "agent/cli/commands/change.hpp"
@@ -9,9 +10,11 @@
 #include "agent/cli/commands/console.hpp"
 #include "agent/cli/commands/definition.hpp"
 #include "agent/cli/commands/drain.hpp"
+#include "agent/cli/commands/examine.hpp"
 #include "agent/cli/commands/explain.hpp"
 #include "agent/cli/commands/forget.hpp"
 #include "agent/cli/commands/help.hpp"
+#include "agent/cli/commands/history.hpp"
 #include "agent/cli/commands/leave.hpp"
 #include "agent/cli/commands/maintenance.hpp"
 #include "agent/cli/commands/migrate.hpp"
@@ -44,13 +47,13 @@ namespace CLI = xvm::CLI;
 std::vector<Subcommand> add_all_commands(CLI::App& app) {
   std::vector<Subcommand> all;
   for (const auto add :
-       {add_status_command,      add_explain_command, add_trace_command,     add_plan_command,
-        add_start_command,       add_stop_command,    add_restart_command,   add_console_command,
-        add_maintenance_command, add_drain_command,   add_undrain_command,   add_migrate_command,
-        add_definition_command,  add_change_command,  add_take_over_command, add_template_command,
-        add_records_command,     add_adopt_command,   add_reconcile_command, add_shutdown_command,
-        add_forget_command,      add_attend_command,  add_leave_command,     add_watch_command,
-        add_prepare_boot_command}) {
+       {add_status_command,       add_explain_command, add_trace_command,     add_plan_command,
+        add_start_command,        add_stop_command,    add_restart_command,   add_console_command,
+        add_maintenance_command,  add_drain_command,   add_undrain_command,   add_migrate_command,
+        add_definition_command,   add_change_command,  add_take_over_command, add_template_command,
+        add_records_command,      add_adopt_command,   add_reconcile_command, add_shutdown_command,
+        add_forget_command,       add_attend_command,  add_leave_command,     add_watch_command,
+        add_prepare_boot_command, add_history_command, add_examine_command}) {
     all.push_back(add(app));
   }
   for (const auto add : {add_check_command, add_lifecycle_commands, add_certificates_command}) {
@@ -115,7 +118,8 @@ int run(int argc, char** argv) {
                                                    : "see xvm " + words.front() + " --help"));
     return wrong_usage;
   }
-  return std::ranges::find(commands, app.get_subcommands().front(), &Subcommand::words)->run();
+  return run_with_history(
+      words, std::ranges::find(commands, app.get_subcommands().front(), &Subcommand::words)->run);
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 xvm_room(agent_control
   SOURCES
+    action_history.cpp
     cluster.cpp
     definition_watcher.cpp
     examiner.cpp
@@ -27,7 +28,7 @@ xvm_room(agent_control
     waiting_probe.cpp
     watch_list.cpp
   LINKS xvm_agent_crm xvm_agent_driver xvm_agent_inspection xvm_agent_log xvm_agent_process
-        xvm_agent_toolstack xvm_command_line xvm_model_identity)
+        xvm_agent_history xvm_agent_toolstack xvm_command_line xvm_model_identity)
 target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 xvm_test(agent_control_test

@@ -6,6 +6,7 @@
 #include "agent/control/watch_list.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/libvirt_files.hpp"
+#include "agent/history/history_log.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
@@ -103,9 +104,12 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     const DefinitionPlaces places = places_of_watched(*prepared);
     const auto stored = [&places] { return places.own().read().stored.content.definition; };
     // A save may wait for the very storage that hangs.
-    storage.note(uuid, *prepared->resource, stored());
+    const std::string before = stored();
+    storage.note(uuid, *prepared->resource, before);
+    bool is_changed = false;
     if (is_save_due(places, definitions::Occasion::watch)) {
       const Saved saved = save_definition(places, definitions::Occasion::watch, places.self);
+      is_changed = saved.is_change;
       if (saved.is_change && saved.trouble.empty()) {
         log.info(places.resource + ": saved the changed definition");
       } else if (saved.is_change) {
@@ -116,6 +120,13 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     const std::string definition = stored();
     storage.note(uuid, *prepared->resource, definition);
     const auto facts = read_any_definition(definition);
+    if (facts && is_changed && !before.empty() && definition != before) {
+      HistoryLog::of(state_base_)
+          .append({.type = EventType::edited,
+                   .node = prepared->resource->node_name(places.self),
+                   .resource = places.resource,
+                   .guest = facts->name});
+    }
     const std::scoped_lock lock(mutex_);
     guests_[uuid].name = facts ? facts->name : "";
   }

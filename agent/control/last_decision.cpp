@@ -1,8 +1,11 @@
 #include "agent/control/last_decision.hpp"
 
 #include "agent/config/config.hpp"
+#include "agent/control/action_history.hpp"
+#include "agent/control/cluster.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/history/history_log.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -106,6 +109,29 @@ std::string configuration_of(const Prepared& p) {
   return to_file_text(config);
 }
 
+// Where no service copies it to the other nodes, ADMIN has it for them.
+void add_to_history(const Options& o, const Prepared& p, const Decision& d, const CallTime& time,
+                    const std::optional<Move>& move) {
+  const Config& config = p.resource->config;
+  std::optional<HistoryRecord> record = record_of(d, move);
+  // Such a guest is moved by a migration that fails.
+  if (!record || (d.method == Method::hand_over && config.failover == FailoverType::normal)) return;
+  record->guest = p.resource->key.name;
+  record->at_ms = unix_time_ms();
+  record->since_ms = record->at_ms - d.took_ms;
+  if (record->subject.empty()) record->subject = o.migrate_target;
+  const HistoryLog log = HistoryLog::of(p.state->folder().base());
+  const bool has_service = cluster_of(o)->engine() == Engine::pacemaker &&
+                           config.peer_uri != no_peer_uri && !is_toolstack(config.peer_uri);
+  if (!log.append(*record) || has_service || is_in_cluster(config.admin)) return;
+  (void)bounded(time.bound_ms(admin_patience_ms / 2), [log, admin = config.admin] {
+    // Not below an empty mount point.
+    if (::access((admin + "/.guests").c_str(), F_OK) == 0)
+      log.copy_own_to(HistoryLog::in_admin(admin));
+    return true;
+  });
+}
+
 void write(const Options& o, const Prepared& p, Decision d, const CallTime& time,
            const std::optional<Move>& move) {
   d.resource = p.resource->name;
@@ -127,6 +153,7 @@ void write(const Options& o, const Prepared& p, Decision d, const CallTime& time
       return;
     }
   }
+  add_to_history(o, p, d, time, move);
   add_to_tally(own.folder.path(), d, move);
   d.owed = p.state->read().debts;
   const auto text = records::print_record(d);

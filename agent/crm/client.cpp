@@ -2,8 +2,11 @@
 
 #include <fmt/format.h>
 #include <unistd.h>
+#include <pugixml.hpp>
 
 #include <algorithm>
+#include <ctime>
+#include <sstream>
 #include <utility>
 
 namespace xvm::agent {
@@ -33,7 +36,42 @@ std::string path_in_proc(const Descriptor& file) {
   return fmt::format("/proc/{}/fd/{}", ::getpid(), file.get());
 }
 
+// Each node applies a patch to its own copy, if the <source> version is that copy's. But after a
+// join the nodes can differ in num_updates, and some would apply it while others refuse. With only
+// a <target>, it applies wherever the epoch is still below that. Pacemaker counts the epoch itself.
+std::string conditional_on_epoch(const std::string& patch) {
+  pugi::xml_document document;
+  (void)document.load_string(patch.c_str(), pugi::parse_default | pugi::parse_comments);
+  pugi::xml_node diff = document.child("diff");
+  diff.child("version").remove_child("source");
+  diff.remove_child(diff.find_child_by_attribute("change", "path", "/cib"));
+  std::ostringstream text;
+  diff.print(text, "", pugi::format_raw);
+  return text.str();
+}
+
 }  // namespace
+
+std::vector<Fencing> read_fence_history(const std::string& xml) {
+  pugi::xml_document answer;
+  (void)answer.load_string(xml.c_str());
+  std::vector<Fencing> all;
+  for (const pugi::xpath_node& found : answer.select_nodes("//fence_event[@status='success']")) {
+    const pugi::xml_node event = found.node();
+    std::tm time{};
+    const bool unfences = std::string_view(event.attribute("action").value()) == "on";
+    if (unfences || ::strptime(event.attribute("completed").value(), "%F %T", &time) == nullptr)
+      continue;
+    const std::string by = event.attribute("delegate").value();
+    all.push_back({event.attribute("target").value(), by == "a human" ? "" : by, ::timegm(&time)});
+  }
+  return all;
+}
+
+std::filesystem::file_time_type configuration_written() {
+  std::error_code missing;
+  return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
+}
 
 bool CrmClient::is_installed() const {
   return ::access((directory + "/crm_resource").c_str(), X_OK) == 0;
@@ -63,8 +101,6 @@ Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) cons
   return read_schedule(run.output, detail);
 }
 
-// A patch has the number of the configuration that it was made for; Pacemaker refuses it for any
-// other.
 std::string CrmClient::commit(const std::string& present, const std::string& next) const {
   constexpr int they_differ = 1;
   const Descriptor before = text_as_input(present);
@@ -75,7 +111,7 @@ std::string CrmClient::commit(const std::string& present, const std::string& nex
   if (compared.end != CommandEnd::exited || compared.number != they_differ) {
     return "crm_diff: " + (compared.note.empty() ? "found no difference" : compared.note);
   }
-  const Descriptor patch = text_as_input(compared.output);
+  const Descriptor patch = text_as_input(conditional_on_epoch(compared.output));
   if (!patch.valid()) return "out of memory for the change";
   const CommandRun run = cib().run({"--patch", "--xml-pipe"}, patch.get());
   return run.succeeded() ? std::string() : "Pacemaker rejected the change: " + run.note;
@@ -117,6 +153,42 @@ CommandRun CrmClient::clear_transient_standby(const std::string& node) const {
 CommandRun CrmClient::clear_constraints(const std::string& resource,
                                         const std::string& node) const {
   return run_crm_tool(*this, "crm_resource", {"--clear", "--resource", resource, "--node", node});
+}
+
+std::vector<Fencing> CrmClient::fence_history() const {
+  return read_fence_history(
+      run_command({.program = directory + "/stonith_admin",
+                   .words = {"--history", "*", "--verbose", "--output-as=xml"},
+                   .timeout_ms = bound_ms,
+                   .environment = {"LC_ALL=C", "TZ=UTC"},
+                   .kept_bytes = most_answer_bytes})
+          .output);
+}
+
+std::vector<std::string> CrmClient::fence_devices(const std::string& node) const {
+  pugi::xml_document answer;
+  (void)answer.load_string(
+      run_crm_tool(*this, "stonith_admin", {"--list", node, "--output-as=xml"}).output.c_str());
+  std::vector<std::string> devices;
+  for (const pugi::xpath_node& item : answer.select_nodes("//item"))
+    devices.emplace_back(item.node().text().get());
+  return devices;
+}
+
+CommandRun CrmClient::monitor_fence_device(const std::string& device) const {
+  return run_crm_tool(*this, "stonith_admin", {"--query", device});
+}
+
+std::string CrmClient::validate(const std::string& resource) const {
+  constexpr int unimplemented = 3;
+  const CommandRun run =
+      run_crm_tool(*this, "crm_resource", {"--validate=full", "--resource", resource});
+  if (run.succeeded() || (run.end == CommandEnd::exited && run.number == unimplemented)) return {};
+  constexpr std::string_view mark = "ocf-exit-reason:";
+  const std::string said = run.output + run.errors;
+  const std::size_t at = said.find(mark);
+  if (at == std::string::npos) return run.note;
+  return said.substr(at + mark.size(), said.find('\n', at) - at - mark.size());
 }
 
 std::optional<std::string> CrmClient::get(const std::string& resource, AttributeKind kind,

@@ -11,6 +11,7 @@
 #include "agent/crm/schedule.hpp"
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -20,6 +21,19 @@ namespace xvm::agent {
 inline constexpr const char* attrd_updater = "/usr/sbin/attrd_updater";
 
 enum class AttributeKind : std::uint8_t { parameter, utilization };
+
+struct Fencing {
+  std::string target{};
+  std::string executioner{};  // empty: an administrator has confirmed it
+  std::int64_t completed_s = 0;
+  friend bool operator==(const Fencing&, const Fencing&) = default;
+};
+
+// The successful ones in the XML of stonith_admin --history, run with TZ=UTC.
+std::vector<Fencing> read_fence_history(const std::string& xml);
+
+// Only a hint to ask sooner: a remote node has no such file.
+std::filesystem::file_time_type configuration_written();
 
 struct CrmClient {
   std::string directory = "/usr/sbin";  // of the tools
@@ -54,6 +68,13 @@ struct CrmClient {
   CommandRun clear_transient_standby(const std::string& node) const;
   // Those of crm_resource --move and --ban.
   CommandRun clear_constraints(const std::string& resource, const std::string& node) const;
+
+  std::vector<Fencing> fence_history() const;
+  // Those that this node could use against that one.
+  std::vector<std::string> fence_devices(const std::string& node) const;
+  CommandRun monitor_fence_device(const std::string& device) const;
+  // The agent's validate-all, on this node. Returns what is wrong.
+  std::string validate(const std::string& resource) const;
 
   // None: it is not set, or nobody answers.
   std::optional<std::string> get(const std::string& resource, AttributeKind kind,

@@ -123,7 +123,8 @@ std::optional<CrmStatus> read_crm_status(std::string_view xml) {
   if (!document.load_buffer(xml.data(), xml.size())) return std::nullopt;
   pugi::xml_node root = document.document_element();
   if (root.child("cluster_status")) root = root.child("cluster_status");
-  CrmStatus status;
+  CrmStatus status{.is_quorate =
+                       crm_flag(root.child("summary").child("current_dc"), "with_quorum")};
   for (const pugi::xml_node node : root.child("nodes").children("node")) {
     status.nodes.push_back(read_crm_node(node));
   }

@@ -73,6 +73,7 @@ struct CrmStatus {
   std::vector<CrmNode> nodes{};
   std::vector<CrmResource> resources{};
   std::vector<CrmHistory> history{};
+  std::optional<bool> is_quorate{};  // none: there is no designated controller to tell
 
   // Null: the cluster has none of that name.
   const CrmNode* node(std::string_view name) const;

@@ -1,6 +1,7 @@
 // The requests that move a domain: is the target fit, the copy itself, who else could boot it.
 // Implements part of production_jobs.hpp.
 #include "agent/definitions/keeper.hpp"
+#include "agent/driver/migration_order.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/job_wait.hpp"
@@ -68,22 +69,13 @@ Facts FactsAhead::take(ClusterFacts& facts) {
 namespace {
 
 MigrationOrder order_for(const Resource& resource, const StartMigration& a) {
-  const Config& config = resource.config;
-  const std::string target = resource.node_name(a.target);
-  MigrationOrder order{.live = a.live,
-                       .auto_converge = config.migration.auto_converge,
-                       .tls = config.migration.tls,
-                       .parallel = config.migration.parallel,
-                       .bandwidth_mib_s = config.migration.bandwidth_mib_s,
-                       .downtime_ms = config.migration.downtime_ms,
-                       .compress = config.migration.compress};
-  if (a.post_copy) {
-    order = {
-        .tls = order.tls, .bandwidth_mib_s = order.bandwidth_mib_s, .post_copy = PostCopy::begin};
-  }
-  if (!config.peer_uri.empty()) order.target_uri = uri_for_node(config.peer_uri, target);
-  if (!config.migrate_uri.empty()) order.migrate_uri = uri_for_node(config.migrate_uri, target);
-  return order;
+  MigrationOrder order = migration_order(resource.config, resource.node_name(a.target), a.live);
+  if (!a.post_copy) return order;
+  return {.target_uri = order.target_uri,
+          .migrate_uri = order.migrate_uri,
+          .tls = order.tls,
+          .bandwidth_mib_s = order.bandwidth_mib_s,
+          .post_copy = PostCopy::begin};
 }
 
 // The memory is asked only where it matters: without a limited bandwidth no pass can be foretold.

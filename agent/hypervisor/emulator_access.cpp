@@ -5,39 +5,45 @@
 #include <fmt/format.h>
 #include <grp.h>
 #include <pwd.h>
-#include <sys/stat.h>
 #include <sys/statvfs.h>
-#include <sys/xattr.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <fstream>
+#include <thread>
+#include <vector>
 
 namespace xvm::agent {
 namespace {
 
-bool is_in_group(const EmulatorUser& user, gid_t group) {
-  if (group == user.gid) return true;
+std::vector<gid_t> groups_of(const EmulatorUser& user) {
   passwd entry{};
   passwd* found = nullptr;
   std::array<char, 4096> strings{};
   ::getpwuid_r(user.uid, &entry, strings.data(), strings.size(), &found);
-  std::array<gid_t, 256> groups{};
-  int count = groups.size();
+  std::vector<gid_t> groups(256);
+  int count = static_cast<int>(groups.size());
   if (found == nullptr || ::getgrouplist(entry.pw_name, user.gid, groups.data(), &count) < 0) {
-    return false;
+    return {user.gid};
   }
-  return std::count(groups.begin(), groups.begin() + count, group) > 0;
+  groups.resize(static_cast<std::size_t>(count));
+  return groups;
 }
 
-// `wanted` in the bits of "others".
-bool mode_denies(const std::string& path, mode_t wanted, const EmulatorUser& user) {
-  struct stat found {};
-  if (::stat(path.c_str(), &found) != 0) return false;
-  const unsigned shift = found.st_uid == user.uid ? 6 : is_in_group(user, found.st_gid) ? 3 : 0;
-  if ((found.st_mode >> shift & wanted) == wanted) return false;
-  return ::getxattr(path.c_str(), "system.posix_acl_access", nullptr, 0) <= 0;
+// The kernel or the file server decides, with ACLs and squashed users. The bare system calls change
+// one thread; those of libc would change all.
+bool is_denied(const std::string& path, int mode, const EmulatorUser& user) {
+  const std::vector<gid_t> groups = groups_of(user);
+  bool denied = false;
+  std::thread([&] {
+    denied = ::syscall(SYS_setgroups, groups.size(), groups.data()) == 0 &&
+             ::syscall(SYS_setresgid, user.gid, -1, -1) == 0 &&
+             ::syscall(SYS_setresuid, user.uid, -1, -1) == 0 && ::access(path.c_str(), mode) != 0 &&
+             errno == EACCES;
+  }).join();
+  return denied;
 }
 
 }  // namespace
@@ -64,13 +70,14 @@ AccessFault fault_of_access(const std::string& path, bool writes, const Emulator
     return {path + " is on a read-only file system",
             fmt::format("mount -o remount,rw \"$(stat -c %m {})\"", text::shell_word(path))};
   }
-  if (user.uid == 0) return {};
-  for (auto above = real.parent_path(); above.has_relative_path(); above = above.parent_path()) {
-    if (!mode_denies(above, S_IXOTH, user)) continue;
+  const int mode = user.is_given_images ? F_OK : R_OK | (writes ? W_OK : 0);
+  if (!is_denied(real, mode, user)) return {};
+  std::filesystem::path above;
+  for (const std::filesystem::path& part : real.parent_path()) {
+    if (!is_denied(above /= part, X_OK, user)) continue;
     return {fmt::format("QEMU (user {}) may not enter {}", user.uid, above.string()),
             "chmod go+x " + text::shell_word(above.string())};
   }
-  if (user.is_given_images || !mode_denies(real, S_IROTH | (writes ? S_IWOTH : 0), user)) return {};
   return {fmt::format("QEMU (user {}) may not {} {}", user.uid, writes ? "write to" : "read", path),
           fmt::format("chown {0} {1} && chmod u+{2} {1}", user.uid, text::shell_word(path),
                       writes ? "rw" : "r")};

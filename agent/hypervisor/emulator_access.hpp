@@ -1,5 +1,5 @@
-// Whether the user that QEMU runs as can open an image on this node. Opens nothing, and blocks as
-// long as the file system does.
+// Whether the user that QEMU runs as can open an image on this node: tried as that user, which only
+// root can do. Opens nothing, and blocks as long as the file system does.
 #pragma once
 
 #include <sys/types.h>
@@ -19,7 +19,7 @@ EmulatorUser emulator_user(const std::string& label,
                            const std::string& qemu_conf = "/etc/libvirt/qemu.conf");
 
 struct AccessFault {
-  std::string text{};  // empty: it can, or an ACL decides
+  std::string text{};  // empty: it can
   std::string cure{};
 };
 

@@ -11,6 +11,7 @@ namespace xvm::agent {
 namespace {
 
 TEST(EmulatorAccess, NeedsEveryDirectoryAndWithoutDynamicOwnershipTheImage) {
+  if (::geteuid() != 0) GTEST_SKIP() << "only root can try something as another user";
   const std::string directory = "/tmp/xvm-access-" + std::to_string(::getpid());
   const std::string image = directory + "/disk";
   ::mkdir(directory.c_str(), 0700);

@@ -1,6 +1,7 @@
 #include "agent/hypervisor/node_probe.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/hypervisor/tcp_endpoints.hpp"
 
 #include <fmt/format.h>
@@ -119,6 +120,7 @@ const std::vector<ProbedDomain>& NodeProbe::domains() {
   if (count < 0) take_error();
   for (int i = 0; i < count; ++i) {
     const DomainHandle domain(list[i]);
+    if (is_stand_in(virDomainGetName(domain.get()))) continue;
     std::array<char, VIR_UUID_STRING_BUFLEN> uuid{};
     virDomainGetUUIDString(domain.get(), uuid.data());
     domains_->push_back({virDomainGetName(domain.get()), uuid.data(),
@@ -227,7 +229,8 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
     return {Shortfall::unusable,
             fmt::format("cannot open {}: {}", need.name, std::generic_category().message(error))};
   }
-  if (!is_local() || !is_image) return {};
+  const bool is_disk = need.element == "disk" && need.kind != HostNeed::Kind::directory;
+  if (!is_local() || !(is_image || is_disk)) return {};
   if (!emulator_user_) {
     emulator_user_ = emulator_user(capability("host/secmodel[model='dac']/baselabel"));
   }
@@ -522,17 +525,28 @@ UnmetNeed NodeProbe::ask(const HostNeed& need) {
   return ask_security_model(need);
 }
 
+std::string question_of(const HostNeed& need) {
+  return fmt::format("{}\n{}\n{}\n{}{}", static_cast<int>(need.kind), need.name, need.detail,
+                     need.is_written, need.has_own_user);
+}
+
+UnmetNeed NodeProbe::answer_to(const HostNeed& need) {
+  const auto [place, is_new] = answers_.try_emplace(question_of(need));
+  if (is_new) place->second = ask(need);
+  return place->second;
+}
+
+void NodeProbe::take_answer(const HostNeed& need, UnmetNeed answer) {
+  answers_[question_of(need)] = std::move(answer);
+}
+
 std::vector<UnmetNeed> NodeProbe::unmet(const std::vector<HostNeed>& needs,
                                         const std::string& uuid) {
   const auto is_the_guest = [&](const ProbedDomain& d) { return d.is_active && d.uuid == uuid; };
   std::vector<UnmetNeed> all;
   for (const HostNeed& need : needs) {
     if (is_exclusive(need.kind) && std::ranges::any_of(domains(), is_the_guest)) continue;
-    const auto [place, is_new] =
-        answers_.try_emplace(fmt::format("{}\n{}\n{}\n{}{}", static_cast<int>(need.kind), need.name,
-                                         need.detail, need.is_written, need.has_own_user));
-    if (is_new) place->second = ask(need);
-    UnmetNeed found = place->second;
+    UnmetNeed found = answer_to(need);
     if (found.how == Shortfall::none) continue;
     if (found.need.name.empty()) found.need = need;
     // libvirt ignores a port group that it does not know.

@@ -63,6 +63,11 @@ class NodeProbe {
   // What only one domain can have at a time is not asked for where the domain `uuid` has it.
   std::vector<UnmetNeed> unmet(const std::vector<HostNeed>& needs, const std::string& uuid = {});
 
+  UnmetNeed answer_to(const HostNeed& need);
+  // What a probe on that node itself has answered.
+  void take_answer(const HostNeed& need, UnmetNeed answer);
+
+  std::string host_uuid() { return capability("host/uuid"); }
   There has(const std::string& path);
   const std::vector<ProbedDomain>& domains();
   std::vector<RunningGuest> running();
@@ -108,6 +113,9 @@ class NodeProbe {
   std::optional<std::vector<ProbedDomain>> domains_;
   std::optional<std::multimap<std::string, HostNeed>> in_use_;  // by domain name
 };
+
+// Needs with the same have the same answer.
+std::string question_of(const HostNeed& need);
 
 // "n2" of "qemu+tls://root@n2:16514/system"; empty for this node.
 std::string host_of_uri(const std::string& uri);

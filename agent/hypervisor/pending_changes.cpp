@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 namespace xvm::agent {
 namespace {
@@ -32,6 +33,12 @@ constexpr std::array compared_parts{
                  "name()"},
 };
 
+constexpr ComparedPart pluggable_devices{
+    "",
+    "devices/*[self::disk[not(@device='cdrom')] or self::interface or self::hostdev or "
+    "self::filesystem or self::memory]",
+    "normalize-space(concat(name(), ' ', self::disk/target/@dev, mac/@address, target/@dir))"};
+
 std::vector<std::string> values_of(const ComparedPart& part, pugi::xml_node domain) {
   const pugi::xpath_query value(part.value);
   std::vector<std::string> values;
@@ -55,6 +62,18 @@ std::vector<std::string> pending_changes(const std::string& live, const std::str
     }
   }
   return changes;
+}
+
+std::vector<std::string> hot_plugged_devices(const std::string& live,
+                                             const std::string& persistent) {
+  pugi::xml_document now;
+  pugi::xml_document next;
+  std::vector<std::string> devices;
+  if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return devices;
+  std::ranges::set_difference(values_of(pluggable_devices, now.child("domain")),
+                              values_of(pluggable_devices, next.child("domain")),
+                              std::back_inserter(devices));
+  return devices;
 }
 
 }  // namespace xvm::agent

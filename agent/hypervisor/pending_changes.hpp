@@ -12,4 +12,8 @@ namespace xvm::agent {
 // Empty also if either is no domain XML.
 std::vector<std::string> pending_changes(const std::string& live, const std::string& persistent);
 
+// The devices that only the running guest has: "disk vdb", "interface 52:54:00:12:34:56".
+std::vector<std::string> hot_plugged_devices(const std::string& live,
+                                             const std::string& persistent);
+
 }  // namespace xvm::agent

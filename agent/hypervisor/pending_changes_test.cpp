@@ -28,5 +28,15 @@ TEST(PendingChanges, NameWhatWasEdited) {
               ElementsAre("memory", "disks", "devices"));
 }
 
+TEST(HotPluggedDevices, AreThoseThatTheNextBootLacks) {
+  const auto with = [](const std::string& disks) {
+    std::string xml = "<domain><devices>";
+    for (const char letter : disks)
+      xml += std::string("<disk><target dev='vd") + letter + "'/></disk>";
+    return xml + "</devices></domain>";
+  };
+  EXPECT_EQ(hot_plugged_devices(with("ab"), with("ac")), std::vector<std::string>{"disk vdb"});
+}
+
 }  // namespace
 }  // namespace xvm::agent

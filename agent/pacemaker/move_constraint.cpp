@@ -38,12 +38,20 @@ std::string path_of_location(pugi::xml_node location) {
   return fmt::format("/constraints/rsc_location[@id='{}']", location.attribute("id").value());
 }
 
-// Any change of the status may have begun a migration.
+// While the configuration is the same, and no action for the guest has begun. Each node judges this
+// by its own copy, so it must not name num_updates, in which they can differ.
 std::string path_while_unchanged(pugi::xml_node location) {
   const pugi::xml_node cib = location.root().child("cib");
-  return fmt::format("/cib[@epoch='{}' and @num_updates='{}']/configuration{}",
-                     cib.attribute("epoch").value(), cib.attribute("num_updates").value(),
-                     path_of_location(location));
+  const std::string actions =
+      fmt::format("status/node_state/lrm/*/lrm_resource[@id='{}']/lrm_rsc_op",
+                  location.attribute("rsc").value());
+  std::string is_new;
+  for (const pugi::xpath_node& action : cib.select_nodes(actions.c_str())) {
+    is_new +=
+        fmt::format("[@transition-key!='{}']", action.node().attribute("transition-key").value());
+  }
+  return fmt::format("/cib[@epoch='{}' and not({}{})]/configuration{}",
+                     cib.attribute("epoch").value(), actions, is_new, path_of_location(location));
 }
 
 }  // namespace

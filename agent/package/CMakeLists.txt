@@ -39,12 +39,14 @@ install(DIRECTORY ${docs}/manual DESTINATION usr/share/doc/sunwscxvm)
 # Examples for Prometheus and Grafana.
 install(FILES monitoring/ha-xvm.rules.yml monitoring/ha-xvm.html monitoring/grafana-dashboard.json
   DESTINATION usr/share/doc/sunwscxvm/monitoring)
+install(PROGRAMS events/mail events/webhook DESTINATION usr/share/doc/sunwscxvm/events)
 install(FILES completion/xvm DESTINATION usr/share/bash-completion/completions)
 
 # systemd's order at boot and at shutdown, and our services, which come with Pacemaker.
 set(units usr/lib/systemd/system)
 install(FILES systemd/ha-xvm.service systemd/ha-xvm-guests.service systemd/ha-xvm-autostart.service
-  systemd/ha-xvm-metrics.service systemd/ha-xvm-metrics.timer DESTINATION ${units})
+  systemd/ha-xvm-metrics.service systemd/ha-xvm-metrics.timer
+  systemd/ha-xvm-rehearsal.service systemd/ha-xvm-rehearsal.timer DESTINATION ${units})
 foreach(ordered pacemaker pacemaker_remote ha-xvm ha-xvm-guests)
   install(FILES systemd/50-ha-xvm.conf DESTINATION ${units}/${ordered}.service.d)
 endforeach()

@@ -20,8 +20,10 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder, State
     const LocalFolder folder(base, name);
     const auto decisions = read_decisions(folder.path());
     if (decisions.empty()) continue;  // no method ever ran here
-    KnownGuest guest{
-        .resource = name, .node = decisions.front().decision.node, .state_folder = base};
+    KnownGuest guest{.resource = name,
+                     .node = decisions.front().decision.node,
+                     .state_folder = base,
+                     .last_action = decisions.front().decision.ended};
     // The oldest first.
     for (auto kept = decisions.rbegin(); kept != decisions.rend(); ++kept) {
       const Decision& d = kept->decision;

@@ -17,6 +17,7 @@ struct KnownGuest {
   std::string state_folder{};
   node::LocalHistory history{};
   Reason start_reason = Reason::none;  // with which its last start here ended
+  std::string last_action{};           // when that ended; wall time as text
 };
 
 // By resource: those that have a state directory of their own.

@@ -18,7 +18,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <filesystem>
 #include <thread>
 
 namespace xvm::agent {
@@ -36,12 +35,6 @@ constexpr std::int64_t take_over_bound_ms = 600'000;
 std::int64_t uptime_s() {
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::seconds>(now).count() + 1;
-}
-
-// Only a hint to ask sooner: a remote node has no such file.
-std::filesystem::file_time_type configuration_written() {
-  std::error_code missing;
-  return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
 }
 
 // Runs `xvm release --resume` while the cluster has a cleanup order for this node, or for one that

@@ -1,6 +1,7 @@
 #include "agent/store/wall_time.hpp"
 
 #include <array>
+#include <chrono>
 
 namespace xvm::agent {
 namespace {
@@ -14,6 +15,12 @@ std::string wall_time_text(std::time_t moment) {
   ::gmtime_r(&moment, &parts);
   std::array<char, 32> text{};
   return {text.data(), std::strftime(text.data(), text.size(), time_format, &parts)};
+}
+
+std::uint64_t unix_time_ms() {
+  const auto now = std::chrono::system_clock::now().time_since_epoch();
+  return static_cast<std::uint64_t>(
+      std::chrono::duration_cast<std::chrono::milliseconds>(now).count());
 }
 
 std::optional<std::int64_t> unix_time_of(std::string_view text) {

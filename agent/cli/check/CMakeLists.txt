@@ -11,10 +11,12 @@ xvm_room(agent_cli_check
     guest_inquiry.cpp
     node_inquiry.cpp
     node_loss.cpp
+    rehearsal_plan.cpp
     report_text.cpp
     resource_group.cpp
     second_writers.cpp
-  LINKS xvm_agent_cli GnuTLS::GnuTLS)
+    service_inquiry.cpp
+  LINKS xvm_agent_cli xvm_agent_rehearsal GnuTLS::GnuTLS)
 
 xvm_test(agent_cli_check_test
   SOURCES
@@ -22,6 +24,7 @@ xvm_test(agent_cli_check_test
     cures_test.cpp
     failover_verdict_test.cpp
     node_loss_test.cpp
+    rehearsal_plan_test.cpp
     report_text_test.cpp
     second_writers_test.cpp
   LINKS xvm_agent_cli_check)

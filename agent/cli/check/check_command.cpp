@@ -5,6 +5,7 @@
 #include "agent/cli/known_resources.hpp"
 #include "agent/cli/metrics.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/store/wall_time.hpp"
 
 #include <algorithm>
 #include <ctime>
@@ -20,6 +21,7 @@ struct CheckOrder {
   bool as_json = false;
   bool as_metrics = false;
   bool is_verbose = false;
+  bool rehearses = false;
   std::string output;
 };
 
@@ -63,7 +65,8 @@ int run_check(const CheckOrder& order) {
     }
   }
   const std::chrono::milliseconds timeout(static_cast<std::int64_t>(order.timeout_s * 1000));
-  ObservedCluster cluster = inquire_cluster(resources, order.common, timeout);
+  ObservedCluster cluster =
+      inquire_cluster(resources, order.common, timeout, {order.rehearses, shown});
   cluster.findings.insert(cluster.findings.end(), unreadable.begin(), unreadable.end());
   const CheckReport report = judge_failovers(std::move(cluster), shown);
   for (const std::string& name : shown) {
@@ -76,7 +79,7 @@ int run_check(const CheckOrder& order) {
   if (order.as_json) {
     print_json(report);
   } else {
-    print(report_as_text(report, order.is_verbose));
+    print(report_as_text(report, order.is_verbose, wall_time_text()));
   }
   if (is_blind(report)) return refused_or_failed;
   return is_all_clear(report) ? all_is_well : somebody_should_look;
@@ -90,13 +93,17 @@ std::vector<Subcommand> add_check_command(CLI::App& app) {
       app.add_subcommand("check", "Check that every guest would recover from a node failure");
   words->footer(
       "Asks every node for everything that the guests' definitions refer to, and simulates the\n"
-      "failure of each node. Changes nothing.\n"
+      "failure of each node. Changes nothing. --rehearse also starts and migrates a paused\n"
+      "stand-in of each kind of guest on every node, and queries the fence devices.\n"
       "Exit status: 0 all guests recover, 3 there are findings, 1 the check was not possible.\n\n"
       "Examples:\n"
       "  xvm check\n"
+      "  xvm check --rehearse\n"
       "  xvm check web db --verbose");
   CLI::Option* names = words->add_option("RESOURCE", order->resources,
                                          "Resources or guests to check (default: all)");
+  words->add_flag("--rehearse", order->rehearses,
+                  "Try it with stand-ins first; the results are kept");
   words->add_flag("-v,--verbose", order->is_verbose, "Also print recommendations");
   CLI::Option* json = words->add_flag("--json", order->as_json, "Print JSON");
   CLI::Option* metrics =

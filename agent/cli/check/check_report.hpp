@@ -26,6 +26,7 @@ struct CheckFinding {
   std::string node{};      // empty: it concerns all nodes
   std::string text{};
   std::string cure{};  // for a shell on the node that checks; empty: `text` says what to do
+  bool bars_migration = false;  // from where it runs to that node
   friend bool operator==(const CheckFinding&, const CheckFinding&) = default;
 };
 
@@ -58,7 +59,10 @@ struct CheckReport {
   std::vector<std::string> nodes{};
   std::vector<GuestOutlook> guests{};
   std::vector<UnprotectedGuest> unprotected{};
-  std::vector<CheckFinding> findings{};  // the gravest first
+  std::vector<CheckFinding> findings{};      // the gravest first
+  bool has_asked_services = false;           // otherwise permissions are known on `asked_on` alone
+  std::string rehearsed{};                   // when the oldest result was found; wall time as text
+  std::vector<std::string> not_rehearsed{};  // resources, as they are defined now
 };
 
 }  // namespace xvm::agent
@@ -66,9 +70,10 @@ struct CheckReport {
 template <>
 struct xvm::json::Shape<xvm::agent::CheckFinding> {
   using T = agent::CheckFinding;
-  static constexpr std::tuple fields{Field{"severity"sv, &T::severity},
-                                     Field{"resource"sv, &T::resource}, Field{"node"sv, &T::node},
-                                     Field{"text"sv, &T::text}, Field{"fix"sv, &T::cure}};
+  static constexpr std::tuple fields{
+      Field{"severity"sv, &T::severity}, Field{"resource"sv, &T::resource},
+      Field{"node"sv, &T::node},         Field{"text"sv, &T::text},
+      Field{"fix"sv, &T::cure},          Field{"bars_migration"sv, &T::bars_migration}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::NodeReadiness> {
@@ -95,6 +100,8 @@ template <>
 struct xvm::json::Shape<xvm::agent::CheckReport> {
   using T = agent::CheckReport;
   static constexpr std::tuple fields{
-      Field{"asked_on"sv, &T::asked_on}, Field{"nodes"sv, &T::nodes}, Field{"guests"sv, &T::guests},
-      Field{"unprotected"sv, &T::unprotected}, Field{"findings"sv, &T::findings}};
+      Field{"asked_on"sv, &T::asked_on},   Field{"nodes"sv, &T::nodes},
+      Field{"guests"sv, &T::guests},       Field{"unprotected"sv, &T::unprotected},
+      Field{"findings"sv, &T::findings},   Field{"asked_services"sv, &T::has_asked_services},
+      Field{"rehearsed"sv, &T::rehearsed}, Field{"not_rehearsed"sv, &T::not_rehearsed}};
 };

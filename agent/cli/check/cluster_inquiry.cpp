@@ -3,8 +3,10 @@
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/check/node_inquiry.hpp"
 #include "agent/cli/check/node_loss.hpp"
+#include "agent/cli/check/rehearsal_plan.hpp"
 #include "agent/cli/check/resource_group.hpp"
 #include "agent/cli/check/second_writers.hpp"
+#include "agent/cli/check/service_inquiry.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/storage_inspection.hpp"
@@ -39,7 +41,7 @@ class ClusterInquiry {
                       ::access(cibadmin_path, X_OK) == 0),
         crm_mon_(std::make_shared<CrmMon>(bound_ms())) {}
 
-  ObservedCluster run(const std::vector<Options>& resources) {
+  ObservedCluster run(const std::vector<Options>& resources, const RehearsalWish& wish) {
     auto losses = in_background([asks = is_pacemaker_, bound = bound_ms()] {
       return asks ? ask_about_losses(bound) : PacemakerAnswers{};
     });
@@ -49,6 +51,8 @@ class ClusterInquiry {
     const PacemakerAnswers pacemaker =
         answer_by(losses, deadline())
             .value_or(PacemakerAnswers{"Pacemaker did not answer in time"});
+    const RehearsalScope scope = scope_of_rehearsals(pacemaker.cib);
+    ask_services(scope, wish);
     ask_nodes(pacemaker.cib);
     report_unasked_nodes();
     for (const InquiredGuest& answer : *guests_) {
@@ -60,6 +64,7 @@ class ClusterInquiry {
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);
       spare_other_agents(pacemaker.cib);
+      apply_trials(scope, trials_, cluster_);
     }
     return std::move(cluster_);
   }
@@ -197,6 +202,67 @@ class ClusterInquiry {
     return {};
   }
 
+  RehearsalScope scope_of_rehearsals(const std::string& cib) const {
+    RehearsalScope scope{.dependencies = dependencies_in(cib), .has_fencing = has_fencing(cib)};
+    for (const InquiredGuest& guest : *guests_) scope.guests.push_back(&guest);
+    for (const auto& [uri, node] : by_uri_) {
+      if (!silent_.contains(uri) && is_qemu(uri)) scope.nodes.insert(node.name);
+    }
+    return scope;
+  }
+
+  NodeQuestion question_for(const NodeAccess& node) const {
+    NodeQuestion question{.uri = questions_.front().prepared.resource->uri};
+    std::set<std::string> asked;
+    for (const InquiredGuest& guest : *guests_) {
+      if (node.is_self || std::ranges::count(guest.guest.nodes, node.name) == 0) continue;
+      for (const HostNeed& need : guest.needs) {
+        if (is_better_asked_there(need) && asked.insert(question_of(need)).second)
+          question.needs.push_back(need);
+      }
+    }
+    return question;
+  }
+
+  void ask_services(RehearsalScope scope, const RehearsalWish& wish) {
+    cluster_.has_asked_services = is_pacemaker_ && !scope.nodes.empty() && !questions_.empty();
+    if (!cluster_.has_asked_services && wish.is_wanted && !questions_.empty()) {
+      cluster_.findings.push_back(
+          {Severity::warning, "", "", "nothing was rehearsed: that needs Pacemaker and QEMU"});
+    }
+    if (!cluster_.has_asked_services) return;
+    std::erase_if(scope.guests, [&](const InquiredGuest* one) {
+      return !wish.resources.empty() &&
+             std::ranges::count(wish.resources, one->guest.resource) == 0;
+    });
+    std::map<std::string, std::future<Checked<NodeFacts>>> asked;
+    auto end = deadline();
+    for (const auto& [uri, node] : by_uri_) {
+      if (!scope.nodes.contains(node.name) || asked.contains(node.name)) continue;
+      NodeQuestion& question = services_[node.name].first = question_for(node);
+      if (wish.is_wanted) {
+        question.rehearsal = rehearsal_for(node.name, scope);
+        question.rehearsal->is_complete = wish.resources.empty();
+        end = std::max(end, deadline() + std::chrono::milliseconds(longest_answer_ms(question)));
+      }
+      asked[node.name] = in_background([there = uri, question, timeout = timeout_] {
+        return ask_service(there, question, timeout);
+      });
+    }
+    for (auto& [node, question] : asked) {
+      Checked<NodeFacts> facts = answer_by(question, end).value_or(Problem{.text = too_late()});
+      if (facts) {
+        services_[node].second = std::move((*facts).needs);
+        trials_[node] = std::move((*facts).trials);
+      } else if (node != cluster_.asked_on || wish.is_wanted) {
+        cluster_.findings.push_back(
+            {Severity::unknown, "", node,
+             (wish.is_wanted ? "not rehearsed: " : "file permissions were not checked: ") +
+                 facts.error().text});
+      }
+    }
+  }
+
   void ask_nodes(const std::string& cib) {
     struct Asked {
       std::string resource;
@@ -212,6 +278,7 @@ class ClusterInquiry {
     for (const auto& [uri, node] : by_uri_) {
       if (silent_.contains(uri)) continue;
       const auto inquiry = std::make_shared<NodeInquiry>(node);
+      inquiry->take_answers(services_[node.name].first.needs, services_[node.name].second);
       overviews.emplace_back(node.name, questions.ask(uri, [inquiry, all = guests_] {
         return inquiry->about_itself(*all);
       }));
@@ -348,6 +415,8 @@ class ClusterInquiry {
   // Shared with threads that may outlive this object; not changed once they run.
   const std::shared_ptr<std::vector<InquiredGuest>> guests_ =
       std::make_shared<std::vector<InquiredGuest>>();
+  std::map<std::string, std::pair<NodeQuestion, std::vector<UnmetNeed>>> services_;  // by node
+  NodeTrials trials_;
   std::vector<RunningGuest> running_;
   ObservedCluster cluster_;
 };
@@ -355,8 +424,8 @@ class ClusterInquiry {
 }  // namespace
 
 ObservedCluster inquire_cluster(const std::vector<Options>& resources, const Options& common,
-                                std::chrono::milliseconds timeout) {
-  return ClusterInquiry(common, timeout).run(resources);
+                                std::chrono::milliseconds timeout, const RehearsalWish& rehearsal) {
+  return ClusterInquiry(common, timeout).run(resources, rehearsal);
 }
 
 }  // namespace xvm::agent

@@ -10,8 +10,15 @@
 
 namespace xvm::agent {
 
+// Which guests are rehearsed first. That alone changes something: see agent/rehearsal.
+struct RehearsalWish {
+  bool is_wanted = false;
+  std::vector<std::string> resources{};  // empty: all
+};
+
 // `common`: what the command line says of all resources. `timeout` is for the next answer.
 ObservedCluster inquire_cluster(const std::vector<Options>& resources, const Options& common,
-                                std::chrono::milliseconds timeout);
+                                std::chrono::milliseconds timeout,
+                                const RehearsalWish& rehearsal = {});
 
 }  // namespace xvm::agent

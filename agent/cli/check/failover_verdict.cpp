@@ -1,5 +1,6 @@
 #include "agent/cli/check/failover_verdict.hpp"
 
+#include "agent/store/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -78,6 +79,22 @@ void add_oversized(const ObservedCluster& cluster, const ObservedGuest& guest,
   }
 }
 
+// libvirt takes such nodes for one host.
+void add_twin_hosts(const ObservedCluster& cluster, const ObservedGuest& guest,
+                    CheckFindings& findings) {
+  const auto home = cluster.nodes.find(guest.home);
+  if (home == cluster.nodes.end() || home->second.host_uuid.empty()) return;
+  for (const auto& [name, node] : cluster.nodes) {
+    if (!is_candidate(guest, name) || node.host_uuid != home->second.host_uuid) continue;
+    findings.push_back(
+        {Severity::warning, guest.resource, name,
+         fmt::format("no live migration: that node has the host UUID of {}; set another "
+                     "host_uuid in libvirtd.conf or virtqemud.conf, and restart that daemon",
+                     guest.home),
+         "", true});
+  }
+}
+
 // The guests of one node arrive together, and share what is free.
 void add_overcommitment(const ObservedCluster& cluster, const std::string& failed,
                         CheckFindings& findings) {
@@ -110,7 +127,35 @@ Readiness readiness_at(const ObservedGuest& guest, const std::string& node,
   if (!is_candidate(guest, node)) return Readiness::excluded;
   const Severity gravest = gravest_for(guest, node, findings);
   if (gravest <= Severity::error) return Readiness::blocked;
-  return gravest == Severity::unknown ? Readiness::unknown : Readiness::ready;
+  // Whatever keeps it down may well be on that node.
+  const bool is_down = guest.home.empty() && !guest.is_disabled;
+  return gravest == Severity::unknown || is_down ? Readiness::unknown : Readiness::ready;
+}
+
+void judge_migrations(const CheckFindings& findings, GuestOutlook& outlook) {
+  const auto has_target = [&](Readiness state) {
+    return std::ranges::any_of(outlook.nodes, [&](const NodeReadiness& n) {
+      return n.state == state && std::ranges::none_of(findings, [&](const CheckFinding& found) {
+               return found.bars_migration && found.resource == outlook.resource &&
+                      found.node == n.node;
+             });
+    });
+  };
+  if (outlook.migrates_live != true || has_target(Readiness::ready)) return;
+  outlook.migrates_live = has_target(Readiness::unknown) ? std::nullopt : std::optional(false);
+}
+
+void add_rehearsals(const ObservedCluster& cluster, CheckReport& report) {
+  for (const GuestOutlook& guest : report.guests) {
+    const auto found = cluster.rehearsed_s.find(guest.resource);
+    if (found == cluster.rehearsed_s.end()) continue;
+    const std::string time = wall_time_text(static_cast<std::time_t>(found->second));
+    if (found->second == 0) {
+      report.not_rehearsed.push_back(guest.resource);
+    } else if (report.rehearsed.empty() || time < report.rehearsed) {
+      report.rehearsed = time;
+    }
+  }
 }
 
 void add_recovery(const ObservedGuest& guest, const CheckFindings& findings,
@@ -134,12 +179,16 @@ CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::stri
     return shown.empty() || resource.empty() || std::ranges::count(shown, resource) > 0;
   };
   CheckFindings findings = std::move(cluster.findings);
-  for (const ObservedGuest& guest : cluster.guests) add_oversized(cluster, guest, findings);
+  for (const ObservedGuest& guest : cluster.guests) {
+    add_oversized(cluster, guest, findings);
+    add_twin_hosts(cluster, guest, findings);
+  }
   // A disabled guest's row says where it could start, although its findings are mere notes.
   const CheckFindings unweighed = findings;
   for (const ObservedGuest& guest : cluster.guests) weigh_by_place(guest, findings);
   for (const auto& [name, node] : cluster.nodes) add_overcommitment(cluster, name, findings);
-  CheckReport report{.asked_on = cluster.asked_on};
+  CheckReport report{.asked_on = cluster.asked_on,
+                     .has_asked_services = cluster.has_asked_services};
   for (const auto& [name, node] : cluster.nodes) report.nodes.push_back(name);
   for (const ObservedGuest& guest : cluster.guests) {
     if (!is_shown(guest.resource)) continue;
@@ -153,18 +202,14 @@ CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::stri
           {node, readiness_at(guest, node, guest.is_disabled ? unweighed : findings)});
     }
     add_recovery(guest, findings, outlook);
-    const auto has = [&outlook](Readiness state) {
-      return std::ranges::count(outlook.nodes, state, &NodeReadiness::state) > 0;
-    };
-    if (outlook.migrates_live == true && !has(Readiness::ready)) {
-      outlook.migrates_live = has(Readiness::unknown) ? std::nullopt : std::optional(false);
-    }
+    judge_migrations(findings, outlook);
     if (outlook.recovers == Recovery::stopped) {
       findings.push_back(
           {Severity::warning, guest.resource, "", "it is not running; xvm explain tells why"});
     }
     report.guests.push_back(std::move(outlook));
   }
+  add_rehearsals(cluster, report);
   if (shown.empty()) report.unprotected = std::move(cluster.unprotected);
   for (const UnprotectedGuest& one : report.unprotected) {
     findings.push_back({Severity::warning, "", one.node,

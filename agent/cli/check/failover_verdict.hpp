@@ -33,6 +33,7 @@ struct ObservedGuest {
 struct ObservedNode {
   HostMemory memory{};
   std::map<std::string, std::uint64_t> free_huge_kib{};  // by ObservedGuest::huge_page_kib
+  std::string host_uuid{};
 };
 
 struct ObservedCluster {
@@ -41,6 +42,8 @@ struct ObservedCluster {
   std::vector<ObservedGuest> guests{};
   std::vector<UnprotectedGuest> unprotected{};
   std::vector<CheckFinding> findings{};
+  bool has_asked_services = false;
+  std::map<std::string, std::uint64_t> rehearsed_s{};  // by resource; 0: never
 };
 
 // `shown`: the resources to report; empty: all. The others still take up memory.

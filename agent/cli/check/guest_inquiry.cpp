@@ -6,7 +6,9 @@
 #include "agent/definitions/domain_file.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/pending_changes.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
+#include "agent/rehearsal/stand_in.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/storage/storage_advice.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -211,7 +213,7 @@ class GuestInquiry {
             ? ""
             : fmt::format(
                   "crm_resource --resource {0} --set-parameter nodelist --parameter-value {1} "
-                  "&& crm_resource --resource {0} --cleanup",
+                  "&& xvm start {0}",
                   text::shell_word(r_.name),
                   text::shell_word(fmt::format("{}", fmt::join(answering, ",")))));
   }
@@ -223,12 +225,30 @@ class GuestInquiry {
     a_.guest.reserves_memory = facts.type == "xen" || reserves_memory(a_.definition);
     a_.needs = is_xml(a_.definition) ? needs_of(a_.definition, live) : needs_of(facts);
     a_.make = make_of(a_.definition);
+    a_.stand_in = stand_in_of(a_.definition, r_.config);
+    describe_hot_plugs(live);
     for (const HostNeed& need : a_.needs) {
       if (need.kind == HostNeed::Kind::huge_pages) a_.guest.huge_page_kib = need.name;
       if (need.kind == HostNeed::Kind::secret) find_secret(need);
     }
     if (places_->at(r_.self)) describe_storage(live.empty());
     validate(facts);
+  }
+
+  void describe_hot_plugs(const std::string& live) {
+    for (const std::string& device : hot_plugged_devices(live, a_.definition)) {
+      add(Severity::warning, "",
+          fmt::format(
+              "it would lose its {} in a failover, because only the running guest has that: "
+              "add it to the definition, or detach it",
+              device),
+          "xvm edit " + text::shell_word(r_.name));
+    }
+    for (HostNeed& need : needs_of(live)) {
+      const bool is_pluggable = need.element == "disk" || need.element == "interface";
+      if (is_pluggable && std::ranges::count(a_.needs, need.name, &HostNeed::name) == 0)
+        a_.live_needs.push_back(std::move(need));
+    }
   }
 
   void find_secret(const HostNeed& need) {
@@ -308,6 +328,9 @@ InquiredGuest unanswered(const GuestQuestion& question) {
     if (i >= question.cluster.member.size()) continue;
     if (question.cluster.member[i] == false)
       answer.guest.excluded[r.nodes[i]] = {"the node is offline"};
+    if (question.cluster.banned.contains(r.nodes[i]))
+      answer.guest.excluded[r.nodes[i]] = {"it is banned there after a failure",
+                                           "xvm start " + text::shell_word(r.name)};
     if (question.cluster.online[i] == true) answer.guest.home = r.nodes[i];
   }
   return answer;

@@ -7,6 +7,7 @@
 #include "agent/cli/check/failover_verdict.hpp"
 #include "agent/cli/cluster_sight.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/rehearsal/trial.hpp"
 
 #include <map>
 #include <string>
@@ -30,6 +31,8 @@ struct InquiredGuest {
   std::string definition{};  // empty: not known
   std::string make{};
   std::vector<HostNeed> needs{};
+  std::vector<HostNeed> live_needs{};  // of what was hot-plugged: only a migration has them
+  std::optional<StandIn> stand_in{};
   std::vector<DiskSharing> disks{};
   std::map<std::string, std::string> secret_uuids{};  // by HostNeed::name
   std::vector<CheckFinding> findings{};

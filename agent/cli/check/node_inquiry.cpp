@@ -83,10 +83,17 @@ NodeInquiry::NodeInquiry(NodeAccess node)
   if (lease_) probe_.emplace(lease_.get(), node_.is_self ? "" : host_of_uri(node_.uri));
 }
 
+void NodeInquiry::take_answers(const std::vector<HostNeed>& needs,
+                               const std::vector<UnmetNeed>& answers) {
+  for (std::size_t i = 0; probe_ && i < std::min(needs.size(), answers.size()); ++i)
+    probe_->take_answer(needs[i], answers[i]);
+}
+
 NodeOverview NodeInquiry::about_itself(const std::vector<InquiredGuest>& guests) {
   if (!probe_) return {};
-  NodeOverview overview{
-      .node = {probe_->memory()}, .domains = probe_->domains(), .running = probe_->running()};
+  NodeOverview overview{.node = {.memory = probe_->memory(), .host_uuid = probe_->host_uuid()},
+                        .domains = probe_->domains(),
+                        .running = probe_->running()};
   bool uses_tls = false;
   for (const InquiredGuest& one : guests) {
     uses_tls = uses_tls || std::ranges::any_of(one.nodes, uses_tls_files, &NodeAccess::uri);
@@ -152,13 +159,26 @@ void NodeInquiry::review_needs(const InquiredGuest& guest, const GuestSetting& s
       "xvm edit " + text::shell_word(guest.guest.resource));
 }
 
+void NodeInquiry::review_live_needs(const InquiredGuest& guest) {
+  if (node_.name == guest.guest.home) return;
+  for (const UnmetNeed& unmet : probe_->unmet(guest.live_needs, guest.guest.uuid)) {
+    if (unmet.how == Shortfall::unknown) continue;
+    found_.push_back(
+        finding_of(unmet, {guest.guest.resource, guest.guest.name, node_, guest.home()}));
+    found_.back().severity = Severity::note;
+    found_.back().text.insert(0, "no live migration: ");
+    found_.back().bars_migration = true;
+  }
+}
+
 void NodeInquiry::review_agent(const InquiredGuest& guest, const GuestSetting& setting) {
   const auto lacks = [this](const std::string& path) {
     return path.starts_with('/') && probe_->has(path) == There::no;
   };
   if (lacks(setting.agent_program)) {
     add(guest, Severity::error,
-        fmt::format("no {}: install the package there", setting.agent_program));
+        fmt::format("no {}: install the package there; a failover to that node can get it fenced",
+                    setting.agent_program));
   }
   if (lacks(guest.config_file)) {
     const std::string file = text::shell_word(guest.config_file);
@@ -269,6 +289,7 @@ std::vector<CheckFinding> NodeInquiry::about(const InquiredGuest& guest,
   if (guest.definition.empty()) return {};
   if (probe_) {
     review_needs(guest, setting);
+    review_live_needs(guest);
     review_agent(guest, setting);
     review_sharing(guest, setting);
     review_domains(guest);

@@ -31,12 +31,14 @@ class NodeInquiry {
  public:
   explicit NodeInquiry(NodeAccess node);
 
+  void take_answers(const std::vector<HostNeed>& needs, const std::vector<UnmetNeed>& answers);
   NodeOverview about_itself(const std::vector<InquiredGuest>& guests);
   std::vector<CheckFinding> about(const InquiredGuest& guest, const GuestSetting& setting);
 
  private:
   void add(const InquiredGuest& guest, Severity severity, std::string text, std::string cure = {});
   void review_needs(const InquiredGuest& guest, const GuestSetting& setting);
+  void review_live_needs(const InquiredGuest& guest);
   void review_agent(const InquiredGuest& guest, const GuestSetting& setting);
   void review_sharing(const InquiredGuest& guest, const GuestSetting& setting);
   void review_domains(const InquiredGuest& guest);

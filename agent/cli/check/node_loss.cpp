@@ -180,15 +180,6 @@ class LossReview {
               "cibadmin --delete --xml-text " +
                   shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
     }
-    const std::string resource = shell_word(guest.resource);
-    const pugi::xml_node state = cib_.child("cib").child("status").find_child_by_attribute(
-        "node_state", "uname", node.c_str());
-    for (const pugi::xpath_node& pair : state.select_nodes("transient_attributes//nvpair")) {
-      if (std::string_view(pair.node().attribute("name").value())
-              .starts_with("fail-count-" + guest.resource + "#")) {
-        return {"it is banned there after a failure", "xvm start " + resource};
-      }
-    }
     return {
         fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
                     "crm_simulate --live-check --show-scores --node-fail {}",
@@ -313,6 +304,45 @@ void add_provisions(pugi::xml_node configuration, pugi::xml_node resource,
   }
 }
 
+void add_dependencies(pugi::xml_node, pugi::xml_node resource, std::vector<std::string>& needed) {
+  for (const pugi::xpath_node& id :
+       resource.select_nodes("descendant-or-self::primitive[not(ancestor::clone)][@class='ocf']"
+                             "[@provider!='ha-xvm' and @type!='VirtualDomain']/@id")) {
+    if (std::ranges::count(needed, id.attribute().value()) == 0)
+      needed.emplace_back(id.attribute().value());
+  }
+}
+
+// Calls `add` for each resource that another one runs with, by a group or a colocation.
+template <class Add>
+std::map<std::string, std::vector<std::string>> by_provider(const std::string& cib,
+                                                            const Add& add) {
+  pugi::xml_document document;
+  (void)document.load_string(cib.c_str());
+  const pugi::xml_node configuration = document.child("cib").child("configuration");
+  const pugi::xml_node resources = configuration.child("resources");
+  std::map<std::string, std::vector<std::string>> provided;
+  const auto share = [&](pugi::xml_node user, pugi::xml_node provider) {
+    for (const pugi::xpath_node& id : user.select_nodes("descendant-or-self::primitive/@id")) {
+      add(configuration, provider, provided[id.attribute().value()]);
+    }
+  };
+  const auto named = [&](pugi::xml_attribute id) {
+    return pacemaker::with_id(resources, id.value());
+  };
+  for (const pugi::xml_node group : resources.children("group")) share(group, group);
+  for (const pugi::xml_node pair : configuration.child("constraints").children("rsc_colocation")) {
+    if (*pair.attribute("score").value() == '-') continue;
+    share(named(pair.attribute("rsc")), named(pair.attribute("with-rsc")));
+    const pugi::xpath_node_set members = pair.select_nodes("resource_set/resource_ref/@id");
+    for (const pugi::xpath_node& user : members) {
+      for (const pugi::xpath_node& provider : members)
+        share(named(user.attribute()), named(provider.attribute()));
+    }
+  }
+  return provided;
+}
+
 }  // namespace
 
 std::string ask_quorum(std::uint32_t bound_ms) {
@@ -350,36 +380,23 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   return answers;
 }
 
+bool has_fencing(const std::string& cib) {
+  pugi::xml_document document;
+  return document.load_string(cib.c_str()) &&
+         pacemaker::is_fencing_enabled(document.child("cib").child("configuration"));
+}
+
 void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster) {
   if (answers.trouble.empty()) return LossReview(answers, cluster).run();
   cluster.findings.push_back({Severity::unknown, "", "", answers.trouble});
 }
 
 std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib) {
-  pugi::xml_document document;
-  (void)document.load_string(cib.c_str());
-  const pugi::xml_node configuration = document.child("cib").child("configuration");
-  const pugi::xml_node resources = configuration.child("resources");
-  std::map<std::string, std::vector<std::string>> provided;
-  const auto share = [&](pugi::xml_node user, pugi::xml_node provider) {
-    for (const pugi::xpath_node& id : user.select_nodes("descendant-or-self::primitive/@id")) {
-      add_provisions(configuration, provider, provided[id.attribute().value()]);
-    }
-  };
-  const auto named = [&](pugi::xml_attribute id) {
-    return pacemaker::with_id(resources, id.value());
-  };
-  for (const pugi::xml_node group : resources.children("group")) share(group, group);
-  for (const pugi::xml_node pair : configuration.child("constraints").children("rsc_colocation")) {
-    if (*pair.attribute("score").value() == '-') continue;
-    share(named(pair.attribute("rsc")), named(pair.attribute("with-rsc")));
-    const pugi::xpath_node_set members = pair.select_nodes("resource_set/resource_ref/@id");
-    for (const pugi::xpath_node& user : members) {
-      for (const pugi::xpath_node& provider : members)
-        share(named(user.attribute()), named(provider.attribute()));
-    }
-  }
-  return provided;
+  return by_provider(cib, add_provisions);
+}
+
+std::map<std::string, std::vector<std::string>> dependencies_in(const std::string& cib) {
+  return by_provider(cib, add_dependencies);
 }
 
 std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status) {

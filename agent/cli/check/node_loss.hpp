@@ -32,6 +32,11 @@ void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster);
 // starts there. Pure.
 std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib);
 
+// By resource: the resources that move with it, guests excepted. Pure.
+std::map<std::string, std::vector<std::string>> dependencies_in(const std::string& cib);
+
+bool has_fencing(const std::string& cib);
+
 // The nodes whose failure would cost the others their quorum. Pure.
 std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status);
 

@@ -1,11 +1,15 @@
 #include "agent/cli/check/report_text.hpp"
 
+#include "agent/cli/situation_text.hpp"
+#include "agent/store/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
+#include <set>
+#include <tuple>
 
 namespace xvm::agent {
 namespace {
@@ -51,6 +55,11 @@ std::string table_of_guests(const CheckReport& report) {
   return table;
 }
 
+std::string some_of(const std::vector<std::string>& resources) {
+  if (resources.size() <= 4) return fmt::format("{}", fmt::join(resources, ", "));
+  return fmt::format("{} and {} others", resources[0], resources.size() - 1);
+}
+
 // What is the same for many guests is said once.
 std::string list_of_findings(std::vector<CheckFinding> left) {
   std::string list;
@@ -63,11 +72,9 @@ std::string list_of_findings(std::vector<CheckFinding> left) {
       if (is_same && !other.resource.empty()) resources.push_back(other.resource);
       return is_same;
     });
-    std::string subject = resources.size() > 4
-                              ? fmt::format("{} and {} others", resources[0], resources.size() - 1)
-                              : fmt::format("{}", fmt::join(resources, ", "));
+    std::string subject = some_of(resources);
     subject += (subject.empty() || first.node.empty() ? "" : " on ") + first.node;
-    list += text::one_line(fmt::format("{}: {}: {}", to_text(first.severity),
+    list += text::one_line(fmt::format("{}: {}: {}", xvm::to_text(first.severity),
                                        subject.empty() ? "cluster" : subject, first.text)) +
             "\n";
     if (!first.cure.empty()) list += "  fix: " + text::one_line(first.cure) + "\n";
@@ -75,7 +82,7 @@ std::string list_of_findings(std::vector<CheckFinding> left) {
   return list;
 }
 
-std::string summary_of(const CheckReport& report, std::size_t hidden) {
+std::string summary_of(const CheckReport& report, std::size_t hidden, std::string_view now) {
   const auto count = [&report](Recovery kind) {
     return std::ranges::count(report.guests, kind, &GuestOutlook::recovers);
   };
@@ -87,8 +94,15 @@ std::string summary_of(const CheckReport& report, std::size_t hidden) {
                         std::ssize(report.guests) - count(Recovery::disabled));
   if (hidden > 0) summary += fmt::format(" Recommendations: {} (--verbose).", hidden);
   if (report.nodes.size() < 2 || report.guests.empty()) return summary + "\n";
-  return fmt::format("{}\nFile permissions and outgoing connections were checked on {} only.\n",
-                     summary, report.asked_on);
+  if (!report.has_asked_services) {
+    return fmt::format("{}\nFile permissions and outgoing connections were checked on {} only.\n",
+                       summary, report.asked_on);
+  }
+  if (!report.rehearsed.empty()) summary += "\nRehearsed " + age_of(report.rehearsed, now) + ".";
+  if (report.not_rehearsed.empty()) return summary + "\n";
+  return fmt::format(
+      "{}\nNot tried for {}: hooks, migration ports and fence devices (--rehearse).\n", summary,
+      text::one_line(some_of(report.not_rehearsed)));
 }
 
 std::string as_label(const std::string& value) {
@@ -106,13 +120,19 @@ std::string gauge_head(std::string_view name, std::string_view help) {
 
 }  // namespace
 
-std::string report_as_text(const CheckReport& report, bool with_advice) {
-  std::vector<CheckFinding> shown = report.findings;
-  const std::size_t hidden = std::erase_if(shown, [&](const CheckFinding& found) {
-    return !with_advice && found.severity == Severity::advice;
-  });
+std::string report_as_text(const CheckReport& report, bool with_advice, std::string_view now) {
+  std::vector<CheckFinding> shown;
+  std::set<std::tuple<std::string, std::string, std::string>> hidden;  // as they would be printed
+  for (const CheckFinding& found : report.findings) {
+    if (with_advice || found.severity != Severity::advice) {
+      shown.push_back(found);
+    } else {
+      hidden.emplace(found.node, found.text, found.cure);
+    }
+  }
   return (report.guests.empty() ? "" : table_of_guests(report) + "\n") +
-         (shown.empty() ? "" : list_of_findings(shown) + "\n") + summary_of(report, hidden);
+         (shown.empty() ? "" : list_of_findings(shown) + "\n") +
+         summary_of(report, hidden.size(), now);
 }
 
 std::string report_as_metrics(const CheckReport& report, std::int64_t now_s) {
@@ -125,10 +145,10 @@ std::string report_as_metrics(const CheckReport& report, std::int64_t now_s) {
   for (const GuestOutlook& guest : report.guests) {
     const std::string resource = as_label(guest.resource);
     recovers += fmt::format("xvm_check_recovers{{resource=\"{}\",answer=\"{}\"}} 1\n", resource,
-                            to_text(guest.recovers));
+                            xvm::to_text(guest.recovers));
     for (const NodeReadiness& node : guest.nodes) {
       nodes += fmt::format("xvm_check_node{{resource=\"{}\",node=\"{}\",state=\"{}\"}} 1\n",
-                           resource, as_label(node.node), to_text(node.state));
+                           resource, as_label(node.node), xvm::to_text(node.state));
     }
     if (!guest.migrates_live) continue;
     migrates += fmt::format("xvm_check_migrates_live{{resource=\"{}\"}} {:d}\n", resource,
@@ -137,12 +157,17 @@ std::string report_as_metrics(const CheckReport& report, std::int64_t now_s) {
   std::string findings = gauge_head("xvm_check_findings", "Findings of xvm check on this node.");
   for (std::size_t i = 0; i < enum_count<Severity>; ++i) {
     const auto severity = static_cast<Severity>(i);
-    findings += fmt::format("xvm_check_findings{{severity=\"{}\"}} {}\n", to_text(severity),
+    findings += fmt::format("xvm_check_findings{{severity=\"{}\"}} {}\n", xvm::to_text(severity),
                             std::ranges::count(report.findings, severity, &CheckFinding::severity));
   }
   return recovers + nodes + migrates + findings +
          gauge_head("xvm_check_unprotected_guests", "Running guests that no resource manages.") +
          fmt::format("xvm_check_unprotected_guests {}\n", report.unprotected.size()) +
+         gauge_head("xvm_check_rehearsal_timestamp_seconds",
+                    "When the oldest result of a rehearsal was found; 0 if a guest has none.") +
+         fmt::format(
+             "xvm_check_rehearsal_timestamp_seconds {}\n",
+             report.not_rehearsed.empty() ? unix_time_of(report.rehearsed).value_or(0) : 0) +
          gauge_head("xvm_check_timestamp_seconds", "When the check was made.") +
          fmt::format("xvm_check_timestamp_seconds {}\n", now_s);
 }

@@ -8,7 +8,7 @@
 
 namespace xvm::agent {
 
-std::string report_as_text(const CheckReport& report, bool with_advice);
+std::string report_as_text(const CheckReport& report, bool with_advice, std::string_view now = {});
 
 std::string report_as_metrics(const CheckReport& report, std::int64_t now_s);
 

@@ -8,9 +8,11 @@ xvm_room(agent_cli_commands
     console.cpp
     definition.cpp
     drain.cpp
+    examine.cpp
     explain.cpp
     forget.cpp
     help.cpp
+    history.cpp
     leave.cpp
     maintenance.cpp
     migrate.cpp

@@ -1,14 +1,22 @@
 #include "agent/cli/commands/attend.hpp"
 
 #include "agent/cli/check/certificate_expiry.hpp"
+#include "agent/cli/commands/examine.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/migration_cancel.hpp"
 #include "agent/cli/node_versions.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/rehearsal/node_examination.hpp"
+#include "agent/rehearsal/stand_in_trial.hpp"
+#include "agent/service/history_exchange.hpp"
+#include "agent/service/history_keeper.hpp"
 #include "agent/service/service_loop.hpp"
+#include "model/text/json_parse.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <thread>
 
@@ -26,6 +34,37 @@ namespace {
     quiet = is_taken ? rounds_until_again : 0;
     published_dates = dates;
   }
+}
+
+// Other nodes may go on sending stand-ins after this node's own rehearsal has ended.
+constexpr int sweeps_after_rehearsal = 60;
+
+[[noreturn]] void keep_sweeping(std::atomic<int>& sweeps) {
+  for (;; std::this_thread::sleep_for(std::chrono::seconds(10))) {
+    if (sweeps > 0 && is_qemu(default_uri()) && !sweep_stand_ins(default_uri())) --sweeps;
+  }
+}
+
+[[noreturn]] void answer_other_nodes(const std::string& state_folder) {
+  std::atomic<int> sweeps = 1;
+  std::thread(keep_sweeping, std::ref(sweeps)).detach();
+  serve_calls(
+      default_uri(), [&](const std::string& topic, const std::string& text) -> ServiceReply {
+        if (topic == history_topic) return answer_exchange(HistoryLog::of(state_folder), text);
+        if (topic != check_topic)
+          return Problem{.text = "the service ha-xvm there is of an older version"};
+        const auto question = json::parse<NodeQuestion>(text);
+        if (!question)
+          return Problem{.text = "the service ha-xvm there cannot read the request; upgrade it"};
+        if (question->rehearsal) sweeps = sweeps_after_rehearsal;
+        return examine_in_child(*question, state_folder);
+      });
+}
+
+void start_threads(const std::string& state_folder) {
+  std::thread(keep_node_published).detach();
+  std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();
+  if (has_libvirt()) std::thread(answer_other_nodes, state_folder).detach();
 }
 
 Seen observe_guest(Options resource, const std::string& node) {
@@ -52,7 +91,7 @@ Subcommand add_attend_command(CLI::App& app) {
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
-            if (*rounds == 0) std::thread(keep_node_published).detach();
+            if (*rounds == 0) start_threads(locations->state_folder);
             run_service(*locations, {}, *rounds, {observe_guest, abort_migration}, tell_journal);
             return all_is_well;
           }};

@@ -1,12 +1,19 @@
 #include "agent/cli/commands/drain.hpp"
 
 #include "agent/cli/check/node_loss.hpp"
+#include "agent/cli/check/service_inquiry.hpp"
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/plan.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/operations/node_operations.hpp"
+#include "agent/cli/situation_text.hpp"
 #include "agent/cli/terminal.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/service/cluster_peers.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -49,6 +56,26 @@ std::string bootable_node(const Prediction& p, const std::vector<Options>& resou
   return {};
 }
 
+// The last rehearsal's migrations from that node: how old they are, and which ones failed.
+std::vector<std::string> rehearsal_notes(const std::string& node, const std::string& state_folder) {
+  using namespace std::chrono_literals;
+  ClusterPeers peers = find_peers(state_folder);
+  const auto facts =
+      answer_within(3s, [uri = node == peers.self ? default_uri() : peers.uris[node]] {
+        return ask_service(uri, {}, 2s).value_or({});
+      });
+  std::vector<std::string> notes;
+  for (const Trial& trial : facts.value_or(NodeFacts{}).trials) {
+    if (trial.type != TrialType::migration) continue;
+    std::string note = fmt::format(
+        "rehearsal {}: a migration to {} {}",
+        age_of(wall_time_text(static_cast<std::time_t>(trial.time_s)), wall_time_text()),
+        trial.target, trial.failure.empty() ? "worked" : "failed: " + trial.failure);
+    if (std::ranges::count(notes, note) == 0) notes.push_back(std::move(note));
+  }
+  return notes;
+}
+
 Outcome plan_and_drain(DrainRequest& request) {
   ResourceNames none;
   if (std::string wrong = prepare_operation(request.operation, none); !wrong.empty())
@@ -61,7 +88,12 @@ Outcome plan_and_drain(DrainRequest& request) {
   Prediction p = predict_leaving(request.node, wanted->usable, true, 10'000);
   if (!p.error.empty()) return {.error = p.error};
   add_foreign_guests(p);
-  if (!request.operation.as_json) print(to_text(p.plan));
+  if (!request.operation.as_json) {
+    print(to_text(p.plan));
+    for (const std::string& note :
+         rehearsal_notes(request.node, request.operation.locations.state_folder))
+      print(text::one_line(note) + "\n");
+  }
   std::fflush(stdout);
   const bool costs_quorum =
       std::ranges::count(nodes_that_quorum_needs(ask_quorum(5'000)), request.node) > 0;

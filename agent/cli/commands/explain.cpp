@@ -1,11 +1,15 @@
 #include "agent/cli/commands/explain.hpp"
 
+#include "agent/cli/commands/history.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/known_resources.hpp"
+#include "agent/cli/present_state.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/store/wall_time.hpp"
+
+#include <future>
 
 namespace xvm::agent {
 namespace {
@@ -27,6 +31,10 @@ std::optional<Method> method_called(const std::string& name) {
 
 int explain_last_action(ExplainRequest& request) {
   if (const std::string wrong = complete(request.resource); !wrong.empty()) return complain(wrong);
+  const Options& o = request.resource;
+  auto history = std::async(
+      request.as_json ? std::launch::deferred : std::launch::async, ask_history, o.state_folder,
+      HistoryScope{.resource = o.resource, .now_ms = unix_time_ms()}, request.timeout.ms());
   const Situation s = survey({request.resource}, request.timeout.ms()).front();
   if (!s.errors.empty()) return complain(s.errors.front());
   if (request.as_json) {
@@ -36,6 +44,7 @@ int explain_last_action(ExplainRequest& request) {
     }
     print_json(all);
   } else {
+    print(present_state(s, history.get(), wall_time_text()) + "\n");
     print(explain(s, method_called(request.method), wall_time_text(), request.is_verbose));
   }
   return all_is_well;
@@ -45,9 +54,10 @@ int explain_last_action(ExplainRequest& request) {
 
 Subcommand add_explain_command(CLI::App& app) {
   auto request = std::make_shared<ExplainRequest>();
-  CLI::App* command = add_command(
-      app, "explain", "Explain the agent's last significant action, on any node, and what to do.",
-      "xvm explain web --method stop");
+  CLI::App* command = add_command(app, "explain",
+                                  "Tell how a guest is now, how it came to that, and what to do; "
+                                  "then the agent's\nlast significant action, on any node.",
+                                  "xvm explain web --method stop");
   add_resource_option(*command, request->resource);
   command
       ->add_option("--method", request->method,

@@ -17,7 +17,7 @@ struct HelpLine {
 constexpr std::array help_lines{
     HelpLine{"Inspect", "status", "Show where the guests run and what needs attention"},
     HelpLine{"", "check", "Predict whether every guest survives a node failure"},
-    HelpLine{"", "explain", "Explain the agent's last action and what to do"},
+    HelpLine{"", "explain, history", "Tell what happened, why, and what to do"},
     HelpLine{"Guests", "protect, release", "Make libvirt guests highly available, or end that"},
     HelpLine{"", "start, stop", "Start or shut down guests (--all: on all nodes)"},
     HelpLine{"", "restart", "Shut a guest down and boot it"},

@@ -3,6 +3,7 @@
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/cli/migration_cancel.hpp"
+#include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/operations/guest_operations.hpp"
 #include "agent/cli/switch_over.hpp"
 #include "agent/cli/terminal.hpp"
@@ -17,6 +18,8 @@ struct MigrateRequest {
   SwitchOrder order{};
   bool cancels = false;
   bool allows_reboot = false;
+  bool as_json = false;
+  bool is_dry_run = false;
 };
 
 SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
@@ -33,6 +36,23 @@ SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure)
           .output = name + " was rebooted on " + order.target + "\n"};
 }
 
+Outcome plan_migration(const SwitchOrder& order) {
+  const Prepared p = prepare_resource(order.common);
+  if (!p.errors.empty()) return {.error = p.errors.front()};
+  if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
+  return plan_move(order.common.resource, order.target, {.crm = order.crm});
+}
+
+Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, const SwitchEnd& end) {
+  Outcome outcome{.has_changed = end.error.empty(),
+                  .error = end.error,
+                  .needs_attention = end.exit_code != all_is_well};
+  if (end.error.empty() && !request.cancels)
+    outcome.resources.push_back({order.common.resource, "running", order.target});
+  if (!end.output.empty()) outcome.warnings.push_back(end.output.substr(0, end.output.size() - 1));
+  return outcome;
+}
+
 int migrate_or_cancel(MigrateRequest& request) {
   SwitchOrder& order = request.order;
   if (!find_resource_or_complain(order.common)) return refused_or_failed;
@@ -40,9 +60,11 @@ int migrate_or_cancel(MigrateRequest& request) {
     complain("specify the destination node, or --cancel (see xvm migrate --help)");
     return wrong_usage;
   }
-  order.tell = show_progress;
+  if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
+  if (!request.as_json) order.tell = show_progress;
   SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
   if (end.has_stayed && request.allows_reboot) end = reboot_on_target(order, end.error);
+  if (request.as_json) return report({.as_json = true}, outcome_of(order, request, end));
   if (::isatty(STDERR_FILENO) != 0) {
     end_progress();
     if (!request.cancels && end.exit_code == all_is_well && end.error.empty()) {
@@ -73,6 +95,9 @@ Subcommand add_migrate_command(CLI::App& app) {
       ->excludes(to);
   command->add_flag("--allow-reboot", request->allows_reboot,
                     "If the migration fails, reboot the guest\non the destination");
+  command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
+      ->excludes("--cancel");
+  add_json_option(*command, request->as_json);
   add_timeout_option(*command, order.timeout_s, "Time to wait for the cluster");
   command->add_option("-G,--group", order.common.group, "Its resource group in Open HA Cluster")
       ->type_name("NAME");

@@ -112,7 +112,6 @@ void print_situations(const StatusRequest& request, const std::vector<Situation>
   } else {
     for (const Situation& s : all) print(to_text(s, wall_time_text()));
   }
-  print(disk_warnings(all));
 }
 
 int show_status(const StatusRequest& request) {

@@ -2,6 +2,7 @@
 
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 
@@ -28,7 +29,7 @@ std::vector<DomainKey> list_domains(const InventoryOrder& order, bool is_peer,
   for (virDomainPtr one : std::span(domains, static_cast<std::size_t>(count))) {
     const DomainHandle domain(one);
     std::array<char, VIR_UUID_STRING_BUFLEN> uuid{};
-    if (virDomainGetUUIDString(one, uuid.data()) == 0) {
+    if (virDomainGetUUIDString(one, uuid.data()) == 0 && !is_stand_in(virDomainGetName(one))) {
       keys.push_back({uuid.data(), virDomainGetName(one)});
     }
   }

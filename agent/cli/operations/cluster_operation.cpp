@@ -48,7 +48,6 @@ Schedule ClusterOperation::forecast(pugi::xml_node changed_cib) const {
   return order_.crm.schedule(pacemaker::to_raw_xml(changed_cib));
 }
 
-// Pacemaker refuses the write if anything has changed since the reading, so the pins are complete.
 bool ClusterOperation::change(const Edit& edit) {
   const Deadline last_try = std::min(deadline_, in_seconds(60));
   while (read()) {
@@ -67,6 +66,8 @@ bool ClusterOperation::change(const Edit& edit) {
     } else {
       outcome.error = order_.crm.within(30'000).commit(text_, pacemaker::next_epoch(next));
       outcome.has_changed = outcome.error.empty();
+      // Those that began since the reading.
+      if (outcome.has_changed) pin_migrations(order_.crm.within(10'000).cib());
     }
     if (outcome.error.empty()) {
       for (const ScheduledAction& a : forecast(root).actions) {

@@ -181,6 +181,19 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
   return operation.outcome;
 }
 
+Outcome plan_move(const std::string& resource, const std::string& target, OperationOrder order) {
+  order.is_dry_run = true;
+  ClusterOperation operation(std::move(order));
+  (void)operation.change([&](pugi::xml_node cib) {
+    const CrmStatus& cluster = operation.cluster();
+    if (!cluster.is_member(target) || !cluster.node(target)->takes_resources())
+      return refusal_of_restart(resource, target, {{.end = node::TaskEnd::target_closed}});
+    add_pin_in_place(cib, resource, target);
+    return refusal_of_names(operation, {resource});
+  });
+  return operation.outcome;
+}
+
 Outcome set_maintenance(const std::string& resource, bool is_on, const OperationOrder& order) {
   ClusterOperation operation(order);
   const auto is_idle = [&] { return !operation.is_busy_with({resource}); };

@@ -15,4 +15,7 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
 
 Outcome set_maintenance(const std::string& resource, bool is_on, const OperationOrder& order);
 
+// What Pacemaker would do if the guest preferred that node. Changes nothing.
+Outcome plan_move(const std::string& resource, const std::string& target, OperationOrder order);
+
 }  // namespace xvm::agent

@@ -273,6 +273,8 @@ Complaints check_executors(const SourceFile& file) {
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
   return find_in_agent(file,
                        {"agent/driver/", "agent/service/task_executor.cpp",
+                        // Its domains are no guests.
+                        "agent/rehearsal/stand_in_trial.cpp",
                         // What they call.
                         "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
                         "agent/pacemaker/restart_mark."},

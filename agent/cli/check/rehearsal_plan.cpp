@@ -1,0 +1,151 @@
+#include "agent/cli/check/rehearsal_plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+constexpr const char* rehearse_again = "; after the repair, run xvm check --rehearse";
+
+std::vector<std::string> rehearsing_nodes(const InquiredGuest& guest, const RehearsalScope& scope) {
+  std::vector<std::string> nodes = guest.guest.nodes;
+  std::erase_if(nodes, [&](const std::string& node) { return !scope.nodes.contains(node); });
+  return nodes;
+}
+
+void add_once(std::vector<std::string>& all, const std::string& one) {
+  if (std::ranges::count(all, one) == 0) all.push_back(one);
+}
+
+std::vector<std::string> dependencies_of(const InquiredGuest& guest, const RehearsalScope& scope) {
+  const auto found = scope.dependencies.find(guest.guest.resource);
+  return found == scope.dependencies.end() ? std::vector<std::string>() : found->second;
+}
+
+class TrialReview {
+ public:
+  TrialReview(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster)
+      : scope_(scope), trials_(trials), cluster_(cluster) {}
+
+  void review(const InquiredGuest& guest) {
+    const std::vector<std::string> needed = dependencies_of(guest, scope_);
+    std::optional<std::uint64_t> oldest_s;
+    for (const std::string& node : rehearsing_nodes(guest, scope_)) {
+      std::uint64_t time_s = 0;
+      for (const Trial& trial : trials_of(node)) {
+        const bool is_of_kind = guest.stand_in && trial.subject == guest.stand_in->kind;
+        const bool is_needed =
+            trial.type == TrialType::dependency && std::ranges::count(needed, trial.subject) > 0;
+        if (is_of_kind) time_s = trial.time_s;
+        if (trial.failure.empty() || !(is_of_kind || is_needed)) continue;
+        // It may lack no more than what another resource would bring there.
+        add(guest.guest, node, trial, needed.size() > (is_needed ? 1U : 0U));
+      }
+      oldest_s = std::min(oldest_s.value_or(time_s), time_s);
+    }
+    if (guest.stand_in) cluster_.rehearsed_s[guest.guest.resource] = oldest_s.value_or(0);
+  }
+
+  // Pacemaker has it done by any node that can.
+  void review_fencing(const std::string& target) {
+    bool works = false;
+    std::vector<std::string> failures;
+    for (const auto& [node, trials] : trials_) {
+      for (const Trial& trial : trials) {
+        if (trial.type != TrialType::fencing || trial.subject != target) continue;
+        works = works || trial.failure.empty();
+        if (trial.failure.empty()) continue;
+        add_once(failures, trial.target.empty()
+                               ? ""
+                               : fmt::format("{} on {}: {}", trial.target, node, trial.failure));
+        if (trial.target.empty()) unlisted_ = trial.failure;
+      }
+    }
+    // A device may be kept from some nodes.
+    const bool is_unlisted = std::erase(failures, "") > 0;
+    if (failures.empty() && (works || !is_unlisted)) return;
+    const std::string why =
+        failures.empty() ? unlisted_ : fmt::format("{}", fmt::join(failures, "; "));
+    const std::string text =
+        fmt::format(works ? fmt::runtime("a fence device cannot tell the state of {}: {}{}")
+                          : fmt::runtime("{} cannot be fenced: {}{}"),
+                    target, why, rehearse_again);
+    const std::size_t before = cluster_.findings.size();
+    for (const ObservedGuest& guest : cluster_.guests) {
+      if (!works && guest.home == target)
+        cluster_.findings.push_back({Severity::error, guest.resource, "", text});
+    }
+    if (cluster_.findings.size() == before)
+      cluster_.findings.push_back({Severity::warning, "", "", text});
+  }
+
+ private:
+  const std::vector<Trial>& trials_of(const std::string& node) const {
+    static const std::vector<Trial> none;
+    const auto found = trials_.find(node);
+    return found == trials_.end() ? none : found->second;
+  }
+
+  void add(const ObservedGuest& guest, const std::string& node, const Trial& trial,
+           bool is_doubtful) {
+    CheckFinding found{is_doubtful ? Severity::unknown : Severity::error, guest.resource, node};
+    if (trial.type == TrialType::migration) {
+      if (std::ranges::count(guest.nodes, trial.target) == 0) return;
+      found = {Severity::warning, guest.resource, trial.target,
+               fmt::format("its stand-in did not migrate there from {}", node)};
+      found.bars_migration = node == guest.home;
+    } else {
+      const auto explains_it = [&](const CheckFinding& other) {
+        return other.severity <= Severity::error && other.resource == guest.resource &&
+               other.node == node;
+      };
+      if (std::ranges::any_of(cluster_.findings, explains_it)) return;
+      found.text = trial.type == TrialType::start
+                       ? "its stand-in did not start there"
+                       : fmt::format("it needs {}, which is not valid there", trial.subject);
+    }
+    found.text += ": " + trial.failure + rehearse_again;
+    cluster_.findings.push_back(std::move(found));
+  }
+
+  const RehearsalScope& scope_;
+  const NodeTrials& trials_;
+  ObservedCluster& cluster_;
+  std::string unlisted_;
+};
+
+}  // namespace
+
+RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scope) {
+  RehearsalOrder order;
+  for (const InquiredGuest* guest : scope.guests) {
+    const std::vector<std::string> nodes = rehearsing_nodes(*guest, scope);
+    if (std::ranges::count(nodes, node) == 0) continue;
+    for (const std::string& resource : dependencies_of(*guest, scope)) {
+      if (node != guest->guest.home) add_once(order.dependencies, resource);
+    }
+    if (!guest->stand_in) continue;
+    auto same = std::ranges::find(order.stand_ins, guest->stand_in->kind, &StandIn::kind);
+    if (same == order.stand_ins.end()) same = order.stand_ins.insert(same, *guest->stand_in);
+    for (const std::string& target : nodes) {
+      if (target != node && guest->config.failover != FailoverType::normal)
+        add_once(same->targets, target);
+    }
+  }
+  for (const std::string& other : scope.nodes) {
+    if (scope.has_fencing && other != node) order.fence_targets.push_back(other);
+  }
+  return order;
+}
+
+void apply_trials(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster) {
+  TrialReview review(scope, trials, cluster);
+  for (const InquiredGuest* guest : scope.guests) review.review(*guest);
+  for (const std::string& node : scope.nodes) {
+    if (scope.has_fencing) review.review_fencing(node);
+  }
+}
+
+}  // namespace xvm::agent

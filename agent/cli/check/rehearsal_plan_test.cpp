@@ -1,0 +1,65 @@
+#include "agent/cli/check/rehearsal_plan.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::ElementsAre;
+
+class Rehearsal : public testing::Test {
+ protected:
+  Rehearsal() {
+    web.guest = {.resource = "web", .home = "n1", .nodes = {"n1", "n2"}, .migrates_live = true};
+    web.config.failover = FailoverType::migrate_live;
+    web.stand_in = StandIn{.kind = "k"};
+    scope = {{&web}, {"n1", "n2"}, {}, true};
+  }
+  CheckReport report_after(const NodeTrials& trials) const {
+    ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
+    apply_trials(scope, trials, cluster);
+    return judge_failovers(cluster);
+  }
+  Recovery recovery_after(const std::vector<Trial>& on_n2) const {
+    return report_after({{"n2", on_n2}}).guests.at(0).recovers;
+  }
+
+  InquiredGuest web;
+  RehearsalScope scope;
+};
+
+TEST_F(Rehearsal, IsSharedByEqualGuestsAndGoesAlongEveryPair) {
+  scope.guests.push_back(&web);
+  const RehearsalOrder order = rehearsal_for("n2", scope);
+  ASSERT_EQ(order.stand_ins.size(), 1);
+  EXPECT_THAT(order.stand_ins[0].targets, ElementsAre("n1"));
+  EXPECT_THAT(order.fence_targets, ElementsAre("n1"));
+}
+
+TEST_F(Rehearsal, CountsOnlyForTheKindThatWasTriedAndOnAllNodes) {
+  const Trial started{TrialType::start, "k", "", "", 86'400};
+  EXPECT_THAT(report_after({{"n1", {started}}}).not_rehearsed, ElementsAre("web"));
+  EXPECT_EQ(report_after({{"n1", {started}}, {"n2", {started}}}).rehearsed, "1970-01-02T00:00:00Z");
+  EXPECT_EQ(recovery_after({{TrialType::start, "former kind", "", "hook"}}), Recovery::yes);
+  EXPECT_EQ(recovery_after({{TrialType::start, "k", "", "hook"}}), Recovery::no);
+  scope.dependencies["web"] = {"bridge"};
+  EXPECT_EQ(recovery_after({{TrialType::start, "k", "", "no bridge"}}), Recovery::unknown);
+  EXPECT_EQ(recovery_after({{TrialType::dependency, "bridge", "", "no eth7"}}), Recovery::no);
+}
+
+TEST_F(Rehearsal, TellsAFailedMigrationFromAFailedRecovery) {
+  const CheckReport report =
+      report_after({{"n1", {{TrialType::migration, "k", "n2", "no route"}}}});
+  EXPECT_EQ(report.guests.at(0).migrates_live, false);
+  EXPECT_EQ(report.guests.at(0).recovers, Recovery::yes);
+}
+
+TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {
+  const Trial broken{TrialType::fencing, "n1", "ipmi", "wrong password"};
+  EXPECT_EQ(recovery_after({broken}), Recovery::no);
+  EXPECT_EQ(recovery_after({broken, {TrialType::fencing, "n1", "pdu", ""}}), Recovery::yes);
+  EXPECT_EQ(recovery_after({{TrialType::fencing, "n1", "", "none lists it"}}), Recovery::no);
+}
+
+}  // namespace
+}  // namespace xvm::agent

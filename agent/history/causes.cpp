@@ -1,0 +1,119 @@
+#include "agent/history/causes.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+namespace xvm::agent {
+namespace {
+
+// The service notices a change of the cluster a little after Pacemaker has acted on it.
+constexpr std::uint64_t noticed_within_ms = 5'000;
+constexpr std::uint64_t longest_command_ms = 1'800'000;
+constexpr std::uint64_t effect_of_no_wait_ms = 120'000;
+
+struct SwitchPair {
+  EventType on;
+  EventType off;
+};
+constexpr std::array switch_pairs{SwitchPair{EventType::disabled, EventType::started},
+                                  SwitchPair{EventType::standby, EventType::unstandby},
+                                  SwitchPair{EventType::shutdown, EventType::joined},
+                                  SwitchPair{EventType::quorum_lost, EventType::quorum_regained}};
+
+bool has_word(const HistoryRecord& command, const std::string& word) {
+  return !word.empty() &&
+         std::find(command.words.begin() + 1, command.words.end(), word) != command.words.end();
+}
+
+bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
+  const std::string& verb = command.words.front();
+  const bool is_named = has_word(command, action.resource) || has_word(command, action.guest) ||
+                        has_word(command, "--all");
+  const bool is_start = action.type == EventType::started;
+  const bool is_stop = action.type == EventType::stopped;
+  const bool is_migration = !is_start && !is_stop;
+  if (verb == "drain") return !is_start && has_word(command, action.node);
+  if (verb == "undrain") return is_migration && has_word(command, action.subject);
+  if (verb == "migrate" || verb == "switch") return !is_start && is_named;
+  if (verb == "start" || verb == "protect") return is_start && is_named;
+  return is_stop && is_named && (verb == "stop" || verb == "restart" || verb == "shutdown");
+}
+
+}  // namespace
+
+std::optional<EventType> switch_of(EventType type) {
+  for (const auto& [on, off] : switch_pairs) {
+    if (type == on || type == off) return on;
+  }
+  return std::nullopt;
+}
+
+std::string typed_command(const HistoryRecord& command) {
+  std::string line = "xvm";
+  for (const std::string& word : command.words) line += " " + text::shell_word(word);
+  return fmt::format("{} typed {} on {}", command.actor, line, command.node);
+}
+
+Causes::Causes(const std::vector<HistoryRecord>& records) {
+  std::map<std::pair<std::string, std::uint64_t>, std::size_t> begun;
+  for (const HistoryRecord& r : records) {
+    if (const auto on = switch_of(r.type))
+      switches_[{*on, r.resource.empty() ? r.node : r.resource}][r.at_ms] = r.type == *on;
+    if (r.type == EventType::command && !r.words.empty()) {
+      begun[{r.node, r.at_ms}] = commands_.size();
+      commands_.push_back({&r, r.at_ms + longest_command_ms});
+    }
+    const bool went_well = r.type == EventType::command_succeeded;
+    const auto ended = begun.find({r.node, r.since_ms});
+    if ((!went_well && r.type != EventType::command_failed) || ended == begun.end()) continue;
+    Command& command = commands_[ended->second];
+    const bool goes_on = went_well && (has_word(*command.record, "--no-wait") ||
+                                       command.record->words.front() == "protect");
+    command.until_ms = r.at_ms + (goes_on ? effect_of_no_wait_ms : 0);
+  }
+}
+
+const HistoryRecord* Causes::command_for(const HistoryRecord& action) {
+  const auto typed_at = [](const Command& c) { return c.record->at_ms; };
+  auto command = std::ranges::upper_bound(commands_, action.at_ms, {}, typed_at);
+  while (command != commands_.begin()) {
+    --command;
+    if (typed_at(*command) + 2 * longest_command_ms < action.at_ms) break;
+    if (command->until_ms >= action.since_ms && asks_for(*command->record, action) &&
+        command->explained.emplace(action.resource, action.type).second) {
+      return command->record;
+    }
+  }
+  return nullptr;
+}
+
+bool Causes::holds(EventType on, const std::string& subject, const HistoryRecord& action) const {
+  const auto found = switches_.find({on, subject});
+  if (found == switches_.end()) return false;
+  const auto& changes = found->second;
+  const auto later = changes.upper_bound(action.since_ms);
+  if (later != changes.begin() && std::prev(later)->second) return true;
+  return later != changes.end() && later->second &&
+         later->first <= action.since_ms + noticed_within_ms;
+}
+
+Cause Causes::of(const HistoryRecord& action) {
+  if (const HistoryRecord* command = command_for(action)) {
+    const std::string& verb = command->words.front();
+    return {typed_command(*command), verb == "stop" || verb == "shutdown"};
+  }
+  if (action.type == EventType::started) return {};
+  const std::string& node = action.node;
+  if (action.type == EventType::stopped) {
+    if (holds(EventType::quorum_lost, node, action)) return {node + " had lost quorum"};
+    if (holds(EventType::disabled, action.resource, action))
+      return {"its resource was disabled", true};
+  }
+  if (holds(EventType::standby, node, action)) return {node + " was in standby"};
+  if (holds(EventType::shutdown, node, action)) return {"Pacemaker was stopping on " + node};
+  return {};
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,140 @@
+#include "agent/history/history.hpp"
+
+#include "agent/history/history_page.hpp"
+#include "agent/history/history_text.hpp"
+
+#include <gmock/gmock.h>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+using enum EventType;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+class Story : public testing::Test {
+ protected:
+  Story() { web(started, 10, "n1"); }
+
+  HistoryRecord& of_node(EventType type, std::uint64_t at_s, const std::string& node) {
+    return records_.emplace_back(HistoryRecord{.type = type, .at_ms = at_s * 1'000, .node = node});
+  }
+  HistoryRecord& web(EventType type, std::uint64_t at_s, const std::string& node) {
+    HistoryRecord& r = of_node(type, at_s, node);
+    r.resource = "web";
+    r.guest = "www";
+    r.since_ms = r.at_ms - 1'000;
+    return r;
+  }
+  void type(std::vector<std::string> words, std::uint64_t at_s, EventType end,
+            std::uint64_t end_s) {
+    HistoryRecord& r = of_node(command, at_s, "n2");
+    r.words = std::move(words);
+    r.actor = "root";
+    of_node(end, end_s, "n2").since_ms = at_s * 1'000;
+  }
+  void fence(const std::string& witness, std::uint64_t last_answer_s) {
+    HistoryRecord& r = of_node(fenced, 130, witness);
+    r.subject = "n1";
+    r.actor = "n2";
+    r.since_ms = last_answer_s * 1'000;
+  }
+
+  History history(const std::string& resource = "www", std::uint64_t since_s = 11) {
+    std::ranges::stable_sort(records_, {}, &HistoryRecord::at_ms);
+    return history_of(records_, {resource, since_s * 1'000, 1'010'000});
+  }
+  std::vector<std::string> told(const std::string& resource = "www") {
+    std::vector<std::string> lines;
+    for (const HistoryEvent& e : history(resource).events) lines.push_back(e.text);
+    return lines;
+  }
+
+ private:
+  std::vector<HistoryRecord> records_;
+};
+
+TEST_F(Story, CountsAFailoverFromTheLastSignOfLifeAndTellsEachFencingOnce) {
+  fence("n3", 100);
+  fence("n2", 99);
+  web(started, 140, "n2");
+  EXPECT_THAT(told(""),
+              ElementsAre("n1 was fenced by n2", "lost on n1: n1 was fenced",
+                          "failed over from n1 to n2: n1 was fenced; down for about 40.0 s"));
+  EXPECT_EQ(history("").events.front().recorder, "n2");
+  EXPECT_EQ(percent_text(history("web", 0).availability.at(0)), "about 96.000 %");
+}
+
+TEST_F(Story, GivesNoCauseOrDowntimeThatNoRecordShows) {
+  web(started, 100, "n2");
+  web(stopped, 200, "n2");
+  EXPECT_THAT(told(),
+              ElementsAre("failed over from n1 to n2: no stop is recorded on n1", "stopped on n2"));
+}
+
+TEST_F(Story, TellsACrashOnceAndPassesOverOtherNodesProbesAndTheStopOfItsRemains) {
+  web(failed, 50, "n2");
+  web(crashed, 100, "n1");
+  web(stopped, 101, "n1");
+  web(started, 103, "n1");
+  EXPECT_THAT(told(), ElementsAre("crashed on n1",
+                                  "restarted on n1: it had crashed; down for about 3.0 s"));
+}
+
+TEST_F(Story, DoesNotCountAStopOnRequestAsDowntime) {
+  type({"stop", "www"}, 100, command_succeeded, 111);
+  web(stopped, 110, "n1");
+  web(started, 610, "n2");
+  EXPECT_THAT(told(), ElementsAre("stopped on n1: root typed xvm stop www on n2", "started on n2"));
+  const Availability a = history("web", 0).availability.at(0);
+  EXPECT_EQ(a.observed_ms, 500'000);
+  EXPECT_EQ(a.ppm, 1'000'000);
+}
+
+TEST_F(Story, BlamesNoCommandThatHadEndedOrWasForAnotherGuest) {
+  type({"migrate", "web", "n2"}, 90, command_failed, 91);
+  type({"migrate", "db", "n2"}, 95, command_succeeded, 120);
+  of_node(standby, 101, "n1");
+  HistoryRecord& move = web(migrated, 100, "n1");
+  move.subject = "n2";
+  move.paused_ms = 45;
+  EXPECT_THAT(told(), ElementsAre("migrated from n1 to n2: n1 was in standby; paused for 45 ms"));
+}
+
+TEST_F(Story, NamesTheLossOfQuorumAndCountsAnOutageThatLasts) {
+  of_node(quorum_lost, 98, "n1");
+  web(stopped, 110, "n1");
+  EXPECT_THAT(told(), ElementsAre("stopped on n1: n1 had lost quorum"));
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 900'000);
+  EXPECT_EQ(history("web", 910).availability.at(0).downtime_ms, 100'000);
+}
+
+TEST_F(Story, KnowsThatANodeWentDownWithoutASurvivor) {
+  of_node(booted, 500, "n1").since_ms = 200'000;
+  web(started, 520, "n1");
+  EXPECT_EQ(told().back(), "restarted on n1: n1 went down; down for about 5 min 20 s");
+}
+
+TEST_F(Story, KeepsNamesTextInATerminalAndInAPage) {
+  web(start_failed, 20, "n2").text = "<img src=x>\x1b[2J";
+  web(started, 30, "n2").resource = "\"><b>";
+  const History all = history("");
+  EXPECT_THAT(history_as_text(all), Not(HasSubstr("\x1b")));
+  EXPECT_THAT(history_as_html(all), HasSubstr("&lt;img src=x&gt;"));
+  EXPECT_THAT(history_as_html(all), Not(HasSubstr("<b>")));
+}
+
+TEST(Moments, AreAgesOrTimes) {
+  EXPECT_EQ(read_moment("2h", 7'205'000), 5'000);
+  EXPECT_EQ(read_moment("4000000000w", 5), 0);
+  EXPECT_EQ(read_moment("1970-01-02T00:00:00Z", 0), 86'400'000);
+  EXPECT_EQ(local_time_text(read_moment("2026-07-01 18:30", 0).value_or(0)), "2026-07-01 18:30:00");
+  for (const char* wrong : {"", "7", "d", "-1d", "last week"})
+    EXPECT_EQ(read_moment(wrong, 0), std::nullopt) << wrong;
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,7 @@
+# xvm check --rehearse: what a node's service tries for it.
+find_package(pugixml REQUIRED)
+xvm_room(agent_rehearsal
+  SOURCES fence_trial.cpp node_examination.cpp stand_in.cpp stand_in_trial.cpp
+  LINKS xvm_agent_crm xvm_agent_driver xvm_agent_process pugixml::pugixml)
+xvm_test(agent_rehearsal_test SOURCES fence_trial_test.cpp stand_in_test.cpp
+  LINKS xvm_agent_rehearsal)

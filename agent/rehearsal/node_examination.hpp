@@ -1,0 +1,64 @@
+// What `xvm check` asks a node's service: what only that node can find out, and the results of its
+// rehearsals, which it keeps in its state directory.
+#pragma once
+
+#include "agent/hypervisor/node_probe.hpp"
+#include "agent/rehearsal/trial.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+inline constexpr const char* check_topic = "check";
+
+struct NodeQuestion {
+  std::string uri{};  // of that node's own libvirt
+  std::vector<HostNeed> needs{};
+  std::optional<RehearsalOrder> rehearsal{};
+};
+
+struct NodeFacts {
+  std::vector<UnmetNeed> needs{};  // one for each that was asked
+  std::vector<Trial> trials{};
+};
+
+// Whether another node could not ask for it through libvirt, or not as well.
+bool is_better_asked_there(const HostNeed& need);
+
+// By the timeouts of its trials.
+std::int64_t longest_answer_ms(const NodeQuestion& question);
+
+// Blocks as long as libvirt and the storage do.
+NodeFacts examine_node(const NodeQuestion& question, const std::string& state_folder);
+
+}  // namespace xvm::agent
+
+template <>
+struct xvm::json::Shape<xvm::agent::HostNeed> {
+  using T = agent::HostNeed;
+  static constexpr bool is_part = true;
+  static constexpr std::tuple fields{
+      Field{"kind"sv, &T::kind},          Field{"name"sv, &T::name},
+      Field{"detail"sv, &T::detail},      Field{"element"sv, &T::element},
+      Field{"written"sv, &T::is_written}, Field{"own_user"sv, &T::has_own_user}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::UnmetNeed> {
+  using T = agent::UnmetNeed;
+  static constexpr bool is_part = true;
+  static constexpr std::tuple fields{Field{"how"sv, &T::how}, Field{"text"sv, &T::text},
+                                     Field{"cure"sv, &T::local_cure}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::NodeQuestion> {
+  using T = agent::NodeQuestion;
+  static constexpr std::tuple fields{Field{"uri"sv, &T::uri}, Field{"needs"sv, &T::needs},
+                                     Field{"rehearsal"sv, &T::rehearsal}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::NodeFacts> {
+  using T = agent::NodeFacts;
+  static constexpr std::tuple fields{Field{"needs"sv, &T::needs}, Field{"trials"sv, &T::trials}};
+};

@@ -1,0 +1,18 @@
+// Starts stand-ins on this node, paused, and migrates them by the calls that migrate guests. It
+// touches no domain whose name is not that of a stand-in. Blocks as long as libvirt does.
+#pragma once
+
+#include "agent/rehearsal/trial.hpp"
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+std::vector<Trial> try_stand_in(const std::string& uri, const StandIn& stand_in);
+
+// Removes the stand-ins of rehearsals that were killed, and the logs and NVRAM files of those that
+// are gone. Returns whether any stand-in is left, which may still be in use.
+bool sweep_stand_ins(const std::string& uri);
+
+}  // namespace xvm::agent

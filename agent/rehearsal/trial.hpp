@@ -1,0 +1,60 @@
+// What `xvm check --rehearse` asks a node's service to try, and what came of it.
+#pragma once
+
+#include "model/text/json.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+enum class TrialType : std::uint8_t { start, migration, fencing, dependency };
+
+struct Trial {
+  TrialType type = TrialType::start;
+  std::string subject{};  // a stand-in's kind, the node to be fenced, or a resource
+  std::string target{};   // the node that it migrated to, or the fence device
+  std::string failure{};  // empty: it worked
+  std::uint64_t time_s = 0;
+  friend bool operator==(const Trial&, const Trial&) = default;
+};
+
+struct StandIn {
+  std::string kind{};                  // the same for guests that would fare the same
+  std::string xml{};                   // without a name or UUID
+  std::string nvram{};                 // the guest's own file, which is only read
+  std::string settings{};              // of its migrations, as a configuration file
+  std::vector<std::string> targets{};  // nodes
+};
+
+struct RehearsalOrder {
+  std::vector<StandIn> stand_ins{};
+  std::vector<std::string> fence_targets{};
+  std::vector<std::string> dependencies{};  // resources
+  bool is_complete = false;                 // of all guests: earlier results are dropped
+};
+
+}  // namespace xvm::agent
+
+template <>
+struct xvm::json::Shape<xvm::agent::Trial> {
+  using T = agent::Trial;
+  static constexpr std::tuple fields{Field{"type"sv, &T::type}, Field{"subject"sv, &T::subject},
+                                     Field{"target"sv, &T::target}, Field{"failure"sv, &T::failure},
+                                     Field{"time_s"sv, &T::time_s}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::StandIn> {
+  using T = agent::StandIn;
+  static constexpr std::tuple fields{Field{"kind"sv, &T::kind}, Field{"xml"sv, &T::xml},
+                                     Field{"nvram"sv, &T::nvram}, Field{"settings"sv, &T::settings},
+                                     Field{"targets"sv, &T::targets}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::RehearsalOrder> {
+  using T = agent::RehearsalOrder;
+  static constexpr std::tuple fields{
+      Field{"stand_ins"sv, &T::stand_ins}, Field{"fence_targets"sv, &T::fence_targets},
+      Field{"dependencies"sv, &T::dependencies}, Field{"complete"sv, &T::is_complete}};
+};

@@ -1,0 +1,32 @@
+#include "agent/service/cluster_changes.hpp"
+
+namespace xvm::agent {
+
+std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& before,
+                                           const CrmStatus& now, const std::string& self) {
+  using enum EventType;
+  std::vector<HistoryRecord> records;
+  const CrmNode* node = now.node(self);
+  if (node == nullptr) return records;
+  const CrmNode* was = before ? before->node(self) : nullptr;
+  // The history shows only those that change something.
+  if (was == nullptr) records.push_back({.type = joined});
+  if (was == nullptr || was->standby != node->standby)
+    records.push_back({.type = node->standby ? standby : unstandby});
+  // A node that has just started has no quorum to lose.
+  const bool was_quorate = before && before->is_quorate == true;
+  if (now.is_quorate == !was_quorate)
+    records.push_back({.type = was_quorate ? quorum_lost : quorum_regained});
+  for (const CrmResource& guest : now.resources) {
+    if (!guest.is_guest()) continue;
+    const CrmResource* earlier = before ? before->resource(guest.id) : nullptr;
+    if (!before && guest.is_on(self) && !guest.failed && !guest.is_pending())
+      records.push_back({.type = running, .resource = guest.id});
+    const bool is_ours = guest.is_on(self) || (earlier != nullptr && earlier->is_on(self));
+    if (is_ours && guest.disabled && (earlier == nullptr || !earlier->disabled))
+      records.push_back({.type = disabled, .resource = guest.id});
+  }
+  return records;
+}
+
+}  // namespace xvm::agent

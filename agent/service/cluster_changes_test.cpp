@@ -1,0 +1,32 @@
+#include "agent/service/cluster_changes.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+std::vector<EventType> types_of(const std::vector<HistoryRecord>& records) {
+  std::vector<EventType> types;
+  types.reserve(records.size());
+  for (const HistoryRecord& r : records) types.push_back(r.type);
+  return types;
+}
+
+TEST(ClusterChanges, AreNotedByTheNodeThatTheyConcern) {
+  using enum EventType;
+  using testing::ElementsAre;
+  const CrmStatus before{.nodes = {{.name = "n1"}, {.name = "n2"}},
+                         .resources = {{.id = "web", .agent = "ocf:ha-xvm:guest", .nodes = {"n1"}}},
+                         .is_quorate = true};
+  EXPECT_THAT(types_of(changes_between({}, before, "n1")),
+              ElementsAre(joined, unstandby, quorum_regained, running));
+  CrmStatus now = before;
+  now.nodes[0].standby = now.resources[0].disabled = true;
+  now.resources[0].nodes.clear();
+  EXPECT_THAT(types_of(changes_between(before, now, "n1")), ElementsAre(standby, disabled));
+  now.is_quorate = false;
+  EXPECT_THAT(types_of(changes_between(before, now, "n2")), ElementsAre(quorum_lost));
+}
+
+}  // namespace
+}  // namespace xvm::agent

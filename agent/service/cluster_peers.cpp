@@ -1,0 +1,34 @@
+#include "agent/service/cluster_peers.hpp"
+
+#include "agent/config/config_file.hpp"
+#include "agent/control/last_decision.hpp"
+
+#include <fmt/format.h>
+
+namespace xvm::agent {
+
+ClusterPeers find_peers(const std::string& state_folder, const StateFolders& own) {
+  ClusterPeers peers;
+  std::string newest;
+  for (const KnownGuest& guest : remembered_guests(state_folder, own)) {
+    const Config config =
+        load(fmt::format("{}/{}/{}", guest.state_folder, guest.resource, kept_configuration))
+            .config;
+    if (config.admin.starts_with('/')) peers.admins.insert(config.admin);
+    if (guest.last_action > newest) {
+      newest = guest.last_action;
+      peers.self = guest.node;
+    }
+    const bool is_reached = !config.peer_uri.empty() && config.peer_uri != no_peer_uri &&
+                            !is_toolstack(config.peer_uri);
+    for (const std::string& node : config.nodelist) {
+      if (node == guest.node) continue;
+      std::string& uri = peers.uris[node];
+      if (is_reached && (uri.empty() || guest.last_action == newest))
+        uri = uri_for_node(config.peer_uri, node);
+    }
+  }
+  return peers;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,202 @@
+#include "agent/service/history_keeper.hpp"
+
+#include "agent/config/text_file.hpp"
+#include "agent/control/node_names.hpp"
+#include "agent/history/event_hooks.hpp"
+#include "agent/service/cluster_changes.hpp"
+#include "agent/service/cluster_peers.hpp"
+#include "agent/service/guest_status.hpp"
+#include "agent/service/peer_link.hpp"
+#include "agent/store/wall_time.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <future>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::uint64_t shortest_pause_ms = 2'000;  // between two looks
+constexpr std::uint64_t rare_ms = 60'000;
+// Corosync has dropped a dead node by then.
+constexpr std::uint64_t membership_lag_ms = 90'000;
+// The other nodes' records of an event have arrived by then.
+constexpr std::uint64_t hook_delay_ms = 5'000;
+
+class HistoryKeeper {
+ public:
+  HistoryKeeper(std::string state_folder, const CrmClient& crm, const Tell& tell)
+      : state_folder_(std::move(state_folder)),
+        crm_(crm.within(10'000)),
+        tell_(tell),
+        log_(HistoryLog::of(state_folder_)) {}
+
+  void tick() {
+    const std::uint64_t now_ms = unix_time_ms();
+    if (const std::uint64_t size = log_.own_size(); std::exchange(size_, size) != size) {
+      for (auto& [node, link] : links_) link.send_history();
+      is_due_ = true;
+      news_ms_ = now_ms;
+    }
+    if (const auto written = configuration_written(); std::exchange(written_, written) != written)
+      is_due_ = true;
+    if (now_ms - looked_ms_ >= pause_ms(now_ms)) look();
+    if (self_.empty()) return;
+    if (now_ms - touched_ms_ >= rare_ms) {
+      (void)::utimensat(AT_FDCWD, boot_file().c_str(), nullptr, 0);
+      touched_ms_ = now_ms;
+    }
+    run_hooks(now_ms);
+  }
+
+ private:
+  std::uint64_t pause_ms(std::uint64_t now_ms) const {
+    if (is_due_) return failures_ < 30 ? shortest_pause_ms : rare_ms;
+    std::uint64_t pause = std::numeric_limits<std::uint64_t>::max();
+    for (const auto& [node, link] : links_) {
+      const std::uint64_t silence_ms = link.signs().silence_ms(now_ms);
+      if (silence_ms > 0)
+        pause = std::min(pause, silence_ms < membership_lag_ms ? shortest_pause_ms : rare_ms);
+    }
+    return pause;
+  }
+
+  void look() {
+    looked_ms_ = unix_time_ms();
+    if (self_.empty() || looked_ms_ - linked_ms_ >= rare_ms) link_peers();
+    std::optional<CrmStatus> now = self_.empty() ? std::nullopt : crm_.status();
+    is_due_ = !now || !now->is_member(name_in(*now, self_));
+    failures_ = is_due_ ? failures_ + 1 : 0;
+    if (!now || is_due_) return;
+    // During an election nobody tells.
+    is_due_ = !now->is_quorate.has_value();
+    if (is_due_ && status_) now->is_quorate = status_->is_quorate;
+    for (HistoryRecord& record : changes_between(status_, *now, name_in(*now, self_))) {
+      record.at_ms = looked_ms_;
+      note(std::move(record));
+    }
+    note_fencings();
+    for (const auto& [node, link] : links_) {
+      if (now->is_member(name_in(*now, node))) was_member_ms_[node] = looked_ms_;
+    }
+    if (status_ && status_->nodes.size() != now->nodes.size()) linked_ms_ = 0;
+    status_ = std::move(now);
+  }
+
+  static std::string name_in(const CrmStatus& status, const std::string& node) {
+    for (const CrmNode& n : status.nodes) {
+      if (same_node(n.name, node)) return n.name;
+    }
+    return node;
+  }
+
+  void link_peers() {
+    ClusterPeers peers = find_peers(state_folder_);
+    if (peers.self.empty()) peers = find_peers(state_folder_, read_marks(crm_).state_folders);
+    if (peers.self.empty()) return;
+    if (std::exchange(self_, peers.self).empty()) note_boot();
+    std::erase_if(links_,
+                  [&](const auto& link) { return peers.uris[link.first] != link.second.uri(); });
+    for (const auto& [node, uri] : peers.uris) {
+      if (!uri.empty()) links_.try_emplace(node, uri, log_);
+    }
+    linked_ms_ = looked_ms_;
+  }
+
+  void note(HistoryRecord record) const {
+    record.node = self_;
+    log_.append(std::move(record));
+  }
+
+  std::string boot_file() const { return log_.directory() + "/boot"; }
+
+  // The file names the boot in which it was written, and is touched every minute.
+  void note_boot() const {
+    const std::string boot = read_text_file("/proc/sys/kernel/random/boot_id").text;
+    const std::string former = read_text_file(boot_file()).text;
+    if (former == boot) return;
+    struct stat touched {};
+    timespec uptime{};
+    ::clock_gettime(CLOCK_BOOTTIME, &uptime);
+    if (!former.empty() && ::stat(boot_file().c_str(), &touched) == 0) {
+      const std::uint64_t booted_ms =
+          unix_time_ms() - static_cast<std::uint64_t>(uptime.tv_sec) * 1'000;
+      const std::uint64_t alive_ms = static_cast<std::uint64_t>(touched.st_mtime) * 1'000;
+      note({.type = EventType::booted,
+            .at_ms = std::max(booted_ms, alive_ms),
+            .since_ms = std::max(alive_ms, std::min(alive_ms + rare_ms / 2, booted_ms))});
+    }
+    (void)make_folder(log_.directory());
+    (void)open_folder(log_.directory()).folder.replace("boot", boot);
+  }
+
+  void note_fencings() {
+    const std::vector<Fencing> fencings = crm_.fence_history();
+    if (fencings == fencings_) return;
+    const std::vector<HistoryRecord> known = log_.read();
+    for (const Fencing& f : fencings_ = fencings) {
+      HistoryRecord record{.type = EventType::fenced,
+                           .at_ms = static_cast<std::uint64_t>(f.completed_s) * 1'000,
+                           .subject = f.target,
+                           .actor = f.executioner};
+      const auto is_it = [&](const HistoryRecord& r) {
+        return r.type == record.type && r.at_ms == record.at_ms && same_node(r.subject, f.target);
+      };
+      if (std::ranges::any_of(known, is_it)) continue;
+      if (same_node(self_, f.target)) record.subject = self_;
+      for (const auto& [node, link] : links_) {
+        if (!same_node(node, f.target)) continue;
+        record.subject = node;
+        const std::uint64_t died_ms = link.signs().death_before(record.at_ms);
+        // Otherwise only its libvirt was silent.
+        const std::uint64_t member_ms = std::min(was_member_ms_[node], record.at_ms);
+        if (member_ms < died_ms + membership_lag_ms) record.since_ms = died_ms;
+      }
+      note(std::move(record));
+    }
+  }
+
+  void run_hooks(std::uint64_t now_ms) {
+    using namespace std::chrono_literals;
+    if (hooks_.valid() && hooks_.wait_for(0s) != std::future_status::ready) return;
+    if (hooks_.valid()) std::ranges::for_each(hooks_.get(), tell_);
+    if (news_ms_ <= notified_ms_ || now_ms < notified_ms_ + 2 * hook_delay_ms) return;
+    notified_ms_ = now_ms - hook_delay_ms;
+    hooks_ = std::async(std::launch::async, [hooks = EventHooks{log_, self_},
+                                             until = notified_ms_] { return hooks.run(until); });
+  }
+
+  const std::string state_folder_;
+  const CrmClient crm_;
+  const Tell& tell_;
+  const HistoryLog log_;
+  std::string self_;
+  std::map<std::string, PeerLink> links_;
+  std::optional<CrmStatus> status_;
+  std::vector<Fencing> fencings_;
+  std::map<std::string, std::uint64_t> was_member_ms_;
+  bool is_due_ = true;  // a look
+  int failures_ = 0;    // of looks, in a row
+  std::uint64_t size_ = 0;
+  std::filesystem::file_time_type written_;
+  std::uint64_t looked_ms_ = 0;
+  std::uint64_t linked_ms_ = 0;
+  std::uint64_t touched_ms_ = 0;
+  std::uint64_t news_ms_ = 0;
+  std::uint64_t notified_ms_ = 0;
+  std::future<std::vector<std::string>> hooks_;
+};
+
+}  // namespace
+
+void keep_history(const std::string& state_folder, const CrmClient& crm, const Tell& tell) {
+  (void)make_folder(state_folder);
+  (void)make_folder(HistoryLog::of(state_folder).directory());
+  HistoryKeeper keeper(state_folder, crm, tell);
+  for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) keeper.tick();
+}
+
+}  // namespace xvm::agent

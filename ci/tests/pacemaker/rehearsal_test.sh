@@ -1,0 +1,88 @@
+#!/bin/bash
+# rehearsal: xvm check --rehearse finds what only trying shows, touches no guest, and leaves nothing
+# behind when it is killed. Exit codes as ci/lab: 3 where no cluster can be made.
+# shellcheck disable=SC2317 # called by check
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+LAB=${XVM_TEST_LAB:-rehearsal}
+lab() { ci/lab --lab "$LAB" "$@"; }
+on() { lab shell "$@"; }
+BASE=$(mktemp -d)
+POLL_S=1
+# shellcheck source=ci/nodes/checks.sh
+. ci/nodes/checks.sh
+
+down_at_the_end lab down
+lab up --nodes 2 --guests web "$@" || exit
+on n1 xvm migrate web n1
+
+boot() { lab status | sed -nE 's/.* web running \(boot ([0-9a-f]{8}),.*/\1/p'; }
+has_booted() { [[ -n $(boot) ]]; }
+# says CODE PATTERN OPTION...: xvm check on n1.
+says() {
+  local code=0
+  on n1 xvm check "${@:3}" >"$BASE/said" 2>&1 || code=$?
+  cat "$BASE/said"
+  [[ $code == "$1" ]] && grep -qE -- "$2" "$BASE/said"
+}
+is_clean() {
+  for n in n1 n2; do
+    fails grep -E 'stand-in|/ha-xvm/' <(on $n sh -c 'virsh list --all; virsh secret-list
+      ls /var/log/libvirt/qemu /var/lib/libvirt/qemu/nvram 2>&1') || return
+  done
+}
+# shellcheck disable=SC2016 # for the hook
+printf '#!/bin/sh\n[ ! -e "/run/on-$2" ] || . "/run/on-$2"\n' |
+  on n2 install -D /dev/stdin /etc/libvirt/hooks/qemu
+on n2 systemctl restart libvirtd
+within 120 has_booted
+FIRST=$(boot)
+
+is_green() {
+  says 0 'Not tried for web'
+  says 0 'Rehearsed [0-9]+ s ago' --rehearse
+  says 0 'Rehearsed [0-9]+ s ago'
+  within 30 is_clean
+}
+finds_hooks() {
+  echo 'echo no VLAN >&2; exit 1' | on n2 tee /run/on-prepare
+  says 3 'error: web on n2: its stand-in did not start there: .*no VLAN' --rehearse
+  says 3 'DOES NOT RECOVER'
+  on n2 mv /run/on-prepare /run/on-migrate
+  says 3 'web +runs +ok +restarts on n2 +no' --rehearse
+  on n2 xvm drain n1 --dry-run | grep 'rehearsal .* ago: a migration to n2 failed'
+  on n2 rm /run/on-migrate
+}
+finds_a_wrong_outlet() {
+  on n1 crm_resource --resource fencing --set-parameter pcmk_host_map --parameter-value n1:7
+  says 3 'n1 cannot be fenced: fencing on n2: it reports that n1 is off' --rehearse
+  on n1 crm_resource --resource fencing --delete-parameter pcmk_host_map
+  within 60 says 0 Rehearsed --rehearse
+}
+judges_the_running_guest() {
+  on n1 sh -c 'mkdir -p /srv && truncate -s 1M /srv/local.img'
+  on n1 virsh attach-disk web /srv/local.img vdx --cache none
+  says 3 'it would lose its disk vdx in a failover'
+  grep -E 'web +runs +ok +restarts on n2 +no' "$BASE/said"
+  on n1 virsh attach-disk web /srv/local.img vdx --cache none --config
+  says 3 'DOES NOT RECOVER'
+  on n1 virsh detach-disk web vdx --config
+}
+leaves_nothing_when_killed() {
+  echo 'sleep 5' | on n2 tee /run/on-started
+  on n1 timeout -s KILL 30 xvm check --rehearse &
+  within 30 on n2 sh -c 'virsh list | grep stand-in'
+  on n2 systemctl kill --signal=KILL ha-xvm.service
+  wait $! || :
+  on n2 rm /run/on-started
+  within 240 is_clean
+}
+was_not_touched() { [[ $(boot) == "$FIRST" ]] && lab witness web; }
+
+check 'a sound cluster passes, and plain check remembers that' is_green
+check 'a hook that refuses starts is found, and one that refuses migrations' finds_hooks
+check '... and a fence device that would switch another outlet' finds_a_wrong_outlet
+check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
+check 'plain check judges what was hot-plugged' judges_the_running_guest
+check 'the guest has noticed nothing' was_not_touched
+exit $((FAILURES > 0))
