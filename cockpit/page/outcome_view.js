@@ -23,7 +23,9 @@ function leavingRow(guest) {
 
 /** @param {Outcome['planned'][number]} planned */
 export function actionText({ action, node }) {
-  return node ? `${action} ${['migrate', 'move'].includes(action) ? 'to' : 'on'} ${node}` : action;
+  // Pacemaker's word hides that a guest would reboot.
+  if (action === 'move') return `stop, then start on ${node}`;
+  return node ? `${action} ${action === 'migrate' ? 'to' : 'on'} ${node}` : action;
 }
 
 /**

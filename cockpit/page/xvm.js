@@ -40,7 +40,9 @@ function parse(text) {
  * @returns {Promise<Answer<any>>}
  */
 export async function xvm(words, names = [], timeoutMs) {
-  const argv = ['xvm', ...words, '--json', ...(names.length > 0 ? ['--', ...names] : [])];
+  // Only where it is needed: the history does not record what follows "--".
+  const divider = names.some((name) => name.startsWith('-')) ? ['--'] : [];
+  const argv = ['xvm', ...words, '--json', ...divider, ...names];
   const process = cockpit.spawn(argv, { superuser: 'require', err: 'message' });
   const timer = timeoutMs && setTimeout(() => process.close('timeout'), timeoutMs);
   let output = '';

@@ -136,10 +136,12 @@ def nothing_is_polled_while_hidden(browser: Browser) -> None:
 
 def names_are_single_arguments_and_a_failure_is_told(browser: Browser) -> None:
     resource = RESOURCES[-1]
-    answer("migrate-plan", outcome(warnings=[MARKUP]))
+    answer("migrate-plan", outcome(warnings=[MARKUP], planned=[
+        {"resource": resource, "action": "move", "node": "n1"}]))
     answer("migrate", outcome(error=f"no way: {MARKUP}"), exit_code=1, errors="xvm: no way\n")
     browser.press(f"Migrate {resource}")
     browser.shows("dialog .warning", MARKUP)
+    browser.shows("dialog tr", f"{resource} stop, then start on n1")
     held = hold("migrate-plan")
     browser.select("dialog select", "n3")
     same(browser.texts("dialog [aria-disabled]"), ["Migrate"])  # that plan was for another node
@@ -182,7 +184,7 @@ def a_drain_needs_consent_and_shows_its_progress(browser: Browser) -> None:
     answer("drain", outcome(resources=[stayed], summary="NOT safe", needs_attention=True), 3)
     held.unlink()
     browser.shows("#activity .warning", f"needs attention NOT safe vm40: held on n1: {MARKUP}")
-    same(calls("drain")[-1], ["drain", "--allow-reboot", "--json", "--", "n1"])
+    same(calls("drain")[-1], ["drain", "--allow-reboot", "--json", "n1"])
     browser.press("Dismiss")
 
 

@@ -113,6 +113,7 @@ def the_check_is_shown_and_rehearsed(browser: Browser) -> None:
 def the_history_has_what_was_done(browser: Browser) -> None:
     browser.press("History")
     browser.shows("#events tr", "migrated")
+    browser.shows("#events tr", "xvm stop --json web")
     browser.shows("#availability tr", "%")
     for bar in ".node-0", ".node-1", ".off":
         assert browser.texts(f".lane {bar}"), bar
