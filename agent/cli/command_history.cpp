@@ -34,13 +34,12 @@ std::vector<std::string> noted_words(std::vector<std::string> words) {
   constexpr std::array changing{"protect", "release", "start",  "stop",     "restart",
                                 "migrate", "switch",  "drain",  "undrain",  "take-over",
                                 "edit",    "change",  "forget", "shutdown", "maintenance"};
-  // What xvm change runs may hold passwords.
-  words.erase(std::ranges::find(words, "--"), words.end());
   if (words.empty() || std::ranges::count(changing, words.front()) == 0) return {};
+  // What it runs may hold passwords.
+  if (words.front() == "change") words.resize(std::min<std::size_t>(words.size(), 2));
   for (const char* option : {"--dry-run", "--resume", "--with-host"}) {
     if (std::ranges::count(words, option) > 0) return {};
   }
-  if (words.front() == "change") words.resize(std::min<std::size_t>(words.size(), 2));
   return words;
 }
 

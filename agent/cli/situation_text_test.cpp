@@ -158,15 +158,12 @@ TEST(PresentState, LeadsWithNowAndNamesWhoWasNotAsked) {
   s.nodes.back().member = false;
   const History history{
       .events = {{.time = "then", .text = "first"}, {.time = "now", .text = "last"}}};
-  EXPECT_EQ(present_state(s, history, ""),
-            headline_of(s) + "  history:   now: last
-             then: first
-  to do now: nothing
-  not asked: " +
-                s.nodes.back().node + ": not a member
-");
+  EXPECT_EQ(
+      present_state(s, history, ""),
+      headline_of(s) +
+          "  history:   now: last\n             then: first\n  to do now: nothing\n  not asked: " +
+          s.nodes.back().node + ": not a member\n");
 }
 
 }  // namespace
-
 }  // namespace xvm::agent

@@ -394,7 +394,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   }
   const auto reviewed = answer_by(asked.definitions, deadline);
   const DefinitionReview review = reviewed.value_or(DefinitionReview{});
-  if (s.domain.starts_with('/')) {
+  if (s.domain.starts_with('/') || r.config.domain.naming == DomainNaming::uuid) {
     if (const auto facts = read_any_definition(review.definition)) s.domain = facts->name;
   }
   s.pending = review.pending;

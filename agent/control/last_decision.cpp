@@ -116,7 +116,8 @@ void add_to_history(const Options& o, const Prepared& p, const Decision& d, cons
   std::optional<HistoryRecord> record = record_of(d, move);
   // Such a guest is moved by a migration that fails.
   if (!record || (d.method == Method::hand_over && config.failover == FailoverType::normal)) return;
-  record->guest = p.resource->key.name;
+  const auto facts = read_any_definition(p.definition);
+  record->guest = facts ? facts->name : p.resource->key.name;
   record->at_ms = unix_time_ms();
   record->since_ms = record->at_ms - d.took_ms;
   if (record->subject.empty()) record->subject = o.migrate_target;

@@ -181,14 +181,18 @@ CommandRun CrmClient::monitor_fence_device(const std::string& device) const {
 
 std::string CrmClient::validate(const std::string& resource) const {
   constexpr int unimplemented = 3;
-  const CommandRun run =
-      run_crm_tool(*this, "crm_resource", {"--validate=full", "--resource", resource});
+  const CommandRun run = run_crm_tool(*this, "crm_resource",
+                                      {"--validate=10", "--resource", resource, "--output-as=xml"});
   if (run.succeeded() || (run.end == CommandEnd::exited && run.number == unimplemented)) return {};
-  constexpr std::string_view mark = "ocf-exit-reason:";
-  const std::string said = run.output + run.errors;
-  const std::size_t at = said.find(mark);
-  if (at == std::string::npos) return run.note;
-  return said.substr(at + mark.size(), said.find('\n', at) - at - mark.size());
+  pugi::xml_document answer;
+  (void)answer.load_string(run.output.c_str());
+  // An agent's first error is often more exact than its exit reason.
+  for (const char* query : {"substring-before(substring-after(//output, 'ERROR: '), '\n')",
+                            "string(//agent-status/@reason)", "string(//errors/error)"}) {
+    if (std::string said = pugi::xpath_query(query).evaluate_string(answer); !said.empty())
+      return said;
+  }
+  return run.note;
 }
 
 std::optional<std::string> CrmClient::get(const std::string& resource, AttributeKind kind,

@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <thread>
 
 namespace xvm::agent {
@@ -170,6 +171,16 @@ class GuestLoop {
     return {guest.state_folder, guest.resource};
   }
 
+  // While the guest's actions are traced.
+  static std::string trace_file_of(const KnownGuest& guest) {
+    const std::string path = folder_of(guest).path() + "/trace.ndjson";
+    std::error_code missing;
+    const auto written = std::filesystem::last_write_time(path, missing);
+    const bool is_recent =
+        written > std::filesystem::file_time_type::clock::now() - std::chrono::hours(1);
+    return is_recent ? path : "";
+  }
+
   void look_at(const KnownGuest& guest) {
     auto view = view_of(guest, status_, marks_);
     if (!view) return;
@@ -196,7 +207,8 @@ class GuestLoop {
                  return node::Reply{.ok = perform(task, guest)};
                tell_(guest.resource + ": cancelling its migration, which delays a recovery");
                return access_.abort_migration(options_of(guest), in_seconds(timeout_s(task)));
-             }});
+             },
+         .trace_file = trace_file_of(guest)});
     memory.note_end(end.run, uptime_s());
     report(guest, end);
   }

@@ -1,4 +1,5 @@
 #include "agent/service/task_executor.hpp"
+#include "model/trace/task_trace.hpp"
 
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
@@ -9,6 +10,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 #include <future>
 #include <sstream>
 #include <thread>
@@ -200,7 +202,16 @@ Deadline in_seconds(std::int64_t s) {
 
 TaskResult run_task(node::TaskRun run, const TaskOrder& order) {
   TaskExecutor executor(order);
-  while (run.request != node::Request::none) step_task(run, executor.execute(run));
+  trace::TaskTrace recorded{run.task, run.setting};
+  while (run.request != node::Request::none) {
+    recorded.steps.push_back({run.request, executor.execute(run)});
+    step_task(run, recorded.steps.back().reply);
+  }
+  recorded.end = run.end;
+  if (!order.trace_file.empty()) {
+    std::ofstream(order.trace_file, std::ios::app)
+        << trace::print_line({.resource = order.resource, .payload = fact_of(recorded)}) + "\n";
+  }
   return executor.result_of(run);
 }
 

@@ -29,6 +29,7 @@ struct TaskOrder {
   std::function<node::Reply(node::Request)> perform{};
   // Each second of await_idle.
   std::function<void()> show_progress{};
+  std::string trace_file{};  // gets the task when it has ended
 };
 
 struct TaskResult {

@@ -139,12 +139,28 @@ pacemaker_up() {
   choose_agent
   for guest in "$@"; do (umask 077 && mkdir -p "$("$CI_NODE" admin path)/$guest"); done
   corosync_conf >"$LAB/cluster/corosync.conf"
-  pacemaker_cib "$@" >"$LAB/cluster/cib.xml"
+  if [[ $MADE_BY == protect ]]; then pacemaker_cib; else pacemaker_cib "$@"; fi \
+    >"$LAB/cluster/cib.xml"
   install -m 0755 "$ROOM/fence_xvm_lab.py" "$LAB/cluster/fence_xvm_lab"
   bind_to_lab power-switch "$ROOM/power_switch.py" "$LAB" "$CI_NODE"
   on_each_node "does not join the cluster" "$ROOM/join.sh" "$LAB"
   within "$FORMATION_S" pacemaker_has_formed ||
     fail "the cluster did not form within $FORMATION_S s: $(any_node crm_mon -1 2>&1 | tail -n 3)"
+  [[ $MADE_BY != protect ]] || protect_guests "$@"
+}
+
+protect_guests() {
+  local node guest options=(--peer-uri 'qemu+tcp://%n/system')
+  [[ $RECORDS == cluster ]] || options+=(--admin "$LAB/shared/admin")
+  for node in $(node_names); do
+    [[ $TRACE == no ]] ||
+      "$CI_NODE" exec "$node" sh -c 'echo DEBUG=ALL >/opt/SUNWscxvm/etc/debug'
+  done
+  for guest in "$@"; do
+    "$CI_NODE" virsh n1 define "$LAB/cluster/guests/$guest.xml" >/dev/null
+    "$CI_NODE" virsh n1 start "$guest" >/dev/null
+  done
+  any_node xvm protect "$@" "${options[@]}" >/dev/null || fail "xvm protect has failed"
 }
 
 # pacemaker_clear: nothing is recovered any more when the guests are taken away.
