@@ -164,7 +164,7 @@ std::string in_full(const KeptDecision& kept, const Situation& s, std::string_vi
   if (!because.empty()) text += fmt::format("  because: {}\n", as_line(because));
   if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
   const std::string remedy = cure.empty() ? remedy_for(d, s) : std::string(cure);
-  if (!is_past || !remedy.starts_with("nothing")) text += fmt::format("  to do:   {}\n", remedy);
+  if (!is_past || !remedy.starts_with("nothing:")) text += fmt::format("  to do:   {}\n", remedy);
   if (!kept.seen.empty() && kept.seen > d.ended) {
     text += fmt::format("  last confirmed {}\n", age_of(kept.seen, now));
   }

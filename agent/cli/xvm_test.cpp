@@ -94,14 +94,15 @@ TEST_F(XvmTest, ExplainsTheLastMethodByWhatItSaw) {
   const Said said = xvm({"explain", "r", "--verbose"});
   EXPECT_EQ(said.code, 0);
   EXPECT_THAT(said.out,
-              AllOf(StartsWith("r: start on n1 ended"),
+              AllOf(StartsWith("r (guest test): runs on n1\n  history: "),
+                    HasSubstr("\nr: start on n1 ended"),
                     HasSubstr("means:   the guest was already running"), HasSubstr("n1: running")));
 }
 
 TEST_F(XvmTest, ExplainsActionsByPacemakersNames) {
   call({"start"});
   call({"probe"});
-  EXPECT_THAT(xvm({"explain", "r", "--method", "monitor"}).out, StartsWith("r: probe on n1"));
+  EXPECT_THAT(xvm({"explain", "r", "--method", "monitor"}).out, HasSubstr("\nr: probe on n1"));
   EXPECT_THAT(xvm({"explain", "r", "--method", "migrate_to"}).out, HasSubstr("no hand-over"));
 }
 

@@ -107,9 +107,11 @@ TEST_P(WrongInput, IsOneClearLineAndChangesNothing) {
   EXPECT_THAT(end.err, StartsWith("control_xvm: "));
   EXPECT_EQ(std::count(end.err.begin(), end.err.end(), '\n'), 1) << end.err;
   for (const std::string& what : GetParam().said) EXPECT_THAT(end.err, HasSubstr(placed(what)));
-  // Notes of a start that was refused: `xvm explain` tells of them.
+  // Notes of a start that was refused: `xvm explain` and `xvm history` tell of them.
   auto after = listing();
-  std::erase_if(after, [](const auto& file) { return file.first.starts_with("state/r"); });
+  std::erase_if(after, [](const auto& file) {
+    return file.first.starts_with("state/r") || file.first.starts_with("state/.history");
+  });
   EXPECT_EQ(after, before);
 }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # ci/benchmarks/check_of_many.sh GUESTS RUNNING RUNS LIMIT_MS: in the lab of $XVM_LAB: how long
 # `xvm check` takes for so many guests, each with a disk of its own. RUNNING of them run, with
-# firmware only; the others are disabled.
+# firmware only; the others are disabled. They are of five kinds, which are then rehearsed once.
 set -euo pipefail
 guests=$1 running=$2 runs=$3 limit_ms=$4
 on() { ci/node exec n1 "$@"; }
@@ -13,7 +13,8 @@ for ((i = 1; i <= guests; ++i)); do
   cp "$image" "${image%/*}/vm$i.qcow2"
   cat >"$file" <<X
 <domain type='qemu'><name>vm$i</name><uuid>$(printf '11111111-2222-4333-8444-%012d' "$i")</uuid>
-  <memory unit='MiB'>16</memory><os><type arch='x86_64'>hvm</type></os>
+  <memory unit='MiB'>16</memory><vcpu>$((i % 5 + 1))</vcpu>
+  <os><type arch='x86_64'>hvm</type></os>
   <features><tcg><tb-cache unit='MiB'>8</tb-cache></tcg></features>
   <devices><disk type='file'><driver type='qcow2'/><source file='${image%/*}/vm$i.qcow2'/>
     <target dev='vda' bus='virtio'/></disk></devices></domain>
@@ -41,4 +42,10 @@ answered=$(grep -cE '^vm[0-9]+( +(ok|runs))+ +(restarts on|is disabled)' \
   "$XVM_LAB/cluster/answer") || true
 printf 'answered  %s of %s guests, %s of them running\n' "$answered" "$guests" "$running"
 printf 'median    %s ms of %s runs (limit %s ms)\n' "$median" "$runs" "$limit_ms"
-((answered == guests && median <= limit_ms))
+began=$SECONDS
+on xvm check --rehearse >"$XVM_LAB/cluster/answer" || true
+if ! grep -q '^Rehearsed' "$XVM_LAB/cluster/answer" || grep stand-in "$XVM_LAB/cluster/answer"; then
+  exit 1
+fi
+printf 'rehearsal %s s (limit 60 s)\n' $((SECONDS - began))
+((answered == guests && median <= limit_ms && SECONDS - began <= 60))

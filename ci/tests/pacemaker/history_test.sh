@@ -64,7 +64,8 @@ dates_a_power_loss() {
   within 15 tells n2 'web +failed over from n1 to n.: n1 was fenced; down for about'
   told_ms=$(on n3 xvm history web --json | python3 -c '
 import json, sys
-print([e for e in json.load(sys.stdin)["events"] if e["type"] == "failed-over"][-1]["downtime_ms"])')
+events = json.load(sys.stdin)["events"]
+print([e for e in events if e["type"] == "failed-over"][-1]["downtime_ms"])')
   echo "downtime: $told_ms ms by the history, $((back_ms - lost_ms)) ms as measured" |
     tee "$BASE/figure"
   ((told_ms - (back_ms - lost_ms) <= 2000 && (back_ms - lost_ms) - told_ms <= 2000))

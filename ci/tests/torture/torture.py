@@ -19,6 +19,7 @@ from collections import Counter
 from collections.abc import Callable
 
 import plan
+import told_history
 from deeds import Deeds
 from engine import Engine
 from lab_nodes import nodes_of
@@ -138,6 +139,8 @@ class Torture:
             self.sweep()
         if not self.witness.complaints:
             self.judge_edits()
+        if not self.witness.complaints and self.wanted.engine == "pacemaker":
+            self.judge_history()
 
     def sweep(self) -> None:
         for guest in self.guests:
@@ -153,6 +156,22 @@ class Torture:
             for home in self.witness.lives_on(guest)[0]:
                 dropped = self.deeds.changes.dropped_edit(guest, home)
                 self.witness.say(self.witness.wrong("edit", guest, dropped))
+
+    def judge_history(self) -> None:
+        told = subprocess.run([self.wanted.ci + "/node", "exec", self.names[0], "xvm", "history",
+                               "--json", "--timeout", "20", "--since", f"{self.observed_s()}s"],
+                              env={**os.environ, "XVM_LAB": self.wanted.lab}, check=True,
+                              capture_output=True, text=True).stdout
+        for guest in self.guests:
+            lives = [(node, began_s, last_s) for (node, whose, _), (began_s, _, last_s)
+                     in list(self.witness.seen.items()) if whose == guest]
+            for home in self.witness.lives_on(guest)[0]:
+                wrong = told_history.untrue(told, guest, home, lives,
+                                            list(self.witness.tick_times[guest]))
+                self.witness.say(self.witness.wrong("history", guest, wrong))
+
+    def observed_s(self) -> int:
+        return int(time.time() - self.began_s)
 
     def defined_twice(self) -> str:
         for guest in self.guests:

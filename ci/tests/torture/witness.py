@@ -69,6 +69,7 @@ class Witness(threading.Thread):
         # (node, guest) -> (pid, began), of the last look
         self.running: dict[tuple[str, str], tuple[int, float]] = {}
         self.ticked: dict[tuple[str, str], float] = {}  # (guest, node) -> time of its last tick
+        self.tick_times: dict[str, list[float]] = {guest: [] for guest in guests}
         self.looks, self.last_look_s = 0, time.time()
         # (second, guest, node), to be judged once it is seen what came of them
         self.alarms: list[tuple[float, str, str]] = []
@@ -104,6 +105,7 @@ class Witness(threading.Thread):
             self.writes[guest].read(node, news)
             for boot, number in ticks_in(news):
                 self.ticked[(guest, node)] = now_s
+                self.tick_times[guest].append(now_s)
                 self.say(self.wrong("S1", guest,
                                     self.histories[guest].tick(self.looks, node, boot, number)))
         for when_s, verb, guest, node in results:
