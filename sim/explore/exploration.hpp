@@ -30,6 +30,10 @@ enum class Repairs : std::uint8_t {
   between  // not in the very milliseconds in which methods ask and are answered
 };
 
+// Whether a copy that can go on may reach its time limit. The service retries what has timed out,
+// and every round of that multiplies the states.
+enum class Copies : std::uint8_t { may_time_out, quick };
+
 struct Exploration {
   Formation formation{};                           // at most 3 nodes and 2 domains
   std::array<std::uint8_t, fault_count> faults{};  // how many of each kind can strike
@@ -37,6 +41,7 @@ struct Exploration {
   bool cold = false;    // begins when the nodes have just joined, not when every domain runs
   bool reduced = true;  // false: every order of steps, to compare
   Repairs repairs = Repairs::any_time;
+  Copies copies = Copies::may_time_out;
   Limits limits{};
 };
 

@@ -176,6 +176,7 @@ Explored Explorer<W>::explore(const Exploration& e, const ShowTally& show) {
   const ModelOptions options{.any_faults = e.any_faults,
                              .order = e.reduced ? Order::reduced : Order::every,
                              .repairs = e.repairs,
+                             .copies = e.copies,
                              .most_bytes = e.limits.memory_bytes};
   const auto model = std::make_unique<WorldModel<W>>(first_world(e), options);
   Search search(*model, e.limits);

@@ -137,7 +137,8 @@ struct Move {
 template <class W>
 class Moves {
  public:
-  explicit Moves(Repairs repairs = Repairs::any_time) : repairs_(repairs) {}
+  explicit Moves(Repairs repairs = Repairs::any_time, Copies copies = Copies::may_time_out)
+      : repairs_(repairs), copies_(copies) {}
 
   void list(W& w, Order order) {
     moves_.clear();
@@ -174,7 +175,13 @@ class Moves {
  private:
   using Choices = std::vector<Choice>;
 
+  static bool cuts_a_copy_short(W& w, const Choice& c) {
+    if (c.kind != Kind::expire || static_cast<Timer>(c.detail) != Timer::migration_limit)
+      return false;
+    return fakes::advance(crossing(w, w.domains[c.domain]), fakes::Turn::proceed).has_value();
+  }
   void sort_in(W& w, const Choice& c) {
+    if (copies_ == Copies::quick && cuts_a_copy_short(w, c)) return;
     switch (haste_of(w, c)) {
       case Haste::first: return first_.push_back(c);
       case Haste::at_once: return at_once_.push_back(c);
@@ -231,6 +238,7 @@ class Moves {
   }
 
   Repairs repairs_;
+  Copies copies_;
   DomainChoices<W::node_capacity> domain_list_;
   ClusterChoices<W::node_capacity> cluster_list_;
   FaultChoices<W::node_capacity, W::domain_capacity> fault_list_;

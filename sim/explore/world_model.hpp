@@ -21,6 +21,7 @@ struct ModelOptions {
   std::uint8_t any_faults = 0;
   Order order = Order::reduced;
   Repairs repairs = Repairs::any_time;
+  Copies copies = Copies::may_time_out;
   std::size_t most_bytes = std::size_t{2} << 30;
 };
 
@@ -120,9 +121,9 @@ class WorldModel {
         judge_(first),
         next_judge_(first),
         rest_judge_(first),
-        moves_(options.repairs),
-        probe_moves_(options.repairs),
-        on_the_way_(options.repairs) {
+        moves_(options.repairs, options.copies),
+        probe_moves_(options.repairs, options.copies),
+        on_the_way_(options.repairs, options.copies) {
     numbers_.resize(parts_.size() + 1);
     next_numbers_.resize(parts_.size() + 1);
   }

@@ -70,6 +70,7 @@ struct ExploreWords {
   bool cold = false;
   bool every_order = false;
   bool repairs_between = false;
+  bool quick_copies = false;
   bool each_pair = false;
   unsigned threads = 1;
   std::size_t skip_pairs = 0;
@@ -139,6 +140,7 @@ Exploration exploration_of(const ExploreWords& words) {
   e.any_faults = static_cast<std::uint8_t>(std::min(any, 255u));
   e.reduced = !words.every_order;
   if (words.repairs_between) e.repairs = explore::Repairs::between;
+  if (words.quick_copies) e.copies = explore::Copies::quick;
   e.limits.memory_bytes = words.memory_mb << 20;
   if (words.seconds > 0) e.limits.seconds = words.seconds;
   if (words.states > 0) e.limits.states = words.states;
@@ -147,7 +149,7 @@ Exploration exploration_of(const ExploreWords& words) {
 
 std::string repeat_words(const ExploreWords& words) {
   return fmt::format(
-      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}", called_as(), words.size.nodes,
+      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}{}", called_as(), words.size.nodes,
       words.size.domains, words_for(from_text<Setup>(words.engine).value_or(Setup::protect)),
       words.faults.empty() ? "" : " --faults ", fmt::join(words.faults, ","),
       words.any_faults == 0 ? std::string() : fmt::format(" --any-faults {}", words.any_faults),
@@ -156,7 +158,8 @@ std::string repeat_words(const ExploreWords& words) {
       : words.no_folder ? " --no-folder"
                         : "",
       words.claim_first ? " --claim-first" : "", words.post_copy ? " --post-copy" : "",
-      words.repairs_between ? " --repairs-between" : "");
+      words.repairs_between ? " --repairs-between" : "",
+      words.quick_copies ? " --quick-copies" : "");
 }
 
 std::string text_of(const Tally& t) {
@@ -338,6 +341,8 @@ void add_explore(CLI::App& app, int& exit_code) {
                     "visit every order of steps that do not touch each other, too");
   command->add_flag("--repairs-between", words->repairs_between,
                     "repairs, fencing and joining wait while methods ask and are answered");
+  command->add_flag("--quick-copies", words->quick_copies,
+                    "a migration that can go on does not reach its timeout");
   command->add_flag("--each-pair", words->each_pair,
                     "every pair of the --faults, each in a search of its own; a line for each");
   command->add_option("--threads", words->threads, "searches at a time, with --each-pair [1]")

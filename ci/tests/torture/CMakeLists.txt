@@ -3,7 +3,7 @@
 add_test(NAME lab.torture.witness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/history_test.py)
 
 xvm_lab_test(lab.torture TIMEOUT_S 1200 ALONE COMMAND ci/lab --lab torture-test torture --minutes 2
-  INPUTS ${xvm_cluster} ci/tests/torture bin/xvm-sim)
+  INPUTS ${xvm_cluster} ci/tests/torture bin/xvm-sim tests/lab_replay)
 
 # The same faults for our guest and one of VirtualDomain (docs/lab.md, "Beside VirtualDomain").
 add_test(NAME lab.compare.verdict COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/verdict_test.py)
@@ -12,4 +12,4 @@ set_tests_properties(lab.compare.verdict PROPERTIES
 
 xvm_lab_test(lab.compare TIMEOUT_S 2400
   COMMAND ci/lab --lab compare-test compare --seed 1 --rounds 3 --kinds rebuild placement power-loss
-  INPUTS ${xvm_cluster} ci/tests/torture)
+  INPUTS ${xvm_cluster} ci/tests/torture tests/lab_replay)

@@ -267,6 +267,9 @@ class Torture:
 
 def main() -> int:
     wanted = options()
+    if not os.path.exists(wanted.programs + "/../tests/lab_replay"):
+        print("ci/lab torture: most faults need lab_replay: build that target", file=sys.stderr)
+        return 1
     up = subprocess.run(
         [wanted.ci + "/lab", "up", "--nodes", str(wanted.nodes), "--guests", wanted.guests,
          "--engine", wanted.engine, "--agent", "ha-xvm", "--trace", "yes",
