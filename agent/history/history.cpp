@@ -19,6 +19,7 @@ struct GuestTrack {
   bool has_failed = false;        // ... which nobody asked for
   bool is_estimate = false;       // its beginning
   bool is_paused = false;
+  bool is_unstarted = false;  // down, because its start after a stop has failed
   std::vector<std::pair<std::uint64_t, std::uint64_t>> pauses{};  // of migrations: when, how long
   std::uint64_t last_estimate_ms = 0;
 
@@ -30,7 +31,7 @@ struct GuestTrack {
   void enter(GuestState state, const std::string& on, std::uint64_t at_ms) {
     if (!periods.empty()) periods.back().to_ms = at_ms = std::max(at_ms, periods.back().from_ms);
     periods.push_back({.state = state, .node = on, .from_ms = at_ms});
-    is_paused = false;
+    is_paused = is_unstarted = false;
   }
 };
 
@@ -65,8 +66,11 @@ class Chronicle {
 
   void take_of_node(const HistoryRecord& r) {
     using enum EventType;
-    if (r.type == command_succeeded || r.type == command_failed) return;
-    if (r.type == command) {
+    if (r.type == command_failed) {
+      if (const auto typed = commands_.extract({r.node, r.since_ms}))
+        events[typed.mapped()].cause += ", which did not succeed";
+    } else if (r.type == command) {
+      commands_[{r.node, r.at_ms}] = events.size();
       add(r, command, typed_command(r));
     } else if (r.type == fenced) {
       const auto first = fencings_.extract({r.subject, r.at_ms});
@@ -111,7 +115,7 @@ class Chronicle {
   }
 
   void take_start(const HistoryRecord& r, GuestTrack& track) {
-    if (track.periods.empty() || track.is(GuestState::stopped)) {
+    if (track.periods.empty() || track.is(GuestState::stopped) || track.is_unstarted) {
       return end_outage(track, add(r, EventType::started, causes_.of(r).text));
     }
     if (track.is(GuestState::running)) {
@@ -194,7 +198,7 @@ class Chronicle {
       case start_failed:
         if (track.periods.empty() || track.is(GuestState::stopped)) {
           track.enter(GuestState::down, r.node, r.at_ms);
-          track.cause = "a start had failed";
+          track.is_unstarted = true;
           track.has_failed = track.is_estimate = false;
         }
         [[fallthrough]];
@@ -210,6 +214,7 @@ class Chronicle {
 
   Causes causes_;
   std::map<std::pair<std::string, std::uint64_t>, HistoryRecord> fencings_;
+  std::map<std::pair<std::string, std::uint64_t>, std::size_t> commands_;  // places in `events`
   std::map<std::pair<std::string, EventType>, bool> is_on_;  // by node and switch_of()
 };
 

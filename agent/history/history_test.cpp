@@ -57,6 +57,19 @@ class Story : public testing::Test {
   std::vector<HistoryRecord> records_;
 };
 
+TEST_F(Story, DoesNotSayThatAGuestRanWhereItsStartFailed) {
+  type({"stop", "www"}, 100, command_succeeded, 110);
+  web(stopped, 105, "n1");
+  web(start_failed, 200, "n2");
+  web(started, 210, "n1");
+  EXPECT_EQ(told().back(), "started on n1; down for 10.0 s");
+}
+
+TEST_F(Story, TellsThatACommandWasRefused) {
+  type({"migrate", "wbe", "n1"}, 100, command_failed, 101);
+  EXPECT_THAT(told("").back(), HasSubstr("xvm migrate wbe n1 on n2, which did not succeed"));
+}
+
 TEST_F(Story, CountsAFailoverFromTheLastSignOfLifeAndTellsEachFencingOnce) {
   fence("n3", 100);
   fence("n2", 99);

@@ -79,6 +79,7 @@ std::vector<NeedRule> network_rules() {
       {NeedKind::interface, card + "[@type='direct' or @type='user']/source/@dev"},
       {NeedKind::interface, card + "[@type='ethernet']/target[@managed='no']/@dev"},
       {NeedKind::interface, card + "/portForward/@dev"},
+      {NeedKind::tap_name, card + "[@type='network' or @type='bridge']/target/@dev"},
       {NeedKind::filter, card + "/filterref/@filter"},
       {NeedKind::file, card + "/script/@path[starts-with(., '/')]"},
       {NeedKind::file, card + "/backend/@*[name()='tap' or name()='vhost']"},
@@ -215,6 +216,10 @@ bool is_specific(const HostNeed& need) {
       return name.starts_with('/') && !name.starts_with("/var/lib/libvirt/qemu") &&
              !name.starts_with("/run/libvirt/") && !name.starts_with("/var/run/libvirt/");
     case NeedKind::port: return std::strtol(name.c_str(), nullptr, 10) > 0;
+    // libvirt replaces names that it could have made up itself.
+    case NeedKind::tap_name:
+      return !name.empty() && !name.starts_with("vnet") && !name.starts_with("vif") &&
+             !name.starts_with("macvtap") && !name.starts_with("macvlan");
     case NeedKind::listen_address:
       return !name.empty() && name != "0.0.0.0" && name != "::" && name != "::1" &&
              name != "localhost" && !name.starts_with("127.");
@@ -235,7 +240,8 @@ void add_by_rules(pugi::xml_node domain, std::vector<HostNeed>& needs) {
       HostNeed need{.kind = one.rule.kind,
                     .name = without_margins(one.name.evaluate_string(found)),
                     .detail = without_margins(one.detail.evaluate_string(found)),
-                    .weight = one.rule.weight};
+                    .weight = one.rule.weight,
+                    .gets_a_file = one.rule.is_created};
       if (one.rule.is_created) need.name.resize(std::min(need.name.rfind('/'), need.name.size()));
       describe_use(need, found.attribute() ? found.parent() : found.node());
       add_need(needs, std::move(need));

@@ -32,6 +32,7 @@ struct HostNeed {
     platform,        // name: the domain type; detail: architecture, machine, emulator by lines
     cpu_model,       // name: the <cpu> element; detail: the platform's name and detail by lines
     security_model,
+    tap_name,  // a fixed name for the network device that libvirt creates
   };
   enum class Weight : std::uint8_t {
     required,
@@ -48,6 +49,7 @@ struct HostNeed {
   bool is_written = false;    // a disk that holds the guest's data
   bool is_removable = false;  // the medium of a CD-ROM or floppy drive
   bool has_own_user = false;  // a <seclabel> decides who opens it
+  bool gets_a_file = false;   // a directory in which the start creates one
 };
 
 // Of domain XML; nothing of any other text. `live_xml` adds the backing chains that libvirt found.

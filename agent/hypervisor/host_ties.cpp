@@ -57,7 +57,8 @@ bool is_on_shared_fuse(const std::string& path) {
   std::array<char, 4096> line{};
   while (::getmntent_r(mounts, &mount, line.data(), line.size()) != nullptr) {
     const std::string directory = mount.mnt_dir;
-    if (directory.size() <= longest || !lies_below(path, directory)) continue;
+    // A later mount hides an earlier one at the same place.
+    if (directory.size() < longest || !lies_below(path, directory)) continue;
     longest = directory.size();
     type = mount.mnt_type;
   }

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
@@ -81,7 +82,8 @@ int errno_of_open(virConnectPtr node, const std::string& path) {
 
 bool is_exclusive(HostNeed::Kind kind) {
   return kind == HostNeed::Kind::port || kind == HostNeed::Kind::huge_pages ||
-         kind == HostNeed::Kind::host_device || kind == HostNeed::Kind::usb_device;
+         kind == HostNeed::Kind::host_device || kind == HostNeed::Kind::usb_device ||
+         kind == HostNeed::Kind::tap_name;
 }
 
 }  // namespace
@@ -95,6 +97,10 @@ int errno_of_path(virConnectPtr node, const std::string& path, bool is_local, bo
   const int below = errno_of_open(node, path + "/.ha-xvm-lookup");
   if (below == ENOENT) return errno_of_open(node, path);
   return below == ENOTDIR ? 0 : below;
+}
+
+bool is_read_only(const std::string& path) {
+  return ::access(path.c_str(), W_OK) != 0 && errno == EROFS;
 }
 
 std::string host_of_uri(const std::string& uri) {
@@ -229,6 +235,8 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
     return {Shortfall::unusable,
             fmt::format("cannot open {}: {}", need.name, std::generic_category().message(error))};
   }
+  if (need.gets_a_file && is_local() && is_read_only(need.name))
+    return {Shortfall::unusable, fmt::format("directory {} is read-only", need.name)};
   const bool is_disk = need.element == "disk" && need.kind != HostNeed::Kind::directory;
   if (!is_local() || !(is_image || is_disk)) return {};
   if (!emulator_user_) {
@@ -399,6 +407,11 @@ UnmetNeed NodeProbe::ask_port(const HostNeed& need) {
   return {Shortfall::in_use, fmt::format("TCP port {} is in use", need.name)};
 }
 
+UnmetNeed NodeProbe::ask_tap_name(const HostNeed& need) {
+  if (has("/sys/class/net/" + need.name) != There::yes) return {};
+  return {Shortfall::in_use, fmt::format("a network device named {} exists already", need.name)};
+}
+
 UnmetNeed NodeProbe::ask_cpus(const HostNeed& need) {
   unsigned char* map = nullptr;
   const int present = virNodeGetCPUMap(node_, &map, nullptr, 0);
@@ -515,6 +528,7 @@ UnmetNeed NodeProbe::ask(const HostNeed& need) {
     case Kind::server: return ask_server(need);
     case Kind::listen_address: return ask_listen_address(need);
     case Kind::port: return ask_port(need);
+    case Kind::tap_name: return ask_tap_name(need);
     case Kind::cpus: return ask_cpus(need);
     case Kind::numa_nodes: return ask_numa_nodes(need);
     case Kind::huge_pages: return ask_huge_pages(need);
@@ -526,8 +540,8 @@ UnmetNeed NodeProbe::ask(const HostNeed& need) {
 }
 
 std::string question_of(const HostNeed& need) {
-  return fmt::format("{}\n{}\n{}\n{}{}", static_cast<int>(need.kind), need.name, need.detail,
-                     need.is_written, need.has_own_user);
+  return fmt::format("{}\n{}\n{}\n{}{}{}", static_cast<int>(need.kind), need.name, need.detail,
+                     need.is_written, need.has_own_user, need.gets_a_file);
 }
 
 UnmetNeed NodeProbe::answer_to(const HostNeed& need) {
@@ -537,6 +551,8 @@ UnmetNeed NodeProbe::answer_to(const HostNeed& need) {
 }
 
 void NodeProbe::take_answer(const HostNeed& need, UnmetNeed answer) {
+  // It has tried its loopback address. The public one is tried from here.
+  if (need.kind == HostNeed::Kind::port && answer.how == Shortfall::none) return;
   answers_[question_of(need)] = std::move(answer);
 }
 

@@ -55,6 +55,9 @@ struct HostMemory {
 // file is read too, which only a regular file allows without harm.
 int errno_of_path(virConnectPtr node, const std::string& path, bool is_local, bool reads);
 
+// On this node.
+bool is_read_only(const std::string& path);
+
 class NodeProbe {
  public:
   // `host`: the node's name on the network; empty: it is this node.
@@ -91,6 +94,7 @@ class NodeProbe {
   UnmetNeed ask_server(const HostNeed& need);
   UnmetNeed ask_listen_address(const HostNeed& need);
   UnmetNeed ask_port(const HostNeed& need);
+  UnmetNeed ask_tap_name(const HostNeed& need);
   UnmetNeed ask_cpus(const HostNeed& need);
   UnmetNeed ask_numa_nodes(const HostNeed& need);
   UnmetNeed ask_huge_pages(const HostNeed& need);

@@ -142,7 +142,7 @@ void review_management(pugi::xml_node primitive, const CibValues& guest, Deviati
   }
   if (is_true(guest.meta("maintenance"))) {
     found.push_back({true, "maintenance=true: the cluster does not recover this guest", false, true,
-                     set_meta(resource, "maintenance", "false")});
+                     "xvm maintenance " + text::shell_word(resource) + " off"});
   }
 }
 

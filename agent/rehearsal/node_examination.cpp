@@ -4,6 +4,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
+#include "agent/rehearsal/storage_markers.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/json_parse.hpp"
 
@@ -18,6 +19,7 @@ namespace {
 constexpr const char* trials_file = ".rehearsal";
 
 std::vector<Trial> try_cluster(const RehearsalOrder& order) {
+  if (order.fence_targets.empty() && order.dependencies.empty()) return {};
   const CrmClient crm;
   pugi::xml_document cib;
   (void)cib.load_string(crm.cib().query("configuration").output.c_str());
@@ -34,7 +36,7 @@ std::vector<Trial> try_cluster(const RehearsalOrder& order) {
 
 std::vector<Trial> rehearse(const std::string& uri, const RehearsalOrder& order) {
   auto of_cluster = std::async(std::launch::async, try_cluster, std::cref(order));
-  std::vector<Trial> trials;
+  std::vector<Trial> trials = look_for_markers(order.markers);
   for (const StandIn& stand_in : order.stand_ins) {
     std::ranges::move(try_stand_in(uri, stand_in), std::back_inserter(trials));
   }
@@ -62,7 +64,8 @@ std::vector<Trial> stored_trials(const std::string& state_folder) {
 bool is_better_asked_there(const HostNeed& need) {
   using enum HostNeed::Kind;
   return need.kind == image || need.kind == pool || need.kind == server ||
-         need.kind == listen_address || (need.kind == file && need.element == "disk");
+         need.kind == listen_address || need.kind == port || need.gets_a_file ||
+         (need.kind == file && need.element == "disk");
 }
 
 std::int64_t longest_answer_ms(const NodeQuestion& question) {
@@ -73,7 +76,7 @@ std::int64_t longest_answer_ms(const NodeQuestion& question) {
 }
 
 NodeFacts examine_node(const NodeQuestion& question, const std::string& state_folder) {
-  NodeFacts facts{.trials = stored_trials(state_folder)};
+  NodeFacts facts{.trials = stored_trials(state_folder), .limits = host_limits(state_folder)};
   if (const auto& order = question.rehearsal) {
     if (order->is_complete) facts.trials.clear();
     facts.trials = with_earlier(rehearse(question.uri, *order), std::move(facts.trials));

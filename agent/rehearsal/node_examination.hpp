@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/hypervisor/node_probe.hpp"
+#include "agent/rehearsal/host_limits.hpp"
 #include "agent/rehearsal/trial.hpp"
 
 #include <optional>
@@ -22,6 +23,7 @@ struct NodeQuestion {
 struct NodeFacts {
   std::vector<UnmetNeed> needs{};  // one for each that was asked
   std::vector<Trial> trials{};
+  HostLimits limits{};
 };
 
 // Whether another node could not ask for it through libvirt, or not as well.
@@ -39,10 +41,13 @@ template <>
 struct xvm::json::Shape<xvm::agent::HostNeed> {
   using T = agent::HostNeed;
   static constexpr bool is_part = true;
-  static constexpr std::tuple fields{
-      Field{"kind"sv, &T::kind},          Field{"name"sv, &T::name},
-      Field{"detail"sv, &T::detail},      Field{"element"sv, &T::element},
-      Field{"written"sv, &T::is_written}, Field{"own_user"sv, &T::has_own_user}};
+  static constexpr std::tuple fields{Field{"kind"sv, &T::kind},
+                                     Field{"name"sv, &T::name},
+                                     Field{"detail"sv, &T::detail},
+                                     Field{"element"sv, &T::element},
+                                     Field{"written"sv, &T::is_written},
+                                     Field{"own_user"sv, &T::has_own_user},
+                                     Field{"gets_a_file"sv, &T::gets_a_file}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::UnmetNeed> {
@@ -60,5 +65,6 @@ struct xvm::json::Shape<xvm::agent::NodeQuestion> {
 template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {
   using T = agent::NodeFacts;
-  static constexpr std::tuple fields{Field{"needs"sv, &T::needs}, Field{"trials"sv, &T::trials}};
+  static constexpr std::tuple fields{Field{"needs"sv, &T::needs}, Field{"trials"sv, &T::trials},
+                                     Field{"limits"sv, &T::limits}};
 };

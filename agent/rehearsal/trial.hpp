@@ -9,12 +9,12 @@
 
 namespace xvm::agent {
 
-enum class TrialType : std::uint8_t { start, migration, fencing, dependency };
+enum class TrialType : std::uint8_t { start, migration, fencing, dependency, storage };
 
 struct Trial {
   TrialType type = TrialType::start;
-  std::string subject{};  // a stand-in's kind, the node to be fenced, or a resource
-  std::string target{};   // the node that it migrated to, or the fence device
+  std::string subject{};  // a stand-in's kind, the node to be fenced, a resource or a directory
+  std::string target{};   // the node that it migrated to, the fence device or the marker
   std::string failure{};  // empty: it worked
   std::uint64_t time_s = 0;
   friend bool operator==(const Trial&, const Trial&) = default;
@@ -28,11 +28,18 @@ struct StandIn {
   std::vector<std::string> targets{};  // nodes
 };
 
+// A file that another node has just created beside a disk.
+struct StorageMarker {
+  std::string disk{};
+  std::string name{};
+};
+
 struct RehearsalOrder {
   std::vector<StandIn> stand_ins{};
   std::vector<std::string> fence_targets{};
   std::vector<std::string> dependencies{};  // resources
-  bool is_complete = false;                 // of all guests: earlier results are dropped
+  std::vector<StorageMarker> markers{};
+  bool is_complete = false;  // of all guests: earlier results are dropped
 };
 
 }  // namespace xvm::agent
@@ -52,9 +59,15 @@ struct xvm::json::Shape<xvm::agent::StandIn> {
                                      Field{"targets"sv, &T::targets}};
 };
 template <>
+struct xvm::json::Shape<xvm::agent::StorageMarker> {
+  using T = agent::StorageMarker;
+  static constexpr std::tuple fields{Field{"disk"sv, &T::disk}, Field{"name"sv, &T::name}};
+};
+template <>
 struct xvm::json::Shape<xvm::agent::RehearsalOrder> {
   using T = agent::RehearsalOrder;
   static constexpr std::tuple fields{
       Field{"stand_ins"sv, &T::stand_ins}, Field{"fence_targets"sv, &T::fence_targets},
-      Field{"dependencies"sv, &T::dependencies}, Field{"complete"sv, &T::is_complete}};
+      Field{"dependencies"sv, &T::dependencies}, Field{"markers"sv, &T::markers},
+      Field{"complete"sv, &T::is_complete}};
 };

@@ -17,6 +17,7 @@
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/rehearsal/storage_markers.hpp"
 #include "agent/service/joined_nodes.hpp"
 #include "agent/store/cluster_record.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -64,6 +65,7 @@ class ClusterInquiry {
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);
       spare_other_agents(pacemaker.cib);
+      apply_limits(scope, limits_, cluster_);
       apply_trials(scope, trials_, cluster_);
     }
     return std::move(cluster_);
@@ -189,15 +191,16 @@ class ClusterInquiry {
     } else if (sight.order == Order::deleted) {
       answer.findings.push_back(
           {Severity::error, resource, "", "the cluster has no such resource"});
+    } else if (!sight.action.empty()) {
+      answer.findings.push_back({Severity::note, resource, "",
+                                 "it is " + sight.action + ", so its row may be out of date"});
     }
   }
 
   std::string shared_directory() const {
     for (const InquiredGuest& guest : *guests_) {
-      for (const DiskSharing& disk : guest.disks) {
-        if (disk.kind != DiskSharing::Kind::shared || disk.path.starts_with("/dev/")) continue;
-        return disk.path.substr(0, disk.path.rfind('/'));
-      }
+      if (const auto disks = shared_disks(guest); !disks.empty())
+        return directory_of_disk(disks.front());
     }
     return {};
   }
@@ -254,12 +257,51 @@ class ClusterInquiry {
       if (facts) {
         services_[node].second = std::move((*facts).needs);
         trials_[node] = std::move((*facts).trials);
+        limits_[node] = std::move((*facts).limits);
       } else if (node != cluster_.asked_on || wish.is_wanted) {
         cluster_.findings.push_back(
             {Severity::unknown, "", node,
              (wish.is_wanted ? "not rehearsed: " : "file permissions were not checked: ") +
                  facts.error().text});
       }
+    }
+    if (wish.is_wanted) return try_storage(scope);
+    const auto has_rehearsed = [](const auto& of_node) { return !of_node.second.empty(); };
+    if (asked.contains(cluster_.asked_on) && !trials_.contains(cluster_.asked_on) &&
+        std::ranges::any_of(trials_, has_rehearsed)) {
+      cluster_.findings.push_back({Severity::unknown, "", cluster_.asked_on,
+                                   "the service ha-xvm did not tell the results of its rehearsal"});
+    }
+  }
+
+  // A round of its own, so that the markers exist only for a moment.
+  void try_storage(const RehearsalScope& scope) {
+    std::vector<std::string> disks;
+    for (const InquiredGuest* guest : scope.guests)
+      std::ranges::move(shared_disks(*guest), std::back_inserter(disks));
+    std::map<std::string, std::string> uris;
+    for (const auto& [uri, node] : by_uri_) {
+      if (trials_.contains(node.name)) uris.emplace(node.name, uri);
+    }
+    if (disks.empty()) return;
+    const auto round = answer_within(
+        3 * timeout_, [disks, uris, own_uri = question_for({}).uri, timeout = timeout_] {
+          const StorageMarkers markers(disks);
+          const NodeQuestion question{own_uri, {}, RehearsalOrder{.markers = markers.created()}};
+          std::pair<NodeTrials, std::vector<std::string>> found{{}, markers.failures()};
+          for (const auto& [node, uri] : uris) {
+            const Checked<NodeFacts> facts = ask_service(uri, question, timeout);
+            if (facts) found.first[node] = facts->trials;
+            if (!facts) found.second.push_back(node + ": " + facts.error().text);
+          }
+          return found;
+        });
+    if (round) {
+      for (const auto& [node, trials] : round->first) trials_[node] = trials;
+    }
+    for (const std::string& why : round ? round->second : std::vector{too_late()}) {
+      cluster_.findings.push_back({round ? Severity::note : Severity::unknown, "", "",
+                                   "not tried whether the storage is shared: " + why});
     }
   }
 
@@ -417,6 +459,7 @@ class ClusterInquiry {
       std::make_shared<std::vector<InquiredGuest>>();
   std::map<std::string, std::pair<NodeQuestion, std::vector<UnmetNeed>>> services_;  // by node
   NodeTrials trials_;
+  std::map<std::string, HostLimits> limits_;
   std::vector<RunningGuest> running_;
   ObservedCluster cluster_;
 };

@@ -125,7 +125,8 @@ CheckFinding finding_of(const UnmetNeed& unmet, const CureContext& context) {
   const std::size_t unadvised = found.text.size();
   found.cure = cure_on_node(unmet, context, found.text);
   if (found.cure.empty() && found.text.size() == unadvised && !need.element.empty()) {
-    found.text += fmt::format(": provide it there, or change <{}> in the definition", need.element);
+    found.text += fmt::format(": {} it there, or change <{}> in the definition",
+                              unmet.how == Shortfall::in_use ? "free" : "provide", need.element);
     found.cure = "xvm edit " + text::shell_word(context.resource);
   }
   return found;

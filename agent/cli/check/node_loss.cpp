@@ -140,12 +140,10 @@ class LossReview {
     for (const auto& listed_node : nodes_) {
       const CrmNode& node = listed_node.second;
       const std::string& name = node.name;
-      const auto unset = [&name](const char* attribute) {
-        return fmt::format(
-            "for l in forever reboot; do crm_attribute --node {} --name {} --lifetime $l --delete; "
-            "done",
-            shell_word(name), attribute);
-      };
+      const std::string end_maintenance = fmt::format(
+          "for l in forever reboot; do crm_attribute --node {} --name maintenance --lifetime $l "
+          "--delete; done",
+          shell_word(name));
       const std::string own = listed(guest, name);
       if (own.empty()) continue;
       if (node.online != true || node.shutdown) {
@@ -154,14 +152,13 @@ class LossReview {
         guest.excluded[own] = {"the node is in standby after a failure",
                                "crm_resource --cleanup --node " + shell_word(name)};
       } else if (node.standby) {
-        guest.excluded[own] = {"the node is in standby", unset("standby")};
+        guest.excluded[own] = {"the node is in standby", "xvm undrain " + shell_word(name)};
       } else if (node.maintenance) {
-        guest.excluded[own] = {"the node is in maintenance mode", unset("maintenance")};
+        guest.excluded[own] = {"the node is in maintenance mode", end_maintenance};
         if (own != guest.home) continue;
         cluster_.findings.push_back(
             {Severity::error, guest.resource, "",
-             name + " is in maintenance mode, so its guests are not recovered",
-             unset("maintenance")});
+             name + " is in maintenance mode, so its guests are not recovered", end_maintenance});
       }
     }
   }
@@ -313,7 +310,8 @@ void add_dependencies(pugi::xml_node, pugi::xml_node resource, std::vector<std::
   }
 }
 
-// Calls `add` for each resource that another one runs with, by a group or a colocation.
+// Calls `add` for each resource that another one runs with, by a group or a colocation, or that
+// follows it by a colocation and must start before it.
 template <class Add>
 std::map<std::string, std::vector<std::string>> by_provider(const std::string& cib,
                                                             const Add& add) {
@@ -334,6 +332,12 @@ std::map<std::string, std::vector<std::string>> by_provider(const std::string& c
   for (const pugi::xml_node pair : configuration.child("constraints").children("rsc_colocation")) {
     if (*pair.attribute("score").value() == '-') continue;
     share(named(pair.attribute("rsc")), named(pair.attribute("with-rsc")));
+    for (const pugi::xml_node order : pair.parent().children("rsc_order")) {
+      const pugi::xml_node first = named(order.attribute("first"));
+      const pugi::xml_node then = named(order.attribute("then"));
+      if (first == named(pair.attribute("rsc")) && then == named(pair.attribute("with-rsc")))
+        share(then, first);
+    }
     const pugi::xpath_node_set members = pair.select_nodes("resource_set/resource_ref/@id");
     for (const pugi::xpath_node& user : members) {
       for (const pugi::xpath_node& provider : members)

@@ -1,5 +1,7 @@
 #include "agent/cli/check/rehearsal_plan.hpp"
 
+#include "agent/rehearsal/storage_markers.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -48,6 +50,25 @@ class TrialReview {
     if (guest.stand_in) cluster_.rehearsed_s[guest.guest.resource] = oldest_s.value_or(0);
   }
 
+  // Where the guest runs, its disks are the right ones.
+  void review_storage(const InquiredGuest& guest) {
+    const std::string& home = guest.guest.home;
+    for (const std::string& disk : shared_disks(guest)) {
+      const std::string directory = directory_of_disk(disk);
+      const Trial* at_home = storage_trial(home, directory);
+      for (const std::string& node : guest.guest.nodes) {
+        const Trial* there = storage_trial(node, directory);
+        if (there == nullptr || (at_home != nullptr && at_home->target != there->target)) continue;
+        if (there->failure.empty() == (at_home == nullptr || at_home->failure.empty())) continue;
+        cluster_.findings.push_back(
+            {Severity::data_loss, guest.guest.resource, node,
+             fmt::format("{} is a separate copy there: a file that one node created was not seen "
+                         "on the other. Mount the same shared storage on all nodes{}",
+                         directory, rehearse_again)});
+      }
+    }
+  }
+
   // Pacemaker has it done by any node that can.
   void review_fencing(const std::string& target) {
     bool works = false;
@@ -86,6 +107,13 @@ class TrialReview {
     static const std::vector<Trial> none;
     const auto found = trials_.find(node);
     return found == trials_.end() ? none : found->second;
+  }
+
+  const Trial* storage_trial(const std::string& node, const std::string& directory) const {
+    for (const Trial& trial : trials_of(node)) {
+      if (trial.type == TrialType::storage && trial.subject == directory) return &trial;
+    }
+    return nullptr;
   }
 
   void add(const ObservedGuest& guest, const std::string& node, const Trial& trial,
@@ -140,9 +168,50 @@ RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scop
   return order;
 }
 
+std::vector<std::string> shared_disks(const InquiredGuest& guest) {
+  std::vector<std::string> paths;
+  for (const DiskSharing& disk : guest.disks) {
+    if (disk.kind == DiskSharing::Kind::shared && !disk.path.starts_with("/dev/"))
+      paths.push_back(disk.path);
+  }
+  return paths;
+}
+
+void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostLimits>& limits,
+                  ObservedCluster& cluster) {
+  const auto is_isolated = [&limits](const std::string& node, const std::string& bridge) {
+    return std::ranges::count(limits.at(node).isolated_bridges, bridge) > 0;
+  };
+  for (const auto& [node, limit] : limits) {
+    std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
+    available_kib = std::min(available_kib, limit.memory_left_kib.value_or(available_kib));
+    for (const InquiredGuest* one : scope.guests) {
+      const ObservedGuest& guest = one->guest;
+      if (std::ranges::count(guest.nodes, node) == 0) continue;
+      if (!limit.read_only_state.empty()) {
+        cluster.findings.push_back(
+            {Severity::error, guest.resource, node,
+             fmt::format("the agent's state directory {} is read-only", limit.read_only_state)});
+      }
+      for (const HostNeed& need : one->needs) {
+        if (need.kind != HostNeed::Kind::bridge || !limits.contains(guest.home)) continue;
+        if (!is_isolated(node, need.name) || is_isolated(guest.home, need.name)) continue;
+        cluster.findings.push_back(
+            {Severity::warning, guest.resource, node,
+             fmt::format("bridge {} has no uplink with a carrier, as it has on {}: the guest would "
+                         "be cut off",
+                         need.name, guest.home)});
+      }
+    }
+  }
+}
+
 void apply_trials(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster) {
   TrialReview review(scope, trials, cluster);
-  for (const InquiredGuest* guest : scope.guests) review.review(*guest);
+  for (const InquiredGuest* guest : scope.guests) {
+    review.review(*guest);
+    review.review_storage(*guest);
+  }
   for (const std::string& node : scope.nodes) {
     if (scope.has_fencing) review.review_fencing(node);
   }

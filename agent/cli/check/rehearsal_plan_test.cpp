@@ -54,6 +54,18 @@ TEST_F(Rehearsal, TellsAFailedMigrationFromAFailedRecovery) {
   EXPECT_EQ(report.guests.at(0).recovers, Recovery::yes);
 }
 
+TEST_F(Rehearsal, BlamesTheNodeWhoseStorageIsNotThatOfTheRunningGuest) {
+  web.disks = {{DiskSharing::Kind::shared, "/srv/web.img"}};
+  const Trial seen{TrialType::storage, "/srv", "marker", ""};
+  const Trial unseen{TrialType::storage, "/srv", "marker", "No such file"};
+  const auto recovery = [this](const Trial& on_n1, const Trial& on_n2) {
+    return report_after({{"n1", {on_n1}}, {"n2", {on_n2}}}).guests.at(0).recovers;
+  };
+  EXPECT_EQ(recovery(seen, seen), Recovery::yes);
+  EXPECT_EQ(recovery(seen, unseen), Recovery::no);
+  EXPECT_EQ(recovery(unseen, seen), Recovery::no);
+}
+
 TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {
   const Trial broken{TrialType::fencing, "n1", "ipmi", "wrong password"};
   EXPECT_EQ(recovery_after({broken}), Recovery::no);

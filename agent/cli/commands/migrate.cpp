@@ -8,7 +8,6 @@
 #include "agent/cli/switch_over.hpp"
 #include "agent/cli/terminal.hpp"
 
-#include <unistd.h>
 #include <cstdio>
 
 namespace xvm::agent {
@@ -65,12 +64,9 @@ int migrate_or_cancel(MigrateRequest& request) {
   SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
   if (end.has_stayed && request.allows_reboot) end = reboot_on_target(order, end.error);
   if (request.as_json) return report({.as_json = true}, outcome_of(order, request, end));
-  if (::isatty(STDERR_FILENO) != 0) {
-    end_progress();
-    if (!request.cancels && end.exit_code == all_is_well && end.error.empty()) {
-      print(order.common.resource + " is on " + order.target + "\n");
-    }
-  }
+  end_progress();
+  if (!request.cancels && end.exit_code == all_is_well && end.error.empty() && end.output.empty())
+    end.output = order.common.resource + " is on " + order.target + "\n";
   std::fputs(text::many_lines(end.output).c_str(), stderr);
   return end.error.empty() ? end.exit_code : complain(end.error);
 }

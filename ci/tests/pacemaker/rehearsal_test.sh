@@ -59,6 +59,30 @@ finds_a_wrong_outlet() {
   on n1 crm_resource --resource fencing --delete-parameter pcmk_host_map
   within 60 says 0 Rehearsed --rehearse
 }
+finds_a_stale_copy() {
+  local storage
+  storage=$(dirname "$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')")
+  on n2 sh -c "cp -a $storage /root/copy && mount --bind /root/copy $storage"
+  says 3 'data-loss: web on n2: .* is a separate copy there' --rehearse
+  on n2 umount "$storage"
+  says 0 Rehearsed --rehearse
+  fails grep marker <(on n1 ls -a "$storage")
+}
+finds_what_a_stand_in_does_not_use() {
+  on n1 mkdir -p /srv/log
+  on n2 sh -c 'mkdir -p /srv/log && mount --bind -o ro /srv/log /srv/log
+    mount --bind -o ro /var/lib/ha-xvm /var/lib/ha-xvm'
+  on n2 systemd-run --unit listener python3 -m http.server --bind 127.0.0.1 4555
+  on n1 virsh dumpxml --inactive web >"$BASE/web.xml"
+  sed "s|</devices>|<serial type='tcp'><source mode='bind' host='127.0.0.1' service='4555'/>\\
+    <log file='/srv/log/web'/></serial>&|" "$BASE/web.xml" | on n1 virsh define /dev/stdin
+  within 30 says 3 'web on n2: TCP port 4555 is in use'
+  grep 'web on n2: directory /srv/log is read-only' "$BASE/said"
+  grep 'web on n2: .*state directory /var/lib/ha-xvm is read-only' "$BASE/said"
+  on n2 sh -c 'systemctl stop listener; umount /srv/log /var/lib/ha-xvm'
+  on n1 virsh define /dev/stdin <"$BASE/web.xml"
+  within 30 says 0 Rehearsed
+}
 judges_the_running_guest() {
   on n1 sh -c 'mkdir -p /srv && truncate -s 1M /srv/local.img'
   on n1 virsh attach-disk web /srv/local.img vdx --cache none
@@ -82,6 +106,8 @@ was_not_touched() { [[ $(boot) == "$FIRST" ]] && lab witness web; }
 check 'a sound cluster passes, and plain check remembers that' is_green
 check 'a hook that refuses starts is found, and one that refuses migrations' finds_hooks
 check '... and a fence device that would switch another outlet' finds_a_wrong_outlet
+check '... and a stale copy of the storage' finds_a_stale_copy
+check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
 check 'the guest has noticed nothing' was_not_touched

@@ -1,0 +1,65 @@
+#include "agent/rehearsal/host_limits.hpp"
+
+#include "agent/hypervisor/node_probe.hpp"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+
+namespace xvm::agent {
+namespace {
+
+using Path = std::filesystem::path;
+
+std::optional<std::uint64_t> number_in_file(const Path& file) {
+  std::uint64_t number = 0;
+  return std::ifstream(file) >> number ? std::optional(number) : std::nullopt;
+}
+
+// The page cache is given up before anything is killed.
+std::optional<std::uint64_t> memory_left_kib(const Path& cgroup) {
+  const auto limit = number_in_file(cgroup / "memory.max");
+  if (!limit) return std::nullopt;
+  std::ifstream statistics(cgroup / "memory.stat");
+  std::uint64_t used = 0;
+  std::uint64_t bytes = 0;
+  for (std::string name; statistics >> name >> bytes;) {
+    if (name == "anon" || name == "shmem") used += bytes;
+  }
+  return (*limit - std::min(used, *limit)) / 1024;
+}
+
+std::vector<std::string> names_in(const Path& directory) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(directory, error), end; !error && at != end;
+       at.increment(error)) {
+    names.push_back(at->path().filename());
+  }
+  return names;
+}
+
+std::vector<std::string> isolated_bridges(const Path& devices) {
+  std::error_code error;
+  const auto is_uplink = [&](const std::string& port) {
+    return !std::filesystem::exists(devices / port / "tun_flags", error) &&
+           number_in_file(devices / port / "carrier") == 1U;
+  };
+  std::vector<std::string> isolated = names_in(devices);
+  std::erase_if(isolated, [&](const std::string& name) {
+    const Path ports = devices / name / "brif";
+    return !std::filesystem::exists(ports, error) ||
+           std::ranges::any_of(names_in(ports), is_uplink);
+  });
+  return isolated;
+}
+
+}  // namespace
+
+HostLimits host_limits(const std::string& state_folder, const std::string& sysfs) {
+  return {.read_only_state = is_read_only(state_folder) ? state_folder : "",
+          .memory_left_kib = memory_left_kib(sysfs + "/fs/cgroup/machine.slice"),
+          .isolated_bridges = isolated_bridges(sysfs + "/class/net")};
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,30 @@
+// What a stand-in does not run into, because it is small, silent and started without the agent.
+#pragma once
+
+#include "model/text/json.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct HostLimits {
+  std::string read_only_state{};                   // the agent's state directory, if it is so
+  std::optional<std::uint64_t> memory_left_kib{};  // for guests; none: their cgroup has no limit
+  std::vector<std::string> isolated_bridges{};     // without an uplink that has a carrier
+};
+
+HostLimits host_limits(const std::string& state_folder, const std::string& sysfs = "/sys");
+
+}  // namespace xvm::agent
+
+template <>
+struct xvm::json::Shape<xvm::agent::HostLimits> {
+  using T = agent::HostLimits;
+  static constexpr bool is_part = true;
+  static constexpr std::tuple fields{Field{"read_only_state"sv, &T::read_only_state},
+                                     Field{"memory_left_kib"sv, &T::memory_left_kib},
+                                     Field{"isolated_bridges"sv, &T::isolated_bridges}};
+};

@@ -1,0 +1,38 @@
+#include "agent/rehearsal/host_limits.hpp"
+
+#include "agent/store/testing/real_folder.hpp"
+
+#include <gmock/gmock.h>
+
+#include <filesystem>
+
+namespace xvm::agent {
+namespace {
+
+class Sysfs : public RealFolder {
+ protected:
+  void add(const std::string& name, const std::string& text) const {
+    std::filesystem::create_directories(std::filesystem::path(path_ + "/" + name).parent_path());
+    put(name, text);
+  }
+};
+
+TEST_F(Sysfs, TellsWhatALimitLeavesToGuestsWithoutCountingThePageCache) {
+  add("fs/cgroup/machine.slice/memory.max", "max\n");
+  EXPECT_EQ(host_limits(path_, path_).memory_left_kib, std::nullopt);
+  add("fs/cgroup/machine.slice/memory.max", "10240\n");
+  add("fs/cgroup/machine.slice/memory.stat", "anon 2048\nfile 8192\nshmem 1024\n");
+  EXPECT_EQ(host_limits(path_, path_).memory_left_kib, 7);
+}
+
+TEST_F(Sysfs, TakesNeitherAGuestsPortNorADeadOneForAnUplink) {
+  for (const char* port : {"br0/brif/eth0", "br1/brif/eth1", "br1/brif/vnet0", "vnet0/tun_flags"})
+    add(std::string("class/net/") + port, "");
+  add("class/net/eth0/carrier", "1\n");
+  add("class/net/eth1/carrier", "0\n");
+  add("class/net/vnet0/carrier", "1\n");
+  EXPECT_THAT(host_limits(path_, path_).isolated_bridges, testing::ElementsAre("br1"));
+}
+
+}  // namespace
+}  // namespace xvm::agent

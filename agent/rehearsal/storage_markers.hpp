@@ -1,0 +1,35 @@
+// Tries whether the directories of disks are shared: one node creates an empty file in each, and
+// the others look for it. A copy or a stale replica has the same names, but not that one. Blocks as
+// long as the storage does.
+#pragma once
+
+#include "agent/rehearsal/trial.hpp"
+
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+std::string directory_of_disk(const std::string& disk);
+
+// Owns the files. It also removes those that a killed rehearsal has left.
+class StorageMarkers {
+ public:
+  explicit StorageMarkers(const std::vector<std::string>& disks);
+  ~StorageMarkers();
+  StorageMarkers(const StorageMarkers&) = delete;
+  StorageMarkers& operator=(const StorageMarkers&) = delete;
+
+  const std::vector<StorageMarker>& created() const { return created_; }
+  // "/srv/images: Permission denied"
+  const std::vector<std::string>& failures() const { return failures_; }
+
+ private:
+  std::vector<StorageMarker> created_;
+  std::vector<std::string> failures_;
+};
+
+// No trial where this node lacks the disk itself.
+std::vector<Trial> look_for_markers(const std::vector<StorageMarker>& markers);
+
+}  // namespace xvm::agent
