@@ -13,4 +13,6 @@ xvm_test(agent_cli_operations_test PARTS 2
 
 xvm_test_program(agent_killed_operations_test SOURCES killed_operations_test.cpp
   LINKS xvm_agent_cli_operations)
-xvm_long_test(operations.killed TIMEOUT_S 900 COMMAND tests/agent_killed_operations_test)
+if(XVM_SANITIZE)
+  xvm_long_test(operations.killed TIMEOUT_S 900 COMMAND tests/agent_killed_operations_test)
+endif()
