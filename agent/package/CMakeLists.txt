@@ -3,18 +3,18 @@
 set(root opt/SUNWscxvm)
 set(programs control_xvm ocf_guest ppkssh xvm xvm_toolstack xvm_register)
 
-# One package for every distribution: a node brings libvirt and libc, all else is in the programs.
-# The sanitizers want their own.
+# One package for every distribution: a node brings libvirt, libc and libgcc, all else is in the
+# programs. The static libgcc would need glibc 2.35. The sanitizers want their own.
 if(NOT XVM_SANITIZE)
-  add_library(xvm_fmt_inside OBJECT fmt_inside.cpp)
-  target_link_libraries(xvm_fmt_inside PRIVATE fmt::fmt)
-  xvm_harden(xvm_fmt_inside)
+  add_library(xvm_bundled OBJECT fmt_inside.cpp glibc_additions.cpp)
+  target_link_libraries(xvm_bundled PRIVATE fmt::fmt)
+  xvm_harden(xvm_bundled)
   if(NOT XVM_SHIPPED)
-    target_compile_options(xvm_fmt_inside PRIVATE -Og)
+    target_compile_options(xvm_bundled PRIVATE -Og)
   endif()
   foreach(program ${programs})
-    target_link_libraries(${program} PRIVATE xvm_fmt_inside)
-    target_link_options(${program} PRIVATE -static-libstdc++ -static-libgcc LINKER:--as-needed)
+    target_link_libraries(${program} PRIVATE xvm_bundled)
+    target_link_options(${program} PRIVATE -static-libstdc++ LINKER:--as-needed)
   endforeach()
 endif()
 

@@ -165,8 +165,8 @@ void ClusterOperation::report(const std::string& resource, std::string problem) 
 }
 
 void ClusterOperation::report_trouble(const std::string& resource, const std::string& otherwise) {
-  std::string known = order_.diagnose(resource);
-  report(resource, known.empty() ? otherwise : std::move(known));
+  const std::string known = order_.diagnose(resource);
+  report(resource, known.empty() ? otherwise : known);
 }
 
 }  // namespace xvm::agent

@@ -165,7 +165,11 @@ breaks() {
   type_fixes
   ask >/dev/null
   case $(answer 'all["guests"][0]["nodes"][1]["state"]') in
-    ready) on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2 ;;
+    excluded | unknown)
+      # Only the failed start itself still speaks against n2.
+      fails grep -vE 'banned there after a failure|is not running' <(findings text)
+      on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2
+      ;;
     runs) ;; # the service ha-xvm retries a start that lacked storage
     *) findings text && return 1 ;;
   esac

@@ -14,4 +14,8 @@ if(XVM_OPTIMISED)
   xvm_long_test(package.hardening TIMEOUT_S 60 ENVIRONMENT XVM_BUILD=${CMAKE_BINARY_DIR}
     COMMAND ci/tests/package/hardening_test.sh ${levels}
     INPUTS ci/tests/package/checks.sh ci/tests/manual.sh ci/nodes/package.sh ${xvm_package})
+  list(TRANSFORM xvm_programs PREPEND ${CMAKE_BINARY_DIR}/ OUTPUT_VARIABLE programs)
+  xvm_long_test(package.old_glibc TIMEOUT_S 300
+    COMMAND ci/tests/package/old_glibc_test.sh ${programs}
+    INPUTS ci/tests/package/checks.sh ${xvm_programs})
 endif()

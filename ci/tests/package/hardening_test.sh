@@ -34,8 +34,15 @@ all_sources() { # PATTERN
   ! grep -vE -- "$1" <<<"$flags"
 }
 
+# RHEL 9.2 has glibc 2.34, GCC 11's libgcc, libvirt 9.0 and GnuTLS 3.7.
+loads_on_rhel_9() {
+  local newer='GLIBC_2\.(3[5-9]|[4-9][0-9])|GLIBC_ABI|GLIBCXX|CXXABI|GCC_1[2-9]|GNUTLS_3_[89]'
+  ! readelf --wide --version-info "$program" | grep -E "$newer|LIBVIRT[A-Z_]*(9\.[1-9]|[1-9][0-9])"
+}
+
 for program in "${programs[@]}"; do
   name=${program##*/}
+  check "$name: no symbol newer than RHEL 9.2" loads_on_rhel_9
   check "$name: position independent" shows --dynamic 'FLAGS_1.* PIE'
   check "$name: read-only relocations" shows --segments GNU_RELRO
   check "$name: immediate binding" shows --dynamic BIND_NOW

@@ -36,11 +36,11 @@ libraries_of() {
   done
 }
 
-# A node of any distribution has libvirt with its GnuTLS, and libc: the programs need nothing else.
+# A node of any distribution has libvirt with its GnuTLS, libc and libgcc: nothing else is needed.
 needs_only_libvirt_and_libc() { # PROGRAM
   local others
   others=$(readelf -d "$1" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' |
-    grep -vE '^(libvirt(-qemu)?\.so\.0|libgnutls\.so\.30|lib[cm]\.so\.6|ld-linux.*)$' || true)
+    grep -vE '^(libvirt(-qemu)?\.so\.0|libgnutls\.so\.30|lib[cm]\.so\.6|libgcc_s\..*|ld-linux.*)$' || true)
   [[ -z $others ]] || { echo "needs too: $others" && return 1; }
 }
 

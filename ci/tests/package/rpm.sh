@@ -25,7 +25,7 @@ same_content() { # DEB RPM
 # What every distribution with rpm has: libvirt, GnuTLS, libc, a shell, and rpm's own features.
 wanted_by() {
   rpm -qp --requires "$1" |
-    grep -vE -e '^libvirt(-qemu)?\.so\.0\(' -e '^libgnutls\.so\.30\(' \
+    grep -vE -e '^libvirt(-qemu)?\.so\.0\(' -e '^(libgcc_s\.so\.1|libgnutls\.so\.30)\(' \
       -e '^(lib[cm]\.so\.6|ld-linux[^(]*|rpmlib|rtld|config)\(|^/bin/sh$' || true
 }
 
@@ -33,7 +33,7 @@ step_rpm() {
   local version packages=("$PACKAGES"/*.rpm)
   version=$(rpm -qp --queryformat '%{VERSION}' "${packages[0]}")
   check 'the .rpm holds what the .deb holds' same_content "$PACKAGES"/*.deb "${packages[0]}"
-  same 'it wants only libvirt, GnuTLS and libc' '' "$(wanted_by "${packages[0]}")"
+  same 'it wants only libvirt, GnuTLS, libc and libgcc' '' "$(wanted_by "${packages[0]}")"
   check 'installed by rpm' rpm -i --nodeps "${packages[0]}"
   check 'it provides ha-xvm' says "$RPM_NAME" rpm -q --whatprovides ha-xvm
   same 'it is an upgrade' 1 \
