@@ -240,7 +240,7 @@ class GuestInquiry {
       add(Severity::warning, "",
           fmt::format(
               "it would lose its {} in a failover, because only the running guest has that: "
-              "add it to the definition, or detach it",
+              "add it to the definition, detach it, or run xvm restart if an edit has removed it",
               device),
           "xvm edit " + text::shell_word(r_.name));
     }

@@ -178,8 +178,13 @@ breaks() {
 is_cured() {
   red "$1"
   type_fixes
-  within 10 green
+  within 10 recovers
   fails_over
+}
+# A device that the edit has removed stays in the running guest, and the check says so.
+recovers() {
+  [[ $(ask) == [03]' yes' ]] &&
+    fails grep -v 'only the running guest has that' <(findings text | grep .)
 }
 is_harmless() {
   green
