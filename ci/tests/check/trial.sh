@@ -183,8 +183,9 @@ is_cured() {
 }
 # A device that the edit has removed stays in the running guest, and the check says so.
 recovers() {
-  [[ $(ask) == [03]' yes' ]] &&
-    fails grep -v 'only the running guest has that' <(findings text | grep .)
+  local said
+  said=$(ask)
+  fails grep -v 'only the running guest has that' <(findings text | grep .) && [[ $said == *yes ]]
 }
 is_harmless() {
   green

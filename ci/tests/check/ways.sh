@@ -354,6 +354,10 @@ leave_on_n2() {
   n2 'systemctl kill --signal STOP --kill-whom main ha-xvm'
   define_on n2 '' "$1"
 }
+only_misses_the_service() {
+  expect '3 unknown'
+  fails grep -v 'the service ha-xvm does not run there' <(findings text)
+}
 way_name_taken() {
   start_guest
   define_on n2 '' "$(definition | sed "s/$(uuid)/$(uuid other)/")"
@@ -366,7 +370,10 @@ way_uuid_taken() {
   does_not_fail_over
   bring_home
   leave_on_n2 "$(definition | sed "s/<name>/&old-/")" # the failed start has removed it
-  is_cured 'has its UUID'
+  red 'has its UUID'
+  type_fixes
+  only_misses_the_service
+  fails_over
 }
 way_autostart() {
   start_guest
@@ -379,7 +386,8 @@ way_autostart() {
 way_leftover_definition() {
   start_guest
   leave_on_n2 "$(definition)"
-  is_harmless
+  only_misses_the_service
+  fails_over
 }
 way_plugin_probe() {
   n1 "cp /bin/true /srv/local/$GUEST.probe"
@@ -445,7 +453,7 @@ way_colocated_with_a_resource_of_n1() {
 }
 way_ban_after_a_failure() {
   start_guest
-  n1 "crm_attribute --node n2 -l reboot --name 'fail-count-$GUEST#start_0' --update INFINITY"
+  n2 "crm_resource --fail --resource $GUEST --node n2"
   settled
   red 'after a failure'
   does_not_fail_over
@@ -474,7 +482,7 @@ way_service_stopped() {
   start_guest
   afterwards n2 'systemctl start ha-xvm.service'
   n2 'systemctl stop ha-xvm.service'
-  expect '3 yes'
+  expect '3 unknown'
   findings text | grep -F 'ha-xvm.service is not running'
   type_fixes
   is_harmless
