@@ -46,6 +46,7 @@ runs_hooks() {
   # shellcheck disable=SC2016 # for the hook
   printf '#!/bin/sh\necho "$XVM_EVENT $XVM_RESOURCE" >>/run/events\n' |
     on n1 install -D /dev/stdin /etc/ha-xvm/events.d/note
+  # shellcheck disable=SC2016 # for the node
   on n1 sh -c 'kill -9 "$(cat /run/libvirt/qemu/web.pid)"'
   within 60 tells n3 'web +(restarted|failed over) .*: it had crashed; down for about'
   within 30 on n1 grep -cx 'crashed web' /run/events | grep -x 1

@@ -27,7 +27,7 @@ says() {
 }
 is_clean() {
   for n in n1 n2; do
-    fails grep -E 'stand-in|/ha-xvm/' <(on $n sh -c 'virsh list --all; virsh secret-list
+    fails grep -E 'stand-in|/ha-xvm/' <(on "$n" sh -c 'virsh list --all; virsh secret-list
       ls /var/log/libvirt/qemu /var/lib/libvirt/qemu/nvram 2>&1') || return
   done
 }
