@@ -130,7 +130,10 @@ struct TaskRequest {
   void write(Request request) const {
     if (request == Request::unmark_restart) return unmark_restart();
     const bool is_of_hold = request == Request::keep_hold || request == Request::release_hold;
-    if (is_of_hold ? task.is_outdated : task.has_old_status) return;
+    // crm_resource --restart restores target-role without an event: that is a change, too.
+    const bool is_outdated =
+        task.is_outdated || (task.run.status.is_disabled && resource().enabled);
+    if (is_of_hold ? is_outdated : task.has_old_status) return;
     if (is_of_hold ? !is_ours(hold_of(w, domain)) : !is_ours(control().constraint)) {
       return note_harm(s.deeds, domain, {Violation::setting_overridden, task.host});
     }
