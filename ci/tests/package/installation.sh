@@ -40,7 +40,8 @@ libraries_of() {
 needs_only_libvirt_and_libc() { # PROGRAM
   local others
   others=$(readelf -d "$1" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p' |
-    grep -vE '^(libvirt(-qemu)?\.so\.0|libgnutls\.so\.30|lib[cm]\.so\.6|libgcc_s\..*|ld-linux.*)$' || true)
+    grep -vE -e '^(libvirt(-qemu)?\.so\.0|libgnutls\.so\.30)$' \
+      -e '^(lib[cm]\.so\.6|libgcc_s\..*|ld-linux.*)$' || true)
   [[ -z $others ]] || { echo "needs too: $others" && return 1; }
 }
 
