@@ -134,7 +134,7 @@ SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& mo
   std::string not_aborted;
   std::string late;
   const auto abort = [&](node::Request) {
-    if (order.tell) order.tell("cancelling; libvirt cannot interrupt a connection attempt");
+    if (order.tell) order.tell("cancelling the migration of " + name);
     not_aborted = move.abort(moving);
     if (not_aborted.empty()) late = move.too_late(moving);
     return node::Reply{.ok = not_aborted.empty(), .moves = !late.empty()};

@@ -1,10 +1,9 @@
 #include "agent/rehearsal/stand_in.hpp"
 
+#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/store/definition_files.hpp"
 
 #include <pugixml.hpp>
-
-#include <sstream>
 
 namespace xvm::agent {
 namespace {
@@ -34,12 +33,6 @@ constexpr const char* removed_parts =
     "self::vlan or self::virtualport or self::filterref)] | "
     "devices/interface/source/@portid | devices/interface/virtualport/parameters/@interfaceid | "
     "devices/interface/virtualport/parameters/@instanceid | devices/interface/filterref/*";
-
-std::string xml_text(pugi::xml_node node) {
-  std::ostringstream text;
-  node.print(text, "", pugi::format_raw);
-  return text.str();
-}
 
 void copy_parts(pugi::xml_node guest, const char* query, pugi::xml_node into) {
   pugi::xpath_node_set parts = guest.select_nodes(query);
@@ -81,10 +74,10 @@ std::optional<StandIn> stand_in_of(const std::string& definition, const Config& 
     card.append_child("link").append_attribute("state") = "down";
   }
   StandIn stand_in{.settings = migration_settings(config)};
-  stand_in.kind = content_hash(xml_text(domain) + stand_in.settings);
+  stand_in.kind = content_hash(pacemaker::to_raw_xml(domain) + stand_in.settings);
   // Hooks may read it.
   domain.append_copy(guest.child("metadata"));
-  stand_in.xml = xml_text(domain);
+  stand_in.xml = pacemaker::to_raw_xml(domain);
   stand_in.nvram =
       pugi::xpath_query("normalize-space(concat(os/nvram/text(), os/nvram/source/@file))")
           .evaluate_string(guest);
@@ -103,7 +96,7 @@ std::string instance_of(const StandIn& stand_in, const std::string& name, const 
   if (has_nvram && !nvram.attribute("template"))
     nvram.append_attribute("template") = stand_in.nvram.c_str();
   if (!nvram.first_attribute()) domain.child("os").remove_child(nvram);
-  return xml_text(domain);
+  return pacemaker::to_raw_xml(domain);
 }
 
 }  // namespace xvm::agent

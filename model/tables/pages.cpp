@@ -168,7 +168,7 @@ std::string_view description_of(Table table) {
              "made after the undefine, has proven the domain inactive here.";
     case Table::probe:
       return "One look at the domain from the host (section 6), then the plugin probe if one is "
-             "configured. It changes nothing and never needs the administrative file system. A "
+             "configured. Only to resume a guest after an I/O error does it change anything. A "
              "silent hypervisor is no verdict: the second witness is asked, then the grace counts.";
     case Table::reconcile:
       return "The janitor (R13), run at boot, at join and every minute: settles what a migration "

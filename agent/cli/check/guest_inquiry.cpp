@@ -68,7 +68,7 @@ class GuestInquiry {
     const NewestClaimFile newest = p.exports().read_newest_claim();
     if (!newest.status)
       add(Severity::unknown, "", "its owner cannot be read: " + newest.status.text);
-    if (p.has_directory() && ::access(p.admin.c_str(), W_OK) != 0 && errno == EROFS) {
+    if (p.has_directory() && is_read_only(p.admin)) {
       add(Severity::error, "", fmt::format("ADMIN {} is read-only: mount it for writing", p.admin));
     }
     const auto record = records::parse_claim(newest.text, newest.epoch, p.names);

@@ -198,9 +198,10 @@ void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostL
         if (!is_isolated(node, need.name) || is_isolated(guest.home, need.name)) continue;
         cluster.findings.push_back(
             {Severity::warning, guest.resource, node,
-             fmt::format("bridge {} has no uplink with a carrier, as it has on {}: the guest would "
-                         "be cut off",
-                         need.name, guest.home)});
+             fmt::format(
+                 "bridge {} has no working uplink there, so the guest would lose its network: "
+                 "connect it as on {}",
+                 need.name, guest.home)});
       }
     }
   }
