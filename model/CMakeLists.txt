@@ -19,7 +19,6 @@ xvm_compile(xvm_tables)
 
 xvm_room(model
   SOURCES
-    definitions/heir.cpp
     definitions/ruling.cpp
     methods/settling.cpp
     methods/examination.cpp

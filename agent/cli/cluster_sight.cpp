@@ -63,82 +63,47 @@ std::string action_of(const CrmResource& resource) {
 
 }  // namespace
 
-PacemakerCluster::PacemakerCluster(std::string_view xml) {
-  const CrmStatus status = read_crm_status(xml).value_or(CrmStatus{});
-  for (const CrmNode& node : status.nodes) {
-    members_.emplace_back(node.name, node.online == true && node.unclean != true);
-    if (node.standby) standby_.insert(node.name);
-  }
-  for (const CrmResource& resource : status.resources) {
-    Configured one{
-        .order = order_of(resource), .action = action_of(resource), .is_blocked = resource.blocked};
-    // Instances of a clone have the same name.
-    auto& active_on = resources_.try_emplace(resource.id, std::move(one)).first->second.active_on;
-    active_on.insert(active_on.end(), resource.nodes.begin(), resource.nodes.end());
-  }
-  for (const CrmHistory& h : status.history) {
-    const auto known = resources_.find(h.resource);
-    if (h.is_banned && known != resources_.end()) known->second.banned.insert(h.node);
-  }
-}
-
-bool PacemakerCluster::has_unmanaged_resources() const {
-  return std::ranges::any_of(resources_,
-                             [](const auto& r) { return r.second.order == Order::unmanaged; });
-}
-
-ClusterSight PacemakerCluster::sight_of(const Resource& resource) const {
+ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
   ClusterSight sight = empty_sight(resource);
-  if (members_.empty()) return sight;
+  if (status.nodes.empty()) return sight;
   sight.manager = "Pacemaker";
-  for (const auto& [name, is_member] : members_) {
-    const NodeId id = node_called(name, resource.nodes);
+  const CrmResource* own = status.resource(resource.name);
+  const std::vector<std::string> active_on = status.active_on(resource.name);
+  for (const CrmNode& node : status.nodes) {
+    if (own != nullptr && node.standby) sight.standby.insert(node.name);
+    if (own != nullptr && status.is_banned(own->id, node.name)) sight.banned.insert(node.name);
+    const NodeId id = node_called(node.name, resource.nodes);
     if (id == NodeId::none) continue;
-    sight.member[index(id)] = is_member;
-    sight.online[index(id)] = false;
+    sight.member[index(id)] = node.online == true && node.unclean != true;
+    sight.online[index(id)] = std::ranges::count(active_on, node.name) > 0;
   }
-  const auto own = resources_.find(resource.name);
-  if (own == resources_.end()) {
-    sight.order = Order::deleted;
-    return sight;
-  }
-  sight.order = own->second.order;
-  sight.action = own->second.action;
-  sight.is_blocked = own->second.is_blocked;
-  sight.is_held = own->second.is_held;
-  sight.banned = own->second.banned;
-  sight.standby = standby_;
-  for (const std::string& name : own->second.active_on) {
-    const NodeId id = node_called(name, resource.nodes);
-    if (id != NodeId::none) sight.online[index(id)] = true;
-  }
+  sight.order = own == nullptr ? Order::deleted : order_of(*own);
+  if (own == nullptr) return sight;
+  sight.action = action_of(*own);
+  sight.is_blocked = own->blocked;
   return sight;
 }
 
-void CrmMon::ask() {
+const CrmStatus& CrmMon::status() {
   std::call_once(asked_, [this] {
-    text_ = ask_crm_mon(bound_ms_, program_).xml;
-    cluster_ = PacemakerCluster(text_);
-    if (!cluster_.has_unmanaged_resources()) return;
+    status_ = ask_crm_mon(bound_ms_, program_).status.value_or(CrmStatus{});
+    if (std::ranges::count(status_.resources, Order::unmanaged, order_of) == 0) return;
     const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
-    for (const auto& [resource, hold] : read_marks(crm).holds) cluster_.note_hold(resource);
+    for (const auto& [resource, hold] : read_marks(crm).holds) held_.insert(resource);
   });
+  return status_;
 }
 
-const PacemakerCluster& CrmMon::cluster() {
-  ask();
-  return cluster_;
-}
-
-const std::string& CrmMon::text() {
-  ask();
-  return text_;
+ClusterSight CrmMon::sight_of(const Resource& resource) {
+  ClusterSight sight = agent::sight_of(status(), resource);
+  sight.is_held = held_.contains(resource.name);
+  return sight;
 }
 
 ClusterSight look_at_cluster(const Resource& resource, const std::string& commands,
                              std::uint32_t bound_ms, CrmMon& crm_mon) {
   if (cluster_commands_present(commands)) return ask_rgm(resource, commands, bound_ms);
-  return crm_mon.cluster().sight_of(resource);
+  return crm_mon.sight_of(resource);
 }
 
 }  // namespace xvm::agent

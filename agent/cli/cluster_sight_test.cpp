@@ -17,6 +17,10 @@ Resource resource_web() {
   return web;
 }
 
+ClusterSight sight_in(const std::string& xml) {
+  return sight_of(read_crm_status(xml).value_or(CrmStatus{}), resource_web());
+}
+
 // As Pacemaker 2.1.5 prints it, shortened.
 constexpr const char* printed = R"(<pacemaker-result api-version="2.25">
   <nodes>
@@ -30,7 +34,7 @@ constexpr const char* printed = R"(<pacemaker-result api-version="2.25">
 </pacemaker-result>)";
 
 TEST(WhatPacemakerSays, IsWhoIsUpAndWhereTheResourceIsOnline) {
-  const ClusterSight sight = PacemakerCluster(printed).sight_of(resource_web());
+  const ClusterSight sight = sight_in(printed);
   EXPECT_EQ(sight.manager, "Pacemaker");
   EXPECT_THAT(sight.member, ElementsAre(Optional(true), Optional(false), std::nullopt));
   EXPECT_THAT(sight.online, ElementsAre(Optional(true), Optional(false), std::nullopt));
@@ -38,9 +42,8 @@ TEST(WhatPacemakerSays, IsWhoIsUpAndWhereTheResourceIsOnline) {
 
 TEST(WhatPacemakerSays, IsAlsoWhatPeopleOrdered) {
   const auto order = [](const std::string& resource) {
-    return PacemakerCluster("<pacemaker-result><nodes><node name='n1'/></nodes><resources>" +
-                            resource + "</resources></pacemaker-result>")
-        .sight_of(resource_web())
+    return sight_in("<pacemaker-result><nodes><node name='n1'/></nodes><resources>" + resource +
+                    "</resources></pacemaker-result>")
         .order;
   };
   EXPECT_EQ(order("<resource id='web' managed='true'/>"), Order::serve);
@@ -53,7 +56,7 @@ TEST(WhatPacemakerSays, IsAlsoWhatPeopleOrdered) {
 
 TEST(WhatPacemakerSays, IsNothingWhenItIsNotUnderstood) {
   for (const char* text : {"", "<a", "crm_mon: Error", "<pacemaker-result/>"}) {
-    EXPECT_EQ(PacemakerCluster(text).sight_of(resource_web()).manager, "") << text;
+    EXPECT_EQ(sight_in(text).manager, "") << text;
   }
 }
 

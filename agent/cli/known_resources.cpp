@@ -13,7 +13,7 @@
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
@@ -73,21 +73,9 @@ class CibSnapshot {
     return names;
   }
 
-  // As a start would see them.
-  std::optional<pacemaker::ClusterPicture> picture_for(const std::string& resource) {
-    auto picture = pacemaker::read_picture(status_.text(), resource).picture;
-    if (!picture) return picture;
-    std::ostringstream constraints;
-    configuration().child("constraints").print(constraints, "", pugi::format_raw);
-    std::vector<std::string> owners = picture->groups;
-    owners.push_back(resource);
-    std::vector<std::string> names;
-    for (const pacemaker::ClusterNode& node : picture->nodes) names.push_back(node.name);
-    const auto barred = pacemaker::barred_nodes(constraints.str(), owners, names);
-    for (pacemaker::ClusterNode& node : picture->nodes) {
-      if (std::ranges::count(barred, node.name) > 0) node.can_run_guests = false;
-    }
-    return picture;
+  const CrmStatus& status() { return status_.status(); }
+  std::string constraints() const {
+    return pacemaker::to_raw_xml(configuration().child("constraints"));
   }
 
  private:
@@ -176,8 +164,8 @@ std::string take_from_cib(Options& o, CibSnapshot& cib, const ConfiguredGuest& g
   if (self.empty()) self = pacemaker::host_among(cib.nodes());
   if (self.empty()) return "cannot determine the name of this node; specify --node";
   const pacemaker::GuestNodes nodes = pacemaker::choose_nodes(
-      {self, config.nodelist, {}}, asks_for_nodes ? cib.picture_for(o.resource) : std::nullopt,
-      known.empty() ? cib.nodes() : known);
+      {self, config.nodelist, {}, o.resource, asks_for_nodes ? cib.constraints() : ""},
+      asks_for_nodes ? cib.status() : CrmStatus{}, known.empty() ? cib.nodes() : known);
   o.node = nodes.self;
   config.nodelist = nodes.names;
   config.rs = config.rg = o.resource;

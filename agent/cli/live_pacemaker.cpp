@@ -158,7 +158,7 @@ pacemaker::Places LivePacemaker::await_claims(const pacemaker::Places& guests) {
   pacemaker::Places left = guests;
   for (int idle = 0; idle < most_idle_looks && !is_told_to_end(); ++idle) {
     {
-      const ClusterPicture one_picture;
+      const RecordCache records;
       if (std::erase_if(left, is_over) > 0) idle = 0;
     }
     if (left.empty()) break;

@@ -19,7 +19,6 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/service/adoption_jobs.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -56,9 +55,9 @@ void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   if (config.nodelist.size() > max_nodes) config.nodelist.resize(max_nodes);
   const NodeId self = node_called(o.node, config.nodelist);
   if (cluster_commands_present(o.cluster_commands) || self == NodeId::none) return;
-  const auto ask = [name = o.resource] { return pacemaker::ask_cluster(name, 5'000); };
+  const auto ask = [] { return ask_crm_mon(5'000); };
   // A stop is the same without it; the others go on as outside of a cluster.
-  if (o.method != Method::stop && !ask().picture) return;
+  if (o.method != Method::stop && !ask().status) return;
   o.settings = config;
   o.budget_ms = budget_ms;
   o.cluster = std::make_shared<pacemaker::Pacemaker>(pacemaker::FactsSources{.ask = ask});
@@ -106,7 +105,7 @@ std::string obstacle(const Situation& s, const NodeSituation& own) {
     return fmt::format("cannot tell whether {} runs here: {}", s.domain, own.trouble);
   }
   for (const NodeSituation& n : s.nodes) {
-    if (&n == &own || !is_active(classify(n.seen))) continue;
+    if (&n == &own || !node::bars_adoption(classify(own.seen), classify(n.seen))) continue;
     return is_active(classify(own.seen))
                ? fmt::format("{} is active on {} too: destroy the wrong instance first", s.domain,
                              n.node)
@@ -116,7 +115,7 @@ std::string obstacle(const Situation& s, const NodeSituation& own) {
   if (seen == Seen::absent) {
     return fmt::format("{} is not defined on this node: start or define it first", s.domain);
   }
-  if (seen != Seen::executing && seen != Seen::defined) {
+  if (seen != Seen::defined && !node::may_adopt(seen, s.claim.claim.epoch != 0)) {
     return fmt::format("{} is {} here: resume or destroy it first", s.domain,
                        to_text(own.seen.activity));
   }

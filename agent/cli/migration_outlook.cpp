@@ -136,7 +136,7 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
     return known;
   };
   const SharedConnections one_for_each_node;
-  const ClusterPicture one_picture;
+  const RecordCache records;
   Questions questions;
   std::vector<std::tuple<LeavingGuest*, bool, std::future<MigrationOutlook>>> asked;
   for (LeavingGuest& guest : plan.guests) {

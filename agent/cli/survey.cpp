@@ -472,12 +472,12 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
   // The cluster's commands are processes: they end before this one gives up.
   const auto bound_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(patience_ms - 300, 200));
   const auto crm_mon = std::make_shared<CrmMon>(bound_ms, crm_mon_program);
-  const ClusterPicture one_picture;
+  const RecordCache records;
   std::vector<Asked> asked(resources.size());
   const bool is_pacemaker =
       !resources.empty() && !cluster_commands_present(resources.front().cluster_commands);
   auto joining = std::async(std::launch::async, [crm_mon, is_pacemaker] {
-    return JoinedNodes(is_pacemaker ? crm_mon->text() : std::string());
+    return JoinedNodes(is_pacemaker ? crm_mon->status() : CrmStatus{});
   });
   const auto joined = answer_by(joining, Clock::now() + std::chrono::milliseconds(patience_ms / 2));
   std::int64_t naming_ms = 2'000;  // for all of them: where ADMIN hangs, it does so for each

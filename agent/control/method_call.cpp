@@ -96,6 +96,7 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.post_copy = config.migration.post_copy;
   s.migrates_on_io_error = true;
   s.retries_io = config.on_io_error != OnIoError::leave;
+  s.is_initial = o.method == Method::probe && o.first_look;
   s.examines = o.method == Method::probe && !o.first_look;
   s.on_io_error = config.on_io_error;
   s.inspects_domain = o.method == Method::start;
@@ -303,7 +304,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   const CallTime time = call_time_for(o, budget, began);
   // What the cluster knows of the guest is read once, up to the machine's first reading: whatever
   // that leads to is a link, or an act with a reading of its own (R4).
-  std::optional<ClusterPicture> records(std::in_place);
+  std::optional<RecordCache> records(std::in_place);
   Prepared p = prepare_resource(o, time, finds_out(o.method));
   result.errors = p.errors;
   result.obstacle = p.errors.empty() ? Obstacle::none : Obstacle::settings;

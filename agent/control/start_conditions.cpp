@@ -416,7 +416,7 @@ std::string fault_of_owner(const Options& o, const Prepared& p, const CallTime& 
   const auto until = Clock::now() + std::chrono::milliseconds(time.bound_ms(10'000));
   while (starts && asked && asked->must_wait && Clock::now() < until) {
     std::this_thread::sleep_for(std::chrono::milliseconds(time.bound_ms(1'000)));
-    ClusterPicture::forget();
+    RecordCache::forget();
     asked = ask_for_guest(o, p, time).value_or(*asked);
   }
   if (!asked) {

@@ -58,7 +58,7 @@ class Succession {
       const FileStatus moved = set_exports_aside(admin.path(), r->key.uuid);
       return moved ? set_claims_aside(admin.path(), uuid) : moved;
     });
-    ClusterPicture::forget();
+    RecordCache::forget();
     if (!dropped || !*dropped) {
       return fmt::format("cannot remove the claim of the previous guest {}: {}", former.uuid,
                          dropped ? dropped->text : "no response");

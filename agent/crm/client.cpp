@@ -83,9 +83,24 @@ CrmMonAnswer CrmClient::ask_status() const {
   return ask_crm_mon(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon");
 }
 
-std::optional<CrmStatus> CrmClient::status() const {
-  std::optional<CrmStatus> read = read_crm_status(ask_status().xml);
-  return read && !read->nodes.empty() ? read : std::nullopt;
+std::optional<CrmStatus> CrmClient::status() const { return ask_status().status; }
+
+std::string CrmClient::circumstances() const {
+  const CommandRun read = cib().run(
+      {"--query", "--no-children", "--xpath",
+       "/cib | /cib/status/node_state | /cib/status/node_state/transient_attributes//nvpair | "
+       "/cib/status/node_state/lrm/*/lrm_resource/lrm_rsc_op[contains(@id, '_last_failure_')]"});
+  pugi::xml_document found;
+  if (!read.succeeded() || !found.load_string(read.output.c_str())) return {};
+  std::string all;
+  for (const pugi::xml_node element : found.document_element().children()) {
+    for (const char* name : {"admin_epoch", "epoch", "have-quorum", "dc-uuid", "id", "in_ccm",
+                             "crmd", "join", "value", "call-id"}) {
+      all += element.attribute(name).value();
+      all += '\n';
+    }
+  }
+  return all;
 }
 
 CommandRun CrmClient::ask_node_name() const { return run_crm_tool(*this, "crm_node", {"--name"}); }

@@ -45,7 +45,10 @@ struct CrmClient {
   Cibadmin cib() const;
   CrmMonAnswer ask_status() const;
   std::optional<CrmStatus> status() const;  // none: no cluster answers
-  CommandRun ask_node_name() const;         // as the cluster calls this node
+  // Differs after what makes Pacemaker plan anew: a change of the configuration, the members or a
+  // node attribute, or a failure. Empty: no answer.
+  std::string circumstances() const;
+  CommandRun ask_node_name() const;  // as the cluster calls this node
 
   // What the scheduler makes of that CIB. The cluster is not asked.
   Schedule schedule(const std::string& cib, ScheduleDetail detail = ScheduleDetail::actions) const;

@@ -100,18 +100,50 @@ bool CrmStatus::is_banned(std::string_view id, std::string_view from) const {
   });
 }
 
+bool CrmStatus::can_run(std::string_view id, const CrmNode& on) const {
+  return on.can_be_hypervisor && std::ranges::none_of(history, [&](const CrmHistory& h) {
+           return h.is_not_installed && h.resource == id && h.node == on.name;
+         });
+}
+
+std::vector<std::string> CrmStatus::node_names() const {
+  std::vector<std::string> names(nodes.size());
+  std::ranges::transform(nodes, names.begin(), &CrmNode::name);
+  return names;
+}
+
+std::vector<std::string> CrmStatus::active_on(std::string_view id) const {
+  std::vector<std::string> names;
+  for (const CrmResource& one : resources) {
+    if (one.id == id) names.insert(names.end(), one.nodes.begin(), one.nodes.end());
+  }
+  return names;
+}
+
+std::vector<std::string> CrmStatus::with_groups(const std::string& id) const {
+  const CrmResource* own = resource(id);
+  std::vector<std::string> ids = own == nullptr ? std::vector<std::string>() : own->groups;
+  ids.push_back(id);
+  return ids;
+}
+
 CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program) {
   constexpr int not_connected = 102;
   if (::access(program.c_str(), X_OK) != 0) {
     return {.no_cluster = true, .note = program + " is not installed"};
   }
-  CommandRun run =
+  const CommandRun run =
       run_command({.program = program,
                    .words = {"--one-shot", "--inactive", "--fence-history=0", "--output-as=xml"},
                    .timeout_ms = bound_ms,
                    .environment = own_environment(),
                    .kept_bytes = std::size_t{16} * 1024 * 1024});
-  if (run.succeeded()) return {.succeeded = true, .xml = std::move(run.output)};
+  if (run.succeeded()) {
+    std::optional<CrmStatus> status = read_crm_status(run.output);
+    if (!status) return {.note = "crm_mon did not print valid XML"};
+    if (status->nodes.empty()) return {.note = "crm_mon names no nodes"};
+    return {.status = std::move(status)};
+  }
   if (run.end == CommandEnd::exited && run.number == not_connected) {
     return {.no_cluster = true, .note = "Pacemaker does not run on this node"};
   }

@@ -2,7 +2,7 @@
 // libraries behind it change their names with each release. read_crm_status is pure; ask_crm_mon
 // blocks until its bound.
 //
-//   if (const auto status = read_crm_status(ask_crm_mon(5'000).xml)) use(status->nodes);
+//   if (const CrmMonAnswer answer = ask_crm_mon(5'000); answer.status) use(answer.status->nodes);
 #pragma once
 
 #include <cstdint>
@@ -15,15 +15,6 @@ namespace xvm::agent {
 
 inline constexpr const char* crm_mon_path = "/usr/sbin/crm_mon";
 inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
-
-struct CrmMonAnswer {
-  bool succeeded = false;
-  bool no_cluster = false;  // Pacemaker is not installed, or does not run on this node
-  std::string xml{};
-  std::string note{};  // one line: why it failed
-};
-
-CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program = crm_mon_path);
 
 struct CrmNode {
   std::string name{};
@@ -38,6 +29,9 @@ struct CrmNode {
   bool can_be_hypervisor = true;  // false: it only votes, or is inside a guest or a bundle
 
   bool is_member() const { return online == true && unclean != true && pending != true; }
+  bool is_online() const { return online == true && unclean == false && pending == false; }
+  // Fenced, or stopped in order. Any other node may run a guest.
+  bool is_proven_dead() const { return online == false && unclean == false && pending == false; }
   bool takes_resources() const { return !shutdown && !standby && !maintenance; }
 };
 
@@ -81,7 +75,22 @@ struct CrmStatus {
   bool is_member(std::string_view name) const;
   bool has_failed(std::string_view id, std::string_view on) const;
   bool is_banned(std::string_view id, std::string_view from) const;
+  // False also where the resource's probe has found no hypervisor, or not its agent.
+  bool can_run(std::string_view id, const CrmNode& on) const;
+  std::vector<std::string> node_names() const;
+  // Where it is active, or an action for it runs; of a clone, every instance.
+  std::vector<std::string> active_on(std::string_view id) const;
+  // The ids that a constraint on it may name: its own, and those of its groups.
+  std::vector<std::string> with_groups(const std::string& id) const;
 };
+
+struct CrmMonAnswer {
+  std::optional<CrmStatus> status{};  // with at least one node
+  bool no_cluster = false;            // Pacemaker is not installed, or does not run on this node
+  std::string note{};                 // one line: why there is no status
+};
+
+CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program = crm_mon_path);
 
 // Also reads crm_simulate's XML. None: it is not XML.
 std::optional<CrmStatus> read_crm_status(std::string_view xml);

@@ -49,7 +49,7 @@ FileStatus keep_notice(const definitions::Notice& notice, const VersionOwner& ow
   const std::string text =
       *records::print_record(NoticeRecord{notice.number.stamp, notice.number.amendment, notice.text,
                                           owner.names.name_of(notice.holder).value_or("")});
-  ClusterPicture::forget();
+  RecordCache::forget();
   for (int tries = 1;; ++tries) {
     const NumberedText newest = record.newest();
     if (!newest.status || notice.number <= notice_in(newest, owner).number) return newest.status;

@@ -161,7 +161,7 @@ Answer link_claim(const Tools& t, const Claim& next) {
 }  // namespace
 
 Job ProductionJobs::make(const ReadClaim&) {
-  if (std::exchange(has_read_, true)) ClusterPicture::forget();
+  if (std::exchange(has_read_, true)) RecordCache::forget();
   return {"read claim", [t = tools_] { return read_claim(t); }};
 }
 

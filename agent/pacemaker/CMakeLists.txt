@@ -3,12 +3,12 @@ find_package(pugixml REQUIRED)
 xvm_room(agent_pacemaker
   SOURCES
     agent_call.cpp
+    arrival.cpp
     barred_nodes.cpp
     cib_archive.cpp
     cib_edit.cpp
     cib_review.cpp
     cleanup_order.cpp
-    cluster_picture.cpp
     configured_guests.cpp
     corosync_review.cpp
     first_looks.cpp

@@ -2,7 +2,6 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/pacemaker/held_guest.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
 
 #include <strings.h>
 
@@ -71,7 +70,6 @@ std::string hold_after_migration(const Cibadmin& cibadmin, const std::string& re
     trouble = take_hold(cibadmin, resource);
   }
   if (!trouble.empty()) return "Pacemaker will shut the guest down: " + trouble;
-  pin_migrations(cibadmin);
   return "the guest keeps running; it is unmanaged until the service ha-xvm has cleared the "
          "failure";
 }

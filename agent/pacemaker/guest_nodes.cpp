@@ -3,7 +3,6 @@
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"
@@ -59,27 +58,8 @@ bool holds(const Names& names, const std::string& name) {
   return !name_in_cluster(name, names).empty();
 }
 
-Names with_groups(const ClusterPicture& picture, const std::string& resource) {
-  Names resources = picture.groups;
-  resources.push_back(resource);
-  return resources;
-}
-
-// Not where an administrator keeps Pacemaker from looking. Only a start waits for every node.
-void leave_out_barred(ClusterPicture& picture, const std::string& resource,
-                      std::string_view constraints) {
-  Names all;
-  for (const ClusterNode& node : picture.nodes) all.push_back(node.name);
-  const Names barred = barred_nodes(constraints, with_groups(picture, resource), all);
-  for (ClusterNode& node : picture.nodes) {
-    if (std::find(barred.begin(), barred.end(), node.name) == barred.end()) continue;
-    node.can_run_guests = false;
-  }
-}
-
 // Who is proven dead has the last places: he is asked nothing before he joins.
-Names by_importance(const NodeWishes& wishes, const std::optional<ClusterPicture>& picture,
-                    const Names& all) {
+Names by_importance(const NodeWishes& wishes, const CrmStatus& status, const Names& all) {
   Names order;
   const auto add = [&](const std::string& name) {
     const std::string listed = name_in_cluster(name, all);
@@ -88,11 +68,9 @@ Names by_importance(const NodeWishes& wishes, const std::optional<ClusterPicture
   };
   add(wishes.self);
   for (const std::string& name : wishes.needed) add(name);
-  if (picture) {
-    for (const std::string& name : picture->active_on) add(name);
-    for (const ClusterNode& node : picture->nodes) {
-      if (!node.proven_dead) add(node.name);
-    }
+  for (const std::string& name : status.active_on(wishes.resource)) add(name);
+  for (const CrmNode& node : status.nodes) {
+    if (!node.is_proven_dead()) add(node.name);
   }
   for (const std::string& name : all) add(name);
   return order;
@@ -100,14 +78,21 @@ Names by_importance(const NodeWishes& wishes, const std::optional<ClusterPicture
 
 }  // namespace
 
-GuestNodes choose_nodes(const NodeWishes& wishes, const std::optional<ClusterPicture>& picture,
-                        const Names& known) {
-  Names all = wishes.configured;
-  if (all.empty() && picture) {
-    for (const ClusterNode& node : picture->nodes) {
-      if (node.can_run_guests) all.push_back(node.name);
+Names nodes_for(const CrmStatus& status, const std::string& resource,
+                std::string_view constraints) {
+  const Names barred = barred_nodes(constraints, status.with_groups(resource), status.node_names());
+  Names names;
+  for (const CrmNode& node : status.nodes) {
+    if (status.can_run(resource, node) && std::ranges::count(barred, node.name) == 0) {
+      names.push_back(node.name);
     }
   }
+  return names;
+}
+
+GuestNodes choose_nodes(const NodeWishes& wishes, const CrmStatus& status, const Names& known) {
+  Names all = wishes.configured;
+  if (all.empty()) all = nodes_for(status, wishes.resource, wishes.constraints);
   if (all.empty()) all = known;
   // Pacemaker looks for the guest on every node, also where it never runs.
   if (!holds(all, wishes.self)) all.push_back(wishes.self);
@@ -115,11 +100,10 @@ GuestNodes choose_nodes(const NodeWishes& wishes, const std::optional<ClusterPic
   chosen.self = name_in_cluster(wishes.self, all);
   chosen.names = all;
   if (all.size() <= max_nodes) return chosen;
-  Names order = by_importance(wishes, picture, all);
+  Names order = by_importance(wishes, status, all);
   for (auto name = order.begin() + max_nodes; name != order.end(); ++name) {
-    const auto is_dead = [&](const ClusterNode& n) { return n.proven_dead && n.name == *name; };
-    const bool dead = picture && std::any_of(picture->nodes.begin(), picture->nodes.end(), is_dead);
-    if (!dead) chosen.without_place.push_back(*name);
+    const CrmNode* node = status.node(*name);
+    if (node == nullptr || !node->is_proven_dead()) chosen.without_place.push_back(*name);
   }
   order.resize(max_nodes);
   chosen.names = std::move(order);
@@ -133,7 +117,7 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   // that was never started by this agent, and an administrator who adopts it needs to know the
   // nodes.
   const bool knows_nobody = s.config.nodelist.empty() && known.empty();
-  std::optional<PictureAnswer> answer;
+  std::optional<CrmMonAnswer> answer;
   std::future<std::string> constraints;
   const bool is_very_first_look = method == Method::probe && call.is_first_look() && knows_nobody;
   if ((method == Method::start || is_very_first_look) && s.config.nodelist.empty()) {
@@ -143,32 +127,30 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   if (method != Method::probe || is_very_first_look) {
     // Without an answer such a start fails, and Pacemaker bans the node.
     const std::int64_t patience_ms = method == Method::start && knows_nobody ? 30'000 : 8'000;
-    answer = ask_cluster(call.resource, static_cast<std::uint32_t>(time.bound_ms(patience_ms)));
+    answer = ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(patience_ms)));
   }
-  std::vector<std::string> excluded;
-  if (constraints.valid() && answer && answer->picture) {
-    const std::string told = constraints.get();
-    leave_out_barred(*answer->picture, call.resource, told);
-    // Only before its own start has Pacemaker surely probed every node.
-    if (call.by_cluster && method == Method::start)
-      excluded = excluded_nodes(told, with_groups(*answer->picture, call.resource));
-  }
-  const std::optional<ClusterPicture> picture = answer ? answer->picture : std::nullopt;
+  const CrmStatus status = answer ? answer->status.value_or(CrmStatus{}) : CrmStatus{};
+  const std::string told = constraints.valid() && !status.nodes.empty() ? constraints.get() : "";
   std::string self = own_name(call, static_cast<std::uint32_t>(time.bound_ms(4'000)));
   if (self.empty()) self = host_among(s.config.nodelist.empty() ? known : s.config.nodelist);
   const bool is_told = !self.empty();
   if (!is_told) self = host_name();
   GuestNodes found = choose_nodes(
-      {self, s.config.nodelist, {call.migrate_source, call.migrate_target}}, picture, known);
+      {self, s.config.nodelist, {call.migrate_source, call.migrate_target}, call.resource, told},
+      status, known);
   if (!is_told) {
     // Its place is the last one.
     std::erase(found.names, found.self);
     found.names.push_back(found.self);
     found.self.clear();
   }
-  if (knows_nobody && !picture && answer && call.by_cluster) found.trouble = answer->note;
-  found.picture = std::move(answer);
-  found.excluded = std::move(excluded);
+  if (knows_nobody && status.nodes.empty() && answer && call.by_cluster)
+    found.trouble = answer->note;
+  found.answer = std::move(answer);
+  // Only before its own start has Pacemaker surely probed every node.
+  if (call.by_cluster && method == Method::start) {
+    found.excluded = excluded_nodes(told, status.with_groups(call.resource));
+  }
   return found;
 }
 

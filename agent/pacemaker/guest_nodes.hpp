@@ -9,8 +9,8 @@
 #pragma once
 
 #include "agent/control/method_budget.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/pacemaker/agent_call.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
 #include <optional>
@@ -65,19 +65,27 @@ struct GuestNodes {
   std::string self;                        // as the cluster calls this node; empty: nobody tells
   std::vector<std::string> names;          // 1..max_nodes
   std::vector<std::string> without_place;  // may run guests as well, but the list is full
-  std::optional<PictureAnswer> picture;    // what the cluster said just now
+  std::optional<CrmMonAnswer> answer;      // what the cluster said just now
   std::string trouble;                     // why nobody knows more nodes than this one
   std::vector<std::string> excluded{};     // see excluded_nodes()
+
+  const CrmStatus* status() const { return answer && answer->status ? &*answer->status : nullptr; }
 };
 
 struct NodeWishes {
   std::string self;
   std::vector<std::string> configured;  // parameter nodelist; empty: whoever can run guests
   std::vector<std::string> needed;      // the ends of a migration
+  std::string resource{};
+  std::string constraints{};  // as XML; they may keep Pacemaker from probing a node
 };
 
-// `picture` may be missing, then `known` are the nodes that were told last.
-GuestNodes choose_nodes(const NodeWishes& wishes, const std::optional<ClusterPicture>& picture,
+// Those that can run the resource, and where Pacemaker probes it.
+std::vector<std::string> nodes_for(const CrmStatus& status, const std::string& resource,
+                                   std::string_view constraints);
+
+// A status without nodes is none, and then `known` are the nodes that were told last.
+GuestNodes choose_nodes(const NodeWishes& wishes, const CrmStatus& status,
                         const std::vector<std::string>& known);
 
 GuestNodes find_nodes(const AgentCall& call, const Settings& settings, Method method,

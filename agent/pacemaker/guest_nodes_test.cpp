@@ -39,12 +39,12 @@ std::string node(const std::string& name, const std::string& more = "type='membe
 }
 
 // As crm_mon prints it; what the agent does not read is left out.
-ClusterPicture picture_of(const std::string& nodes, const std::string& history = "") {
+CrmStatus status_of(const std::string& nodes, const std::string& history = "") {
   const std::string xml = fmt::format(
       "<pacemaker-result><nodes>{}</nodes><resources/><node_history>{}</node_history>"
       "</pacemaker-result>",
       nodes, history);
-  return read_picture(xml, "vm1").picture.value_or(ClusterPicture{});
+  return read_crm_status(xml).value_or(CrmStatus{});
 }
 
 std::string probed(const std::string& node, int rc) {
@@ -54,8 +54,8 @@ std::string probed(const std::string& node, int rc) {
       node, rc);
 }
 
-std::vector<std::string> names_in(const ClusterPicture& picture, const std::string& self = "n1") {
-  return choose_nodes({self, {}, {}}, picture, {}).names;
+std::vector<std::string> names_in(const CrmStatus& status, const std::string& self = "n1") {
+  return choose_nodes({self, {}, {}, "vm1"}, status, {}).names;
 }
 
 TEST(GuestNodes, AreNoSystemsInsideGuestsAndBundles) {
@@ -64,19 +64,19 @@ TEST(GuestNodes, AreNoSystemsInsideGuestsAndBundles) {
     nodes += node(fmt::format("vm{}-os", i), fmt::format("type='remote' id_as_resource='vm{}'", i));
   }
   nodes += node("web-0", "type='remote' id_as_resource='web-podman-0'");
-  EXPECT_THAT(names_in(picture_of(nodes)), ElementsAre("n1", "n2", "far"));
+  EXPECT_THAT(names_in(status_of(nodes)), ElementsAre("n1", "n2", "far"));
 }
 
 TEST(GuestNodes, AreNotThoseThatOnlyVote) {
   const std::string nodes = node("n1") + node("n2") + node("quorum") + node("ping", "type='ping'");
   const std::string history = probed("n1", 7) + probed("n2", 0) + probed("quorum", 5);
-  EXPECT_THAT(names_in(picture_of(nodes, history)), ElementsAre("n1", "n2"));
+  EXPECT_THAT(names_in(status_of(nodes, history)), ElementsAre("n1", "n2"));
 }
 
 TEST(GuestNodes, HoldTheNodeThatAsksWhereverItIs) {
   const std::string nodes = node("n1") + node("n2") + node("quorum");
   const GuestNodes found =
-      choose_nodes({"quorum", {}, {}}, picture_of(nodes, probed("quorum", 5)), {});
+      choose_nodes({"quorum", {}, {}, "vm1"}, status_of(nodes, probed("quorum", 5)), {});
   EXPECT_THAT(found.names, ElementsAre("n1", "n2", "quorum"));
   EXPECT_EQ(found.self, "quorum");
 }
@@ -84,29 +84,28 @@ TEST(GuestNodes, HoldTheNodeThatAsksWhereverItIs) {
 TEST(GuestNodes, OfALargeClusterAreThoseThatMatter) {
   std::string nodes;
   for (int i = 1; i <= 32; ++i) nodes += node(fmt::format("n{}", i), "type='member'", i > 12);
-  const ClusterPicture picture = picture_of(nodes);
-  const GuestNodes found = choose_nodes({"n30", {}, {"n30", "n31"}}, picture, {});
+  const CrmStatus status = status_of(nodes);
+  const GuestNodes found = choose_nodes({"n30", {}, {"n30", "n31"}}, status, {});
   EXPECT_THAT(found.names, SizeIs(max_nodes));
   EXPECT_THAT(found.names, Contains("n30"));
   EXPECT_THAT(found.names, Contains("n31"));
   EXPECT_THAT(found.names, Not(Contains("n1"))) << "it is proven dead";
   EXPECT_THAT(found.without_place, SizeIs(20 - max_nodes));
-  EXPECT_THAT(names_in(picture_of(nodes.substr(0, nodes.find("<node name='n17'")))),
+  EXPECT_THAT(names_in(status_of(nodes.substr(0, nodes.find("<node name='n17'")))),
               SizeIs(max_nodes));
 }
 
 TEST(GuestNodes, AreTheConfiguredOnesWhereThereAreSuch) {
-  const ClusterPicture picture = picture_of(node("n1") + node("n2") + node("n3"));
-  EXPECT_THAT(choose_nodes({"N2", {"n1", "n2.example.org"}, {}}, picture, {}).self,
+  const CrmStatus status = status_of(node("n1") + node("n2") + node("n3"));
+  EXPECT_THAT(choose_nodes({"N2", {"n1", "n2.example.org"}, {}}, status, {}).self,
               "n2.example.org");
-  EXPECT_THAT(choose_nodes({"n3", {"n1", "n2"}, {}}, picture, {}).names,
+  EXPECT_THAT(choose_nodes({"n3", {"n1", "n2"}, {}}, status, {}).names,
               ElementsAre("n1", "n2", "n3"));
 }
 
 TEST(GuestNodes, AreThoseThatWereToldLastWhereNobodyAnswers) {
-  EXPECT_THAT(choose_nodes({"n1", {}, {}}, std::nullopt, {"n1", "n2"}).names,
-              ElementsAre("n1", "n2"));
-  EXPECT_THAT(choose_nodes({"n1", {}, {}}, std::nullopt, {}).names, ElementsAre("n1"));
+  EXPECT_THAT(choose_nodes({"n1", {}, {}}, {}, {"n1", "n2"}).names, ElementsAre("n1", "n2"));
+  EXPECT_THAT(choose_nodes({"n1", {}, {}}, {}, {}).names, ElementsAre("n1"));
 }
 
 }  // namespace

@@ -11,8 +11,8 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/agent_call.hpp"
+#include "agent/pacemaker/arrival.hpp"
 #include "agent/pacemaker/cib_review.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
@@ -33,6 +33,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
+#include <future>
 
 namespace xvm::agent::pacemaker {
 namespace {
@@ -90,11 +91,11 @@ bool is_in_service(const Settings& s, const std::string& resource, const CallTim
 // The first question is answered by what was asked for the names, a moment ago.
 FactsSources sources_for(const AgentCall& call, const GuestNodes& nodes, const Settings& s,
                          const CallTime& time) {
-  const auto first = std::make_shared<std::atomic<bool>>(nodes.picture.has_value());
+  const auto first = std::make_shared<std::atomic<bool>>(true);
   FactsSources sources;
-  sources.ask = [=, picture = nodes.picture, resource = call.resource] {
-    if (first->exchange(false)) return *picture;
-    return ask_cluster(resource, static_cast<std::uint32_t>(time.bound_ms(8'000)));
+  sources.ask = [=, answer = nodes.answer] {
+    if (answer && first->exchange(false)) return *answer;
+    return ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(8'000)));
   };
   const auto names = records::NodeNames::of(nodes.names);
   if (names) {
@@ -106,8 +107,8 @@ FactsSources sources_for(const AgentCall& call, const GuestNodes& nodes, const S
 
 // Before a resource is made its parameters are judged as those of one called test (crm_resource
 // --validate --class, as pcs calls it).
-bool has_no_name(const std::string& resource, const std::vector<std::string>& all) {
-  return resource == "test" && std::find(all.begin(), all.end(), resource) == all.end();
+bool has_no_name(const std::string& resource, const CrmStatus* status) {
+  return resource == "test" && (status == nullptr || status->resource(resource) == nullptr);
 }
 
 Options options_for(const AgentCall& call, const Settings& s, Method method,
@@ -134,13 +135,12 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
   PacemakerTold told{.other_nodes = nodes.without_place, .excluded = nodes.excluded};
-  if (nodes.picture && nodes.picture->picture) {
-    told.resources = nodes.picture->picture->resources;
-    told.deleted = nodes.picture->picture->deleted;
-    told.other_guests = ask_other_agents(nodes.picture->picture->of_other_agents,
+  if (const CrmStatus* status = nodes.status()) {
+    told.status = *status;
+    told.other_guests = ask_other_agents(of_other_agents(*status),
                                          static_cast<std::uint32_t>(time.bound_ms(4'000)));
   }
-  o.has_no_name = method == Method::validate && has_no_name(call.resource, told.resources);
+  o.has_no_name = method == Method::validate && has_no_name(call.resource, nodes.status());
   o.cluster = std::make_shared<Pacemaker>(sources_for(call, nodes, s, time), std::move(told));
   return o;
 }
@@ -296,8 +296,8 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier,
   if (method == Method::start) result = await_plugin(options, std::move(result), time, carry);
   // A guest that a first look finds may be that of another agent; only then is the cluster asked.
   const bool is_found = result.errors.empty() && result.finish.result == Result::success;
-  if (method == Method::probe && call.is_first_look() && is_found && !nodes.picture) {
-    nodes.picture = ask_cluster(call.resource, static_cast<std::uint32_t>(time.bound_ms(4'000)));
+  if (method == Method::probe && call.is_first_look() && is_found && !nodes.answer) {
+    nodes.answer = ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(4'000)));
     const Options again = options_for(call, taken.settings, method, nodes, time);
     if (!again.cluster->other_guests().empty()) result = carry(again);
   }
@@ -305,7 +305,7 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier,
     keep_records(taken.settings.config.admin, call.resource, is_found, time);
   }
   if (method == Method::validate && !options.has_no_name) warn_of_policy(call, time);
-  if (nodes.picture && nodes.picture->picture && taken.settings.config.nodelist.empty()) {
+  if (nodes.status() != nullptr && taken.settings.config.nodelist.empty()) {
     remember_nodes(LocalFolder(taken.settings.state_folder, call.resource), nodes.names);
   }
   Ending end = ending_of(result, method, options);
@@ -336,6 +336,19 @@ void hold_if_migration_failed(const AgentCall& call, Method method, const Ending
                                                  .blocks_on_failure = call.on_fail == "block"},
                                                 std::min<std::int64_t>(30'000, time.left_ms() / 2));
   if (!news.empty()) warn(news);
+}
+
+Ending run_migrate_to(const AgentCall& call, const Carrier& carrier, const CallTime& time) {
+  const auto crm = [&time] { return CrmClient{}.within(time.bound_ms(8'000)); };
+  auto before = std::async(std::launch::async, &CrmClient::circumstances, crm());
+  Ending end = run_method(call, Method::hand_over, carrier, time);
+  if (end.code != success || crm().circumstances() == before.get()) return end;
+  const Config config = take_parameters(call.values).settings.config;
+  const std::string news =
+      secure_arrival(crm(), call.resource, call.migrate_target,
+                     node::stays_on_failure(config.failover, config.on_migrate_fail));
+  if (!news.empty()) warn(news);
+  return end;
 }
 
 // The next action reads the parameters anew; there is nothing to tell the guest. A wrong value must
@@ -377,7 +390,9 @@ int run_guest(int argc, char** argv, const std::vector<std::string>& environment
   const auto method = method_of(action);
   if (!method) return usage(stderr, err_unimplemented);
   const CallTime time(budget_ms(call));
-  const Ending end = run_method(call, *method, carrier, time);
+  const Ending end = *method == Method::hand_over && call.by_cluster
+                         ? run_migrate_to(call, carrier, time)
+                         : run_method(call, *method, carrier, time);
   hold_if_migration_failed(call, *method, end, time);
   const bool expected = end.code == success || (end.code == not_running && call.is_first_look());
   if (!expected && !end.reason.empty()) {

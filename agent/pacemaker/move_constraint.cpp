@@ -1,7 +1,6 @@
 #include "agent/pacemaker/move_constraint.hpp"
 
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 
 #include <fmt/format.h>
 
@@ -92,29 +91,6 @@ std::string add_pin(const Cibadmin& cibadmin, const std::string& resource,
 void add_pin_in_place(pugi::xml_node cib, const std::string& resource, const std::string& node) {
   if (move_constraint_of(cib, resource)) return;
   append_constraint(cib.child("configuration").child("constraints"), resource, node, pin_score);
-}
-
-std::map<std::string, std::string> unpinned_migrations(pugi::xml_node cib) {
-  std::map<std::string, std::string> targets;
-  const char* path =
-      "status/node_state/lrm/*/lrm_resource[@provider='ha-xvm']/"
-      "lrm_rsc_op[@operation='migrate_to' and @op-status='-1' and @migrate_target]";
-  for (const pugi::xpath_node& found : cib.select_nodes(path)) {
-    const std::string resource = found.parent().attribute("id").value();
-    const pugi::xml_node primitive = pacemaker::find_primitive(cib, resource);
-    const bool is_managed = primitive && pacemaker::hold_of(primitive) == node::Hold::none;
-    if (!is_managed || move_constraint_of(cib, resource)) continue;
-    targets[resource] = found.node().attribute("migrate_target").value();
-  }
-  return targets;
-}
-
-void pin_migrations(const Cibadmin& cibadmin) {
-  pugi::xml_document cib;
-  (void)cib.load_string(cibadmin.query().output.c_str());
-  for (const auto& [resource, target] : unpinned_migrations(cib.child("cib"))) {
-    (void)add_pin(cibadmin, resource, target);
-  }
 }
 
 std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location) {

@@ -11,7 +11,6 @@
 
 #include <pugixml.hpp>
 
-#include <map>
 #include <string>
 
 namespace xvm::agent {
@@ -27,11 +26,6 @@ std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
 // A pin replaces no constraint.
 std::string add_pin(const Cibadmin& cibadmin, const std::string& resource, const std::string& node);
 void add_pin_in_place(pugi::xml_node cib, const std::string& resource, const std::string& node);
-
-// The targets of the managed guests whose migrate_to runs, and that have no constraint.
-std::map<std::string, std::string> unpinned_migrations(pugi::xml_node cib);
-// Whatever fails here leaves things as they were.
-void pin_migrations(const Cibadmin& cibadmin);
 
 // Without effect if the configuration has changed since `location` was read.
 std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location);

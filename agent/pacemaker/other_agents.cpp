@@ -39,6 +39,14 @@ bool runs_guests(std::string_view resource_agent) {
                      [&](const Agent& a) { return resource_agent.ends_with(a.name); });
 }
 
+std::vector<std::string> of_other_agents(const CrmStatus& status) {
+  std::vector<std::string> ids;
+  for (const CrmResource& r : status.resources) {
+    if (runs_guests(r.agent) && r.managed && !r.disabled) ids.push_back(r.id);
+  }
+  return ids;
+}
+
 std::vector<OtherGuest> definitions_in(std::string_view cib_resources,
                                        const std::vector<std::string>& resources) {
   pugi::xml_document document;

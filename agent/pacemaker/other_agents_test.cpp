@@ -1,7 +1,5 @@
 #include "agent/pacemaker/other_agents.hpp"
 
-#include "agent/pacemaker/cluster_picture.hpp"
-
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,7 +18,7 @@ std::vector<std::string> served(const std::string& resource) {
       "<pacemaker-result><nodes><node name='n1'/></nodes><resources>{}</resources>"
       "</pacemaker-result>",
       resource);
-  return read_picture(xml, "vm1").picture.value_or(ClusterPicture{}).of_other_agents;
+  return of_other_agents(read_crm_status(xml).value_or(CrmStatus{}));
 }
 
 TEST(OtherAgents, AreKnownUnderAnyProvider) {

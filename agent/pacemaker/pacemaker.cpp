@@ -4,16 +4,21 @@
 #include "agent/control/node_names.hpp"
 #include "agent/crm/client.hpp"
 #include "agent/pacemaker/cib_archive.hpp"
+#include "model/node/membership.hpp"
 
 #include <algorithm>
 
 namespace xvm::agent::pacemaker {
 
 bool Pacemaker::is_no_resource(const std::string& name) const {
-  std::vector<std::string> all = told_.resources;
-  if (all.empty() && sources_.ask)
-    all = sources_.ask().picture.value_or(ClusterPicture{}).resources;
-  return !all.empty() && std::ranges::count(all, name) == 0;
+  std::optional<CrmStatus> status = told_.status;
+  if (!status && sources_.ask) status = sources_.ask().status;
+  return status && !status->resources.empty() && status->resource(name) == nullptr;
+}
+
+bool Pacemaker::is_deleted(const std::string& name) const {
+  const CrmResource* resource = told_.status ? told_.status->resource(name) : nullptr;
+  return resource != nullptr && resource->deleted;
 }
 
 bool Pacemaker::was_deleted_since(const std::string& name, std::int64_t unix_s,
@@ -25,31 +30,35 @@ std::string Pacemaker::domain_of(const std::string& resource, const Options&) co
   return CrmClient{}.within(4'000).get(resource, AttributeKind::parameter, "domain").value_or("");
 }
 
-Facts facts_of(const ClusterPicture& picture, const FactsSubject& subject) {
+Facts facts_of(const CrmStatus& status, const FactsSubject& subject) {
   Facts facts;
   facts.readable = true;
   facts.members = NodeSet::of(subject.self);
   NodeSet known = facts.members | subject.retired;
-  for (const ClusterNode& node : picture.nodes) {
+  const std::vector<std::string> active_on = status.active_on(subject.resource);
+  for (const CrmNode& node : status.nodes) {
     const NodeId id = node_called(node.name, subject.nodes);
     if (id == NodeId::none) continue;
     known = known.with(id);
-    const bool is_proven_off = subject.unasked.contains(id) && node.is_settled &&
-                               std::ranges::count(picture.active_on, node.name) == 0;
-    if (!node.proven_dead && node.can_run_guests && !is_proven_off)
-      facts.members = facts.members.with(id);
+    const node::PeerStatus peer{.is_proven_dead = node.is_proven_dead(),
+                                .can_run_guest = status.can_run(subject.resource, node),
+                                .is_online = node.is_online(),
+                                .has_guest = std::ranges::count(active_on, node.name) > 0,
+                                .is_unasked = subject.unasked.contains(id)};
+    if (counts_as_member(peer)) facts.members = facts.members.with(id);
   }
   const NodeSet all = NodeSet::first(static_cast<unsigned>(subject.nodes.size()));
   if (!all.without(known).empty()) {
     facts.readable = false;
     facts.members = all;
   }
-  for (const std::string& name : picture.active_on) {
+  for (const std::string& name : active_on) {
     const NodeId id = node_called(name, subject.nodes);
     if (id != NodeId::none && id != subject.self) facts.online = facts.online.with(id);
   }
   // Where it runs Pacemaker does not tell in so many words; that it runs is what counts (R14).
-  if (picture.action_runs) facts.methods = facts.members;
+  const CrmResource* guest = status.resource(subject.resource);
+  if (guest != nullptr && guest->is_pending()) facts.methods = facts.members;
   return facts;
 }
 
@@ -65,14 +74,14 @@ std::shared_ptr<ClusterFacts> Pacemaker::facts(const Prepared& prepared, const S
 }
 
 Facts PacemakerFacts::read() {
-  const PictureAnswer answer = sources_.ask();
+  const CrmMonAnswer answer = sources_.ask();
   Facts facts;
   facts.members = NodeSet::first(static_cast<unsigned>(subject_.nodes.size()));
-  if (answer.picture) facts = facts_of(*answer.picture, subject_);
+  if (answer.status) facts = facts_of(*answer.status, subject_);
   // Who is alone needs nobody's word about others.
   if (answer.no_cluster && subject_.nodes.size() == 1) facts.readable = true;
   if (!facts.readable && sources_.note) {
-    sources_.note("cluster facts: " + (answer.picture
+    sources_.note("cluster facts: " + (answer.status
                                            ? "nodelist names a node that the cluster does not have"
                                            : answer.note));
   }

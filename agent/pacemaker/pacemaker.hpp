@@ -3,8 +3,8 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/options.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/driver/job.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 
 #include <fmt/format.h>
 
@@ -35,7 +35,7 @@ struct FactsSubject {
 };
 
 struct FactsSources {
-  std::function<PictureAnswer()> ask;
+  std::function<CrmMonAnswer()> ask;
   std::function<bool()> last_plugin_ok = {};
   std::function<void(const std::string&)> note = {};
 };
@@ -53,16 +53,15 @@ class PacemakerFacts final : public ClusterFacts {
   FactsSources sources_;
 };
 
-// The facts that a picture holds. Unreadable when a node of the list is none of the cluster.
-Facts facts_of(const ClusterPicture& picture, const FactsSubject& subject);
+// Unreadable when a node of the list is none of the cluster.
+Facts facts_of(const CrmStatus& status, const FactsSubject& subject);
 
 // What it said before the method began.
 struct PacemakerTold {
   std::vector<std::string> other_nodes{};  // may run the guest as well; the list had no place
-  std::vector<std::string> resources{};    // all of the cluster; empty: not told
+  std::optional<CrmStatus> status{};
   std::vector<OtherGuest> other_guests{};  // none for a repeated monitor
-  std::vector<std::string> deleted{};
-  std::vector<std::string> excluded{};  // see excluded_nodes(); only for a start
+  std::vector<std::string> excluded{};     // see excluded_nodes(); only for a start
 };
 
 class Pacemaker final : public Cluster {
@@ -77,9 +76,7 @@ class Pacemaker final : public Cluster {
   }
   std::vector<std::string> other_nodes() const override { return told_.other_nodes; }
   bool is_no_resource(const std::string& name) const override;
-  bool is_deleted(const std::string& name) const override {
-    return std::ranges::count(told_.deleted, name) > 0;
-  }
+  bool is_deleted(const std::string& name) const override;
   bool was_deleted_since(const std::string& name, std::int64_t unix_s,
                          bool was_member) const override;
   std::string domain_of(const std::string& resource, const Options&) const override;

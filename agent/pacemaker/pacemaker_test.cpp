@@ -9,7 +9,7 @@
 
 namespace xvm::agent::pacemaker {
 
-// The picture is Pacemaker's own: its crm_mon reads a cluster's recorded state from a file.
+// The status is Pacemaker's own: its crm_mon reads a cluster's recorded state from a file.
 
 namespace {
 
@@ -18,51 +18,48 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 
 // n1 runs vm1, n2 starts vm2, n3 is lost and not fenced yet, n4 left in order.
-PictureAnswer recorded(const std::string& resource) {
+CrmStatus recorded() {
   ::setenv("CIB_file", XVM_SOURCE_DIR "/agent/pacemaker/recorded/four_nodes.xml", 1);
-  PictureAnswer answer = ask_cluster(resource, 20'000);
+  const CrmMonAnswer answer = ask_crm_mon(20'000);
   ::unsetenv("CIB_file");
-  return answer;
+  EXPECT_EQ(answer.note, "");
+  return answer.status.value_or(CrmStatus{});
 }
 
 const FactsSubject subject{"vm1", {"n1", "n2", "n3", "n4"}, NodeId{1}};
 
-TEST(ClusterPicture, TakesNobodyForDeadWhoIsNotFenced) {
-  const PictureAnswer answer = recorded("vm1");
-  ASSERT_TRUE(answer.picture) << answer.note;
-  EXPECT_THAT(
-      answer.picture->nodes,
-      ElementsAre(ClusterNode{"n1", false, true, true}, ClusterNode{"n2", false, true, true},
-                  ClusterNode{"n3", false}, ClusterNode{"n4", true}));
-  EXPECT_THAT(answer.picture->active_on, ElementsAre("n1"));
+TEST(ClusterStatus, TakesNobodyForDeadWhoIsNotFenced) {
+  const CrmStatus status = recorded();
+  const auto dead = testing::Property(&CrmNode::is_proven_dead, true);
+  const auto online = testing::Property(&CrmNode::is_online, true);
+  EXPECT_THAT(status.nodes, ElementsAre(online, online, Not(AnyOf(online, dead)), dead));
+  EXPECT_THAT(status.active_on("vm1"), ElementsAre("n1"));
 }
 
-TEST(ClusterPicture, ProvesTheGuestOffOnUnaskedNodesOnlyWhereItIsSure) {
+TEST(ClusterStatus, ProvesTheGuestOffOnUnaskedNodesOnlyWhereItIsSure) {
   const auto members = [](NodeId self) {
     const FactsSubject unconnected{"vm1", subject.nodes, self, {}, NodeSet::first(4)};
-    return facts_of(recorded("vm1").picture.value_or(ClusterPicture{}), unconnected).members;
+    return facts_of(recorded(), unconnected).members;
   };
   EXPECT_EQ(members(NodeId{0}), NodeSet{0b0101});  // not n2, which was probed
   EXPECT_EQ(members(NodeId{1}), NodeSet{0b0111});  // n1 runs it
 }
 
-TEST(ClusterPicture, HoldsAStartThatRuns) {
-  const PictureAnswer answer = recorded("vm2");
-  ASSERT_TRUE(answer.picture) << answer.note;
-  EXPECT_THAT(answer.picture->active_on, ElementsAre("n2"));
+TEST(ClusterStatus, HoldsAStartThatRuns) {
+  EXPECT_THAT(recorded().active_on("vm2"), ElementsAre("n2"));
 }
 
-TEST(ClusterPicture, IsNoneWithoutACluster) {
+TEST(ClusterStatus, IsNoneWithoutACluster) {
   ::setenv("CIB_file", "/no/such/file", 1);
-  const PictureAnswer answer = ask_cluster("vm1", 20'000);
+  const CrmMonAnswer answer = ask_crm_mon(20'000);
   ::unsetenv("CIB_file");
-  EXPECT_FALSE(answer.picture);
+  EXPECT_FALSE(answer.status);
   EXPECT_THAT(answer.note, testing::Not(IsEmpty()));
-  EXPECT_THAT(read_picture("<pacemaker-result/>", "vm1").note, HasSubstr("names no nodes"));
+  EXPECT_THAT(ask_crm_mon(20'000, "/bin/true").note, HasSubstr("valid XML"));
 }
 
 TEST(PacemakerFacts, KnowWhoMayBeAliveAndWhereTheGuestIs) {
-  const Facts facts = facts_of(*recorded("vm1").picture, subject);
+  const Facts facts = facts_of(recorded(), subject);
   EXPECT_TRUE(facts.readable);
   EXPECT_EQ(facts.members, NodeSet::first(3));
   EXPECT_EQ(facts.online, NodeSet::of(NodeId{0}));
@@ -70,14 +67,14 @@ TEST(PacemakerFacts, KnowWhoMayBeAliveAndWhereTheGuestIs) {
 
 // R14: a janitor must not settle the migration that a method is just carrying out.
 TEST(PacemakerFacts, TellThatAMethodRunsWhileAnActionIsPending) {
-  EXPECT_TRUE(facts_of(*recorded("vm1").picture, subject).methods.empty());
-  EXPECT_FALSE(facts_of(*recorded("vm2").picture, subject).methods.empty());
+  EXPECT_TRUE(facts_of(recorded(), subject).methods.empty());
+  EXPECT_FALSE(facts_of(recorded(), {"vm2", subject.nodes, subject.self}).methods.empty());
 }
 
 TEST(PacemakerFacts, AreUnreadableWhenANodeIsNoneOfTheCluster) {
   FactsSubject with_stranger = subject;
   with_stranger.nodes.emplace_back("n9");
-  const Facts facts = facts_of(*recorded("vm1").picture, with_stranger);
+  const Facts facts = facts_of(recorded(), with_stranger);
   EXPECT_FALSE(facts.readable);
   EXPECT_EQ(facts.members, NodeSet::first(5));
 }
@@ -86,7 +83,7 @@ TEST(PacemakerFacts, CountEveryNodeAsAMemberWhenNobodyAnswers) {
   std::string said;
   PacemakerFacts facts(subject, {.ask =
                                      [] {
-                                       return PictureAnswer{{}, false, "no answer"};
+                                       return CrmMonAnswer{{}, false, "no answer"};
                                      },
                                  .note = [&](const std::string& line) { said = line; }});
   EXPECT_FALSE(facts.read().readable);
@@ -108,7 +105,7 @@ TEST(PacemakerLock, OfAnAdoptionIsNoStart) {
 
 TEST(PacemakerFacts, OfANodeThatIsAloneNeedNoCluster) {
   PacemakerFacts facts({"vm1", {"n1"}, NodeId{0}}, {.ask = [] {
-                         return PictureAnswer{{}, true, "no cluster"};
+                         return CrmMonAnswer{{}, true, "no cluster"};
                        }});
   EXPECT_TRUE(facts.read().readable);
 }

@@ -2,7 +2,7 @@
 
 #include "agent/crm/client.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
 
 #include <fmt/format.h>
@@ -23,31 +23,20 @@ bool is_this_nodes_turn(const std::vector<NodeValue>& upgraded) {
 bool are_all_upgraded(const std::vector<NamedText>& claims,
                       const std::vector<NodeValue>& upgraded) {
   const std::string constraints = pacemaker::ask_constraints(question_ms);
+  const std::optional<CrmStatus> status = ask_crm_mon(question_ms).status;
   return std::ranges::all_of(claims, [&](const NamedText& claim) {
-    const auto picture = pacemaker::ask_cluster(claim.name, question_ms).picture;
-    if (!picture) return false;
-    if (std::ranges::count(picture->resources, claim.name) == 0) return true;
-    std::vector<std::string> resources = picture->groups;
-    resources.push_back(claim.name);
-    std::vector<std::string> nodes;
-    for (const pacemaker::ClusterNode& node : picture->nodes) nodes.push_back(node.name);
-    const auto barred = pacemaker::barred_nodes(constraints, resources, nodes);
-    return nodes_to_upgrade(*picture, barred, upgraded).empty();
+    return status && (status->resource(claim.name) == nullptr ||
+                      nodes_to_upgrade(*status, claim.name, constraints, upgraded).empty());
   });
 }
 
 }  // namespace
 
-std::vector<std::string> nodes_to_upgrade(const pacemaker::ClusterPicture& picture,
-                                          const std::vector<std::string>& barred,
+std::vector<std::string> nodes_to_upgrade(const CrmStatus& status, const std::string& resource,
+                                          std::string_view constraints,
                                           const std::vector<NodeValue>& upgraded) {
-  std::vector<std::string> left;
-  for (const pacemaker::ClusterNode& node : picture.nodes) {
-    if (node.can_run_guests && std::ranges::count(barred, node.name) == 0 &&
-        std::ranges::count(upgraded, node.name, &NodeValue::node) == 0) {
-      left.push_back(node.name);
-    }
-  }
+  std::vector<std::string> left = pacemaker::nodes_for(status, resource, constraints);
+  for (const NodeValue& done : upgraded) std::erase(left, done.node);
   return left;
 }
 

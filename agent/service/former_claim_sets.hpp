@@ -2,7 +2,7 @@
 // every node that could read them is upgraded, which each node shows by a private attribute.
 #pragma once
 
-#include "agent/pacemaker/cluster_picture.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/store/node_record.hpp"
 
 #include <string>
@@ -11,8 +11,8 @@
 namespace xvm::agent {
 
 // Those that can run the resource and are not among `upgraded`. Pure.
-std::vector<std::string> nodes_to_upgrade(const pacemaker::ClusterPicture& picture,
-                                          const std::vector<std::string>& barred,
+std::vector<std::string> nodes_to_upgrade(const CrmStatus& status, const std::string& resource,
+                                          std::string_view constraints,
                                           const std::vector<NodeValue>& upgraded);
 
 // One round of `xvm attend`; asks the cluster at most every few seconds, and rarely once there are

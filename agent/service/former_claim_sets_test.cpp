@@ -6,10 +6,15 @@ namespace xvm::agent {
 namespace {
 
 TEST(FormerClaimSets, WaitForEveryNodeThatCouldRunTheGuestEvenIfItIsDown) {
-  const pacemaker::ClusterPicture picture{
-      .nodes = {{"new"}, {"old"}, {"down", true}, {"voter", false, false}, {"barred"}},
-      .active_on = {}};
-  EXPECT_THAT(nodes_to_upgrade(picture, {"barred"}, {{"new", "1"}}),
+  const CrmStatus status{.nodes = {{.name = "new"},
+                                   {.name = "old"},
+                                   {.name = "down", .online = false, .unclean = false},
+                                   {.name = "voter", .can_be_hypervisor = false},
+                                   {.name = "barred"}}};
+  const char* constraints =
+      "<constraints><rsc_location rsc='web' node='barred' score='-INFINITY' "
+      "resource-discovery='never'/></constraints>";
+  EXPECT_THAT(nodes_to_upgrade(status, "web", constraints, {{"new", "1"}}),
               testing::ElementsAre("old", "down"));
 }
 

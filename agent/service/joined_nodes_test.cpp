@@ -28,14 +28,15 @@ TEST_F(NodesThatJoined, AreThoseThatTheLastMethodDidNotKnow) {
   const LocalFolder folder(path_, "web");
   ASSERT_TRUE(folder.create());
   pacemaker::remember_nodes(folder, {"n1", "n2"});
-  EXPECT_THAT(JoinedNodes(crm_mon).of(options), ElementsAre("n3"));
-  EXPECT_THAT(JoinedNodes("").of(options), IsEmpty());
-  JoinedNodes(crm_mon).remember(options);
-  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
+  EXPECT_THAT(JoinedNodes(read_crm_status(crm_mon).value_or(CrmStatus{})).of(options),
+              ElementsAre("n3"));
+  EXPECT_THAT(JoinedNodes({}).of(options), IsEmpty());
+  JoinedNodes(read_crm_status(crm_mon).value_or(CrmStatus{})).remember(options);
+  EXPECT_THAT(JoinedNodes(read_crm_status(crm_mon).value_or(CrmStatus{})).of(options), IsEmpty());
 }
 
 TEST_F(NodesThatJoined, AreNoneWhereAnAdministratorListsTheNodes) {
-  EXPECT_THAT(JoinedNodes(crm_mon).of(options), IsEmpty());
+  EXPECT_THAT(JoinedNodes(read_crm_status(crm_mon).value_or(CrmStatus{})).of(options), IsEmpty());
 }
 
 }  // namespace

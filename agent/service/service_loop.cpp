@@ -131,7 +131,8 @@ class GuestLoop {
   void ask_and_act() {
     written_ = configuration_written();
     is_alert_ = false;
-    const JoinedNodes joined(ask());
+    ask();
+    const JoinedNodes joined(status_);
     std::vector<KnownGuest> guests = remembered();
     for (const KnownGuest& guest : guests) joined.remember(options_of(guest));
     add_marked(guests);
@@ -152,13 +153,11 @@ class GuestLoop {
     quiet_ = is_settled ? ask_every : 0;
   }
 
-  std::string ask() {
-    std::string told = programs_.crm.ask_status().xml;
-    status_ = read_crm_status(told).value_or(CrmStatus{});
+  void ask() {
+    status_ = programs_.crm.status().value_or(CrmStatus{});
     marks_ = status_.nodes.empty() ? Marks{} : read_marks(programs_.crm);
     if (!status_.nodes.empty()) state_folders_ = marks_.state_folders;
     asked_s_ = uptime_s();
-    return told;
   }
 
   Options options_of(const KnownGuest& guest) const {

@@ -50,7 +50,6 @@ class TaskExecutor {
       case clear_constraint: return reply_to(crm.clear_constraints(resource, order_.node).note);
       case clear_fail_count:
         return reply_to(crm.within(20'000).clear_fail_count(resource, order_.node).note);
-      case pin_migrations: agent::pin_migrations(cibadmin_); return {};
       case pin_here: return pin(home());
       case pin_alternative: return pin(alternatives_.at(run.alternative - 1U));
       case mark_restart: return reply_to(pacemaker::mark_restart(cibadmin_, primitive()));

@@ -134,10 +134,10 @@ NumberedText text_of(const pugi::xml_node& set) {
   return found;
 }
 
-std::atomic<std::uint64_t> pictures_made;
+std::atomic<std::uint64_t> caches_made;
 
-struct Picture {
-  const std::uint64_t serial = ++pictures_made;
+struct Cached {
+  const std::uint64_t serial = ++caches_made;
   std::once_flag taken;
   Sets sets;
 
@@ -148,8 +148,8 @@ struct Picture {
   }
 };
 
-std::mutex picture_mutex;
-std::shared_ptr<Picture> picture;  // none: each question is asked
+std::mutex cache_mutex;
+std::shared_ptr<Cached> cache;  // none: each question is asked
 
 NumberedText newest_in(const Sets& sets, const std::string& id) {
   if (!sets.status) return {sets.status, 0, ""};
@@ -177,22 +177,22 @@ FileStatus check_record_name(const std::string& name) {
   return {FileFault::wrong_kind, fmt::format("'{:.60}' is not a valid record name", name)};
 }
 
-std::uint64_t ClusterPicture::serial() {
-  const std::scoped_lock lock(picture_mutex);
-  return picture ? picture->serial : 0;
+std::uint64_t RecordCache::serial() {
+  const std::scoped_lock lock(cache_mutex);
+  return cache ? cache->serial : 0;
 }
 
-ClusterPicture::ClusterPicture() {
-  const std::scoped_lock lock(picture_mutex);
-  picture = std::make_shared<Picture>();
+RecordCache::RecordCache() {
+  const std::scoped_lock lock(cache_mutex);
+  cache = std::make_shared<Cached>();
 }
 
-void ClusterPicture::forget() {
-  const std::scoped_lock lock(picture_mutex);
-  picture.reset();
+void RecordCache::forget() {
+  const std::scoped_lock lock(cache_mutex);
+  cache.reset();
 }
 
-ClusterPicture::~ClusterPicture() { forget(); }
+RecordCache::~RecordCache() { forget(); }
 
 ClusterRecord::ClusterRecord(std::string_view kind, const std::string& name, std::string program)
     : id_(prefix_of(kind) + name),
@@ -203,10 +203,10 @@ std::string ClusterRecord::place() const { return fmt::format("{} in the CIB", i
 
 NumberedText ClusterRecord::newest() const {
   if (!refusal_) return {refusal_, 0, ""};
-  std::shared_ptr<Picture> shared;
+  std::shared_ptr<Cached> shared;
   {
-    const std::scoped_lock lock(picture_mutex);
-    shared = picture;
+    const std::scoped_lock lock(cache_mutex);
+    shared = cache;
   }
   if (!shared) return newest_in(read_sets(program_, fmt::format("@id='{}'", id_)), id_);
   shared->take(program_);
@@ -248,7 +248,7 @@ FileStatus ClusterRecord::make_place(std::uint32_t before) const {
 Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   if (!refusal_) return {LinkEnd::failed, refusal_};
   if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "record numbers start at 1"}};
-  ClusterPicture::forget();
+  RecordCache::forget();
   if (number == 1) {
     if (FileStatus made = make_place(0); !made) return {LinkEnd::failed, std::move(made)};
   }

@@ -68,17 +68,17 @@ class ClusterRecord {
 };
 
 // For who asks much before he acts: while one lives, newest() of this process answers from a single
-// picture of all records, taken at the first question. Whoever links ends it.
-class ClusterPicture {
+// reading of all records, taken at the first question. Whoever links ends it.
+class RecordCache {
  public:
-  ClusterPicture();
-  ~ClusterPicture();
+  RecordCache();
+  ~RecordCache();
   // Ends it: the next answer is not older than its question.
   static void forget();
-  // Differs for each picture; 0: there is none.
+  // Differs for each cache; 0: there is none.
   static std::uint64_t serial();
-  ClusterPicture(const ClusterPicture&) = delete;
-  ClusterPicture& operator=(const ClusterPicture&) = delete;
+  RecordCache(const RecordCache&) = delete;
+  RecordCache& operator=(const RecordCache&) = delete;
 };
 
 // The newest of every series of this kind, by name.

@@ -87,7 +87,7 @@ TEST_F(Records, BeginAnewInASetThatWasEmptied) {
 
 TEST_F(Records, AreSeenAtOneMomentUntilSomebodyLinks) {
   ASSERT_EQ(web().link(1, "a").end, LinkEnd::linked);
-  const ClusterPicture picture;
+  const RecordCache cache;
   EXPECT_EQ(web().newest().number, 1u);
   if (!is_real()) set_cib(name_ + ".1", name_ + ".7");
   EXPECT_EQ(web().newest().number, 1u);

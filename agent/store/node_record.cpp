@@ -135,18 +135,18 @@ NumberedText NodeRecord::newest() const {
   // Never destroyed: a worker may still be here when its process ends.
   static Known& known = *new Known;
   const std::string key = directory_ + "/" + file_;
-  const std::uint64_t picture = ClusterPicture::serial();
-  if (picture != 0) {
+  const std::uint64_t cache = RecordCache::serial();
+  if (cache != 0) {
     const std::scoped_lock lock(known.mutex);
-    if (known.texts[key].first == picture) return known.texts[key].second;
+    if (known.texts[key].first == cache) return known.texts[key].second;
   }
   const Reading r = read();
   const NodeCopy& copy = r.chosen.copy;
   NumberedText text{r.values.status, copy.number, copy.number == 0 ? "" : copy.text + "\n",
                     r.chosen.is_recalled};
-  if (picture != 0 && text.status) {
+  if (cache != 0 && text.status) {
     const std::scoped_lock lock(known.mutex);
-    known.texts[key] = {picture, text};
+    known.texts[key] = {cache, text};
   }
   return text;
 }
@@ -169,7 +169,7 @@ Linking NodeRecord::link(std::uint32_t number, std::string_view text,
                          const std::string& deputy) const {
   if (!refusal_) return {LinkEnd::failed, refusal_};
   if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "record numbers start at 1"}};
-  ClusterPicture::forget();
+  RecordCache::forget();
   const NodeLock lock = lock_record(directory_, file_);
   if (lock.status().fault == FileFault::silent) return {LinkEnd::unknown, lock.status()};
   const Reading before = read();
@@ -227,7 +227,7 @@ FileStatus NodeRecord::leave_configuration(const std::string& deputy) const {
 
 FileStatus NodeRecord::remove() const {
   if (!refusal_) return refusal_;
-  ClusterPicture::forget();
+  RecordCache::forget();
   const NodeLock lock = lock_record(directory_, file_);
   const Reading r = read();
   if (!r.values.status) return r.values.status;

@@ -34,7 +34,7 @@ class NodeRecord {
   // For people: where it stands.
   std::string place() const;
 
-  // Not older than the ClusterPicture, if one lives.
+  // Not older than the RecordCache, if one lives.
   NumberedText newest() const;
   // Of two writers of a number at most one gets `linked`. The node `deputy` publishes it too, so
   // that it outlasts this one. Numbers may have gaps: copies go with their nodes.

@@ -87,8 +87,8 @@ struct Pass {
     const auto arrived = [](const Plan& first) {
       return first.migrate_from == Progress::none || first.migrate_from == Progress::done;
     };
-    if (p.migrate_to == Progress::wanted && probed(p) && before_all(r, arrived) && room() &&
-        migration_fits(p)) {
+    const bool is_ready = probed(p) && !stopping(p).contains(p.node) && before_all(r, arrived);
+    if (p.migrate_to == Progress::wanted && is_ready && room() && migration_fits(p)) {
       p.migrate_to = Progress::fired;
       fire(r, p.source, Op::migrate_to, p.node);
     }
@@ -96,7 +96,8 @@ struct Pass {
   void monitor(ResourceId r, Plan& p) {
     const bool up =
         p.start == Progress::done || (p.start == Progress::none && !stopping(p).contains(p.node));
-    if (p.monitor != Progress::wanted || !up || !room()) return;
+    const bool awaits_probe = (p.probes | p.probes_fired).contains(p.node);
+    if (p.monitor != Progress::wanted || !up || awaits_probe || !room()) return;
     p.monitor = Progress::fired;
     fire(r, p.node, Op::monitor);
   }
@@ -118,7 +119,7 @@ struct Pass {
     fire(r, p.node, Op::start);
   }
   void stop(ResourceId r, Plan& p, NodeSet nodes) {
-    if (p.live && p.migrate_from != Progress::done) return;
+    if (p.live && p.migrate_from != Progress::done) nodes = nodes.without(p.source);
     for (unsigned i = m.v.node_capacity; i-- > 0;) {
       const NodeId n = node_at(i);
       if (!nodes.contains(n)) continue;
@@ -201,7 +202,7 @@ void abort_transition(Machine& m, unsigned side) { m.v.parts[side].aborted = tru
 
 void proceed(Machine& m, unsigned side) {
   Side& s = m.v.parts[side];
-  if (s.joining || s.members.empty()) return;
+  if (s.joining || s.dc == NodeId::none) return;
   end_restarts(m);
   if (s.aborted) {
     if (s.in_flight != 0) return;

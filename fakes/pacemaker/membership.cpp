@@ -7,14 +7,15 @@ namespace {
 void count_votes(Machine& m, unsigned side) {
   Side& s = m.v.parts[side];
   const ClusterConfig& c = *m.v.cluster;
-  const unsigned votes = static_cast<unsigned>(s.members.size());
+  const auto votes = s.members.without(c.remote).size();
+  const auto expected = NodeSet::first(c.node_count).without(c.remote).size();
   bool seen_all = false;
   for (const NodeId n : s.members) {
-    if (votes == c.node_count) m.v.node(n).seen_all = true;
+    if (votes == expected) m.v.node(n).seen_all = true;
     seen_all = seen_all || m.v.node(n).seen_all;
   }
-  const bool pair = c.two_node && c.node_count == 2;
-  const bool enough = votes * 2 > c.node_count || (pair && votes > 0);
+  const bool pair = c.two_node && expected == 2;
+  const bool enough = votes * 2 > expected || (pair && votes > 0);
   const bool quorate = enough && (seen_all || !(c.wait_for_all || pair));
   if (quorate != s.quorate) {
     log(m, quorate ? Line::quorum_acquired : Line::quorum_lost, ResourceId::none, s.dc);
@@ -26,7 +27,7 @@ void keep_a_dc(Machine& m, unsigned side) {
   Side& s = m.v.parts[side];
   if (s.members.contains(s.dc)) return;
   s.dc = NodeId::none;
-  for (const NodeId n : s.members) {
+  for (const NodeId n : s.members.without(m.v.cluster->remote)) {
     if (s.dc == NodeId::none) s.dc = n;
   }
   restart_as_new_dc(m, side);

@@ -182,7 +182,7 @@ struct Planner {
     p.source = source;
     p.migrate_to = migrate_to;
     p.migrate_from = Progress::wanted;
-    p.stops = NodeSet::of(source);
+    p.stops = (status(r).dangling & a.clean).with(source);
     start(p, r);
   }
   bool may_migrate(ResourceId r, NodeId current) const {

@@ -66,8 +66,10 @@ struct ClusterConfig {
   std::uint16_t join_ms = 1500;        // from membership to the transition that counts the node in
   std::uint16_t migration_limit = 0;   // migrations at once on a node; 0: no limit
   std::uint16_t batch_limit = 0;       // actions at once; 0: no limit. A busy machine gets 1
+  NodeSet remote = {};                 // Pacemaker Remote: no vote, no controller, no fencer
+  std::array<std::uint8_t, 2> even{};  // always 0: no padding
   std::uint8_t fencing_attempts = 10;  // stonith-max-attempts
-  std::uint8_t node_count = 0;         // votes expected
+  std::uint8_t node_count = 0;         // remote ones too
   NoQuorumPolicy no_quorum_policy = NoQuorumPolicy::stop;
   PlacementStrategy placement = PlacementStrategy::by_count;
   bool two_node = false;      // corosync.conf; of effect with two nodes

@@ -120,7 +120,7 @@ constexpr std::uint32_t between_calls_ms = 1000;  // recorded: S9
 
 // The member that runs the fencing device, else the last one (recorded: S15); then the others.
 NodeId executor(const Machine& m, unsigned side, NodeId target, unsigned number) {
-  const NodeSet online = online_members(m, side).without(target);
+  const NodeSet online = online_members(m, side).without(m.v.cluster->remote).without(target);
   NodeId first = NodeId::none;
   for (const NodeId n : online) {
     for (unsigned i = 0; i < m.v.resource_capacity; ++i) {

@@ -12,8 +12,8 @@
 // - More than two parts; startup-fencing of nodes that were never seen; the expiry of a failure
 //   that was never recovered from; clones, groups and promotable resources.
 // - The monitor of an unmanaged resource whose migration has failed goes to the target; here it
-// goes
-//   to the source. The service refreshes such a resource first.
+//   goes to the source. The service refreshes such a resource first.
+// - The connection to a remote node is no resource: it lasts while any cluster node reaches it.
 // - no-quorum-policy suicide and demote; nodes that fence themselves with sbd.
 #pragma once
 

@@ -1,25 +1,66 @@
 #include "model/definitions/ruling.hpp"
 
-#include "model/definitions/census_reading.hpp"
-#include "model/definitions/heir.hpp"
-
 #include <tuple>
 #include <utility>
 
 namespace xvm::definitions {
 namespace {
 
-bool all_have(const Census& c, NodeSet nodes, const Mark& mark) {
-  NodeSet alike;
-  for (const NodeId n : nodes) {
-    if (found_on(c, n).mark == mark) alike = alike.with(n);
+// A version's home may have left the node list.
+Found found_on(const Census& c, NodeId n) {
+  return n == NodeId::none ? Found{} : c.found[index(n)];
+}
+
+template <class Is>
+NodeSet nodes_that(const Census& c, Is&& is) {
+  NodeSet nodes;
+  for (const NodeId n : c.nodes) {
+    if (is(n)) nodes = nodes.with(n);
   }
-  return alike == nodes;
+  return nodes;
+}
+
+NodeSet nodes_where(const Census& c, Seen seen) {
+  return nodes_that(c, [&](NodeId n) { return found_on(c, n).seen == seen; });
+}
+
+NodeId first_of(NodeSet nodes) { return nodes.empty() ? NodeId::none : *nodes.begin(); }
+
+NodeId silent_peer(const Census& c) {
+  return first_of(
+      nodes_that(c, [&](NodeId n) { return n != c.self && !c.kept[index(n)].answered; }));
+}
+
+bool is_superseded(const Version& v, const Mark& m) {
+  return v.supersedes_text(m) || v.supersedes_disks(m);
+}
+
+bool is_new(const Version& v, const Mark& m) { return m != v.mark && !is_superseded(v, m); }
+
+bool has_other_disks(const Version& v, const Mark& m) {
+  return m != Mark{} && m.disks != v.mark.disks;
 }
 
 bool is_owner(const Census& c) { return c.claim.held_by(c.node) || c.claim.moving_from(c.node); }
 
 bool is_clean(const Version& v) { return v.phase == Phase::stopped || v.phase == Phase::chosen; }
+
+bool misses_directory(const Census& c) { return c.has_directory && !c.directory.answered; }
+
+// A store has lost what it had, or never got it.
+bool has_gap(const Census& c) {
+  if (c.has_directory) return c.directory.answered && c.directory.version.number < newest(c).number;
+  const auto is_empty = [&](NodeId n) {
+    return c.kept[index(n)].answered && !c.kept[index(n)].version.exists();
+  };
+  return !nodes_that(c, is_empty).empty();
+}
+
+// No newer version can exist than the one that was read.
+bool is_complete(const Census& c) {
+  return !misses_directory(c) && silent_peer(c) == NodeId::none && !has_gap(c) &&
+         c.notice.number <= newest(c).number;
+}
 
 Number next_run(const Census& c) {
   return {std::max({c.now_ms, newest(c).number.stamp + 1, c.notice.number.stamp + 1}), 0};
@@ -41,6 +82,8 @@ void bring_home(Version& v, const Census& c) {
   v.clear = {};
 }
 
+// --- a guest that is active ----------------------------------------------------------------------
+
 // An active domain may also be what a migration left, or what somebody started from an old file.
 bool is_the_guest(const Census& c, const Version& v) {
   const Found here = found_on(c, c.node);
@@ -51,7 +94,8 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (!v.exists()) return true;
   if (!rivals.empty()) {
     // Copies that agree leave no doubt about the definition, whichever of them is the guest.
-    const bool is_shared = v.home == c.node && all_have(c, rivals, here.mark);
+    const NodeSet alike = nodes_that(c, [&](NodeId n) { return found_on(c, n).mark == here.mark; });
+    const bool is_shared = v.home == c.node && rivals.without(alike).empty();
     return executes && (is_shared || (is_owner(c) && !rivals.contains(v.home)));
   }
   // The claim may be one from before this node was fenced.
@@ -67,6 +111,7 @@ bool is_the_guest(const Census& c, const Version& v) {
 
 void follow_guest(Ruling& r, const Census& c) {
   Version& v = r.current;
+  const auto [seen, mark] = found_on(c, c.node);
   const bool is_away = v.exists() && (v.home != c.node || v.snapshots_away);
   r.source = Source::hypervisor;
   r.from = c.node;
@@ -74,134 +119,157 @@ void follow_guest(Ruling& r, const Census& c) {
   // A migration may be about to begin, which the metadata would make libvirt refuse.
   r.restores_snapshots = is_away && c.occasion == Occasion::save;
   v.snapshots_away = (is_away && !r.restores_snapshots) || c.occasion == Occasion::migrate;
-  const Mark mark = found_on(c, c.node).mark;
   // An edit that was adopted while the guest seemed to be off is not superseded, but reported.
   if (!v.is_at_home() && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
   change_to(v, mark);
   bring_home(v, c);
-  const bool is_outranked = v.number.amendment != 0 || v.number < c.notice.number;
-  if (v != newest(c) || c.details_changed || is_outranked) v.number = next_run(c);
+  const bool may_be_outranked = v.number.amendment != 0 || v.number < c.notice.number ||
+                                (misses_directory(c) && seen == Seen::executing);
+  if (v != newest(c) || c.details_changed || may_be_outranked) v.number = next_run(c);
 }
 
-void inherit(Ruling& r, const Census& c, NodeId heir) {
+// --- a guest that is off -------------------------------------------------------------------------
+
+bool has_noticed_text(const Census& c, NodeId n) {
+  return newest(c).number < c.notice.number && n == c.notice.holder &&
+         found_on(c, n).mark.text == c.notice.text;
+}
+
+// The node whose shut-off definition is at least as new as the version.
+NodeId authoritative_node(const Census& c, const Version& v) {
+  const NodeSet defined = nodes_where(c, Seen::defined);
+  const bool is_paused =
+      c.claim.held_by(c.claim.owner) && found_on(c, c.claim.owner).seen == Seen::paused;
+  if (is_paused || !nodes_where(c, Seen::executing).empty()) return NodeId::none;
+  if (!v.exists()) return first_of(defined & NodeSet::of(c.node));
+  const NodeSet changed =
+      defined & nodes_that(c, [&](NodeId n) { return is_new(v, found_on(c, n).mark); });
+  const NodeId holder = c.notice.holder;
+  if (v.number < c.notice.number && defined.contains(holder) &&
+      (changed.contains(holder) || has_noticed_text(c, holder))) {
+    return holder;
+  }
+  if (v.is_at_home()) {
+    if (defined.contains(v.home)) return v.home;
+    // No method has brought the guest to that home, where a second copy may have run.
+    const bool may_be_rival = v.snapshots_away && c.claim.owner != v.home;
+    const auto ran_there = [&](NodeId n) {
+      const Version& own = c.kept[index(n)].version;
+      return own.is_at_home() && own.home == n && own.mark == v.mark;
+    };
+    return may_be_rival ? first_of(changed & nodes_that(c, ran_there)) : NodeId::none;
+  }
+  if (misses_directory(c) || !(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) {
+    return NodeId::none;
+  }
+  const NodeSet edited = changed & v.clear;
+  return edited.contains(c.self) ? c.self : first_of(edited);
+}
+
+void take_definition(Ruling& r, const Census& c, NodeId from) {
   Version& v = r.current;
-  const Mark mark = found_on(c, heir).mark;
-  // A copy that was brought down elsewhere may have run past the heir's.
-  const bool ran_elsewhere = c.claim.state == ClaimState::condemned && c.claim.owner != heir;
-  // A guest without a version may have lost it, together with its claims.
-  const bool is_doubtful = !v.exists() || v.phase == Phase::changing ||
-                           v.phase == Phase::interrupted || mark.disks != v.mark.disks ||
-                           (v.is_at_home() && (mark != v.mark || ran_elsewhere));
+  const Mark mark = found_on(c, from).mark;
+  const bool has_ended = v.phase == Phase::running && v.number.amendment == 0 && mark == v.mark;
+  // A copy that was brought down elsewhere may have run past this one.
+  const bool ran_elsewhere = c.claim.state == ClaimState::condemned && c.claim.owner != from;
+  const bool is_certain = is_clean(v) ? !has_other_disks(v, mark) : has_ended && !ran_elsewhere;
+  if (!v.exists() || (v.number < c.notice.number && from == c.notice.holder)) v.home = from;
+  if (has_noticed_text(c, from)) v.number = c.notice.number;
+  const std::uint32_t step = mark == v.mark ? 1 : Number::new_definition;
   r.source = Source::hypervisor;
-  r.from = heir;
+  r.from = from;
   r.snapshots = v.snapshots_away ? Snapshots::both : Snapshots::found;
   change_to(v, mark);
-  v.phase = is_doubtful ? Phase::interrupted : Phase::stopped;
+  v.phase = is_certain ? Phase::stopped : Phase::interrupted;
   v.snapshots_away = true;
-  v.clear = nodes_where(c, Seen::absent).with(heir);
-  v.number = {std::max<std::uint64_t>(v.number.stamp, 1), v.number.amendment + 1};
+  v.clear = nodes_where(c, Seen::absent).with(from);
+  v.number = {std::max<std::uint64_t>(v.number.stamp, 1), v.number.amendment + step};
 }
 
 // The stopped guest was defined as it is stored, to take a snapshot of it.
 bool has_new_snapshots(const Census& c, const Version& v) {
   const Found here = found_on(c, c.node);
   return c.details_changed && c.occasion != Occasion::watch && v.clear.contains(c.node) &&
-         here.seen == Seen::defined && here.mark == v.mark && !is_blind(c, v);
+         here.seen == Seen::defined && here.mark == v.mark && !misses_directory(c);
 }
 
-// A directory that has lost a version is refilled by whoever comes first, and that node may have
-// missed the last run.
-bool refills_directory(const Census& c) {
-  return c.directory.answered && c.directory.version.number < newest(c).number;
+// --- doubt ---------------------------------------------------------------------------------------
+
+// Signs of a run that the version does not know.
+bool shows_another_run(const Census& c, const Version& v) {
+  const auto has_disks = [&](NodeId n) { return has_other_disks(v, found_on(c, n).mark); };
+  return has_gap(c) || !nodes_that(c, has_disks).empty();
 }
 
-// Has the storage inspected before the next boot, unless the guest runs or is in doubt anyway.
+// The signs go when a definition is removed or a store is refilled, so the version keeps them.
 void keep_doubt(Version& v, const Census& c) {
-  if (v.phase == Phase::changing) return;
-  if (v.is_at_home()) {
-    // What its home has instead is still to be inherited, and in doubt then.
-    const auto [seen, mark] = found_on(c, v.home);
-    if (is_active(seen) || (seen == Seen::defined && mark != v.mark)) return;
-    if (v.home != NodeId::none) v.clear = NodeSet::of(v.home);
-  }
-  v.phase = Phase::interrupted;
+  const bool is_undoubted = is_clean(v) || (v.is_at_home() && v.number.amendment == 0);
+  if (!is_undoubted || !nodes_where(c, Seen::executing).empty() || !shows_another_run(c, v)) return;
+  if (is_clean(v)) v.phase = Phase::interrupted;
+  ++v.number.amendment;
 }
 
-// A definition with other disks is a reason to inspect the storage, which must outlast its removal.
-bool removes_other_disks(const Census& c, const Version& v) {
-  const Mark mark = found_on(c, c.node).mark;
-  const bool may_be_later = is_clean(v) || (v.is_at_home() && is_new(v, mark));
-  return c.occasion == Occasion::undefine && may_be_later && mark != Mark{} &&
-         mark.disks != v.mark.disks && !is_blind(c, v);
-}
-
-// A silent node may have an earlier state of the same run under a higher stamp, if this node has
-// lost its versions. Against that only the definition itself counts, found on the guest's home.
+// A silent node may have an earlier state of the same run under a higher number.
 bool is_sole_evidence(const Census& c, const Version& v) {
   const bool counts = found_on(c, c.node).mark == v.mark || c.node == v.home;
-  return c.occasion == Occasion::undefine && c.node == c.self && v.phase == Phase::interrupted &&
-         counts && silent_peer(c) != NodeId::none && nodes_where(c, Seen::executing).empty();
+  const bool is_reading =
+      v.phase == Phase::interrupted && v.number.amendment >= Number::new_definition;
+  return c.occasion == Occasion::undefine && c.node == c.self && is_reading && counts &&
+         silent_peer(c) != NodeId::none && nodes_where(c, Seen::executing).empty();
 }
 
-// Where records were lost, a lower number proves nothing. So disks that the version has never seen
-// count against it: anywhere if it was made of what was found, and otherwise in what was read on
-// its home after the guest had ended there.
-NodeId holder_of_unknown_disks(const Census& c, const Version& v) {
-  const auto is_unknown = [&](const Mark& m) {
-    return m != Mark{} && m.disks != v.mark.disks && !v.supersedes_disks(m);
+// --- a boot --------------------------------------------------------------------------------------
+
+// What was read after records were lost may be newer than its number says: an unknown definition on
+// the home of a run whose end is not known, and unknown disks that were read without any version.
+NodeId contradicting_node(const Census& c, const Version& v) {
+  const bool lacks_end = v.phase == Phase::running && found_on(c, v.home).mark == Mark{};
+  const auto contradicts = [&](const Version& other) {
+    if (other.phase != Phase::interrupted || !is_new(v, other.mark)) return false;
+    const bool has_no_base = other.number.stamp == 1 && has_other_disks(v, other.mark);
+    return (lacks_end && other.home == v.home) || (has_no_base && v.phase != Phase::chosen);
   };
-  const auto tells_of_its_end = [&](const Version& other) {
-    return newest(c).is_at_home() && other.exists() && other.home == v.home &&
-           other.phase == Phase::interrupted && other.number.amendment != 0 &&
-           is_unknown(other.mark);
-  };
-  const bool has_no_past =
-      v.number.stamp <= 1 && v.phase == Phase::interrupted && v.former[0] == Mark{};
-  const bool is_home_silent = found_on(c, v.home).seen == Seen::unknown;
-  if (is_home_silent && tells_of_its_end(c.directory.version)) return v.home;
+  // Beside a directory that is up to date, nobody renews what the nodes keep.
+  if (c.directory.version.number.stamp == v.number.stamp) return NodeId::none;
+  if (contradicts(c.directory.version)) return c.directory.version.home;
   for (const NodeId n : c.nodes) {
-    const Version& kept = c.kept[index(n)].version;
-    if (is_home_silent && tells_of_its_end(kept)) return v.home;
-    if (has_no_past && (is_unknown(found_on(c, n).mark) || is_unknown(kept.mark))) return n;
+    if (contradicts(c.kept[index(n)].version)) return c.kept[index(n)].version.home;
   }
   return NodeId::none;
 }
 
-std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
-  const NodeId silent = c.has_directory ? NodeId::none : silent_peer(c);
-  // Stamp 1 was made of whatever was found, and not of a guest that ran.
-  const bool is_blank = r.current.number.stamp <= 1;
-  if (c.has_directory && !c.directory.answered) return {Reason::admin_unreadable, NodeId::none};
-  // Where no node has a version and no claim tells of a run, a deleted resource left the notice.
-  const bool is_void = is_blank && !c.has_directory && silent == NodeId::none && !may_have_run(c);
-  if (!is_void && newest(c).number < c.notice.number && c.notice.text != r.current.mark.text) {
-    return {Reason::definition_outdated, c.notice.holder};
-  }
-  if (is_blank && may_have_run(c) && silent != NodeId::none && r.source != Source::nothing) {
-    return {Reason::definition_outdated, silent};
-  }
-  // Somebody has started the guest since the start looked at that node.
-  for (const NodeId n : nodes_where(c, Seen::executing)) {
-    if (found_on(c, n).mark != r.current.mark) return {Reason::definition_outdated, n};
-  }
-  if (r.current.phase == Phase::changing) return {Reason::change_unconfirmed, r.current.home};
-  if (const NodeId n = holder_of_unknown_disks(c, r.current); n != NodeId::none) {
-    return {Reason::definition_outdated, n};
-  }
-  return {Reason::none, NodeId::none};
+// Of a version that was made of whatever was found: the node that may know better.
+NodeId better_informed_node(const Census& c, const Version& v) {
+  const auto differs = [&](NodeId n) {
+    return found_on(c, n).mark != Mark{} && found_on(c, n).mark != v.mark;
+  };
+  // A boot has linked a claim of its own by now.
+  const bool may_have_run =
+      c.claim.epoch > (c.claim.held_by(c.self) ? 1U : 0U) || !nodes_that(c, differs).empty();
+  if (may_have_run && !c.has_directory && silent_peer(c) != NodeId::none) return silent_peer(c);
+  if (v.home == NodeId::none) return NodeId::none;
+  const auto is_unknown = [&](const Mark& m) {
+    return has_other_disks(v, m) && !v.supersedes_disks(m);
+  };
+  return first_of(nodes_that(c, [&](NodeId n) {
+    return is_unknown(found_on(c, n).mark) || is_unknown(c.kept[index(n)].version.mark);
+  }));
 }
 
-// Whether the guest may have run since the stop that is known here: a node does not answer, has
-// other disks, or a store has lost what it had.
-bool may_hide_a_run(const Census& c, const Version& v) {
-  if (refills_directory(c) || (c.is_unconnected && !c.has_directory)) return true;
-  for (const NodeId n : c.nodes) {
-    const Kept& kept = c.kept[index(n)];
-    const Mark mark = found_on(c, n).mark;
-    if (!kept.answered || (!c.has_directory && !kept.version.exists())) return true;
-    if (mark != Mark{} && mark.disks != v.mark.disks) return true;
+std::pair<Reason, NodeId> veto_of(const Ruling& r, const Census& c) {
+  const Version& v = r.current;
+  if (misses_directory(c)) return {Reason::admin_unreadable, NodeId::none};
+  if (newest(c).number < c.notice.number && c.notice.text != v.mark.text) {
+    return {Reason::definition_outdated, c.notice.holder};
   }
-  return false;
+  if (r.source == Source::nothing) return {Reason::none, NodeId::none};
+  // Somebody has started the guest since the start looked at that node.
+  for (const NodeId n : nodes_where(c, Seen::executing)) {
+    if (found_on(c, n).mark != v.mark) return {Reason::definition_outdated, n};
+  }
+  if (v.phase == Phase::changing) return {Reason::change_unconfirmed, v.home};
+  const NodeId holder = v.number.stamp > 1 ? contradicting_node(c, v) : better_informed_node(c, v);
+  return {holder == NodeId::none ? Reason::none : Reason::definition_outdated, holder};
 }
 
 void prepare_boot(Ruling& r, const Census& c) {
@@ -209,11 +277,12 @@ void prepare_boot(Ruling& r, const Census& c) {
   if (r.source == Source::nothing && c.file != Mark{}) {
     r.source = Source::file;
     v.mark = c.file;
-    v.phase = may_have_run(c) ? Phase::interrupted : Phase::stopped;
+    v.phase = c.claim.epoch > 1 ? Phase::interrupted : Phase::stopped;
   }
   std::tie(r.veto, r.holder) = veto_of(r, c);
   if (r.veto != Reason::none || r.source == Source::nothing) return;
-  r.inspects_storage = !is_clean(v) || may_hide_a_run(c, v);
+  const bool is_alone = c.is_unconnected && !c.has_directory;
+  r.inspects_storage = !is_clean(v) || !is_complete(c) || is_alone || shows_another_run(c, v);
   r.restores_snapshots = true;
   v.snapshots_away = false;
   bring_home(v, c);
@@ -222,15 +291,7 @@ void prepare_boot(Ruling& r, const Census& c) {
   v.number = {std::max<std::uint64_t>(v.number.stamp, 2), v.number.amendment + 1};
 }
 
-// What is adopted now can lose against a later run, or against a version that one node has and the
-// directory lacks. A start is about to boot the edit of a stopped guest, which settles that.
-bool may_be_outranked(const Census& c) {
-  const Version& v = newest(c);
-  const bool boots_next =
-      c.occasion == Occasion::boot || (!v.is_at_home() && c.claim.held_by(c.self));
-  const bool may_miss_one = silent_peer(c) != NodeId::none || refills_directory(c);
-  return is_blind(c, v) || (v.exists() && may_miss_one && !boots_next);
-}
+// --- what follows --------------------------------------------------------------------------------
 
 // A notice that was written for a boot is below whatever ran meanwhile on the nodes that missed it.
 bool outgrows_notice(const Census& c, const Version& v) {
@@ -253,8 +314,11 @@ Standing standing_of(const Ruling& r, const Census& c) {
   const auto [seen, mark] = found_on(c, c.node);
   if (mark == Mark{}) return Standing::current;
   if (mark == r.current.mark) {
-    const bool is_adopted = !is_active(seen) && mark != newest(c).mark;
-    return is_adopted && may_be_outranked(c) ? Standing::edit : Standing::current;
+    // A version that could not be read may outrank what was adopted and has not run yet.
+    const bool is_adopted =
+        !is_active(seen) && r.current.number.amendment >= Number::new_definition;
+    const bool may_lose = c.occasion != Occasion::boot && !is_complete(c);
+    return is_adopted && may_lose ? Standing::edit : Standing::current;
   }
   const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
   return r.current.supersedes_text(mark) && !is_made_since ? Standing::leftover : Standing::edit;
@@ -277,29 +341,23 @@ bool must_ask_peers(const Census& c) {
 
 Ruling rule(const Census& c) {
   const Version& known = newest(c);
+  const auto [seen, mark] = found_on(c, c.node);
   Ruling r{.current = known, .source = known.exists() ? Source::store : Source::nothing};
-  if (is_active(found_on(c, c.node).seen)) {
+  if (is_active(seen)) {
     if (is_the_guest(c, known)) follow_guest(r, c);
-  } else if (const NodeId heir = heir_of(c, known); heir != NodeId::none) {
+  } else if (const NodeId from = authoritative_node(c, known); from != NodeId::none) {
     // Between a start's define and its create the domain is off, and has not been stopped.
     const bool is_due = c.occasion != Occasion::watch &&
-                        (heir == c.node || c.occasion == Occasion::boot || c.claim.held_by(c.self));
-    if (is_due) inherit(r, c, heir);
+                        (from == c.node || c.occasion == Occasion::boot || c.claim.held_by(c.self));
+    if (is_due) take_definition(r, c, from);
   } else if (has_new_snapshots(c, known)) {
     r.from = c.node;
     r.snapshots = Snapshots::both;
     ++r.current.number.amendment;
   }
-  if (removes_other_disks(c, r.current)) {
-    keep_doubt(r.current, c);
-    if (r.current.phase == Phase::interrupted) ++r.current.number.amendment;
-  }
-  // Afterwards nothing else shows that the directory was behind. The number stays, so that this
-  // outranks nothing; among equals the directory's copy counts.
-  if (refills_directory(c)) keep_doubt(r.current, c);
+  if (!is_active(seen)) keep_doubt(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
-  const auto [seen, mark] = found_on(c, c.node);
   // A running domain that is defined with other disks loses its writes at the next boot.
   r.persists_as_found = is_active(seen) && mark.disks != r.current.mark.disks;
   r.stays_defined = is_sole_evidence(c, r.current);

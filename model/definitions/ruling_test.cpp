@@ -145,10 +145,7 @@ TEST_F(ARuling, ReportsAnEditOnTheNodeThatTheGuestHasJustLeft) {
   has(n2, Seen::executing, overlay);
   EXPECT_EQ(rule(c).standing, Standing::edit);
   silence(n2);
-  c.claim = held_after_migration(c.claim, n2, n1, false);
-  EXPECT_EQ(rule(c).current.mark, edited) << "no migration has begun in this run";
-  stored().snapshots_away = true;
-  EXPECT_EQ(rule(c).current.mark, overlay);
+  EXPECT_EQ(rule(c).current.number.stamp, stored().number.stamp) << "the arrival outranks it";
   EXPECT_EQ(rule(c).standing, Standing::edit);
 }
 
@@ -169,8 +166,11 @@ TEST_F(ARuling, AlsoReportsAnEditThatItAdoptsWhileSomethingMayOutrankIt) {
   silence(n3);
   EXPECT_EQ(rule(c).current.mark, edited);
   EXPECT_EQ(rule(c).standing, Standing::edit) << "n3 may have adopted another";
-  c.claim = held(c.claim, n1);
-  EXPECT_EQ(rule(c).standing, Standing::current) << "a start boots it next";
+  c.occasion = Occasion::boot;
+  EXPECT_EQ(rule(c).standing, Standing::current) << "it boots at once";
+  stored() = rule(c).current;
+  c.occasion = Occasion::undefine;
+  EXPECT_EQ(rule(c).standing, Standing::edit) << "that boot came to nothing";
   runs_on(n1);
   c.kept[0] = std::exchange(c.directory, {});
   EXPECT_EQ(rule(c).current.mark, edited);
@@ -185,12 +185,9 @@ TEST_F(ARuling, RefillsADirectoryWithoutVouchingForACleanEnd) {
   const Version stopped = stored();
   c.kept[0] = std::exchange(c.directory, {.answered = true});
   EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
-  EXPECT_EQ(rule(c).current.number, stopped.number);
-  c.kept[0].version.phase = Phase::running;
-  has(n2, Seen::executing, overlay);
-  EXPECT_EQ(rule(c).current.phase, Phase::running);
-  has(n2, Seen::defined, overlay);
-  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
+  EXPECT_EQ(rule(c).current.number.stamp, stopped.number.stamp);
+  runs_on(n2);
+  c.kept[0] = std::exchange(c.directory, {.answered = true});
   has(n2, Seen::defined, base);
   c.directory.version = rule(c).current;
   c.occasion = Occasion::boot;
@@ -229,23 +226,35 @@ TEST_F(ARuling, InspectsTheStorageAfterUnknownDisksWereRemovedBesideASilentHome)
   has(n2, Seen::executing, overlay);
   EXPECT_EQ(rule(c).current, stored());
   silence(n2);
-  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
-  EXPECT_GT(rule(c).current.number, stored().number);
   stored() = rule(c).current;
   c.occasion = Occasion::boot;
+  c.kept[index(n2)].answered = true;
+  has(n1, Seen::absent, {});
+  has(n2, Seen::defined, overlay);
+  EXPECT_TRUE(rule(c).inspects_storage);
   has(n2, Seen::defined, base);
   EXPECT_EQ(rule(c).current.mark, base) << "the home is back, and had committed";
 }
 
-TEST_F(ARuling, InheritsAnEditFromTheNodeThatReleasedTheGuestAlsoWithoutTheDirectory) {
-  runs_on(n1);
-  c.kept[0] = std::exchange(c.directory, {});
-  c.occasion = Occasion::undefine;
-  has(n1, Seen::defined, edited);
-  c.claim = released(c.claim, n2);
-  EXPECT_EQ(rule(c).current.mark, overlay);
-  c.claim = released(c.claim, n1);
-  EXPECT_EQ(rule(c).current.mark, edited);
+TEST_F(ARuling, LetsNoBootOutrankADefinitionThatItHasMissed) {
+  runs_on(n2);
+  silence(n2);
+  const Number of_boot = rule(c).current.number;
+  has(n2, Seen::defined, edited);
+  c.occasion = Occasion::save;
+  EXPECT_GT(rule(c).current.number, of_boot);
+}
+
+TEST_F(ARuling, TakesTheDefinitionThatANoticeNamesFromItsHolder) {
+  keep_on_nodes();
+  stored() = {};
+  c.notice = {{300, 0}, base.text, n2};
+  has(n3, Seen::defined, base);
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  has(n2, Seen::defined, base);
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  EXPECT_EQ(rule(c).current.mark, base);
+  EXPECT_GT(rule(c).current.number, c.notice.number);
 }
 
 TEST_F(ARuling, RefusesABootWhileTheGuestExecutesFromAnotherDefinition) {
@@ -270,16 +279,6 @@ TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
   EXPECT_EQ(rule(c).current.mark, overlay) << "saved there before the last run";
 }
 
-TEST_F(ARuling, InheritsAChangeThatASecondCopyHasOutranked) {
-  runs_on(n2);
-  stored().snapshots_away = true;
-  has(n3, Seen::defined, edited);
-  c.kept[index(n3)].version = {{50, 1}, edited, n3, Phase::interrupted};
-  EXPECT_EQ(rule(c).current.mark, overlay) << "it may be older";
-  c.kept[index(n3)].version.former = {overlay};
-  EXPECT_EQ(rule(c).current.mark, edited);
-}
-
 TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {
   c.occasion = Occasion::save;
   runs_on(n1);
@@ -299,15 +298,6 @@ TEST_F(ARuling, ReportsAnAdoptedEditThatTheRunningGuestOverrules) {
   c.node = n2;
   has(n2, Seen::defined, edited);
   EXPECT_EQ(rule(c).standing, Standing::edit);
-}
-
-TEST_F(ARuling, InheritsAnEditFromTheHolderAfterASecondCopyHasGone) {
-  runs_on(n2);
-  stored().snapshots_away = true;
-  has(n1, Seen::defined, edited);
-  EXPECT_EQ(rule(c).current.mark, overlay) << "a start has only just linked its claim";
-  c.occasion = Occasion::save;
-  EXPECT_EQ(rule(c).current.mark, edited);
 }
 
 TEST_F(ARuling, AdoptsNoEditWhileItOnlyWatches) {
@@ -349,14 +339,14 @@ TEST_F(ARuling, FollowsANewDiskOfAPausedGuestAtHome) {
   EXPECT_EQ(rule(c).current.mark, copy);
 }
 
-TEST_F(ARuling, HeedsANoticeWithoutAnyVersionUnlessTheResourceIsNew) {
+TEST_F(ARuling, HeedsANoticeWithoutAnyVersionOrClaim) {
   stored() = {};
   keep_on_nodes();
   has(n1, Seen::defined, base);
   c.notice = {{300, 0}, overlay.text, n2};
   EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
   c.claim = held({}, n1);
-  EXPECT_EQ(rule(c).veto, Reason::none);
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
 }
 
 TEST_F(ARuling, GivesANewStampToARunAndNotToABoot) {

@@ -24,6 +24,9 @@ struct Number {
   std::uint64_t stamp = 0;
   // Counts what was learnt while the guest was off. It never outranks a later run.
   std::uint32_t amendment = 0;
+  // Another definition counts so much, and a boot or a doubt 1: a node that has missed the former
+  // must not outrank it with the latter.
+  static constexpr std::uint32_t new_definition = 256;
   // NOLINTNEXTLINE(modernize-use-nullptr): clang-tidy 14 misreads the comparison with 0
   friend constexpr auto operator<=>(const Number&, const Number&) = default;
 };

@@ -26,7 +26,10 @@ ProbeVerdict judge_foreign(const Observation& here) {
 }
 
 ProbeVerdict judge_inactive(const Setting& setting, const Observation& here) {
-  if (here.off == OffReason::crashed) return finish(Result::unhealthy, Reason::guest_crashed);
+  // A failed probe counts as active, and Pacemaker would restart the guest that has failed over.
+  if (here.off == OffReason::crashed && !setting.is_initial) {
+    return finish(Result::unhealthy, Reason::guest_crashed);
+  }
   // Destroyed, failed or unknown why: nothing that the guest itself asked for.
   if (here.off == OffReason::shutdown && setting.on_poweroff == OnPoweroff::stay) {
     return finish(Result::degraded, Reason::powered_off);
@@ -60,7 +63,9 @@ ProbeVerdict judge_seen(const Setting& setting, const Observation& here, ProbeLo
   if (here.activity == Activity::inactive && setting.reboots_in_gap && look == ProbeLook::first) {
     return {ProbeMove::look_again, {}, {}, 0};
   }
-  if (here.activity == Activity::paused && !setting.last_seen.held_by(setting.self)) {
+  // What a node remembers may be from before it left the cluster.
+  const bool is_owner = setting.last_seen.held_by(setting.self) && !setting.is_initial;
+  if (here.activity == Activity::paused && !is_owner) {
     return {ProbeMove::ask_claim, {}, {}, 0};
   }
   switch (here.activity) {

@@ -151,7 +151,11 @@ StartVerdict judge_start(const StartView& v) {
   const NodeSet active = v.survey.active() & others & members_of(v.setting, v.facts);
   if (here == Seen::executing) {
     // Two copies: nobody's start may choose; the administrator is told (section 7, overlaps).
-    for (NodeId n : active) return refuse(Reason::overlap, n);
+    // R19: a claim that was lost no longer tells which copy a migration has left.
+    for (NodeId n : active) {
+      const bool is_left = v.setting.engine == Engine::pacemaker && is_left_behind(v.survey.at(n));
+      if (!is_left) return refuse(Reason::overlap, n);
+    }
     const bool stale = v.claim.state == ClaimState::condemned && v.claim.owner == self;
     return {stale ? StartMove::bring_down : StartMove::take, Reason::none, self};
   }

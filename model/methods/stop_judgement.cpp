@@ -68,7 +68,9 @@ StopVerdict judge_hand_over(const StopView& v) {
   if (wanted && sound && v.admin_readable && !v.migration_spent && !v.claim.unsettled()) {
     return {StopMove::migrate, Reason::none, target};
   }
-  if (proves_inactive(v.here)) return {StopMove::fail, Reason::nowhere, target};
+  // It may well run at the target of a migration that could not be settled.
+  const Reason gone = v.claim.unsettled() ? Reason::unsettled : Reason::nowhere;
+  if (proves_inactive(v.here)) return {StopMove::fail, gone, target};
   // Its shutdown, which Pacemaker orders next, may serve nobody.
   if (wanted && sound && !v.admin_readable) return {StopMove::ask_elsewhere, Reason::none, target};
   return {StopMove::fail, Reason::migration_failed, target};
@@ -88,7 +90,11 @@ StopVerdict judge_inactive(const StopView& v, StopIntent intent) {
   const bool moving_away = v.claim.unsettled() && v.claim.involves(self);
   if (moving_away) return {StopMove::finish, Reason::unsettled, self};
   if (v.here == Seen::defined) return {StopMove::clean, Reason::none, self};
-  if (v.claim.held_by(self)) return {StopMove::release, Reason::stopped, self};
+  if (v.claim.held_by(self)) {
+    // R19: the claim that this node remembers may be of a series that was lost since.
+    const bool may_be_lost = v.setting.engine == Engine::pacemaker && !v.admin_readable;
+    return {may_be_lost ? StopMove::finish : StopMove::release, Reason::stopped, self};
+  }
   if (v.claim.migrated_away_from(self)) {
     return {StopMove::finish, Reason::migrated_away, v.claim.owner};
   }

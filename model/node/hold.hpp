@@ -44,6 +44,23 @@ constexpr bool takes_hold(const MigrationEnd& e) {
   return is_stranded && !e.blocks_on_failure;
 }
 
+// The end of a migrate_to that went well, after the cluster has changed under it. Pacemaker then
+// plans anew before migrate_from, without stickiness, and reboots the guest unless it chooses the
+// same target again.
+struct Arrival {
+  bool keeps_target = true;  // as forecast with a pin; not if it was banned meanwhile, for example
+  bool is_disabled = false;
+  bool stays = true;        // see stays_on_failure()
+  bool node_stops = false;  // the target
+};
+
+enum class ArrivalMove : std::uint8_t { none, pin, hold };
+
+constexpr ArrivalMove judge_arrival(const Arrival& a) {
+  if (a.keeps_target) return ArrivalMove::pin;
+  return a.stays && !a.is_disabled && !a.node_stops ? ArrivalMove::hold : ArrivalMove::none;
+}
+
 // Where Pacemaker takes the guest for active. Of several nodes the first that applies counts.
 enum class Place : std::uint8_t {
   member,

@@ -15,6 +15,15 @@ namespace xvm::node {
 // it was found. Returns the answer to an action that it must not carry out.
 std::optional<Event> refusal_in_adoption(const Action& action);
 
+// Of a guest in that state on this node. A paused one may be what a migration has left, unless no
+// claim names any node.
+constexpr bool may_adopt(Seen here, bool is_claimed) {
+  return here == Seen::executing || (here == Seen::paused && !is_claimed);
+}
+constexpr bool bars_adoption(Seen here, Seen elsewhere) {
+  return is_active(elsewhere) && !(here == Seen::executing && is_left_behind(elsewhere));
+}
+
 // By autostart, libvirt-guests or xendomains. A host that returns cannot know where a protected
 // guest runs now (R22).
 bool may_start_with_host(bool is_protected);

@@ -249,7 +249,6 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::adopt:
     case Request::reconcile:
     case Request::write_utilization:
-    case Request::pin_migrations:
     case Request::none: break;
   }
   return end_as(r, TaskEnd::done);
@@ -279,10 +278,6 @@ Request first_request(TaskRun& r) {
   return Request::none;
 }
 
-// Pacemaker then plans anew, and reboots a guest whose migration is half done if it chooses another
-// node for it.
-bool aborts_transition(Request request) { return request >= Request::take_hold; }
-
 }  // namespace
 
 TaskRun begin_task(Task task, TaskSetting setting) {
@@ -292,13 +287,7 @@ TaskRun begin_task(Task task, TaskSetting setting) {
 }
 
 void step_task(TaskRun& run, const Reply& reply) {
-  if (run.request == Request::pin_migrations) {
-    run.request = std::exchange(run.then, Request::none);
-    return;
-  }
-  const bool must_pin = aborts_transition(run.request);
   run.request = reply.ok ? after_success(run, reply) : after_failure(run);
-  if (must_pin) run.then = std::exchange(run.request, Request::pin_migrations);
 }
 
 }  // namespace xvm::node

@@ -49,7 +49,6 @@ enum class Request : std::uint8_t {
   adopt,
   reconcile,
   write_utilization,
-  pin_migrations,  // every managed guest that migrates now, to its target
   // From here on they change the CIB.
   take_hold,
   refresh,
@@ -145,8 +144,7 @@ struct TaskRun {
   Task task = Task::none;
   TaskSetting setting{};
   Request request = Request::none;
-  Request then = Request::none;  // after pin_migrations
-  TaskEnd end = TaskEnd::done;   // until then: how it would end now
+  TaskEnd end = TaskEnd::done;  // until then: how it would end now
   Stage stage = Stage::beginning;
   HoldPurpose purpose = HoldPurpose::check;
   ResourceStatus status{};       // as it was read last

@@ -50,9 +50,9 @@ Task task_of_hold(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (!is_ours(v.hold)) m.check_s = m.retry.next_s = 0;
   if (!is_ours(v.hold) || !v.is_here || v.is_pending) return Task::none;
   if (v.is_failed && v.local.is_ill && !v.is_elsewhere) return Task::recover;
-  const bool has_changed =
-      std::exchange(m.circumstances, circumstances_of(v)) != circumstances_of(v);
+  const bool has_changed = m.circumstances != 0 && m.circumstances != circumstances_of(v);
   if (has_changed || now_s >= m.check_s) {
+    m.circumstances = circumstances_of(v);
     m.check_s = now_s + check_every_s;
     return Task::check_hold;
   }
@@ -85,6 +85,21 @@ Task task_of_failures(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   m.allowed_s = now_s;
   // Its probes find a guest that a person has started meanwhile, which then stays where it is.
   return is_given_up ? Task::retry_start : Task::allow_start;
+}
+
+// A guest that was found needs a claim. So may one whose hold does not end: without a claim it does
+// not migrate, and nothing sweeps a copy beside it.
+bool adoption_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
+  const bool is_stuck = is_ours(v.hold) && v.is_here && (v.is_elsewhere || m.attempts > 1);
+  if (!v.local.was_found() && !is_ours(v.hold) && m.attempts == 0) m.adopt_pause_s = m.adopt_s = 0;
+  // A refresh ends most of these.
+  if (is_stuck && m.adopt_s == 0) m.adopt_s = now_s + check_every_s;
+  const bool is_ours_alone = v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked;
+  if (!(is_stuck || (v.local.was_found() && is_ours_alone)) || now_s < m.adopt_s) return false;
+  // One that cannot succeed may use up its timeout, while the other guests wait.
+  m.adopt_pause_s = std::clamp<std::int64_t>(2 * m.adopt_pause_s, 30, longest_pause_s);
+  m.adopt_s = now_s + m.adopt_pause_s;
+  return true;
 }
 
 // A sweep leaves alone what it cannot judge, so it is repeated where something may be left. The
@@ -126,7 +141,11 @@ void GuestMemory::note_end(const TaskRun& run, std::int64_t now_s) {
   const bool is_done = run.end == TaskEnd::done;
   if (run.task == Task::reconcile && !is_done) sweep_s = now_s + 60;
   if (run.task != Task::check_hold) return;
-  if (!is_done) check_s = now_s + look_every_s;
+  // Its refresh changes the circumstances, and other tasks must get their turn.
+  if (!is_done) {
+    check_s = now_s + 2 * look_every_s;
+    circumstances = 0;
+  }
   if (is_done && !run.leaves_hold()) {
     retry = {};
     attempts = 0;
@@ -145,14 +164,7 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (v.is_pending) return Task::none;
   if (v.is_restarting && v.place == Place::nowhere) return Task::finish_restart;
   if (v.local.has_hold_note) return Task::convert_hold;
-  const bool is_ours_alone = v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked;
-  if (!v.local.was_found()) m.adopt_pause_s = 0;
-  if (v.local.was_found() && is_ours_alone && now_s >= m.adopt_s) {
-    // One that cannot succeed may use up its timeout, while the other guests wait.
-    m.adopt_pause_s = std::clamp<std::int64_t>(2 * m.adopt_pause_s, 30, 900);
-    m.adopt_s = now_s + m.adopt_pause_s;
-    return Task::adopt;
-  }
+  if (adoption_is_due(v, m, now_s)) return Task::adopt;
   if (v.has_constraint && !v.is_restarting && (v.is_calm || is_ours(v.hold))) {
     return Task::review_constraint;
   }

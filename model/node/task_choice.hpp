@@ -88,7 +88,7 @@ struct Backoff {
 struct GuestMemory {
   Backoff retry{};
   std::uint8_t attempts = 0;        // to migrate from this node
-  std::uint64_t circumstances = 0;  // in which the hold was last checked
+  std::uint64_t circumstances = 0;  // in which the hold was last checked to the end
   std::int64_t check_s = 0;         // when that is due in the same ones
   std::int64_t yield_s = 0;         // when its migration gives way; 0: nobody waits
   bool has_yielded = false;

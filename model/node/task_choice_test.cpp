@@ -121,6 +121,14 @@ TEST_F(TaskChoice, FoundGuestIsAdoptedUntilThatWorks) {
   EXPECT_THAT(times_of(Task::adopt, 100), ElementsAre(0, 30, 90));
 }
 
+TEST_F(TaskChoice, HeldGuestThatStaysActiveOnTwoNodesIsAdopted) {
+  runs_here();
+  view.hold = Hold::stay;
+  EXPECT_THAT(times_of(Task::adopt, 200), IsEmpty());
+  view.is_elsewhere = true;
+  EXPECT_THAT(times_of(Task::adopt, 140), testing::SizeIs(2));
+}
+
 TEST_F(TaskChoice, StartIsAllowedEverLaterIfItsFailureMayPass) {
   runs_elsewhere();
   view.is_banned_here = true;
@@ -164,8 +172,9 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::rescue: return is_ours(v.hold) && v.place != Place::member;
     case Task::review_constraint: return v.has_constraint && !v.is_pending;
     case Task::adopt:
-      return v.local.was_found() && v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked &&
-             !v.is_pending;
+      return v.is_here && !v.is_pending &&
+             (is_ours(v.hold) ||
+              (v.local.was_found() && !v.is_elsewhere && v.is_managed && !v.is_blocked));
     case Task::allow_start: return v.is_managed && !v.is_pending && v.local.failure_may_pass;
     case Task::write_utilization: return v.is_calm && !v.is_pending && v.local.has_utilization_note;
     case Task::reconcile:

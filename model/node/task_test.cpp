@@ -26,10 +26,9 @@ TEST(HoldReview, RefreshesOnceAndThenReleases) {
   const Reply probed{.status = {.hold = Hold::retry}};
   TaskRun run = begin_task(Task::check_hold);
   using enum Request;
-  EXPECT_THAT(
-      requests_of(run, {failed, {}, {}, {}, failed, {}, {}, probed, {}, {}, {}, {}}),
-      ElementsAre(read_status, refresh, pin_migrations, pause, read_status, observe_home, pause,
-                  read_status, forecast_managed, release_hold, pin_migrations, read_status, none));
+  EXPECT_THAT(requests_of(run, {failed, {}, {}, failed, {}, {}, probed, {}, {}, {}}),
+              ElementsAre(read_status, refresh, pause, read_status, observe_home, pause,
+                          read_status, forecast_managed, release_hold, read_status, none));
   EXPECT_EQ(run.end, TaskEnd::done);
   EXPECT_FALSE(run.leaves_hold());
 }
@@ -38,23 +37,21 @@ TEST(HoldReview, ReleasesAGuestThatHasCrashed) {
   const Reply failed{.status = {.hold = Hold::stay, .has_traces = true}};
   TaskRun run = begin_task(Task::check_hold);
   using enum Request;
-  EXPECT_THAT(requests_of(run, {failed, {}, {}, {}, failed, {.seen = Seen::dead}}),
-              ElementsAre(read_status, refresh, pin_migrations, pause, read_status, observe_home,
-                          release_hold));
+  EXPECT_THAT(requests_of(run, {failed, {}, {}, failed, {.seen = Seen::dead}}),
+              ElementsAre(read_status, refresh, pause, read_status, observe_home, release_hold));
 }
 
 TEST(Cancellation, HoldsBeforeItAbortsAndLeavesTheConstraintOfAGuestThatHasArrived) {
   TaskRun run = begin_task(Task::cancel_migration);
   using enum Request;
-  EXPECT_THAT(requests_of(run, {{}, {}, {.moves = true}, {}}),
-              ElementsAre(take_hold, pin_migrations, abort_migration, read_status, none));
+  EXPECT_THAT(requests_of(run, {{}, {.moves = true}, {}}),
+              ElementsAre(take_hold, abort_migration, read_status, none));
   EXPECT_EQ(run.end, TaskEnd::too_late);
 }
 
 TEST(Cancellation, AbortsNothingWithoutItsHold) {
   TaskRun run = begin_task(Task::cancel_migration);
-  EXPECT_THAT(requests_of(run, {{.ok = false}, {}}),
-              ElementsAre(Request::take_hold, Request::pin_migrations, Request::none));
+  EXPECT_THAT(requests_of(run, {{.ok = false}}), ElementsAre(Request::take_hold, Request::none));
   EXPECT_EQ(run.end, TaskEnd::failed);
 }
 
@@ -74,9 +71,9 @@ TEST(Restart, StartsTheGuestOnlyOnceItIsOff) {
   off.status.place = Place::nowhere;
   TaskRun run = begin_task(Task::restart);
   using enum Request;
-  EXPECT_THAT(requests_of(run, {{}, {}, {}, {}, {}, stopping, {}, off}),
-              ElementsAre(read_status, mark_restart, pin_migrations, pin_here, pin_migrations,
-                          read_status, pause, read_status, unmark_restart));
+  EXPECT_THAT(requests_of(run, {{}, {}, {}, stopping, {}, off}),
+              ElementsAre(read_status, mark_restart, pin_here, read_status, pause, read_status,
+                          unmark_restart));
 }
 
 Reply any_reply(Dice& dice) {

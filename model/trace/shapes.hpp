@@ -55,6 +55,7 @@ struct Shape<Setting> {
       LaterField{"migrates_on_io_error"sv, &Setting::migrates_on_io_error},
       LaterField{"retries_io"sv, &Setting::retries_io},
       LaterField{"examines"sv, &Setting::examines},
+      LaterField{"is_initial"sv, &Setting::is_initial},
       LaterField{"on_io_error"sv, &Setting::on_io_error},
       LaterField{"inspects_domain"sv, &Setting::inspects_domain}};
 };

@@ -79,7 +79,8 @@ struct Setting {
   bool post_copy = false;      // R17: a guest that outpaces its copy moves ahead of its memory
   bool migrates_on_io_error = false;  // R10: a guest that its disk paused migrates as it is
   bool retries_io = false;  // ... and then tries its disk again: ON_IO_ERROR is not "leave"
-  bool examines = false;    // probe: storage and heartbeat count too; not in Pacemaker's first one
+  bool examines = false;    // probe: storage and heartbeat count too
+  bool is_initial = false;  // probe: Pacemaker's first one, which asks whether the guest is here
   OnIoError on_io_error = OnIoError::leave;
   bool inspects_domain = false;  // start: it boots no domain that validate refuses
 

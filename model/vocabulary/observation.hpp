@@ -92,6 +92,9 @@ constexpr bool proves_inactive(Seen s) { return s == Seen::absent || s == Seen::
 constexpr bool is_active(Seen s) { return s >= Seen::executing; }
 constexpr bool is_paused_copy(Seen s) { return s == Seen::paused || s == Seen::incomplete; }
 
+// Beside a copy that executes.
+constexpr bool is_left_behind(Seen s) { return s == Seen::paused || s == Seen::dead; }
+
 // What a second witness said when the hypervisor is silent: the emulator's pid and start time, or
 // xl.
 enum class Witness : std::uint8_t { unknown, alive, gone };

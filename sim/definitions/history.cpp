@@ -38,6 +38,8 @@ void tell_stores(const Scene& s, const Knowledge& k, bool is_news) {
 bool shows_the_guest(const Scene& s, NodeId n) {
   const History& h = s.history;
   if (n != h.host || !s.answering.contains(n) || s.dump(n) != h.current) return false;
+  const bool is_anothers = s.claim.state == ClaimState::held && s.claim.owner != n;
+  if (fakes::active(s.cell(n)) && is_anothers) return fakes::executing(s.cell(n));
   return fakes::executing(s.cell(n)) || reachable_knowledge(s).as_of >= h.arrived;
 }
 
@@ -83,6 +85,15 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   h.forked_images = h.forked_edit = h.rival_edit = h.overruled_image = 0;
 }
 
+// A reported edit may have been adopted as well.
+bool lacks_edit(const Scene& s, Xml xml) {
+  const auto has_later_edit = [&](const NodeDefinitions& other) {
+    return other.has_edit && other.defined.edit > xml.edit;
+  };
+  return xml.edit < std::max(s.history.due_edit, s.history.reported_edit) ||
+         std::ranges::any_of(s.nodes, has_later_edit);
+}
+
 void follow_definition(const Scene& s, NodeId n) {
   NodeDefinitions& node = s.on(n);
   if (!s.cell(n).defined) {
@@ -92,7 +103,7 @@ void follow_definition(const Scene& s, NodeId n) {
     // Who defines it manually has the right file.
     const Xml at_hand = node.live != Xml{} ? node.live : s.history.current;
     // It cannot be told from a later edit, which takes the earlier one back.
-    const bool overrules = at_hand.edit < s.history.due_edit;
+    const bool overrules = lacks_edit(s, at_hand);
     if (overrules && node.sent == Xml{} && node.live == Xml{}) note_fork(s.history, at_hand);
     node.defined = node.sent != Xml{} ? std::exchange(node.sent, {}) : at_hand;
   }
@@ -107,12 +118,7 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
     node.has_edit = false;
     if (!s.started_manually.contains(n)) return judge_agents_boot(s, n, deeds);
     if (n == s.history.host) arrive(s.history, n);
-    const auto has_later_edit = [&](const NodeDefinitions& other) {
-      return other.has_edit && other.defined.edit > node.live.edit;
-    };
-    // A reported edit may have been adopted as well.
-    const bool lacks_edit = node.live.edit < std::max(s.history.due_edit, s.history.reported_edit);
-    if (lacks_edit || std::ranges::any_of(s.nodes, has_later_edit)) note_fork(s.history, node.live);
+    if (lacks_edit(s, node.live)) note_fork(s.history, node.live);
   }
 }
 
@@ -237,9 +243,18 @@ void follow_cells(const Scene& s, BootDeeds& deeds) {
 bool is_in_doubt(const Scene& s) {
   const History& h = s.history;
   if (h.is_unconfirmed || h.has_lost_records || h.forked_images != 0) return true;
+  // A node that had lost its records was away at the last boot.
+  const auto is_rebuilt = [](const NodeDefinitions& node) {
+    return std::ranges::any_of(
+        std::array{node.own.version, node.secret.version},
+        [](const PackedVersion& v) { return v.stamp == 1 && v.home != NodeId::none; });
+  };
+  if (std::ranges::any_of(s.nodes, is_rebuilt)) return true;
   Knowledge kept = s.has_directory ? s.shared.told : Knowledge{};
+  const std::uint32_t last_change = *std::max_element(h.left.begin(), h.left.end());
+  if (s.is_unconnected) return kept.as_of < last_change;
   for (const NodeDefinitions& node : s.nodes) kept.add(node.secret.told);
-  const bool is_kept = kept.as_of >= *std::max_element(h.left.begin(), h.left.end());
+  const bool is_kept = kept.as_of >= last_change;
   return !is_kept &&
          !(kept.as_of >= h.arrived && h.host != NodeId::none && s.dump(h.host) == h.current);
 }

@@ -18,6 +18,7 @@ struct Scene {
   std::uint8_t domain = 0;
   NodeSet node_list{};
   bool has_directory = true;
+  bool is_unconnected = false;
   bool is_migrating = false;
   bool is_excused = false;  // people have a hand in where it runs (sim/world/by_hand.hpp)
   NodeSet up{};

@@ -18,10 +18,11 @@ struct Xml {
 // A definitions::Version in a sixth of its size.
 struct PackedVersion {
   std::uint32_t stamp = 0;
-  std::uint8_t amendment = 0;
+  std::uint16_t amendment = 0;
   NodeId home = NodeId::none;
   definitions::Phase phase = definitions::Phase::running;
   bool snapshots_away = false;
+  std::array<std::uint8_t, 3> even{};  // always 0: no padding
   NodeSet clear{};
   Xml xml{};
   std::array<Xml, std::tuple_size_v<decltype(definitions::Version::former)>> former{};

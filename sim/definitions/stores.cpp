@@ -36,7 +36,7 @@ void unpack(const PackedVersion& p, Version& v) {
 void keep_if_newer(VersionStore& store, const Version& v) {
   if (v.number <= store.version.number()) return;
   store.version = {.stamp = static_cast<std::uint32_t>(v.number.stamp),
-                   .amendment = static_cast<std::uint8_t>(v.number.amendment),
+                   .amendment = static_cast<std::uint16_t>(v.number.amendment),
                    .home = v.home,
                    .phase = v.phase,
                    .snapshots_away = v.snapshots_away,
@@ -64,11 +64,12 @@ Census take_census(const Scene& s, Occasion occasion, NodeId n) {
   Census c{.occasion = occasion,
            .self = s.self,
            .node = n,
-           .nodes = s.node_list.with(s.self).with(n),
+           .nodes = (s.is_unconnected ? NodeSet{} : s.node_list).with(s.self).with(n),
            .claim = s.claim,
            .now_ms = std::uint64_t{s.history.clock} + 1,
            .has_directory = s.has_directory,
-           .is_announced = s.on(n).is_announced};
+           .is_announced = s.on(n).is_announced,
+           .is_unconnected = s.is_unconnected};
   if (s.reads_shared && s.has_directory) {
     c.directory.answered = true;
     unpack(s.shared.version, c.directory.version);

@@ -43,6 +43,7 @@ class DomainOptions {
     set(resume_first, p.resumes_first, 0);
     set(post_copy, p.post_copy, 0);
     set(on_io_error, static_cast<std::uint16_t>(p.on_io_error), 0);
+    set(peer_uri, p.is_unconnected, 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);
@@ -84,14 +85,13 @@ class DomainOptions {
     if (!others.affinities.empty()) all.push_back(others);
   }
 
-  Options all;
-
- private:
   void of_nodes(OptionWord word, NodeSet nodes) {
     Option o{word, 0, {}, {}};
     for (const NodeId n : nodes) o.nodes.push_back(n);
     all.push_back(o);
   }
+
+  Options all;
 };
 
 Options cluster_options(const PacemakerForm& f) {
@@ -110,6 +110,7 @@ Options cluster_options(const PacemakerForm& f) {
   options.set(migration_threshold, f.migration_threshold, 0);
   options.set(failure_timeout, f.failure_timeout_s, 0);
   options.set(multiple_active, static_cast<std::uint16_t>(f.multiple_active), 0);
+  if (!f.cluster.remote.empty()) options.of_nodes(remote, f.cluster.remote);
   return options.all;
 }
 

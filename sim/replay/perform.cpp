@@ -86,6 +86,7 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
     case plugin: p.has_plugin = o.number == 1; return;
     case resume_first: p.resumes_first = o.number == 1; return;
     case on_io_error: p.on_io_error = static_cast<OnIoError>(o.number); return;
+    case peer_uri: p.is_unconnected = o.number == 1; return;
     case post_copy: p.post_copy = o.number == 1; return;
     case allow_201: p.allow_201 = o.number == 1; return;
     case guest: f.behaviour = static_cast<fakes::Behaviour>(o.number); return;
@@ -133,6 +134,7 @@ void set_cluster(PacemakerForm& f, const Option& o) {
       f.cluster.token_ms = static_cast<std::uint16_t>(std::min(o.number * 1000u, most_ms));
       return;
     case records: f.cluster.claims = static_cast<pacemaker::Claims>(o.number); return;
+    case remote: f.cluster.remote = set_of(o.nodes); return;
     case service: f.has_service = o.number == 1; return;
     case wait_for_events: f.waits_for_events = o.number == 1; return;
     case location_scores: f.has_location_scores = o.number == 0; return;

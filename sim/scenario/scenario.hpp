@@ -51,6 +51,7 @@ enum class OptionWord : std::uint8_t {
   resume_first,
   post_copy,
   on_io_error,
+  peer_uri,
   guest,
   on_crash,
   image_lock,
@@ -88,6 +89,7 @@ enum class OptionWord : std::uint8_t {
   migration_threshold,
   failure_timeout,
   multiple_active,
+  remote,
 };
 
 enum class ValueKind : std::uint8_t {

@@ -299,6 +299,7 @@ constexpr std::array options{
     OptionRow{resume_first, "resume-first", Place::domain, choice, "no|yes", "MIGRATE_RESUME_FIRST; a file that does not say so writes the claim first"},
     OptionRow{post_copy, "post-copy", Place::domain, choice, "no|yes", "MIGRATE_POST_COPY: a guest that outpaces its copy moves ahead of its memory"},
     OptionRow{on_io_error, "on-io-error", Place::domain, choice, "leave|resume|restart|move", "ON_IO_ERROR"},
+    OptionRow{peer_uri, "peer-uri", Place::domain, choice, "default|none", "Pacemaker: with `none` no node connects to another one's hypervisor"},
     OptionRow{guest, "guest", Place::domain, choice, "graceful|slow|hung|crashing|rebooting", "what it makes of a shutdown request"},
     OptionRow{on_crash, "on-crash", Place::domain, choice, "preserve|destroy", "`<on_crash>` of its definition"},
     OptionRow{image_lock, "image-lock", Place::domain, choice, "no|yes", "QEMU locks its disk: no second copy can run"},
@@ -334,6 +335,7 @@ constexpr std::array options{
     OptionRow{migration_threshold, "migration-threshold", Place::cluster, count, "", "Pacemaker: monitor failures on a node that ban a guest from it"},
     OptionRow{failure_timeout, "failure-timeout", Place::cluster, duration, "", "Pacemaker: when failures expire"},
     OptionRow{multiple_active, "multiple-active", Place::cluster, choice, "stop_start|stop_unexpected|block", "Pacemaker"},
+    OptionRow{remote, "remote", Place::cluster, nodes, "", "Pacemaker: these run Pacemaker Remote, and have no vote"},
 };
 
 constexpr std::array keys{
@@ -355,7 +357,7 @@ constexpr std::array keys{
 };
 // clang-format on
 
-static_assert(is_one_row_each<&OptionRow::word, multiple_active>(options));
+static_assert(is_one_row_each<&OptionRow::word, remote>(options));
 static_assert(is_one_row_each<&KeyRow::key, Key::storm>(keys));
 
 }  // namespace

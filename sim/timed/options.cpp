@@ -122,12 +122,13 @@ std::string domain_text(const DomainForm& f) {
       "failover={} on-migrate-fail={} strict-peers={} on-poweroff={} plugin={} allow-201={} "
       "resume-first={} post-copy={} guest={} on-crash={} locks-image={} form={} "
       "failover-mode={} failback={} pre-evict={} stop-timeout={} start-timeout={} "
-      "retry-count={}{}{}",
+      "retry-count={}{}{}{}",
       to_text(f.policy.failover), to_text(f.policy.on_migrate_fail), f.policy.strict_peers,
       to_text(f.policy.on_poweroff), f.policy.has_plugin, f.policy.allow_201,
       f.policy.resumes_first, f.policy.post_copy, to_text(f.behaviour), to_text(f.on_crash),
       f.locks_image, to_text(g.form), to_text(g.failover_mode), g.failback, g.pre_evict,
       g.stop_timeout_s, g.start_timeout_s, g.retry_count, affinities_text(g),
+      f.policy.is_unconnected ? " peer-uri=none" : "",
       f.policy.on_io_error == OnIoError::leave
           ? ""
           : fmt::format(" on-io-error={}", to_text(f.policy.on_io_error)));
@@ -140,11 +141,15 @@ std::string pacemaker_text(const PacemakerForm& f) {
       f.stickiness, f.cluster.token_ms, f.cluster.migration_limit,
       to_text(f.cluster.no_quorum_policy),
       std::array{"folder", "cluster", "nodes"}[static_cast<std::size_t>(f.cluster.claims)],
-      f.has_service ? fmt::format(" service=yes migration-threshold={} failure-timeout={} "
-                                  "multiple-active={} wait-for-events={}",
-                                  f.migration_threshold, f.failure_timeout_s,
-                                  to_text(f.multiple_active), f.waits_for_events)
-                    : "");
+      f.has_service
+          ? fmt::format(" service=yes migration-threshold={} failure-timeout={} "
+                        "multiple-active={} wait-for-events={}{}",
+                        f.migration_threshold, f.failure_timeout_s, to_text(f.multiple_active),
+                        f.waits_for_events,
+                        f.cluster.remote.empty()
+                            ? ""
+                            : fmt::format(" remote=n{}", index(*f.cluster.remote.begin()) + 1))
+          : "");
 }
 
 std::uint32_t& mean_of(RunOptions& o, Fault f) { return o.mean_s[static_cast<std::size_t>(f)]; }
@@ -168,6 +173,14 @@ void vary_settings(Formation& f, Dice& dice) {
   if (dice.coin()) form.migration_threshold = advised.migration_threshold;
   if (dice.coin() || form.migration_threshold != 0)
     form.failure_timeout_s = advised.failure_timeout_s;
+  if (f.node_count > 2 && dice.percent(15))
+    form.cluster.remote = NodeSet::of(node_at(f.node_count - 1U));
+  // Without a directory such nodes follow the file that `domain` names, which is not simulated.
+  if (form.cluster.claims != pacemaker::Claims::folder || !dice.percent(25)) return;
+  for (DomainForm& d : f.domains) {
+    d.policy.is_unconnected = true;
+    d.policy.failover = FailoverType::normal;
+  }
 }
 
 void draw_service_faults(RunOptions& o, Dice& dice) {

@@ -88,6 +88,7 @@ std::int64_t Course<W>::call_due_us(const Choice& c, MethodClock& clock) {
     case Kind::impatient: return now_us_ + clock.call_us(clock.bounds().question_ms, now_us_);
     default: break;  // give up
   }
+  if (has_no_address(At<W>{world_, c.domain, c.node, c.probe}, call)) return now_us_ + ms;
   Callee callee{.until_abort_ms = clock.until_abort_ms(now_us_)};
   if (asked == Asked::observe) {
     const Facts& facts = run.machine.context.facts;

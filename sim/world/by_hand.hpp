@@ -190,8 +190,10 @@ std::optional<fakes::Ask> mending_hand(const D& d, NodeId n) {
   const bool unsettled = d.newest.unsettled();
   if (!is_odd(place) || has_journey(d) || (unsettled && is_under_way(d))) return std::nullopt;
   if (fakes::active(cell)) {
-    if (is_active_beside(d, n))
-      return should_yield(d, n) ? std::optional{Ask::destroy} : std::nullopt;
+    if (is_active_beside(d, n) && should_yield(d, n)) return Ask::destroy;
+    const auto executes = [](const auto& other) { return fakes::executing(other.cell); };
+    const bool is_the_guest = d.newest.held_by(n) && std::ranges::none_of(d.places, executes);
+    if (is_active_beside(d, n) && (unsettled || !is_the_guest)) return std::nullopt;
     const bool resumable = is_paused_copy(classify(fakes::observe(cell))) && !cell.job;
     const bool waits = resumable && (place.by_hand.suspended || io_error);
     return waits ? std::optional{Ask::resume} : std::nullopt;
@@ -229,6 +231,16 @@ void leave_to_administrators(D& d) {
   }
 }
 
+// To whoever starts it next. With peer_uri=none a start has only Pacemaker's word.
+template <class W>
+bool is_known_on(const W& w, std::uint8_t domain, NodeId n) {
+  if constexpr (PacemakerWorld<W>) {
+    const bool is_started = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
+    if (w.domains[domain].policy.is_unconnected && !is_started) return false;
+  }
+  return w.domains[domain].newest.named().contains(n);
+}
+
 template <class W>
 void settle_excuses(W& w, std::uint8_t domain) {
   auto& d = w.domains[domain];
@@ -242,7 +254,7 @@ void settle_excuses(W& w, std::uint8_t domain) {
   }
   const bool heard =
       alone != NodeId::none && is_reckoned_with(w, alone) && !w.presumed_dead.contains(alone);
-  const bool known = alone == NodeId::none || (heard && d.newest.named().contains(alone));
+  const bool known = alone == NodeId::none || (heard && is_known_on(w, domain, alone));
   if (!known) return;
   for (std::size_t i = 0; i < d.places.size(); ++i) {
     ByHand& hand = d.places[i].by_hand;

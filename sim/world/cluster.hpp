@@ -41,13 +41,13 @@ NodeSet active_members(const W& w) {
   return active;
 }
 
-// `n` and those of `others` that it hears, directly or through one of them.
+// `n` and those of `others` that it hears, directly or through one that runs Corosync.
 template <PacemakerWorld W>
 NodeSet part_of(const W& w, NodeId n, NodeSet others) {
   NodeSet part = NodeSet::of(n);
   for (NodeSet before; before != part;) {
     before = part;
-    for (const NodeId a : before) {
+    for (const NodeId a : before.without(w.pacemaker.cluster.remote).with(n)) {
       for (const NodeId b : others.without(part)) {
         if (talk(w, a, b)) part = part.with(b);
       }
@@ -63,13 +63,15 @@ struct Parts {
 template <PacemakerWorld W>
 Parts parts_of(const W& w, NodeSet active) {
   Parts parts;
-  while (!active.empty()) {
-    NodeSet next = part_of(w, *active.begin(), active);
+  const NodeSet remote = w.pacemaker.cluster.remote;
+  while (!active.without(remote).empty()) {
+    NodeSet next = part_of(w, *active.without(remote).begin(), active);
     active = active.without(next);
     if (next.size() > parts.first.size()) std::swap(next, parts.first);
     if (next.size() > parts.second.size()) std::swap(next, parts.second);
     parts.lost = parts.lost | next;
   }
+  parts.lost = parts.lost | active;
   return parts;
 }
 
@@ -187,6 +189,7 @@ bool can_join(const W& w, NodeId n) {
   if (!runs_corosync(w, n) || in_touch(w, n)) return false;
   const NodeSet active = active_members(w);
   const bool hears = part_of(w, n, active) != NodeSet::of(n);
+  if (w.pacemaker.cluster.remote.contains(n)) return hears;
   return hears || active.empty() || w.parted.empty();  // a second part would be a third
 }
 

@@ -6,6 +6,7 @@
 #pragma once
 
 #include "fakes/pacemaker/step.hpp"
+#include "model/node/membership.hpp"
 #include "sim/world/methods.hpp"
 #include "sim/world/reboots.hpp"
 
@@ -33,7 +34,6 @@ Facts facts_for(const W& w, std::uint8_t domain, NodeId self) {
   f.members = NodeSet::of(self);
   const std::uint8_t side = p.nodes[index(self)].side;
   if (side == pacemaker::no_side) return f;
-  f.members = not_proven_dead(w, side).with(self);
   f.online = pacemaker::started_on(p, r, side);
   for (const NodeId n : pacemaker::action_nodes(p, r)) {
     if (n == self || p.nodes[index(n)].side != side) continue;
@@ -42,6 +42,14 @@ Facts facts_for(const W& w, std::uint8_t domain, NodeId self) {
     if (!is_probe(op)) f.online = f.online.with(n);
   }
   f.online = f.online.without(self);
+  const NodeSet alive = not_proven_dead(w, side);
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    const node::PeerStatus peer{.is_proven_dead = !alive.contains(n),
+                                .is_online = pacemaker::is_online(p, n, side),
+                                .has_guest = f.online.contains(n),
+                                .is_unasked = w.domains[domain].policy.is_unconnected};
+    if (counts_as_member(peer)) f.members = f.members.with(n);
+  }
   return f;
 }
 
@@ -268,16 +276,6 @@ void pin(W& w, unsigned domain, NodeId n, Scratch& s) {
 }
 
 template <PacemakerWorld W>
-void pin_migrations(W& w, Scratch& s) {
-  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
-    for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
-      const bool sends = cell.migrate_to.result == pacemaker::Result::pending;
-      if (sends && w.pacemaker.resources[domain].managed) pin(w, domain, cell.migrate_to.peer, s);
-    }
-  }
-}
-
-template <PacemakerWorld W>
 bool pacemaker_stops(const W& w, NodeId n) {
   return w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down;
 }
@@ -297,6 +295,29 @@ bool holds_guest(const At<W>& at) {
                            .node_stops = pacemaker_stops(at.w, at.node)});
 }
 
+// The agent compares two readings of the CIB; here the transition itself tells of a change.
+template <PacemakerWorld W>
+void secure_arrival(const At<W>& at, Scratch& s) {
+  const auto& p = at.w.pacemaker;
+  const pacemaker::Cell& cell = p.cells[at.domain][index(at.node)];
+  const unsigned side = p.nodes[index(at.node)].side;
+  if (!at.w.has_service || side == pacemaker::no_side) return;
+  if ((cell.in_graph && !p.parts[side].aborted) || !p.resources[at.domain].managed) return;
+  auto pinned = p;
+  NodeId& preferred = pinned.resources[at.domain].preferred;
+  if (preferred == NodeId::none) preferred = cell.target;
+  const Policy& policy = at.d().policy;
+  switch (node::judge_arrival(
+      {.keeps_target = plan_for(pinned, side, resource_at(at.domain)).chosen == cell.target,
+       .is_disabled = !p.resources[at.domain].enabled,
+       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
+       .node_stops = p.nodes[index(cell.target)].shuts_down})) {
+    case node::ArrivalMove::pin: return pin(at.w, at.domain, cell.target, s);
+    case node::ArrivalMove::hold: return take_hold(at.w, at.domain, node::Hold::retry, s);
+    case node::ArrivalMove::none: return;
+  }
+}
+
 // The end of an action, as the executor tells it.
 template <PacemakerWorld W>
 void tell_end(const At<W>& at, Scratch& s) {
@@ -308,10 +329,8 @@ void tell_end(const At<W>& at, Scratch& s) {
     run = {};
     return;
   }
-  if (holds_guest(at)) {
-    take_hold(at.w, at.domain, node::Hold::retry, s);
-    if (at.w.has_service) pin_migrations(at.w, s);
-  }
+  if (holds_guest(at)) take_hold(at.w, at.domain, node::Hold::retry, s);
+  if (!has_failed && run.method == pacemaker::Op::migrate_to) secure_arrival(at, s);
   if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run, has_failed);
   const pacemaker::OpEnded end{.began_s = at.w.began_s[at.domain][index(at.node)],
                                .resource = resource_at(at.domain),

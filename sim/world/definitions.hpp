@@ -18,6 +18,7 @@ Scene scene_of(W& w, unsigned domain) {
           .domain = static_cast<std::uint8_t>(domain),
           .node_list = d.node_list,
           .has_directory = !keeps_claims(w),
+          .is_unconnected = d.policy.is_unconnected,
           .is_migrating = has_journey(d),
           .is_excused = d.excused};
   for (unsigned n = 0; n < w.node_count; ++n) {
@@ -39,7 +40,9 @@ Scene scene_at(W& w, unsigned domain, NodeId self, NodeId subject = NodeId::none
     const fakes::Host& host = w.hosts[index(n)];
     const bool answers = n == subject ? host.daemon != fakes::Daemon::down
                                       : host.answers() && (n == self || is_member(w, n));
-    if (answers && awake(w, n) && talk(w, self, n)) s.answering = s.answering.with(n);
+    const bool has_address = n == self || !s.is_unconnected;
+    if (answers && has_address && awake(w, n) && talk(w, self, n))
+      s.answering = s.answering.with(n);
   }
   const Service service = w.split_off.contains(self) ? Service::errors : admin_service(w, self);
   s.writes_shared = service == Service::whole;

@@ -69,7 +69,7 @@ rgm::GroupConfig group_config(const Formation& f, unsigned domain) {
 pacemaker::ClusterConfig cluster_config(const Formation& f) {
   pacemaker::ClusterConfig c = f.pacemaker.cluster;
   c.node_count = f.node_count;
-  c.two_node = f.node_count == 2;
+  c.two_node = NodeSet::first(f.node_count).without(c.remote).size() == 2;
   return c;
 }
 

@@ -109,7 +109,7 @@ bool is_busy(const D& d, NodeId caller, NodeId n) {
 
 template <class W>
 bool can_land(const At<W>& at, const Call& call) {
-  if (call.stage != Stage::asked || !awake(at.w, at.node)) return false;
+  if (call.stage != Stage::asked || !awake(at.w, at.node) || has_no_address(at, call)) return false;
   if (needs_admin(call.asked) && admin_service(at.w, at.node) == Service::none) return false;
   if (is_for_cluster(call.asked)) return in_touch(at.w, at.node);
   if (index(call.node) >= W::node_capacity) return true;

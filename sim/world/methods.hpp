@@ -98,6 +98,8 @@ template <PacemakerWorld W>
 void add_examinations(const At<W>& at, Setting& s) {
   s.examines = (at.w.has_service || s.retries_io) && at.run().method != pacemaker::Op::probe;
   s.inspects_domain = at.w.has_service;
+  s.is_initial = at.w.has_service && at.run().method == pacemaker::Op::probe;
+  if (s.is_initial) s.on_poweroff = OnPoweroff::restart;
 }
 
 template <class W>
@@ -132,9 +134,17 @@ Setting setting_for(const At<W>& at) {
 
 // --- calls that nobody waits for any more --------------------------------------------------------
 
+// With peer_uri=none a call to another node fails at once.
+template <class W>
+bool has_no_address(const At<W>& at, const Call& call) {
+  return at.d().policy.is_unconnected && index(call.node) < W::node_capacity &&
+         call.node != at.node;
+}
+
 template <class W>
 void leave_behind(const At<W>& at, const Call& call) {
   if (call.stage != Stage::asked || !changes_something(call.asked)) return;
+  if (has_no_address(at, call)) return;
   for (Late& late : at.d().late) {
     if (late.asked != Asked::nothing) continue;
     late = {call.asked, at.node, call.node, call.other, call.claim, call.detail, {}};

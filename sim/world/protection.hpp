@@ -23,9 +23,13 @@ template <PacemakerWorld W>
 Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const node::Hold hold = hold_of(w, domain);
   if (!w.has_service || hold == node::Hold::foreign) return Lapse::none;
+  // Pacemaker waits for a person: after on-fail=block, or when it has given up fencing.
+  const bool is_blocked = pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked;
+  if (hold == node::Hold::none && (is_blocked || waits_for_fencing(w, domain))) return Lapse::none;
+  const Recovery r = recovery_of(w, domain);
+  if (r.why == NoRecovery::not_fenced) return Lapse::none;
   if (w.controls[domain].is_restarting) return Lapse::restarting;
   if (!is_enabled(w, domain)) return Lapse::none;
-  const Recovery r = recovery_of(w, domain);
   // People have left it no node, and it waits for one.
   const bool has_no_node =
       is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
@@ -34,7 +38,11 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
                                         std::ranges::any_of(w.controls[domain].nodes, has_retried));
   const bool stays_off = w.domains[domain].policy.on_poweroff == OnPoweroff::stay &&
                          pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).failed.empty();
-  if (r.executing == 0 && stays_off && is_ours(hold)) return Lapse::none;
+  bool is_paused = false;
+  for (const NodeId n : w.domains[domain].node_list) {
+    is_paused = is_paused || why_not_here(w, domain, n) == NoRecovery::paused;
+  }
+  if (r.executing == 0 && (stays_off || is_paused) && is_ours(hold)) return Lapse::none;
   if (is_ours(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
     return Lapse::held;
   }
@@ -42,8 +50,7 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (r.executing == 0) {
     return r.why == NoRecovery::starts_failed_about ? Lapse::given_up : Lapse::none;
   }
-  // Not a guest that is blocked by on-fail=block, or was started behind Pacemaker's back.
-  if (pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked) return Lapse::none;
+  // Not a guest that was started behind Pacemaker's back.
   for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
     const bool is_started = cell.role == pacemaker::Role::started;
     if (is_started && !cell.monitored) return Lapse::unmonitored;

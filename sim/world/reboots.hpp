@@ -72,7 +72,11 @@ void note_action_end(W& w, unsigned domain, NodeId n, const Run& run, bool has_f
       here.failure = RebootCause::interrupted_migration;
     }
   } else if (w.pacemaker.cells[domain][index(n)].failure == pacemaker::Failure::none) {
-    here.failure = here.was_ill ? RebootCause::guest_failed : RebootCause::failed_action;
+    const bool is_killed_probe = run.killed && op == pacemaker::Op::probe;
+    here.failure =
+        here.was_ill && !is_killed_probe ? RebootCause::guest_failed : RebootCause::failed_action;
+  } else if (here.was_ill && op == pacemaker::Op::monitor) {
+    here.failure = RebootCause::guest_failed;
   }
 }
 

@@ -37,7 +37,6 @@ struct TaskRequest {
       case Request::await_idle:
         return w.pacemaker.parts[side()].busy && resource().managed ? Reply{} : done;
       case Request::take_hold: take_hold(w, domain, task.run.hold_to_take(), s); return done;
-      case Request::pin_migrations: pin_migrations(w, s); return done;
       case Request::pin_here: return pin_one_of(active(), 1);
       case Request::pin_alternative:
         return pin_one_of(
@@ -68,7 +67,10 @@ struct TaskRequest {
   NodeSet active() const {
     return pacemaker::status_of(w.pacemaker, side(), resource_at(domain)).active;
   }
-  bool reaches(NodeId n) const { return can_type(w, n) && talk(w, task.host, n); }
+  bool reaches(NodeId n) const {
+    return can_type(w, n) && talk(w, task.host, n) &&
+           (n == task.host || !d().policy.is_unconnected);
+  }
   Seen seen_on(NodeId n) const {
     return reaches(n) ? classify(fakes::observe(d().places[index(n)].cell)) : Seen::unknown;
   }
@@ -166,9 +168,9 @@ struct TaskRequest {
 
   bool may_adopt() const {
     for (const NodeId n : d().node_list.without(task.host)) {
-      if (is_active(seen_on(n))) return false;
+      if (node::bars_adoption(seen_on(task.host), seen_on(n))) return false;
     }
-    return seen_on(task.host) == Seen::executing;
+    return node::may_adopt(seen_on(task.host), d().newest.state != ClaimState::none);
   }
   Reply begin(pacemaker::Op op) const {
     const At<W> at{w, domain, task.host, 0};

@@ -244,6 +244,7 @@ struct Policy {
   bool resumes_first = false;
   bool post_copy = false;
   OnIoError on_io_error = OnIoError::leave;
+  bool is_unconnected = false;  // peer_uri=none
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 

@@ -7,8 +7,8 @@
 #include "agent/cli/certificates/pki_files.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/control/cluster.hpp"
+#include "agent/crm/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 
 #include <fmt/format.h>
 
@@ -42,9 +42,9 @@ std::vector<std::string> nodes_of_the_cluster() {
     if (answer.end == AnswerEnd::given) names = names_of(answer.lines);
     reason = answer.note;
   } else {
-    const pacemaker::PictureAnswer answer = pacemaker::ask_cluster("", timeout_ms);
-    for (const auto& node : answer.picture.value_or(pacemaker::ClusterPicture{}).nodes) {
-      if (node.can_run_guests) names.push_back(node.name);
+    const CrmMonAnswer answer = ask_crm_mon(timeout_ms);
+    for (const CrmNode& node : answer.status.value_or(CrmStatus{}).nodes) {
+      if (node.can_be_hypervisor) names.push_back(node.name);
     }
     reason = answer.note;
   }

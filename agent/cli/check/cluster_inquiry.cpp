@@ -12,7 +12,6 @@
 #include "agent/definitions/storage_inspection.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
-#include "agent/pacemaker/cluster_picture.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/own_name.hpp"
@@ -97,7 +96,7 @@ class ClusterInquiry {
   }
 
   void prepare(const std::vector<Options>& resources) {
-    const JoinedNodes joined(is_pacemaker_ ? crm_mon_->text() : "");
+    const JoinedNodes joined(is_pacemaker_ ? crm_mon_->status() : CrmStatus{});
     const CallTime time(timeout_.count());
     for (Options o : resources) {
       o.joined = joined.of(o);
@@ -107,7 +106,7 @@ class ClusterInquiry {
       }
       if (!question.prepared.errors.empty()) continue;
       const Resource& r = *question.prepared.resource;
-      if (is_pacemaker_) question.cluster = crm_mon_->cluster().sight_of(r);
+      if (is_pacemaker_) question.cluster = crm_mon_->sight_of(r);
       if (question.cluster.order == Order::deleted) continue;
       const Hypervisors uris(r, nullptr);
       for (const NodeId node : r.node_set()) {
@@ -128,9 +127,9 @@ class ClusterInquiry {
     const std::string uri = default_uri();
     const std::string self = is_pacemaker_ ? pacemaker::own_name({}, bound_ms()) : "";
     add_node({self.empty() ? host_name() : self, uri, true});
-    const auto picture = pacemaker::read_picture(is_pacemaker_ ? crm_mon_->text() : "", "").picture;
-    for (const pacemaker::ClusterNode& node : picture.value_or(pacemaker::ClusterPicture{}).nodes) {
-      if (node.name == self || node.proven_dead || !node.can_run_guests) continue;
+    if (!is_pacemaker_) return;
+    for (const CrmNode& node : crm_mon_->status().nodes) {
+      if (node.name == self || node.is_proven_dead() || !node.can_be_hypervisor) continue;
       add_node({node.name, uri_for_node(pacemaker::peer_address(uri), node.name)});
     }
   }
@@ -425,9 +424,8 @@ class ClusterInquiry {
   // VirtualDomain's guests are protected, although not checked.
   void spare_other_agents(const std::string& cib) {
     if (cluster_.unprotected.empty()) return;
-    const auto picture = pacemaker::read_picture(crm_mon_->text(), "").picture;
-    if (!picture) return;
-    for (const OtherGuest& other : pacemaker::definitions_in(cib, picture->of_other_agents)) {
+    const std::vector<std::string> others = pacemaker::of_other_agents(crm_mon_->status());
+    for (const OtherGuest& other : pacemaker::definitions_in(cib, others)) {
       const std::set<std::string> names{
           other.resource, std::filesystem::path(other.file).stem(),
           answer_within(timeout_, [path = other.file] {
@@ -448,7 +446,7 @@ class ClusterInquiry {
   const std::shared_ptr<CrmMon> crm_mon_;
   const SharedConnections one_for_each_node_{};
   const SharedDirectoryScans one_for_each_directory_{};
-  const ClusterPicture one_picture_{};
+  const RecordCache records_{};
   std::string commands_;
   std::vector<GuestQuestion> questions_;
   std::map<std::string, NodeAccess> by_uri_;

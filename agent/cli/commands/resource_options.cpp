@@ -75,7 +75,7 @@ bool find_resource_or_complain(Options& o) {
     return false;
   }
   if (!cluster_commands_present(o.cluster_commands)) {
-    o.joined = JoinedNodes(ask_crm_mon(5'000).xml).of(o);
+    o.joined = JoinedNodes(ask_crm_mon(5'000).status.value_or(CrmStatus{})).of(o);
   }
   return true;
 }

@@ -93,7 +93,7 @@ class EditCommand {
     if (std::string wrong = complete(o); !wrong.empty()) return {false, std::move(wrong)};
     resource_ = o.resource;
     if (!cluster_commands_present(o.cluster_commands)) {
-      o.joined = JoinedNodes(CrmMon(crm_mon_bound_ms).text()).of(o);
+      o.joined = JoinedNodes(CrmMon(crm_mon_bound_ms).status()).of(o);
     }
     const auto places = find_places(o);
     if (!places) return {false, places.error()};

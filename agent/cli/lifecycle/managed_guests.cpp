@@ -51,7 +51,7 @@ std::vector<ManagedGuest> guests_in_cib(std::string_view cib) {
 
 std::vector<ManagedGuest> identified_guests(std::string_view cib) {
   std::vector<ManagedGuest> guests = guests_in_cib(cib);
-  const ClusterPicture one_picture;
+  const RecordCache records;
   std::set<std::string> hanging;
   for (ManagedGuest& guest : guests) {
     if (!guest.file.empty() && guest.key.name.empty()) {

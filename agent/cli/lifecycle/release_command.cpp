@@ -234,7 +234,7 @@ class ReleaseCommand {
     Options o;
     o.resource = resource;
     if (refuses(word, complete(o))) return;
-    o.joined = JoinedNodes(crm_mon_.text()).of(o);
+    o.joined = JoinedNodes(crm_mon_.status()).of(o);
     const auto places = find_places(o);
     if (refuses(word, places ? "" : places.error())) return;
     auto departure = std::make_unique<Departure>(*places, o, wishes_);

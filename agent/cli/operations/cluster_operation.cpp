@@ -57,17 +57,11 @@ bool ClusterOperation::change(const Edit& edit) {
     outcome.error = pacemaker::may_act(root) ? edit(root) : "the cluster has no quorum";
     if (!outcome.error.empty()) return false;
     const bool differs = pacemaker::to_raw_xml(root) != pacemaker::to_raw_xml(cib());
-    if (differs) {
-      for (const auto& [resource, target] : unpinned_migrations(root))
-        add_pin_in_place(root, resource, target);
-    }
     if (order_.is_dry_run || !differs) {
       outcome.summary = order_.is_dry_run ? "Dry run: nothing was changed." : "";
     } else {
       outcome.error = order_.crm.within(30'000).commit(text_, pacemaker::next_epoch(next));
       outcome.has_changed = outcome.error.empty();
-      // Those that began since the reading.
-      if (outcome.has_changed) pin_migrations(order_.crm.within(10'000).cib());
     }
     if (outcome.error.empty()) {
       for (const ScheduledAction& a : forecast(root).actions) {

@@ -38,12 +38,14 @@ is_held() { on n1 cibadmin --query --scope resources | grep -F .xvm-retry; }
 gather_on() { on n1 xvm migrate web "$1" && on n1 xvm migrate db "$1"; }
 is_well() { within 90 has_no_marks && within 60 on n1 xvm status; }
 
-refuse_migrations() {
+# on_migrations NODE COMMANDS: libvirt runs them when a guest is to arrive.
+on_migrations() {
   # shellcheck disable=SC2016 # for the hook
-  printf '#!/bin/sh\n[ "$2" != migrate ] || { echo closed today >&2; exit 1; }\n' |
+  printf '#!/bin/sh\n[ "$2" != migrate ] || { %s; }\n' "$2" |
     on "$1" sh -c 'mkdir -p /etc/libvirt/hooks; cd /etc/libvirt/hooks; cat >qemu; chmod +x qemu'
   on "$1" systemctl restart libvirtd
 }
+refuse_migrations() { on_migrations "$1" 'echo closed today >&2; exit 1'; }
 
 stops_and_starts() {
   ends 0 'would stop web' n2 stop web --dry-run
@@ -84,6 +86,38 @@ powers_down_and_up() {
   ends 0 'web: running on n3' n1 start --all
   same "$(place db)" n2
   is_well
+}
+# changed_in_mid_migration COMMAND...: while web leaves n1 for n3, the only node that takes it.
+changed_in_mid_migration() {
+  local before
+  before=$(boots)
+  on n1 xvm migrate db n3
+  on n1 xvm migrate web n1
+  is_well
+  on n3 rm -f /run/arriving
+  on n1 crm_standby --node n2 --update on
+  on n1 crm_standby --node n1 --update on
+  within 30 on n3 test -e /run/arriving
+  "$@"
+  within 90 fails on n1 virsh domstate web
+  on n1 crm_resource --wait
+  within 150 has_no_marks
+  on n1 crm_resource --wait
+  same "$(boots)" "$before"
+}
+in_service() { for node in "$@"; do on n1 crm_standby --node "$node" --update off; done; }
+swap_n3_for_n2() { in_service n2 && on n1 crm_standby --node n3 --update on; }
+outlasts_a_new_plan() {
+  on_migrations n3 'touch /run/arriving; sleep 8'
+  changed_in_mid_migration in_service n2
+  same "$(place web)" n3
+  in_service n1
+}
+outlasts_the_drain_of_its_target() {
+  changed_in_mid_migration swap_n3_for_n2
+  same "$(place web)" n2
+  in_service n1 n3
+  on_migrations n3 true
 }
 stays_after_a_refusal() {
   local before
@@ -162,6 +196,8 @@ check 'a guest is stopped and started' stops_and_starts
 check '... restarted, also by a command that does not wait' restarts
 check '... left alone in maintenance' leaves_alone
 check 'all guests stop, and start where they were' powers_down_and_up
+check 'a migration outlasts a node that returns' outlasts_a_new_plan
+check '... and the standby of its target' outlasts_the_drain_of_its_target
 check 'a guest stays when the target refuses it' stays_after_a_refusal
 check 'a drain finds the node that takes them, and they return' drains_past_a_refusal
 check 'three hosts are rebooted in turn by the play of the manual' patches

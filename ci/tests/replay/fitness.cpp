@@ -47,6 +47,8 @@ bool can_set(const sim::Option& o) {
     case plugin:
     case allow_201:
     case post_copy:
+    case peer_uri:
+    case remote:
     case on_crash:
     case image_lock:
     case defined_on:

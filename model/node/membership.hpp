@@ -1,0 +1,23 @@
+// Whom a method under Pacemaker counts as a member: who must answer before a guest boots (R3).
+//
+//   counts_as_member({.is_proven_dead = true}) == false
+#pragma once
+
+namespace xvm::node {
+
+// Another node, as Pacemaker's status shows it.
+struct PeerStatus {
+  bool is_proven_dead = false;  // offline and clean: fenced, or stopped in order
+  bool can_run_guest = true;
+  bool is_online = false;   // and clean, and has joined: Pacemaker knows what runs there
+  bool has_guest = false;   // it is active there, or an action for it runs
+  bool is_unasked = false;  // nobody connects to it (peer_uri=none), or it never runs the guest
+};
+
+// Of a node that is not asked, Pacemaker's own probes and stops are the proof.
+constexpr bool counts_as_member(const PeerStatus& p) {
+  const bool is_proven_off = p.is_unasked && p.is_online && !p.has_guest;
+  return !p.is_proven_dead && p.can_run_guest && !is_proven_off;
+}
+
+}  // namespace xvm::node
