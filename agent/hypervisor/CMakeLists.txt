@@ -23,6 +23,7 @@ xvm_room(agent_hypervisor
     node_probe.cpp
     pending_changes.cpp
     rbd_image.cpp
+    selinux_booleans.cpp
     tcp_endpoints.cpp
     watch.cpp
     migration_slots.cpp
@@ -51,6 +52,7 @@ xvm_test(agent_hypervisor_test
     node_probe_test.cpp
     pending_changes_test.cpp
     rbd_image_test.cpp
+    selinux_booleans_test.cpp
     tcp_endpoints_test.cpp
     testing/silent_daemon.cpp
     silent_daemon_test.cpp

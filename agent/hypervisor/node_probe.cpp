@@ -1,6 +1,7 @@
 #include "agent/hypervisor/node_probe.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/selinux_booleans.hpp"
 #include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/hypervisor/tcp_endpoints.hpp"
 
@@ -244,6 +245,9 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
   }
   AccessFault fault = fault_of_access(need.name, need.is_written,
                                       need.has_own_user ? EmulatorUser{} : *emulator_user_);
+  if (fault.text.empty() && !capability("host/secmodel[model='selinux']/model").empty()) {
+    fault = fault_of_selinux(need.name, selinux_label_of(need.name));
+  }
   if (fault.text.empty()) return {};
   return {Shortfall::unusable, std::move(fault.text), std::move(fault.cure)};
 }

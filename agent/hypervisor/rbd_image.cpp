@@ -78,6 +78,10 @@ std::string qemu_options_for(const std::string& address) {
   return options;
 }
 
+bool needs_ceph_key(const std::string& address) {
+  return !source_in(address).child("source").child("auth").empty();
+}
+
 std::string ceph_key_for(virConnectPtr own, const std::string& address) {
   const pugi::xml_document document = source_in(address);
   const pugi::xml_node named = document.child("source").child("auth").child("secret");

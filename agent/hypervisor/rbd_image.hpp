@@ -20,6 +20,7 @@ std::string name_of_image(const std::string& path);
 // For qemu-io --image-opts. The key is that of a secret object called "key".
 std::string qemu_options_for(const std::string& address);
 
+bool needs_ceph_key(const std::string& address);
 // The key in libvirt's secret on this node, in base64. Empty: the image needs none, or it is not
 // told.
 std::string ceph_key_for(virConnectPtr own, const std::string& address);

@@ -64,6 +64,15 @@ Deviation deviating_option(bool is_grave, std::string_view name, const std::stri
           .cure = set_option(name, recommended(settings::cluster_options, name))};
 }
 
+// Older ones lack multiple-active=stop_unexpected, or misread a migration that has failed.
+void review_version(pugi::xml_node configuration, Deviations& found) {
+  const std::string version = cluster_option(configuration, "dc-version");
+  if (version.empty() || ::strverscmp(version.c_str(), "2.1.5") >= 0) return;
+  found.push_back({true, fmt::format("Pacemaker {} may restart a guest after a failed migration; "
+                                     "upgrade to 2.1.5 or later",
+                                     version.substr(0, version.find('-')))});
+}
+
 void review_fencing(pugi::xml_node configuration, Deviations& found) {
   const char* name = fencing_option(configuration);
   if (!is_fencing_enabled(configuration)) {
@@ -196,6 +205,7 @@ bool is_fencing_enabled(pugi::xml_node configuration) {
 Deviations review_cluster(pugi::xml_node configuration) {
   Deviations found;
   review_fencing(configuration, found);
+  review_version(configuration, found);
   const std::string quorum = cluster_option(configuration, "no-quorum-policy");
   if (quorum == "ignore") found.push_back(deviating_option(true, "no-quorum-policy", quorum));
   const bool is_in_maintenance = is_true(cluster_option(configuration, "maintenance-mode"));

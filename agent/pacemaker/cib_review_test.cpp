@@ -36,6 +36,16 @@ auto advises(const std::string& text) {
 
 TEST(ReviewOfACib, FindsNothingInTheTemplate) { EXPECT_THAT(review_with("web", "web"), IsEmpty()); }
 
+TEST(ReviewOfACib, WarnsOfAnOldPacemaker) {
+  const auto running = [](const std::string& version) {
+    const std::string end = "</cluster_property_set>";
+    return review_with(end, "<nvpair name='dc-version' value='" + version + "'/>" + end);
+  };
+  EXPECT_THAT(running("2.1.4-5.el9-dc6eb4362e"), grave("Pacemaker 2.1.4 may restart"));
+  EXPECT_THAT(running("2.1.5-a3f44794f94"), IsEmpty());
+  EXPECT_THAT(running("2.1.10-1.el9"), IsEmpty());
+}
+
 TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
   EXPECT_THAT(review_with("qemu+tls://%n/system", "none"),
               advises("recommended: allow-migrate=false"));

@@ -53,16 +53,16 @@ std::string_view type_of(ParameterType type) {
 }
 
 std::string element_of(const Parameter& p) {
-  // No two resources may have the same guest.
+  // No two resources may have the same guest. crmsh reads `unique`, pcs `unique-group`.
   const bool unique = p.name == "domain";
   const std::string value =
       p.default_value.empty() ? "" : fmt::format(" default=\"{}\"", escaped(p.default_value));
   return fmt::format(
-      "<parameter name=\"{}\" unique=\"{:d}\" required=\"{:d}\" reloadable=\"{:d}\">\n"
+      "<parameter name=\"{}\" unique=\"{:d}\"{} required=\"{:d}\" reloadable=\"{:d}\">\n"
       "<longdesc lang=\"en\">\n{}\n</longdesc>\n<shortdesc lang=\"en\">{}</shortdesc>\n"
       "<content type=\"{}\"{}/>\n</parameter>\n",
-      p.name, unique, p.required, is_reloadable(p), escaped(text_of(p)), escaped(p.brief),
-      type_of(p.type), value);
+      p.name, unique, unique ? " unique-group=\"guest\"" : "", p.required, is_reloadable(p),
+      escaped(text_of(p)), escaped(p.brief), type_of(p.type), value);
 }
 
 }  // namespace

@@ -88,6 +88,8 @@ std::string drbd_resource_of(const std::string& path) {
   std::string resource;
   glob_t links{};
   ::glob(fmt::format("{}*/*", by_resource).c_str(), 0, nullptr, &links);
+  // Before drbd-utils 9.28, a resource without volumes may have one link instead of a directory.
+  ::glob(fmt::format("{}*", by_resource).c_str(), GLOB_APPEND, nullptr, &links);
   for (std::size_t i = 0; i < links.gl_pathc; ++i) {
     std::error_code missing;
     const auto device = std::filesystem::canonical(links.gl_pathv[i], missing);

@@ -3,6 +3,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
+#include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 
@@ -34,11 +35,21 @@ bool meets_lock(int file, short kind, off_t byte) {
   return ::fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
+DirectRead ask_ceph_by_libvirt(const std::string& address) {
+  const std::optional<bool> is_reached = answer_within(std::chrono::seconds(9), [address] {
+    const LibvirtConnection::Opened own = LibvirtConnection({default_uri()}).open();
+    return own.lease && reaches_ceph(own.lease.get(), address);
+  });
+  return is_reached ? DirectRead{*is_reached} : DirectRead{true, "Ceph does not answer"};
+}
+
 // Ceph's client never gives up on a cluster that is silent. Any error is about the image or the
 // key.
 DirectRead read_from_ceph(const std::string& address) {
   const LibvirtConnection::Opened own = LibvirtConnection({default_uri()}).open();
   const std::string key = own.lease ? ceph_key_for(own.lease.get(), address) : "";
+  // libvirt 12.1 stores the key encrypted, so only libvirt can use it.
+  if (own.lease && key.empty() && needs_ceph_key(address)) return ask_ceph_by_libvirt(address);
   const Descriptor input = text_as_input(key);
   CommandWords words{"--read-only", "--cmd=read 0 512", "--image-opts", qemu_options_for(address)};
   if (!key.empty()) words.emplace_back("--object=secret,id=key,format=base64,file=/dev/stdin");

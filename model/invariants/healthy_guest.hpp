@@ -34,6 +34,7 @@ enum class RebootCause : std::uint8_t {
 struct HealthyStop {
   bool is_disabled = false;
   bool is_quorate = true;
+  bool node_was_lost = false;               // it is back unfenced, and not probed yet
   RebootCause failure = RebootCause::none;  // of an action on this node, if Pacemaker has one
   bool was_found_after_restart = false;
   bool was_migrating = false;
@@ -46,6 +47,7 @@ struct HealthyStop {
 constexpr RebootCause cause_of(const HealthyStop& s) {
   if (s.is_disabled) return RebootCause::requested;
   if (!s.is_quorate) return RebootCause::no_quorum;
+  if (s.node_was_lost) return RebootCause::node_lost;
   if (s.node_shuts_down) return RebootCause::node_shut_down;
   if (s.failure != RebootCause::none) return s.failure;
   if (s.was_found_after_restart) return RebootCause::controller_restart;

@@ -192,7 +192,9 @@ std::optional<fakes::Ask> mending_hand(const D& d, NodeId n) {
   if (fakes::active(cell)) {
     if (is_active_beside(d, n) && should_yield(d, n)) return Ask::destroy;
     const auto executes = [](const auto& other) { return fakes::executing(other.cell); };
-    const bool is_the_guest = d.newest.held_by(n) && std::ranges::none_of(d.places, executes);
+    // Where no claim tells, the one that somebody suspended is it.
+    const bool is_named = d.newest.held_by(n) || d.newest.state == ClaimState::none;
+    const bool is_the_guest = is_named && std::ranges::none_of(d.places, executes);
     if (is_active_beside(d, n) && (unsettled || !is_the_guest)) return std::nullopt;
     const bool resumable = is_paused_copy(classify(fakes::observe(cell))) && !cell.job;
     const bool waits = resumable && (place.by_hand.suspended || io_error);

@@ -104,10 +104,12 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
   const unsigned side = p.nodes[index(n)].side;
   const pacemaker::Resource& resource = p.resources[domain];
   const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
+  const pacemaker::Cell& cell = p.cells[domain][index(n)];
   HealthyStop stop{
       .is_disabled = !resource.enabled,
       .is_quorate = p.parts[side].quorate,
-      .was_found_after_restart = p.cells[domain][index(n)].found,
+      .node_was_lost = cell.role == pacemaker::Role::unknown && cell.seen != cell.role,
+      .was_found_after_restart = cell.found,
       .was_migrating = is_migrating(w, domain) || status.forced.contains(n),
       .was_disturbed = w.controls[domain].was_disturbed,
       .is_active_elsewhere = !status.active.without(n).empty(),

@@ -28,6 +28,9 @@ using AddressList = std::unique_ptr<addrinfo, decltype(&::freeaddrinfo)>;
 
 constexpr std::chrono::seconds lookup_timeout{10};
 constexpr int connect_timeout_ms = 5'000;
+constexpr const char* firewalld_advice =
+    "With firewalld, run there: firewall-cmd --permanent --add-port=16514/tcp "
+    "--add-port=49152-49215/tcp && firewall-cmd --reload";
 
 AddressList look_up_host(const std::string& host, std::uint16_t port, int flags = 0) {
   addrinfo hints{};
@@ -106,9 +109,10 @@ PeerResult test_one_peer(const std::string& self, const Peer& peer) {
   if (peer.migration_port == 0 || peer.name == self) return {};
   const PortTest migration = test_port(peer.name, peer.migration_port);
   if (migration.end == PortTest::End::connected) return {};
-  return {.warning = fmt::format("cannot connect to port {} of {} ({}); live migration needs TCP "
-                                 "ports 49152-49215 open in the firewall",
-                                 peer.migration_port, peer.name, migration.reason)};
+  return {.warning =
+              fmt::format("cannot connect to port {} of {} ({}); live migration needs TCP "
+                          "ports 49152-49215 open in the firewall. {}",
+                          peer.migration_port, peer.name, migration.reason, firewalld_advice)};
 }
 
 }  // namespace
@@ -188,8 +192,8 @@ std::string explain_connection(const std::string& from, const Peer& to, const Po
         "rejects them",
         port.address, libvirt_tls_port);
   }
-  return fmt::format("cannot connect to {} ({}); open TCP port {} in the firewall of {}",
-                     port.address, port.reason, libvirt_tls_port, to.name);
+  return fmt::format("cannot connect to {} ({}); open TCP port {} in the firewall of {}. {}",
+                     port.address, port.reason, libvirt_tls_port, to.name, firewalld_advice);
 }
 
 Reply test_peers(const std::string& self, const std::vector<Peer>& peers) {

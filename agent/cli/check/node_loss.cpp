@@ -5,6 +5,7 @@
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
@@ -355,15 +356,15 @@ std::string ask_quorum(std::uint32_t bound_ms) {
       .output;
 }
 
-PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
-  auto quorum = std::async(std::launch::async, ask_quorum, bound_ms);
-  const CrmClient crm{.bound_ms = bound_ms};
-  CommandRun present = crm.cib().query();
-  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
-  PacemakerAnswers answers{.cib = std::move(present.output)};
+std::map<std::string, std::string> cib_after_each_loss(const std::string& present) {
   pugi::xml_document cib;
-  (void)cib.load_string(answers.cib.c_str());
-  std::map<std::string, std::future<Schedule>> runs;
+  (void)cib.load_string(present.c_str());
+  std::map<std::string, std::string> after;
+  const auto save = [&](pugi::xml_node state) {
+    std::ostringstream text;
+    cib.save(text, "", pugi::format_raw);
+    after[state.attribute("uname").value()] = text.str();
+  };
   // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
   for (const pugi::xpath_node& found :
        cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]")) {
@@ -371,12 +372,36 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
     pugi::xml_attribute is_member = found.node().attribute("in_ccm");
     const std::string was = is_member.value();
     is_member.set_value("false");
-    std::ostringstream failed;
-    cib.save(failed, "", pugi::format_raw);
+    save(found.node());
     is_member.set_value(was.c_str());
-    runs[found.node().attribute("uname").value()] = std::async(
-        std::launch::async,
-        [input = failed.str(), crm] { return crm.schedule(input, ScheduleDetail::scores); });
+  }
+  // A remote node has no membership to lose. In standby, its guests are placed the same way.
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("/cib/status/node_state[@remote_node='true'][@uname="
+                        "/cib/configuration/resources//primitive[@type='remote']/@id]")) {
+    pugi::xml_node state = found.node();
+    pugi::xml_node added = state.prepend_child("transient_attributes");
+    added.append_attribute("id") = state.attribute("id").value();
+    pugi::xml_node set = added.append_child("instance_attributes");
+    set.append_attribute("id") = "xvm-loss";
+    pacemaker::add_pair(set, "standby", "on");
+    save(state);
+    state.remove_child(added);
+  }
+  return after;
+}
+
+PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
+  auto quorum = std::async(std::launch::async, ask_quorum, bound_ms);
+  const CrmClient crm{.bound_ms = bound_ms};
+  CommandRun present = crm.cib().query();
+  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
+  PacemakerAnswers answers{.cib = std::move(present.output)};
+  std::map<std::string, std::future<Schedule>> runs;
+  for (auto& [node, input] : cib_after_each_loss(answers.cib)) {
+    runs[node] = std::async(std::launch::async, [cib = std::move(input), crm] {
+      return crm.schedule(cib, ScheduleDetail::scores);
+    });
   }
   for (auto& [node, run] : runs) answers.losses[node] = run.get();
   answers.quorum = quorum.get();

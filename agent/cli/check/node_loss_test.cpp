@@ -1,6 +1,9 @@
 #include "agent/cli/check/node_loss.hpp"
 
+#include "agent/crm/client.hpp"
+
 #include <gmock/gmock.h>
+#include <unistd.h>
 
 namespace xvm::agent {
 namespace {
@@ -44,6 +47,24 @@ TEST(NodeLoss, OnlyAResourceThatMovesWithTheGuestProvidesForIt) {
                   mount("a"), mount("b"), mount("c")));
   EXPECT_THAT(provided["web"], ElementsAre("/a"));
   EXPECT_THAT(provided["db"], ElementsAre("/b"));
+}
+
+TEST(NodeLoss, IsSimulatedForARemoteNodeToo) {
+  const auto after = cib_after_each_loss(R"(<cib validate-with="pacemaker-3.0" have-quorum="1"
+    epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config><cluster_property_set
+    id="o"><nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+    <nodes><node id="1" uname="n1"/></nodes><resources>
+    <primitive id="far" class="ocf" provider="pacemaker" type="remote"/>
+    <primitive id="web" class="ocf" provider="ha-xvm" type="guest"/></resources><constraints>
+    <rsc_location id="l" rsc="web" node="far" score="100"/></constraints></configuration><status>
+    <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/>
+    <node_state id="far" uname="far" in_ccm="true" remote_node="true"/></status></cib>)");
+  ASSERT_THAT(after, ElementsAre(testing::Key("far"), testing::Key("n1")));
+  if (::access("/usr/sbin/crm_simulate", X_OK) != 0) GTEST_SKIP() << "no crm_simulate here";
+  const Schedule schedule = CrmClient{}.schedule(after.at("far"), ScheduleDetail::scores);
+  const auto web = std::ranges::find(schedule.actions, "web", &ScheduledAction::subject);
+  ASSERT_NE(web, schedule.actions.end()) << schedule.trouble;
+  EXPECT_EQ(web->to, "n1");
 }
 
 TEST(NodeLoss, ASimulationThatFailedIsUnknown) {

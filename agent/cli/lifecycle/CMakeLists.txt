@@ -14,7 +14,7 @@ xvm_room(agent_cli_lifecycle
     release_completion.cpp
     release_plan.cpp
     virtual_domain_file.cpp
-  LINKS xvm_agent_cli)
+  LINKS xvm_agent_cli xvm_agent_cli_certificates)
 
 xvm_test(agent_cli_lifecycle_test SOURCES protect_plan_test.cpp release_plan_test.cpp
   LINKS xvm_agent_cli_lifecycle)

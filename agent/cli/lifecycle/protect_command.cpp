@@ -1,5 +1,6 @@
 #include "agent/cli/lifecycle/protect_command.hpp"
 
+#include "agent/cli/certificates/pki_files.hpp"
 #include "agent/cli/lifecycle/foreground_program.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/control/shared_definition.hpp"
@@ -65,6 +66,10 @@ class ProtectCommand {
     self_ = pacemaker::own_name({}, 5'000);
     if (!facts_.now.online.contains(self_)) return "this node is not online in the cluster";
     InventoryOrder order{.self = self_, .paths = {guest_agent_path}, .names = wishes_.guests};
+    const auto qemu = certificates::qemu_layout("");
+    if (qemu && config_.uri.starts_with("qemu")) {
+      for (const auto& pair : qemu->pairs) order.migration_certificates.push_back(pair.certificate);
+    }
     if (!wishes_.admin.empty()) order.paths.push_back(config_.admin);
     for (const std::string& node : facts_.now.online) {
       order.uris[node] = node == self_ ? config_.uri : uri_for_node(config_.peer_uri, node);

@@ -48,6 +48,9 @@ class ProtectPlanner {
     check_nodes();
     if (plan_.refusal.empty()) choose();
     if (std::ranges::any_of(plan_.guests, &GuestToProtect::is_added)) check_cluster();
+    plan_.encrypts = std::ranges::all_of(facts_.inventory, [](const auto& node) {
+      return node.second.has_migration_certificates || !node.second.trouble.empty();
+    });
     return std::move(plan_);
   }
 
@@ -361,6 +364,11 @@ class ProtectWriter {
                                                                .admin = wishes_.admin,
                                                                .peer_uri = wishes_.peer_uri},
                                                               pacemaker::read_present(present_));
+    if (plan_.encrypts && guest.migrates) {
+      // On a single connection, GnuTLS can crash QEMU when it renews the key (QEMU issue 1937).
+      recommended.guest.parameters.push_back({"migrate_tls", "true"});
+      recommended.guest.parameters.push_back({"migrate_parallel", "2"});
+    }
     for (pacemaker::NameValue& meta : recommended.guest.meta) {
       if (meta.name == "allow-migrate" && !guest.migrates) meta.value = "false";
       if (meta.name == "resource-stickiness" && !guest.stickiness.empty()) {

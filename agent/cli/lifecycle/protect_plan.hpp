@@ -46,6 +46,7 @@ struct ProtectPlan {
   std::vector<GuestToProtect> guests{};
   std::vector<std::string> notes{};
   std::vector<std::string> options{};  // that the cluster gets: "migration-limit=2"
+  bool encrypts = false;               // the memory of new guests while they migrate
 };
 
 struct ProtectFacts {

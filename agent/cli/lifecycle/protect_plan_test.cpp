@@ -71,6 +71,15 @@ TEST_F(Protection, LeavesOutAGuestThatPacemakerWouldMove) {
   EXPECT_EQ(count_in_cib(cib, "//primitive[@id='zoo']"), 1);
 }
 
+TEST_F(Protection, EncryptsMigrationsOnlyIfEveryNodeHasCertificates) {
+  const char* both = "//nvpair[@name='migrate_tls'] | //nvpair[@name='migrate_parallel']";
+  define("n2", "web");
+  for (auto& [name, node] : facts.inventory) node.has_migration_certificates = name != "n3";
+  EXPECT_EQ(count_in_cib(next().configuration, both), 0);
+  facts.inventory.at("n3").has_migration_certificates = true;
+  EXPECT_EQ(count_in_cib(next().configuration, both), 2);
+}
+
 TEST_F(Protection, OptsInWhereTheClusterIsAsymmetric) {
   cluster.options = "<nvpair id='opt-in' name='symmetric-cluster' value='false'/>";
   define("n2", "web");

@@ -85,6 +85,10 @@ pacemaker::Parameters virtual_domain_parameters(pacemaker::Parameters ours, Gues
   };
   const std::string peer_uri = take("peer_uri");
   const char* const utilization = pacemaker::is_true(take("utilization")) ? "true" : "false";
+  std::string options = pacemaker::is_true(take("migrate_tls")) ? "--tls" : "";
+  if (const std::string connections = take("migrate_parallel"); connections > "0") {
+    options += (options.empty() ? "" : " ") + ("--parallel --parallel-connections " + connections);
+  }
   pacemaker::Parameters theirs{
       {"config", guest.config},
       {"hypervisor", guest.order.uri},
@@ -93,7 +97,7 @@ pacemaker::Parameters virtual_domain_parameters(pacemaker::Parameters ours, Gues
       {"migration_speed", take("migrate_bandwidth")},
       {"migration_downtime", take("migrate_downtime")},
       {"force_stop", take("force_stop")},
-      {"migrate_options", pacemaker::is_true(take("migrate_tls")) ? "--tls" : ""},
+      {"migrate_options", options},
       {"autoset_utilization_cpu", utilization},
       {"autoset_utilization_hv_memory", utilization},
       {"autoset_utilization_host_memory", "false"}};

@@ -1,14 +1,15 @@
 #!/bin/bash
 # ci/tests/quick_start/quick_start_test.sh [--system S] [--daemons D] [STORY...]: the manual's first
 # page and its page on certificates, typed on three hosts with Pacemaker, fencing, the package and
-# plain libvirt guests. Stories: first_page renewal kill diagnosis other_ways (default: all).
+# plain libvirt guests. Stories: first_page renewal kill diagnosis other_ways firewalld
+# (default: all).
 # Exit codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
 set -euo pipefail
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../../.."
 
 options=()
 while [[ ${1:-} == --* ]]; do options+=("$1" "$2") && shift 2; done
-(($# > 0)) || set -- first_page renewal kill diagnosis other_ways
+(($# > 0)) || set -- first_page renewal kill diagnosis other_ways firewalld
 
 BASE=$(mktemp -d)
 POLL_S=0.5

@@ -32,10 +32,21 @@ n2_returns() {
   on n1 virsh -c qemu+tls://n2/system list
 }
 migrates_encrypted() {
-  on n1 crm_resource --resource web --set-parameter migrate_tls --parameter-value true
-  on n1 timeout 280 crm_resource --wait
   on n1 xvm migrate web --to n2
   is_same_boot web n2
+  [[ $(on n1 crm_resource --resource web --get-parameter migrate_tls) == true ]]
+}
+survives_a_cut_encrypted_migration() {
+  on n1 crm_resource --resource web --set-parameter migrate_bandwidth --parameter-value 1
+  on n1 timeout 280 crm_resource --wait
+  on n1 xvm migrate web --to n3 &
+  within 60 says 0 'Data processed' n2 virsh domjobinfo web
+  on n3 sh -c 'kill -KILL "$(cat /run/libvirt/qemu/web.pid)"'
+  within 60 says 0 'Job type: *None' n2 virsh domjobinfo web
+  fails wait $!
+  on n1 crm_resource --resource web --delete-parameter migrate_bandwidth
+  within 200 says 0 '' n1 xvm status
+  is_same_boot web "$(node_running web)"
 }
 
 story_first_page() {
@@ -47,6 +58,7 @@ story_first_page() {
   check 'a power loss, with every acknowledged write' survives_power_loss
   check 'the node returns, and listens again' n2_returns
   check 'an encrypted migration' migrates_encrypted
+  check '... whose target dies' survives_a_cut_encrypted_migration
 }
 
 repeat_changes_nothing() {
@@ -246,4 +258,31 @@ story_diagnosis() {
   check 'a node without libvirt' skips_a_node_that_votes
   [[ $(tls_daemon) != libvirtd ]] || check 'no restart during a backup' waits_for_a_backup
   check "QEMU's user reads its own keys only" gives_qemu_its_keys
+}
+
+# Debian's firewalld with its default zone, and the service that the cluster needs anyway.
+starts_firewalld() {
+  ci/node fetch n3 firewalld
+  on n3 apt-get -qq -y --no-install-recommends install firewalld
+  on n3 firewall-offline-cmd --add-service=high-availability
+  on n3 systemctl restart firewalld
+  within 60 on n3 firewall-cmd --state
+}
+obeys_the_printed_command() {
+  says 1 'n2 to n3: .*firewall-cmd' n1 xvm certificates
+  on n3 sh -c "$(grep -o -m 1 'firewall-cmd .*' "$BASE/said")"
+  all_connect n1
+  [[ $(on n3 firewall-cmd --list-ports) == '16514/tcp 49152-49215/tcp' ]]
+}
+migrates_through_firewalld() {
+  on n1 xvm protect --all
+  [[ $(node_running web) != n3 ]] || on n1 xvm migrate web --to n1
+  on n1 xvm migrate web --to n3
+  is_same_boot web n3
+}
+
+story_firewalld() {
+  check 'firewalld is switched on' starts_firewalld
+  check '... and the printed command opens it' obeys_the_printed_command
+  check '... for a live migration too' migrates_through_firewalld
 }
