@@ -18,7 +18,9 @@ bool has_duplicate_probes(pugi::xml_node cib) {
 
 bool remove_duplicate_probes(const Cibadmin& cibadmin) {
   constexpr int no_such_object = 105;
-  const CommandRun run = cibadmin.run({"--delete-all", "--force", "--xpath", duplicate_probes});
+  // A query is answered by this node alone.
+  CommandRun run = cibadmin.run({"--query", "--no-children", "--xpath", duplicate_probes});
+  if (run.succeeded()) run = cibadmin.run({"--delete-all", "--force", "--xpath", duplicate_probes});
   return run.succeeded() || (run.end == CommandEnd::exited && run.number == no_such_object);
 }
 

@@ -17,7 +17,8 @@ namespace xvm::agent::pacemaker {
 // `cib`: any node of a CIB with its status. Pure.
 bool has_duplicate_probes(pugi::xml_node cib);
 
-// For all guests of this agent. It aborts Pacemaker's transition. False: they may be left.
+// For all guests of this agent. Removing one aborts Pacemaker's transition. False: they may be
+// left.
 bool remove_duplicate_probes(const Cibadmin& cibadmin);
 
 // The same as a shell command, which first waits until the cluster is idle.

@@ -7,6 +7,7 @@
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/own_name.hpp"
+#include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/service/former_claim_sets.hpp"
 #include "agent/service/guest_status.hpp"
@@ -151,6 +152,10 @@ class GuestLoop {
     const bool is_settled = status_.is_member(guests.front().node) && marks_.resources().empty() &&
                             chores_ == 0 && !is_waiting_;
     quiet_ = is_settled ? ask_every : 0;
+    // A refresh or a new DC brings them back.
+    if (is_settled && std::ranges::none_of(status_.resources, &CrmResource::is_pending)) {
+      (void)pacemaker::remove_duplicate_probes(programs_.crm.within(10'000).cib());
+    }
   }
 
   void ask() {

@@ -3,6 +3,7 @@
 
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/restart_mark.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/store/wall_time.hpp"
@@ -38,7 +39,10 @@ class TaskExecutor {
         return reply_to(pacemaker::take_hold(cibadmin_, resource, run.hold_to_take()));
       case convert_hold: return change_hold(node::Hold::retry);
       case keep_hold: return change_hold(node::Hold::stay);
-      case release_hold: return change_hold(node::Hold::none);
+      case release_hold:
+        // The refresh has left one, and a parameter may have been changed to cure the migration.
+        (void)pacemaker::remove_duplicate_probes(cibadmin_);
+        return change_hold(node::Hold::none);
       case refresh: return reply_to(crm.refresh(resource).note);
       case forget_node:
         return reply_to(cibadmin_.run({"--delete", "--xpath", history_path()}).note);

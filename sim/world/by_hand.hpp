@@ -180,9 +180,30 @@ constexpr bool is_odd(const Place& place) {
          fakes::has_save(place.cell);
 }
 
+// The service never stops trying while two copies are active, so an administrator cannot wait for
+// it.
+template <class D>
+std::optional<fakes::Ask> mending_of_rivals(const D& d, NodeId n) {
+  const auto& place = d.places[index(n)];
+  if (!fakes::active(place.cell) || !is_active_beside(d, n) || has_journey(d)) return std::nullopt;
+  if (d.newest.unsettled()) {
+    if (d.newest.involves(n) || !should_yield(d, n)) return std::nullopt;
+    return fakes::Ask::destroy;
+  }
+  const auto executes = [](const auto& other) { return fakes::executing(other.cell); };
+  const bool is_named = d.newest.held_by(n) || d.newest.state == ClaimState::none;
+  const bool waits = is_paused_copy(classify(fakes::observe(place.cell))) && !place.cell.job &&
+                     (place.by_hand.suspended || place.cell.pause == PauseReason::io_error);
+  if (!is_named || !waits || should_yield(d, n) || std::ranges::any_of(d.places, executes)) {
+    return std::nullopt;
+  }
+  return fakes::Ask::resume;
+}
+
 // What an administrator does there in the end: nothing while a migration is being settled.
 template <class D>
-std::optional<fakes::Ask> mending_hand(const D& d, NodeId n) {
+std::optional<fakes::Ask> mending_hand(const D& d, NodeId n, bool has_service) {
+  if (const auto ask = has_service ? mending_of_rivals(d, n) : std::nullopt) return ask;
   using fakes::Ask;
   const auto& place = d.places[index(n)];
   const fakes::DomainCell& cell = place.cell;
@@ -190,12 +211,8 @@ std::optional<fakes::Ask> mending_hand(const D& d, NodeId n) {
   const bool unsettled = d.newest.unsettled();
   if (!is_odd(place) || has_journey(d) || (unsettled && is_under_way(d))) return std::nullopt;
   if (fakes::active(cell)) {
-    if (is_active_beside(d, n) && should_yield(d, n)) return Ask::destroy;
-    const auto executes = [](const auto& other) { return fakes::executing(other.cell); };
-    // Where no claim tells, the one that somebody suspended is it.
-    const bool is_named = d.newest.held_by(n) || d.newest.state == ClaimState::none;
-    const bool is_the_guest = is_named && std::ranges::none_of(d.places, executes);
-    if (is_active_beside(d, n) && (unsettled || !is_the_guest)) return std::nullopt;
+    if (is_active_beside(d, n))
+      return should_yield(d, n) ? std::optional{Ask::destroy} : std::nullopt;
     const bool resumable = is_paused_copy(classify(fakes::observe(cell))) && !cell.job;
     const bool waits = resumable && (place.by_hand.suspended || io_error);
     return waits ? std::optional{Ask::resume} : std::nullopt;
@@ -216,7 +233,7 @@ bool needs_mending(const W& w, unsigned domain) {
   if (chooser_of(w, domain) != NodeId::none) return true;
   for (unsigned i = 0; i < w.node_count; ++i) {
     if (d.places[i].cell.name_taken || d.places[i].hindrance != Reason::none) return true;
-    if (can_type(w, node_at(i)) && mending_hand(d, node_at(i))) return true;
+    if (can_type(w, node_at(i)) && mending_hand(d, node_at(i), w.has_service)) return true;
   }
   return false;
 }

@@ -58,7 +58,7 @@ story_first_page() {
   check 'a power loss, with every acknowledged write' survives_power_loss
   check 'the node returns, and listens again' n2_returns
   check 'an encrypted migration' migrates_encrypted
-  check '... whose target dies' survives_a_cut_encrypted_migration
+  check '... whose target dies, and a parameter is changed' survives_a_cut_encrypted_migration
 }
 
 repeat_changes_nothing() {
