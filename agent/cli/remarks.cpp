@@ -192,16 +192,20 @@ void remark_on_hold(const Situation& s, Remarks& found) {
   const auto home = std::ranges::find_if(s.nodes, is_active_here);
   if (home == s.nodes.end() || !home->is_in_standby) {
     found.emplace_back(
-        "its migration failed or was cancelled; it is unmanaged until the service ha-xvm has "
-        "cleared that");
+        "it is unmanaged after a migration, until the service ha-xvm has checked where it belongs");
     return;
   }
   const auto sent =
       std::ranges::find(home->decisions, Method::hand_over,
                         [](const KeptDecision& kept) { return kept.decision.method; });
-  const std::string because =
-      sent == home->decisions.end() ? "" : in_short(because_of(sent->decision));
-  const bool is_cancelled = sent != home->decisions.end() && was_cancelled(sent->decision);
+  if (sent == home->decisions.end() || sent->decision.result == Result::success) {
+    found.push_back(fmt::format(
+        "it waits to leave {0}; the service ha-xvm migrates it, and xvm drain {0} tries now",
+        home->node));
+    return;
+  }
+  const std::string because = in_short(because_of(sent->decision));
+  const bool is_cancelled = was_cancelled(sent->decision);
   found.push_back(
       fmt::format("it waits to leave {0}: its migration {1}{2}; {3}xvm drain {0} tries now",
                   home->node, is_cancelled ? "was cancelled" : "failed",

@@ -6,6 +6,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
@@ -20,7 +21,7 @@ namespace {
 using pacemaker::Examination;
 using pacemaker::PlannedGuest;
 
-constexpr const char* installed_agent = "/usr/lib/ocf/resource.d/ha-xvm/guest";
+using pacemaker::installed_agent;
 constexpr std::int64_t visit_ms = 10'000;
 
 std::string parameter_of(const PlannedGuest& guest, const char* name) {

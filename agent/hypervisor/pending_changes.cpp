@@ -49,7 +49,37 @@ std::vector<std::string> values_of(const ComparedPart& part, pugi::xml_node doma
   return values;
 }
 
+// Not those that every QEMU takes, nor those that libvirt fills in for a running guest.
+constexpr ComparedPart disk_settings{
+    "",
+    "@device | target/@bus | blockio/@* | geometry/@* | driver/@*[not(contains(' name type cache "
+    "discard detect_zeroes error_policy rerror_policy ', concat(' ', name(), ' ')))]",
+    "concat(name(), '=', .)"};
+
 }  // namespace
+
+std::vector<EditedDisk> edited_disks(const std::string& live, const std::string& persistent) {
+  pugi::xml_document now;
+  pugi::xml_document next;
+  std::vector<EditedDisk> edited;
+  if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return edited;
+  const pugi::xpath_query target("string(target/@dev)");
+  const pugi::xpath_query image("concat(source/@file, source/@dev, source/@name, source/@volume)");
+  const pugi::xpath_query format("string(driver/@type)");
+  for (const pugi::xml_node disk : now.child("domain").child("devices").children("disk")) {
+    for (const pugi::xml_node later : next.child("domain").child("devices").children("disk")) {
+      const auto is_same = [&](const pugi::xpath_query& part) {
+        return part.evaluate_string(disk) == part.evaluate_string(later);
+      };
+      if (!is_same(target)) continue;
+      const bool has_other_format = is_same(image) && !image.evaluate_string(disk).empty() &&
+                                    !format.evaluate_string(later).empty() && !is_same(format);
+      if (has_other_format || values_of(disk_settings, disk) != values_of(disk_settings, later))
+        edited.push_back({target.evaluate_string(disk), has_other_format});
+    }
+  }
+  return edited;
+}
 
 std::vector<std::string> pending_changes(const std::string& live, const std::string& persistent) {
   pugi::xml_document now;

@@ -16,4 +16,12 @@ std::vector<std::string> pending_changes(const std::string& live, const std::str
 std::vector<std::string> hot_plugged_devices(const std::string& live,
                                              const std::string& persistent);
 
+// A disk of the running guest whose next boot has other settings that QEMU may refuse.
+struct EditedDisk {
+  std::string target{};
+  bool has_other_format = false;  // for the same image
+  friend bool operator==(const EditedDisk&, const EditedDisk&) = default;
+};
+std::vector<EditedDisk> edited_disks(const std::string& live, const std::string& persistent);
+
 }  // namespace xvm::agent

@@ -22,6 +22,22 @@ TEST(PendingChanges, AreNotWhatLibvirtFillsIn) {
   EXPECT_THAT(pending_changes("name='web'", "name='db'"), IsEmpty());
 }
 
+TEST(PendingChanges, TellTheDisksWhoseSettingsHaveNeverStarted) {
+  const auto edited = [](const std::string& file, const std::string& settings) {
+    const auto with = [](const std::string& image, const std::string& more) {
+      return domain_with(
+          "1", "<disk><source file='" + image + "'/><target dev='vda'/>" + more + "</disk>");
+    };
+    return edited_disks(with("/a", "<driver type='qcow2'/><alias name='d'/>"),
+                        with(file, settings));
+  };
+  EXPECT_THAT(edited("/a", "<driver type='qcow2' cache='none'/>"), IsEmpty());
+  EXPECT_THAT(edited("/b", "<driver type='raw'/>"), IsEmpty());
+  EXPECT_THAT(edited("/a", "<driver type='raw'/>"), ElementsAre(EditedDisk{"vda", true}));
+  EXPECT_THAT(edited("/a", "<driver type='qcow2'/><blockio logical_block_size='4000'/>"),
+              ElementsAre(EditedDisk{"vda", false}));
+}
+
 TEST(PendingChanges, NameWhatWasEdited) {
   EXPECT_THAT(pending_changes(domain_with("1024", "<disk><source file='/a'/></disk>"),
                               domain_with("2048", "<disk><source file='/b'/></disk><tpm/>")),

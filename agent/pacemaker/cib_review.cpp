@@ -156,6 +156,8 @@ void review_management(pugi::xml_node primitive, const CibValues& guest, Deviati
 }
 
 void review_operations(const CibValues& guest, Deviations& found) {
+  constexpr std::uint32_t shortest_timeout_s =
+      10;  // below it, an action of a healthy guest may fail
   for (const settings::OperationAdvice& advice : settings::guest_operations) {
     if (advice.name.starts_with("migrate_") && guest.parameter("peer_uri") == "none") continue;
     const CibOperation op = guest.operation(advice.name);
@@ -167,10 +169,10 @@ void review_operations(const CibValues& guest, Deviations& found) {
     }
     const auto timeout = op.timeout.empty() ? settings::default_timeout_s : seconds_of(op.timeout);
     if (timeout && *timeout < advice.timeout_s) {
-      found.push_back(
-          {false, fmt::format("the {} timeout is {} s{}; recommended: {} s ({})", advice.name,
-                              *timeout, op.timeout.empty() ? ", Pacemaker's default" : "",
-                              advice.timeout_s, advice.because)});
+      found.push_back({*timeout < shortest_timeout_s,
+                       fmt::format("the {} timeout is {} s{}; recommended: {} s ({})", advice.name,
+                                   *timeout, op.timeout.empty() ? ", Pacemaker's default" : "",
+                                   advice.timeout_s, advice.because)});
     }
   }
   for (const char* move : {"migrate_to", "migrate_from"}) {

@@ -36,6 +36,11 @@ auto advises(const std::string& text) {
 
 TEST(ReviewOfACib, FindsNothingInTheTemplate) { EXPECT_THAT(review_with("web", "web"), IsEmpty()); }
 
+TEST(ReviewOfACib, WarnsOfATimeoutThatNoStartMeets) {
+  EXPECT_THAT(review_with("timeout=\"300s\"", "timeout=\"300ms\""),
+              grave("the start timeout is 0 s"));
+}
+
 TEST(ReviewOfACib, WarnsOfAnOldPacemaker) {
   const auto running = [](const std::string& version) {
     const std::string end = "</cluster_property_set>";

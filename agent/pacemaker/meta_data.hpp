@@ -9,6 +9,8 @@
 
 namespace xvm::agent::pacemaker {
 
+inline constexpr const char* installed_agent = "/usr/lib/ocf/resource.d/ha-xvm/guest";
+
 std::string meta_data(const std::vector<std::string>& environment);
 
 }  // namespace xvm::agent::pacemaker

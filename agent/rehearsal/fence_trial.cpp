@@ -5,6 +5,7 @@
 #include "agent/crm/cib_values.hpp"
 
 #include <fmt/format.h>
+#include <regex.h>
 #include <strings.h>
 
 #include <algorithm>
@@ -63,14 +64,43 @@ std::string try_fence_device(const CrmClient& crm, pugi::xml_node configuration,
       is_fence_agent ? run_fence_agent(program, "action=metadata\n").output : "";
   if (!metadata_has(metadata, "//action[@name='status']"))
     return crm.monitor_fence_device(device).note;
-  const CommandRun run = run_fence_agent(
-      program, status_request(device_parameters(configuration, primitive), metadata, node));
+  const auto parameters = device_parameters(configuration, primitive);
+  if (std::string why = unknown_action(configuration, parameters, metadata); !why.empty())
+    return why;
+  const CommandRun run = run_fence_agent(program, status_request(parameters, metadata, node));
   constexpr int is_off = 2;
   if (run.end != CommandEnd::exited || run.number != is_off) return run.note;
   return fmt::format("it reports that {} is off, so it would switch something else", node);
 }
 
+bool matches(const std::string& pattern, const std::string& node) {
+  regex_t compiled{};
+  if (pattern.empty() || ::regcomp(&compiled, pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0)
+    return false;
+  const bool is_match = ::regexec(&compiled, node.c_str(), 0, nullptr, 0) == 0;
+  ::regfree(&compiled);
+  return is_match;
+}
+
 }  // namespace
+
+std::vector<Trial> trials_of_levels(const FencingLevels& levels,
+                                    const std::vector<Trial>& of_devices, const std::string& node) {
+  std::vector<Trial> trials;
+  for (const auto& [index, devices] : levels) {
+    Trial level{TrialType::fencing, node, fmt::format("fencing level {}", index)};
+    for (const std::string& device : devices) {
+      const auto tried = std::ranges::find(of_devices, device, &Trial::target);
+      const bool is_missing = tried == of_devices.end();
+      // The name of SBD's own fencing, which needs no device.
+      if (is_missing ? device == "watchdog" : tried->failure.empty()) continue;
+      level.failure = fmt::format(
+          "{}: {}", device, is_missing ? "no such device can fence it from there" : tried->failure);
+    }
+    trials.push_back(std::move(level));
+  }
+  return trials;
+}
 
 std::string status_request(std::map<std::string, std::string> parameters,
                            const std::string& metadata, const std::string& node) {
@@ -95,6 +125,48 @@ std::string status_request(std::map<std::string, std::string> parameters,
   return request + "action=status\n";
 }
 
+std::string unknown_action(pugi::xml_node configuration,
+                           const std::map<std::string, std::string>& parameters,
+                           const std::string& metadata) {
+  const std::string wanted = pacemaker::cluster_option(configuration, "stonith-action") +
+                             pacemaker::cluster_option(configuration, "fencing-action");
+  const auto other =
+      parameters.find(wanted.ends_with("off") ? "pcmk_off_action" : "pcmk_reboot_action");
+  if (other == parameters.end()) return {};
+  pugi::xml_document document;
+  (void)document.load_string(metadata.c_str());
+  const pugi::xml_node actions = document.document_element().child("actions");
+  if (actions.find_child_by_attribute("action", "name", other->second.c_str())) return {};
+  return fmt::format("{}={} is no action of its agent", other->first, other->second);
+}
+
+// As the fencer does: the levels for the node's name, else those of a pattern or an attribute.
+FencingLevels fencing_levels(pugi::xml_node configuration, const std::string& node) {
+  const pugi::xml_node entry =
+      configuration.child("nodes").find_child_by_attribute("uname", node.c_str());
+  FencingLevels by_name;
+  FencingLevels others;
+  for (const pugi::xml_node level : configuration.child("fencing-topology").children()) {
+    const bool is_named = ::strcasecmp(level.attribute("target").value(), node.c_str()) == 0;
+    const bool has_attribute = !entry
+                                    .find_node([&](pugi::xml_node pair) {
+                                      return std::string_view(pair.name()) == "nvpair" &&
+                                             std::string_view(pair.attribute("name").value()) ==
+                                                 level.attribute("target-attribute").value() &&
+                                             std::string_view(pair.attribute("value").value()) ==
+                                                 level.attribute("target-value").value();
+                                    })
+                                    .empty();
+    if (!is_named && !has_attribute && !matches(level.attribute("target-pattern").value(), node))
+      continue;
+    std::istringstream devices(level.attribute("devices").value());
+    for (std::string device; std::getline(devices, device, ',');) {
+      (is_named ? by_name : others)[level.attribute("index").as_int()].push_back(device);
+    }
+  }
+  return by_name.empty() ? others : by_name;
+}
+
 std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node configuration,
                                      const std::string& node) {
   std::vector<Trial> trials;
@@ -102,6 +174,8 @@ std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node config
     trials.push_back(
         {TrialType::fencing, node, device, try_fence_device(crm, configuration, device, node)});
   }
+  const FencingLevels levels = fencing_levels(configuration, node);
+  if (!levels.empty()) return trials_of_levels(levels, trials, node);
   const bool has_watchdog =
       pacemaker::is_true(pacemaker::cluster_option(configuration, "have-watchdog"));
   if (trials.empty() && !has_watchdog) {

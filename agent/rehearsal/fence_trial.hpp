@@ -17,7 +17,18 @@ namespace xvm::agent {
 std::string status_request(std::map<std::string, std::string> parameters,
                            const std::string& metadata, const std::string& node);
 
-// One trial without a device if none is listed for that node.
+// Why the action that replaces off or reboot would fail; empty: there is none, or the agent has it.
+std::string unknown_action(pugi::xml_node configuration,
+                           const std::map<std::string, std::string>& parameters,
+                           const std::string& metadata);
+
+using FencingLevels = std::map<int, std::vector<std::string>>;  // devices, by index
+FencingLevels fencing_levels(pugi::xml_node configuration, const std::string& node);
+// A level needs all of its devices, and a device outside the levels is not used.
+std::vector<Trial> trials_of_levels(const FencingLevels& levels,
+                                    const std::vector<Trial>& of_devices, const std::string& node);
+
+// One trial for each level if the node has any. One without a device if none is listed for it.
 std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node configuration,
                                      const std::string& node);
 

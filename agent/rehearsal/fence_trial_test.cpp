@@ -19,5 +19,31 @@ TEST(StatusRequest, NamesThePlugAsPacemakerDoesAndNoOtherAction) {
             "nodename=n1\naction=status\n");
 }
 
+TEST(FenceTrial, KnowsAnActionThatTheAgentLacks) {
+  const std::string metadata = "<r><actions><action name='off'/></actions></r>";
+  EXPECT_EQ(unknown_action({}, {{"pcmk_reboot_action", "off"}}, metadata), "");
+  EXPECT_EQ(unknown_action({}, {{"pcmk_off_action", "poweroff"}}, metadata), "");
+  EXPECT_EQ(unknown_action({}, {{"pcmk_reboot_action", "poweroff"}}, metadata),
+            "pcmk_reboot_action=poweroff is no action of its agent");
+}
+
+TEST(FenceTrial, GoesByTheLevelsOfTheNode) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<configuration><fencing-topology>
+    <fencing-level target="n1" index="1" devices="ipmi"/>
+    <fencing-level target="n1" index="2" devices="pdu1,pdu2"/>
+    <fencing-level target-pattern="^n" index="1" devices="pdu1"/>
+    </fencing-topology></configuration>)"));
+  EXPECT_EQ(fencing_levels(cib.first_child(), "n2"), (FencingLevels{{1, {"pdu1"}}}));
+  EXPECT_TRUE(fencing_levels(cib.first_child(), "other").empty());
+  const std::vector<Trial> trials = trials_of_levels(
+      fencing_levels(cib.first_child(), "n1"),
+      {{TrialType::fencing, "n1", "pdu1", "no answer"}, {TrialType::fencing, "n1", "pdu2", ""}},
+      "n1");
+  ASSERT_EQ(trials.size(), 2);
+  EXPECT_EQ(trials[0].failure, "ipmi: no such device can fence it from there");
+  EXPECT_EQ(trials[1].failure, "pdu1: no answer");
+}
+
 }  // namespace
 }  // namespace xvm::agent

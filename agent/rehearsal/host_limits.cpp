@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <set>
 
 namespace xvm::agent {
 namespace {
@@ -55,6 +56,26 @@ std::vector<std::string> isolated_bridges(const Path& devices) {
 }
 
 }  // namespace
+
+std::vector<std::string> unopened_images(std::vector<std::string> images,
+                                         const std::string& pid_folder) {
+  if (images.empty()) return {};
+  std::set<Path> open;
+  std::error_code error;
+  for (const std::string& file : names_in(pid_folder)) {
+    const auto pid =
+        file.ends_with(".pid") ? number_in_file(Path(pid_folder) / file) : std::nullopt;
+    if (!pid || file == "driver.pid") continue;
+    const Path descriptors = Path("/proc") / std::to_string(*pid) / "fd";
+    for (const std::string& descriptor : names_in(descriptors)) {
+      if (Path name = read_symlink(descriptors / descriptor, error); !error) open.insert(name);
+    }
+  }
+  std::erase_if(images, [&](const std::string& image) {
+    return open.empty() || open.contains(std::filesystem::weakly_canonical(image, error)) || error;
+  });
+  return images;
+}
 
 HostLimits host_limits(const std::string& state_folder, const std::string& sysfs) {
   return {.read_only_state = is_read_only(state_folder) ? state_folder : "",

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include <filesystem>
+#include <fstream>
 
 namespace xvm::agent {
 namespace {
@@ -23,6 +24,18 @@ TEST_F(Sysfs, TellsWhatALimitLeavesToGuestsWithoutCountingThePageCache) {
   add("fs/cgroup/machine.slice/memory.max", "10240\n");
   add("fs/cgroup/machine.slice/memory.stat", "anon 2048\nfile 8192\nshmem 1024\n");
   EXPECT_EQ(host_limits(path_, path_).memory_left_kib, 7);
+}
+
+TEST_F(Sysfs, TellsAnImageThatWasReplacedUnderItsEmulator) {
+  const std::vector<std::string> images{path_ + "/web.img"};
+  add("web.img", "");
+  const std::ifstream disk(images.front());
+  EXPECT_THAT(unopened_images(images, path_), testing::IsEmpty());
+  add("web.pid", std::to_string(::getpid()));
+  EXPECT_THAT(unopened_images(images, path_), testing::IsEmpty());
+  std::filesystem::rename(images.front(), path_ + "/web.old");
+  add("web.img", "");
+  EXPECT_EQ(unopened_images(images, path_), images);
 }
 
 TEST_F(Sysfs, TakesNeitherAGuestsPortNorADeadOneForAnUplink) {

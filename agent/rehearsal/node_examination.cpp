@@ -1,12 +1,16 @@
 #include "agent/rehearsal/node_examination.hpp"
 
 #include "agent/config/text_file.hpp"
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/rehearsal/storage_markers.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/json_parse.hpp"
+
+#include <unistd.h>
 
 #include <algorithm>
 #include <ctime>
@@ -77,6 +81,14 @@ std::int64_t longest_answer_ms(const NodeQuestion& question) {
 
 NodeFacts examine_node(const NodeQuestion& question, const std::string& state_folder) {
   NodeFacts facts{.trials = stored_trials(state_folder), .limits = host_limits(state_folder)};
+  facts.limits.unopened_images =
+      unopened_images(question.open_images, qemu_pid_folder(question.uri));
+  if (::access(pacemaker::installed_agent, F_OK) == 0) {
+    facts.limits.agent_failure =
+        run_command(
+            {.program = pacemaker::installed_agent, .words = {"--version"}, .timeout_ms = 10'000})
+            .note;
+  }
   if (const auto& order = question.rehearsal) {
     if (order->is_complete) facts.trials.clear();
     facts.trials = with_earlier(rehearse(question.uri, *order), std::move(facts.trials));

@@ -18,6 +18,7 @@ struct NodeQuestion {
   std::string uri{};  // of that node's own libvirt
   std::vector<HostNeed> needs{};
   std::optional<RehearsalOrder> rehearsal{};
+  std::vector<std::string> open_images{};  // that the guests of that node write to
 };
 
 struct NodeFacts {
@@ -60,7 +61,8 @@ template <>
 struct xvm::json::Shape<xvm::agent::NodeQuestion> {
   using T = agent::NodeQuestion;
   static constexpr std::tuple fields{Field{"uri"sv, &T::uri}, Field{"needs"sv, &T::needs},
-                                     Field{"rehearsal"sv, &T::rehearsal}};
+                                     Field{"rehearsal"sv, &T::rehearsal},
+                                     Field{"open_images"sv, &T::open_images}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {

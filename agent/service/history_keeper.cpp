@@ -75,6 +75,9 @@ class HistoryKeeper {
     is_due_ = !now->is_quorate.has_value();
     if (is_due_ && status_) now->is_quorate = status_->is_quorate;
     for (HistoryRecord& record : changes_between(status_, *now, name_in(*now, self_))) {
+      // `xvm restart` disables it for a moment.
+      if (record.type == EventType::disabled && read_marks(crm_).restarts.contains(record.resource))
+        continue;
       record.at_ms = looked_ms_;
       note(std::move(record));
     }

@@ -20,8 +20,8 @@ bool is_crashed(const Observation& here) {
 
 // What executes although another node holds the claim is not restarted: two copies may run, and it
 // may be the good one. A copy that does not execute serves nobody here.
-ProbeVerdict judge_foreign(const Observation& here) {
-  const bool executes = classify(here) == Seen::executing;
+ProbeVerdict judge_foreign(Seen here) {
+  const bool executes = here == Seen::executing;
   return finish(executes ? Result::degraded : Result::unhealthy, Reason::claimed_elsewhere);
 }
 
@@ -59,7 +59,11 @@ ProbeVerdict unless_starting(const Setting& setting, const ProbeVerdict& v) {
 ProbeVerdict judge_seen(const Setting& setting, const Observation& here, ProbeLook look) {
   if (classify(here) == Seen::unknown) return {ProbeMove::ask_witness, {}, {}, 0};
   if (is_crashed(here)) return finish(Result::unhealthy, Reason::guest_crashed);
-  if (is_active(classify(here)) && claimed_elsewhere(setting)) return judge_foreign(here);
+  if (is_active(classify(here)) && claimed_elsewhere(setting)) {
+    // Pacemaker runs no migrate_from for a guest that was held when it arrived.
+    if (setting.is_initial) return {ProbeMove::ask_claim, {}, {}, 0};
+    return judge_foreign(classify(here));
+  }
   if (here.activity == Activity::inactive && setting.reboots_in_gap && look == ProbeLook::first) {
     return {ProbeMove::look_again, {}, {}, 0};
   }
@@ -121,9 +125,13 @@ ProbeVerdict judge_health(const Setting& setting, const Observation& here, Probe
   return unless_starting(setting, judge_seen(setting, here, look));
 }
 
-ProbeVerdict judge_paused(const Setting& setting, const ClaimRead& read) {
+ProbeVerdict judge_claimed(const Setting& setting, Seen here, const ClaimRead& read) {
   const Claim& claim = read.newest;
   const bool is_known = read.outcome == StoreOutcome::ok;
+  const bool is_ours_now = is_known && claim.epoch > setting.last_seen.epoch &&
+                           claim.held_by(setting.self) && !claim.unsettled();
+  if (claimed_elsewhere(setting) && !is_ours_now) return judge_foreign(here);
+  if (here == Seen::executing) return finish(Result::success, Reason::healthy);
   if (is_known && claim.unsettled() && claim.involves(setting.self)) {
     return finish(Result::unhealthy, Reason::unsettled);
   }

@@ -37,8 +37,9 @@ ProbeVerdict judge_health(const Setting& setting, const Observation& here,
                           ProbeLook look = ProbeLook::first);
 
 // The guest is paused, and no method of this node ever made it its own: somebody paused it, or it
-// is half of a migration whose method died. ADMIN is asked, and not needed (R1).
-ProbeVerdict judge_paused(const Setting& setting, const ClaimRead& claim);
+// is half of a migration whose method died. Or Pacemaker's probe finds a guest that this node
+// remembers as another's. ADMIN is asked, and not needed (R1).
+ProbeVerdict judge_claimed(const Setting& setting, Seen here, const ClaimRead& claim);
 
 // The hypervisor was silent and the second witness has spoken (R1, R2).
 ProbeVerdict judge_witness(const Setting& setting, Witness witness);

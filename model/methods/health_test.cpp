@@ -103,10 +103,27 @@ TEST(Health, OfAPausedGuestThatIsNotKnownToBeOursGoesByTheNewestClaim) {
     const bool anothers = claim.state == ClaimState::held && claim.owner != self;
     const Result expected = half_moved || anothers ? Result::unhealthy : Result::degraded;
     const Setting setting{.self = self, .nodes = three};
-    EXPECT_EQ(judge_paused(setting, {StoreOutcome::ok, claim}).result, expected) << name(claim);
+    EXPECT_EQ(judge_claimed(setting, Seen::paused, {StoreOutcome::ok, claim}).result, expected)
+        << name(claim);
     // R1: without ADMIN it is left as it is.
-    EXPECT_EQ(judge_paused(setting, {StoreOutcome::unreadable, claim}).result, Result::degraded);
+    EXPECT_EQ(judge_claimed(setting, Seen::paused, {StoreOutcome::unreadable, claim}).result,
+              Result::degraded);
   }
+}
+
+TEST(Health, OfPacemakersProbeReadsTheClaimBeforeItBelievesWhatTheNodeRemembers) {
+  const Claim theirs{4, ClaimState::held, node_at(2), NodeId::none, false};
+  const Claim ours{6, ClaimState::held, self, node_at(2), false};
+  Setting setting{.self = self, .nodes = three, .last_seen = theirs};
+  setting.is_initial = true;
+  EXPECT_EQ(judge_health(setting, {.activity = Activity::running}).move, ProbeMove::ask_claim);
+  const auto reason = [&](Seen here, const ClaimRead& read) {
+    return judge_claimed(setting, here, read).reason;
+  };
+  EXPECT_EQ(reason(Seen::executing, {StoreOutcome::ok, ours}), Reason::healthy);
+  EXPECT_EQ(reason(Seen::paused, {StoreOutcome::ok, ours}), Reason::healthy_paused);
+  EXPECT_EQ(reason(Seen::executing, {StoreOutcome::ok, theirs}), Reason::claimed_elsewhere);
+  EXPECT_EQ(reason(Seen::executing, {StoreOutcome::unreadable, ours}), Reason::claimed_elsewhere);
 }
 
 TEST(Health, DoesNotDependOnTheTimersOfTheProbe) {

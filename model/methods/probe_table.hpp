@@ -12,7 +12,7 @@ struct ProbeTable : TableOf<ProbeTable> {
   struct Idle : State {};
   struct Observing : State {};
   struct Waiting : State {};       // for a reboot to be over
-  struct ReadingClaim : State {};  // paused: by whom?
+  struct ReadingClaim : State {};  // whose is what is here?
   struct Witnessing : State {};
   struct Probing : State {};  // the plugin runs
   struct Examining : State {};
@@ -47,7 +47,7 @@ struct ProbeTable : TableOf<ProbeTable> {
   static void ask_witness(Context& c, Outbox& out) { out.push(AskWitness{c.setting.self}); }
   static void run_plugin(Context&, Outbox& out) { out.push(RunPlugin{}); }
   static void judge_by_claim(Context& c, Outbox&, const ClaimRead& e) {
-    keep_for_examination(c, judge_paused(c.setting, e));
+    keep_for_examination(c, judge_claimed(c.setting, c.survey.at(c.setting.self), e));
   }
   static void judge_by_witness(Context& c, Outbox&, const Witnessed& e) {
     keep_for_examination(c, judge_witness(c.setting, e.witness));

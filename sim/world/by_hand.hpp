@@ -201,9 +201,11 @@ std::optional<fakes::Ask> mending_of_rivals(const D& d, NodeId n) {
 }
 
 // What an administrator does there in the end: nothing while a migration is being settled.
-template <class D>
-std::optional<fakes::Ask> mending_hand(const D& d, NodeId n, bool has_service) {
-  if (const auto ask = has_service ? mending_of_rivals(d, n) : std::nullopt) return ask;
+template <class W, class D>
+std::optional<fakes::Ask> mending_hand([[maybe_unused]] const W& w, const D& d, NodeId n) {
+  if constexpr (PacemakerWorld<W>) {
+    if (const auto ask = w.has_service ? mending_of_rivals(d, n) : std::nullopt) return ask;
+  }
   using fakes::Ask;
   const auto& place = d.places[index(n)];
   const fakes::DomainCell& cell = place.cell;
@@ -233,7 +235,7 @@ bool needs_mending(const W& w, unsigned domain) {
   if (chooser_of(w, domain) != NodeId::none) return true;
   for (unsigned i = 0; i < w.node_count; ++i) {
     if (d.places[i].cell.name_taken || d.places[i].hindrance != Reason::none) return true;
-    if (can_type(w, node_at(i)) && mending_hand(d, node_at(i), w.has_service)) return true;
+    if (can_type(w, node_at(i)) && mending_hand(w, d, node_at(i))) return true;
   }
   return false;
 }

@@ -120,7 +120,7 @@ struct Lister {
     for (unsigned i = 0; i < w.node_count; ++i) {
       const NodeId n = node_at(i);
       if ((!registers && !is_odd(d().places[i])) || !can_type(w, n)) continue;
-      const auto ask = mending_hand(d(), n, w.has_service);
+      const auto ask = mending_hand(w, d(), n);
       if (ask) push(Kind::by_hand, n, 0, 1, static_cast<unsigned>(*ask));
       const bool best = d().places[i].cell.defined || !is_defined_beside(d(), n);
       if (!registers || !best) continue;

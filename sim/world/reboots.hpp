@@ -117,6 +117,11 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
       .can_migrate = resource.config.allow_migrate && p.plans[side][domain].chosen != NodeId::none};
   for (const NodeId other : NodeSet::first(w.node_count)) {
     const bool has_failed = p.cells[domain][index(other)].failure != pacemaker::Failure::none;
+    // A migrate_to that nothing completed counts again once fencing has erased what followed it.
+    const bool is_stale = !has_failed && other != n && status.failed.contains(other);
+    if (is_stale && stop.failure == RebootCause::none) {
+      stop.failure = RebootCause::interrupted_migration;
+    }
     const RebootCause cause = w.controls[domain].nodes[index(other)].failure;
     // That the guest is not on another node says nothing against it.
     const bool counts =

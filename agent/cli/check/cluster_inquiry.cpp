@@ -13,6 +13,7 @@
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
@@ -217,6 +218,8 @@ class ClusterInquiry {
     NodeQuestion question{.uri = questions_.front().prepared.resource->uri};
     std::set<std::string> asked;
     for (const InquiredGuest& guest : *guests_) {
+      if (guest.guest.home == node.name)
+        std::ranges::copy(guest.open_images, std::back_inserter(question.open_images));
       if (node.is_self || std::ranges::count(guest.guest.nodes, node.name) == 0) continue;
       for (const HostNeed& need : guest.needs) {
         if (is_better_asked_there(need) && asked.insert(question_of(need)).second)
@@ -314,8 +317,7 @@ class ClusterInquiry {
     std::vector<std::pair<std::string, std::future<NodeOverview>>> overviews;
     std::vector<Asked> asked;
     auto provided = provided_by_cluster(cib);
-    GuestSetting setting{is_pacemaker_ ? "/usr/lib/ocf/resource.d/ha-xvm/guest" : "",
-                         shared_directory()};
+    GuestSetting setting{is_pacemaker_ ? pacemaker::installed_agent : "", shared_directory()};
     for (const auto& [uri, node] : by_uri_) {
       if (silent_.contains(uri)) continue;
       const auto inquiry = std::make_shared<NodeInquiry>(node);

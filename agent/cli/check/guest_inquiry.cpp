@@ -227,6 +227,7 @@ class GuestInquiry {
     a_.make = make_of(a_.definition);
     a_.stand_in = stand_in_of(a_.definition, r_.config);
     describe_hot_plugs(live);
+    describe_edited_disks(live);
     for (const HostNeed& need : a_.needs) {
       if (need.kind == HostNeed::Kind::huge_pages) a_.guest.huge_page_kib = need.name;
       if (need.kind == HostNeed::Kind::secret) find_secret(need);
@@ -245,9 +246,31 @@ class GuestInquiry {
           "xvm edit " + text::shell_word(r_.name));
     }
     for (HostNeed& need : needs_of(live)) {
+      if (need.kind == HostNeed::Kind::image && need.is_written)
+        a_.open_images.push_back(need.name);
       const bool is_pluggable = need.element == "disk" || need.element == "interface";
       if (is_pluggable && std::ranges::count(a_.needs, need.name, &HostNeed::name) == 0)
         a_.live_needs.push_back(std::move(need));
+    }
+  }
+
+  // A stand-in has no disks, so only the running guest shows that their settings work.
+  void describe_edited_disks(const std::string& live) {
+    const std::string resource = text::shell_word(r_.name);
+    for (const EditedDisk& disk : edited_disks(live, a_.definition)) {
+      if (disk.has_other_format) {
+        add(Severity::data_loss, "",
+            fmt::format("its next start would open the image of disk {} in another format than "
+                        "the running guest has: correct the type of its <driver>",
+                        disk.target),
+            "xvm edit " + resource);
+      } else {
+        add(Severity::unknown, "",
+            fmt::format("it has never started with the edited settings of disk {}: restart it when "
+                        "that suits you, or undo the edit",
+                        disk.target),
+            "xvm restart " + resource);
+      }
     }
   }
 

@@ -31,7 +31,8 @@ struct InquiredGuest {
   std::string definition{};  // empty: not known
   std::string make{};
   std::vector<HostNeed> needs{};
-  std::vector<HostNeed> live_needs{};  // of what was hot-plugged: only a migration has them
+  std::vector<HostNeed> live_needs{};      // of what was hot-plugged: only a migration has them
+  std::vector<std::string> open_images{};  // that the running guest writes to
   std::optional<StandIn> stand_in{};
   std::vector<DiskSharing> disks{};
   std::map<std::string, std::string> secret_uuids{};  // by HostNeed::name

@@ -193,6 +193,21 @@ void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostL
             {Severity::error, guest.resource, node,
              fmt::format("the agent's state directory {} is read-only", limit.read_only_state)});
       }
+      if (!limit.agent_failure.empty()) {
+        cluster.findings.push_back(
+            {Severity::error, guest.resource, node,
+             fmt::format("the resource agent does not run ({}): reinstall the package there; any "
+                         "action there can get the node fenced",
+                         limit.agent_failure)});
+      }
+      for (const std::string& image : one->open_images) {
+        if (node != guest.home || std::ranges::count(limit.unopened_images, image) == 0) continue;
+        cluster.findings.push_back(
+            {Severity::data_loss, guest.resource, "",
+             fmt::format("{} was replaced, renamed or deleted while the guest writes to it on {}: "
+                         "do not stop the guest; rename it back, or save it with virsh blockcopy",
+                         image, node)});
+      }
       for (const HostNeed& need : one->needs) {
         if (need.kind != HostNeed::Kind::bridge || !limits.contains(guest.home)) continue;
         if (!is_isolated(node, need.name) || is_isolated(guest.home, need.name)) continue;

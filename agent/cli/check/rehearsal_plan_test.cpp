@@ -66,6 +66,18 @@ TEST_F(Rehearsal, BlamesTheNodeWhoseStorageIsNotThatOfTheRunningGuest) {
   EXPECT_EQ(recovery(unseen, seen), Recovery::no);
 }
 
+TEST_F(Rehearsal, NeedsTheAgentToRunAndTheImageToBeTheOpenOne) {
+  web.open_images = {"/srv/web.img"};
+  const auto recovery = [this](const HostLimits& on_n1, const HostLimits& on_n2) {
+    ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
+    apply_limits(scope, {{"n1", on_n1}, {"n2", on_n2}}, cluster);
+    return judge_failovers(cluster).guests.at(0).recovers;
+  };
+  EXPECT_EQ(recovery({.unopened_images = {"/srv/db.img"}}, {}), Recovery::yes);
+  EXPECT_EQ(recovery({.unopened_images = web.open_images}, {}), Recovery::no);
+  EXPECT_EQ(recovery({}, {.agent_failure = "Permission denied"}), Recovery::no);
+}
+
 TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {
   const Trial broken{TrialType::fencing, "n1", "ipmi", "wrong password"};
   EXPECT_EQ(recovery_after({broken}), Recovery::no);

@@ -10,6 +10,7 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/process/background_call.hpp"
@@ -65,7 +66,8 @@ class ProtectCommand {
     }
     self_ = pacemaker::own_name({}, 5'000);
     if (!facts_.now.online.contains(self_)) return "this node is not online in the cluster";
-    InventoryOrder order{.self = self_, .paths = {guest_agent_path}, .names = wishes_.guests};
+    InventoryOrder order{
+        .self = self_, .paths = {pacemaker::installed_agent}, .names = wishes_.guests};
     const auto qemu = certificates::qemu_layout("");
     if (qemu && config_.uri.starts_with("qemu")) {
       for (const auto& pair : qemu->pairs) order.migration_certificates.push_back(pair.certificate);

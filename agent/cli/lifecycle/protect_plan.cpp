@@ -8,6 +8,7 @@
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/first_looks.hpp"
+#include "agent/pacemaker/meta_data.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/migration_judgement.hpp"
 
@@ -102,7 +103,8 @@ class ProtectPlanner {
       if (facts_.now.standby.contains(name) || runs_no_guests(name)) {
         plan_.notes.push_back(fault + "; it cannot take over guests");
       } else if (plan_.refusal.empty()) {
-        const bool lacks_agent = std::ranges::count(node.missing_paths, guest_agent_path) > 0;
+        const bool lacks_agent =
+            std::ranges::count(node.missing_paths, pacemaker::installed_agent) > 0;
         plan_.refusal = fmt::format("{}. {}, or put the node in standby", fault,
                                     !node.trouble.empty() ? "Run xvm certificates, pass --peer-uri"
                                     : lacks_agent         ? "Install the package there"

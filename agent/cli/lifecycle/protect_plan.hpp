@@ -15,8 +15,6 @@
 
 namespace xvm::agent {
 
-inline constexpr const char* guest_agent_path = "/usr/lib/ocf/resource.d/ha-xvm/guest";
-
 struct ProtectWishes {
   std::vector<std::string> guests{};  // names or UUIDs; empty: all
   std::optional<std::int64_t> priority{};

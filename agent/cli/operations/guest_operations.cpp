@@ -41,8 +41,9 @@ void set_target_role(pugi::xml_node primitive, const char* role) {
   set_meta(primitive, "target-role", role);
 }
 
-void clear_failures(ClusterOperation& operation, const std::string& resource) {
-  for (const CrmHistory& h : operation.cluster().history) {
+void clear_failures(ClusterOperation& operation, const CrmStatus& now,
+                    const std::string& resource) {
+  for (const CrmHistory& h : now.history) {
     if (h.resource != resource || !h.is_banned) continue;
     const bool is_off = operation.node_of(resource).empty();
     (void)operation.run(begin_task(is_off ? Task::retry_start : Task::allow_start), resource,
@@ -96,7 +97,9 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
     return refusal_of_names(operation, named);
   });
   if (operation.outcome.error.empty() && !order.is_dry_run) {
-    for (const std::string& resource : guests) clear_failures(operation, resource);
+    // The scheduler's status has no fail counts.
+    const CrmStatus now = order.crm.within(20'000).status().value_or(CrmStatus{});
+    for (const std::string& resource : guests) clear_failures(operation, now, resource);
   }
   if (!waits) return operation.outcome;
   operation.settle(guests);

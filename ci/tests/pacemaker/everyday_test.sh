@@ -69,6 +69,16 @@ restarts() {
   same "$(place web) $(boot db)" "$home ${before#* }"
   is_well
 }
+lifts_its_bans() {
+  on n1 xvm definition web >"$BASE/web.xml"
+  sed "s|</disk>|<blockio logical_block_size='4000'/>&|" "$BASE/web.xml" |
+    on n1 xvm edit web --file -
+  ends 3 'to lift that now: xvm start web' n1 restart web
+  on n1 xvm edit web --file - <"$BASE/web.xml"
+  ends 0 'web: running on' n1 start web
+  fails grep 'was disabled' <(on n1 xvm history web --since 1m)
+  is_well
+}
 leaves_alone() {
   ends 0 'xvm maintenance web off' n1 maintenance web on
   ends 3 'xvm maintenance web off' n1 status web
@@ -116,6 +126,7 @@ outlasts_a_new_plan() {
 outlasts_the_drain_of_its_target() {
   changed_in_mid_migration swap_n3_for_n2
   same "$(place web)" n2
+  fails grep claimed-elsewhere <(on n3 journalctl --since -3min)
   in_service n1 n3
   on_migrations n3 true
 }
@@ -194,6 +205,7 @@ ignores_autostart() {
 
 check 'a guest is stopped and started' stops_and_starts
 check '... restarted, also by a command that does not wait' restarts
+check '... started at once when the cause of its failed starts is gone' lifts_its_bans
 check '... left alone in maintenance' leaves_alone
 check 'all guests stop, and start where they were' powers_down_and_up
 check 'a migration outlasts a node that returns' outlasts_a_new_plan

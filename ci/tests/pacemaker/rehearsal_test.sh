@@ -59,6 +59,33 @@ finds_a_wrong_outlet() {
   on n1 crm_resource --resource fencing --delete-parameter pcmk_host_map
   within 60 says 0 Rehearsed --rehearse
 }
+finds_what_fencing_would_not_use() {
+  local level='<fencing-topology><fencing-level id="l" target="n1" index="1" devices="ipmi"/>'
+  on n1 cibadmin --create --scope configuration --xml-text "$level</fencing-topology>"
+  says 3 'n1 cannot be fenced: fencing level 1 on n2: ipmi' --rehearse
+  on n1 cibadmin --delete --xpath //fencing-topology
+  on n1 crm_resource --resource fencing --set-parameter pcmk_off_action --parameter-value poweroff
+  says 3 'n1 cannot be fenced: .*poweroff is no action' --rehearse
+  on n1 crm_resource --resource fencing --delete-parameter pcmk_off_action
+  within 60 says 0 Rehearsed --rehearse
+}
+finds_an_agent_that_does_not_run() {
+  on n2 chmod -x /usr/lib/ocf/resource.d/ha-xvm/guest
+  says 3 'web on n2: the resource agent does not run'
+  on n2 chmod +x /usr/lib/ocf/resource.d/ha-xvm/guest
+}
+finds_what_would_destroy_the_disk() {
+  local image
+  image=$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')
+  on n1 sh -c "mv $image $image.old && cp $image.old $image"
+  says 3 'data-loss: web: .* was replaced'
+  on n1 mv "$image.old" "$image"
+  on n1 virsh dumpxml --inactive web >"$BASE/web.xml"
+  sed "s/type='qcow2'/type='raw'/" "$BASE/web.xml" | on n1 virsh define /dev/stdin
+  says 3 'data-loss: web: .* another format'
+  on n1 virsh define /dev/stdin <"$BASE/web.xml"
+  within 30 says 0 Rehearsed
+}
 finds_a_stale_copy() {
   local storage
   storage=$(dirname "$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')")
@@ -106,6 +133,9 @@ was_not_touched() { [[ $(boot) == "$FIRST" ]] && lab witness web; }
 check 'a sound cluster passes, and plain check remembers that' is_green
 check 'a hook that refuses starts is found, and one that refuses migrations' finds_hooks
 check '... and a fence device that would switch another outlet' finds_a_wrong_outlet
+check '... and a fencing level or action that does not exist' finds_what_fencing_would_not_use
+check '... and an agent that does not run' finds_an_agent_that_does_not_run
+check '... and an image that was replaced, or has another format' finds_what_would_destroy_the_disk
 check '... and a stale copy of the storage' finds_a_stale_copy
 check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
