@@ -14,7 +14,8 @@ class CareOfAGuest : public CommandFolder {
     return ask_care("web", {path_});
   }
   Care of(const std::string& attributes) const {
-    return after("echo \"<r><resources><resource " + attributes + "/></resources></r>\"");
+    return after("echo \"<r><nodes><node name='n1'/></nodes><resources><resource " + attributes +
+                 "/></resources></r>\"");
   }
 };
 

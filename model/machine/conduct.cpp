@@ -238,7 +238,13 @@ void Conduct::check_link(const Machine& before, const LinkClaim& link) {
                      !believed.held_by(setting_.self);
   if (!starts || !takes) return;
   const NodeSet named = believed.named().without(setting_.self) & members_of(setting_, facts_);
-  for (NodeId n : named) check(ConductRule::r3_named_are_proven, is_known_inactive(n));
+  // R19: a copy that waits beside one that executes is stale, whatever the claim says.
+  const bool adopts =
+      setting_.engine == Engine::pacemaker && known(setting_.self) == Seen::executing;
+  for (NodeId n : named) {
+    check(ConductRule::r3_named_are_proven,
+          is_known_inactive(n) || (adopts && is_left_behind(known(n))));
+  }
 }
 
 // Section 6, step 3: only a source that is absent and undefined proves that nothing ran past a copy

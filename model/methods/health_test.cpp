@@ -112,8 +112,8 @@ TEST(Health, OfAPausedGuestThatIsNotKnownToBeOursGoesByTheNewestClaim) {
 }
 
 TEST(Health, OfPacemakersProbeReadsTheClaimBeforeItBelievesWhatTheNodeRemembers) {
-  const Claim theirs{4, ClaimState::held, node_at(2), NodeId::none, false};
-  const Claim ours{6, ClaimState::held, self, node_at(2), false};
+  const Claim theirs{4, ClaimState::held, NodeId{2}, NodeId::none, false};
+  const Claim ours{6, ClaimState::held, self, NodeId{2}, false};
   Setting setting{.self = self, .nodes = three, .last_seen = theirs};
   setting.is_initial = true;
   EXPECT_EQ(judge_health(setting, {.activity = Activity::running}).move, ProbeMove::ask_claim);

@@ -65,6 +65,7 @@ Table stop_table() {
     OFF        AWAY      yes   *       no    *        yes no     yes      *    *       *         -> bring-down none OWNER         ; R15: disabled means off everywhere
     OFF        OURS      *     *       *     *        *   *      *        *    *       *         -> finish unsettled self         ; section 6: proven inactive here; the definition is evidence
     defined    *         *     *       *     *        *   *      *        *    *       *         -> clean none self               ; section 5 of the 2008 design: "will be deleted from the node"
+    absent     self      no    *       *     *        no  *      *        *    *       *         -> finish stopped self           ; R19: the claim may be of a lost series
     absent     self      *     *       *     *        *   *      *        *    *       *         -> release stopped self          ; section 4: released
     absent     away      *     *       *     *        *   *      *        *    *       *         -> finish migrated-away OWNER    ; NO-OP stop
     absent     *         *     *       *     *        *   *      *        *    *       *         -> finish not-here self          ; R15: a NO-OP under Pacemaker
@@ -89,7 +90,8 @@ Table hand_over_table() {
     unknown    *         *     *       *     *        *   *      *        *    *       *         -> fail self-unknown self
     *          OURS      yes   no      *     *        *   *      *        *    *       *         -> settle none -                 ; R6, R12
     OFF        away      *     *       *     *        *   *      *        *    *       *         -> finish migrated-away OWNER    ; R12: called again after a good one
-    OFF        *         *     *       *     *        *   *      *        *    *       *         -> fail nowhere TARGET           ; section 6: on neither side, or not settled in time
+    OFF        OPEN      *     *       *     *        *   *      *        *    *       *         -> fail unsettled TARGET         ; it may run at the target
+    OFF        *         *     *       *     *        *   *      *        *    *       *         -> fail nowhere TARGET           ; section 6: on neither side
     *          !OPEN     yes   *       no    yes      *   *      *        *    *       *         -> migrate none TARGET
     *          *         no    *       *     yes      *   *      *        *    *       *         -> ask-elsewhere none TARGET    ; R16: is the shutdown that follows for nothing?
     *          *         *     *       *     *        *   *      *        *    *       *         -> fail migration-failed TARGET  ; section 6: error for a Pacemaker hand-over

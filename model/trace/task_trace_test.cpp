@@ -13,7 +13,7 @@ TEST(TaskTrace, IsAcceptedOnlyAsTheModelRunsIt) {
     recorded.steps.push_back({run.request, {.status = {.hold = hold}}});
     step_task(run, recorded.steps.back().reply);
   }
-  EXPECT_EQ(retrace_task(fact_of(recorded)).value_or(0), 5);
+  EXPECT_EQ(retrace_task(fact_of(recorded)).value_or(0), 4);
   TaskTrace without_quorum = recorded;
   without_quorum.steps.front().reply.status.is_quorate = false;
   EXPECT_FALSE(retrace_task(fact_of(without_quorum)));

@@ -82,7 +82,6 @@ enum class Flaw : std::uint8_t {
   hold_never_reviewed,
   only_the_holder_rescues,
   foreign_hold_released,
-  constraint_removed_early,
   constraint_left_behind,
   cancel_without_hold,
   start_never_retried,

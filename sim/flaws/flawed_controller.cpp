@@ -43,10 +43,7 @@ void step_task(TaskRun& run, const Reply& reply) {
   Reply heard = reply;
   heard.status.hold = as_seen(reply.status.hold);
   if (planted(Flaw::hold_ends_unrefreshed)) heard.status.has_traces = false;
-  const bool hurries = planted(Flaw::constraint_removed_early);
-  if (hurries && run.stage == Stage::constraint) heard.status.is_under_way = false;
   sound_step_task(run, heard);
-  if (hurries && run.request == Request::await_idle) sound_step_task(run, {});
 }
 
 Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {

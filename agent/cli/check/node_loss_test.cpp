@@ -57,7 +57,12 @@ TEST(NodeLoss, IsSimulatedForARemoteNodeToo) {
     <primitive id="far" class="ocf" provider="pacemaker" type="remote"/>
     <primitive id="web" class="ocf" provider="ha-xvm" type="guest"/></resources><constraints>
     <rsc_location id="l" rsc="web" node="far" score="100"/></constraints></configuration><status>
-    <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/>
+    <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member">
+    <lrm id="1"><lrm_resources><lrm_resource id="far" class="ocf" provider="pacemaker"
+    type="remote"><lrm_rsc_op id="far_last_0" operation_key="far_start_0" operation="start"
+    call-id="1" rc-code="0" op-status="0" interval="0" crm_feature_set="3.16.2"
+    transition-key="1:1:0:x" transition-magic="0:0;1:1:0:x"
+    op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/></lrm_resource></lrm_resources></lrm></node_state>
     <node_state id="far" uname="far" in_ccm="true" remote_node="true"/></status></cib>)");
   ASSERT_THAT(after, ElementsAre(testing::Key("far"), testing::Key("n1")));
   if (::access("/usr/sbin/crm_simulate", X_OK) != 0) GTEST_SKIP() << "no crm_simulate here";
