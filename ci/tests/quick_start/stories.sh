@@ -41,7 +41,7 @@ survives_a_cut_encrypted_migration() {
   on n1 timeout 280 crm_resource --wait
   on n1 xvm migrate web --to n3 &
   within 60 says 0 'Data processed' n2 virsh domjobinfo web
-  on n3 sh -c 'kill -KILL "$(cat /run/libvirt/qemu/web.pid)"'
+  on n3 kill -KILL "$(on n3 cat /run/libvirt/qemu/web.pid)"
   within 60 says 0 'Job type: *None' n2 virsh domjobinfo web
   fails wait $!
   on n1 crm_resource --resource web --delete-parameter migrate_bandwidth
