@@ -171,8 +171,7 @@ unsigned flags_of(const MigrationOrder& order, bool is_xen) {
   if (order.auto_converge) flags |= VIR_MIGRATE_AUTO_CONVERGE;
   if (order.tls) flags |= VIR_MIGRATE_TLS;
   if (order.compress) flags |= VIR_MIGRATE_COMPRESSED;
-  // QEMU has no post-copy over several connections before 10.1.
-  if (order.parallel != 0 && order.post_copy == PostCopy::no) flags |= VIR_MIGRATE_PARALLEL;
+  if (order.parallel != 0) flags |= VIR_MIGRATE_PARALLEL;
   return flags;
 }
 

@@ -156,8 +156,8 @@ void review_management(pugi::xml_node primitive, const CibValues& guest, Deviati
 }
 
 void review_operations(const CibValues& guest, Deviations& found) {
-  constexpr std::uint32_t shortest_timeout_s =
-      10;  // below it, an action of a healthy guest may fail
+  // Below it, an action of a healthy guest may fail.
+  constexpr std::uint32_t shortest_timeout_s = 10;
   for (const settings::OperationAdvice& advice : settings::guest_operations) {
     if (advice.name.starts_with("migrate_") && guest.parameter("peer_uri") == "none") continue;
     const CibOperation op = guest.operation(advice.name);

@@ -152,7 +152,7 @@ class GuestLoop {
     const bool is_settled = status_.is_member(guests.front().node) && marks_.resources().empty() &&
                             chores_ == 0 && !is_waiting_;
     quiet_ = is_settled ? ask_every : 0;
-    // A refresh or a new DC brings them back.
+    // After a refresh or under a new DC, a changed parameter would restart the guest.
     if (is_settled && std::ranges::none_of(status_.resources, &CrmResource::is_pending)) {
       (void)pacemaker::remove_duplicate_probes(programs_.crm.within(10'000).cib());
     }

@@ -256,20 +256,18 @@ class GuestInquiry {
 
   // A stand-in has no disks, so only the running guest shows that their settings work.
   void describe_edited_disks(const std::string& live) {
-    const std::string resource = text::shell_word(r_.name);
     for (const EditedDisk& disk : edited_disks(live, a_.definition)) {
       if (disk.has_other_format) {
         add(Severity::data_loss, "",
             fmt::format("its next start would open the image of disk {} in another format than "
                         "the running guest has: correct the type of its <driver>",
                         disk.target),
-            "xvm edit " + resource);
+            "xvm edit " + text::shell_word(r_.name));
       } else {
         add(Severity::unknown, "",
-            fmt::format("it has never started with the edited settings of disk {}: restart it when "
-                        "that suits you, or undo the edit",
-                        disk.target),
-            "xvm restart " + resource);
+            fmt::format("it has never started with the edited settings of disk {}: undo the edit, "
+                        "or try it with xvm restart when the guest may be down",
+                        disk.target));
       }
     }
   }

@@ -361,9 +361,7 @@ std::map<std::string, std::string> cib_after_each_loss(const std::string& presen
   (void)cib.load_string(present.c_str());
   std::map<std::string, std::string> after;
   const auto save = [&](pugi::xml_node state) {
-    std::ostringstream text;
-    cib.save(text, "", pugi::format_raw);
-    after[state.attribute("uname").value()] = text.str();
+    after[state.attribute("uname").value()] = pacemaker::to_raw_xml(cib.child("cib"));
   };
   // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
   for (const pugi::xpath_node& found :
