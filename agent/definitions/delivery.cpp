@@ -14,6 +14,7 @@
 namespace xvm::agent {
 namespace {
 
+using definitions::NoticeState;
 using std::chrono::steady_clock;
 
 // How far the last delivery from this node came. Not synced: without it the next one is due.
@@ -21,6 +22,7 @@ class DeliveryNote {
  public:
   static constexpr std::string_view begun = "begun";
   static constexpr std::string_view owes_notice = "owes-notice";
+  static constexpr std::string_view noticed = "noticed";
   static constexpr std::string_view partly = "partly";
   static constexpr std::string_view complete = "complete";
 
@@ -33,6 +35,10 @@ class DeliveryNote {
   void write(std::string_view new_state, const definitions::Number& of) const {
     std::ofstream(path_) << new_state << ' ' << of.stamp << ' ' << of.amendment << ' ' << places_
                          << '\n';
+  }
+  NoticeState notice() const {
+    if (state == owes_notice) return NoticeState::due;
+    return state == noticed ? NoticeState::written : NoticeState::not_needed;
   }
   std::time_t age_s() const {
     struct stat st {};
@@ -93,8 +99,9 @@ Delivered deliver(const DefinitionPlaces& p, const definitions::Census& c,
                   const StoredVersion& stored, bool is_change, NodeLock lock) {
   const definitions::Version& v = stored.version;
   const DeliveryNote note(p);
-  is_change = is_change || note.state == DeliveryNote::owes_notice;
-  note.write(is_change ? DeliveryNote::owes_notice : DeliveryNote::begun, v.number);
+  const NoticeState before = is_change ? NoticeState::due : note.notice();
+  note.write(before == NoticeState::not_needed ? DeliveryNote::begun : DeliveryNote::owes_notice,
+             v.number);
   const FileStatus here = p.own().keep(stored, p.author());
   lock = {};
   Delivered d{.where = {.is_here = here.ok()}, .trouble = here.text};
@@ -109,7 +116,8 @@ Delivered deliver(const DefinitionPlaces& p, const definitions::Census& c,
   // This node's libvirt stands in for a state directory that is full.
   d.where.is_here = d.where.is_here || nodes.without(d.where.missed).contains(p.self);
   FileStatus told;
-  if (needs_notice(c, is_change, d.where.missed)) {
+  const NoticeState state = notice_state(c, v, before, d.where.missed);
+  if (state == NoticeState::due) {
     told = status_within(p.patience.needed, "the cluster", [p, notice = notice_of(v, p.self)] {
       return keep_notice(notice, p.owner(), p.cibadmin_program);
     });
@@ -119,11 +127,16 @@ Delivered deliver(const DefinitionPlaces& p, const definitions::Census& c,
   const bool is_complete = d.is_safe && d.where.missed.empty();
   // A later delivery may have begun meanwhile.
   if (DeliveryNote(p).number > v.number) return d;
-  note.write(!told         ? DeliveryNote::owes_notice
-             : is_complete ? DeliveryNote::complete
-                           : DeliveryNote::partly,
-             v.number);
+  if (state == NoticeState::not_needed) {
+    note.write(is_complete ? DeliveryNote::complete : DeliveryNote::partly, v.number);
+  } else {
+    note.write(told ? DeliveryNote::noticed : DeliveryNote::owes_notice, v.number);
+  }
   return d;
+}
+
+bool is_delivered(const DefinitionPlaces& p) {
+  return DeliveryNote(p).state == DeliveryNote::complete;
 }
 
 bool is_delivery_due(const DefinitionPlaces& p, const definitions::Version& v) {
@@ -132,7 +145,8 @@ bool is_delivery_due(const DefinitionPlaces& p, const definitions::Version& v) {
   const DeliveryNote note(p);
   if (note.number != v.number) return true;
   if (note.state == DeliveryNote::complete) return note.age_s() >= refresh_s;
-  return note.state != DeliveryNote::partly || note.age_s() >= retry_s;
+  const bool waits = note.state == DeliveryNote::partly || note.state == DeliveryNote::noticed;
+  return !waits || note.age_s() >= retry_s;
 }
 
 }  // namespace xvm::agent

@@ -24,6 +24,9 @@ NodeLock lock_versions(const DefinitionPlaces& places);
 Delivered deliver(const DefinitionPlaces& places, const definitions::Census& census,
                   const StoredVersion& stored, bool is_change, NodeLock lock);
 
+// Whether the last delivery from this node reached every store.
+bool is_delivered(const DefinitionPlaces& places);
+
 // Whether this version should be delivered (again): a node may have returned, or lost its copy.
 bool is_delivery_due(const DefinitionPlaces& places, const definitions::Version& version);
 

@@ -197,6 +197,12 @@ class Keeping {
 }  // namespace
 
 Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
+  // A migration need not wait for a census that the monitor has just found needless.
+  if (definitions::trusts_last_save(method, p.has_directory()) && node == p.self &&
+      guest_of_libvirts_file(p.file).empty() && is_delivered(p) &&
+      !is_save_due(p, Occasion::save)) {
+    return {.outcome = ExportOutcome::intact, .is_safe = true};
+  }
   Keeping k(p, Occasion::save, node);
   if (k.look().definition.empty()) return {.trouble = k.look().trouble};
   const Ruling r = k.rule_for(method);

@@ -47,6 +47,13 @@ TEST_P(Keeper, BootsWhatTheGuestLastRanFrom) {
   EXPECT_EQ(on(n2).xml, overlay);
 }
 
+TEST_P(Keeper, SavesAChangeBeforeAMigrationThatTheWatcherHasMissed) {
+  start_first(n1);
+  EXPECT_EQ(export_definition(from(n1), Method::hand_over, n1).outcome, ExportOutcome::intact);
+  on(n1).xml = overlay;
+  EXPECT_TRUE(export_definition(from(n1), Method::hand_over, n1).is_change);
+}
+
 TEST_P(Keeper, ExportsAPlainCopyBesideEachVersion) {
   on(n1).live = overlay;
   start_first(n1);

@@ -2,6 +2,7 @@
 // changed.
 #include "agent/config/config_file.hpp"
 #include "agent/definitions/testing/three_nodes.hpp"
+#include "agent/store/node_record.hpp"
 
 namespace xvm::agent {
 namespace {
@@ -66,6 +67,20 @@ TEST_P(ReleasedFormats, OfANodeThatIsNotUpgradedYetOutrankAnEarlierVersion) {
     on(n3).texts[uuid_of_plain_export("web")] = pack_plain_export(plain);
   }
   EXPECT_EQ(booted_on(n3), overlay);
+}
+
+TEST(ReleasedFormat, OfRecordsOnTheNodesIsReadAndWrittenTheSame) {
+  for (const auto& entry : fs::directory_iterator(released / "claims-on-nodes")) {
+    const auto copy = parse_copy(text_in(entry));
+    ASSERT_TRUE(copy) << entry;
+    EXPECT_EQ(print_copy(*copy), text_in(entry));
+  }
+  const auto copy = parse_copy(text_in(released / "claims-on-nodes/claim.web"));
+  ASSERT_TRUE(copy);
+  const auto names = records::NodeNames::of({"n1", "n2"});
+  const auto record = records::parse_claim(copy->text, copy->number, *names);
+  ASSERT_TRUE(record);
+  EXPECT_EQ(record->claim, (Claim{7, ClaimState::held, n2}));
 }
 
 TEST(ReleasedFormat, OfAVersionIsReadAndWrittenTheSame) {

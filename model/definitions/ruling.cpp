@@ -31,6 +31,10 @@ NodeId silent_peer(const Census& c) {
       nodes_that(c, [&](NodeId n) { return n != c.self && !c.kept[index(n)].answered; }));
 }
 
+bool has_active_domain(const Census& c) {
+  return !nodes_that(c, [&](NodeId n) { return is_active(found_on(c, n).seen); }).empty();
+}
+
 bool is_superseded(const Version& v, const Mark& m) {
   return v.supersedes_text(m) || v.supersedes_disks(m);
 }
@@ -66,6 +70,11 @@ Number next_run(const Census& c) {
   return {std::max({c.now_ms, newest(c).number.stamp + 1, c.notice.number.stamp + 1}), 0};
 }
 
+void amend(Version& v, bool is_new_definition) {
+  v.number.stamp = std::max<std::uint64_t>(v.number.stamp, 1);
+  v.number.amendment += is_new_definition ? Number::new_definition : 1;
+}
+
 void change_to(Version& v, const Mark& mark) {
   if (mark == v.mark) return;
   // A backup goes back and forth between two definitions, and must not push out the older ones.
@@ -95,8 +104,9 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (!rivals.empty()) {
     // Copies that agree leave no doubt about the definition, whichever of them is the guest.
     const NodeSet alike = nodes_that(c, [&](NodeId n) { return found_on(c, n).mark == here.mark; });
-    const bool is_shared = v.home == c.node && rivals.without(alike).empty();
-    return executes && (is_shared || (is_owner(c) && !rivals.contains(v.home)));
+    if (!executes) return false;
+    if (rivals.without(alike).empty()) return v.home == c.node || c.claim.held_by(c.node);
+    return is_owner(c) && !rivals.contains(v.home);
   }
   // The claim may be one from before this node was fenced.
   if (is_owner(c)) return executes || v.home == c.node || !is_superseded(v, here.mark);
@@ -104,9 +114,12 @@ bool is_the_guest(const Census& c, const Version& v) {
     return executes || c.claim.state != ClaimState::held || is_new(v, here.mark);
   }
   // It has migrated here, and a commit may have brought an earlier definition back since.
-  const bool has_left_home = v.is_at_home() && found_on(c, v.home).seen == Seen::absent;
+  const Seen at_home = found_on(c, v.home).seen;
+  const bool has_left_home =
+      v.is_at_home() && (at_home == Seen::absent || at_home == Seen::incomplete);
+  if (!executes) return has_left_home && is_new(v, here.mark);
   const bool is_target = c.claim.is_moving() && c.claim.other == c.node;
-  return executes && (has_left_home || is_target || !is_superseded(v, here.mark));
+  return has_left_home || is_target || !is_superseded(v, here.mark);
 }
 
 void follow_guest(Ruling& r, const Census& c) {
@@ -123,16 +136,25 @@ void follow_guest(Ruling& r, const Census& c) {
   if (!v.is_at_home() && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
   change_to(v, mark);
   bring_home(v, c);
-  const bool may_be_outranked = v.number.amendment != 0 || v.number < c.notice.number ||
-                                (misses_directory(c) && seen == Seen::executing);
-  if (v != newest(c) || c.details_changed || may_be_outranked) v.number = next_run(c);
+  const bool has_changed = v != newest(c) || c.details_changed;
+  const bool has_lost_versions =
+      !newest(c).exists() || (v.number < c.notice.number && c.notice.holder == c.node);
+  if (seen == Seen::executing || has_lost_versions) {
+    const bool may_be_outranked =
+        v.number.amendment != 0 || v.number < c.notice.number || misses_directory(c);
+    if (has_changed || may_be_outranked) v.number = next_run(c);
+  } else if (has_changed) {
+    // It may be a copy that a migration left, and must not outrank the guest that ran past it.
+    amend(v, mark != newest(c).mark);
+  }
 }
 
 // --- a guest that is off -------------------------------------------------------------------------
 
 bool has_noticed_text(const Census& c, NodeId n) {
+  const bool is_announced = c.notice.text == 0;
   return newest(c).number < c.notice.number && n == c.notice.holder &&
-         found_on(c, n).mark.text == c.notice.text;
+         (is_announced || found_on(c, n).mark.text == c.notice.text);
 }
 
 // The node whose shut-off definition is at least as new as the version.
@@ -175,7 +197,7 @@ void take_definition(Ruling& r, const Census& c, NodeId from) {
   const bool is_certain = is_clean(v) ? !has_other_disks(v, mark) : has_ended && !ran_elsewhere;
   if (!v.exists() || (v.number < c.notice.number && from == c.notice.holder)) v.home = from;
   if (has_noticed_text(c, from)) v.number = c.notice.number;
-  const std::uint32_t step = mark == v.mark ? 1 : Number::new_definition;
+  amend(v, mark != v.mark);
   r.source = Source::hypervisor;
   r.from = from;
   r.snapshots = v.snapshots_away ? Snapshots::both : Snapshots::found;
@@ -183,7 +205,6 @@ void take_definition(Ruling& r, const Census& c, NodeId from) {
   v.phase = is_certain ? Phase::stopped : Phase::interrupted;
   v.snapshots_away = true;
   v.clear = nodes_where(c, Seen::absent).with(from);
-  v.number = {std::max<std::uint64_t>(v.number.stamp, 1), v.number.amendment + step};
 }
 
 // The stopped guest was defined as it is stored, to take a snapshot of it.
@@ -197,8 +218,12 @@ bool has_new_snapshots(const Census& c, const Version& v) {
 
 // Signs of a run that the version does not know.
 bool shows_another_run(const Census& c, const Version& v) {
-  const auto has_disks = [&](NodeId n) { return has_other_disks(v, found_on(c, n).mark); };
-  return has_gap(c) || !nodes_that(c, has_disks).empty();
+  const auto shows_it = [&](NodeId n) {
+    const Version& kept = c.kept[index(n)].version;
+    const bool had_doubt = kept.phase == Phase::interrupted && kept.number.stamp < v.number.stamp;
+    return had_doubt || has_other_disks(v, found_on(c, n).mark);
+  };
+  return has_gap(c) || !nodes_that(c, shows_it).empty();
 }
 
 // The signs go when a definition is removed or a store is refilled, so the version keeps them.
@@ -314,10 +339,10 @@ Standing standing_of(const Ruling& r, const Census& c) {
   const auto [seen, mark] = found_on(c, c.node);
   if (mark == Mark{}) return Standing::current;
   if (mark == r.current.mark) {
-    // A version that could not be read may outrank what was adopted and has not run yet.
+    // What was adopted and has not run yet loses to an unread version, or to a copy that resumes.
     const bool is_adopted =
         !is_active(seen) && r.current.number.amendment >= Number::new_definition;
-    const bool may_lose = c.occasion != Occasion::boot && !is_complete(c);
+    const bool may_lose = c.occasion != Occasion::boot && (!is_complete(c) || has_active_domain(c));
     return is_adopted && may_lose ? Standing::edit : Standing::current;
   }
   const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
@@ -399,8 +424,10 @@ NodeSet recipients(const Census& c, const Version& version, bool is_in_directory
   return nodes;
 }
 
-bool needs_notice(const Census& c, bool is_change, NodeSet missed) {
-  return !c.has_directory && is_change && !missed.without(c.self).empty();
+NoticeState notice_state(const Census& c, const Version& v, NoticeState before, NodeSet missed) {
+  if (c.has_directory || missed.without(c.self).empty()) return NoticeState::not_needed;
+  const bool is_lost = c.notice == Notice{} || c.notice.text != notice_of(v, c.self).text;
+  return before == NoticeState::written && is_lost ? NoticeState::due : before;
 }
 
 ExportOutcome outcome_of(const Census& c, Method method, const Delivery& d) {

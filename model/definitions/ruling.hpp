@@ -4,7 +4,7 @@
 //   const Ruling r = rule(census);
 //   at a boot: refuse for r.veto or for what r.inspects_storage finds; else define r's text
 //   store r.current: on this node, in the directory, then on recipients(census, ...)
-//   if (needs_notice(...)) tell the cluster
+//   if (notice_state(...) == NoticeState::due) tell the cluster
 #pragma once
 
 #include "model/definitions/version.hpp"
@@ -26,6 +26,12 @@ enum class Occasion : std::uint8_t {
 constexpr Occasion occasion_of(Method method, bool on_self, Seen seen) {
   return method == Method::start && on_self && proves_inactive(seen) ? Occasion::boot
                                                                      : Occasion::save;
+}
+
+// Whether an Export may be left out while the running guest is as its node has last saved it. The
+// migration takes the definition along, and its target saves it again.
+constexpr bool trusts_last_save(Method method, bool has_directory) {
+  return method == Method::hand_over && !has_directory;
 }
 
 // The reasons for which a definition or its disks keep a guest from booting.
@@ -121,9 +127,10 @@ Version with_export(const Version& kept, const PlainExport& exported);
 // The nodes to send the version to, this one included, so that others can fetch it here.
 NodeSet recipients(const Census& census, const Version& version, bool is_in_directory);
 
-// `missed`: recipients that did not confirm. `is_change`: this version, or an earlier one whose
-// notice could not be written.
-bool needs_notice(const Census& census, bool is_change, NodeSet missed);
+// `missed`: recipients that did not confirm. A notice is kept up until they have the version: it is
+// lost if the configuration of another partition prevails.
+NoticeState notice_state(const Census& census, const Version& version, NoticeState before,
+                         NodeSet missed);
 
 struct Delivery {
   bool is_here = false;

@@ -428,12 +428,43 @@ TEST_F(ARuling, RefusesAnUnconfirmedChangeUntilItsNodeIsBack) {
 TEST_F(ARuling, SendsAVersionToWhoLacksItAndGivesNoticeForWhoMissesIt) {
   const Version v = stored();
   EXPECT_TRUE(recipients(c, v, true).empty());
-  EXPECT_FALSE(needs_notice(c, true, NodeSet::of(n3)));
+  const auto after = [&](NoticeState before) {
+    return notice_state(c, v, before, NodeSet::of(n3));
+  };
+  EXPECT_EQ(after(NoticeState::due), NoticeState::not_needed);
   keep_on_nodes();
   silence(n3);
   EXPECT_EQ(recipients(c, v, false), NodeSet::of(n1).with(n3));
-  EXPECT_TRUE(needs_notice(c, true, NodeSet::of(n3)));
-  EXPECT_FALSE(needs_notice(c, false, NodeSet::of(n3)));
+  EXPECT_EQ(after(NoticeState::due), NoticeState::due);
+  EXPECT_EQ(after(NoticeState::not_needed), NoticeState::not_needed);
+  EXPECT_EQ(after(NoticeState::written), NoticeState::due) << "it was lost";
+  c.notice = notice_of(v, n1);
+  EXPECT_EQ(after(NoticeState::written), NoticeState::written);
+}
+
+TEST_F(ARuling, LetsNoPausedCopyOutrankALaterRun) {
+  c.occasion = Occasion::watch;
+  runs_on(n2);
+  silence(n2);
+  has(n1, Seen::paused, overlay);
+  EXPECT_EQ(rule(c).current.home, n1);
+  EXPECT_EQ(rule(c).current.number.stamp, stored().number.stamp);
+}
+
+TEST_F(ARuling, FollowsWhatArrivesFromAHomeThatHasNotSavedItsLastChange) {
+  c.occasion = Occasion::watch;
+  c.claim = held(c.claim, n2);
+  runs_on(n2);
+  has(n2, Seen::incomplete, base);
+  has(n1, Seen::executing, base);
+  EXPECT_EQ(rule(c).current.mark, base);
+  has(n1, Seen::paused, edited);
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
+TEST_F(ARuling, InspectsTheStorageForTheDoubtOfAnOutrankedVersion) {
+  c.kept[1].version = {{50, 2}, base, n1, Phase::interrupted};
+  EXPECT_TRUE(rule(c).inspects_storage);
 }
 
 TEST_F(ARuling, TakesARunningGuestForChangedWhereAllVersionsAreLost) {

@@ -73,6 +73,9 @@ struct Notice {
   friend constexpr bool operator==(const Notice&, const Notice&) = default;
 };
 
+// Of the last change that a node could not deliver to all others.
+enum class NoticeState : std::uint8_t { not_needed, due, written };
+
 constexpr Notice notice_of(const Version& v, NodeId holder) {
   return {v.number, v.phase == Phase::changing ? 0 : v.mark.text, holder};
 }

@@ -20,7 +20,6 @@ enum class RebootCause : std::uint8_t {
   configured,  // it may not migrate, may be rebooted if that fails, or constraints leave it no node
   // Known counterexamples.
   interrupted_migration,  // Pacemaker planned anew between migrate_to and the stop of the source
-  unsettled_migration,    // its source was lost while the libvirt of its target did not answer
   failed_action,          // one that was killed; a monitor, probe or start without an answer
   multiple_active,        // Pacemaker took it for active on another node as well
   controller_restart,     // of pacemaker-controld

@@ -71,6 +71,10 @@ Settlement settle(const SettlingView& view) {
   const Side source = side(view.source, view.source_is_member);
   const Side target = side(view.target, view.target_is_member);
   const Settlement later = view.out_of_time ? Settlement::keep_moving : Settlement::wait;
+  // S11: the guest may execute on a silent target, and a destroy can arrive long after it was sent.
+  const bool is_source_off =
+      source == Side::absent || source == Side::defined || source == Side::fenced;
+  if (view.is_repeated && is_source_off && target == Side::unknown) return later;
   switch (source) {
     // A copy is not the guest's when the guest died while it was copied.
     case Side::absent: return with_source_gone(target, !view.copy_is_stale, view.out_of_time);

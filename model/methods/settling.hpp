@@ -40,7 +40,8 @@ struct SettlingView {
   bool target_is_member = true;
   bool out_of_time = false;
   bool copy_is_stale = false;  // the guest of the source was seen dead or running on since
-  bool post_copy = false;  // by the claim: the target may have run past a source that is stopped
+  bool post_copy = false;    // by the claim: the target may have run past a source that is stopped
+  bool is_repeated = false;  // by the service, until it succeeds: no verdict is needed now
 };
 
 Settlement settle(const SettlingView& view);

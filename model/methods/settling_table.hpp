@@ -72,7 +72,9 @@ struct SettlingTable : TableOf<SettlingTable> {
                                           .target_is_member = members.contains(c.target),
                                           .out_of_time = is_over<Timer::settle_limit>(c),
                                           .copy_is_stale = c.source_died || c.source_ran_on,
-                                          .post_copy = c.claim.state == ClaimState::post_copy}));
+                                          .post_copy = c.claim.state == ClaimState::post_copy,
+                                          .is_repeated = c.setting.method == Method::reconcile &&
+                                                         c.setting.engine == Engine::pacemaker}));
     c.next = Next::judged;
   }
   // A resume would only meet the same error, until the time is over.

@@ -57,6 +57,13 @@ namespace xvm::oracle {
 
 namespace {
 
+TEST(Settling, ByTheServiceCondemnsNoSilentTarget) {
+  SettlingView view{.source = Seen::defined, .target = Seen::unknown, .out_of_time = true};
+  EXPECT_EQ(settle(view), Settlement::condemn);
+  view.is_repeated = true;
+  EXPECT_EQ(settle(view), Settlement::keep_moving);
+}
+
 Table settling_table() {
   return Table({column<Seen>("source"), yes_no("s_member"), column<Seen>("target"),
                 yes_no("t_member"), yes_no("over"), yes_no("stale")},

@@ -57,8 +57,10 @@ void alter(const Scene& s, Alteration how) {
   if (is_rival && h.rival_edit == 0) h.rival_edit = xml.edit;  // later ones are rivals too
   if (node.has_edit) return;
   node.live = xml;
-  // Where the cluster does not expect the guest, its earlier image looks like a leftover.
-  if (how == Alteration::commit && s.is_excused) h.is_unconfirmed = true;
+  // Where the cluster or the node does not expect the guest, its earlier image looks like a
+  // leftover.
+  const bool is_expected = !s.is_excused && (s.claim.involves(s.self) || s.claim.epoch == 0);
+  if (how == Alteration::commit && !is_expected) h.is_unconfirmed = true;
   note_change(s, xml);
 }
 
@@ -121,7 +123,8 @@ void befall(const Scene& s, Kind kind, std::uint8_t detail) {
     case Kind::start_watcher: node.has_watcher = true; return;
     case Kind::state_lost:
       node.own = node.secret = {};
-      node.owes_notice = node.has_news = false;
+      node.notice = {};
+      node.has_news = false;
       s.history.has_lost_records = true;
       return;
     case Kind::definition_chosen:

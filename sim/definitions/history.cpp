@@ -71,6 +71,16 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
           .is_forked = ran_beside || is_rival};
 }
 
+// A fork lasts until the nodes that have saved it hear of a later run.
+std::uint32_t images_in_other_versions(const Scene& s, NodeId booter) {
+  std::uint32_t images = 0;
+  for (const NodeId n : s.node_list.without(s.answering).without(booter)) {
+    const Xml xml = s.on(n).own.version.xml;
+    if (xml != s.on(booter).live) images |= 1U << xml.image;
+  }
+  return images;
+}
+
 void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   History& h = s.history;
   const BootFinding finding = judge_boot(view_of_boot(h, s.on(n)));
@@ -82,7 +92,9 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   make_current(s, s.on(n).live);
   arrive(h, n);
   h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = false;
-  h.forked_images = h.forked_edit = h.rival_edit = h.overruled_image = 0;
+  h.rival_edit = h.overruled_image = 0;
+  h.forked_images &= images_in_other_versions(s, n);
+  if (h.forked_images == 0) h.forked_edit = 0;
 }
 
 // A reported edit may have been adopted as well.
@@ -250,6 +262,15 @@ bool is_in_doubt(const Scene& s) {
         [](const PackedVersion& v) { return v.stamp == 1 && v.home != NodeId::none; });
   };
   if (std::ranges::any_of(s.nodes, is_rebuilt)) return true;
+  // A version remembers only so many that it has superseded, and takes an older one for unknown.
+  const auto is_full = [](const NodeDefinitions& n) {
+    return n.secret.version.former.back() != Xml{};
+  };
+  const auto has_doubt = [](const NodeDefinitions& n) {
+    return n.secret.version.phase == definitions::Phase::interrupted &&
+           n.secret.version.former.back() == Xml{};
+  };
+  if (std::ranges::any_of(s.nodes, is_full) && std::ranges::any_of(s.nodes, has_doubt)) return true;
   Knowledge kept = s.has_directory ? s.shared.told : Knowledge{};
   const std::uint32_t last_change = *std::max_element(h.left.begin(), h.left.end());
   if (s.is_unconnected) return kept.as_of < last_change;

@@ -41,7 +41,7 @@ struct VersionStore {
 struct NodeDefinitions {
   VersionStore own{};     // in its state directory
   VersionStore secret{};  // in its libvirt, where other nodes reach it
-  bool owes_notice = false;
+  definitions::NoticeState notice{};
   bool is_announced = false;  // `xvm change` runs here
   bool has_watcher = true;
   bool wakes_watcher = false;

@@ -10,6 +10,7 @@ namespace {
 using definitions::Census;
 using definitions::Delivery;
 using definitions::Mark;
+using definitions::NoticeState;
 using definitions::Occasion;
 using definitions::Ruling;
 using definitions::Source;
@@ -96,9 +97,11 @@ Delivery store(const Scene& s, const Census& c, const Ruling& r) {
   const NodeSet nodes = recipients(c, v, is_in_directory);
   for (const NodeId n : nodes& s.answering) keep_if_newer(s.on(n).secret, v);
   const NodeSet missed = nodes.without(s.answering);
-  const bool needs_it = needs_notice(c, r.is_change || self.owes_notice, missed);
-  if (needs_it && s.writes_shared) keep_if_newer(s.shared, v);
-  self.owes_notice = needs_it && !s.writes_shared;
+  self.notice = notice_state(c, v, r.is_change ? NoticeState::due : self.notice, missed);
+  if (self.notice == NoticeState::due && s.writes_shared) {
+    keep_if_newer(s.shared, v);
+    self.notice = NoticeState::written;
+  }
   return {.is_here = true, .is_in_directory = is_in_directory, .missed = missed};
 }
 
@@ -146,6 +149,18 @@ Delivery save(const Scene& s, const Census& c) {
   return store(s, c, r);
 }
 
+// A node that has lost its copy since goes unnoticed.
+bool is_saved_and_delivered(const Scene& s, NodeId n) {
+  const PackedVersion& own = s.on(n).own.version;
+  for (const NodeId peer : s.node_list) {
+    const PackedVersion& sent = s.on(peer).secret.version;
+    if (sent.exists() && sent.number() < own.number()) return false;
+  }
+  return n == s.self && is_active(seen_on(s, n)) && own.exists() && own.xml == s.dump(n) &&
+         own.home == n && own.phase == definitions::Phase::running && !own.snapshots_away &&
+         !s.on(n).is_announced && s.on(n).notice == NoticeState::not_needed;
+}
+
 Census census_for(const Scene& s, Method method, NodeId n) {
   return take_census(s, definitions::occasion_of(method, n == s.self, seen_on(s, n)), n);
 }
@@ -160,6 +175,9 @@ void store_first_version(const Scene& s) {
 }
 
 Exported export_version(const Scene& s, Method method, NodeId n) {
+  if (definitions::trusts_last_save(method, s.has_directory) && is_saved_and_delivered(s, n)) {
+    return {n, ExportOutcome::intact};
+  }
   const Census c = census_for(s, method, n);
   if (c.occasion != Occasion::boot) return {n, outcome_of(c, method, save(s, c))};
   const Ruling r = rule(c);
@@ -209,7 +227,12 @@ bool save_before_undefine(const Scene& s, NodeId n) {
 
 void save_before_migration(const Scene& s, NodeId source, NodeId target) {
   if (!is_active(seen_on(s, source))) return;
-  save(s, take_census(s, Occasion::migrate, source));
+  // As agent/definitions/keeper.cpp: the method has just exported it. An overlay has metadata.
+  const Xml xml = s.dump(source);
+  const bool has_changed = source == s.self && s.on(source).own.version.xml != xml;
+  if (has_changed || s.history.backing[xml.image] != 0) {
+    save(s, take_census(s, Occasion::migrate, source));
+  }
   if (seen_on(s, target) == Seen::defined) save_before_undefine(s, target);
 }
 

@@ -66,10 +66,20 @@ struct Applier {
     land(at(), call(), s.deeds);
     if (call().asked == Asked::silence) withdraw_tag(at(), s);
   }
+  // After a copy the agent takes what it was told during it, however old
+  // (agent/driver/facts_ahead).
+  Facts known_facts() const {
+    Facts facts = facts_for(w, c.domain, c.node);
+    const Context& method = at().run().machine.context;
+    if (method.just_copied && d().places[index(method.target)].was_member) {
+      facts.members = facts.members.with(method.target);
+    }
+    return facts;
+  }
   void deliver() const {
     const Call answered = call();
     call() = {};
-    hear(at(), answered, answer_to(answered, facts_for(w, c.domain, c.node)), s);
+    hear(at(), answered, answer_to(answered, known_facts()), s);
   }
   void expire() const {
     RunHost host(at(), s);

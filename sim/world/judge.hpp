@@ -34,6 +34,8 @@ void settle_strays(W& w, std::uint8_t domain) {
     const bool arrives = has_journey(d) && d.journey.target == node_at(n);
     const bool waits = is_paused_copy(classify(fakes::observe(place.cell)));
     if (arrives && waits && !is_member(w, node_at(n))) place.stray = true;
+    if (arrives && waits && PacemakerWorld<W>) place.was_member |= is_member(w, node_at(n));
+    if (!waits) place.was_member = false;
     if (!arrives && !waits) place.stray = false;
   }
   if (!d.records_split || is_under_way(d)) return;

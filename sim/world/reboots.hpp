@@ -178,9 +178,7 @@ void note_service_call(const W& w, unsigned domain, const Call& call, Deeds& dee
   }
   const bool stops = call.asked == Asked::shutdown || (acts && verb_of(call) == Verb::destroy);
   if (stops && is_healthy_on(w.domains[domain], call.node)) {
-    const bool is_condemned = w.domains[domain].newest.state == ClaimState::condemned;
-    note_reboot(deeds, domain, call.node,
-                is_condemned ? RebootCause::unsettled_migration : RebootCause::unexplained);
+    note_reboot(deeds, domain, call.node, RebootCause::unexplained);
   }
 }
 

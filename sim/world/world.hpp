@@ -212,6 +212,7 @@ struct PlaceOf {
   bool unswept = false;      // the node joined or crashed, and no BOOT swept up since
   bool not_retired = false;  // its definition is left over for a reason (sim/world/judge.hpp)
   bool stray = false;        // its copy came when nobody could expect it (sim/world/judge.hpp)
+  bool was_member = false;   // at some time since the copy of a migration came up here
   Reason hindrance = Reason::none;  // of a boot here (R20)
   QueueOf<E> queue{};               // for runs[0]
   std::array<RunOf<E>, 2> runs{};   // [0]: start, stop, boot, validate; [1]: probe
