@@ -2,6 +2,7 @@ xvm_room(agent_driver
   SOURCES
     definition_jobs.cpp
     driver.cpp
+    facts_ahead.cpp
     job.cpp
     hypervisor_jobs.cpp migration_jobs.cpp
     node_state.cpp
@@ -18,6 +19,7 @@ xvm_test(agent_driver_test
 
 xvm_test(agent_jobs_test
   SOURCES
+    facts_ahead_test.cpp
     hypervisors_test.cpp
     node_state_test.cpp
     production_jobs_test.cpp

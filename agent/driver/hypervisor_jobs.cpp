@@ -68,8 +68,9 @@ std::optional<Answer> destroy_without_daemon(const Tools& t, const Shared& h, No
 
 // The guest runs on, so there is time to hear what became of its source. Half-way that is "shut off
 // and defined", which would tell of a copy that it ran past.
-void await_clearing_up(const std::atomic<bool>& clears_up) {
-  for (int ms = 0; clears_up && ms < 2'000; ms += 2) std::this_thread::sleep_for(milliseconds(2));
+void await_clearing_up(const std::atomic<bool>& clears_up, std::int64_t timeout_ms) {
+  for (int ms = 0; clears_up && ms < timeout_ms; ms += 2)
+    std::this_thread::sleep_for(milliseconds(2));
 }
 
 std::string what(std::string_view deed, const Resource& r, NodeId node) {
@@ -190,7 +191,7 @@ Job ProductionJobs::make(const Act& a) {
               // A probe's resume begins no grace period.
               t.method == Method::probe ? t.note_resume() : remember_started(t);
             }
-            if (!own && a.verb == Verb::resume) await_clearing_up(*clears_up);
+            if (!own && a.verb == Verb::resume) await_clearing_up(*clears_up, t.bounds.question_ms);
             return {Acted{a.verb, a.node, end.outcome}, std::move(end.detail)};
           }};
   return h && own && a.verb == Verb::create ? boot_when_ready(a, std::move(job)) : job;

@@ -15,56 +15,11 @@
 #include <algorithm>
 #include <chrono>
 #include <exception>
+#include <future>
 #include <thread>
 #include <utility>
 
 namespace xvm::agent {
-
-// The first answer is worth waiting for; later ones take its place when they are there.
-bool FactsAhead::ask(ClusterFacts& facts, unsigned copy) {
-  std::packaged_task<Facts()> question([&facts] { return facts.read(); });
-  const std::shared_future<Facts> answer = question.get_future();
-  const auto keep = [&, now = std::chrono::steady_clock::now()](bool is_answered) {
-    const std::scoped_lock lock(mutex_);
-    if (copy != copy_) return false;
-    if (is_answered || !answer_.valid()) std::tie(answer_, asked_at_) = std::pair(answer, now);
-    return true;
-  };
-  if (!keep(false)) return false;
-  question();
-  return keep(true);
-}
-
-void FactsAhead::follow(std::shared_ptr<ClusterFacts> facts, std::function<bool()> has_copy) {
-  std::thread([self = shared_from_this(), copy = copy_.load(), facts = std::move(facts),
-               has_copy = std::move(has_copy)] {
-    do {
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    } while (copy == self->copy_ && !has_copy());
-    // From question to question: a slow cluster must not let each answer get too old to be taken.
-    for (auto began = std::chrono::steady_clock::now(); self->ask(*facts, copy);
-         began = std::chrono::steady_clock::now()) {
-      std::this_thread::sleep_until(began + std::chrono::seconds(3));
-    }
-  }).detach();
-}
-
-void FactsAhead::forget() {
-  const std::scoped_lock lock(mutex_);
-  ++copy_;
-  answer_ = {};
-}
-
-Facts FactsAhead::take(ClusterFacts& facts) {
-  constexpr auto oldest = std::chrono::seconds(5);
-  std::shared_future<Facts> answer;
-  {
-    const std::scoped_lock lock(mutex_);
-    if (std::chrono::steady_clock::now() - asked_at_ < oldest) answer = answer_;
-  }
-  forget();
-  return answer.valid() ? answer.get() : facts.read();
-}
 
 namespace {
 
@@ -233,7 +188,8 @@ Job ProductionJobs::make(const StartMigration& a) {
             if (t.resource->config.migration.post_copy && !is_xen(t.resource->uri)) {
               outpaced = [is_outpaced] { *is_outpaced = true; };
             }
-            const auto has_arrived = [target, key, log = EmulatorLog(t.resource->uri, key.name)] {
+            const EmulatorLog log(t.resource->uri, key.name);
+            const auto has_arrived = [target, key, log] {
               return log.says_migrated() && classify(target->observe(key).seen) == Seen::paused;
             };
             const auto emulator =
@@ -247,8 +203,9 @@ Job ProductionJobs::make(const StartMigration& a) {
                 {.migrate = [h, t, clear, order,
                              outpaced] { return copy_domain(h, t, clear, order, outpaced); },
                  .has_arrived = has_arrived,
-                 .clears_up = clears_up},
-                Descriptor(emulator ? watch_emulator(*emulator) : -1));
+                 .clears_up = clears_up,
+                 .is_terminating = [log] { return log.says_terminating(); }},
+                Descriptor(emulator ? watch_emulator(*emulator) : -1), Descriptor(log.watch()));
             if (end.outcome != CallOutcome::ok) ahead->forget();
             return {Migrated{end.outcome, *is_outpaced}, std::move(end.detail)};
           }};

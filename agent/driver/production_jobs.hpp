@@ -8,6 +8,7 @@
 #pragma once
 
 #include "agent/definitions/places.hpp"
+#include "agent/driver/facts_ahead.hpp"
 #include "agent/driver/job.hpp"
 #include "agent/driver/node_state.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
@@ -22,9 +23,7 @@
 #include <chrono>
 #include <ctime>
 #include <functional>
-#include <future>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -77,30 +76,6 @@ struct Tools {
   std::function<void(const std::string&)> say = [](const std::string&) {};  // a line for the log
 
   std::int64_t until_abort_ms() const;
-};
-
-// Who is a member must be known once the copy has arrived, and the guest stands still while the
-// cluster is asked. So that question is put while the memory flows, from the moment at which the
-// target shows the copy: a target that is fenced after its answer loses the copy with it. Any
-// thread.
-//
-//   ahead->follow(facts, target_has_the_copy);   // a copy begins
-//   ahead->forget();                             // it went wrong, and the answer is void
-//   Facts now = ahead->take(*facts);
-class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
- public:
-  void follow(std::shared_ptr<ClusterFacts> facts, std::function<bool()> has_copy);
-  void forget();
-  // What was asked ahead, seconds ago at most; else asks now.
-  Facts take(ClusterFacts& facts);
-
- private:
-  bool ask(ClusterFacts& facts, unsigned copy);
-
-  std::mutex mutex_;
-  std::atomic<unsigned> copy_ = 0;  // counts on when one is over
-  std::shared_future<Facts> answer_;
-  std::chrono::steady_clock::time_point asked_at_{};
 };
 
 class BootAttempts;

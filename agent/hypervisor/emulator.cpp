@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/inotify.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -244,14 +245,25 @@ EmulatorLog::EmulatorLog(std::string_view uri, const std::string& domain,
   if (!error) begun_at_ = size;
 }
 
-bool EmulatorLog::says_migrated() const {
+std::string EmulatorLog::since_migration() const {
   std::ifstream log(path_, std::ios::binary);
   log.seekg(static_cast<std::streamoff>(begun_at_));
   const std::string said{std::istreambuf_iterator<char>(log), {}};
   constexpr std::string_view why = ": shutting down, reason=";
   const std::size_t at = said.rfind(why);
-  return at != std::string::npos &&
-         std::string_view(said).substr(at + why.size()).starts_with("migrated\n");
+  const std::string rest = at == std::string::npos ? "" : said.substr(at + why.size());
+  return rest.starts_with("migrated\n") ? rest : "";
+}
+
+bool EmulatorLog::says_migrated() const { return !since_migration().empty(); }
+
+bool EmulatorLog::says_terminating() const {
+  return since_migration().find(": terminating on signal 15 from pid ") != std::string::npos;
+}
+
+int EmulatorLog::watch() const {
+  Descriptor changes(::inotify_init1(IN_CLOEXEC | IN_NONBLOCK));
+  return ::inotify_add_watch(changes.get(), path_.c_str(), IN_MODIFY) < 0 ? -1 : changes.release();
 }
 
 int watch_emulator(const Emulator& recorded) {

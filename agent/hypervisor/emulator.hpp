@@ -79,8 +79,15 @@ class EmulatorLog {
 
   // False also when nobody can tell.
   bool says_migrated() const;
+  // ... and QEMU has said since that it obeys the signal, so it never executes the guest again.
+  // Its process ends only when its memory is freed, which takes seconds for a large guest.
+  bool says_terminating() const;
+  // An inotify descriptor for its changes, which the caller closes; -1: there is none.
+  int watch() const;
 
  private:
+  std::string since_migration() const;
+
   std::string path_;  // empty: not of QEMU
   std::uintmax_t begun_at_ = 0;
 };

@@ -259,6 +259,9 @@ TEST(EmulatorLogTest, TellsWhomTheTargetHasTakenOver) {
   EXPECT_FALSE(log.says_migrated());
   write("2026-12-21 10:07:02.000+0000: shutting down, reason=migrated\nqemu: terminating\n");
   EXPECT_TRUE(log.says_migrated());
+  EXPECT_FALSE(log.says_terminating());
+  write("2026-12-21T10:07:02.001Z qemu: terminating on signal 15 from pid 218 (libvirtd)\n");
+  EXPECT_TRUE(log.says_terminating());
   EXPECT_FALSE(EmulatorLog("xen:///system", "web", folder).says_migrated());
   EXPECT_FALSE(EmulatorLog("qemu:///system", "db", folder).says_migrated());
   std::filesystem::remove_all(folder);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/eventfd.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -202,16 +203,24 @@ struct Return {
   Descriptor bell{::eventfd(0, EFD_CLOEXEC)};  // readable when it is over
 };
 
-bool ends_first(const Descriptor& emulator, const Descriptor& bell) {
-  std::array<pollfd, 2> either{pollfd{bell.get(), POLLIN, 0}, pollfd{emulator.get(), POLLIN, 0}};
-  while (::poll(either.data(), either.size(), -1) < 0 && errno == EINTR) {
+bool ends_first(const Departure& departure, const Descriptor& emulator, const Descriptor& log,
+                const Descriptor& bell) {
+  for (std::array<char, 4096> events{};;) {
+    std::array<pollfd, 3> any{pollfd{bell.get(), POLLIN, 0}, pollfd{emulator.get(), POLLIN, 0},
+                              pollfd{log.get(), POLLIN, 0}};
+    if (::poll(any.data(), any.size(), -1) < 0 && errno != EINTR) return false;
+    if (any[0].revents != 0) return false;
+    if (any[1].revents != 0) return (any[1].revents & POLLIN) != 0;
+    if (any[2].revents == 0) continue;
+    if (::read(log.get(), events.data(), events.size()) <= 0) return false;
+    if (departure.is_terminating()) return true;
   }
-  return either[0].revents == 0 && (either[1].revents & POLLIN) != 0;
 }
 
 }  // namespace
 
-Called await_departure(const Departure& departure, const Descriptor& emulator) {
+Called await_departure(const Departure& departure, const Descriptor& emulator,
+                       const Descriptor& log) {
   const auto shared = std::make_shared<Return>();
   if (!emulator.valid() || !shared->bell.valid()) return departure.migrate();
   std::future<Called> called = shared->called.get_future();
@@ -226,7 +235,7 @@ Called await_departure(const Departure& departure, const Descriptor& emulator) {
     *clears_up = false;
     ::eventfd_write(shared->bell.get(), 1);
   }).detach();
-  if (ends_first(emulator, shared->bell) && departure.has_arrived()) {
+  if (ends_first(departure, emulator, log, shared->bell) && departure.has_arrived()) {
     const std::scoped_lock lock(shared->mutex);
     if (!shared->is_over) {
       *departure.clears_up = true;

@@ -121,15 +121,18 @@ Called run_watched(const WatchedMigration& migration, const WatchSettings& setti
 // libvirt looks only every 0.2 s whether the emulator that it ends on the source is gone, removes
 // the definition after that, and returns last of all. The copy is whole before, and the guest
 // stands still until somebody resumes it. So a departure is over with `migrate`, or sooner: with
-// the emulator's process, if the target then has all of the guest.
+// the emulator's last words or its process, if the target then has all of the guest.
 struct Departure {
   std::function<Called()> migrate;    // runs on a thread of its own, and to its end
   std::function<bool()> has_arrived;  // whether the target holds the whole guest
   // True from a sooner end until `migrate` has returned.
   std::shared_ptr<std::atomic<bool>> clears_up;
+  std::function<bool()> is_terminating = [] { return false; };  // the emulator, by its log
 };
 
 // `emulator`: readable when its process has ended (watch_emulator); invalid: nobody knows it.
-Called await_departure(const Departure& departure, const Descriptor& emulator);
+// `log`: readable when that has grown (EmulatorLog::watch).
+Called await_departure(const Departure& departure, const Descriptor& emulator,
+                       const Descriptor& log = {});
 
 }  // namespace xvm::agent

@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/eventfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -338,6 +339,20 @@ TEST(Departure, IsOverWithTheEmulatorOnceTheGuestHasArrived) {
   guest.returns.set_value({CallOutcome::ok, {}});
   for (int i = 0; i < 1'000 && *guest.clears_up; ++i) ::usleep(5'000);
   EXPECT_FALSE(*guest.clears_up);
+}
+
+TEST(Departure, IsOverWithTheEmulatorsLastWordsWhileItsProcessLives) {
+  Leaving guest;
+  const auto call = guest.returns.get_future().share();
+  const Descriptor log(::eventfd(1, EFD_CLOEXEC));
+  const Called end = await_departure({.migrate = [call] { return call.get(); },
+                                      .has_arrived = [] { return true; },
+                                      .clears_up = guest.clears_up,
+                                      .is_terminating = [] { return true; }},
+                                     Descriptor(watch_emulator(*identify(guest.emulator))), log);
+  EXPECT_EQ(end.outcome, CallOutcome::ok);
+  EXPECT_TRUE(*guest.clears_up);
+  guest.returns.set_value({CallOutcome::ok, {}});
 }
 
 TEST(Departure, OfAGuestThatDiedOnTheWayIsWhatTheCallSays) {

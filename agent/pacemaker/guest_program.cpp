@@ -137,8 +137,11 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   PacemakerTold told{.other_nodes = nodes.without_place, .excluded = nodes.excluded};
   if (const CrmStatus* status = nodes.status()) {
     told.status = *status;
-    told.other_guests = ask_other_agents(of_other_agents(*status),
-                                         static_cast<std::uint32_t>(time.bound_ms(4'000)));
+    // What Pacemaker migrates is this resource's guest.
+    if (!call.by_cluster || (method != Method::hand_over && method != Method::take_over)) {
+      told.other_guests = ask_other_agents(of_other_agents(*status),
+                                           static_cast<std::uint32_t>(time.bound_ms(4'000)));
+    }
   }
   o.has_no_name = method == Method::validate && has_no_name(call.resource, nodes.status());
   o.cluster = std::make_shared<Pacemaker>(sources_for(call, nodes, s, time), std::move(told));
@@ -342,7 +345,9 @@ Ending run_migrate_to(const AgentCall& call, const Carrier& carrier, const CallT
   const auto crm = [&time] { return CrmClient{}.within(time.bound_ms(8'000)); };
   auto before = std::async(std::launch::async, &CrmClient::circumstances, crm());
   Ending end = run_method(call, Method::hand_over, carrier, time);
-  if (end.code != success || crm().circumstances() == before.get()) return end;
+  if (end.code != success) return end;
+  const std::string after = crm().circumstances();
+  if (!after.empty() && after == before.get()) return end;
   const Config config = take_parameters(call.values).settings.config;
   const std::string news =
       secure_arrival(crm(), call.resource, call.migrate_target,

@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""ci/benchmarks/moves_in_cluster.py LAB CI RUNS LIMIT_MS: in a lab that is up ('ci/lab up'), the
+"""ci/benchmarks/moves_in_cluster.py LAB CI RUNS: in a lab that is up ('ci/lab up'), the
 guest 'ours' under ocf:ha-xvm:guest beside 'theirs' under Debian's VirtualDomain, on the same nodes.
 
 In each run both are moved alive from node to node in turn, then their node loses power. Each
 is timed from the command until its console goes on elsewhere, and until Pacemaker was told so.
 A guest that moves alive stands still for a moment, and its clock with it: that pause is from the
-last tick on the old console to the first on the new one. Prints medians. Exit 0: ours takes at most
-LIMIT_MS longer, and its pause PAUSE_LIMIT_MS; 1: more; 2: something failed.
+last tick on the old console to the first on the new one. Prints medians with their quartiles.
+Exit 0: each ratio is within its target; 1: one is not; 2: something failed.
 """
 import os
 import re
@@ -16,15 +16,14 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from statistics import median
+from statistics import median, quantiles
 from typing import TypeVar
 
 from lab_nodes import nodes_of
 
 WHO = ("ours", "theirs")
 PATIENCE_S = 180
-PAUSE_LIMIT_MS = 30
-MOVES = 5  # in a run: single pauses differ by more than that limit
+MOVES = 5  # in a run: single pauses differ by more than the agents do
 Found = TypeVar("Found")
 Times = dict[tuple[str, str], list[tuple[float, float]]]  # (what, guest): a pair of each run
 RESULT = re.compile(r"^\w+ +\d+ (\d+):(\d+):([\d.]+) .*Result of (\w+) operation for (\w+) on "
@@ -176,32 +175,34 @@ def one_run(cluster: Cluster, run: int, times: Times, pauses: dict[str, list[flo
     time.sleep(2)
 
 
+def report(what: str, ours: Sequence[float], theirs: Sequence[float], target: float) -> bool:
+    def spread(seconds: Sequence[float]) -> str:
+        low, middle, high = quantiles(seconds, method="inclusive") if seconds[1:] else [*seconds] * 3
+        return f"{1000 * middle:.0f} ms ({1000 * low:.0f}-{1000 * high:.0f})"
+
+    ratio = median(ours) / median(theirs)
+    print(f"{what:<36}{spread(ours):>24}{spread(theirs):>24}{ratio:7.2f}{target:8.2f}"
+          f"  {'met' if ratio <= target else 'MISSED'}")
+    return ratio <= target
+
+
 def main() -> int:
-    lab, ci, runs, limit_ms = sys.argv[1], sys.argv[2], int(sys.argv[3]), int(sys.argv[4])
+    lab, ci, runs = sys.argv[1], sys.argv[2], int(sys.argv[3])
     cluster = Cluster(lab, ci)
     times: Times = {(what, guest): [] for what in ("move", "recovery") for guest in WHO}
     pauses: dict[str, list[float]] = {guest: [] for guest in WHO}
     wait_for("the cluster is whole", cluster.is_whole)
     for run in range(runs + 1):  # the first warms caches and does not count
         one_run(cluster, run, times, pauses)
-    worst = 0.0
-    print(f"{'':<36}{'ours':>9}{'VirtualDomain':>15}{'difference':>12}")
+    print(f"{'':<36}{'ours':>24}{'VirtualDomain':>24}{'ratio':>7}{'target':>8}")
+    met = [report("move: downtime", pauses["ours"][1:], pauses["theirs"][1:], 1.05)]
     for what in ("move", "recovery"):
         for part, words in enumerate(("until the guest runs on", "until Pacemaker knows")):
-            ours, theirs = (1000 * median(pair[part] for pair in times[what, guest][1:])
-                            for guest in WHO)
-            worst = max(worst, ours - theirs)
-            verdict = "good" if ours - theirs <= limit_ms else "TOO SLOW"
-            print(f"{what + ' ' + words:<36}{ours:6.0f} ms{theirs:12.0f} ms{ours - theirs:+9.0f} ms"
-                  f"  {verdict}")
-    ours, theirs = (1000 * median(pauses[guest][1:]) for guest in WHO)
-    is_short = ours - theirs <= PAUSE_LIMIT_MS
-    print(f"{'move: the guest stands still':<36}{ours:6.0f} ms{theirs:12.0f} ms"
-          f"{ours - theirs:+9.0f} ms  {'good' if is_short else 'TOO LONG'}")
+            ours, theirs = ([pair[part] for pair in times[what, guest][1:]] for guest in WHO)
+            met.append(report(f"{what}: {words}", ours, theirs, 1.0))
     load = " ".join(f"{load:.1f}" for load in os.getloadavg())
-    print(f"medians of {runs} recoveries and {len(pauses[WHO[0]]) - 1} moves; "
-          f"limit {limit_ms} ms, pause {PAUSE_LIMIT_MS} ms; load average {load}")
-    return 0 if worst <= limit_ms and is_short else 1
+    print(f"{runs} recoveries and {len(pauses['ours']) - 1} moves; load average {load}")
+    return 0 if all(met) else 1
 
 
 if __name__ == "__main__":

@@ -1,0 +1,40 @@
+#include "agent/driver/facts_ahead.hpp"
+
+#include <gtest/gtest.h>
+
+#include <chrono>
+
+namespace xvm::agent {
+namespace {
+
+// Has two members when it is first asked, and one from then on.
+struct ShrinkingCluster final : ClusterFacts {
+  std::atomic<bool> was_asked = false;
+  std::promise<void> asked;
+  Facts read() override {
+    const bool is_first = !was_asked.exchange(true);
+    if (is_first) asked.set_value();
+    Facts facts;
+    facts.members = NodeSet::first(is_first ? 2 : 1);
+    return facts;
+  }
+  CallOutcome silence_process_monitor() override { return CallOutcome::ok; }
+  ElsewhereTold ask_to_stay() override { return {}; }
+};
+
+// The cluster is asked during the copy, and not while the guest stands still after it.
+TEST(FactsAhead, ServeOnceAndOnlyAfterACopyThatWentWell) {
+  for (const bool went_well : {true, false}) {
+    const auto cluster = std::make_shared<ShrinkingCluster>();
+    const auto ahead = std::make_shared<FactsAhead>();
+    const std::future<void> asked = cluster->asked.get_future();
+    ahead->follow(cluster, [] { return true; });
+    ASSERT_EQ(asked.wait_for(std::chrono::seconds(30)), std::future_status::ready);
+    if (!went_well) ahead->forget();
+    EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(went_well ? 2 : 1));
+    EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(1));
+  }
+}
+
+}  // namespace
+}  // namespace xvm::agent
