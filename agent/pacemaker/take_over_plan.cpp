@@ -311,6 +311,7 @@ class Planner {
   void begin(TakeOverPlan& plan) {
     pugi::xml_document record;
     pugi::xml_node root = record.append_child("take-over");
+    set_attribute(root, "node", wishes_.node);
     pugi::xml_node originals = root.append_child("originals");
     std::vector<pugi::xml_node> outlines;
     for (std::size_t i = 0; i < chosen_.size(); ++i) {
@@ -418,7 +419,8 @@ std::optional<UnfinishedTakeOver> unfinished_in(pugi::xml_node configuration) {
   if (!read_record(with_id(configuration.child("crm_config"), record_id), record))
     return std::nullopt;
   const pugi::xml_node root = record.child("take-over");
-  UnfinishedTakeOver found{.gives_back = root.attribute("gives-back").as_bool()};
+  UnfinishedTakeOver found{.gives_back = root.attribute("gives-back").as_bool(),
+                           .node = root.attribute("node").value()};
   for (const pugi::xml_node guest : root.children("guest")) {
     const std::string name(attribute_of(guest, "resource"));
     auto& places = found.places[name];

@@ -41,6 +41,7 @@ struct TakeOverWishes {
   std::string uri = "qemu:///system";             // of the hypervisors, where no parameter names it
   std::set<std::string> given_up{};               // parameters that are no obstacle any more
   std::map<std::string, Examination> examined{};  // by resource
+  std::string node{};                             // where the command runs
 };
 
 struct PlannedGuest {
@@ -76,8 +77,9 @@ std::string way_back(std::string_view cib, const TakeOverPlan& plan);
 // A take-over that somebody began.
 struct UnfinishedTakeOver {
   bool gives_back = false;
-  Places places{};  // of the guests, when it began
-  Places barred{};  // nodes where VirtualDomain could not run them either
+  Places places{};     // of the guests, when it began
+  Places barred{};     // nodes where VirtualDomain could not run them either
+  std::string node{};  // where it was begun; release 1.0 does not tell
 };
 
 std::optional<UnfinishedTakeOver> unfinished(std::string_view cib);

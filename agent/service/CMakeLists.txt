@@ -19,6 +19,7 @@ xvm_room(agent_service
     service_loop.cpp
     take_over_lock.cpp
     task_executor.cpp
+    unfinished_commands.cpp
   LINKS xvm_agent_control xvm_agent_pacemaker pugixml::pugixml)
 xvm_test(agent_service_test PARTS 2
   SOURCES

@@ -3,7 +3,6 @@
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/driver/reason_words.hpp"
-#include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/own_name.hpp"
@@ -12,8 +11,8 @@
 #include "agent/service/former_claim_sets.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/service/joined_nodes.hpp"
-#include "agent/service/take_over_lock.hpp"
 #include "agent/service/task_executor.hpp"
+#include "agent/service/unfinished_commands.hpp"
 
 #include <fmt/format.h>
 
@@ -31,64 +30,10 @@ using node::Task;
 constexpr std::int64_t ask_every = node::idle_look_every_s / node::look_every_s;  // looks
 constexpr int chores_each_look = 4;
 constexpr std::int64_t oldest_status_s = 3;
-constexpr std::int64_t cleanup_bound_ms = 120'000;
-constexpr std::int64_t take_over_bound_ms = 600'000;
 
 std::int64_t uptime_s() {
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
   return std::chrono::duration_cast<std::chrono::seconds>(now).count() + 1;
-}
-
-// Runs `xvm release --resume` while the cluster has a cleanup order for this node, or for one that
-// it no longer has. A node needs no guest for that.
-class CleanupWatch {
- public:
-  void look(const HostPrograms& programs, const Tell& tell) {
-    const auto written = configuration_written();
-    if (std::exchange(written_, written) == written && --quiet_ > 0) return;
-    const CommandRun read = programs.crm.within(10'000).cib().query("configuration");
-    pugi::xml_document cib;
-    quiet_ = read.succeeded() && cib.load_string(read.output.c_str()) ? ask_every : 0;
-    if (!is_due(cib.child("configuration"))) return;
-    std::string said;
-    const int code = run_and_tell_output(programs.xvm, {"release", "--resume"}, cleanup_bound_ms,
-                                         [&](const std::string& line) { said += line; });
-    if (std::exchange(told_, said) != said && !said.empty()) tell(said);
-    failures_ = code == 0 ? 0 : failures_ + 1;
-    quiet_ = std::min(failures_, ask_every);
-  }
-
- private:
-  bool is_due(pugi::xml_node configuration) {
-    for (const pacemaker::CleanupOrder& order : pacemaker::cleanup_orders(configuration)) {
-      if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
-      const auto is_removed = [&](const std::string& node) {
-        return !configuration.child("nodes").find_child_by_attribute("uname", node.c_str()) &&
-               !pacemaker::with_id(configuration.child("resources"), node);
-      };
-      if (order.nodes.contains(self_) || std::ranges::any_of(order.nodes, is_removed)) return true;
-    }
-    return false;
-  }
-
-  std::filesystem::file_time_type written_;
-  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
-  std::int64_t failures_ = 0;
-  std::string self_;
-  std::string told_;
-};
-
-// It may have left the cluster in maintenance mode, where no guest is recovered.
-void finish_killed_take_over(const std::string& state_folder, const HostPrograms& programs,
-                             const Tell& tell) {
-  if (!was_take_over_killed(state_folder)) return;
-  pugi::xml_document cib;
-  (void)cib.load_string(programs.crm.within(10'000).cib().query().output.c_str());
-  if (!pacemaker::may_act(cib.child("cib"))) return;
-  (void)run_and_tell_output(
-      programs.xvm,
-      {"take-over", "--from", "VirtualDomain", "--resume", "--state-folder", state_folder},
-      take_over_bound_ms, tell);
 }
 
 class GuestLoop {
@@ -298,11 +243,10 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
                  const GuestAccess& access, const Tell& tell) {
   GuestLoop guests(common, programs, access, tell);
   FormerClaimSets former(common.state_folder);
-  CleanupWatch cleanup;
+  UnfinishedCommands unfinished(common.state_folder, programs, tell);
   for (std::int64_t round = 1;; ++round) {
     guests.look();
-    cleanup.look(programs, tell);
-    finish_killed_take_over(common.state_folder, programs, tell);
+    unfinished.look();
     if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
     if (round == rounds) return;
     for (std::int64_t left_s = node::look_every_s; left_s > 0;) {

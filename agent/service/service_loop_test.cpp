@@ -76,6 +76,18 @@ TEST_F(Service, FinishesATakeOverOnlyIfItWasKilled) {
   EXPECT_EQ(get("calls"), "take-over --from\n");
 }
 
+TEST_F(Service, FinishesTheTakeOverOfANodeThatDied) {
+  cluster.command("crm_node", "echo n2");
+  cluster.run(
+      "./crm_attribute --set-name xvm-take-over --name xvm-take-over --update "
+      "'%3Ctake-over node=%22n1%22%2F%3E'");
+  look();
+  EXPECT_EQ(get("calls"), "");
+  cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
+  look();
+  EXPECT_EQ(get("calls"), "take-over --from\n");
+}
+
 TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");

@@ -5,6 +5,7 @@
 #include "agent/cli/take_over.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/service/take_over_lock.hpp"
 
 #include <cstdio>
@@ -31,7 +32,8 @@ int take_over_guests(const TakeOverRequest& request) {
   order.wishes = {.resources = request.resources,
                   .admin = request.admin,
                   .uri = default_uri(),
-                  .given_up = {request.without.begin(), request.without.end()}};
+                  .given_up = {request.without.begin(), request.without.end()},
+                  .node = pacemaker::own_name({}, 5'000)};
   const int code = take_over(order, cluster, [](const std::string& text) {
     print(text);
     std::fflush(stdout);

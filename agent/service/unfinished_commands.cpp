@@ -1,0 +1,77 @@
+#include "agent/service/unfinished_commands.hpp"
+
+#include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/cleanup_order.hpp"
+#include "agent/pacemaker/take_over_plan.hpp"
+#include "agent/service/take_over_lock.hpp"
+#include "model/node/task_choice.hpp"
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::int64_t idle_looks = node::idle_look_every_s / node::look_every_s;
+
+}  // namespace
+
+void UnfinishedCommands::look() {
+  if (was_take_over_killed(state_folder_)) finish_take_over();
+  const auto written = configuration_written();
+  if (std::exchange(written_, written) == written && --quiet_ > 0) return;
+  const CommandRun read = programs_.crm.within(10'000).cib().query("configuration");
+  pugi::xml_document cib;
+  quiet_ = read.succeeded() && cib.load_string(read.output.c_str()) ? idle_looks : 0;
+  if (has_orphaned_take_over(cib.child("configuration"))) finish_take_over();
+  if (has_cleanup_order(cib.child("configuration"))) clean_up();
+}
+
+// For this node, or for one that the cluster no longer has.
+bool UnfinishedCommands::has_cleanup_order(pugi::xml_node configuration) {
+  const auto is_removed = [&](const std::string& node) {
+    return !configuration.child("nodes").find_child_by_attribute("uname", node.c_str()) &&
+           !pacemaker::with_id(configuration.child("resources"), node);
+  };
+  return std::ranges::any_of(pacemaker::cleanup_orders(configuration), [&](const auto& order) {
+    return order.nodes.contains(self()) || std::ranges::any_of(order.nodes, is_removed);
+  });
+}
+
+// The first member takes it on.
+bool UnfinishedCommands::has_orphaned_take_over(pugi::xml_node configuration) {
+  const auto left = pacemaker::unfinished_in(configuration);
+  if (!left || left->node.empty()) return false;
+  quiet_ = 0;  // the loss of a node changes no configuration
+  const CrmStatus status = programs_.crm.within(10'000).status().value_or(CrmStatus{});
+  const auto first = std::ranges::find_if(status.nodes, &CrmNode::is_member);
+  return !status.is_member(left->node) && first != status.nodes.end() && first->name == self();
+}
+
+void UnfinishedCommands::clean_up() {
+  std::string said;
+  const int code = run_and_tell_output(programs_.xvm, {"release", "--resume"}, 120'000,
+                                       [&](const std::string& line) { said += line; });
+  if (std::exchange(told_, said) != said && !said.empty()) tell_(said);
+  failures_ = code == 0 ? 0 : failures_ + 1;
+  quiet_ = std::min(failures_, idle_looks);
+}
+
+// It has left the cluster in maintenance mode, where no guest is recovered.
+void UnfinishedCommands::finish_take_over() const {
+  pugi::xml_document cib;
+  (void)cib.load_string(programs_.crm.within(10'000).cib().query().output.c_str());
+  if (!pacemaker::may_act(cib.child("cib"))) return;
+  (void)run_and_tell_output(
+      programs_.xvm,
+      {"take-over", "--from", "VirtualDomain", "--resume", "--state-folder", state_folder_},
+      600'000, tell_);
+}
+
+const std::string& UnfinishedCommands::self() {
+  if (!self_.empty()) return self_;
+  const CommandRun run = programs_.crm.within(5'000).ask_node_name();
+  if (run.succeeded()) self_ = run.output.substr(0, run.output.find('\n'));
+  return self_;
+}
+
+}  // namespace xvm::agent

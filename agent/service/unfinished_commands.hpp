@@ -1,0 +1,40 @@
+// Finishes what commands have left in Pacemaker's configuration: the cleanup order of `xvm release`
+// or `forget`, and an `xvm take-over` that was killed or whose node is gone. A node needs no guest
+// for that.
+#pragma once
+
+#include "agent/service/host_programs.hpp"
+
+#include <pugixml.hpp>
+
+#include <cstdint>
+#include <filesystem>
+#include <string>
+
+namespace xvm::agent {
+
+class UnfinishedCommands {
+ public:
+  UnfinishedCommands(std::string state_folder, const HostPrograms& programs, const Tell& tell)
+      : state_folder_(std::move(state_folder)), programs_(programs), tell_(tell) {}
+
+  void look();
+
+ private:
+  bool has_cleanup_order(pugi::xml_node configuration);
+  bool has_orphaned_take_over(pugi::xml_node configuration);
+  void clean_up();
+  void finish_take_over() const;
+  const std::string& self();
+
+  std::string state_folder_;
+  const HostPrograms& programs_;
+  const Tell& tell_;
+  std::filesystem::file_time_type written_;
+  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
+  std::int64_t failures_ = 0;
+  std::string self_;
+  std::string told_;
+};
+
+}  // namespace xvm::agent
