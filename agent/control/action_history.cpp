@@ -12,7 +12,8 @@ std::optional<EventType> type_of_probe(const Decision& d) {
   if (d.reason == guest_crashed || d.reason == emulator_gone) return EventType::crashed;
   if (d.reason == shut_off || d.reason == powered_off) return EventType::powered_off;
   if (d.reason == healthy_paused) return EventType::paused;
-  if (d.reason == healthy) return EventType::running;
+  const bool runs_unclaimed = d.reason == claimed_elsewhere && d.result == Result::degraded;
+  if (d.reason == healthy || runs_unclaimed) return EventType::running;
   const bool has_failed = d.result == Result::unhealthy || d.result == Result::not_running;
   return has_failed ? std::optional(EventType::failed) : std::nullopt;
 }

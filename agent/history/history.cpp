@@ -149,7 +149,12 @@ class Chronicle {
     if (track.is_paused && track.node() == r.node)
       return end_outage(track, add(r, EventType::resumed));
     if (track.runs_on(r.node)) return;
-    if (r.type == EventType::running && track.is(GuestState::running)) return;
+    // The source of a migration may have looked just before it, by a clock that is a little ahead.
+    constexpr std::uint64_t skew_ms = 2'000;
+    if (r.type == EventType::running && track.is(GuestState::running) &&
+        r.since_ms < track.periods.back().from_ms + skew_ms) {
+      return;
+    }
     if (!track.periods.empty() || r.type == EventType::adopted) add(r, EventType::adopted);
     track.enter(GuestState::running, r.node, r.at_ms);
   }

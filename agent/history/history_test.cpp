@@ -65,6 +65,19 @@ TEST_F(Story, DoesNotSayThatAGuestRanWhereItsStartFailed) {
   EXPECT_EQ(told().back(), "started on n1; down for 10.0 s");
 }
 
+TEST_F(Story, FollowsAGuestWhoseMigrationWasKilledAfterItHadArrived) {
+  web(running, 100, "n2");
+  web(failed, 104, "n1");
+  EXPECT_EQ(history().events.back().type, adopted);
+  EXPECT_EQ(history().availability.at(0).outages, 0);
+}
+
+TEST_F(Story, IgnoresALateSightingOnTheSourceOfAMigration) {
+  web(migrated, 100, "n1").subject = "n2";
+  web(running, 101, "n1");
+  EXPECT_EQ(history().periods.back().node, "n2");
+}
+
 TEST_F(Story, TellsThatACommandWasRefused) {
   type({"migrate", "wbe", "n1"}, 100, command_failed, 101);
   EXPECT_THAT(told("").back(), HasSubstr("xvm migrate wbe n1 on n2, which did not succeed"));
