@@ -242,7 +242,10 @@ void add_by_rules(pugi::xml_node domain, std::vector<HostNeed>& needs) {
                     .detail = without_margins(one.detail.evaluate_string(found)),
                     .weight = one.rule.weight,
                     .gets_a_file = one.rule.is_created};
-      if (one.rule.is_created) need.name.resize(std::min(need.name.rfind('/'), need.name.size()));
+      if (one.rule.is_created) {
+        need.detail = need.name;
+        need.name.resize(std::min(need.name.rfind('/'), need.name.size()));
+      }
       describe_use(need, found.attribute() ? found.parent() : found.node());
       add_need(needs, std::move(need));
     }

@@ -49,7 +49,7 @@ struct HostNeed {
   bool is_written = false;    // a disk that holds the guest's data
   bool is_removable = false;  // the medium of a CD-ROM or floppy drive
   bool has_own_user = false;  // a <seclabel> decides who opens it
-  bool gets_a_file = false;   // a directory in which the start creates one
+  bool gets_a_file = false;   // a directory in which the start creates one: `detail`
 };
 
 // Of domain XML; nothing of any other text. `live_xml` adds the backing chains that libvirt found.

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 #include <pugixml.hpp>
 
@@ -102,6 +103,20 @@ int errno_of_path(virConnectPtr node, const std::string& path, bool is_local, bo
 
 bool is_read_only(const std::string& path) {
   return ::access(path.c_str(), W_OK) != 0 && errno == EROFS;
+}
+
+std::string fault_of_creation(const std::string& directory, const std::string& file) {
+  struct stat found {};
+  const bool exists = ::stat(file.c_str(), &found) == 0;
+  if (exists && S_ISDIR(found.st_mode)) return file + " is a directory, not a file";
+  if (is_read_only(directory)) return fmt::format("directory {} is read-only", directory);
+  const std::string& written = exists ? file : directory;
+  if (::access(written.c_str(), W_OK) != 0 && errno == EPERM) return written + " is immutable";
+  struct statvfs space {};
+  const bool is_full =
+      !exists && ::statvfs(directory.c_str(), &space) == 0 &&
+      ((space.f_blocks != 0 && space.f_bfree == 0) || (space.f_files != 0 && space.f_ffree == 0));
+  return is_full ? fmt::format("the file system of {} is full", directory) : "";
 }
 
 std::string host_of_uri(const std::string& uri) {
@@ -220,7 +235,7 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
   const bool is_image = need.kind == HostNeed::Kind::image && !need.name.starts_with("/dev/");
   const int error = errno_of_path(node_, need.name, is_local(), is_image);
   if (error == ENOENT || error == ENOTDIR) {
-    if (!need.detail.empty() && has(need.detail) == There::yes) return {};
+    if (!need.gets_a_file && !need.detail.empty() && has(need.detail) == There::yes) return {};
     const bool is_directory = need.kind == HostNeed::Kind::directory;
     UnmetNeed absent = absent_unless(There::no, (is_directory ? "directory " : "") + need.name);
     const bool has_hook = need.name.starts_with("/dev/") && need.element == "disk" &&
@@ -236,8 +251,10 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
     return {Shortfall::unusable,
             fmt::format("cannot open {}: {}", need.name, std::generic_category().message(error))};
   }
-  if (need.gets_a_file && is_local() && is_read_only(need.name))
-    return {Shortfall::unusable, fmt::format("directory {} is read-only", need.name)};
+  if (need.gets_a_file && is_local()) {
+    std::string why = fault_of_creation(need.name, need.detail);
+    if (!why.empty()) return {Shortfall::unusable, std::move(why)};
+  }
   const bool is_disk = need.element == "disk" && need.kind != HostNeed::Kind::directory;
   if (!is_local() || !(is_image || is_disk)) return {};
   if (!emulator_user_) {

@@ -58,6 +58,9 @@ int errno_of_path(virConnectPtr node, const std::string& path, bool is_local, bo
 // On this node.
 bool is_read_only(const std::string& path);
 
+// Why libvirt could not create or reuse `file` in `directory` on this node. Empty: it can.
+std::string fault_of_creation(const std::string& directory, const std::string& file);
+
 class NodeProbe {
  public:
   // `host`: the node's name on the network; empty: it is this node.

@@ -4,6 +4,7 @@
 #include "model/text/json.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -16,6 +17,7 @@ struct HostLimits {
   std::vector<std::string> isolated_bridges{};     // without an uplink that has a carrier
   std::string agent_failure{};                     // why the installed resource agent does not run
   std::vector<std::string> unopened_images{};      // of those that its guests should have open
+  std::map<std::string, std::string> guest_hooks{};  // hooks_of() the guests
 };
 
 HostLimits host_limits(const std::string& state_folder, const std::string& sysfs = "/sys");
@@ -35,5 +37,6 @@ struct xvm::json::Shape<xvm::agent::HostLimits> {
                                      Field{"memory_left_kib"sv, &T::memory_left_kib},
                                      Field{"isolated_bridges"sv, &T::isolated_bridges},
                                      Field{"agent_failure"sv, &T::agent_failure},
-                                     Field{"unopened_images"sv, &T::unopened_images}};
+                                     Field{"unopened_images"sv, &T::unopened_images},
+                                     Field{"guest_hooks"sv, &T::guest_hooks}};
 };

@@ -5,6 +5,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
+#include "agent/rehearsal/guest_hooks.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/rehearsal/storage_markers.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -83,6 +84,7 @@ NodeFacts examine_node(const NodeQuestion& question, const std::string& state_fo
   NodeFacts facts{.trials = stored_trials(state_folder), .limits = host_limits(state_folder)};
   facts.limits.unopened_images =
       unopened_images(question.open_images, qemu_pid_folder(question.uri));
+  facts.limits.guest_hooks = hooks_of(question.guests);
   if (::access(pacemaker::installed_agent, F_OK) == 0) {
     facts.limits.agent_failure =
         run_command(

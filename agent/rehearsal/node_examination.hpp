@@ -19,6 +19,7 @@ struct NodeQuestion {
   std::vector<HostNeed> needs{};
   std::optional<RehearsalOrder> rehearsal{};
   std::vector<std::string> open_images{};  // that the guests of that node write to
+  std::vector<std::string> guests{};       // the names of all that are checked
 };
 
 struct NodeFacts {
@@ -60,9 +61,9 @@ struct xvm::json::Shape<xvm::agent::UnmetNeed> {
 template <>
 struct xvm::json::Shape<xvm::agent::NodeQuestion> {
   using T = agent::NodeQuestion;
-  static constexpr std::tuple fields{Field{"uri"sv, &T::uri}, Field{"needs"sv, &T::needs},
-                                     Field{"rehearsal"sv, &T::rehearsal},
-                                     Field{"open_images"sv, &T::open_images}};
+  static constexpr std::tuple fields{
+      Field{"uri"sv, &T::uri}, Field{"needs"sv, &T::needs}, Field{"rehearsal"sv, &T::rehearsal},
+      Field{"open_images"sv, &T::open_images}, Field{"guests"sv, &T::guests}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {

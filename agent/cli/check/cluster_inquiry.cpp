@@ -218,6 +218,7 @@ class ClusterInquiry {
     NodeQuestion question{.uri = questions_.front().prepared.resource->uri};
     std::set<std::string> asked;
     for (const InquiredGuest& guest : *guests_) {
+      question.guests.push_back(guest.guest.name);
       if (guest.guest.home == node.name)
         std::ranges::copy(guest.open_images, std::back_inserter(question.open_images));
       if (node.is_self || std::ranges::count(guest.guest.nodes, node.name) == 0) continue;

@@ -26,6 +26,26 @@ std::vector<std::string> dependencies_of(const InquiredGuest& guest, const Rehea
   return found == scope.dependencies.end() ? std::vector<std::string>() : found->second;
 }
 
+void compare_hooks(const ObservedGuest& guest, const std::map<std::string, HostLimits>& limits,
+                   std::vector<CheckFinding>& findings) {
+  if (!limits.contains(guest.home)) return;
+  const auto hooks_on = [&](const std::string& node) {
+    const auto& hooks = limits.at(node).guest_hooks;
+    return hooks.contains(guest.name) ? hooks.at(guest.name) : "";
+  };
+  if (!hooks_on(guest.home).empty()) {
+    findings.push_back({Severity::note, guest.resource, "",
+                        "a libvirt hook names it; a rehearsal does not try that part of the hook"});
+  }
+  for (const std::string& node : guest.nodes) {
+    if (!limits.contains(node) || hooks_on(node) == hooks_on(guest.home)) continue;
+    findings.push_back({Severity::unknown, guest.resource, node,
+                        fmt::format("the libvirt hooks that name it differ from those on {}, and "
+                                    "cannot be tried: make /etc/libvirt/hooks the same on both",
+                                    guest.home)});
+  }
+}
+
 class TrialReview {
  public:
   TrialReview(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster)
@@ -182,6 +202,7 @@ void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostL
   const auto is_isolated = [&limits](const std::string& node, const std::string& bridge) {
     return std::ranges::count(limits.at(node).isolated_bridges, bridge) > 0;
   };
+  for (const InquiredGuest* one : scope.guests) compare_hooks(one->guest, limits, cluster.findings);
   for (const auto& [node, limit] : limits) {
     std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
     available_kib = std::min(available_kib, limit.memory_left_kib.value_or(available_kib));

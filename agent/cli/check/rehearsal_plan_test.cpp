@@ -66,7 +66,7 @@ TEST_F(Rehearsal, BlamesTheNodeWhoseStorageIsNotThatOfTheRunningGuest) {
   EXPECT_EQ(recovery(unseen, seen), Recovery::no);
 }
 
-TEST_F(Rehearsal, NeedsTheAgentToRunAndTheImageToBeTheOpenOne) {
+TEST_F(Rehearsal, NeedsTheAgentToRunTheOpenImageAndEqualHooks) {
   web.open_images = {"/srv/web.img"};
   const auto recovery = [this](const HostLimits& on_n1, const HostLimits& on_n2) {
     ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
@@ -76,6 +76,10 @@ TEST_F(Rehearsal, NeedsTheAgentToRunAndTheImageToBeTheOpenOne) {
   EXPECT_EQ(recovery({.unopened_images = {"/srv/db.img"}}, {}), Recovery::yes);
   EXPECT_EQ(recovery({.unopened_images = web.open_images}, {}), Recovery::no);
   EXPECT_EQ(recovery({}, {.agent_failure = "Permission denied"}), Recovery::no);
+  web.guest.name = "www";
+  const HostLimits hooked{.guest_hooks = {{"www", "a"}}};
+  EXPECT_EQ(recovery(hooked, hooked), Recovery::yes);
+  EXPECT_EQ(recovery({}, hooked), Recovery::unknown);
 }
 
 TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {

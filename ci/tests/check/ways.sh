@@ -302,6 +302,12 @@ way_log_directory() {
   start_guest "<serial type='pty'><log file='$(local_directory)/console'/></serial>"
   breaks "no directory /srv/local/$GUEST"
 }
+way_log_file_is_a_directory() {
+  start_guest "<serial type='file'><source path='/srv/local/$GUEST.log'/></serial>"
+  n2 "mkdir /srv/local/$GUEST.log"
+  red 'is a directory, not a file' n2
+  does_not_fail_over
+}
 way_log_file_is_created() {
   start_guest "<serial type='file'><source path='/srv/local/$GUEST.log'/></serial>"
   is_harmless

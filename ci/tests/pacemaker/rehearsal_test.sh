@@ -52,6 +52,9 @@ finds_hooks() {
   says 3 'web +runs +ok +restarts on n2 +no' --rehearse
   on n2 xvm drain n1 --dry-run | grep 'rehearsal .* ago: a migration to n2 failed'
   on n2 rm /run/on-migrate
+  on n2 install -D /dev/null /etc/libvirt/hooks/guests/web
+  says 3 'unknown: web on n2: the libvirt hooks that name it differ' --rehearse
+  on n2 rm -r /etc/libvirt/hooks/guests
 }
 finds_a_wrong_outlet() {
   on n1 crm_resource --resource fencing --set-parameter pcmk_host_map --parameter-value n1:7
