@@ -10,6 +10,8 @@ for kept in ci/cache build/proofs build/asan/fuzz build/release/report failures;
   mkdir -p "$checkout/$kept" "$inputs/$kept"
   mount --bind "$checkout/$kept" "$inputs/$kept"
 done
+# Earlier releases are built from the history.
+[[ ! -d .git ]] || { mkdir -p "$inputs/.git" && mount --bind -o ro .git "$inputs/.git"; }
 mount --rbind "$inputs" "$checkout"
 cd "$checkout"
 exec "$@"

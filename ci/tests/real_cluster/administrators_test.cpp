@@ -1,5 +1,5 @@
 // What administrators do behind the agent's back with virsh, and what the agent answers
-// (docs/manual/virsh.md is the table of these answers).
+// (docs/lab.md has the table of these answers).
 #include "ci/tests/real_cluster/real_cluster.hpp"
 
 #include <gmock/gmock.h>
