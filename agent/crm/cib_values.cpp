@@ -2,6 +2,7 @@
 
 #include "agent/crm/attribute_sets.hpp"
 
+#include <regex.h>
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -57,6 +58,15 @@ std::optional<std::uint32_t> seconds_of(std::string_view text) {
     if (unit == name) return static_cast<std::uint32_t>(number * ms / 1000);
   }
   return std::nullopt;
+}
+
+bool matches_pattern(const std::string& pattern, const std::string& name) {
+  regex_t compiled{};
+  if (pattern.empty() || ::regcomp(&compiled, pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0)
+    return false;
+  const bool is_match = ::regexec(&compiled, name.c_str(), 0, nullptr, 0) == 0;
+  ::regfree(&compiled);
+  return is_match;
 }
 
 bool is_true(std::string_view value) {

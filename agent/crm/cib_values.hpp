@@ -21,6 +21,9 @@ namespace xvm::agent::pacemaker {
 // "600s", "10min", "30" (seconds): nothing when it is no such time.
 std::optional<std::uint32_t> seconds_of(std::string_view text);
 
+// By a POSIX extended regular expression; an empty or invalid one matches nothing.
+bool matches_pattern(const std::string& pattern, const std::string& name);
+
 // As Pacemaker reads a truth.
 bool is_true(std::string_view value);
 

@@ -28,6 +28,11 @@ bool has_protocol(const std::string& name) {
 
 }  // namespace
 
+bool is_mislabelled(const DiskImage& image) {
+  return image.format == "qcow2" && ::access(image.path.c_str(), R_OK) == 0 &&
+         !is_qcow2(header_of(image.path));
+}
+
 std::vector<DiskImage> backing_chain_of(DiskImage image) {
   constexpr std::size_t deepest = 200;  // libvirt's limit
   std::vector<DiskImage> chain;

@@ -12,4 +12,7 @@ namespace xvm::agent {
 // on the network.
 std::vector<DiskImage> backing_chain_of(DiskImage image);
 
+// Whether the definition calls it qcow2, and its file is something else.
+bool is_mislabelled(const DiskImage& image);
+
 }  // namespace xvm::agent

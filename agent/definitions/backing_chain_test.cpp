@@ -31,6 +31,14 @@ TEST_F(BackingChain, EndsAtARawImageWhateverTheGuestWroteThere) {
   EXPECT_THAT(below("top"), ElementsAre("base raw"));
 }
 
+TEST_F(BackingChain, TellsARawFileThatIsCalledQcow2) {
+  put("pool/base", "a file system");
+  put("pool/top", qcow2_on("base"));
+  EXPECT_TRUE(is_mislabelled({"vda", image("base"), "qcow2"}));
+  EXPECT_FALSE(is_mislabelled({"vda", image("top"), "qcow2"}));
+  EXPECT_FALSE(is_mislabelled({"vda", image("missing"), "qcow2"}));
+}
+
 TEST_F(BackingChain, EndsBeforeAnImageOnTheNetwork) {
   put("pool/top", qcow2_on("nbd:storage:10809"));
   EXPECT_THAT(below("top"), ElementsAre());

@@ -78,8 +78,8 @@ TEST(ReleasedFormat, OfRecordsOnTheNodesIsReadAndWrittenTheSame) {
   const auto copy = parse_copy(text_in(released / "claims-on-nodes/claim.web"));
   ASSERT_TRUE(copy);
   const auto names = records::NodeNames::of({"n1", "n2"});
-  const auto record = records::parse_claim(copy->text, copy->number, *names);
-  ASSERT_TRUE(record);
+  const auto record = records::parse_claim(copy->text + "\n", copy->number, *names);
+  ASSERT_TRUE(record) << record.error().text;
   EXPECT_EQ(record->claim, (Claim{7, ClaimState::held, n2}));
 }
 

@@ -61,6 +61,9 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
   for (const HistoryRecord& r : records) {
     if (const auto on = switch_of(r.type))
       switches_[{*on, r.resource.empty() ? r.node : r.resource}][r.at_ms] = r.type == *on;
+    // The service may outlive a restart of Pacemaker, and then notes no join.
+    if (r.type == EventType::started) switches_[{EventType::shutdown, r.node}][r.at_ms] = false;
+    if (r.type == EventType::migrated) switches_[{EventType::shutdown, r.subject}][r.at_ms] = false;
     if (r.type == EventType::command && !r.words.empty()) {
       begun[{r.node, r.at_ms}] = commands_.size();
       commands_.push_back({&r, r.at_ms + longest_command_ms});

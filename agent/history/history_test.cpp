@@ -138,6 +138,13 @@ TEST_F(Story, NamesTheLossOfQuorumAndCountsAnOutageThatLasts) {
   EXPECT_EQ(history("web", 910).availability.at(0).downtime_ms, 100'000);
 }
 
+TEST_F(Story, BlamesNoShutdownOfANodeThatHasTakenAGuestSince) {
+  of_node(shutdown, 50, "n2");
+  web(migrated, 100, "n1").subject = "n2";
+  web(stopped, 200, "n2");
+  EXPECT_EQ(told().back(), "stopped on n2");
+}
+
 TEST_F(Story, KnowsThatANodeWentDownWithoutASurvivor) {
   of_node(booted, 500, "n1").since_ms = 200'000;
   web(started, 520, "n1");

@@ -42,12 +42,12 @@ TEST(HostNeeds, AreFoundInEveryKindOfDevice) {
       {"<interface type='direct'><source dev='eth1' mode='bridge'/></interface>", "interface eth1"},
       {"<interface type='ethernet'><target dev='tap0'/></interface>", ""},
       {"<interface type='vhostuser'><source path='/s/x' mode='server'/></interface>",
-       "directory /s"},
+       "directory /s /s/x"},
       {"<graphics port='5901' autoport='no' listen='192.0.2.1'/>",
        "listen-address 192.0.2.1; port 5901"},
       {"<graphics port='5901' autoport='yes' websocket='-1' listen='0.0.0.0'/>", ""},
       {"<serial type='dev'><source path='/dev/ttyS9'/><log file='/l/x'/></serial>",
-       "file /dev/ttyS9; directory /l"},
+       "file /dev/ttyS9; directory /l /l/x"},
       {"<serial type='pty'><source path='/dev/pts/3'/></serial>", ""},
       {"<channel type='unix'><source mode='bind' "
        "path='/var/lib/libvirt/qemu/channel/a'/></channel>",
@@ -72,7 +72,7 @@ TEST(HostNeeds, AreFoundInEveryKindOfDevice) {
 TEST(HostNeeds, AreFoundOutsideTheDevices) {
   EXPECT_EQ(
       needs_in_short("<os><kernel>\n /k\n</kernel><nvram template='/t'>/v/web.fd</nvram></os>"),
-      "image /k; image /t /v/web.fd; directory /v");
+      "image /k; image /t /v/web.fd; directory /v /v/web.fd");
   EXPECT_EQ(needs_in_short("<vcpu cpuset='2-3'/><numatune><memory nodeset='1'/></numatune>"),
             "cpus 2-3; numa-nodes 1");
   EXPECT_EQ(needs_in_short(

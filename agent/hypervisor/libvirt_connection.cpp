@@ -310,7 +310,8 @@ constexpr std::array cures{
     ErrorCure{VIR_ERR_OPERATION_DENIED, "connect as root, read-write, to the /system URI"},
     ErrorCure{VIR_ERR_XML_DETAIL, "correct the domain XML"},
     ErrorCure{VIR_ERR_SYSTEM_ERROR,
-              "check that the daemon is running, and the host name, port or file in the message"},
+              "check the host name or file in the message, that no firewall blocks its port, and "
+              "that the daemon is running"},
     ErrorCure{VIR_ERR_GNUTLS_ERROR, certificate},
     ErrorCure{VIR_ERR_NO_NETWORK,
               "create the network on that node: virsh net-define, virsh net-start"},

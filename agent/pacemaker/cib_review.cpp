@@ -170,9 +170,11 @@ void review_operations(const CibValues& guest, Deviations& found) {
     const auto timeout = op.timeout.empty() ? settings::default_timeout_s : seconds_of(op.timeout);
     if (timeout && *timeout < advice.timeout_s) {
       found.push_back({*timeout < shortest_timeout_s,
-                       fmt::format("the {} timeout is {} s{}; recommended: {} s ({})", advice.name,
-                                   *timeout, op.timeout.empty() ? ", Pacemaker's default" : "",
+                       fmt::format("the {} timeout is {}{}; recommended: {} s ({})", advice.name,
+                                   *timeout == 0 ? op.timeout : fmt::format("{} s", *timeout),
+                                   op.timeout.empty() ? ", Pacemaker's default" : "",
                                    advice.timeout_s, advice.because)});
+      found.back().prevents_failover = advice.name == "start" && found.back().is_grave;
     }
   }
   for (const char* move : {"migrate_to", "migrate_from"}) {

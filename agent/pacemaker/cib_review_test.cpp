@@ -38,7 +38,7 @@ TEST(ReviewOfACib, FindsNothingInTheTemplate) { EXPECT_THAT(review_with("web", "
 
 TEST(ReviewOfACib, WarnsOfATimeoutThatNoStartMeets) {
   EXPECT_THAT(review_with("timeout=\"300s\"", "timeout=\"300ms\""),
-              grave("the start timeout is 0 s"));
+              grave("the start timeout is 300ms"));
 }
 
 TEST(ReviewOfACib, WarnsOfAnOldPacemaker) {

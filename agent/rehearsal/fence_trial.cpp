@@ -5,10 +5,10 @@
 #include "agent/crm/cib_values.hpp"
 
 #include <fmt/format.h>
-#include <regex.h>
 #include <strings.h>
 
 #include <algorithm>
+#include <cstring>
 #include <sstream>
 
 namespace xvm::agent {
@@ -53,6 +53,9 @@ std::map<std::string, std::string> device_parameters(pugi::xml_node configuratio
 std::string try_fence_device(const CrmClient& crm, pugi::xml_node configuration,
                              const std::string& device, const std::string& node) {
   const pugi::xml_node primitive = pacemaker::with_id(configuration.child("resources"), device);
+  const auto parameters = device_parameters(configuration, primitive);
+  if (std::string why = fault_of_settings(configuration, parameters, node); !why.empty())
+    return why;
   const pugi::xml_attribute outline = primitive.attribute("template");
   const std::string type =
       (outline ? pacemaker::with_id(configuration, outline.value()) : primitive)
@@ -64,7 +67,6 @@ std::string try_fence_device(const CrmClient& crm, pugi::xml_node configuration,
       is_fence_agent ? run_fence_agent(program, "action=metadata\n").output : "";
   if (!metadata_has(metadata, "//action[@name='status']"))
     return crm.monitor_fence_device(device).note;
-  const auto parameters = device_parameters(configuration, primitive);
   if (std::string why = unknown_action(configuration, parameters, metadata); !why.empty())
     return why;
   const CommandRun run = run_fence_agent(program, status_request(parameters, metadata, node));
@@ -73,13 +75,23 @@ std::string try_fence_device(const CrmClient& crm, pugi::xml_node configuration,
   return fmt::format("it reports that {} is off, so it would switch something else", node);
 }
 
-bool matches(const std::string& pattern, const std::string& node) {
-  regex_t compiled{};
-  if (pattern.empty() || ::regcomp(&compiled, pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0)
-    return false;
-  const bool is_match = ::regexec(&compiled, node.c_str(), 0, nullptr, 0) == 0;
-  ::regfree(&compiled);
-  return is_match;
+// "off" or "reboot"
+std::string fencing_action(pugi::xml_node configuration) {
+  const std::string wanted = pacemaker::cluster_option(configuration, "stonith-action") +
+                             pacemaker::cluster_option(configuration, "fencing-action");
+  return wanted.ends_with("off") ? "off" : "reboot";
+}
+
+std::string fault_of_plug(pugi::xml_node configuration, const std::string& host_map,
+                          const std::string& node) {
+  const std::string plug = plug_of(host_map, node);
+  for (const pugi::xml_node entry : configuration.child("nodes").children("node")) {
+    const std::string other = entry.attribute("uname").value();
+    if (other == node || plug == node || (plug != other && plug != plug_of(host_map, other)))
+      continue;
+    return fmt::format("pcmk_host_map gives it the plug {}, which would switch {}", plug, other);
+  }
+  return {};
 }
 
 }  // namespace
@@ -128,16 +140,42 @@ std::string status_request(std::map<std::string, std::string> parameters,
 std::string unknown_action(pugi::xml_node configuration,
                            const std::map<std::string, std::string>& parameters,
                            const std::string& metadata) {
-  const std::string wanted = pacemaker::cluster_option(configuration, "stonith-action") +
-                             pacemaker::cluster_option(configuration, "fencing-action");
-  const auto other =
-      parameters.find(wanted.ends_with("off") ? "pcmk_off_action" : "pcmk_reboot_action");
+  const auto other = parameters.find("pcmk_" + fencing_action(configuration) + "_action");
   if (other == parameters.end()) return {};
   pugi::xml_document document;
   (void)document.load_string(metadata.c_str());
   const pugi::xml_node actions = document.document_element().child("actions");
   if (actions.find_child_by_attribute("action", "name", other->second.c_str())) return {};
   return fmt::format("{}={} is no action of its agent", other->first, other->second);
+}
+
+std::string fault_of_settings(pugi::xml_node configuration,
+                              std::map<std::string, std::string> parameters,
+                              const std::string& node) {
+  if (std::string why = fault_of_plug(configuration, parameters["pcmk_host_map"], node);
+      !why.empty())
+    return why;
+  const auto option = [&](const char* name) {
+    return pacemaker::cluster_option(configuration, name);
+  };
+  const auto seconds = [](const std::string& text) {
+    return pacemaker::seconds_of(text).value_or(0);
+  };
+  std::uint32_t timeout_s =
+      seconds(parameters["pcmk_" + fencing_action(configuration) + "_timeout"]);
+  for (const char* name : {"fencing-timeout", "stonith-timeout"}) {
+    if (timeout_s == 0) timeout_s = seconds(option(name));
+  }
+  if (timeout_s == 0) timeout_s = 60;
+  std::uint32_t delay_s = seconds(parameters["delay"]);
+  // Later versions add their own delays to the timeout (ClusterLabs/pacemaker, pull request 3082).
+  if (::strverscmp(option("dc-version").c_str(), "2.1.7") < 0) {
+    const std::string& base = parameters["pcmk_delay_base"];
+    const std::uint32_t most_s = seconds(parameters["pcmk_delay_max"]);
+    delay_s += most_s != 0 ? most_s : std::max(seconds(base), seconds(plug_of(base, node)));
+  }
+  if (delay_s < timeout_s) return {};
+  return fmt::format("its delay of {} s uses up the fencing timeout of {} s", delay_s, timeout_s);
 }
 
 // As the fencer does: the levels for the node's name, else those of a pattern or an attribute.
@@ -157,7 +195,8 @@ FencingLevels fencing_levels(pugi::xml_node configuration, const std::string& no
                                                  level.attribute("target-value").value();
                                     })
                                     .empty();
-    if (!is_named && !has_attribute && !matches(level.attribute("target-pattern").value(), node))
+    if (!is_named && !has_attribute &&
+        !pacemaker::matches_pattern(level.attribute("target-pattern").value(), node))
       continue;
     std::istringstream devices(level.attribute("devices").value());
     for (std::string device; std::getline(devices, device, ',');) {
@@ -180,7 +219,8 @@ std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node config
       pacemaker::is_true(pacemaker::cluster_option(configuration, "have-watchdog"));
   if (trials.empty() && !has_watchdog) {
     trials.push_back({TrialType::fencing, node, "",
-                      "no fence device lists it; set pcmk_host_list or pcmk_host_map"});
+                      "no fence device that the other nodes may use lists it; see pcmk_host_list, "
+                      "pcmk_host_map and the devices' constraints"});
   }
   return trials;
 }

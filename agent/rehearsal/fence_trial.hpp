@@ -22,6 +22,11 @@ std::string unknown_action(pugi::xml_node configuration,
                            const std::map<std::string, std::string>& parameters,
                            const std::string& metadata);
 
+// What a status cannot show: a plug that is another node's, or a delay that uses up the timeout.
+std::string fault_of_settings(pugi::xml_node configuration,
+                              std::map<std::string, std::string> parameters,
+                              const std::string& node);
+
 using FencingLevels = std::map<int, std::vector<std::string>>;  // devices, by index
 FencingLevels fencing_levels(pugi::xml_node configuration, const std::string& node);
 // A level needs all of its devices, and a device outside the levels is not used.

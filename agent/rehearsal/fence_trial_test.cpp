@@ -27,6 +27,20 @@ TEST(FenceTrial, KnowsAnActionThatTheAgentLacks) {
             "pcmk_reboot_action=poweroff is no action of its agent");
 }
 
+TEST(FenceTrial, KnowsAnotherNodesPlugAndADelayThatIsTooLong) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string("<c><nodes><node uname='n1'/><node uname='n2'/></nodes></c>"));
+  const auto fault = [&](const char* name, const char* value) {
+    return fault_of_settings(cib.first_child(), {{name, value}}, "n1");
+  };
+  EXPECT_EQ(fault("pcmk_host_map", "n1:1;n2:2"), "");
+  EXPECT_NE(fault("pcmk_host_map", "n1:1;n2:1"), "");
+  EXPECT_NE(fault("pcmk_host_map", "n1:n2;n2:n1"), "");
+  EXPECT_EQ(fault("pcmk_delay_base", "n1:10s;n2:90s"), "");
+  EXPECT_EQ(fault("pcmk_delay_base", "1min"),
+            "its delay of 60 s uses up the fencing timeout of 60 s");
+}
+
 TEST(FenceTrial, GoesByTheLevelsOfTheNode) {
   pugi::xml_document cib;
   ASSERT_TRUE(cib.load_string(R"(<configuration><fencing-topology>

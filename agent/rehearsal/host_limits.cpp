@@ -18,14 +18,19 @@ std::optional<std::uint64_t> number_in_file(const Path& file) {
 }
 
 // The page cache is given up before anything is killed.
-std::optional<std::uint64_t> memory_left_kib(const Path& cgroup) {
-  const auto limit = number_in_file(cgroup / "memory.max");
+std::optional<std::uint64_t> memory_left_kib(const Path& cgroups) {
+  const bool is_version_1 = std::ifstream(cgroups / "memory/memory.limit_in_bytes").good();
+  const Path cgroup = cgroups / (is_version_1 ? "memory/machine.slice" : "machine.slice");
+  const auto limit =
+      number_in_file(cgroup / (is_version_1 ? "memory.limit_in_bytes" : "memory.max"));
   if (!limit) return std::nullopt;
   std::ifstream statistics(cgroup / "memory.stat");
   std::uint64_t used = 0;
   std::uint64_t bytes = 0;
   for (std::string name; statistics >> name >> bytes;) {
-    if (name == "anon" || name == "shmem") used += bytes;
+    const bool counts = is_version_1 ? name == "total_rss" || name == "total_shmem"
+                                     : name == "anon" || name == "shmem";
+    if (counts) used += bytes;
   }
   return (*limit - std::min(used, *limit)) / 1024;
 }
@@ -57,6 +62,16 @@ std::vector<std::string> isolated_bridges(const Path& devices) {
 
 }  // namespace
 
+std::map<std::string, std::string> file_sizes(const std::vector<std::string>& paths) {
+  std::map<std::string, std::string> sizes;
+  for (const std::string& path : paths) {
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(path, error);
+    if (!error) sizes[path] = std::to_string(size);
+  }
+  return sizes;
+}
+
 std::vector<std::string> unopened_images(std::vector<std::string> images,
                                          const std::string& pid_folder) {
   if (images.empty()) return {};
@@ -79,7 +94,7 @@ std::vector<std::string> unopened_images(std::vector<std::string> images,
 
 HostLimits host_limits(const std::string& state_folder, const std::string& sysfs) {
   return {.read_only_state = is_read_only(state_folder) ? state_folder : "",
-          .memory_left_kib = memory_left_kib(sysfs + "/fs/cgroup/machine.slice"),
+          .memory_left_kib = memory_left_kib(sysfs + "/fs/cgroup"),
           .isolated_bridges = isolated_bridges(sysfs + "/class/net")};
 }
 

@@ -18,9 +18,13 @@ struct HostLimits {
   std::string agent_failure{};                     // why the installed resource agent does not run
   std::vector<std::string> unopened_images{};      // of those that its guests should have open
   std::map<std::string, std::string> guest_hooks{};  // hooks_of() the guests
+  std::map<std::string, std::string> file_sizes{};
 };
 
 HostLimits host_limits(const std::string& state_folder, const std::string& sysfs = "/sys");
+
+// In bytes, by path; of regular files only.
+std::map<std::string, std::string> file_sizes(const std::vector<std::string>& paths);
 
 // Those that no emulator has open under that name: they were replaced, renamed or deleted. None
 // where no emulator can be looked at.
@@ -38,5 +42,6 @@ struct xvm::json::Shape<xvm::agent::HostLimits> {
                                      Field{"isolated_bridges"sv, &T::isolated_bridges},
                                      Field{"agent_failure"sv, &T::agent_failure},
                                      Field{"unopened_images"sv, &T::unopened_images},
-                                     Field{"guest_hooks"sv, &T::guest_hooks}};
+                                     Field{"guest_hooks"sv, &T::guest_hooks},
+                                     Field{"file_sizes"sv, &T::file_sizes}};
 };

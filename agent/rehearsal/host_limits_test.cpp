@@ -24,6 +24,10 @@ TEST_F(Sysfs, TellsWhatALimitLeavesToGuestsWithoutCountingThePageCache) {
   add("fs/cgroup/machine.slice/memory.max", "10240\n");
   add("fs/cgroup/machine.slice/memory.stat", "anon 2048\nfile 8192\nshmem 1024\n");
   EXPECT_EQ(host_limits(path_, path_).memory_left_kib, 7);
+  add("fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
+  add("fs/cgroup/memory/machine.slice/memory.limit_in_bytes", "10240\n");
+  add("fs/cgroup/memory/machine.slice/memory.stat", "rss 0\ntotal_cache 8192\ntotal_rss 2048\n");
+  EXPECT_EQ(host_limits(path_, path_).memory_left_kib, 8) << "version 1";
 }
 
 TEST_F(Sysfs, TellsAnImageThatWasReplacedUnderItsEmulator) {

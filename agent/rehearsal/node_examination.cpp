@@ -84,6 +84,7 @@ NodeFacts examine_node(const NodeQuestion& question, const std::string& state_fo
   NodeFacts facts{.trials = stored_trials(state_folder), .limits = host_limits(state_folder)};
   facts.limits.unopened_images =
       unopened_images(question.open_images, qemu_pid_folder(question.uri));
+  facts.limits.file_sizes = file_sizes(question.read_images);
   facts.limits.guest_hooks = hooks_of(question.guests);
   if (::access(pacemaker::installed_agent, F_OK) == 0) {
     facts.limits.agent_failure =

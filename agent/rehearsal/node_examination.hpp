@@ -20,6 +20,7 @@ struct NodeQuestion {
   std::optional<RehearsalOrder> rehearsal{};
   std::vector<std::string> open_images{};  // that the guests of that node write to
   std::vector<std::string> guests{};       // the names of all that are checked
+  std::vector<std::string> read_images{};  // kernels, firmware and backing files, to be compared
 };
 
 struct NodeFacts {
@@ -61,9 +62,12 @@ struct xvm::json::Shape<xvm::agent::UnmetNeed> {
 template <>
 struct xvm::json::Shape<xvm::agent::NodeQuestion> {
   using T = agent::NodeQuestion;
-  static constexpr std::tuple fields{
-      Field{"uri"sv, &T::uri}, Field{"needs"sv, &T::needs}, Field{"rehearsal"sv, &T::rehearsal},
-      Field{"open_images"sv, &T::open_images}, Field{"guests"sv, &T::guests}};
+  static constexpr std::tuple fields{Field{"uri"sv, &T::uri},
+                                     Field{"needs"sv, &T::needs},
+                                     Field{"rehearsal"sv, &T::rehearsal},
+                                     Field{"open_images"sv, &T::open_images},
+                                     Field{"guests"sv, &T::guests},
+                                     Field{"read_images"sv, &T::read_images}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {

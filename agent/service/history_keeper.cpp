@@ -3,6 +3,7 @@
 #include "agent/config/text_file.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/history/event_hooks.hpp"
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/service/cluster_changes.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/guest_status.hpp"
@@ -11,6 +12,7 @@
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <future>
@@ -21,6 +23,7 @@ namespace {
 
 constexpr std::uint64_t shortest_pause_ms = 2'000;  // between two looks
 constexpr std::uint64_t rare_ms = 60'000;
+constexpr std::uint64_t sign_of_life_ms = 5'000;
 // Corosync has dropped a dead node by then.
 constexpr std::uint64_t membership_lag_ms = 90'000;
 // The other nodes' records of an event have arrived by then.
@@ -45,7 +48,7 @@ class HistoryKeeper {
       is_due_ = true;
     if (now_ms - looked_ms_ >= pause_ms(now_ms)) look();
     if (self_.empty()) return;
-    if (now_ms - touched_ms_ >= rare_ms) {
+    if (now_ms - touched_ms_ >= sign_of_life_ms) {
       (void)::utimensat(AT_FDCWD, boot_file().c_str(), nullptr, 0);
       touched_ms_ = now_ms;
     }
@@ -116,9 +119,11 @@ class HistoryKeeper {
 
   std::string boot_file() const { return log_.directory() + "/boot"; }
 
-  // The file names the boot in which it was written, and is touched every minute.
+  // The file names the boot in which it was written, and is touched as a sign of life. A boot is
+  // the start of init, since a node in a container keeps its kernel.
   void note_boot() const {
-    const std::string boot = read_text_file("/proc/sys/kernel/random/boot_id").text;
+    const Emulator init = identify(1).value_or(Emulator{});
+    const std::string boot = init.boot_id + " " + std::to_string(init.start_ticks);
     const std::string former = read_text_file(boot_file()).text;
     if (former == boot) return;
     struct stat touched {};
@@ -126,11 +131,12 @@ class HistoryKeeper {
     ::clock_gettime(CLOCK_BOOTTIME, &uptime);
     if (!former.empty() && ::stat(boot_file().c_str(), &touched) == 0) {
       const std::uint64_t booted_ms =
-          unix_time_ms() - static_cast<std::uint64_t>(uptime.tv_sec) * 1'000;
+          unix_time_ms() - static_cast<std::uint64_t>(uptime.tv_sec) * 1'000 +
+          init.start_ticks * 1'000 / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)) - 1'000;
       const std::uint64_t alive_ms = static_cast<std::uint64_t>(touched.st_mtime) * 1'000;
       note({.type = EventType::booted,
             .at_ms = std::max(booted_ms, alive_ms),
-            .since_ms = std::max(alive_ms, std::min(alive_ms + rare_ms / 2, booted_ms))});
+            .since_ms = std::max(alive_ms, std::min(alive_ms + sign_of_life_ms / 2, booted_ms))});
     }
     (void)make_folder(log_.directory());
     (void)open_folder(log_.directory()).folder.replace("boot", boot);

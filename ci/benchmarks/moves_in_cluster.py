@@ -177,8 +177,8 @@ def one_run(cluster: Cluster, run: int, times: Times, pauses: dict[str, list[flo
 
 def report(what: str, ours: Sequence[float], theirs: Sequence[float], target: float) -> bool:
     def spread(seconds: Sequence[float]) -> str:
-        low, middle, high = quantiles(seconds, method="inclusive") if seconds[1:] else [*seconds] * 3
-        return f"{1000 * middle:.0f} ms ({1000 * low:.0f}-{1000 * high:.0f})"
+        low, mid, high = quantiles(seconds if seconds[1:] else [*seconds] * 2, method="inclusive")
+        return f"{1000 * mid:.0f} ms ({1000 * low:.0f}-{1000 * high:.0f})"
 
     ratio = median(ours) / median(theirs)
     print(f"{what:<36}{spread(ours):>24}{spread(theirs):>24}{ratio:7.2f}{target:8.2f}"

@@ -177,7 +177,8 @@ NodeId authoritative_node(const Census& c, const Version& v) {
     const bool may_be_rival = v.snapshots_away && c.claim.owner != v.home;
     const auto ran_there = [&](NodeId n) {
       const Version& own = c.kept[index(n)].version;
-      return own.is_at_home() && own.home == n && own.mark == v.mark;
+      return own.is_at_home() && own.home == n &&
+             (own.mark == v.mark || own.phase == Phase::changing);
     };
     return may_be_rival ? first_of(changed & nodes_that(c, ran_there)) : NodeId::none;
   }

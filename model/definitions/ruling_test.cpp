@@ -277,6 +277,8 @@ TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
   EXPECT_EQ(rule(ended).current.mark, overlay) << "it has not left home";
   c.kept[index(n3)].version.mark = edited;
   EXPECT_EQ(rule(c).current.mark, overlay) << "saved there before the last run";
+  c.kept[index(n3)].version.phase = Phase::changing;
+  EXPECT_EQ(rule(c).current.mark, edited) << "the rival has outranked an announcement";
 }
 
 TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {

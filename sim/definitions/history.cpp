@@ -131,6 +131,12 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
     if (!s.started_manually.contains(n)) return judge_agents_boot(s, n, deeds);
     if (n == s.history.host) arrive(s.history, n);
     if (lacks_edit(s, node.live)) note_fork(s.history, node.live);
+    // After a commit that nobody has saved, it looks like a start from an old file.
+    const History& h = s.history;
+    const bool is_base = std::ranges::count(h.backing, node.live.image) != 0;
+    if (is_base && h.saved.as_of < *std::ranges::max_element(h.left)) {
+      s.history.is_unconfirmed = true;
+    }
   }
 }
 

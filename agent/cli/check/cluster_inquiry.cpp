@@ -219,6 +219,11 @@ class ClusterInquiry {
     std::set<std::string> asked;
     for (const InquiredGuest& guest : *guests_) {
       question.guests.push_back(guest.guest.name);
+      for (const HostNeed& need : guest.needs) {
+        if (need.kind == HostNeed::Kind::image && !need.is_written &&
+            asked.insert(need.name).second)
+          question.read_images.push_back(need.name);
+      }
       if (guest.guest.home == node.name)
         std::ranges::copy(guest.open_images, std::back_inserter(question.open_images));
       if (node.is_self || std::ranges::count(guest.guest.nodes, node.name) == 0) continue;

@@ -21,6 +21,13 @@ bool is_candidate(const ObservedGuest& guest, const std::string& node) {
 void weigh_by_place(const ObservedGuest& guest, CheckFindings& findings) {
   for (CheckFinding& found : findings) {
     if (found.resource != guest.resource) continue;
+    // Nothing can be copied from a node that lacks it too.
+    const auto is_at_home = [&](const CheckFinding& other) {
+      return &other != &found && other.resource == guest.resource && other.node == guest.home &&
+             other.text.starts_with(found.text);
+    };
+    if (found.cure.find("tar -C") != std::string::npos && std::ranges::any_of(findings, is_at_home))
+      found.cure.clear();
     if (guest.is_disabled) found.severity = std::max(found.severity, Severity::note);
     if (found.node.empty() || is_candidate(guest, found.node)) continue;
     if (found.node == guest.home && found.severity <= Severity::error) {

@@ -232,7 +232,7 @@ class GuestInquiry {
       if (need.kind == HostNeed::Kind::huge_pages) a_.guest.huge_page_kib = need.name;
       if (need.kind == HostNeed::Kind::secret) find_secret(need);
     }
-    if (places_->at(r_.self)) describe_storage(live.empty());
+    if (places_->at(r_.self)) describe_storage(live);
     validate(facts);
   }
 
@@ -280,12 +280,20 @@ class GuestInquiry {
       a_.secret_uuids[need.name] = NodeProbe(opened.lease.get(), home.name).uuid_of_secret(need);
   }
 
-  void describe_storage(bool reads_chains) {
+  void describe_storage(const std::string& live) {
     const std::vector<std::string> written =
         storage_of(a_.definition, *places_->at(r_.self)).written;
     for (const std::string& path : written) a_.disks.push_back(sharing_of(path));
+    const std::vector<WritableDisk> open = disks_written_by(live);
     for (const WritableDisk& disk : disks_written_by(a_.definition)) {
-      if (!reads_chains) continue;
+      // libvirt has found the chains of those.
+      if (std::ranges::count(open, disk.source, &WritableDisk::source) != 0) continue;
+      if (is_mislabelled(disk.image)) {
+        add(Severity::error, "",
+            fmt::format("{} is not a qcow2 image: correct the type of its <driver>",
+                        disk.image.path),
+            "xvm edit " + text::shell_word(r_.name));
+      }
       for (DiskImage& base : backing_chain_of(disk.image)) {
         a_.needs.push_back({.kind = HostNeed::Kind::image,
                             .name = std::move(base.path),

@@ -5,11 +5,14 @@
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/hypervisor/watched_migration.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/process/command_run.hpp"
+#include "model/methods/time_plan.hpp"
+#include "model/settings/recommended_settings.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -87,6 +90,7 @@ class LossReview {
       if (guest.home.empty()) continue;
       review_placement(guest);
       review_fence_devices(guest);
+      review_migration_time(guest);
       if (pacemaker::is_true(values_of(guest).meta("allow-migrate"))) continue;
       guest.migrates_live = false;
       cluster_.findings.push_back(
@@ -104,6 +108,26 @@ class LossReview {
                               : d.is_grave        ? Severity::warning
                                                   : Severity::advice;
     cluster_.findings.push_back({severity, resource, "", d.text, d.cure});
+  }
+
+  // A migration is refused if its memory cannot be sent once.
+  void review_migration_time(ObservedGuest& guest) {
+    const CibValues values = values_of(guest);
+    const std::int64_t timeout_s = pacemaker::seconds_of(values.operation("migrate_to").timeout)
+                                       .value_or(settings::default_timeout_s);
+    const auto bandwidth = static_cast<std::uint32_t>(
+        std::strtoul(values.parameter("migrate_bandwidth").c_str(), nullptr, 10));
+    const MigrationTime time =
+        migration_time({.memory_mib = guest.memory_kib / 1024,
+                        .bandwidth_mib_s = bandwidth,
+                        .until_abort_ms = migration_phases(timeout_s * 1'000).abort_at_ms});
+    if (time.fits || bandwidth == 0) return;
+    guest.migrates_live = false;
+    cluster_.findings.push_back(
+        {Severity::warning, guest.resource, "",
+         fmt::format("no live migration: its memory takes {} s at migrate_bandwidth={}, but the "
+                     "copy may take only {} s: raise that, or the timeout of migrate_to",
+                     time.pass_ms / 1'000, bandwidth, time.limit_ms / 1'000)});
   }
 
   // As the node list spells it.
@@ -164,20 +188,26 @@ class LossReview {
     }
   }
 
-  Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
-    const std::string_view group = primitives_[guest.resource].parent().attribute("id").value();
+  std::optional<Exclusion> banning_constraint(const std::string& resource,
+                                              const std::string& node) {
+    const std::string_view group = primitives_[resource].parent().attribute("id").value();
     for (const pugi::xml_node location :
          configuration_.child("constraints").children("rsc_location")) {
       const std::string_view subject = location.attribute("rsc").value();
-      if (subject != guest.resource && (group.empty() || subject != group)) continue;
+      if (subject != resource && (group.empty() || subject != group)) continue;
       const bool bans = location.select_node("(. | rule)[starts-with(@score, '-')]") &&
                         (location.child("rule") || location.attribute("node").value() == node);
       if (!bans) continue;
       const std::string id = location.attribute("id").value();
-      return {fmt::format("constraint {} keeps it from that node", id),
-              "cibadmin --delete --xml-text " +
-                  shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
+      return Exclusion{fmt::format("constraint {} keeps it from that node", id),
+                       "cibadmin --delete --xml-text " +
+                           shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
     }
+    return std::nullopt;
+  }
+
+  Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
+    if (auto ban = banning_constraint(guest.resource, node)) return *std::move(ban);
     return {
         fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
                     "crm_simulate --live-check --show-scores --node-fail {}",
@@ -272,6 +302,10 @@ class LossReview {
           "{} cannot be fenced: fence device {} has failed or is banned on all other nodes",
           guest.home, id);
       found.cure = "crm_resource --cleanup --resource " + shell_word(id);
+      for (const std::string& node : guest.nodes) {
+        const auto ban = banning_constraint(id, node);
+        if (ban && node != guest.home) found.cure = ban->cure;
+      }
     }
     cluster_.findings.push_back(std::move(found));
   }

@@ -46,6 +46,28 @@ void compare_hooks(const ObservedGuest& guest, const std::map<std::string, HostL
   }
 }
 
+// A stand-in boots nothing, so it does not notice a kernel or backing file that is cut short.
+void compare_files(const InquiredGuest& one, const std::map<std::string, HostLimits>& limits,
+                   std::vector<CheckFinding>& findings) {
+  const ObservedGuest& guest = one.guest;
+  const auto size_on = [&](const std::string& node, const std::string& path) {
+    const auto of_node = limits.find(node);
+    const bool is_known = of_node != limits.end() && of_node->second.file_sizes.contains(path);
+    return is_known ? of_node->second.file_sizes.at(path) : "";
+  };
+  for (const HostNeed& need : one.needs) {
+    const std::string at_home = size_on(guest.home, need.name);
+    for (const std::string& node : guest.nodes) {
+      const std::string there = size_on(node, need.name);
+      if (at_home.empty() || there.empty() || there == at_home) continue;
+      findings.push_back(
+          {Severity::unknown, guest.resource, node,
+           fmt::format("{} has {} bytes there, and {} on {}: give both the same file", need.name,
+                       there, at_home, guest.home)});
+    }
+  }
+}
+
 class TrialReview {
  public:
   TrialReview(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster)
@@ -202,7 +224,10 @@ void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostL
   const auto is_isolated = [&limits](const std::string& node, const std::string& bridge) {
     return std::ranges::count(limits.at(node).isolated_bridges, bridge) > 0;
   };
-  for (const InquiredGuest* one : scope.guests) compare_hooks(one->guest, limits, cluster.findings);
+  for (const InquiredGuest* one : scope.guests) {
+    compare_hooks(one->guest, limits, cluster.findings);
+    compare_files(*one, limits, cluster.findings);
+  }
   for (const auto& [node, limit] : limits) {
     std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
     available_kib = std::min(available_kib, limit.memory_left_kib.value_or(available_kib));

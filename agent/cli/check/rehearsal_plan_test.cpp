@@ -66,7 +66,7 @@ TEST_F(Rehearsal, BlamesTheNodeWhoseStorageIsNotThatOfTheRunningGuest) {
   EXPECT_EQ(recovery(unseen, seen), Recovery::no);
 }
 
-TEST_F(Rehearsal, NeedsTheAgentToRunTheOpenImageAndEqualHooks) {
+TEST_F(Rehearsal, NeedsTheAgentToRunTheOpenImageAndEqualHooksAndFiles) {
   web.open_images = {"/srv/web.img"};
   const auto recovery = [this](const HostLimits& on_n1, const HostLimits& on_n2) {
     ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
@@ -80,6 +80,10 @@ TEST_F(Rehearsal, NeedsTheAgentToRunTheOpenImageAndEqualHooks) {
   const HostLimits hooked{.guest_hooks = {{"www", "a"}}};
   EXPECT_EQ(recovery(hooked, hooked), Recovery::yes);
   EXPECT_EQ(recovery({}, hooked), Recovery::unknown);
+  web.needs = {{HostNeed::Kind::image, "/boot/initrd"}};
+  const HostLimits whole{.file_sizes = {{"/boot/initrd", "900"}}};
+  EXPECT_EQ(recovery(whole, whole), Recovery::yes);
+  EXPECT_EQ(recovery(whole, {.file_sizes = {{"/boot/initrd", "100"}}}), Recovery::unknown);
 }
 
 TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {

@@ -10,7 +10,6 @@
 #include "agent/pacemaker/guest_nodes.hpp"
 
 #include <fmt/format.h>
-#include <regex.h>
 
 #include <algorithm>
 #include <array>
@@ -71,11 +70,7 @@ void forbid_probes(pugi::xml_node configuration, const std::string& resource) {
 bool matches_rsc_pattern(std::string pattern, const std::string& resource) {
   const bool is_negated = pattern.starts_with('!');
   if (is_negated) pattern.erase(0, 1);
-  regex_t compiled{};
-  if (::regcomp(&compiled, pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0) return false;
-  const bool matches = ::regexec(&compiled, resource.c_str(), 0, nullptr, 0) == 0;
-  ::regfree(&compiled);
-  return matches != is_negated;
+  return pacemaker::matches_pattern(pattern, resource) != is_negated;
 }
 
 pacemaker::Parameters virtual_domain_parameters(pacemaker::Parameters ours, GuestToRelease& guest) {

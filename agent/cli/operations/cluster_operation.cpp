@@ -78,6 +78,7 @@ bool ClusterOperation::change(const Edit& edit) {
 
 bool ClusterOperation::follow(const ResourceNames& resources,
                               const std::function<bool()>& is_over) {
+  const Deadline is_slow_from = in_seconds(45);
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(500))) {
     const std::string trouble = try_read();
     if (trouble.empty() && is_over()) return true;
@@ -85,6 +86,11 @@ bool ClusterOperation::follow(const ResourceNames& resources,
       ResourceOutcome now = state_of(resource);
       if (now.state == "held") now = {resource, "held after a migration that failed"};
       if (now.state == "migrating") now.node.clear();
+      if (now.state == "stopping" && has_passed(is_slow_from)) {
+        now.problem =
+            "it has not shut down yet, and is destroyed after 70% of its stop timeout; "
+            "virsh destroy on its node does that now";
+      }
       const std::string line = to_text({.resources = {now}});
       const bool is_at_rest = now.state == "running" || now.state == "stopped";
       const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;

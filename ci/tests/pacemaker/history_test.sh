@@ -83,11 +83,21 @@ catches_up() {
   fails grep /ha-xvm/ <(on n1 virsh secret-list)
 }
 
+knows_a_reset() {
+  local home
+  home=$(place)
+  lab kill "$home"
+  lab heal "$home"
+  within 180 tells "$home" "web +(restarted|failed over) .*: $home (went down|was fenced); down"
+  fails grep 'powered off' <(events "$home")
+}
+
 check 'the history names who typed what, on any node' names_commands
 check '... and an edit, a disabled resource and a standby' names_other_causes
 check 'a crash is told, and runs a hook once' runs_hooks
 check 'after a power loss it names the fencing, and the downtime within 2 s' dates_a_power_loss
 cat "$BASE/figure" 2>/dev/null || :
 check 'the node that returns learns what it has missed' catches_up
+check 'a host that is back unfenced is not taken for a guest that powered off' knows_a_reset
 events n2
 exit $((FAILURES > 0))

@@ -59,7 +59,15 @@ finds_hooks() {
 finds_a_wrong_outlet() {
   on n1 crm_resource --resource fencing --set-parameter pcmk_host_map --parameter-value n1:7
   says 3 'n1 cannot be fenced: fencing on n2: it reports that n1 is off' --rehearse
+  on n1 crm_resource --resource fencing -p pcmk_host_map -v 'n1:n2;n2:n1'
+  says 3 'n1 cannot be fenced: .*would switch n2' --rehearse
   on n1 crm_resource --resource fencing --delete-parameter pcmk_host_map
+  on n1 crm_resource --resource fencing --set-parameter delay --parameter-value 90
+  says 3 'n1 cannot be fenced: .*uses up the fencing timeout' --rehearse
+  on n1 crm_resource --resource fencing --delete-parameter delay
+  on n1 crm_resource --resource fencing --ban --node n2
+  says 3 'fix: cibadmin --delete .*cli-ban-fencing-on-n2'
+  on n1 crm_resource --resource fencing --clear
   within 60 says 0 Rehearsed --rehearse
 }
 finds_what_fencing_would_not_use() {
@@ -113,6 +121,31 @@ finds_what_a_stand_in_does_not_use() {
   on n1 virsh define /dev/stdin <"$BASE/web.xml"
   within 30 says 0 Rehearsed
 }
+finds_what_has_never_been_opened() {
+  local storage disk
+  storage=$(dirname "$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')")
+  disk="<disk type='file'><driver type='qcow2' cache='none'/><source file='$storage/new'/>"
+  on n1 truncate -s 1M "$storage/new"
+  on n1 virsh attach-device web /dev/stdin --config <<<"$disk<target dev='vdy'/></disk>"
+  within 30 says 3 'new is not a qcow2 image'
+  on n1 qemu-img create -q -f qcow2 -u -F raw -b /srv/base "$storage/new" 1M
+  says 3 'web on n2: no /srv/base'
+  fails grep 'tar -C' "$BASE/said"
+  on n1 truncate -s 1M /srv/base
+  on n2 truncate -s 1K /srv/base
+  says 3 'web on n2: /srv/base has 1024 bytes there'
+  on n1 virsh detach-disk web vdy --config
+  within 30 says 0 Rehearsed
+}
+finds_limits() {
+  on n2 systemctl set-property --runtime machine.slice MemoryMax=60M
+  says 3 'MiB of memory are left'
+  on n2 systemctl set-property --runtime machine.slice MemoryMax=infinity
+  on n1 crm_resource --resource web --set-parameter migrate_bandwidth --parameter-value 1
+  on n1 cibadmin --modify --xml-text '<op id="web-migrate_to" timeout="120s"/>'
+  says 3 'no live migration: its memory takes 96 s'
+  on n1 crm_resource --resource web --delete-parameter migrate_bandwidth
+}
 judges_the_running_guest() {
   on n1 sh -c 'mkdir -p /srv && truncate -s 1M /srv/local.img'
   on n1 virsh attach-disk web /srv/local.img vdx --cache none
@@ -141,6 +174,8 @@ check '... and an agent that does not run' finds_an_agent_that_does_not_run
 check '... and an image that was replaced, or has another format' finds_what_would_destroy_the_disk
 check '... and a stale copy of the storage' finds_a_stale_copy
 check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
+check '... and disks that the guest has not opened yet' finds_what_has_never_been_opened
+check '... and limits of memory and bandwidth' finds_limits
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
 check 'the guest has noticed nothing' was_not_touched
