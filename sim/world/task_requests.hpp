@@ -147,13 +147,13 @@ struct TaskRequest {
   }
   void release_hold() const {
     const node::Place place = place_of(w, side(), active());
-    // A partition that has formed without the guest's node knows of no place, and will fence it.
-    bool is_unseen = false;
+    // Whatever else this partition believes of the guest, it will fence the node that runs it.
+    bool is_cut_off = false;
     for (const NodeId n : w.domains[domain].node_list) {
-      is_unseen |= place == node::Place::nowhere && w.pacemaker.nodes[index(n)].side != side() &&
-                   fakes::executing(w.domains[domain].places[index(n)].cell);
+      is_cut_off |= w.pacemaker.nodes[index(n)].side != side() &&
+                    fakes::executing(w.domains[domain].places[index(n)].cell);
     }
-    if (place == node::Place::lost || is_unseen) excuse_hold(control(), RebootCause::node_lost);
+    if (place == node::Place::lost || is_cut_off) excuse_hold(control(), RebootCause::node_lost);
     if (!resource().enabled) excuse_hold(control(), RebootCause::requested);
     const bool is_left = place == node::Place::left;
     const RebootCause cause =
