@@ -35,7 +35,8 @@ Facts FactsAhead::take(ClusterFacts& facts) {
     ++copy_;
     answer = std::move(answer_);
   }
-  return answer.valid() ? answer.get() : facts.read();
+  const Facts ahead = answer.valid() ? answer.get() : Facts{};
+  return ahead.readable ? ahead : facts.read();
 }
 
 }  // namespace xvm::agent

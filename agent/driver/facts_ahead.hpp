@@ -22,7 +22,7 @@ class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
  public:
   void follow(std::shared_ptr<ClusterFacts> facts, std::function<bool()> has_copy);
   void forget();
-  // What was asked ahead, once; else asks now.
+  // What was answered ahead, once; else asks now.
   Facts take(ClusterFacts& facts);
 
  private:

@@ -15,6 +15,7 @@ struct ShrinkingCluster final : ClusterFacts {
     const bool is_first = !was_asked.exchange(true);
     if (is_first) asked.set_value();
     Facts facts;
+    facts.readable = true;
     facts.members = NodeSet::first(is_first ? 2 : 1);
     return facts;
   }

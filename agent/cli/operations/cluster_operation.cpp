@@ -88,7 +88,7 @@ bool ClusterOperation::follow(const ResourceNames& resources,
       if (now.state == "migrating") now.node.clear();
       if (now.state == "stopping" && has_passed(is_slow_from)) {
         now.problem =
-            "it has not shut down yet, and is destroyed after 70% of its stop timeout; "
+            "it has not shut down yet, and is destroyed within 70% of its stop timeout; "
             "virsh destroy on its node does that now";
       }
       const std::string line = to_text({.resources = {now}});
