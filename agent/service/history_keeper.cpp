@@ -8,6 +8,7 @@
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/service/peer_link.hpp"
+#include "agent/store/atomic_file.hpp"
 #include "agent/store/wall_time.hpp"
 
 #include <fcntl.h>
