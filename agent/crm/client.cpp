@@ -89,6 +89,7 @@ std::string CrmClient::circumstances() const {
   const CommandRun read = cib().run(
       {"--query", "--no-children", "--xpath",
        "/cib | /cib/status/node_state | /cib/status/node_state/transient_attributes//nvpair | "
+       "/cib/configuration/resources//nvpair[@name='is-managed'] | "
        "/cib/status/node_state/lrm/*/lrm_resource/lrm_rsc_op[contains(@id, '_last_failure_')]"});
   pugi::xml_document found;
   if (!read.succeeded() || !found.load_string(read.output.c_str())) return {};

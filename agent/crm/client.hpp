@@ -46,7 +46,7 @@ struct CrmClient {
   CrmMonAnswer ask_status() const;
   std::optional<CrmStatus> status() const;  // none: no cluster answers
   // Differs after what makes Pacemaker plan anew: a change of the configuration, the members or a
-  // node attribute, or a failure. Empty: no answer.
+  // node attribute, or a failure. It has the ids of all is-managed attributes. Empty: no answer.
   std::string circumstances() const;
   CommandRun ask_node_name() const;  // as the cluster calls this node
 

@@ -8,6 +8,10 @@
 
 namespace xvm::agent::pacemaker {
 
+bool may_plan_anew(const std::string& before, const std::string& after) {
+  return after.empty() || after != before || after.find(".xvm-retry") != std::string::npos;
+}
+
 std::string secure_arrival(const CrmClient& crm, const std::string& resource,
                            const std::string& target, bool stays) {
   pugi::xml_document read;

@@ -3,7 +3,7 @@
 //
 //   const std::string before = crm.circumstances();
 //   ...  // migrate_to
-//   if (crm.circumstances() != before) log(secure_arrival(crm, "web", "n2", true));
+//   if (may_plan_anew(before, crm.circumstances())) log(secure_arrival(crm, "web", "n2", true));
 #pragma once
 
 #include "agent/crm/client.hpp"
@@ -11,6 +11,10 @@
 #include <string>
 
 namespace xvm::agent::pacemaker {
+
+// By CrmClient::circumstances(). A change just before the first look or after the second is not
+// seen, so one that is likely counts too: the service is at work on another guest's hold.
+bool may_plan_anew(const std::string& before, const std::string& after);
 
 // `stays`: see node::stays_on_failure(). Returns a line for the log, or nothing.
 std::string secure_arrival(const CrmClient& crm, const std::string& resource,

@@ -345,9 +345,7 @@ Ending run_migrate_to(const AgentCall& call, const Carrier& carrier, const CallT
   const auto crm = [&time] { return CrmClient{}.within(time.bound_ms(8'000)); };
   auto before = std::async(std::launch::async, &CrmClient::circumstances, crm());
   Ending end = run_method(call, Method::hand_over, carrier, time);
-  if (end.code != success) return end;
-  const std::string after = crm().circumstances();
-  if (!after.empty() && after == before.get()) return end;
+  if (end.code != success || !may_plan_anew(before.get(), crm().circumstances())) return end;
   const Config config = take_parameters(call.values).settings.config;
   const std::string news =
       secure_arrival(crm(), call.resource, call.migrate_target,

@@ -1,6 +1,7 @@
 #include "agent/service/service_loop.hpp"
 
 #include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/arrival.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
@@ -86,6 +87,15 @@ TEST_F(Service, FinishesTheTakeOverOfANodeThatDied) {
   cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
   look();
   EXPECT_EQ(get("calls"), "take-over --from\n");
+}
+
+TEST_F(Service, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
+  const std::string calm = programs.crm.circumstances();
+  EXPECT_FALSE(pacemaker::may_plan_anew(calm, calm));
+  EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");
+  const std::string held = programs.crm.circumstances();
+  EXPECT_TRUE(pacemaker::may_plan_anew(held, held));
+  EXPECT_TRUE(pacemaker::may_plan_anew("", ""));
 }
 
 TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {

@@ -146,7 +146,14 @@ stays_after_a_refusal() {
 drains_past_a_refusal() {
   local before
   before=$(boots)
+  # As on a busy host, migrate_to looks at the cluster only after the service has changed it.
+  on n1 sh -c 'cd /usr/sbin; mv cibadmin cibadmin.real; cat >cibadmin; chmod +x cibadmin' <<'X'
+#!/bin/sh
+case "$*" in *--no-children*node_state*) sleep 1.3 ;; esac
+exec /usr/sbin/cibadmin.real "$@"
+X
   ends 0 'safe to reboot' n1 drain n1
+  on n1 mv /usr/sbin/cibadmin.real /usr/sbin/cibadmin
   same "$(place web) $(place db)" 'n2 n2'
   on n2 xvm status --brief | grep 'In standby: n1'
   ends 0 'web: running on n1' n3 undrain n1
