@@ -26,6 +26,10 @@ struct Listening : ::testing::Test {
   Listening() {
     node.define();
     node.act(Verb::create);
+    // The events of that are delivered later, to whoever listens by then.
+    Listener earlier("test:///default", node.key, true);
+    while (earlier.hear(Clock::now() + 100ms)) {
+    }
   }
   // All connections of the test driver also share one queue of events.
   ~Listening() override {
