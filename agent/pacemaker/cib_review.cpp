@@ -174,7 +174,8 @@ void review_operations(const CibValues& guest, Deviations& found) {
                                    *timeout == 0 ? op.timeout : fmt::format("{} s", *timeout),
                                    op.timeout.empty() ? ", Pacemaker's default" : "",
                                    advice.timeout_s, advice.because)});
-      found.back().prevents_failover = advice.name == "start" && found.back().is_grave;
+      // Only less than a second is certain to fail: a start can succeed in two.
+      found.back().prevents_failover = advice.name == "start" && *timeout == 0;
     }
   }
   for (const char* move : {"migrate_to", "migrate_from"}) {

@@ -41,6 +41,11 @@ TEST(ReviewOfACib, WarnsOfATimeoutThatNoStartMeets) {
               grave("the start timeout is 300ms"));
 }
 
+TEST(ReviewOfACib, PredictsNoFailoverOnlyIfNoStartCanMeetTheTimeout) {
+  EXPECT_TRUE(review_with("timeout=\"300s\"", "timeout=\"300ms\"").at(0).prevents_failover);
+  EXPECT_FALSE(review_with("timeout=\"300s\"", "timeout=\"9s\"").at(0).prevents_failover);
+}
+
 TEST(ReviewOfACib, WarnsOfAnOldPacemaker) {
   const auto running = [](const std::string& version) {
     const std::string end = "</cluster_property_set>";

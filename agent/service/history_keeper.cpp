@@ -131,6 +131,7 @@ class HistoryKeeper {
     timespec uptime{};
     ::clock_gettime(CLOCK_BOOTTIME, &uptime);
     if (!former.empty() && ::stat(boot_file().c_str(), &touched) == 0) {
+      // A second less, because the uptime is cut to whole seconds.
       const std::uint64_t booted_ms =
           unix_time_ms() - static_cast<std::uint64_t>(uptime.tv_sec) * 1'000 +
           init.start_ticks * 1'000 / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)) - 1'000;

@@ -46,7 +46,10 @@ moves_to() {
   is_untouched_on "$1"
   on n1 crm_resource --resource web --clear
 }
-is_managed() { fails grep unmanaged <(on n1 crm_mon -1); }
+is_managed() {
+  local status
+  status=$(on n1 crm_mon -1) && [[ $status == *Started* && ! $status =~ unmanaged|maintenance ]]
+}
 
 install n1 old >/dev/null
 install n2 old >/dev/null
