@@ -12,7 +12,7 @@ namespace {
 
 // ocf-tester validates against the document type of OCF 1.0, which lacks what OCF 1.1 added.
 constexpr std::string_view additions_of_ocf_1_1 = R"( [
-<!ATTLIST parameter reloadable (1|0) "0">
+<!ATTLIST parameter reloadable (1|0) "0" unique-group CDATA #IMPLIED>
 <!ATTLIST action name CDATA #REQUIRED>
 ])";
 
