@@ -32,7 +32,7 @@ fs::path make_folder() {
 
 void replace_folder(const fs::path& from, const fs::path& to) {
   fs::remove_all(to);
-  fs::copy(from, to, fs::copy_options::recursive);
+  fs::copy(from, to, fs::copy_options::recursive | fs::copy_options::copy_symlinks);
 }
 
 }  // namespace

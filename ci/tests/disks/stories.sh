@@ -77,8 +77,8 @@ travels() {
   drain n1
   both "$2" n2
   drain n2
-  both has_all_writes n1 "$1"
   both "$2" n1
+  both has_all_writes n1 "$1" # until the next write, a backup's target may be the newest image
   both has_booted 2
   ci/lab kill n1
   both has_all_writes n2 "$1"

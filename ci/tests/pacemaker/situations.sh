@@ -181,13 +181,13 @@ snapshots() {
   local home
   truncate -s 1M "$ADMIN/snap.img" && chmod a+rw "$ADMIN/snap.img"
   node domain snap | sed "s#<devices>#&<disk type='file' device='disk'>\
-<driver name='qemu' type='raw'/><source file='$ADMIN/snap.img'/>\
+<driver name='qemu' type='raw' cache='none'/><source file='$ADMIN/snap.img'/>\
 <target dev='vda' bus='virtio'/></disk>#" >"$ADMIN/snap.xml"
   put_guest snap && settled
   runs snap
   home=$(place snap)
   lab shell "$home" virsh snapshot-create-as snap before --disk-only
-  on_n1 /opt/SUNWscxvm/bin/xvm switch snap --to "$(other_than "$home")" || true
+  on_n1 /opt/SUNWscxvm/bin/xvm switch snap --to "$(other_than "$home")"
   lab shell "$(place snap)" virsh snapshot-info snap before
   fails lab shell "$home" virsh dominfo snap
   clean snap

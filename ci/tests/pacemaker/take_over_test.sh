@@ -155,14 +155,17 @@ after_a_change() {
 }
 # A refresh brings back what makes Pacemaker restart it; check knows the cure.
 reloads() {
-  local cure
+  local cure name
   after_a_change Reload
+  # The service would do the cure by itself.
+  for name in n1 n2 n3; do lab shell "$name" systemctl stop ha-xvm; done
   on_n1 crm_resource --refresh --resource mail && sleep 5 && settled
   after_a_change Restart
   cure=$( (on_n1 xvm check --verbose mail || true) |
     sed -n 's/.*fix: \(crm_resource --wait.*\)/\1/p')
   on_n1 sh -c "${cure:?}"
   after_a_change Reload
+  for name in n1 n2 n3; do lab shell "$name" systemctl start ha-xvm; done
 }
 refuses_local_directory() {
   on_n1 mkdir -m 700 /srv/local

@@ -82,7 +82,7 @@ TEST_F(Administrator, WhoUndefinesTheRunningDomainLosesNothingByAStop) {
 TEST_F(Administrator, WhoSavesTheGuestHasToRemoveTheImageBeforeAStartHere) {
   virsh("managedsave web");
   EXPECT_EQ(c.method("A", "probe").code, 100);
-  EXPECT_THAT(c.log(), HasSubstr("not-running: shut-off"));
+  EXPECT_THAT(c.log(), HasSubstr("not-running: managed-save"));
   EXPECT_EQ(c.method("A", "start").code, 1);
   EXPECT_THAT(c.log(), HasSubstr("managed-save"));
   virsh("managedsave-remove web");
