@@ -25,13 +25,21 @@ ProbeVerdict judge_foreign(Seen here) {
   return finish(executes ? Result::degraded : Result::unhealthy, Reason::claimed_elsewhere);
 }
 
+// Not beside a migration or another copy that a killed method has left: a restart settles those.
+bool may_stay_off(const Setting& setting) {
+  const Claim& claim = setting.last_seen;
+  const bool is_settled = claim.state == ClaimState::none || claim.state == ClaimState::released ||
+                          claim.held_by(setting.self);
+  return setting.on_poweroff == OnPoweroff::stay && is_settled;
+}
+
 ProbeVerdict judge_inactive(const Setting& setting, const Observation& here) {
   // A failed probe counts as active, and Pacemaker would restart the guest that has failed over.
   if (here.off == OffReason::crashed && !setting.is_initial) {
     return finish(Result::unhealthy, Reason::guest_crashed);
   }
   // Destroyed, failed or unknown why: nothing that the guest itself asked for.
-  if (here.off == OffReason::shutdown && setting.on_poweroff == OnPoweroff::stay) {
+  if (here.off == OffReason::shutdown && may_stay_off(setting)) {
     return finish(Result::degraded, Reason::powered_off);
   }
   // A person's doing, which the node controller does not count against the node.
@@ -132,7 +140,8 @@ ProbeVerdict judge_claimed(const Setting& setting, Seen here, const ClaimRead& r
                            claim.held_by(setting.self) && !claim.unsettled();
   if (claimed_elsewhere(setting) && !is_ours_now) return judge_foreign(here);
   if (here == Seen::executing) return finish(Result::success, Reason::healthy);
-  if (is_known && claim.unsettled() && claim.involves(setting.self)) {
+  const bool is_open = claim.unsettled() || claim.state == ClaimState::condemned;
+  if (is_known && is_open && claim.involves(setting.self)) {
     return finish(Result::unhealthy, Reason::unsettled);
   }
   const bool is_anothers = claim.state == ClaimState::held && claim.owner != setting.self;

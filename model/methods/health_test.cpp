@@ -47,6 +47,7 @@ Table health_table() {
     let ASKABLE = running/blocked/idle/no-state
     let ASLEEP  = in-shutdown/pmsuspended
     let CRASHED = crashed/dying
+    let UNSETTLED = other/moving/condemned
     let STILL   = paused/incomplete
     let OFF_OTHERWISE = none/destroyed/migrated/saved/failed
     activity   pause   off      defined plugin claim on_poweroff gap starting
@@ -58,6 +59,8 @@ Table health_table() {
     !inactive  *       *        *       *      other *       *      *        -> finish degraded claimed-elsewhere       ; R13 and section 7: the next probe must report an overlap
     inactive   *       *        *       *      *     *       first  *        -> look-again                              ; facts, Xen: 1-2 s without a domain while it reboots
     inactive   *       crashed  *       *      *     *       *      *        -> finish unhealthy guest-crashed          ; section 6: crashed is restartable
+    inactive   *       shutdown yes     *      UNSETTLED stay *     *        -> finish not-running shut-off             ; R12: a killed start has left it, and the guest may run elsewhere
+    inactive   *       shutdown no      *      UNSETTLED stay *     *        -> finish not-running absent-here
     inactive   *       shutdown *       *      *     stay    *      yes      -> finish failed method-running           ; the same
     inactive   *       shutdown *       *      *     stay    *      *        -> finish degraded powered-off             ; ON_POWEROFF: the guest's own wish counts
     inactive   *       shutdown yes     *      *     restart *      *        -> finish not-running shut-off             ; section 6: shut off is restartable
@@ -101,7 +104,9 @@ TEST(Health, OfAPausedGuestThatIsNotKnownToBeOursGoesByTheNewestClaim) {
   for (const Claim& claim : every_claim()) {
     const bool half_moved = claim.unsettled() && claim.involves(self);
     const bool anothers = claim.state == ClaimState::held && claim.owner != self;
-    const Result expected = half_moved || anothers ? Result::unhealthy : Result::degraded;
+    const bool must_go = claim.state == ClaimState::condemned && claim.owner == self;
+    const Result expected =
+        half_moved || anothers || must_go ? Result::unhealthy : Result::degraded;
     const Setting setting{.self = self, .nodes = three};
     EXPECT_EQ(judge_claimed(setting, Seen::paused, {StoreOutcome::ok, claim}).result, expected)
         << name(claim);
