@@ -122,6 +122,13 @@ bool is_the_guest(const Census& c, const Version& v) {
   return has_left_home || is_target || !is_superseded(v, here.mark);
 }
 
+// Where the guest may run on, if this copy is only a second one. A claim or a change settles that.
+NodeSet former_homes(const Census& c, const Version& v) {
+  if (!v.is_at_home() || is_owner(c) || found_on(c, c.node).mark != v.mark) return {};
+  const NodeSet homes = v.home == NodeId::none ? v.clear : v.clear.with(v.home);
+  return homes.without(c.node).without(nodes_where(c, Seen::absent));
+}
+
 void follow_guest(Ruling& r, const Census& c) {
   Version& v = r.current;
   const auto [seen, mark] = found_on(c, c.node);
@@ -136,6 +143,7 @@ void follow_guest(Ruling& r, const Census& c) {
   if (!v.is_at_home() && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
   change_to(v, mark);
   bring_home(v, c);
+  v.clear = former_homes(c, newest(c));
   const bool has_changed = v != newest(c) || c.details_changed;
   const bool has_lost_versions =
       !newest(c).exists() || (v.number < c.notice.number && c.notice.holder == c.node);
@@ -171,17 +179,7 @@ NodeId authoritative_node(const Census& c, const Version& v) {
       (changed.contains(holder) || has_noticed_text(c, holder))) {
     return holder;
   }
-  if (v.is_at_home()) {
-    if (defined.contains(v.home)) return v.home;
-    // No method has brought the guest to that home, where a second copy may have run.
-    const bool may_be_rival = v.snapshots_away && c.claim.owner != v.home;
-    const auto ran_there = [&](NodeId n) {
-      const Version& own = c.kept[index(n)].version;
-      return own.is_at_home() && own.home == n &&
-             (own.mark == v.mark || own.phase == Phase::changing);
-    };
-    return may_be_rival ? first_of(changed & nodes_that(c, ran_there)) : NodeId::none;
-  }
+  if (v.is_at_home()) return defined.contains(v.home) ? v.home : first_of(changed & v.clear);
   if (misses_directory(c) || !(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) {
     return NodeId::none;
   }
@@ -307,8 +305,8 @@ void prepare_boot(Ruling& r, const Census& c) {
   }
   std::tie(r.veto, r.holder) = veto_of(r, c);
   if (r.veto != Reason::none || r.source == Source::nothing) return;
-  const bool is_alone = c.is_unconnected && !c.has_directory;
-  r.inspects_storage = !is_clean(v) || !is_complete(c) || is_alone || shows_another_run(c, v);
+  r.inspects_storage =
+      !is_clean(v) || !is_complete(c) || c.is_unconnected || shows_another_run(c, v);
   r.restores_snapshots = true;
   v.snapshots_away = false;
   bring_home(v, c);

@@ -263,22 +263,29 @@ TEST_F(ARuling, RefusesABootWhileTheGuestExecutesFromAnotherDefinition) {
   EXPECT_EQ(rule(c).holder, n3);
 }
 
-TEST_F(ARuling, InheritsFromATargetThatTookItselfForTheHome) {
-  runs_on(n2);
-  stored().snapshots_away = true;
+TEST_F(ARuling, InheritsFromAHomeThatWasSilentWhileASecondCopyWasSaved) {
+  Census beside = c;
+  runs_on(n3);
+  beside.directory = c.directory;
+  beside.occasion = Occasion::save;
+  beside.claim = {};
+  beside.found[index(n1)] = {Seen::executing, overlay};
+  beside.found[index(n3)] = {};
   has(n3, Seen::defined, edited);
-  EXPECT_EQ(rule(c).current.mark, overlay);
-  c.kept[index(n3)].version = {{50, 0}, overlay, n3};
-  EXPECT_EQ(rule(c).current.mark, edited);
-  Census ended = c;
-  ended.claim = released(c.claim, n2);
-  EXPECT_EQ(rule(ended).current.mark, overlay) << "it was stopped at home";
-  ended.claim = held(c.claim, n2);
-  EXPECT_EQ(rule(ended).current.mark, overlay) << "it has not left home";
-  c.kept[index(n3)].version.mark = edited;
-  EXPECT_EQ(rule(c).current.mark, overlay) << "saved there before the last run";
-  c.kept[index(n3)].version.phase = Phase::changing;
-  EXPECT_EQ(rule(c).current.mark, edited) << "the rival has outranked an announcement";
+  const auto boots_after = [this](const Census& save) {
+    stored() = rule(save).current;
+    return rule(c).current.mark;
+  };
+  EXPECT_EQ(boots_after(beside), edited);
+  Census owned = beside;
+  owned.claim = c.claim;
+  EXPECT_EQ(boots_after(owned), overlay) << "the cluster has started that copy";
+  Census left = beside;
+  left.found[index(n3)].seen = Seen::absent;
+  EXPECT_EQ(boots_after(left), overlay) << "the guest had left that node";
+  Census changed = beside;
+  changed.found[index(n1)].mark = {30, 3};
+  EXPECT_EQ(boots_after(changed), (Mark{30, 3}));
 }
 
 TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {
@@ -317,6 +324,25 @@ TEST_F(ARuling, FollowsAChangeAtHomeThatASecondCopyShares) {
   EXPECT_EQ(rule(c).current, stored());
   has(n2, Seen::executing, edited);
   EXPECT_EQ(rule(c).current.mark, edited);
+}
+
+TEST_F(ARuling, FollowsItsOwnerAwayFromHomeOnlyWhileTheCopyThereAgrees) {
+  c.occasion = Occasion::watch;
+  runs_on(n2);
+  has(n1, Seen::executing, edited);
+  has(n2, Seen::executing, overlay);
+  EXPECT_EQ(rule(c).current, stored());
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+  has(n2, Seen::executing, edited);
+  EXPECT_EQ(rule(c).current.home, n1);
+}
+
+TEST_F(ARuling, TakesWhateverTheHolderOfAnAnnouncedChangeHas) {
+  keep_on_nodes();
+  c.notice = {{300, 0}, 0, n2};
+  has(n2, Seen::defined, base);
+  EXPECT_EQ(rule(c).current.mark, base);
+  EXPECT_GT(rule(c).current.number, c.notice.number);
 }
 
 TEST_F(ARuling, InheritsACommitFromAHomeThatWasSilentAtARefill) {
@@ -405,6 +431,14 @@ TEST_F(ARuling, InspectsTheStorageUnlessTheLastEndIsKnownToBeClean) {
   c = clean;
   std::swap(c.kept[0], c.directory);
   EXPECT_TRUE(rule(c).inspects_storage) << "the directory was emptied";
+}
+
+// The node that ran the guest last may have been unable to write the directory.
+TEST_F(ARuling, InspectsTheStorageWhereOtherNodesCannotBeAsked) {
+  c.nodes = NodeSet::of(n1);
+  EXPECT_FALSE(rule(c).inspects_storage);
+  c.is_unconnected = true;
+  EXPECT_TRUE(rule(c).inspects_storage);
 }
 
 TEST_F(ARuling, RefusesAnOutdatedVersionUntilSomebodyChooses) {
