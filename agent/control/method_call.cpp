@@ -330,9 +330,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   MethodLock lock;
   if (o.method == Method::start) p.state->folder().create();
   if (p.state->folder().is_there() && !take_lock(lock, o, p, time, *log, result)) return result;
-  const Clock::time_point admin_until =
-      began + std::chrono::milliseconds(
-                  storage::patience_with_admin_ms(cluster_of(o)->engine(), o.method, budget.ms));
+  const Clock::time_point admin_until = began + std::chrono::milliseconds(storage::admin_timeout_ms(
+                                                    cluster_of(o)->engine(), o.method, budget.ms));
   await_admin(p, admin_until);
   if (const std::string damage = set_damaged_claim_aside(o, *p.resource, time); !damage.empty()) {
     log->warning(damage);

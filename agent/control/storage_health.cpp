@@ -19,7 +19,7 @@ bool migrate_by_cluster(const std::string& state_base, const std::string& resour
   std::error_code unknown;
   return run_command({.program = std::filesystem::read_symlink("/proc/self/exe", unknown),
                       .words = {"switch", resource, "--to", node, "--state-folder", state_base},
-                      .timeout_ms = storage::longest_evacuation_ms})
+                      .timeout_ms = node::longest_evacuation_ms})
       .succeeded();
 }
 

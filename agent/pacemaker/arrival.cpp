@@ -9,7 +9,8 @@
 namespace xvm::agent::pacemaker {
 
 bool may_plan_anew(const std::string& before, const std::string& after) {
-  return after.empty() || after != before || after.find(".xvm-retry") != std::string::npos;
+  return node::may_plan_anew({.has_changed = after.empty() || after != before,
+                              .has_held_guest = names_hold(after, node::Hold::retry)});
 }
 
 std::string secure_arrival(const CrmClient& crm, const std::string& resource,

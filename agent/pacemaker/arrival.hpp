@@ -12,8 +12,7 @@
 
 namespace xvm::agent::pacemaker {
 
-// By CrmClient::circumstances(). A change just before the first look or after the second is not
-// seen, so one that is likely counts too: the service is at work on another guest's hold.
+// By CrmClient::circumstances().
 bool may_plan_anew(const std::string& before, const std::string& after);
 
 // `stays`: see node::stays_on_failure(). Returns a line for the log, or nothing.

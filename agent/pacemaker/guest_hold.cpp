@@ -36,6 +36,10 @@ Hold hold_of(pugi::xml_node primitive) {
   return managed.value().empty() || says_managed(managed.value()) ? Hold::none : Hold::foreign;
 }
 
+bool names_hold(const std::string& ids, Hold kind) {
+  return ids.find(std::string(mark_prefix) + mark_of(kind)) != std::string::npos;
+}
+
 void lift_hold_in_place(pugi::xml_node primitive) { is_managed_of(primitive).unmark_in_place(); }
 
 std::string take_hold(const Cibadmin& cibadmin, const std::string& resource, Hold kind) {

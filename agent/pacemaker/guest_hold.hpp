@@ -17,6 +17,9 @@ namespace xvm::agent::pacemaker {
 
 node::Hold hold_of(pugi::xml_node primitive);
 
+// Whether the id of such a hold is among these.
+bool names_hold(const std::string& ids, node::Hold kind);
+
 // For a forecast: as if our hold had ended.
 void lift_hold_in_place(pugi::xml_node primitive);
 

@@ -7,7 +7,6 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-constexpr std::string_view mark_prefix = ".xvm-";
 constexpr std::string_view former_value = ".was-";
 
 std::string path_of_pair(pugi::xml_node pair) {

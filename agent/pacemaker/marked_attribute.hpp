@@ -11,8 +11,11 @@
 #include <pugixml.hpp>
 
 #include <string>
+#include <string_view>
 
 namespace xvm::agent::pacemaker {
+
+inline constexpr std::string_view mark_prefix = ".xvm-";
 
 pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource);
 

@@ -2,34 +2,39 @@
 
 #include "agent/process/background_call.hpp"
 
-#include <algorithm>
+#include <utility>
 
 namespace xvm::agent {
 
 StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUser>& guests,
                                 bool read_hangs, std::int64_t now_ms) {
-  if (leaving_.valid()) answer_by(leaving_, std::chrono::steady_clock::now());
-  storage::DepartureSight sight{.read_hangs = read_hangs, .is_evacuating = leaving_.valid()};
-  std::vector<StoreUser> neighbours;
+  if (migration_.valid()) {
+    const auto has_left = answer_by(migration_, std::chrono::steady_clock::now());
+    attempts_[leaving_].has_left = has_left.value_or(false);
+  }
+  std::vector<node::EvacuationGuest> seen;
   for (const StoreUser& guest : guests) {
     const std::vector<StorageTrouble> troubles = report.of(guest.resource);
-    if (troubles.empty() && guest.migrates_live) neighbours.push_back(guest);
-    sight.is_given_up |= storage::is_given_up(guest.wants_move, reach_in(troubles));
+    const Attempts& tried = attempts_[guest.resource];
+    seen.push_back({.reach = reach_in(troubles),
+                    .has_trouble = !troubles.empty(),
+                    .wants_move = guest.wants_move,
+                    .migrates_live = guest.migrates_live && !tried.has_left,
+                    .other_nodes = guest.other_nodes.size(),
+                    .tried_nodes = tried.nodes});
   }
-  sight.neighbours = neighbours.size();
-  const storage::DepartureStep step = next_step(departure_, sight, now_ms);
-  *is_wanted_ = step != storage::DepartureStep::proceed;
-  if (step == storage::DepartureStep::proceed) return report;
-  if (step == storage::DepartureStep::evacuate) {
-    leaving_ = in_background([neighbours, migrate = migrate_, is_wanted = is_wanted_] {
-      for (const StoreUser& guest : neighbours) {
-        for (const std::string& node : guest.other_nodes) {
-          if (!*is_wanted || migrate(guest.resource, node)) break;
-        }
-      }
-      return true;
-    });
+  const node::EvacuationStep step = step_evacuation(
+      state_, {.guests = seen, .read_hangs = read_hangs, .is_migrating = migration_.valid()},
+      now_ms);
+  if (step.move == node::EvacuationMove::none) attempts_.clear();
+  if (step.move == node::EvacuationMove::migrate) {
+    const StoreUser& guest = guests[step.guest];
+    leaving_ = guest.resource;
+    const std::string& target = guest.other_nodes[attempts_[leaving_].nodes++];
+    migration_ = in_background(
+        [migrate = migrate_, resource = leaving_, target] { return migrate(resource, target); });
   }
+  if (!step.delays_recovery()) return report;
   for (StorageTrouble& trouble : report.troubles) {
     if (std::exchange(trouble.is_local, false)) trouble.text += "; healthy guests migrate first";
   }

@@ -1,16 +1,15 @@
-// Migrates the healthy guests away before this node gives up a guest whose storage hangs, because
-// the node is then likely to be fenced (model/storage/remedy.hpp). Nothing here blocks; one thread.
+// Observes for model/node/evacuation.hpp, and begins its migrations. Nothing here blocks; one
+// thread.
 //
 //   report = evacuation.delay(watch.look(guests, now), guests, watch.has_hanging_read(), now);
 #pragma once
 
 #include "agent/storage/store_watch.hpp"
-#include "model/storage/remedy.hpp"
+#include "model/node/evacuation.hpp"
 
-#include <atomic>
 #include <functional>
 #include <future>
-#include <memory>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -28,10 +27,16 @@ class Evacuation {
                       std::int64_t now_ms);
 
  private:
+  struct Attempts {
+    std::size_t nodes = 0;
+    bool has_left = false;  // it is watched here a moment longer
+  };
+
   Migrate migrate_;
-  storage::Departure departure_;
-  std::future<bool> leaving_;
-  std::shared_ptr<std::atomic<bool>> is_wanted_ = std::make_shared<std::atomic<bool>>(false);
+  node::EvacuationState state_;
+  std::map<std::string, Attempts> attempts_;  // by resource
+  std::string leaving_;
+  std::future<bool> migration_;  // of that resource
 };
 
 }  // namespace xvm::agent

@@ -53,8 +53,8 @@ TEST_F(EvacuatedNode, MigratesHealthyGuestsToTheFirstNodeThatTakesThem) {
 TEST_F(EvacuatedNode, DoesNotWaitForAMigrationForEver) {
   let_migrations_last(true);
   EXPECT_FALSE(is_db_given_up(true, 0));
-  EXPECT_FALSE(is_db_given_up(true, storage::longest_evacuation_ms - 1));
-  EXPECT_TRUE(is_db_given_up(true, storage::longest_evacuation_ms));
+  EXPECT_FALSE(is_db_given_up(true, node::longest_evacuation_ms - 1));
+  EXPECT_TRUE(is_db_given_up(true, node::longest_evacuation_ms));
 }
 
 TEST_F(EvacuatedNode, KeepsItsGuestsWhenStorageReturnsErrors) {

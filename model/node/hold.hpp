@@ -44,6 +44,16 @@ constexpr bool takes_hold(const MigrationEnd& e) {
   return is_stranded && !e.blocks_on_failure;
 }
 
+// What a migrate_to has seen of the cluster at its beginning and at its end.
+struct TransitionView {
+  bool has_changed = false;     // or nobody can tell
+  bool has_held_guest = false;  // Hold::retry
+};
+
+// A change just before the first look or after the second is not seen, so one that is likely counts
+// too: the service is at work on another guest's hold.
+constexpr bool may_plan_anew(const TransitionView& v) { return v.has_changed || v.has_held_guest; }
+
 // The end of a migrate_to that went well, after the cluster has changed under it. Pacemaker then
 // plans anew before migrate_from, without stickiness, and reboots the guest unless it chooses the
 // same target again.

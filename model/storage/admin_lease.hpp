@@ -11,12 +11,14 @@
 
 namespace xvm::storage {
 
+constexpr bool waits_for_admin(Engine engine, Method method) {
+  return engine == Engine::gds && method == Method::start;
+}
+
 // From the beginning of the method. Linux's lease is 90 s. A node that is cut off must let another
 // one try in the end.
-constexpr std::int64_t patience_with_admin_ms(Engine engine, Method method,
-                                              std::int64_t budget_ms) {
-  const bool waits = engine == Engine::gds && method == Method::start;
-  return waits ? std::min<std::int64_t>(150'000, budget_ms / 2) : 0;
+constexpr std::int64_t admin_timeout_ms(Engine engine, Method method, std::int64_t budget_ms) {
+  return waits_for_admin(engine, method) ? std::min<std::int64_t>(150'000, budget_ms / 2) : 0;
 }
 
 // A directory that is missing, full or read-only says so at once.

@@ -6,10 +6,10 @@ namespace xvm::storage {
 namespace {
 
 TEST(LeaseOnAdmin, IsOutlastedOnlyByAStartThatNobodyWouldRepeat) {
-  EXPECT_GT(patience_with_admin_ms(Engine::gds, Method::start, 300'000), 90'000);
-  EXPECT_EQ(patience_with_admin_ms(Engine::gds, Method::start, 20'000), 10'000);
-  EXPECT_EQ(patience_with_admin_ms(Engine::gds, Method::stop, 300'000), 0);
-  EXPECT_EQ(patience_with_admin_ms(Engine::pacemaker, Method::start, 300'000), 0);
+  EXPECT_GT(admin_timeout_ms(Engine::gds, Method::start, 300'000), 90'000);
+  EXPECT_EQ(admin_timeout_ms(Engine::gds, Method::start, 20'000), 10'000);
+  EXPECT_EQ(admin_timeout_ms(Engine::gds, Method::stop, 300'000), 0);
+  EXPECT_EQ(admin_timeout_ms(Engine::pacemaker, Method::start, 300'000), 0);
 }
 
 TEST(LeaseOnAdmin, ExplainsNoPromptOrOtherFailure) {

@@ -95,6 +95,7 @@ Haste haste_of(W& w, const Choice& c) {
     case Kind::begin:
     case Kind::land:
     case Kind::deliver:
+    case Kind::admin_answers:
     case Kind::tell_end: return Haste::at_once;
     case Kind::lock_refused: return c.detail != 0 ? Haste::at_once : Haste::in_time;  // killed
     case Kind::turn: return haste_of_turn(c);

@@ -10,6 +10,7 @@ set(behind_flaws
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
   model/methods/stop_judgement.cpp=judge_stop
+  model/node/evacuation.cpp=step_evacuation
   model/node/permission.cpp=refusal_in_adoption,may_start_with_host
   model/node/task.cpp=begin_task,step_task
   model/node/task_choice.cpp=next_task

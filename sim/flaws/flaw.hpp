@@ -89,6 +89,8 @@ enum class Flaw : std::uint8_t {
   host_autostarts,
   restart_left_stopped,
   migration_never_yields,
+  neighbours_stay,
+  evacuation_never_ends,
 };
 
 class FlawSet {

@@ -1,4 +1,5 @@
 // The flawed node controller: the shipped one, told something else than what was observed.
+#include "model/node/evacuation.hpp"
 #include "model/node/permission.hpp"
 #include "model/node/task_choice.hpp"
 #include "sim/flaws/flaw.hpp"
@@ -6,6 +7,8 @@
 namespace xvm::node {
 
 // The shipped ones, compiled once more under these names (CMakeLists.txt).
+EvacuationStep sound_step_evacuation(EvacuationState& state, const EvacuationView& view,
+                                     std::int64_t now_ms);
 std::optional<Event> sound_refusal_in_adoption(const Action& action);
 bool sound_may_start_with_host(bool is_protected);
 TaskRun sound_begin_task(Task task, TaskSetting setting);
@@ -22,6 +25,14 @@ Hold as_seen(Hold hold) {
 }
 
 }  // namespace
+
+EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& view,
+                               std::int64_t now_ms) {
+  EvacuationView v = view;
+  if (planted(Flaw::neighbours_stay)) v.read_hangs = false;
+  if (planted(Flaw::evacuation_never_ends)) state = {};
+  return sound_step_evacuation(state, v, now_ms);
+}
 
 std::optional<Event> refusal_in_adoption(const Action& action) {
   return planted(Flaw::adoption_boots) ? std::nullopt : sound_refusal_in_adoption(action);

@@ -437,7 +437,11 @@ constexpr std::array bugs{
     bug(F::restart_left_stopped, "R21", "leaves a guest disabled whose xvm restart was killed",
         {.scenario = {"expect web runs", "service/the-service-finishes-a-killed-xvm-restart.scn"}}),
     bug(F::migration_never_yields, "R21", "lets a crashed guest wait for an endless migration",
-        {.scenario = {"expect db runs", "service/a-migration-gives-way-to-a-recovery.scn"}})};
+        {.scenario = {"expect db runs", "service/a-migration-gives-way-to-a-recovery.scn"}}),
+    bug(F::neighbours_stay, "R20", "lets a node with hanging storage be fenced with all its guests",
+        {.scenario = {"expect web", "service/healthy-guests-leave-hanging-storage-first.scn"}}),
+    bug(F::evacuation_never_ends, "R20", "keeps a guest down while another one cannot leave",
+        {.scenario = {"expect stop of db", "service/an-evacuation-has-a-timeout.scn"}})};
 
 }  // namespace
 

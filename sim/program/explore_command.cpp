@@ -66,6 +66,7 @@ struct ExploreWords {
   bool no_folder = false;
   bool on_nodes = false;
   bool claim_first = false;
+  bool admin_wait = false;
   bool post_copy = false;
   bool cold = false;
   bool every_order = false;
@@ -125,6 +126,7 @@ Formation formation_of(const ExploreWords& words) {
   if (words.on_nodes) f.pacemaker.cluster.claims = pacemaker::Claims::nodes;
   for (DomainForm& d : f.domains) {
     d.policy.resumes_first = !words.claim_first;
+    d.policy.waits_for_admin = words.admin_wait;
     d.policy.post_copy = words.post_copy;
   }
   return f;
@@ -149,8 +151,9 @@ Exploration exploration_of(const ExploreWords& words) {
 
 std::string repeat_words(const ExploreWords& words) {
   return fmt::format(
-      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}{}", called_as(), words.size.nodes,
-      words.size.domains, words_for(from_text<Setup>(words.engine).value_or(Setup::protect)),
+      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}{}{}", called_as(),
+      words.size.nodes, words.size.domains,
+      words_for(from_text<Setup>(words.engine).value_or(Setup::protect)),
       words.faults.empty() ? "" : " --faults ", fmt::join(words.faults, ","),
       words.any_faults == 0 ? std::string() : fmt::format(" --any-faults {}", words.any_faults),
       words.apart ? " --apart" : "", words.voter ? " --voter" : "", words.cold ? " --cold" : "",
@@ -158,7 +161,7 @@ std::string repeat_words(const ExploreWords& words) {
       : words.no_folder ? " --no-folder"
                         : "",
       words.claim_first ? " --claim-first" : "", words.post_copy ? " --post-copy" : "",
-      words.repairs_between ? " --repairs-between" : "",
+      words.admin_wait ? " --admin-wait" : "", words.repairs_between ? " --repairs-between" : "",
       words.quick_copies ? " --quick-copies" : "");
 }
 
@@ -333,6 +336,7 @@ void add_explore(CLI::App& app, int& exit_code) {
                     "Pacemaker keeps the claims: they split with the cluster, and can roll back");
   command->add_flag("--on-nodes", words->on_nodes,
                     "claims are node attributes: they need no quorum, and go with their nodes");
+  command->add_flag("--admin-wait", words->admin_wait, "GDS: a start waits for a silent ADMIN");
   command->add_flag("--claim-first", words->claim_first, "as with MIGRATE_RESUME_FIRST=no");
   command->add_flag("--post-copy", words->post_copy, "as with MIGRATE_POST_COPY=yes");
   command->add_flag("--cold", words->cold,

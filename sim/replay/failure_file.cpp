@@ -44,6 +44,7 @@ class DomainOptions {
     set(post_copy, p.post_copy, 0);
     set(on_io_error, static_cast<std::uint16_t>(p.on_io_error), 0);
     set(peer_uri, p.is_unconnected, 0);
+    set(admin_wait, p.waits_for_admin, 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);

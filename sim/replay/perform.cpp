@@ -87,6 +87,7 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
     case resume_first: p.resumes_first = o.number == 1; return;
     case on_io_error: p.on_io_error = static_cast<OnIoError>(o.number); return;
     case peer_uri: p.is_unconnected = o.number == 1; return;
+    case admin_wait: p.waits_for_admin = o.number == 1; return;
     case post_copy: p.post_copy = o.number == 1; return;
     case allow_201: p.allow_201 = o.number == 1; return;
     case guest: f.behaviour = static_cast<fakes::Behaviour>(o.number); return;

@@ -52,6 +52,7 @@ enum class OptionWord : std::uint8_t {
   post_copy,
   on_io_error,
   peer_uri,
+  admin_wait,
   guest,
   on_crash,
   image_lock,

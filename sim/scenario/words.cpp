@@ -300,6 +300,7 @@ constexpr std::array options{
     OptionRow{post_copy, "post-copy", Place::domain, choice, "no|yes", "MIGRATE_POST_COPY: a guest that outpaces its copy moves ahead of its memory"},
     OptionRow{on_io_error, "on-io-error", Place::domain, choice, "leave|resume|restart|move", "ON_IO_ERROR"},
     OptionRow{peer_uri, "peer-uri", Place::domain, choice, "default|none", "Pacemaker: with `none` no node connects to another one's hypervisor"},
+    OptionRow{admin_wait, "admin-wait", Place::domain, choice, "no|yes", "GDS: a start waits for a silent ADMIN, as in production; a file that does not say so fails at once"},
     OptionRow{guest, "guest", Place::domain, choice, "graceful|slow|hung|crashing|rebooting", "what it makes of a shutdown request"},
     OptionRow{on_crash, "on-crash", Place::domain, choice, "preserve|destroy", "`<on_crash>` of its definition"},
     OptionRow{image_lock, "image-lock", Place::domain, choice, "no|yes", "QEMU locks its disk: no second copy can run"},

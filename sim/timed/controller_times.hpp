@@ -65,6 +65,7 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
       const std::int64_t most_ms = c.detail != 0 ? settings::look_every_ms(interval_ms) : 1'000;
       return now_us + latency.between(ms, most_ms * ms);
     }
+    case Kind::storage_look: return now_us + latency.between(second, 4 * second);
     case Kind::restart_service: return now_us + 10 * second;  // RestartSec
     default: return now_us + latency.between(20 * ms, 200 * ms);
   }

@@ -161,9 +161,7 @@ bool is_swarm(const RunOptions& o) {
 void vary_settings(Formation& f, Dice& dice) {
   for (DomainForm& d : f.domains) {
     if (dice.percent(70)) d.policy.on_migrate_fail = OnMigrateFail::stay;
-    // The simulated Pacemaker has no hard errors, which `move` needs.
-    d.policy.on_io_error =
-        dice.pick(std::array{OnIoError::leave, OnIoError::resume, OnIoError::restart});
+    d.policy.on_io_error = dice.any<OnIoError>();
   }
   PacemakerForm& form = f.pacemaker;
   const PacemakerForm advised = protected_cluster();
@@ -251,12 +249,20 @@ RunOptions under_pacemaker(RunOptions o) {
 }
 
 RunOptions with_setup(RunOptions o, Setup setup) {
-  if (setup == Setup::gds) return o;
+  if (setup == Setup::gds) {
+    for (DomainForm& d : o.formation.domains) d.policy.waits_for_admin = true;
+    return o;
+  }
   Dice dice(o.seed ^ 0x70726f74u);
   if (setup != Setup::pacemaker) draw_service_faults(o, dice);
   o = under_pacemaker(o);
   o.setup = setup;
-  if (setup == Setup::varied) vary_settings(o.formation, dice);
+  if (setup == Setup::varied) {
+    vary_settings(o.formation, dice);
+    if (is_swarm(o) && dice.percent(swarm_percent(Fault::storage_hindered))) {
+      mean_of(o, Fault::storage_hindered) = mean_between_faults_s(dice);
+    }
+  }
   if (setup == Setup::protect) {
     const std::uint16_t token_ms = o.formation.pacemaker.cluster.token_ms;
     protect(o.formation);

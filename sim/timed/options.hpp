@@ -7,6 +7,7 @@
 
 #include "model/machine/dice.hpp"
 #include "model/methods/time_plan.hpp"
+#include "model/storage/admin_lease.hpp"
 #include "model/vocabulary/claim.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/formation.hpp"
@@ -150,6 +151,10 @@ class MethodClock {
   // The copy is aborted at 45 % of B.
   std::int64_t until_abort_ms(std::int64_t now_us) const {
     return migration_phases(budget_ms_).abort_at_ms - spent_ms(now_us);
+  }
+  // Of a start.
+  std::int64_t admin_timeout_us(Engine engine) const {
+    return began_us_ + storage::admin_timeout_ms(engine, Method::start, budget_ms_) * 1000;
   }
   // Whatever hangs, the method has its verdict by then.
   std::int64_t end_us() const { return began_us_ + plan_.loop_end_ms() * 1000; }

@@ -114,6 +114,8 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::give_up: return call_due_us(c, clock_of(c));
     case Kind::expire: return expire_due_us(c);
     case Kind::time_over: return clock_of(c).end_us();
+    case Kind::admin_answers: return now_us_ + latency_.of_call(Asked::read_claim, 0, false);
+    case Kind::admin_timeout: return std::max(now_us_, clock_of(c).admin_timeout_us(W::engine));
     case Kind::audit: return now_us_ + latency_.between(20 * ms, second);
     case Kind::life: return now_us_ + latency_.of_guest(static_cast<fakes::Ask>(c.detail));
     case Kind::grace_over: return now_us_ + 120 * second;

@@ -42,6 +42,9 @@ bool is_progress(Kind kind) {
     case Kind::monitor_wakes:
     case Kind::restart_service:
     case Kind::signal_pacemaker:
+    case Kind::storage_look:
+    case Kind::admin_answers:
+    case Kind::admin_timeout:
     case Kind::stack_timer: return true;
     default: return false;
   }

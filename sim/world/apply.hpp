@@ -130,6 +130,8 @@ struct Applier {
       case Kind::expire: return expire();
       case Kind::audit: return audit();
       case Kind::time_over: return run_out_of_time(at(), s);
+      case Kind::admin_answers:
+      case Kind::admin_timeout: return end_wait_for_admin(at(), c.kind == Kind::admin_answers, s);
       case Kind::tell_end: return tell_end(at(), s);
       case Kind::lock_refused: return refuse_lock(at(), s);
       case Kind::agent_killed: return kill_run(at());
@@ -218,7 +220,8 @@ bool stays_in_run(const W& w, const Choice& c, const Deeds& deeds) {
   // Excuses can end beside a probe, but not while another method runs.
   const auto& d = w.domains[c.domain];
   const bool may_settle = c.probe == 1 && (d.excused || d.records_split);
-  return (reads || thinks) && !deeds.ended && !deeds.migrates && !deeds.debts && !may_settle;
+  return (reads || thinks) && !deeds.ended && !deeds.migrates && !deeds.debts && !may_settle &&
+         !d.places[index(c.node)].runs[c.probe].awaits_admin;
 }
 
 // A notice is all that the agent writes into the configuration, and that aborts the transition.

@@ -74,6 +74,10 @@ struct Lister {
     for (NodeId n : run.watched) {
       if (!is_looked_at(at, n)) push(Kind::audit, at.node, at.probe, index(n));
     }
+    if (run.awaits_admin) {
+      if (admin_service(w, at.node) != Service::none) push(Kind::admin_answers, at.node);
+      push(Kind::admin_timeout, at.node);
+    }
     push(Kind::time_over, at.node, at.probe, 0, 0, static_cast<unsigned>(run.method));
   }
   void run_choices(const At<W>& at) const {

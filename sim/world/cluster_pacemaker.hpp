@@ -108,6 +108,7 @@ struct PacemakerActions {
       there.run() = {};
     }
     if (w.has_service && a.op == pacemaker::Op::stop) note_stop(w, there.domain, a.node, s.deeds);
+    if (a.op == pacemaker::Op::migrate_to) w.controls[there.domain].was_disturbed = false;
     if (there.run().life != Life::none) std::abort();  // one action of a resource at a time
     launch(there, a.op);
     w.began_s[there.domain][index(a.node)] = w.now_s;
@@ -302,7 +303,10 @@ void secure_arrival(const At<W>& at, Scratch& s) {
   const pacemaker::Cell& cell = p.cells[at.domain][index(at.node)];
   const unsigned side = p.nodes[index(at.node)].side;
   if (!at.w.has_service || side == pacemaker::no_side) return;
-  if ((cell.in_graph && !p.parts[side].aborted) || !p.resources[at.domain].managed) return;
+  const auto retries = [](const auto& control) { return control.hold == node::Hold::retry; };
+  const node::TransitionView seen{.has_changed = !cell.in_graph || p.parts[side].aborted,
+                                  .has_held_guest = std::ranges::any_of(at.w.controls, retries)};
+  if (!may_plan_anew(seen) || !p.resources[at.domain].managed) return;
   auto pinned = p;
   NodeId& preferred = pinned.resources[at.domain].preferred;
   if (preferred == NodeId::none) preferred = cell.target;

@@ -6,6 +6,7 @@
 //   apply_to_controller(world, choice, scratch);        // is_of_controller(choice.kind)
 #pragma once
 
+#include "sim/world/evacuation.hpp"
 #include "sim/world/task_requests.hpp"
 
 namespace xvm::sim {
@@ -101,13 +102,15 @@ template <RgmWorld W, class Push>
 void list_controller(const W&, unsigned, Push&&) {}
 template <PacemakerWorld W, class Push>
 void list_controller(const W& w, unsigned domain, Push&& push) {
+  KnownStatus known;
   for (const NodeId n : NodeSet::first(w.node_count)) {
     if (w.waits_for_events) list_monitor(w, domain, n, push);
     if (!w.has_service) continue;
+    if (watches_storage(w, domain, n)) push(Kind::storage_look, n, 0u, 0u);
     const GuestOnNode& guest = w.controls[domain].nodes[index(n)];
     list_task(w, domain, guest.task, Process::service, push);
     if (guest.task.is_running() || !runs_service(w, n)) continue;
-    if (const auto view = guest_view(w, domain, n)) {
+    if (const auto view = guest_view(w, domain, n, known)) {
       push(Kind::service_look, n, 0u, static_cast<unsigned>(urgency_of(w, *view, guest.memory)));
     }
   }
@@ -259,6 +262,7 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
   constexpr auto monitor_due = static_cast<std::uint8_t>(pacemaker::TimerName::monitor_due);
   switch (c.kind) {
     case Kind::service_look: return look_at_guest(w, c.domain, c.node);
+    case Kind::storage_look: return look_at_storage(w, c.node, s.deeds);
     case Kind::task_step:
     case Kind::task_timeout: return step_process(w, c, s);
     case Kind::monitor_wakes: return expire_timer(w, c.domain, c.node, monitor_due, 0, s);
@@ -332,6 +336,7 @@ void follow_controller(W& w, const Choice& c, const Deeds& deeds) {
   for (unsigned domain = 0; domain < w.domain_count; ++domain) {
     if ((deeds.touched >> domain & 1u) != 0) note_circumstances(w, domain);
   }
+  end_idle_evacuations(w);
   const bool ends_all = c.kind == Kind::crash_host || c.kind == Kind::fence;
   if (c.kind == Kind::join || (ends_all && !w.hosts[index(c.node)].up)) lose_controller(w, c.node);
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/invariants/healthy_guest.hpp"
+#include "model/node/evacuation.hpp"
 #include "model/node/task_choice.hpp"
 
 #include <array>
@@ -21,6 +22,7 @@ struct TaskProcess {
   bool has_launched = false;   // the method that its request stands for
   bool has_succeeded = false;  // ... and that has ended well
   bool met_silence = false;    // of an offline node's hypervisor
+  bool evacuates = false;      // the watcher has called it
   std::uint32_t deadline_s = 0;
 
   constexpr bool is_running() const { return run.request != node::Request::none; }
@@ -32,11 +34,19 @@ struct GuestOnNode {
   node::GuestMemory memory{};
   TaskProcess task{};
   std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
+  std::uint8_t evacuation_tries = 0;
   bool autostarts = false;
   bool was_ill = false;                         // at some moment since the last action began
   RebootCause queued_stop = RebootCause::none;  // of one that waits behind another action
   RebootCause failure = RebootCause::none;      // of the last action that failed
   friend constexpr bool operator==(const GuestOnNode&, const GuestOnNode&) = default;
+};
+
+// Of a whole node (sim/world/evacuation.hpp).
+struct EvacuationOnNode {
+  node::EvacuationState state{};
+  node::EvacuationMove move = node::EvacuationMove::none;  // the last one
+  friend constexpr bool operator==(const EvacuationOnNode&, const EvacuationOnNode&) = default;
 };
 
 template <unsigned Nodes>

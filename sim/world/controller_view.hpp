@@ -57,14 +57,20 @@ bool others_wait(const W& w, unsigned side, unsigned domain) {
   return false;
 }
 
+// Of one guest in one state of the world, for each side that was asked.
+using KnownStatus = std::array<std::optional<pacemaker::Status>, pacemaker::sides>;
+
 // Nothing: this node takes no part in the cluster, or has never heard of the guest.
 template <PacemakerWorld W>
-std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self) {
+std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self,
+                                          KnownStatus& known) {
   const auto& p = w.pacemaker;
   const unsigned side = p.nodes[index(self)].side;
   node::LocalHistory history = w.controls[domain].nodes[index(self)].history;
   if (!history.is_known || !in_touch(w, self) || !pacemaker::is_online(p, self, side)) return {};
-  const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
+  std::optional<pacemaker::Status>& of_side = known[side];
+  if (!of_side) of_side = pacemaker::status_of(p, side, resource_at(domain));
+  const pacemaker::Status& status = *of_side;
   const pacemaker::Cell& cell = p.cells[domain][index(self)];
   history.is_sending = cell.running == pacemaker::Op::migrate_to;
   return node::GuestView{.place = place_of(w, side, status.active),
@@ -85,6 +91,12 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
                          .hold = hold_of(w, domain),
                          .has_constraint = is_ours(w.controls[domain].constraint),
                          .local = history};
+}
+
+template <PacemakerWorld W>
+std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self) {
+  KnownStatus known;
+  return guest_view(w, domain, self, known);
 }
 
 constexpr bool has_action(const pacemaker::Plan& plan) {

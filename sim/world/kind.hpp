@@ -102,9 +102,16 @@ enum class Kind : std::uint8_t {
   restart_service,
   stop_pacemaker,  // fault
   signal_pacemaker,
+  storage_look,  // of the watcher, at all guests of the node, for the sake of this domain
+  // A start that waits for ADMIN (model/storage/admin_lease.hpp). Saved paths number the kinds, so
+  // new ones come last.
+  admin_answers,
+  admin_timeout,
 };
 
-constexpr bool is_of_controller(Kind kind) { return kind >= Kind::service_look; }
+constexpr bool is_of_controller(Kind kind) {
+  return kind >= Kind::service_look && kind <= Kind::storage_look;
+}
 
 constexpr bool is_of_definitions(Kind kind) {
   return kind >= Kind::change && kind <= Kind::definition_chosen;

@@ -463,13 +463,31 @@ void land_plugin(const At<W>& at, Call& call) {
 
 // Storage that is late on a node also hangs there under a running guest.
 template <class W>
+storage::Reach reach_of_storage(const At<W>& at) {
+  using storage::Reach;
+  if (at.place().hindrance != Reason::storage_unavailable) return Reach::readable;
+  return spares_another(at, at.place().hindrance) ? Reach::lost_here : Reach::lost;
+}
+
+// The watcher has yet to report that another node reads it (sim/world/evacuation.hpp).
+template <class W>
+bool is_withheld(const At<W>& at) {
+  if constexpr (PacemakerWorld<W>) {
+    const node::EvacuationStep last{at.w.evacuations[index(at.node)].move};
+    const bool is_unseen =
+        last.move == node::EvacuationMove::none && hangs_in_kernel(at.d(), at.node);
+    return at.w.has_service && (is_unseen || last.delays_recovery());
+  }
+  return false;
+}
+
+template <class W>
 void land_examination(const At<W>& at, Call& call) {
   using storage::Reach;
   const bool hangs = at.place().hindrance == Reason::storage_unavailable;
-  Examined e{.reach = Reach::readable,
+  Examined e{.reach = hangs && is_withheld(at) ? Reach::lost : reach_of_storage(at),
              .has_waited = at.place().notes.has_waited,
              .may_resume = at.place().runs[0].life == Life::none && may_resume(care_of(at))};
-  if (hangs) e.reach = spares_another(at, at.place().hindrance) ? Reach::lost_here : Reach::lost;
   const bool waits_for_disk = std::get<Examine>(action_of(call)).waits_for_disk;
   at.place().notes.has_waited = waits_for_disk && (e.has_waited || e.reach == Reach::lost);
   call.outcome = told(hangs ? Reason::storage_unavailable : Reason::none);

@@ -9,6 +9,7 @@
 #include "model/machine/runner.hpp"
 #include "model/methods/stop_judgement.hpp"
 #include "model/node/permission.hpp"
+#include "model/storage/admin_lease.hpp"
 #include "model/vocabulary/method.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/nodes.hpp"
@@ -310,6 +311,25 @@ void finish_run(const At<W>& at, const Finish& f, Deeds& deeds) {
 }
 
 template <class W>
+bool waits_for_admin(const At<W>& at) {
+  return at.d().policy.waits_for_admin &&
+         storage::waits_for_admin(W::engine, method_for(at.run().method));
+}
+
+// As agent/control/method_call.cpp. The world has no clock: only a call that is given up is slow.
+template <class W>
+void finish_machine(const At<W>& at, const Finish& f, Deeds& deeds) {
+  auto& run = at.run();
+  const std::int64_t attempt_ms = run.gave_up_call ? CallBounds{}.question_ms : 0;
+  if (!storage::may_be_of_a_lease(f, attempt_ms)) return finish_run(at, f, deeds);
+  leave_calls(at);
+  run.armed.clear();
+  run.watched = {};
+  run.awaits_admin = true;
+  run.admin_failure = f.reason;
+}
+
+template <class W>
 void note_debt(const At<W>& at, const RecordDebt& debt) {
   Notes& notes = at.place().notes;
   switch (debt.debt) {
@@ -407,7 +427,7 @@ class RunHost {
       if (is_look_at(call, n)) call = {};
     }
   }
-  void finish(const Finish& f) { finish_run(at_, f, s_.deeds); }
+  void finish(const Finish& f) { finish_machine(at_, f, s_.deeds); }
   // Time and events are choices (sim/world/choices.hpp).
   void arm(Timer) {}
   void watch(NodeId) {}
@@ -436,6 +456,23 @@ void begin_run(const At<W>& at, Scratch& s) {
   if (retires_definitions(method_for(run.method))) {
     for (auto& place : at.d().places) place.not_retired = false;
   }
+  run.awaits_admin = waits_for_admin(at) && admin_service(at.w, at.node) == Service::none;
+  RunHost host(at, s);
+  if (!run.awaits_admin) feed(run, Begin{}, host);
+}
+
+// A first attempt is made in any case; another one only if ADMIN answers.
+template <class W>
+void end_wait_for_admin(const At<W>& at, bool has_answered, Scratch& s) {
+  auto& run = at.run();
+  run.awaits_admin = run.gave_up_call = false;
+  s.deeds.domain = at.domain;
+  if (!has_answered && run.admin_failure != Reason::none) {
+    return finish_run(at, {Result::failed, run.admin_failure, NodeId::none}, s.deeds);
+  }
+  run.machine = begin_method(setting_for(at));
+  run.seen = {};
+  run.silent = run.abandoned = {};
   RunHost host(at, s);
   feed(run, Begin{}, host);
 }
@@ -462,6 +499,7 @@ void give_up(const At<W>& at, Call& slot, Scratch& s) {
   leave_behind(at, call);
   slot = {};
   if (call.stage == Stage::working) client_dies(at);
+  run.gave_up_call = waits_for_admin(at);
   if (!is_for_store(call.asked) && !is_for_cluster(call.asked)) {
     run.silent = run.silent.with(call.node);
     if (call.asked == Asked::check_target) run.silent = run.silent.with(call.other);

@@ -165,11 +165,13 @@ void set_cell(D& d, NodeId n, const fakes::DomainCell& next) {
 }
 
 // A definition, or a node's own copy of it, on any disk. What a frozen daemon is going to undefine
-// is as good as gone.
+// is as good as gone, and so is that of a source whose target has finished the migration.
 template <class D>
 bool is_kept_somewhere(const D& d) {
-  return std::any_of(d.places.begin(), d.places.end(), [](const auto& place) {
-    const bool goes = std::ranges::count(place.late.asks, fakes::Ask::undefine) != 0;
+  const bool has_arrived = d.journey.migration.finish == fakes::Message::done;
+  return std::any_of(d.places.begin(), d.places.end(), [&](const auto& place) {
+    const bool goes = std::ranges::count(place.late.asks, fakes::Ask::undefine) != 0 ||
+                      (has_arrived && &place == &d.places[index(d.journey.source)]);
     return (place.cell.defined && !goes) || place.notes.local_copy;
   });
 }
@@ -238,9 +240,20 @@ bool image_taken(const D& d, NodeId by_others_than) {
   return false;
 }
 
+// Only fencing ends its emulator. Simulated for the guests that are given up for it.
+template <class D>
+bool hangs_in_kernel(const D& d, NodeId n) {
+  const auto& place = d.places[index(n)];
+  return d.policy.on_io_error == OnIoError::move &&
+         place.hindrance == Reason::storage_unavailable && fakes::executing(place.cell);
+}
+
 // A request or an event of a guest's life. Host-wide faults: strike_host.
 template <class W, class D>
 fakes::Reply ask_node(const W& w, D& d, NodeId n, fakes::Ask ask) {
+  const bool ends_it = ask == fakes::Ask::destroy || ask == fakes::Ask::kill_emulator ||
+                       ask == fakes::Ask::guest_obeys;
+  if (ends_it && hangs_in_kernel(d, n)) return {node_state(w, d, n), CallOutcome::refused, {}};
   const fakes::Request request{ask, image_taken(d, n),
                                static_cast<std::uint16_t>(d.incarnation + 1)};
   if (travels(d, n) && !fakes::only_looks(ask)) {

@@ -17,7 +17,8 @@ constexpr pacemaker::ResourceId resource_at(std::size_t i) {
 
 template <class D>
 bool is_well_on(const D& d, NodeId n) {
-  return fakes::executing(d.places[index(n)].cell) && d.plugin == Plugin::well;
+  return fakes::executing(d.places[index(n)].cell) && d.plugin == Plugin::well &&
+         !hangs_in_kernel(d, n);
 }
 
 // Not one that people started or moved behind the cluster's back.

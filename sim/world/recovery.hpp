@@ -94,7 +94,9 @@ template <PacemakerWorld W>
 bool is_steered(const W& w, unsigned domain) {
   if (!w.pacemaker.resources[domain].managed) return false;
   for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
-    if (cell.failure == pacemaker::Failure::block) return false;
+    const bool waits_for_person =  // at rest, that fencing was given up
+        cell.failure == pacemaker::Failure::block || cell.failure == pacemaker::Failure::fence;
+    if (waits_for_person) return false;
   }
   return true;
 }
@@ -259,8 +261,8 @@ bool waits_for_fencing_at(const W& w, NodeId n) {
 template <PacemakerWorld W>
 NoRecovery why_left_alone(const W& w, unsigned domain) {
   if (!w.pacemaker.resources[domain].managed) return NoRecovery::unmanaged;
-  if (!is_steered(w, domain)) return NoRecovery::stop_failed;
-  return waits_for_fencing(w, domain) ? NoRecovery::not_fenced : NoRecovery::none;
+  if (waits_for_fencing(w, domain)) return NoRecovery::not_fenced;
+  return is_steered(w, domain) ? NoRecovery::none : NoRecovery::stop_failed;
 }
 
 template <PacemakerWorld W>
@@ -297,6 +299,18 @@ bool is_colocated(const W& w, unsigned domain) {
   return false;
 }
 
+// Of any managed guest on any node.
+template <PacemakerWorld W>
+bool has_ban_by_failures(const W& w) {
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (!w.pacemaker.resources[d].managed) continue;
+    for (const pacemaker::Cell& cell : w.pacemaker.cells[d]) {
+      if (is_banned_by_failures(cell, w.pacemaker.resources[d].config)) return true;
+    }
+  }
+  return false;
+}
+
 // It is started nowhere.
 template <PacemakerWorld W>
 NoRecovery why_offline(const W& w, unsigned domain) {
@@ -323,7 +337,8 @@ NoRecovery why_offline(const W& w, unsigned domain) {
   if (!allowed) return NoRecovery::affinity_forbids;
   // Pacemaker also goes by what failed of those that must be with it, or apart from it.
   const bool is_placed = p.plans[0][domain].chosen != NodeId::none || !is_colocated(w, domain);
-  return eligible && is_placed ? NoRecovery::none : NoRecovery::starts_failed_about;
+  if (eligible && is_placed) return NoRecovery::none;
+  return has_ban_by_failures(w) ? NoRecovery::starts_failed_about : NoRecovery::affinity_forbids;
 }
 
 template <PacemakerWorld W>

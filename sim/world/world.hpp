@@ -106,6 +106,7 @@ struct PacemakerEngine {
   NodeSet no_service = {};        // it was killed there, and systemd has not restarted it yet
   NodeSet stopping = {};          // systemd stops Pacemaker there, and has not signalled it yet
   std::array<ControlOf<Nodes>, Domains> controls{};
+  std::array<EvacuationOnNode, Nodes> evacuations{};
 
   friend constexpr bool operator==(const PacemakerEngine&, const PacemakerEngine&) = default;
 };
@@ -164,6 +165,10 @@ struct RunOf {
   bool killed = false;
   bool killing = false;  // the cluster manager ordered it
   bool waited = false;   // for the lock, before it began
+  // Of a start that waits for ADMIN.
+  bool awaits_admin = false;            // its machine has not begun, or has finished
+  bool gave_up_call = false;            // since its machine began
+  Reason admin_failure = Reason::none;  // with which it finished
   friend constexpr bool operator==(const RunOf&, const RunOf&) = default;
 };
 
@@ -246,6 +251,7 @@ struct Policy {
   bool post_copy = false;
   OnIoError on_io_error = OnIoError::leave;
   bool is_unconnected = false;  // peer_uri=none
+  bool waits_for_admin = false;
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 
@@ -334,7 +340,7 @@ enum class Fault : std::uint8_t {
   announced_change,
   watcher_kill,
   state_lost,
-  // Only where it is asked for by name.
+  // Only where it is asked for by name, and with --setup varied.
   storage_hindered,  // a lock, a late mount or DRBD keeps a guest from booting on a node
   // Only where the service runs.
   service_kill,    // or a command of xvm is killed

@@ -1,0 +1,28 @@
+#include "model/node/evacuation.hpp"
+
+#include <algorithm>
+
+namespace xvm::node {
+
+EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& view,
+                               std::int64_t now_ms) {
+  const auto is_given_up = [](const EvacuationGuest& guest) {
+    return storage::is_given_up(guest.wants_move, guest.reach);
+  };
+  if (std::none_of(view.guests.begin(), view.guests.end(), is_given_up)) {
+    state = {};
+    return {};
+  }
+  if (!view.read_hangs) return {EvacuationMove::give_up};
+  if (state.end_ms == 0) state.end_ms = now_ms + longest_evacuation_ms;
+  if (now_ms >= state.end_ms) return {EvacuationMove::give_up};
+  if (view.is_migrating) return {EvacuationMove::wait};
+  for (std::size_t i = 0; i < view.guests.size(); ++i) {
+    const EvacuationGuest& guest = view.guests[i];
+    const bool can_leave = !guest.has_trouble && guest.migrates_live;
+    if (can_leave && guest.tried_nodes < guest.other_nodes) return {EvacuationMove::migrate, i};
+  }
+  return {EvacuationMove::give_up};
+}
+
+}  // namespace xvm::node

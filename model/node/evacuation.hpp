@@ -1,0 +1,59 @@
+// Before a node gives up a guest whose storage hangs (R20). That stop is likely to fail, Pacemaker
+// begins no migration while it runs, and fences as soon as it has failed. So the healthy guests
+// leave first, one at a time, but they do not keep the other guest down for ever.
+//
+//   const EvacuationStep step = step_evacuation(state, {.guests = guests}, now_ms);
+#pragma once
+
+#include "model/storage/remedy.hpp"
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+
+namespace xvm::node {
+
+inline constexpr std::int64_t longest_evacuation_ms = 300'000;
+
+// A guest that is active on this node.
+struct EvacuationGuest {
+  storage::Reach reach = storage::Reach::readable;
+  bool has_trouble = false;  // of its storage, of whatever kind
+  bool wants_move = false;   // ON_IO_ERROR=move
+  bool migrates_live = false;
+  std::size_t other_nodes = 0;
+  std::size_t tried_nodes = 0;  // the first so many, since the last EvacuationMove::none
+};
+
+struct EvacuationView {
+  std::span<const EvacuationGuest> guests{};
+  bool read_hangs = true;     // storage that returns errors holds no process
+  bool is_migrating = false;  // the last EvacuationMove::migrate has not ended
+};
+
+struct EvacuationState {
+  std::int64_t end_ms = 0;  // 0: none has begun
+  friend constexpr bool operator==(const EvacuationState&, const EvacuationState&) = default;
+};
+
+enum class EvacuationMove : std::uint8_t {
+  none,     // no guest is to be given up
+  migrate,  // a guest to its next node; until give_up no monitor hears that another node would do
+  wait,
+  give_up,
+};
+
+struct EvacuationStep {
+  EvacuationMove move = EvacuationMove::none;
+  std::size_t guest = 0;
+
+  constexpr bool delays_recovery() const {
+    return move == EvacuationMove::migrate || move == EvacuationMove::wait;
+  }
+  friend constexpr bool operator==(const EvacuationStep&, const EvacuationStep&) = default;
+};
+
+EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& view,
+                               std::int64_t now_ms);
+
+}  // namespace xvm::node

@@ -1,0 +1,48 @@
+#include "model/node/evacuation.hpp"
+
+#include <gtest/gtest.h>
+
+#include <array>
+
+namespace xvm::node {
+namespace {
+
+class AnEvacuation : public testing::Test {
+ protected:
+  EvacuationStep step_at(std::int64_t now_ms) { return step_evacuation(state_, view_, now_ms); }
+
+  std::array<EvacuationGuest, 3> guests_{{{.reach = storage::Reach::lost_here,
+                                           .has_trouble = true,
+                                           .wants_move = true,
+                                           .migrates_live = true,
+                                           .other_nodes = 2},
+                                          {.migrates_live = false, .other_nodes = 2},
+                                          {.migrates_live = true, .other_nodes = 2}}};
+  EvacuationView view_{.guests = guests_};
+  EvacuationState state_;
+};
+
+TEST_F(AnEvacuation, TriesEachNodeForEachHealthyGuestThatMigratesLive) {
+  guests_[2].tried_nodes = 1;
+  EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2}));
+  guests_[2].tried_nodes = 2;
+  EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
+}
+
+TEST_F(AnEvacuation, HasItsWholeTimeAgainAfterTheStorageWasBack) {
+  view_.is_migrating = true;
+  EXPECT_EQ(step_at(0).move, EvacuationMove::wait);
+  EXPECT_EQ(step_at(longest_evacuation_ms).move, EvacuationMove::give_up);
+  guests_[0].reach = storage::Reach::readable;
+  EXPECT_EQ(step_at(longest_evacuation_ms).move, EvacuationMove::none);
+  guests_[0].reach = storage::Reach::lost_here;
+  EXPECT_EQ(step_at(longest_evacuation_ms).move, EvacuationMove::wait);
+}
+
+TEST_F(AnEvacuation, DoesNotBeginForStorageThatNoNodeReads) {
+  guests_[0].reach = storage::Reach::lost;
+  EXPECT_EQ(step_at(0).move, EvacuationMove::none);
+}
+
+}  // namespace
+}  // namespace xvm::node

@@ -1,0 +1,82 @@
+// The watcher's evacuation of a simulated node (model/node/evacuation.hpp): the counterpart of
+// agent/storage/evacuation.cpp. It looks while a guest with on_io_error=move has hanging storage.
+//
+//   if (watches_storage(world, 0, NodeId{1})) look_at_storage(world, NodeId{1}, deeds);
+#pragma once
+
+#include "sim/world/landing.hpp"
+
+namespace xvm::sim {
+
+template <PacemakerWorld W>
+bool watches_storage(const W& w, unsigned domain, NodeId n) {
+  const auto& d = w.domains[domain];
+  return hangs_in_kernel(d, n) && awake(w, n) && d.definitions.nodes[index(n)].has_watcher;
+}
+
+// A watcher that dies or has nothing to watch forgets it.
+template <PacemakerWorld W>
+void forget_evacuation(W& w, NodeId n) {
+  w.evacuations[index(n)] = {};
+  for (auto& control : w.controls) control.nodes[index(n)].evacuation_tries = 0;
+}
+
+template <PacemakerWorld W>
+void end_idle_evacuations(W& w) {
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    bool is_idle = w.evacuations[index(n)] != EvacuationOnNode{};
+    for (unsigned domain = 0; domain < w.domain_count && is_idle; ++domain) {
+      is_idle = !watches_storage(w, domain, n);
+    }
+    if (is_idle) forget_evacuation(w, n);
+  }
+}
+
+template <PacemakerWorld W>
+node::EvacuationGuest evacuation_guest(const At<W>& at) {
+  const auto& d = at.d();
+  if (!fakes::active(at.place().cell)) return {};
+  return {.reach = reach_of_storage(at),
+          .has_trouble = at.place().hindrance != Reason::none,
+          .wants_move = d.policy.on_io_error == OnIoError::move,
+          .migrates_live = d.policy.failover == FailoverType::migrate_live,
+          .other_nodes = static_cast<std::size_t>(d.node_list.without(at.node).size()),
+          .tried_nodes = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
+}
+
+// While an administrator's command runs for that guest, this try fails.
+template <PacemakerWorld W>
+void begin_evacuation_migration(W& w, std::size_t domain, NodeId n) {
+  auto& control = w.controls[domain];
+  const unsigned tried = control.nodes[index(n)].evacuation_tries++;
+  if (control.command.is_running()) return;
+  auto target = w.domains[domain].node_list.without(n).begin();
+  for (unsigned i = 0; i < tried; ++i) ++target;
+  control.command = {
+      .run = begin_task(node::Task::migrate),
+      .host = n,
+      .target = *target,
+      .evacuates = true,
+      .deadline_s = static_cast<std::uint32_t>(w.now_s + node::longest_evacuation_ms / 1'000)};
+}
+
+template <PacemakerWorld W>
+void look_at_storage(W& w, NodeId n, Deeds& deeds) {
+  std::array<node::EvacuationGuest, W::domain_capacity> guests{};
+  node::EvacuationView view{.guests = guests};
+  for (std::uint8_t domain = 0; domain < w.domain_count; ++domain) {
+    const TaskProcess& command = w.controls[domain].command;
+    guests[domain] = evacuation_guest(At<W>{w, domain, n, 0});
+    view.is_migrating |= command.evacuates && command.host == n;
+  }
+  EvacuationOnNode& evacuation = w.evacuations[index(n)];
+  const node::EvacuationStep step =
+      step_evacuation(evacuation.state, view, std::int64_t{w.now_s} * 1'000);
+  evacuation.move = step.move;
+  if (step.move == node::EvacuationMove::none) forget_evacuation(w, n);
+  if (step.move != node::EvacuationMove::migrate) return;
+  begin_evacuation_migration(w, step.guest, n);
+  deeds.touch(step.guest);
+}
+
+}  // namespace xvm::sim
