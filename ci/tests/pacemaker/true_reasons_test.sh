@@ -117,14 +117,14 @@ case_broken_xml() {
 case_silent_daemon() {
   definition
   ci/node daemon A kill
-  refused 'libvirt-sock.*(refused|No such file)' 'check that the daemon is running'
+  refused 'libvirt-sock.*(refused|No such file)' 'that the daemon is running'
   ci/node daemon A start
   starts
 }
 case_silent_peer() {
   definition
   ci/node daemon B kill
-  refused '^B .*Connection refused' 'check that the daemon is running'
+  refused '^B .*Connection refused' 'that the daemon is running'
   ci/node daemon B start
   starts
 }
