@@ -7,7 +7,13 @@ set -euo pipefail
 cd "$(dirname "$0")/../../.."
 lab() { ci/lab --lab wrong-parameters "$@"; }
 pacemaker() { lab shell n1 "$@"; }
-settled() { pacemaker timeout 90 crm_resource --wait; }
+settled() {
+  pacemaker timeout 90 crm_resource --wait && return
+  echo 'the cluster does not become idle:' && lab status
+  pacemaker crm_mon --one-shot --inactive
+  pacemaker journalctl --no-pager --lines 30 --grep web
+  return 1
+}
 
 mapfile -t wrong <<'X'
 domain=
