@@ -178,10 +178,11 @@ cloned() {
 
 # Its snapshots follow a guest, also one that boots anew, and nothing stays behind.
 snapshots() {
-  local home
-  truncate -s 1M "$ADMIN/snap.img" && chmod a+rw "$ADMIN/snap.img"
+  local home image
+  image=$(lab folder)/storage/snap.img
+  on_n1 truncate -s 1M "$image" && on_n1 chmod a+rw "$image"
   node domain snap | sed "s#<devices>#&<disk type='file' device='disk'>\
-<driver name='qemu' type='raw' cache='none'/><source file='$ADMIN/snap.img'/>\
+<driver name='qemu' type='raw' cache='none'/><source file='$image'/>\
 <target dev='vda' bus='virtio'/></disk>#" >"$ADMIN/snap.xml"
   put_guest snap && settled
   runs snap
