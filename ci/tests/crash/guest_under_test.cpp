@@ -144,6 +144,7 @@ std::string GuestUnderTest::records() const {
     // people of itself.
     const std::string name = entry.path().filename();
     if (name.starts_with(".tmp.") || name.starts_with("decision.")) continue;
+    if (entry.path().string().find("/.history/") != std::string::npos) continue;
     if (entry.is_regular_file()) all += entry.path().string() + "\n" + content_of(entry) + "\n";
   }
   return all;
