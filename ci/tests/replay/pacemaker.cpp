@@ -201,12 +201,18 @@ class Configuration {
     return all.empty() ? all : "<nodes>" + all + "</nodes>";
   }
 
+  // A scenario's default is not the agent's.
+  bool stays(const sim::DomainLine& d) const {
+    const auto is_protected = [](const sim::Option& o) { return o.word == setup && o.number == 1; };
+    return number(d, on_migrate_fail, std::ranges::any_of(s_.cluster, is_protected) ? 1 : 0) == 1;
+  }
   std::string parameters(const sim::DomainLine& d) const {
     std::string all = value(d.name, "domain", place_.cluster() + "/guests/" + d.name + ".xml") +
                       value(d.name, "admin", place_.admin()) +
                       value(d.name, "uri", "qemu:///system") +
                       value(d.name, "peer_uri", "qemu+tcp://%n/system") +
                       value(d.name, "migrate_resume_first", resumes_first(d) ? "true" : "false") +
+                      value(d.name, "on_migrate_fail", stays(d) ? "stay" : "shutdown") +
                       // Files count monitors, and the simulated ones do not listen.
                       value(d.name, "wait_for_events", "false");
     if (const unsigned mib_s = copy_mib_s(s_); mib_s != 0) {
