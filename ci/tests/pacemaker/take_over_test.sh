@@ -156,7 +156,7 @@ after_a_change() {
 # A refresh brings back what makes Pacemaker restart it; check knows the cure.
 reloads() {
   local cure name
-  after_a_change Reload
+  within "$PATIENCE_S" after_a_change Reload # once a service has seen the idle cluster
   # The service would do the cure by itself.
   for name in n1 n2 n3; do lab shell "$name" systemctl stop ha-xvm; done
   on_n1 crm_resource --refresh --resource mail && sleep 5 && settled
