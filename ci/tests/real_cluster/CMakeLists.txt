@@ -35,4 +35,4 @@ xvm_real_cluster_test(migration_kills_real_node_test "A B" 2400 migration_kills_
 # Called by hand, since the time that it takes is what counts.
 xvm_lab_test(cluster.waiting_probe.real_node TIMEOUT_S 600
   COMMAND ci/node run A -- ${CMAKE_CURRENT_SOURCE_DIR}/waiting_probe_test.sh ${CMAKE_BINARY_DIR}/bin
-  INPUTS ci/tests/real_cluster/waiting_probe_test.sh bin/control_xvm bin/xvm)
+  INPUTS ci/tests/real_cluster/waiting_probe_test.sh bin/control_xvm bin/guest bin/xvm)
