@@ -94,11 +94,15 @@ TEST_F(Recovering, IsNotPlacedBecauseOfWhatFailedBesideIt) {
   EXPECT_EQ(why_nowhere(w, 0), NoRecovery::none);
   w.pacemaker.resources[0].config.colocations[0] = {-pacemaker::infinity, resource_at(1)};
   w.pacemaker.resources[0].config.colocation_count = 1;
+  EXPECT_EQ(why_nowhere(w, 0), NoRecovery::affinity_forbids) << "nothing has failed";
+  w.pacemaker.cells[0][1].start_failed = true;
   EXPECT_EQ(why_nowhere(w, 0), NoRecovery::starts_failed_about);
 }
 
 TEST_F(Recovering, SteersNothingThatIsUnmanagedOrCannotBeStopped) {
   EXPECT_TRUE(is_steered(w, 0));
+  w.pacemaker.cells[0][0].failure = pacemaker::Failure::fence;
+  EXPECT_FALSE(is_steered(w, 0));
   w.pacemaker.cells[0][0].failure = pacemaker::Failure::block;
   EXPECT_FALSE(is_steered(w, 0));
   w.pacemaker.cells[0][0].failure = pacemaker::Failure::none;
