@@ -194,7 +194,8 @@ void take_definition(Ruling& r, const Census& c, NodeId from) {
   // A copy that was brought down elsewhere may have run past this one.
   const bool ran_elsewhere = c.claim.state == ClaimState::condemned && c.claim.owner != from;
   const bool is_certain = is_clean(v) ? !has_other_disks(v, mark) : has_ended && !ran_elsewhere;
-  if (!v.exists() || (v.number < c.notice.number && from == c.notice.holder)) v.home = from;
+  const bool is_noticed = v.number < c.notice.number && from == c.notice.holder;
+  if (!v.exists() || v.is_at_home() || is_noticed) v.home = from;
   if (has_noticed_text(c, from)) v.number = c.notice.number;
   amend(v, mark != v.mark);
   r.source = Source::hypervisor;

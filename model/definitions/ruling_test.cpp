@@ -277,6 +277,9 @@ TEST_F(ARuling, InheritsFromAHomeThatWasSilentWhileASecondCopyWasSaved) {
     return rule(c).current.mark;
   };
   EXPECT_EQ(boots_after(beside), edited);
+  Census saving = c;
+  saving.occasion = Occasion::save;
+  EXPECT_EQ(rule(saving).current.home, n3) << "it says nothing of a later run on the other node";
   Census owned = beside;
   owned.claim = c.claim;
   EXPECT_EQ(boots_after(owned), overlay) << "the cluster has started that copy";
