@@ -30,6 +30,7 @@ xvm_test(model_machine_test
     ${machine}/snapshot_test.cpp
     ${machine}/start_pays_debts_test.cpp
     ${machine}/stop_drains_test.cpp
+    ${machine}/manual_migration_test.cpp
     ${machine}/unpaid_claim_test.cpp
   LINKS xvm_model_adversary xvm_model_catalogue)
 

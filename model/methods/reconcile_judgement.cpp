@@ -24,13 +24,6 @@ ReconcileVerdict judge_unsettled(const ReconcileView& v, Seen here) {
   return {ReconcileMove::settle, Reason::settled, NodeId::none};
 }
 
-bool executes_elsewhere(const ReconcileView& v) {
-  for (NodeId n : v.setting.nodes.without(v.setting.self)) {
-    if (v.survey.at(n) == Seen::executing) return true;
-  }
-  return false;
-}
-
 ReconcileVerdict judge_own(const ReconcileView& v, Seen here) {
   const NodeId self = v.setting.self;
   if (here == Seen::executing && !v.exported) {
@@ -48,7 +41,7 @@ ReconcileVerdict judge_own(const ReconcileView& v, Seen here) {
     return {ReconcileMove::release, Reason::none, self};
   }
   // R9: whoever started it there had read an older claim, or is a person.
-  if (here == Seen::defined && executes_elsewhere(v)) {
+  if (here == Seen::defined && !v.survey.executing().empty()) {
     if (v.tried) return finish(Reason::debts_left, self);
     return {ReconcileMove::retire, Reason::swept, self};
   }

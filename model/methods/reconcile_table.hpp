@@ -16,6 +16,8 @@ struct ReconcileTable : TableOf<ReconcileTable> {
   struct Surveying : State {};
   struct AskingAgain : State {};  // is a method still on its way with the claim that was read?
   struct Settling : State {};
+  struct AwaitingIdle : State {};  // a copy is to go: no migration may be on its way to it
+  struct Confirming : State {};    // ... and the owner executes the domain, now
   struct Destroying : State {};
   struct Quarantining : State {};
   struct Retiring : State {};
@@ -60,6 +62,12 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     return e.facts.readable && e.facts.methods.empty();
   }
   static bool is_not_alone(const Context& c, const FactsRead& e) { return !is_alone(c, e); }
+  static bool is_condemned(const Context& c) { return c.claim.state == ClaimState::condemned; }
+  static bool is_not_condemned(const Context& c) { return !is_condemned(c); }
+  static void await_idle_owner(Context& c, Outbox& out) { out.push(AwaitIdle{c.claim.owner}); }
+  static void observe_owner(Context& c, Outbox& out) {
+    ask_about(c, out, NodeSet::of(c.claim.owner));
+  }
   static void spend_settle(Context& c, Outbox&) { c.settle_spent = true; }
   static void spend_export(Context& c, Outbox&) { c.export_spent = true; }
   static void quarantine(Context& c, Outbox& out) { out.push(Quarantine{c.subject}); }
@@ -95,7 +103,14 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     Row<Settling,     Returned,    ReadingClaim, Do<look_again>, When<is_not_unsettled>>,
     Row<Settling,     Returned,    ReadingClaim, Do<spend_settle, look_again>, When<is_unsettled>>,
     // R4: a copy is destroyed only while the claim's owner is seen executing, or when condemned.
-    Row<Surveying,    Judged,      Destroying,   Do<destroy>, When<M::destroy_copy>>,
+    Row<Surveying,    Judged,      Destroying,   Do<destroy>, When<M::destroy_copy, is_condemned>>,
+    // R14: a survey is as old as its slowest answer, and no claim tells of a migration that was begun
+    // manually or whose claim was lost. The copy may have become the guest meanwhile.
+    Row<Surveying,    Judged,      AwaitingIdle, Do<await_idle_owner>, When<M::destroy_copy, is_not_condemned>>,
+    Row<AwaitingIdle, JobIdle,     Confirming,   Do<observe_owner>, When<is_job_idle>>,
+    Row<AwaitingIdle, JobIdle,     ReadingClaim, Do<try_again>, When<is_job_not_idle>>,
+    Row<Confirming,   Observed,    Destroying,   Do<note_seen, destroy>, When<is_seen_executing>>,
+    Row<Confirming,   Observed,    ReadingClaim, Do<note_seen, try_again>, When<is_not_seen_executing>>,
     Row<Destroying,   Returned,    ReadingClaim, Do<try_again>>,
     // R9: a node that rejoins sweeps what it does not hold (2008 design, section 5: defined on one node only).
     Row<Surveying,    Judged,      Quarantining, Do<quarantine>, When<M::retire>>,

@@ -39,7 +39,8 @@ struct SettlingTable : TableOf<SettlingTable> {
     c.source = moves ? c.claim.owner : c.claim.other;
     c.target = moves ? c.claim.other : c.claim.owner;
     c.tried = false;
-    c.source_ran_on = false;
+    // S1: a person may have taken the guest from the source to a third node.
+    c.source_ran_on = !c.survey.executing().without(c.source).without(c.target).empty();
     c.resumed_first = false;
     arm<Timer::settle_limit>(c, out);
   }

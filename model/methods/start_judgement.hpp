@@ -44,10 +44,15 @@ struct Survey {
     defined = o.defined && o.activity != Activity::unknown ? defined.with(n) : defined.without(n);
     saved = is_saved_memory(o) ? saved.with(n) : saved.without(n);
   }
-  constexpr NodeSet active() const {
+  constexpr NodeSet active() const { return where(is_active); }
+  constexpr NodeSet executing() const {
+    return where([](Seen s) { return s == Seen::executing; });
+  }
+  template <class Is>
+  constexpr NodeSet where(Is&& is) const {
     NodeSet nodes;
     for (unsigned i = 0; i < max_nodes; ++i) {
-      if (is_active(seen[i])) nodes = nodes.with(static_cast<NodeId>(i));
+      if (is(seen[i])) nodes = nodes.with(static_cast<NodeId>(i));
     }
     return nodes;
   }

@@ -192,8 +192,6 @@ struct StartTable : TableOf<StartTable> {
   static bool is_not_overtaken(const Context& c) { return c.returned != Return::overtaken; }
   static bool is_retired(const Context& c) { return c.returned == Return::ok; }
   static bool is_left(const Context& c) { return is_not_overtaken(c) && !is_retired(c); }
-  static bool is_calm(const Context&, const JobIdle& e) { return e.outcome == CallOutcome::ok; }
-  static bool is_not_calm(const Context& c, const JobIdle& e) { return !is_calm(c, e); }
   static bool is_not_failed(const Context& c) { return c.returned != Return::failed; }
   static bool must_persist(const Context& c, const Exported& e) {
     return is_not_defined_here(c) && is_saved(c, e);
@@ -266,8 +264,8 @@ struct StartTable : TableOf<StartTable> {
     // Section 6, step 4: the debt of a migration that failed, while this node is seen executing (R4). A
     // job that runs may be that migration after all (R14).
     Row<Surveying,        Judged,      Calming,          Do<note_clearing, await_idle_here>, When<M::clear>>,
-    Row<Calming,          JobIdle,     Confirming,       Do<observe_here>, When<is_calm>>,
-    Row<Calming,          JobIdle,     Surveying,        Do<survey_all>, When<is_not_calm>>,
+    Row<Calming,          JobIdle,     Confirming,       Do<observe_here>, When<is_job_idle>>,
+    Row<Calming,          JobIdle,     Surveying,        Do<survey_all>, When<is_job_not_idle>>,
     Row<Confirming,       Observed,    Clearing,         Do<note_seen, destroy>, When<is_seen_executing>>,
     Row<Confirming,       Observed,    Surveying,        Do<survey_all>, When<is_not_seen_executing>>,
     Row<Clearing,         Returned,    Surveying,        Do<survey_all>, When<is_not_overtaken>>,

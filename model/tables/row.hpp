@@ -268,6 +268,9 @@ inline void observe_here(Context& c, Outbox& out) {
 inline void observe_subject(Context& c, Outbox& out) { ask_about(c, out, NodeSet::of(c.subject)); }
 inline void note_seen(Context& c, Outbox&, const Observed& e) { c.survey.note(e.node, e.seen); }
 
+inline bool is_job_idle(const Context&, const JobIdle& e) { return e.outcome == CallOutcome::ok; }
+inline bool is_job_not_idle(const Context& c, const JobIdle& e) { return !is_job_idle(c, e); }
+
 inline bool is_seen_inactive(const Context&, const Observed& e) {
   return proves_inactive(classify(e.seen));
 }
