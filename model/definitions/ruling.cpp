@@ -122,13 +122,6 @@ bool is_the_guest(const Census& c, const Version& v) {
   return has_left_home || is_target || !is_superseded(v, here.mark);
 }
 
-// Where the guest may run on, if this copy is only a second one. A claim or a change settles that.
-NodeSet former_homes(const Census& c, const Version& v) {
-  if (!v.is_at_home() || is_owner(c) || found_on(c, c.node).mark != v.mark) return {};
-  const NodeSet homes = v.home == NodeId::none ? v.clear : v.clear.with(v.home);
-  return homes.without(c.node).without(nodes_where(c, Seen::absent));
-}
-
 void follow_guest(Ruling& r, const Census& c) {
   Version& v = r.current;
   const auto [seen, mark] = found_on(c, c.node);
@@ -143,7 +136,6 @@ void follow_guest(Ruling& r, const Census& c) {
   if (!v.is_at_home() && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
   change_to(v, mark);
   bring_home(v, c);
-  v.clear = former_homes(c, newest(c));
   const bool has_changed = v != newest(c) || c.details_changed;
   const bool has_lost_versions =
       !newest(c).exists() || (v.number < c.notice.number && c.notice.holder == c.node);
@@ -179,7 +171,7 @@ NodeId authoritative_node(const Census& c, const Version& v) {
       (changed.contains(holder) || has_noticed_text(c, holder))) {
     return holder;
   }
-  if (v.is_at_home()) return defined.contains(v.home) ? v.home : first_of(changed & v.clear);
+  if (v.is_at_home()) return defined.contains(v.home) ? v.home : NodeId::none;
   if (misses_directory(c) || !(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) {
     return NodeId::none;
   }
@@ -252,7 +244,8 @@ NodeId contradicting_node(const Census& c, const Version& v) {
   const auto contradicts = [&](const Version& other) {
     if (other.phase != Phase::interrupted || !is_new(v, other.mark)) return false;
     const bool has_no_base = other.number.stamp == 1 && has_other_disks(v, other.mark);
-    return (lacks_end && other.home == v.home) || (has_no_base && v.phase != Phase::chosen);
+    const bool is_of_home = other.home == v.home && other.clear.contains(v.home);
+    return (lacks_end && is_of_home) || (has_no_base && v.phase != Phase::chosen);
   };
   // Beside a directory that is up to date, nobody renews what the nodes keep.
   if (c.directory.version.number.stamp == v.number.stamp) return NodeId::none;

@@ -45,8 +45,7 @@ struct Version {
   NodeId home = NodeId::none;  // where the guest ran last
   Phase phase = Phase::running;
   bool snapshots_away = false;  // home's hypervisor may lack snapshot and checkpoint metadata
-  // Nodes where a new definition is not older than this one. While the guest is off, those that
-  // had none; while it runs, earlier homes that it is not known to have left.
+  // While the guest is off: the nodes where a new definition is not older than this one.
   NodeSet clear{};
   std::array<Mark, 16> former{};  // what this version superseded, newest first
 
