@@ -13,16 +13,20 @@ EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& vie
     state = {};
     return {};
   }
-  if (!view.read_hangs) return {EvacuationMove::give_up};
   if (state.end_ms == 0) state.end_ms = now_ms + longest_evacuation_ms;
-  if (now_ms >= state.end_ms) return {EvacuationMove::give_up};
+  // A monitor may have acted on it, so it is not taken back.
+  const auto give_up = [&] {
+    state.end_ms = std::min(state.end_ms, now_ms);
+    return EvacuationStep{EvacuationMove::give_up};
+  };
+  if (!view.read_hangs || now_ms >= state.end_ms) return give_up();
   if (view.is_migrating) return {EvacuationMove::wait};
   for (std::size_t i = 0; i < view.guests.size(); ++i) {
     const EvacuationGuest& guest = view.guests[i];
     const bool can_leave = !guest.has_trouble && guest.migrates_live;
     if (can_leave && guest.tried_nodes < guest.other_nodes) return {EvacuationMove::migrate, i};
   }
-  return {EvacuationMove::give_up};
+  return give_up();
 }
 
 }  // namespace xvm::node

@@ -29,6 +29,13 @@ TEST_F(AnEvacuation, TriesEachNodeForEachHealthyGuestThatMigratesLive) {
   EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
 }
 
+TEST_F(AnEvacuation, ThatHasGivenUpDoesNotBeginAgainForAGuestThatArrives) {
+  guests_[2].migrates_live = false;
+  EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
+  guests_[2].migrates_live = true;
+  EXPECT_EQ(step_at(2).move, EvacuationMove::give_up);
+}
+
 TEST_F(AnEvacuation, HasItsWholeTimeAgainAfterTheStorageWasBack) {
   view_.is_migrating = true;
   EXPECT_EQ(step_at(0).move, EvacuationMove::wait);
