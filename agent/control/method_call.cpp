@@ -340,6 +340,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   FoundDomain found = find_domain(p, maker_for(p), time, o.method, &o);
   p.resource->key = found.key;
   p.definition = found.stored.definition;
+  p.booted_ms = emulator_started_ms(found.key, qemu_pid_folder(p.resource->uri));
   const std::string refusal = why_refused(o, p, found, time, *log);
   if (!refusal.empty() && o.method != Method::validate) {
     const bool is_known = !found.key.uuid.empty();

@@ -102,6 +102,7 @@ struct Prepared {
   std::vector<std::string> errors;
   std::vector<std::string> notes{};  // for the log: what is wrong and did not matter
   std::string definition{};          // of the guest, as find_domain() found it stored
+  std::uint64_t booted_ms = 0;       // of the emulator that ran here when the method began
 };
 
 // `goes_on`: in spite of wrong settings, as a stop and a probe must.

@@ -47,6 +47,7 @@ class Chronicle {
       known->second.since_ms = since_ms;
     }
     for (const HistoryRecord& r : records) r.resource.empty() ? take_of_node(r) : take_of_guest(r);
+    std::ranges::stable_sort(events, {}, &HistoryEvent::time_ms);
   }
 
   std::vector<HistoryEvent> events;
@@ -159,6 +160,18 @@ class Chronicle {
     track.enter(GuestState::running, r.node, r.at_ms);
   }
 
+  // A start that was killed has recorded nothing, and neither has one by hand.
+  void take_unrecorded_boot(const HistoryRecord& r, GuestTrack& track) {
+    const bool was_off = !track.periods.empty() && !track.is(GuestState::running) &&
+                         !track.is_paused && track.periods.back().from_ms < r.booted_ms;
+    if (!was_off) return;
+    HistoryEvent& event = add(r, EventType::adopted);
+    event.time_ms = r.booted_ms;
+    track.is_estimate = true;
+    track.last_estimate_ms = r.booted_ms;
+    end_outage(track, event);
+  }
+
   void take_migration(const HistoryRecord& r, GuestTrack& track) {
     HistoryEvent& event =
         add(r, r.type, r.type == EventType::migrated ? causes_.of(r).text : r.text);
@@ -188,6 +201,7 @@ class Chronicle {
     using enum EventType;
     GuestTrack& track = tracks[r.resource];
     if (!r.guest.empty()) track.guest = r.guest;
+    take_unrecorded_boot(r, track);
     switch (r.type) {
       case started: return take_start(r, track);
       case stopped: return take_stop(r, track);

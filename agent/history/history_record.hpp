@@ -58,6 +58,7 @@ struct HistoryRecord {
   std::string text{};
   // When the action began. Of `fenced` and `booted`: the node's last sign of life. 0: not known.
   std::uint64_t since_ms = 0;
+  std::uint64_t booted_ms = 0;               // the emulator that the action found; 0: none
   std::optional<std::uint64_t> paused_ms{};  // by a migration
   std::vector<std::string> words{};          // of a command, without "xvm"
   std::uint64_t serial = 0;                  // its place in its log; not in the JSON
@@ -80,6 +81,7 @@ struct xvm::json::Shape<xvm::agent::HistoryRecord> {
                                      LaterField{"actor"sv, &T::actor},
                                      LaterField{"text"sv, &T::text},
                                      LaterField{"since_ms"sv, &T::since_ms},
+                                     LaterField{"booted_ms"sv, &T::booted_ms},
                                      LaterField{"paused_ms"sv, &T::paused_ms},
                                      LaterField{"words"sv, &T::words}};
 };

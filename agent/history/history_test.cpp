@@ -72,6 +72,16 @@ TEST_F(Story, FollowsAGuestWhoseMigrationWasKilledAfterItHadArrived) {
   EXPECT_EQ(history().availability.at(0).outages, 0);
 }
 
+TEST_F(Story, CountsAGuestAsRunningSinceAStartThatWasKilled) {
+  web(crashed, 100, "n1").booted_ms = 9'000;
+  web(stopped, 101, "n1");
+  web(stopped, 160, "n1").booted_ms = 103'000;
+  web(started, 162, "n2");
+  EXPECT_EQ(history().events.at(1).time_ms, 103'000);
+  EXPECT_EQ(history().availability.at(0).outages, 2);
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 5'000);
+}
+
 TEST_F(Story, IgnoresALateSightingOnTheSourceOfAMigration) {
   web(migrated, 100, "n1").subject = "n2";
   web(running, 101, "n1");

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/inotify.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -198,6 +199,13 @@ std::optional<Emulator> find_emulator(const DomainKey& key, const std::string& p
   if (!pid_folder.empty()) pid = number(first_line(fmt::format("{}/{}.pid", pid_folder, key.name)));
   if (!pid || !runs_domain(*pid, key.uuid)) pid = walk_proc(key.uuid);
   return pid ? identify(*pid) : std::nullopt;
+}
+
+std::uint64_t emulator_started_ms(const DomainKey& key, const std::string& pid_folder) {
+  struct stat file {};
+  const std::string path = fmt::format("{}/{}.pid", pid_folder, key.name);
+  if (pid_folder.empty() || ::stat(path.c_str(), &file) != 0) return 0;
+  return static_cast<std::uint64_t>(file.st_mtim.tv_sec * 1'000 + file.st_mtim.tv_nsec / 1'000'000);
 }
 
 bool proves_no_emulator(const std::string& uuid, const std::string& status_folder) {

@@ -56,6 +56,9 @@ std::string qemu_pid_folder(std::string_view uri);
 // arguments, else a walk over /proc. Nothing when there is none or it cannot be told.
 std::optional<Emulator> find_emulator(const DomainKey& key, const std::string& pid_folder);
 
+// When libvirt wrote the domain's pid file, in ms since 1970; 0: there is none.
+std::uint64_t emulator_started_ms(const DomainKey& key, const std::string& pid_folder);
+
 // Whether it is proven that no process of this node runs the domain, for a node that has no record
 // of one: no process that we can see has its UUID among its arguments, and libvirt's QEMU driver
 // has no status file of it (written before an emulator is let go, removed after its end). The
