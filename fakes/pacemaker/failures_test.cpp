@@ -139,6 +139,33 @@ TEST_F(Failures, a_node_that_booted_alone_before_it_was_missed_is_fenced) {
   EXPECT_EQ(lab.fences(), "n3 by n1");
 }
 
+TEST_F(Failures, a_node_that_returns_unheard_is_still_fenced_before_its_guest_starts_elsewhere) {
+  stand();
+  lab.kill_node(n3);
+  while (!lab.s.parts[0].fences_fired.contains(n3)) lab.next();
+  lab.isolate(n3);
+  lab.forget();
+  lab.boot(n3);
+  EXPECT_EQ(lab.initiated().find("start vm1"), std::string::npos) << lab.initiated();
+  EXPECT_TRUE(lab.s.parts[0].fences_fired.contains(n3));
+}
+
+TEST_F(Failures, nothing_starts_past_a_node_that_dies_while_it_joins) {
+  lab.s.cluster.token_ms = 10'000;
+  lab.nodes_boot = false;
+  stand();
+  lab.order(Verb::disable, vm1);
+  lab.kill_node(n3);
+  lab.run_s(60);
+  lab.boot(n3);
+  lab.order(Verb::enable, vm1);
+  lab.kill_node(n3);
+  lab.run_s(10);
+  EXPECT_EQ(lab.copies(vm1), 0U) << "it was not probed there";
+  lab.run_s(60);
+  EXPECT_EQ(lab.copies(vm1), 1U);
+}
+
 // startup-fencing: what nobody in a new part of the cluster saw may run anything.
 TEST_F(Failures, nodes_that_boot_fence_the_one_that_they_do_not_hear_before_they_start_its_guest) {
   lab.s.cluster.no_quorum_policy = NoQuorumPolicy::freeze;

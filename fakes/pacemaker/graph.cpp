@@ -203,6 +203,10 @@ void abort_transition(Machine& m, unsigned side) { m.v.parts[side].aborted = tru
 void proceed(Machine& m, unsigned side) {
   Side& s = m.v.parts[side];
   if (s.joining || s.dc == NodeId::none) return;
+  // The DC waits for a node that has fallen silent while it joined, until Corosync loses it.
+  for (const NodeId n : s.members) {
+    if (m.v.node(n).silent && m.v.node(n).state == NodeState::joining) return;
+  }
   end_restarts(m);
   if (s.aborted) {
     if (s.in_flight != 0) return;

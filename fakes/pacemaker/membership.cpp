@@ -242,9 +242,14 @@ void on_node_joined(Machine& m, const NodeJoined& e) {
   const bool counts = !node.fenced && (node.unclean || node.has_left || node.side != no_side);
   leave_unnoticed(m, e.node, e.alone);
   cancel(m, {TimerName::token, ResourceId::none, e.node});
+  const unsigned side = e.alone ? 1 : 0;
+  // Those who do not hear of it have to fence it again, before what waits for that.
+  const Side& others = m.v.parts[1 - side];
+  if ((others.fences | others.fences_fired | others.fences_failed).contains(e.node)) {
+    abort_transition(m, 1 - side);
+  }
   fencing_is_over(m, e.node);
   forget_node(m, e.node, /*keep_seen=*/counts);
-  const unsigned side = e.alone ? 1 : 0;
   node.side = static_cast<std::uint8_t>(side);
   node.parted_to = node.side;
   node.state = NodeState::joining;
