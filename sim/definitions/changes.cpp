@@ -54,7 +54,7 @@ void alter(const Scene& s, Alteration how) {
   node.has_edit = !fakes::active(s.cell(s.self));
   if (node.has_edit || node.defined != Xml{}) node.defined = xml;
   const bool is_rival = node.has_edit && s.is_excused && !active_nodes(s).empty();
-  if (is_rival && h.rival_edit == 0) h.rival_edit = xml.edit;  // later ones are rivals too
+  if (is_rival) note_rival(h, xml.edit);
   if (node.has_edit) return;
   node.live = xml;
   // Where the cluster or the node does not expect the guest, its earlier image looks like a

@@ -89,6 +89,7 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
     deeds.domain = s.domain;
     deeds.node = n;
   }
+  if (finding == BootFinding::unreachable) note_fork(h, h.current);
   make_current(s, s.on(n).live);
   arrive(h, n);
   h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = false;
@@ -131,6 +132,7 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
     if (!s.started_manually.contains(n)) return judge_agents_boot(s, n, deeds);
     if (n == s.history.host) arrive(s.history, n);
     if (lacks_edit(s, node.live)) note_fork(s.history, node.live);
+    if (node.live.edit < s.history.last.edit) note_rival(s.history, s.history.last.edit);
     // After a commit that nobody has saved, it looks like a start from an old file.
     const History& h = s.history;
     const bool is_base = std::ranges::count(h.backing, node.live.image) != 0;
@@ -143,10 +145,11 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
 void follow_writes(const Scene& s, NodeId n) {
   History& h = s.history;
   const Xml xml = s.on(n).live;
-  if (xml == h.current) {
-    if (h.host == NodeId::none || !fakes::executing(s.cell(h.host))) arrive(h, n);
-  } else {
+  const bool host_executes = h.host != NodeId::none && fakes::executing(s.cell(h.host));
+  if (xml != h.current || (host_executes && n != h.host)) {
     note_fork(h, xml);
+  } else if (!host_executes) {
+    arrive(h, n);
   }
   if (h.written[xml.image] != h.clock) h.written[xml.image] = ++h.clock;
 }
@@ -174,6 +177,10 @@ bool lies_on(const History& h, std::uint8_t image, std::uint8_t base) {
     if (below == base) return true;
   }
   return false;
+}
+
+void note_rival(History& h, std::uint8_t edit) {
+  h.rival_edit = h.rival_edit == 0 ? edit : std::min(h.rival_edit, edit);
 }
 
 void make_current(const Scene& s, Xml xml) {

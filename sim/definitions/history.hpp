@@ -9,6 +9,9 @@ namespace xvm::sim {
 // `image` is an overlay of `base`, directly or not.
 bool lies_on(const History& h, std::uint8_t image, std::uint8_t base);
 
+// That edit and later ones knew nothing of the guest that runs, or it nothing of them.
+void note_rival(History& h, std::uint8_t edit);
+
 // From now on this is what the guest is, whatever it was.
 void make_current(const Scene& s, Xml xml);
 

@@ -14,6 +14,11 @@ namespace xvm::sim {
 
 // --- forming -------------------------------------------------------------------------------------
 
+bool has_protected_setup(const Scenario& s, EngineWord engine) {
+  const auto says_so = [](const Option& o) { return o.word == OptionWord::setup && o.number == 1; };
+  return engine == EngineWord::pacemaker && std::ranges::any_of(s.cluster, says_so);
+}
+
 namespace {
 
 using enum OptionWord;
@@ -101,11 +106,6 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
       return;
     default: return;
   }
-}
-
-bool has_protected_setup(const Scenario& s, EngineWord engine) {
-  const auto says_so = [](const Option& o) { return o.word == setup && o.number == 1; };
-  return engine == EngineWord::pacemaker && std::ranges::any_of(s.cluster, says_so);
 }
 
 DomainForm form_of(const Scenario& s, const DomainLine& line, EngineWord engine) {

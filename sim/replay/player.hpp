@@ -212,6 +212,9 @@ RunOptions options_for(const Scenario& s, EngineWord engine, std::uint64_t seed)
 // `cluster: target-nodes=no`
 bool knows_target_nodes(const Scenario& s);
 
+// Whether it runs as `xvm protect` sets a cluster up.
+bool has_protected_setup(const Scenario& s, EngineWord engine);
+
 // The timeline that a file expects against the one of a performance, and new timelines written into
 // the text of a file, of which nothing else is touched.
 //

@@ -70,6 +70,13 @@ void note_hand(D& d, NodeId n, fakes::Ask ask, const ByHand& before, bool was_de
   if (!d.exported && !is_kept_somewhere(d)) d.destroyed = true;
 }
 
+// Of two copies nobody can tell any more which one the claim means.
+template <class D>
+void excuse_copies(D& d) {
+  for (auto& place : d.places) place.by_hand.started |= fakes::active(place.cell);
+  d.excused = true;
+}
+
 template <class W>
 void act_by_hand(W& w, std::uint8_t domain, NodeId n, fakes::Ask ask) {
   if (!can_type(w, n)) return;
@@ -84,10 +91,7 @@ void act_by_hand(W& w, std::uint8_t domain, NodeId n, fakes::Ask ask) {
     return;
   }
   note_hand(d, n, ask, before, was_defined);
-  // Of two copies nobody can tell any more which one the claim means.
-  for (auto& other : d.places) {
-    if (sets_going(ask) && fakes::active(other.cell)) other.by_hand.started = true;
-  }
+  if (sets_going(ask)) excuse_copies(d);
 }
 
 template <class W>
@@ -108,7 +112,7 @@ void migrate_by_hand(W& w, std::uint8_t domain, NodeId from, NodeId to) {
   d.journey.source = from;
   d.journey.target = to;
   d.journey.by_hand = true;
-  d.places[index(from)].by_hand.started = d.excused = true;
+  excuse_copies(d);
 }
 
 // libvirt refuses a second definition of a name, and one beside an active domain of it.
@@ -252,12 +256,13 @@ void leave_to_administrators(D& d) {
   }
 }
 
-// To whoever starts it next. With peer_uri=none a start has only Pacemaker's word.
+// To whoever starts it next. With peer_uri=none a start has only Pacemaker's word, and so it has
+// once a claim that the cluster keeps is lost.
 template <class W>
 bool is_known_on(const W& w, std::uint8_t domain, NodeId n) {
   if constexpr (PacemakerWorld<W>) {
     const bool is_started = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
-    if (w.domains[domain].policy.is_unconnected && !is_started) return false;
+    if (!is_started && (w.domains[domain].policy.is_unconnected || keeps_claims(w))) return false;
   }
   return w.domains[domain].newest.named().contains(n);
 }

@@ -173,12 +173,6 @@ bool controller_allows(const W& w, const Choice& c) {
 // --- what happens --------------------------------------------------------------------------------
 
 template <PacemakerWorld W>
-TaskProcess process_for(const W& w, const node::TaskRun& run, NodeId host, std::int64_t timeout_s) {
-  if (run.request == node::Request::none) return {};
-  return {.run = run, .host = host, .deadline_s = static_cast<std::uint32_t>(w.now_s + timeout_s)};
-}
-
-template <PacemakerWorld W>
 void look_at_guest(W& w, unsigned domain, NodeId n) {
   GuestOnNode& guest = w.controls[domain].nodes[index(n)];
   std::optional<node::GuestView> view = guest_view(w, domain, n);

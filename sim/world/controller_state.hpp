@@ -29,6 +29,12 @@ struct TaskProcess {
   friend constexpr bool operator==(const TaskProcess&, const TaskProcess&) = default;
 };
 
+template <class W>
+TaskProcess process_for(const W& w, const node::TaskRun& run, NodeId host, std::int64_t timeout_s) {
+  if (run.request == node::Request::none) return {};
+  return {.run = run, .host = host, .deadline_s = static_cast<std::uint32_t>(w.now_s + timeout_s)};
+}
+
 struct GuestOnNode {
   node::LocalHistory history{};
   node::GuestMemory memory{};

@@ -52,12 +52,10 @@ void begin_evacuation_migration(W& w, std::size_t domain, NodeId n) {
   if (control.command.is_running()) return;
   auto target = w.domains[domain].node_list.without(n).begin();
   for (unsigned i = 0; i < tried; ++i) ++target;
-  control.command = {
-      .run = begin_task(node::Task::migrate),
-      .host = n,
-      .target = *target,
-      .evacuates = true,
-      .deadline_s = static_cast<std::uint32_t>(w.now_s + node::longest_evacuation_ms / 1'000)};
+  control.command =
+      process_for(w, begin_task(node::Task::migrate), n, node::longest_evacuation_ms / 1'000);
+  control.command.target = *target;
+  control.command.evacuates = true;
 }
 
 template <PacemakerWorld W>

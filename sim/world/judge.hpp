@@ -33,7 +33,7 @@ void settle_strays(W& w, std::uint8_t domain) {
     auto& place = d.places[n];
     const bool arrives = has_journey(d) && d.journey.target == node_at(n);
     const bool waits = is_paused_copy(classify(fakes::observe(place.cell)));
-    if (arrives && waits && !is_member(w, node_at(n))) place.stray = true;
+    if (arrives && waits && (!is_member(w, node_at(n)) || d.contested)) place.stray = true;
     if (arrives && waits && PacemakerWorld<W>) place.was_member |= is_member(w, node_at(n));
     if (!waits) place.was_member = false;
     if (!arrives && !waits) place.stray = false;

@@ -203,8 +203,8 @@ class Configuration {
 
   // A scenario's default is not the agent's.
   bool stays(const sim::DomainLine& d) const {
-    const auto is_protected = [](const sim::Option& o) { return o.word == setup && o.number == 1; };
-    return number(d, on_migrate_fail, std::ranges::any_of(s_.cluster, is_protected) ? 1 : 0) == 1;
+    const bool is_protected = sim::has_protected_setup(s_, sim::EngineWord::pacemaker);
+    return number(d, on_migrate_fail, is_protected ? 1 : 0) == 1;
   }
   std::string parameters(const sim::DomainLine& d) const {
     std::string all = value(d.name, "domain", place_.cluster() + "/guests/" + d.name + ".xml") +
