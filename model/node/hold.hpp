@@ -9,6 +9,7 @@
 #include "model/vocabulary/method.hpp"
 #include "model/vocabulary/observation.hpp"
 
+#include <algorithm>
 #include <cstdint>
 
 namespace xvm::node {
@@ -106,6 +107,8 @@ struct HoldView {
   Outlook outlook = Outlook::stays;
   Seen there = Seen::unknown;  // on its node; asked if that has left, or the probe keeps failing
   bool is_overdue = false;     // that node left longer ago than its guests need to shut down
+  bool has_lasted = false;     // long enough for a reconcile to settle a migration
+  bool is_multiple_active = false;
 };
 
 enum class HoldMove : std::uint8_t {
@@ -117,13 +120,21 @@ enum class HoldMove : std::uint8_t {
   release,
 };
 
-// Of a guest that is active on two nodes. Only a copy that has executed can crash, so a paused one
-// beside it is what a migration left.
+// Of a guest that is active on two nodes. A paused copy is what a migration left, if the other one
+// has crashed or is that migration's source.
 constexpr Seen seen_of_both(Seen a, Seen b) {
-  const auto is_idle = [](Seen s) { return s == Seen::paused || proves_inactive(s); };
   if (a == b || (proves_inactive(a) && proves_inactive(b))) return a;
-  const bool has_crashed = (a == Seen::dead && is_idle(b)) || (b == Seen::dead && is_idle(a));
-  return has_crashed ? Seen::dead : Seen::unknown;
+  const Seen lesser = std::min(a, b);
+  const Seen greater = std::max(a, b);
+  const bool is_idle = lesser == Seen::paused || proves_inactive(lesser);
+  return is_idle && greater > Seen::paused ? greater : Seen::unknown;
+}
+
+// A copy that fails its probe and does not execute: the claim of its migration was lost. Of two
+// paused ones, a person may have paused the guest.
+constexpr bool is_stranded(const HoldView& v) {
+  const bool is_alone = v.there == Seen::paused && !v.is_multiple_active;
+  return v.has_lasted && (is_alone || v.there == Seen::incomplete);
 }
 
 // Pacemaker fences an offline node that it believes to have a managed resource.
@@ -140,8 +151,8 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   if (!v.is_quorate) return HoldMove::wait;
   if (v.is_busy && v.place != Place::lost) return HoldMove::wait;
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
-  const bool is_down =
-      v.purpose == HoldPurpose::recover || v.there == Seen::dead || proves_inactive(v.there);
+  const bool is_down = v.purpose == HoldPurpose::recover || v.there == Seen::dead ||
+                       proves_inactive(v.there) || is_stranded(v);
   if (v.place == Place::member && (is_down || v.is_disabled) && is_ours(v.hold)) {
     return HoldMove::release;
   }

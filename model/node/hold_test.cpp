@@ -109,6 +109,22 @@ TEST(HoldOfAGuestThatWouldMove, EndsByItsKindAndPurpose) {
   }
 }
 
+TEST(HoldOfAGuestThatAMigrationLeftPaused, EndsOnceNoReconcileHasSettledIt) {
+  HoldView view{.hold = Hold::stay,
+                .has_traces = true,
+                .there = seen_of_both(Seen::incomplete, Seen::paused),
+                .is_multiple_active = true};
+  EXPECT_EQ(judge_hold(view), HoldMove::refresh);
+  view.has_lasted = true;
+  EXPECT_EQ(judge_hold(view), HoldMove::release);
+  view.there = seen_of_both(Seen::executing, Seen::paused);
+  EXPECT_EQ(judge_hold(view), HoldMove::refresh);
+  view.there = Seen::paused;
+  EXPECT_EQ(judge_hold(view), HoldMove::refresh) << "a person may have paused the guest";
+  view.is_multiple_active = false;
+  EXPECT_EQ(judge_hold(view), HoldMove::release);
+}
+
 TEST(TwoCopies, AreDownOnlyIfOneHasCrashedAndTheOtherCannotBeTheGuest) {
   EXPECT_EQ(seen_of_both(Seen::paused, Seen::dead), Seen::dead);
   EXPECT_EQ(seen_of_both(Seen::dead, Seen::executing), Seen::unknown);

@@ -55,7 +55,9 @@ Request move_hold(TaskRun& r, Outlook outlook, Seen there) {
                       .is_disabled = s.is_disabled,
                       .outlook = outlook,
                       .there = there,
-                      .is_overdue = r.setting.is_overdue})) {
+                      .is_overdue = r.setting.is_overdue,
+                      .has_lasted = r.setting.has_lasted,
+                      .is_multiple_active = s.is_multiple_active})) {
     case HoldMove::done: break;
     case HoldMove::wait: return await_cluster(r);
     // Each one aborts Pacemaker's transition.

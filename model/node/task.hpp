@@ -136,6 +136,7 @@ struct TaskSetting {
   bool is_overdue = false;   // see HoldView
   std::uint8_t attempt = 0;  // of retry_migration, from 1
   bool has_target = false;   // of restart: the guest is to boot there
+  bool has_lasted = false;   // see HoldView
 
   friend constexpr bool operator==(const TaskSetting&, const TaskSetting&) = default;
 };

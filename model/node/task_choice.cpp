@@ -157,6 +157,8 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   m.nodes = v.nodes;
   if (v.place != Place::left) m.left_s = 0;
   if (v.place == Place::left && m.left_s == 0) m.left_s = now_s;
+  if (!is_ours(v.hold)) m.held_s = 0;
+  if (is_ours(v.hold) && m.held_s == 0) m.held_s = now_s;
   if (is_ours(v.hold) && v.place != Place::member) return Task::rescue;
   if (must_yield(v, m, now_s)) return Task::yield_migration;
   if (const Task task = task_of_hold(v, m, now_s); task != Task::none) return task;

@@ -100,11 +100,14 @@ struct GuestMemory {
   int sweeps = 0;  // since it came to these nodes
   std::int64_t sweep_s = 0;
   std::int64_t left_s = 0;  // since when it is on a node that left; 0: it is not
+  std::int64_t held_s = 0;  // the same for our hold
 
   void note_end(const TaskRun& run, std::int64_t now_s);
   // ha-xvm-guests.service has 320 s.
   constexpr TaskSetting task_setting(std::int64_t now_s) const {
-    return {.is_overdue = left_s != 0 && now_s - left_s >= 360, .attempt = attempts};
+    return {.is_overdue = left_s != 0 && now_s - left_s >= 360,
+            .attempt = attempts,
+            .has_lasted = held_s != 0 && now_s - held_s >= 360};
   }
   friend constexpr bool operator==(const GuestMemory&, const GuestMemory&) = default;
 };

@@ -37,9 +37,9 @@ struct Shape<node::Reply> {
 template <>
 struct Shape<node::TaskSetting> {
   using T = node::TaskSetting;
-  static constexpr std::tuple fields{LaterField{"overdue"sv, &T::is_overdue},
-                                     LaterField{"attempt"sv, &T::attempt},
-                                     LaterField{"has_target"sv, &T::has_target}};
+  static constexpr std::tuple fields{
+      LaterField{"overdue"sv, &T::is_overdue}, LaterField{"lasted"sv, &T::has_lasted},
+      LaterField{"attempt"sv, &T::attempt}, LaterField{"has_target"sv, &T::has_target}};
 };
 template <>
 struct Shape<trace::TaskStep> {

@@ -302,7 +302,8 @@ void forget_times(W& w) {
                       .nodes = m.nodes,
                       .sweeps = m.sweeps == 0 ? 0 : 3,
                       .sweep_s = 2,
-                      .left_s = -1'000};
+                      .left_s = -1'000,
+                      .held_s = -1'000};
       guest.was_ill = false;  // only chooses between two causes that S11 does not report
       forget_reading(guest.task);
       std::uint16_t& failures = w.pacemaker.cells[d][n].failures;  // the service lets starts repeat
