@@ -133,7 +133,8 @@ void follow_guest(Ruling& r, const Census& c) {
   r.restores_snapshots = is_away && c.occasion == Occasion::save;
   v.snapshots_away = (is_away && !r.restores_snapshots) || c.occasion == Occasion::migrate;
   // An edit that was adopted while the guest seemed to be off is not superseded, but reported.
-  if (!v.is_at_home() && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
+  const bool is_adopted = !v.is_at_home() || v.number.amendment >= Number::new_definition;
+  if (is_adopted && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
   change_to(v, mark);
   bring_home(v, c);
   const bool has_changed = v != newest(c) || c.details_changed;

@@ -286,13 +286,19 @@ TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {
 TEST_F(ARuling, ReportsAnAdoptedEditThatTheRunningGuestOverrules) {
   stored().mark = edited;
   stored().former = {overlay};
-  c.occasion = Occasion::save;
-  has(n1, Seen::executing, overlay);
-  stored() = rule(c).current;
-  EXPECT_EQ(stored().mark, overlay);
-  c.node = n2;
-  has(n2, Seen::defined, edited);
-  EXPECT_EQ(rule(c).standing, Standing::edit);
+  stored().number.amendment = Number::new_definition;
+  const Census adopted = c;
+  for (const Version& v : {stored(), rule(adopted).current}) {  // also after a boot that failed
+    c = adopted;
+    stored() = v;
+    c.occasion = Occasion::save;
+    has(n1, Seen::executing, overlay);
+    stored() = rule(c).current;
+    EXPECT_EQ(stored().mark, overlay);
+    c.node = n2;
+    has(n2, Seen::defined, edited);
+    EXPECT_EQ(rule(c).standing, Standing::edit);
+  }
 }
 
 TEST_F(ARuling, AdoptsNoEditWhileItOnlyWatches) {
