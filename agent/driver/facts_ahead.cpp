@@ -12,30 +12,41 @@ void FactsAhead::follow(std::shared_ptr<ClusterFacts> facts, std::function<bool(
     do {
       std::this_thread::sleep_for(std::chrono::milliseconds(50));
     } while (copy == self->copy_ && !has_copy());
-    std::packaged_task<Facts()> question([&facts] { return facts->read(); });
-    {
-      const std::scoped_lock lock(self->mutex_);
-      if (copy != self->copy_) return;
-      self->answer_ = question.get_future();
-    }
-    question();
+    while (self->ask(copy, *facts)) std::this_thread::sleep_for(self->oldest_ * 2 / 5);
   }).detach();
+}
+
+bool FactsAhead::ask(unsigned copy, ClusterFacts& facts) {
+  std::packaged_task<Facts()> question([&facts] { return facts.read(); });
+  {
+    const std::scoped_lock lock(mutex_);
+    if (copy != copy_) return false;
+    previous_ = std::exchange(newest_, {question.get_future(), std::chrono::steady_clock::now()});
+  }
+  question();
+  return true;
 }
 
 void FactsAhead::forget() {
   const std::scoped_lock lock(mutex_);
   ++copy_;
-  answer_ = {};
+  newest_ = {};
+  previous_ = {};
 }
 
 Facts FactsAhead::take(ClusterFacts& facts) {
-  std::future<Facts> answer;
+  Question question;
   {
     const std::scoped_lock lock(mutex_);
     ++copy_;
-    answer = std::move(answer_);
+    const bool need_not_wait =
+        previous_.answer.valid() && std::chrono::steady_clock::now() - previous_.asked < oldest_ &&
+        newest_.answer.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
+    question = std::move(need_not_wait ? previous_ : newest_);
+    newest_ = {};
+    previous_ = {};
   }
-  const Facts ahead = answer.valid() ? answer.get() : Facts{};
+  const Facts ahead = question.answer.valid() ? question.answer.get() : Facts{};
   return ahead.readable ? ahead : facts.read();
 }
 

@@ -9,11 +9,14 @@ namespace {
 
 // Has two members when it is first asked, and one from then on.
 struct ShrinkingCluster final : ClusterFacts {
-  std::atomic<bool> was_asked = false;
+  std::atomic<unsigned> questions = 0;
   std::promise<void> asked;
+  std::promise<void> asked_thrice;
   Facts read() override {
-    const bool is_first = !was_asked.exchange(true);
+    const unsigned question = ++questions;
+    const bool is_first = question == 1;
     if (is_first) asked.set_value();
+    if (question == 3) asked_thrice.set_value();
     Facts facts;
     facts.readable = true;
     facts.members = NodeSet::first(is_first ? 2 : 1);
@@ -27,7 +30,7 @@ struct ShrinkingCluster final : ClusterFacts {
 TEST(FactsAhead, ServeOnceAndOnlyAfterACopyThatWentWell) {
   for (const bool went_well : {true, false}) {
     const auto cluster = std::make_shared<ShrinkingCluster>();
-    const auto ahead = std::make_shared<FactsAhead>();
+    const auto ahead = std::make_shared<FactsAhead>(std::chrono::minutes(10));
     const std::future<void> asked = cluster->asked.get_future();
     ahead->follow(cluster, [] { return true; });
     ASSERT_EQ(asked.wait_for(std::chrono::seconds(30)), std::future_status::ready);
@@ -35,6 +38,15 @@ TEST(FactsAhead, ServeOnceAndOnlyAfterACopyThatWentWell) {
     EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(went_well ? 2 : 1));
     EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(1));
   }
+}
+
+TEST(FactsAhead, NoticeATargetThatLeavesDuringALongCopy) {
+  const auto cluster = std::make_shared<ShrinkingCluster>();
+  const auto ahead = std::make_shared<FactsAhead>(std::chrono::milliseconds(10));
+  const std::future<void> asked = cluster->asked_thrice.get_future();
+  ahead->follow(cluster, [] { return true; });
+  ASSERT_EQ(asked.wait_for(std::chrono::seconds(30)), std::future_status::ready);
+  EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(1));
 }
 
 }  // namespace

@@ -20,4 +20,8 @@ constexpr bool counts_as_member(const PeerStatus& p) {
   return !p.is_proven_dead && p.can_run_guest && !is_proven_off;
 }
 
+// Of the answer by which a migration's copy is resumed. A target that is fenced later loses the
+// copy, but one that leaves in order keeps it, and a new DC lets it leave in mid-migration.
+inline constexpr int oldest_membership_s = 5;
+
 }  // namespace xvm::node

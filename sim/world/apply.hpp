@@ -66,13 +66,17 @@ struct Applier {
     land(at(), call(), s.deeds);
     if (call().asked == Asked::silence) withdraw_tag(at(), s);
   }
-  // After a copy the agent takes what it was told during it, however old
-  // (agent/driver/facts_ahead).
+  // After a copy the agent takes what it was told during it (agent/driver/facts_ahead). The search
+  // has no clock, so there that may be of any age.
   Facts known_facts() const {
     Facts facts = facts_for(w, c.domain, c.node);
     const Context& method = at().run().machine.context;
-    if (method.just_copied && d().places[index(method.target)].was_member) {
-      facts.members = facts.members.with(method.target);
+    if constexpr (PacemakerWorld<W>) {
+      if (!method.just_copied || !d().places[index(method.target)].was_member) return facts;
+      const std::uint32_t left_s = w.controls[c.domain].nodes[index(method.target)].left_s;
+      if (w.now_s <= left_s + node::oldest_membership_s) {
+        facts.members = facts.members.with(method.target);
+      }
     }
     return facts;
   }

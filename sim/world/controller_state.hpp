@@ -40,6 +40,7 @@ struct GuestOnNode {
   node::GuestMemory memory{};
   TaskProcess task{};
   std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
+  std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
   std::uint8_t evacuation_tries = 0;
   bool autostarts = false;
   bool was_ill = false;                         // at some moment since the last action began

@@ -36,6 +36,11 @@ void settle_strays(W& w, std::uint8_t domain) {
     if (arrives && waits && (!is_member(w, node_at(n)) || d.contested)) place.stray = true;
     if (arrives && waits && PacemakerWorld<W>) place.was_member |= is_member(w, node_at(n));
     if (!waits) place.was_member = false;
+    if constexpr (PacemakerWorld<W>) {
+      std::uint32_t& left_s = w.controls[domain].nodes[n].left_s;
+      if (left_s == 0) left_s = w.now_s;
+      if (!place.was_member || is_member(w, node_at(n))) left_s = 0;
+    }
     if (!arrives && !waits) place.stray = false;
   }
   if (!d.records_split || is_under_way(d)) return;
