@@ -92,7 +92,7 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   if (finding == BootFinding::unreachable) note_fork(h, h.current);
   make_current(s, s.on(n).live);
   arrive(h, n);
-  h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = false;
+  h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = h.was_excused = false;
   h.rival_edit = h.overruled_image = 0;
   h.forked_images &= images_in_other_versions(s, n);
   if (h.forked_images == 0) h.forked_edit = 0;
@@ -133,12 +133,6 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
     if (n == s.history.host) arrive(s.history, n);
     if (lacks_edit(s, node.live)) note_fork(s.history, node.live);
     if (node.live.edit < s.history.last.edit) note_rival(s.history, s.history.last.edit);
-    // After a commit that nobody has saved, it looks like a start from an old file.
-    const History& h = s.history;
-    const bool is_base = std::ranges::count(h.backing, node.live.image) != 0;
-    if (is_base && h.saved.as_of < *std::ranges::max_element(h.left)) {
-      s.history.is_unconfirmed = true;
-    }
   }
 }
 
@@ -152,6 +146,14 @@ void follow_writes(const Scene& s, NodeId n) {
     arrive(h, n);
   }
   if (h.written[xml.image] != h.clock) h.written[xml.image] = ++h.clock;
+}
+
+const PackedVersion& newest_version(const Scene& s) {
+  const PackedVersion* newest = &s.shared.version;
+  for (const NodeDefinitions& node : s.nodes) {
+    if (node.secret.version.number() > newest->number()) newest = &node.secret.version;
+  }
+  return *newest;
 }
 
 template <class Use>
@@ -252,6 +254,7 @@ void follow_migration(const Scene& s, NodeId source, NodeId target, const fakes:
 
 void follow_cells(const Scene& s, BootDeeds& deeds) {
   if (!s.is_migrating) s.history.migrating = {};
+  s.history.was_excused |= s.is_excused;
   for (const NodeId n : NodeSet::first(static_cast<unsigned>(s.nodes.size()))) {
     NodeDefinitions& node = s.on(n);
     follow_definition(s, n);
@@ -268,6 +271,8 @@ void follow_cells(const Scene& s, BootDeeds& deeds) {
 bool is_in_doubt(const Scene& s) {
   const History& h = s.history;
   if (h.is_unconfirmed || h.has_lost_records || h.forked_images != 0) return true;
+  // A refusal is right then, and the agent cannot follow all that people do behind its back.
+  if (h.was_excused && newest_version(s).xml.image != h.current.image) return true;
   // A node that had lost its records was away at the last boot.
   const auto is_rebuilt = [](const NodeDefinitions& node) {
     return std::ranges::any_of(

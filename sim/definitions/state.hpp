@@ -67,17 +67,19 @@ struct History {
   Xml migrating{};       // what the target of a migration will define
   std::uint8_t due_edit = 0;
   std::uint8_t reported_edit = 0;
-  NodeId host = NodeId::none;        // where the guest executed last
-  bool is_news = false;              // it changed, and nobody has had a chance to save that
-  bool is_vetoed = false;            // a boot was, and nobody has booted or chosen since
-  bool is_unconfirmed = false;       // an announced change, or a commit behind the cluster's back
-  bool has_lost_records = false;     // since the last boot
-  std::uint8_t overruled_image = 0;  // chosen, and then given up by a second choice
-  std::uint8_t rival_edit = 0;       // made elsewhere while the guest ran behind the cluster's back
-  std::uint8_t forked_edit = 0;      // the oldest, and a bit for each image, that people ran
-  std::uint32_t forked_images = 0;   // ... beside `current` since the last boot
-  std::uint32_t arrived = 0;         // on `host`
-  std::uint32_t changed = 0;         // `host` or `current`
+  NodeId host = NodeId::none;          // where the guest executed last
+  bool is_news = false;                // it changed, and nobody has had a chance to save that
+  bool is_vetoed = false;              // a boot was, and nobody has booted or chosen since
+  bool is_unconfirmed = false;         // an announced change, or a commit behind the cluster's back
+  bool has_lost_records = false;       // since the last boot
+  bool was_excused = false;            // Scene::is_excused, since then too
+  std::array<std::uint8_t, 3> even{};  // always 0: no padding
+  std::uint8_t overruled_image = 0;    // chosen, and then given up by a second choice
+  std::uint8_t rival_edit = 0;      // made elsewhere while the guest ran behind the cluster's back
+  std::uint8_t forked_edit = 0;     // the oldest, and a bit for each image, that people ran
+  std::uint32_t forked_images = 0;  // ... beside `current` since the last boot
+  std::uint32_t arrived = 0;        // on `host`
+  std::uint32_t changed = 0;        // `host` or `current`
   Knowledge saved{};
   // By image.
   std::array<std::uint8_t, most_images> backing{};

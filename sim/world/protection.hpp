@@ -25,9 +25,8 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (!w.has_service || hold == node::Hold::foreign) return Lapse::none;
   // Pacemaker waits for a person: after on-fail=block, or when it has given up fencing.
   const bool is_blocked = pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked;
-  const NodeId master = master_of(w, domain);
-  const bool is_unfenced =
-      waits_for_fencing(w, domain) || (master != NodeId::none && waits_for_fencing_at(w, master));
+  bool is_unfenced = false;
+  for (const NodeId n : NodeSet::first(w.node_count)) is_unfenced |= waits_for_fencing_at(w, n);
   if (hold == node::Hold::none && (is_blocked || is_unfenced)) return Lapse::none;
   const Recovery r = recovery_of(w, domain);
   if (r.why == NoRecovery::not_fenced) return Lapse::none;
