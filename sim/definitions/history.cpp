@@ -75,8 +75,9 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
 std::uint32_t images_in_other_versions(const Scene& s, NodeId booter) {
   std::uint32_t images = 0;
   for (const NodeId n : s.node_list.without(s.answering).without(booter)) {
-    const Xml xml = s.on(n).own.version.xml;
-    if (xml != s.on(booter).live) images |= 1U << xml.image;
+    for (const Xml xml : {s.on(n).own.version.xml, s.on(n).secret.version.xml}) {
+      if (xml != s.on(booter).live) images |= 1U << xml.image;
+    }
   }
   return images;
 }
