@@ -122,6 +122,13 @@ bool is_the_guest(const Census& c, const Version& v) {
   return has_left_home || is_target || !is_superseded(v, here.mark);
 }
 
+// Where the guest may run on, if this copy is only a second one. A claim or a change settles that.
+NodeSet former_homes(const Census& c, const Version& v) {
+  if (!v.is_at_home() || is_owner(c) || found_on(c, c.node).mark != v.mark) return {};
+  const NodeSet homes = v.home == NodeId::none ? v.clear : v.clear.with(v.home);
+  return homes.without(c.node).without(nodes_where(c, Seen::absent));
+}
+
 void follow_guest(Ruling& r, const Census& c) {
   Version& v = r.current;
   const auto [seen, mark] = found_on(c, c.node);
@@ -137,6 +144,7 @@ void follow_guest(Ruling& r, const Census& c) {
   if (is_adopted && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;
   change_to(v, mark);
   bring_home(v, c);
+  v.clear = former_homes(c, newest(c));
   const bool has_changed = v != newest(c) || c.details_changed;
   const bool has_lost_versions =
       !newest(c).exists() || (v.number < c.notice.number && c.notice.holder == c.node);
@@ -172,7 +180,7 @@ NodeId authoritative_node(const Census& c, const Version& v) {
       (changed.contains(holder) || has_noticed_text(c, holder))) {
     return holder;
   }
-  if (v.is_at_home()) return defined.contains(v.home) ? v.home : NodeId::none;
+  if (v.is_at_home()) return defined.contains(v.home) ? v.home : first_of(changed & v.clear);
   if (misses_directory(c) || !(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) {
     return NodeId::none;
   }

@@ -266,12 +266,32 @@ TEST_F(ARuling, RefusesABootWhileTheGuestExecutesFromAnotherDefinition) {
   EXPECT_EQ(rule(c).holder, n3);
 }
 
-TEST_F(ARuling, TakesNoDefinitionFromAnotherNodeWhileTheEndOfARunIsUnknown) {
-  runs_on(n2);
-  silence(n2);
-  has(n3, Seen::defined, {30, 3});
-  EXPECT_EQ(rule(c).current.mark, overlay);
-  EXPECT_TRUE(rule(c).inspects_storage);
+TEST_F(ARuling, InheritsFromAHomeThatWasSilentWhileASecondCopyWasSaved) {
+  Census beside = c;
+  runs_on(n3);
+  beside.directory = c.directory;
+  beside.occasion = Occasion::save;
+  beside.claim = {};
+  beside.found[index(n1)] = {Seen::executing, overlay};
+  beside.found[index(n3)] = {};
+  has(n3, Seen::defined, edited);
+  const auto boots_after = [this](const Census& save) {
+    stored() = rule(save).current;
+    return rule(c).current.mark;
+  };
+  EXPECT_EQ(boots_after(beside), edited);
+  Census saving = c;
+  saving.occasion = Occasion::save;
+  EXPECT_EQ(rule(saving).current.home, n3) << "it says nothing of a later run on the other node";
+  Census owned = beside;
+  owned.claim = c.claim;
+  EXPECT_EQ(boots_after(owned), overlay) << "the cluster has started that copy";
+  Census left = beside;
+  left.found[index(n3)].seen = Seen::absent;
+  EXPECT_EQ(boots_after(left), overlay) << "the guest had left that node";
+  Census changed = beside;
+  changed.found[index(n1)].mark = {30, 3};
+  EXPECT_EQ(boots_after(changed), (Mark{30, 3}));
 }
 
 TEST_F(ARuling, CallsNoEndCleanAfterACopyWasCondemnedElsewhere) {
@@ -335,10 +355,6 @@ TEST_F(ARuling, TakesWhateverTheHolderOfAnAnnouncedChangeHas) {
   has(n2, Seen::defined, base);
   EXPECT_EQ(rule(c).current.mark, base);
   EXPECT_GT(rule(c).current.number, c.notice.number);
-  c.occasion = Occasion::save;
-  c.notice.holder = n3;
-  has(n3, Seen::defined, edited);
-  EXPECT_EQ(rule(c).current.home, n3) << "it says nothing of a later run on the other node";
 }
 
 TEST_F(ARuling, InheritsACommitFromAHomeThatWasSilentAtARefill) {

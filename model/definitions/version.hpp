@@ -45,7 +45,8 @@ struct Version {
   NodeId home = NodeId::none;  // where the guest ran last
   Phase phase = Phase::running;
   bool snapshots_away = false;  // home's hypervisor may lack snapshot and checkpoint metadata
-  // While the guest is off: the nodes where a new definition is not older than this one.
+  // Nodes where a new definition is not older than this one. While the guest is off, those that
+  // had none; while it runs, earlier homes that it is not known to have left.
   NodeSet clear{};
   std::array<Mark, 16> former{};  // what this version superseded, newest first
 

@@ -68,7 +68,7 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
           .storage_shows = is_related && xml.image != h.overruled_image &&
                            h.left[xml.image] <= node.decided &&
                            h.written[h.current.image] > h.written[xml.image],
-          .is_forked = ran_beside || is_rival};
+          .is_forked = ran_beside || is_rival || (h.doubled_images >> xml.image & 1U) != 0};
 }
 
 // A fork lasts until the nodes that have saved it hear of a later run.
@@ -96,6 +96,7 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
   h.is_news = h.is_vetoed = h.is_unconfirmed = h.has_lost_records = h.was_excused = false;
   h.rival_edit = h.overruled_image = 0;
   h.forked_images &= images_in_other_versions(s, n);
+  h.doubled_images &= images_in_other_versions(s, n);
   if (h.forked_images == 0) h.forked_edit = 0;
 }
 
@@ -140,11 +141,12 @@ void follow_emulator(const Scene& s, NodeId n, BootDeeds& deeds) {
 void follow_writes(const Scene& s, NodeId n) {
   History& h = s.history;
   const Xml xml = s.on(n).live;
-  const bool host_executes = h.host != NodeId::none && fakes::executing(s.cell(h.host));
-  if (xml != h.current || (host_executes && n != h.host)) {
+  if (xml != h.current) {
     note_fork(h, xml);
-  } else if (!host_executes) {
+  } else if (h.host == NodeId::none || !fakes::executing(s.cell(h.host))) {
     arrive(h, n);
+  } else if (n != h.host) {
+    h.doubled_images |= 1U << xml.image;
   }
   if (h.written[xml.image] != h.clock) h.written[xml.image] = ++h.clock;
 }
@@ -271,7 +273,8 @@ void follow_cells(const Scene& s, BootDeeds& deeds) {
 
 bool is_in_doubt(const Scene& s) {
   const History& h = s.history;
-  if (h.is_unconfirmed || h.has_lost_records || h.forked_images != 0) return true;
+  if (h.is_unconfirmed || h.has_lost_records || (h.forked_images | h.doubled_images) != 0)
+    return true;
   // A refusal is right then, and the agent cannot follow all that people do behind its back.
   if (h.was_excused && newest_version(s).xml.image != h.current.image) return true;
   // A node that had lost its records was away at the last boot.

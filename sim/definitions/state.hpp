@@ -75,11 +75,12 @@ struct History {
   bool was_excused = false;            // Scene::is_excused, since then too
   std::array<std::uint8_t, 3> even{};  // always 0: no padding
   std::uint8_t overruled_image = 0;    // chosen, and then given up by a second choice
-  std::uint8_t rival_edit = 0;      // made elsewhere while the guest ran behind the cluster's back
-  std::uint8_t forked_edit = 0;     // the oldest, and a bit for each image, that people ran
-  std::uint32_t forked_images = 0;  // ... beside `current` since the last boot
-  std::uint32_t arrived = 0;        // on `host`
-  std::uint32_t changed = 0;        // `host` or `current`
+  std::uint8_t rival_edit = 0;       // made elsewhere while the guest ran behind the cluster's back
+  std::uint8_t forked_edit = 0;      // the oldest, and a bit for each image, that people ran
+  std::uint32_t forked_images = 0;   // ... beside `current` since the last boot
+  std::uint32_t doubled_images = 0;  // the same, from the very definition of the guest
+  std::uint32_t arrived = 0;         // on `host`
+  std::uint32_t changed = 0;         // `host` or `current`
   Knowledge saved{};
   // By image.
   std::array<std::uint8_t, most_images> backing{};
