@@ -39,10 +39,13 @@ Facts FactsAhead::take(ClusterFacts& facts) {
   {
     const std::scoped_lock lock(mutex_);
     ++copy_;
+    const auto is_fresh = [this](const Question& q) {
+      return q.answer.valid() && std::chrono::steady_clock::now() - q.asked < oldest_;
+    };
     const bool need_not_wait =
-        previous_.answer.valid() && std::chrono::steady_clock::now() - previous_.asked < oldest_ &&
+        is_fresh(previous_) &&
         newest_.answer.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
-    question = std::move(need_not_wait ? previous_ : newest_);
+    if (is_fresh(newest_)) question = std::move(need_not_wait ? previous_ : newest_);
     newest_ = {};
     previous_ = {};
   }

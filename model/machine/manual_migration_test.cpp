@@ -1,4 +1,4 @@
-// No claim tells a reconcile of a migration that was begun manually, or whose claim was lost.
+// No claim tells of a migration that was begun manually, or whose claim was lost.
 
 #include "model/machine/step.hpp"
 #include "model/machine/testing/samples.hpp"
@@ -6,8 +6,10 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <deque>
 #include <functional>
+#include <vector>
 
 namespace xvm {
 namespace {
@@ -29,7 +31,8 @@ struct Cluster {
 // What a reconcile does first to the copy on its own node.
 std::optional<Verb> first_act(Cluster cluster) {
   const NodeSet nodes = NodeSet::first(3);
-  Machine machine = begin_method({.method = Method::reconcile, .self = self, .nodes = nodes});
+  Machine machine = begin_method(
+      {.method = Method::reconcile, .self = self, .nodes = nodes, .confirms_owner = true});
   for (std::deque<Event> answers{Begin{}}; !answers.empty(); answers.pop_front()) {
     Outbox out;
     EXPECT_NE(step(machine, answers.front(), out), Taken::impossible);
@@ -82,6 +85,28 @@ TEST(AReconcile, DoesNotResumeACopyWhoseSourceWentOnToAThirdNode) {
   };
   EXPECT_EQ(act_beside(absent), Verb::resume);
   EXPECT_EQ(act_beside(running), Verb::destroy);
+}
+
+// Its target may still read the lost claim, and would take an absent source for the proof.
+TEST(AStop, KeepsTheDefinitionWhereTheClaimOfAMigrationWasLost) {
+  const auto keeps = [](Claim read) {
+    const Claim remembered = moving({}, self, peer);
+    Machine machine = begin_method({.method = Method::stop,
+                                    .self = self,
+                                    .nodes = NodeSet::first(3),
+                                    .last_seen = remembered});
+    Outbox out;
+    for (const Event& event : std::vector<Event>{
+             Begin{}, FactsRead{}, ClaimRead{StoreOutcome::ok, read},
+             Observed{self, {.activity = Activity::inactive, .defined = true}},
+             Exported{self, ExportOutcome::intact}, JobIdle{self, CallOutcome::ok}}) {
+      out.clear();
+      EXPECT_EQ(step(machine, event, out), Taken::taken);
+    }
+    return std::ranges::count(out, Action{RecordDebt{Debt::undefine, self}}) != 0;
+  };
+  EXPECT_TRUE(keeps({}));
+  EXPECT_FALSE(keeps(held(moving({}, self, peer), self)));
 }
 
 }  // namespace

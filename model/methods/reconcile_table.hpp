@@ -62,9 +62,10 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     return e.facts.readable && e.facts.methods.empty();
   }
   static bool is_not_alone(const Context& c, const FactsRead& e) { return !is_alone(c, e); }
-  static bool is_condemned(const Context& c) { return c.claim.state == ClaimState::condemned; }
-  static bool is_not_condemned(const Context& c) { return !is_condemned(c); }
-  static void await_idle_owner(Context& c, Outbox& out) { out.push(AwaitIdle{c.claim.owner}); }
+  static bool confirms(const Context& c) {
+    return c.setting.confirms_owner && c.claim.state != ClaimState::condemned;
+  }
+  static bool does_not_confirm(const Context& c) { return !confirms(c); }
   static void observe_owner(Context& c, Outbox& out) {
     ask_about(c, out, NodeSet::of(c.claim.owner));
   }
@@ -103,10 +104,10 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     Row<Settling,     Returned,    ReadingClaim, Do<look_again>, When<is_not_unsettled>>,
     Row<Settling,     Returned,    ReadingClaim, Do<spend_settle, look_again>, When<is_unsettled>>,
     // R4: a copy is destroyed only while the claim's owner is seen executing, or when condemned.
-    Row<Surveying,    Judged,      Destroying,   Do<destroy>, When<M::destroy_copy, is_condemned>>,
+    Row<Surveying,    Judged,      Destroying,   Do<destroy>, When<M::destroy_copy, does_not_confirm>>,
     // R14: a survey is as old as its slowest answer, and no claim tells of a migration that was begun
     // manually or whose claim was lost. The copy may have become the guest meanwhile.
-    Row<Surveying,    Judged,      AwaitingIdle, Do<await_idle_owner>, When<M::destroy_copy, is_not_condemned>>,
+    Row<Surveying,    Judged,      AwaitingIdle, Do<await_idle_owner>, When<M::destroy_copy, confirms>>,
     Row<AwaitingIdle, JobIdle,     Confirming,   Do<observe_owner>, When<is_job_idle>>,
     Row<AwaitingIdle, JobIdle,     ReadingClaim, Do<try_again>, When<is_job_not_idle>>,
     Row<Confirming,   Observed,    Destroying,   Do<note_seen, destroy>, When<is_seen_executing>>,

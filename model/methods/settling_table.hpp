@@ -50,8 +50,6 @@ struct SettlingTable : TableOf<SettlingTable> {
   }
   static void await_idle(Context& c, Outbox& out) { out.push(AwaitIdle{c.source}); }
   static void abort_job(Context& c, Outbox& out) { out.push(AbortJob{c.source}); }
-  // Whom the claim names, and who may have been the source.
-  static void await_idle_owner(Context& c, Outbox& out) { out.push(AwaitIdle{c.claim.owner}); }
   static void abort_job_of_owner(Context& c, Outbox& out) { out.push(AbortJob{c.claim.owner}); }
   static void look_at_both(Context& c, Outbox& out) {
     ask_about(c, out, NodeSet::of(c.source).with(c.target));

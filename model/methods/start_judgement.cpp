@@ -14,9 +14,8 @@ constexpr StartVerdict refuse(Reason reason, NodeId node) {
 // R3: every node that the claim names, and every member when no claim exists, must have answered.
 Verdict demand_proof(const StartView& v, NodeSet others) {
   const NodeSet members = members_of(v.setting, v.facts);
-  // A store that has less than this node once read has lost claims, or shows old ones.
-  const bool is_behind = v.claim.epoch < v.setting.last_seen.epoch;
-  const bool ask_all = v.claim.state == ClaimState::none || is_behind || v.setting.strict_peers;
+  const bool ask_all =
+      v.claim.state == ClaimState::none || is_behind(v.claim, v.setting) || v.setting.strict_peers;
   const NodeSet named = (v.claim.named() | v.suspects) & others;
   const NodeSet must = (ask_all ? others : named) & members;
   for (NodeId n : must) {

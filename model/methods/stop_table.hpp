@@ -183,20 +183,20 @@ struct StopTable : TableOf<StopTable> {
     return c.move == static_cast<std::uint8_t>(StopMove::bring_down);
   }
   static bool cleans(const Context& c) { return !brings_down(c); }
-  static bool is_drained(const Context&, const JobIdle& e) { return e.outcome == CallOutcome::ok; }
   static bool is_busy(const Context&, const JobIdle& e) {
     return e.outcome == CallOutcome::refused;
   }
   static bool is_silent(const Context& c, const JobIdle& e) {
-    return !is_drained(c, e) && !is_busy(c, e);
+    return !is_job_idle(c, e) && !is_busy(c, e);
   }
   // A transient domain left nothing: what is not there can be neither undefined nor owed.
   static bool is_absent(const Context& c) { return c.survey.at(c.subject) == Seen::absent; }
   static bool is_defined(const Context& c) { return !is_absent(c); }
   // R8 and section 6: only with an export read back intact, and never while a migration of ours is
-  // unsettled: the definition on the source is evidence.
+  // unsettled: the definition on the source is evidence. Another node may still read a claim that
+  // the store has lost.
   static bool may_undefine(const Context& c) {
-    return c.exported != ExportOutcome::failed &&
+    return c.exported != ExportOutcome::failed && !is_behind(c.claim, c.setting) &&
            !(c.claim.unsettled() && c.claim.involves(c.subject));
   }
   static bool must_not_undefine(const Context& c) { return !may_undefine(c); }
@@ -273,9 +273,9 @@ struct StopTable : TableOf<StopTable> {
     Row<ShuttingDown, Returned,    ReadingClaim, Do<look_again>, When<R::overtaken>>,
 
     // Section 5: "the domain will be deleted from the node ... only ever defined on one node at any time".
-    Row<Draining,     JobIdle,     Undefining,   Do<disarm, undefine>, When<is_drained, is_defined, may_undefine>>,
-    Row<Draining,     JobIdle,     LastLook,     Do<disarm, owe_undefine, observe_subject>, When<is_drained, is_defined, must_not_undefine>>,
-    Row<Draining,     JobIdle,     LastLook,     Do<disarm, observe_subject>, When<is_drained, is_absent>>,
+    Row<Draining,     JobIdle,     Undefining,   Do<disarm, undefine>, When<is_job_idle, is_defined, may_undefine>>,
+    Row<Draining,     JobIdle,     LastLook,     Do<disarm, owe_undefine, observe_subject>, When<is_job_idle, is_defined, must_not_undefine>>,
+    Row<Draining,     JobIdle,     LastLook,     Do<disarm, observe_subject>, When<is_job_idle, is_absent>>,
     // R14: the call of a start that was killed may take as long as its daemon likes.
     Row<Draining,     JobIdle,     Stay,         Do<await_idle>, When<is_busy, is_not_over<Timer::immediate>>>,
     Row<Draining,     JobIdle,     Done,         Do<disarm, finish<Result::failed, Reason::job_busy>>, When<is_busy, is_over<Timer::immediate>>>,

@@ -9,7 +9,7 @@ namespace {
 
 std::vector<HoldView> every_hold_view() {
   std::vector<HoldView> all;
-  for (unsigned n = 0; n < 4 * 6 * 4 * 3 * 7 * 32; ++n) {
+  for (unsigned n = 0; n < 4 * 6 * 4 * 3 * 7 * 128; ++n) {
     unsigned rest = n;
     const auto take = [&rest](unsigned of) {
       const unsigned digit = rest % of;
@@ -19,7 +19,7 @@ std::vector<HoldView> every_hold_view() {
     all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(6)),
                    static_cast<Place>(take(4)), take(2) == 1, take(2) == 1, take(2) == 1,
                    take(2) == 1, static_cast<Outlook>(take(3)), static_cast<Seen>(take(7)),
-                   take(2) == 1});
+                   take(2) == 1, take(2) == 1, take(2) == 1});
   }
   return all;
 }
@@ -41,7 +41,9 @@ TEST(EveryHold, EndsOnAMemberOnlyWhenPacemakerKnowsThatTheGuestIsWellOrItIsDown)
     EXPECT_FALSE(v.is_busy && move != HoldMove::wait && move != HoldMove::done);
     const bool is_down =
         v.there == Seen::dead || proves_inactive(v.there) || v.purpose == HoldPurpose::recover;
-    EXPECT_FALSE(v.has_traces && move == HoldMove::release && !is_down && !v.is_disabled);
+    const bool is_stuck = v.has_lasted && is_paused_copy(v.there);
+    EXPECT_FALSE(v.has_traces && move == HoldMove::release && !is_down && !is_stuck &&
+                 !v.is_disabled);
   }
 }
 

@@ -103,11 +103,11 @@ struct GuestMemory {
   std::int64_t held_s = 0;  // the same for our hold
 
   void note_end(const TaskRun& run, std::int64_t now_s);
-  // ha-xvm-guests.service has 320 s.
   constexpr TaskSetting task_setting(std::int64_t now_s) const {
-    return {.is_overdue = left_s != 0 && now_s - left_s >= 360,
-            .attempt = attempts,
-            .has_lasted = held_s != 0 && now_s - held_s >= 360};
+    // ha-xvm-guests.service has 320 s.
+    const auto is_long_ago = [now_s](std::int64_t s) { return s != 0 && now_s - s >= 360; };
+    return {
+        .is_overdue = is_long_ago(left_s), .attempt = attempts, .has_lasted = is_long_ago(held_s)};
   }
   friend constexpr bool operator==(const GuestMemory&, const GuestMemory&) = default;
 };

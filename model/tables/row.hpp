@@ -268,6 +268,8 @@ inline void observe_here(Context& c, Outbox& out) {
 inline void observe_subject(Context& c, Outbox& out) { ask_about(c, out, NodeSet::of(c.subject)); }
 inline void note_seen(Context& c, Outbox&, const Observed& e) { c.survey.note(e.node, e.seen); }
 
+// Whom the claim names, and who may have been the source of a migration.
+inline void await_idle_owner(Context& c, Outbox& out) { out.push(AwaitIdle{c.claim.owner}); }
 inline bool is_job_idle(const Context&, const JobIdle& e) { return e.outcome == CallOutcome::ok; }
 inline bool is_job_not_idle(const Context& c, const JobIdle& e) { return !is_job_idle(c, e); }
 

@@ -57,7 +57,8 @@ struct Shape<Setting> {
       LaterField{"examines"sv, &Setting::examines},
       LaterField{"is_initial"sv, &Setting::is_initial},
       LaterField{"on_io_error"sv, &Setting::on_io_error},
-      LaterField{"inspects_domain"sv, &Setting::inspects_domain}};
+      LaterField{"inspects_domain"sv, &Setting::inspects_domain},
+      LaterField{"confirms_owner"sv, &Setting::confirms_owner}};
 };
 
 // --- events --------------------------------------------------------------------------------------

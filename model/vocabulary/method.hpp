@@ -83,9 +83,15 @@ struct Setting {
   bool is_initial = false;  // probe: Pacemaker's first one, which asks whether the guest is here
   OnIoError on_io_error = OnIoError::leave;
   bool inspects_domain = false;  // start: it boots no domain that validate refuses
+  bool confirms_owner = false;   // reconcile: it looks at the owner again before it destroys a copy
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };
+
+// A store that has less than this node once read has lost claims, or shows old ones.
+constexpr bool is_behind(const Claim& read, const Setting& setting) {
+  return read.epoch < setting.last_seen.epoch;
+}
 
 // How a method ended and why, in bounded words that logs, metrics and tests share. Texts for people
 // are made from these by the programs.

@@ -63,16 +63,19 @@ void note_action_end(W& w, unsigned domain, NodeId n, const Run& run, bool has_f
   auto& control = w.controls[domain];
   GuestOnNode& here = control.nodes[index(n)];
   const bool migrates = op == pacemaker::Op::migrate_to || op == pacemaker::Op::migrate_from;
+  const bool had_failed = w.pacemaker.cells[domain][index(n)].failure != pacemaker::Failure::none;
   if (!has_failed) {
     if (op == pacemaker::Op::start || op == pacemaker::Op::probe) control.was_disturbed = false;
   } else if (migrates) {
+    // No hold takes back the recovery of a guest that its monitor has just found failed.
+    if (had_failed && here.failure == RebootCause::guest_failed) return;
     // A hold promises that this failure costs no reboot, unless the stop was already sent.
     here.failure =
         is_ours(control.hold) ? RebootCause::unexplained : cause_without_hold(w, domain, n, run);
     if (awaits_stop(w.pacemaker.cells[domain][index(n)])) {
       here.failure = RebootCause::interrupted_migration;
     }
-  } else if (w.pacemaker.cells[domain][index(n)].failure == pacemaker::Failure::none) {
+  } else if (!had_failed) {
     const bool is_killed_probe = run.killed && op == pacemaker::Op::probe;
     here.failure =
         here.was_ill && !is_killed_probe ? RebootCause::guest_failed : RebootCause::failed_action;
