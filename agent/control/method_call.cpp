@@ -100,7 +100,7 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.examines = o.method == Method::probe && !o.first_look;
   s.on_io_error = config.on_io_error;
   s.inspects_domain = o.method == Method::start;
-  s.confirms_owner = o.method == Method::reconcile;
+  s.doubts_claim = true;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
   s.allow_201 = config.allow_201;
   // Who waits for the plugin gets no grace before its first 0, nor after it.

@@ -32,7 +32,7 @@ struct Cluster {
 std::optional<Verb> first_act(Cluster cluster) {
   const NodeSet nodes = NodeSet::first(3);
   Machine machine = begin_method(
-      {.method = Method::reconcile, .self = self, .nodes = nodes, .confirms_owner = true});
+      {.method = Method::reconcile, .self = self, .nodes = nodes, .doubts_claim = true});
   for (std::deque<Event> answers{Begin{}}; !answers.empty(); answers.pop_front()) {
     Outbox out;
     EXPECT_NE(step(machine, answers.front(), out), Taken::impossible);
@@ -94,7 +94,8 @@ TEST(AStop, KeepsTheDefinitionWhereTheClaimOfAMigrationWasLost) {
     Machine machine = begin_method({.method = Method::stop,
                                     .self = self,
                                     .nodes = NodeSet::first(3),
-                                    .last_seen = remembered});
+                                    .last_seen = remembered,
+                                    .doubts_claim = true});
     Outbox out;
     for (const Event& event : std::vector<Event>{
              Begin{}, FactsRead{}, ClaimRead{StoreOutcome::ok, read},

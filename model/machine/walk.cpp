@@ -80,7 +80,7 @@ Setting setting_of(std::uint64_t seed) {
   s.examines = dice.coin();
   s.on_io_error = dice.any<OnIoError>();
   s.inspects_domain = dice.percent(20);
-  s.confirms_owner = s.method == Method::reconcile && dice.percent(80);
+  s.doubts_claim = dice.percent(80);
   return s;
 }
 

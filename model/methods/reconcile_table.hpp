@@ -63,7 +63,7 @@ struct ReconcileTable : TableOf<ReconcileTable> {
   }
   static bool is_not_alone(const Context& c, const FactsRead& e) { return !is_alone(c, e); }
   static bool confirms(const Context& c) {
-    return c.setting.confirms_owner && c.claim.state != ClaimState::condemned;
+    return c.setting.doubts_claim && c.claim.state != ClaimState::condemned;
   }
   static bool does_not_confirm(const Context& c) { return !confirms(c); }
   static void observe_owner(Context& c, Outbox& out) {

@@ -196,7 +196,8 @@ struct StopTable : TableOf<StopTable> {
   // unsettled: the definition on the source is evidence. Another node may still read a claim that
   // the store has lost.
   static bool may_undefine(const Context& c) {
-    return c.exported != ExportOutcome::failed && !is_behind(c.claim, c.setting) &&
+    const bool may_be_lost = c.setting.doubts_claim && is_behind(c.claim, c.setting);
+    return c.exported != ExportOutcome::failed && !may_be_lost &&
            !(c.claim.unsettled() && c.claim.involves(c.subject));
   }
   static bool must_not_undefine(const Context& c) { return !may_undefine(c); }

@@ -58,7 +58,7 @@ struct Shape<Setting> {
       LaterField{"is_initial"sv, &Setting::is_initial},
       LaterField{"on_io_error"sv, &Setting::on_io_error},
       LaterField{"inspects_domain"sv, &Setting::inspects_domain},
-      LaterField{"confirms_owner"sv, &Setting::confirms_owner}};
+      LaterField{"doubts_claim"sv, &Setting::doubts_claim}};
 };
 
 // --- events --------------------------------------------------------------------------------------

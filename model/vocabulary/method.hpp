@@ -83,7 +83,7 @@ struct Setting {
   bool is_initial = false;  // probe: Pacemaker's first one, which asks whether the guest is here
   OnIoError on_io_error = OnIoError::leave;
   bool inspects_domain = false;  // start: it boots no domain that validate refuses
-  bool confirms_owner = false;   // reconcile: it looks at the owner again before it destroys a copy
+  bool doubts_claim = false;     // stop, reconcile: there may be a migration that it does not show
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };

@@ -122,7 +122,7 @@ Setting setting_for(const At<W>& at) {
   s.resumes_first = policy.resumes_first;
   s.post_copy = policy.post_copy;
   s.migrates_on_io_error = true;
-  s.confirms_owner = s.method == Method::reconcile;
+  s.doubts_claim = true;
   s.on_io_error = policy.on_io_error;
   s.retries_io = policy.on_io_error != OnIoError::leave;
   add_examinations(at, s);
