@@ -11,6 +11,7 @@ xvm_room(sim_retrace
   LINKS xvm_model xvm_sim_scenario xvm_trace)
 
 xvm_test(sim_retrace_test SOURCES retrace_test.cpp LINKS xvm_sim_retrace xvm_model_adversary)
+target_compile_definitions(sim_retrace_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 xvm_fuzzed(xvm_json xvm_trace xvm_sim_retrace)
 xvm_fuzzer(retrace SECONDS 3 SEEDS ${CMAKE_CURRENT_SOURCE_DIR}/seeds

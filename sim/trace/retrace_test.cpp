@@ -4,6 +4,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <fstream>
+#include <sstream>
+
 namespace xvm::sim {
 namespace {
 
@@ -28,6 +31,13 @@ TEST(Retrace, CountsACallThatWasKilledAsOneWithoutItsEnd) {
   EXPECT_EQ(said_of(text),
             "f: the model makes every step: 1 calls, 2 steps, 1 calls did not come to their end\n");
   EXPECT_EQ(exit_code_of(text), 0);
+}
+
+// A stop and a reconcile that today would take other steps, since they doubt their claim.
+TEST(Retrace, AcceptsTheStepsOfAReleasedVersion) {
+  std::ostringstream text;
+  text << std::ifstream(XVM_SOURCE_DIR "/sim/trace/testing/released_1.0.0.ndjson").rdbuf();
+  EXPECT_THAT(said_of(text.str()), StartsWith("f: the model makes every step: 2 calls, 16 steps"));
 }
 
 // --- tampering: what was done to the recorded stop, and the line that is named for it
