@@ -94,12 +94,16 @@ void excuse_hold(ControlOf<Nodes>& control, RebootCause cause) {
 }
 
 template <PacemakerWorld W>
-bool is_migrating(const W& w, unsigned domain) {
-  const auto& cells = w.pacemaker.cells[domain];
-  return std::ranges::any_of(cells, [](const pacemaker::Cell& cell) {
-    return cell.migrate_to.result != pacemaker::Result::none &&
-           cell.migrate_to.order > std::max(cell.stop.order, cell.migrate_from.order);
-  });
+NodeSet migration_sources(const W& w, unsigned domain) {
+  NodeSet sources;
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
+    const bool is_source =
+        cell.migrate_to.result != pacemaker::Result::none &&
+        cell.migrate_to.order > std::max(cell.stop.order, cell.migrate_from.order);
+    if (is_source) sources = sources.with(n);
+  }
+  return sources;
 }
 
 template <PacemakerWorld W>
@@ -114,7 +118,7 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
       .is_quorate = p.parts[side].quorate,
       .node_was_lost = cell.role == pacemaker::Role::unknown && cell.seen != cell.role,
       .was_found_after_restart = cell.found,
-      .was_migrating = is_migrating(w, domain) || status.forced.contains(n),
+      .was_migrating = !migration_sources(w, domain).empty() || status.forced.contains(n),
       .was_disturbed = w.controls[domain].was_disturbed,
       .is_active_elsewhere = !status.active.without(n).empty(),
       .node_shuts_down = p.nodes[index(n)].shuts_down,

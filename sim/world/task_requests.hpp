@@ -120,7 +120,9 @@ struct TaskRequest {
     tell(w, pacemaker::Reconfigured{}, s);
   }
   void drop_constraint() const {
-    control().was_disturbed |= is_migrating(w, domain) && resource().managed && !task.is_overruled;
+    // A migration whose source is lost has been interrupted already.
+    const NodeSet sources = migration_sources(w, domain) & pacemaker::members(w.pacemaker, side());
+    control().was_disturbed |= !sources.empty() && resource().managed && !task.is_overruled;
     change_constraint(NodeId::none);
   }
   Reply add_constraint() const {
