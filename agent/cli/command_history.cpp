@@ -4,6 +4,7 @@
 #include "agent/history/history_log.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/service/cluster_peers.hpp"
+#include "agent/service/host_programs.hpp"
 #include "agent/store/local_folder.hpp"
 #include "agent/store/wall_time.hpp"
 
@@ -47,7 +48,8 @@ int run_with_history(const std::vector<std::string>& words, const std::function<
   const HistoryLog log = HistoryLog::of(default_state_folder);
   HistoryRecord typed{
       .type = EventType::command, .at_ms = unix_time_ms(), .words = noted_words(words)};
-  if (typed.words.empty() || ::access(log.directory().c_str(), W_OK) != 0) return command();
+  const bool is_typed = !typed.words.empty() && std::getenv(run_by_xvm) == nullptr;
+  if (!is_typed || ::access(log.directory().c_str(), W_OK) != 0) return command();
   typed.node = find_peers(default_state_folder).self;
   if (typed.node.empty()) typed.node = pacemaker::own_name({}, 2'000);
   typed.actor = user_name();

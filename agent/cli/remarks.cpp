@@ -180,8 +180,8 @@ void remark_on_methods(const Situation& s, Remarks& found) {
   }
   for (const OwedByNode& d : s.owed) {
     found.push_back(
-        fmt::format("{} could not finish: {} on {} (claim {}); run xvm reconcile {} there", d.by,
-                    to_text(d.debt), d.node, d.epoch, s.resource));
+        fmt::format("{0} could not finish: {1} on {2} (claim {3}); run xvm reconcile {4} on {0}",
+                    d.by, to_text(d.debt), d.node, d.epoch, s.resource));
   }
 }
 
@@ -192,7 +192,8 @@ void remark_on_hold(const Situation& s, Remarks& found) {
   const auto home = std::ranges::find_if(s.nodes, is_active_here);
   if (home == s.nodes.end() || !home->is_in_standby) {
     found.emplace_back(
-        "it is unmanaged after a migration, until the service ha-xvm has checked where it belongs");
+        "it is unmanaged after a migration, until the service ha-xvm has checked where it belongs; "
+        "if this lasts, run systemctl start ha-xvm on its node");
     return;
   }
   const auto sent =

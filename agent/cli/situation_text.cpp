@@ -257,7 +257,10 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   const auto is_asked_for = [&](const KeptDecision& k) {
     if (method) return k.decision.method == *method;
     const Decision& d = k.decision;
-    if (is_of_another_node(d, s)) return false;
+    // The service verifies a held guest by a start, which says nothing of why it is held.
+    const bool only_verifies =
+        s.is_held && d.method == Method::start && d.result == Result::success;
+    if (is_of_another_node(d, s) || only_verifies) return false;
     return is_worth_explaining(k.decision) && !hides_a_failure(k.decision);
   };
   auto chosen = std::find_if(all.begin(), all.end(), is_asked_for);

@@ -131,6 +131,14 @@ TEST(Explanation, IsOfTheLastMethodThatMatters) {
                     HasSubstr("    stop: failed, still-active on n2, 15 min ago\n")));
 }
 
+TEST(Explanation, OfAHeldGuestIsOfItsFailedMigration) {
+  Situation s = night();
+  s.is_held = true;
+  s.nodes[0].decisions.push_back({decided("n1", Method::hand_over, Result::failed,
+                                          Reason::migration_failed, "2026-12-18T01:49:00Z")});
+  EXPECT_THAT(explain(s, std::nullopt, now), StartsWith("web-rs: hand-over on n1 ended"));
+}
+
 TEST(Explanation, IsOfTheMethodThatIsAskedFor) {
   EXPECT_THAT(explain(night(), Method::stop, now), StartsWith("web-rs: stop on n2 ended"));
   EXPECT_EQ(explain(night(), Method::hand_over, now),

@@ -14,7 +14,7 @@ constexpr std::array reason_words{
     ReasonWords{"no reason given", "nothing"},
     ReasonWords{"the guest was started on this node", "nothing"},
     ReasonWords{"the guest was already running on this node and was adopted", "nothing"},
-    ReasonWords{"the guest arrived by migration; this start only verified it", "nothing"},
+    ReasonWords{"a migration left the guest here; this start only verified it", "nothing"},
     ReasonWords{"the guest is on this node, but paused", "virsh resume when it may continue"},
     ReasonWords{"cannot read the claims",
                 "mount ADMIN and create the resource's directory; damaged claim: see repairs; then "
@@ -43,7 +43,7 @@ constexpr std::array reason_words{
                 "find out what else keeps starting or stopping it"},
     ReasonWords{"the guest is off and was undefined on this node", "nothing"},
     ReasonWords{"there was nothing to stop on this node", "nothing"},
-    ReasonWords{"the guest migrated to the named node", "nothing"},
+    ReasonWords{"the guest has migrated to another node", "nothing"},
     ReasonWords{"the guest was still running when the timeout expired",
                 "see repairs, a failed stop"},
     ReasonWords{"a job of this guest has not ended (backup, migration, hung libvirt)",

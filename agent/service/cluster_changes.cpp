@@ -11,7 +11,8 @@ std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& befor
   const CrmNode* was = before ? before->node(self) : nullptr;
   // The history shows only those that change something.
   if (was == nullptr) records.push_back({.type = joined});
-  if (was == nullptr || was->standby != node->standby)
+  const bool may_be_news = was == nullptr || was->pending == true || was->standby != node->standby;
+  if (may_be_news && node->pending != true)
     records.push_back({.type = node->standby ? standby : unstandby});
   // A node that has just started has no quorum to lose.
   const bool was_quorate = before && before->is_quorate == true;

@@ -28,5 +28,15 @@ TEST(ClusterChanges, AreNotedByTheNodeThatTheyConcern) {
   EXPECT_THAT(types_of(changes_between(before, now, "n2")), ElementsAre(quorum_lost));
 }
 
+// crm_mon reports every pending node as being in standby.
+TEST(ClusterChanges, ShowNoStandbyOfAPendingNode) {
+  const CrmStatus member{.nodes = {{.name = "n1", .pending = false, .standby = true}}};
+  const CrmStatus pending{.nodes = {{.name = "n1", .pending = true, .standby = true}}};
+  EXPECT_THAT(types_of(changes_between({}, pending, "n1")),
+              testing::ElementsAre(EventType::joined));
+  EXPECT_THAT(types_of(changes_between(pending, member, "n1")),
+              testing::ElementsAre(EventType::standby));
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -27,10 +27,12 @@ bool pacemaker_stops(const HostPrograms& programs) {
 
 int run_and_tell_output(const std::string& program, const std::vector<std::string>& words,
                         std::int64_t bound_ms, const Tell& tell) {
+  auto environment = own_environment();
+  environment.push_back(std::string(run_by_xvm) + "=1");
   const CommandRun run = run_command({.program = program,
                                       .words = words,
                                       .timeout_ms = static_cast<std::uint32_t>(bound_ms),
-                                      .environment = own_environment()});
+                                      .environment = environment});
   tell_lines(run.output, tell);
   tell_lines(run.errors, tell);
   if (run.end == CommandEnd::exited) return run.number;

@@ -28,6 +28,9 @@ bool host_goes_down(const HostPrograms& programs);
 // Whether Pacemaker stops at the moment, or is about to.
 bool pacemaker_stops(const HostPrograms& programs);
 
+// In the environment of what is run below: no person has typed that command.
+inline constexpr const char* run_by_xvm = "XVM_IS_CALLER";
+
 // Runs it, tells what it said and returns its exit status; -1: it gave none. What is begun here for
 // one guest is a process of its own: a method may leave threads behind that hang.
 int run_and_tell_output(const std::string& program, const std::vector<std::string>& words,

@@ -64,6 +64,20 @@ void await_departure(ClusterOperation& operation, const DrainOrder& drain,
   });
 }
 
+// Pacemaker's own choice has just been tried. The service may be in a long pause.
+void try_other_nodes(ClusterOperation& operation, ResourceNames held) {
+  const auto members = std::ranges::count_if(operation.cluster().nodes, &CrmNode::is_member);
+  for (std::uint8_t attempt = 1; attempt + 1 < members && !held.empty(); ++attempt) {
+    operation.settle(held);
+    if (!operation.outcome.error.empty()) return;
+    std::erase_if(held,
+                  [&](const std::string& r) { return !is_ours(operation.status_of(r).hold); });
+    for (const std::string& resource : held) {
+      (void)operation.run(begin_task(node::Task::retry_migration, {.attempt = attempt}), resource);
+    }
+  }
+}
+
 void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
                         const OperationOrder& order) {
   for (const std::string& resource : resources_on(operation.cluster(), drain.plan.node)) {
@@ -194,12 +208,15 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   });
   if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
+  ResourceNames held;
   for (const LeavingGuest& guest : drain.plan.guests) {
     if (guest.how == Leaving::stays || !is_ours(operation.status_of(guest.resource).hold)) continue;
     (void)operation.run(begin_task(node::Task::release_hold), guest.resource);
+    held.push_back(guest.resource);
   }
   if (!waits) return operation.outcome;
-  await_departure(operation, drain, guests);
+  try_other_nodes(operation, held);
+  if (operation.outcome.error.empty()) await_departure(operation, drain, guests);
   if (operation.outcome.error.empty() && drain.consent.reboot)
     reboot_held_guests(operation, drain, order);
   if (operation.outcome.error.empty()) operation.settle(guests);

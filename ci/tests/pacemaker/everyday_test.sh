@@ -160,6 +160,24 @@ X
   same "$(boots)" "$before"
   is_well
 }
+# Whichever node Pacemaker prefers, one of the two rounds needs the other one.
+tries_all_nodes_again() {
+  local before open
+  before=$(boots)
+  for open in n3 n2; do
+    refuse_migrations n2
+    refuse_migrations n3
+    ends 3 'NOT safe to reboot' n1 drain n1
+    on_migrations "$open" true
+    on n1 systemctl stop ha-xvm
+    ends 0 'safe to reboot' n1 drain n1
+    on n1 systemctl start ha-xvm
+    same "$(place web) $(place db)" "$open $open"
+    on n1 xvm undrain n1
+    is_well
+  done
+  same "$(boots)" "$before"
+}
 waits_and_is_watched() {
   local before
   before=$(boots)
@@ -195,6 +213,7 @@ X
     ansible-playbook -v -i "$BASE/hosts" --skip-tags update "$BASE/play.yml" </dev/null
   for node in n1 n2 n3; do on "$node" journalctl --quiet --grep 'System is rebooting'; done
   same "$(boots)" "$before"
+  fails grep 'typed xvm shutdown' <(on n1 xvm history)
   lab witness web
   lab witness db
   is_well
@@ -219,6 +238,7 @@ check 'a migration outlasts a node that returns' outlasts_a_new_plan
 check '... and the standby of its target' outlasts_the_drain_of_its_target
 check 'a guest stays when the target refuses it' stays_after_a_refusal
 check 'a drain finds the node that takes them, and they return' drains_past_a_refusal
+check '... also when it is repeated' tries_all_nodes_again
 check 'three hosts are rebooted in turn by the play of the manual' patches
 check 'a drain that no node takes waits, with its guests watched' waits_and_is_watched
 check 'autostart starts no guest on a node that returns' ignores_autostart
