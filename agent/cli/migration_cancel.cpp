@@ -150,6 +150,9 @@ SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& mo
   if (end.run.stage == node::Stage::beginning) return {.error = "cannot cancel: " + end.trouble};
   if (!end.trouble.empty()) return {.error = end.trouble + later};
   if (!late.empty()) return {.error = late};
+  if (end.run.end == node::TaskEnd::too_late) {
+    return {.error = "too late: Pacemaker is moving " + name + " again; repeat this command"};
+  }
   const std::string remark = fmt::format(
       "Pacemaker would migrate it again, so {0} stays unmanaged until that changes, its node "
       "stops, or you run crm_resource --resource {0} --meta --delete-parameter is-managed\n",

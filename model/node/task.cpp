@@ -129,6 +129,12 @@ Request review_constraint(TaskRun& r) {
   return has_arrived && !r.verifies ? Request::forecast_unconstrained : move_constraint(r, false);
 }
 
+// The abort may have waited so long that its hold has ended, and another migration has begun.
+Request clear_cancelled(TaskRun& r) {
+  const bool moves_again = r.status.is_managed && r.status.is_under_way;
+  return moves_again ? end_as(r, TaskEnd::too_late) : Request::clear_constraint;
+}
+
 // Of `xvm migrate`, and of a restart on another node.
 Request begin_move(TaskRun& r) {
   const ResourceStatus& s = r.status;
@@ -191,6 +197,7 @@ Request after_status(TaskRun& r) {
   if (r.stage == Stage::hold) return review_hold(r);
   if (r.stage == Stage::constraint) return review_constraint(r);
   if (r.stage == Stage::restart) return continue_restart(r);
+  if (r.stage == Stage::aborted) return clear_cancelled(r);
   if (r.task == Task::convert_hold) return convert_hold(r);
   if (!r.status.exists) return end_as(r, TaskEnd::no_resource);
   if (r.task == Task::retry_start) return retry_start(r);
@@ -234,7 +241,7 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::abort_migration:
       if (reply.moves) return enter_hold(r, HoldPurpose::let_move);
       if (r.task == Task::yield_migration) return enter_hold(r, HoldPurpose::check);
-      return Request::clear_constraint;
+      return enter(r, Stage::aborted);
     case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
     case Request::refresh:
       if (r.task == Task::retry_start) break;

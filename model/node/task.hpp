@@ -130,7 +130,7 @@ enum class TaskEnd : std::uint8_t {
   too_late,
 };
 
-enum class Stage : std::uint8_t { beginning, hold, restart, constraint };
+enum class Stage : std::uint8_t { beginning, hold, restart, constraint, aborted };
 
 struct TaskSetting {
   bool is_overdue = false;   // see HoldView

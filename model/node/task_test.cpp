@@ -49,6 +49,17 @@ TEST(Cancellation, HoldsBeforeItAbortsAndLeavesTheConstraintOfAGuestThatHasArriv
   EXPECT_EQ(run.end, TaskEnd::too_late);
 }
 
+TEST(Cancellation, ChangesNoConstraintUnderALaterMigration) {
+  using enum Request;
+  for (const bool is_managed : {false, true}) {
+    TaskRun run = begin_task(Task::cancel_migration);
+    const Reply moving{.status = {.is_managed = is_managed, .is_under_way = true}};
+    EXPECT_THAT(
+        requests_of(run, {{}, {}, moving}),
+        ElementsAre(take_hold, abort_migration, read_status, is_managed ? none : clear_constraint));
+  }
+}
+
 TEST(Cancellation, AbortsNothingWithoutItsHold) {
   TaskRun run = begin_task(Task::cancel_migration);
   EXPECT_THAT(requests_of(run, {{.ok = false}}), ElementsAre(Request::take_hold, Request::none));
