@@ -29,7 +29,7 @@ xvm_test(sim_timed_test OPTIMISED
 xvm_test(sim_pacemaker_test OPTIMISED SOURCES timed/pacemaker_test.cpp LINKS xvm_sim_timed)
 xvm_test(sim_pacemaker_world_test
   SOURCES
-    world/cluster_pacemaker_test.cpp world/recovery_pacemaker_test.cpp
+    world/cluster_pacemaker_test.cpp world/recovery_pacemaker_test.cpp world/reboots_test.cpp
   LINKS xvm_sim_world)
 xvm_test(sim_world_test
   SOURCES

@@ -134,7 +134,10 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
     // That the guest is not on another node says nothing against it.
     const bool counts =
         other == n || (cause != RebootCause::guest_failed && stop.failure == RebootCause::none);
-    if (has_failed && counts) stop.failure = cause;
+    // Nor does a held migration from a node where Pacemaker has since found it off.
+    const bool is_past = other != n && cause == RebootCause::unexplained &&
+                         p.cells[domain][index(other)].role == pacemaker::Role::stopped;
+    if (has_failed && counts && !is_past) stop.failure = cause;
   }
   return cause_of(stop);
 }
