@@ -38,8 +38,9 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   if (verb == "undrain") return is_migration && has_word(command, action.subject);
   if (verb == "migrate" || verb == "switch") return !is_start && is_named;
   if (verb == "start" || verb == "protect") return is_start && is_named;
-  if (verb == "shutdown") return is_stop && command.node == action.node;
-  return is_stop && is_named && (verb == "stop" || verb == "restart");
+  if (verb == "shutdown" && command.words.size() == 1)
+    return is_stop && command.node == action.node;
+  return is_stop && is_named && (verb == "stop" || verb == "restart" || verb == "shutdown");
 }
 
 }  // namespace
