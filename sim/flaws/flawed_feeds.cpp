@@ -229,7 +229,7 @@ struct Wrong {
   // The definition on the source is taken for a leftover although the claim is moving from there.
   Taken undefine_anyway(const Fed& fed) const {
     const Claim claim = c.claim;
-    c.claim = {};
+    c.claim = {.epoch = claim.epoch};  // an older one would count as lost
     const Taken taken = feed(fed);
     c.claim = claim;
     return taken;
