@@ -70,7 +70,7 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
   const CrmResource* own = status.resource(resource.name);
   const std::vector<std::string> active_on = status.active_on(resource.name);
   for (const CrmNode& node : status.nodes) {
-    if (own != nullptr && node.standby && node.pending != true) sight.standby.insert(node.name);
+    if (own != nullptr && node.standby) sight.standby.insert(node.name);
     if (own != nullptr && status.is_banned(own->id, node.name)) sight.banned.insert(node.name);
     const NodeId id = node_called(node.name, resource.nodes);
     if (id == NodeId::none) continue;

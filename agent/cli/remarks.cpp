@@ -156,7 +156,7 @@ void remark_on_cluster(const Situation& s, Remarks& found) {
 }
 
 void remark_on_methods(const Situation& s, Remarks& found) {
-  if (s.is_blocked) {
+  if (s.is_blocked && !s.is_held) {
     found.push_back(
         fmt::format("Pacemaker has blocked it after a failure, and does not recover it "
                     "(to unblock it, see {}/pacemaker-tasks.md, A blocked guest)",
@@ -171,7 +171,8 @@ void remark_on_methods(const Situation& s, Remarks& found) {
     // Pacemaker's migration has left nothing behind but a hold, which has its own remark.
     const bool migrated = last.method == Method::hand_over || last.method == Method::take_over;
     if (migrated && !s.is_blocked && std::ranges::any_of(s.nodes, is_active_here)) continue;
-    if (last.result != Result::failed || found_nothing || was_cancelled(last)) continue;
+    const bool is_intended = was_cancelled(last) || last.reason == Reason::stop_refused;
+    if (last.result != Result::failed || found_nothing || is_intended) continue;
     // A veto has a remark of its own, with the commands.
     const std::string because = definitions::is_veto(last.reason) ? "" : in_short(because_of(last));
     found.push_back(fmt::format(
@@ -192,7 +193,8 @@ void remark_on_hold(const Situation& s, Remarks& found) {
   const auto home = std::ranges::find_if(s.nodes, is_active_here);
   if (home == s.nodes.end() || !home->is_in_standby) {
     found.emplace_back(
-        "it is unmanaged after a migration, until the service ha-xvm has checked where it belongs; "
+        "it is unmanaged after a migration or a failed action, until the service ha-xvm has "
+        "checked where it belongs; "
         "if this lasts, run systemctl start ha-xvm on its node");
     return;
   }

@@ -17,6 +17,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -250,6 +251,30 @@ std::string uuid_of_decisions(const std::string& resource) {
 }
 
 }  // namespace
+
+node::LocalHistory history_of(std::vector<KeptDecision> decisions) {
+  const std::string node = decisions.empty() ? "" : decisions.front().decision.node;
+  // A verdict that a monitor repeats is not written again.
+  const auto when = [](const KeptDecision& kept) {
+    const bool is_probe = kept.decision.method == Method::probe;
+    return std::pair(is_probe ? kept.seen : kept.decision.ended, is_probe);
+  };
+  std::ranges::reverse(decisions);
+  std::ranges::stable_sort(decisions, {}, when);
+  node::LocalHistory history;
+  for (const KeptDecision& kept : decisions) {
+    const Decision& d = kept.decision;
+    if (d.node == node) history.note(d.method, d.result, d.reason);
+  }
+  return history;
+}
+
+bool may_have_failed(const std::string& folder) {
+  struct statvfs disk {};
+  const bool records = ::statvfs(folder.c_str(), &disk) == 0 && (disk.f_flag & ST_RDONLY) == 0 &&
+                       disk.f_bfree > 0 && (disk.f_files == 0 || disk.f_ffree > 0);
+  return !records || history_of(read_decisions(folder)).has_failed;
+}
 
 // A line for each, the newest first, as many as a node keeps.
 void share_decisions(Hypervisor& own, const std::string& folder, const std::string& resource) {

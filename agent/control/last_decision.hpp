@@ -16,6 +16,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/method_recorder.hpp"
 #include "model/machine/context.hpp"
+#include "model/node/task_choice.hpp"
 #include "model/records/resource_records.hpp"
 
 #include <cstdint>
@@ -69,6 +70,12 @@ struct KeptDecision {
 
 // Of the files in that folder, the newest first; those that cannot be understood are passed over.
 std::vector<KeptDecision> read_decisions(const std::string& folder);
+
+// Of those of the node that decided last.
+node::LocalHistory history_of(std::vector<KeptDecision> decisions);
+
+// Whether a monitor here has found the guest failed, or may have: a full disk records no verdict.
+bool may_have_failed(const std::string& folder);
 
 // Where the nodes share no folder: what this node decided, for others to ask its libvirt for.
 void share_decisions(Hypervisor& own, const std::string& folder, const std::string& resource);

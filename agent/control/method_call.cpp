@@ -101,6 +101,7 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.on_io_error = config.on_io_error;
   s.inspects_domain = o.method == Method::start;
   s.doubts_claim = true;
+  s.may_refuse = o.may_refuse;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
   s.allow_201 = config.allow_201;
   // Who waits for the plugin gets no grace before its first 0, nor after it.

@@ -52,6 +52,7 @@ struct Options {
   std::string migrate_target{};               // hand-over: a name of the node list
   bool first_look = false;   // of a probe: no repeated one, but whether the domain is here at all
   bool adopts = false;       // start: by a person or a service, of a guest that runs
+  bool may_refuse = false;   // stop: see Setting
   bool has_no_name = false;  // validate: the resource is not made yet, `resource` is no name
 };
 

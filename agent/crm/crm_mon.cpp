@@ -25,7 +25,8 @@ CrmNode read_crm_node(pugi::xml_node node) {
           .unclean = crm_flag(node, "unclean"),
           .pending = crm_flag(node, "pending"),
           .shutdown = node.attribute("shutdown").as_bool(),
-          .standby = node.attribute("standby").as_bool(),
+          // crm_mon says so of every pending node.
+          .standby = node.attribute("standby").as_bool() && !node.attribute("pending").as_bool(),
           .maintenance = node.attribute("maintenance").as_bool(),
           .can_be_hypervisor =
               !is_inside && std::string_view(node.attribute("type").value()) != "ping"};

@@ -23,7 +23,7 @@ struct CrmNode {
   std::optional<bool> unclean{};
   std::optional<bool> pending{};
   bool shutdown = false;
-  bool standby = false;          // also while it is pending
+  bool standby = false;          // unknown while it is pending
   bool standby_on_fail = false;  // by on-fail=standby
   bool maintenance = false;
   bool can_be_hypervisor = true;  // false: it only votes, or is inside a guest or a bundle

@@ -37,6 +37,15 @@ constexpr const char* two_nodes = R"(<pacemaker-result api-version="2.25">
   </node_history>
 </pacemaker-result>)";
 
+TEST(CrmMon, TakesNoPendingNodeForOneInStandby) {
+  const auto status = read_crm_status(R"(<result><nodes><node name="n1" standby="true"/>
+    <node name="n2" standby="true" pending="true"/></nodes></result>)")
+                          .value_or(CrmStatus{});
+  ASSERT_EQ(status.nodes.size(), 2U);
+  EXPECT_TRUE(status.nodes[0].standby);
+  EXPECT_FALSE(status.nodes[1].standby);
+}
+
 CrmStatus sample_status() { return read_crm_status(two_nodes).value_or(CrmStatus{}); }
 
 TEST(CrmStatus, TellsWhoTakesPartAndWhoLeaves) {

@@ -40,6 +40,11 @@ struct Resource {
   NodeSet node_set() const { return NodeSet::first(static_cast<unsigned>(nodes.size())); }
 };
 
+struct Refusal {
+  CallOutcome outcome = CallOutcome::refused;  // see StopRefused
+  std::string note{};                          // for the log
+};
+
 // Where the facts about the cluster come from: the cluster manager's commands, or nobody. Called on
 // worker threads; may block.
 //
@@ -53,6 +58,7 @@ class ClusterFacts {
   virtual CallOutcome silence_process_monitor() = 0;
   // Whether a stop may leave a sound guest alone; `homes` is not the cluster manager's to tell.
   virtual ElsewhereTold ask_to_stay() { return {}; }
+  virtual Refusal refuse_stop(const RefuseStop&) { return {}; }
 };
 
 // No cluster manager is there. A resource of one node knows its only member; with more nodes in the

@@ -126,11 +126,12 @@ namespace {
 
 void log_verdict(Log& log, const Finish& finish, const std::string& sentence) {
   // GDS probes while a start is still running, and a cancelled migration is what was asked for.
-  const bool is_expected =
-      finish.reason == Reason::method_running || finish.reason == Reason::called_off;
+  const bool is_expected = finish.reason == Reason::method_running ||
+                           finish.reason == Reason::called_off ||
+                           finish.reason == Reason::stop_refused;
   if (finish.result == Result::failed && !is_expected) {
     log.error(sentence);
-  } else if (finish.result == Result::unhealthy) {
+  } else if (finish.result == Result::unhealthy || finish.reason == Reason::stop_refused) {
     log.warning(sentence);
   } else if (finish.result == Result::success &&
              (finish.reason == Reason::healthy || finish.reason == Reason::plugin_said)) {

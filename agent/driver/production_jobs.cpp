@@ -118,6 +118,13 @@ Job ProductionJobs::make(const SilenceProcessMonitor&) {
           }};
 }
 
+Job ProductionJobs::make(const RefuseStop& a) {
+  return {"ask the cluster whether the stop is needed", [facts = tools_.facts, a]() -> Answer {
+            Refusal refusal = facts->refuse_stop(a);
+            return {StopRefused{refusal.outcome}, std::move(refusal.note)};
+          }};
+}
+
 Job ProductionJobs::make(const Inspect& a) {
   return {fmt::format("inspect {}", to_text(a.subject)),
           [inspect = tools_.inspect, subject = a.subject] { return inspect(subject); }};

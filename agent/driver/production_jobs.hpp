@@ -119,6 +119,7 @@ class ProductionJobs final : public JobMaker {
   Job make(const Inspect& a);
   Job make(const RunPlugin& a);
   Job make(const Examine& a);
+  Job make(const RefuseStop& a);
   template <class Other>
   Job make(const Other& a);  // timers and the like never get here
 

@@ -41,7 +41,7 @@ constexpr std::array reason_words{
                 "virsh start it there, or virsh managedsave-remove; then start the resource"},
     ReasonWords{"the guest's state changed at each of 40 checks",
                 "find out what else keeps starting or stopping it"},
-    ReasonWords{"the guest is off and was undefined on this node", "nothing"},
+    ReasonWords{"the guest is off on this node", "nothing"},
     ReasonWords{"there was nothing to stop on this node", "nothing"},
     ReasonWords{"the guest has migrated to another node", "nothing"},
     ReasonWords{"the guest was still running when the timeout expired",
@@ -117,6 +117,8 @@ constexpr std::array reason_words{
                 "bring back the other side, or see drbd"},
     ReasonWords{"the guest's writes do not reach every side of its DRBD mirror",
                 "reconnect DRBD; until it is in sync the guest does not migrate"},
+    ReasonWords{"Pacemaker wanted to recover a guest that is healthy; it keeps running here",
+                "nothing: the service ha-xvm clears the failure"},
 };
 static_assert(reason_words.size() == enum_count<Reason>);
 

@@ -29,6 +29,7 @@ xvm_room(agent_pacemaker
     placement_trial.cpp
     probe_history.cpp
     restart_mark.cpp
+    stop_refusal.cpp
     take_over_plan.cpp
     utilization_note.cpp
     virtual_domain.cpp
@@ -58,6 +59,7 @@ xvm_test(agent_pacemaker_test PARTS 2
     parameters_test.cpp
     placement_trial_test.cpp
     probe_history_test.cpp
+    stop_refusal_test.cpp
     take_over_plan_test.cpp
     template_test.cpp
     virtual_domain_test.cpp

@@ -7,7 +7,6 @@
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/parameters.hpp"
-#include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/text/foreign_text.hpp"
@@ -142,9 +141,10 @@ void review_management(pugi::xml_node primitive, const CibValues& guest, Deviati
   const std::string resource = primitive.attribute("id").value();
   const std::string managed = guest.meta("is-managed");
   if (is_ours(hold_of(primitive))) {
-    found.push_back({false,
-                     "the agent keeps it unmanaged after a failed or cancelled migration; it still "
-                     "fails over. Do not set is-managed=true: Pacemaker would shut it down"});
+    found.push_back(
+        {false,
+         "the agent keeps it unmanaged after a failed migration or another failure that "
+         "left it healthy; it still fails over, and the service ha-xvm ends this"});
   } else if (!managed.empty() && !is_true(managed)) {
     found.push_back({true, "is-managed=false: the cluster does not recover this guest", false, true,
                      set_meta(resource, "is-managed", "true")});
@@ -227,12 +227,6 @@ Deviations review_cluster(pugi::xml_node configuration) {
   } else if (is_in_maintenance) {
     found.push_back({true, "the cluster is in maintenance mode: it recovers no guest", false, true,
                      set_option("maintenance-mode", "false")});
-  }
-  if (has_duplicate_probes(configuration)) {
-    found.push_back({.text =
-                         "Pacemaker found guests already running, and would restart them if any "
-                         "of their parameters changed",
-                     .cure = command_against_duplicate_probes()});
   }
   return found;
 }

@@ -1,6 +1,7 @@
 #include "agent/pacemaker/guest_program.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/last_decision.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/control/method_call.hpp"
 #include "agent/control/plugin_wait.hpp"
@@ -21,6 +22,7 @@
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/stop_refusal.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -97,6 +99,10 @@ FactsSources sources_for(const AgentCall& call, const GuestNodes& nodes, const S
     if (answer && first->exchange(false)) return *answer;
     return ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(8'000)));
   };
+  sources.refuse_stop = [=, self = nodes.self](std::vector<std::string> silent) {
+    return refuse_stop(CrmClient{}.within(time.bound_ms(8'000)),
+                       {.call = call, .node = self, .silent = std::move(silent)});
+  };
   const auto names = records::NodeNames::of(nodes.names);
   if (names) {
     const NodeState state(LocalFolder(s.state_folder, call.resource), call.resource, *names);
@@ -134,6 +140,9 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   if (s.stop_grace_s) o.graceful_ms = std::int64_t{*s.stop_grace_s} * 1000;
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
+  o.may_refuse = method == Method::stop && call.by_cluster &&
+                 (nodes.status() == nullptr || may_refuse_stop(*nodes.status(), call.resource)) &&
+                 !may_have_failed(LocalFolder(s.state_folder, call.resource).path());
   PacemakerTold told{.other_nodes = nodes.without_place, .excluded = nodes.excluded};
   if (const CrmStatus* status = nodes.status()) {
     told.status = *status;

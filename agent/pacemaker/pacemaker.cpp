@@ -73,6 +73,12 @@ std::shared_ptr<ClusterFacts> Pacemaker::facts(const Prepared& prepared, const S
   return std::make_shared<PacemakerFacts>(std::move(subject), sources_);
 }
 
+Refusal PacemakerFacts::refuse_stop(const RefuseStop& request) {
+  std::vector<std::string> silent;
+  for (const NodeId n : request.silent) silent.push_back(subject_.nodes.at(index(n)));
+  return sources_.refuse_stop ? sources_.refuse_stop(std::move(silent)) : Refusal{};
+}
+
 Facts PacemakerFacts::read() {
   const CrmMonAnswer answer = sources_.ask();
   Facts facts;

@@ -38,6 +38,8 @@ struct FactsSources {
   std::function<CrmMonAnswer()> ask;
   std::function<bool()> last_plugin_ok = {};
   std::function<void(const std::string&)> note = {};
+  // With the names of RefuseStop::silent.
+  std::function<Refusal(std::vector<std::string>)> refuse_stop = {};
 };
 
 class PacemakerFacts final : public ClusterFacts {
@@ -47,6 +49,7 @@ class PacemakerFacts final : public ClusterFacts {
 
   Facts read() override;
   CallOutcome silence_process_monitor() override { return CallOutcome::ok; }  // there is none
+  Refusal refuse_stop(const RefuseStop& request) override;
 
  private:
   FactsSubject subject_;

@@ -1,20 +1,16 @@
 #include "agent/pacemaker/probe_history.hpp"
 
-#include <fmt/format.h>
-
 namespace xvm::agent::pacemaker {
 
 namespace {
 
+// Pacemaker 2.1.7 has the feature set 3.19.0.
 constexpr const char* duplicate_probes =
+    "/cib[starts-with(@crm_feature_set, '3.') and 19 > substring(@crm_feature_set, 3, 2)]/status"
     "//lrm_resource[@provider='ha-xvm']/lrm_rsc_op[@rc-code=0][not(@op-restart-digest)]"
     "[@call-id=../lrm_rsc_op[@op-restart-digest]/@call-id]";
 
 }  // namespace
-
-bool has_duplicate_probes(pugi::xml_node cib) {
-  return !cib.select_node(duplicate_probes).node().empty();
-}
 
 bool remove_duplicate_probes(const Cibadmin& cibadmin) {
   constexpr int no_such_object = 105;
@@ -22,11 +18,6 @@ bool remove_duplicate_probes(const Cibadmin& cibadmin) {
   CommandRun run = cibadmin.run({"--query", "--no-children", "--xpath", duplicate_probes});
   if (run.succeeded()) run = cibadmin.run({"--delete-all", "--force", "--xpath", duplicate_probes});
   return run.succeeded() || (run.end == CommandEnd::exited && run.number == no_such_object);
-}
-
-std::string command_against_duplicate_probes() {
-  return fmt::format(R"(crm_resource --wait && cibadmin --delete-all --force --xpath "{}")",
-                     duplicate_probes);
 }
 
 }  // namespace xvm::agent::pacemaker

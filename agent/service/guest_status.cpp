@@ -5,6 +5,7 @@
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/restart_mark.hpp"
+#include "agent/pacemaker/stop_refusal.hpp"
 
 #include <fmt/format.h>
 
@@ -58,6 +59,7 @@ bool is_drained(pugi::xml_node cib, const CrmResource& guest, const CrmStatus& s
 std::set<std::string> Marks::resources() const {
   std::set<std::string> all = constraints;
   all.insert(restarts.begin(), restarts.end());
+  all.insert(refusals.begin(), refusals.end());
   for (const auto& [resource, hold] : holds) all.insert(resource);
   return all;
 }
@@ -76,6 +78,7 @@ Marks marks_in(pugi::xml_node configuration) {
     const std::string resource = found.node().attribute("id").value();
     if (is_ours(hold)) marks.holds[resource] = hold;
     if (pacemaker::is_restarting(found.node())) marks.restarts.insert(resource);
+    if (pacemaker::has_refused(found.node())) marks.refusals.insert(resource);
   }
   for (auto& [resource, guest] : configured_guests(configuration)) {
     const std::string& folder = guest.values["state_folder"];
@@ -117,6 +120,7 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
       .others_wait = guest.history.is_sending && others_wait(*seen, status),
       .hold = hold == marks.holds.end() ? node::Hold::none : hold->second,
       .has_constraint = marks.constraints.contains(guest.resource),
+      .has_refused = marks.refusals.contains(guest.resource),
       .local = guest.history,
       .is_calm = std::ranges::none_of(status.resources, &CrmResource::is_pending)};
 }
@@ -147,6 +151,8 @@ node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedul
       .is_multiple_active = guest.nodes.size() > 1,
       .is_disabled = guest.disabled,
       .is_restarting = pacemaker::is_restarting(primitive),
+      .has_refused = pacemaker::has_refused(primitive),
+      .has_unfinished_stop = pacemaker::has_unfinished_stop(cib, resource),
       .is_drained = is_drained(cib, guest, status),
       .is_on_target = guest.nodes == std::vector{target},
       .target_is_member = status.is_member(target),

@@ -20,6 +20,7 @@ struct Marks {
   std::map<std::string, node::Hold> holds{};
   std::set<std::string> constraints{};
   std::set<std::string> restarts{};
+  std::set<std::string> refusals{};  // of a stop
   StateFolders state_folders{};
 
   std::set<std::string> resources() const;  // with a hold, a constraint or a restart

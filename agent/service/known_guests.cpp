@@ -5,6 +5,7 @@
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace xvm::agent {
@@ -24,13 +25,11 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder, State
                      .node = decisions.front().decision.node,
                      .state_folder = base,
                      .last_action = decisions.front().decision.ended};
-    // The oldest first.
-    for (auto kept = decisions.rbegin(); kept != decisions.rend(); ++kept) {
-      const Decision& d = kept->decision;
-      if (d.node != guest.node) continue;
-      guest.history.note(d.method, d.result, d.reason);
-      if (d.method == Method::start) guest.start_reason = d.reason;
-    }
+    guest.history = history_of(decisions);
+    const auto start = std::ranges::find_if(decisions, [&](const KeptDecision& kept) {
+      return kept.decision.method == Method::start && kept.decision.node == guest.node;
+    });
+    if (start != decisions.end()) guest.start_reason = start->decision.reason;
     guest.history.is_sending = running_method(folder).starts_with(to_text(Method::hand_over));
     guest.history.has_hold_note = pacemaker::is_held(folder);
     guest.history.has_utilization_note = pacemaker::noted_utilization(folder).has_value();

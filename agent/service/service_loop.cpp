@@ -139,7 +139,8 @@ class GuestLoop {
     view->is_calm = view->is_calm && chores_ < chores_each_look;
     node::GuestMemory& memory = memories_[guest.resource];
     const Task task = next_task(*view, memory, uptime_s());
-    is_alert_ |= (is_ours(view->hold) && view->is_here) || view->is_restarting;
+    is_alert_ |=
+        ((is_ours(view->hold) || view->has_refused) && view->is_here) || view->is_restarting;
     is_waiting_ |= memory.start.next_s != 0;
     if (task == Task::none) return;
     const TaskResult end = run_task(

@@ -5,6 +5,7 @@
 #include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/restart_mark.hpp"
+#include "agent/pacemaker/stop_refusal.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/store/wall_time.hpp"
 
@@ -58,6 +59,7 @@ class TaskExecutor {
       case pin_alternative: return pin(alternatives_.at(run.alternative - 1U));
       case mark_restart: return reply_to(pacemaker::mark_restart(cibadmin_, primitive()));
       case unmark_restart: return reply_to(pacemaker::unmark_restart(cibadmin_, primitive()));
+      case restore_on_fail: return reply_to(pacemaker::restore_on_fail(cibadmin_, resource));
       case abort_migration:
       case adopt:
       case reconcile:

@@ -1,6 +1,6 @@
 // S11: a healthy guest is not rebooted, unless its node was lost or shut down, it lost quorum, or a
-// person asked for it or configured it so. The product does not keep this yet: the causes that are
-// known are counted (docs/verification.md), and any other one is a violation.
+// person asked for it or configured it so. A node also counts as lost once it could not stop a
+// guest: only its fencing proves that guest off.
 //
 //   if (cause_of({.is_disabled = true}) == RebootCause::unexplained) ...
 #pragma once
@@ -11,36 +11,24 @@ namespace xvm {
 
 enum class RebootCause : std::uint8_t {
   none,
-  // What S11 allows.
   guest_failed,  // when it was last monitored
   node_lost,
   node_shut_down,
   no_quorum,
   requested,
   configured,  // it may not migrate, may be rebooted if that fails, or constraints leave it no node
-  // Known counterexamples.
-  interrupted_migration,  // Pacemaker planned anew between migrate_to and the stop of the source
-  failed_action,          // one that was killed; a monitor, probe or start without an answer
-  multiple_active,        // Pacemaker took it for active on another node as well
-  controller_restart,     // of pacemaker-controld
-  fenced,                 // its node, after a stop had failed there
-  unreachable_offline,    // Pacemaker was stopped on its node, whose hypervisor did not answer
-  // A violation.
-  unexplained,
+  failed_stop,  // its node is fenced: a stop there was killed, or could not prove its guest off
+  unexplained,  // a violation
 };
 
 // Pacemaker stops a guest that executes on this node alone, and is well.
 struct HealthyStop {
   bool is_disabled = false;
   bool is_quorate = true;
-  bool node_was_lost = false;               // it is back unfenced, and not probed yet
-  RebootCause failure = RebootCause::none;  // of an action on this node, if Pacemaker has one
-  bool was_found_after_restart = false;
-  bool was_migrating = false;
-  bool was_disturbed = false;  // our constraint was removed in mid-migration
-  bool is_active_elsewhere = false;
+  bool node_was_lost = false;  // it is back unfenced, and not probed yet
   bool node_shuts_down = false;
-  bool can_migrate = true;  // it may, and has a node to go to
+  bool has_failed = false;  // it really was ill when an action here last failed
+  bool may_survive = true;  // it may stay on this node, or has to migrate and must not be rebooted
 };
 
 constexpr RebootCause cause_of(const HealthyStop& s) {
@@ -48,12 +36,8 @@ constexpr RebootCause cause_of(const HealthyStop& s) {
   if (!s.is_quorate) return RebootCause::no_quorum;
   if (s.node_was_lost) return RebootCause::node_lost;
   if (s.node_shuts_down) return RebootCause::node_shut_down;
-  if (s.failure != RebootCause::none) return s.failure;
-  if (s.was_found_after_restart) return RebootCause::controller_restart;
-  if (!s.can_migrate) return RebootCause::configured;
-  if (s.was_migrating && !s.was_disturbed) return RebootCause::interrupted_migration;
-  if (s.is_active_elsewhere && !s.was_migrating) return RebootCause::multiple_active;
-  return RebootCause::unexplained;
+  if (s.has_failed) return RebootCause::guest_failed;
+  return s.may_survive ? RebootCause::unexplained : RebootCause::configured;
 }
 
 }  // namespace xvm

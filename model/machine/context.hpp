@@ -49,7 +49,7 @@ struct Expired {
 using Event = std::variant<Begin, FactsRead, ProcessMonitorSilenced, ClaimRead, ClaimLinked,
                            Exported, Quarantined, Observed, Witnessed, Defined, ShutdownSent, Acted,
                            Migrated, JobAborted, JobIdle, TargetChecked, ElsewhereTold,
-                           PluginReturned, Examined, Inspected, Expired>;
+                           PluginReturned, Examined, Inspected, StopRefused, Expired>;
 static_assert(std::is_trivially_copyable_v<Event>);
 
 struct ArmTimer {  // (re)start the named timer
@@ -76,7 +76,7 @@ using Action =
     std::variant<ReadFacts, SilenceProcessMonitor, ReadClaim, LinkClaim, Export, Quarantine,
                  RecordDebt, SettleDebts, Observe, Watch, Unwatch, AskWitness, Define, SendShutdown,
                  Act, StartMigration, AbortJob, AwaitIdle, CheckTarget, AskElsewhere, RunPlugin,
-                 Examine, Inspect, ArmTimer, DisarmTimers, Report, Finish>;
+                 Examine, Inspect, RefuseStop, ArmTimer, DisarmTimers, Report, Finish>;
 static_assert(std::is_trivially_copyable_v<Action>);
 
 // A survey asks every node; a step adds at most a few more. No alias: that would put every kind of
@@ -152,12 +152,13 @@ struct Context {
   Reason reason = Reason::none;
   std::uint8_t plugin = 0;
 
-  std::uint8_t looks = 0;  // how often this method looked again (bounded)
-  TimerSet expired;        // timers that ran out since they were armed
-  NodeSet unretired;       // definitions that could not be retired
-  NodeSet cleared;         // nodes whose leftover copy was destroyed, or could not be
-  NodeSet unsaved;         // ... because nothing is exported
-  NodeSet suspects;        // start: claims that it replaced named them, or it saw a copy there
+  std::uint8_t looks = 0;     // how often this method looked again (bounded)
+  std::uint8_t refusals = 0;  // stop: how often it has tried to refuse
+  TimerSet expired;           // timers that ran out since they were armed
+  NodeSet unretired;          // definitions that could not be retired
+  NodeSet cleared;            // nodes whose leftover copy was destroyed, or could not be
+  NodeSet unsaved;            // ... because nothing is exported
+  NodeSet suspects;           // start: claims that it replaced named them, or it saw a copy there
   FindingSet findings;
   ElsewhereTold elsewhere;  // stop: what was told of the other members, once it was asked
   ExportOutcome exported = ExportOutcome::failed;  // of the definition on `subject`

@@ -29,6 +29,7 @@ struct Silence {
     return TargetChecked{a.target, TargetReport{}.with(TargetFault::no_answer)};
   }
   Heard operator()(const AskElsewhere&) const { return ElsewhereTold{}; }
+  Heard operator()(const RefuseStop&) const { return StopRefused{CallOutcome::unknown}; }
   Heard operator()(const RunPlugin&) const { return PluginReturned{PluginEnd::timed_out, 0}; }
   Heard operator()(const Examine&) const { return Examined{}; }
   // An inspection that does not answer is a finding of its own: the node cannot be judged.
@@ -63,6 +64,7 @@ struct Bound {
   std::int64_t operator()(const Quarantine&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const CheckTarget&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const AskElsewhere&) const { return 2 * bounds.question_ms; }
+  std::int64_t operator()(const RefuseStop&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const Examine&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const Inspect&) const { return 2 * bounds.question_ms; }
   std::int64_t operator()(const RunPlugin&) const { return bounds.plugin_ms; }

@@ -24,6 +24,7 @@ xvm_test(model_machine_test
     ${machine}/overtaken_start_test.cpp
     ${machine}/overtaken_stop_test.cpp
     ${machine}/reboot_gap_test.cpp
+    ${machine}/refused_stop_test.cpp
     ${machine}/refused_target_test.cpp
     ${machine}/runner_test.cpp
     ${machine}/second_look_test.cpp

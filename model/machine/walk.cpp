@@ -81,6 +81,7 @@ Setting setting_of(std::uint64_t seed) {
   s.on_io_error = dice.any<OnIoError>();
   s.inspects_domain = dice.percent(20);
   s.doubts_claim = dice.percent(80);
+  s.may_refuse = s.engine == Engine::pacemaker && dice.coin();
   return s;
 }
 
@@ -212,6 +213,7 @@ Event Adversary::answer(const Action& request) {
             const NodeSet others = setting_.nodes.without(r.from);
             return Event{ElsewhereTold{dice_.coin() ? others : NodeSet{}, dice_.coin()}};
           },
+          [this](const RefuseStop&) { return Event{StopRefused{dice_.any<CallOutcome>()}}; },
           [this](const RunPlugin&) {
             const auto end = dice_.any<PluginEnd>();
             const auto status = static_cast<std::uint8_t>(dice_.roll());

@@ -116,7 +116,24 @@ bool may_stay(const StopView& v, StopIntent intent) {
   return intent == StopIntent::switch_over || (leaves && !v.admin_readable);
 }
 
+// R23. Only the claim tells a guest that is paused from a copy that was left behind.
+bool tries_refusal(const StopView& v) {
+  const bool waits = (v.suspended || v.waits_for_disk) && v.claim.held_by(v.setting.self);
+  const bool is_stale = v.claim.state == ClaimState::condemned && v.claim.involves(v.setting.self);
+  // It may be the guest, and nothing could boot without a claim.
+  const bool awaits_claim = is_paused_copy(v.here) && !v.admin_readable && v.claim.unsettled();
+  const bool may_be_well = v.here == Seen::executing || v.here == Seen::unknown;
+  return (may_be_well || waits || awaits_claim) && v.may_refuse && v.facts.last_plugin_ok &&
+         !is_stale && !v.shutdown_begun;
+}
+
 }  // namespace
+
+bool refuses_unseen(const StopView& v, Witness witness) {
+  const bool is_tolerated = witness == Witness::unknown && !v.setting.unknown_grace_over &&
+                            v.claim.named().contains(v.setting.self);
+  return (witness == Witness::alive || is_tolerated) && tries_refusal(v);
+}
 
 StopVerdict judge_stop(const StopView& v) {
   const NodeId self = v.setting.self;
@@ -144,7 +161,7 @@ StopVerdict judge_stop(const StopView& v) {
     if (v.elsewhere == Elsewhere::called_off) return {StopMove::fail, Reason::called_off, self};
     if (v.elsewhere == Elsewhere::nobody) return {StopMove::fail, why, self};
   }
-  return {StopMove::bring_down, Reason::none, self};
+  return {tries_refusal(v) ? StopMove::refuse : StopMove::bring_down, Reason::none, self};
 }
 
 bool may_act_blind(Method method, bool on_self, Verb verb, const Claim& last_seen, NodeId self) {

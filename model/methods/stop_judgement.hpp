@@ -34,6 +34,7 @@ enum class StopMove : std::uint8_t {
   settle,         // a migration from or to here is unfinished
   migrate,        // to node
   ask_elsewhere,  // a sound guest is to leave: who could boot it then?
+  refuse,         // the guest is healthy: does anybody really want it stopped?
   bring_down,     // phased shutdown of the copy on node
   clean,          // inactive here, definition left: undefine it
   release,        // nothing here, claim still ours: write released
@@ -66,9 +67,13 @@ struct StopView {
   Elsewhere elsewhere = Elsewhere::not_asked;
   bool suspended = false;       // paused by a person, not by a fault
   bool waits_for_disk = false;  // paused by an I/O error
+  bool may_refuse = false;      // by its setting, and it has tries left
 };
 
 StopVerdict judge_stop(const StopView& view);
+
+// R23, when the hypervisor is silent: a monitor would not call the guest failed either.
+bool refuses_unseen(const StopView& view, Witness witness);
 
 // R4 asks for the claim before every act. A stop must not hang on a dead ADMIN (R1): its own copy
 // may be destroyed blind, and undefined blind unless the last seen claim is moving from here. It is

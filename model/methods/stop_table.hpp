@@ -1,5 +1,5 @@
 // Stop, and hand-over which is a stop that must not fall back to a shutdown (2008 design, section
-// 5; R1, R8, R10, R14, R15).
+// 5; R1, R8, R10, R14, R15, R23).
 //
 // The method looks, judges (methods/stop_judgement.hpp), does one thing and looks again; it keeps
 // nothing in mind that a second call after a kill would miss (R12).
@@ -30,6 +30,8 @@ struct StopTable : TableOf<StopTable> {
   struct Settling : State {};
   struct Migrating : State {};
   struct AskingElsewhere : State {};  // before a sound guest is shut down for planned work
+  struct Surveying : State {};        // before a refusal: does the guest execute elsewhere too?
+  struct Refusing : State {};
   struct Exporting : State {};
   struct ShuttingDown : State {};
   struct Draining : State {};  // R14: wait for every call issued for the domain there
@@ -47,22 +49,27 @@ struct StopTable : TableOf<StopTable> {
     if (c.elsewhere.called_off) return Elsewhere::called_off;
     return c.elsewhere.homes.empty() ? Elsewhere::nobody : Elsewhere::somebody;
   }
+  static constexpr std::uint8_t most_refusals = 2;
+  static NodeSet listed_elsewhere(const Context& c) { return c.facts.online & c.setting.nodes; }
+  static StopView view_of(const Context& c, const Observation& seen = {}) {
+    return {.setting = c.setting,
+            .facts = c.facts,
+            .claim = c.claim,
+            .admin_readable = c.admin_readable,
+            .here = c.survey.at(c.setting.self),
+            .migration_spent = c.migration_spent,
+            .settle_spent = c.settle_spent,
+            .shutdown_begun = c.shutdown_begun,
+            .elsewhere = elsewhere_of(c),
+            .suspended = is_paused_by_user(seen),
+            .waits_for_disk = c.setting.migrates_on_io_error && is_paused_by_io_error(seen),
+            .may_refuse = c.setting.may_refuse && c.refusals < most_refusals};
+  }
   static void decide(Context& c, const Observation& seen) {
-    const bool suspended = is_paused_by_user(seen);
-    const bool waits_for_disk = c.setting.migrates_on_io_error && is_paused_by_io_error(seen);
-    const StopVerdict verdict = judge_stop({.setting = c.setting,
-                                            .facts = c.facts,
-                                            .claim = c.claim,
-                                            .admin_readable = c.admin_readable,
-                                            .here = c.survey.at(c.setting.self),
-                                            .migration_spent = c.migration_spent,
-                                            .settle_spent = c.settle_spent,
-                                            .shutdown_begun = c.shutdown_begun,
-                                            .elsewhere = elsewhere_of(c),
-                                            .suspended = suspended,
-                                            .waits_for_disk = waits_for_disk});
+    const StopView view = view_of(c, seen);
+    const StopVerdict verdict = judge_stop(view);
     // At the target only a new error tells ON_IO_ERROR that the pause is not an administrator's.
-    const bool stays_paused = suspended || (waits_for_disk && !c.setting.retries_io);
+    const bool stays_paused = view.suspended || (view.waits_for_disk && !c.setting.retries_io);
     c.suspended = stays_paused && verdict.move == StopMove::migrate;
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
@@ -83,6 +90,27 @@ struct StopTable : TableOf<StopTable> {
   // definition is taken for present and an undefine tried or owed.
   static void note_gone(Context& c, Outbox&, const Witnessed& e) {
     c.survey.note(e.node, {.activity = Activity::inactive, .defined = true});
+  }
+  static void judge_healthy(Context& c, Outbox&) {
+    c.move = static_cast<std::uint8_t>(StopMove::refuse);
+    c.next = Next::judged;
+  }
+  static void survey_online(Context& c, Outbox& out) {
+    ask_about(c, out, listed_elsewhere(c));
+    end_survey(c, out);
+  }
+  static void end_survey(Context& c, Outbox&) {
+    if (c.survey.complete()) c.next = Next::judged;
+  }
+  static void refuse(Context& c, Outbox& out) {
+    const NodeSet silent = c.survey.where([](Seen seen) { return seen == Seen::unknown; });
+    // What a migration has left there does not execute.
+    const NodeId left_on = c.claim.involves(c.setting.self) ? c.claim.other : NodeId::none;
+    out.push(RefuseStop{(listed_elsewhere(c) & silent).without(left_on)});
+  }
+  static void spend_refusals(Context& c, Outbox&) { c.refusals = most_refusals; }
+  static void note_refusal(Context& c, Outbox&, const StopRefused& e) {
+    c.refusals = e.outcome == CallOutcome::unknown ? c.refusals + 1 : most_refusals;
   }
   static void spend_settle(Context& c, Outbox&) { c.settle_spent = true; }
 
@@ -176,6 +204,20 @@ struct StopTable : TableOf<StopTable> {
            c.returned != Return::overtaken;
   }
   static bool has_no_home(const Context&, const ElsewhereTold& e) { return e.homes.empty(); }
+  static bool may_be_healthy(const Context& c, const Witnessed& e) {
+    return refuses_unseen(view_of(c), e.witness);
+  }
+  static bool must_be_ended(const Context& c, const Witnessed& e) {
+    return is_not_witnessed_gone(c, e) && !may_be_healthy(c, e);
+  }
+  static bool runs_twice(const Context& c) {
+    return !(listed_elsewhere(c) & c.survey.executing()).empty();
+  }
+  static bool runs_once(const Context& c) { return !runs_twice(c); }
+  static bool is_refused(const Context&, const StopRefused& e) {
+    return e.outcome == CallOutcome::ok;
+  }
+  static bool is_not_refused(const Context& c, const StopRefused& e) { return !is_refused(c, e); }
   static bool reads_admin(const Context& c) { return c.admin_readable; }
   static bool lacks_admin(const Context& c) { return !c.admin_readable; }
   static bool has_a_home(const Context& c, const ElsewhereTold& e) { return !has_no_home(c, e); }
@@ -231,7 +273,7 @@ struct StopTable : TableOf<StopTable> {
     // R1: a silent hypervisor is not a stopped domain.
     Row<Observing,    Judged,      Witnessing,   Do<ask_witness>, When<M::ask_witness>>,
     Row<Witnessing,   Witnessed,   Observing,    Do<note_gone, judge>, When<is_witnessed_gone>>,
-    Row<Witnessing,   Witnessed,   ShuttingDown, Do<shut_down_here>, When<is_not_witnessed_gone>>,
+    Row<Witnessing,   Witnessed,   ShuttingDown, Do<shut_down_here>, When<must_be_ended>>,
     // R12: a stop that was killed in a migration finds the claim moving and continues.
     Row<Observing,    Judged,      Settling,     Do<call<Table::settling>>, When<M::settle>>,
     Row<Settling,     Returned,    ReadingClaim, Do<look_again>, When<is_not_unsettled>>,
@@ -262,6 +304,15 @@ struct StopTable : TableOf<StopTable> {
     // R16: a sound guest is not shut down for planned work where nobody could boot it then.
     Row<Observing,       Judged,        AskingElsewhere, Do<ask_elsewhere>, When<M::ask_elsewhere>>,
     Row<AskingElsewhere, ElsewhereTold, ReadingClaim,    Do<note_elsewhere, look_again>, When<is_stop>>,
+
+    // R23: a healthy guest is not shut down because something else has failed.
+    Row<Witnessing,   Witnessed,   Observing,    Do<judge_healthy>, When<may_be_healthy>>,
+    Row<Observing,    Judged,      Surveying,    Do<survey_online>, When<M::refuse>>,
+    Row<Surveying,    Observed,    Stay,         Do<note_seen, end_survey>>,
+    Row<Surveying,    Judged,      ReadingClaim, Do<spend_refusals, look_again>, When<runs_twice>>,
+    Row<Surveying,    Judged,      Refusing,     Do<refuse>, When<runs_once>>,
+    Row<Refusing,     StopRefused, Done,         Do<finish<Result::failed, Reason::stop_refused>>, When<is_refused>>,
+    Row<Refusing,     StopRefused, ReadingClaim, Do<note_refusal, look_again>, When<is_not_refused>>,
 
     // R8: export before stop; without ADMIN a node-local copy is kept (R1).
     Row<Observing,    Judged,      Exporting,    Do<export_subject>, When<M::bring_down>>,

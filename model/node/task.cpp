@@ -1,5 +1,7 @@
 #include "model/node/task.hpp"
 
+#include "model/node/stop_refusal.hpp"
+
 #include <utility>
 
 namespace xvm::node {
@@ -105,6 +107,20 @@ Request convert_hold(TaskRun& r) {
   return r.verifies ? end_as(r, TaskEnd::busy) : Request::convert_hold;
 }
 
+Request clear_refusal(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  const bool has_just_written = std::exchange(r.verifies, false);
+  const RefusalMove move = judge_refusal({.has_refused = s.has_refused,
+                                          .place = s.place,
+                                          .is_quorate = s.is_quorate,
+                                          .is_busy = s.is_managed ? s.is_under_way : s.is_busy,
+                                          .has_refreshed = r.has_refreshed,
+                                          .has_unfinished_stop = s.has_unfinished_stop});
+  if (move == RefusalMove::done) return end_as(r, TaskEnd::done);
+  if (move == RefusalMove::wait || has_just_written) return await_cluster(r);
+  return move == RefusalMove::refresh ? Request::refresh : Request::restore_on_fail;
+}
+
 // --- constraints ---------------------------------------------------------------------------------
 
 Request move_constraint(TaskRun& r, bool would_go_back) {
@@ -199,6 +215,7 @@ Request after_status(TaskRun& r) {
   if (r.stage == Stage::restart) return continue_restart(r);
   if (r.stage == Stage::aborted) return clear_cancelled(r);
   if (r.task == Task::convert_hold) return convert_hold(r);
+  if (r.task == Task::clear_refusal) return clear_refusal(r);
   if (!r.status.exists) return end_as(r, TaskEnd::no_resource);
   if (r.task == Task::retry_start) return retry_start(r);
   return r.task == Task::migrate ? begin_move(r) : begin_restart(r);
@@ -252,6 +269,7 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::convert_hold:
     case Request::release_hold:
     case Request::unmark_restart:
+    case Request::restore_on_fail:
     case Request::keep_constraint:
     case Request::remove_constraint: return verify(r);
     case Request::clear_fail_count:
@@ -266,6 +284,7 @@ Request after_success(TaskRun& r, const Reply& reply) {
 Request first_request(TaskRun& r) {
   switch (r.task) {
     case Task::none: break;
+    case Task::clear_refusal:
     case Task::convert_hold:
     case Task::retry_start:
     case Task::restart:

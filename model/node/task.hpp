@@ -17,7 +17,8 @@ namespace xvm::node {
 enum class Task : std::uint8_t {
   none,
   // Of the service.
-  convert_hold,  // one that an earlier version noted in this node's state directory
+  clear_refusal,  // of a stop
+  convert_hold,   // one that an earlier version noted in this node's state directory
   check_hold,
   retry_migration,
   recover,          // a held guest that has failed
@@ -64,6 +65,8 @@ enum class Request : std::uint8_t {
   keep_hold,
   release_hold,
   unmark_restart,
+  // Only while Pacemaker has no unfinished stop of the guest.
+  restore_on_fail,
   // Only while nothing at all has changed since.
   keep_constraint,
   remove_constraint,
@@ -94,8 +97,10 @@ struct ResourceStatus {
   bool is_multiple_active = false;
   bool is_disabled = false;    // also by our mark
   bool is_restarting = false;  // it has that mark
-  bool is_drained = false;     // its node is in standby, or an administrator banned it there
-  bool is_on_target = false;   // and nowhere else
+  bool has_refused = false;    // see RefusalView
+  bool has_unfinished_stop = false;
+  bool is_drained = false;    // its node is in standby, or an administrator banned it there
+  bool is_on_target = false;  // and nowhere else
   bool target_is_member = true;
   bool target_takes_guests = true;
 

@@ -59,6 +59,15 @@ Task task_of_hold(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   return v.hold == Hold::retry && retry_is_due(v, m, now_s) ? Task::retry_migration : Task::none;
 }
 
+// Its own node goes first, but the service there may have been stopped.
+bool refusal_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
+  if (!v.has_refused) m.refusal_s = 0;
+  if (!v.has_refused || v.is_pending || v.place == Place::lost || v.place == Place::left)
+    return false;
+  if (m.refusal_s == 0) m.refusal_s = v.is_here ? now_s : now_s + 2 * look_every_s;
+  return now_s >= m.refusal_s;
+}
+
 // Pacemaker recovers nothing while an action runs. Once: what waits may never be recovered.
 bool must_yield(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (!v.others_wait) m.has_yielded = false;
@@ -123,12 +132,14 @@ void LocalHistory::note(Method method, Result result, Reason reason) {
   if (method == Method::probe) {
     was_seen = went_well;
     is_ill = result == Result::unhealthy || result == Result::plugin;
+    has_failed = is_ill && reason != Reason::unknown_too_long && reason != Reason::unsettled &&
+                 reason != Reason::claimed_elsewhere;
     was_brought_back = was_brought_back && went_well;
     was_taken_away = reason == Reason::absent_here || reason == Reason::migrated_away ||
                      reason == Reason::managed_save;
   }
   if (method == Method::start || method == Method::take_over || method == Method::stop)
-    is_ill = false;
+    is_ill = has_failed = false;
   if (method == Method::take_over) has_arrived = went_well;
   if (method != Method::start) return;
   was_started = went_well;
@@ -140,6 +151,7 @@ void LocalHistory::note(Method method, Result result, Reason reason) {
 void GuestMemory::note_end(const TaskRun& run, std::int64_t now_s) {
   const bool is_done = run.end == TaskEnd::done;
   if (run.task == Task::reconcile && !is_done) sweep_s = now_s + 60;
+  if (run.task == Task::clear_refusal && !is_done) refusal_s = now_s + 2 * look_every_s;
   if (run.task != Task::check_hold) return;
   // Its refresh changes the circumstances, and other tasks must get their turn.
   if (!is_done) {
@@ -160,6 +172,7 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (!is_ours(v.hold)) m.held_s = 0;
   if (is_ours(v.hold) && m.held_s == 0) m.held_s = now_s;
   if (is_ours(v.hold) && v.place != Place::member) return Task::rescue;
+  if (refusal_is_due(v, m, now_s)) return Task::clear_refusal;
   if (must_yield(v, m, now_s)) return Task::yield_migration;
   if (const Task task = task_of_hold(v, m, now_s); task != Task::none) return task;
   if (const Task task = task_of_failures(v, m, now_s); task != Task::none) return task;

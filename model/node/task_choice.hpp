@@ -30,6 +30,7 @@ struct LocalHistory {
   bool was_here = false;        // so its definition may have stayed behind
   bool was_seen = false;        // by the last monitor
   bool is_ill = false;          // ... which found it failed
+  bool has_failed = false;      // ... and not only unreachable, or in the middle of a migration
   bool was_taken_away = false;  // ... or gone: a person has migrated or saved it
   bool is_sending = false;      // migrate_to runs here now
   bool was_started = false;
@@ -62,6 +63,7 @@ struct GuestView {
   bool others_wait = false;      // another guest is to be recovered, or a node to be fenced
   Hold hold = Hold::none;
   bool has_constraint = false;
+  bool has_refused = false;  // see RefusalView
   LocalHistory local{};
   // No guest is being started, stopped or moved, and this look has time left for chores.
   bool is_calm = true;
@@ -92,6 +94,7 @@ struct GuestMemory {
   std::int64_t check_s = 0;         // when that is due in the same ones
   std::int64_t yield_s = 0;         // when its migration gives way; 0: nobody waits
   bool has_yielded = false;
+  std::int64_t refusal_s = 0;  // when a refusal is cleared again, at the earliest
   Backoff start{};
   std::int64_t allowed_s = 0;  // when a start last was
   std::int64_t adopt_s = 0;    // not before
@@ -125,7 +128,8 @@ inline constexpr std::int64_t idle_look_every_s = 60;
 constexpr std::int64_t timeout_s(Task task) {
   if (task == Task::adopt || task == Task::reconcile) return 120;
   const bool waits = task == Task::check_hold || task == Task::retry_migration ||
-                     task == Task::rescue || task == Task::yield_migration;
+                     task == Task::rescue || task == Task::yield_migration ||
+                     task == Task::clear_refusal;
   return waits ? 30 : 0;
 }
 

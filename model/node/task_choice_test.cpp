@@ -163,6 +163,7 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::restart:
     case Task::release_hold:
     case Task::recover:
+    case Task::clear_refusal:
     case Task::yield_migration:
     case Task::finish_restart: return false;
     case Task::retry_start: return v.is_banned_here && v.is_managed && v.place == Place::nowhere;

@@ -68,6 +68,17 @@ struct ProcessMonitorSilenced {
                                    const ProcessMonitorSilenced&) = default;
 };
 
+// R23: the guest is healthy. If the cluster manager only stops it to recover from a failure, it is
+// made to tolerate the failure of this stop (model/node/stop_refusal.hpp).
+struct RefuseStop {
+  NodeSet silent = {};  // nodes where it takes the guest for active too, and that did not answer
+  friend constexpr bool operator==(const RefuseStop&, const RefuseStop&) = default;
+};
+struct StopRefused {
+  CallOutcome outcome;  // ok: the stop may fail; refused: it must go ahead
+  friend constexpr bool operator==(const StopRefused&, const StopRefused&) = default;
+};
+
 // --- admin store ---------------------------------------------------------------------------------
 
 // What the machines ask of the administrative file system (2008 design, section 7) and of the

@@ -58,7 +58,8 @@ struct Shape<Setting> {
       LaterField{"is_initial"sv, &Setting::is_initial},
       LaterField{"on_io_error"sv, &Setting::on_io_error},
       LaterField{"inspects_domain"sv, &Setting::inspects_domain},
-      LaterField{"doubts_claim"sv, &Setting::doubts_claim}};
+      LaterField{"doubts_claim"sv, &Setting::doubts_claim},
+      LaterField{"may_refuse"sv, &Setting::may_refuse}};
 };
 
 // --- events --------------------------------------------------------------------------------------
@@ -165,6 +166,11 @@ struct Shape<ElsewhereTold> {
   static constexpr std::tuple fields{Field{"homes"sv, &ElsewhereTold::homes},
                                      Field{"may_stay"sv, &ElsewhereTold::may_stay},
                                      Field{"called_off"sv, &ElsewhereTold::called_off}};
+};
+template <>
+struct Shape<StopRefused> {
+  static constexpr auto kind = "stop-refused"sv;
+  static constexpr std::tuple fields{Field{"outcome"sv, &StopRefused::outcome}};
 };
 template <>
 struct Shape<PluginReturned> {
@@ -299,6 +305,11 @@ struct Shape<AskElsewhere> {
   static constexpr auto kind = "ask-elsewhere"sv;
   static constexpr std::tuple fields{Field{"from"sv, &AskElsewhere::from},
                                      Field{"needs_admin"sv, &AskElsewhere::needs_admin}};
+};
+template <>
+struct Shape<RefuseStop> {
+  static constexpr auto kind = "refuse-stop"sv;
+  static constexpr std::tuple fields{Field{"silent"sv, &RefuseStop::silent}};
 };
 template <>
 struct Shape<RunPlugin> {

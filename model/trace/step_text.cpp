@@ -80,6 +80,10 @@ struct EventText {
     return fmt::format("could boot elsewhere:{}{}", homes.empty() ? " nowhere" : homes,
                        e.may_stay ? "" : ", and a stop that fails has a price");
   }
+  std::string operator()(const StopRefused& e) const {
+    if (e.outcome == CallOutcome::unknown) return "no answer whether the stop may be refused";
+    return e.outcome == CallOutcome::ok ? "the stop may be refused" : "the stop must go ahead";
+  }
   std::string operator()(const PluginReturned& e) const {
     return fmt::format("plugin {} {}", to_text(e.end), e.status);
   }
@@ -147,6 +151,7 @@ struct ActionText {
     return fmt::format("ask who{} could boot it if it left {}",
                        a.needs_admin ? " reaches ADMIN and" : "", name_of(a.from, names));
   }
+  std::string operator()(const RefuseStop&) const { return "try to refuse the stop"; }
   std::string operator()(const RunPlugin&) const { return "run plugin"; }
   std::string operator()(const Examine&) const { return "examine storage and heartbeat"; }
   std::string operator()(const Inspect& a) const {

@@ -19,6 +19,8 @@ struct Shape<node::ResourceStatus> {
                                      LaterField{"multiple_active"sv, &T::is_multiple_active},
                                      LaterField{"disabled"sv, &T::is_disabled},
                                      LaterField{"restarting"sv, &T::is_restarting},
+                                     LaterField{"refused"sv, &T::has_refused},
+                                     LaterField{"unfinished_stop"sv, &T::has_unfinished_stop},
                                      LaterField{"drained"sv, &T::is_drained},
                                      LaterField{"on_target"sv, &T::is_on_target},
                                      LaterField{"target_is_member"sv, &T::target_is_member},

@@ -62,6 +62,7 @@ const Spelling spellings[] = {
      R"({"kind":"elsewhere-told","homes":[1],"may_stay":true,"called_off":false})"},
     {Event{PluginReturned{PluginEnd::exited, 201}},
      R"({"kind":"plugin-returned","end":"exited","status":201})"},
+    {Event{StopRefused{CallOutcome::ok}}, R"({"kind":"stop-refused","outcome":"ok"})"},
     {Event{Examined{}}, R"({"kind":"examined","trouble":"none","reach":"lost",)"
                         R"("is_lifeless":false,"has_waited":false,"may_resume":false})"},
     {Event{Inspected{Subject::host, FindingSet{}.with(Finding::no_fencing)}},
@@ -93,6 +94,7 @@ const Spelling spellings[] = {
     {Action{CheckTarget{n0, n1}}, R"({"kind":"check-target","source":0,"target":1})"},
     {Action{AskElsewhere{n0, true}}, R"({"kind":"ask-elsewhere","from":0,"needs_admin":true})"},
     {Action{RunPlugin{}}, R"({"kind":"run-plugin"})"},
+    {Action{RefuseStop{NodeSet::of(n1)}}, R"({"kind":"refuse-stop","silent":[1]})"},
     {Action{Examine{true, false}},
      R"({"kind":"examine","waits_for_disk":true,"asks_guest":false})"},
     {Action{Inspect{Subject::policy}}, R"({"kind":"inspect","subject":"policy"})"},

@@ -84,6 +84,7 @@ struct Setting {
   OnIoError on_io_error = OnIoError::leave;
   bool inspects_domain = false;  // start: it boots no domain that validate refuses
   bool doubts_claim = false;     // stop, reconcile: there may be a migration that it does not show
+  bool may_refuse = false;       // stop: Pacemaker asks, and no monitor has found the guest failed
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };
@@ -176,6 +177,8 @@ enum class Reason : std::uint8_t {
   mirror_behind,        // this side of a DRBD mirror may lack writes
   // probe
   mirror_degraded,  // the guest's writes do not reach every side of its mirror
+  // stop, R23
+  stop_refused,  // only a failure of something else asked for it: the guest runs on
 };
 
 // --- exit code -----------------------------------------------------------------------------------

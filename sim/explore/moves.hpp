@@ -203,8 +203,9 @@ class Moves {
   }
   // Steps inside a domain: nothing that the cluster manager hears of.
   static bool is_inside(const Choice& c) {
+    const auto asked = static_cast<Asked>(c.more);
     return c.kind == Kind::deliver || c.kind == Kind::turn ||
-           (c.kind == Kind::land && static_cast<Asked>(c.more) != Asked::silence);
+           (c.kind == Kind::land && asked != Asked::silence && asked != Asked::refusal);
   }
   // 1. An answer that has been given is told to its method: only the method notices when.
   // 2. Steps inside one domain touch no other domain: the first domain goes first.

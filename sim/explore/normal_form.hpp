@@ -298,17 +298,18 @@ void forget_times(W& w) {
                       .check_s = m.check_s == 0 ? 0 : 2,
                       .yield_s = m.yield_s == 0 ? 0 : 1,
                       .has_yielded = m.has_yielded,
+                      .refusal_s = 1,
                       .start = {.next_s = 1},
                       .nodes = m.nodes,
                       .sweeps = m.sweeps == 0 ? 0 : 3,
                       .sweep_s = 2,
                       .left_s = -1'000,
                       .held_s = -1'000};
-      guest.was_ill = false;  // only chooses between two causes that S11 does not report
+      const auto is_under_way = [](const auto& run) { return run.life != Life::none; };
+      guest.was_ill &= std::ranges::any_of(w.domains[d].places[n].runs, is_under_way);
       forget_reading(guest.task);
       std::uint16_t& failures = w.pacemaker.cells[d][n].failures;  // the service lets starts repeat
       failures = std::min<std::uint16_t>(failures, 1);
-      if (w.pacemaker.cells[d][n].failure == pacemaker::Failure::none) guest.failure = {};
     }
   }
 }

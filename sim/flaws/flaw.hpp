@@ -78,7 +78,8 @@ enum class Flaw : std::uint8_t {
   edit_not_reported,
   unclean_end_vetoes,
   // the node controller
-  hold_ends_unrefreshed,
+  stop_never_refused,
+  refusal_never_cleared,
   hold_never_reviewed,
   only_the_holder_rescues,
   foreign_hold_released,

@@ -53,7 +53,6 @@ TaskRun begin_task(Task task, TaskSetting setting) {
 void step_task(TaskRun& run, const Reply& reply) {
   Reply heard = reply;
   heard.status.hold = as_seen(reply.status.hold);
-  if (planted(Flaw::hold_ends_unrefreshed)) heard.status.has_traces = false;
   sound_step_task(run, heard);
 }
 
@@ -62,6 +61,7 @@ Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
   v.hold = as_seen(v.hold);
   if (planted(Flaw::hold_never_reviewed) && v.place == Place::member) v.hold = Hold::none;
   if (planted(Flaw::only_the_holder_rescues) && !v.is_here) v.hold = Hold::none;
+  if (planted(Flaw::refusal_never_cleared)) v.has_refused = false;
   if (planted(Flaw::constraint_left_behind)) v.has_constraint = false;
   if (planted(Flaw::start_never_retried)) v.is_banned_here = false;
   if (planted(Flaw::restart_left_stopped)) v.is_restarting = false;

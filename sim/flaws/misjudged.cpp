@@ -75,6 +75,9 @@ StopVerdict judge_stop(const StopView& v) {
   if (planted(Flaw::undefines_while_moving) && is_evidence) {
     return {StopMove::clean, Reason::none, self};
   }
+  if (planted(Flaw::stop_never_refused) && verdict.move == StopMove::refuse) {
+    return {StopMove::bring_down, Reason::none, self};
+  }
   const bool of_target = verdict.move == StopMove::bring_down && verdict.node != self;
   if (planted(Flaw::target_left_running) && of_target) {
     return {StopMove::finish, Reason::migrated_away, verdict.node};

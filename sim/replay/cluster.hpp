@@ -41,6 +41,7 @@ constexpr Request request_of(const Call& call) {
     case Asked::abort_job: return Request::abort;
     case Asked::await_idle: return Request::idle;
     case Asked::check_target:
+    case Asked::refusal:
     case Asked::elsewhere: return Request::check;
     case Asked::plugin: return Request::plugin;
     case Asked::examine:

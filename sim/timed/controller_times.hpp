@@ -27,7 +27,7 @@ std::int64_t look_after_us(const W& w, const Choice& c, Latency& latency) {
     case Urgency::waiting: return node::look_every_s * second;
     case Urgency::due: {
       const auto& control = w.controls[c.domain];
-      if (is_ours(control.hold) || control.is_restarting) {
+      if (is_ours(control.hold) || control.is_restarting || control.has_refused) {
         return latency.between(100 * ms, node::alert_look_every_s * second);
       }
       const bool is_alert = guest.history.needs_attention() || is_ours(control.constraint);

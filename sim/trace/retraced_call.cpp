@@ -78,6 +78,7 @@ struct Answers {
   bool operator()(const AwaitIdle& a, const JobIdle& e) const { return a.node == e.node; }
   bool operator()(const CheckTarget& a, const TargetChecked& e) const { return a.target == e.node; }
   bool operator()(const AskElsewhere&, const ElsewhereTold&) const { return true; }
+  bool operator()(const RefuseStop&, const StopRefused&) const { return true; }
   bool operator()(const RunPlugin&, const PluginReturned&) const { return true; }
   bool operator()(const Examine&, const Examined&) const { return true; }
   bool operator()(const Inspect& a, const Inspected& e) const { return a.subject == e.subject; }

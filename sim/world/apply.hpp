@@ -65,6 +65,7 @@ struct Applier {
   void land_call() const {
     land(at(), call(), s.deeds);
     if (call().asked == Asked::silence) withdraw_tag(at(), s);
+    if (call().asked == Asked::refusal) refuse_stop(at(), call(), s);
   }
   // After a copy the agent takes what it was told during it (agent/driver/facts_ahead). The search
   // has no clock, so there that may be of any age.

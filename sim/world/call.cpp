@@ -29,6 +29,11 @@ struct Ask {
   Maybe operator()(const SendShutdown& a) const { return to(Asked::shutdown, a.node); }
   Maybe operator()(const AbortJob& a) const { return to(Asked::abort_job, a.node); }
   Maybe operator()(const AwaitIdle& a) const { return to(Asked::await_idle, a.node); }
+  Maybe operator()(const RefuseStop& a) const {
+    Call c = to(Asked::refusal);
+    c.faults = a.silent.bits();
+    return c;
+  }
   Maybe operator()(const RunPlugin&) const { return to(Asked::plugin); }
   Maybe operator()(const Inspect& a) const {
     Call c = to(Asked::inspect);
@@ -90,6 +95,7 @@ Event answer(const Call& c, std::uint8_t outcome, const Observation& seen, std::
     case Asked::await_idle: return JobIdle{c.node, called};
     case Asked::check_target: return TargetChecked{c.other, TargetReport{faults}};
     case Asked::elsewhere: return ElsewhereTold{NodeSet(faults), outcome != 0};
+    case Asked::refusal: return StopRefused{called};
     case Asked::plugin:
       return PluginReturned{static_cast<PluginEnd>(outcome), static_cast<std::uint8_t>(faults)};
     case Asked::inspect: return Inspected{static_cast<Subject>(c.detail), FindingSet{faults}};
@@ -129,6 +135,7 @@ Action action_of(const Call& c) {
     case Asked::await_idle: return AwaitIdle{c.node};
     case Asked::check_target: return CheckTarget{c.node, c.other};
     case Asked::elsewhere: return AskElsewhere{c.other, c.detail != 0};
+    case Asked::refusal: return RefuseStop{NodeSet(c.faults)};
     case Asked::plugin: return RunPlugin{};
     case Asked::inspect: return Inspect{static_cast<Subject>(c.detail)};
     case Asked::examine: return Examine{(c.detail & 1U) != 0, (c.detail & 2U) != 0};

@@ -32,6 +32,7 @@ enum class Asked : std::uint8_t {
   plugin,
   inspect,
   examine,
+  refusal,
 };
 
 enum class Stage : std::uint8_t {
@@ -53,7 +54,7 @@ struct Call {
   bool blind = false;           // an act after a claim that could not be read
   bool owner_executes = false;  // of the claim that an act believes in, as its method saw it
   std::uint8_t even = 0;        // always 0: no padding
-  std::uint16_t faults = 0;     // of a target; homes; a plugin's status; outpaced; a Reason
+  std::uint16_t faults = 0;     // of a target; nodes; a plugin's status; outpaced; a Reason
   Observation seen = {};
   friend constexpr bool operator==(const Call&, const Call&) = default;
 };
@@ -67,7 +68,9 @@ constexpr bool changes_something(Asked a) {
 }
 // Questions to the store or to the cluster manager; all others go to a hypervisor or a host.
 constexpr bool is_for_store(Asked a) { return a == Asked::read_claim || a == Asked::link_claim; }
-constexpr bool is_for_cluster(Asked a) { return a == Asked::facts || a == Asked::silence; }
+constexpr bool is_for_cluster(Asked a) {
+  return a == Asked::facts || a == Asked::silence || a == Asked::refusal;
+}
 // Nobody waits for the answer: without room for it, it is not even asked.
 constexpr bool may_be_skipped(Asked a) { return a == Asked::shutdown || a == Asked::abort_job; }
 

@@ -23,6 +23,12 @@ NodeSet not_proven_dead(const W& w, unsigned side) {
   return nodes;
 }
 
+template <PacemakerWorld W>
+bool may_act(const W& w, unsigned side) {
+  return w.pacemaker.parts[side].quorate ||
+         w.pacemaker.cluster.no_quorum_policy == pacemaker::NoQuorumPolicy::ignore;
+}
+
 // As crm_mon says on the node's own side of the cluster. Nothing says why a stop is called.
 template <PacemakerWorld W>
 Facts facts_for(const W& w, std::uint8_t domain, NodeId self) {
@@ -107,8 +113,7 @@ struct PacemakerActions {
       kill_run(there);
       there.run() = {};
     }
-    if (w.has_service && a.op == pacemaker::Op::stop) note_stop(w, there.domain, a.node, s.deeds);
-    if (a.op == pacemaker::Op::migrate_to) w.controls[there.domain].was_disturbed = false;
+    if (w.has_service) note_circumstances(w, there.domain);
     if (there.run().life != Life::none) std::abort();  // one action of a resource at a time
     launch(there, a.op);
     w.began_s[there.domain][index(a.node)] = w.now_s;
@@ -248,7 +253,7 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
   if (verb == pacemaker::Verb::manage || verb == pacemaker::Verb::unmanage) {
     control.hold = node::Hold::none;
     control.command.is_overruled = control.command.is_running();
-    excuse_hold(control, RebootCause::requested);
+    control.fencing = RebootCause::none;
   }
   if (verb == pacemaker::Verb::enable || verb == pacemaker::Verb::disable) {
     control.is_restarting = false;
@@ -274,11 +279,6 @@ void pin(W& w, unsigned domain, NodeId n, Scratch& s) {
   w.controls[domain].constraint = node::Constraint::temporary;
   s.deeds.touch(domain);
   tell(w, pacemaker::Reconfigured{}, s);
-}
-
-template <PacemakerWorld W>
-bool pacemaker_stops(const W& w, NodeId n) {
-  return w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down;
 }
 
 template <PacemakerWorld W>
@@ -335,7 +335,7 @@ void tell_end(const At<W>& at, Scratch& s) {
   }
   if (holds_guest(at)) take_hold(at.w, at.domain, node::Hold::retry, s);
   if (!has_failed && run.method == pacemaker::Op::migrate_to) secure_arrival(at, s);
-  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run, has_failed);
+  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run);
   const pacemaker::OpEnded end{.began_s = at.w.began_s[at.domain][index(at.node)],
                                .resource = resource_at(at.domain),
                                .node = at.node,

@@ -75,7 +75,7 @@ template <PacemakerWorld W>
 Urgency urgency_of(const W& w, const node::GuestView& view, node::GuestMemory memory) {
   if (next_task(view, memory, uptime_s(w)) != node::Task::none) return Urgency::due;
   const bool waits = is_ours(view.hold) || view.is_restarting || view.has_constraint ||
-                     memory.yield_s != 0 || memory.start.next_s != 0 ||
+                     view.has_refused || memory.yield_s != 0 || memory.start.next_s != 0 ||
                      (view.is_here && view.local.was_found());
   return waits ? Urgency::waiting : Urgency::idle;
 }
@@ -304,6 +304,8 @@ void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
   } else if (c.kind == Kind::begin) {
     if (w.has_service) guest.was_ill = !is_well_on(w.domains[c.domain], c.node);
     if (w.waits_for_events) guest.monitored_as = appearance_of(w, c.domain, c.node);
+  } else if (w.has_service && run.method == pacemaker::Op::stop) {
+    note_stop_call(w, c.domain, c.node, run.calls[c.slot], deeds);
   }
 }
 

@@ -35,6 +35,13 @@ TaskProcess process_for(const W& w, const node::TaskRun& run, NodeId host, std::
   return {.run = run, .host = host, .deadline_s = static_cast<std::uint32_t>(w.now_s + timeout_s)};
 }
 
+// One that runs or waits.
+struct StopOfGuest {
+  RebootCause cause = RebootCause::none;
+  bool has_begun = false;  // to shut the guest down
+  friend constexpr bool operator==(const StopOfGuest&, const StopOfGuest&) = default;
+};
+
 struct GuestOnNode {
   node::LocalHistory history{};
   node::GuestMemory memory{};
@@ -43,9 +50,9 @@ struct GuestOnNode {
   std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
   std::uint8_t evacuation_tries = 0;
   bool autostarts = false;
-  bool was_ill = false;                         // at some moment since the last action began
-  RebootCause queued_stop = RebootCause::none;  // of one that waits behind another action
-  RebootCause failure = RebootCause::none;      // of the last action that failed
+  bool was_ill = false;     // at some moment since the last action began
+  bool has_failed = false;  // see HealthyStop
+  StopOfGuest stop{};
   friend constexpr bool operator==(const GuestOnNode&, const GuestOnNode&) = default;
 };
 
@@ -63,7 +70,8 @@ struct ControlOf {
   node::Hold hold = node::Hold::none;  // of ours; Pacemaker only knows is-managed
   node::Constraint constraint = node::Constraint::none;  // of ours
   bool is_restarting = false;                            // its target-role is ours
-  bool was_disturbed = false;                            // see HealthyStop
+  bool has_refused = false;                              // on-fail=block of its stop is ours
+  bool was_blocking = false;                             // ... and an administrator's too
   RebootCause fencing = RebootCause::none;  // of the offline node on which our hold ended
   friend constexpr bool operator==(const ControlOf&, const ControlOf&) = default;
 };

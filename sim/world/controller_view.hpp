@@ -5,6 +5,7 @@
 #pragma once
 
 #include "sim/world/cluster_pacemaker.hpp"
+#include "sim/world/stop_refusal.hpp"
 
 #include <optional>
 
@@ -67,7 +68,8 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
   const auto& p = w.pacemaker;
   const unsigned side = p.nodes[index(self)].side;
   node::LocalHistory history = w.controls[domain].nodes[index(self)].history;
-  if (!history.is_known || !in_touch(w, self) || !pacemaker::is_online(p, self, side)) return {};
+  const bool is_known = history.is_known || w.controls[domain].has_refused;
+  if (!is_known || !in_touch(w, self) || !pacemaker::is_online(p, self, side)) return {};
   std::optional<pacemaker::Status>& of_side = known[side];
   if (!of_side) of_side = pacemaker::status_of(p, side, resource_at(domain));
   const pacemaker::Status& status = *of_side;
@@ -90,6 +92,7 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
                          .others_wait = history.is_sending && others_wait(w, side, domain),
                          .hold = hold_of(w, domain),
                          .has_constraint = is_ours(w.controls[domain].constraint),
+                         .has_refused = w.controls[domain].has_refused,
                          .local = history};
 }
 
@@ -121,18 +124,18 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
   const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
   const pacemaker::Plan plan = pacemaker::plan_for(p, side, resource_at(domain));
   const NodeSet members = pacemaker::members(p, side);
-  node::ResourceStatus s{
-      .hold = hold_of(w, domain),
-      .place = place_of(w, side, status.active),
-      .is_quorate =
-          p.parts[side].quorate || p.cluster.no_quorum_policy == pacemaker::NoQuorumPolicy::ignore,
-      .is_managed = resource.managed && !status.blocked,
-      .is_busy = !plan.probes.empty(),
-      .has_traces = !status.failed.empty() || status.active.size() > 1,
-      .is_multiple_active = status.active.size() > 1,
-      .is_disabled = !resource.enabled,
-      .is_restarting = w.controls[domain].is_restarting,
-      .is_drained = is_drained(w, side, domain)};
+  node::ResourceStatus s{.hold = hold_of(w, domain),
+                         .place = place_of(w, side, status.active),
+                         .is_quorate = may_act(w, side),
+                         .is_managed = resource.managed && !status.blocked,
+                         .is_busy = !plan.probes.empty(),
+                         .has_traces = !status.failed.empty() || status.active.size() > 1,
+                         .is_multiple_active = status.active.size() > 1,
+                         .is_disabled = !resource.enabled,
+                         .is_restarting = w.controls[domain].is_restarting,
+                         .has_refused = w.controls[domain].has_refused,
+                         .has_unfinished_stop = has_unfinished_stop(w, domain),
+                         .is_drained = is_drained(w, side, domain)};
   for (const NodeId n : members) {
     const pacemaker::Cell& cell = p.cells[domain][index(n)];
     s.is_busy |= cell.running != pacemaker::Op::none && cell.running != pacemaker::Op::monitor;

@@ -99,6 +99,8 @@ template <PacemakerWorld W>
 void add_examinations(const At<W>& at, Setting& s) {
   s.examines = (at.w.has_service || s.retries_io) && at.run().method != pacemaker::Op::probe;
   s.inspects_domain = at.w.has_service;
+  s.may_refuse = at.w.has_service && s.method == Method::stop &&
+                 !at.w.controls[at.domain].nodes[index(at.node)].history.has_failed;
   s.is_initial = at.w.has_service && at.run().method == pacemaker::Op::probe;
   if (s.is_initial) s.on_poweroff = OnPoweroff::restart;
 }

@@ -12,7 +12,15 @@ namespace xvm::sim {
 // The longest wait is that for the failure-timeout, then for the next try of a held guest.
 inline constexpr std::int64_t protected_within_s = 3'600 + 900;
 
-enum class Lapse : std::uint8_t { none, held, constrained, unmonitored, given_up, restarting };
+enum class Lapse : std::uint8_t {
+  none,
+  held,
+  constrained,
+  unmonitored,
+  given_up,
+  restarting,
+  refused
+};
 
 // `has_slow_network`: migrations may time out however often they are tried.
 template <RgmWorld W>
@@ -23,13 +31,14 @@ template <PacemakerWorld W>
 Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const node::Hold hold = hold_of(w, domain);
   if (!w.has_service || hold == node::Hold::foreign) return Lapse::none;
+  const Recovery r = recovery_of(w, domain);
+  if (r.why == NoRecovery::not_fenced) return Lapse::none;
+  if (w.controls[domain].has_refused) return Lapse::refused;
   // Pacemaker waits for a person: after on-fail=block, or when it has given up fencing.
   const bool is_blocked = pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked;
   bool is_unfenced = false;
   for (const NodeId n : NodeSet::first(w.node_count)) is_unfenced |= waits_for_fencing_at(w, n);
   if (hold == node::Hold::none && (is_blocked || is_unfenced)) return Lapse::none;
-  const Recovery r = recovery_of(w, domain);
-  if (r.why == NoRecovery::not_fenced) return Lapse::none;
   if (w.controls[domain].is_restarting) return Lapse::restarting;
   if (!is_enabled(w, domain)) return Lapse::none;
   // People have left it no node, and it waits for one.

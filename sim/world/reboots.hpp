@@ -2,10 +2,11 @@
 // (model/invariants/healthy_guest.hpp). It goes by what really happened to the guest, not by what
 // the agent said. Only where the service runs.
 //
-//   note_stop(world, 0, NodeId{1}, deeds);        // Pacemaker launches one
+//   note_stop_call(world, 0, call, deeds);        // a stop is about to carry it out
 #pragma once
 
 #include "fakes/pacemaker/step.hpp"
+#include "model/node/stop_refusal.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/nodes.hpp"
 
@@ -21,11 +22,13 @@ bool is_well_on(const D& d, NodeId n) {
          !hangs_in_kernel(d, n);
 }
 
-// Not one that people started or moved behind the cluster's back.
+// Not one that people started or moved behind the cluster's back, nor a copy that is stale.
 template <class D>
 bool is_healthy_on(const D& d, NodeId n) {
   const auto executes = [](const auto& place) { return fakes::executing(place.cell); };
-  return is_well_on(d, n) && !d.excused && std::ranges::count_if(d.places, executes) == 1;
+  const bool is_condemned = d.newest.state == ClaimState::condemned && d.newest.involves(n);
+  return is_well_on(d, n) && !d.excused && !is_condemned &&
+         std::ranges::count_if(d.places, executes) == 1;
 }
 
 inline void note_harm(Deeds& deeds, unsigned domain, Broken broken) {
@@ -38,131 +41,97 @@ inline void note_reboot(Deeds& deeds, unsigned domain, NodeId n, RebootCause cau
   if (cause == RebootCause::unexplained) note_harm(deeds, domain, {Violation::healthy_rebooted, n});
 }
 
-inline bool awaits_stop(const pacemaker::Cell& cell) {
-  return std::ranges::count(cell.waiting, pacemaker::Op::stop) != 0;
-}
-
-// Of a migration that has failed without a hold.
-template <PacemakerWorld W, class Run>
-RebootCause cause_without_hold(const W& w, unsigned domain, NodeId n, const Run& run) {
-  const Policy& policy = w.domains[domain].policy;
-  if (!node::stays_on_failure(policy.failover, policy.on_migrate_fail))
-    return RebootCause::configured;
-  if (run.killed) return RebootCause::failed_action;
-  if (!w.pacemaker.resources[domain].managed) return RebootCause::requested;
-  if (w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down) {
-    return RebootCause::node_shut_down;
-  }
-  return w.controls[domain].nodes[index(n)].was_ill ? RebootCause::guest_failed
-                                                    : RebootCause::unexplained;
-}
-
-template <PacemakerWorld W, class Run>
-void note_action_end(W& w, unsigned domain, NodeId n, const Run& run, bool has_failed) {
-  const pacemaker::Op op = run.method;
-  auto& control = w.controls[domain];
-  GuestOnNode& here = control.nodes[index(n)];
-  const bool migrates = op == pacemaker::Op::migrate_to || op == pacemaker::Op::migrate_from;
-  const bool had_failed = w.pacemaker.cells[domain][index(n)].failure != pacemaker::Failure::none;
-  if (!has_failed) {
-    if (op == pacemaker::Op::start || op == pacemaker::Op::probe) control.was_disturbed = false;
-  } else if (migrates) {
-    // No hold takes back the recovery of a guest that its monitor has just found failed.
-    if (had_failed && here.failure == RebootCause::guest_failed) return;
-    // A hold promises that this failure costs no reboot, unless the stop was already sent.
-    here.failure =
-        is_ours(control.hold) ? RebootCause::unexplained : cause_without_hold(w, domain, n, run);
-    if (awaits_stop(w.pacemaker.cells[domain][index(n)])) {
-      here.failure = RebootCause::interrupted_migration;
-    }
-  } else if (!had_failed) {
-    const bool is_killed_probe = run.killed && op == pacemaker::Op::probe;
-    here.failure =
-        here.was_ill && !is_killed_probe ? RebootCause::guest_failed : RebootCause::failed_action;
-  } else if (here.was_ill && op == pacemaker::Op::monitor) {
-    here.failure = RebootCause::guest_failed;
-  }
-}
-
-// A hold ends although Pacemaker remembers the failed migration: by hand, or for a lost node.
-template <unsigned Nodes>
-void excuse_hold(ControlOf<Nodes>& control, RebootCause cause) {
-  control.fencing = RebootCause::none;
-  for (GuestOnNode& on_node : control.nodes) {
-    if (on_node.failure == RebootCause::unexplained) on_node.failure = cause;
-  }
+inline bool has_stop(const pacemaker::Cell& cell) {
+  return cell.running == pacemaker::Op::stop ||
+         std::ranges::count(cell.waiting, pacemaker::Op::stop) != 0;
 }
 
 template <PacemakerWorld W>
-NodeSet migration_sources(const W& w, unsigned domain) {
-  NodeSet sources;
-  for (const NodeId n : NodeSet::first(w.node_count)) {
-    const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
-    const bool is_source =
-        cell.migrate_to.result != pacemaker::Result::none &&
-        cell.migrate_to.order > std::max(cell.stop.order, cell.migrate_from.order);
-    if (is_source) sources = sources.with(n);
+bool pacemaker_stops(const W& w, NodeId n) {
+  return w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down;
+}
+
+// What Pacemaker would do with a managed guest of which it knew only that it runs on these nodes.
+template <PacemakerWorld W>
+node::Fate fate_on(const W& w, unsigned domain, NodeId n, NodeSet others = {}) {
+  auto p = w.pacemaker;
+  p.resources[domain].managed = true;
+  for (const NodeId other : NodeSet::first(w.node_count)) {
+    const bool runs = others.with(n).contains(other);
+    const pacemaker::Role role = runs ? pacemaker::Role::started : pacemaker::Role::stopped;
+    p.cells[domain][index(other)] = {.role = role, .seen = role};
   }
-  return sources;
+  const pacemaker::Plan plan = plan_for(p, p.nodes[index(n)].side, resource_at(domain));
+  if (plan.live) return node::Fate::migrates;
+  return (plan.stops | plan.stops_implied).contains(n) ? node::Fate::shuts_down : node::Fate::stays;
+}
+
+template <PacemakerWorld W, class Run>
+void note_action_end(W& w, unsigned domain, NodeId n, const Run& run) {
+  GuestOnNode& here = w.controls[domain].nodes[index(n)];
+  const bool is_verdict =
+      !run.killed && run.method != pacemaker::Op::migrate_to && run.method != pacemaker::Op::stop;
+  if (is_verdict || run.method == pacemaker::Op::start) {
+    const bool was_ill = here.was_ill || run.machine.context.result == Result::plugin;
+    here.has_failed = (run.killed || run.exit_code != 0) && was_ill;
+  }
+  if (run.method == pacemaker::Op::stop) here.stop = {};
 }
 
 template <PacemakerWorld W>
 RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
   const auto& p = w.pacemaker;
-  const unsigned side = p.nodes[index(n)].side;
-  const pacemaker::Resource& resource = p.resources[domain];
-  const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
   const pacemaker::Cell& cell = p.cells[domain][index(n)];
-  HealthyStop stop{
-      .is_disabled = !resource.enabled,
-      .is_quorate = p.parts[side].quorate,
-      .node_was_lost = cell.role == pacemaker::Role::unknown && cell.seen != cell.role,
-      .was_found_after_restart = cell.found,
-      .was_migrating = !migration_sources(w, domain).empty() || status.forced.contains(n),
-      .was_disturbed = w.controls[domain].was_disturbed,
-      .is_active_elsewhere = !status.active.without(n).empty(),
-      .node_shuts_down = p.nodes[index(n)].shuts_down,
-      .can_migrate = resource.config.allow_migrate && p.plans[side][domain].chosen != NodeId::none};
-  for (const NodeId other : NodeSet::first(w.node_count)) {
-    const bool has_failed = p.cells[domain][index(other)].failure != pacemaker::Failure::none;
-    // A migrate_to that nothing completed counts again once fencing has erased what followed it.
-    const bool is_stale = !has_failed && other != n && status.failed.contains(other);
-    if (is_stale && stop.failure == RebootCause::none) {
-      stop.failure = RebootCause::interrupted_migration;
-    }
-    const RebootCause cause = w.controls[domain].nodes[index(other)].failure;
-    // That the guest is not on another node says nothing against it.
-    const bool counts =
-        other == n || (cause != RebootCause::guest_failed && stop.failure == RebootCause::none);
-    // Nor does a held migration from a node where Pacemaker has since found it off.
-    const bool is_past = other != n && cause == RebootCause::unexplained &&
-                         p.cells[domain][index(other)].role == pacemaker::Role::stopped;
-    if (has_failed && counts && !is_past) stop.failure = cause;
-  }
+  const Policy& policy = w.domains[domain].policy;
+  HealthyStop stop{.is_disabled = !p.resources[domain].enabled,
+                   .is_quorate = p.parts[p.nodes[index(n)].side].quorate,
+                   .node_was_lost = cell.role == pacemaker::Role::unknown && cell.seen != cell.role,
+                   .node_shuts_down = pacemaker_stops(w, n),
+                   .has_failed = w.controls[domain].nodes[index(n)].has_failed ||
+                                 w.domains[domain].places[index(n)].notes.plugin_failed};
+  if (cause_of(stop) != RebootCause::unexplained) return cause_of(stop);
+  const node::Fate fate = fate_on(w, domain, n);
+  stop.may_survive = fate == node::Fate::stays ||
+                     (fate == node::Fate::migrates &&
+                      node::stays_on_failure(policy.failover, policy.on_migrate_fail));
   return cause_of(stop);
 }
 
-// After every choice. A stop that has to wait is judged by what Pacemaker knew when it sent it.
+// After every choice. A cause counts if it held at any moment since Pacemaker sent the stop.
 template <PacemakerWorld W>
 void note_circumstances(W& w, unsigned domain) {
   for (const NodeId n : NodeSet::first(w.node_count)) {
     GuestOnNode& here = w.controls[domain].nodes[index(n)];
     here.was_ill |= !is_well_on(w.domains[domain], n);
-    const bool takes_part = w.pacemaker.nodes[index(n)].side != pacemaker::no_side;
-    if (!takes_part || !awaits_stop(w.pacemaker.cells[domain][index(n)])) {
-      here.queued_stop = RebootCause::none;
-    } else if (here.queued_stop == RebootCause::none) {
-      here.queued_stop = cause_of_stop(w, domain, n);
+    const bool is_awaited = has_stop(w.pacemaker.cells[domain][index(n)]);
+    if (!is_awaited && w.domains[domain].places[index(n)].runs[0].method != pacemaker::Op::stop) {
+      here.stop = {};
+    } else if (!is_awaited || w.pacemaker.nodes[index(n)].side == pacemaker::no_side) {
+      here.stop.cause = RebootCause::node_lost;
+    } else if (here.stop.cause == RebootCause::none ||
+               here.stop.cause == RebootCause::unexplained) {
+      const bool matters = fakes::active(w.domains[domain].places[index(n)].cell);
+      here.stop.cause = matters ? cause_of_stop(w, domain, n) : RebootCause::unexplained;
     }
   }
 }
 
+inline bool ends_guest(const Call& call) {
+  return call.asked == Asked::shutdown ||
+         (call.asked == Asked::act && verb_of(call) == Verb::destroy);
+}
+
+// Before a request of the stop on that node is carried out.
 template <PacemakerWorld W>
-void note_stop(const W& w, unsigned domain, NodeId n, Deeds& deeds) {
-  if (!is_healthy_on(w.domains[domain], n)) return;
-  const RebootCause queued = w.controls[domain].nodes[index(n)].queued_stop;
-  const bool is_explained = queued != RebootCause::none && queued != RebootCause::unexplained;
-  note_reboot(deeds, domain, n, is_explained ? queued : cause_of_stop(w, domain, n));
+void note_stop_call(W& w, unsigned domain, NodeId n, const Call& call, Deeds& deeds) {
+  GuestOnNode& here = w.controls[domain].nodes[index(n)];
+  if (!ends_guest(call) || call.node != n || std::exchange(here.stop.has_begun, true)) return;
+  // It may have come back to life since the stop found it paused, or crashed.
+  const Seen seen = w.domains[domain].places[index(n)].runs[0].machine.context.survey.at(n);
+  const bool seemed_ill = seen != Seen::executing && seen != Seen::unknown;
+  if (is_healthy_on(w.domains[domain], n)) {
+    note_reboot(deeds, domain, n, seemed_ill ? RebootCause::guest_failed : here.stop.cause);
+  }
 }
 
 template <PacemakerWorld W>
@@ -175,7 +144,7 @@ void note_fencing(const W& w, NodeId n, Deeds& deeds) {
     if (!is_healthy_on(w.domains[domain], n)) continue;
     RebootCause cause = w.controls[domain].fencing;
     if (cause == RebootCause::none) cause = RebootCause::node_shut_down;
-    if (!node.has_left) cause = has_failed_stop ? RebootCause::fenced : RebootCause::node_lost;
+    if (!node.has_left) cause = has_failed_stop ? RebootCause::failed_stop : RebootCause::node_lost;
     note_reboot(deeds, domain, n, cause);
   }
 }
@@ -183,12 +152,10 @@ void note_fencing(const W& w, NodeId n, Deeds& deeds) {
 // Before a request of a reconcile or an adoption is carried out.
 template <PacemakerWorld W>
 void note_service_call(const W& w, unsigned domain, const Call& call, Deeds& deeds) {
-  const bool acts = call.asked == Asked::act;
-  if (acts && verb_of(call) == Verb::create) {
+  if (call.asked == Asked::act && verb_of(call) == Verb::create) {
     note_harm(deeds, domain, {Violation::booted_by_adoption, call.node});
   }
-  const bool stops = call.asked == Asked::shutdown || (acts && verb_of(call) == Verb::destroy);
-  if (stops && is_healthy_on(w.domains[domain], call.node)) {
+  if (ends_guest(call) && is_healthy_on(w.domains[domain], call.node)) {
     note_reboot(deeds, domain, call.node, RebootCause::unexplained);
   }
 }

@@ -43,12 +43,13 @@ struct TaskRequest {
             alternatives_to(plan_if_managed(w, side(), domain).chosen, w, side(), domain),
             task.run.alternative);
       case Request::mark_restart: return mark_restart();
+      case Request::restore_on_fail: restore_on_fail(w, domain, s); return done;
       case Request::refresh: return erase(pacemaker::Erasure::refresh);
       case Request::forget_node: return erase(pacemaker::Erasure::offline_history);
       case Request::clear_fail_count: return erase(pacemaker::Erasure::fail_count);
       case Request::add_constraint: return add_constraint();
       case Request::clear_constraint:
-        if (resource().preferred == task.target) drop_constraint();
+        if (resource().preferred == task.target) change_constraint(NodeId::none);
         return done;
       case Request::abort_migration: return abort_migration();
       case Request::adopt: return may_adopt() ? begin(pacemaker::Op::adopt) : failed;
@@ -119,12 +120,6 @@ struct TaskRequest {
     resource().preferred = preferred;
     tell(w, pacemaker::Reconfigured{}, s);
   }
-  void drop_constraint() const {
-    // A migration whose source is lost has been interrupted already.
-    const NodeSet sources = migration_sources(w, domain) & pacemaker::members(w.pacemaker, side());
-    control().was_disturbed |= !sources.empty() && resource().managed && !task.is_overruled;
-    change_constraint(NodeId::none);
-  }
   Reply add_constraint() const {
     resource().bans = resource().bans.without(task.target);
     change_constraint(task.target);
@@ -141,25 +136,15 @@ struct TaskRequest {
     if (is_of_hold ? !is_ours(hold_of(w, domain)) : !is_ours(control().constraint)) {
       return note_harm(s.deeds, domain, {Violation::setting_overridden, task.host});
     }
-    if (request == Request::remove_constraint) return drop_constraint();
+    if (request == Request::remove_constraint) return change_constraint(NodeId::none);
     if (request == Request::release_hold) return release_hold();
     if (request == Request::keep_hold) control().hold = node::Hold::stay;
     if (request == Request::keep_constraint) control().constraint = node::Constraint::none;
     tell(w, pacemaker::Reconfigured{}, s);
   }
   void release_hold() const {
-    const node::Place place = place_of(w, side(), active());
-    // Whatever else this partition believes of the guest, it will fence the node that runs it.
-    bool is_cut_off = false;
-    for (const NodeId n : w.domains[domain].node_list) {
-      is_cut_off |= w.pacemaker.nodes[index(n)].side != side() &&
-                    fakes::executing(w.domains[domain].places[index(n)].cell);
-    }
-    if (place == node::Place::lost || is_cut_off) excuse_hold(control(), RebootCause::node_lost);
-    if (!resource().enabled) excuse_hold(control(), RebootCause::requested);
-    const bool is_left = place == node::Place::left;
-    const RebootCause cause =
-        task.met_silence ? RebootCause::unreachable_offline : RebootCause::unexplained;
+    const bool is_left = place_of(w, side(), active()) == node::Place::left;
+    const RebootCause cause = task.met_silence ? RebootCause::node_lost : RebootCause::unexplained;
     control().fencing = is_left ? cause : RebootCause::none;
     control().hold = node::Hold::none;
     send_command(w, domain, pacemaker::Verb::manage, NodeId::none, s);

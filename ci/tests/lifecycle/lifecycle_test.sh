@@ -1,9 +1,8 @@
 #!/bin/bash
-# `xvm protect`, `xvm edit` and `xvm release` on three real nodes, also killed at random moments. No
-# guest is restarted or migrated by them. Arguments: the steps to run, on the lab in $XVM_LAB;
-# default: all, on a lab of its own. SEED repeats the moments of the kills, ROUNDS is their number,
-# and SYSTEM=debian13 selects Pacemaker 3. Exit codes: 0 good, 1 a check failed, 3 not possible here
-# (with the reason).
+# `xvm protect`, `xvm edit` and `xvm release` on three real nodes, also killed at each change that
+# they make. No guest is restarted or migrated by them. Arguments: the steps to run, on the lab in
+# $XVM_LAB; default: all, on a lab of its own. SYSTEM=debian13 selects Pacemaker 3. Exit codes: 0
+# good, 1 a check failed, 3 not possible here (with the reason).
 # shellcheck disable=SC2317,SC2016 # called by check; expanded on the nodes
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
@@ -11,7 +10,6 @@ cd "$(dirname "$(readlink -f "$0")")/../../.."
 . ci/cluster/guests.sh
 POLL_S=1
 PEERS=(--peer-uri 'qemu+tcp://%n/system')
-SEED=${SEED:-$RANDOM}
 ODD='2nd <büro>'
 
 if (($# == 0)); then
@@ -259,31 +257,51 @@ goes_to_virtual_domain_and_back() {
   delete app-beside
 }
 
-# killed MOST_MS NODE WORD...: its whole process group, after a random time.
+# killed N NODE WORD...: as it begins the Nth call that can change something. False: it makes fewer.
 killed() {
-  local ms=$((50 + RANDOM % $1))
-  echo "xvm ${*:3} on $2 is killed after $ms ms"
-  on "$2" timeout --signal KILL "$((ms / 1000)).$(printf %03d $((ms % 1000)))" xvm "${@:3}" || true
+  local tools='execve\("/usr/sbin/(cibadmin", \[[^,]*, "--[^q]|crm_attribute|crm_resource|attrd_upd)'
+  local libvirt='vir(Secret|Domain)(Define|Undefine|SetValue|SetAutostart|SnapshotCreate)\w*:'
+  echo "xvm ${*:3} on $2 is killed at change $1"
+  on "$2" bash -c 'calls=$(mktemp)
+    LIBVIRT_LOG_FILTERS="1:libvirt.domain 1:libvirt.secret" LIBVIRT_LOG_OUTPUTS=1:file:$calls \
+      strace -DfqqA -e trace=execve -e signal=none -o "$calls" xvm "${@:2}" &
+    until (($(grep -cE "$0" "$calls") >= $1)); do kill -0 $! || exit; done
+    kill -KILL $! || true' "$tools|$libvirt" "$1" "${@:3}"
 }
 is_not_releasing() { ! cib | grep -E 'ha-xvm-(release|cleanup)' >/dev/null; }
-kill_rounds() {
-  local round node
-  RANDOM=$SEED
-  for ((round = 0; round < ${ROUNDS:-6}; ++round)); do
-    node=n$((RANDOM % 3 + 1))
-    killed 1500 "$node" release db
+kill_release_and_protect() {
+  local n node kills=2
+  for ((n = 1; kills > 0; ++n)); do
+    node=n$((n % 3 + 1)) kills=0
+    ! killed "$n" "$node" release db || ((++kills))
     # Without anybody's help it is either still protected or fully released.
     within 150 is_not_releasing
     is_protected db || { is_plain db && is_gone db; }
     xvm "$node" release db
     is_gone db
-    killed 1200 "$node" protect db
+    ! killed "$n" "$node" protect db "${PEERS[@]}" || ((++kills))
     settled
-    xvm "$node" protect db
+    xvm "$node" protect db "${PEERS[@]}"
     is_protected db
   done
+  ((n > 4))
 }
-survives_kills() { untouched kill_rounds; }
+kill_edit() {
+  local n=0 was_killed=true
+  while "$was_killed"; do
+    ((++n))
+    on n1 xvm definition db | sed "/<title>/d; s|</name>|&<title>$n</title>|" >"$SHARED/db.new"
+    killed "$n" n1 edit db --file "$SHARED/db.new" || was_killed=false
+    xvm n1 edit db --file "$SHARED/db.new"
+    has_title db n2 "$n"
+    has_title db n3 "$n"
+  done
+  ((n > 2))
+}
+survives_kills() {
+  untouched kill_release_and_protect
+  untouched kill_edit
+}
 
 kill_after_first_write() {
   on n2 sh -c 'xvm release db "$@" & until cibadmin --query | grep -q ha-xvm-release; do
@@ -340,7 +358,6 @@ STEPS=(sets_up refuses protects protects_odd_guests edits order_costs_nothing re
   is_finished_by_the_services is_forgotten_by_all survives_a_power_loss
   cleans_up_after_its_return)
 (($# == 0)) || STEPS=("$@")
-echo "SEED=$SEED"
 for step in "${STEPS[@]}"; do
   check "${step//_/ }" "$step"
   ((FAILURES == 0)) || exit 1

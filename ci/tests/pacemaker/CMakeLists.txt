@@ -39,6 +39,10 @@ xvm_pacemaker_script_test(identity 2400)
 xvm_pacemaker_script_test(kinds_of_guests 2400 fakes/drbd docs/manual/drbd.md)
 xvm_pacemaker_script_test(no_shared_folder 900 tests/agent_store_test)
 xvm_pacemaker_script_test(post_copy 1200)
+xvm_pacemaker_script_test(refused_stop 1500)
+xvm_lab_test(pacemaker.refused_stop.debian13 TIMEOUT_S 2400
+  COMMAND ci/tests/pacemaker/refused_stop_test.sh --system debian13
+  INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(rehearsal 1200)
 xvm_pacemaker_script_test(storage_wait 900)
 xvm_pacemaker_script_test(take_over 1800)

@@ -153,19 +153,15 @@ after_a_change() {
     CIB_file=/tmp/cib.xml crm_resource -r mail -p migrate_bandwidth -v 500 &&
     crm_simulate --xml-file /tmp/cib.xml --run' | grep -E "^ *\* $1 +mail"
 }
-# A refresh brings back what makes Pacemaker restart it; check knows the cure.
+# A refresh brings back what makes Pacemaker restart it, until a service has seen the idle cluster.
 reloads() {
-  local cure name
-  within "$PATIENCE_S" after_a_change Reload # once a service has seen the idle cluster
-  # The service would do the cure by itself.
+  local name
+  within "$PATIENCE_S" after_a_change Reload
   for name in n1 n2 n3; do lab shell "$name" systemctl stop ha-xvm; done
   on_n1 crm_resource --refresh --resource mail && sleep 5 && settled
   after_a_change Restart
-  cure=$( (on_n1 xvm check --verbose mail || true) |
-    sed -n 's/.*fix: \(crm_resource --wait.*\)/\1/p')
-  on_n1 sh -c "${cure:?}"
-  after_a_change Reload
   for name in n1 n2 n3; do lab shell "$name" systemctl start ha-xvm; done
+  within "$PATIENCE_S" after_a_change Reload
 }
 refuses_local_directory() {
   on_n1 mkdir -m 700 /srv/local

@@ -190,6 +190,11 @@ std::vector<ElsewhereTold> events<ElsewhereTold>() {
 }
 
 template <>
+std::vector<StopRefused> events<StopRefused>() {
+  return {{CallOutcome::ok}, {CallOutcome::refused}, {CallOutcome::unknown}};
+}
+
+template <>
 std::vector<PluginReturned> events<PluginReturned>() {
   std::vector<PluginReturned> list{{PluginEnd::timed_out, 0}, {PluginEnd::not_started, 0}};
   for (int status = 0; status < 256; ++status) {

@@ -63,6 +63,8 @@ std::vector<TargetChecked> events<TargetChecked>();
 template <>
 std::vector<ElsewhereTold> events<ElsewhereTold>();
 template <>
+std::vector<StopRefused> events<StopRefused>();
+template <>
 std::vector<PluginReturned> events<PluginReturned>();
 template <>
 std::vector<Examined> events<Examined>();

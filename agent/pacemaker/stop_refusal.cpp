@@ -1,0 +1,221 @@
+#include "agent/pacemaker/stop_refusal.hpp"
+
+#include "agent/control/cluster.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/parameters.hpp"
+#include "model/node/stop_refusal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent::pacemaker {
+namespace {
+
+using Attributes = std::initializer_list<std::pair<const char*, std::string>>;
+
+pugi::xml_node with_attributes(pugi::xml_node element, Attributes attributes) {
+  for (const auto& [name, value] : attributes) {
+    element.remove_attribute(name);
+    element.append_attribute(name).set_value(value.c_str());
+  }
+  return element;
+}
+
+std::string refusal_id(std::string_view resource) {
+  return fmt::format("{}-stop{}refused", resource, mark_prefix);
+}
+
+// A resource's id has no quotes.
+std::string path_of_histories(const std::string& resource) {
+  return fmt::format("status/node_state/lrm/*/lrm_resource[@id='{}']", resource);
+}
+std::string path_of_unfinished_stops(const std::string& resource) {
+  return path_of_histories(resource) +
+         "/lrm_rsc_op[@operation='stop'][@op-status!='0' or @rc-code!='0']";
+}
+
+std::string node_of_history(pugi::xml_node history) {
+  return history.parent().parent().parent().attribute("uname").value();
+}
+
+pugi::xml_node pending_record(pugi::xml_node cib, const RunningStop& stop) {
+  const std::string path = path_of_unfinished_stops(stop.call.resource) + "[@op-status='-1']";
+  for (const pugi::xpath_node& found : cib.select_nodes(path.c_str())) {
+    if (node_of_history(found.node().parent()) == stop.node) return found.node();
+  }
+  return {};
+}
+
+// By crm_resource --fail, since the last other action.
+bool was_failed_by_hand(pugi::xml_node history) {
+  return !history.select_node("lrm_rsc_op[@operation='asyncmon'][not(@call-id < ../*/@call-id)]")
+              .node()
+              .empty();
+}
+
+// A stop gets the parameters with which the guest was started.
+bool needs_restart(pugi::xml_node cib, const AgentCall& call) {
+  ConfiguredGuest now = configured_guests(cib.child("configuration"))[call.resource];
+  std::map<std::string, std::string> before = call.values;
+  return !now.depends_on_rule && std::ranges::any_of(parameters(), [&](const Parameter& p) {
+    return !is_reloadable(p) && now.values[std::string(p.name)] != before[std::string(p.name)];
+  });
+}
+
+// Afterwards Pacemaker only knows that the guest runs here. A silent node's copy stays if a probe
+// has found it: after a failure or a migration, Pacemaker merely expects the worst.
+void erase_failures(pugi::xml_node cib, const RunningStop& stop) {
+  const std::string& resource = stop.call.resource;
+  const std::string histories = path_of_histories(resource);
+  const std::string doubts = histories +
+                             "/lrm_rsc_op[starts-with(@operation, 'migrate_') or "
+                             "(contains(@id, '_last_failure_') and @rc-code!='0')]";
+  const bool trusts_probes = cib.select_node(doubts.c_str()).node().empty();
+  for (const pugi::xpath_node& found : cib.select_nodes(histories.c_str())) {
+    pugi::xml_node history = found.node();
+    const std::string node = node_of_history(history);
+    const bool runs =
+        node == stop.node || (trusts_probes && std::ranges::count(stop.silent, node) > 0);
+    // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
+    // anew.
+    const std::string operation = runs ? "monitor" : "stop";
+    const std::string interval = runs ? "1000" : "0";
+    history.remove_children();
+    with_attributes(history.append_child("lrm_rsc_op"),
+                    {{"id", resource + "_last_0"},
+                     {"operation_key", fmt::format("{}_{}_{}", resource, operation, interval)},
+                     {"operation", operation},
+                     {"call-id", "1"},
+                     {"rc-code", "0"},
+                     {"op-status", "0"},
+                     {"interval", interval},
+                     {"transition-key", "1:1:0:00000000-0000-0000-0000-000000000000"}});
+  }
+  const std::string counts = fmt::format(
+      "status/node_state/transient_attributes//nvpair[starts-with(@name, 'fail-count-{}#')]",
+      resource);
+  for (const pugi::xpath_node& count : cib.select_nodes(counts.c_str())) {
+    count.node().parent().remove_child(count.node());
+  }
+}
+
+Schedule forecast_without_failures(const CrmClient& crm, pugi::xml_node cib,
+                                   const RunningStop& stop) {
+  pugi::xml_document copy;
+  const pugi::xml_node clean = copy.append_copy(cib);
+  erase_failures(clean, stop);
+  lift_hold_in_place(find_primitive(clean, stop.call.resource));
+  return crm.schedule(to_raw_xml(clean));
+}
+
+node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
+  const ScheduledAction* action = schedule.action_on(resource);
+  if (action == nullptr) return node::Fate::stays;
+  return action->action == "migrate" ? node::Fate::migrates : node::Fate::shuts_down;
+}
+
+// Returns the operation. One of our own takes the place of a template's.
+pugi::xml_node block_in_place(pugi::xml_node primitive, std::int64_t timeout_ms) {
+  const std::string id = refusal_id(primitive.attribute("id").value());
+  pugi::xml_node operations = primitive.child("operations");
+  if (!operations) operations = primitive.append_child("operations");
+  pugi::xml_node operation = operations.find_child_by_attribute("op", "name", "stop");
+  if (has_refused(primitive)) return operation;
+  if (!operation) {
+    return with_attributes(operations.append_child("op"),
+                           {{"id", id},
+                            {"name", "stop"},
+                            {"interval", "0"},
+                            {"timeout", fmt::format("{}ms", timeout_ms)},
+                            {"on-fail", "block"}});
+  }
+  pugi::xml_node set = with_attributes(operation.append_child("meta_attributes"), {{"id", id}});
+  with_attributes(set.append_child("nvpair"),
+                  {{"id", id + "-on-fail"}, {"name", "on-fail"}, {"value", "block"}});
+  return operation;
+}
+
+// An administrator's on-fail may take precedence over ours.
+bool is_blocked_in(const Schedule& schedule, const RunningStop& stop) {
+  const CrmResource* guest = schedule.status.resource(stop.call.resource);
+  return guest != nullptr && guest->blocked && schedule.status.is_member(stop.node);
+}
+
+std::string write_operation(const Cibadmin& cibadmin, pugi::xml_node operation) {
+  const std::string change =
+      fmt::format(R"(<primitive id="{}"><operations>{}</operations></primitive>)",
+                  operation.parent().parent().attribute("id").value(), to_raw_xml(operation));
+  return cibadmin.run({"--modify", "--scope", "resources", "--xml-text", change}).note;
+}
+
+}  // namespace
+
+bool may_refuse_stop(const CrmStatus& status, const std::string& resource) {
+  const CrmResource* guest = status.resource(resource);
+  return node::refuses_stop(
+      {.without_failures = node::Fate::stays,
+       .is_requested = guest == nullptr || guest->disabled || guest->deleted});
+}
+
+Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
+  const std::string& resource = stop.call.resource;
+  const CommandRun read = crm.cib().query();
+  pugi::xml_document document;
+  if (!read.succeeded() || !document.load_string(read.output.c_str())) {
+    return {CallOutcome::unknown, "Pacemaker does not answer: " + read.note};
+  }
+  const pugi::xml_node cib = document.child("cib");
+  const pugi::xml_node primitive = find_primitive(cib, resource);
+  const pugi::xml_node record = pending_record(cib, stop);
+  // Without it, on-fail could be restored before Pacemaker hears of this stop's failure.
+  if (!record) return {.note = "Pacemaker has no record of this stop, so it cannot be refused"};
+  if (!primitive) return {};
+  const Schedule next = forecast_without_failures(crm, cib, stop);
+  if (!next.trouble.empty()) return {CallOutcome::unknown, next.trouble};
+  const Config config = take_parameters(stop.call.values).settings.config;
+  const CrmNode* self = next.status.node(stop.node);
+  const bool is_requested = !may_refuse_stop(next.status, resource) ||
+                            was_failed_by_hand(record.parent()) || needs_restart(cib, stop.call);
+  if (!node::refuses_stop(
+          {.without_failures = fate_in(next, resource),
+           .is_requested = is_requested,
+           .is_quorate = may_act(cib),
+           .node_stops = self == nullptr || self->shutdown || host_goes_down(stop.systemctl) ||
+                         pacemaker_stops(stop.systemctl),
+           .stays = node::stays_on_failure(config.failover, config.on_migrate_fail)})) {
+    return {.note = "the guest is healthy, but Pacemaker would stop it without any failure too"};
+  }
+  const pugi::xml_node operation = block_in_place(primitive, stop.call.timeout_ms.value_or(0));
+  with_attributes(record, {{"op-status", "0"}, {"rc-code", "1"}, {"call-id", "1000000000"}});
+  const Schedule failed = crm.schedule(to_raw_xml(cib));
+  if (!failed.trouble.empty()) return {CallOutcome::unknown, failed.trouble};
+  if (!is_blocked_in(failed, stop)) {
+    return {.note = "the guest is healthy, but the on-fail of its stop does not let it refuse"};
+  }
+  std::string trouble = take_hold(crm.cib(), resource);
+  if (trouble.empty()) trouble = write_operation(crm.cib(), operation);
+  return {trouble.empty() ? CallOutcome::ok : CallOutcome::unknown, std::move(trouble)};
+}
+
+bool has_refused(pugi::xml_node primitive) {
+  const std::string id = refusal_id(primitive.attribute("id").value());
+  const auto is_ours = [&id](pugi::xml_node n) { return id == n.attribute("id").value(); };
+  return !primitive.child("operations").find_node(is_ours).empty();
+}
+
+bool has_unfinished_stop(pugi::xml_node cib, const std::string& resource) {
+  return !cib.select_node(path_of_unfinished_stops(resource).c_str()).node().empty();
+}
+
+std::string restore_on_fail(const Cibadmin& cibadmin, const std::string& resource) {
+  const std::string path = fmt::format("/cib[not({})]/configuration/resources//*[@id='{}']",
+                                       path_of_unfinished_stops(resource), refusal_id(resource));
+  return cibadmin.run({"--delete", "--xpath", path}).note;
+}
+
+}  // namespace xvm::agent::pacemaker

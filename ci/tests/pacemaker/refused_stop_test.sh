@@ -1,0 +1,159 @@
+#!/bin/bash
+# refused_stop: Pacemaker wants to recover a healthy guest, because an action was killed or it has
+# lost track of a migration. The guest keeps running, no node is fenced, and nobody has to clean up.
+# Stops that are needed still go ahead. Exit codes as ci/lab: 3 where no cluster can be made.
+# shellcheck disable=SC2317 # called by check
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+LAB=${XVM_TEST_LAB:-refused-stop}
+lab() { ci/lab --lab "$LAB" "$@"; }
+on() { lab shell "$@"; }
+BASE=$(mktemp -d)
+POLL_S=1
+# shellcheck source=ci/nodes/checks.sh
+. ci/nodes/checks.sh
+
+down_at_the_end lab down
+lab up --nodes 3 --made-by protect "$@" || exit
+
+place() { lab status | awk '/ web running/ { print $1 }'; }
+boot() { lab status | sed -nE 's/.* web running \(boot ([0-9a-f]{8}),.*/\1/p'; }
+has_booted() { [[ -n $(boot) ]]; }
+was_rebooted() { has_booted && [[ $(boot) != "$BOOT" ]]; }
+runs_on() { [[ $(place) == "$1" ]]; }
+settled() { on n1 timeout 240 crm_resource --wait; }
+has_mark() { on n1 cibadmin --query --scope configuration | grep -F .xvm-; }
+set_parameter() { on n1 crm_resource --resource web --set-parameter "$1" --parameter-value "$2"; }
+copies() { on "$HERE" virsh domjobinfo web | grep 'Data processed'; }
+refusals() {
+  local node
+  for node in n1 n2 n3; do on "$node" journalctl --no-pager --identifier pacemaker-controld; done |
+    grep -c 'Result of stop.*is healthy and keeps running' || true
+}
+has_refused() { (($(refusals) > REFUSALS)); }
+# Of an action that Pacemaker runs on that node.
+agent_pid() { on "$1" pgrep --oldest --full "/ha-xvm/guest $2\$"; }
+kill_agent() {
+  local pid
+  pid=$(agent_pid "$@") && on "$1" kill -KILL "$pid"
+}
+look() {
+  within 120 has_booted
+  settled
+  HERE=$(place) BOOT=$(boot) REFUSALS=$(refusals) AWAY=n1 THIRD=n3
+  [[ $HERE != n1 ]] || AWAY=n2
+  [[ $HERE != n3 ]] || THIRD=n2
+}
+has_survived() {
+  within 180 has_refused
+  within 180 fails has_mark
+  settled
+  [[ $(boot) == "$BOOT" ]]
+  fails grep -i reboot <(on n1 stonith_admin --history '*')
+  within 30 agent_pid "$(place)" monitor
+  within 30 on n1 xvm status
+}
+is_rebooted() {
+  within 180 was_rebooted
+  fails has_refused
+}
+
+killed_monitor() {
+  look
+  within 60 kill_agent "$HERE" monitor
+  has_survived
+  runs_on "$HERE"
+}
+without_libvirt() {
+  look
+  on "$HERE" systemctl mask --now --runtime libvirtd{,.socket,-ro.socket,-admin.socket,-tcp.socket}
+  within 60 kill_agent "$HERE" monitor
+  within 60 has_refused
+  on "$HERE" systemctl unmask --runtime libvirtd{,.socket,-ro.socket,-admin.socket,-tcp.socket}
+  on "$HERE" systemctl start libvirtd{,-ro,-tcp}.socket libvirtd
+  has_survived
+}
+without_service() {
+  look
+  on "$HERE" systemctl stop ha-xvm
+  within 60 kill_agent "$HERE" monitor
+  within 60 has_refused
+  within 120 fails grep -F .xvm-refused <(has_mark)
+  on "$HERE" systemctl start ha-xvm
+  has_survived
+}
+killed_migration() {
+  set_parameter migrate_bandwidth 8
+  look
+  on n1 crm_resource --resource web --move --node "$AWAY"
+  within 60 copies
+  kill_agent "$HERE" migrate_to
+  on "$HERE" virsh domjobabort web
+  has_survived
+  runs_on "$AWAY"
+  on n1 crm_resource --resource web --clear
+}
+# The new DC finds a migration that it has not ordered, and wants the guest on a third node.
+new_dc() {
+  local dc
+  look
+  dc=$(on n1 crmadmin --dc_lookup --quiet)
+  if [[ $dc == "$HERE" ]]; then
+    on n1 xvm migrate web "$AWAY"
+    look
+  fi
+  [[ $dc != "$AWAY" ]] || AWAY=$THIRD
+  on n1 crm_resource --resource web --move --node "$AWAY"
+  within 60 copies
+  on "$dc" kill -KILL "$(on "$dc" pgrep --exact pacemaker-contr)"
+  within 120 runs_on "$AWAY"
+  sleep 20
+  within 180 fails has_mark
+  settled
+  [[ $(boot) == "$BOOT" ]]
+  on n1 crm_resource --resource web --clear
+}
+# After a probe has found the guest, Pacemaker takes every parameter for one that needs a restart.
+changed_tuning() {
+  local elections
+  on n1 crm_resource --resource web --refresh
+  look
+  elections=$(on n1 journalctl --no-pager --quiet --grep 'S_(PENDING|ELECTION) ->' | wc -l)
+  sleep 25
+  on n1 journalctl --no-pager --quiet --grep 'S_(PENDING|ELECTION) ->' | wc -l | grep -x "$elections"
+  set_parameter migrate_downtime 400
+  settled
+  within 180 fails has_mark
+  settled
+  [[ $(boot) == "$BOOT" ]]
+}
+failed_by_hand() {
+  look
+  on n1 crm_resource --resource web --fail --node "$HERE"
+  is_rebooted
+}
+changed_identity() {
+  look
+  set_parameter nodelist 'n1 n2 n3'
+  is_rebooted
+}
+restarted_dependency() {
+  on n1 cibadmin --create --scope resources --xml-text \
+    '<primitive id="disk" class="ocf" provider="pacemaker" type="Dummy"/>'
+  settled
+  on n1 cibadmin --create --scope constraints --xml-text \
+    '<rsc_order id="disk-first" first="disk" then="web"/>'
+  look
+  on n1 crm_resource --resource disk --set-parameter state --parameter-value /run/disk.state
+  is_rebooted
+}
+check 'a guest whose monitor is killed keeps running, and is monitored again' killed_monitor
+check 'also while libvirt is down on its node' without_libvirt
+check 'another node restores on-fail when the service of its own does not' without_service
+check 'one whose migrate_to is killed keeps running, and migrates later' killed_migration
+check 'one that migrates while the DC changes keeps running' new_dc
+check 'so does one whose tuning changes after a probe; nothing causes elections' changed_tuning
+check 'one that a person declares failed is rebooted' failed_by_hand
+check 'so is one whose parameters need a restart' changed_identity
+check 'and one that needs a resource which is restarted' restarted_dependency
+exit $((FAILURES > 0))

@@ -1,0 +1,70 @@
+// The refusal of a stop in the simulated Pacemaker: the counterpart of
+// agent/pacemaker/stop_refusal.cpp.
+//
+//   refuse_stop(at, call, scratch);        // call.asked == Asked::refusal
+#pragma once
+
+#include "sim/world/cluster_pacemaker.hpp"
+
+namespace xvm::sim {
+
+// After a failure or a migration, Pacemaker only expects the worst of the other nodes.
+template <PacemakerWorld W>
+NodeSet found_running(const At<W>& at) {
+  const auto& p = at.w.pacemaker;
+  NodeSet nodes;
+  for (const NodeId n : NodeSet::first(at.w.node_count)) {
+    const pacemaker::Cell& cell = p.cells[at.domain][index(n)];
+    const bool has_migrated = cell.migrate_to.result != pacemaker::Result::none ||
+                              cell.migrate_from.result != pacemaker::Result::none;
+    if (cell.failures != 0 || has_migrated) return {};
+    if (cell.role == pacemaker::Role::started) nodes = nodes.with(n);
+  }
+  return nodes & pacemaker::members(p, p.nodes[index(at.node)].side);
+}
+
+template <RgmWorld W>
+void refuse_stop(const At<W>&, Call&, Scratch&) {
+  std::abort();  // its stops never ask
+}
+template <PacemakerWorld W>
+void refuse_stop(const At<W>& at, Call& call, Scratch& s) {
+  auto& p = at.w.pacemaker;
+  const Policy& policy = at.d().policy;
+  const bool refuses = node::refuses_stop(
+      {.without_failures =
+           fate_on(at.w, at.domain, at.node, found_running(at) & NodeSet(call.faults)),
+       .is_requested = !p.resources[at.domain].enabled,
+       .is_quorate = may_act(at.w, p.nodes[index(at.node)].side),
+       .node_stops = pacemaker_stops(at.w, at.node),
+       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
+  call.outcome = static_cast<std::uint8_t>(refuses ? CallOutcome::ok : CallOutcome::refused);
+  if (!refuses) return;
+  auto& control = at.w.controls[at.domain];
+  pacemaker::OnFail& on_fail = p.resources[at.domain].config.on_stop_fail;
+  if (!std::exchange(control.has_refused, true)) {
+    control.was_blocking =
+        std::exchange(on_fail, pacemaker::OnFail::block) != pacemaker::OnFail::fence;
+  }
+  take_hold(at.w, at.domain, node::Hold::retry, s);
+  tell(at.w, pacemaker::Reconfigured{}, s);
+}
+
+template <PacemakerWorld W>
+bool has_unfinished_stop(const W& w, unsigned domain) {
+  return std::ranges::any_of(w.pacemaker.cells[domain], [](const pacemaker::Cell& cell) {
+    return cell.running == pacemaker::Op::stop || cell.stop.result == pacemaker::Result::failed;
+  });
+}
+
+template <PacemakerWorld W>
+void restore_on_fail(W& w, unsigned domain, Scratch& s) {
+  auto& control = w.controls[domain];
+  if (has_unfinished_stop(w, domain) || !std::exchange(control.has_refused, false)) return;
+  if (!std::exchange(control.was_blocking, false)) {
+    w.pacemaker.resources[domain].config.on_stop_fail = pacemaker::OnFail::fence;
+  }
+  tell(w, pacemaker::Reconfigured{}, s);
+}
+
+}  // namespace xvm::sim
