@@ -188,7 +188,7 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
            .node_stops = self == nullptr || self->shutdown || host_goes_down(stop.systemctl) ||
                          pacemaker_stops(stop.systemctl),
            .stays = node::stays_on_failure(config.failover, config.on_migrate_fail)})) {
-    return {.note = "the guest is healthy, but Pacemaker would stop it without any failure too"};
+    return {.note = "the guest is healthy, but the stop is not only due to its own failed actions"};
   }
   const pugi::xml_node operation = block_in_place(primitive, stop.call.timeout_ms.value_or(0));
   with_attributes(record, {{"op-status", "0"}, {"rc-code", "1"}, {"call-id", "1000000000"}});
@@ -199,7 +199,11 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   }
   std::string trouble = take_hold(crm.cib(), resource);
   if (trouble.empty()) trouble = write_operation(crm.cib(), operation);
-  return {trouble.empty() ? CallOutcome::ok : CallOutcome::unknown, std::move(trouble)};
+  if (!trouble.empty()) return {CallOutcome::unknown, std::move(trouble)};
+  // A tool such as pcs may write back a configuration that it read without our on-fail. Pacemaker
+  // records no result of an action during which it was told to refresh, and replies only after it.
+  (void)crm.within(std::min(crm.bound_ms, 3'000U)).refresh_on(resource, stop.node);
+  return {.outcome = CallOutcome::ok};
 }
 
 bool has_refused(pugi::xml_node primitive) {

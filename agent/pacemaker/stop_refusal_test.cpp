@@ -30,6 +30,7 @@ class RefusedStop : public CommandFolder {
       const std::string file = tool == "crm_simulate" ? "" : "CIB_file=" + at("cib");
       script(tool, fmt::format("{} exec /usr/sbin/{} \"$@\"", file, tool));
     }
+    script("crm_resource", "echo \"$*\" >" + at("refreshed"));
     script("systemctl", "echo running");
   }
 
@@ -92,6 +93,7 @@ TEST_F(RefusedStop, HoldsTheGuestAndKeepsItsNodeFromBeingFenced) {
     ASSERT_EQ(refuse(), CallOutcome::ok);
     EXPECT_EQ(hold_of(primitive()), node::Hold::retry);
     EXPECT_TRUE(has_refused(primitive()));
+    EXPECT_THAT(get("refreshed"), HasSubstr("--refresh --resource web --node n1"));
     EXPECT_EQ(refuse_stop(crm, stop).outcome, CallOutcome::ok) << "it may be repeated";
     EXPECT_EQ(primitive().select_nodes(".//*[@on-fail or @name='on-fail']").size(), 1U);
   }

@@ -391,6 +391,7 @@ class Inspection {
 AdminInspection inspect_admin(const std::string& admin, const std::string& resource) {
   Inspection inspection(admin);
   if (is_in_cluster(admin)) {
+    if (resource.empty()) return inspection.result();  // one that is not made yet has no record
     const FileStatus status = record_in(admin, "claim", resource).newest().status;
     if (!status) inspection.add(Finding::admin_missing, status.text);
     return inspection.result();

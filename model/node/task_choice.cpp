@@ -64,8 +64,8 @@ bool refusal_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (!v.has_refused) m.refusal_s = 0;
   if (!v.has_refused || v.is_pending || v.place == Place::lost || v.place == Place::left)
     return false;
-  if (m.refusal_s == 0) m.refusal_s = v.is_here ? now_s : now_s + 2 * look_every_s;
-  return now_s >= m.refusal_s;
+  if (m.refusal_s == 0) m.refusal_s = now_s;
+  return now_s >= m.refusal_s + (v.is_here ? 0 : 2 * look_every_s);
 }
 
 // Pacemaker recovers nothing while an action runs. Once: what waits may never be recovered.

@@ -10,6 +10,7 @@
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/time_plan.hpp"
 #include "model/settings/recommended_settings.hpp"
@@ -393,6 +394,10 @@ std::string ask_quorum(std::uint32_t bound_ms) {
 std::map<std::string, std::string> cib_after_each_loss(const std::string& present) {
   pugi::xml_document cib;
   (void)cib.load_string(present.c_str());
+  // The service on a survivor ends a hold.
+  for (const pugi::xpath_node& found : cib.select_nodes("/cib/configuration//primitive")) {
+    pacemaker::lift_hold_in_place(found.node());
+  }
   std::map<std::string, std::string> after;
   const auto save = [&](pugi::xml_node state) {
     after[state.attribute("uname").value()] = pacemaker::to_raw_xml(cib.child("cib"));

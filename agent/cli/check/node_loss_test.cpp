@@ -72,6 +72,14 @@ TEST(NodeLoss, IsSimulatedForARemoteNodeToo) {
   EXPECT_EQ(web->to, "n1");
 }
 
+TEST(NodeLoss, EndsAHoldOfTheAgent) {
+  const auto after = cib_after_each_loss(R"(<cib><configuration><resources><primitive id="web">
+    <meta_attributes id="m"><nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>
+    </meta_attributes></primitive></resources></configuration><status>
+    <node_state id="1" uname="n1" in_ccm="true" crmd="online"/></status></cib>)");
+  EXPECT_THAT(after.at("n1"), testing::Not(testing::HasSubstr("is-managed")));
+}
+
 TEST(NodeLoss, ASimulationThatFailedIsUnknown) {
   ObservedCluster cluster{.guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}}};
   apply_losses(

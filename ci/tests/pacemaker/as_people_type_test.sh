@@ -92,6 +92,8 @@ validates() {
   on_n1 crm_resource --validate --class ocf --provider ha-xvm --agent guest --output-as xml \
     --option domain="$ADMIN/ops.xml" --option admin="$ADMIN" \
     --option peer_uri=qemu+tcp://%n/system | tee "$BASE/said"
+  on_n1 crm_resource --validate --class ocf --provider ha-xvm --agent guest --output-as xml \
+    --option domain="$ADMIN/ops.xml" --option peer_uri=qemu+tcp://%n/system | tee -a "$BASE/said"
   diff <(echo "$before") <(traces)
   on_n1 pcs resource create ops ocf:ha-xvm:guest domain="$ADMIN/ops.xml" admin="$ADMIN" \
     peer_uri=qemu+tcp://%n/system --agent-validation --disabled 2>&1 | tee -a "$BASE/said"

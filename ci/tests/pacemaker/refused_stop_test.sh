@@ -27,8 +27,8 @@ set_parameter() { on n1 crm_resource --resource web --set-parameter "$1" --param
 copies() { on "$HERE" virsh domjobinfo web | grep 'Data processed'; }
 refusals() {
   local node
-  for node in n1 n2 n3; do on "$node" journalctl --no-pager --identifier pacemaker-controld; done |
-    grep -c 'Result of stop.*is healthy and keeps running' || true
+  for node in n1 n2 n3; do on "$node" journalctl --no-pager --identifier ha-xvm; done |
+    grep -c 'failed: stop-refused' || true
 }
 has_refused() { (($(refusals) > REFUSALS)); }
 # Of an action that Pacemaker runs on that node.
@@ -80,6 +80,21 @@ without_service() {
   within 60 has_refused
   within 120 fails grep -F .xvm-refused <(has_mark)
   on "$HERE" systemctl start ha-xvm
+  has_survived
+}
+# As pcs does, which reads the configuration seconds before it writes it.
+stale_configuration() {
+  look
+  # shellcheck disable=SC2016 # for the node's shell
+  on "$AWAY" timeout 120 sh -c 'old=$(cibadmin --query --scope configuration)
+    until cibadmin --query --scope resources | grep -q xvm-refused; do sleep 0.1; done
+    echo "$old" | cibadmin --replace --scope configuration --xml-pipe' &
+  sleep 3
+  within 60 kill_agent "$HERE" monitor
+  wait $!
+  within 60 has_refused
+  sleep 10
+  on n1 xvm start web
   has_survived
 }
 killed_migration() {
@@ -150,6 +165,7 @@ restarted_dependency() {
 check 'a guest whose monitor is killed keeps running, and is monitored again' killed_monitor
 check 'also while libvirt is down on its node' without_libvirt
 check 'another node restores on-fail when the service of its own does not' without_service
+check 'its node is not fenced when an older configuration is written back' stale_configuration
 check 'one whose migrate_to is killed keeps running, and migrates later' killed_migration
 check 'one that migrates while the DC changes keeps running' new_dc
 check 'so does one whose tuning changes after a probe; nothing causes elections' changed_tuning
