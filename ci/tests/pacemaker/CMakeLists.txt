@@ -31,7 +31,7 @@ foreach(release d7e03576 aeb35f6)
   xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 1800
     COMMAND ci/tests/pacemaker/rolling_upgrade_test.sh ${release} INPUTS ${xvm_cluster})
 endforeach()
-xvm_pacemaker_script_test(everyday 2400 docs/hosts.md)
+xvm_pacemaker_script_test(everyday 2400 docs/hosts.md ci/install)
 xvm_pacemaker_script_test(heartbeat 900)
 xvm_pacemaker_script_test(held_guest 1800)
 xvm_pacemaker_script_test(history 1200)

@@ -108,7 +108,9 @@ killed_migration() {
   runs_on "$AWAY"
   on n1 crm_resource --resource web --clear
 }
-# The new DC finds a migration that it has not ordered, and wants the guest on a third node.
+was_fenced() { on "$AWAY" stonith_admin --history "$1" | grep -i succe; }
+have_joined() { on n1 crm_mon -1 | grep -F 'Online: [ n1 n2 n3 ]'; }
+# The new DC finds a migration that it has not ordered.
 new_dc() {
   local dc
   look
@@ -120,9 +122,11 @@ new_dc() {
   [[ $dc != "$AWAY" ]] || AWAY=$THIRD
   on n1 crm_resource --resource web --move --node "$AWAY"
   within 60 copies
-  on "$dc" kill -KILL "$(on "$dc" pgrep --exact pacemaker-contr)"
+  lab kill "$dc"
   within 120 runs_on "$AWAY"
-  sleep 20
+  within 120 was_fenced "$dc"
+  lab heal "$dc"
+  within 180 have_joined
   within 180 fails has_mark
   settled
   [[ $(boot) == "$BOOT" ]]
