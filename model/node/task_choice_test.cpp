@@ -65,7 +65,7 @@ TEST_F(TaskChoice, EachOtherNodeIsTriedAtOnce) {
   runs_here();
   view.hold = Hold::retry;
   view.members = 4;
-  EXPECT_THAT(times_of(Task::retry_migration, 59), ElementsAre(6, 12));
+  EXPECT_THAT(times_of(Task::retry_migration, 59), ElementsAre(6, 12, 18));
 }
 
 TEST_F(TaskChoice, HeldGuestThatHasFailedIsRecoveredAtOnce) {
