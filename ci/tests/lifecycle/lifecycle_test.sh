@@ -259,8 +259,8 @@ goes_to_virtual_domain_and_back() {
 
 # killed N NODE WORD...: as it begins the Nth call that can change something. False: it makes fewer.
 killed() {
-  local tools='execve\("/usr/sbin/(cibadmin", \[[^,]*, "--[^q]|crm_attribute|crm_resource|attrd_upd)'
-  local libvirt='vir(Secret|Domain)(Define|Undefine|SetValue|SetAutostart|SnapshotCreate)\w*:'
+  local tools='execve.*"(/usr/sbin/crm_attribute|--(patch|replace|modify|delete|refresh|update))"'
+  local libvirt='vir(Secret(SetValue|Undefine)|Domain(Define|Undefine|SetAutostart))\w*:'
   echo "xvm ${*:3} on $2 is killed at change $1"
   on "$2" bash -c 'calls=$(mktemp)
     LIBVIRT_LOG_FILTERS="1:libvirt.domain 1:libvirt.secret" LIBVIRT_LOG_OUTPUTS=1:file:$calls \
