@@ -298,7 +298,7 @@ void forget_times(W& w) {
                       .check_s = m.check_s == 0 ? 0 : 2,
                       .yield_s = m.yield_s == 0 ? 0 : 1,
                       .has_yielded = m.has_yielded,
-                      .refusal_s = 1,
+                      .refusal_s = -1'000,
                       .start = {.next_s = 1},
                       .nodes = m.nodes,
                       .sweeps = m.sweeps == 0 ? 0 : 3,
