@@ -412,7 +412,7 @@ constexpr std::array bugs{
          .scenario = {s11, "service/a-guest-outlives-its-monitor.scn"}}),
     bug(F::refusal_never_cleared, "R23", "leaves on-fail=block, so that no failed stop is fenced",
         {.seeds = protected_seeds(l2),
-         .scenario = {"expect web is protected", "service/a-guest-outlives-its-monitor.scn"}}),
+         .scenario = {"expect web is online on n1", "service/a-guest-outlives-its-monitor.scn"}}),
     bug(F::hold_never_reviewed, "R21", "leaves a guest unmanaged although it could move by now",
         {.seeds = protected_seeds(l2),
          .scenario = {"expect web is online on n2",

@@ -132,14 +132,15 @@ new_dc() {
   [[ $(boot) == "$BOOT" ]]
   on n1 crm_resource --resource web --clear
 }
+elections() { on n1 journalctl --no-pager --quiet --grep 'S_(PENDING|ELECTION) ->' | wc -l; }
 # After a probe has found the guest, Pacemaker takes every parameter for one that needs a restart.
 changed_tuning() {
-  local elections
+  local before
   on n1 crm_resource --resource web --refresh
   look
-  elections=$(on n1 journalctl --no-pager --quiet --grep 'S_(PENDING|ELECTION) ->' | wc -l)
+  before=$(elections)
   sleep 25
-  on n1 journalctl --no-pager --quiet --grep 'S_(PENDING|ELECTION) ->' | wc -l | grep -x "$elections"
+  [[ $(elections) == "$before" ]]
   set_parameter migrate_downtime 400
   settled
   within 180 fails has_mark

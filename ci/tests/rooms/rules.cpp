@@ -271,15 +271,15 @@ Complaints check_executors(const SourceFile& file) {
       R"((\.|->)(act\((?!Verb::undefine)|create\(key|migrate\(|send_shutdown\())"
       R"(|\b((take|change)_hold|(un)?mark_restart)\()");
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
-  return find_in_agent(
-      file,
-      {"agent/driver/", "agent/service/task_executor.cpp", "agent/pacemaker/arrival.cpp",
-       // Its domains are no guests.
-       "agent/rehearsal/stand_in_trial.cpp",
-       // What they call.
-       "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
-       "agent/pacemaker/restart_mark."},
-      code_of(file.text), call, " must be an action of the model");
+  return find_in_agent(file,
+                       {"agent/driver/", "agent/service/task_executor.cpp",
+                        "agent/pacemaker/arrival.cpp", "agent/pacemaker/stop_refusal.cpp",
+                        // Its domains are no guests.
+                        "agent/rehearsal/stand_in_trial.cpp",
+                        // What they call.
+                        "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
+                        "agent/pacemaker/restart_mark."},
+                       code_of(file.text), call, " must be an action of the model");
 }
 
 Complaints check_rows(const SourceFile& file) {
