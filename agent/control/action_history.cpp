@@ -29,7 +29,7 @@ std::optional<EventType> type_of_action(const Decision& d, bool has_moved) {
       if (has_failed) return start_failed;
       return d.reason == Reason::started ? started : adopted;
     case Method::stop:
-      if (d.reason == Reason::stop_refused) return std::nullopt;
+      if (d.reason == Reason::stop_refused) return stop_refused;
       if (has_failed) return has_stayed ? migration_failed : stop_failed;
       if (d.reason == Reason::stopped) return stopped;
       return has_moved ? std::optional(migrated) : std::nullopt;

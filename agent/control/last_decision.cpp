@@ -117,6 +117,11 @@ void add_to_history(const Options& o, const Prepared& p, const Decision& d, cons
   std::optional<HistoryRecord> record = record_of(d, move);
   // Such a guest is moved by a migration that fails.
   if (!record || (d.method == Method::hand_over && config.failover == FailoverType::normal)) return;
+  // A first probe reports a guest that has crashed as off, too.
+  if (o.first_look && record->type == EventType::powered_off) {
+    record->type = EventType::failed;
+    record->text = "it was not running";
+  }
   const auto facts = read_any_definition(p.definition);
   record->guest = facts ? facts->name : p.resource->key.name;
   record->at_ms = unix_time_ms();

@@ -43,6 +43,7 @@ Refusals::Place Refusals::place_of(const Event& event) {
   if (std::holds_alternative<ElsewhereTold>(event)) return {Topic::elsewhere, none};
   if (const auto* e = std::get_if<JobIdle>(&event)) return {Topic::idle, e->node};
   if (std::holds_alternative<PluginReturned>(event)) return {Topic::plugin, none};
+  if (std::holds_alternative<StopRefused>(event)) return {Topic::stop_refused, none};
   if (const auto* e = std::get_if<Inspected>(&event)) {
     return {Topic::inspected, column_of(e->subject)};
   }
@@ -111,6 +112,7 @@ std::string Refusals::behind(const Finish& finish) const {
     }
     case Reason::plugin_broken:
     case Reason::plugin_timed_out: return newest(Topic::plugin).words;
+    case Reason::stop_refused: return newest(Topic::stop_refused).words;
     case Reason::invalid_host: return at(Topic::inspected, column_of(Subject::host)).words;
     case Reason::invalid_domain: return at(Topic::inspected, column_of(Subject::domain)).words;
     case Reason::invalid_admin: return at(Topic::inspected, column_of(Subject::admin)).words;

@@ -147,6 +147,7 @@ class Refusals {
     idle,
     plugin,
     inspected,
+    stop_refused,
     other,
   };
   static constexpr std::size_t topics = static_cast<std::size_t>(Topic::other) + 1;

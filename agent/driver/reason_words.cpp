@@ -117,7 +117,7 @@ constexpr std::array reason_words{
                 "bring back the other side, or see drbd"},
     ReasonWords{"the guest's writes do not reach every side of its DRBD mirror",
                 "reconnect DRBD; until it is in sync the guest does not migrate"},
-    ReasonWords{"Pacemaker wanted to recover a guest that is healthy; it keeps running here",
+    ReasonWords{"no monitor had found the guest failed, so the stop was refused",
                 "nothing: the service ha-xvm clears the failure"},
 };
 static_assert(reason_words.size() == enum_count<Reason>);

@@ -222,6 +222,7 @@ class Chronicle {
         }
         [[fallthrough]];
       case stop_failed:
+      case stop_refused:
       case edited: add(r, r.type, r.text); return;
       case disabled:
         if (track.is(GuestState::down) && !track.is_paused && track.has_failed)

@@ -22,6 +22,7 @@ enum class EventType : std::uint8_t {
   start_failed,
   stopped,
   stop_failed,
+  stop_refused,
   migrated,
   migration_failed,
   migration_cancelled,

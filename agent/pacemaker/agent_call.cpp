@@ -49,7 +49,8 @@ Sentence about(Reason reason, const std::string& node) {
     case Reason::mirror_in_use: return {"the DRBD mirror is still in use"};
     case Reason::mirror_behind: return {"the local DRBD replica may be outdated"};
     case Reason::still_active: return {"cannot stop the guest"};
-    case Reason::stop_refused: return {"the guest is healthy and keeps running"};
+    case Reason::stop_refused:
+      return {"no monitor has found the guest failed, so it is not stopped"};
     case Reason::job_busy: return {"a job for this guest is still running"};
     case Reason::unsettled: return {"the outcome of a migration is still unknown"};
     case Reason::migration_failed: return {"the migration to " + node + " failed"};

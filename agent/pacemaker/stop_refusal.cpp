@@ -58,6 +58,19 @@ bool was_failed_by_hand(pugi::xml_node history) {
               .empty();
 }
 
+// For people. A probe that has found the guest is recorded as a failure too, with the code 0.
+std::string failed_action(pugi::xml_node cib, const std::string& resource) {
+  const std::string path = path_of_histories(resource) +
+                           "/lrm_rsc_op[contains(@id, '_last_failure_')][@rc-code!='0']"
+                           "[@operation!='stop']";
+  const pugi::xml_node failure = cib.select_node(path.c_str()).node();
+  if (!failure) return "Pacemaker wanted to restart it, although none of its actions had failed";
+  const std::string_view reason = failure.attribute("exit-reason").value();
+  return fmt::format("Pacemaker wanted to recover it from a failed {} on {}{}",
+                     failure.attribute("operation").value(), node_of_history(failure.parent()),
+                     reason.empty() ? "" : fmt::format(" ({})", reason));
+}
+
 // A stop gets the parameters with which the guest was started.
 bool needs_restart(pugi::xml_node cib, const AgentCall& call) {
   ConfiguredGuest now = configured_guests(cib.child("configuration"))[call.resource];
@@ -140,7 +153,6 @@ pugi::xml_node block_in_place(pugi::xml_node primitive, std::int64_t timeout_ms)
   return operation;
 }
 
-// An administrator's on-fail may take precedence over ours.
 bool is_blocked_in(const Schedule& schedule, const RunningStop& stop) {
   const CrmResource* guest = schedule.status.resource(stop.call.resource);
   return guest != nullptr && guest->blocked && schedule.status.is_member(stop.node);
@@ -172,38 +184,40 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   const pugi::xml_node cib = document.child("cib");
   const pugi::xml_node primitive = find_primitive(cib, resource);
   const pugi::xml_node record = pending_record(cib, stop);
-  // Without it, on-fail could be restored before Pacemaker hears of this stop's failure.
-  if (!record) return {.note = "Pacemaker has no record of this stop, so it cannot be refused"};
   if (!primitive) return {};
   const Schedule next = forecast_without_failures(crm, cib, stop);
   if (!next.trouble.empty()) return {CallOutcome::unknown, next.trouble};
   const Config config = take_parameters(stop.call.values).settings.config;
   const CrmNode* self = next.status.node(stop.node);
-  const bool is_requested = !may_refuse_stop(next.status, resource) ||
-                            was_failed_by_hand(record.parent()) || needs_restart(cib, stop.call);
-  if (!node::refuses_stop(
-          {.without_failures = fate_in(next, resource),
-           .is_requested = is_requested,
-           .is_quorate = may_act(cib),
-           .node_stops = self == nullptr || self->shutdown || host_goes_down(stop.systemctl) ||
-                         pacemaker_stops(stop.systemctl),
-           .stays = node::stays_on_failure(config.failover, config.on_migrate_fail)})) {
-    return {.note = "the guest is healthy, but the stop is not only due to its own failed actions"};
+  node::StopOrder order{.without_failures = fate_in(next, resource),
+                        .is_requested = !may_refuse_stop(next.status, resource),
+                        .is_quorate = may_act(cib),
+                        .node_stops = self == nullptr || self->shutdown ||
+                                      host_goes_down(stop.systemctl) ||
+                                      pacemaker_stops(stop.systemctl),
+                        .stays = node::stays_on_failure(config.failover, config.on_migrate_fail),
+                        .was_failed_by_hand = was_failed_by_hand(record.parent()),
+                        .needs_restart = needs_restart(cib, stop.call),
+                        .is_recorded = !record.empty()};
+  if (!node::refuses_stop(order)) {
+    return {.note = order.is_recorded
+                        ? "the stop is not only due to the guest's own failed actions"
+                        : "Pacemaker has no record of this stop, so it cannot be refused"};
   }
+  std::string cause = failed_action(cib, resource);
   const pugi::xml_node operation = block_in_place(primitive, stop.call.timeout_ms.value_or(0));
   with_attributes(record, {{"op-status", "0"}, {"rc-code", "1"}, {"call-id", "1000000000"}});
   const Schedule failed = crm.schedule(to_raw_xml(cib));
   if (!failed.trouble.empty()) return {CallOutcome::unknown, failed.trouble};
-  if (!is_blocked_in(failed, stop)) {
-    return {.note = "the guest is healthy, but the on-fail of its stop does not let it refuse"};
-  }
+  order.can_block = is_blocked_in(failed, stop);
+  if (!node::refuses_stop(order)) return {.note = "the stop's own on-fail does not let it refuse"};
   std::string trouble = take_hold(crm.cib(), resource);
   if (trouble.empty()) trouble = write_operation(crm.cib(), operation);
   if (!trouble.empty()) return {CallOutcome::unknown, std::move(trouble)};
   // A tool such as pcs may write back a configuration that it read without our on-fail. Pacemaker
   // records no result of an action during which it was told to refresh, and replies only after it.
   (void)crm.within(std::min(crm.bound_ms, 3'000U)).refresh_on(resource, stop.node);
-  return {.outcome = CallOutcome::ok};
+  return {CallOutcome::ok, std::move(cause)};
 }
 
 bool has_refused(pugi::xml_node primitive) {

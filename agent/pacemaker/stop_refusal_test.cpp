@@ -99,6 +99,11 @@ TEST_F(RefusedStop, HoldsTheGuestAndKeepsItsNodeFromBeingFenced) {
   }
 }
 
+TEST_F(RefusedStop, NamesTheActionThatFailed) {
+  ASSERT_EQ(refuse(), CallOutcome::ok);
+  EXPECT_THAT(refuse_stop(crm, stop).note, HasSubstr("from a failed monitor on n1"));
+}
+
 TEST_F(RefusedStop, GivesOnFailBackOnlyWhenPacemakerHasForgottenTheStop) {
   ASSERT_EQ(refuse(), CallOutcome::ok);
   for (const std::string& next :

@@ -17,14 +17,21 @@ enum class Fate : std::uint8_t { stays, migrates, shuts_down };
 
 struct StopOrder {
   Fate without_failures = Fate::shuts_down;
-  bool is_requested = false;  // the guest is disabled or deleted, or a person has failed it
+  bool is_requested = false;  // the guest is disabled or deleted
   bool is_quorate = true;
   bool node_stops = false;  // Pacemaker or the host: a held guest would be left behind
   bool stays = true;        // see stays_on_failure()
+  bool was_failed_by_hand = false;
+  bool needs_restart = false;  // for a changed parameter
+  // As pending. Otherwise on-fail could be restored before Pacemaker hears of the failure.
+  bool is_recorded = true;
+  bool can_block = true;  // an administrator's on-fail may take precedence over ours
 };
 
 constexpr bool refuses_stop(const StopOrder& o) {
-  if (o.is_requested || !o.is_quorate || o.node_stops) return false;
+  const bool is_wanted = o.is_requested || o.was_failed_by_hand || o.needs_restart;
+  const bool risks_fencing = !o.is_recorded || !o.can_block;
+  if (is_wanted || risks_fencing || !o.is_quorate || o.node_stops) return false;
   return o.without_failures == Fate::stays || (o.without_failures == Fate::migrates && o.stays);
 }
 

@@ -15,6 +15,10 @@ TEST(RefusalOfAStop, NeedsAGuestThatNobodyWantsShutDown) {
   EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .is_requested = true}));
   EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .is_quorate = false}));
   EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .node_stops = true}));
+  EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .was_failed_by_hand = true}));
+  EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .needs_restart = true}));
+  EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .is_recorded = false}));
+  EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .can_block = false}));
 }
 
 TEST(RefusalOfAStop, IsClearedAfterARefreshEvenIfNoFailureIsSeen) {

@@ -252,7 +252,6 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
   auto& control = w.controls[domain];
   if (verb == pacemaker::Verb::manage || verb == pacemaker::Verb::unmanage) {
     control.hold = node::Hold::none;
-    control.command.is_overruled = control.command.is_running();
     control.fencing = RebootCause::none;
   }
   if (verb == pacemaker::Verb::enable || verb == pacemaker::Verb::disable) {

@@ -18,7 +18,6 @@ struct TaskProcess {
   NodeId target = NodeId::none;  // of that one, or of the one that it asks for
   bool is_outdated = false;      // the configuration or the members, since its last reading
   bool has_old_status = false;
-  bool is_overruled = false;   // a person has set is-managed meanwhile
   bool has_launched = false;   // the method that its request stands for
   bool has_succeeded = false;  // ... and that has ended well
   bool met_silence = false;    // of an offline node's hypervisor

@@ -33,9 +33,9 @@ refusals() {
 has_refused() { (($(refusals) > REFUSALS)); }
 # Of an action that Pacemaker runs on that node.
 agent_pid() { on "$1" pgrep --oldest --full "/ha-xvm/guest $2\$"; }
-kill_agent() {
+kill_agent() { # NODE ACTION [SIGNAL]
   local pid
-  pid=$(agent_pid "$@") && on "$1" kill -KILL "$pid"
+  pid=$(agent_pid "$@") && on "$1" kill "-${3:-KILL}" "$pid"
 }
 look() {
   within 120 has_booted
@@ -63,6 +63,14 @@ killed_monitor() {
   within 60 kill_agent "$HERE" monitor
   has_survived
   runs_on "$HERE"
+  on "$AWAY" xvm history web | grep "was not stopped on $HERE: .* from a failed monitor on $HERE"
+}
+timed_out_monitor() {
+  on n1 cibadmin --modify --xpath "//op[@name='monitor'][../../@id='web']" \
+    --xml-text '<op timeout="40s"/>'
+  look
+  within 60 kill_agent "$HERE" monitor STOP
+  has_survived
 }
 without_libvirt() {
   look
@@ -168,6 +176,7 @@ restarted_dependency() {
   is_rebooted
 }
 check 'a guest whose monitor is killed keeps running, and is monitored again' killed_monitor
+check 'also if it times out' timed_out_monitor
 check 'also while libvirt is down on its node' without_libvirt
 check 'another node restores on-fail when the service of its own does not' without_service
 check 'its node is not fenced when an older configuration is written back' stale_configuration
