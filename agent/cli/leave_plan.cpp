@@ -5,6 +5,7 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -51,6 +52,21 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
   }
   return read_foresight(crm.schedule(pacemaker::to_raw_xml(cib), ScheduleDetail::scores),
                         present.output);
+}
+
+bool would_reboot_on(const std::string& resource, const std::string& target, const CrmClient& crm) {
+  pugi::xml_document document;
+  (void)document.load_string(crm.within(10'000).cib().query().output.c_str());
+  const pugi::xml_node cib = document.child("cib");
+  const pugi::xml_node configuration = cib.child("configuration");
+  if (!pacemaker::has_orders(configuration) ||
+      !pacemaker::allows_migration(configuration, resource))
+    return false;
+  pacemaker::lift_hold_in_place(pacemaker::find_primitive(cib, resource));
+  add_pin_in_place(cib, resource, target);
+  const Schedule schedule = crm.schedule(pacemaker::to_raw_xml(cib));
+  const ScheduledAction* action = schedule.action_on(resource);
+  return action != nullptr && action->action == "move";
 }
 
 namespace {

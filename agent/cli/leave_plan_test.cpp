@@ -1,5 +1,7 @@
 #include "agent/cli/leave_plan.hpp"
 #include "agent/cli/situation_text.hpp"
+#include "agent/service/testing/file_cluster.hpp"
+#include "agent/store/testing/real_folder.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
@@ -19,6 +21,21 @@ Situation running_on(const std::string& resource, const std::string& node) {
         {.node = name, .seen = is_home ? running : absent, .member = true, .online = is_home});
   }
   return s;
+}
+
+using MoveForecast = RealFolder;
+
+TEST_F(MoveForecast, KnowsTheRebootOfAGuestThatFollowsAnotherResource) {
+  const FileCluster cluster(path_);
+  const auto add = [&](const std::string& scope, const std::string& xml) {
+    cluster.run("./cibadmin -C -o " + scope + " -X '" + xml + "' && ./happen -S");
+  };
+  add("resources", R"(<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>)");
+  add("constraints", R"(<rsc_order id="after" first="ip" then="web-rs"/>)");
+  add("constraints", R"(<rsc_location id="ip-home" rsc="ip" node="n1" score="10"/>)");
+  EXPECT_FALSE(would_reboot_on("web-rs", "n2", cluster.programs().crm));
+  add("constraints", R"(<rsc_colocation id="with" rsc="web-rs" with-rsc="ip" score="INFINITY"/>)");
+  EXPECT_TRUE(would_reboot_on("web-rs", "n2", cluster.programs().crm));
 }
 
 // As crm_simulate 2.1.5 prints it, shortened: n2 is emptied.

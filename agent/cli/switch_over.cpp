@@ -1,5 +1,6 @@
 #include "agent/cli/switch_over.hpp"
 
+#include "agent/cli/leave_plan.hpp"
 #include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
@@ -248,7 +249,14 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
     return fmt::format("'{}' is not a node of this resource; its nodes are {}", order.target,
                        fmt::join(nodes, ", "));
   }
-  const std::string why = is_by_pacemaker(order) ? obstacle_on_target(p, order.target) : "";
+  if (!is_by_pacemaker(order)) return {};
+  if (!order.allows_reboot && would_reboot_on(order.common.resource, order.target, order.crm)) {
+    return fmt::format(
+        "cannot migrate {} live: it is ordered after a resource that would have to move too, so "
+        "Pacemaker would reboot it; nothing was changed. To accept that, add --allow-reboot",
+        order.common.resource);
+  }
+  const std::string why = obstacle_on_target(p, order.target);
   if (why.empty()) return {};
   return fmt::format(
       "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check {0}",

@@ -23,6 +23,7 @@ struct SwitchOrder {
   CrmClient crm{};  // where there is no other cluster
   // Hears each second how far the copy is. Not set: nobody does.
   std::function<void(const std::string&)> tell{};
+  bool allows_reboot = false;
 };
 
 struct SwitchEnd {

@@ -125,6 +125,10 @@ void set_meta(pugi::xml_node primitive, const std::string& name, const std::stri
   set_pair(primitive, "meta_attributes", usual_meta_set(primitive), name, value);
 }
 
+bool has_orders(pugi::xml_node configuration) {
+  return !configuration.select_node("constraints/rsc_order | resources//group").node().empty();
+}
+
 std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on) {
   std::vector<std::string_view> names;
   for (const pugi::xml_node entry : cib.child("configuration").child("nodes").children("node")) {

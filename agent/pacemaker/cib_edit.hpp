@@ -33,6 +33,9 @@ std::string own_meta(pugi::xml_node primitive, const std::string& name);
 // An empty value removes it.
 void set_meta(pugi::xml_node primitive, const std::string& name, const std::string& value);
 
+// Whether any resource is ordered after another one, by a constraint or a group.
+bool has_orders(pugi::xml_node configuration);
+
 // Returns why not: the cluster has no such node.
 std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on);
 

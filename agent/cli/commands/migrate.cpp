@@ -16,7 +16,6 @@ namespace {
 struct MigrateRequest {
   SwitchOrder order{};
   bool cancels = false;
-  bool allows_reboot = false;
   bool as_json = false;
   bool is_dry_run = false;
 };
@@ -62,7 +61,7 @@ int migrate_or_cancel(MigrateRequest& request) {
   if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
   if (!request.as_json) order.tell = show_progress;
   SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
-  if (end.has_stayed && request.allows_reboot) end = reboot_on_target(order, end.error);
+  if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (request.as_json) return report({.as_json = true}, outcome_of(order, request, end));
   end_progress();
   if (!request.cancels && end.exit_code == all_is_well && end.error.empty() && end.output.empty())
@@ -89,8 +88,8 @@ Subcommand add_migrate_command(CLI::App& app) {
       ->add_flag("--cancel", request->cancels,
                  "Cancel the migration in progress; the guest\nstays on the source")
       ->excludes(to);
-  command->add_flag("--allow-reboot", request->allows_reboot,
-                    "If the migration fails, reboot the guest\non the destination");
+  command->add_flag("--allow-reboot", order.allows_reboot,
+                    "If it cannot migrate, reboot the guest\non the destination");
   command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
       ->excludes("--cancel");
   add_json_option(*command, request->as_json);
