@@ -36,6 +36,7 @@ struct ClusterSight {
   bool is_held = false;             // unmanaged by the agent
   std::set<std::string> standby{};  // nodes
   std::set<std::string> banned{};   // ... where it failed too often
+  std::set<std::string> unclean{};  // ... that wait to be fenced
 };
 
 ClusterSight sight_of(const CrmStatus& status, const Resource& resource);

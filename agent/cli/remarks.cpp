@@ -70,6 +70,17 @@ void remark_on_copies(const Situation& s, Remarks& found) {
   }
 }
 
+void remark_on_fencing(const Situation& s, Remarks& found) {
+  if (s.order != Order::serve || !nodes_that(s, is_active_here).empty()) return;
+  for (const NodeSituation& n : s.nodes) {
+    if (!n.is_unclean) continue;
+    found.push_back(fmt::format(
+        "Pacemaker starts it nowhere until {0} is fenced; see stonith_admin --history {0}. If "
+        "fencing fails, switch {0} off yourself, and only then run stonith_admin --confirm {0}",
+        n.node));
+  }
+}
+
 void remark_on_held_claim(const Situation& s, Remarks& found) {
   const std::string owner = s.claim.claim.owner.value_or("?");
   const NodeSituation* node = find_node(s, owner);
@@ -267,7 +278,8 @@ void remark_on_lacks(const Situation& s, Remarks& found) {
 }  // namespace
 
 std::string remark_on_silence(const NodeSituation& n) {
-  return n.node + (n.member == false ? ": offline or fenced; " : ": ") + n.trouble;
+  const char* state = n.is_unclean ? "not fenced yet; " : "offline or fenced; ";
+  return fmt::format("{}: {}{}", n.node, n.member == false ? state : "", n.trouble);
 }
 
 const Decision& last_that_counts(const Situation& s, const NodeSituation& n) {
@@ -293,6 +305,7 @@ std::vector<std::string> remarks_on(const Situation& s) {
   Remarks found;
   if (!s.new_owner.empty()) return found;  // which has remarks of its own
   remark_on_copies(s, found);
+  remark_on_fencing(s, found);
   remark_on_storage(s, found);
   remark_on_claim(s, found);
   remark_on_cluster(s, found);

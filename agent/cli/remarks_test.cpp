@@ -52,6 +52,12 @@ TEST_F(RemarksTest, BeginWithAGuestThatRunsTwice) {
   EXPECT_THAT(remarks_on(s).front(), HasSubstr("IT RUNS TWICE, on n1 and n2"));
 }
 
+TEST_F(RemarksTest, BeginWithTheFencingThatARecoveryWaitsFor) {
+  s.nodes[0] = {.node = "n1", .member = false, .online = true, .is_unclean = true};
+  EXPECT_THAT(remarks_on(s).front(), HasSubstr("starts it nowhere until n1 is fenced"));
+  EXPECT_THAT(remarks_on(s), testing::Not(testing::Contains(HasSubstr("offline or fenced"))));
+}
+
 TEST_F(RemarksTest, DoNotCallAMigrationUnfinishedThatRuns) {
   s.claim.claim = {.epoch = 4, .state = ClaimState::moving, .owner = "n1", .other = "n2"};
   EXPECT_THAT(remarks_on(s), says("a migration between n1 and n2 is not finished"));

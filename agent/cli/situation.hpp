@@ -40,7 +40,8 @@ struct NodeSituation {
   std::vector<StorageTrouble> storage{};  // of the guest there, or of a start that waits
   std::string version{};                  // of ha-xvm there; empty: unknown, or older than 1.0
   bool is_in_standby = false;
-  bool is_banned = false;  // the guest failed too often there
+  bool is_banned = false;   // the guest failed too often there
+  bool is_unclean = false;  // it waits to be fenced
 };
 
 struct ClaimSituation {
@@ -109,7 +110,7 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
       Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage},
       Field{"version"sv, &T::version},     Field{"standby"sv, &T::is_in_standby},
-      Field{"banned"sv, &T::is_banned}};
+      Field{"banned"sv, &T::is_banned},    Field{"unclean"sv, &T::is_unclean}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {
