@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <map>
 #include <sstream>
 #include <utility>
 
@@ -29,6 +30,15 @@ CommandRun run_on_attribute(const CrmClient& crm, const std::string& resource, A
   if (kind == AttributeKind::utilization) words.insert(words.begin(), "--utilization");
   words.insert(words.begin(), {"--resource", resource});
   return run_crm_tool(crm, "crm_resource", std::move(words));
+}
+
+std::string ask_fence_history(const CrmClient& crm) {
+  return run_command({.program = crm.directory + "/stonith_admin",
+                      .words = {"--history", "*", "--verbose", "--output-as=xml"},
+                      .timeout_ms = crm.bound_ms,
+                      .environment = {"LC_ALL=C", "TZ=UTC"},
+                      .kept_bytes = most_answer_bytes})
+      .output;
 }
 
 // Another process opens it by that name; nothing of it lies on a disk.
@@ -68,6 +78,25 @@ std::vector<Fencing> read_fence_history(const std::string& xml) {
   return all;
 }
 
+std::vector<std::string> read_failed_fencings(const std::string& xml) {
+  pugi::xml_document answer;
+  (void)answer.load_string(xml.c_str());
+  std::map<std::string, std::pair<std::string, bool>> newest;  // when, and whether it succeeded
+  for (const pugi::xpath_node& found :
+       answer.select_nodes("//fence_event[@action!='on'][@status='failed' or @status='success']"
+                           "[not(@delegate='a human')]")) {
+    const pugi::xml_node event = found.node();
+    auto& known = newest[event.attribute("target").value()];
+    known = std::max(known, {event.attribute("completed").value(),
+                             std::string_view(event.attribute("status").value()) == "success"});
+  }
+  std::vector<std::string> nodes;
+  for (const auto& [node, attempt] : newest) {
+    if (!attempt.second) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 std::filesystem::file_time_type configuration_written() {
   std::error_code missing;
   return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
@@ -75,6 +104,15 @@ std::filesystem::file_time_type configuration_written() {
 
 bool CrmClient::is_installed() const {
   return ::access((directory + "/crm_resource").c_str(), X_OK) == 0;
+}
+
+std::string CrmClient::try_tools() const {
+  for (const char* tool : {"attrd_updater", "cibadmin", "crm_attribute", "crm_mon", "crm_node",
+                           "crm_resource", "crm_simulate"}) {
+    const CommandRun run = run_crm_tool(*this, tool, {"--version"});
+    if (!run.succeeded()) return run.note;
+  }
+  return {};
 }
 
 Cibadmin CrmClient::cib() const { return {directory + "/cibadmin", bound_ms}; }
@@ -172,13 +210,11 @@ CommandRun CrmClient::clear_constraints(const std::string& resource,
 }
 
 std::vector<Fencing> CrmClient::fence_history() const {
-  return read_fence_history(
-      run_command({.program = directory + "/stonith_admin",
-                   .words = {"--history", "*", "--verbose", "--output-as=xml"},
-                   .timeout_ms = bound_ms,
-                   .environment = {"LC_ALL=C", "TZ=UTC"},
-                   .kept_bytes = most_answer_bytes})
-          .output);
+  return read_fence_history(ask_fence_history(*this));
+}
+
+std::vector<std::string> CrmClient::failed_fencings() const {
+  return read_failed_fencings(ask_fence_history(*this));
 }
 
 std::vector<std::string> CrmClient::fence_devices(const std::string& node) const {

@@ -32,6 +32,9 @@ struct Fencing {
 // The successful ones in the XML of stonith_admin --history, run with TZ=UTC.
 std::vector<Fencing> read_fence_history(const std::string& xml);
 
+// The nodes there that no device has fenced since an attempt failed.
+std::vector<std::string> read_failed_fencings(const std::string& xml);
+
 // Only a hint to ask sooner: a remote node has no such file.
 std::filesystem::file_time_type configuration_written();
 
@@ -41,6 +44,8 @@ struct CrmClient {
 
   CrmClient within(std::int64_t ms) const { return {directory, static_cast<std::uint32_t>(ms)}; }
   bool is_installed() const;
+  // Why one of the tools that the agent needs does not run; empty: all do.
+  std::string try_tools() const;
 
   Cibadmin cib() const;
   CrmMonAnswer ask_status() const;
@@ -73,6 +78,7 @@ struct CrmClient {
   CommandRun clear_constraints(const std::string& resource, const std::string& node) const;
 
   std::vector<Fencing> fence_history() const;
+  std::vector<std::string> failed_fencings() const;
   // Those that this node could use against that one.
   std::vector<std::string> fence_devices(const std::string& node) const;
   CommandRun monitor_fence_device(const std::string& device) const;

@@ -2,9 +2,11 @@
 
 #include "model/text/foreign_text.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <grp.h>
 #include <pwd.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -70,8 +72,16 @@ AccessFault fault_of_access(const std::string& path, bool writes, const Emulator
     return {path + " is on a read-only file system",
             fmt::format("mount -o remount,rw \"$(stat -c %m {})\"", text::shell_word(path))};
   }
+  struct statx found {};
+  if (::statx(AT_FDCWD, real.c_str(), 0, STATX_MODE, &found) != 0) return {};
+  if (writes && (found.stx_attributes & (STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND)) != 0)
+    return {path + " is immutable or append-only", "chattr -ia " + text::shell_word(path)};
+  // libvirt changes an image's owner, and not its mode.
+  const unsigned as_owner = S_IRUSR | (writes ? S_IWUSR : 0);
+  const bool is_denied_as_owner =
+      user.is_given_images && user.uid != 0 && (found.stx_mode & as_owner) != as_owner;
   const int mode = user.is_given_images ? F_OK : R_OK | (writes ? W_OK : 0);
-  if (!is_denied(real, mode, user)) return {};
+  if (!is_denied_as_owner && !is_denied(real, mode, user)) return {};
   std::filesystem::path above;
   for (const std::filesystem::path& part : real.parent_path()) {
     if (!is_denied(above /= part, X_OK, user)) continue;

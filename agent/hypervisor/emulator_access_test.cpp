@@ -26,6 +26,9 @@ TEST(EmulatorAccess, NeedsEveryDirectoryAndWithoutDynamicOwnershipTheImage) {
   EXPECT_EQ(fault_of_access(image, false, plain).text, "");
   EXPECT_EQ(fault_of_access(image, true, plain).text,
             "QEMU (user 64999) may not write to " + image);
+  ::chmod(image.c_str(), 0444);
+  EXPECT_EQ(fault_of_access(image, false, given).text, "");
+  EXPECT_NE(fault_of_access(image, true, given).text, "");
   std::filesystem::remove_all(directory);
 }
 

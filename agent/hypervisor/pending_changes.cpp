@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <span>
 
 namespace xvm::agent {
 namespace {
@@ -33,6 +34,18 @@ constexpr std::array compared_parts{
                  "name()"},
 };
 
+constexpr std::array untried_parts{
+    ComparedPart{"boot settings",
+                 "os/*[self::kernel or self::initrd or self::cmdline or self::dtb or self::boot] | "
+                 "devices/*/boot",
+                 "concat(name(), count(preceding-sibling::boot), ., @dev, @order, "
+                 "parent::disk/target/@dev)"},
+    ComparedPart{"QEMU options", "*[local-name()='commandline' or local-name()='override']//@*",
+                 "concat(name(), '=', .)"},
+    ComparedPart{"memory settings", "memtune/* | memoryBacking/* | memoryBacking//@*",
+                 "concat(name(), '=', normalize-space())"},
+};
+
 constexpr ComparedPart pluggable_devices{
     "",
     "devices/*[self::disk[not(@device='cdrom')] or self::interface or self::hostdev or "
@@ -47,6 +60,15 @@ std::vector<std::string> values_of(const ComparedPart& part, pugi::xml_node doma
   }
   std::ranges::sort(values);
   return values;
+}
+
+std::vector<std::string> changes_of(std::span<const ComparedPart> parts, pugi::xml_node now,
+                                    pugi::xml_node next) {
+  std::vector<std::string> changes;
+  for (const ComparedPart& part : parts) {
+    if (values_of(part, now) != values_of(part, next)) changes.emplace_back(part.name);
+  }
+  return changes;
 }
 
 // Not those that every QEMU takes, nor those that libvirt fills in for a running guest.
@@ -64,7 +86,9 @@ std::vector<EditedDisk> edited_disks(const std::string& live, const std::string&
   std::vector<EditedDisk> edited;
   if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return edited;
   const pugi::xpath_query target("string(target/@dev)");
-  const pugi::xpath_query image("concat(source/@file, source/@dev, source/@name, source/@volume)");
+  const pugi::xpath_query image(
+      "concat(source[not(@pool)]/@*[name()='file' or name()='dev' or name()='name'], "
+      "source/@volume)");
   const pugi::xpath_query format("string(driver/@type)");
   for (const pugi::xml_node disk : now.child("domain").child("devices").children("disk")) {
     for (const pugi::xml_node later : next.child("domain").child("devices").children("disk")) {
@@ -74,7 +98,9 @@ std::vector<EditedDisk> edited_disks(const std::string& live, const std::string&
       if (!is_same(target)) continue;
       const bool has_other_format = is_same(image) && !image.evaluate_string(disk).empty() &&
                                     !format.evaluate_string(later).empty() && !is_same(format);
-      if (has_other_format || values_of(disk_settings, disk) != values_of(disk_settings, later))
+      const bool has_other_image = !is_same(image) && !disk.child("readonly");
+      if (has_other_format || has_other_image ||
+          values_of(disk_settings, disk) != values_of(disk_settings, later))
         edited.push_back({target.evaluate_string(disk), has_other_format});
     }
   }
@@ -85,12 +111,18 @@ std::vector<std::string> pending_changes(const std::string& live, const std::str
   pugi::xml_document now;
   pugi::xml_document next;
   if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return {};
-  std::vector<std::string> changes;
-  for (const ComparedPart& part : compared_parts) {
-    if (values_of(part, now.child("domain")) != values_of(part, next.child("domain"))) {
-      changes.emplace_back(part.name);
-    }
-  }
+  return changes_of(compared_parts, now.child("domain"), next.child("domain"));
+}
+
+std::vector<std::string> untried_changes(const std::string& live, const std::string& persistent) {
+  pugi::xml_document now;
+  pugi::xml_document next;
+  if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return {};
+  std::vector<std::string> changes =
+      changes_of(untried_parts, now.child("domain"), next.child("domain"));
+  const pugi::xpath_query memory_mib("ceiling(/domain/memory div 1024)");
+  if (memory_mib.evaluate_number(next) < memory_mib.evaluate_number(now))
+    changes.emplace_back("smaller memory");
   return changes;
 }
 

@@ -32,10 +32,22 @@ TEST(PendingChanges, TellTheDisksWhoseSettingsHaveNeverStarted) {
                         with(file, settings));
   };
   EXPECT_THAT(edited("/a", "<driver type='qcow2' cache='none'/>"), IsEmpty());
-  EXPECT_THAT(edited("/b", "<driver type='raw'/>"), IsEmpty());
+  EXPECT_THAT(edited("/b", "<driver type='raw'/>"), ElementsAre(EditedDisk{"vda", false}));
   EXPECT_THAT(edited("/a", "<driver type='raw'/>"), ElementsAre(EditedDisk{"vda", true}));
   EXPECT_THAT(edited("/a", "<driver type='qcow2'/><blockio logical_block_size='4000'/>"),
               ElementsAre(EditedDisk{"vda", false}));
+}
+
+TEST(PendingChanges, TellWhatHasNeverBooted) {
+  const auto with = [](const std::string& kernel, const std::string& kib, const std::string& more) {
+    return "<domain><memory>" + kib + "</memory><os><kernel>" + kernel + "</kernel></os>" + more +
+           "</domain>";
+  };
+  const std::string live = with("/a", "4096", "");
+  EXPECT_THAT(untried_changes(live, with("/a", "8192", "<title>t</title>")), IsEmpty());
+  EXPECT_THAT(untried_changes(
+                  live, with("/b", "2048", "<q:commandline><q:arg value='-x'/></q:commandline>")),
+              ElementsAre("boot settings", "QEMU options", "smaller memory"));
 }
 
 TEST(PendingChanges, NameWhatWasEdited) {

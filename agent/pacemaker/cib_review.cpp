@@ -90,6 +90,39 @@ void review_fencing(pugi::xml_node configuration, Deviations& found) {
   }
 }
 
+// The scheduler's forecast is the same with them, however long they are.
+void review_delay(std::string_view name, const std::string& value, Deviations& found) {
+  constexpr std::uint32_t longest_delay_s = 60;
+  if (seconds_of(value).value_or(0) <= longest_delay_s) return;
+  found.push_back({true, fmt::format("{}={} delays every recovery by that time; recommended: at "
+                                     "most {} s",
+                                     name, value, longest_delay_s)});
+}
+
+void review_recovery(pugi::xml_node configuration, pugi::xml_node primitive, const CibValues& guest,
+                     Deviations& found) {
+  const char* delays = ".//op/@start-delay | .//op//nvpair[@name='start-delay']/@value";
+  for (const pugi::xpath_node& delay : primitive.select_nodes(delays))
+    review_delay("start-delay", delay.attribute().value(), found);
+  for (const pugi::xpath_node& delay :
+       configuration.select_nodes("op_defaults//nvpair[@name='start-delay']/@value"))
+    review_delay("start-delay", delay.attribute().value(), found);
+  const std::string needs = guest.meta("requires");
+  if (needs == "nothing" || needs == "quorum") {
+    found.push_back({.is_grave = true,
+                     .text = fmt::format("requires={}: it is started before its failed node is "
+                                         "fenced, and may run twice; recommended: fencing",
+                                         needs),
+                     .cure = set_meta(primitive.attribute("id").value(), "requires", "fencing")});
+  }
+  const std::string on_fail = guest.operation("monitor").on_fail;
+  if (on_fail == "ignore" || on_fail == "block" || on_fail == "stop") {
+    found.push_back({true, fmt::format("a guest that dies stays down (on-fail={} of its monitor); "
+                                       "recommended: restart",
+                                       on_fail)});
+  }
+}
+
 void review_migration_limit(pugi::xml_node configuration, const CibValues& guest,
                             Deviations& found) {
   const std::string limit = cluster_option(configuration, "migration-limit");
@@ -211,6 +244,15 @@ Deviations review_cluster(pugi::xml_node configuration) {
   Deviations found;
   review_fencing(configuration, found);
   review_version(configuration, found);
+  for (const char* name : {"transition-delay", "priority-fencing-delay"})
+    review_delay(name, cluster_option(configuration, name), found);
+  const std::string fences_unseen = cluster_option(configuration, "startup-fencing");
+  if (!fences_unseen.empty() && !is_true(fences_unseen)) {
+    found.push_back({.is_grave = true,
+                     .text = "the cluster's startup-fencing=false: the guests of a node that it "
+                             "has not seen yet may be started twice; recommended: true",
+                     .cure = set_option("startup-fencing", "true")});
+  }
   const std::string quorum = cluster_option(configuration, "no-quorum-policy");
   if (quorum == "ignore") found.push_back(deviating_option(true, "no-quorum-policy", quorum));
   const bool is_in_maintenance = is_true(cluster_option(configuration, "maintenance-mode"));
@@ -239,6 +281,7 @@ Deviations review_guest(pugi::xml_node configuration, pugi::xml_node primitive) 
   review_parameters(primitive, guest, found);
   review_management(primitive, guest, found);
   review_operations(guest, found);
+  review_recovery(configuration, primitive, guest, found);
   return found;
 }
 

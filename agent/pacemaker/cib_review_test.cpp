@@ -56,6 +56,23 @@ TEST(ReviewOfACib, WarnsOfAnOldPacemaker) {
   EXPECT_THAT(running("2.1.10-1.el9"), IsEmpty());
 }
 
+TEST(ReviewOfACib, WarnsOfWhatDelaysOrSpoilsARecovery) {
+  const std::string end = "</cluster_property_set>";
+  const auto with_option = [&](const std::string& name, const std::string& value) {
+    return review_with(end, "<nvpair name='" + name + "' value='" + value + "'/>" + end);
+  };
+  EXPECT_THAT(with_option("transition-delay", "5s"), IsEmpty());
+  EXPECT_THAT(with_option("transition-delay", "10min"), grave("transition-delay=10min delays"));
+  EXPECT_THAT(with_option("startup-fencing", "off"), grave("started twice"));
+  const std::string pair = R"(name="allow-migrate" value="true" />)";
+  EXPECT_THAT(review_with(pair, pair + "<nvpair name='requires' value='quorum'/>"),
+              grave("requires=quorum"));
+  EXPECT_THAT(review_with(R"(name="start")", "name='start' start-delay='1h'"),
+              grave("start-delay=1h"));
+  EXPECT_THAT(review_with(R"(interval="1s")", "interval='1s' on-fail='ignore'"),
+              grave("stays down"));
+}
+
 TEST(ReviewOfACib, AdvisesNoMigrationWithoutAConnection) {
   EXPECT_THAT(review_with("qemu+tls://%n/system", "none"),
               advises("recommended: allow-migrate=false"));

@@ -155,18 +155,27 @@ std::string fault_of_settings(pugi::xml_node configuration,
   if (std::string why = fault_of_plug(configuration, parameters["pcmk_host_map"], node);
       !why.empty())
     return why;
+  const std::string action = "pcmk_" + fencing_action(configuration) + "_action";
+  for (const char* harmless : {"on", "status", "monitor", "list", "metadata", "validate-all"}) {
+    if (parameters[action] == harmless)
+      return fmt::format("{}={} switches nothing off", action, harmless);
+  }
+  // IPMI lets these read the power state; Chassis Control needs Operator.
+  for (const char* level : {"callback", "user"}) {
+    if (::strcasecmp(parameters["privlvl"].c_str(), level) == 0)
+      return fmt::format("privlvl={} may not switch the power; use operator", level);
+  }
   const auto option = [&](const char* name) {
     return pacemaker::cluster_option(configuration, name);
   };
   const auto seconds = [](const std::string& text) {
     return pacemaker::seconds_of(text).value_or(0);
   };
-  std::uint32_t timeout_s =
-      seconds(parameters["pcmk_" + fencing_action(configuration) + "_timeout"]);
+  std::string timeout = parameters["pcmk_" + fencing_action(configuration) + "_timeout"];
   for (const char* name : {"fencing-timeout", "stonith-timeout"}) {
-    if (timeout_s == 0) timeout_s = seconds(option(name));
+    if (timeout.empty()) timeout = option(name);
   }
-  if (timeout_s == 0) timeout_s = 60;
+  const std::uint32_t timeout_s = pacemaker::seconds_of(timeout).value_or(60);
   std::uint32_t delay_s = seconds(parameters["delay"]);
   // Later versions add their own delays to the timeout (ClusterLabs/pacemaker, pull request 3082).
   if (::strverscmp(option("dc-version").c_str(), "2.1.7") < 0) {
@@ -175,6 +184,7 @@ std::string fault_of_settings(pugi::xml_node configuration,
     delay_s += most_s != 0 ? most_s : std::max(seconds(base), seconds(plug_of(base, node)));
   }
   if (delay_s < timeout_s) return {};
+  if (delay_s == 0) return fmt::format("the fencing timeout is only {}", timeout);
   return fmt::format("its delay of {} s uses up the fencing timeout of {} s", delay_s, timeout_s);
 }
 

@@ -22,7 +22,8 @@ std::string unknown_action(pugi::xml_node configuration,
                            const std::map<std::string, std::string>& parameters,
                            const std::string& metadata);
 
-// What a status cannot show: a plug that is another node's, or a delay that uses up the timeout.
+// What a status cannot show: a plug that is another node's, an action or privilege that does not
+// switch, or a delay that uses up the timeout.
 std::string fault_of_settings(pugi::xml_node configuration,
                               std::map<std::string, std::string> parameters,
                               const std::string& node);

@@ -36,6 +36,11 @@ TEST(FenceTrial, KnowsAnotherNodesPlugAndADelayThatIsTooLong) {
   EXPECT_EQ(fault("pcmk_host_map", "n1:1;n2:2"), "");
   EXPECT_NE(fault("pcmk_host_map", "n1:1;n2:1"), "");
   EXPECT_NE(fault("pcmk_host_map", "n1:n2;n2:n1"), "");
+  EXPECT_EQ(fault("pcmk_reboot_action", "status"),
+            "pcmk_reboot_action=status switches nothing off");
+  EXPECT_EQ(fault("privlvl", "operator"), "");
+  EXPECT_NE(fault("privlvl", "USER"), "");
+  EXPECT_EQ(fault("pcmk_reboot_timeout", "500ms"), "the fencing timeout is only 500ms");
   EXPECT_EQ(fault("pcmk_delay_base", "n1:10s;n2:90s"), "");
   EXPECT_EQ(fault("pcmk_delay_base", "1min"),
             "its delay of 60 s uses up the fencing timeout of 60 s");

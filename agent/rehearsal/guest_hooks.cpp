@@ -3,6 +3,9 @@
 #include "agent/config/text_file.hpp"
 #include "agent/store/definition_files.hpp"
 
+#include <sys/stat.h>
+
+#include <algorithm>
 #include <cctype>
 #include <filesystem>
 
@@ -20,31 +23,46 @@ bool has_word(const std::string& text, const std::string& word) {
   return false;
 }
 
-// Each with its path, in the order of those.
-std::map<std::string, std::string> hook_files(const std::string& directory) {
-  std::map<std::string, std::string> files;
+}  // namespace
+
+std::uint64_t modified_ms(const std::string& path) {
+  struct stat found {};
+  if (::stat(path.c_str(), &found) != 0) return 0;
+  return static_cast<std::uint64_t>(found.st_mtim.tv_sec * 1'000 +
+                                    found.st_mtim.tv_nsec / 1'000'000);
+}
+
+HookFiles::HookFiles(const std::string& directory) {
   std::error_code error;
   for (std::filesystem::recursive_directory_iterator at(directory, error), end; !error && at != end;
        at.increment(error)) {
     const std::string name = at->path().string().substr(directory.size());
     std::error_code dangles;
-    if (at->is_regular_file(dangles)) files[name] = name + "\n" + read_text_file(at->path()).text;
+    if (at->is_regular_file(dangles))
+      files_[name] = {name + "\n" + read_text_file(at->path()).text, modified_ms(at->path())};
   }
-  return files;
 }
 
-}  // namespace
-
-std::map<std::string, std::string> hooks_of(const std::vector<std::string>& guests,
-                                            const std::string& directory) {
-  std::map<std::string, std::string> hashes;
-  for (const auto& [name, text] : hook_files(directory)) {
-    for (const std::string& guest : guests) {
-      if (!guest.empty() && has_word(text, guest))
-        hashes[guest] = content_hash(hashes[guest] + text);
-    }
+MatchingHooks HookFiles::with(const std::vector<std::string>& words) const {
+  MatchingHooks found;
+  for (const auto& [name, file] : files_) {
+    const auto is_in_it = [&text = file.first](const std::string& word) {
+      return !word.empty() && has_word(text, word);
+    };
+    if (std::ranges::any_of(words, is_in_it))
+      found = {content_hash(found.hash + file.first), std::max(found.changed_ms, file.second)};
   }
-  return hashes;
+  return found;
+}
+
+std::uint64_t last_arrival_ms(const std::vector<HistoryRecord>& history, const std::string& node,
+                              const std::string& resource) {
+  const auto last = std::find_if(history.rbegin(), history.rend(), [&](const HistoryRecord& r) {
+    return (resource.empty() || r.resource == resource) &&
+           ((r.type == EventType::started && r.node == node) ||
+            (r.type == EventType::migrated && r.subject == node));
+  });
+  return last == history.rend() ? 0 : last->at_ms;
 }
 
 }  // namespace xvm::agent

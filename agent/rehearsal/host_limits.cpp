@@ -1,8 +1,12 @@
 #include "agent/rehearsal/host_limits.hpp"
 
 #include "agent/hypervisor/node_probe.hpp"
+#include "agent/store/atomic_file.hpp"
+
+#include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <set>
@@ -62,14 +66,12 @@ std::vector<std::string> isolated_bridges(const Path& devices) {
 
 }  // namespace
 
-std::map<std::string, std::string> file_sizes(const std::vector<std::string>& paths) {
-  std::map<std::string, std::string> sizes;
-  for (const std::string& path : paths) {
-    std::error_code error;
-    const std::uintmax_t size = std::filesystem::file_size(path, error);
-    if (!error) sizes[path] = std::to_string(size);
-  }
-  return sizes;
+std::string fault_of_directory(const std::string& directory) {
+  const FileStatus status = open_followed_folder(directory).status;
+  if (!status) return status.fault == FileFault::missing ? "" : status.text;
+  if (std::string why = fault_of_creation(directory, ""); !why.empty()) return why;
+  return ::access(directory.c_str(), W_OK) == 0 ? ""
+                                                : failed_status("write to", directory, errno).text;
 }
 
 std::vector<std::string> unopened_images(std::vector<std::string> images,
@@ -92,9 +94,8 @@ std::vector<std::string> unopened_images(std::vector<std::string> images,
   return images;
 }
 
-HostLimits host_limits(const std::string& state_folder, const std::string& sysfs) {
-  return {.read_only_state = is_read_only(state_folder) ? state_folder : "",
-          .memory_left_kib = memory_left_kib(sysfs + "/fs/cgroup"),
+HostLimits host_limits(const std::string& sysfs) {
+  return {.memory_left_kib = memory_left_kib(sysfs + "/fs/cgroup"),
           .isolated_bridges = isolated_bridges(sysfs + "/class/net")};
 }
 

@@ -11,20 +11,25 @@
 
 namespace xvm::agent {
 
+using TextByName = std::map<std::string, std::string>;
+
 struct HostLimits {
-  std::string read_only_state{};                   // the agent's state directory, if it is so
   std::optional<std::uint64_t> memory_left_kib{};  // for guests; none: their cgroup has no limit
   std::vector<std::string> isolated_bridges{};     // without an uplink that has a carrier
-  std::string agent_failure{};                     // why the installed resource agent does not run
-  std::vector<std::string> unopened_images{};      // of those that its guests should have open
-  std::map<std::string, std::string> guest_hooks{};  // hooks_of() the guests
-  std::map<std::string, std::string> file_sizes{};
+  std::string agent_failure{};                 // why the resource agent, or a tool, does not run
+  std::vector<std::string> unopened_images{};  // of those that its guests should have open
+  TextByName fingerprints{};                   // by question_of() a need
+  // By resource.
+  TextByName unwritable{};          // why its start could not write a file there
+  TextByName changed_boot_files{};  // one that is newer than its emulator
+  TextByName guest_hooks{};         // a hash of those that name it
+  std::vector<std::string> with_untried_hooks{};
 };
 
-HostLimits host_limits(const std::string& state_folder, const std::string& sysfs = "/sys");
+HostLimits host_limits(const std::string& sysfs = "/sys");
 
-// In bytes, by path; of regular files only.
-std::map<std::string, std::string> file_sizes(const std::vector<std::string>& paths);
+// Why no file can be created there. Empty also if it does not exist.
+std::string fault_of_directory(const std::string& directory);
 
 // Those that no emulator has open under that name: they were replaced, renamed or deleted. None
 // where no emulator can be looked at.
@@ -37,11 +42,13 @@ template <>
 struct xvm::json::Shape<xvm::agent::HostLimits> {
   using T = agent::HostLimits;
   static constexpr bool is_part = true;
-  static constexpr std::tuple fields{Field{"read_only_state"sv, &T::read_only_state},
-                                     Field{"memory_left_kib"sv, &T::memory_left_kib},
+  static constexpr std::tuple fields{Field{"memory_left_kib"sv, &T::memory_left_kib},
                                      Field{"isolated_bridges"sv, &T::isolated_bridges},
                                      Field{"agent_failure"sv, &T::agent_failure},
                                      Field{"unopened_images"sv, &T::unopened_images},
+                                     Field{"fingerprints"sv, &T::fingerprints},
+                                     Field{"unwritable"sv, &T::unwritable},
+                                     Field{"changed_boot_files"sv, &T::changed_boot_files},
                                      Field{"guest_hooks"sv, &T::guest_hooks},
-                                     Field{"file_sizes"sv, &T::file_sizes}};
+                                     Field{"with_untried_hooks"sv, &T::with_untried_hooks}};
 };

@@ -20,14 +20,14 @@ class Sysfs : public RealFolder {
 
 TEST_F(Sysfs, TellsWhatALimitLeavesToGuestsWithoutCountingThePageCache) {
   add("fs/cgroup/machine.slice/memory.max", "max\n");
-  EXPECT_EQ(host_limits(path_, path_).memory_left_kib, std::nullopt);
+  EXPECT_EQ(host_limits(path_).memory_left_kib, std::nullopt);
   add("fs/cgroup/machine.slice/memory.max", "10240\n");
   add("fs/cgroup/machine.slice/memory.stat", "anon 2048\nfile 8192\nshmem 1024\n");
-  EXPECT_EQ(host_limits(path_, path_).memory_left_kib, 7);
+  EXPECT_EQ(host_limits(path_).memory_left_kib, 7);
   add("fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
   add("fs/cgroup/memory/machine.slice/memory.limit_in_bytes", "10240\n");
   add("fs/cgroup/memory/machine.slice/memory.stat", "rss 0\ntotal_cache 8192\ntotal_rss 2048\n");
-  EXPECT_EQ(host_limits(path_, path_).memory_left_kib, 8) << "version 1";
+  EXPECT_EQ(host_limits(path_).memory_left_kib, 8) << "version 1";
 }
 
 TEST_F(Sysfs, TellsAnImageThatWasReplacedUnderItsEmulator) {
@@ -42,13 +42,20 @@ TEST_F(Sysfs, TellsAnImageThatWasReplacedUnderItsEmulator) {
   EXPECT_EQ(unopened_images(images, path_), images);
 }
 
+TEST_F(Sysfs, TellsADirectoryThatTheAgentCouldNotUse) {
+  add("file", "");
+  EXPECT_EQ(fault_of_directory(path_), "");
+  EXPECT_EQ(fault_of_directory(path_ + "/new"), "");
+  EXPECT_NE(fault_of_directory(path_ + "/file"), "");
+}
+
 TEST_F(Sysfs, TakesNeitherAGuestsPortNorADeadOneForAnUplink) {
   for (const char* port : {"br0/brif/eth0", "br1/brif/eth1", "br1/brif/vnet0", "vnet0/tun_flags"})
     add(std::string("class/net/") + port, "");
   add("class/net/eth0/carrier", "1\n");
   add("class/net/eth1/carrier", "0\n");
   add("class/net/vnet0/carrier", "1\n");
-  EXPECT_THAT(host_limits(path_, path_).isolated_bridges, testing::ElementsAre("br1"));
+  EXPECT_THAT(host_limits(path_).isolated_bridges, testing::ElementsAre("br1"));
 }
 
 }  // namespace

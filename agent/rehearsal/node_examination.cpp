@@ -1,16 +1,20 @@
 #include "agent/rehearsal/node_examination.hpp"
 
 #include "agent/config/text_file.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/history/history_log.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
+#include "agent/rehearsal/fingerprints.hpp"
 #include "agent/rehearsal/guest_hooks.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/rehearsal/storage_markers.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/text/json_parse.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -23,6 +27,18 @@ namespace {
 
 constexpr const char* trials_file = ".rehearsal";
 
+// Only OCF agents have validate-all.
+std::string try_dependency(const CrmClient& crm, pugi::xml_node primitive) {
+  const std::string_view standard = primitive.attribute("class").value();
+  if (standard == "ocf") return crm.validate(primitive.attribute("id").value());
+  const std::string unit = primitive.attribute("type").value();
+  const CommandRun run =
+      run_command({.program = "/usr/bin/systemctl",
+                   .words = {"show", "--value", "--property=LoadState", "--", unit}});
+  const std::string state = run.output.substr(0, run.output.find('\n'));
+  return !run.succeeded() || state == "loaded" ? "" : fmt::format("unit {} is {}", unit, state);
+}
+
 std::vector<Trial> try_cluster(const RehearsalOrder& order) {
   if (order.fence_targets.empty() && order.dependencies.empty()) return {};
   const CrmClient crm;
@@ -34,7 +50,9 @@ std::vector<Trial> try_cluster(const RehearsalOrder& order) {
                       std::back_inserter(trials));
   }
   for (const std::string& resource : order.dependencies) {
-    trials.push_back({TrialType::dependency, resource, "", crm.validate(resource)});
+    const pugi::xml_node primitive =
+        pacemaker::with_id(cib.child("configuration").child("resources"), resource);
+    trials.push_back({TrialType::dependency, resource, "", try_dependency(crm, primitive)});
   }
   return trials;
 }
@@ -64,6 +82,67 @@ std::vector<Trial> stored_trials(const std::string& state_folder) {
       .value_or(std::vector<Trial>());
 }
 
+// A node without the agent has a finding of its own.
+std::string try_agent() {
+  if (::access(pacemaker::installed_agent, F_OK) != 0) return {};
+  const CommandRun run = run_command(
+      {.program = pacemaker::installed_agent, .words = {"--version"}, .timeout_ms = 10'000});
+  if (!run.succeeded()) return run.note;
+  if (run.output.find("ha-xvm") == std::string::npos) return "another program is in its place";
+  return CrmClient{.bound_ms = 10'000}.try_tools();
+}
+
+std::string fault_of_writing(const ExaminedGuest& guest, const std::string& state_folder) {
+  std::string why = fault_of_directory(state_folder);
+  for (const std::string& directory : guest.directories) {
+    if (why.empty()) why = fault_of_directory(directory);
+  }
+  // libvirt names these after the domain, so a stand-in has others.
+  for (const auto& [directory, suffix] :
+       {std::pair("/var/log/libvirt/qemu", "log"), std::pair("/etc/libvirt/qemu", "xml")}) {
+    if (why.empty())
+      why = fault_of_creation(directory, fmt::format("{}/{}.{}", directory, guest.name, suffix));
+  }
+  return why;
+}
+
+void examine_hooks(const NodeQuestion& question, const std::string& state_folder,
+                   HostLimits& limits) {
+  const HookFiles hooks;
+  std::optional<std::vector<HistoryRecord>> history;
+  const auto are_untried = [&](const MatchingHooks& found, const std::string& resource) {
+    if (found.hash.empty()) return false;
+    if (!history) history = HistoryLog::of(state_folder).read();
+    return last_arrival_ms(*history, question.node, resource) < found.changed_ms;
+  };
+  const bool has_untried_disk_hook = are_untried(hooks.with({"disk"}), "");
+  for (const ExaminedGuest& guest : question.guests) {
+    const MatchingHooks own = hooks.with({guest.name, guest.uuid});
+    if (!own.hash.empty()) limits.guest_hooks[guest.resource] = own.hash;
+    if (has_untried_disk_hook || are_untried(own, guest.resource))
+      limits.with_untried_hooks.push_back(guest.resource);
+  }
+}
+
+HostLimits examine_host(const NodeQuestion& question, const std::string& state_folder) {
+  auto agent_failure = std::async(std::launch::async, try_agent);
+  const std::string pid_folder = qemu_pid_folder(question.uri);
+  HostLimits limits = host_limits();
+  limits.unopened_images = unopened_images(question.open_images, pid_folder);
+  examine_hooks(question, state_folder, limits);
+  for (const ExaminedGuest& guest : question.guests) {
+    if (std::string why = fault_of_writing(guest, state_folder); !why.empty())
+      limits.unwritable[guest.resource] = std::move(why);
+    const std::uint64_t started_ms = emulator_started_ms({guest.uuid, guest.name}, pid_folder);
+    for (const std::string& file : guest.boot_files) {
+      if (started_ms != 0 && started_ms < modified_ms(file))
+        limits.changed_boot_files[guest.resource] = file;
+    }
+  }
+  limits.agent_failure = agent_failure.get();
+  return limits;
+}
+
 }  // namespace
 
 bool is_better_asked_there(const HostNeed& need) {
@@ -81,27 +160,22 @@ std::int64_t longest_answer_ms(const NodeQuestion& question) {
 }
 
 NodeFacts examine_node(const NodeQuestion& question, const std::string& state_folder) {
-  NodeFacts facts{.trials = stored_trials(state_folder), .limits = host_limits(state_folder)};
-  facts.limits.unopened_images =
-      unopened_images(question.open_images, qemu_pid_folder(question.uri));
-  facts.limits.file_sizes = file_sizes(question.read_images);
-  facts.limits.guest_hooks = hooks_of(question.guests);
-  if (::access(pacemaker::installed_agent, F_OK) == 0) {
-    facts.limits.agent_failure =
-        run_command(
-            {.program = pacemaker::installed_agent, .words = {"--version"}, .timeout_ms = 10'000})
-            .note;
-  }
+  NodeFacts facts{.trials = stored_trials(state_folder)};
+  if (!question.guests.empty()) facts.limits = examine_host(question, state_folder);
   if (const auto& order = question.rehearsal) {
     if (order->is_complete) facts.trials.clear();
     facts.trials = with_earlier(rehearse(question.uri, *order), std::move(facts.trials));
     (void)open_folder(state_folder).folder.replace(trials_file, json::dump(facts.trials));
   }
-  if (question.needs.empty()) return facts;
+  if (question.needs.empty() && question.compared.empty()) return facts;
   const ConnectionLease own = LibvirtConnection({question.uri}).open().lease;
   if (!own) return facts;
   NodeProbe probe(own.get(), "");
   for (const HostNeed& need : question.needs) facts.needs.push_back(probe.answer_to(need));
+  for (const HostNeed& need : question.compared) {
+    if (std::string words = fingerprint_of(need, own.get()); !words.empty())
+      facts.limits.fingerprints[question_of(need)] = std::move(words);
+  }
   return facts;
 }
 

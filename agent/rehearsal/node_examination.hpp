@@ -14,13 +14,22 @@ namespace xvm::agent {
 
 inline constexpr const char* check_topic = "check";
 
+struct ExaminedGuest {
+  std::string resource{};
+  std::string name{};
+  std::string uuid{};
+  std::vector<std::string> directories{};  // that the agent writes to
+  std::vector<std::string> boot_files{};
+};
+
 struct NodeQuestion {
   std::string uri{};  // of that node's own libvirt
   std::vector<HostNeed> needs{};
   std::optional<RehearsalOrder> rehearsal{};
   std::vector<std::string> open_images{};  // that the guests of that node write to
-  std::vector<std::string> guests{};       // the names of all that are checked
-  std::vector<std::string> read_images{};  // kernels, firmware and backing files, to be compared
+  std::vector<ExaminedGuest> guests{};
+  std::vector<HostNeed> compared{};  // by their fingerprints
+  std::string node{};                // its name
 };
 
 struct NodeFacts {
@@ -60,6 +69,13 @@ struct xvm::json::Shape<xvm::agent::UnmetNeed> {
                                      Field{"cure"sv, &T::local_cure}};
 };
 template <>
+struct xvm::json::Shape<xvm::agent::ExaminedGuest> {
+  using T = agent::ExaminedGuest;
+  static constexpr std::tuple fields{
+      Field{"resource"sv, &T::resource}, Field{"name"sv, &T::name}, Field{"uuid"sv, &T::uuid},
+      Field{"directories"sv, &T::directories}, Field{"boot_files"sv, &T::boot_files}};
+};
+template <>
 struct xvm::json::Shape<xvm::agent::NodeQuestion> {
   using T = agent::NodeQuestion;
   static constexpr std::tuple fields{Field{"uri"sv, &T::uri},
@@ -67,7 +83,8 @@ struct xvm::json::Shape<xvm::agent::NodeQuestion> {
                                      Field{"rehearsal"sv, &T::rehearsal},
                                      Field{"open_images"sv, &T::open_images},
                                      Field{"guests"sv, &T::guests},
-                                     Field{"read_images"sv, &T::read_images}};
+                                     Field{"compared"sv, &T::compared},
+                                     Field{"node"sv, &T::node}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {

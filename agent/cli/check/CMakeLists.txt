@@ -9,6 +9,8 @@ xvm_room(agent_cli_check
     disk_sharing.cpp
     failover_verdict.cpp
     guest_inquiry.cpp
+    host_findings.cpp
+    needed_resources.cpp
     node_inquiry.cpp
     node_loss.cpp
     rehearsal_plan.cpp
@@ -23,6 +25,8 @@ xvm_test(agent_cli_check_test
     certificate_expiry_test.cpp
     cures_test.cpp
     failover_verdict_test.cpp
+    host_findings_test.cpp
+    needed_resources_test.cpp
     node_loss_test.cpp
     rehearsal_plan_test.cpp
     report_text_test.cpp

@@ -1,6 +1,8 @@
 #include "agent/cli/check/cluster_inquiry.hpp"
 
 #include "agent/cli/check/certificate_expiry.hpp"
+#include "agent/cli/check/host_findings.hpp"
+#include "agent/cli/check/needed_resources.hpp"
 #include "agent/cli/check/node_inquiry.hpp"
 #include "agent/cli/check/node_loss.hpp"
 #include "agent/cli/check/rehearsal_plan.hpp"
@@ -65,7 +67,7 @@ class ClusterInquiry {
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);
       spare_other_agents(pacemaker.cib);
-      apply_limits(scope, limits_, cluster_);
+      apply_limits(scope.guests, limits_, cluster_);
       apply_trials(scope, trials_, cluster_);
     }
     return std::move(cluster_);
@@ -215,14 +217,13 @@ class ClusterInquiry {
   }
 
   NodeQuestion question_for(const NodeAccess& node) const {
-    NodeQuestion question{.uri = questions_.front().prepared.resource->uri};
+    NodeQuestion question{.uri = questions_.front().prepared.resource->uri, .node = node.name};
     std::set<std::string> asked;
+    std::set<std::string> compared;
     for (const InquiredGuest& guest : *guests_) {
-      question.guests.push_back(guest.guest.name);
-      for (const HostNeed& need : guest.needs) {
-        if (need.kind == HostNeed::Kind::image && !need.is_written &&
-            asked.insert(need.name).second)
-          question.read_images.push_back(need.name);
+      question.guests.push_back(as_examined(guest));
+      for (const HostNeed& need : compared_needs(guest)) {
+        if (compared.insert(question_of(need)).second) question.compared.push_back(need);
       }
       if (guest.guest.home == node.name)
         std::ranges::copy(guest.open_images, std::back_inserter(question.open_images));

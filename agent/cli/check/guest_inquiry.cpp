@@ -227,12 +227,14 @@ class GuestInquiry {
     a_.make = make_of(a_.definition);
     a_.stand_in = stand_in_of(a_.definition, r_.config);
     describe_hot_plugs(live);
-    describe_edited_disks(live);
+    describe_edits(live);
     for (const HostNeed& need : a_.needs) {
       if (need.kind == HostNeed::Kind::huge_pages) a_.guest.huge_page_kib = need.name;
       if (need.kind == HostNeed::Kind::secret) find_secret(need);
     }
     if (places_->at(r_.self)) describe_storage(live);
+    a_.directories = {q_.prepared.state->folder().path()};
+    if (places_->has_directory()) a_.directories.push_back(r_.config.admin + "/" + r_.name);
     validate(facts);
   }
 
@@ -254,8 +256,9 @@ class GuestInquiry {
     }
   }
 
-  // A stand-in has no disks, so only the running guest shows that their settings work.
-  void describe_edited_disks(const std::string& live) {
+  // A stand-in has no disks and does not boot, so only the running guest shows that those work.
+  void describe_edits(const std::string& live) {
+    std::vector<std::string> untried = untried_changes(live, a_.definition);
     for (const EditedDisk& disk : edited_disks(live, a_.definition)) {
       if (disk.has_other_format) {
         add(Severity::data_loss, "",
@@ -264,12 +267,14 @@ class GuestInquiry {
                         disk.target),
             "xvm edit " + text::shell_word(r_.name));
       } else {
-        add(Severity::unknown, "",
-            fmt::format("it has never started with the edited settings of disk {}: undo the edit, "
-                        "or try it with xvm restart when the guest may be down",
-                        disk.target));
+        untried.push_back("disk " + disk.target);
       }
     }
+    if (untried.empty()) return;
+    add(Severity::unknown, "",
+        fmt::format("it has never started with its edit ({}): undo that, or try it with xvm "
+                    "restart when the guest may be down",
+                    fmt::join(untried, ", ")));
   }
 
   void find_secret(const HostNeed& need) {
@@ -286,14 +291,21 @@ class GuestInquiry {
     for (const std::string& path : written) a_.disks.push_back(sharing_of(path));
     const std::vector<WritableDisk> open = disks_written_by(live);
     for (const WritableDisk& disk : disks_written_by(a_.definition)) {
-      // libvirt has found the chains of those.
-      if (std::ranges::count(open, disk.source, &WritableDisk::source) != 0) continue;
-      if (is_mislabelled(disk.image)) {
+      const bool is_open = std::ranges::count(open, disk.source, &WritableDisk::source) != 0;
+      const bool is_unreadable = is_mislabelled(disk.image);
+      if (is_unreadable && is_open) {
+        add(Severity::data_loss, "",
+            fmt::format("{} has no qcow2 header: unless its <driver> was edited, do not stop the "
+                        "guest; save the disk with virsh blockcopy",
+                        disk.image.path));
+      } else if (is_unreadable) {
         add(Severity::error, "",
             fmt::format("{} is not a qcow2 image: correct the type of its <driver>",
                         disk.image.path),
             "xvm edit " + text::shell_word(r_.name));
       }
+      // libvirt has found the chains of those.
+      if (is_open) continue;
       for (DiskImage& base : backing_chain_of(disk.image)) {
         a_.needs.push_back({.kind = HostNeed::Kind::image,
                             .name = std::move(base.path),

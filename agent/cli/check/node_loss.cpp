@@ -91,7 +91,9 @@ class LossReview {
       if (guest.home.empty()) continue;
       review_placement(guest);
       review_fence_devices(guest);
+      review_failed_fencing(guest);
       review_migration_time(guest);
+      review_standby(guest);
       if (pacemaker::is_true(values_of(guest).meta("allow-migrate"))) continue;
       guest.migrates_live = false;
       cluster_.findings.push_back(
@@ -129,6 +131,32 @@ class LossReview {
          fmt::format("no live migration: its memory takes {} s at migrate_bandwidth={}, but the "
                      "copy may take only {} s: raise that, or the timeout of migrate_to",
                      time.pass_ms / 1'000, bandwidth, time.limit_ms / 1'000)});
+  }
+
+  void review_standby(ObservedGuest& guest) {
+    for (const auto& [node, schedule] : answers_.standbys) {
+      const ScheduledAction* action = schedule.action_on(guest.resource);
+      if (listed(guest, node) != guest.home || action == nullptr || action->action != "move" ||
+          !pacemaker::allows_migration(configuration_, guest.resource))
+        continue;
+      guest.migrates_live = false;
+      cluster_.findings.push_back({Severity::note, guest.resource, "",
+                                   "no live migration: it is ordered after a resource that has to "
+                                   "move too, so Pacemaker reboots it"});
+    }
+  }
+
+  // A device that tells the state may still not switch, and only an attempt shows that.
+  void review_failed_fencing(const ObservedGuest& guest) {
+    for (const std::string& node : answers_.failed_fencings) {
+      if (listed(guest, node) != guest.home) continue;
+      cluster_.findings.push_back(
+          {Severity::unknown, guest.resource, "",
+           fmt::format("the last attempt to fence {0} failed: repair its fence device, then try it "
+                       "with xvm drain {0} and stonith_admin --reboot {0}, or forget the attempt "
+                       "with stonith_admin --history {0} --cleanup",
+                       node)});
+    }
   }
 
   // As the node list spells it.
@@ -320,67 +348,14 @@ class LossReview {
   std::map<std::string, SimulatedLoss> losses_;
 };
 
-void add_provisions(pugi::xml_node configuration, pugi::xml_node resource,
-                    std::vector<std::string>& provided) {
-  for (const pugi::xpath_node& found :
-       resource.select_nodes("descendant-or-self::primitive[not(ancestor::clone)]")) {
-    const CibValues values(configuration, found.node());
-    const std::string_view type = found.node().attribute("type").value();
-    if (type == "Filesystem") provided.push_back(values.parameter("directory"));
-    if (type.starts_with("IPaddr")) provided.push_back(values.parameter("ip"));
-    if (type == "ZFS")
-      provided.insert(provided.end(), {"/dev/zvol", "/" + values.parameter("pool")});
-    if (type.starts_with("LVM") || type == "iscsi" || type == "Raid1" || type == "mdraid" ||
-        type == "crypt") {
-      provided.emplace_back("/dev");
-    }
-  }
-}
-
-void add_dependencies(pugi::xml_node, pugi::xml_node resource, std::vector<std::string>& needed) {
-  for (const pugi::xpath_node& id :
-       resource.select_nodes("descendant-or-self::primitive[not(ancestor::clone)][@class='ocf']"
-                             "[@provider!='ha-xvm' and @type!='VirtualDomain']/@id")) {
-    if (std::ranges::count(needed, id.attribute().value()) == 0)
-      needed.emplace_back(id.attribute().value());
-  }
-}
-
-// Calls `add` for each resource that another one runs with, by a group or a colocation, or that
-// follows it by a colocation and must start before it.
-template <class Add>
-std::map<std::string, std::vector<std::string>> by_provider(const std::string& cib,
-                                                            const Add& add) {
+// Empty where no order can turn a migration into a reboot.
+std::string cib_with_standby(const std::string& present, const std::string& node) {
   pugi::xml_document document;
-  (void)document.load_string(cib.c_str());
-  const pugi::xml_node configuration = document.child("cib").child("configuration");
-  const pugi::xml_node resources = configuration.child("resources");
-  std::map<std::string, std::vector<std::string>> provided;
-  const auto share = [&](pugi::xml_node user, pugi::xml_node provider) {
-    for (const pugi::xpath_node& id : user.select_nodes("descendant-or-self::primitive/@id")) {
-      add(configuration, provider, provided[id.attribute().value()]);
-    }
-  };
-  const auto named = [&](pugi::xml_attribute id) {
-    return pacemaker::with_id(resources, id.value());
-  };
-  for (const pugi::xml_node group : resources.children("group")) share(group, group);
-  for (const pugi::xml_node pair : configuration.child("constraints").children("rsc_colocation")) {
-    if (*pair.attribute("score").value() == '-') continue;
-    share(named(pair.attribute("rsc")), named(pair.attribute("with-rsc")));
-    for (const pugi::xml_node order : pair.parent().children("rsc_order")) {
-      const pugi::xml_node first = named(order.attribute("first"));
-      const pugi::xml_node then = named(order.attribute("then"));
-      if (first == named(pair.attribute("rsc")) && then == named(pair.attribute("with-rsc")))
-        share(then, first);
-    }
-    const pugi::xpath_node_set members = pair.select_nodes("resource_set/resource_ref/@id");
-    for (const pugi::xpath_node& user : members) {
-      for (const pugi::xpath_node& provider : members)
-        share(named(user.attribute()), named(provider.attribute()));
-    }
-  }
-  return provided;
+  (void)document.load_string(present.c_str());
+  const pugi::xml_node cib = document.child("cib");
+  const bool is_of_use = pacemaker::has_orders(cib.child("configuration")) &&
+                         pacemaker::set_standby(cib, node, true).empty();
+  return is_of_use ? pacemaker::to_raw_xml(cib) : "";
 }
 
 }  // namespace
@@ -431,6 +406,7 @@ std::map<std::string, std::string> cib_after_each_loss(const std::string& presen
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   auto quorum = std::async(std::launch::async, ask_quorum, bound_ms);
   const CrmClient crm{.bound_ms = bound_ms};
+  auto failed_fencings = std::async(std::launch::async, [crm] { return crm.failed_fencings(); });
   CommandRun present = crm.cib().query();
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
   PacemakerAnswers answers{.cib = std::move(present.output)};
@@ -440,7 +416,12 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
       return crm.schedule(cib, ScheduleDetail::scores);
     });
   }
-  for (auto& [node, run] : runs) answers.losses[node] = run.get();
+  for (auto& [node, run] : runs) {
+    answers.losses[node] = run.get();
+    if (const std::string input = cib_with_standby(answers.cib, node); !input.empty())
+      answers.standbys[node] = crm.schedule(input);
+  }
+  answers.failed_fencings = failed_fencings.get();
   answers.quorum = quorum.get();
   answers.corosync_conf = read_text_file("/etc/corosync/corosync.conf").text;
   return answers;
@@ -455,14 +436,6 @@ bool has_fencing(const std::string& cib) {
 void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster) {
   if (answers.trouble.empty()) return LossReview(answers, cluster).run();
   cluster.findings.push_back({Severity::unknown, "", "", answers.trouble});
-}
-
-std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib) {
-  return by_provider(cib, add_provisions);
-}
-
-std::map<std::string, std::vector<std::string>> dependencies_in(const std::string& cib) {
-  return by_provider(cib, add_dependencies);
 }
 
 std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status) {

@@ -18,6 +18,8 @@ struct PacemakerAnswers {
   std::map<std::string, Schedule> losses{};  // by failed node
   std::string quorum{};                      // corosync-quorumtool -s
   std::string corosync_conf{};
+  std::map<std::string, Schedule> standbys{};  // by node; only where resources are ordered
+  std::vector<std::string> failed_fencings{};  // nodes
 };
 
 // What corosync-quorumtool -s prints.
@@ -28,13 +30,6 @@ std::map<std::string, std::string> cib_after_each_loss(const std::string& presen
 
 // Orders and excludes each guest's nodes, and adds findings. Pure.
 void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster);
-
-// By resource: the directories and addresses that other resources bring to a node before the guest
-// starts there. Pure.
-std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib);
-
-// By resource: the resources that move with it, guests excepted. Pure.
-std::map<std::string, std::vector<std::string>> dependencies_in(const std::string& cib);
 
 bool has_fencing(const std::string& cib);
 

@@ -30,25 +30,6 @@ TEST(NodeLoss, QuorumNeedsANodeWhenNoVoteIsToSpare) {
               ElementsAre("n1", "n2"));
 }
 
-TEST(NodeLoss, OnlyAResourceThatMovesWithTheGuestProvidesForIt) {
-  const auto mount = [](const char* id) {
-    return fmt::format(
-        "<primitive id='{0}' type='Filesystem'><instance_attributes><nvpair name='directory' "
-        "value='/{0}'/></instance_attributes></primitive>",
-        id);
-  };
-  auto provided = provided_by_cluster(
-      fmt::format("<cib><configuration><resources><group>{}<primitive id='web'/></group>{}<clone "
-                  "id='all'>{}</clone>"
-                  "<primitive id='db'/></resources><constraints><rsc_colocation rsc='db' "
-                  "with-rsc='b' score='INFINITY'/>"
-                  "<rsc_colocation rsc='db' with-rsc='all' "
-                  "score='INFINITY'/></constraints></configuration></cib>",
-                  mount("a"), mount("b"), mount("c")));
-  EXPECT_THAT(provided["web"], ElementsAre("/a"));
-  EXPECT_THAT(provided["db"], ElementsAre("/b"));
-}
-
 TEST(NodeLoss, IsSimulatedForARemoteNodeToo) {
   const auto after = cib_after_each_loss(R"(<cib validate-with="pacemaker-3.0" have-quorum="1"
     epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config><cluster_property_set
@@ -78,6 +59,29 @@ TEST(NodeLoss, EndsAHoldOfTheAgent) {
     </meta_attributes></primitive></resources></configuration><status>
     <node_state id="1" uname="n1" in_ccm="true" crmd="online"/></status></cib>)");
   EXPECT_THAT(after.at("n1"), testing::Not(testing::HasSubstr("is-managed")));
+}
+
+TEST(NodeLoss, KnowsAMoveThatIsNoMigrationAndAFencingThatHasFailed) {
+  const auto outlook = [](const char* action, std::vector<std::string> failed_fencings) {
+    ObservedCluster cluster{
+        .nodes = {{"n1", {}}, {"n2", {}}},
+        .guests = {
+            {.resource = "web", .home = "n1", .nodes = {"n1", "n2"}, .migrates_live = true}}};
+    const Schedule next{.actions = {{"web", action, "n2"}}};
+    apply_losses({.cib = R"(<cib><configuration><resources><primitive id="f" class="stonith"/>
+                    <primitive id="web"><meta_attributes><nvpair name="allow-migrate" value="true"/>
+                    </meta_attributes></primitive></resources></configuration></cib>)",
+                  .losses = {{"n1", next}},
+                  .quorum = votes(2, 2, 1, "2Node", "Name\n"),
+                  .standbys = {{"n1", next}},
+                  .failed_fencings = std::move(failed_fencings)},
+                 cluster);
+    return judge_failovers(cluster).guests.at(0);
+  };
+  EXPECT_EQ(outlook("migrate", {}).migrates_live, true);
+  EXPECT_EQ(outlook("move", {}).migrates_live, false);
+  EXPECT_EQ(outlook("migrate", {"n2"}).recovers, Recovery::yes);
+  EXPECT_EQ(outlook("migrate", {"n1"}).recovers, Recovery::unknown);
 }
 
 TEST(NodeLoss, ASimulationThatFailedIsUnknown) {

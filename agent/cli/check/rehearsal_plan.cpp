@@ -26,48 +26,6 @@ std::vector<std::string> dependencies_of(const InquiredGuest& guest, const Rehea
   return found == scope.dependencies.end() ? std::vector<std::string>() : found->second;
 }
 
-void compare_hooks(const ObservedGuest& guest, const std::map<std::string, HostLimits>& limits,
-                   std::vector<CheckFinding>& findings) {
-  if (!limits.contains(guest.home)) return;
-  const auto hooks_on = [&](const std::string& node) {
-    const auto& hooks = limits.at(node).guest_hooks;
-    return hooks.contains(guest.name) ? hooks.at(guest.name) : "";
-  };
-  if (!hooks_on(guest.home).empty()) {
-    findings.push_back({Severity::note, guest.resource, "",
-                        "a libvirt hook names it; a rehearsal does not try that part of the hook"});
-  }
-  for (const std::string& node : guest.nodes) {
-    if (!limits.contains(node) || hooks_on(node) == hooks_on(guest.home)) continue;
-    findings.push_back({Severity::unknown, guest.resource, node,
-                        fmt::format("the libvirt hooks that name it differ from those on {}, and "
-                                    "cannot be tried: make /etc/libvirt/hooks the same on both",
-                                    guest.home)});
-  }
-}
-
-// A stand-in boots nothing, so it does not notice a kernel or backing file that is cut short.
-void compare_files(const InquiredGuest& one, const std::map<std::string, HostLimits>& limits,
-                   std::vector<CheckFinding>& findings) {
-  const ObservedGuest& guest = one.guest;
-  const auto size_on = [&](const std::string& node, const std::string& path) {
-    const auto of_node = limits.find(node);
-    const bool is_known = of_node != limits.end() && of_node->second.file_sizes.contains(path);
-    return is_known ? of_node->second.file_sizes.at(path) : "";
-  };
-  for (const HostNeed& need : one.needs) {
-    const std::string at_home = size_on(guest.home, need.name);
-    for (const std::string& node : guest.nodes) {
-      const std::string there = size_on(node, need.name);
-      if (at_home.empty() || there.empty() || there == at_home) continue;
-      findings.push_back(
-          {Severity::unknown, guest.resource, node,
-           fmt::format("{} has {} bytes there, and {} on {}: give both the same file", need.name,
-                       there, at_home, guest.home)});
-    }
-  }
-}
-
 class TrialReview {
  public:
   TrialReview(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster)
@@ -217,55 +175,6 @@ std::vector<std::string> shared_disks(const InquiredGuest& guest) {
       paths.push_back(disk.path);
   }
   return paths;
-}
-
-void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostLimits>& limits,
-                  ObservedCluster& cluster) {
-  const auto is_isolated = [&limits](const std::string& node, const std::string& bridge) {
-    return std::ranges::count(limits.at(node).isolated_bridges, bridge) > 0;
-  };
-  for (const InquiredGuest* one : scope.guests) {
-    compare_hooks(one->guest, limits, cluster.findings);
-    compare_files(*one, limits, cluster.findings);
-  }
-  for (const auto& [node, limit] : limits) {
-    std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
-    available_kib = std::min(available_kib, limit.memory_left_kib.value_or(available_kib));
-    for (const InquiredGuest* one : scope.guests) {
-      const ObservedGuest& guest = one->guest;
-      if (std::ranges::count(guest.nodes, node) == 0) continue;
-      if (!limit.read_only_state.empty()) {
-        cluster.findings.push_back(
-            {Severity::error, guest.resource, node,
-             fmt::format("the agent's state directory {} is read-only", limit.read_only_state)});
-      }
-      if (!limit.agent_failure.empty()) {
-        cluster.findings.push_back(
-            {Severity::error, guest.resource, node,
-             fmt::format("the resource agent does not run ({}): reinstall the package there; any "
-                         "action there can get the node fenced",
-                         limit.agent_failure)});
-      }
-      for (const std::string& image : one->open_images) {
-        if (node != guest.home || std::ranges::count(limit.unopened_images, image) == 0) continue;
-        cluster.findings.push_back(
-            {Severity::data_loss, guest.resource, "",
-             fmt::format("{} was replaced, renamed or deleted while the guest writes to it on {}: "
-                         "do not stop the guest; rename it back, or save it with virsh blockcopy",
-                         image, node)});
-      }
-      for (const HostNeed& need : one->needs) {
-        if (need.kind != HostNeed::Kind::bridge || !limits.contains(guest.home)) continue;
-        if (!is_isolated(node, need.name) || is_isolated(guest.home, need.name)) continue;
-        cluster.findings.push_back(
-            {Severity::warning, guest.resource, node,
-             fmt::format(
-                 "bridge {} has no working uplink there, so the guest would lose its network: "
-                 "connect it as on {}",
-                 need.name, guest.home)});
-      }
-    }
-  }
 }
 
 void apply_trials(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster) {

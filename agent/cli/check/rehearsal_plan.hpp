@@ -3,7 +3,6 @@
 #pragma once
 
 #include "agent/cli/check/guest_inquiry.hpp"
-#include "agent/rehearsal/host_limits.hpp"
 #include "agent/rehearsal/trial.hpp"
 
 #include <map>
@@ -27,10 +26,6 @@ RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scop
 
 // Files on storage that seems to be shared.
 std::vector<std::string> shared_disks(const InquiredGuest& guest);
-
-// Adds findings, and limits the node's memory.
-void apply_limits(const RehearsalScope& scope, const std::map<std::string, HostLimits>& limits,
-                  ObservedCluster& cluster);
 
 // Adds findings, and when each guest was rehearsed.
 void apply_trials(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster);

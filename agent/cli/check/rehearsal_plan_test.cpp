@@ -66,26 +66,6 @@ TEST_F(Rehearsal, BlamesTheNodeWhoseStorageIsNotThatOfTheRunningGuest) {
   EXPECT_EQ(recovery(unseen, seen), Recovery::no);
 }
 
-TEST_F(Rehearsal, NeedsTheAgentToRunTheOpenImageAndEqualHooksAndFiles) {
-  web.open_images = {"/srv/web.img"};
-  const auto recovery = [this](const HostLimits& on_n1, const HostLimits& on_n2) {
-    ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
-    apply_limits(scope, {{"n1", on_n1}, {"n2", on_n2}}, cluster);
-    return judge_failovers(cluster).guests.at(0).recovers;
-  };
-  EXPECT_EQ(recovery({.unopened_images = {"/srv/db.img"}}, {}), Recovery::yes);
-  EXPECT_EQ(recovery({.unopened_images = web.open_images}, {}), Recovery::no);
-  EXPECT_EQ(recovery({}, {.agent_failure = "Permission denied"}), Recovery::no);
-  web.guest.name = "www";
-  const HostLimits hooked{.guest_hooks = {{"www", "a"}}};
-  EXPECT_EQ(recovery(hooked, hooked), Recovery::yes);
-  EXPECT_EQ(recovery({}, hooked), Recovery::unknown);
-  web.needs = {{HostNeed::Kind::image, "/boot/initrd"}};
-  const HostLimits whole{.file_sizes = {{"/boot/initrd", "900"}}};
-  EXPECT_EQ(recovery(whole, whole), Recovery::yes);
-  EXPECT_EQ(recovery(whole, {.file_sizes = {{"/boot/initrd", "100"}}}), Recovery::unknown);
-}
-
 TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {
   const Trial broken{TrialType::fencing, "n1", "ipmi", "wrong password"};
   EXPECT_EQ(recovery_after({broken}), Recovery::no);

@@ -92,6 +92,18 @@ knows_a_reset() {
   fails grep 'powered off' <(events "$home")
 }
 
+says() { grep -E -- "$1" <(on "${@:2}" 2>&1); }
+names_a_fencing_that_fails() {
+  within 180 says 'Online: . n1 n2 n3' n2 crm_mon -1
+  within 120 on n2 xvm migrate web n1
+  lab fencing n1 fails
+  lab kill n1
+  within 180 says 'to do now: +Pacemaker starts it nowhere until n1 is fenced' n2 xvm explain web
+  within 120 says 'the last attempt to fence n1 failed' n2 xvm check
+  on n2 stonith_admin --confirm n1
+  within 180 says 'runs on n[23]' n2 xvm status web
+}
+
 check 'the history names who typed what, on any node' names_commands
 check '... and an edit, a disabled resource and a standby' names_other_causes
 check 'a crash is told, and runs a hook once' runs_hooks
@@ -99,5 +111,6 @@ check 'after a power loss it names the fencing, and the downtime within 2 s' dat
 cat "$BASE/figure" 2>/dev/null || :
 check 'the node that returns learns what it has missed' catches_up
 check 'a host that is back unfenced is not taken for a guest that powered off' knows_a_reset
+check 'explain and check name a fencing that fails' names_a_fencing_that_fails
 events n2
 exit $((FAILURES > 0))

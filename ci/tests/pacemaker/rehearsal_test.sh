@@ -18,6 +18,7 @@ on n1 xvm migrate web n1
 
 boot() { lab status | sed -nE 's/.* web running \(boot ([0-9a-f]{8}),.*/\1/p'; }
 has_booted() { [[ -n $(boot) ]]; }
+image_of_web() { on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }'; }
 # says CODE PATTERN OPTION...: xvm check on n1.
 says() {
   local code=0
@@ -54,7 +55,12 @@ finds_hooks() {
   on n2 rm /run/on-migrate
   on n2 install -D /dev/null /etc/libvirt/hooks/guests/web
   says 3 'unknown: web on n2: the libvirt hooks that name it differ' --rehearse
-  on n2 rm -r /etc/libvirt/hooks/guests
+  on n1 install -D /dev/null /etc/libvirt/hooks/guests/web
+  says 3 'unknown: web on n2: a libvirt hook there looks for its name' --rehearse
+  on n1 xvm migrate web n2
+  on n1 xvm migrate web n1
+  says 0 Rehearsed
+  for n in n1 n2; do on "$n" rm -r /etc/libvirt/hooks/guests; done
 }
 finds_a_wrong_outlet() {
   on n1 crm_resource --resource fencing --set-parameter pcmk_host_map --parameter-value n1:7
@@ -84,10 +90,13 @@ finds_an_agent_that_does_not_run() {
   on n2 chmod -x /usr/lib/ocf/resource.d/ha-xvm/guest
   says 3 'web on n2: the resource agent does not run'
   on n2 chmod +x /usr/lib/ocf/resource.d/ha-xvm/guest
+  on n2 chmod -x /usr/sbin/crm_simulate
+  says 3 'web on n2: the resource agent does not run .*crm_simulate'
+  on n2 chmod +x /usr/sbin/crm_simulate
 }
 finds_what_would_destroy_the_disk() {
   local image
-  image=$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')
+  image=$(image_of_web)
   on n1 sh -c "mv $image $image.old && cp $image.old $image"
   says 3 'data-loss: web: .* was replaced'
   on n1 mv "$image.old" "$image"
@@ -98,11 +107,14 @@ finds_what_would_destroy_the_disk() {
   within 30 says 0 Rehearsed
 }
 finds_a_stale_copy() {
-  local storage
-  storage=$(dirname "$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')")
+  local image storage
+  image=$(image_of_web) && storage=$(dirname "$image")
   on n2 sh -c "cp -a $storage /root/copy && mount --bind /root/copy $storage"
   says 3 'data-loss: web on n2: .* is a separate copy there' --rehearse
   on n2 umount "$storage"
+  on n2 mount --bind "/root/copy/${image##*/}" "$image"
+  says 3 'web on n2: .* is not as on n1 .a mount point'
+  on n2 umount "$image"
   says 0 Rehearsed --rehearse
   fails grep marker <(on n1 ls -a "$storage")
 }
@@ -116,14 +128,14 @@ finds_what_a_stand_in_does_not_use() {
     <log file='/srv/log/web'/></serial>&|" "$BASE/web.xml" | on n1 virsh define /dev/stdin
   within 30 says 3 'web on n2: TCP port 4555 is in use'
   grep 'web on n2: directory /srv/log is read-only' "$BASE/said"
-  grep 'web on n2: .*state directory /var/lib/ha-xvm is read-only' "$BASE/said"
+  grep 'web on n2: .*directory /var/lib/ha-xvm is read-only' "$BASE/said"
   on n2 sh -c 'systemctl stop listener; umount /srv/log /var/lib/ha-xvm'
   on n1 virsh define /dev/stdin <"$BASE/web.xml"
   within 30 says 0 Rehearsed
 }
 finds_what_has_never_been_opened() {
   local storage disk
-  storage=$(dirname "$(on n1 virsh domblklist web | awk '$1 == "vda" { print $2 }')")
+  storage=$(dirname "$(image_of_web)")
   disk="<disk type='file'><driver type='qcow2' cache='none'/><source file='$storage/new'/>"
   on n1 truncate -s 1M "$storage/new"
   on n1 virsh attach-device web /dev/stdin --config <<<"$disk<target dev='vdy'/></disk>"
@@ -133,7 +145,7 @@ finds_what_has_never_been_opened() {
   fails grep 'tar -C' "$BASE/said"
   on n1 truncate -s 1M /srv/base
   on n2 truncate -s 1K /srv/base
-  says 3 'web on n2: /srv/base has 1024 bytes there'
+  says 3 'web on n2: /srv/base is not as on n1 .1024 bytes'
   on n1 virsh detach-disk web vdy --config
   within 30 says 0 Rehearsed
 }
@@ -145,6 +157,27 @@ finds_limits() {
   on n1 cibadmin --modify --xml-text '<op id="web-migrate_to" timeout="120s"/>'
   says 3 'no live migration: its memory takes 96 s'
   on n1 crm_resource --resource web --delete-parameter migrate_bandwidth
+}
+knows_what_moves_with_it() {
+  for n in n1 n2; do on "$n" ip link add name lan7 up type bridge; done
+  on n1 cibadmin --modify --allow-create --scope configuration --xml-text '<configuration>
+    <resources><primitive id="address" class="ocf" provider="heartbeat" type="IPaddr2">
+      <instance_attributes id="address-p"><nvpair id="address-ip" name="ip" value="192.0.2.7"/>
+      <nvpair id="address-mask" name="cidr_netmask" value="24"/>
+      <nvpair id="address-nic" name="nic" value="lan7"/></instance_attributes></primitive>
+    </resources><constraints><rsc_location id="address-home" rsc="address" node="n1" score="10"/>
+    </constraints></configuration>'
+  on n1 timeout 120 crm_resource --wait
+  on n1 cibadmin --modify --allow-create --scope constraints --xml-text '<constraints>
+    <rsc_colocation id="web-with" rsc="web" with-rsc="address" score="INFINITY"/>
+    <rsc_order id="web-after" first="address" then="web"/></constraints>'
+  within 60 says 0 'web +runs +ok +restarts on n2 +no' --rehearse
+  grep 'would reboot it; nothing was changed' <(on n1 xvm migrate web n2 2>&1)
+  on n2 ip link delete lan7
+  says 3 'error: web on n2: it needs address, which is not valid there' --rehearse
+  on n1 cibadmin --delete-all --force --xpath "//constraints/*[@*='address']"
+  on n1 crm_resource --delete --resource address --resource-type primitive
+  within 60 says 0 Rehearsed --rehearse
 }
 judges_the_running_guest() {
   on n1 sh -c 'mkdir -p /srv && truncate -s 1M /srv/local.img'
@@ -176,6 +209,7 @@ check '... and a stale copy of the storage' finds_a_stale_copy
 check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
 check '... and disks that the guest has not opened yet' finds_what_has_never_been_opened
 check '... and limits of memory and bandwidth' finds_limits
+check 'a resource that it needs is validated, and rules out live migration' knows_what_moves_with_it
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
 check 'the guest has noticed nothing' was_not_touched

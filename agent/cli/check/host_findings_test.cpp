@@ -1,0 +1,46 @@
+#include "agent/cli/check/host_findings.hpp"
+
+#include <gtest/gtest.h>
+
+namespace xvm::agent {
+namespace {
+
+class HostFindings : public testing::Test {
+ protected:
+  Recovery recovery(const HostLimits& on_n1, const HostLimits& on_n2) const {
+    ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
+    apply_limits({&web}, {{"n1", on_n1}, {"n2", on_n2}}, cluster);
+    return judge_failovers(cluster).guests.at(0).recovers;
+  }
+
+  InquiredGuest web{.guest = {.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}};
+};
+
+TEST_F(HostFindings, NeedTheAgentToRunAndWriteAndTheImageThatIsOpen) {
+  web.open_images = {"/srv/web.img"};
+  EXPECT_EQ(recovery({.unopened_images = {"/srv/db.img"}}, {}), Recovery::yes);
+  EXPECT_EQ(recovery({.unopened_images = web.open_images}, {}), Recovery::no);
+  EXPECT_EQ(recovery({}, {.agent_failure = "Permission denied"}), Recovery::no);
+  EXPECT_EQ(recovery({}, {.unwritable = {{"web", "full"}}}), Recovery::no);
+}
+
+TEST_F(HostFindings, DoNotVouchForWhatNoGuestHasStartedWith) {
+  const HostLimits hooked{.guest_hooks = {{"web", "a"}}};
+  EXPECT_EQ(recovery(hooked, hooked), Recovery::yes);
+  EXPECT_EQ(recovery({}, hooked), Recovery::unknown);
+  EXPECT_EQ(recovery({.with_untried_hooks = {"web"}}, {}), Recovery::yes);
+  EXPECT_EQ(recovery({}, {.with_untried_hooks = {"web"}}), Recovery::unknown);
+  EXPECT_EQ(recovery({.changed_boot_files = {{"web", "/boot/initrd"}}}, {}), Recovery::unknown);
+}
+
+TEST_F(HostFindings, NeedTheSameUnderEachNameAsWhereTheGuestRuns) {
+  web.needs = {{HostNeed::Kind::network, "lan"}};
+  const auto with = [this](const char* words) {
+    return HostLimits{.fingerprints = {{question_of(web.needs.front()), words}}};
+  };
+  EXPECT_EQ(recovery(with("nat"), with("nat")), Recovery::yes);
+  EXPECT_EQ(recovery(with("nat"), with("isolated")), Recovery::unknown);
+}
+
+}  // namespace
+}  // namespace xvm::agent
