@@ -66,8 +66,6 @@ killed_monitor() {
   on "$AWAY" xvm history web | grep "was not stopped on $HERE: .* from a failed monitor on $HERE"
 }
 timed_out_monitor() {
-  on n1 cibadmin --modify --xpath "//op[@name='monitor'][../../@id='web']" \
-    --xml-text '<op timeout="40s"/>'
   look
   within 60 kill_agent "$HERE" monitor STOP
   has_survived
