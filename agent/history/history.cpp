@@ -22,6 +22,7 @@ struct GuestTrack {
   bool is_unstarted = false;  // down, because its start after a stop has failed
   std::vector<std::pair<std::uint64_t, std::uint64_t>> pauses{};  // of migrations: when, how long
   std::uint64_t last_estimate_ms = 0;
+  std::uint64_t migration_failed_ms = 0;  // in the last period
 
   bool is(GuestState state) const { return !periods.empty() && periods.back().state == state; }
   std::string node() const { return periods.empty() ? "" : periods.back().node; }
@@ -32,6 +33,7 @@ struct GuestTrack {
     if (!periods.empty()) periods.back().to_ms = at_ms = std::max(at_ms, periods.back().from_ms);
     periods.push_back({.state = state, .node = on, .from_ms = at_ms});
     is_paused = is_unstarted = false;
+    migration_failed_ms = 0;
   }
 };
 
@@ -119,7 +121,11 @@ class Chronicle {
     if (track.periods.empty() || track.is(GuestState::stopped) || track.is_unstarted) {
       return end_outage(track, add(r, EventType::started, causes_.of(r).text));
     }
-    if (track.is(GuestState::running)) {
+    constexpr std::uint64_t recovery_ms = 60'000;
+    if (track.is(GuestState::running) && track.migration_failed_ms != 0 &&
+        r.since_ms < track.migration_failed_ms + recovery_ms) {
+      begin_outage(track, track.migration_failed_ms, "it had not survived its migration");
+    } else if (track.is(GuestState::running)) {
       track.cause = "no stop is recorded on " + track.node();
       track.has_failed = true;
       track.last_estimate_ms = r.at_ms;
@@ -177,6 +183,7 @@ class Chronicle {
         add(r, r.type, r.type == EventType::migrated ? causes_.of(r).text : r.text);
     event.from = r.node;
     event.to = r.subject;
+    if (r.type == EventType::migration_failed) track.migration_failed_ms = r.at_ms;
     if (r.type != EventType::migrated) return;
     event.downtime_ms = r.paused_ms;
     track.pauses.emplace_back(r.at_ms, r.paused_ms.value_or(0));

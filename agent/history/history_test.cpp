@@ -57,6 +57,14 @@ class Story : public testing::Test {
   std::vector<HistoryRecord> records_;
 };
 
+TEST_F(Story, CountsAGuestThatWasLostInItsMigrationAsDown) {
+  web(migration_failed, 100, "n1").subject = "n2";
+  web(started, 104, "n2");
+  EXPECT_EQ(told().back(),
+            "failed over from n1 to n2: it had not survived its migration; down for about 4.0 s");
+  EXPECT_EQ(history().availability.at(0).outages, 1);
+}
+
 TEST_F(Story, DoesNotSayThatAGuestRanWhereItsStartFailed) {
   type({"stop", "www"}, 100, command_succeeded, 110);
   web(stopped, 105, "n1");

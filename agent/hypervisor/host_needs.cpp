@@ -368,6 +368,18 @@ std::vector<HostNeed> needs_of(const DefinitionFacts& facts) {
   return needs;
 }
 
+std::vector<std::string> sole_servers(const std::string& xml) {
+  pugi::xml_document document;
+  (void)document.load_buffer(xml.data(), xml.size());
+  std::vector<std::string> hosts;
+  for (const pugi::xpath_node& host : document.select_nodes(
+           "/domain/devices//source[count(host)=1]/host/@name | /domain/devices//*[@type='tcp']"
+           "/source[not(@mode='bind')][not(reconnect/@enabled='yes')]/@host")) {
+    hosts.emplace_back(host.attribute().value());
+  }
+  return hosts;
+}
+
 std::string make_of(const std::string& xml) {
   pugi::xml_document document;
   if (!document.load_buffer(xml.data(), xml.size())) return xml;

@@ -58,6 +58,9 @@ std::vector<HostNeed> needs_of(const std::string& xml, const std::string& live_x
 // What is left of them in the facts, which an xl configuration has too.
 std::vector<HostNeed> needs_of(const DefinitionFacts& facts);
 
+// The hosts that the emulator connects to, where the definition names no alternative.
+std::vector<std::string> sole_servers(const std::string& xml);
+
 // The definition without what tells one guest from another of the same make.
 std::string make_of(const std::string& xml);
 

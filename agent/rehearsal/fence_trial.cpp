@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 #include <strings.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -63,6 +64,8 @@ std::string try_fence_device(const CrmClient& crm, pugi::xml_node configuration,
           .value();
   const std::string program = crm.directory + "/" + type;
   const bool is_fence_agent = type.starts_with("fence_") && type.find('/') == std::string::npos;
+  if (is_fence_agent && type != "fence_watchdog" && ::access(program.c_str(), X_OK) != 0)
+    return fmt::format("its agent {} is not installed", program);
   const std::string metadata =
       is_fence_agent ? run_fence_agent(program, "action=metadata\n").output : "";
   if (!metadata_has(metadata, "//action[@name='status']"))

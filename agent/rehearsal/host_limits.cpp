@@ -1,8 +1,10 @@
 #include "agent/rehearsal/host_limits.hpp"
 
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/node_probe.hpp"
 #include "agent/store/atomic_file.hpp"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -72,6 +74,29 @@ std::string fault_of_directory(const std::string& directory) {
   if (std::string why = fault_of_creation(directory, ""); !why.empty()) return why;
   return ::access(directory.c_str(), W_OK) == 0 ? ""
                                                 : failed_status("write to", directory, errno).text;
+}
+
+// /proc/locks does not tell the owner of a lock such as QEMU's.
+TextByName locked_images(const std::vector<std::string>& images) {
+  TextByName lockers;
+  std::map<Path, std::string> wanted;
+  std::error_code error;
+  for (const std::string& image : images) wanted[std::filesystem::canonical(image, error)] = image;
+  wanted.erase(Path());
+  if (wanted.empty()) return lockers;
+  for (const std::string& pid : names_in("/proc")) {
+    const Path process = Path("/proc") / pid;
+    for (const std::string& descriptor : names_in(process / "fd")) {
+      const auto image = wanted.find(read_symlink(process / "fd" / descriptor, error));
+      if (image == wanted.end()) continue;
+      const std::string about = read_proc_file(process / "fdinfo" / descriptor).value_or("");
+      if (about.find("\nlock:") == std::string::npos) continue;
+      const std::string name = read_proc_file(process / "comm").value_or("");
+      if (name.starts_with("qemu-system") || name.starts_with("qemu-kvm")) continue;
+      lockers[image->second] = fmt::format("{} (process {})", name.substr(0, name.find('\n')), pid);
+    }
+  }
+  return lockers;
 }
 
 std::vector<std::string> unopened_images(std::vector<std::string> images,

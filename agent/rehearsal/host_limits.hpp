@@ -19,6 +19,8 @@ struct HostLimits {
   std::string agent_failure{};                 // why the resource agent, or a tool, does not run
   std::vector<std::string> unopened_images{};  // of those that its guests should have open
   TextByName fingerprints{};                   // by question_of() a need
+  TextByName locked_images{};
+  std::vector<std::string> own_servers{};  // that are this node itself
   // By resource.
   TextByName unwritable{};          // why its start could not write a file there
   TextByName changed_boot_files{};  // one that is newer than its emulator
@@ -30,6 +32,10 @@ HostLimits host_limits(const std::string& sysfs = "/sys");
 
 // Why no file can be created there. Empty also if it does not exist.
 std::string fault_of_directory(const std::string& directory);
+
+// By image: a process of this node that holds a lock on it. Not an emulator: that one shares the
+// disk or receives the guest.
+TextByName locked_images(const std::vector<std::string>& images);
 
 // Those that no emulator has open under that name: they were replaced, renamed or deleted. None
 // where no emulator can be looked at.
@@ -47,6 +53,8 @@ struct xvm::json::Shape<xvm::agent::HostLimits> {
                                      Field{"agent_failure"sv, &T::agent_failure},
                                      Field{"unopened_images"sv, &T::unopened_images},
                                      Field{"fingerprints"sv, &T::fingerprints},
+                                     Field{"locked_images"sv, &T::locked_images},
+                                     Field{"own_servers"sv, &T::own_servers},
                                      Field{"unwritable"sv, &T::unwritable},
                                      Field{"changed_boot_files"sv, &T::changed_boot_files},
                                      Field{"guest_hooks"sv, &T::guest_hooks},

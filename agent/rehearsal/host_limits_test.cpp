@@ -1,7 +1,9 @@
 #include "agent/rehearsal/host_limits.hpp"
 
+#include "agent/process/descriptor.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 
 #include <filesystem>
@@ -40,6 +42,17 @@ TEST_F(Sysfs, TellsAnImageThatWasReplacedUnderItsEmulator) {
   std::filesystem::rename(images.front(), path_ + "/web.old");
   add("web.img", "");
   EXPECT_EQ(unopened_images(images, path_), images);
+}
+
+TEST_F(Sysfs, TellsWhoLocksAnImageAndNotWhoOnlyReadsIt) {
+  add("web.img", "");
+  const std::string image = path_ + "/web.img";
+  const Descriptor file(::open(image.c_str(), O_RDONLY | O_CLOEXEC));
+  EXPECT_THAT(locked_images({image}), testing::IsEmpty());
+  struct flock lock {};
+  lock.l_type = F_RDLCK;
+  ASSERT_EQ(::fcntl(file.get(), F_OFD_SETLK, &lock), 0);
+  EXPECT_THAT(locked_images({image})[image], testing::HasSubstr("(process "));
 }
 
 TEST_F(Sysfs, TellsADirectoryThatTheAgentCouldNotUse) {

@@ -5,10 +5,12 @@
 #include "agent/history/history_log.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/tcp_endpoints.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
 #include "agent/rehearsal/fingerprints.hpp"
 #include "agent/rehearsal/guest_hooks.hpp"
+#include "agent/rehearsal/network_trial.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/rehearsal/storage_markers.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -57,13 +59,18 @@ std::vector<Trial> try_cluster(const RehearsalOrder& order) {
   return trials;
 }
 
-std::vector<Trial> rehearse(const std::string& uri, const RehearsalOrder& order) {
-  auto of_cluster = std::async(std::launch::async, try_cluster, std::cref(order));
+std::vector<Trial> rehearse(const std::string& uri, const std::string& self,
+                            const RehearsalOrder& order) {
+  std::vector<std::future<std::vector<Trial>>> beside;
+  beside.push_back(std::async(std::launch::async, try_cluster, std::cref(order)));
+  for (const SharedNetwork& network : order.networks)
+    beside.push_back(
+        std::async(std::launch::async, [&] { return try_network(uri, network, self); }));
   std::vector<Trial> trials = look_for_markers(order.markers);
   for (const StandIn& stand_in : order.stand_ins) {
     std::ranges::move(try_stand_in(uri, stand_in), std::back_inserter(trials));
   }
-  std::ranges::move(of_cluster.get(), std::back_inserter(trials));
+  for (auto& more : beside) std::ranges::move(more.get(), std::back_inserter(trials));
   for (Trial& trial : trials) trial.time_s = static_cast<std::uint64_t>(std::time(nullptr));
   sweep_stand_ins(uri);
   return trials;
@@ -129,6 +136,8 @@ HostLimits examine_host(const NodeQuestion& question, const std::string& state_f
   const std::string pid_folder = qemu_pid_folder(question.uri);
   HostLimits limits = host_limits();
   limits.unopened_images = unopened_images(question.open_images, pid_folder);
+  limits.locked_images = locked_images(question.foreign_images);
+  std::ranges::copy_if(question.servers, std::back_inserter(limits.own_servers), is_own_address);
   examine_hooks(question, state_folder, limits);
   for (const ExaminedGuest& guest : question.guests) {
     if (std::string why = fault_of_writing(guest, state_folder); !why.empty())
@@ -164,7 +173,8 @@ NodeFacts examine_node(const NodeQuestion& question, const std::string& state_fo
   if (!question.guests.empty()) facts.limits = examine_host(question, state_folder);
   if (const auto& order = question.rehearsal) {
     if (order->is_complete) facts.trials.clear();
-    facts.trials = with_earlier(rehearse(question.uri, *order), std::move(facts.trials));
+    facts.trials =
+        with_earlier(rehearse(question.uri, question.node, *order), std::move(facts.trials));
     (void)open_folder(state_folder).folder.replace(trials_file, json::dump(facts.trials));
   }
   if (question.needs.empty() && question.compared.empty()) return facts;

@@ -28,8 +28,10 @@ struct NodeQuestion {
   std::optional<RehearsalOrder> rehearsal{};
   std::vector<std::string> open_images{};  // that the guests of that node write to
   std::vector<ExaminedGuest> guests{};
-  std::vector<HostNeed> compared{};  // by their fingerprints
-  std::string node{};                // its name
+  std::vector<HostNeed> compared{};           // by their fingerprints
+  std::string node{};                         // its name
+  std::vector<std::string> foreign_images{};  // that the guests of other nodes write to
+  std::vector<std::string> servers{};         // that guests cannot do without
 };
 
 struct NodeFacts {
@@ -84,7 +86,9 @@ struct xvm::json::Shape<xvm::agent::NodeQuestion> {
                                      Field{"open_images"sv, &T::open_images},
                                      Field{"guests"sv, &T::guests},
                                      Field{"compared"sv, &T::compared},
-                                     Field{"node"sv, &T::node}};
+                                     Field{"node"sv, &T::node},
+                                     Field{"foreign_images"sv, &T::foreign_images},
+                                     Field{"servers"sv, &T::servers}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {

@@ -9,12 +9,12 @@
 
 namespace xvm::agent {
 
-enum class TrialType : std::uint8_t { start, migration, fencing, dependency, storage };
+enum class TrialType : std::uint8_t { start, migration, fencing, dependency, storage, network };
 
 struct Trial {
   TrialType type = TrialType::start;
-  std::string subject{};  // a stand-in's kind, the node to be fenced, a resource or a directory
-  std::string target{};   // the node that it migrated to, the fence device or the marker
+  std::string subject{};  // a kind, the node to be fenced, a resource, directory or network
+  std::string target{};   // the other node, the fence device or the marker
   std::string failure{};  // empty: it worked
   std::uint64_t time_s = 0;
   friend bool operator==(const Trial&, const Trial&) = default;
@@ -34,12 +34,22 @@ struct StorageMarker {
   std::string name{};
 };
 
+// A bridge or a libvirt network that guests expect to be the same on these nodes.
+struct SharedNetwork {
+  std::string name{};
+  bool is_bridge = true;
+  std::vector<std::string> peers{};
+
+  std::string subject() const { return (is_bridge ? "bridge " : "network ") + name; }
+};
+
 struct RehearsalOrder {
   std::vector<StandIn> stand_ins{};
   std::vector<std::string> fence_targets{};
   std::vector<std::string> dependencies{};  // resources
   std::vector<StorageMarker> markers{};
   bool is_complete = false;  // of all guests: earlier results are dropped
+  std::vector<SharedNetwork> networks{};
 };
 
 }  // namespace xvm::agent
@@ -64,10 +74,16 @@ struct xvm::json::Shape<xvm::agent::StorageMarker> {
   static constexpr std::tuple fields{Field{"disk"sv, &T::disk}, Field{"name"sv, &T::name}};
 };
 template <>
+struct xvm::json::Shape<xvm::agent::SharedNetwork> {
+  using T = agent::SharedNetwork;
+  static constexpr std::tuple fields{Field{"name"sv, &T::name}, Field{"bridge"sv, &T::is_bridge},
+                                     Field{"peers"sv, &T::peers}};
+};
+template <>
 struct xvm::json::Shape<xvm::agent::RehearsalOrder> {
   using T = agent::RehearsalOrder;
   static constexpr std::tuple fields{
-      Field{"stand_ins"sv, &T::stand_ins}, Field{"fence_targets"sv, &T::fence_targets},
+      Field{"stand_ins"sv, &T::stand_ins},       Field{"fence_targets"sv, &T::fence_targets},
       Field{"dependencies"sv, &T::dependencies}, Field{"markers"sv, &T::markers},
-      Field{"complete"sv, &T::is_complete}};
+      Field{"complete"sv, &T::is_complete},      Field{"networks"sv, &T::networks}};
 };

@@ -138,6 +138,15 @@ void advise_on_hook(const std::string& root, AllAdvice& all) {
 
 }  // namespace
 
+std::string nfs_server_of(const std::string& path, const std::string& root) {
+  const MountEntry mount = mount_of(path, root);
+  std::istringstream options(mount.type.starts_with("nfs") ? mount.options : "");
+  for (std::string option; std::getline(options, option, ',');) {
+    if (option.starts_with("addr=")) return option.substr(option.find('=') + 1);
+  }
+  return {};
+}
+
 std::vector<StorageAdvice> advise_on_storage(const StorageSetup& setup) {
   AllAdvice all;
   advise_on_drivers(setup, all);

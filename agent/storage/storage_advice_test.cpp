@@ -46,6 +46,12 @@ TEST_F(Advice, NamesMountsThatKeepLocksOrLoseWrites) {
   EXPECT_THAT(on_mount("vers=4.2,soft"), HasSubstr("soft mount"));
 }
 
+TEST_F(Advice, KnowsTheServerOfAMount) {
+  on_mount("vers=4.2,clientaddr=192.0.2.2,addr=192.0.2.1");
+  EXPECT_EQ(nfs_server_of("/vms/web.img", at(".")), "192.0.2.1");
+  EXPECT_EQ(nfs_server_of("/srv/web.img", at(".")), "");
+}
+
 TEST_F(Advice, NamesWhatADrbdResourceLacks) {
   const std::string whole = "allow-two-primaries yes;\nfence-peer /usr/lib/drbd/x.sh;\n";
   EXPECT_EQ(on_drbd(drbd_fencing, whole), "");

@@ -67,7 +67,7 @@ class ClusterInquiry {
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);
       spare_other_agents(pacemaker.cib);
-      apply_limits(scope.guests, limits_, cluster_);
+      apply_limits(scope.guests, limits_, floating_addresses(pacemaker.cib), cluster_);
       apply_trials(scope, trials_, cluster_);
     }
     return std::move(cluster_);
@@ -225,8 +225,11 @@ class ClusterInquiry {
       for (const HostNeed& need : compared_needs(guest)) {
         if (compared.insert(question_of(need)).second) question.compared.push_back(need);
       }
-      if (guest.guest.home == node.name)
-        std::ranges::copy(guest.open_images, std::back_inserter(question.open_images));
+      auto& images = guest.guest.home == node.name ? question.open_images : question.foreign_images;
+      std::ranges::copy(guest.open_images, std::back_inserter(images));
+      for (const std::string& server : guest.servers) {
+        if (std::ranges::count(question.servers, server) == 0) question.servers.push_back(server);
+      }
       if (node.is_self || std::ranges::count(guest.guest.nodes, node.name) == 0) continue;
       for (const HostNeed& need : guest.needs) {
         if (is_better_asked_there(need) && asked.insert(question_of(need)).second)

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <filesystem>
 
 namespace xvm::agent {
 namespace {
@@ -224,6 +225,7 @@ class GuestInquiry {
     a_.guest.memory_kib = facts.memory_kib;
     a_.guest.reserves_memory = facts.type == "xen" || reserves_memory(a_.definition);
     a_.needs = is_xml(a_.definition) ? needs_of(a_.definition, live) : needs_of(facts);
+    a_.servers = sole_servers(a_.definition);
     a_.make = make_of(a_.definition);
     a_.stand_in = stand_in_of(a_.definition, r_.config);
     describe_hot_plugs(live);
@@ -288,7 +290,15 @@ class GuestInquiry {
   void describe_storage(const std::string& live) {
     const std::vector<std::string> written =
         storage_of(a_.definition, *places_->at(r_.self)).written;
-    for (const std::string& path : written) a_.disks.push_back(sharing_of(path));
+    for (const std::string& path : written) {
+      a_.disks.push_back(sharing_of(path));
+      if (std::string server = nfs_server_of(path); !server.empty())
+        a_.servers.push_back(std::move(server));
+      std::error_code error;
+      if (std::filesystem::is_regular_file(path, error) &&
+          std::filesystem::space(path, error).available == 0)
+        add(Severity::warning, "", fmt::format("the file system of {} is full", path));
+    }
     const std::vector<WritableDisk> open = disks_written_by(live);
     for (const WritableDisk& disk : disks_written_by(a_.definition)) {
       const bool is_open = std::ranges::count(open, disk.source, &WritableDisk::source) != 0;

@@ -1,5 +1,6 @@
 #include "agent/cli/check/host_findings.hpp"
 
+#include "agent/hypervisor/tcp_endpoints.hpp"
 #include "agent/process/command_words.hpp"
 #include "agent/rehearsal/fingerprints.hpp"
 
@@ -41,6 +42,11 @@ class HostReview {
           fmt::format("the resource agent does not run ({}): reinstall that program's package "
                       "there; any action there can get the node fenced",
                       there.agent_failure));
+    }
+    for (const std::string& image : inquired_.open_images) {
+      const std::string locker = text_in(there.locked_images, image);
+      if (!locker.empty())
+        add(Severity::error, node, fmt::format("{} there has a lock on {}: end it", locker, image));
     }
     if (node != guest_.home && lists(there.with_untried_hooks, guest_.resource)) {
       add(Severity::unknown, node,
@@ -90,6 +96,22 @@ class HostReview {
     }
   }
 
+  // What is an address of all nodes is each one's loopback.
+  void review_servers(const std::map<std::string, HostLimits>& limits,
+                      const std::vector<std::string>& floating_addresses) {
+    for (const std::string& server : inquired_.servers) {
+      const auto is_it = [&](const auto& node) { return lists(node.second.own_servers, server); };
+      const auto floats = [&](const std::string& ip) { return share_an_address(ip, server); };
+      if (std::ranges::all_of(limits, is_it) || std::ranges::none_of(limits, is_it) ||
+          std::ranges::any_of(floating_addresses, floats))
+        continue;
+      add(Severity::unknown, "",
+          fmt::format("it needs the server {}, which is node {} itself, and no resource moves that "
+                      "address if the node fails: use a server outside the cluster",
+                      server, std::ranges::find_if(limits, is_it)->first));
+    }
+  }
+
  private:
   void add(Severity severity, const std::string& node, std::string text) {
     findings_.push_back({severity, guest_.resource, node, std::move(text)});
@@ -120,13 +142,18 @@ std::vector<HostNeed> compared_needs(const InquiredGuest& guest) {
 }
 
 void apply_limits(const std::vector<const InquiredGuest*>& guests,
-                  const std::map<std::string, HostLimits>& limits, ObservedCluster& cluster) {
+                  const std::map<std::string, HostLimits>& limits,
+                  const std::vector<std::string>& floating_addresses, ObservedCluster& cluster) {
   for (const auto& [node, there] : limits) {
     std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
-    available_kib = std::min(available_kib, there.memory_left_kib.value_or(available_kib));
+    if (there.memory_left_kib.value_or(available_kib) >= available_kib) continue;
+    available_kib = there.memory_left_kib.value_or(0);
+    cluster.findings.push_back(
+        {Severity::note, "", node, "the limit of machine.slice leaves less memory than is free"});
   }
   for (const InquiredGuest* guest : guests) {
     HostReview review(*guest, cluster.findings);
+    review.review_servers(limits, floating_addresses);
     const auto home = limits.find(guest->guest.home);
     if (home != limits.end()) review.review_home(home->second);
     for (const auto& [node, there] : limits) {

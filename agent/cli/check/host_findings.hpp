@@ -1,5 +1,5 @@
 // What the nodes' services are asked beside the trials, and what their answers mean for the guests.
-// Pure.
+// Only looks up names.
 #pragma once
 
 #include "agent/cli/check/guest_inquiry.hpp"
@@ -18,6 +18,7 @@ std::vector<HostNeed> compared_needs(const InquiredGuest& guest);
 
 // Adds findings, and limits the nodes' memory. `limits`: by node.
 void apply_limits(const std::vector<const InquiredGuest*>& guests,
-                  const std::map<std::string, HostLimits>& limits, ObservedCluster& cluster);
+                  const std::map<std::string, HostLimits>& limits,
+                  const std::vector<std::string>& floating_addresses, ObservedCluster& cluster);
 
 }  // namespace xvm::agent

@@ -9,7 +9,7 @@ class HostFindings : public testing::Test {
  protected:
   Recovery recovery(const HostLimits& on_n1, const HostLimits& on_n2) const {
     ObservedCluster cluster{.nodes = {{"n1", {}}, {"n2", {}}}, .guests = {web.guest}};
-    apply_limits({&web}, {{"n1", on_n1}, {"n2", on_n2}}, cluster);
+    apply_limits({&web}, {{"n1", on_n1}, {"n2", on_n2}}, {"192.0.2.7"}, cluster);
     return judge_failovers(cluster).guests.at(0).recovers;
   }
 
@@ -22,6 +22,15 @@ TEST_F(HostFindings, NeedTheAgentToRunAndWriteAndTheImageThatIsOpen) {
   EXPECT_EQ(recovery({.unopened_images = web.open_images}, {}), Recovery::no);
   EXPECT_EQ(recovery({}, {.agent_failure = "Permission denied"}), Recovery::no);
   EXPECT_EQ(recovery({}, {.unwritable = {{"web", "full"}}}), Recovery::no);
+  EXPECT_EQ(recovery({}, {.locked_images = {{"/srv/web.img", "qemu-nbd"}}}), Recovery::no);
+}
+
+TEST_F(HostFindings, KnowAServerThatFailsWithANode) {
+  web.servers = {"192.0.2.1", "192.0.2.7"};
+  const HostLimits serves{.own_servers = {"192.0.2.1"}};
+  EXPECT_EQ(recovery(serves, {}), Recovery::unknown);
+  EXPECT_EQ(recovery(serves, serves), Recovery::yes);
+  EXPECT_EQ(recovery({.own_servers = {"192.0.2.7"}}, {}), Recovery::yes);
 }
 
 TEST_F(HostFindings, DoNotVouchForWhatNoGuestHasStartedWith) {

@@ -94,4 +94,14 @@ std::map<std::string, std::vector<std::string>> dependencies_in(const std::strin
   return by_provider(cib, add_dependencies, true);
 }
 
+std::vector<std::string> floating_addresses(const std::string& cib) {
+  pugi::xml_document document;
+  (void)document.load_string(cib.c_str());
+  std::vector<std::string> addresses;
+  for (const pugi::xpath_node& found : document.select_nodes(
+           "//primitive[starts-with(@type, 'IP')]//nvpair[@name='ip' or @name='ipv6addr']/@value"))
+    addresses.emplace_back(found.attribute().value());
+  return addresses;
+}
+
 }  // namespace xvm::agent

@@ -14,4 +14,7 @@ std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::s
 // By resource: the resources that move with it or start before it, guests excepted.
 std::map<std::string, std::vector<std::string>> dependencies_in(const std::string& cib);
 
+// Those of IPaddr2 resources and the like.
+std::vector<std::string> floating_addresses(const std::string& cib);
+
 }  // namespace xvm::agent

@@ -124,6 +124,7 @@ class LossReview {
         migration_time({.memory_mib = guest.memory_kib / 1024,
                         .bandwidth_mib_s = bandwidth,
                         .until_abort_ms = migration_phases(timeout_s * 1'000).abort_at_ms});
+    if (timeout_s == 0) guest.migrates_live = false;
     if (time.fits || bandwidth == 0) return;
     guest.migrates_live = false;
     cluster_.findings.push_back(
@@ -237,6 +238,12 @@ class LossReview {
 
   Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
     if (auto ban = banning_constraint(guest.resource, node)) return *std::move(ban);
+    for (const pugi::xpath_node& health : cib_.select_nodes(
+             "//nvpair[starts-with(@name, '#health')][@value!='green' and @value!='0']")) {
+      if (pugi::xpath_query("string(ancestor::*/@uname)").evaluate_string(health) != node) continue;
+      return {fmt::format("the node's attribute {} is {}", health.node().attribute("name").value(),
+                          health.node().attribute("value").value())};
+    }
     return {
         fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
                     "crm_simulate --live-check --show-scores --node-fail {}",

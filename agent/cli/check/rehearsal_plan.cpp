@@ -26,6 +26,25 @@ std::vector<std::string> dependencies_of(const InquiredGuest& guest, const Rehea
   return found == scope.dependencies.end() ? std::vector<std::string>() : found->second;
 }
 
+std::vector<SharedNetwork> networks_of(const InquiredGuest& guest) {
+  std::vector<SharedNetwork> networks;
+  for (const HostNeed& need : guest.needs) {
+    const bool is_bridge = need.kind == HostNeed::Kind::bridge;
+    if (is_bridge || (need.kind == HostNeed::Kind::network && need.element == "interface"))
+      networks.push_back({need.name, is_bridge});
+  }
+  return networks;
+}
+
+void add_networks(const InquiredGuest& guest, const std::vector<std::string>& peers,
+                  std::vector<SharedNetwork>& all) {
+  for (const SharedNetwork& network : networks_of(guest)) {
+    auto same = std::ranges::find(all, network.subject(), &SharedNetwork::subject);
+    if (same == all.end()) same = all.insert(same, network);
+    for (const std::string& peer : peers) add_once(same->peers, peer);
+  }
+}
+
 class TrialReview {
  public:
   TrialReview(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster)
@@ -65,6 +84,24 @@ class TrialReview {
              fmt::format("{} is a separate copy there: a file that one node created was not seen "
                          "on the other. Mount the same shared storage on all nodes{}",
                          directory, rehearse_again)});
+      }
+    }
+  }
+
+  // A node that could not take part has heard nobody, and was not heard.
+  void review_networks(const InquiredGuest& guest) {
+    const std::string& home = guest.guest.home;
+    for (const SharedNetwork& network : networks_of(guest)) {
+      for (const std::string& node : guest.guest.nodes) {
+        const Trial* out = network_trial(node, network, home);
+        const Trial* back = network_trial(home, network, node);
+        if (out == nullptr || back == nullptr || (out->failure + back->failure).empty()) continue;
+        cluster_.findings.push_back(
+            {Severity::warning, guest.guest.resource, node,
+             fmt::format("it would lose its network on {}: {}. Check the uplink's VLAN, and the "
+                         "firewall's rules for forwarding{}",
+                         network.subject(), out->failure.empty() ? back->failure : out->failure,
+                         rehearse_again)});
       }
     }
   }
@@ -109,6 +146,14 @@ class TrialReview {
     return found == trials_.end() ? none : found->second;
   }
 
+  const Trial* network_trial(const std::string& node, const SharedNetwork& network,
+                             const std::string& peer) const {
+    for (const Trial& trial : trials_of(node)) {
+      if (trial.subject == network.subject() && trial.target == peer) return &trial;
+    }
+    return nullptr;
+  }
+
   const Trial* storage_trial(const std::string& node, const std::string& directory) const {
     for (const Trial& trial : trials_of(node)) {
       if (trial.type == TrialType::storage && trial.subject == directory) return &trial;
@@ -149,17 +194,17 @@ class TrialReview {
 RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scope) {
   RehearsalOrder order;
   for (const InquiredGuest* guest : scope.guests) {
-    const std::vector<std::string> nodes = rehearsing_nodes(*guest, scope);
-    if (std::ranges::count(nodes, node) == 0) continue;
+    std::vector<std::string> peers = rehearsing_nodes(*guest, scope);
+    if (std::erase(peers, node) == 0) continue;
+    add_networks(*guest, peers, order.networks);
     for (const std::string& resource : dependencies_of(*guest, scope)) {
       if (node != guest->guest.home) add_once(order.dependencies, resource);
     }
     if (!guest->stand_in) continue;
     auto same = std::ranges::find(order.stand_ins, guest->stand_in->kind, &StandIn::kind);
     if (same == order.stand_ins.end()) same = order.stand_ins.insert(same, *guest->stand_in);
-    for (const std::string& target : nodes) {
-      if (target != node && guest->config.failover != FailoverType::normal)
-        add_once(same->targets, target);
+    for (const std::string& target : peers) {
+      if (guest->config.failover != FailoverType::normal) add_once(same->targets, target);
     }
   }
   for (const std::string& other : scope.nodes) {
@@ -182,6 +227,7 @@ void apply_trials(const RehearsalScope& scope, const NodeTrials& trials, Observe
   for (const InquiredGuest* guest : scope.guests) {
     review.review(*guest);
     review.review_storage(*guest);
+    review.review_networks(*guest);
   }
   for (const std::string& node : scope.nodes) {
     if (scope.has_fencing) review.review_fencing(node);

@@ -66,6 +66,15 @@ TEST_F(Rehearsal, BlamesTheNodeWhoseStorageIsNotThatOfTheRunningGuest) {
   EXPECT_EQ(recovery(unseen, seen), Recovery::no);
 }
 
+TEST_F(Rehearsal, WarnsOfANetworkOnWhichTwoNodesHaveTriedInVain) {
+  web.needs = {{HostNeed::Kind::bridge, "br0"}};
+  EXPECT_THAT(rehearsal_for("n1", scope).networks.at(0).peers, ElementsAre("n2"));
+  const Trial unheard{TrialType::network, "bridge br0", "n2", "no broadcast"};
+  EXPECT_TRUE(is_all_clear(report_after({{"n1", {unheard}}})));
+  EXPECT_FALSE(is_all_clear(
+      report_after({{"n1", {unheard}}, {"n2", {{TrialType::network, "bridge br0", "n1"}}}})));
+}
+
 TEST_F(Rehearsal, NeedsOneFenceDeviceThatWorks) {
   const Trial broken{TrialType::fencing, "n1", "ipmi", "wrong password"};
   EXPECT_EQ(recovery_after({broken}), Recovery::no);

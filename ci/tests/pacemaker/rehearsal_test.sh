@@ -158,6 +158,32 @@ finds_limits() {
   says 3 'no live migration: its memory takes 96 s'
   on n1 crm_resource --resource web --delete-parameter migrate_bandwidth
 }
+finds_what_another_node_holds() {
+  local disk="<disk type='network'><source protocol='nbd'><host name='n1'/></source>"
+  on n2 systemd-run --unit locker flock --shared "$(image_of_web)" sleep 600
+  says 3 'error: web on n2: .* has a lock on'
+  on n2 systemctl stop locker
+  on n1 virsh attach-device web /dev/stdin --config <<<"$disk<target dev='vdy'/></disk>"
+  within 30 says 3 'the server n1, which is node n1 itself'
+  on n1 virsh detach-disk web vdy --config
+  within 30 says 0 Rehearsed
+}
+uplink() { # NODE PEER SEGMENT
+  on "$1" sh -ec "ip link delete up0 2>/dev/null || ip link add br0 up type bridge
+    ip link add up0 up master br0 type vxlan id $3 dstport 4789 \
+      remote \$(getent ahostsv4 $2 | cut -d' ' -f1 | head -n 1)"
+}
+tries_its_network() {
+  uplink n1 n2 100
+  uplink n2 n1 100
+  on n1 virsh attach-interface web bridge br0 --model virtio --config
+  within 30 says 0 Rehearsed --rehearse
+  uplink n2 n1 101
+  says 3 'web on n2: it would lose its network on bridge br0' --rehearse
+  fails grep ha-xvm <(on n2 ip link)
+  on n1 virsh detach-interface web bridge --config
+  within 30 says 0 Rehearsed --rehearse
+}
 knows_what_moves_with_it() {
   for n in n1 n2; do on "$n" ip link add name lan7 up type bridge; done
   on n1 cibadmin --modify --allow-create --scope configuration --xml-text '<configuration>
@@ -209,6 +235,8 @@ check '... and a stale copy of the storage' finds_a_stale_copy
 check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
 check '... and disks that the guest has not opened yet' finds_what_has_never_been_opened
 check '... and limits of memory and bandwidth' finds_limits
+check '... and a lock or a server on another node' finds_what_another_node_holds
+check '... and a bridge that leads to another network' tries_its_network
 check 'a resource that it needs is validated, and rules out live migration' knows_what_moves_with_it
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
