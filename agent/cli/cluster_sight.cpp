@@ -82,6 +82,12 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
   if (own == nullptr) return sight;
   sight.action = action_of(*own);
   sight.is_blocked = own->blocked;
+  for (const CrmHistory& one : status.history) {
+    if (!one.has_failed || !active_on.empty()) continue;
+    const CrmResource* other = status.resource(one.resource);
+    if (other != nullptr && !other->is_guest() && other->nodes.empty())
+      sight.failed_resources.insert(other->id);
+  }
   return sight;
 }
 

@@ -33,10 +33,11 @@ struct ClusterSight {
   Order order = Order::serve;
   std::string action{};  // "starting", "stopping", "migrating"; empty: none, or not told
   bool is_blocked = false;
-  bool is_held = false;             // unmanaged by the agent
-  std::set<std::string> standby{};  // nodes
-  std::set<std::string> banned{};   // ... where it failed too often
-  std::set<std::string> unclean{};  // ... that wait to be fenced
+  bool is_held = false;                      // unmanaged by the agent
+  std::set<std::string> standby{};           // nodes
+  std::set<std::string> banned{};            // ... where it failed too often
+  std::set<std::string> unclean{};           // ... that wait to be fenced
+  std::set<std::string> failed_resources{};  // that are no guests and run nowhere
 };
 
 ClusterSight sight_of(const CrmStatus& status, const Resource& resource);

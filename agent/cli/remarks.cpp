@@ -70,6 +70,10 @@ void remark_on_copies(const Situation& s, Remarks& found) {
   }
 }
 
+bool is_proven_down(const Situation& s, const NodeSituation& n) {
+  return s.cluster == "Pacemaker" && n.member == false && !n.is_unclean;
+}
+
 void remark_on_fencing(const Situation& s, Remarks& found) {
   if (s.order != Order::serve || !nodes_that(s, is_active_here).empty()) return;
   for (const NodeSituation& n : s.nodes) {
@@ -90,6 +94,9 @@ void remark_on_held_claim(const Situation& s, Remarks& found) {
   if (!running.empty()) {
     found.push_back(fmt::format("it runs on {}, but {} has the claim: run xvm reconcile {} on {}",
                                 list(running), owner, s.resource, running.front()));
+  } else if (std::ranges::any_of(s.nodes, &NodeSituation::is_unclean) ||
+             (node != nullptr && is_proven_down(s, *node))) {
+    return;  // other remarks say more, and a newer claim may be lost with its node
   } else if (node == nullptr || is_silent(*node)) {
     found.push_back(
         fmt::format("cannot tell whether it runs: {} has the claim and is unreachable", owner));
@@ -245,10 +252,19 @@ void remark_on_protection(const Situation& s, Remarks& found) {
                     is_down ? "it is down: it failed" : "it failed", list(banned),
                     banned.size() == 1 ? "that node" : "those nodes",
                     is_down ? "the service ha-xvm retries; " : "", s.resource));
-  } else if (is_down && found.empty()) {
-    found.push_back(fmt::format("it is enabled, but Pacemaker runs it on no node; see xvm check {}",
-                                s.resource));
+    return;
   }
+  const auto only_says_offline = [&](const NodeSituation& n) {
+    return is_silent(n) && is_proven_down(s, n);
+  };
+  if (!is_down || std::ssize(found) > std::ranges::count_if(s.nodes, only_says_offline)) return;
+  const std::string needs = s.failed_resources.empty()
+                                ? ""
+                                : fmt::format("it may need {}, which has failed (crm_mon -1 -r); ",
+                                              fmt::join(s.failed_resources, " or "));
+  found.insert(found.begin(),
+               fmt::format("it is enabled, but Pacemaker runs it on no node; {}see xvm check {}",
+                           needs, s.resource));
 }
 
 bool waits_for_storage(const NodeSituation& n) {

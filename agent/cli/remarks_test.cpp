@@ -58,6 +58,14 @@ TEST_F(RemarksTest, BeginWithTheFencingThatARecoveryWaitsFor) {
   EXPECT_THAT(remarks_on(s), testing::Not(testing::Contains(HasSubstr("offline or fenced"))));
 }
 
+TEST_F(RemarksTest, NameAFailedResourceAndDoNotDoubtAFencedNode) {
+  s.cluster = "Pacemaker";
+  s.nodes[0] = {.node = "n1", .member = false, .online = false};
+  s.failed_resources = {"proxy"};
+  EXPECT_THAT(remarks_on(s), ElementsAre(HasSubstr("on no node; it may need proxy"),
+                                         HasSubstr("n1: offline or fenced")));
+}
+
 TEST_F(RemarksTest, DoNotCallAMigrationUnfinishedThatRuns) {
   s.claim.claim = {.epoch = 4, .state = ClaimState::moving, .owner = "n1", .other = "n2"};
   EXPECT_THAT(remarks_on(s), says("a migration between n1 and n2 is not finished"));

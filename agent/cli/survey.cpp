@@ -427,6 +427,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.action = cluster->action;
   s.is_blocked = cluster && cluster->is_blocked;
   s.is_held = cluster && cluster->is_held;
+  if (cluster)
+    s.failed_resources.assign(cluster->failed_resources.begin(), cluster->failed_resources.end());
   if (s.order == Order::deleted) s.new_owner = admin->owner;
   for (std::size_t i = 0; i < s.nodes.size(); ++i) {
     NodeSituation& node = s.nodes[i];

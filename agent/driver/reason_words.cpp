@@ -71,7 +71,7 @@ constexpr std::array reason_words{
                 "restart libvirtd; the guest is not affected"},
     ReasonWords{"the hypervisor is unresponsive, and the guest's emulator is gone",
                 "nothing: it is restarted"},
-    ReasonWords{"the guest was shut down from inside or manually",
+    ReasonWords{"the guest is off: it was shut down, or its host was reset",
                 "nothing: it is restarted; to leave it off, disable the resource"},
     ReasonWords{"the guest crashed or is being destroyed",
                 "nothing: it is restarted; check its console"},

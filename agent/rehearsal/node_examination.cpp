@@ -29,16 +29,29 @@ namespace {
 
 constexpr const char* trials_file = ".rehearsal";
 
+std::string property_of_unit(const std::string& unit, const char* name) {
+  const CommandRun run = run_command(
+      {.program = "/usr/bin/systemctl", .words = {"show", "--value", "-p", name, "--", unit}});
+  return run.succeeded() ? run.output.substr(0, run.output.find('\n')) : "";
+}
+
+// systemd-analyze also looks for the unit's programs, and for the units that it requires.
+std::string try_unit(const std::string& name) {
+  const std::string unit = property_of_unit(name, "Id");
+  if (unit.empty()) return {};
+  if (const std::string state = property_of_unit(unit, "LoadState"); state != "loaded")
+    return fmt::format("unit {} is {}", unit, state);
+  const CommandRun run = run_command({.program = "/usr/bin/systemd-analyze",
+                                      .words = {"verify", "--man=no", "--", unit},
+                                      .timeout_ms = 60'000});
+  return run.end == CommandEnd::exited ? run.note : "";
+}
+
 // Only OCF agents have validate-all.
 std::string try_dependency(const CrmClient& crm, pugi::xml_node primitive) {
   const std::string_view standard = primitive.attribute("class").value();
   if (standard == "ocf") return crm.validate(primitive.attribute("id").value());
-  const std::string unit = primitive.attribute("type").value();
-  const CommandRun run =
-      run_command({.program = "/usr/bin/systemctl",
-                   .words = {"show", "--value", "--property=LoadState", "--", unit}});
-  const std::string state = run.output.substr(0, run.output.find('\n'));
-  return !run.succeeded() || state == "loaded" ? "" : fmt::format("unit {} is {}", unit, state);
+  return try_unit(primitive.attribute("type").value());
 }
 
 std::vector<Trial> try_cluster(const RehearsalOrder& order) {

@@ -85,7 +85,7 @@ class HistoryKeeper {
       record.at_ms = looked_ms_;
       note(std::move(record));
     }
-    note_fencings();
+    note_fencings(*now);
     for (const auto& [node, link] : links_) {
       if (now->is_member(name_in(*now, node))) was_member_ms_[node] = looked_ms_;
     }
@@ -144,8 +144,14 @@ class HistoryKeeper {
     (void)open_folder(log_.directory()).folder.replace("boot", boot);
   }
 
-  void note_fencings() {
-    const std::vector<Fencing> fencings = crm_.fence_history();
+  void note_fencings(const CrmStatus& status) {
+    std::vector<Fencing> fencings = crm_.fence_history();
+    // A device that answers after the timeout is listed as a success, but Pacemaker ignores it.
+    const auto is_unaccepted = [&](const Fencing& f) {
+      const CrmNode* target = status.node(f.target);
+      return target != nullptr && target->unclean == true && std::ranges::count(fencings_, f) == 0;
+    };
+    if (std::erase_if(fencings, is_unaccepted) > 0) is_due_ = true;
     if (fencings == fencings_) return;
     const std::vector<HistoryRecord> known = log_.read();
     for (const Fencing& f : fencings_ = fencings) {

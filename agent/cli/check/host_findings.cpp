@@ -82,7 +82,7 @@ class HostReview {
     for (const HostNeed& need : compared_needs(inquired_)) {
       if (need.kind == HostNeed::Kind::bridge && lists(there.isolated_bridges, need.name) &&
           !lists(home.isolated_bridges, need.name)) {
-        add(Severity::warning, node,
+        add(Severity::unknown, node,
             fmt::format("bridge {} has no working uplink there, so the guest would lose its "
                         "network: connect it as on {}",
                         need.name, guest_.home));

@@ -66,6 +66,13 @@ class TrialReview {
       }
       oldest_s = std::min(oldest_s.value_or(time_s), time_s);
     }
+    if (!needed.empty()) {
+      cluster_.findings.push_back(
+          {Severity::note, guest.guest.resource, "",
+           fmt::format("it needs {}, which a rehearsal validates on the other nodes but does not "
+                       "start; only a failover tries that",
+                       fmt::join(needed, " and "))});
+    }
     if (guest.stand_in) cluster_.rehearsed_s[guest.guest.resource] = oldest_s.value_or(0);
   }
 
@@ -97,8 +104,8 @@ class TrialReview {
         const Trial* back = network_trial(home, network, node);
         if (out == nullptr || back == nullptr || (out->failure + back->failure).empty()) continue;
         cluster_.findings.push_back(
-            {Severity::warning, guest.guest.resource, node,
-             fmt::format("it would lose its network on {}: {}. Check the uplink's VLAN, and the "
+            {Severity::unknown, guest.guest.resource, node,
+             fmt::format("it may lose its network on {}: {}. Check the uplink's VLAN, and the "
                          "firewall's rules for forwarding{}",
                          network.subject(), out->failure.empty() ? back->failure : out->failure,
                          rehearse_again)});

@@ -93,13 +93,20 @@ knows_a_reset() {
 }
 
 says() { grep -E -- "$1" <(on "${@:2}" 2>&1); }
+# The device switches, but after the timeout.
 names_a_fencing_that_fails() {
+  local fencings
   within 180 says 'Online: . n1 n2 n3' n2 crm_mon -1
   within 120 on n2 xvm migrate web n1
-  lab fencing n1 fails
+  on n2 crm_attribute --name stonith-timeout --update 10s
+  on n2 crm_resource --resource fencing --set-parameter pcmk_delay_base --parameter-value 25s
+  sleep 5
+  fencings=$(events n2 | grep -c 'was fenced')
   lab kill n1
   within 180 says 'to do now: +Pacemaker starts it nowhere until n1 is fenced' n2 xvm explain web
   within 120 says 'the last attempt to fence n1 failed' n2 xvm check
+  sleep 30
+  [[ $(events n2 | grep -c 'was fenced') == "$fencings" ]]
   on n2 stonith_admin --confirm n1
   within 180 says 'runs on n[23]' n2 xvm status web
 }

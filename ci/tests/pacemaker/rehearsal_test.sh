@@ -179,7 +179,7 @@ tries_its_network() {
   on n1 virsh attach-interface web bridge br0 --model virtio --config
   within 30 says 0 Rehearsed --rehearse
   uplink n2 n1 101
-  says 3 'web on n2: it would lose its network on bridge br0' --rehearse
+  says 3 'web on n2: it may lose its network on bridge br0' --rehearse
   fails grep ha-xvm <(on n2 ip link)
   on n1 virsh detach-interface web bridge --config
   within 30 says 0 Rehearsed --rehearse
@@ -204,6 +204,23 @@ knows_what_moves_with_it() {
   on n1 cibadmin --delete-all --force --xpath "//constraints/*[@*='address']"
   on n1 crm_resource --delete --resource address --resource-type primitive
   within 60 says 0 Rehearsed --rehearse
+}
+validates_a_unit() {
+  for n in n1 n2; do
+    printf '[Service]\nExecStart=/usr/local/bin/proxy infinity\n' |
+      on "$n" tee /etc/systemd/system/proxy.service
+    on "$n" sh -c 'cp /bin/sleep /usr/local/bin/proxy && systemctl daemon-reload'
+  done
+  on n1 cibadmin --create --scope resources --xml-text \
+    '<primitive id="proxy" class="systemd" type="proxy"/>'
+  on n1 timeout 120 crm_resource --wait
+  on n1 cibadmin --create --scope constraints --xml-text \
+    '<rsc_order id="proxy-first" first="proxy" then="web"/>'
+  within 60 says 0 'note: web: it needs proxy' --rehearse
+  on n2 rm /usr/local/bin/proxy
+  says 3 'error: web on n2: it needs proxy, .*/usr/local/bin/proxy' --rehearse
+  on n1 cibadmin --delete --xml-text '<rsc_order id="proxy-first"/>'
+  on n1 crm_resource --delete --resource proxy --resource-type primitive
 }
 judges_the_running_guest() {
   on n1 sh -c 'mkdir -p /srv && truncate -s 1M /srv/local.img'
@@ -238,6 +255,7 @@ check '... and limits of memory and bandwidth' finds_limits
 check '... and a lock or a server on another node' finds_what_another_node_holds
 check '... and a bridge that leads to another network' tries_its_network
 check 'a resource that it needs is validated, and rules out live migration' knows_what_moves_with_it
+check '... also a systemd unit, with its program' validates_a_unit
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
 check 'the guest has noticed nothing' was_not_touched
