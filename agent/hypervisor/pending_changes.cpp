@@ -40,6 +40,7 @@ constexpr std::array untried_parts{
                  "devices/*/boot",
                  "concat(name(), count(preceding-sibling::boot), ., @dev, @order, "
                  "parent::disk/target/@dev)"},
+    ComparedPart{"firmware", "os", "string(boolean(loader | @firmware[.='efi']))"},
     ComparedPart{"QEMU options", "*[local-name()='commandline' or local-name()='override']//@*",
                  "concat(name(), '=', .)"},
     ComparedPart{"memory settings", "memtune/* | memoryBacking/* | memoryBacking//@*",
@@ -74,8 +75,17 @@ std::vector<std::string> changes_of(std::span<const ComparedPart> parts, pugi::x
 // Not those that every QEMU takes, nor those that libvirt fills in for a running guest.
 constexpr ComparedPart disk_settings{
     "",
-    "@device | target/@bus | blockio/@* | geometry/@* | driver/@*[not(contains(' name type cache "
-    "discard detect_zeroes error_policy rerror_policy ', concat(' ', name(), ' ')))]",
+    "@device | target/@bus | blockio/@* | geometry/@* | readonly | transient | serial | wwn | "
+    "driver/@*[not(contains(' name type cache discard detect_zeroes error_policy rerror_policy ', "
+    "concat(' ', name(), ' ')))]",
+    "concat(name(), '=', .)"};
+
+// The live XML adds what a libvirt network has contributed.
+constexpr ComparedPart interface_settings{
+    "",
+    "model/@type | link/@state[.='down'] | source/@network | "
+    "self::*[not(source/@network)]/vlan/tag/@id | source[not(@network)]/@bridge | "
+    "source[not(@network)]/@dev",
     "concat(name(), '=', .)"};
 
 }  // namespace
@@ -120,6 +130,14 @@ std::vector<std::string> untried_changes(const std::string& live, const std::str
   if (!now.load_string(live.c_str()) || !next.load_string(persistent.c_str())) return {};
   std::vector<std::string> changes =
       changes_of(untried_parts, now.child("domain"), next.child("domain"));
+  const pugi::xpath_query address("string(mac/@address)");
+  for (const pugi::xml_node card : now.child("domain").child("devices").children("interface")) {
+    for (const pugi::xml_node later : next.child("domain").child("devices").children("interface")) {
+      if (address.evaluate_string(card) == address.evaluate_string(later) &&
+          values_of(interface_settings, card) != values_of(interface_settings, later))
+        changes.push_back("interface " + address.evaluate_string(card));
+    }
+  }
   const pugi::xpath_query memory_mib("ceiling(/domain/memory div 1024)");
   if (memory_mib.evaluate_number(next) < memory_mib.evaluate_number(now))
     changes.emplace_back("smaller memory");

@@ -33,6 +33,7 @@ TEST(PendingChanges, TellTheDisksWhoseSettingsHaveNeverStarted) {
   };
   EXPECT_THAT(edited("/a", "<driver type='qcow2' cache='none'/>"), IsEmpty());
   EXPECT_THAT(edited("/b", "<driver type='raw'/>"), ElementsAre(EditedDisk{"vda", false}));
+  EXPECT_THAT(edited("/a", "<readonly/>"), ElementsAre(EditedDisk{"vda", false}));
   EXPECT_THAT(edited("/a", "<driver type='raw'/>"), ElementsAre(EditedDisk{"vda", true}));
   EXPECT_THAT(edited("/a", "<driver type='qcow2'/><blockio logical_block_size='4000'/>"),
               ElementsAre(EditedDisk{"vda", false}));
@@ -48,6 +49,15 @@ TEST(PendingChanges, TellWhatHasNeverBooted) {
   EXPECT_THAT(untried_changes(
                   live, with("/b", "2048", "<q:commandline><q:arg value='-x'/></q:commandline>")),
               ElementsAre("boot settings", "QEMU options", "smaller memory"));
+}
+
+TEST(PendingChanges, TellAnInterfaceThatWouldBeOnAnotherNetwork) {
+  const auto with = [](const std::string& settings) {
+    return domain_with("1", "<interface><mac address='m'/>" + settings + "</interface>");
+  };
+  const std::string live = with("<source network='lan' bridge='br0'/><vlan><tag id='7'/></vlan>");
+  EXPECT_THAT(untried_changes(live, with("<source network='lan'/>")), IsEmpty());
+  EXPECT_THAT(untried_changes(live, with("<source network='dmz'/>")), ElementsAre("interface m"));
 }
 
 TEST(PendingChanges, NameWhatWasEdited) {

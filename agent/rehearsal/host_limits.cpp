@@ -5,6 +5,7 @@
 #include "agent/store/atomic_file.hpp"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -74,6 +75,13 @@ std::string fault_of_directory(const std::string& directory) {
   if (std::string why = fault_of_creation(directory, ""); !why.empty()) return why;
   return ::access(directory.c_str(), W_OK) == 0 ? ""
                                                 : failed_status("write to", directory, errno).text;
+}
+
+bool lacks_descriptors(std::int32_t pid) {
+  constexpr std::size_t needed = 4;
+  rlimit limit{};
+  return ::prlimit(pid, RLIMIT_NOFILE, nullptr, &limit) == 0 &&
+         names_in(fmt::format("/proc/{}/fd", pid)).size() + needed > limit.rlim_cur;
 }
 
 // /proc/locks does not tell the owner of a lock such as QEMU's.

@@ -26,12 +26,16 @@ struct HostLimits {
   TextByName changed_boot_files{};  // one that is newer than its emulator
   TextByName guest_hooks{};         // a hash of those that name it
   std::vector<std::string> with_untried_hooks{};
+  std::vector<std::string> out_of_descriptors{};  // whose emulator is
 };
 
 HostLimits host_limits(const std::string& sysfs = "/sys");
 
 // Why no file can be created there. Empty also if it does not exist.
 std::string fault_of_directory(const std::string& directory);
+
+// Whether it could not open the files that a migration takes.
+bool lacks_descriptors(std::int32_t pid);
 
 // By image: a process of this node that holds a lock on it. Not an emulator: that one shares the
 // disk or receives the guest.
@@ -58,5 +62,6 @@ struct xvm::json::Shape<xvm::agent::HostLimits> {
                                      Field{"unwritable"sv, &T::unwritable},
                                      Field{"changed_boot_files"sv, &T::changed_boot_files},
                                      Field{"guest_hooks"sv, &T::guest_hooks},
-                                     Field{"with_untried_hooks"sv, &T::with_untried_hooks}};
+                                     Field{"with_untried_hooks"sv, &T::with_untried_hooks},
+                                     Field{"out_of_descriptors"sv, &T::out_of_descriptors}};
 };

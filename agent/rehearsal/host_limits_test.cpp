@@ -5,6 +5,8 @@
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
 
 #include <filesystem>
 #include <fstream>
@@ -53,6 +55,18 @@ TEST_F(Sysfs, TellsWhoLocksAnImageAndNotWhoOnlyReadsIt) {
   lock.l_type = F_RDLCK;
   ASSERT_EQ(::fcntl(file.get(), F_OFD_SETLK, &lock), 0);
   EXPECT_THAT(locked_images({image})[image], testing::HasSubstr("(process "));
+}
+
+TEST_F(Sysfs, TellsAProcessThatIsOutOfDescriptors) {
+  EXPECT_FALSE(lacks_descriptors(::getpid()));
+  const pid_t child = ::fork();
+  if (child == 0) ::_exit(::pause());
+  ASSERT_GT(child, 0);
+  const rlimit none{0, 0};
+  EXPECT_EQ(::prlimit(child, RLIMIT_NOFILE, &none, nullptr), 0);
+  EXPECT_TRUE(lacks_descriptors(child));
+  ::kill(child, SIGKILL);
+  ::waitpid(child, nullptr, 0);
 }
 
 TEST_F(Sysfs, TellsADirectoryThatTheAgentCouldNotUse) {

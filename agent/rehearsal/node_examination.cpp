@@ -156,10 +156,13 @@ HostLimits examine_host(const NodeQuestion& question, const std::string& state_f
     if (std::string why = fault_of_writing(guest, state_folder); !why.empty())
       limits.unwritable[guest.resource] = std::move(why);
     const std::uint64_t started_ms = emulator_started_ms({guest.uuid, guest.name}, pid_folder);
+    if (started_ms == 0) continue;
     for (const std::string& file : guest.boot_files) {
-      if (started_ms != 0 && started_ms < modified_ms(file))
-        limits.changed_boot_files[guest.resource] = file;
+      if (started_ms < modified_ms(file)) limits.changed_boot_files[guest.resource] = file;
     }
+    const auto emulator = find_emulator({guest.uuid, guest.name}, pid_folder);
+    if (emulator && lacks_descriptors(emulator->pid))
+      limits.out_of_descriptors.push_back(guest.resource);
   }
   limits.agent_failure = agent_failure.get();
   return limits;

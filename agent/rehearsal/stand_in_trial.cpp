@@ -20,8 +20,11 @@
 namespace xvm::agent {
 namespace {
 
+using TrialClock = std::chrono::steady_clock;
+
 constexpr std::chrono::seconds start_timeout{40};
 constexpr std::chrono::seconds migration_timeout{30};
+constexpr std::chrono::seconds longest_copy{6};
 constexpr std::chrono::seconds removal_timeout{15};
 constexpr std::time_t longest_life_s = 100;  // of an instance, by the timeouts above
 
@@ -64,14 +67,22 @@ std::string start_instance(const std::string& uri, const StandIn& stand_in, cons
 }
 
 std::string migrate_instance(const std::string& uri, const MigrationOrder& order,
-                             const DomainKey& key) {
+                             const DomainKey& key, TrialClock::duration start_took) {
   const auto migrate = [=]() -> std::string {
+    const auto began = TrialClock::now();
     const Called end = LibvirtHypervisor({uri}).migrate(key, order);
-    return end.outcome == CallOutcome::ok ? "" : in_short(end.detail);
+    if (end.outcome != CallOutcome::ok) return in_short(end.detail);
+    // Its start tells how busy the node is.
+    const auto took = std::chrono::round<std::chrono::seconds>(TrialClock::now() - began);
+    if (took <= longest_copy + 4 * start_took) return {};
+    return fmt::format(
+        "its empty memory took {} s, so a guest's would not arrive in time; check "
+        "the speed of the migration network",
+        took.count());
   };
   return answer_within(migration_timeout, migrate)
       .value_or(fmt::format("its memory did not arrive within {} s; check the firewall for TCP "
-                            "ports 49152 to 49215",
+                            "ports 49152 to 49215, and the MTU",
                             migration_timeout.count()));
 }
 
@@ -103,14 +114,16 @@ std::vector<Trial> try_stand_in(const std::string& uri, const StandIn& stand_in)
   std::vector<Trial> trials{{.type = TrialType::start, .subject = stand_in.kind}};
   for (std::size_t i = 0; i < std::max<std::size_t>(stand_in.targets.size(), 1); ++i) {
     const DomainKey key = new_instance();
+    const auto began = TrialClock::now();
     trials.front().failure = without_name(start_instance(uri, stand_in, key), key);
+    const auto took = TrialClock::now() - began;
     const bool runs = trials.front().failure.empty();
     if (runs && i < stand_in.targets.size()) {
       const std::string& target = stand_in.targets[i];
       const MigrationOrder order =
           migration_order(config, target, config.failover == FailoverType::migrate_live);
       trials.push_back({TrialType::migration, stand_in.kind, target,
-                        without_name(migrate_instance(uri, order, key), key)});
+                        without_name(migrate_instance(uri, order, key, took), key)});
       remove_instance(order.target_uri, key);
     }
     remove_instance(uri, key);

@@ -64,6 +64,11 @@ class HostReview {
                       "not stop the guest; rename it back, or save it with virsh blockcopy",
                       image, guest_.home));
     }
+    if (lists(home.out_of_descriptors, guest_.resource)) {
+      add(Severity::warning, "",
+          "its QEMU has too few file descriptors left for a migration: raise the limit with "
+          "prlimit, and max_files in qemu.conf");
+    }
     if (const std::string file = text_in(home.changed_boot_files, guest_.resource); !file.empty()) {
       add(Severity::unknown, "",
           fmt::format("{} has changed since it booted: try that with xvm restart when the guest "

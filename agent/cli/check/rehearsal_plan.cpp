@@ -131,6 +131,10 @@ class TrialReview {
     // A device may be kept from some nodes.
     const bool is_unlisted = std::erase(failures, "") > 0;
     if (failures.empty() && (works || !is_unlisted)) return;
+    const auto says_why = [&](const CheckFinding& other) {
+      return other.text.starts_with(target + " cannot be fenced");
+    };
+    if (failures.empty() && std::ranges::any_of(cluster_.findings, says_why)) return;
     const std::string why =
         failures.empty() ? unlisted_ : fmt::format("{}", fmt::join(failures, "; "));
     const std::string text =

@@ -158,6 +158,14 @@ finds_limits() {
   says 3 'no live migration: its memory takes 96 s'
   on n1 crm_resource --resource web --delete-parameter migrate_bandwidth
 }
+finds_a_slow_link() {
+  on n1 sh -ec 'tc qdisc add dev eth0 root handle 1: htb
+    tc class add dev eth0 parent 1: classid 1:2 htb rate 256kbit
+    tc filter add dev eth0 parent 1: protocol ip u32 match ip dport 49152 0xffc0 flowid 1:2'
+  says 3 'web on n2: its stand-in did not migrate there from n1: its .*memory' --rehearse
+  on n1 tc qdisc delete dev eth0 root
+  says 0 Rehearsed --rehearse
+}
 finds_what_another_node_holds() {
   local disk="<disk type='network'><source protocol='nbd'><host name='n1'/></source>"
   on n2 systemd-run --unit locker flock --shared "$(image_of_web)" sleep 600
@@ -252,6 +260,7 @@ check '... and a stale copy of the storage' finds_a_stale_copy
 check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
 check '... and disks that the guest has not opened yet' finds_what_has_never_been_opened
 check '... and limits of memory and bandwidth' finds_limits
+check '... and a link that is too slow for a migration' finds_a_slow_link
 check '... and a lock or a server on another node' finds_what_another_node_holds
 check '... and a bridge that leads to another network' tries_its_network
 check 'a resource that it needs is validated, and rules out live migration' knows_what_moves_with_it
