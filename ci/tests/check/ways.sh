@@ -164,7 +164,7 @@ way_bridge() {
   breaks 'no bridge'
 }
 way_bridge_without_carrier() {
-  bridge n1 && n2 "ip link add name $(link) type bridge"
+  bridge n1 && bridge n2 # without a port, that on n2 has no carrier
   start_guest "$(card bridge "<source bridge='$(link)'/>")"
   is_harmless
 }
