@@ -36,7 +36,14 @@ class HostReview {
 
   void review_node(const std::string& node, const HostLimits& there) {
     if (std::string why = text_in(there.unwritable, guest_.resource); !why.empty())
-      add(Severity::error, node, "its start could not write its files: " + why);
+      add(Severity::unknown, node, "its start could not write all its files: " + why);
+    const std::uint64_t left_kib = there.memory_left_kib.value_or(guest_.memory_kib);
+    if (node != guest_.home && left_kib < guest_.memory_kib && !guest_.huge_page_kib) {
+      add(Severity::unknown, node,
+          fmt::format("machine.slice has {} MiB left for its {} MiB, so the kernel may kill it: "
+                      "raise MemoryMax there",
+                      left_kib / 1024, guest_.memory_kib / 1024));
+    }
     if (!there.agent_failure.empty()) {
       add(Severity::error, node,
           fmt::format("the resource agent does not run ({}): reinstall that program's package "
@@ -151,10 +158,7 @@ void apply_limits(const std::vector<const InquiredGuest*>& guests,
                   const std::vector<std::string>& floating_addresses, ObservedCluster& cluster) {
   for (const auto& [node, there] : limits) {
     std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
-    if (there.memory_left_kib.value_or(available_kib) >= available_kib) continue;
-    available_kib = there.memory_left_kib.value_or(0);
-    cluster.findings.push_back(
-        {Severity::note, "", node, "the limit of machine.slice leaves less memory than is free"});
+    available_kib = std::min(available_kib, there.memory_left_kib.value_or(available_kib));
   }
   for (const InquiredGuest* guest : guests) {
     HostReview review(*guest, cluster.findings);

@@ -21,7 +21,9 @@ TEST_F(HostFindings, NeedTheAgentToRunAndWriteAndTheImageThatIsOpen) {
   EXPECT_EQ(recovery({.unopened_images = {"/srv/db.img"}}, {}), Recovery::yes);
   EXPECT_EQ(recovery({.unopened_images = web.open_images}, {}), Recovery::no);
   EXPECT_EQ(recovery({}, {.agent_failure = "Permission denied"}), Recovery::no);
-  EXPECT_EQ(recovery({}, {.unwritable = {{"web", "full"}}}), Recovery::no);
+  EXPECT_EQ(recovery({}, {.unwritable = {{"web", "full"}}}), Recovery::unknown);
+  web.guest.memory_kib = 2'048;
+  EXPECT_EQ(recovery({}, {.memory_left_kib = 1'024}), Recovery::unknown);
   EXPECT_EQ(recovery({}, {.locked_images = {{"/srv/web.img", "qemu-nbd"}}}), Recovery::no);
 }
 
