@@ -54,19 +54,25 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
                         present.output);
 }
 
-bool would_reboot_on(const std::string& resource, const std::string& target, const CrmClient& crm) {
+std::string reason_for_reboot(const std::string& resource, const std::string& target,
+                              const CrmClient& crm) {
+  const CommandRun present = crm.within(30'000).cib().query();
+  if (!present.succeeded()) return "Pacemaker does not answer: " + present.note;
   pugi::xml_document document;
-  (void)document.load_string(crm.within(10'000).cib().query().output.c_str());
+  (void)document.load_string(present.output.c_str());
   const pugi::xml_node cib = document.child("cib");
   const pugi::xml_node configuration = cib.child("configuration");
   if (!pacemaker::has_orders(configuration) ||
       !pacemaker::allows_migration(configuration, resource))
-    return false;
+    return {};
   pacemaker::lift_hold_in_place(pacemaker::find_primitive(cib, resource));
   add_pin_in_place(cib, resource, target);
   const Schedule schedule = crm.schedule(pacemaker::to_raw_xml(cib));
+  if (!schedule.trouble.empty())
+    return "Pacemaker does not tell whether it would reboot it: " + schedule.trouble;
   const ScheduledAction* action = schedule.action_on(resource);
-  return action != nullptr && action->action == "move";
+  if (action == nullptr || action->action != "move") return {};
+  return "it is ordered after a resource that has to move too, so Pacemaker reboots it";
 }
 
 namespace {

@@ -46,9 +46,10 @@ Foresight read_foresight(const Schedule& schedule, std::string_view configuratio
 // If that node were emptied.
 Foresight foresee_leaving(const std::string& node, const CrmClient& crm);
 
-// Whether Pacemaker would shut the guest down to bring it there, although it may migrate: it is
-// ordered after a resource that has to move or stop too. False also if nobody can tell.
-bool would_reboot_on(const std::string& resource, const std::string& target, const CrmClient& crm);
+// Why Pacemaker would shut the guest down to bring it there although it may migrate, or why nobody
+// can tell. Empty: it would not.
+std::string reason_for_reboot(const std::string& resource, const std::string& target,
+                              const CrmClient& crm);
 
 enum class Leaving : std::uint8_t {
   moves,  // with its memory

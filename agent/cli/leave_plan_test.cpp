@@ -33,9 +33,12 @@ TEST_F(MoveForecast, KnowsTheRebootOfAGuestThatFollowsAnotherResource) {
   add("resources", R"(<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>)");
   add("constraints", R"(<rsc_order id="after" first="ip" then="web-rs"/>)");
   add("constraints", R"(<rsc_location id="ip-home" rsc="ip" node="n1" score="10"/>)");
-  EXPECT_FALSE(would_reboot_on("web-rs", "n2", cluster.programs().crm));
+  EXPECT_EQ(reason_for_reboot("web-rs", "n2", cluster.programs().crm), "");
   add("constraints", R"(<rsc_colocation id="with" rsc="web-rs" with-rsc="ip" score="INFINITY"/>)");
-  EXPECT_TRUE(would_reboot_on("web-rs", "n2", cluster.programs().crm));
+  EXPECT_TRUE(reason_for_reboot("web-rs", "n2", cluster.programs().crm).ends_with("reboots it"));
+  cluster.run("rm crm_simulate");
+  EXPECT_TRUE(reason_for_reboot("web-rs", "n2", cluster.programs().crm)
+                  .starts_with("Pacemaker does not tell"));
 }
 
 // As crm_simulate 2.1.5 prints it, shortened: n2 is emptied.

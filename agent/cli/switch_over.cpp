@@ -153,7 +153,8 @@ SwitchEnd stays(const SwitchOrder& order) {
 
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
 // question.
-SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
+SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began,
+                     const std::string& foreseen) {
   constexpr int booted_anew = 3;
   const auto now = places(order);
   const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
@@ -162,11 +163,11 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   // Pacemaker may still look where the guest is.
   if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
   const bool is_there = now->size() == 1 && now->front() == order.target;
-  if (is_there && (why.empty() || !was_rebooted)) return {.exit_code = 0};
+  if (is_there && ((why.empty() && foreseen.empty()) || !was_rebooted)) return {.exit_code = 0};
   if (is_there) {
     return {.exit_code = booted_anew,
             .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
-                                  name, order.target, why)};
+                                  name, order.target, why.empty() ? foreseen : why)};
   }
   if (why.empty() && now->empty()) {
     return {.error = fmt::format(
@@ -217,7 +218,12 @@ bool is_by_pacemaker(const SwitchOrder& order) {
   return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
 }
 
+std::string foreseen_reboot(const SwitchOrder& order) {
+  return reason_for_reboot(order.common.resource, order.target, order.crm);
+}
+
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
+  const std::string foreseen = order.allows_reboot ? foreseen_reboot(order) : "";
   const std::string& resource = order.common.resource;
   const Deadline deadline = in_seconds(order.timeout_s);
   const TaskResult result = run_task(begin_task(node::Task::migrate),
@@ -231,7 +237,7 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
     return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
                                  order.timeout_s, result.trouble)};
   }
-  SwitchEnd end = judge_move(order, p, result.constrained_at);
+  SwitchEnd end = judge_move(order, p, result.constrained_at, foreseen);
   if (result.run.leaves_constraint()) {
     end.output += fmt::format(
         "{0} prefers another node, so a constraint keeps it here; to let it return: "
@@ -250,11 +256,10 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
                        fmt::join(nodes, ", "));
   }
   if (!is_by_pacemaker(order)) return {};
-  if (!order.allows_reboot && would_reboot_on(order.common.resource, order.target, order.crm)) {
+  if (const std::string why = order.allows_reboot ? "" : foreseen_reboot(order); !why.empty()) {
     return fmt::format(
-        "cannot migrate {} live: it is ordered after a resource that would have to move too, so "
-        "Pacemaker would reboot it; nothing was changed. To accept that, add --allow-reboot",
-        order.common.resource);
+        "cannot migrate {} live: {}; nothing was changed. To accept a reboot, add --allow-reboot",
+        order.common.resource, why);
   }
   const std::string why = obstacle_on_target(p, order.target);
   if (why.empty()) return {};

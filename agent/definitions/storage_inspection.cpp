@@ -62,10 +62,15 @@ std::vector<std::string> files_in(const std::string& directory) {
 // The files of a directory, by each image that lies beneath them.
 using OverlaysByBase = std::multimap<ImageIdentity, std::string>;
 
+struct DirectoryScan {
+  std::once_flag once;
+  OverlaysByBase overlays;
+};
+
 struct DirectoryScans {
   std::mutex mutex;
   int users = 0;
-  std::map<std::string, std::shared_ptr<const OverlaysByBase>> by_directory;
+  std::map<std::string, std::shared_ptr<DirectoryScan>> by_directory;
 };
 
 // Never destroyed: a worker may still be here when its process ends.
@@ -77,21 +82,23 @@ DirectoryScans& directory_scans() {
 // Null while scans are not shared. The storage may hang, so it is read without the lock.
 std::shared_ptr<const OverlaysByBase> shared_scan_of(const std::string& directory) {
   DirectoryScans& scans = directory_scans();
+  std::shared_ptr<DirectoryScan> scan;
   {
     const std::scoped_lock lock(scans.mutex);
     if (scans.users == 0) return nullptr;
-    if (const auto& known = scans.by_directory[directory]) return known;
+    scan =
+        scans.by_directory.try_emplace(directory, std::make_shared<DirectoryScan>()).first->second;
   }
-  const auto overlays = std::make_shared<OverlaysByBase>();
-  for (const std::string& file : files_in(directory)) {
-    if (modified_ns_of(file) == 0) continue;
-    for (const DiskImage& base : backing_chain_of({"", file, "qcow2"})) {
-      if (const auto identity = identity_of_image(base.path)) overlays->emplace(*identity, file);
+  std::call_once(scan->once, [&] {
+    for (const std::string& file : files_in(directory)) {
+      if (modified_ns_of(file) == 0) continue;
+      for (const DiskImage& base : backing_chain_of({"", file, "qcow2"})) {
+        if (const auto identity = identity_of_image(base.path))
+          scan->overlays.emplace(*identity, file);
+      }
     }
-  }
-  const std::scoped_lock lock(scans.mutex);
-  if (scans.users > 0) scans.by_directory[directory] = overlays;
-  return overlays;
+  });
+  return {scan, &scan->overlays};
 }
 
 std::vector<std::string> possible_overlays(const std::string& directory,

@@ -124,7 +124,7 @@ class Chronicle {
     constexpr std::uint64_t recovery_ms = 60'000;
     if (track.is(GuestState::running) && track.migration_failed_ms != 0 &&
         r.since_ms < track.migration_failed_ms + recovery_ms) {
-      begin_outage(track, track.migration_failed_ms, "it had not survived its migration");
+      begin_outage(track, track.migration_failed_ms, "its migration had failed");
     } else if (track.is(GuestState::running)) {
       track.cause = "no stop is recorded on " + track.node();
       track.has_failed = true;

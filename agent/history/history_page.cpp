@@ -1,104 +1,130 @@
 #include "agent/history/history_page.hpp"
 
 #include "agent/history/history_text.hpp"
+#include "model/trace/report_page.hpp"
 
-#include <fmt/format.h>
-#include <pugixml.hpp>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <map>
-#include <sstream>
 
 namespace xvm::agent {
 namespace {
 
-constexpr const char* page_style = R"(
-:root { color-scheme: light dark; font: 15px system-ui, sans-serif }
-body { margin: 2em auto; max-width: 75em; padding: 0 1em }
-table { border-collapse: collapse; width: 100%; margin-bottom: 2em }
-td, th { text-align: left; padding: .3em .8em .3em 0; border-bottom: 1px solid #8884 }
-td:not(:last-child), th { white-space: nowrap }
-td:last-child, th:last-child { width: 65% }
-.lane { position: relative; height: 1.5em }
-.lane div { position: absolute; height: 100%; min-width: 3px; overflow: hidden; color: #fff;
-  font-size: .85em; line-height: 1.75; text-indent: .4em; white-space: nowrap }
-.running { background: #2e7d4f; box-shadow: inset 1px 0 #fff }
-.stopped { background: #767676 }
-.down { background: #c62828; z-index: 1 }
-)";
+using Json = nlohmann::json;
 
-// pugixml escapes what is set as text.
-pugi::xml_node add_element(pugi::xml_node parent, const char* name, const std::string& text = {}) {
-  pugi::xml_node element = parent.append_child(name);
-  if (!text.empty()) element.text() = text::one_line(text).c_str();
-  return element;
-}
-
-pugi::xml_node add_table_row(pugi::xml_node table, const char* cell,
-                             const std::vector<std::string>& texts) {
-  const pugi::xml_node row = table.append_child("tr");
-  for (const std::string& text : texts) add_element(row, cell, text);
-  return row;
-}
-
-void add_lanes(pugi::xml_node body, const History& history) {
-  if (history.periods.empty()) return;
-  const std::uint64_t from_ms = std::ranges::min(history.periods, {}, &Period::from_ms).from_ms;
-  const std::uint64_t to_ms = std::ranges::max(history.periods, {}, &Period::to_ms).to_ms;
-  const auto percent = [&](std::uint64_t ms) {
-    return 100.0 * static_cast<double>(ms) / static_cast<double>(to_ms - from_ms + 1);
-  };
-  const pugi::xml_node table = body.append_child("table");
-  add_table_row(table, "th",
-                {"Resource", "Availability", "Downtime",
-                 local_time_text(from_ms) + " to " + local_time_text(to_ms)});
-  std::map<std::string, pugi::xml_node> lanes;
-  for (const Availability& a : history.availability) {
-    pugi::xml_node row =
-        add_table_row(table, "td", {a.resource, percent_text(a), downtime_text(a)});
-    lanes[a.resource] = row.append_child("td").append_child("div");
-    lanes[a.resource].append_attribute("class") = "lane";
+const char* kind_in_page(EventType type) {
+  using enum EventType;
+  switch (type) {
+    case start_failed:
+    case stop_failed:
+    case migration_failed:
+    case crashed:
+    case powered_off:
+    case failed:
+    case lost:
+    case paused:
+    case fenced:
+    case quorum_lost: return "fault";
+    case restarted:
+    case failed_over:
+    case resumed:
+    case quorum_regained: return "repair";
+    case migrated:
+    case migration_cancelled: return "migration";
+    case command:
+    case edited: return "command";
+    case booted:
+    case joined:
+    case shutdown:
+    case standby:
+    case unstandby: return "host";
+    default: return "copy";
   }
+}
+
+const char* state_in_page(GuestState state) {
+  if (state == GuestState::running) return "executing";
+  return state == GuestState::down ? "dead" : "defined";
+}
+
+// Numbers names in their alphabetical order; -1 for none.
+class NameIndex {
+ public:
+  void add(const std::string& name) {
+    const auto at = std::ranges::lower_bound(names_, name);
+    if (!name.empty() && (at == names_.end() || *at != name)) names_.insert(at, name);
+  }
+  std::ptrdiff_t of(const std::string& name) const {
+    return name.empty() ? -1 : std::ranges::lower_bound(names_, name) - names_.begin();
+  }
+  const std::vector<std::string>& names() const { return names_; }
+
+ private:
+  std::vector<std::string> names_;
+};
+
+// model/trace/report/timeline.js knows the order of the values in a list.
+Json timeline_of(const History& history) {
+  NameIndex nodes;
+  NameIndex guests;
+  std::vector<std::uint64_t> times_ms;
   for (const Period& p : history.periods) {
-    const std::string state(to_text(p.state));
-    pugi::xml_node bar =
-        add_element(lanes[p.resource], "div", p.state == GuestState::running ? p.node : state);
-    bar.append_attribute("class") = state.c_str();
-    bar.append_attribute("style") =
-        fmt::format("left: {:.3f}%; width: {:.3f}%", percent(p.from_ms - from_ms),
-                    percent(p.to_ms - p.from_ms))
-            .c_str();
-    bar.append_attribute("title") =
-        text::one_line(fmt::format("{} on {} from {} for {}", state, p.node,
-                                   local_time_text(p.from_ms), duration_text(p.to_ms - p.from_ms)))
-            .c_str();
+    nodes.add(p.node);
+    guests.add(p.resource);
+    times_ms.insert(times_ms.end(), {p.from_ms, p.to_ms});
   }
+  for (const HistoryEvent& e : history.events) {
+    nodes.add(e.from);
+    nodes.add(e.to);
+    guests.add(e.resource);
+    times_ms.push_back(e.time_ms);
+  }
+  if (times_ms.empty()) times_ms.push_back(0);
+  const std::uint64_t begin_ms = std::ranges::min(times_ms);
+  const auto us = [begin_ms](std::uint64_t ms) { return (ms - begin_ms) * 1'000; };
+  const auto event_from = [&history](std::uint64_t ms) {
+    return std::ranges::lower_bound(history.events, ms, {}, &HistoryEvent::time_ms) -
+           history.events.begin();
+  };
+  Json timeline{{"origin", {{"name", "History of the guests"}}},
+                {"nodes", nodes.names()},
+                {"domains", guests.names()},
+                {"end", us(std::ranges::max(times_ms))},
+                {"history",
+                 {{"begin_ms", begin_ms},
+                  {"not_asked", history.not_asked},
+                  {"availability", Json::array()}}}};
+  for (const char* list : {"violations", "bars", "happenings", "crossings"})
+    timeline[list] = Json::array();
+  for (const Period& p : history.periods) {
+    timeline["bars"].push_back({"copy", nodes.of(p.node), guests.of(p.resource), -1,
+                                state_in_page(p.state), to_text(p.state), false, false,
+                                us(p.from_ms), us(p.to_ms), event_from(p.from_ms),
+                                event_from(p.to_ms)});
+  }
+  for (const HistoryEvent& e : history.events) {
+    const std::uint64_t at = us(e.time_ms);
+    if (e.type == EventType::migrated || e.type == EventType::failed_over) {
+      timeline["crossings"].push_back({guests.of(e.resource), nodes.of(e.from), nodes.of(e.to), at,
+                                       at, timeline["happenings"].size()});
+    }
+    timeline["happenings"].push_back(
+        {at, nodes.of(e.to), guests.of(e.resource), kind_in_page(e.type), true, "", e.text});
+  }
+  for (const Availability& a : history.availability) {
+    timeline["history"]["availability"].push_back({a.resource, percent_text(a), downtime_text(a)});
+  }
+  return timeline;
 }
 
 }  // namespace
 
 std::string history_as_html(const History& history) {
-  pugi::xml_document document;
-  pugi::xml_node html = document.append_child("html");
-  html.append_attribute("lang") = "en";
-  pugi::xml_node head = html.append_child("head");
-  add_element(head, "title", "xvm history");
-  head.append_child("style").text() = page_style;
-  pugi::xml_node body = html.append_child("body");
-  add_element(body, "h1", "History of the guests");
-  for (const std::string& node : history.not_asked) {
-    add_element(body, "p", "Could not ask " + node + ": the latest events there may be missing.");
-  }
-  add_lanes(body, history);
-  const pugi::xml_node table = body.append_child("table");
-  add_table_row(table, "th", {"Time", "Resource", "Event"});
-  for (const HistoryEvent& e : history.events) {
-    add_table_row(table, "td", {local_time_text(e.time_ms), e.resource, e.text});
-  }
-  std::ostringstream page;
-  page << "<!DOCTYPE html>\n<meta charset=\"utf-8\">\n";
-  html.print(page, "", pugi::format_indent | pugi::format_no_empty_element_tags);
-  return page.str();
+  const std::string timeline =
+      timeline_of(history).dump(-1, ' ', /*ensure_ascii=*/true, Json::error_handler_t::replace);
+  return trace::report_page(
+      [&](std::string& page) { trace::put_json(page, timeline); },
+      [&](std::string& page) { trace::put_json(page, json::dump(history.events)); });
 }
 
 }  // namespace xvm::agent

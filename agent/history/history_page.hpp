@@ -1,4 +1,4 @@
-// A history as one HTML page without scripts: a lane for each guest, and the events below.
+// A history in the page that traces have: a row for each guest on each node, and the events.
 #pragma once
 
 #include "agent/history/history.hpp"

@@ -61,7 +61,7 @@ TEST_F(Story, CountsAGuestThatWasLostInItsMigrationAsDown) {
   web(migration_failed, 100, "n1").subject = "n2";
   web(started, 104, "n2");
   EXPECT_EQ(told().back(),
-            "failed over from n1 to n2: it had not survived its migration; down for about 4.0 s");
+            "failed over from n1 to n2: its migration had failed; down for about 4.0 s");
   EXPECT_EQ(history().availability.at(0).outages, 1);
 }
 
@@ -174,8 +174,9 @@ TEST_F(Story, KeepsNamesTextInATerminalAndInAPage) {
   web(started, 30, "n2").resource = "\"><b>";
   const History all = history("");
   EXPECT_THAT(history_as_text(all), Not(HasSubstr("\x1b")));
-  EXPECT_THAT(history_as_html(all), HasSubstr("&lt;img src=x&gt;"));
-  EXPECT_THAT(history_as_html(all), Not(HasSubstr("<b>")));
+  EXPECT_THAT(history_as_html(all), HasSubstr("\\u003cimg src=x>"));
+  EXPECT_THAT(history_as_html(all), Not(HasSubstr("<img")));
+  EXPECT_THAT(history_as_html(all), Not(HasSubstr("\"><b>\"")));
 }
 
 TEST(Moments, AreAgesOrTimes) {

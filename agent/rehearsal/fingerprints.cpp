@@ -23,7 +23,6 @@ bool is_script(const HostNeed& need) {
   return need.kind == NeedType::file && (need.element == "interface" || need.element == "probe");
 }
 
-// So short that it tells nothing of a secret.
 std::string checksum(std::string_view text) {
   const std::string hash = content_hash(text);
   return "checksum " + hash.substr(hash.size() - 4);
@@ -54,7 +53,9 @@ std::string of_file(const HostNeed& need, const std::string& path) {
                            : need.element == "disk"              ? std::size_t{64} << 10
                                                                  : 0;
   if (most == 0) return words;
-  return words + ", " + checksum(head_of(path, std::min<std::size_t>(most, found.stx_size)));
+  const std::size_t wanted = std::min<std::size_t>(most, found.stx_size);
+  const std::string head = head_of(path, wanted);
+  return head.size() == wanted ? words + ", " + checksum(head) : std::string(unreadable);
 }
 
 std::string of_volume(const HostNeed& need, virConnectPtr own) {
@@ -63,7 +64,7 @@ std::string of_volume(const HostNeed& need, virConnectPtr own) {
                                  : nullptr);
   const CText path(volume ? virStorageVolGetPath(volume.get()) : nullptr);
   const std::string file = path ? of_file(need, path.get()) : "";
-  return file.empty() ? "" : fmt::format("{} ({})", path.get(), file);
+  return file.empty() || file == unreadable ? file : fmt::format("{} ({})", path.get(), file);
 }
 
 std::string of_device(const std::string& name, const std::string& root) {
@@ -111,7 +112,8 @@ std::string of_filter(const HostNeed& need, virConnectPtr own) {
 std::string of_secret(const HostNeed& need, virConnectPtr own, const std::string& root) {
   const std::string uuid = NodeProbe(own, "").uuid_of_secret(need);
   const std::string value = head_of(root + "/etc/libvirt/secrets/" + uuid + ".base64", 4'096);
-  return value.empty() ? "" : "a value with " + checksum(value);
+  if (uuid.empty()) return {};
+  return value.empty() ? std::string(unreadable) : checksum(value);
 }
 
 }  // namespace

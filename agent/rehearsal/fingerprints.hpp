@@ -6,6 +6,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 
 #include <string>
+#include <string_view>
 
 namespace xvm::agent {
 
@@ -14,7 +15,10 @@ bool is_boot_file(const HostNeed& need);
 
 bool has_fingerprint(const HostNeed& need);
 
-// Empty: the node lacks it, or cannot tell. `own`: this node's libvirt.
+// The fingerprint of what the node has, but root cannot read.
+inline constexpr std::string_view unreadable = "unreadable";
+
+// Empty: the node lacks it. That of a secret is not to be shown. `own`: this node's libvirt.
 std::string fingerprint_of(const HostNeed& need, virConnectPtr own, const std::string& root = "");
 
 }  // namespace xvm::agent

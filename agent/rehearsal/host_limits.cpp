@@ -5,7 +5,9 @@
 #include "agent/store/atomic_file.hpp"
 
 #include <fmt/format.h>
+#include <linux/magic.h>
 #include <sys/resource.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -67,6 +69,16 @@ std::vector<std::string> isolated_bridges(const Path& devices) {
   return isolated;
 }
 
+// QEMU uses fcntl(2). Only NFS and SMB turn a flock(2) into such a lock.
+bool has_lock_against_qemu(const std::string& fdinfo, const Path& image) {
+  const auto has = [&](const char* type) { return fdinfo.find(type) != std::string::npos; };
+  if (has(" POSIX ") || has(" OFDLCK ")) return true;
+  struct statfs found {};
+  return has(" FLOCK ") && ::statfs(image.c_str(), &found) == 0 &&
+         (found.f_type == NFS_SUPER_MAGIC || found.f_type == SMB2_SUPER_MAGIC ||
+          found.f_type == CIFS_SUPER_MAGIC);
+}
+
 }  // namespace
 
 std::string fault_of_directory(const std::string& directory) {
@@ -98,7 +110,7 @@ TextByName locked_images(const std::vector<std::string>& images) {
       const auto image = wanted.find(read_symlink(process / "fd" / descriptor, error));
       if (image == wanted.end()) continue;
       const std::string about = read_proc_file(process / "fdinfo" / descriptor).value_or("");
-      if (about.find("\nlock:") == std::string::npos) continue;
+      if (!has_lock_against_qemu(about, image->first)) continue;
       const std::string name = read_proc_file(process / "comm").value_or("");
       if (name.starts_with("qemu-system") || name.starts_with("qemu-kvm")) continue;
       lockers[image->second] = fmt::format("{} (process {})", name.substr(0, name.find('\n')), pid);

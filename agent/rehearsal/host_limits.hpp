@@ -16,9 +16,9 @@ using TextByName = std::map<std::string, std::string>;
 struct HostLimits {
   std::optional<std::uint64_t> memory_left_kib{};  // for guests; none: their cgroup has no limit
   std::vector<std::string> isolated_bridges{};     // without an uplink that has a carrier
-  std::string agent_failure{};                 // why the resource agent, or a tool, does not run
-  std::vector<std::string> unopened_images{};  // of those that its guests should have open
-  TextByName fingerprints{};                   // by question_of() a need
+  std::string agent_failure{};                     // why the resource agent does not run
+  std::vector<std::string> unopened_images{};      // of those that its guests should have open
+  TextByName fingerprints{};                       // by question_of() a need
   TextByName locked_images{};
   std::vector<std::string> own_servers{};  // that are this node itself
   // By resource.

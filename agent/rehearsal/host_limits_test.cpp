@@ -5,6 +5,7 @@
 
 #include <fcntl.h>
 #include <gmock/gmock.h>
+#include <sys/file.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 
@@ -50,6 +51,7 @@ TEST_F(Sysfs, TellsWhoLocksAnImageAndNotWhoOnlyReadsIt) {
   add("web.img", "");
   const std::string image = path_ + "/web.img";
   const Descriptor file(::open(image.c_str(), O_RDONLY | O_CLOEXEC));
+  ASSERT_EQ(::flock(file.get(), LOCK_SH), 0);
   EXPECT_THAT(locked_images({image}), testing::IsEmpty());
   struct flock lock {};
   lock.l_type = F_RDLCK;

@@ -50,12 +50,13 @@ std::string bridge_of(const std::string& uri, const SharedNetwork& network) {
       .evaluate_string(document);
 }
 
-bool can_be_tried(const std::string& bridge) {
+std::string obstacle_to_trial(const std::string& bridge) {
   const std::string settings = "/sys/class/net/" + bridge + "/bridge";
+  if (::access(settings.c_str(), F_OK) != 0) return "it is no Linux bridge";
   int filters_vlans = 0;
   std::ifstream(settings + "/vlan_filtering") >> filters_vlans;
-  return ::access(settings.c_str(), F_OK) == 0 && filters_vlans == 0 &&
-         std::ranges::count(host_limits().isolated_bridges, bridge) == 0;
+  if (filters_vlans != 0) return "it filters VLANs";
+  return std::ranges::count(host_limits().isolated_bridges, bridge) > 0 ? "it has no uplink" : "";
 }
 
 ifreq request_for(std::string_view device) {
@@ -131,8 +132,13 @@ std::vector<Trial> NetworkRound::trials() const {
 std::vector<Trial> try_network(const std::string& uri, const SharedNetwork& network,
                                const std::string& self, std::chrono::seconds timeout) {
   const std::string bridge = bridge_of(uri, network);
-  const BridgePort port = can_be_tried(bridge) ? add_port(bridge) : BridgePort{};
-  if (!port.tap.valid()) return {};
+  if (bridge.empty()) return {};
+  const auto skipped = [&](const std::string& why) {
+    return std::vector<Trial>{{TrialType::network, network.subject(), "", why}};
+  };
+  if (const std::string why = obstacle_to_trial(bridge); !why.empty()) return skipped(why);
+  const BridgePort port = add_port(bridge);
+  if (!port.tap.valid()) return skipped("no tap device could be added to it");
   const auto now = std::chrono::steady_clock::now;
   NetworkRound round(network, self);
   std::array<char, 2'048> received{};
@@ -140,7 +146,8 @@ std::vector<Trial> try_network(const std::string& uri, const SharedNetwork& netw
   int last_frames = 3;
   for (const auto end = now() + timeout; last_frames > 0 && now() < end;) {
     const std::string frame = round.frame(port.source);
-    if (::write(port.tap.get(), frame.data(), frame.size()) < 0) return {};
+    if (::write(port.tap.get(), frame.data(), frame.size()) < 0)
+      return skipped("no packet could be sent on it");
     if (round.is_complete()) --last_frames;
     for (const auto next = now() + 250ms; now() < next;) {
       pollfd readable{port.tap.get(), POLLIN, 0};

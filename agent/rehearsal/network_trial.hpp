@@ -35,8 +35,8 @@ class NetworkRound {
   std::set<std::string> answered_;
 };
 
-// One trial for each peer. None where it cannot be tried: on anything but a Linux bridge with an
-// uplink and without VLAN filtering. The timeout covers the 30 s for which STP blocks a new port.
+// One trial for each peer, or one without a target that says why it cannot be tried. None for a
+// network that is not bridged. The timeout covers the 30 s for which STP blocks a new port.
 std::vector<Trial> try_network(const std::string& uri, const SharedNetwork& network,
                                const std::string& self,
                                std::chrono::seconds timeout = std::chrono::seconds(40));

@@ -7,6 +7,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/tcp_endpoints.hpp"
 #include "agent/pacemaker/meta_data.hpp"
+#include "agent/rehearsal/dependency_trial.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
 #include "agent/rehearsal/fingerprints.hpp"
 #include "agent/rehearsal/guest_hooks.hpp"
@@ -28,31 +29,6 @@ namespace xvm::agent {
 namespace {
 
 constexpr const char* trials_file = ".rehearsal";
-
-std::string property_of_unit(const std::string& unit, const char* name) {
-  const CommandRun run = run_command(
-      {.program = "/usr/bin/systemctl", .words = {"show", "--value", "-p", name, "--", unit}});
-  return run.succeeded() ? run.output.substr(0, run.output.find('\n')) : "";
-}
-
-// systemd-analyze also looks for the unit's programs, and for the units that it requires.
-std::string try_unit(const std::string& name) {
-  const std::string unit = property_of_unit(name, "Id");
-  if (unit.empty()) return {};
-  if (const std::string state = property_of_unit(unit, "LoadState"); state != "loaded")
-    return fmt::format("unit {} is {}", unit, state);
-  const CommandRun run = run_command({.program = "/usr/bin/systemd-analyze",
-                                      .words = {"verify", "--man=no", "--", unit},
-                                      .timeout_ms = 60'000});
-  return run.end == CommandEnd::exited ? run.note : "";
-}
-
-// Only OCF agents have validate-all.
-std::string try_dependency(const CrmClient& crm, pugi::xml_node primitive) {
-  const std::string_view standard = primitive.attribute("class").value();
-  if (standard == "ocf") return crm.validate(primitive.attribute("id").value());
-  return try_unit(primitive.attribute("type").value());
-}
 
 std::vector<Trial> try_cluster(const RehearsalOrder& order) {
   if (order.fence_targets.empty() && order.dependencies.empty()) return {};
@@ -80,6 +56,8 @@ std::vector<Trial> rehearse(const std::string& uri, const std::string& self,
     beside.push_back(
         std::async(std::launch::async, [&] { return try_network(uri, network, self); }));
   std::vector<Trial> trials = look_for_markers(order.markers);
+  if (!order.stand_ins.empty())
+    trials.push_back({TrialType::tools, "", "", CrmClient{.bound_ms = 10'000}.try_tools()});
   for (const StandIn& stand_in : order.stand_ins) {
     std::ranges::move(try_stand_in(uri, stand_in), std::back_inserter(trials));
   }
@@ -108,8 +86,7 @@ std::string try_agent() {
   const CommandRun run = run_command(
       {.program = pacemaker::installed_agent, .words = {"--version"}, .timeout_ms = 10'000});
   if (!run.succeeded()) return run.note;
-  if (run.output.find("ha-xvm") == std::string::npos) return "another program is in its place";
-  return CrmClient{.bound_ms = 10'000}.try_tools();
+  return run.output.find("ha-xvm") == std::string::npos ? "another program is in its place" : "";
 }
 
 std::string fault_of_writing(const ExaminedGuest& guest, const std::string& state_folder) {

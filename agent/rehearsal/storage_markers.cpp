@@ -1,5 +1,6 @@
 #include "agent/rehearsal/storage_markers.hpp"
 
+#include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/store/definition_files.hpp"
 
@@ -7,10 +8,11 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstdlib>
 #include <ctime>
-#include <set>
+#include <map>
 #include <system_error>
 
 namespace xvm::agent {
@@ -40,12 +42,24 @@ std::string directory_of_disk(const std::string& disk) { return disk.substr(0, d
 StorageMarkers::StorageMarkers(const std::vector<std::string>& disks) {
   const std::string name =
       fmt::format("{}{}-{}", marker_prefix, std::time(nullptr), random_nonce());
-  std::set<std::string> directories;
-  for (const std::string& disk : disks) {
-    const std::string directory = directory_of_disk(disk);
-    if (!directories.insert(directory).second) continue;
+  std::map<std::string, StorageMarker> by_directory;
+  for (const std::string& disk : disks)
+    by_directory.try_emplace(directory_of_disk(disk), StorageMarker{disk, name});
+  // The pipe closes however this process ends.
+  std::vector<std::string> words{"sh", "-c", R"(read -r line; exec rm -f -- "$@")", "sh"};
+  for (const auto& [directory, marker] : by_directory) words.push_back(path_of(marker));
+  std::array ends{-1, -1};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) {
+    failures_.push_back(std::generic_category().message(errno));
+    return;
+  }
+  const Descriptor input(ends[0]);
+  const Descriptor nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
+  lifeline_ = Descriptor(ends[1]);
+  (void)ChildProcess::start("/bin/sh", words, {"PATH=/usr/bin:/bin"},
+                            {nowhere.get(), nowhere.get(), input.get()});
+  for (const auto& [directory, marker] : by_directory) {
     remove_stale_markers(directory);
-    const StorageMarker marker{disk, name};
     const int file = ::open(path_of(marker).c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
     if (file < 0) {
       failures_.push_back(directory + ": " + std::generic_category().message(errno));

@@ -3,6 +3,7 @@
 // long as the storage does.
 #pragma once
 
+#include "agent/process/descriptor.hpp"
 #include "agent/rehearsal/trial.hpp"
 
 #include <string>
@@ -12,7 +13,8 @@ namespace xvm::agent {
 
 std::string directory_of_disk(const std::string& disk);
 
-// Owns the files. It also removes those that a killed rehearsal has left.
+// Owns the files. A child removes them if this process is killed; those that a power loss has left
+// go with the next rehearsal.
 class StorageMarkers {
  public:
   explicit StorageMarkers(const std::vector<std::string>& disks);
@@ -27,6 +29,7 @@ class StorageMarkers {
  private:
   std::vector<StorageMarker> created_;
   std::vector<std::string> failures_;
+  Descriptor lifeline_;
 };
 
 // No trial where this node lacks the disk itself.

@@ -4,6 +4,7 @@
 
 #include <gmock/gmock.h>
 
+#include <csignal>
 #include <filesystem>
 
 namespace xvm::agent {
@@ -26,6 +27,16 @@ TEST_F(Markers, TellACopyFromSharedStorageAndLeaveNothing) {
     EXPECT_NE(trials[1].failure, "");
   }
   EXPECT_EQ(entries(), 2);
+}
+
+TEST_F(Markers, GoWhenTheirOwnerIsKilled) {
+  const auto die_with_a_marker = [this] {
+    const StorageMarkers markers({path_ + "/a.img"});
+    if (entries() == 1) (void)std::raise(SIGKILL);
+  };
+  EXPECT_EXIT(die_with_a_marker(), testing::KilledBySignal(SIGKILL), "");
+  for (int i = 0; i < 1'000 && entries() > 0; ++i) ::usleep(10'000);
+  EXPECT_EQ(entries(), 0);
 }
 
 }  // namespace

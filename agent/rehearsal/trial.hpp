@@ -9,7 +9,15 @@
 
 namespace xvm::agent {
 
-enum class TrialType : std::uint8_t { start, migration, fencing, dependency, storage, network };
+enum class TrialType : std::uint8_t {
+  start,
+  migration,
+  fencing,
+  dependency,
+  storage,
+  network,
+  tools
+};
 
 struct Trial {
   TrialType type = TrialType::start;

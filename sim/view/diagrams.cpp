@@ -4,6 +4,8 @@
 #include "sim/view/timeline.hpp"
 #include "sim/view/views.hpp"
 
+#include "model/trace/report_page.hpp"
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -253,18 +255,8 @@ Out crossing_json(const Crossing& c) {
   return Out::array({c.domain, c.source, c.target, c.begin_us, c.end_us, c.first});
 }
 
-// No '<' can end the script element that holds the text; in JSON it stands in strings alone.
-void put(std::string& page, const std::string& json) {
-  for (const char c : json) {
-    if (c == '<') {
-      page += "\\u003c";
-    } else {
-      page += c;
-    }
-  }
-}
 void put(std::string& page, const Out& json) {
-  put(page, json.dump(-1, ' ', /*ensure_ascii=*/false, Out::error_handler_t::replace));
+  trace::put_json(page, json.dump(-1, ' ', /*ensure_ascii=*/false, Out::error_handler_t::replace));
 }
 
 // One by one: a tree of all of them would need many times the room of the page.
@@ -299,29 +291,16 @@ void put_entries(std::string& page, const Timeline& t) {
   bool is_first = true;
   for (const trace::Entry& e : t.entries) {
     page += std::exchange(is_first, false) ? "\n" : ",\n";
-    put(page, trace::print_line(e));
+    trace::put_json(page, trace::print_line(e));
   }
   page += "\n]";
 }
 
 }  // namespace
 
-// Places are looked for in the template alone: the trace may hold anything.
 std::string page_of(const Timeline& t) {
-  std::string page;
-  std::string_view rest = report_html;
-  for (;;) {
-    const std::size_t at = rest.find("{{");
-    const std::size_t end = at == rest.npos ? rest.npos : rest.find("}}", at);
-    page += rest.substr(0, at);
-    if (end == rest.npos) return page;
-    const std::string_view place = rest.substr(at + 2, end - at - 2);
-    if (place == "style") page += report_css;
-    if (place == "script") page += report_js;
-    if (place == "timeline") put_timeline(page, t);
-    if (place == "entries") put_entries(page, t);
-    rest.remove_prefix(end + 2);
-  }
+  return trace::report_page([&](std::string& page) { put_timeline(page, t); },
+                            [&](std::string& page) { put_entries(page, t); });
 }
 
 }  // namespace xvm::sim::view

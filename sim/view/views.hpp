@@ -85,19 +85,7 @@ std::string mermaid_of(const Timeline& timeline, const Selection& selection,
 
 // --- page ----------------------------------------------------------------------------------------
 
-// A timeline as one HTML file that needs nothing else: style, script and data are inside, and its
-// content policy forbids every request. The template is in sim/view/report/.
-//
-//   std::ofstream("out.html") << page_of(timeline);
-
-// The files of sim/view/report/ as the build embeds them (cmake/embed.cmake). The scripts are one
-// text, in the order in which sim/view/CMakeLists.txt names them.
-//
-//   std::string page(report_html);
-extern const std::string_view report_html;
-extern const std::string_view report_css;
-extern const std::string_view report_js;
-
+// As one HTML file (model/trace/report_page.hpp).
 std::string page_of(const Timeline& timeline);
 
 }  // namespace xvm::sim::view

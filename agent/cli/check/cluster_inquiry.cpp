@@ -250,16 +250,38 @@ class ClusterInquiry {
       return !wish.resources.empty() &&
              std::ranges::count(wish.resources, one->guest.resource) == 0;
     });
+    for (const auto& [uri, node] : by_uri_) {
+      if (!scope.nodes.contains(node.name) || services_.contains(node.name)) continue;
+      NodeQuestion& question = services_[node.name].first = question_for(node);
+      if (!wish.is_wanted) continue;
+      question.rehearsal = rehearsal_for(node.name, scope);
+      question.rehearsal->is_complete = wish.resources.empty();
+    }
+    ask_each_service(wish);
+    if (wish.is_wanted && needs_all_routes(scope, trials_)) {
+      std::erase_if(services_, [this](const auto& one) { return !trials_.contains(one.first); });
+      for (auto& [node, service] : services_)
+        service.first.rehearsal = RehearsalOrder{stand_ins_for(node, scope, Routes::all)};
+      ask_each_service(wish);
+    }
+    if (wish.is_wanted) return try_storage(scope);
+    const auto has_rehearsed = [](const auto& of_node) { return !of_node.second.empty(); };
+    if (services_.contains(cluster_.asked_on) && !trials_.contains(cluster_.asked_on) &&
+        std::ranges::any_of(trials_, has_rehearsed)) {
+      cluster_.findings.push_back({Severity::unknown, "", cluster_.asked_on,
+                                   "the service ha-xvm did not tell the results of its rehearsal"});
+    }
+  }
+
+  void ask_each_service(const RehearsalWish& wish) {
     std::map<std::string, std::future<Checked<NodeFacts>>> asked;
     auto end = deadline();
     for (const auto& [uri, node] : by_uri_) {
-      if (!scope.nodes.contains(node.name) || asked.contains(node.name)) continue;
-      NodeQuestion& question = services_[node.name].first = question_for(node);
-      if (wish.is_wanted) {
-        question.rehearsal = rehearsal_for(node.name, scope);
-        question.rehearsal->is_complete = wish.resources.empty();
+      if (silent_.contains(uri) || !services_.contains(node.name) || asked.contains(node.name))
+        continue;
+      const NodeQuestion& question = services_[node.name].first;
+      if (question.rehearsal)
         end = std::max(end, deadline() + std::chrono::milliseconds(longest_answer_ms(question)));
-      }
       asked[node.name] = in_background([there = uri, question, timeout = timeout_] {
         return ask_service(there, question, timeout);
       });
@@ -276,13 +298,6 @@ class ClusterInquiry {
              (wish.is_wanted ? "not rehearsed: " : "file permissions were not checked: ") +
                  facts.error().text});
       }
-    }
-    if (wish.is_wanted) return try_storage(scope);
-    const auto has_rehearsed = [](const auto& of_node) { return !of_node.second.empty(); };
-    if (asked.contains(cluster_.asked_on) && !trials_.contains(cluster_.asked_on) &&
-        std::ranges::any_of(trials_, has_rehearsed)) {
-      cluster_.findings.push_back({Severity::unknown, "", cluster_.asked_on,
-                                   "the service ha-xvm did not tell the results of its rehearsal"});
     }
   }
 

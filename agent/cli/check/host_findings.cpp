@@ -46,8 +46,8 @@ class HostReview {
     }
     if (!there.agent_failure.empty()) {
       add(Severity::error, node,
-          fmt::format("the resource agent does not run ({}): reinstall that program's package "
-                      "there; any action there can get the node fenced",
+          fmt::format("the resource agent does not run ({}): reinstall the package there; "
+                      "any action there can get the node fenced",
                       there.agent_failure));
     }
     for (const std::string& image : inquired_.open_images) {
@@ -101,10 +101,19 @@ class HostReview {
       }
       const std::string right = text_in(home.fingerprints, question_of(need));
       const std::string found = text_in(there.fingerprints, question_of(need));
+      if (found == unreadable) {
+        add(Severity::note, node,
+            fmt::format("{} was not compared with the other nodes: root cannot read its content",
+                        name_of(need)));
+      }
       if (right.empty() || found.empty() || found == right) continue;
+      if (right == unreadable || found == unreadable) continue;
+      const std::string difference = need.kind == HostNeed::Kind::secret
+                                         ? "its value differs"
+                                         : fmt::format("{}; on {}: {}", found, guest_.home, right);
       add(Severity::unknown, node,
-          fmt::format("{} is not as on {} ({}; on {}: {}): make it the same on both", name_of(need),
-                      guest_.home, found, guest_.home, right));
+          fmt::format("{} is not as on {} ({}): make it the same on both", name_of(need),
+                      guest_.home, difference));
     }
   }
 

@@ -53,5 +53,21 @@ TEST_F(HostFindings, NeedTheSameUnderEachNameAsWhereTheGuestRuns) {
   EXPECT_EQ(recovery(with("nat"), with("isolated")), Recovery::unknown);
 }
 
+TEST_F(HostFindings, TellNothingOfASecretButThatItDiffersOrWasNotRead) {
+  web.needs = {{HostNeed::Kind::secret, "luks"}};
+  const auto told = [this](const char* on_n2) {
+    const std::string name = question_of(web.needs.front());
+    ObservedCluster cluster;
+    apply_limits({&web},
+                 {{"n1", {.fingerprints = {{name, "checksum 1111"}}}},
+                  {"n2", {.fingerprints = {{name, on_n2}}}}},
+                 {}, cluster);
+    return cluster.findings.at(0).text;
+  };
+  EXPECT_EQ(told("checksum 2222"),
+            "secret luks is not as on n1 (its value differs): make it the same on both");
+  EXPECT_TRUE(told("unreadable").starts_with("secret luks was not compared"));
+}
+
 }  // namespace
 }  // namespace xvm::agent

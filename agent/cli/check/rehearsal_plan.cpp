@@ -45,6 +45,60 @@ void add_networks(const InquiredGuest& guest, const std::vector<std::string>& pe
   }
 }
 
+using Route = std::pair<std::string, std::string>;  // source and target
+
+// With the routes that the guests of one kind can take.
+struct GuestKind {
+  StandIn stand_in;
+  std::set<std::string> nodes{};
+  std::set<Route> routes{};
+};
+
+std::vector<GuestKind> kinds_of(const RehearsalScope& scope) {
+  std::vector<GuestKind> kinds;
+  for (const InquiredGuest* guest : scope.guests) {
+    if (!guest->stand_in) continue;
+    auto same = std::ranges::find_if(
+        kinds, [&](const GuestKind& kind) { return kind.stand_in.kind == guest->stand_in->kind; });
+    if (same == kinds.end()) same = kinds.insert(same, {*guest->stand_in});
+    const std::vector<std::string> nodes = rehearsing_nodes(*guest, scope);
+    same->nodes.insert(nodes.begin(), nodes.end());
+    if (guest->config.failover == FailoverType::normal) continue;
+    for (const std::string& source : nodes) {
+      for (const std::string& target : nodes) {
+        if (source != target) same->routes.emplace(source, target);
+      }
+    }
+  }
+  return kinds;
+}
+
+// All its routes where they do not form a ring.
+std::set<Route> ring_of(const GuestKind& kind, bool is_reversed) {
+  const std::vector<std::string> nodes(kind.nodes.begin(), kind.nodes.end());
+  std::set<Route> ring;
+  for (std::size_t i = 0; i < nodes.size(); ++i) {
+    const std::string& next = nodes[(i + 1) % nodes.size()];
+    ring.insert(is_reversed ? Route(next, nodes[i]) : Route(nodes[i], next));
+  }
+  return std::ranges::includes(kind.routes, ring) ? ring : kind.routes;
+}
+
+void keep_fewest_routes(std::vector<GuestKind>& kinds) {
+  std::vector<std::set<Route>> chosen;
+  std::map<std::string, std::set<Route>> covered;  // by settings
+  for (const GuestKind& kind : kinds) {
+    const std::set<Route>& ring = chosen.emplace_back(ring_of(kind, chosen.size() % 2 == 1));
+    covered[kind.stand_in.settings].insert(ring.begin(), ring.end());
+  }
+  for (std::size_t i = 0; i < kinds.size(); ++i) {
+    std::erase_if(kinds[i].routes, [&](const Route& route) {
+      return !covered[kinds[i].stand_in.settings].insert(route).second &&
+             !chosen[i].contains(route);
+    });
+  }
+}
+
 class TrialReview {
  public:
   TrialReview(const RehearsalScope& scope, const NodeTrials& trials, ObservedCluster& cluster)
@@ -60,6 +114,13 @@ class TrialReview {
         const bool is_needed =
             trial.type == TrialType::dependency && std::ranges::count(needed, trial.subject) > 0;
         if (is_of_kind) time_s = trial.time_s;
+        if (trial.type == TrialType::tools && !trial.failure.empty()) {
+          cluster_.findings.push_back(
+              {Severity::error, guest.guest.resource, node,
+               fmt::format("a tool of Pacemaker does not run ({}): reinstall its package; any "
+                           "action there can get the node fenced{}",
+                           trial.failure, rehearse_again)});
+        }
         if (trial.failure.empty() || !(is_of_kind || is_needed)) continue;
         // It may lack no more than what another resource would bring there.
         add(guest.guest, node, trial, needed.size() > (is_needed ? 1U : 0U));
@@ -81,9 +142,9 @@ class TrialReview {
     const std::string& home = guest.guest.home;
     for (const std::string& disk : shared_disks(guest)) {
       const std::string directory = directory_of_disk(disk);
-      const Trial* at_home = storage_trial(home, directory);
+      const Trial* at_home = find_trial(home, TrialType::storage, directory);
       for (const std::string& node : guest.guest.nodes) {
-        const Trial* there = storage_trial(node, directory);
+        const Trial* there = find_trial(node, TrialType::storage, directory);
         if (there == nullptr || (at_home != nullptr && at_home->target != there->target)) continue;
         if (there->failure.empty() == (at_home == nullptr || at_home->failure.empty())) continue;
         cluster_.findings.push_back(
@@ -100,8 +161,14 @@ class TrialReview {
     const std::string& home = guest.guest.home;
     for (const SharedNetwork& network : networks_of(guest)) {
       for (const std::string& node : guest.guest.nodes) {
-        const Trial* out = network_trial(node, network, home);
-        const Trial* back = network_trial(home, network, node);
+        if (const Trial* skipped = find_trial(node, TrialType::network, network.subject(), "")) {
+          cluster_.findings.push_back(
+              {Severity::note, guest.guest.resource, node,
+               fmt::format("not tried whether {} reaches the other nodes: {}", network.subject(),
+                           skipped->failure)});
+        }
+        const Trial* out = find_trial(node, TrialType::network, network.subject(), home);
+        const Trial* back = find_trial(home, TrialType::network, network.subject(), node);
         if (out == nullptr || back == nullptr || (out->failure + back->failure).empty()) continue;
         cluster_.findings.push_back(
             {Severity::unknown, guest.guest.resource, node,
@@ -157,17 +224,11 @@ class TrialReview {
     return found == trials_.end() ? none : found->second;
   }
 
-  const Trial* network_trial(const std::string& node, const SharedNetwork& network,
-                             const std::string& peer) const {
+  const Trial* find_trial(const std::string& node, TrialType type, const std::string& subject,
+                          const std::optional<std::string>& target = {}) const {
     for (const Trial& trial : trials_of(node)) {
-      if (trial.subject == network.subject() && trial.target == peer) return &trial;
-    }
-    return nullptr;
-  }
-
-  const Trial* storage_trial(const std::string& node, const std::string& directory) const {
-    for (const Trial& trial : trials_of(node)) {
-      if (trial.type == TrialType::storage && trial.subject == directory) return &trial;
+      if (trial.type == type && trial.subject == subject && (!target || trial.target == *target))
+        return &trial;
     }
     return nullptr;
   }
@@ -202,20 +263,43 @@ class TrialReview {
 
 }  // namespace
 
+std::vector<StandIn> stand_ins_for(const std::string& node, const RehearsalScope& scope,
+                                   Routes routes) {
+  std::vector<GuestKind> kinds = kinds_of(scope);
+  if (routes == Routes::fewest) keep_fewest_routes(kinds);
+  std::vector<StandIn> stand_ins;
+  for (GuestKind& kind : kinds) {
+    for (const auto& [source, target] : kind.routes) {
+      if (source == node) kind.stand_in.targets.push_back(target);
+    }
+    if (kind.nodes.contains(node)) stand_ins.push_back(std::move(kind.stand_in));
+  }
+  return stand_ins;
+}
+
+bool needs_all_routes(const RehearsalScope& scope, const NodeTrials& trials) {
+  const std::vector<GuestKind> kinds = kinds_of(scope);
+  std::vector<GuestKind> fewest = kinds;
+  keep_fewest_routes(fewest);
+  if (std::ranges::equal(kinds, fewest, {}, &GuestKind::routes, &GuestKind::routes)) return false;
+  const auto has_failed = [&](const Trial& trial) {
+    return !trial.failure.empty() && std::ranges::any_of(kinds, [&](const GuestKind& kind) {
+      return kind.stand_in.kind == trial.subject;
+    });
+  };
+  return std::ranges::any_of(scope.nodes, [&](const std::string& node) {
+    return !trials.contains(node) || std::ranges::any_of(trials.at(node), has_failed);
+  });
+}
+
 RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scope) {
-  RehearsalOrder order;
+  RehearsalOrder order{.stand_ins = stand_ins_for(node, scope, Routes::fewest)};
   for (const InquiredGuest* guest : scope.guests) {
     std::vector<std::string> peers = rehearsing_nodes(*guest, scope);
     if (std::erase(peers, node) == 0) continue;
     add_networks(*guest, peers, order.networks);
     for (const std::string& resource : dependencies_of(*guest, scope)) {
       if (node != guest->guest.home) add_once(order.dependencies, resource);
-    }
-    if (!guest->stand_in) continue;
-    auto same = std::ranges::find(order.stand_ins, guest->stand_in->kind, &StandIn::kind);
-    if (same == order.stand_ins.end()) same = order.stand_ins.insert(same, *guest->stand_in);
-    for (const std::string& target : peers) {
-      if (guest->config.failover != FailoverType::normal) add_once(same->targets, target);
     }
   }
   for (const std::string& other : scope.nodes) {

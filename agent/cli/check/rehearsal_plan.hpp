@@ -22,6 +22,19 @@ struct RehearsalScope {
   bool has_fencing = false;
 };
 
+// A migration depends on the route, and on whether the two nodes can run the same guest. With the
+// fewest routes, each set of migration settings is tried along every pair of nodes, and each kind
+// around a ring of its nodes: if each node takes it from the one before, none has more than
+// another.
+enum class Routes : std::uint8_t { fewest, all };
+
+std::vector<StandIn> stand_ins_for(const std::string& node, const RehearsalScope& scope,
+                                   Routes routes);
+
+// A failure says nothing of the routes that were left out.
+bool needs_all_routes(const RehearsalScope& scope, const NodeTrials& trials);
+
+// With the fewest routes.
 RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scope);
 
 // Files on storage that seems to be shared.

@@ -36,6 +36,36 @@ TEST_F(Rehearsal, IsSharedByEqualGuestsAndGoesAlongEveryPair) {
   EXPECT_THAT(order.fence_targets, ElementsAre("n1"));
 }
 
+TEST_F(Rehearsal, SendsEachKindAroundARingAndEachSettingAlongEveryPair) {
+  web.guest.nodes = {"n1", "n2", "n3", "n4"};
+  InquiredGuest db = web;
+  InquiredGuest mail = web;
+  db.stand_in = StandIn{.kind = "other"};
+  mail.stand_in = StandIn{.kind = "tls", .settings = "PEER_URI=qemu://%n/system"};
+  scope = {{&web, &db, &mail}, {"n1", "n2", "n3", "n4"}};
+  const std::vector<StandIn> fewest = rehearsal_for("n1", scope).stand_ins;
+  EXPECT_THAT(fewest.at(0).targets, ElementsAre("n2", "n3"));
+  EXPECT_THAT(fewest.at(1).targets, ElementsAre("n4"));
+  EXPECT_THAT(fewest.at(2).targets, ElementsAre("n2", "n3", "n4"));
+
+  NodeTrials trials{
+      {"n1", {{TrialType::start, "former kind", "", "hook"}}}, {"n2", {}}, {"n3", {}}};
+  EXPECT_TRUE(needs_all_routes(scope, trials)) << "n4 has not taken part";
+  trials["n4"] = {{TrialType::migration, "other", "n3"}};
+  EXPECT_FALSE(needs_all_routes(scope, trials));
+  trials["n4"][0].failure = "no route";
+  EXPECT_TRUE(needs_all_routes(scope, trials));
+  EXPECT_THAT(stand_ins_for("n1", scope, Routes::all).at(1).targets, ElementsAre("n2", "n3", "n4"));
+}
+
+TEST_F(Rehearsal, SaysWhatItCouldNotTryAndWhichToolDoesNotRun) {
+  web.needs = {{HostNeed::Kind::bridge, "br0"}};
+  const CheckReport report =
+      report_after({{"n2", {{TrialType::network, "bridge br0", "", "it filters VLANs"}}}});
+  EXPECT_THAT(report.findings.at(0).text, testing::StartsWith("not tried whether bridge br0"));
+  EXPECT_EQ(recovery_after({{TrialType::tools, "", "", "cibadmin: not found"}}), Recovery::no);
+}
+
 TEST_F(Rehearsal, CountsOnlyForTheKindThatWasTriedAndOnAllNodes) {
   const Trial started{TrialType::start, "k", "", "", 86'400};
   EXPECT_THAT(report_after({{"n1", {started}}}).not_rehearsed, ElementsAre("web"));

@@ -79,7 +79,7 @@ catches_up() {
   within 180 tells n1 'n1 joined the cluster'
   within 30 agree n1 n2
   [[ $(events n1 | grep -c 'n1 was fenced by') == 1 ]]
-  on n1 xvm history --html | grep -F 'class="down"'
+  on n1 xvm history --html | grep -oF '"dead","down"'
   fails grep /ha-xvm/ <(on n1 virsh secret-list)
 }
 

@@ -91,8 +91,9 @@ finds_an_agent_that_does_not_run() {
   says 3 'web on n2: the resource agent does not run'
   on n2 chmod +x /usr/lib/ocf/resource.d/ha-xvm/guest
   on n2 chmod -x /usr/sbin/crm_simulate
-  says 3 'web on n2: the resource agent does not run .*crm_simulate'
+  says 3 'web on n2: a tool of Pacemaker does not run .*crm_simulate' --rehearse
   on n2 chmod +x /usr/sbin/crm_simulate
+  says 0 Rehearsed --rehearse
 }
 finds_what_would_destroy_the_disk() {
   local image
@@ -168,8 +169,9 @@ finds_a_slow_link() {
 }
 finds_what_another_node_holds() {
   local disk="<disk type='network'><source protocol='nbd'><host name='n1'/></source>"
-  on n2 systemd-run --unit locker flock --shared "$(image_of_web)" sleep 600
-  says 3 'error: web on n2: .* has a lock on'
+  on n2 systemd-run --unit locker python3 -c 'import fcntl, sys, time
+image = open(sys.argv[1]); fcntl.lockf(image, fcntl.LOCK_SH); time.sleep(600)' "$(image_of_web)"
+  within 20 says 3 'error: web on n2: .* has a lock on'
   on n2 systemctl stop locker
   on n1 virsh attach-device web /dev/stdin --config <<<"$disk<target dev='vdy'/></disk>"
   within 30 says 3 'the server n1, which is node n1 itself'
@@ -206,7 +208,7 @@ knows_what_moves_with_it() {
     <rsc_colocation id="web-with" rsc="web" with-rsc="address" score="INFINITY"/>
     <rsc_order id="web-after" first="address" then="web"/></constraints>'
   within 60 says 0 'web +runs +ok +restarts on n2 +no' --rehearse
-  grep 'would reboot it; nothing was changed' <(on n1 xvm migrate web n2 2>&1)
+  grep 'reboots it; nothing was changed' <(on n1 xvm migrate web n2 2>&1)
   on n2 ip link delete lan7
   says 3 'error: web on n2: it needs address, which is not valid there' --rehearse
   on n1 cibadmin --delete-all --force --xpath "//constraints/*[@*='address']"
@@ -268,4 +270,16 @@ check '... also a systemd unit, with its program' validates_a_unit
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
 check 'the guest has noticed nothing' was_not_touched
+reports_an_accepted_reboot() {
+  local code=0
+  on n1 cibadmin --modify --allow-create --scope configuration --xml-text '<configuration>
+    <resources><primitive id="first" class="ocf" provider="pacemaker" type="Dummy"/></resources>
+    <constraints><rsc_colocation id="with" rsc="web" with-rsc="first" score="INFINITY"/>
+    <rsc_location id="first-home" rsc="first" node="n1" score="10"/>
+    <rsc_order id="after" first="first" then="web"/></constraints></configuration>'
+  on n1 xvm migrate web n2 --allow-reboot 2>"$BASE/said" || code=$?
+  grep 'web is on n2, but it was rebooted instead of migrated: it is ordered' "$BASE/said"
+  ((code == 3))
+}
+check 'a reboot that xvm migrate was allowed is reported as one' reports_an_accepted_reboot
 exit $((FAILURES > 0))

@@ -5,7 +5,7 @@ const js = require('@eslint/js');
 const globals = require('globals');
 
 // The scripts of the report are joined into one function, and so see each other's names.
-const report = 'sim/view/report';
+const report = 'model/trace/report';
 const scripts = fs.readdirSync(report).filter((name) => name.endsWith('.js'));
 const textOf = (script) => fs.readFileSync(path.join(report, script), 'utf8');
 const declaredIn = (script) =>

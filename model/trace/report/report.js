@@ -175,7 +175,8 @@ function setUpButtons() {
 
 // --- begin ---------------------------------------------------------------------------------------
 
-drawHead();
+if (run.history) drawHistoryHead();
+else drawHead();
 sift();
 layOut();
 drawFilters();
@@ -190,5 +191,6 @@ if (asked && Number(asked[1]) < run.happenings.length) {
 } else if (run.violations.length > 0) {
   select(run.violations[0], { zoom: nearSpan() });
 } else {
-  select(run.happenings.find((h) => h.key)?.index ?? 0);
+  const first = run.happenings.find((h) => h.key)?.index ?? 0;
+  select(run.history ? run.happenings.length - 1 : first);
 }

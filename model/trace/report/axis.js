@@ -97,7 +97,13 @@ const niceSteps = [
   ...roundSteps,
   ...roundSteps.map((s) => s * 1e3),
   ...[1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14400].map((s) => s * 1e6),
+  ...[0.5, 1, 2, 7, 30, 90].map((days) => days * 86400e6),
 ];
+
+// Ticks fall on round local times.
+const tickOffset = run.history
+  ? (run.history.begin_ms - new Date(run.history.begin_ms).getTimezoneOffset() * 60e3) * 1e3
+  : 0;
 
 // Where to write the time: [{ x, us, step }], about 110 pixels apart.
 function ticks() {
@@ -106,7 +112,7 @@ function ticks() {
   for (let x = 0; x <= axis.width; x += apart / 2) {
     const rough = axis.us(x + apart) - axis.us(x);
     const step = niceSteps.find((s) => s >= rough) || niceSteps[niceSteps.length - 1];
-    const us = Math.ceil(axis.us(x) / step) * step;
+    const us = Math.ceil((axis.us(x) + tickOffset) / step) * step - tickOffset;
     const at = axis.x(us);
     const before = found[found.length - 1];
     if (us < 0 || us > run.end || at > axis.width) continue;

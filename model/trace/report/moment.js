@@ -38,6 +38,7 @@ function copyCell(node, domain, at) {
 }
 
 function drawMoment() {
+  if (run.history) return;
   const at = shown.selected;
   const nodes = [...shown.nodes];
   const line = (domain) => {

@@ -1,9 +1,11 @@
-// The data of the page: what sim/view/diagrams.cpp wrote, with names for what it wrote as lists.
+// The data of the page: what sim/view/diagrams.cpp or agent/history/history_page.cpp wrote, with
+// names for what it wrote as lists.
 const data = JSON.parse(document.getElementById('timeline-data').textContent);
 const entries = JSON.parse(document.getElementById('entries-data').textContent);
 
 const run = {
   origin: data.origin,
+  history: data.history,
   nodes: data.nodes,
   domains: data.domains,
   end: Math.max(data.end, 1),
@@ -135,6 +137,11 @@ const brief = (name, most = 18) => {
 
 // A moment, as exact as `step` (microseconds between two things that must look different) asks.
 function clock(us, step) {
+  if (run.history) {
+    const date = new Date(run.history.begin_ms + us / 1e3);
+    const local = new Date(date - date.getTimezoneOffset() * 60e3).toISOString();
+    return local.slice(5, step >= 60e6 ? 16 : 19).replace('T', ' ');
+  }
   const digits = step >= 1e6 ? 0 : step >= 1e5 ? 1 : step >= 1e4 ? 2 : step >= 1e3 ? 3 : 6;
   const seconds = us / 1e6;
   if (run.end < 120e6) return `${seconds.toFixed(digits)} s`;
@@ -151,5 +158,6 @@ function duration(us) {
   if (us < 1e6) return `${+(us / 1e3).toPrecision(3)} ms`;
   if (us < 120e6) return `${+(us / 1e6).toPrecision(4)} s`;
   const minutes = Math.round(us / 60e6);
+  if (minutes >= 2880) return `${Math.round(minutes / 1440)} days`;
   return minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }

@@ -129,8 +129,10 @@ const keys = {
   'l ?': 'legend, keys',
   Esc: 'back to the events',
 };
-function drawHelp() {
-  const lines = Object.entries(keys).map(([key, text]) => item(tag('kbd', {}, key) + text));
+function drawHelp(unused = []) {
+  const lines = Object.entries(keys)
+    .filter(([key]) => !unused.includes(key))
+    .map(([key, text]) => item(tag('kbd', {}, key) + text));
   lines.push(item('Drag moves the view. A click on anything shows its event.'));
   lines.push(item('Shift and a click on a chip shows it alone.'));
   $('help').innerHTML = tag('p', {}, lines.join(''));
