@@ -2,10 +2,11 @@
 # ci/storage/image.sh: what the hosts boot, made once from Debian's packages. Nothing is installed
 # on this machine. Each KEY changes with what its directory is made from.
 #
-#   $CACHE/debian-KEY/{root,uml}/       the installed packages, and the unpacked kernel
-#   $CACHE/image-KEY/{root.img,key}     the same with host/, as a disk; the key of root
+#   $CACHE/SUITE-KEY/{root,uml}/            the installed packages, and the unpacked kernel
+#   $CACHE/image-SUITE-KEY/{root.img,key}   the same with host/, as a disk; the key of root
 
 CACHE=${XDG_CACHE_HOME:-$HOME/.cache}/ha-xvm/storage
+SUITE=${XVM_DEBIAN_SUITE:-bookworm}
 
 # in_root ROOT CMD...: nothing that it starts or mounts outlives it.
 in_root() {
@@ -16,11 +17,12 @@ in_root() {
 make_debian() {
   local root=$1/root packages
   mapfile -t packages <"$STORAGE_ROOM/host/packages"
-  debootstrap --variant=minbase bookworm "$root"
+  debootstrap --variant=minbase "$SUITE" "$root"
   cp /etc/hosts "$root/etc/"
   printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
   printf '%s\n' force-unsafe-io 'path-exclude=/usr/share/'{doc,man,locale}'/*' \
     >"$root/etc/dpkg/dpkg.cfg.d/lab"
+  apt-config dump Acquire::Check-Valid-Until >"$root/etc/apt/apt.conf.d/as-outside"
   in_root "$root" apt-get update
   in_root "$root" apt-get install -y --no-install-recommends "${packages[@]}"
   in_root "$root" sh -ec 'cd /tmp && apt-get download user-mode-linux && apt-get clean'
@@ -67,9 +69,9 @@ image_ensure() {
   (umask 077 && mkdir -p "$CACHE")
   exec {lock}>>"$CACHE/lock"
   flock -w 3600 "$lock" || fail "another lab has held $CACHE/lock for an hour"
-  DEBIAN=$CACHE/debian-$(declare -f make_debian | key_of - "$STORAGE_ROOM/host/packages")
+  DEBIAN=$CACHE/$SUITE-$(declare -f make_debian | key_of - "$STORAGE_ROOM/host/packages")
   cached "$DEBIAN" make_debian
-  IMAGE=$CACHE/image-$(declare -f make_debian make_image | key_of - "$STORAGE_ROOM"/host/*)
+  IMAGE=$CACHE/image-$SUITE-$(declare -f make_debian make_image | key_of - "$STORAGE_ROOM"/host/*)
   cached "$IMAGE" make_image
   find "$CACHE" -mindepth 1 -maxdepth 1 -type d -mtime +14 -exec rm -rf --one-file-system {} +
   exec {lock}>&-

@@ -161,10 +161,12 @@ finds_limits() {
 }
 finds_a_slow_link() {
   on n1 sh -ec 'tc qdisc add dev eth0 root handle 1: htb
-    tc class add dev eth0 parent 1: classid 1:2 htb rate 256kbit
+    tc class add dev eth0 parent 1: classid 1:2 htb rate 128kbit
     tc filter add dev eth0 parent 1: protocol ip u32 match ip dport 49152 0xffc0 flowid 1:2'
-  says 3 'web on n2: its stand-in did not migrate there from n1: its .*memory' --rehearse
+  says 3 'web on n2: its stand-in did not migrate there from n1: its .*memory' --rehearse ||
+    local missed=yes
   on n1 tc qdisc delete dev eth0 root
+  [[ -z ${missed:-} ]]
   says 0 Rehearsed --rehearse
 }
 finds_what_another_node_holds() {
