@@ -1,5 +1,7 @@
 #include "agent/service/cluster_changes.hpp"
 
+#include <algorithm>
+
 namespace xvm::agent {
 
 std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& before,
@@ -28,6 +30,13 @@ std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& befor
       records.push_back({.type = disabled, .resource = guest.id});
   }
   return records;
+}
+
+bool is_being_drained(const CrmStatus& status) {
+  return std::ranges::any_of(status.nodes, [&](const CrmNode& node) {
+    const auto is_there = [&](const CrmResource& resource) { return resource.is_on(node.name); };
+    return (node.standby || node.shutdown) && std::ranges::any_of(status.resources, is_there);
+  });
 }
 
 }  // namespace xvm::agent

@@ -15,4 +15,7 @@ namespace xvm::agent {
 std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& before,
                                            const CrmStatus& now, const std::string& self);
 
+// A node is in standby or shutting down, and still has resources.
+bool is_being_drained(const CrmStatus& status);
+
 }  // namespace xvm::agent

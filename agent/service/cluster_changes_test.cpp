@@ -28,6 +28,14 @@ TEST(ClusterChanges, AreNotedByTheNodeThatTheyConcern) {
   EXPECT_THAT(types_of(changes_between(before, now, "n2")), ElementsAre(quorum_lost));
 }
 
+TEST(ClusterChanges, ADrainLastsUntilTheNodeIsEmpty) {
+  CrmStatus status{.nodes = {{.name = "n1", .standby = true}, {.name = "n2"}},
+                   .resources = {{.id = "web", .nodes = {"n1"}}}};
+  EXPECT_TRUE(is_being_drained(status));
+  status.resources[0].nodes = {"n2"};
+  EXPECT_FALSE(is_being_drained(status));
+}
+
 // crm_mon reports every pending node as being in standby.
 TEST(ClusterChanges, ShowNoStandbyOfAPendingNode) {
   const CrmStatus member{.nodes = {{.name = "n1", .pending = false, .standby = true}}};

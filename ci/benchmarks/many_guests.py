@@ -25,7 +25,7 @@ FIRST_S, IDLE_S = 60, 60
 SETTLING_S_PER_GUEST = 3
 TOP_PROGRAMS = 6
 DRAIN, RECOVERY, IDLE = "drain of a node, s", "recovery after the fencing, s", "idle, % of a CPU"
-LIMITS = {DRAIN: 1.0, RECOVERY: 1.0, IDLE: 0.5}  # ours to theirs
+LIMITS = {DRAIN: 0.9, RECOVERY: 1.0, IDLE: 0.5}  # ours to theirs
 RESULT = re.compile(r"^(\w+ +\d+ [\d:]+)(\.\d+) .*Result of (start|stop|migrate_to|migrate_from) "
                     r"operation for (g\d+) on \S+: (\w+)", re.M)
 # Pacemaker also plans by its clock, and "aborts" a transition that has ended.
