@@ -156,11 +156,7 @@ std::string in_full(const KeptDecision& kept, const Situation& s, std::string_vi
   const ReasonWords& reason = words_of(is_cancelled ? Reason::called_off : d.reason);
   const std::string_view cure = is_cancelled ? reason.remedy : cure_of(because);
   const bool is_past = d.result != Result::success && is_outdated(d, s);
-  std::string means(reason.means);
-  if (const std::size_t at = means.find("keeps running here"); is_past && at != std::string::npos)
-    means.replace(at, std::string_view("keeps running here").size(),
-                  "ran on, until a later action");
-  if (d.refusal.empty()) text += fmt::format("  means:   {}\n", means);
+  if (d.refusal.empty()) text += fmt::format("  means:   {}\n", reason.means);
   if (!because.empty()) text += fmt::format("  because: {}\n", as_line(because));
   if (!d.refusal.empty()) return cure.empty() ? text : text + fmt::format("  to do:   {}\n", cure);
   const std::string remedy = cure.empty() ? remedy_for(d, s) : std::string(cure);

@@ -334,6 +334,11 @@ class LossReview {
         return node == guest.home || loss->second.banned[name].contains(node);
       };
       if (!loss->second.place[id].empty() || !std::ranges::all_of(guest.nodes, is_banned)) return;
+      // What keeps every resource away, such as a node's health, is not the device's fault.
+      const auto bans_guest = [&](const std::string& node) {
+        return node == guest.home || loss->second.banned[guest.resource].contains(node);
+      };
+      if (std::ranges::all_of(guest.nodes, bans_guest)) return;
       found.text = fmt::format(
           "{} cannot be fenced: fence device {} has failed or is banned on all other nodes",
           guest.home, id);

@@ -84,6 +84,22 @@ TEST(NodeLoss, KnowsAMoveThatIsNoMigrationAndAFencingThatHasFailed) {
   EXPECT_EQ(outlook("migrate", {"n1"}).recovers, Recovery::unknown);
 }
 
+TEST(NodeLoss, BlamesAFenceDeviceOnlyForABanOfItsOwn) {
+  const auto blames_it = [](std::map<std::string, std::set<std::string>> banned) {
+    ObservedCluster cluster{.guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}}};
+    apply_losses({.cib = R"(<cib><configuration><resources><primitive id="f" class="stonith"/>
+                    <primitive id="web"/></resources></configuration></cib>)",
+                  .losses = {{"n1", Schedule{.banned = std::move(banned)}}},
+                  .quorum = votes(2, 2, 1, "2Node", "Name\n")},
+                 cluster);
+    return std::ranges::any_of(cluster.findings, [](const CheckFinding& found) {
+      return found.text.starts_with("n1 cannot be fenced");
+    });
+  };
+  EXPECT_TRUE(blames_it({{"f", {"n2"}}}));
+  EXPECT_FALSE(blames_it({{"f", {"n2"}}, {"web", {"n2"}}}));
+}
+
 TEST(NodeLoss, ASimulationThatFailedIsUnknown) {
   ObservedCluster cluster{.guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}}};
   apply_losses(
