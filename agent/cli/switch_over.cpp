@@ -7,6 +7,7 @@
 #include "agent/control/cluster.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/resource_setup.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
@@ -151,10 +152,15 @@ SwitchEnd stays(const SwitchOrder& order) {
   return {.error = order.common.resource + " stays where it runs: the migration was cancelled"};
 }
 
+bool allows_migration(const SwitchOrder& order) {
+  pugi::xml_document cib;
+  (void)cib.load_string(order.crm.cib().query("configuration").output.c_str());
+  return pacemaker::allows_migration(cib.child("configuration"), order.common.resource);
+}
+
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
 // question.
-SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began,
-                     const std::string& foreseen) {
+SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
   constexpr int booted_anew = 3;
   const auto now = places(order);
   const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
@@ -163,11 +169,13 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   // Pacemaker may still look where the guest is.
   if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
   const bool is_there = now->size() == 1 && now->front() == order.target;
-  if (is_there && ((why.empty() && foreseen.empty()) || !was_rebooted)) return {.exit_code = 0};
+  if (is_there && (!was_rebooted || (why.empty() && !allows_migration(order))))
+    return {.exit_code = 0};
   if (is_there) {
     return {.exit_code = booted_anew,
-            .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
-                                  name, order.target, why.empty() ? foreseen : why)};
+            .output = fmt::format(
+                "{} is on {}, but it was rebooted instead of migrated: {}\n", name, order.target,
+                why.empty() ? "Pacemaker has planned it so; see xvm check" : why)};
   }
   if (why.empty() && now->empty()) {
     return {.error = fmt::format(
@@ -218,12 +226,7 @@ bool is_by_pacemaker(const SwitchOrder& order) {
   return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
 }
 
-std::string foreseen_reboot(const SwitchOrder& order) {
-  return reason_for_reboot(order.common.resource, order.target, order.crm);
-}
-
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
-  const std::string foreseen = order.allows_reboot ? foreseen_reboot(order) : "";
   const std::string& resource = order.common.resource;
   const Deadline deadline = in_seconds(order.timeout_s);
   const TaskResult result = run_task(begin_task(node::Task::migrate),
@@ -237,7 +240,7 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
     return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
                                  order.timeout_s, result.trouble)};
   }
-  SwitchEnd end = judge_move(order, p, result.constrained_at, foreseen);
+  SwitchEnd end = judge_move(order, p, result.constrained_at);
   if (result.run.leaves_constraint()) {
     end.output += fmt::format(
         "{0} prefers another node, so a constraint keeps it here; to let it return: "
@@ -256,10 +259,12 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
                        fmt::join(nodes, ", "));
   }
   if (!is_by_pacemaker(order)) return {};
-  if (const std::string why = order.allows_reboot ? "" : foreseen_reboot(order); !why.empty()) {
+  const std::string reboot =
+      order.allows_reboot ? "" : reason_for_reboot(order.common.resource, order.target, order.crm);
+  if (!reboot.empty()) {
     return fmt::format(
         "cannot migrate {} live: {}; nothing was changed. To accept a reboot, add --allow-reboot",
-        order.common.resource, why);
+        order.common.resource, reboot);
   }
   const std::string why = obstacle_on_target(p, order.target);
   if (why.empty()) return {};

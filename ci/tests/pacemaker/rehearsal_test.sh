@@ -252,6 +252,20 @@ leaves_nothing_when_killed() {
   on n2 rm /run/on-started
   within 240 is_clean
 }
+reports_an_accepted_reboot() {
+  local code=0
+  on n1 xvm restart web # without the disk that was hot-plugged
+  on n1 cibadmin --modify --allow-create --scope configuration --xml-text '<configuration>
+    <resources><primitive id="first" class="ocf" provider="pacemaker" type="Dummy"/></resources>
+    <constraints><rsc_colocation id="with" rsc="web" with-rsc="first" score="INFINITY"/>
+    <rsc_location id="first-home" rsc="first" node="n1" score="10"/>
+    <rsc_order id="after" first="first" then="web"/></constraints></configuration>'
+  on n1 timeout 120 crm_resource --wait
+  on n1 xvm migrate web n2 --allow-reboot 2>"$BASE/said" || code=$?
+  cat "$BASE/said"
+  grep 'web is on n2, but it was rebooted instead of migrated' "$BASE/said"
+  ((code == 3))
+}
 was_not_touched() { [[ $(boot) == "$FIRST" ]] && lab witness web; }
 
 check 'a sound cluster passes, and plain check remembers that' is_green
@@ -272,16 +286,5 @@ check '... also a systemd unit, with its program' validates_a_unit
 check 'a rehearsal that is killed leaves nothing behind' leaves_nothing_when_killed
 check 'plain check judges what was hot-plugged' judges_the_running_guest
 check 'the guest has noticed nothing' was_not_touched
-reports_an_accepted_reboot() {
-  local code=0
-  on n1 cibadmin --modify --allow-create --scope configuration --xml-text '<configuration>
-    <resources><primitive id="first" class="ocf" provider="pacemaker" type="Dummy"/></resources>
-    <constraints><rsc_colocation id="with" rsc="web" with-rsc="first" score="INFINITY"/>
-    <rsc_location id="first-home" rsc="first" node="n1" score="10"/>
-    <rsc_order id="after" first="first" then="web"/></constraints></configuration>'
-  on n1 xvm migrate web n2 --allow-reboot 2>"$BASE/said" || code=$?
-  grep 'web is on n2, but it was rebooted instead of migrated: it is ordered' "$BASE/said"
-  ((code == 3))
-}
 check 'a reboot that xvm migrate was allowed is reported as one' reports_an_accepted_reboot
 exit $((FAILURES > 0))

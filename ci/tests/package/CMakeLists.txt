@@ -17,5 +17,5 @@ if(XVM_OPTIMISED)
   list(TRANSFORM xvm_programs PREPEND ${CMAKE_BINARY_DIR}/ OUTPUT_VARIABLE programs)
   xvm_long_test(package.old_glibc TIMEOUT_S 300
     COMMAND ci/tests/package/old_glibc_test.sh ${programs}
-    INPUTS ci/tests/package/checks.sh ${xvm_programs})
+    INPUTS ci/tests/package/checks.sh ci/tests/manual.sh ${xvm_programs})
 endif()
