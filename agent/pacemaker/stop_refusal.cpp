@@ -158,10 +158,16 @@ bool is_blocked_in(const Schedule& schedule, const RunningStop& stop) {
   return guest != nullptr && guest->blocked && schedule.status.is_member(stop.node);
 }
 
-std::string write_operation(const Cibadmin& cibadmin, pugi::xml_node operation) {
+// A failed stop makes the fail count infinite. The ban that follows would move the resources that
+// the guest is colocated with, such as its file system, from under it.
+std::string write_refusal(const Cibadmin& cibadmin, pugi::xml_node operation) {
+  const std::string resource = operation.parent().parent().attribute("id").value();
   const std::string change =
-      fmt::format(R"(<primitive id="{}"><operations>{}</operations></primitive>)",
-                  operation.parent().parent().attribute("id").value(), to_raw_xml(operation));
+      fmt::format(R"(<primitive id="{0}"><operations>{1}</operations>)"
+                  R"(<meta_attributes id="{2}-meta" score="INFINITY">)"
+                  R"(<nvpair id="{2}-threshold" name="migration-threshold" value="0"/>)"
+                  R"(</meta_attributes></primitive>)",
+                  resource, to_raw_xml(operation), refusal_id(resource));
   return cibadmin.run({"--modify", "--scope", "resources", "--xml-text", change}).note;
 }
 
@@ -212,7 +218,7 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   order.can_block = is_blocked_in(failed, stop);
   if (!node::refuses_stop(order)) return {.note = "the stop's own on-fail does not let it refuse"};
   std::string trouble = take_hold(crm.cib(), resource);
-  if (trouble.empty()) trouble = write_operation(crm.cib(), operation);
+  if (trouble.empty()) trouble = write_refusal(crm.cib(), operation);
   if (!trouble.empty()) return {CallOutcome::unknown, std::move(trouble)};
   // A tool such as pcs may write back a configuration that it read without our on-fail. Pacemaker
   // records no result of an action during which it was told to refresh, and replies only after it.
@@ -231,9 +237,10 @@ bool has_unfinished_stop(pugi::xml_node cib, const std::string& resource) {
 }
 
 std::string restore_on_fail(const Cibadmin& cibadmin, const std::string& resource) {
-  const std::string path = fmt::format("/cib[not({})]/configuration/resources//*[@id='{}']",
-                                       path_of_unfinished_stops(resource), refusal_id(resource));
-  return cibadmin.run({"--delete", "--xpath", path}).note;
+  const std::string path =
+      fmt::format("/cib[not({0})]/configuration/resources//*[@id='{1}' or @id='{1}-meta']",
+                  path_of_unfinished_stops(resource), refusal_id(resource));
+  return cibadmin.run({"--delete-all", "--force", "--xpath", path}).note;
 }
 
 }  // namespace xvm::agent::pacemaker

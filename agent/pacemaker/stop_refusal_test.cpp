@@ -99,6 +99,13 @@ TEST_F(RefusedStop, HoldsTheGuestAndKeepsItsNodeFromBeingFenced) {
   }
 }
 
+TEST_F(RefusedStop, BansTheGuestFromNoNode) {
+  ASSERT_EQ(refuse(), CallOutcome::ok);
+  const Schedule next = crm.schedule(get("cib"), ScheduleDetail::scores);
+  ASSERT_TRUE(next.allowed.contains("web")) << next.trouble;
+  EXPECT_TRUE(next.allowed.at("web").contains("n2")) << "its fail count there is 3";
+}
+
 TEST_F(RefusedStop, NamesTheActionThatFailed) {
   ASSERT_EQ(refuse(), CallOutcome::ok);
   EXPECT_THAT(refuse_stop(crm, stop).note, HasSubstr("from a failed monitor on n1"));
@@ -115,7 +122,7 @@ TEST_F(RefusedStop, GivesOnFailBackOnlyWhenPacemakerHasForgottenTheStop) {
     ASSERT_TRUE(crm.cib().run({"--replace", "--xpath", own, "--xml-text", next}).succeeded());
   }
   EXPECT_EQ(restore_on_fail(crm.cib(), "web"), "");
-  EXPECT_FALSE(has_refused(primitive()));
+  EXPECT_THAT(get("cib"), Not(HasSubstr("xvm-refused")));
   EXPECT_THAT(get("cib"),
               HasSubstr(R"(<op id="web-stop" name="stop" interval="0" timeout="600s"/>)"));
 }

@@ -153,6 +153,25 @@ changed_tuning() {
   settled
   [[ $(boot) == "$BOOT" ]]
 }
+# A stop of that resource would remove its state file.
+with_a_file_system() {
+  look
+  on n1 cibadmin --modify --allow-create --scope configuration --xml-text "<configuration>
+    <resources><primitive id='fs' class='ocf' provider='pacemaker' type='Dummy'/></resources>
+    <constraints><rsc_location id='fs-home' rsc='fs' node='$HERE' score='10'/></constraints>
+    </configuration>"
+  settled
+  on n1 cibadmin --modify --allow-create --scope constraints --xml-text '<constraints>
+    <rsc_colocation id="web-with" rsc="web" with-rsc="fs" score="INFINITY"/>
+    <rsc_order id="web-after" first="fs" then="web"/></constraints>'
+  look
+  on "$HERE" sh -c 'echo mounted >/run/Dummy-fs.state'
+  within 60 kill_agent "$HERE" monitor
+  has_survived
+  on "$HERE" grep mounted /run/Dummy-fs.state
+  on n1 cibadmin --delete-all --force --xpath "//constraints/*[@*='fs']"
+  on n1 crm_resource --delete --resource fs --resource-type primitive
+}
 failed_by_hand() {
   look
   on n1 crm_resource --resource web --fail --node "$HERE"
@@ -178,6 +197,7 @@ check 'also if it times out' timed_out_monitor
 check 'also while libvirt is down on its node' without_libvirt
 check 'another node restores on-fail when the service of its own does not' without_service
 check 'its node is not fenced when an older configuration is written back' stale_configuration
+check 'what it is colocated with is not moved from under it' with_a_file_system
 check 'one whose migrate_to is killed keeps running, and migrates later' killed_migration
 check 'one that migrates while the DC changes keeps running' new_dc
 check 'so does one whose tuning changes after a probe; nothing causes elections' changed_tuning
