@@ -79,7 +79,11 @@ catches_up() {
   within 180 tells n1 'n1 joined the cluster'
   within 30 agree n1 n2
   [[ $(events n1 | grep -c 'n1 was fenced by') == 1 ]]
-  on n1 xvm history --html | grep -oF '"dead","down"'
+  on n1 xvm history --html >"$BASE/history.html"
+  chromium --headless=new --no-sandbox --disable-background-networking \
+    --user-data-dir="$BASE/profile" --virtual-time-budget=5000 \
+    --dump-dom "file://$BASE/history.html" 2>/dev/null >"$BASE/drawn"
+  grep -oF '<rect class="copy dead"' "$BASE/drawn"
   fails grep /ha-xvm/ <(on n1 virsh secret-list)
 }
 
