@@ -48,6 +48,6 @@ declare -A medians
 for tls in false true; do
   mapfile -t sorted < <(printf %s "${times[$tls]}" | sort -n)
   medians[$tls]=${sorted[runs / 2]}
-  printf 'migrate_tls=%-5s %6s ms (%s-%s)\n' "$tls" "${medians[$tls]}" "${sorted[0]}" "${sorted[-1]}"
+  echo "migrate_tls=$tls: ${medians[$tls]} ms (${sorted[0]}-${sorted[-1]})"
 done
 echo "ratio $(awk "BEGIN { printf \"%.2f\", ${medians[true]} / ${medians[false]} }")"
