@@ -122,7 +122,7 @@ does_not_fail_over() {
 bring_home() {
   on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n1
   within 180 is "$GUEST" n1 running
-  [[ ${1:-} == keeping-failures ]] || on n1 crm_resource -Q --cleanup -r "$GUEST" --node n2
+  on n1 crm_resource -Q --cleanup -r "$GUEST" --node n2
   await_home
 }
 

@@ -457,13 +457,19 @@ way_colocated_with_a_resource_of_n1() {
   n1 "cibadmin --delete --xml-text '<rsc_location id=\"with-$GUEST-ban\"/>'" && settled
   is_harmless
 }
+# The service lifts such a ban once the guest runs nowhere, so no failover can confirm it.
 way_ban_after_a_failure() {
   start_guest
-  n2 "crm_resource --fail --resource $GUEST --node n2"
+  on n1 crm_resource --resource "$GUEST" --move --node n2
+  within 180 is "$GUEST" n2 running
+  settled
+  on n1 crm_resource --resource "$GUEST" --meta --set-parameter resource-stickiness -v 100
+  on n1 crm_resource --resource "$GUEST" --clear
+  settled
+  n2 "virsh -q destroy $GUEST"
+  within 180 is "$GUEST" n1 running
   settled
   red 'after a failure'
-  does_not_fail_over
-  bring_home keeping-failures
   is_cured 'after a failure'
 }
 way_unmanaged() {
