@@ -57,6 +57,7 @@ agent /var/lib/ha-xvm
 cluster-log /var/log/pacemaker
 X
 mount --bind "$lab/hosts" "$root/etc/hosts"
+mkdir -p "$root/var/lib/libvirt/secrets" # libvirt 12 keeps its key there
 hostname "$node"
 : >"$dir/mounted"
 wait_for_file "$dir/wired" 60
@@ -69,7 +70,9 @@ umount -l /mnt
 mkdir /run/brick
 mount --move "$lab/storage" /run/brick # libvirt judges a path by its first mount
 # A host boots without it too: 'ci/node disk' reports that.
-bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0 /run/brick "$lab/storage" || true
+# A newer bindfs takes the subtype from its own name.
+(exec -a glusterfs bindfs -o subtype=glusterfs,attr_timeout=0,entry_timeout=0 \
+  /run/brick "$lab/storage") || true
 # As on an installed Debian: without this target, a shutdown unmounts the storage under the guests.
 mkdir -p /etc/systemd/system/multi-user.target.wants
 ln -sf /lib/systemd/system/remote-fs.target /etc/systemd/system/multi-user.target.wants/
