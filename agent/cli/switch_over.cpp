@@ -152,30 +152,37 @@ SwitchEnd stays(const SwitchOrder& order) {
   return {.error = order.common.resource + " stays where it runs: the migration was cancelled"};
 }
 
-bool allows_migration(const SwitchOrder& order) {
+// False if the configuration cannot be read.
+bool moves_by_reboot(const SwitchOrder& order) {
   pugi::xml_document cib;
-  (void)cib.load_string(order.crm.cib().query("configuration").output.c_str());
-  return pacemaker::allows_migration(cib.child("configuration"), order.common.resource);
+  return cib.load_string(order.crm.cib().query("configuration").output.c_str()) &&
+         !pacemaker::allows_migration(cib.child("configuration"), order.common.resource);
 }
 
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
 // question.
 SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
   constexpr int booted_anew = 3;
-  const auto now = places(order);
+  auto now = places(order);
+  if (!now && is_claimed_by(p, order.target)) now = {order.target};
   const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
   const std::string& name = order.common.resource;
-  if (!now) return {.exit_code = why.empty() ? 0 : 1, .output = why.empty() ? why : why + "\n"};
+  if (!now) {
+    return {.error = fmt::format(
+                "cannot tell whether {0} has arrived on {1}: Pacemaker does not answer{2}; "
+                "xvm status {0}",
+                name, order.target, why.empty() ? why : " (" + why + ")")};
+  }
   // Pacemaker may still look where the guest is.
   if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
   const bool is_there = now->size() == 1 && now->front() == order.target;
-  if (is_there && (!was_rebooted || (why.empty() && !allows_migration(order))))
+  if (is_there && (!was_rebooted || (why.empty() && moves_by_reboot(order))))
     return {.exit_code = 0};
   if (is_there) {
     return {.exit_code = booted_anew,
             .output = fmt::format(
                 "{} is on {}, but it was rebooted instead of migrated: {}\n", name, order.target,
-                why.empty() ? "Pacemaker has planned it so; see xvm check" : why)};
+                why.empty() ? "no failed migration is on record; see xvm history" : why)};
   }
   if (why.empty() && now->empty()) {
     return {.error = fmt::format(

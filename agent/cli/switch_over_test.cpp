@@ -84,6 +84,13 @@ class SwitchByPacemaker : public SwitchOverTest {
   bool has_constraint() const {
     return cluster.configuration().find("cli-prefer") != std::string::npos;
   }
+  void fail_after_the_move(const std::string& tool, const std::string& argument = "") const {
+    cluster.command(tool, fmt::format(R"(case $* in *{}*)
+  [ -s said ] && ! grep -q cli-prefer cib && exit 1
+esac
+CIB_file=cib exec /usr/sbin/{} "$@")",
+                                      argument, tool));
+  }
   // As the source's method leaves it in ADMIN, a moment after the move began.
   void left_by_move(Result result, Reason reason, const std::string& because,
                     Method method = Method::hand_over) {
@@ -150,6 +157,17 @@ TEST_F(SwitchByPacemaker, SaysThatTheGuestIsThereButWasBootedAnew) {
   const SwitchEnd end = switch_over(order);
   EXPECT_EQ(end.exit_code, 3);
   EXPECT_THAT(end.output, HasSubstr("instead of migrated: hand-over on n1: no route"));
+}
+
+TEST_F(SwitchByPacemaker, ReportsARebootAlthoughTheConfigurationCannotBeRead) {
+  left_by_move(Result::success, Reason::started, "", Method::start);
+  fail_after_the_move("cibadmin", "configuration");
+  EXPECT_EQ(switch_over(order).exit_code, 3);
+}
+
+TEST_F(SwitchByPacemaker, ClaimsNoArrivalThatNobodyConfirms) {
+  fail_after_the_move("crm_mon");
+  EXPECT_THAT(switch_over(order).error, HasSubstr("cannot tell whether web-rs has arrived on n2"));
 }
 
 TEST_F(SwitchByPacemaker, MovesNothingThatIsThereAlready) {
