@@ -58,7 +58,7 @@ lab shell n1 virsh start web
 
 eventually has_booted db
 home=$(place db) boot=$(boot_of db)
-check 'VirtualDomain is replaced' type_below 'pacemaker-tasks.md#Coming from VirtualDomain'
+check 'VirtualDomain is replaced' lab shell n1 xvm take-over --from VirtualDomain
 check '... its guest is found where it runs' pacemaker_says "db.*ha-xvm:guest.*Started $home"
 check '... without a stop' is_the_same_boot db "$boot"
 check '... and claimed there' eventually lab shell n1 /opt/SUNWscxvm/bin/xvm status db
@@ -69,7 +69,7 @@ check '... and runs' eventually has_booted web
 check '... and is valid' lab shell n1 crm_resource --resource web --validate
 check '... and all is well' eventually lab shell n1 xvm status web
 check 'looking' type_below 'pacemaker-tasks.md#Checking status' "$(place web)"
-check 'a trace' type_below 'pacemaker-tasks.md#Checking status' "$(place web)" 2
+check 'a trace' type_below 'files.md#Tracing' "$(place web)"
 
 check 'stop, start and restart' type_below 'pacemaker-tasks.md#Starting and stopping'
 check 'power maintenance' type_below 'pacemaker-tasks.md#Starting and stopping' n1 2
@@ -78,13 +78,14 @@ eventually has_booted web
 boot=$(boot_of web)
 check 'xvm switch' type_below 'pacemaker-tasks.md#Moving and evacuating'
 check '... moves it' runs_on web n2
-check '... the same by hand' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 2
+check '... the same by hand' lab shell n1 sh -ec 'crm_resource --resource web --move --node n3
+  crm_resource --wait; crm_resource --resource web --clear'
 check '... moves it, too' runs_on web n3
 lab shell n1 /opt/SUNWscxvm/bin/xvm switch web --to n2
-check 'n2 is evacuated' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 3
+check 'n2 is evacuated' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 2
 check '... its guest is elsewhere' runs_on_not web n2
 check '... alive' is_the_same_boot web "$boot"
-check '... and n2 is back in service' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 4
+check '... and n2 is back in service' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 3
 
 check 'Pacemaker keeps its hands off' type_below 'pacemaker-tasks.md#Unmanaging a guest'
 check '... and says so' pacemaker_says 'web.*(unmanaged|maintenance)'
