@@ -42,6 +42,9 @@ moves_alive() {
 }
 outlives_its_connection() {
   switched_over
+  # QEMU cannot be resumed through libvirt while its main thread waits for a page.
+  on "$from" virsh migrate-setspeed busy 1 --postcopy
+  boot_of busy "$to" >/dev/null
   on "$from" virsh domjobabort busy --postcopy
   has_arrived
   on "$from" journalctl --grep 'resuming the interrupted post-copy'
