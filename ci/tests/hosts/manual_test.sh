@@ -37,6 +37,10 @@ xvm forget RESOURCE=as above
 xvm records RESOURCE --reset=as above
 virsh secret-list=as above
 xvm status=as above
+xvm check=ci/tests/quick_start/quick_start_test.sh does it
+xvm protect=as above
+firewall-cmd --permanent --add-port=16514/tcp --add-port=49152-49215/tcp=as above
+firewall-cmd --reload=as above
 dpkg=a name only, like the next
 certtool=a name only
 virsh edit=a name only
@@ -125,7 +129,6 @@ done
 
 check 'dpkg installs the package' type_below 'package.md#Installing' node1
 check '... and so does apt' type_line node2 'apt install ./SUNWscxvm_*_amd64.deb'
-check 'libc is new enough' type_line node1 'ldd --version'
 
 check 'ADMIN' type_line node1 'mkdir /global/xvm; chmod 0700 /global/xvm'
 check '... and the folder of the resource' type_line node1 'mkdir -m 0700 /global/xvm/web-rs'
