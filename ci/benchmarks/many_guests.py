@@ -6,6 +6,8 @@ after it and when idle, the drain of a node, the recovery from the loss of a nod
 A guest's boot sector halts, so what is timed is Pacemaker, the agent and libvirt. Times are those
 of Pacemaker's logs. Exit 0: within the limits; 1: above; 2: something failed; 3: not possible here.
 """
+import contextlib
+import glob
 import os
 import re
 import signal
@@ -22,7 +24,7 @@ from pacemaker_lab import PATIENCE_S, LabError, PacemakerLab, leader_in, wait_fo
 OURS, THEIRS = "ha-xvm", "VirtualDomain"
 FIRST_S, IDLE_S = 60, 60
 # Each node looks once at each new guest of the others, a few at a time, and then once an hour.
-SETTLING_S_PER_GUEST = 3
+SETTLED_AFTER_S = 30  # without such a look; the service pauses for 10 s between them
 TOP_PROGRAMS = 6
 DRAIN, RECOVERY, IDLE = "drain of a node, s", "recovery after the fencing, s", "idle, % of a CPU"
 LIMITS = {DRAIN: 0.9, RECOVERY: 1.0, IDLE: 0.5}  # ours to theirs
@@ -85,6 +87,14 @@ def arrived_live(node: Node, guest: str) -> bool:
     with open(f"{node.root()}/run/libvirt/qemu/{guest}.pid", encoding="ascii") as pid, \
             open(f"{node.root()}/proc/{pid.read().strip()}/cmdline", "rb") as words:
         return b"-incoming" in words.read().split(b"\0")
+
+
+def is_reconciling(node: Node) -> bool:
+    for path in glob.glob(f"{node.root()}/proc/[0-9]*/cmdline"):
+        with contextlib.suppress(OSError), open(path, "rb") as words:
+            if b"\0reconcile\0" in words.read():
+                return True
+    return False
 
 
 @dataclass
@@ -162,7 +172,14 @@ class Run:
 
     def idle(self) -> None:
         meter = Meter(self.lab.nodes.values())
-        time.sleep(max(10, SETTLING_S_PER_GUEST * len(self.guests) - FIRST_S))
+        seen_s = [time.monotonic()]
+
+        def has_settled() -> bool:
+            if any(is_reconciling(node) for node in self.lab.nodes.values()):
+                seen_s[0] = time.monotonic()
+            return time.monotonic() - seen_s[0] > SETTLED_AFTER_S
+
+        wait_for("the services have settled", has_settled, PATIENCE_S + 10 * len(self.guests), 0.2)
         self.figures["until it has settled, % of a CPU"] = meter.total()
         meter = Meter(self.lab.nodes.values())
         time.sleep(IDLE_S)
