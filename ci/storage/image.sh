@@ -25,7 +25,9 @@ make_debian() {
   apt-config dump Acquire::Check-Valid-Until >"$root/etc/apt/apt.conf.d/as-outside"
   in_root "$root" apt-get update
   in_root "$root" apt-get install -y --no-install-recommends "${packages[@]}"
-  in_root "$root" sh -ec 'cd /tmp && apt-get download user-mode-linux && apt-get clean'
+  in_root "$root" apt-get clean
+  # The kernel is a program of this machine, and needs its libraries.
+  (cd "$root/tmp" && apt-get download user-mode-linux)
   dpkg -x "$root"/tmp/user-mode-linux_*.deb "$1/uml"
   rm "$root"/tmp/*.deb
   mkdir -p "$root/usr/lib/modules"
