@@ -82,7 +82,7 @@ bool needs_ceph_key(const std::string& address) {
   return !source_in(address).child("source").child("auth").empty();
 }
 
-std::string ceph_key_for(virConnectPtr own, const std::string& address) {
+CephKey ceph_key_for(virConnectPtr own, const std::string& address) {
   const pugi::xml_document document = source_in(address);
   const pugi::xml_node named = document.child("source").child("auth").child("secret");
   if (!named) return {};
@@ -92,10 +92,14 @@ std::string ceph_key_for(virConnectPtr own, const std::string& address) {
                                                          named.attribute("usage").value()));
   std::array<char, VIR_UUID_STRING_BUFLEN> uuid{};
   if (!secret || virSecretGetUUIDString(secret.get(), uuid.data()) < 0) take_error();
-  // libvirt does not tell the value of a private secret, as a Ceph key usually is.
+  // libvirt does not tell the value of a private secret, and encrypts the file since 12.1.
   std::string key;
   std::ifstream(fmt::format("/etc/libvirt/secrets/{}.base64", uuid.data())) >> key;
-  return key;
+  if (!key.empty() || !secret) return {key, "base64"};
+  std::size_t size = 0;
+  const CText told(reinterpret_cast<char*>(virSecretGetValue(secret.get(), &size, 0)));
+  if (!told) take_error();
+  return told ? CephKey{std::string(told.get(), size)} : CephKey{};
 }
 
 std::string probe_pool_for(const std::string& address) {

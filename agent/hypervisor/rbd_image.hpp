@@ -21,9 +21,13 @@ std::string name_of_image(const std::string& path);
 std::string qemu_options_for(const std::string& address);
 
 bool needs_ceph_key(const std::string& address);
-// The key in libvirt's secret on this node, in base64. Empty: the image needs none, or it is not
-// told.
-std::string ceph_key_for(virConnectPtr own, const std::string& address);
+
+struct CephKey {
+  std::string value{};         // empty: the image needs none, or it is not told
+  std::string format = "raw";  // as QEMU's secret object calls it
+};
+// From libvirt's secret on this node.
+CephKey ceph_key_for(virConnectPtr own, const std::string& address);
 
 // A transient storage pool is the only way to make another node's libvirt read from Ceph.
 std::string probe_pool_for(const std::string& address);

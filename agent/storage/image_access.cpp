@@ -47,12 +47,12 @@ DirectRead ask_ceph_by_libvirt(const std::string& address) {
 // key.
 DirectRead read_from_ceph(const std::string& address) {
   const LibvirtConnection::Opened own = LibvirtConnection({default_uri()}).open();
-  const std::string key = own.lease ? ceph_key_for(own.lease.get(), address) : "";
-  // libvirt 12.1 stores the key encrypted, so only libvirt can use it.
+  const auto [key, format] = own.lease ? ceph_key_for(own.lease.get(), address) : CephKey{};
+  // Only libvirt can use a key that is both private and encrypted.
   if (own.lease && key.empty() && needs_ceph_key(address)) return ask_ceph_by_libvirt(address);
   const Descriptor input = text_as_input(key);
   CommandWords words{"--read-only", "--cmd=read 0 512", "--image-opts", qemu_options_for(address)};
-  if (!key.empty()) words.emplace_back("--object=secret,id=key,format=base64,file=/dev/stdin");
+  if (!key.empty()) words.push_back("--object=secret,id=key,file=/dev/stdin,format=" + format);
   const CommandRun run = run_command(
       {.program = "/usr/bin/qemu-io", .words = words, .timeout_ms = 9'000, .input = input.get()});
   if (run.end == CommandEnd::timed_out) return {true, "Ceph does not answer"};

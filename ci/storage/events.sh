@@ -143,6 +143,8 @@ event_cut_all() {
   begin
   ci/lab storage cut all
   sleep "$OUTAGE_S"
+  [[ $ROW != ceph ]] || on "$HOME_NODE" journalctl --identifier ha-xvm --since "@${BEGAN%.*}" \
+    --grep 'rbd://.*does not answer' || fail 'the hang was not reported'
   ci/lab storage restore all
   recovers
   # DRBD's storage is the hosts themselves: one of them is fenced, and the other goes on.
