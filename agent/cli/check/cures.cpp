@@ -29,11 +29,14 @@ std::string cure_of_port_group(const HostNeed& need, const CureContext& c) {
       c.node.virsh(fmt::format("net-update {} add portgroup /dev/stdin --live --config", name)));
 }
 
-// A private secret's value cannot be read through libvirt.
+// libvirt does not give out a private value, and from 12.1 on it encrypts the file. If neither can
+// be read, no empty value may be set.
 std::string cure_of_secret(const UnmetNeed& unmet, const CureContext& c) {
   const std::string uuid = text::shell_word(c.secret_uuid);
   std::string value =
-      fmt::format("{} | {}", c.home.shell(fmt::format("cat /etc/libvirt/secrets/{}.base64", uuid)),
+      fmt::format(R"sh((value=$({} 2>/dev/null || {}) && printf %s "$value" | {}))sh",
+                  c.home.virsh("-q secret-get-value " + uuid),
+                  c.home.shell(fmt::format("cat /etc/libvirt/secrets/{}.base64", uuid)),
                   c.node.virsh(fmt::format("secret-set-value {} --file /dev/stdin", uuid)));
   if (unmet.how == Shortfall::incomplete) return value;
   return fmt::format("{} | {} && {}", c.home.virsh("secret-dumpxml " + uuid),

@@ -27,7 +27,9 @@ pool() {
   define_on "$1" pool- "<pool type='dir'><name>$GUEST</name>
     <target><path>/srv/vm/$GUEST</path></target></pool>"
 }
-secret() { define_on "$1" secret- "<secret private='yes'><uuid>$(uuid secret)</uuid></secret>"; }
+secret() { # NODE [ATTRIBUTE]
+  define_on "$1" secret- "<secret ${2:-private}='yes'><uuid>$(uuid secret)</uuid></secret>"
+}
 set_meta() { on n1 crm_resource --quiet --resource "$1" --meta -p "$2" -v "$3" && settled; }
 
 way_nothing_wrong() {
@@ -120,8 +122,8 @@ way_pool_not_refreshed() {
   volume_guest
   breaks 'no volume'
 }
-encrypted_guest() {
-  secret n1
+encrypted_guest() { # [ATTRIBUTE]
+  secret n1 "$@"
   n1 "printf word | virsh -q secret-set-value $(uuid secret) --plain --file /dev/stdin
     qemu-img create -q -f qcow2 --object secret,id=s,data=word \
       -o encrypt.format=luks,encrypt.key-secret=s,encrypt.iter-time=1 /srv/vm/$GUEST.qcow2 1M"
@@ -130,6 +132,10 @@ encrypted_guest() {
 }
 way_secret_missing() {
   encrypted_guest
+  breaks 'no secret'
+}
+way_secret_without_readable_file() { # as every secret is from libvirt 12.1 on
+  encrypted_guest ephemeral
   breaks 'no secret'
 }
 way_secret_without_value() {
