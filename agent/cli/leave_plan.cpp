@@ -54,10 +54,16 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
                         present.output);
 }
 
-std::string reason_for_reboot(const std::string& resource, const std::string& target,
+std::string refusal_of_reboot(const std::string& resource, const std::string& target,
                               const CrmClient& crm) {
+  const auto unknown = [&](const std::string& trouble) {
+    return fmt::format(
+        "Pacemaker does not tell whether it would reboot {}: {}; nothing was changed. Check the "
+        "cluster with crm_mon -1, and try again",
+        resource, trouble);
+  };
   const CommandRun present = crm.within(30'000).cib().query();
-  if (!present.succeeded()) return "Pacemaker does not answer: " + present.note;
+  if (!present.succeeded()) return unknown(present.note);
   pugi::xml_document document;
   (void)document.load_string(present.output.c_str());
   const pugi::xml_node cib = document.child("cib");
@@ -68,11 +74,13 @@ std::string reason_for_reboot(const std::string& resource, const std::string& ta
   pacemaker::lift_hold_in_place(pacemaker::find_primitive(cib, resource));
   add_pin_in_place(cib, resource, target);
   const Schedule schedule = crm.schedule(pacemaker::to_raw_xml(cib));
-  if (!schedule.trouble.empty())
-    return "Pacemaker does not tell whether it would reboot it: " + schedule.trouble;
+  if (!schedule.trouble.empty()) return unknown(schedule.trouble);
   const ScheduledAction* action = schedule.action_on(resource);
   if (action == nullptr || action->action != "move") return {};
-  return "it is ordered after a resource that has to move too, so Pacemaker reboots it";
+  return fmt::format(
+      "cannot migrate {} live: it is ordered after a resource that has to move too, so Pacemaker "
+      "reboots it; nothing was changed. To accept a reboot, add --allow-reboot",
+      resource);
 }
 
 namespace {

@@ -46,9 +46,9 @@ Foresight read_foresight(const Schedule& schedule, std::string_view configuratio
 // If that node were emptied.
 Foresight foresee_leaving(const std::string& node, const CrmClient& crm);
 
-// Why Pacemaker would shut the guest down to bring it there although it may migrate, or why nobody
-// can tell. Empty: it would not.
-std::string reason_for_reboot(const std::string& resource, const std::string& target,
+// The error if Pacemaker would shut the guest down to bring it there although it may migrate, or if
+// nobody can tell. Empty: it would not.
+std::string refusal_of_reboot(const std::string& resource, const std::string& target,
                               const CrmClient& crm);
 
 enum class Leaving : std::uint8_t {

@@ -33,12 +33,13 @@ TEST_F(MoveForecast, KnowsTheRebootOfAGuestThatFollowsAnotherResource) {
   add("resources", R"(<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>)");
   add("constraints", R"(<rsc_order id="after" first="ip" then="web-rs"/>)");
   add("constraints", R"(<rsc_location id="ip-home" rsc="ip" node="n1" score="10"/>)");
-  EXPECT_EQ(reason_for_reboot("web-rs", "n2", cluster.programs().crm), "");
+  const auto refusal = [&] { return refusal_of_reboot("web-rs", "n2", cluster.programs().crm); };
+  EXPECT_EQ(refusal(), "");
   add("constraints", R"(<rsc_colocation id="with" rsc="web-rs" with-rsc="ip" score="INFINITY"/>)");
-  EXPECT_TRUE(reason_for_reboot("web-rs", "n2", cluster.programs().crm).ends_with("reboots it"));
+  EXPECT_TRUE(refusal().ends_with("add --allow-reboot"));
   cluster.run("rm crm_simulate");
-  EXPECT_TRUE(reason_for_reboot("web-rs", "n2", cluster.programs().crm)
-                  .starts_with("Pacemaker does not tell"));
+  EXPECT_TRUE(refusal().starts_with("Pacemaker does not tell"));
+  EXPECT_EQ(refusal().find("--allow-reboot"), std::string::npos);
 }
 
 // As crm_simulate 2.1.5 prints it, shortened: n2 is emptied.

@@ -266,12 +266,9 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
                        fmt::join(nodes, ", "));
   }
   if (!is_by_pacemaker(order)) return {};
-  const std::string reboot =
-      order.allows_reboot ? "" : reason_for_reboot(order.common.resource, order.target, order.crm);
-  if (!reboot.empty()) {
-    return fmt::format(
-        "cannot migrate {} live: {}; nothing was changed. To accept a reboot, add --allow-reboot",
-        order.common.resource, reboot);
+  if (!order.allows_reboot) {
+    std::string refusal = refusal_of_reboot(order.common.resource, order.target, order.crm);
+    if (!refusal.empty()) return refusal;
   }
   const std::string why = obstacle_on_target(p, order.target);
   if (why.empty()) return {};
