@@ -187,7 +187,7 @@ TEST_F(SwitchByPacemaker, SaysWhyNothingWasSwitched) {
   EXPECT_THAT(switch_over(order).error, HasSubstr("cannot migrate: web-rs is unmanaged"));
   EXPECT_FALSE(has_constraint());
   cluster.command("cibadmin", "echo refused >&2; exit 1");
-  EXPECT_THAT(switch_over(order).error, HasSubstr("Pacemaker does not answer"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("cibadmin exited with status 1: refused"));
 }
 
 TEST_F(SwitchOverTest, RefusesANodeThatTheResourceDoesNotHave) {
