@@ -290,7 +290,8 @@ std::string find_resource(Options& o, const std::string& base) {
   const std::vector<std::string_view> names(all.begin(), all.end());
   const std::string_view near = text::nearest(o.resource, names);
   const std::string hint =
-      !near.empty() ? fmt::format("did you mean {}?", near)
+      std::ranges::count(cib->nodes(), o.resource) > 0 ? o.resource + " is a node: name a guest"
+      : !near.empty()                                  ? fmt::format("did you mean {}?", near)
       : cib->is_live()
           ? "xvm status lists the resources"
           : fmt::format("start Pacemaker, or create {}.{}, or specify --config", base, o.resource);
@@ -346,6 +347,12 @@ std::string complete(Options& o, const std::string& base) {
 Config settings_of(const Options& o) { return o.settings ? *o.settings : load(o.config).config; }
 
 std::vector<std::string> configured_nodes() { return cib_snapshot()->nodes(); }
+
+std::vector<std::string> parameter_mistakes(const std::string& resource) {
+  const auto cib = cib_snapshot();
+  const ConfiguredGuest* guest = cib->is_live() ? cib->find(resource) : nullptr;
+  return guest != nullptr ? pacemaker::mistakes_in(guest->values) : std::vector<std::string>();
+}
 
 bool migrates_under_pacemaker(const std::string& resource) {
   return pacemaker::allows_migration(cib_snapshot()->configuration(), resource);

@@ -30,6 +30,9 @@ Config settings_of(const Options& options);
 // The nodes in Pacemaker's configuration; empty without it.
 std::vector<std::string> configured_nodes();
 
+// Invalid or unknown parameters in Pacemaker's configuration, one line each.
+std::vector<std::string> parameter_mistakes(const std::string& resource);
+
 bool migrates_under_pacemaker(const std::string& resource);
 
 // Whether its disks may appear on a node only when the guest is about to start there.

@@ -61,6 +61,8 @@ TEST_F(ResourcesOfTheCib, AreFoundWhateverTheirParametersHold) {
               testing::AllOf(testing::Contains("web-rs"), testing::Not(testing::Contains("ip"))));
   ASSERT_EQ(find("web-rs"), "");
   EXPECT_EQ(found.state_folder, at("elsewhere"));
+  EXPECT_THAT(parameter_mistakes("web-rs"),
+              testing::ElementsAre(testing::StartsWith("parameter heartbeat: 'often'")));
   const Config config = settings_of(found);
   EXPECT_EQ(config.admin, admin_in_cluster(at("elsewhere")));
   EXPECT_EQ(config.plugin_probe, "/bin/test \"Bob's\"");
@@ -94,6 +96,7 @@ TEST_F(ResourcesOfTheCib, AnswerToTheNameOfTheirGuestWhereThatIsUnambiguous) {
   }
   EXPECT_EQ(find("twice"), "guest 'twice' has several resources; specify one of: d, e");
   EXPECT_THAT(find("nobody"), testing::StartsWith("no resource 'nobody' is known here"));
+  EXPECT_THAT(find("n1"), testing::HasSubstr("n1 is a node"));
 }
 
 TEST_F(ResourcesOfTheCib, AreNotGuessedAt) {

@@ -165,8 +165,8 @@ void review_parameters(pugi::xml_node primitive, const CibValues& guest, Deviati
   for (const pugi::xpath_node& name : primitive.select_nodes("instance_attributes/nvpair/@name")) {
     values[name.attribute().value()] = guest.parameter(name.attribute().value());
   }
-  for (const ParameterError& error : take_parameters(values).errors) {
-    if (!error.is_missing) found.push_back({.is_grave = true, .text = to_line(error)});
+  for (const std::string& line : mistakes_in(values)) {
+    found.push_back({.is_grave = true, .text = line});
   }
 }
 

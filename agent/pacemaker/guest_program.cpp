@@ -202,7 +202,8 @@ std::optional<Ending> judge_parameters(const AgentCall& call, Method method, Tak
   }
   if (finds_out(method)) return std::nullopt;  // agent/control/resource_setup
   if (!is_identity && is_in_service(taken.settings, call.resource, time)) {
-    for (const ParameterError& e : taken.errors) warn(to_line(e) + "; using the default");
+    for (const ParameterError& e : taken.errors)
+      warn(fmt::format("{}; using {}", to_line(e), e.substitute));
     return std::nullopt;
   }
   return Ending{err_configured, line};

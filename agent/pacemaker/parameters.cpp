@@ -221,8 +221,14 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
     }
     const Settings before = s;
     std::string bad = take_one(p, given->second, s);
-    if (!bad.empty()) s = before;
-    if (!bad.empty()) taken.errors.push_back({std::string(p.name), std::move(bad), p.weight});
+    if (bad.empty()) continue;
+    s = before;
+    taken.errors.push_back({std::string(p.name), std::move(bad), p.weight});
+    // Memory that was sent in the clear cannot be taken back; a migration can be repeated.
+    if (p.name == "migrate_tls") {
+      s.config.migration.tls = true;
+      taken.errors.back().substitute = "true";
+    }
   }
   const auto admin = values.find("admin");
   if (admin == values.end() || admin->second.empty()) {
@@ -236,6 +242,14 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
     if (!known) taken.errors.push_back(unknown(name));
   }
   return taken;
+}
+
+std::vector<std::string> mistakes_in(const std::map<std::string, std::string>& values) {
+  std::vector<std::string> lines;
+  for (const ParameterError& error : take_parameters(values).errors) {
+    if (!error.is_missing) lines.push_back(to_line(error));
+  }
+  return lines;
 }
 
 }  // namespace xvm::agent::pacemaker

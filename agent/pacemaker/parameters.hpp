@@ -63,16 +63,20 @@ struct ParameterError {
   std::string problem;  // one clause: what is wrong, what is allowed
   Weight weight = Weight::identity;
   bool is_missing = false;
+  std::string_view substitute = "the default";  // for a guest that is in service
 };
 std::string to_line(const ParameterError& error);
 
 struct Taken {
-  Settings settings;  // a wrong value left the default in its place
+  Settings settings;  // with substitutes for wrong values
   std::vector<ParameterError> errors;
 };
 
 // `values` by name, as in OCF_RESKEY_NAME; an empty value is none.
 Taken take_parameters(const std::map<std::string, std::string>& values);
+
+// The same errors, of values that may be only a part: what is missing is left out.
+std::vector<std::string> mistakes_in(const std::map<std::string, std::string>& values);
 
 // What the agent can be asked for, and the time that it is best given.
 struct ActionAdvice {

@@ -61,6 +61,12 @@ TEST(Parameters, TakeWhatTheClustersToolsWriteForYesAndNo) {
               ElementsAre("parameter utilization: invalid value 'maybe'; allowed: true, false"));
 }
 
+TEST(Parameters, MistypedEncryptionEncrypts) {
+  const Taken taken = take_parameters(with({{"migrate_tls", "ture"}}));
+  EXPECT_THAT(lines_of(taken), ElementsAre(HasSubstr("migrate_tls: invalid value 'ture'")));
+  EXPECT_TRUE(taken.settings.config.migration.tls);
+}
+
 TEST(Parameters, FailoverNeedsNoBlank) {
   const auto failover = [](const char* text) {
     return take_parameters(with({{"failover", text}})).settings.config.failover;

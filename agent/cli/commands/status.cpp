@@ -1,6 +1,7 @@
 #include "agent/cli/commands/status.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/known_resources.hpp"
 #include "agent/cli/metrics.hpp"
 #include "agent/cli/node_versions.hpp"
 #include "agent/cli/situation_text.hpp"
@@ -127,6 +128,10 @@ int show_status(const StatusRequest& request) {
   std::vector<Situation> all = survey(wanted->usable, request.timeout.ms());
   // What is left of a deleted resource is shown if it is named, or while its guest runs.
   if (request.resources.empty()) std::erase_if(all, is_deleted_and_off);
+  for (Situation& s : all) {
+    if (s.cluster != "Pacemaker") continue;
+    std::ranges::move(parameter_mistakes(s.resource), std::back_inserter(s.remarks));
+  }
   if (request.as_metrics) return print_metrics(request, wanted->usable, std::move(all));
   add_versions(all, versions.get());
   print_situations(request, all);

@@ -51,6 +51,7 @@ on_poweroff=never
 strict_peers=2
 utilization=?
 migrate_slots=0
+migrate_tls=ture
 migrate_uri=%
 no_such_parameter=1
 X
@@ -89,6 +90,11 @@ for pair in "${wrong[@]}"; do
   give "$name" "${pair#*=}"
   settled
   check "$pair"
+  if [[ $name == @(migrate_tls|no_such_parameter) ]] &&
+    [[ $(pacemaker xvm status web || true) != *"! parameter $name: "* ]]; then
+    echo "xvm status is SILENT about $pair"
+    failures=$((failures + 1))
+  fi
   give "$name" "${right[$name]:-}"
   pacemaker crm_resource --resource web --cleanup >/dev/null 2>&1
   settled
