@@ -250,12 +250,28 @@ class LossReview {
                     shell_word(guest.home))};
   }
 
+  // The simulations end every hold. This one lasts for as long as the guest's node does.
+  bool waits_to_leave(const ObservedGuest& guest) {
+    return is_ours(pacemaker::hold_of(primitives_[guest.resource])) &&
+           std::ranges::any_of(nodes_, [&](const auto& one) {
+             return one.second.standby && listed(guest, one.first) == guest.home;
+           });
+  }
+
   void review_placement(ObservedGuest& guest) {
+    const bool is_held = waits_to_leave(guest);
+    if (is_held) {
+      cluster_.findings.push_back(
+          {Severity::warning, guest.resource, "",
+           fmt::format("it waits to leave {}, which is in standby; xvm explain tells why",
+                       guest.home),
+           "xvm drain " + shell_word(guest.home)});
+    }
     bool is_simulated = false;
     for (auto& [failed, loss] : losses_) {
       const std::string place = listed(guest, loss.place[guest.resource]);
       if (listed(guest, failed) != guest.home) {
-        if (!loss.place[guest.resource].empty()) continue;
+        if (is_held || !loss.place[guest.resource].empty()) continue;
         cluster_.findings.push_back({Severity::error, guest.resource, "",
                                      fmt::format("Pacemaker would stop it if {0} fails: see "
                                                  "crm_simulate --live-check --run --node-fail {0}",

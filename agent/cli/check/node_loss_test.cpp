@@ -61,6 +61,30 @@ TEST(NodeLoss, EndsAHoldOfTheAgent) {
   EXPECT_THAT(after.at("n1"), testing::Not(testing::HasSubstr("is-managed")));
 }
 
+TEST(NodeLoss, DoesNotStopAGuestThatIsHeldOnANodeInStandby) {
+  const auto findings = [](const char* meta) {
+    ObservedCluster cluster{.guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}}};
+    const CrmStatus status{
+        .nodes = {{.name = "n1", .online = true, .standby = true}, {.name = "n2", .online = true}}};
+    apply_losses({.cib = fmt::format(R"(<cib><configuration><resources>
+                    <primitive id="f" class="stonith"/><primitive id="web"><meta_attributes>{}
+                    </meta_attributes></primitive></resources></configuration></cib>)",
+                                     meta),
+                  .losses = {{"n1", {.status = status, .actions = {{"web", "move", "n2"}}}},
+                             {"n2", {.status = status, .actions = {{"web", "stop"}}}}},
+                  .quorum = votes(2, 2, 1, "2Node", "Name\n")},
+                 cluster);
+    std::string text;
+    for (const CheckFinding& found : cluster.findings) text += found.text + "\n";
+    return text;
+  };
+  using testing::HasSubstr;
+  EXPECT_THAT(findings(""), HasSubstr("would stop it if n2 fails"));
+  EXPECT_THAT(
+      findings(R"(<nvpair id="web-is-managed.xvm-retry" name="is-managed" value="Off"/>)"),
+      testing::AllOf(HasSubstr("it waits to leave n1"), testing::Not(HasSubstr("would stop it"))));
+}
+
 TEST(NodeLoss, KnowsAMoveThatIsNoMigrationAndAFencingThatHasFailed) {
   const auto outlook = [](const char* action, std::vector<std::string> failed_fencings) {
     ObservedCluster cluster{
