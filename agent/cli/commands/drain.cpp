@@ -34,11 +34,12 @@ void add_foreign_guests(Prediction& p) {
     const Leaving how = move.action == "migrate" ? Leaving::moves
                         : move.to.empty()        ? Leaving::ends
                                                  : Leaving::boots;
+    const std::string risk = how == Leaving::moves ? ", and may reboot it if that fails" : "";
     p.plan.guests.push_back({.resource = resource,
                              .how = how,
                              .from = p.plan.node,
                              .to = move.to,
-                             .warning = "not checked: another agent manages it"});
+                             .warning = "not checked: another agent manages it" + risk});
   }
 }
 
@@ -70,7 +71,9 @@ std::vector<std::string> rehearsal_notes(const std::string& node, const std::str
     std::string note = fmt::format(
         "rehearsal {}: a migration to {} {}",
         age_of(wall_time_text(static_cast<std::time_t>(trial.time_s)), wall_time_text()),
-        trial.target, trial.failure.empty() ? "worked" : "failed: " + trial.failure);
+        trial.target,
+        trial.failure.empty() ? "worked with the settings of that time"
+                              : "failed: " + trial.failure);
     if (std::ranges::count(notes, note) == 0) notes.push_back(std::move(note));
   }
   return notes;

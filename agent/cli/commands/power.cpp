@@ -49,7 +49,7 @@ Subcommand add_stop_command(CLI::App& app) {
   return for_some_or_all(
       add_command(app, "stop", "Shut guests down. They stay off until xvm start.",
                   "xvm stop web\nxvm stop --all"),
-      "All guests, for power maintenance", stop_guests);
+      "All of ha-xvm's guests, for power maintenance", stop_guests);
 }
 
 Subcommand add_restart_command(CLI::App& app) {

@@ -3,7 +3,9 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/restart_mark.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 
@@ -71,6 +73,21 @@ void report_running(ClusterOperation& operation, const std::string& resource) {
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
+// Whoever stops all guests is about to cut the power.
+void warn_of_other_agents(ClusterOperation& operation) {
+  Outcome& outcome = operation.outcome;
+  for (const CrmResource& other : operation.cluster().resources) {
+    if (!pacemaker::runs_guests(other.agent) || other.nodes.empty()) continue;
+    const auto planned = std::ranges::find(outcome.planned, other.id, &PlannedAction::resource);
+    if (planned != outcome.planned.end() && planned->action == "stop") continue;
+    outcome.needs_attention = true;
+    outcome.warnings.push_back(fmt::format(
+        "{} keeps running on {}, because another agent manages it; to stop it: crm_resource "
+        "--resource {} --meta --set-parameter target-role --parameter-value Stopped",
+        other.id, other.nodes.front(), text::shell_word(other.id)));
+  }
+}
+
 }  // namespace
 
 Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
@@ -128,6 +145,7 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
     }
     return refusal_of_names(operation, named);
   });
+  if (named.empty() && operation.outcome.error.empty()) warn_of_other_agents(operation);
   if (!waits) return operation.outcome;
   operation.settle(guests);
   for (const std::string& resource : guests) {

@@ -27,6 +27,17 @@ TEST_F(GuestOperation, LeavesOffWhatWasOffBeforeAllWereStopped) {
   EXPECT_FALSE(start_guests({}, order).has_changed);
 }
 
+TEST_F(GuestOperation, NamesTheGuestsOfOtherAgentsThatOutliveAStopOfAll) {
+  add_virtual_domain();
+  for (const bool is_dry_run : {true, false}) {
+    order.is_dry_run = is_dry_run;
+    const Outcome outcome = stop_guests({}, order);
+    EXPECT_THAT(to_text(outcome), HasSubstr("warning: vd keeps running on n1"));
+    EXPECT_TRUE(outcome.needs_attention);
+  }
+  EXPECT_FALSE(stop_guests({"web-rs"}, order).needs_attention);
+}
+
 TEST_F(GuestOperation, ChangesNothingInADryRunOrForAnUnmanagedGuest) {
   order.is_dry_run = true;
   EXPECT_THAT(to_text(stop_guests({"web-rs"}, order)), HasSubstr("would stop web-rs"));

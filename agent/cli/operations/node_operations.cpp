@@ -6,6 +6,7 @@
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/marked_attribute.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/other_agents.hpp"
 
 #include <fmt/format.h>
 
@@ -90,6 +91,20 @@ void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
   }
 }
 
+// Such an agent does not keep its guest when a migration fails: Pacemaker starts it on the target.
+bool was_booted_by_other_agent(const ClusterOperation& operation, const std::string& resource) {
+  const CrmResource* seen = operation.cluster().resource(resource);
+  if (seen == nullptr || !pacemaker::runs_guests(seen->agent)) return false;
+  const pugi::xml_node last =
+      operation.cib()
+          .child("status")
+          .find_child_by_attribute("node_state", "uname", operation.node_of(resource).c_str())
+          .first_element_by_path("lrm/lrm_resources")
+          .find_child_by_attribute("id", resource.c_str())
+          .find_child_by_attribute("id", (resource + "_last_0").c_str());
+  return std::string_view(last.attribute("operation").value()) == "start";
+}
+
 void report_drain(ClusterOperation& operation, const DrainOrder& drain,
                   const ResourceNames& guests) {
   const std::string& node = drain.plan.node;
@@ -101,6 +116,8 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
     } else {
       operation.report(guest.resource);
     }
+    if (was_booted_by_other_agent(operation, guest.resource))
+      operation.outcome.warnings.push_back(guest.resource + " was rebooted");
   }
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;
@@ -116,14 +133,18 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
         " runs no cluster resource, but is NOT safe to reboot until quorum no longer needs it.";
     return;
   }
+  const bool reboot_may_help =
+      !drain.consent.reboot && std::ranges::any_of(left, [&](const std::string& resource) {
+        return is_ours(operation.status_of(resource).hold);
+      });
   operation.outcome.summary =
       left.empty()
           ? fmt::format("{0} runs no cluster resource: safe to reboot. Afterwards: xvm undrain {0}",
                         node)
           : fmt::format(
                 "{0} is in standby, but NOT safe to reboot. Correct the cause and repeat "
-                "xvm drain {0}, add --allow-reboot, or give up with xvm undrain {0}",
-                node);
+                "xvm drain {0}, {1}or give up with xvm undrain {0}",
+                node, reboot_may_help ? "add --allow-reboot, " : "");
 }
 
 // What Pacemaker would shut down or fail to run.
@@ -176,6 +197,18 @@ std::string await_member(const std::string& node, OperationOrder order) {
   order.tell("waiting for " + node + " to join the cluster");
   if (operation.follow({}, is_over)) return {};
   return node + " has not joined the cluster: start Pacemaker there, or add --stay";
+}
+
+// The name of the wrong node must not look like success.
+std::string end_of_standby(const CrmStatus& before, const std::string& node) {
+  std::vector<std::string> in_standby;
+  for (const CrmNode& one : before.nodes) {
+    if (one.standby) in_standby.push_back(one.name);
+  }
+  if (!before.is_member(node) || std::ranges::count(in_standby, node) > 0)
+    return node + " is no longer in standby.";
+  if (in_standby.empty()) return node + " was not in standby.";
+  return fmt::format("{} was not in standby. In standby: {}.", node, fmt::join(in_standby, ", "));
 }
 
 }  // namespace
@@ -233,6 +266,7 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
       return operation.outcome;
   }
   if (!operation.read()) return operation.outcome;
+  const std::string summary = end_of_standby(operation.cluster(), node);
   if (!order.is_dry_run && operation.cluster().is_member(node))
     (void)order.crm.clear_transient_standby(node);
   ResourceNames away;
@@ -266,7 +300,7 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
           resource, fmt::format("it has not returned; try xvm migrate {} {}", resource, node));
     }
   }
-  operation.outcome.summary = node + " is no longer in standby.";
+  operation.outcome.summary = summary;
   return operation.outcome;
 }
 

@@ -28,6 +28,27 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
+TEST_F(NodeOperation, TellsWhetherTheGuestOfAnotherAgentWasRebooted) {
+  const auto warnings_of_drain = [&] {
+    DrainOrder drain = drain_of_n1(Leaving::moves);
+    drain.plan.guests.push_back({.resource = "vd", .how = Leaving::moves, .from = "n1"});
+    return drain_node(drain, order).warnings;
+  };
+  add_virtual_domain();
+  EXPECT_THAT(warnings_of_drain(), testing::IsEmpty());
+  EXPECT_EQ(undrain_node("n1", true, order).error, "");
+  cluster.run("./crm_resource -r vd --meta -p allow-migrate -v false");
+  EXPECT_THAT(warnings_of_drain(), testing::ElementsAre("vd was rebooted"));
+}
+
+TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
+  cluster.put_in_standby("n1");
+  cluster.run("./happen -S");
+  EXPECT_EQ(undrain_node("n2", true, order).summary, "n2 was not in standby. In standby: n1.");
+  EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 is no longer in standby.");
+  EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 was not in standby.");
+}
+
 TEST_F(NodeOperation, CostsNoGuestWithoutConsent) {
   EXPECT_THAT(drain_node(drain_of_n1(Leaving::boots), order).error, HasSubstr("--allow-reboot"));
   EXPECT_THAT(drain_node(drain_of_n1(Leaving::ends), order).error, HasSubstr("--allow-stop"));
@@ -37,7 +58,8 @@ TEST_F(NodeOperation, CostsNoGuestWithoutConsent) {
 TEST_F(NodeOperation, CallsNoNodeSafeToRebootThatHasAGuestOrThatQuorumNeeds) {
   cluster.set_managed("false");
   DrainOrder drain = drain_of_n1(Leaving::stays);
-  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr("NOT safe"));
+  EXPECT_THAT(drain_node(drain, order).summary,
+              testing::AllOf(HasSubstr("NOT safe"), Not(HasSubstr("--allow-reboot"))));
   cluster.set_managed("true");
   cluster.run("./happen -S");
   drain.costs_quorum = true;
