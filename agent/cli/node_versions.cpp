@@ -40,7 +40,8 @@ std::string versions_text(const std::vector<NodeSituation>& nodes) {
   std::vector<std::string> parts;
   parts.reserve(nodes.size());
   for (const NodeSituation& n : nodes) {
-    parts.push_back(n.node + " " + (n.version.empty() ? "older or unknown" : n.version));
+    const char* why_none = n.member == false ? "offline" : "older or unknown";
+    parts.push_back(n.node + " " + (n.version.empty() ? why_none : n.version));
   }
   return fmt::format("{}", fmt::join(parts, ", "));
 }

@@ -183,14 +183,11 @@ void remark_on_methods(const Situation& s, Remarks& found) {
   for (const NodeSituation& n : s.nodes) {
     if (n.decisions.empty() || s.order == Order::deleted) continue;
     const Decision& last = last_that_counts(s, n);
-    // A node that never had the guest refuses its first probe, and Pacemaker hears "not running".
-    const bool found_nothing =
-        last.method == Method::probe && !last.refusal.empty() && seen(n) == Seen::absent;
     // Pacemaker's migration has left nothing behind but a hold, which has its own remark.
     const bool migrated = last.method == Method::hand_over || last.method == Method::take_over;
     if (migrated && !s.is_blocked && std::ranges::any_of(s.nodes, is_active_here)) continue;
     const bool is_intended = was_cancelled(last) || last.reason == Reason::stop_refused;
-    if (last.result != Result::failed || found_nothing || is_intended) continue;
+    if (last.result != Result::failed || has_found_nothing(last, n) || is_intended) continue;
     // A veto has a remark of its own, with the commands.
     const std::string because = definitions::is_veto(last.reason) ? "" : in_short(because_of(last));
     found.push_back(fmt::format(
@@ -296,6 +293,10 @@ void remark_on_lacks(const Situation& s, Remarks& found) {
 std::string remark_on_silence(const NodeSituation& n) {
   const char* state = n.is_unclean ? "not fenced yet; " : "offline or fenced; ";
   return fmt::format("{}: {}{}", n.node, n.member == false ? state : "", n.trouble);
+}
+
+bool has_found_nothing(const Decision& d, const NodeSituation& n) {
+  return d.method == Method::probe && !d.refusal.empty() && seen(n) == Seen::absent;
 }
 
 const Decision& last_that_counts(const Situation& s, const NodeSituation& n) {

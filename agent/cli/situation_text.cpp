@@ -45,10 +45,11 @@ std::string last_text(const NodeSituation& n, std::string_view now) {
   if (n.decisions.empty()) return "";
   const KeptDecision& last = n.decisions.front();
   const std::string first = age_of(last.decision.ended, now);
+  const std::string what =
+      has_found_nothing(last.decision, n) ? "probe: not-running" : verdict(last.decision);
   // A probe that finds the same again leaves the record as it is.
-  if (last.seen <= last.decision.ended) return fmt::format("{}, {}", verdict(last.decision), first);
-  return fmt::format("{}, first {}, last {}", verdict(last.decision), first,
-                     age_of(last.seen, now));
+  if (last.seen <= last.decision.ended) return fmt::format("{}, {}", what, first);
+  return fmt::format("{}, first {}, last {}", what, first, age_of(last.seen, now));
 }
 
 std::string claim_text(const Situation& s, std::string_view now) {

@@ -64,6 +64,16 @@ TEST(Status, ShowsAllAtOneLook) {
             "  ! n2: no answer in 2 s\n");
 }
 
+TEST(Status, ShowsNoFaultOnANodeThatHasNeverHadTheGuest) {
+  Situation s = night();
+  Decision probe = decided("n2", Method::probe, Result::failed, Reason::absent_here, now);
+  probe.refusal = "DOMAIN: domain 'web' not found";
+  s.nodes[1] = {.node = "n2", .seen = {.activity = Activity::inactive}, .decisions = {{probe}}};
+  EXPECT_THAT(to_text(s, now), HasSubstr("probe: not-running, 0 s ago"));
+  s.nodes[1].seen.defined = true;
+  EXPECT_THAT(to_text(s, now), HasSubstr("probe: refused, 0 s ago"));
+}
+
 TEST(Status, DoesNotCallAGuestOffWhileANodeIsSilent) {
   Situation s = night();
   s.nodes[0].seen = {.activity = Activity::inactive};
