@@ -12,6 +12,7 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/service/cluster_peers.hpp"
+#include "agent/store/wall_time.hpp"
 
 #include <fmt/format.h>
 
