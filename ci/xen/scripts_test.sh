@@ -48,6 +48,12 @@ test_runs_from_nothing() {
   [[ ! -e $XVM_LAB ]]
 }
 
+# The next test would use that lab, with the package of this one.
+interrupted_test_leaves_nothing() {
+  STAND_IN_SIGNAL=TERM fails setsid --wait "$XEN_LAB" test
+  [[ ! -e $XVM_LAB ]]
+}
+
 nodes_lose_power_and_boot() {
   exits 0 up --package none
   exits 0 kill n2
@@ -91,6 +97,7 @@ down_leaves_nothing() {
 }
 
 check "'test' builds the image, makes a lab, runs every part and cleans up" test_runs_from_nothing
+check "'test' ends its own lab when it is interrupted" interrupted_test_leaves_nothing
 check 'nodes lose power and boot again' nodes_lose_power_and_boot
 check "'test' fails when a test fails, none runs or the program dies" bad_results_fail_the_test
 check 'the other commands run' other_commands_run

@@ -24,7 +24,10 @@ run_machine() {
 # The command is never run: it is meant for a Domain-0.
 answer_as_node() {
   case $1 in
-    *--gtest_filter=*) echo "${STAND_IN_RESULT-[  PASSED  ] 1 test.}" ;;
+    *--gtest_filter=*)
+      [[ -z ${STAND_IN_SIGNAL:-} ]] || kill "-$STAND_IN_SIGNAL" 0
+      echo "${STAND_IN_RESULT-[  PASSED  ] 1 test.}"
+      ;;
     *control_xvm*validate*) echo 'valid; Xen PV guest' ;;
     'bash -s'*)
       mkdir -p "$XVM_LAB/cluster/log/n1"

@@ -7,7 +7,7 @@ TEST_PROGRAMS=(agent_hypervisor_contract_test agent_toolstack_real_domain0_test)
 TEST_ROOM=cluster/test # below the lab's folder: this machine and the nodes write there
 
 lab_test() {
-  local program fresh=no kind started=$SECONDS parts=" ${XVM_XEN_PARTS:-pvh pv validate} "
+  local program kind started=$SECONDS parts=" ${XVM_XEN_PARTS:-pvh pv validate} "
   [[ $parts =~ ^\ +((pvh|pv|validate)\ +)+$ ]] ||
     refuse "XVM_XEN_PARTS='$XVM_XEN_PARTS': use one or more of pvh, pv and validate"
   for program in "${TEST_PROGRAMS[@]}"; do
@@ -17,7 +17,7 @@ lab_test() {
   . "$LAB_ROOM/checks.sh"
   if ! lab_is_up; then
     lab_up
-    fresh=yes
+    down_at_exit
   fi
   BASE=$LAB/$TEST_ROOM
   rm -rf "$BASE"
@@ -37,7 +37,6 @@ lab_test() {
   printf '\n'
   cat "$BASE/table"
   printf '\n%d s, %d failed\n' $((SECONDS - started)) "$FAILURES"
-  [[ $fresh == no ]] || lab_down
   ((FAILURES == 0))
 }
 
