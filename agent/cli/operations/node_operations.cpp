@@ -121,9 +121,10 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
   }
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;
-    const char* why = operation.status_of(resource).is_managed
-                          ? "Pacemaker has not moved it"
-                          : "it is unmanaged, blocked or in maintenance";
+    const node::ResourceStatus s = operation.status_of(resource);
+    const char* why = is_ours(s.hold) ? "it waits for a migration that works"
+                      : s.is_managed  ? "Pacemaker has not moved it"
+                                      : "it is unmanaged, blocked or in maintenance";
     is_guest ? operation.report_trouble(resource, why) : operation.report(resource, why);
   }
   if (left.empty() && drain.costs_quorum) {
@@ -250,6 +251,16 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   if (!waits) return operation.outcome;
   try_other_nodes(operation, held);
   if (operation.outcome.error.empty()) await_departure(operation, drain, guests);
+  // On a busy host the service is late, so its silence does not mean that it has tried.
+  ResourceNames untried = resources_on(operation.cluster(), node);
+  std::erase_if(untried, [&](const std::string& resource) {
+    return operation.status_of(resource).hold != node::Hold::retry ||
+           std::ranges::count(held, resource) > 0;
+  });
+  if (operation.outcome.error.empty() && !untried.empty()) {
+    try_other_nodes(operation, untried);
+    if (operation.outcome.error.empty()) operation.settle(untried);
+  }
   if (operation.outcome.error.empty() && drain.consent.reboot)
     reboot_held_guests(operation, drain, order);
   if (operation.outcome.error.empty()) operation.settle(guests);

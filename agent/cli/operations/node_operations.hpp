@@ -16,7 +16,7 @@ struct DrainOrder {
   std::function<std::string(const std::string& resource)> find_home = [](const std::string&) {
     return std::string();
   };
-  // The service tries the other nodes within that time after a failure.
+  // The service usually tries the other nodes within that time after a failure.
   std::int64_t retry_s = 20;
 };
 

@@ -160,6 +160,17 @@ X
   same "$(boots)" "$before"
   is_well
 }
+drains_while_the_service_is_late() {
+  local before
+  before=$(boots)
+  on n1 systemctl kill --signal STOP --kill-whom main ha-xvm
+  ends 0 'safe to reboot' n1 drain n1
+  on n1 systemctl kill --signal CONT --kill-whom main ha-xvm
+  grep 'held after a migration that failed' "$BASE/said"
+  same "$(place web) $(place db) $(boots)" "n2 n2 $before"
+  on n1 xvm undrain n1
+  is_well
+}
 # Whichever node Pacemaker prefers, one of the two rounds needs the other one.
 tries_all_nodes_again() {
   local before open
@@ -238,6 +249,7 @@ check 'a migration outlasts a node that returns' outlasts_a_new_plan
 check '... and the standby of its target' outlasts_the_drain_of_its_target
 check 'a guest stays when the target refuses it' stays_after_a_refusal
 check 'a drain finds the node that takes them, and they return' drains_past_a_refusal
+check '... also when the service is late' drains_while_the_service_is_late
 check '... also when it is repeated' tries_all_nodes_again
 check 'three hosts are rebooted in turn by the play of the manual' patches
 check 'a drain that no node takes waits, with its guests watched' waits_and_is_watched
