@@ -60,9 +60,10 @@ allow_seconds() {
     on n1 cibadmin --modify --xml-text "<op id='web-migrate_to' timeout='$1s'/>"
   fi
 }
+# begin_switch SECONDS [OPTION...]
 begin_switch() {
   allow_seconds "$1"
-  xvm switch "$RESOURCE" --to "$THERE" >"$BASE/switch" 2>&1 &
+  xvm switch "$RESOURCE" --to "$THERE" "${@:2}" >"$BASE/switch" 2>&1 &
   SWITCH=$!
 }
 arrives() {
@@ -195,8 +196,8 @@ local_disk() {
   plan_says "it keeps running on $HERE instead"
   [[ $ENGINE == gds ]] || says 'it stays where it runs' xvm migrate web "$THERE"
   on "$THERE" truncate --size 1M /var/tmp/local
-  plan_says "boots on $THERE: disk vdb is not on shared storage"
-  begin_switch 300
+  plan_says "keeps running on $HERE: it cannot migrate: disk vdb is not on shared storage"
+  if [[ $ENGINE == gds ]]; then begin_switch 300; else begin_switch 300 --allow-reboot; fi
   wait "$SWITCH" || true
   within "$PATIENCE_S" has_booted
   find_guest
