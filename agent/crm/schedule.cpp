@@ -30,6 +30,16 @@ const ScheduledAction* Schedule::action_on(std::string_view resource) const {
   return found == actions.end() ? nullptr : &*found;
 }
 
+std::vector<std::string> Schedule::nodes_open_to(const std::string& resource) const {
+  std::vector<std::string> nodes;
+  const auto scored = allowed.find(resource);
+  if (scored == allowed.end()) return nodes;
+  for (const std::string& node : scored->second) {
+    if (status.is_member(node) && status.node(node)->takes_resources()) nodes.push_back(node);
+  }
+  return nodes;
+}
+
 Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
   pugi::xml_document answer;
   const bool is_read = static_cast<bool>(answer.load_buffer(xml.data(), xml.size()));

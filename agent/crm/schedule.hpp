@@ -35,6 +35,8 @@ struct Schedule {
   std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
 
   const ScheduledAction* action_on(std::string_view resource) const;
+  // Members that take resources and allow this one. Needs the scores.
+  std::vector<std::string> nodes_open_to(const std::string& resource) const;
 };
 
 Schedule read_schedule(std::string_view xml, ScheduleDetail detail = ScheduleDetail::actions);

@@ -163,16 +163,15 @@ class TaskExecutor {
   }
 
   node::Reply would_move_if_managed() {
-    Schedule next = forecast(ScheduleDetail::scores, [this](pugi::xml_node copy) {
+    const Schedule next = forecast(ScheduleDetail::scores, [this](pugi::xml_node copy) {
       pacemaker::lift_hold_in_place(pacemaker::find_primitive(copy, order_.resource));
     });
     const ScheduledAction* action = next.action_on(order_.resource);
     if (action == nullptr) return {.ok = next.trouble.empty()};
-    alternatives_.clear();
-    for (const std::string& node : next.allowed[order_.resource]) {
-      const bool is_open = status_.is_member(node) && status_.node(node)->takes_resources();
-      if (is_open && node != action->to) alternatives_.push_back(node);
-    }
+    alternatives_ = next.nodes_open_to(order_.resource);
+    std::erase_if(alternatives_, [&](const std::string& node) {
+      return order_.node.empty() ? node == action->to : node != order_.node;
+    });
     return {.moves = true,
             .stops = action->to.empty(),
             .alternatives =

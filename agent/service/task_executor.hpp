@@ -21,7 +21,8 @@ struct TaskOrder {
   std::string resource{};
   CrmClient crm{};
   Deadline deadline{};
-  std::string node{};  // the migration's target; for allow_start, the banned node
+  // The migration's target, which is a retry's only alternative; for allow_start, the banned node.
+  std::string node{};
   // Asks the hypervisor of a node that left the cluster. Not set: nobody does.
   std::function<Seen(const std::string& node)> observe{};
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and

@@ -44,8 +44,8 @@ bool ClusterOperation::read() {
   return outcome.error.empty();
 }
 
-Schedule ClusterOperation::forecast(pugi::xml_node changed_cib) const {
-  return order_.crm.schedule(pacemaker::to_raw_xml(changed_cib));
+Schedule ClusterOperation::forecast(pugi::xml_node changed_cib, ScheduleDetail detail) const {
+  return order_.crm.schedule(pacemaker::to_raw_xml(changed_cib), detail);
 }
 
 bool ClusterOperation::change(const Edit& edit) {

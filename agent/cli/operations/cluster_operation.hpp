@@ -63,7 +63,8 @@ class ClusterOperation {
   std::string node_of(const std::string& resource) const;  // empty: it runs nowhere
   ResourceNames guests() const;
 
-  Schedule forecast(pugi::xml_node changed_cib) const;
+  Schedule forecast(pugi::xml_node changed_cib,
+                    ScheduleDetail detail = ScheduleDetail::actions) const;
 
   // Adds the resource to the outcome, as it is now.
   void report(const std::string& resource, std::string problem = {});

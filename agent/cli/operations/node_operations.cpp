@@ -4,6 +4,7 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/marked_attribute.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/other_agents.hpp"
@@ -48,34 +49,53 @@ ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
   return names;
 }
 
-// Until the node is empty, or what is left has been tried on every other node.
-void await_departure(ClusterOperation& operation, const DrainOrder& drain,
-                     const ResourceNames& guests) {
-  Deadline quiet_until = in_seconds(drain.retry_s);
-  (void)operation.follow(guests, [&] {
-    const ResourceNames left = resources_on(operation.cluster(), drain.plan.node);
-    const auto is_held = [&](const std::string& name) {
-      return is_ours(operation.status_of(name).hold);
-    };
-    if (operation.is_busy_with(left) || operation.is_busy_with(guests)) {
-      quiet_until = in_seconds(drain.retry_s);
-      return false;
-    }
-    return std::ranges::none_of(left, is_held) || std::chrono::steady_clock::now() >= quiet_until;
-  });
+using NodesByGuest = std::map<std::string, std::vector<std::string>>;
+
+bool awaits_retry(const ClusterOperation& operation, const std::string& resource) {
+  return operation.status_of(resource).hold == node::Hold::retry;
 }
 
-// Pacemaker's own choice has just been tried. The service may be in a long pause.
-void try_other_nodes(ClusterOperation& operation, ResourceNames held) {
-  const auto members = std::ranges::count_if(operation.cluster().nodes, &CrmNode::is_member);
-  for (std::uint8_t attempt = 1; attempt + 1 < members && !held.empty(); ++attempt) {
-    operation.settle(held);
-    if (!operation.outcome.error.empty()) return;
-    std::erase_if(held,
-                  [&](const std::string& r) { return !is_ours(operation.status_of(r).hold); });
-    for (const std::string& resource : held) {
-      (void)operation.run(begin_task(node::Task::retry_migration, {.attempt = attempt}), resource);
+// Pacemaker's choice comes last, and alone not at all: it is the likeliest to have just failed.
+NodesByGuest targets_of_held_guests(const ClusterOperation& operation, const std::string& node) {
+  ResourceNames held = resources_on(operation.cluster(), node);
+  std::erase_if(held, [&](const std::string& resource) {
+    return !awaits_retry(operation, resource) ||
+           operation.status_of(resource).constraint == node::Constraint::foreign;
+  });
+  if (held.empty()) return {};
+  pugi::xml_document copy;
+  const pugi::xml_node cib = copy.append_copy(operation.cib());
+  for (const std::string& resource : held)
+    pacemaker::lift_hold_in_place(find_primitive(cib, resource));
+  const Schedule next = operation.forecast(cib, ScheduleDetail::scores);
+  NodesByGuest targets;
+  for (const std::string& resource : held) {
+    std::vector<std::string> nodes = next.nodes_open_to(resource);
+    const ScheduledAction* action = next.action_on(resource);
+    if (action == nullptr || nodes.size() < 2) continue;
+    std::ranges::stable_partition(nodes, [&](const std::string& n) { return n != action->to; });
+    targets[resource] = std::move(nodes);
+  }
+  return targets;
+}
+
+// By name, since Pacemaker's choice shifts as other guests move. The service does the same, but may
+// be late or in a long pause.
+void try_other_nodes(ClusterOperation& operation, const std::string& node,
+                     const ResourceNames& guests) {
+  NodesByGuest untried = targets_of_held_guests(operation, node);
+  for (std::size_t round = 0; !untried.empty() && operation.outcome.error.empty(); ++round) {
+    for (auto& [resource, nodes] : untried) {
+      const TaskResult end = operation.run(begin_task(node::Task::retry_migration, {.attempt = 1}),
+                                           resource, nodes.front());
+      // If the service has ended the hold first, that node has not had its turn.
+      if (end.run.alternative != 0 || round >= operation.cluster().nodes.size())
+        nodes.erase(nodes.begin());
     }
+    operation.settle(guests);
+    std::erase_if(untried, [&](const auto& guest) {
+      return guest.second.empty() || !awaits_retry(operation, guest.first);
+    });
   }
 }
 
@@ -242,28 +262,21 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   });
   if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
-  ResourceNames held;
   for (const LeavingGuest& guest : drain.plan.guests) {
-    if (guest.how == Leaving::stays || !is_ours(operation.status_of(guest.resource).hold)) continue;
-    (void)operation.run(begin_task(node::Task::release_hold), guest.resource);
-    held.push_back(guest.resource);
+    if (guest.how != Leaving::stays && is_ours(operation.status_of(guest.resource).hold))
+      (void)operation.run(begin_task(node::Task::release_hold), guest.resource);
   }
   if (!waits) return operation.outcome;
-  try_other_nodes(operation, held);
-  if (operation.outcome.error.empty()) await_departure(operation, drain, guests);
-  // On a busy host the service is late, so its silence does not mean that it has tried.
-  ResourceNames untried = resources_on(operation.cluster(), node);
-  std::erase_if(untried, [&](const std::string& resource) {
-    return operation.status_of(resource).hold != node::Hold::retry ||
-           std::ranges::count(held, resource) > 0;
-  });
-  if (operation.outcome.error.empty() && !untried.empty()) {
-    try_other_nodes(operation, untried);
-    if (operation.outcome.error.empty()) operation.settle(untried);
-  }
+  const auto is_idle = [&] {
+    return !operation.is_busy_with(resources_on(operation.cluster(), node)) &&
+           !operation.is_busy_with(guests);
+  };
+  if (operation.follow(guests, is_idle)) operation.settle(guests);
+  if (operation.outcome.error.empty()) try_other_nodes(operation, node, guests);
   if (operation.outcome.error.empty() && drain.consent.reboot)
     reboot_held_guests(operation, drain, order);
-  if (operation.outcome.error.empty()) operation.settle(guests);
+  if (operation.outcome.error.empty() && operation.follow(guests, is_idle))
+    operation.settle(guests);
   report_drain(operation, drain, guests);
   return operation.outcome;
 }

@@ -16,8 +16,6 @@ struct DrainOrder {
   std::function<std::string(const std::string& resource)> find_home = [](const std::string&) {
     return std::string();
   };
-  // The service usually tries the other nodes within that time after a failure.
-  std::int64_t retry_s = 20;
 };
 
 // Before a plan is made: amid a migration or its failure, Pacemaker's forecast is a reboot. Returns

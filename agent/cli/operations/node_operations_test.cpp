@@ -1,6 +1,7 @@
 #include "agent/cli/operations/node_operations.hpp"
 
 #include "agent/cli/operations/testing/operated_cluster.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
 
 #include <gmock/gmock.h>
 
@@ -18,6 +19,27 @@ class NodeOperation : public OperatedCluster {
     drain.plan.guests.push_back({.resource = "web-rs", .how = how, .from = "n1", .to = "n2"});
     return drain;
   }
+
+  // Of four nodes only `open` takes a migration; the others leave the guest held, and are noted in
+  // the file `refused`. Pacemaker prefers n3, and after a failure the next node in turn.
+  void refuse_migrations_but_to(const std::string& open) const {
+    cluster.prefer("n3", "50");
+    cluster.run(R"(for n in 3 4; do
+sed -i -e "s|</nodes>|<node id=\"$n\" uname=\"n$n\"/>&|" -e "s|</status>|<node_state id=\"$n\" \
+uname=\"n$n\" in_ccm=\"true\" crmd=\"online\" join=\"member\" expected=\"member\"/>&|" cib
+done; ./happen -S; ./cibadmin -Q -o status >well; cp cib managed)");
+    ASSERT_EQ(pacemaker::take_hold(order.crm.cib(), "web-rs"), "");
+    cluster.run("./cibadmin -Q -o resources >held; mv managed cib; mv happen succeed; : >refused");
+    // A migration takes longer than the reading that follows a write.
+    cluster.command("cibadmin", R"(CIB_file=cib /usr/sbin/cibadmin "$@" || exit
+[ "$1" != --query ] || ./happen -S)");
+    cluster.command("happen", "open=" + open + R"(
+to=$(./crm_simulate -x cib -R | sed -n 's/.*Migrate.*-> \(n[0-9]\).*/\1/p')
+[ "${to:-$open}" != "$open" ] || exec ./succeed "$@"
+printf '%s ' "$to" >>refused
+sed -i '/id="home"/{s/"n2"/"n5"/;s/"n3"/"n2"/;s/"n4"/"n3"/;s/"n5"/"n4"/}' cib
+CIB_file=cib /usr/sbin/cibadmin --replace -o resources --xml-file held)");
+  }
 };
 
 TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
@@ -25,6 +47,20 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
               HasSubstr("web-rs: running on n2\nn1 runs no cluster resource: safe to reboot"));
   EXPECT_THAT(to_text(undrain_node("n1", false, order)), HasSubstr("web-rs: running on n1"));
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-drained-from")));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(NodeOperation, FindsTheNodeThatTakesAGuestThoughPacemakersChoiceShifts) {
+  refuse_migrations_but_to("n2");
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2\nn1 runs no cluster resource: safe to reboot"));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(NodeOperation, GivesUpWhenEachOtherNodeHasHadItsTurn) {
+  refuse_migrations_but_to("none");
+  EXPECT_THAT(drain_node(drain_of_n1(Leaving::moves), order).summary, HasSubstr("NOT safe"));
+  EXPECT_EQ(cluster.run("cat refused"), "n3 n3 n4 n2 ");
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 

@@ -161,11 +161,13 @@ X
   is_well
 }
 drains_while_the_service_is_late() {
-  local before
+  local before code=0
   before=$(boots)
   on n1 systemctl kill --signal STOP --kill-whom main ha-xvm
-  ends 0 'safe to reboot' n1 drain n1
+  on n1 xvm drain n1 >"$BASE/said" 2>&1 || code=$?
   on n1 systemctl kill --signal CONT --kill-whom main ha-xvm
+  cat "$BASE/said"
+  same "$code" 0
   grep 'held after a migration that failed' "$BASE/said"
   same "$(place web) $(place db) $(boots)" "n2 n2 $before"
   on n1 xvm undrain n1
