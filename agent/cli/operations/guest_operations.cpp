@@ -73,19 +73,24 @@ void report_running(ClusterOperation& operation, const std::string& resource) {
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
-// Whoever stops all guests is about to cut the power.
-void warn_of_other_agents(ClusterOperation& operation) {
+// Whoever stops all guests is about to cut the power. Returns those that Pacemaker stops too.
+ResourceNames warn_of_other_agents(ClusterOperation& operation) {
   Outcome& outcome = operation.outcome;
+  ResourceNames stopping;
   for (const CrmResource& other : operation.cluster().resources) {
     if (!pacemaker::runs_guests(other.agent) || other.nodes.empty()) continue;
     const auto planned = std::ranges::find(outcome.planned, other.id, &PlannedAction::resource);
-    if (planned != outcome.planned.end() && planned->action == "stop") continue;
+    if (planned != outcome.planned.end() && planned->action == "stop") {
+      stopping.push_back(other.id);
+      continue;
+    }
     outcome.needs_attention = true;
     outcome.warnings.push_back(fmt::format(
         "{} keeps running on {}, because another agent manages it; to stop it: crm_resource "
         "--resource {} --meta --set-parameter target-role --parameter-value Stopped",
         other.id, other.nodes.front(), text::shell_word(other.id)));
   }
+  return stopping;
 }
 
 }  // namespace
@@ -145,7 +150,8 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
     }
     return refusal_of_names(operation, named);
   });
-  if (named.empty() && operation.outcome.error.empty()) warn_of_other_agents(operation);
+  if (named.empty() && operation.outcome.error.empty())
+    std::ranges::copy(warn_of_other_agents(operation), std::back_inserter(guests));
   if (!waits) return operation.outcome;
   operation.settle(guests);
   for (const std::string& resource : guests) {

@@ -38,6 +38,14 @@ TEST_F(GuestOperation, NamesTheGuestsOfOtherAgentsThatOutliveAStopOfAll) {
   EXPECT_FALSE(stop_guests({"web-rs"}, order).needs_attention);
 }
 
+TEST_F(GuestOperation, AwaitsTheGuestOfAnotherAgentThatStopsWithOurs) {
+  add_virtual_domain();
+  cluster.run(R"(./cibadmin -C -o constraints -X '<rsc_order id="o" first="web-rs" then="vd"/>')");
+  const Outcome outcome = stop_guests({}, order);
+  EXPECT_THAT(to_text(outcome), HasSubstr("vd: stopped"));
+  EXPECT_FALSE(outcome.needs_attention);
+}
+
 TEST_F(GuestOperation, ChangesNothingInADryRunOrForAnUnmanagedGuest) {
   order.is_dry_run = true;
   EXPECT_THAT(to_text(stop_guests({"web-rs"}, order)), HasSubstr("would stop web-rs"));
