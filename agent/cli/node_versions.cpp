@@ -41,6 +41,7 @@ std::string versions_text(const std::vector<NodeSituation>& nodes) {
   parts.reserve(nodes.size());
   for (const NodeSituation& n : nodes) {
     const char* why_none = n.member == false ? "offline" : "older or unknown";
+    if (n.is_unclean) why_none = "unclean";
     parts.push_back(n.node + " " + (n.version.empty() ? why_none : n.version));
   }
   return fmt::format("{}", fmt::join(parts, ", "));

@@ -13,6 +13,7 @@ TEST(VersionsOfTheNodes, AreWhatEachPublishedAndThisProgramsOwn) {
   EXPECT_EQ(versions_text(all[0].nodes),
             "n1 " + std::string(own_version()) + ", n2 7.1.0, n3 older or unknown");
   EXPECT_EQ(versions_text({{.node = "n3", .member = false}}), "n3 offline");
+  EXPECT_EQ(versions_text({{.node = "n3", .member = false, .is_unclean = true}}), "n3 unclean");
 }
 
 }  // namespace

@@ -45,8 +45,10 @@ std::string last_text(const NodeSituation& n, std::string_view now) {
   if (n.decisions.empty()) return "";
   const KeptDecision& last = n.decisions.front();
   const std::string first = age_of(last.decision.ended, now);
-  const std::string what =
-      has_found_nothing(last.decision, n) ? "probe: not-running" : verdict(last.decision);
+  // Only then has Pacemaker been told so.
+  const bool is_not_running =
+      has_found_nothing(last.decision, n) && last.decision.refusal.starts_with("DOMAIN: ");
+  const std::string what = is_not_running ? "probe: not-running" : verdict(last.decision);
   // A probe that finds the same again leaves the record as it is.
   if (last.seen <= last.decision.ended) return fmt::format("{}, {}", what, first);
   return fmt::format("{}, first {}, last {}", what, first, age_of(last.seen, now));

@@ -72,6 +72,9 @@ TEST(Status, ShowsNoFaultOnANodeThatHasNeverHadTheGuest) {
   EXPECT_THAT(to_text(s, now), HasSubstr("probe: not-running, 0 s ago"));
   s.nodes[1].seen.defined = true;
   EXPECT_THAT(to_text(s, now), HasSubstr("probe: refused, 0 s ago"));
+  s.nodes[1].seen.defined = false;
+  s.nodes[1].decisions[0].decision.refusal = "another method runs";
+  EXPECT_THAT(to_text(s, now), HasSubstr("probe: refused, 0 s ago"));
 }
 
 TEST(Status, DoesNotCallAGuestOffWhileANodeIsSilent) {
