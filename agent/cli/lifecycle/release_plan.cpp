@@ -8,6 +8,7 @@
 #include "agent/pacemaker/first_looks.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/parameters.hpp"
 
 #include <fmt/format.h>
 
@@ -74,13 +75,15 @@ bool matches_rsc_pattern(std::string pattern, const std::string& resource) {
 }
 
 pacemaker::Parameters virtual_domain_parameters(pacemaker::Parameters ours, GuestToRelease& guest) {
+  const bool encrypts = pacemaker::take_parameters(ours).settings.config.migration.tls;
   const auto take = [&ours](const char* name) {
     const auto entry = ours.extract(name);
     return entry ? entry.mapped() : std::string();
   };
   const std::string peer_uri = take("peer_uri");
   const char* const utilization = pacemaker::is_true(take("utilization")) ? "true" : "false";
-  std::string options = pacemaker::is_true(take("migrate_tls")) ? "--tls" : "";
+  ours.erase("migrate_tls");
+  std::string options = encrypts ? "--tls" : "";
   if (const std::string connections = take("migrate_parallel"); connections > "0") {
     options += (options.empty() ? "" : " ") + ("--parallel --parallel-connections " + connections);
   }

@@ -68,6 +68,16 @@ TEST_F(Release, IsRefusedIfTheGuestHasMovedSinceItWasExamined) {
   EXPECT_THAT(begin(cluster.xml()).refusal, HasSubstr("now has web on n2"));
 }
 
+TEST_F(Release, KeepsTheEncryptionThatAMistypedValueHasTurnedOn) {
+  cluster.resources =
+      "<template id='base' class='ocf' provider='ha-xvm' type='guest'><instance_attributes id='p'>"
+      "<nvpair id='t' name='migrate_tls' value='ture'/></instance_attributes></template>"
+      "<primitive id='web' template='base'/>";
+  cluster.places.erase("app");
+  guests[0].config = "/srv/web.xml";
+  EXPECT_EQ(count_in_cib(begin(cluster.xml()).configuration, "//nvpair[@value='--tls']"), 1);
+}
+
 TEST_F(Release, ProtectsDependentsUntilVirtualDomainHasFoundTheGuest) {
   cluster.constraints = beside + "<rsc_location id='b' rsc='web' node='n1' score='50'/>";
   guests[0].config = "/srv/web.xml";
