@@ -73,7 +73,7 @@ NodesByGuest targets_of_held_guests(const ClusterOperation& operation, const std
     std::vector<std::string> nodes = next.nodes_open_to(resource);
     const ScheduledAction* action = next.action_on(resource);
     if (action == nullptr || nodes.size() < 2) continue;
-    std::ranges::stable_partition(nodes, [&](const std::string& n) { return n != action->to; });
+    if (std::erase(nodes, action->to) > 0) nodes.push_back(action->to);
     targets[resource] = std::move(nodes);
   }
   return targets;
