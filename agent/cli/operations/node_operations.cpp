@@ -88,8 +88,9 @@ void try_other_nodes(ClusterOperation& operation, const std::string& node,
     for (auto& [resource, nodes] : untried) {
       const TaskResult end = operation.run(begin_task(node::Task::retry_migration, {.attempt = 1}),
                                            resource, nodes.front());
-      // If the service has ended the hold first, that node has not had its turn.
-      if (end.run.alternative != 0 || round >= operation.cluster().nodes.size())
+      // A service may have ended the hold first, or removed the pin of a guest that was still held.
+      const bool was_sent_there = end.run.alternative != 0 && is_ours(end.run.status.constraint);
+      if (was_sent_there || round >= 2 * operation.cluster().nodes.size())
         nodes.erase(nodes.begin());
     }
     operation.settle(guests);

@@ -57,6 +57,17 @@ TEST_F(NodeOperation, FindsTheNodeThatTakesAGuestThoughPacemakersChoiceShifts) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
+TEST_F(NodeOperation, TriesANodeAgainWhosePinAServiceHasRemoved) {
+  refuse_migrations_but_to("n2");
+  cluster.run("mv cibadmin alone");
+  cluster.command("cibadmin", R"(./alone "$@" || exit
+if grep -q 'cli-prefer.*node="n2"' cib && mkdir once 2>/dev/null; then
+  sed -i /cli-prefer/d cib
+fi)");
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2"));
+}
+
 TEST_F(NodeOperation, GivesUpWhenEachOtherNodeHasHadItsTurn) {
   refuse_migrations_but_to("none");
   EXPECT_THAT(drain_node(drain_of_n1(Leaving::moves), order).summary, HasSubstr("NOT safe"));
