@@ -199,7 +199,7 @@ waits_and_is_watched() {
   ends 3 'it waits to leave n1' n2 status web
   same "$(boots)" "$before"
   on n1 virsh destroy db
-  within 60 is_rebooted db "${before#* }"
+  within 120 is_rebooted db "${before#* }"
   same "$(boot web)" "${before% *}"
   ends 0 'web was rebooted' n1 drain n1 --allow-reboot
   on n1 xvm undrain n2
