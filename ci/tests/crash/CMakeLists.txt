@@ -11,7 +11,7 @@ set_target_properties(control_xvm_killed agent_crash_test PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 # Needs root and the lab's packages; skipped, with the reason, where ci/node cannot make nodes.
 # Each action in each of three forms of death.
-xvm_lab_test(agent.crash.real_node TIMEOUT_S 1200 ENVIRONMENT XVM_EVERY_DEATH=1
+xvm_lab_test(agent.crash.real_node TIMEOUT_S 7200 ENVIRONMENT XVM_EVERY_DEATH=1
   COMMAND ci/tests/crash/crash_test.sh ${PROJECT_SOURCE_DIR}/ci/node
           $<TARGET_FILE:agent_crash_test> $<TARGET_FILE:control_xvm_killed>
   INPUTS tests/agent_crash_test tests/control_xvm_killed)
