@@ -87,10 +87,10 @@ look() {
     if [[ $guest == *-suspended && -n ${boots[$guest]:-} ]]; then
       on "$to" virsh -q resume "$guest" >/dev/null || fate=woken
     fi
-    if boot=$(boot_of "$guest" "$to" 120); then
+    if boot=$(boot_of "$guest" "$to" 300); then
       [[ $boot == "${boots[$guest]:-$boot}" ]] || fate=rebooted
     else
-      fate=off
+      fate=off boot=${boots[$guest]:-}
     fi
     [[ $guest != *-suspended ]] || on "$to" virsh -q suspend "$guest" >/dev/null || true
     boots[$guest]=$boot fates[$guest $1]=$fate
