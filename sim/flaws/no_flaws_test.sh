@@ -25,7 +25,7 @@ done
 counts() { "$1" explore "${@:2}" | grep -o '^[0-9]* states, [0-9]* transitions, depth [0-9]*'; }
 
 for words in '--engine gds --faults all=1 --any-faults 1' \
-  '--engine gds --faults command=1,agent-kill=1' '--faults xvm-migrate=1' \
+  '--engine gds --faults command=1,agent-kill=1' '--faults xvm-migrate=1 --quick-copies' \
   '--engine pacemaker --faults command=1'; do
   # shellcheck disable=SC2086  # several words
   one=$(counts "$shipped" $words)
