@@ -8,7 +8,7 @@ shipped=$(realpath "$1")
 flawed=$(realpath "$2")
 cd "$(dirname "$0")/../.."
 folder=$(mktemp -d)
-seed=$((RANDOM + 400000000))
+seed=400000000 # fixed: this tests the script, and new seeds are for the hunt itself
 trap 'rm -rf "$folder" "failures/hunt-$seed"' EXIT
 
 miss() { printf 'MISS: %s\n' "$1" >&2 && cat "$folder/said" >&2 && exit 1; }
