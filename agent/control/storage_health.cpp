@@ -43,7 +43,13 @@ StorageWatcher::StorageWatcher(std::string state_base)
 
 void StorageWatcher::note(const std::string& uuid, const Resource& r,
                           const std::string& definition) {
-  StoreUser user{r.name, storage_of(definition, *make_hypervisor(r.uri, false)).watched};
+  const GuestStorage disks = storage_of(definition, *make_hypervisor(r.uri, false));
+  StoreUser user{r.name, disks.watched};
+  user.completed_requests = [uri = r.uri, uuid, targets = disks.targets](const std::string& path) {
+    const auto target = targets.find(path);
+    if (target == targets.end()) return RequestCount();
+    return make_hypervisor(uri, false)->completed_requests({uuid, {}}, target->second);
+  };
   for (const NodeId n : r.node_set().without(r.retired).without(r.self)) {
     user.other_nodes.push_back(r.node_name(n));
   }

@@ -7,6 +7,7 @@
 #include <pugixml.hpp>
 
 #include <algorithm>
+#include <array>
 
 namespace xvm::agent {
 namespace {
@@ -53,8 +54,15 @@ CrmResource read_crm_resource(pugi::xml_node element) {
   return resource;
 }
 
+constexpr int ocf_not_installed = 5;
+
+// Pacemaker's "hard" and "fatal" failures: one bans the node, whatever migration-threshold says.
+bool is_hard_failure(int rc) {
+  constexpr std::array codes{2, 4, ocf_not_installed, 6};
+  return std::ranges::count(codes, rc) > 0;
+}
+
 CrmHistory read_crm_history(pugi::xml_node element) {
-  constexpr int ocf_not_installed = 5;
   // Pacemaker writes infinity as 1000000; a threshold of 0 stands for none.
   const long long threshold = element.attribute("migration-threshold").as_llong();
   CrmHistory history{
@@ -64,9 +72,9 @@ CrmHistory read_crm_history(pugi::xml_node element) {
       .is_banned = threshold > 0 && element.attribute("fail-count").as_llong() >= threshold};
   for (const pugi::xml_node operation : element.children("operation_history")) {
     const bool is_probe = std::string_view(operation.attribute("task").value()) == "probe";
-    if (is_probe && operation.attribute("rc").as_int() == ocf_not_installed) {
-      history.is_not_installed = true;
-    }
+    const int rc = operation.attribute("rc").as_int();
+    history.is_not_installed |= is_probe && rc == ocf_not_installed;
+    history.is_banned |= !is_probe && history.has_failed && is_hard_failure(rc);
   }
   return history;
 }

@@ -59,7 +59,7 @@ struct CrmHistory {
   std::string node{};
   std::string resource{};
   bool has_failed = false;        // it has a fail count
-  bool is_banned = false;         // it failed too often there
+  bool is_banned = false;         // it failed too often there, or with a hard error
   bool is_not_installed = false;  // the probe found no agent or no hypervisor
 };
 

@@ -70,6 +70,21 @@ TEST(CrmStatus, TellsWhatPacemakerDoesWithEachResource) {
   EXPECT_FALSE(status.is_banned("db", "n2") || status.is_banned("web", "n1"));
 }
 
+TEST(CrmStatus, KnowsThatOneHardErrorBansANode) {
+  const auto is_banned_after = [](const std::string& operation) {
+    return read_crm_status(R"(<result><node_history><node name="n1">
+      <resource_history id="web" migration-threshold="3" fail-count="1"><operation_history )" +
+                           operation + "/></resource_history></node></node_history></result>")
+        .value_or(CrmStatus{})
+        .is_banned("web", "n1");
+  };
+  EXPECT_TRUE(is_banned_after(R"(task="monitor" rc="5")"));
+  EXPECT_TRUE(is_banned_after(R"(task="monitor" rc="2")"));
+  EXPECT_FALSE(is_banned_after(R"(task="monitor" rc="1")"));
+  EXPECT_FALSE(is_banned_after(R"(task="monitor" rc="7")"));
+  EXPECT_FALSE(is_banned_after(R"(task="probe" rc="5")"));
+}
+
 TEST(CrmStatus, IsNoneWithoutXml) {
   EXPECT_FALSE(read_crm_status(""));
   EXPECT_FALSE(read_crm_status("crm_mon: Connection to cluster failed"));

@@ -58,9 +58,9 @@ std::vector<WritableDisk> disks_written_by(std::string_view definition) {
     WritableDisk disk{.image = {target_of(found.node()), path_in(source),
                                 found.node().child("driver").attribute("type").as_string("raw")},
                       .pool = source.attribute("pool").value(),
-                      .volume = source.attribute("volume").value()};
-    disk.source = fmt::format("{} {} {} {}", disk.image.path, disk.pool, disk.volume,
-                              source.attribute("name").value());
+                      .volume = source.attribute("volume").value(),
+                      .name = source.attribute("name").value()};
+    disk.source = fmt::format("{} {} {} {}", disk.image.path, disk.pool, disk.volume, disk.name);
     disks.push_back(std::move(disk));
   }
   return disks;

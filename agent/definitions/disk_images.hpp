@@ -21,6 +21,7 @@ struct WritableDisk {
   DiskImage image{};
   std::string pool{};  // with `volume`: only libvirt knows the path
   std::string volume{};
+  std::string name{};    // of a network disk
   std::string source{};  // tells one image from another, of whatever kind
 };
 

@@ -224,6 +224,11 @@ class Hypervisor {
   // Whether the node has just opened that file or device and read from it. Blocks a thread of its
   // daemon for as long as the storage hangs there.
   virtual bool can_read(const std::string& /*path*/) { return false; }
+  // The reads and writes that the disk `target` has served without an error. Touches no storage.
+  virtual std::optional<std::uint64_t> completed_requests(const DomainKey&,
+                                                          const std::string& /*target*/) {
+    return std::nullopt;
+  }
   virtual NeedsAnswer describe_needs(const DomainKey& key) = 0;
   virtual TargetAnswer check_target(const TargetNeeds& needs) = 0;
   // `admin_folder`: must be seen there as well, unless it is empty.

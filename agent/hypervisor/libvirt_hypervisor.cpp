@@ -189,6 +189,20 @@ std::optional<std::uint64_t> LibvirtHypervisor::count_deeds(const DomainKey& key
   return deeds;
 }
 
+// Not the statistics of the whole domain: those ask each image for its size.
+std::optional<std::uint64_t> LibvirtHypervisor::completed_requests(const DomainKey& key,
+                                                                   const std::string& target) {
+  const Located located = locate(key);
+  if (!located.domain) return std::nullopt;
+  virDomainBlockStatsStruct stats{};
+  if (virDomainBlockStats(located.domain.get(), target.c_str(), &stats, sizeof stats) < 0) {
+    take_error();
+    return std::nullopt;
+  }
+  if (stats.rd_req < 0 || stats.wr_req < 0) return std::nullopt;
+  return static_cast<std::uint64_t>(stats.rd_req + stats.wr_req);
+}
+
 // What LibvirtHypervisor tells about a domain beyond its state: definition, policies, needs. Slower
 // than observe(), and never part of a bare probe.
 

@@ -45,6 +45,8 @@ class LibvirtHypervisor final : public Hypervisor {
   std::string describe_backup(const DomainKey& key) override;
   std::string path_of(const PoolVolume& volume) override;
   bool can_read(const std::string& path) override;
+  std::optional<std::uint64_t> completed_requests(const DomainKey& key,
+                                                  const std::string& target) override;
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;
   HomeAnswer could_boot(const TargetNeeds& needs, const std::string& admin_folder) override;

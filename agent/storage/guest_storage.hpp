@@ -5,6 +5,7 @@
 #include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,7 @@ struct GuestStorage {
   std::vector<std::string> needed{};     // those, and what it only reads
   std::vector<PoolVolume> unresolved{};  // the pool is inactive, or its volumes have no paths
   std::vector<std::string> watched{};    // `written`, and the addresses of RBD images
+  std::map<std::string, std::string> targets{};  // "vda", for each of those
 };
 
 // Asks `own` for the paths of volumes.

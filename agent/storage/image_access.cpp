@@ -35,12 +35,16 @@ bool meets_lock(int file, short kind, off_t byte) {
   return ::fcntl(file, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
 }
 
+// A slow read must get its answer, which ends the outage. A stuck one must give way to a new login
+// before the outage counts as local (model/storage/outage.hpp).
+constexpr std::int64_t ceph_timeout_ms = 30'000;
+
 DirectRead ask_ceph_by_libvirt(const std::string& address) {
-  const std::optional<bool> is_reached = answer_within(std::chrono::seconds(9), [address] {
+  const auto is_reached = answer_within(std::chrono::milliseconds(ceph_timeout_ms), [address] {
     const LibvirtConnection::Opened own = LibvirtConnection({default_uri()}).open();
     return own.lease && reaches_ceph(own.lease.get(), address);
   });
-  return is_reached ? DirectRead{*is_reached} : DirectRead{true, "Ceph does not answer"};
+  return is_reached ? DirectRead{*is_reached} : DirectRead{true, no_answer};
 }
 
 // Ceph's client never gives up on a cluster that is silent. Any error is about the image or the
@@ -53,9 +57,11 @@ DirectRead read_from_ceph(const std::string& address) {
   const Descriptor input = text_as_input(key);
   CommandWords words{"--read-only", "--cmd=read 0 512", "--image-opts", qemu_options_for(address)};
   if (!key.empty()) words.push_back("--object=secret,id=key,file=/dev/stdin,format=" + format);
-  const CommandRun run = run_command(
-      {.program = "/usr/bin/qemu-io", .words = words, .timeout_ms = 9'000, .input = input.get()});
-  if (run.end == CommandEnd::timed_out) return {true, "Ceph does not answer"};
+  const CommandRun run = run_command({.program = "/usr/bin/qemu-io",
+                                      .words = words,
+                                      .timeout_ms = ceph_timeout_ms,
+                                      .input = input.get()});
+  if (run.end == CommandEnd::timed_out) return {true, no_answer};
   return {run.succeeded()};
 }
 
@@ -86,7 +92,8 @@ DirectRead read_directly(const std::string& path) {
     struct statfs space {};
     error = ::statfs(path.c_str(), &space) == 0 ? 0 : errno;
   }
-  DirectRead read{error == 0 || is_of_storage(error), storage_error(error)};
+  DirectRead read{error == 0 || is_of_storage(error)};
+  if (is_of_storage(error)) read.error = "cannot be read: " + storage_error(error);
   struct stat found {};
   if (error == 0 && ::stat(path.c_str(), &found) == 0 && S_ISREG(found.st_mode)) {
     read.file_system = found.st_dev;

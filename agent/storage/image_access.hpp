@@ -23,9 +23,11 @@ struct ImageLook {
 
 ImageLook look_at_image(const std::string& path);
 
+inline constexpr const char* no_answer = "does not answer";
+
 struct DirectRead {
   bool is_conclusive = false;     // false: the file is gone, or may not be opened here and now
-  std::string error{};            // of the storage
+  std::string error{};            // of the storage; follows the path in a sentence
   std::uint64_t file_system = 0;  // 0: not known, or a device
 };
 

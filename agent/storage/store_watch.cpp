@@ -40,7 +40,7 @@ std::string StoreWatch::store_of(const std::string& path) const {
 }
 
 void StoreWatch::read(Store& store, std::int64_t now_ms) {
-  if (store.read.is_due(now_ms)) store.path = store.paths[store.turn % store.paths.size()];
+  if (store.read.is_due(now_ms)) store.path = store.disks[store.turn % store.disks.size()].path;
   // A process and a login for each read.
   if (is_rbd_address(store.path)) store.read.every_ms = 2 * storage::read_every_ms;
   const auto call = [read = senses_.read, path = store.path] { return read(path); };
@@ -48,9 +48,9 @@ void StoreWatch::read(Store& store, std::int64_t now_ms) {
     const DirectRead answer = store.read.last.value_or(DirectRead{});
     if (!answer.is_conclusive) ++store.turn;
     if (answer.file_system != 0) file_systems_[store.path] = answer.file_system;
-    store.trouble = answer.error.empty() ? "" : "cannot be read: " + answer.error;
+    store.trouble = answer.error;
   } else if (store.read.hangs(now_ms)) {
-    store.trouble = "does not answer";
+    store.trouble = no_answer;
   }
   if (store.trouble.empty()) store.outage = {};
 }
@@ -68,6 +68,18 @@ void StoreWatch::ask_others(Store& store, std::int64_t now_ms) const {
     is_open = is_open || !question.last;
   }
   if (is_read || !is_open) storage::note_elsewhere(store.outage, is_read, now_ms);
+}
+
+void StoreWatch::ask_guests(Store& store, std::int64_t now_ms) const {
+  for (const auto& [guest, path] : store.disks) {
+    if (!guest->completed_requests) continue;
+    Question<RequestCount>& question = store.requests[guest->resource + " " + path];
+    const RequestCount before = question.last.value_or(std::nullopt);
+    follow(question, now_ms, std::bind_front(guest->completed_requests, path));
+    if (before && question.last.value_or(std::nullopt) > before) {
+      storage::note_guest_io(store.outage);
+    }
+  }
 }
 
 void StoreWatch::add_mirrors(const std::vector<StoreUser>& guests, std::int64_t now_ms,
@@ -95,13 +107,13 @@ void StoreWatch::add_mirrors(const std::vector<StoreUser>& guests, std::int64_t 
 StorageReport StoreWatch::look(const std::vector<StoreUser>& guests, std::int64_t now_ms) {
   std::map<std::string, std::uint64_t> still_used;
   for (auto& [name, store] : stores_) {
-    store.paths.clear();
+    store.disks.clear();
     store.mover = nullptr;
   }
   for (const StoreUser& guest : guests) {
     for (const std::string& path : guest.paths) {
       Store& store = stores_[store_of(path)];
-      store.paths.push_back(path);
+      store.disks.push_back({&guest, path});
       if (guest.reads_elsewhere) store.mover = &guest;
       if (file_systems_.contains(path)) still_used[path] = file_systems_[path];
     }
@@ -109,19 +121,21 @@ StorageReport StoreWatch::look(const std::vector<StoreUser>& guests, std::int64_
   file_systems_ = std::move(still_used);
   for (auto& [name, store] : stores_) {
     // One that nobody uses any more is kept while its read hangs, for the next guest that does.
-    if (store.paths.empty()) {
+    if (store.disks.empty()) {
       if (store.read.answer.valid()) answer_by(store.read.answer, std::chrono::steady_clock::now());
       continue;
     }
     read(store, now_ms);
     if (store.trouble.empty()) {
       for (auto& [node, question] : store.elsewhere) question.last.reset();
+      store.requests.clear();
     } else if (store.mover != nullptr) {
       ask_others(store, now_ms);
+      if (store.outage.read_elsewhere_since_ms) ask_guests(store, now_ms);
     }
   }
   std::erase_if(stores_, [](const auto& named) {
-    return named.second.paths.empty() && !named.second.read.answer.valid();
+    return named.second.disks.empty() && !named.second.read.answer.valid();
   });
   StorageReport report;
   for (const StoreUser& guest : guests) {

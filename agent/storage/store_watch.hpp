@@ -1,6 +1,7 @@
 // Watches the storage of the guests that run on this node: one direct read of each file system or
-// device at a time, however many guests use it, and one look at DRBD for all. libvirt is not asked:
-// a question to a QEMU whose storage hangs can hang that QEMU. Nothing here blocks; one thread.
+// device at a time, however many guests use it, and one look at DRBD for all. A question to a QEMU
+// whose storage hangs can hang, so guests are asked only when they are about to be given up.
+// Nothing here blocks; one thread.
 //
 //   const StorageReport report = watch.look(guests, now_ms);      // each second
 #pragma once
@@ -18,12 +19,16 @@
 
 namespace xvm::agent {
 
+using RequestCount = std::optional<std::uint64_t>;
+
 struct StoreUser {
   std::string resource{};
   std::vector<std::string> paths{};
   std::vector<std::string> other_nodes{};
   // Whether that node reads the path; may block. Not set: the guest does not move for this.
   std::function<bool(const std::string& node, const std::string& path)> reads_elsewhere{};
+  // Of the guest's disk at that path; may block.
+  std::function<RequestCount(const std::string& path)> completed_requests{};
   bool wants_move = false;  // ON_IO_ERROR=move
   bool migrates_live = false;
 };
@@ -63,15 +68,20 @@ class StoreWatch {
       return answer.valid() && now_ms - asked_ms.value_or(now_ms) >= storage::hung_after_ms;
     }
   };
+  struct Disk {
+    const StoreUser* guest = nullptr;
+    std::string path{};
+  };
   struct Store {
-    std::vector<std::string> paths{};
-    const StoreUser* mover = nullptr;  // during one look
+    std::vector<Disk> disks{};         // during one look
+    const StoreUser* mover = nullptr;  // the same
     std::string path{};                // that is read
     std::size_t turn = 0;
     Question<DirectRead> read{};
     std::string trouble{};
     storage::Outage outage{};
-    std::map<std::string, Question<bool>> elsewhere{};  // by node
+    std::map<std::string, Question<bool>> elsewhere{};         // by node
+    std::map<std::string, Question<RequestCount>> requests{};  // by guest and path
   };
 
   template <class Answer, class Call>
@@ -79,6 +89,7 @@ class StoreWatch {
   std::string store_of(const std::string& path) const;
   void read(Store& store, std::int64_t now_ms);
   void ask_others(Store& store, std::int64_t now_ms) const;
+  void ask_guests(Store& store, std::int64_t now_ms) const;
   void add_mirrors(const std::vector<StoreUser>& guests, std::int64_t now_ms,
                    StorageReport& report);
 

@@ -28,7 +28,7 @@ class WatchedStore : public testing::Test {
     watch_.senses().read = [s = server_](const std::string&) {
       ++s->reads;
       s->hangs.wait(true);
-      return DirectRead{true, s->fails ? "Input/output error" : "", 7};
+      return DirectRead{true, s->fails ? "cannot be read: Input/output error" : "", 7};
     };
     watch_.senses().patience = 60s;
     pass(5);
@@ -74,10 +74,10 @@ TEST_F(WatchedStore, OnCephIsReadOnceForEachPoolAndNamedWithoutItsXml) {
   for (StoreUser& guest : guests_) guest.paths = {"rbd://m1/vms/" + guest.resource + "\n<source/>"};
   watch_.senses().read = [s = server_](const std::string&) {
     ++s->reads;
-    return DirectRead{true, "Ceph does not answer"};
+    return DirectRead{true, no_answer};
   };
   server_->reads = 0;
-  EXPECT_EQ(pass(40).of("db").at(0).text, "rbd://m1/vms/db cannot be read: Ceph does not answer");
+  EXPECT_EQ(pass(40).of("db").at(0).text, "rbd://m1/vms/db does not answer");
   EXPECT_EQ(server_->reads, 5);
 }
 
@@ -85,6 +85,36 @@ TEST_F(WatchedStore, IsALocalMatterWhenAnotherNodeGoesOnReadingIt) {
   server_->fails = true;
   EXPECT_FALSE(pass(25).of("web").at(0).is_local);
   EXPECT_TRUE(pass(10).of("web").at(0).is_local);
+}
+
+TEST_F(WatchedStore, IsNotLostWhileItServesAnyGuestOfThisNode) {
+  const auto is_served = std::make_shared<std::atomic<bool>>(true);
+  guests_[1].completed_requests = [is_served, count = std::make_shared<std::uint64_t>()](auto&) {
+    return *is_served ? ++*count : *count;
+  };
+  server_->fails = true;
+  for (int second = 0; second < 600; ++second) {
+    ASSERT_NE(reach_in(pass(1).of("web")), storage::Reach::lost_here) << second;
+  }
+  *is_served = false;
+  EXPECT_FALSE(pass(25).of("web").at(0).is_local);
+  EXPECT_TRUE(pass(10).of("web").at(0).is_local);
+}
+
+TEST_F(WatchedStore, IsLostAlthoughItsGuestsDoNotTellTheirRequests) {
+  guests_[0].completed_requests = [](auto&) { return std::nullopt; };
+  server_->fails = true;
+  EXPECT_TRUE(pass(35).of("web").at(0).is_local);
+}
+
+TEST_F(WatchedStore, ThatNoNodeReadsCostsNoGuestAQuestion) {
+  const auto is_asked = std::make_shared<std::atomic<bool>>(false);
+  guests_[0].completed_requests = [is_asked](auto&) { return is_asked->exchange(true) ? 1U : 0U; };
+  pass(60);
+  server_->fails = true;
+  server_->serves_others = false;
+  pass(60);
+  EXPECT_FALSE(*is_asked);
 }
 
 TEST_F(WatchedStore, ThatFailedForAllGetsTimeToComeBackHereToo) {

@@ -23,6 +23,9 @@ constexpr void note_elsewhere(Outage& outage, bool is_read, std::int64_t now_ms)
   if (is_read && !outage.read_elsewhere_since_ms) outage.read_elsewhere_since_ms = now_ms;
 }
 
+// The node's own read may just be starved of CPU. Storage that serves a guest here is not lost.
+constexpr void note_guest_io(Outage& outage) { outage.read_elsewhere_since_ms.reset(); }
+
 // After an outage for all, clients come back one by one: TCP waits up to 120 s between two tries.
 constexpr bool is_local(const Outage& outage, std::int64_t now_ms) {
   const std::int64_t patience_ms = outage.was_everywhere ? 180'000 : 30'000;
