@@ -6,50 +6,49 @@
 
 namespace xvm::agent {
 
+using std::chrono::steady_clock;
+
 void FactsAhead::follow(std::shared_ptr<ClusterFacts> facts, std::function<bool()> has_copy) {
   std::thread([self = shared_from_this(), copy = copy_.load(), facts = std::move(facts),
                has_copy = std::move(has_copy)] {
     do {
       std::this_thread::sleep_for(std::chrono::milliseconds(50));
     } while (copy == self->copy_ && !has_copy());
-    while (self->ask(copy, *facts)) std::this_thread::sleep_for(self->oldest_ * 2 / 5);
+    for (auto asked = steady_clock::now(); self->ask(copy, *facts); asked = steady_clock::now()) {
+      std::this_thread::sleep_until(asked + self->oldest_ * 2 / 5);
+    }
   }).detach();
 }
 
 bool FactsAhead::ask(unsigned copy, ClusterFacts& facts) {
   std::packaged_task<Facts()> question([&facts] { return facts.read(); });
-  {
-    const std::scoped_lock lock(mutex_);
-    if (copy != copy_) return false;
-    previous_ = std::exchange(newest_, {question.get_future(), std::chrono::steady_clock::now()});
-  }
+  std::unique_lock lock(mutex_);
+  if (copy != copy_) return false;
+  pending_ = question.get_future();
+  lock.unlock();
   question();
+  lock.lock();
+  if (copy != copy_) return false;
+  answer_ = pending_.get();
+  answered_ = steady_clock::now();
   return true;
 }
 
 void FactsAhead::forget() {
   const std::scoped_lock lock(mutex_);
   ++copy_;
-  newest_ = {};
-  previous_ = {};
+  pending_ = {};
+  answer_ = {};
 }
 
 Facts FactsAhead::take(ClusterFacts& facts) {
-  Question question;
-  {
-    const std::scoped_lock lock(mutex_);
-    ++copy_;
-    const auto is_fresh = [this](const Question& q) {
-      return q.answer.valid() && std::chrono::steady_clock::now() - q.asked < oldest_;
-    };
-    const bool need_not_wait =
-        is_fresh(previous_) &&
-        newest_.answer.wait_for(std::chrono::seconds(0)) != std::future_status::ready;
-    if (is_fresh(newest_)) question = std::move(need_not_wait ? previous_ : newest_);
-    newest_ = {};
-    previous_ = {};
-  }
-  const Facts ahead = question.answer.valid() ? question.answer.get() : Facts{};
+  std::unique_lock lock(mutex_);
+  ++copy_;
+  std::future<Facts> pending = std::move(pending_);
+  Facts ahead = std::exchange(answer_, {});
+  const bool is_fresh = ahead.readable && steady_clock::now() - answered_ < oldest_;
+  lock.unlock();
+  if (!is_fresh) ahead = pending.valid() ? pending.get() : Facts{};
   return ahead.readable ? ahead : facts.read();
 }
 

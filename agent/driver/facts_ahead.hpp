@@ -31,18 +31,16 @@ class FactsAhead : public std::enable_shared_from_this<FactsAhead> {
   Facts take(ClusterFacts& facts);
 
  private:
-  struct Question {
-    std::future<Facts> answer;
-    std::chrono::steady_clock::time_point asked;
-  };
   // False: that copy is over.
   bool ask(unsigned copy, ClusterFacts& facts);
 
   std::chrono::milliseconds oldest_;
   std::mutex mutex_;
   std::atomic<unsigned> copy_ = 0;  // counts on when one is over
-  Question newest_;
-  Question previous_;
+  std::future<Facts> pending_;
+  Facts answer_;
+  // Not when it was asked: on a busy host, crm_mon takes most of the allowed age just to start.
+  std::chrono::steady_clock::time_point answered_;
 };
 
 }  // namespace xvm::agent

@@ -50,32 +50,47 @@ TEST(FactsAhead, NoticeATargetThatLeavesDuringALongCopy) {
   EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(1));
 }
 
-// Its first answer comes when it is told to.
+// Answers when it is told to, first with one member and then with two.
 struct SlowCluster final : ClusterFacts {
   std::atomic<unsigned> questions = 0;
-  std::promise<void> asked;
-  std::promise<void> may_answer;
+  std::atomic<unsigned> allowed = 0;
   Facts read() override {
-    const bool is_first = ++questions == 1;
-    if (is_first) {
-      asked.set_value();
-      may_answer.get_future().wait_for(std::chrono::seconds(5));
-    }
-    return {.readable = true, .members = NodeSet::first(is_first ? 2 : 1)};
+    const unsigned question = ++questions;
+    questions.notify_all();
+    for (unsigned now = allowed; now < question; now = allowed) allowed.wait(now);
+    return {.readable = true, .members = NodeSet::first(question == 1 ? 1 : 2)};
+  }
+  void answer_up_to(unsigned question) {
+    allowed = question;
+    allowed.notify_all();
   }
   CallOutcome silence_process_monitor() override { return CallOutcome::ok; }
   ElsewhereTold ask_to_stay() override { return {}; }
 };
 
-TEST(FactsAhead, ServeNoAnswerToAQuestionThatIsTooOld) {
+// The first answer takes longer than an answer may be old; `age` later the guest is to be resumed.
+NodeSet members_on_a_busy_host(std::chrono::milliseconds oldest, std::chrono::milliseconds age) {
   const auto cluster = std::make_shared<SlowCluster>();
-  const auto ahead = std::make_shared<FactsAhead>(std::chrono::milliseconds(10));
-  const std::future<void> asked = cluster->asked.get_future();
+  const auto ahead = std::make_shared<FactsAhead>(oldest);
   ahead->follow(cluster, [] { return true; });
-  ASSERT_EQ(asked.wait_for(std::chrono::seconds(30)), std::future_status::ready);
-  std::this_thread::sleep_for(std::chrono::milliseconds(20));
-  EXPECT_EQ(ahead->take(*cluster).members, NodeSet::first(1));
-  cluster->may_answer.set_value();
+  cluster->questions.wait(0);
+  std::this_thread::sleep_for(oldest);
+  cluster->answer_up_to(1);
+  cluster->questions.wait(1);
+  std::this_thread::sleep_for(age);
+  auto taken = std::async(std::launch::async, [&] { return ahead->take(*cluster); });
+  taken.wait_for(oldest);
+  cluster->answer_up_to(~0U);
+  return taken.get().members;
+}
+
+TEST(FactsAhead, KeepNoGuestWaitingForASlowCluster) {
+  EXPECT_EQ(members_on_a_busy_host(std::chrono::seconds(2), {}), NodeSet::first(1));
+}
+
+TEST(FactsAhead, ServeNoAnswerThatIsTooOld) {
+  constexpr std::chrono::milliseconds oldest(10);
+  EXPECT_EQ(members_on_a_busy_host(oldest, 2 * oldest), NodeSet::first(2));
 }
 
 }  // namespace
