@@ -80,7 +80,7 @@ class CensusTaker {
       asked[n] = in_background([p = p_, n, asks = is_used ? AsksBackup::yes : AsksBackup::no] {
         NodeAnswer answer;
         answer.secret = read_version_secret(*p.at(n), p.resource, p.owner());
-        answer.look = look_at_domain(*p.at(n), p.key, asks);
+        answer.look = look_at_domain(*p.at(n), p.key, p.at(n)->observe(p.key), asks);
         return answer;
       });
     }

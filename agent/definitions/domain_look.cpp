@@ -7,9 +7,9 @@
 
 namespace xvm::agent {
 
-DomainLook look_at_domain(Hypervisor& node, const DomainKey& key, AsksBackup asks) {
+DomainLook look_at_domain(Hypervisor& node, const DomainKey& key, const Looked& looked,
+                          AsksBackup asks) {
   DomainLook absent{.seen = Seen::absent, .trouble = "the domain is not defined there"};
-  const Looked looked = node.observe(key);
   const Seen seen = classify(looked.seen);
   if (seen == Seen::unknown) return {.trouble = looked.detail};
   if (seen == Seen::absent) return absent;

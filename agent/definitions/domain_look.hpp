@@ -20,8 +20,10 @@ struct DomainLook {
 // libvirt logs an error when it is asked for a backup and there is none.
 enum class AsksBackup : bool { no, yes };
 
-// Unknown unless every question was answered. Blocks as long as the hypervisor does.
-DomainLook look_at_domain(Hypervisor& node, const DomainKey& key, AsksBackup asks);
+// Goes on from what was just observed. Unknown unless every question was answered. Blocks as long
+// as the hypervisor does.
+DomainLook look_at_domain(Hypervisor& node, const DomainKey& key, const Looked& looked,
+                          AsksBackup asks);
 
 // The snapshots of both, where the hypervisor may lack some that are stored. `is_home`: it is the
 // one that `stored.unrestored` is about, so that any other which it lacks was deleted. Pure.

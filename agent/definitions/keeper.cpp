@@ -313,9 +313,14 @@ bool is_save_due(const DefinitionPlaces& p, Occasion occasion) {
   std::string agreed;
   if (!files.empty()) std::ifstream(note) >> agreed;
   if (agreed != state) {
-    const DomainLook look = look_at_domain(
-        *p.at(p.self), p.key, occasion == Occasion::watch ? AsksBackup::yes : AsksBackup::no);
-    if (!is_active(look.seen) || look.seen == Seen::incomplete) return false;
+    // A switch-over rewrites libvirt's files, and more questions would prolong the downtime.
+    const Looked looked = p.at(p.self)->observe(p.key);
+    if (const Seen seen = classify(looked.seen); !is_active(seen) || seen == Seen::incomplete) {
+      return false;
+    }
+    const AsksBackup asks = occasion == Occasion::watch ? AsksBackup::yes : AsksBackup::no;
+    const DomainLook look = look_at_domain(*p.at(p.self), p.key, looked, asks);
+    if (!is_active(look.seen)) return false;
     if (look.definition != own.content.definition || !v.is_at_home() || v.home != p.self ||
         details_differ(own, look, p.self)) {
       return true;
