@@ -105,6 +105,11 @@ was_not_disturbed() {
   [[ -z $(fenced) ]] || fail "fenced: $(fenced)"
 }
 
+reported_the_hang() {
+  on "$HOME_NODE" journalctl --identifier ha-xvm --since "@${BEGAN%.*}" \
+    --grep 'rbd://.*does not answer' || fail 'the hang was not reported'
+}
+
 # --- the events ----------------------------------------------------------------------------------
 
 event_migration() {
@@ -143,8 +148,7 @@ event_cut_all() {
   begin
   ci/lab storage cut all
   sleep "$OUTAGE_S"
-  [[ $ROW != ceph ]] || on "$HOME_NODE" journalctl --identifier ha-xvm --since "@${BEGAN%.*}" \
-    --grep 'rbd://.*does not answer' || fail 'the hang was not reported'
+  [[ $ROW != ceph ]] || reported_the_hang
   ci/lab storage restore all
   recovers
   # DRBD's storage is the hosts themselves: one of them is fenced, and the other goes on.
@@ -152,6 +156,27 @@ event_cut_all() {
   settle n1
   recovers
   was_not_disturbed
+}
+
+# Only the agent's own read of Ceph is stuck, as on a host that is short of CPU.
+event_stuck_check() {
+  begin
+  on "$HOME_NODE" sh -ec 'printf "#!/bin/sh\nexec sleep 600\n" >/root/stuck
+    chmod +x /root/stuck && mount --bind /root/stuck /usr/bin/qemu-io'
+  sleep "$OUTAGE_S"
+  on "$HOME_NODE" umount --lazy /usr/bin/qemu-io
+  reported_the_hang
+  recovers "$HOME_NODE"
+  was_not_disturbed
+}
+
+# Pacemaker bans the guest from each host that loses the storage, so the first ban must be lifted.
+event_cut_in_turn() {
+  event_cut_one
+  ci/lab storage restore "$HOME_NODE"
+  settle "$HOME_NODE"
+  ci/lab storage cut "$OTHER_NODE"
+  recovers "$HOME_NODE"
 }
 
 # --- a cell --------------------------------------------------------------------------------------

@@ -20,7 +20,7 @@ POLL_S=2 # the hosts want the CPUs
 . ci/storage/events.sh
 
 known=({nfs4,drbd,nfs3,iscsi,ceph,gds}:{migration,power-loss,cut-one,cut-all} sbd:power-loss)
-known+=(drbd:contract)
+known+=(drbd:contract ceph:stuck-check ceph:cut-in-turn)
 
 usage() { sed -n '2,11s/^# \{0,1\}//p' "$0" >&2 && exit 2; }
 
