@@ -166,7 +166,7 @@ event_stuck_check() {
   sleep "$OUTAGE_S"
   on "$HOME_NODE" umount --lazy /usr/bin/qemu-io
   reported_the_hang
-  recovers "$HOME_NODE"
+  recovers
   was_not_disturbed
 }
 
