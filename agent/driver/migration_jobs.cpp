@@ -67,7 +67,8 @@ Called watch_copy(const std::shared_ptr<Hypervisor>& h, const Tools& t, const Mi
     migration.allow_pause = [h, key](std::uint32_t ms) { return h->allow_pause(key, ms); };
   const WatchSettings settings{
       .stall = {.stall_ms = std::int64_t{m.stall_s} * 1000, .slows_down = order.auto_converge},
-      .limit_ms = time.limit_ms};
+      .limit_ms = time.limit_ms,
+      .timeout_ms = std::max<std::int64_t>(t.until_abort_ms(), 1)};
   return run_watched(migration, settings);
 }
 

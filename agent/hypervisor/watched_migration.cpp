@@ -11,7 +11,6 @@
 #include <chrono>
 #include <condition_variable>
 #include <future>
-#include <limits>
 #include <memory>
 #include <mutex>
 #include <system_error>
@@ -23,19 +22,15 @@ namespace xvm::agent {
 constexpr std::uint32_t most_slowed_percent = 99;  // of QEMU, which never stops a guest
 
 Pace StallDetector::feed(const MigrationProgress& progress, std::int64_t now_ms) {
-  if (!progress.known || settings_.stall_ms == 0) return Pace::moving;
+  if (progress.total_bytes == 0 || settings_.stall_ms == 0) return Pace::moving;
   const std::uint64_t step = std::max<std::uint64_t>(progress.total_bytes / 100, 1);
-  // Before the first byte the hypervisor knows of no memory: all of it remains, not none.
-  const std::uint64_t remaining_bytes = progress.total_bytes == 0
-                                            ? std::numeric_limits<std::uint64_t>::max()
-                                            : progress.remaining_bytes;
   const bool is_another_try = settings_.slows_down && progress.iteration != pass_ &&
                               progress.slowed_percent < most_slowed_percent;
   pass_ = progress.iteration;
   if (!began_ || is_another_try ||
-      (lowest_bytes_ >= step && remaining_bytes <= lowest_bytes_ - step)) {
+      (lowest_bytes_ >= step && progress.remaining_bytes <= lowest_bytes_ - step)) {
     began_ = true;
-    lowest_bytes_ = remaining_bytes;
+    lowest_bytes_ = progress.remaining_bytes;
     lowest_at_ms_ = now_ms;
     return Pace::moving;
   }
@@ -52,8 +47,9 @@ bool OutpaceDetector::feed(const MigrationProgress& progress, std::int64_t now_m
 
 std::string text_of(const MigrationProgress& progress) {
   if (!progress.known) return "progress unknown";
+  if (progress.total_bytes == 0) return "no transfer reported yet";
   constexpr std::uint64_t mib = std::uint64_t{1} << 20;
-  const std::uint64_t total = std::max<std::uint64_t>(progress.total_bytes, 1);
+  const std::uint64_t total = progress.total_bytes;
   const std::uint64_t left = std::min(progress.remaining_bytes, total);
   std::string text =
       fmt::format("{}% of {} MiB transferred, {} MiB remaining", (total - left) * 100 / total,
@@ -112,12 +108,15 @@ struct Shared {
 // The daemon's sentence comes two minutes later, when its connection is given up.
 constexpr std::string_view never_began =
     "the transfer never started: check that no firewall blocks the migration ports (49152 to 49215 "
-    "by default)";
+    "by default), and raise the timeout if the target needs longer to prepare the guest";
 
 std::string reason_to_abort(StallDetector& detector, const MigrationProgress& progress,
-                            const WatchSettings& settings, std::int64_t now_ms) {
-  if (settings.limit_ms != 0 && now_ms >= settings.limit_ms) {
-    return fmt::format("aborted after {} ms: {}", settings.limit_ms, text_of(progress));
+                            const WatchSettings& settings, std::int64_t prepared_ms,
+                            std::int64_t now_ms) {
+  std::int64_t abort_ms = prepared_ms + settings.limit_ms;
+  if (settings.timeout_ms != 0) abort_ms = std::min(abort_ms, settings.timeout_ms);
+  if (settings.limit_ms != 0 && now_ms >= abort_ms) {
+    return fmt::format("aborted after {} ms: {}", abort_ms, text_of(progress));
   }
   if (detector.feed(progress, now_ms) == Pace::moving) return {};
   return fmt::format("aborted: no progress for {} ms: {}", settings.stall.stall_ms,
@@ -139,6 +138,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   StallDetector detector(settings.stall);
   OutpaceDetector outpace(settings.limit_ms);
   std::int64_t said_at_ms = 0;
+  std::int64_t prepared_ms = 0;
   bool began_copy = false;
   bool has_switched = false;
   bool may_pause_long = false;
@@ -148,7 +148,8 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
     began_copy = began_copy || progress.total_bytes != 0;
     const std::int64_t now_ms =
         std::chrono::duration_cast<milliseconds>(Clock::now() - began).count();
-    std::string why = reason_to_abort(detector, progress, settings, now_ms);
+    if (progress.known && !began_copy) prepared_ms = now_ms;
+    std::string why = reason_to_abort(detector, progress, settings, prepared_ms, now_ms);
     if (migration.outpaced && outpace.feed(progress, now_ms)) {
       why = "is not converging, switching to post-copy: " + text_of(progress);
       migration.outpaced();

@@ -33,8 +33,8 @@ struct StallSettings {
 // Stalled: for stall_ms the copy came no nearer to its end, that is, what remains reached no new
 // low that is at least 1 % of the memory lower. Both kinds count: nothing is sent at all, and as
 // much is dirtied as is sent. While the guest can still be slowed down each pass is judged for
-// itself: the next may be the one that converges. An unknown progress changes nothing: the deadline
-// bounds that.
+// itself: the next may be the one that converges. Only the timeout bounds an unknown progress, and
+// the time before the first byte: the target may take minutes to allocate memory or run its hooks.
 class StallDetector {
  public:
   explicit StallDetector(StallSettings settings) : settings_(settings) {}
@@ -110,7 +110,8 @@ struct WatchedMigration {
 
 struct WatchSettings {
   StallSettings stall;
-  std::int64_t limit_ms = 0;         // of the copy; aborted then; 0: somebody else bounds it
+  std::int64_t limit_ms = 0;         // of the transfer; aborted then; 0: somebody else bounds it
+  std::int64_t timeout_ms = 0;       // the same, with the target's preparation before it
   std::int64_t look_every_ms = 500;  // a migration that is over sooner is never looked at
   std::int64_t say_every_ms = 10'000;
 };

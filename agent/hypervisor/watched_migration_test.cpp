@@ -68,10 +68,12 @@ TEST(StallDetector, DoesNotTakeACopyThatHasYetToBeginForOneThatIsOver) {
   EXPECT_EQ(detector.feed(remaining(800), 2'800), Pace::stalled);
 }
 
-TEST(StallDetector, GivesUpACopyThatNeverBegins) {
+TEST(StallDetector, DoesNotCountTheTargetsPreparation) {
   StallDetector detector({.stall_ms = 1'000});
   EXPECT_EQ(detector.feed({.known = true}, 0), Pace::moving);
-  EXPECT_EQ(detector.feed({.known = true}, 1'000), Pace::stalled);
+  EXPECT_EQ(detector.feed({.known = true}, 60'000), Pace::moving);
+  EXPECT_EQ(detector.feed(remaining(1000), 61'000), Pace::moving);
+  EXPECT_EQ(detector.feed(remaining(1000), 62'000), Pace::stalled);
 }
 
 MigrationProgress in_pass(std::uint32_t iteration, std::uint32_t slowed_percent) {
@@ -124,9 +126,9 @@ TEST(ProgressText, LeavesOutWhatTheHypervisorDoesNotSay) {
   EXPECT_EQ(text_of(MigrationProgress{}), "progress unknown");
 }
 
-TEST(ProgressText, SurvivesNonsense) {
-  EXPECT_EQ(text_of({.known = true, .remaining_bytes = 5 * mib}),
-            "0% of 0 MiB transferred, 5 MiB remaining");
+TEST(ProgressText, GivesNoPercentageOfNothing) {
+  EXPECT_EQ(text_of({.known = true}), "no transfer reported yet");
+  EXPECT_EQ(text_of({.known = true, .remaining_bytes = 5 * mib}), "no transfer reported yet");
 }
 
 TEST(MigrationTime, IsTheWholeBudgetWhenNoBandwidthIsGiven) {
@@ -233,7 +235,7 @@ TEST(WatchedMigration, MayEndWithALongPauseWhenTheGuestCannotBeSlowedDownFurther
     Copy copy;
     std::vector<std::uint32_t> allowed_ms;
     WatchedMigration functions = copy.functions();
-    functions.look = [=] { return MigrationProgress{.known = true, .slowed_percent = percent}; };
+    functions.look = [=] { return in_pass(30, percent); };
     functions.allow_pause = [&](std::uint32_t ms) {
       allowed_ms.push_back(ms);
       return Called{CallOutcome::ok, {}};
@@ -251,6 +253,17 @@ TEST(WatchedMigration, ThatNeverBeganNamesWhatDoesThat) {
   settings.limit_ms = 50;
   EXPECT_THAT(run_watched(functions, settings).detail,
               HasSubstr("never started: check that no firewall"));
+}
+
+TEST(WatchedMigration, WaitsForTheTargetsPreparationUntilTheTimeout) {
+  Copy copy;
+  WatchedMigration functions = copy.functions();
+  functions.look = [] { return MigrationProgress{.known = true}; };
+  WatchSettings settings = quick;
+  settings.limit_ms = 50;
+  settings.timeout_ms = 300;
+  EXPECT_THAT(run_watched(functions, settings).detail,
+              HasSubstr("aborted after 300 ms: no transfer reported yet; the transfer never"));
 }
 
 TEST(WatchedMigration, TellsItsProgress) {

@@ -33,7 +33,7 @@ gds_form() {
 gds_manage() {
   local method properties=() config=/etc/ha-xvm-lab/$1
   printf '%s\n' "DOMAIN=$LAB/cluster/guests/$1.xml" 'FAILOVER="migrate -live"' ADMIN=/global/xvm \
-    PEER_URI=qemu+tcp://%n/system NODELIST=n1,n2 MIGRATE_STALL=120 \
+    PEER_URI=qemu+tcp://%n/system NODELIST=n1,n2 \
     ON_IO_ERROR=move >"$LAB/cluster/guests/$1.config"
   on_hosts 'does not take the configuration' "cp $LAB/cluster/guests/$1.config $config
     (umask 077 && mkdir -p /global/xvm/$1)"

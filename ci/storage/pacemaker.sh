@@ -64,12 +64,12 @@ pacemaker_manage() {
 # What 'xvm template' advises, so that its timeouts are tested too, and what these hosts need.
 our_resource() {
   local pair pairs=''
-  for pair in 'peer_uri=qemu+tcp://%n/system' force_stop=true migrate_stall=120 on_io_error=move; do
+  for pair in 'peer_uri=qemu+tcp://%n/system' force_stop=true on_io_error=move; do
     pairs+=$(nvpair "$1" "${pair%%=*}" "${pair#*=}")
   done
   in_node n1 bash -ec "virsh -q define $LAB/cluster/guests/$1.xml >&2
     xvm template $1 --syntax xml" </dev/null |
-    sed -E -e '/name="(peer_uri|force_stop|migrate_stall|on_io_error)"/d' \
+    sed -E -e '/name="(peer_uri|force_stop|on_io_error)"/d' \
       -e "/name=\"domain\"/a $pairs" || fail "no template for the guest $1"
 }
 

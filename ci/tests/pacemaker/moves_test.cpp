@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 
 #include <filesystem>
+#include <fstream>
 
 namespace xvm::pacemaker_agents {
 namespace {
@@ -44,6 +45,20 @@ TEST_F(Moves, MoveThatFailsLeavesTheGuestAtHomeUntilPacemakerStopsIt) {
   EXPECT_EQ(a.call("B", "stop").code, 0);
   EXPECT_EQ(a.call("B", "start").code, 0);
   EXPECT_EQ(a.runs_on(), "B");
+}
+
+// As a target does that allocates much memory. libvirtd looks for hooks when it starts.
+TEST_F(Moves, TargetThatPreparesSlowlyIsNoStall) {
+  const std::string script = a.folder() + "/slow-hook";
+  std::ofstream(script) << "#!/bin/sh\n[ \"$2\" != prepare ] || sleep 15\n";
+  ASSERT_EQ(a.node(fmt::format("exec B install -D {} /etc/libvirt/hooks/qemu", script)).code, 0);
+  a.node("daemon B stop");
+  a.node("daemon B start");
+  const Ran left =
+      a.call("A", "migrate_to", "OCF_RESKEY_CRM_meta_migrate_target=B OCF_RESKEY_migrate_stall=8");
+  EXPECT_EQ(left.code, 0) << left.out;
+  EXPECT_EQ(a.runs_on(), "B");
+  a.node("exec B sed -i /sleep/d /etc/libvirt/hooks/qemu");
 }
 
 TEST_F(Moves, FailoverWaitsForTheFencingOfALostNode) {
