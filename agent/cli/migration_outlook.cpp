@@ -38,6 +38,8 @@ std::string lacks_of(Hypervisor& target, const std::string& target_uri, const Du
 MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* target,
                             const std::string& to) {
   const Resource& r = *p.resource;
+  if (node_called(to, r.nodes) == NodeId::none)
+    return {{Passage::impossible, "its nodelist omits " + to}};
   if (source == nullptr || target == nullptr)
     return {{Passage::impossible, "peer_uri does not reach both nodes"}};
   const NewestClaimFile newest = AdminFolder(r.config.admin, r.name).read_newest_claim();

@@ -31,8 +31,9 @@ constexpr std::array table{
               "transport (TLS). With none, the nodes do not connect to each other: the agent "
               "relies on Pacemaker's probes and fencing, and the guest cannot migrate."},
     Parameter{"nodelist", "NODELIST", text, "", false, identity, "Nodes that may run the guest",
-              "The nodes that may run the guest. Default: all cluster nodes except guest nodes, "
-              "bundles and nodes without a hypervisor."},
+              "The nodes that may run the guest. Pacemaker does not read it: ban the guest from "
+              "the others. Default: all cluster nodes except guest nodes, bundles and nodes "
+              "without a hypervisor."},
     Parameter{"failover", "FAILOVER", text, "migrate-live", false, tuning, "Migration mode",
               "How the guest migrates when allow-migrate=true: migrate-live (or live) migrates it "
               "live, migrate pauses it while it migrates, and normal refuses to migrate, so "

@@ -88,7 +88,8 @@ class LossReview {
         add(guest.resource, d);
       }
       exclude_unavailable(guest);
-      if (guest.home.empty()) continue;
+      review_node_list(guest);
+      if (listed(guest, guest.home).empty()) continue;
       review_placement(guest);
       review_fence_devices(guest);
       review_failed_fencing(guest);
@@ -165,6 +166,31 @@ class LossReview {
     return name_in_cluster(node, guest.nodes);
   }
 
+  // Pacemaker does not know the parameter, and nothing was checked on a node that it omits.
+  void review_node_list(ObservedGuest& guest) {
+    if (values_of(guest).parameter("nodelist").empty()) return;
+    std::map<std::string, Severity> omitted;
+    for (auto& [failed, loss] : losses_) {
+      for (const auto& [name, node] : nodes_) {
+        if (name == failed || !node.can_be_hypervisor || !listed(guest, name).empty()) continue;
+        const CrmResource* now = answers_.losses.at(failed).status.resource(guest.resource);
+        if (guest.home.empty() && now != nullptr && now->is_on(name)) guest.home = name;
+        if (loss.place[guest.resource] == name) omitted[name] = Severity::unknown;
+        if (node.online == true && !node.standby && !loss.banned[guest.resource].contains(name))
+          omitted.try_emplace(name, Severity::warning);
+      }
+    }
+    for (const auto& [name, severity] : omitted) {
+      cluster_.findings.push_back(
+          {severity, guest.resource, "",
+           fmt::format("its nodelist omits {0}, which was not checked, but Pacemaker may run it "
+                       "there: add {0} to the list, or ban it",
+                       name),
+           fmt::format("crm_resource --resource {} --ban --node {}", shell_word(guest.resource),
+                       shell_word(name))});
+    }
+  }
+
   void review_quorum() {
     if (pacemaker::cluster_option(configuration_, "no-quorum-policy") == "ignore") return;
     if (answers_.quorum.find("Total votes:") == std::string::npos) {
@@ -203,6 +229,8 @@ class LossReview {
       if (own.empty()) continue;
       if (node.online != true || node.shutdown) {
         guest.excluded[own] = {"the node is offline", start_cluster_on(name)};
+      } else if (node.pending == true) {
+        guest.excluded[own] = {"Pacemaker is not running there", start_cluster_on(name)};
       } else if (node.standby_on_fail) {
         guest.excluded[own] = {"the node is in standby after a failure",
                                "crm_resource --cleanup --node " + shell_word(name)};
@@ -287,7 +315,7 @@ class LossReview {
       }
       std::stable_partition(guest.nodes.begin(), guest.nodes.end(),
                             [&](const std::string& node) { return node == place; });
-      if (place.empty()) explain_no_placement(guest, failed);
+      if (loss.place[guest.resource].empty()) explain_no_placement(guest, failed);
     }
     if (is_simulated) return;
     cluster_.findings.push_back(

@@ -108,6 +108,33 @@ TEST(NodeLoss, KnowsAMoveThatIsNoMigrationAndAFencingThatHasFailed) {
   EXPECT_EQ(outlook("migrate", {"n1"}).recovers, Recovery::unknown);
 }
 
+TEST(NodeLoss, KnowsThatPacemakerIgnoresTheNodeList) {
+  const auto report = [](const std::string& home, const char* next, std::set<std::string> banned) {
+    ObservedCluster cluster{
+        .nodes = {{"n1", {}}, {"n2", {}}},
+        .guests = {{.resource = "web", .home = home == "n3" ? "" : home, .nodes = {"n1", "n2"}}}};
+    CrmStatus status{.resources = {{.id = "web", .nodes = {home}}}};
+    for (const char* name : {"n1", "n2", "n3"})
+      status.nodes.push_back({.name = name, .online = true});
+    Schedule loss{.status = status, .actions = {{"web", "move", next}}};
+    loss.banned["web"] = std::move(banned);
+    apply_losses({.cib = R"(<cib><configuration><resources><primitive id="f" class="stonith"/>
+                    <primitive id="web"><instance_attributes><nvpair name="nodelist" value="n1,n2"/>
+                    </instance_attributes></primitive></resources></configuration></cib>)",
+                  .losses = {{"n1", loss}},
+                  .quorum = votes(3, 3, 2, "Quorate", "Name\n")},
+                 cluster);
+    return judge_failovers(cluster);
+  };
+  const auto advises_ban =
+      testing::Contains(testing::Field(&CheckFinding::cure, testing::EndsWith("--ban --node n3")));
+  EXPECT_EQ(report("n1", "n3", {}).guests.at(0).recovers, Recovery::unknown);
+  EXPECT_EQ(report("n1", "n2", {}).guests.at(0).recovers, Recovery::yes);
+  EXPECT_THAT(report("n1", "n2", {}).findings, advises_ban);
+  EXPECT_THAT(report("n1", "n2", {"n3"}).findings, testing::Not(advises_ban));
+  EXPECT_EQ(report("n3", "n3", {}).guests.at(0).runs_on, "n3");
+}
+
 TEST(NodeLoss, BlamesAFenceDeviceOnlyForABanOfItsOwn) {
   const auto blames_it = [](std::map<std::string, std::set<std::string>> banned) {
     ObservedCluster cluster{.guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}}};
