@@ -224,7 +224,9 @@ SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
           fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
     case node::TaskEnd::target_offline: return refused(order.target + " is offline");
     case node::TaskEnd::target_closed:
-      return refused(order.target + " is in standby or maintenance, or shutting down");
+      return refused(fmt::format(
+          "{0} is in standby or maintenance, or shutting down; xvm undrain {0} ends a standby",
+          order.target));
     default: return refused(result.trouble);
   }
 }
@@ -275,6 +277,10 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
   return fmt::format(
       "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check {0}",
       order.common.resource, order.target, why);
+}
+
+bool has_booted_since(const Prepared& prepared, const std::string& time) {
+  return prepared.errors.empty() && failure_since(prepared, time).was_rebooted;
 }
 
 SwitchEnd switch_over(const SwitchOrder& order) {

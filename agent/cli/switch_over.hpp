@@ -39,6 +39,9 @@ struct Prepared;
 // Why the guest cannot go there; empty: nothing is known against it.
 std::string refusal_of_target(const SwitchOrder& order, const Prepared& prepared);
 
+// Whether a start has booted the guest on any node since that wall time.
+bool has_booted_since(const Prepared& prepared, const std::string& time);
+
 // Under Pacemaker: asks it to prefer the target, waits until all is done, and takes the preference
 // away again, whatever came of it: the guest stays there by its stickiness. Where that is too
 // little the preference stays, and the output says how to end it. If this process is ended,

@@ -8,6 +8,7 @@
 #include "agent/cli/migration_outlook.hpp"
 #include "agent/cli/operations/node_operations.hpp"
 #include "agent/cli/situation_text.hpp"
+#include "agent/cli/switch_over.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/process/background_call.hpp"
@@ -106,7 +107,13 @@ Outcome plan_and_drain(DrainRequest& request) {
        .consent = request.consent,
        .costs_quorum = costs_quorum,
        .find_home =
-           [&](const std::string& resource) { return bootable_node(p, wanted->usable, resource); }},
+           [&](const std::string& resource) { return bootable_node(p, wanted->usable, resource); },
+       .has_booted =
+           [&, began = wall_time_text()](const std::string& resource) {
+             const auto options = std::ranges::find(wanted->usable, resource, &Options::resource);
+             return options != wanted->usable.end() &&
+                    has_booted_since(prepare_resource(*options), began);
+           }},
       request.operation.order);
 }
 

@@ -112,10 +112,11 @@ void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
   }
 }
 
-// Such an agent does not keep its guest when a migration fails: Pacemaker starts it on the target.
-bool was_booted_by_other_agent(const ClusterOperation& operation, const std::string& resource) {
+// After a start by another agent it was. Ours may have found the guest running.
+bool was_rebooted(const ClusterOperation& operation, const DrainOrder& drain,
+                  const std::string& resource) {
   const CrmResource* seen = operation.cluster().resource(resource);
-  if (seen == nullptr || !pacemaker::runs_guests(seen->agent)) return false;
+  if (seen == nullptr || !(seen->is_guest() || pacemaker::runs_guests(seen->agent))) return false;
   const pugi::xml_node last =
       operation.cib()
           .child("status")
@@ -123,7 +124,8 @@ bool was_booted_by_other_agent(const ClusterOperation& operation, const std::str
           .first_element_by_path("lrm/lrm_resources")
           .find_child_by_attribute("id", resource.c_str())
           .find_child_by_attribute("id", (resource + "_last_0").c_str());
-  return std::string_view(last.attribute("operation").value()) == "start";
+  return std::string_view(last.attribute("operation").value()) == "start" &&
+         (!seen->is_guest() || drain.has_booted(resource));
 }
 
 void report_drain(ClusterOperation& operation, const DrainOrder& drain,
@@ -137,8 +139,10 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
     } else {
       operation.report(guest.resource);
     }
-    if (was_booted_by_other_agent(operation, guest.resource))
-      operation.outcome.warnings.push_back(guest.resource + " was rebooted");
+    const std::string warning = guest.resource + " was rebooted";
+    if (std::ranges::count(operation.outcome.warnings, warning) == 0 &&
+        was_rebooted(operation, drain, guest.resource))
+      operation.outcome.warnings.push_back(warning);
   }
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;

@@ -16,6 +16,10 @@ struct DrainOrder {
   std::function<std::string(const std::string& resource)> find_home = [](const std::string&) {
     return std::string();
   };
+  // Whether the agent has booted the guest since the drain began.
+  std::function<bool(const std::string& resource)> has_booted = [](const std::string&) {
+    return false;
+  };
 };
 
 // Before a plan is made: amid a migration or its failure, Pacemaker's forecast is a reboot. Returns

@@ -88,6 +88,14 @@ TEST_F(NodeOperation, TellsWhetherTheGuestOfAnotherAgentWasRebooted) {
   EXPECT_THAT(warnings_of_drain(), testing::ElementsAre("vd was rebooted"));
 }
 
+TEST_F(NodeOperation, TellsOfOurGuestsRebootOnlyIfTheAgentHasBootedIt) {
+  cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  EXPECT_THAT(drain_node(drain, order).warnings, testing::IsEmpty());
+  drain.has_booted = [](const std::string&) { return true; };
+  EXPECT_THAT(drain_node(drain, order).warnings, testing::ElementsAre("web-rs was rebooted"));
+}
+
 TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
   cluster.put_in_standby("n1");
   cluster.run("./happen -S");
