@@ -73,6 +73,7 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
     if (own != nullptr && node.standby) sight.standby.insert(node.name);
     if (own != nullptr && status.is_banned(own->id, node.name)) sight.banned.insert(node.name);
     if (node.unclean == true) sight.unclean.insert(node.name);
+    if (node.pending == true) sight.pending.insert(node.name);
     const NodeId id = node_called(node.name, resource.nodes);
     if (id == NodeId::none) continue;
     sight.member[index(id)] = node.online == true && node.unclean != true;

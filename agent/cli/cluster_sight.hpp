@@ -37,6 +37,7 @@ struct ClusterSight {
   std::set<std::string> standby{};           // nodes
   std::set<std::string> banned{};            // ... where it failed too often
   std::set<std::string> unclean{};           // ... that wait to be fenced
+  std::set<std::string> pending{};           // ... that run Corosync, but no Pacemaker
   std::set<std::string> failed_resources{};  // that are no guests and run nowhere
 };
 

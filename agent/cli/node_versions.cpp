@@ -42,6 +42,7 @@ std::string versions_text(const std::vector<NodeSituation>& nodes) {
   for (const NodeSituation& n : nodes) {
     const char* why_none = n.member == false ? "offline" : "older or unknown";
     if (n.is_unclean) why_none = "unclean";
+    if (n.is_pending) why_none = "without Pacemaker";
     parts.push_back(n.node + " " + (n.version.empty() ? why_none : n.version));
   }
   return fmt::format("{}", fmt::join(parts, ", "));

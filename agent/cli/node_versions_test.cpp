@@ -14,6 +14,8 @@ TEST(VersionsOfTheNodes, AreWhatEachPublishedAndThisProgramsOwn) {
             "n1 " + std::string(own_version()) + ", n2 7.1.0, n3 older or unknown");
   EXPECT_EQ(versions_text({{.node = "n3", .member = false}}), "n3 offline");
   EXPECT_EQ(versions_text({{.node = "n3", .member = false, .is_unclean = true}}), "n3 unclean");
+  EXPECT_EQ(versions_text({{.node = "n3", .member = true, .is_pending = true}}),
+            "n3 without Pacemaker");
 }
 
 }  // namespace

@@ -108,7 +108,7 @@ void remark_on_held_claim(const Situation& s, Remarks& found) {
 
 void remark_on_claim(const Situation& s, Remarks& found) {
   const records::NamedClaim& claim = s.claim.claim;
-  if (!s.claim.trouble.empty()) found.push_back("nobody can read the claim: " + s.claim.trouble);
+  if (!s.claim.trouble.empty()) found.push_back("cannot read the claim: " + s.claim.trouble);
   if (is_migration(claim.state) || claim.resume_owed) {
     if (is_in_transit(s)) return;
     found.push_back(

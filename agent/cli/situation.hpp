@@ -42,6 +42,7 @@ struct NodeSituation {
   bool is_in_standby = false;
   bool is_banned = false;   // the guest failed too often there
   bool is_unclean = false;  // it waits to be fenced
+  bool is_pending = false;  // it runs Corosync, but Pacemaker has not joined
 };
 
 struct ClaimSituation {
@@ -111,7 +112,8 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
       Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage},
       Field{"version"sv, &T::version},     Field{"standby"sv, &T::is_in_standby},
-      Field{"banned"sv, &T::is_banned},    Field{"unclean"sv, &T::is_unclean}};
+      Field{"banned"sv, &T::is_banned},    Field{"unclean"sv, &T::is_unclean},
+      Field{"pending"sv, &T::is_pending}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {

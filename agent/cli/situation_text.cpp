@@ -27,6 +27,7 @@ std::string guest_text(const NodeSituation& n) {
 std::string cluster_text(const NodeSituation& n) {
   if (!n.member) return "";
   if (!*n.member) return "not a member";
+  if (n.is_pending) return "pending: Pacemaker is not running";
   return fmt::format("member{}{}", n.is_in_standby ? ", standby" : "",
                      n.online == true ? ", online" : "");
 }

@@ -440,6 +440,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
       node.is_in_standby = cluster->standby.contains(node.node);
       node.is_banned = cluster->banned.contains(node.node);
       node.is_unclean = cluster->unclean.contains(node.node);
+      node.is_pending = cluster->pending.contains(node.node);
     }
   }
   for (const records::OwedDebt& d : known.debts) {

@@ -332,8 +332,8 @@ constexpr std::array keys{
         .default_value = "yes",
         .meaning = "Whether to throttle the vCPUs of a guest that dirties memory faster than it "
                    "can be transferred. If throttling is not enough and MIGRATE_DOWNTIME is not "
-                   "set, up to 5 s of downtime is allowed. A guest whose migration does not "
-                   "converge is shut down. QEMU only."},
+                   "set, up to 5 s of downtime is allowed. A migration that does not "
+                   "converge fails. QEMU only."},
     Key{.name = "MIGRATE_PARALLEL",
         .allowed = "0 to 16 (connections; 0 means one)",
         .take = [](std::string_view v,

@@ -55,7 +55,7 @@ Sentence about(Reason reason, const std::string& node) {
     case Reason::unsettled: return {"the outcome of a migration is still unknown"};
     case Reason::migration_failed: return {"the migration to " + node + " failed"};
     case Reason::nowhere_else: return {"no other node could boot the guest"};
-    case Reason::nowhere: return {"the guest stopped before or during the migration"};
+    case Reason::nowhere: return {"the guest stopped or crashed, on the source or on arrival"};
     case Reason::overlap:
       return {"the guest is running both here and on " + node,
               "choose the instance to keep and destroy the other"};

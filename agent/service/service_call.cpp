@@ -194,7 +194,9 @@ ServiceReply call_service(virConnectPtr node, const std::string& topic, const st
     if (CallClock::now() - began < (answer ? timeouts.answer : timeouts.acceptance)) continue;
     if (answer) return failed_call("the service ha-xvm did not answer in time");
     virSecretUndefine(request.get());
-    return failed_call("the service ha-xvm does not run there, or is of an older version");
+    return failed_call(
+        "the service ha-xvm does not run there, or is of an older version; it starts with "
+        "Pacemaker");
   }
 }
 

@@ -294,7 +294,8 @@ class ReleaseCommand {
                         wishes_.is_dry_run ? "would be " : "",
                         guest.config.empty() ? "" : " to VirtualDomain", place));
       print(guest.config.empty()
-                ? "  it is no longer highly available; virsh autostart starts it with its host\n"
+                ? "  it is no longer highly available; to start it with its host, use virsh "
+                  "autostart\n"
                 : fmt::format("  it now boots from {}; update that file after a snapshot or edit\n",
                               guest.config));
       for (const std::string& note : guest.notes) print("  " + note + "\n");

@@ -84,7 +84,8 @@ bool ClusterOperation::follow(const ResourceNames& resources,
     if (trouble.empty() && is_over()) return true;
     for (const std::string& resource : resources) {
       ResourceOutcome now = state_of(resource);
-      if (now.state == "held") now = {resource, "held after a migration that failed"};
+      if (now.state == "held")
+        now = {resource, "held after a migration that failed or was cancelled"};
       if (now.state == "migrating") now.node.clear();
       if (now.state == "stopping" && has_passed(is_slow_from)) {
         now.problem =
