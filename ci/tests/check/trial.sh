@@ -171,8 +171,11 @@ breaks() {
       on n1 crm_resource --quiet --cleanup --resource "$GUEST" --node n2
       ;;
     runs) ;; # the service ha-xvm retries a start that lacked storage
+    ready) is "$GUEST" n1 running ;;
     *) findings text && return 1 ;;
   esac
+  # The service also retries n1, when the guest is banned everywhere.
+  on n1 crm_resource --quiet --ban --resource "$GUEST" --node n1
   within 180 is "$GUEST" n2 running
 }
 is_cured() {

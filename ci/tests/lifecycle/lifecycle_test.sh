@@ -65,11 +65,13 @@ untouched() {
   diff <(echo "$before") <(emulators && actions)
   fails grep -A 9 Failed <(on n1 crm_mon -1)
 }
+# Ephemeral ones carry the services' messages to each other.
+secrets() { on n1 virsh -q secret-list --no-ephemeral; }
 unchanged() {
   local before
-  before=$(cib && on n1 virsh -q secret-list)
+  before=$(cib && secrets)
   "$@"
-  diff <(echo "$before") <(cib && on n1 virsh -q secret-list)
+  diff <(echo "$before") <(cib && secrets)
 }
 # traces GUEST NODE...: what is left of it there, and in the cluster.
 traces() {
