@@ -267,7 +267,8 @@ killed() {
   on "$2" bash -c 'calls=$(mktemp)
     LIBVIRT_LOG_FILTERS="1:libvirt.domain 1:libvirt.secret" LIBVIRT_LOG_OUTPUTS=1:file:$calls \
       strace -DfqqA -e trace=execve -e signal=none -o "$calls" xvm "${@:2}" &
-    until (($(grep -cE "$0" "$calls") >= $1)); do kill -0 $! || exit; done
+    is_there() { (($(grep -cE "$0" "$calls") >= $1)); }
+    until is_there "$1"; do kill -0 $! || is_there "$1" || exit; done
     kill -KILL $! || true' "$tools|$libvirt" "$1" "${@:3}"
 }
 is_not_releasing() { ! cib | grep -E 'ha-xvm-(release|cleanup)' >/dev/null; }
