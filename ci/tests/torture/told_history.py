@@ -3,6 +3,8 @@ import bisect
 import json
 
 MARGIN_S = 3  # of an estimate, and of the witness's own delay
+# A node that returns unfenced dates its outage from its last sign of life, up to 5 s earlier.
+EARLY_S = 6
 ARRIVALS = ("started", "restarted", "failed-over", "migrated", "adopted", "resumed")
 
 
@@ -18,7 +20,7 @@ def untrue(told: str, guest: str, home: str, lives: list[tuple[str, float, float
             return f"'{event['text']}' at {event['time']}, but no emulator ran there"
     periods = [period for period in history["periods"] if period["resource"] == guest]
     for period in periods:
-        first = bisect.bisect(ticks, period["from_ms"] / 1000 + MARGIN_S)
+        first = bisect.bisect(ticks, period["from_ms"] / 1000 + EARLY_S)
         count = bisect.bisect(ticks, period["to_ms"] / 1000 - MARGIN_S) - first
         if period["state"] != "running" and count > 0:
             return f"{period['state']} from {period['from_ms']} ms, but it ticked {count} times"
