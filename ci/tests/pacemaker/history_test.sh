@@ -87,12 +87,14 @@ catches_up() {
   fails grep /ha-xvm/ <(on n1 virsh secret-list)
 }
 
+# A fencing that was already under way can switch the node off again.
+tells_when_on() { lab heal "$1" && tells "$@"; }
 knows_a_reset() {
   local home
   home=$(place)
   lab kill "$home"
-  lab heal "$home"
-  within 180 tells "$home" "web +(restarted|failed over) .*: $home (went down|was fenced); down"
+  within 180 tells_when_on "$home" \
+    "web +(restarted|failed over) .*: $home (went down|was fenced); down"
   fails grep 'powered off' <(events "$home")
 }
 
