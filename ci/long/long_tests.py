@@ -11,12 +11,13 @@ import sys
 import tempfile
 import time
 
+import recorded_passes
 import results
 from declaration import CHECKOUT, LongTest, declared_tests
 from execution import can_isolate
 from inputs import PACKAGES
 from schedule import run_tests
-from status import print_table, status_of
+from status import Status, print_table, status_of
 
 RELEASE = CHECKOUT / "build" / "release"
 SANITIZED = CHECKOUT / "build" / "asan"
@@ -42,6 +43,7 @@ def read_options() -> argparse.Namespace:
     parser.add_argument("--long", action="store_true")
     parser.add_argument("--status", action="store_true")
     parser.add_argument("--again", action="store_true")
+    parser.add_argument("--record", action="store_true")
     parser.add_argument("--for", dest="limit_s", type=seconds, default=math.inf)
     parser.add_argument("--only", type=pattern, default="")
     options = parser.parse_args()
@@ -80,6 +82,12 @@ def build_inputs(tests: list[LongTest], with_packages: bool, deadline: float) ->
                     deadline)
 
 
+def conclude(statuses: list[Status], records: bool) -> None:
+    if records:
+        recorded_passes.update({one.test.name: one.passed for one in statuses})
+    print_table(statuses)
+
+
 def main() -> int:
     options = read_options()
     deadline = time.monotonic() + options.limit_s
@@ -98,13 +106,14 @@ def main() -> int:
         print(f"ci/test: no long test matches '{options.only.pattern}': --status without --only "
               "lists them", file=sys.stderr)
         return 2
+    recorded = recorded_passes.read()
     # A test that has never run is outstanding, whatever its programs are.
-    known = [test for test in tests if results.runs_of(test.name)]
+    known = [test for test in tests if test.name in recorded or results.runs_of(test.name)]
     build_inputs(known if options.status else tests, not options.status, deadline)
-    statuses = [status_of(test) for test in tests]
+    statuses = [status_of(test, recorded.get(test.name)) for test in tests]
     if options.status:
         signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for a pipe into head
-        print_table(statuses)
+        conclude(statuses, options.record)
         return 0 if all(one.state == "passed" for one in statuses) else 1
     if not can_isolate():
         print("Without root, tests run in the checkout: do not edit or build it meanwhile.")
@@ -114,7 +123,7 @@ def main() -> int:
         pathlib.Path(scratch).chmod(0o755)
         runs = run_tests(due, pathlib.Path(scratch), deadline)
     print()
-    print_table([status_of(test) for test in tests])
+    conclude([status_of(test, recorded.get(test.name)) for test in tests], options.record)
     return 1 if any(run.outcome == "failed" for run in runs) else 0
 
 

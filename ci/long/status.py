@@ -5,9 +5,11 @@ import os
 
 from declaration import LongTest
 from inputs import Digests, digests_of
+from recorded_passes import RecordedPass, digest_of_all, pass_of
 from results import Run, runs_of
 
 PROCESSORS = len(os.sched_getaffinity(0))
+ALSO_FAILED = "but it failed on the same inputs"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -18,6 +20,7 @@ class Status:
     expected_s: float
     is_measured: bool
     priority: tuple[bool, float]  # the lowest runs first
+    passed: RecordedPass | None
 
 
 def duration(seconds: float) -> str:
@@ -32,29 +35,38 @@ def what_changed(before: Digests, now: Digests) -> str:
     return f"changed: {names[0]}" + (f" and {len(names) - 1} more" if len(names) > 1 else "")
 
 
-def judge(runs: list[Run], digests: Digests) -> tuple[str, str]:
+def judge(runs: list[Run], digests: Digests,
+          recorded: RecordedPass | None) -> tuple[str, str, RecordedPass | None]:
+    """This machine's own verdict outweighs a recorded one."""
     same = [run for run in runs if run.digests == digests]
     verdicts = [run for run in same if run.outcome in ("passed", "failed")]
     failures = [run for run in verdicts if run.outcome == "failed"]
     if verdicts and verdicts[-1].outcome == "failed":
-        return "failed", failures[-1].log
+        return "failed", failures[-1].log, None
     if verdicts:
-        return "passed", f"but it failed on the same inputs: {failures[-1].log}" if failures else ""
+        note = f"{ALSO_FAILED}: {failures[-1].log}" if failures else ""
+        return "passed", note, pass_of(verdicts[-1], len(failures))
+    if recorded and recorded.inputs == digest_of_all(digests):
+        note = f"recorded on {recorded.date}" + (f", {ALSO_FAILED}" if recorded.failures else "")
+        return "passed", note, recorded
     if same:
-        return "outstanding", f"{same[-1].outcome}: {same[-1].log}"
-    return "outstanding", what_changed(runs[-1].digests, digests) if runs else "never run"
+        return "outstanding", f"{same[-1].outcome}: {same[-1].log}", None
+    if runs:
+        return "outstanding", what_changed(runs[-1].digests, digests), None
+    return "outstanding", "changed since its recorded pass" if recorded else "never run", None
 
 
-def status_of(test: LongTest) -> Status:
+def status_of(test: LongTest, recorded: RecordedPass | None) -> Status:
     runs = runs_of(test.name)
-    state, note = judge(runs, digests_of(test) if runs else {})
-    passes = [run.seconds for run in runs if run.outcome == "passed"]
+    state, note, passed = judge(runs, digests_of(test) if runs or recorded else {}, recorded)
+    passes = [float(recorded.seconds)] if recorded else []
+    passes += [run.seconds for run in runs if run.outcome == "passed"]
     longest_s = max([test.timeout_s / 5, *(run.seconds for run in runs)])
     verdicts = [run for run in runs if run.outcome in ("passed", "failed")]
     has_failed = bool(verdicts) and verdicts[-1].outcome == "failed"
     return Status(
         test, state, note, expected_s=passes[-1] if passes else longest_s, is_measured=bool(passes),
-        priority=(not has_failed, runs[-1].started if runs else 0),
+        priority=(not has_failed, runs[-1].started if runs else 0), passed=passed,
     )
 
 

@@ -98,6 +98,24 @@ failures_and_the_oldest_come_first() {
   said '^passed +second .*but it failed on the same inputs'
 }
 
+recorded_passes_count_elsewhere() {
+  long 0 --status --record
+  local -x XDG_STATE_HOME=$BASE/another-machine
+  rm -r build
+  long 0 --status
+  said '^passed +first .*recorded on [0-9-]+$'
+  said '^passed +second .*but it failed on the same inputs'
+  echo '# edited elsewhere' >>lab/third_test.sh
+  long 0 --record --only third
+  ran third
+  long 0 --status
+  echo false >"$BASE/first"
+  long 1 --again --record --only first
+  said '^failed +first'
+  fails grep ^first ci/tools/long-passed
+  echo true >"$BASE/first"
+}
+
 a_skip_is_no_pass() {
   echo 'exit 3' >"$BASE/third"
   echo '# edited again' >>lab/third_test.sh
@@ -129,6 +147,7 @@ check 'each test runs once' each_runs_once
 check 'prose, comments in sources and other files do not count' only_content_counts
 check "a program, a test's own script and the manual's commands do" what_changed_is_repeated
 check 'failures come first, then what has waited longest' failures_and_the_oldest_come_first
+check 'a recorded pass counts elsewhere, until a change or failure' recorded_passes_count_elsewhere
 check 'a skip is no pass, and fails with CI=true' a_skip_is_no_pass
 check '--for bounds the time' the_time_is_bounded
 if unshare --mount true 2>/dev/null; then
