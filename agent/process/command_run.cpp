@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <spawn.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include <array>
 #include <cerrno>
 #include <chrono>
+#include <climits>
 #include <csignal>
 #include <cstring>
 #include <string_view>
@@ -131,8 +133,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 using std::chrono::milliseconds;
 
-// The end of a child is looked for this often: pidfd would be sooner, but not every kernel has it.
-constexpr auto longest_nap = milliseconds(10);
+// For the end of a child, where there is no pidfd.
+constexpr auto poll_interval = milliseconds(10);
 // So much is read before the clock is looked at again.
 constexpr std::size_t one_look_bytes = std::size_t{64} * 1024;
 // A pipe holds at most 1 MiB; whoever still writes after the end must not keep us reading.
@@ -157,7 +159,9 @@ void read_some(ChildOutput& output, std::size_t at_most) {
 class Follower {
  public:
   Follower(ChildProcess& child, std::vector<ChildOutput>& outputs)
-      : child_(child), outputs_(outputs) {}
+      : child_(child),
+        outputs_(outputs),
+        pidfd_(static_cast<int>(::syscall(SYS_pidfd_open, child.pid(), 0))) {}
 
   RunEnd follow(const RunBounds& bounds) {
     RunEnd end;
@@ -181,12 +185,10 @@ class Follower {
   // True when the child ended in that time.
   bool wait_for(milliseconds time) {
     const Clock::time_point deadline = Clock::now() + time;
-    auto nap = milliseconds(1);
     while (!child_.has_ended()) {
       const auto left = std::chrono::ceil<milliseconds>(deadline - Clock::now());
       if (left.count() <= 0) return false;
-      look(std::min(nap, left));
-      nap = std::min(nap * 2, longest_nap);
+      look(std::min(left, pidfd_.valid() ? milliseconds(INT_MAX) : poll_interval));
     }
     return true;
   }
@@ -195,15 +197,17 @@ class Follower {
     std::vector<pollfd> ready;
     // A negative descriptor (a pipe closed by its last writer) is passed over by poll.
     for (const ChildOutput& output : outputs_) ready.push_back({output.read_end.get(), POLLIN, 0});
+    ready.push_back({pidfd_.get(), POLLIN, 0});
     const int timeout_ms = static_cast<int>(at_most.count());
     if (::poll(ready.data(), static_cast<nfds_t>(ready.size()), timeout_ms) <= 0) return;
-    for (std::size_t i = 0; i < ready.size(); ++i) {
+    for (std::size_t i = 0; i < outputs_.size(); ++i) {
       if (ready[i].revents != 0) read_some(outputs_[i], one_look_bytes);
     }
   }
 
   ChildProcess& child_;
   std::vector<ChildOutput>& outputs_;
+  Descriptor pidfd_;  // readable once the child has ended
 };
 
 }  // namespace

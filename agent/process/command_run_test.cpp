@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,6 +21,19 @@ int exit_status_of(bool (*check)()) {
   if (child == 0) ::_exit(check() ? 0 : 1);
   int status = -1;
   return ::waitpid(child, &status, 0) == child ? status : -1;
+}
+
+// Polling would add its interval to each call of Pacemaker's tools.
+TEST(CommandWait, SleepsUntilTheCommandEnds) {
+  const auto wake_ups = [] {
+    rusage used{};
+    ::getrusage(RUSAGE_THREAD, &used);
+    return used.ru_nvcsw;
+  };
+  const auto before = wake_ups();
+  EXPECT_TRUE(
+      run_command({.program = "/bin/sleep", .words = {"1"}, .timeout_ms = 60'000}).succeeded());
+  EXPECT_LT(wake_ups() - before, 40);
 }
 
 // Threads make their pipes side by side: any of 0, 1 and 2 could become any end.
