@@ -184,7 +184,7 @@ class LossReview {
       cluster_.findings.push_back(
           {severity, guest.resource, "",
            fmt::format("its nodelist omits {0}, which was not checked, but Pacemaker may run it "
-                       "there: add {0} to the list, or ban it",
+                       "there: ban {0}, or add it to the list, which restarts the guest",
                        name),
            fmt::format("crm_resource --resource {} --ban --node {}", shell_word(guest.resource),
                        shell_word(name))});
