@@ -8,6 +8,7 @@
 #include <array>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 
 namespace xvm::agent {
 namespace {
@@ -16,6 +17,17 @@ constexpr std::array running_domains{"/run/libvirt/qemu", "/run/libvirt/libxl"};
 constexpr std::array defined_domains{"/etc/libvirt/qemu", "/etc/libvirt/libxl"};
 constexpr std::array metadata_of_domains{"/var/lib/libvirt/qemu/snapshot",
                                          "/var/lib/libvirt/qemu/checkpoint"};
+
+// libvirt rewrites the status when that pause ends. If it words the status differently, the news
+// only comes sooner.
+bool is_paused_for_migration(const std::string& status_file) {
+  std::ifstream status(status_file);
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("<dom"))
+      return line.starts_with("<domstatus state='paused' reason='migration'");
+  }
+  return false;
+}
 
 }  // namespace
 
@@ -72,7 +84,8 @@ void LibvirtFiles::take(const Directory& directory, const std::string& name, Fil
   switch (directory.holds) {
     case Holds::entries: news.entries.insert(name); break;
     case Holds::domains:
-      if (name.ends_with(suffix)) news.domains.insert(name.substr(0, name.size() - suffix.size()));
+      if (name.ends_with(suffix) && !is_paused_for_migration(directory.path + "/" + name))
+        news.domains.insert(name.substr(0, name.size() - suffix.size()));
       break;
     case Holds::directories:
       add(Holds::metadata, directory.path + "/" + name);

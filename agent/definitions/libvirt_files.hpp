@@ -1,5 +1,6 @@
 // Hears when libvirt rewrites a file of a domain. It raises no event for a disk-only snapshot, but
-// whatever changes a definition, a disk chain or snapshot metadata shows here at once.
+// whatever changes a definition, a disk chain or snapshot metadata shows here at once. The
+// steps of a switch-over are left out: a look at each of them would prolong the downtime.
 //
 //   LibvirtFiles files(list_directory);
 //   for (const std::string& name : files.await(2s).domains) ...

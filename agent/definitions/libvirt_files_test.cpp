@@ -9,8 +9,8 @@ namespace {
 
 class Files : public RealFolder {
  protected:
-  void rewrite(const std::string& name) const {
-    put(name + ".new", "<x/>");
+  void rewrite(const std::string& name, const std::string& text = "<x/>") const {
+    put(name + ".new", text);
     std::filesystem::rename(path_ + "/" + name + ".new", path_ + "/" + name);
   }
   FileNews news() { return files.await(std::chrono::milliseconds(0)); }
@@ -32,6 +32,18 @@ TEST_F(Files, NameTheDomainThatChanged) {
   const FileNews last = news();
   EXPECT_THAT(last.domains, testing::ElementsAre("mail"));
   EXPECT_THAT(last.entries, testing::ElementsAre("entry"));
+}
+
+TEST_F(Files, AreSilentUntilASwitchOverHasEnded) {
+  std::filesystem::create_directories(path_ + "/run/libvirt/qemu");
+  news();
+  const auto news_of = [this](const std::string& state) {
+    rewrite("run/libvirt/qemu/web.xml", "<!--\n-->\n\n<domstatus " + state + " pid='7'>\n");
+    return news().domains;
+  };
+  EXPECT_THAT(news_of("state='paused' reason='migration'"), testing::IsEmpty());
+  EXPECT_THAT(news_of("state='running' reason='migration canceled'"), testing::ElementsAre("web"));
+  EXPECT_THAT(news_of("state='paused' reason='snapshot'"), testing::ElementsAre("web"));
 }
 
 TEST_F(Files, HaveAnotherStateAfterAChange) {

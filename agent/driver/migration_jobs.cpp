@@ -156,6 +156,16 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
   return end;
 }
 
+// Asks only until the answer is yes, so not again while the guest is paused. In which state the
+// copy has arrived is for settling to observe.
+std::function<bool()> has_shown_copy(const std::shared_ptr<Hypervisor>& target,
+                                     const DomainKey& key) {
+  return [target, key, shown = std::make_shared<std::atomic<bool>>(false)] {
+    if (!*shown && is_paused_copy(classify(target->observe(key).seen))) *shown = true;
+    return shown->load();
+  };
+}
+
 }  // namespace
 
 Job ProductionJobs::make(const StartMigration& a) {
@@ -190,20 +200,14 @@ Job ProductionJobs::make(const StartMigration& a) {
               outpaced = [is_outpaced] { *is_outpaced = true; };
             }
             const EmulatorLog log(t.resource->uri, key.name);
-            const auto has_arrived = [target, key, log] {
-              return log.says_migrated() && classify(target->observe(key).seen) == Seen::paused;
-            };
+            const auto has_copy = has_shown_copy(target, key);
             const auto emulator =
                 own ? find_emulator(key, qemu_pid_folder(t.resource->uri)) : std::nullopt;
-            if (emulator) {
-              ahead->follow(t.facts, [target, key] {
-                return is_paused_copy(classify(target->observe(key).seen));
-              });
-            }
+            if (emulator) ahead->follow(t.facts, has_copy);
             Called end = await_departure(
                 {.migrate = [h, t, clear, order,
                              outpaced] { return copy_domain(h, t, clear, order, outpaced); },
-                 .has_arrived = has_arrived,
+                 .has_arrived = [log, has_copy] { return log.says_migrated() && has_copy(); },
                  .clears_up = clears_up,
                  .is_terminating = [log] { return log.says_terminating(); }},
                 Descriptor(emulator ? watch_emulator(*emulator) : -1), Descriptor(log.watch()));

@@ -202,6 +202,9 @@ struct Return {
   std::promise<Called> called;
   bool is_over = false;
   Descriptor bell{::eventfd(0, EFD_CLOEXEC)};  // readable when it is over
+  // Closing an inotify descriptor waits for the kernel's grace period: not while the guest is
+  // paused.
+  Descriptor log;
 };
 
 bool ends_first(const Departure& departure, const Descriptor& emulator, const Descriptor& log,
@@ -220,9 +223,9 @@ bool ends_first(const Departure& departure, const Descriptor& emulator, const De
 
 }  // namespace
 
-Called await_departure(const Departure& departure, const Descriptor& emulator,
-                       const Descriptor& log) {
+Called await_departure(const Departure& departure, const Descriptor& emulator, Descriptor log) {
   const auto shared = std::make_shared<Return>();
+  shared->log = std::move(log);
   if (!emulator.valid() || !shared->bell.valid()) return departure.migrate();
   std::future<Called> called = shared->called.get_future();
   std::thread([shared, migrate = departure.migrate, clears_up = departure.clears_up] {
@@ -236,7 +239,7 @@ Called await_departure(const Departure& departure, const Descriptor& emulator,
     *clears_up = false;
     ::eventfd_write(shared->bell.get(), 1);
   }).detach();
-  if (ends_first(departure, emulator, log, shared->bell) && departure.has_arrived()) {
+  if (ends_first(departure, emulator, shared->log, shared->bell) && departure.has_arrived()) {
     const std::scoped_lock lock(shared->mutex);
     if (!shared->is_over) {
       *departure.clears_up = true;

@@ -125,7 +125,7 @@ Called run_watched(const WatchedMigration& migration, const WatchSettings& setti
 // the emulator's last words or its process, if the target then has all of the guest.
 struct Departure {
   std::function<Called()> migrate;    // runs on a thread of its own, and to its end
-  std::function<bool()> has_arrived;  // whether the target holds the whole guest
+  std::function<bool()> has_arrived;  // whether the target has taken the guest over
   // True from a sooner end until `migrate` has returned.
   std::shared_ptr<std::atomic<bool>> clears_up;
   std::function<bool()> is_terminating = [] { return false; };  // the emulator, by its log
@@ -133,7 +133,6 @@ struct Departure {
 
 // `emulator`: readable when its process has ended (watch_emulator); invalid: nobody knows it.
 // `log`: readable when that has grown (EmulatorLog::watch).
-Called await_departure(const Departure& departure, const Descriptor& emulator,
-                       const Descriptor& log = {});
+Called await_departure(const Departure& departure, const Descriptor& emulator, Descriptor log = {});
 
 }  // namespace xvm::agent

@@ -1,6 +1,7 @@
 #include "agent/hypervisor/watched_migration.hpp"
 #include "agent/hypervisor/emulator.hpp"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <sys/eventfd.h>
@@ -357,12 +358,14 @@ TEST(Departure, IsOverWithTheEmulatorOnceTheGuestHasArrived) {
 TEST(Departure, IsOverWithTheEmulatorsLastWordsWhileItsProcessLives) {
   Leaving guest;
   const auto call = guest.returns.get_future().share();
-  const Descriptor log(::eventfd(1, EFD_CLOEXEC));
-  const Called end = await_departure({.migrate = [call] { return call.get(); },
-                                      .has_arrived = [] { return true; },
-                                      .clears_up = guest.clears_up,
-                                      .is_terminating = [] { return true; }},
-                                     Descriptor(watch_emulator(*identify(guest.emulator))), log);
+  const int log = ::eventfd(1, EFD_CLOEXEC);
+  const Called end =
+      await_departure({.migrate = [call] { return call.get(); },
+                       .has_arrived = [] { return true; },
+                       .clears_up = guest.clears_up,
+                       .is_terminating = [] { return true; }},
+                      Descriptor(watch_emulator(*identify(guest.emulator))), Descriptor(log));
+  EXPECT_NE(::fcntl(log, F_GETFD), -1) << "closing it would prolong the downtime";
   EXPECT_EQ(end.outcome, CallOutcome::ok);
   EXPECT_TRUE(*guest.clears_up);
   guest.returns.set_value({CallOutcome::ok, {}});
