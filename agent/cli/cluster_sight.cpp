@@ -94,7 +94,7 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
 
 const CrmStatus& CrmMon::status() {
   std::call_once(asked_, [this] {
-    status_ = ask_crm_mon(bound_ms_, program_).status.value_or(CrmStatus{});
+    status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
     if (std::ranges::count(status_.resources, Order::unmanaged, order_of) == 0) return;
     const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
     for (const auto& [resource, hold] : read_marks(crm).holds) held_.insert(resource);

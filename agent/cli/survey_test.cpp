@@ -31,14 +31,14 @@ class SurveyOfManyGuests : public CommandFolder {
   std::vector<Options> resources;
 };
 
-TEST_F(SurveyOfManyGuests, StartsOneProcessForAll) {
+TEST_F(SurveyOfManyGuests, AsksForTheStatusAndTheFailCountsOnceForAll) {
   const std::string crm_mon =
       script("crm_mon", "echo called >>" + at("calls") +
                             "; echo '<pacemaker-result><nodes><node name=\"n1\" online=\"true\"/>"
                             "</nodes><resources><resource id=\"vm7\"><node name=\"n1\"/>"
                             "</resource></resources></pacemaker-result>'");
   const std::vector<Situation> all = survey(resources, 60'000, crm_mon);
-  EXPECT_EQ(get("calls"), "called\n");
+  EXPECT_EQ(get("calls"), "called\ncalled\n");
   ASSERT_THAT(all, SizeIs(60));
   EXPECT_THAT(all, Each(Field(&Situation::cluster, "Pacemaker")));
   EXPECT_EQ(all[7].nodes.at(0).online, true);

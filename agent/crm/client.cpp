@@ -123,6 +123,11 @@ CrmMonAnswer CrmClient::ask_status() const {
 
 std::optional<CrmStatus> CrmClient::status() const { return ask_status().status; }
 
+std::optional<CrmStatus> CrmClient::status_with_all_fail_counts() const {
+  return ask_with_all_fail_counts(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon")
+      .status;
+}
+
 std::string CrmClient::circumstances() const {
   const CommandRun read = cib().run(
       {"--query", "--no-children", "--xpath",

@@ -50,6 +50,7 @@ struct CrmClient {
   Cibadmin cib() const;
   CrmMonAnswer ask_status() const;
   std::optional<CrmStatus> status() const;  // none: no cluster answers
+  std::optional<CrmStatus> status_with_all_fail_counts() const;
   // Differs after what makes Pacemaker plan anew: a change of the configuration, the members or a
   // node attribute, or a failure. It has the ids of all is-managed attributes. Empty: no answer.
   std::string circumstances() const;

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
 
 namespace xvm::agent {
 namespace {
@@ -79,6 +80,30 @@ CrmHistory read_crm_history(pugi::xml_node element) {
   return history;
 }
 
+CrmMonAnswer run_crm_mon(std::uint32_t bound_ms, const std::string& program,
+                         std::vector<std::string> words) {
+  constexpr int not_connected = 102;
+  if (::access(program.c_str(), X_OK) != 0) {
+    return {.no_cluster = true, .note = program + " is not installed"};
+  }
+  words.insert(words.begin(), {"--one-shot", "--inactive", "--fence-history=0", "--output-as=xml"});
+  const CommandRun run = run_command({.program = program,
+                                      .words = std::move(words),
+                                      .timeout_ms = bound_ms,
+                                      .environment = own_environment(),
+                                      .kept_bytes = std::size_t{16} * 1024 * 1024});
+  if (run.succeeded()) {
+    std::optional<CrmStatus> status = read_crm_status(run.output);
+    if (!status) return {.note = "crm_mon did not print valid XML"};
+    if (status->nodes.empty()) return {.note = "crm_mon names no nodes"};
+    return {.status = std::move(status)};
+  }
+  if (run.end == CommandEnd::exited && run.number == not_connected) {
+    return {.no_cluster = true, .note = "Pacemaker does not run on this node"};
+  }
+  return {.note = run.note};
+}
+
 }  // namespace
 
 bool CrmResource::is_on(std::string_view node) const { return std::ranges::count(nodes, node) > 0; }
@@ -137,26 +162,19 @@ std::vector<std::string> CrmStatus::with_groups(const std::string& id) const {
 }
 
 CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program) {
-  constexpr int not_connected = 102;
-  if (::access(program.c_str(), X_OK) != 0) {
-    return {.no_cluster = true, .note = program + " is not installed"};
+  return run_crm_mon(bound_ms, program, {});
+}
+
+CrmMonAnswer ask_with_all_fail_counts(std::uint32_t bound_ms, const std::string& program) {
+  auto counted =
+      std::async([&] { return run_crm_mon(bound_ms, program, {"--exclude=operations"}); });
+  CrmMonAnswer answer = ask_crm_mon(bound_ms, program);
+  const CrmStatus counts = counted.get().status.value_or(CrmStatus{});
+  for (const CrmHistory& one : counts.history) {
+    if (answer.status && !answer.status->has_failed(one.resource, one.node))
+      answer.status->history.push_back(one);
   }
-  const CommandRun run =
-      run_command({.program = program,
-                   .words = {"--one-shot", "--inactive", "--fence-history=0", "--output-as=xml"},
-                   .timeout_ms = bound_ms,
-                   .environment = own_environment(),
-                   .kept_bytes = std::size_t{16} * 1024 * 1024});
-  if (run.succeeded()) {
-    std::optional<CrmStatus> status = read_crm_status(run.output);
-    if (!status) return {.note = "crm_mon did not print valid XML"};
-    if (status->nodes.empty()) return {.note = "crm_mon names no nodes"};
-    return {.status = std::move(status)};
-  }
-  if (run.end == CommandEnd::exited && run.number == not_connected) {
-    return {.no_cluster = true, .note = "Pacemaker does not run on this node"};
-  }
-  return {.note = run.note};
+  return answer;
 }
 
 std::optional<CrmStatus> read_crm_status(std::string_view xml) {

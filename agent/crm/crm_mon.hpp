@@ -92,6 +92,10 @@ struct CrmMonAnswer {
 
 CrmMonAnswer ask_crm_mon(std::uint32_t bound_ms, const std::string& program = crm_mon_path);
 
+// Beside the operations, crm_mon omits the fail count of a node whose history is only a probe, as
+// after a refresh. So this also asks without them, at the same time.
+CrmMonAnswer ask_with_all_fail_counts(std::uint32_t bound_ms, const std::string& program);
+
 // Also reads crm_simulate's XML. None: it is not XML.
 std::optional<CrmStatus> read_crm_status(std::string_view xml);
 

@@ -1,4 +1,5 @@
 #include "agent/crm/crm_mon.hpp"
+#include "agent/process/testing/command_folder.hpp"
 
 #include <gmock/gmock.h>
 
@@ -83,6 +84,32 @@ TEST(CrmStatus, KnowsThatOneHardErrorBansANode) {
   EXPECT_FALSE(is_banned_after(R"(task="monitor" rc="1")"));
   EXPECT_FALSE(is_banned_after(R"(task="monitor" rc="7")"));
   EXPECT_FALSE(is_banned_after(R"(task="probe" rc="5")"));
+}
+
+using RealCrmMon = CommandFolder;
+
+TEST_F(RealCrmMon, TellsOfABanFromANodeThatHasOnlyProbed) {
+  const std::string cib = put("cib", R"(
+    <cib validate-with="pacemaker-3.9" crm_feature_set="3.16.2"
+      admin_epoch="0" epoch="1" num_updates="0" have-quorum="1">
+    <configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes>
+      <resources><primitive id="web" class="ocf" provider="ha-xvm" type="guest"/></resources>
+      <constraints/></configuration>
+    <status>
+      <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member">
+      <transient_attributes id="1"><instance_attributes id="status-1">
+        <nvpair id="count" name="fail-count-web#monitor_1000" value="INFINITY"/>
+      </instance_attributes></transient_attributes>
+      <lrm id="1"><lrm_resources><lrm_resource id="web" class="ocf" provider="ha-xvm" type="guest">
+        <lrm_rsc_op id="web_last_0" operation="monitor" interval="0" call-id="1" rc-code="7"
+          op-status="0" transition-key="1:1:7:00000000-0000-0000-0000-000000000000"/>
+      </lrm_resource></lrm_resources></lrm>
+    </node_state></status></cib>)",
+                              0600);
+  const std::string program =
+      script("crm_mon", "CIB_file=" + cib + " exec " + crm_mon_path + R"( "$@")");
+  const CrmMonAnswer answer = ask_with_all_fail_counts(60'000, program);
+  EXPECT_TRUE(answer.status && answer.status->is_banned("web", "n1")) << answer.note;
 }
 
 TEST(CrmStatus, IsNoneWithoutXml) {

@@ -104,8 +104,11 @@ class GuestLoop {
   }
 
   void ask() {
-    status_ = programs_.crm.status().value_or(CrmStatus{});
-    marks_ = status_.nodes.empty() ? Marks{} : read_marks(programs_.crm);
+    // Each further process slows a drain down.
+    const bool is_busy = std::ranges::any_of(status_.resources, &CrmResource::is_pending);
+    const CrmClient& crm = programs_.crm;
+    status_ = (is_busy ? crm.status() : crm.status_with_all_fail_counts()).value_or(CrmStatus{});
+    marks_ = status_.nodes.empty() ? Marks{} : read_marks(crm);
     if (!status_.nodes.empty()) state_folders_ = marks_.state_folders;
     asked_s_ = uptime_s();
   }

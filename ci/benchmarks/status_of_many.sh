@@ -39,5 +39,5 @@ strace -f -qq -e trace=execve -e signal=none -o "$folder/calls" "${status[@]}" >
 processes=$(cut -d' ' -f1 "$folder/calls" | sort -u | wc -l)
 printf 'seen running  %s of %s guests\n' "$seen" "$guests"
 printf 'median        %s ms of %s runs (limit %s ms)\n' "$median" "$runs" "$limit_ms"
-printf 'started       %s processes beside itself (limit 1)\n' $((processes - 1))
-[ "$seen" = "$guests" ] && [ "$median" -le "$limit_ms" ] && [ "$processes" -le 2 ]
+printf 'started       %s processes beside itself (limit 2)\n' $((processes - 1))
+[ "$seen" = "$guests" ] && [ "$median" -le "$limit_ms" ] && [ "$processes" -le 3 ]

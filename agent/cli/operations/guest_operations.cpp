@@ -120,7 +120,8 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
   });
   if (operation.outcome.error.empty() && !order.is_dry_run) {
     // The scheduler's status has no fail counts.
-    const CrmStatus now = order.crm.within(20'000).status().value_or(CrmStatus{});
+    const CrmStatus now =
+        order.crm.within(20'000).status_with_all_fail_counts().value_or(CrmStatus{});
     for (const std::string& resource : guests) clear_failures(operation, now, resource);
   }
   if (!waits) return operation.outcome;

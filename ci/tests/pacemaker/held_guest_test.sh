@@ -50,6 +50,21 @@ rejoin() {
   within 120 is_online "$HERE"
 }
 
+# After a failed migration, the target's monitor can raise its fail count just after the refresh.
+late_fail_count() {
+  look
+  on "$AWAY" systemctl kill --signal STOP ha-xvm
+  on "$AWAY" attrd_updater --name 'last-failure-web#monitor_1000' --update "$(date +%s)"
+  on "$AWAY" attrd_updater --name 'fail-count-web#monitor_1000' --update 1000000
+  local is_shown=yes
+  within 30 shows_ban || is_shown=no
+  on "$AWAY" systemctl kill --signal CONT ha-xvm
+  within 150 fails has_fail_count
+  [[ $is_shown == yes ]]
+  is_alive_on "$HERE"
+}
+shows_ban() { grep -E '"banned": ?true' <(on "$HERE" xvm status --json web); }
+has_fail_count() { grep -F fail-count <(on "$HERE" crm_mon -1 --failcounts); }
 slow_down() {
   look
   on n1 crm_resource --resource web --set-parameter migrate_bandwidth --parameter-value 4
@@ -110,6 +125,7 @@ dead_node() {
   within 180 runs_on "$AWAY"
   fails configured is-managed
 }
+check 'a ban from a node that has only probed the guest is shown, and lifted' late_fail_count
 check 'migrations are slow' slow_down
 check 'a switch that is killed ends alive, and its constraint goes' killed_switch
 check 'a cancel that is killed leaves the guest alive and, later, managed' killed_cancel
