@@ -196,6 +196,19 @@ class DefinitionCommand {
     return {};
   }
 
+  // A migration takes along the definition that the guest had when it began, and replaces whatever
+  // either node has defined since.
+  bool is_migrating() const {
+    if (host_ == NodeId::none) return false;
+    return p_.claim.is_moving() ||
+           std::ranges::count(t_.looks, Seen::incomplete, &DomainLook::seen) > 0;
+  }
+
+  bool has_job_now() const {
+    return bounded(5'000, [node = p_.at(host_), key = p_.key] { return node->progress(key).known; })
+        .value_or(false);
+  }
+
   Called check(const std::string& xml) const {
     const auto node = p_.at(host_ == NodeId::none ? p_.self : host_);
     return bounded(30'000, [node, xml] { return node->check_definition(xml); })
@@ -222,6 +235,9 @@ class DefinitionCommand {
     if (const std::string doubt = order_.forces ? "" : doubt_about(*definition); !doubt.empty()) {
       return refuse(fmt::format("{} {}; add --force if you intend that", origin, doubt));
     }
+    if (!order_.only_checks && is_migrating()) {
+      return refuse("the guest is migrating, which would undo the change; repeat it afterwards");
+    }
     const Called end =
         host_ == NodeId::none || order_.only_checks ? check(*definition) : define(*definition);
     if (end.outcome == CallOutcome::refused) return {false, origin + ": " + end.detail};
@@ -233,6 +249,12 @@ class DefinitionCommand {
     }
     if (host_ == NodeId::none) return choose(*definition, hash);
     if (end.outcome != CallOutcome::ok) return refuse(p_.name_of(host_) + ": " + end.detail);
+    if (has_job_now()) {
+      return refuse(
+          fmt::format("defined on {}, but a job runs there, and a migration would undo the change; "
+                      "repeat it afterwards",
+                      p_.name_of(host_)));
+    }
     const Saved saved = save_as_applied(p_, host_, hash);
     if (!saved.is_safe) {
       return refuse(fmt::format("defined on {}, but not saved for the other nodes yet: {}",

@@ -74,6 +74,18 @@ TEST_P(Commands, ApplyNoEditOfADefinitionThatHasChangedOrInADryRun) {
   EXPECT_EQ(on(n1).xml, overlay);
 }
 
+TEST_P(Commands, ReportNoEditAsDoneThatAMigrationWouldUndo) {
+  const DefinitionOrder edit = use(xml_with(image("base"), "<title>new</title>"));
+  start_first(n1);
+  claim = moving(claim, n1, n2);
+  EXPECT_THAT(order(edit).message, HasSubstr("is migrating"));
+  EXPECT_EQ(on(n1).xml, base);
+  // It begins after the claim was read.
+  claim = held(claim, n1);
+  on(n1).has_job = true;
+  EXPECT_FALSE(order(edit).is_done);
+}
+
 TEST_P(Commands, CatchAMistypedDiskAndLetItBeCorrected) {
   start_first(n1);
   on(n1).live = base;

@@ -72,6 +72,7 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
     snapshots.clear();
     return {CallOutcome::ok, {}};
   }
+  MigrationProgress progress(const DomainKey&) override { return {.known = has_job}; }
   std::string describe_backup(const DomainKey&) override { return backup; }
   Called keep_text(const std::string& uuid, const std::string&, const std::string& text) override {
     const std::scoped_lock lock(mutex_);
@@ -93,6 +94,7 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
 
   bool is_down = false;
   bool runs = false;
+  bool has_job = false;
   bool throws_at_snapshots = false;
   std::string xml;
   std::string live;
