@@ -349,6 +349,8 @@ struct SentenceCure {
   std::string_view cure;
 };
 constexpr std::array sentences{
+    SentenceCure{VIR_ERR_INTERNAL_ERROR, "Unable to access credentials",
+                 "give QEMU its TLS certificates; for migrations, run xvm certificates"},
     SentenceCure{VIR_ERR_OPERATION_INVALID, "snapshots",
                  "list them there with virsh snapshot-list; virsh snapshot-delete --metadata "
                  "removes one without changing the disks"},

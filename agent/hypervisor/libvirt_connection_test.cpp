@@ -143,6 +143,12 @@ TEST(LibvirtWords, OfAGuestWithSnapshotsSayHowToBeRidOfThem) {
   EXPECT_NE(cure("domain has active block job").find("blockjob"), std::string::npos);
 }
 
+TEST(LibvirtWords, OfMissingCertificatesNameTheCommand) {
+  const LibvirtError error{VIR_ERR_INTERNAL_ERROR, VIR_FROM_QEMU,
+                           "Unable to access credentials /etc/pki/qemu/ca-cert.pem"};
+  EXPECT_TRUE(cure_of(error.text()).ends_with("xvm certificates"));
+}
+
 TEST(LibvirtWords, OfOthersHaveNone) {
   EXPECT_EQ(cure_of("No such file or directory"), "");
   EXPECT_EQ(cure_of(LibvirtError{VIR_ERR_OVERFLOW, VIR_FROM_QEMU, "why"}.text()), "");

@@ -271,6 +271,16 @@ std::optional<PkiLayout> qemu_layout(const std::string& root) {
                    *user == 0 ? std::nullopt : user};
 }
 
+std::vector<std::string> migration_certificates() try {
+  const std::optional<PkiLayout> qemu = qemu_layout("");
+  if (!qemu) return {};
+  std::vector<std::string> paths{qemu->trusted};
+  for (const KeyPairFiles& pair : qemu->pairs) paths.push_back(pair.certificate);
+  return paths;
+} catch (const std::exception&) {
+  return {};
+}
+
 std::string libvirt_setting(const std::string& path, const std::string& name) {
   std::istringstream lines(read_pki_file(path));
   for (std::string line; std::getline(lines, line);) {

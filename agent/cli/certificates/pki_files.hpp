@@ -34,6 +34,8 @@ struct PkiLayout {
 PkiLayout libvirt_layout(const std::string& root);
 // Follows qemu.conf. None on a node without QEMU.
 std::optional<PkiLayout> qemu_layout(const std::string& root);
+// What an encrypted migration needs on both nodes. Empty: no QEMU, or qemu.conf is unreadable.
+std::vector<std::string> migration_certificates();
 
 // The value of a setting in one of libvirt's configuration files; empty if it is not set.
 std::string libvirt_setting(const std::string& path, const std::string& name);

@@ -18,7 +18,7 @@ xvm_room(agent_cli_check
     resource_group.cpp
     second_writers.cpp
     service_inquiry.cpp
-  LINKS xvm_agent_cli xvm_agent_rehearsal GnuTLS::GnuTLS)
+  LINKS xvm_agent_cli xvm_agent_cli_certificates xvm_agent_rehearsal GnuTLS::GnuTLS)
 
 xvm_test(agent_cli_check_test
   SOURCES

@@ -144,7 +144,7 @@ void judge_migrations(const CheckFindings& findings, GuestOutlook& outlook) {
     return std::ranges::any_of(outlook.nodes, [&](const NodeReadiness& n) {
       return n.state == state && std::ranges::none_of(findings, [&](const CheckFinding& found) {
                return found.bars_migration && found.resource == outlook.resource &&
-                      found.node == n.node;
+                      (found.node == n.node || found.node.empty());
              });
     });
   };

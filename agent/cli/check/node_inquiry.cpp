@@ -1,5 +1,6 @@
 #include "agent/cli/check/node_inquiry.hpp"
 
+#include "agent/cli/certificates/pki_files.hpp"
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/process/command_run.hpp"
@@ -171,6 +172,21 @@ void NodeInquiry::review_live_needs(const InquiredGuest& guest) {
   }
 }
 
+void NodeInquiry::review_encryption(const InquiredGuest& guest) {
+  if (!guest.config.migration.tls || !is_qemu(node_.uri)) return;
+  static const std::vector<std::string> paths = certificates::migration_certificates();
+  // With migrate_tls_x509_verify=0, QEMU needs no client certificate.
+  const auto missing = std::ranges::find_if(paths, [this](const std::string& path) {
+    return !path.ends_with("/client-cert.pem") && probe_->has(path) == There::no;
+  });
+  if (missing == paths.end()) return;
+  add(guest, Severity::warning,
+      fmt::format("no live migration: {} has no {}, which migrate_tls needs", node_.name, *missing),
+      "xvm certificates");
+  found_.back().bars_migration = true;
+  if (node_.name == guest.guest.home) found_.back().node.clear();  // whatever the target
+}
+
 void NodeInquiry::review_agent(const InquiredGuest& guest, const GuestSetting& setting) {
   const auto lacks = [this](const std::string& path) {
     return path.starts_with('/') && probe_->has(path) == There::no;
@@ -290,6 +306,7 @@ std::vector<CheckFinding> NodeInquiry::about(const InquiredGuest& guest,
   if (probe_) {
     review_needs(guest, setting);
     review_live_needs(guest);
+    review_encryption(guest);
     review_agent(guest, setting);
     review_sharing(guest, setting);
     review_domains(guest);

@@ -39,6 +39,7 @@ class NodeInquiry {
   void add(const InquiredGuest& guest, Severity severity, std::string text, std::string cure = {});
   void review_needs(const InquiredGuest& guest, const GuestSetting& setting);
   void review_live_needs(const InquiredGuest& guest);
+  void review_encryption(const InquiredGuest& guest);
   void review_agent(const InquiredGuest& guest, const GuestSetting& setting);
   void review_sharing(const InquiredGuest& guest, const GuestSetting& setting);
   void review_domains(const InquiredGuest& guest);

@@ -68,10 +68,8 @@ class ProtectCommand {
     if (!facts_.now.online.contains(self_)) return "this node is not online in the cluster";
     InventoryOrder order{
         .self = self_, .paths = {pacemaker::installed_agent}, .names = wishes_.guests};
-    const auto qemu = certificates::qemu_layout("");
-    if (qemu && config_.uri.starts_with("qemu")) {
-      for (const auto& pair : qemu->pairs) order.migration_certificates.push_back(pair.certificate);
-    }
+    if (config_.uri.starts_with("qemu"))
+      order.migration_certificates = certificates::migration_certificates();
     if (!wishes_.admin.empty()) order.paths.push_back(config_.admin);
     for (const std::string& node : facts_.now.online) {
       order.uris[node] = node == self_ ? config_.uri : uri_for_node(config_.peer_uri, node);

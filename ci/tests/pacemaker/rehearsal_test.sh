@@ -150,6 +150,16 @@ finds_what_has_never_been_opened() {
   on n1 virsh detach-disk web vdy --config
   within 30 says 0 Rehearsed
 }
+finds_missing_certificates() {
+  local code=0
+  on n1 crm_resource --resource web --set-parameter migrate_tls --parameter-value true
+  says 3 'web on n2: no live migration: n2 has no /etc/pki/qemu/' || code=1
+  on n2 sh -c 'mkdir -p /etc/pki/qemu && cd /etc/pki/qemu && touch ca-cert.pem server-cert.pem'
+  says 3 '^web .* no$' && fails grep 'n2 has no' "$BASE/said" || code=1
+  on n2 rm -r /etc/pki/qemu
+  on n1 crm_resource --resource web --delete-parameter migrate_tls
+  return "$code"
+}
 finds_limits() {
   on n2 systemctl set-property --runtime machine.slice MemoryMax=60M
   says 3 'MiB of memory are left'
@@ -278,6 +288,7 @@ check '... and a stale copy of the storage' finds_a_stale_copy
 check 'ports and directories are tried on the node itself' finds_what_a_stand_in_does_not_use
 check '... and disks that the guest has not opened yet' finds_what_has_never_been_opened
 check '... and limits of memory and bandwidth' finds_limits
+check '... and encryption without certificates, on either side' finds_missing_certificates
 check '... and a link that is too slow for a migration' finds_a_slow_link
 check '... and a lock or a server on another node' finds_what_another_node_holds
 check '... and a bridge that leads to another network' tries_its_network
