@@ -155,7 +155,7 @@ SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& mo
   }
   const std::string remark = fmt::format(
       "Pacemaker would migrate it again, so {0} stays unmanaged until that changes, its node "
-      "stops, or you run crm_resource --resource {0} --meta --delete-parameter is-managed\n",
+      "stops, or you run xvm drain or xvm migrate\n",
       name);
   return called_off(move, moving, end.run.leaves_hold() ? remark : "");
 }

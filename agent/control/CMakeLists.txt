@@ -33,6 +33,7 @@ target_compile_definitions(xvm_agent_control PRIVATE XVM_VERSION="${PROJECT_VERS
 
 xvm_test(agent_control_test
   SOURCES
+    action_history_test.cpp
     examiner_test.cpp
     guest_care_test.cpp
     last_decision_test.cpp

@@ -23,6 +23,7 @@ std::optional<EventType> type_of_action(const Decision& d, bool has_moved) {
   const bool has_failed = d.result == Result::failed;
   const bool has_stayed = d.reason == Reason::stayed_put || d.reason == Reason::nowhere_else;
   if (has_failed && was_cancelled(d)) return migration_cancelled;
+  if (d.reason == Reason::paused_tolerated) return paused;
   switch (d.method) {
     case Method::probe: return type_of_probe(d);
     case Method::start:

@@ -152,6 +152,12 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
                                       : "it is unmanaged, blocked or in maintenance";
     is_guest ? operation.report_trouble(resource, why) : operation.report(resource, why);
   }
+  const CrmNode* now = operation.cluster().node(node);
+  if (now != nullptr && now->is_online() && !now->standby) {
+    operation.outcome.needs_attention = true;
+    operation.outcome.summary = node + " was taken out of standby meanwhile: NOT safe to reboot.";
+    return;
+  }
   if (left.empty() && drain.costs_quorum) {
     operation.outcome.needs_attention = true;
     operation.outcome.summary =

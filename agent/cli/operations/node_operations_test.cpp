@@ -50,6 +50,14 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
+TEST_F(NodeOperation, CallsNoNodeSafeThatWasUndrainedMeanwhile) {
+  cluster.run("mv cibadmin alone");
+  cluster.command("cibadmin", R"(./alone "$@" && sed -i '/name="standby"/d' cib)");
+  const Outcome outcome = drain_node(drain_of_n1(Leaving::moves), order);
+  EXPECT_THAT(outcome.summary, HasSubstr("out of standby"));
+  EXPECT_TRUE(outcome.needs_attention);
+}
+
 TEST_F(NodeOperation, FindsTheNodeThatTakesAGuestThoughPacemakersChoiceShifts) {
   refuse_migrations_but_to("n2");
   EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
