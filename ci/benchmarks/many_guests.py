@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""ci/benchmarks/many_guests.py LAB COUNT: so many guests on three nodes, under our agent and then,
-in a new cluster without our package, under VirtualDomain: the start of all, CPU time in the minute
-after it and when idle, the drain of a node, the recovery from the loss of a node.
+"""ci/benchmarks/many_guests.py LAB COUNT RUNS: so many guests on three nodes, under our agent and
+then, in a new cluster without our package, under VirtualDomain: the start of all, CPU time in the
+minute after it and when idle, the drain of a node, the recovery from the loss of a node.
 
 A guest's boot sector halts, so what is timed is Pacemaker, the agent and libvirt. Times are those
 of Pacemaker's logs. Exit 0: within the limits; 1: above; 2: something failed; 3: not possible here.
@@ -17,6 +17,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from cluster_cpu import Meter
+from comparison import compare, load_average, print_heading
 from lab_nodes import Node
 from log_file import LogFile
 from pacemaker_lab import PATIENCE_S, LabError, PacemakerLab, leader_in, wait_for
@@ -238,36 +239,30 @@ def run_under(lab: PacemakerLab, agent: str, count: int) -> Run:
         return run
     finally:
         lab.call("lab", "down")
+        os.environ.pop("XVM_PROGRAMS", None)
 
 
-def report(ours: Run, theirs: Run) -> bool:
+def report(ours: list[Run], theirs: list[Run]) -> bool:
     """Whether the limits are kept."""
     is_good = True
-    print(f"{f'{len(ours.guests)} guests':<36}{'ours':>8}{THEIRS:>15}{'ratio':>8}")
-    for what, mine in ours.figures.items():
-        other = theirs.figures[what]
-        if isinstance(mine, int):
-            print(f"{what:<36}{mine:8}{other:15}")
-            continue
-        line = f"{what:<36}{mine:8.1f}{other:15.1f}{mine / other:8.2f}"
-        if what in LIMITS:
-            is_kept = mine <= LIMITS[what] * other
-            is_good &= is_kept
-            line += f"  {'good' if is_kept else 'TOO MUCH'} (limit {LIMITS[what]})"
-        print(line)
-    for run in (ours, theirs):
+    print_heading(f"{len(ours[0].guests)} guests, {len(ours)} runs")
+    for what, first in ours[0].figures.items():
+        mine, other = ([run.figures[what] for run in runs] for runs in (ours, theirs))
+        is_good &= compare(what, mine, other, LIMITS.get(what), 0 if isinstance(first, int) else 1)
+    for run in (ours[-1], theirs[-1]):
         print(f"first minute under {run.agent}, % of a CPU:",
               *(f"  {percent:5.1f}  {name}" for name, percent in run.programs), sep="\n")
-    print("load average " + " ".join(f"{load:.1f}" for load in os.getloadavg()))
+    print(load_average())
     return is_good
 
 
 def main() -> int:
-    lab, count = PacemakerLab(sys.argv[1]), int(sys.argv[2])
+    folder, count, runs = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
     for ending in (signal.SIGTERM, signal.SIGHUP):  # the lab is taken down then, too
         signal.signal(ending, lambda number, _: sys.exit(128 + number))
     try:
-        return 0 if report(run_under(lab, OURS, count), run_under(lab, THEIRS, count)) else 1
+        done = [run_under(PacemakerLab(folder), agent, count) for agent in (OURS, THEIRS) * runs]
+        return 0 if report(done[::2], done[1::2]) else 1
     except LabError as error:
         print(f"many_guests: {error}", file=sys.stderr)
         return 2

@@ -16,9 +16,9 @@ import threading
 import time
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
-from statistics import median, quantiles
 from typing import TypeVar
 
+from comparison import compare, load_average, print_heading
 from lab_nodes import nodes_of
 
 WHO = ("ours", "theirs")
@@ -175,17 +175,6 @@ def one_run(cluster: Cluster, run: int, times: Times, pauses: dict[str, list[flo
     time.sleep(2)
 
 
-def report(what: str, ours: Sequence[float], theirs: Sequence[float], target: float) -> bool:
-    def spread(seconds: Sequence[float]) -> str:
-        low, mid, high = quantiles(seconds if seconds[1:] else [*seconds] * 2, method="inclusive")
-        return f"{1000 * mid:.0f} ms ({1000 * low:.0f}-{1000 * high:.0f})"
-
-    ratio = median(ours) / median(theirs)
-    print(f"{what:<36}{spread(ours):>24}{spread(theirs):>24}{ratio:7.2f}{target:8.2f}"
-          f"  {'met' if ratio <= target else 'MISSED'}")
-    return ratio <= target
-
-
 def main() -> int:
     lab, ci, runs = sys.argv[1], sys.argv[2], int(sys.argv[3])
     cluster = Cluster(lab, ci)
@@ -194,14 +183,13 @@ def main() -> int:
     wait_for("the cluster is whole", cluster.is_whole)
     for run in range(runs + 1):  # the first warms caches and does not count
         one_run(cluster, run, times, pauses)
-    print(f"{'':<36}{'ours':>24}{'VirtualDomain':>24}{'ratio':>7}{'target':>8}")
-    met = [report("move: downtime", pauses["ours"][1:], pauses["theirs"][1:], 1.05)]
+    print_heading()
+    met = [compare("move: downtime, s", pauses["ours"][1:], pauses["theirs"][1:], 1.05, 3)]
     for what in ("move", "recovery"):
         for part, words in enumerate(("until the guest runs on", "until Pacemaker knows")):
             ours, theirs = ([pair[part] for pair in times[what, guest][1:]] for guest in WHO)
-            met.append(report(f"{what}: {words}", ours, theirs, 1.0))
-    load = " ".join(f"{load:.1f}" for load in os.getloadavg())
-    print(f"{runs} recoveries and {len(pauses['ours']) - 1} moves; load average {load}")
+            met.append(compare(f"{what}: {words}, s", ours, theirs, 1.0, 3))
+    print(f"{runs} recoveries and {len(pauses['ours']) - 1} moves; {load_average()}")
     return 0 if all(met) else 1
 
 

@@ -36,7 +36,7 @@ class Recorder:
         count = int(value, 16)
         what = f"found {count} records" if letter == b"F" else f"wrote record {count}"
         with open(f"{self.lab}/nodes/{node}/log/{guest}.console", "a", encoding="ascii") as console:
-            console.write(f"[{now:.1f} 0000{boot.decode()} up={up_s:.1f}] {what}\n")
+            console.write(f"[{now:.2f} 0000{boot.decode()} up={up_s:.1f}] {what}\n")
 
 
 def main(lab: str) -> None:

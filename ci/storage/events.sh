@@ -31,7 +31,7 @@ course() {
   writes "$1" | awk -v since="$BEGAN" '
     $1 > since { boots += $2 != boot; if ($1 - last > pause) pause = $1 - last }
     { last = $1; boot = $2 }
-    END { printf "%d %.1f\n", boots, pause }'
+    END { printf "%d %.2f\n", boots, pause }'
 }
 
 under_gds() { [[ $ROW == gds ]]; }
