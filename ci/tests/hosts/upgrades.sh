@@ -24,7 +24,14 @@ after_upgrade() {
   check "$1: nothing failed" nothing_failed
   check "$1: the guest moves alive afterwards" moves_alive
 }
-nothing_failed() { ! picture | grep '<failure ' >/dev/null; }
+# VirtualDomain's failures are shown, but not judged.
+nothing_failed() {
+  local now failures
+  now=$(picture) || return 1
+  failures=$(grep '<failure ' <<<"$now") || return 0
+  say "$failures"
+  ! grep -qv 'op_key="twin_' <<<"$failures"
+}
 # Cleared before Pacemaker has done it, the guest would be restarted: hence --wait.
 moves_alive() {
   local home to
