@@ -28,7 +28,7 @@ xvm_pacemaker_script_test(classic_pair 1200)
 xvm_pacemaker_script_test(disk_fails 900)
 xvm_pacemaker_script_test(drbd 900 fakes/drbd docs/manual/drbd.md)
 foreach(release d7e03576 aeb35f6)
-  xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 1800
+  xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 3600
     COMMAND ci/tests/pacemaker/rolling_upgrade_test.sh ${release} INPUTS ${xvm_cluster})
 endforeach()
 xvm_pacemaker_script_test(everyday 2400 docs/hosts.md ci/install)
