@@ -5,16 +5,18 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <fstream>
 #include <future>
 #include <thread>
+#include <vector>
 
 namespace xvm::pacemaker_agents {
 namespace {
 
+using ::testing::Contains;
+using ::testing::Gt;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
@@ -69,31 +71,44 @@ TEST(DestroyFailsOnce, UnderOursTheStopLooksAndGoesOn) {
   EXPECT_EQ(a.state("A"), "absent");
 }
 
-// Every program that a stop runs, one a line.
-std::size_t programs_of_stop(const Agents& a, const std::string& more) {
+// Every program that a stop runs, as strace prints it.
+std::vector<std::string> programs_of_stop(const Agents& a, const std::string& more) {
   const std::string list = a.folder() + "/programs";
   const Ran stop =
       a.call("A", "stop", at_once + " " + more + " strace -f -qq -e trace=execve -z -o " + list);
   EXPECT_EQ(stop.code, 0) << stop.out;
   std::ifstream file(list);
-  return static_cast<std::size_t>(std::count(std::istreambuf_iterator<char>(file), {}, '\n'));
+  std::vector<std::string> programs;
+  for (std::string line; std::getline(file, line);) programs.push_back(line);
+  return programs;
 }
 
-// A hypervisor says "destroyed" three seconds before the guest is gone: VirtualDomain asks all the
-// time. libvirt's QEMU driver does not do so; a virsh that is put before the real one does.
-TEST(SlowDestroy, UnderVirtualDomainStartsHundredsOfPrograms) {
+// A hypervisor says "destroyed" before the guest is gone. libvirt's QEMU driver does not do so;
+// this virsh does. It counts queries, not seconds, so that the machine's speed does not matter.
+constexpr const char* virsh_that_destroys_late = R"sh(#!/bin/sh
+case "$*" in *destroy*) echo "$*" >"$0.destroy" && exit ;; esac
+if [ -e "$0.destroy" ]; then
+  echo >>"$0.queries"
+  [ "$(wc -l <"$0.queries")" != 20 ] || xargs /usr/bin/virsh <"$0.destroy" >/dev/null
+fi
+exec /usr/bin/virsh "$@"
+)sh";
+
+TEST(SlowDestroy, UnderVirtualDomainRunsVirshWithoutAPause) {
   const Running a(Agent::virtual_domain);
   const std::string virsh = a.folder() + "/virsh";
-  std::ofstream(virsh) << "#!/bin/sh\ncase \"$*\" in\n*destroy*)\n(sleep 3; /usr/bin/virsh \"$@\") "
-                          ">/dev/null 2>&1 & ;;\n*) exec /usr/bin/virsh \"$@\" ;;\nesac\n";
+  std::ofstream(virsh) << virsh_that_destroys_late;
   std::filesystem::permissions(virsh, std::filesystem::perms::owner_all);
-  EXPECT_GT(programs_of_stop(a, "PATH=" + a.folder() + ":/usr/sbin:/usr/bin:/sbin:/bin"), 100u);
+  const auto programs =
+      programs_of_stop(a, "PATH=" + a.folder() + ":/usr/sbin:/usr/bin:/sbin:/bin");
+  EXPECT_THAT(programs, Contains(HasSubstr("execve(\"/usr/bin/virsh")).Times(Gt(20)));
+  EXPECT_THAT(programs, Not(Contains(HasSubstr("/sleep"))));
 }
 
 TEST(SlowDestroy, UnderOursStartsNone) {
   const OnHangingDisk a(Agent::ours);
   a.hang(3);
-  EXPECT_LE(programs_of_stop(a, ""), 5u);  // itself, and crm_mon, which says who is a member
+  EXPECT_LE(programs_of_stop(a, "").size(), 5u);  // itself, and crm_mon, which says who is a member
 }
 
 // A guest that is booting loses the request to shut down. Its console says when one arrives.
