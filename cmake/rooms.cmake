@@ -77,6 +77,11 @@ function(xvm_compile name)
   if(name MATCHES "^(${xvm_waits})$" AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo
      AND NOT XVM_SANITIZE)
     target_compile_options(${name} PRIVATE -Og)
+  elseif(name STREQUAL xvm_sim_explore AND CMAKE_BUILD_TYPE STREQUAL RelWithDebInfo
+         AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT XVM_SANITIZE)
+    # ci/prove spends its time in many small functions.
+    target_compile_options(${name} PRIVATE
+      -O3 --param=inline-unit-growth=200 --param=max-inline-insns-auto=100)
   endif()
   if(name IN_LIST xvm_computes AND XVM_SANITIZE)
     list(JOIN xvm_optimise_sanitized " " words)

@@ -43,11 +43,12 @@ std::uint32_t Folder::part(std::span<const std::byte> bytes) {
   return number;
 }
 
-std::uint32_t Folder::pair(std::uint64_t both) {
-  const std::uint32_t number = pair_numbers_.find_or_add(
-      upper_half(mixed_key(both)), [&](std::uint32_t old) { return pairs_[old] == both; });
-  if (number == pairs_.size()) pairs_.push(both);
-  return number;
+std::uint32_t Folder::pair(std::uint64_t both, std::uint32_t& last) {
+  const auto is_equal = [&](std::uint32_t old) { return pairs_[old] == both; };
+  if (last < pairs_.size() && is_equal(last)) return last;
+  last = pair_numbers_.find_or_add(upper_half(mixed_key(both)), is_equal);
+  if (last == pairs_.size()) pairs_.push(both);
+  return last;
 }
 
 std::uint64_t Folder::fold(std::span<const std::uint32_t> numbers) {
@@ -55,9 +56,11 @@ std::uint64_t Folder::fold(std::span<const std::uint32_t> numbers) {
   std::copy(numbers.begin(), numbers.end(), row.begin());
   std::size_t count = numbers.size();
   const auto both = [&](std::size_t i) { return std::uint64_t{row[i]} << 32 | row[i + 1]; };
+  last_pairs_.resize(count);
+  auto last = last_pairs_.begin();
   for (; count > 2; count = above(count)) {
     for (std::size_t i = 0; i < count; i += 2) {
-      row[i / 2] = i + 1 < count ? pair(both(i)) : row[i];
+      row[i / 2] = i + 1 < count ? pair(both(i), *last++) : row[i];
     }
   }
   return both(0);

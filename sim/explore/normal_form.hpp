@@ -428,13 +428,14 @@ class Folder {
   }
 
  private:
-  std::uint32_t pair(std::uint64_t both);
+  std::uint32_t pair(std::uint64_t both, std::uint32_t& last);
 
   ReservedArray<std::byte> bytes_;   // of all parts, one after the other
   ReservedArray<std::size_t> ends_;  // of each
   ReservedArray<std::uint64_t> pairs_;
   Numbers parts_;
   Numbers pair_numbers_;
+  std::vector<std::uint32_t> last_pairs_;  // the last state's tree: most of the next one's too
 };
 
 }  // namespace xvm::sim::explore

@@ -46,6 +46,7 @@ class ReservedArray {
     void* const at = mmap(nullptr, most * sizeof(T), PROT_READ | PROT_WRITE,
                           MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
     if (at == MAP_FAILED) throw std::bad_alloc();
+    madvise(at, most * sizeof(T), MADV_HUGEPAGE);  // hash tables are read all over; only a hint
     data_ = static_cast<T*>(at);
   }
   ReservedArray(ReservedArray&& other) noexcept { swap(other); }

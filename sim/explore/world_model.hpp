@@ -220,8 +220,11 @@ class WorldModel {
       if (on_the_way_.is_at_rest() || on_the_way_.size() != 1) return true;
       const Move& only = on_the_way_[0];
       if (only.is_fault) return true;
-      put_in_normal_form(next_);  // as if it had been kept
-      next_judge_.look(next_);
+      // As if it had been kept. Most steps stay in a method and change nothing that is judged.
+      if (!scratch_.deeds.stays_in_run) {
+        put_in_normal_form(next_);
+        next_judge_.look(next_);
+      }
       passed_.push_back(only.choice);
       apply(next_, only.choice, scratch_);
       failure_ = {.verdict = next_judge_.check(next_, scratch_.deeds)};
@@ -254,7 +257,7 @@ class WorldModel {
     Choice choice = first;
     for (int i = 0; i < most_steps; ++i) {
       apply(next_, choice, scratch_);
-      put_in_normal_form(next_);
+      if (!scratch_.deeds.stays_in_run) put_in_normal_form(next_);
       probe_moves_.list(next_, Order::reduced);
       if (probe_moves_.is_at_rest())
         return std::memcmp(bytes_of(next_), bytes_of(now_), sizeof(W)) == 0;
