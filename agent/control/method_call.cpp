@@ -416,8 +416,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       return publish_storage_report(*own, {}, name);
     });
   }
-  if (std::string found = examiner->explain(result.finish); !found.empty())
-    result.because = std::move(found);
+  if (std::string cause = examiner->explain(result.finish); !cause.empty())
+    result.because = std::move(cause);
   if (o.method == Method::start && result.finish.reason == Reason::invalid_domain) {
     result.errors.push_back(result.because);
     result.obstacle = Obstacle::settings;

@@ -71,7 +71,6 @@ int report(const OperationRequest& request, const Outcome& outcome) {
 }
 
 void show_progress(const std::string& progress) {
-  using Clock = std::chrono::steady_clock;
   static Clock::time_point next{};
   const std::string line = text::one_line(progress);
   if (::isatty(STDERR_FILENO) != 0) {
