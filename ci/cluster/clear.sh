@@ -17,6 +17,7 @@ cluster_forget() {
   [[ $(admin_state) == good ]] || admin_set back
   rm -f "$LAB"/cluster/fencing-fails.*
   for node in $(node_names); do
+    rm -f "$(refusal_flag "$node")"
     clear_node "$node" &
     clearing+=("$!")
   done

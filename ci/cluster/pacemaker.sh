@@ -146,21 +146,25 @@ pacemaker_up() {
   on_each_node "does not join the cluster" "$ROOM/join.sh" "$LAB"
   within "$FORMATION_S" pacemaker_has_formed ||
     fail "the cluster did not form within $FORMATION_S s: $(any_node crm_mon -1 2>&1 | tail -n 3)"
-  [[ $MADE_BY != protect ]] || protect_guests "$@"
+  if [[ $TYPICAL == yes ]]; then
+    typical_up
+  elif [[ $MADE_BY == protect ]]; then
+    for guest in "$@"; do
+      "$CI_NODE" virsh n1 define "$LAB/cluster/guests/$guest.xml" >/dev/null
+      "$CI_NODE" virsh n1 start "$guest" >/dev/null
+    done
+    protect_guests "$@"
+  fi
 }
 
 protect_guests() {
-  local node guest options=(--peer-uri 'qemu+tcp://%n/system')
+  local node output options=(--peer-uri 'qemu+tcp://%n/system')
   [[ $RECORDS == cluster ]] || options+=(--admin "$LAB/shared/admin")
   for node in $(node_names); do
     [[ $TRACE == no ]] ||
       "$CI_NODE" exec "$node" sh -c 'echo DEBUG=ALL >/opt/SUNWscxvm/etc/debug'
   done
-  for guest in "$@"; do
-    "$CI_NODE" virsh n1 define "$LAB/cluster/guests/$guest.xml" >/dev/null
-    "$CI_NODE" virsh n1 start "$guest" >/dev/null
-  done
-  any_node xvm protect "$@" "${options[@]}" >/dev/null || fail "xvm protect has failed"
+  output=$(any_node xvm protect "$@" "${options[@]}") || fail "xvm protect has failed: $output"
 }
 
 # pacemaker_clear: nothing is recovered any more when the guests are taken away.
