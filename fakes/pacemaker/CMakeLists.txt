@@ -2,7 +2,7 @@
 find_package(pugixml REQUIRED)
 xvm_room(fakes_pacemaker SOURCES
     assignment.cpp step.cpp graph.cpp membership.cpp operations.cpp
-    plan.cpp)
+    plan.cpp companions.cpp dependencies.cpp waits.cpp)
 
 xvm_test(fakes_pacemaker_test
   SOURCES

@@ -1,4 +1,7 @@
+#include "fakes/pacemaker/dependencies.hpp"
 #include "fakes/pacemaker/step.hpp"
+
+#include <algorithm>
 
 namespace xvm::fakes::pacemaker {
 
@@ -15,6 +18,14 @@ Score attenuated(Score score, float factor) {
   const auto rounded = static_cast<Score>(exact < 0 ? exact - 0.5f : exact + 0.5f);
   if (rounded != 0 || score == 0) return rounded;
   return factor > 0 ? 1 : (factor < 0 ? -1 : 0);
+}
+
+// An unmanaged address wants to stay at all costs, and so draws its guest to it.
+void add_wish_of_address(const Assignment& a, const Resource& guest, Scores& scores, Score wish) {
+  if (guest.address_managed || !a.available.contains(guest.address)) return;
+  Scores work = scores;
+  work[xvm::index(guest.address)] = add_scores(wish, work[xvm::index(guest.address)]);
+  if (any_available(a, work)) scores = work;
 }
 
 struct Merge {
@@ -48,6 +59,8 @@ struct Merge {
             with_others, false);
       }
     }
+    if (with_others) return;
+    add_wish_of_address(a, m.v.resource(other), scores, factor < 0 ? -infinity : infinity);
   }
   void add(ResourceId other, Scores& scores, float factor, bool with_others, bool first) const {
     if (!m.v.has(other) || a.merging[index(other)]) return;
@@ -214,9 +227,15 @@ struct Assigner {
     if (mandatory || any_available(a, work)) scores(r) = work;
     if (!mandatory && x.score < 0 && !any_available(a, scores(r))) scores(r) = before_it;
   }
+  void be_with_storage(ResourceId r) const {
+    for (const NodeId n : NodeSet::first(m.v.cluster->node_count).without(a.storage)) {
+      scores(r)[xvm::index(n)] = -infinity;
+    }
+  }
   // Which of two constraints counts first: that to or of the more important resource.
   void colocations(ResourceId r) const {
     const ResourceConfig& c = m.v.config(r);
+    if (c.needs_storage) be_with_storage(r);
     std::uint8_t done = 0;
     for (unsigned round = 0; round < c.colocation_count; ++round) {
       unsigned next = max_colocations;
@@ -227,6 +246,7 @@ struct Assigner {
       be_with(r, c.colocations[next]);
     }
     wishes_of_dependents(r);
+    add_wish_of_address(a, m.v.resource(r), scores(r), infinity);
   }
   bool sooner(const ResourceConfig& c, unsigned k, unsigned than) const {
     return more_important(c.colocations[k].with, c.colocations[than].with);
@@ -319,6 +339,18 @@ struct Assigner {
   }
 };
 
+// The scheduler reads one node's history after the other, and notes the target of a migration
+// before its source.
+NodeId listed_first(const Machine& m, ResourceId r, const Status& s) {
+  for (const NodeId n : s.active) {
+    const Cell& cell = m.v.cell(r, n);
+    const bool is_source =
+        cell.migrate_to.order > std::max(cell.start.order, cell.migrate_from.order);
+    return is_source && s.active.contains(cell.migrate_to.peer) ? cell.migrate_to.peer : n;
+  }
+  return NodeId::none;
+}
+
 }  // namespace
 
 void assign_all(const Machine& m, unsigned side, Assignment& a) {
@@ -328,6 +360,11 @@ void assign_all(const Machine& m, unsigned side, Assignment& a) {
     if (!m.v.node(n).standby && !m.v.node(n).shuts_down) a.available = a.available.with(n);
   }
   a.chosen.fill(NodeId::none);
+  a.has_dependencies = has_dependencies(m);
+  if (a.has_dependencies && has_storage(m)) {
+    a.storage = m.v.storage->managed ? a.available : m.v.storage->started;
+    for (const NodeId n : a.storage) ++a.count[xvm::index(n)];
+  }
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
     a.memory_left[i] = m.v.node(node_at(i)).memory;
   }
@@ -335,10 +372,12 @@ void assign_all(const Machine& m, unsigned side, Assignment& a) {
     const ResourceId r = resource_at(i);
     if (!m.v.has(r)) continue;
     a.status[i] = assess(m, side, r);
+    if (a.has_dependencies) a.status[i].listed_first = listed_first(m, r, a.status[i]);
     a.scores[i] = own_scores(m, a, r);
   }
-  const bool quorate =
-      m.v.parts[side].quorate || m.v.cluster->no_quorum_policy == NoQuorumPolicy::ignore;
+  // With dependencies it matters that the scheduler places all and only then forbids the starts.
+  const bool quorate = a.has_dependencies || m.v.parts[side].quorate ||
+                       m.v.cluster->no_quorum_policy == NoQuorumPolicy::ignore;
   const Assigner assigner{m, a, quorate};
   std::array<ResourceId, max_resources> order{};
   const unsigned size = assigner.sort(order);

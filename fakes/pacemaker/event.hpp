@@ -296,7 +296,9 @@ enum class Line : std::uint8_t {
   node_left,  // its executor ends what it runs
   quorum_lost,
   quorum_acquired,
-  unexpected,  // an event that fits nothing; ignored
+  storage_stopped,
+  transition_invalid,  // the real controller would calculate it again and again until a change
+  unexpected,          // an event that fits nothing; ignored
 };
 struct Log {
   Line line = Line::unexpected;
@@ -328,6 +330,8 @@ struct EnumText<fakes::pacemaker::Line> {
                                    "node left"sv,
                                    "quorum lost"sv,
                                    "quorum acquired"sv,
+                                   "storage stopped"sv,
+                                   "transition is invalid"sv,
                                    "unexpected event"sv};
 };
 }  // namespace xvm

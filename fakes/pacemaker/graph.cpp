@@ -1,6 +1,7 @@
 // Does what was planned: one pass after the other fires every action whose predecessors are done.
 // Passes go by resource, and within one against the order of its life, as the controller's do: the
 // recorded sequences of a busy machine, which fires one action at a time, depend on it.
+#include "fakes/pacemaker/dependencies.hpp"
 #include "fakes/pacemaker/step.hpp"
 
 namespace xvm::fakes::pacemaker {
@@ -10,6 +11,7 @@ struct Pass {
   Machine& m;
   unsigned side;
   bool progress = false;
+  bool has_fired = false;
 
   Side& part() const { return m.v.parts[side]; }
   Plan& plan(ResourceId r) const { return m.v.plan(side, r); }
@@ -19,15 +21,12 @@ struct Pass {
   }
   void fire(ResourceId r, NodeId n, Op op, NodeId peer = NodeId::none) {
     ++part().in_flight;
-    progress = true;
+    progress = has_fired = true;
     submit(m, r, n, op, true, peer);
   }
 
-  static NodeSet stopping(const Plan& p) { return p.stops | p.stops_fired | p.stops_implied; }
-  bool probed(const Plan& p) const { return p.probes.empty() && p.probes_fired.empty(); }
-  bool fenced() const {
-    return (part().fences | part().fences_fired | part().fences_failed).empty();
-  }
+  Waits waits() const { return {m, side}; }
+  bool is_alone() const { return !part().has_dependencies; }
   bool migration_fits(const Plan& p) const {
     const unsigned limit = m.v.cluster->migration_limit;
     if (limit == 0) return true;
@@ -40,27 +39,6 @@ struct Pass {
     }
     return at_source < limit && at_target < limit;
   }
-  // Those that start before it: is `done` true of all of them?
-  template <class Done>
-  bool before_all(ResourceId r, Done done) const {
-    const ResourceConfig& c = m.v.config(r);
-    for (unsigned k = 0; k < c.order_count; ++k) {
-      if (m.v.has(c.after[k]) && !done(plan(c.after[k]))) return false;
-    }
-    return true;
-  }
-  // Those that start after it stop before it.
-  bool followers_stopped(ResourceId r) const {
-    for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
-      const ResourceId other = resource_at(i);
-      if (!m.v.has(other)) continue;
-      const ResourceConfig& c = m.v.config(other);
-      for (unsigned k = 0; k < c.order_count; ++k) {
-        if (c.after[k] == r && !stopping(plan(other)).empty()) return false;
-      }
-    }
-    return true;
-  }
   bool apart(ResourceId x, ResourceId y) const {
     const ResourceConfig& c = m.v.config(x);
     for (unsigned k = 0; k < c.colocation_count; ++k) {
@@ -72,7 +50,9 @@ struct Pass {
   bool others_left(ResourceId r, NodeId n) const {
     for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
       const ResourceId other = resource_at(i);
-      if (other == r || !m.v.has(other) || !stopping(plan(other)).contains(n)) continue;
+      if (other == r || !m.v.has(other)) continue;
+      const NodeSet unknown = is_alone() ? NodeSet{} : probing(plan(other));
+      if (!(stopping(plan(other)) | unknown).contains(n)) continue;
       if (apart(r, other) || apart(other, r)) return false;
     }
     return true;
@@ -80,15 +60,13 @@ struct Pass {
 
   void migration(ResourceId r, Plan& p) {
     if (p.migrate_from == Progress::wanted && p.migrate_to == Progress::done && room() &&
-        migration_fits(p)) {
+        migration_fits(p) && (is_alone() || waits().may_migrate_from(r))) {
       p.migrate_from = Progress::fired;
       fire(r, p.node, Op::migrate_from, p.source);
     }
-    const auto arrived = [](const Plan& first) {
-      return first.migrate_from == Progress::none || first.migrate_from == Progress::done;
-    };
-    const bool is_ready = probed(p) && !stopping(p).contains(p.node) && before_all(r, arrived);
-    if (p.migrate_to == Progress::wanted && is_ready && room() && migration_fits(p)) {
+    const bool is_ready = is_probed(p) && !stopping(p).contains(p.node);
+    if (p.migrate_to == Progress::wanted && is_ready && room() && migration_fits(p) &&
+        (is_alone() || waits().may_migrate_to(r))) {
       p.migrate_to = Progress::fired;
       fire(r, p.source, Op::migrate_to, p.node);
     }
@@ -96,25 +74,29 @@ struct Pass {
   void monitor(ResourceId r, Plan& p) {
     const bool up =
         p.start == Progress::done || (p.start == Progress::none && !stopping(p).contains(p.node));
-    const bool awaits_probe = (p.probes | p.probes_fired).contains(p.node);
+    const bool awaits_probe = probing(p).contains(p.node);
     if (p.monitor != Progress::wanted || !up || awaits_probe || !room()) return;
     p.monitor = Progress::fired;
     fire(r, p.node, Op::monitor);
   }
+  bool may_start(ResourceId r, const Plan& p) const {
+    return stopping(p).empty() && others_left(r, p.node) && (is_alone() || waits().may_start(r));
+  }
+  void pseudo_start(ResourceId r, Plan& p) {
+    if (p.pseudo_start != Progress::wanted || !m.v.resource(r).managed || !may_start(r, p)) return;
+    p.pseudo_start = Progress::done;
+    progress = true;
+  }
   void start(ResourceId r, Plan& p) {
-    const auto up = [](const Plan& first) {
-      return first.start == Progress::none || first.start == Progress::done;
-    };
-    if (p.start != Progress::wanted || !stopping(p).empty() || !before_all(r, up)) return;
-    if (!others_left(r, p.node)) return;
+    if (p.start != Progress::wanted || !may_start(r, p)) return;
     if (p.live) {
       if (p.migrate_from != Progress::done) return;
       p.start = Progress::done;
       progress = true;
       return;
     }
-    const bool safe = fenced() || m.v.config(r).kind == ResourceClass::stonith;
-    if (p.blocked || !safe || !probed(p) || !room()) return;
+    const bool safe = being_fenced(part()).empty() || m.v.config(r).kind == ResourceClass::stonith;
+    if (p.blocked || !safe || !is_probed(p) || !room()) return;
     p.start = Progress::fired;
     fire(r, p.node, Op::start);
   }
@@ -123,16 +105,15 @@ struct Pass {
     for (unsigned i = m.v.node_capacity; i-- > 0;) {
       const NodeId n = node_at(i);
       if (!nodes.contains(n)) continue;
-      if (!room() || !followers_stopped(r)) return;
+      if (!room() || !(is_alone() || waits().may_stop(r))) return;
       p.stops = p.stops.without(n);
       p.stops_fired = p.stops_fired.with(n);
       fire(r, n, Op::stop);
     }
   }
-  void implied(Plan& p) {
-    const NodeSet over =
-        p.stops_implied.without(part().fences | part().fences_fired | part().fences_failed);
-    if (over.empty()) return;
+  void implied(ResourceId r, Plan& p) {
+    const NodeSet over = p.stops_implied.without(being_fenced(part()));
+    if (over.empty() || !(is_alone() || waits().have_followers_stopped(r))) return;
     p.stops_implied = p.stops_implied.without(over);
     progress = true;
   }
@@ -150,9 +131,10 @@ struct Pass {
     migration(r, p);
     monitor(r, p);
     start(r, p);
+    pseudo_start(r, p);
     stop(r, p, p.stops.without(p.stops_last));
     stop(r, p, p.stops & p.stops_last);
-    implied(p);
+    implied(r, p);
     probes(r, p);
   }
   void fences() {
@@ -161,24 +143,38 @@ struct Pass {
       part().fences = part().fences.without(n);
       part().fences_fired = part().fences_fired.with(n);
       ++part().in_flight;
-      progress = true;
+      progress = has_fired = true;
       request_fencing(m, side, n);
     }
   }
 };
 
+// The controller answers a transition that cannot be finished with a new one. If it has achieved
+// nothing, the new one is the same.
+void end_transition(Machine& m, unsigned side, bool was_futile) {
+  Side& s = m.v.parts[side];
+  if (!s.fences_failed.empty() || is_finished(m, side)) return;
+  // An action on the storage or an address of a silent node lasts until that is lost.
+  for (const NodeId n : s.members) s.busy = s.busy || m.v.node(n).silent;
+  if (s.busy) return;
+  if (was_futile) return log(m, Line::transition_invalid, ResourceId::none, s.dc);
+  abort_transition(m, side);
+}
+
 }  // namespace
 
-void run_graph(Machine& m, unsigned side) {
+bool run_graph(Machine& m, unsigned side) {
   Pass pass{m, side};
   do {
     pass.progress = false;
     for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
       if (m.v.has(resource_at(i))) pass.resource(resource_at(i));
     }
+    if (!pass.is_alone() && run_companions(m, side)) pass.progress = pass.has_fired = true;
     pass.fences();
   } while (pass.progress);
   if (m.v.parts[side].in_flight == 0) m.v.parts[side].busy = false;
+  return pass.has_fired;
 }
 
 void settle_step(Machine& m, unsigned side, ResourceId r, NodeId n, Op op, bool ok) {
@@ -208,14 +204,18 @@ void proceed(Machine& m, unsigned side) {
     if (m.v.node(n).silent && m.v.node(n).state == NodeState::joining) return;
   }
   end_restarts(m);
-  if (s.aborted) {
+  const bool is_new = s.aborted;
+  if (is_new) {
     if (s.in_flight != 0) return;
     s.aborted = false;
     s.busy = true;
     make_plan(m, side);
   }
-  if (s.busy) run_graph(m, side);
-  if (s.busy || s.aborted) return;
+  if (s.busy) {
+    const bool has_fired = run_graph(m, side);
+    if (!s.busy && s.has_dependencies) end_transition(m, side, is_new && !has_fired);
+  }
+  if (s.busy) return;
   end_restarts(m);
   if (!s.aborted) end_shutdowns(m, side);
   if (s.aborted) proceed(m, side);
@@ -232,6 +232,7 @@ void restart_as_new_dc(Machine& m, unsigned side) {
     }
   }
   s.fences = s.fences_fired = s.fences_failed = NodeSet{};
+  drop_storage_plan(s);
   s.in_flight = 0;
   s.busy = false;
   s.aborted = true;

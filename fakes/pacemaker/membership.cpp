@@ -1,4 +1,5 @@
 // Corosync's membership and votes, and the designated controller of each side.
+#include "fakes/pacemaker/dependencies.hpp"
 #include "fakes/pacemaker/step.hpp"
 
 namespace xvm::fakes::pacemaker {
@@ -153,6 +154,7 @@ void terminated(Machine& m, NodeId n) {
   log(m, Line::node_terminated, ResourceId::none, n);
   leave_side(m, n);
   forget_node(m, n);
+  lose_companions(m, n);
   m.v.node(n).unclean = m.v.node(n).has_left = false;
   cancel(m, {TimerName::token, ResourceId::none, n});
   fencing_is_over(m, n);
@@ -164,6 +166,7 @@ void terminated(Machine& m, NodeId n) {
 
 void on_node_lost(Machine& m, NodeId n) {
   Node& node = m.v.node(n);
+  m.v.storage->left_mounted = m.v.storage->left_mounted.without(n);
   if (node.side == no_side) return;  // nobody counts it as a member
   node.silent = true;                // its executor is silent too
   for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
@@ -250,6 +253,7 @@ void on_node_joined(Machine& m, const NodeJoined& e) {
   }
   fencing_is_over(m, e.node);
   forget_node(m, e.node, /*keep_seen=*/counts);
+  probe_companions(m, e.node);
   node.side = static_cast<std::uint8_t>(side);
   node.parted_to = node.side;
   node.state = NodeState::joining;
@@ -293,6 +297,7 @@ void end_shutdowns(Machine& m, unsigned side) {
     remember(m, n);
     leave_side(m, n);
     node.has_left = true;
+    leave_companions(m, n);
     abort_transition(m, side);
   }
 }

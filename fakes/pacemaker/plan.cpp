@@ -1,3 +1,4 @@
+#include "fakes/pacemaker/dependencies.hpp"
 #include "fakes/pacemaker/step.hpp"
 
 namespace xvm::fakes::pacemaker {
@@ -110,6 +111,7 @@ Status assess(const Machine& m, unsigned side, ResourceId r) {
 
 NodeId current_node(const Status& s, NodeSet clean) {
   if (s.partial_source != NodeId::none) return s.partial_source;
+  if (s.listed_first != NodeId::none) return s.listed_first;
   const NodeSet here = s.active & clean;
   for (const NodeId n : here.empty() ? s.active : here) return n;
   return NodeId::none;
@@ -120,7 +122,7 @@ bool has_managed_resource(const Machine& m, unsigned side, NodeId n) {
     const ResourceId r = resource_at(i);
     if (m.v.has(r) && m.v.resource(r).managed && assess(m, side, r).active.contains(n)) return true;
   }
-  return false;
+  return has_managed_companion(m, n);
 }
 
 NodeSet nodes_to_fence(const Machine& m, unsigned side) {
@@ -246,40 +248,6 @@ struct Planner {
     if (p.chosen == NodeId::none) return stop(p, status(r), everywhere(status(r)));
     bring_up(p, r);
   }
-
-  // rsc_order: what must be up first takes this one down with it, and up again.
-  bool follow(ResourceId r, ResourceId first) const {
-    const Plan& before = plan(first);
-    Plan& p = plan(r);
-    if (!m.v.resource(r).managed || status(r).blocked || p.chosen == NodeId::none) return false;
-    const bool up = before.chosen != NodeId::none && !before.blocked;
-    const bool cold =
-        before.start == Progress::wanted && !before.live && !everywhere(status(first)).empty();
-    const bool stops = !(p.stops | p.stops_implied).empty() && !p.live;
-    if (!up) {
-      const NodeSet probes = p.probes;
-      p = Plan{.probes = probes};
-      stop(p, status(r), everywhere(status(r)));
-      return true;
-    }
-    if (!cold || stops || p.blocked || status(r).active.empty()) return false;
-    p = Plan{.probes = p.probes, .node = p.node, .chosen = p.chosen};
-    recover(p, r);
-    return true;
-  }
-  void orders() const {
-    for (bool changed = true; changed;) {
-      changed = false;
-      for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
-        const ResourceId r = resource_at(i);
-        if (!m.v.has(r)) continue;
-        for (unsigned k = 0; k < m.v.config(r).order_count; ++k) {
-          const ResourceId first = m.v.config(r).after[k];
-          if (m.v.has(first)) changed = follow(r, first) || changed;
-        }
-      }
-    }
-  }
 };
 
 }  // namespace
@@ -291,11 +259,13 @@ void make_plan(Machine& m, unsigned side) {
   const bool may_fence = s.quorate || m.v.cluster->no_quorum_policy == NoQuorumPolicy::ignore;
   s.fences = may_fence ? nodes_to_fence(m, side) : NodeSet{};
   s.fences_fired = s.fences_failed = NodeSet{};
+  drop_storage_plan(s);
   const Planner planner{m, side, a, online_members(m, side), s.fences};
   for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
     if (m.v.has(resource_at(i))) planner.plan_resource(resource_at(i));
   }
-  planner.orders();
+  s.has_dependencies = a.has_dependencies;
+  if (a.has_dependencies) apply_dependencies(m, side, a);
 }
 
 // --- questions -----------------------------------------------------------------------------------
@@ -321,9 +291,13 @@ Status status_in(View view, unsigned side, ResourceId r) {
   return s;
 }
 
-Plan plan_in(View view, unsigned side, ResourceId r) {
+void plan_all_in(View view, unsigned side) {
   Machine m{view, unused_outbox()};
   make_plan(m, side);
+}
+
+Plan plan_in(View view, unsigned side, ResourceId r) {
+  plan_all_in(view, side);
   return view.plan(side, r);
 }
 

@@ -53,7 +53,8 @@ struct ResourceConfig {
   MultipleActive multiple_active = MultipleActive::stop_start;
   bool exists = false;
   bool allow_migrate = false;
-  std::array<std::uint8_t, 2> even{};  // always 0: no padding
+  bool needs_storage = false;  // ordered after the Storage and colocated with it
+  bool has_address = false;    // an IPaddr2 is ordered after it and colocated with it
 
   friend constexpr bool operator==(const ResourceConfig&, const ResourceConfig&) = default;
 };
@@ -96,9 +97,22 @@ struct Resource {
   NodeId preferred = NodeId::none;  // cli-prefer constraint
   bool enabled = true;
   bool managed = true;
-  bool restarting = false;  // crm_resource --restart waits for its stop
-  std::array<std::uint8_t, 2> even{};
+  bool restarting = false;        // crm_resource --restart waits for its stop
+  NodeId address = NodeId::none;  // where its address is started
+  bool address_managed = true;
   friend constexpr bool operator==(const Resource&, const Resource&) = default;
+};
+
+// The cluster's one anonymous clone of a Filesystem, which exists if any resource needs it. Its
+// actions, like those of addresses, call no agent, take no time and never fail.
+struct Storage {
+  NodeSet started = {};  // by the history, so also on nodes that are lost or have left
+  // Pacemaker has left these nodes without stopping it. Their next probe finds it, whatever became
+  // of the history, unless NodeLost or fencing comes first.
+  NodeSet left_mounted = {};
+  bool managed = true;
+  std::array<std::uint8_t, 3> even{};
+  friend constexpr bool operator==(const Storage&, const Storage&) = default;
 };
 
 enum class Result : std::uint8_t { none, pending, ok, failed };
@@ -180,11 +194,19 @@ struct Plan {
   Progress migrate_from = Progress::none;
   Progress start = Progress::none;
   Progress monitor = Progress::none;
+  Progress address_start = Progress::none;  // on `chosen`
+  Progress address_stop = Progress::none;   // also one that fencing implies
+  // A start that calls no agent, yet restarts what is ordered after it. That of an unmanaged
+  // resource is never done.
+  Progress pseudo_start = Progress::none;
   NodeId source = NodeId::none;
   NodeId node = NodeId::none;  // target, or where it starts or is monitored
   NodeId chosen = NodeId::none;
-  bool live = false;     // its start is a migration
-  bool blocked = false;  // something that cannot be stopped is in the way of the start
+  bool live = false;       // its start is a migration
+  bool blocked = false;    // something that cannot be stopped is in the way of the start
+  bool has_start = false;  // the scheduler has considered one, be it needless or impossible
+  bool has_address_start = false;
+  bool is_address_blocked = false;  // it has to stop and cannot
   std::uint8_t even = 0;
   friend constexpr bool operator==(const Plan&, const Plan&) = default;
 };
@@ -195,13 +217,18 @@ struct Side {
   NodeSet fences = {};   // to be fired
   NodeSet fences_fired = {};
   NodeSet fences_failed = {};
+  NodeSet storage_starts = {};  // to be done
+  NodeSet storage_stops = {};   // ... without those that fencing implies
   std::uint16_t in_flight = 0;  // actions and fencings that the transition waits for
   NodeId dc = NodeId::none;
   bool quorate = false;
-  bool busy = false;     // a transition is under way
-  bool aborted = false;  // ... and will be followed by another one
-  bool joining = false;  // timer join runs; no transition before it is over
-  bool even = false;
+  bool busy = false;              // a transition is under way
+  bool aborted = false;           // ... and will be followed by another one
+  bool joining = false;           // timer join runs; no transition before it is over
+  bool has_dependencies = false;  // the transition was planned with orders, storage or addresses
+  // The pseudo action of the whole clone, between the stops of guests and those of its instances.
+  Progress clone_stop = Progress::none;
+  bool is_clone_stop_blocked = false;
   friend constexpr bool operator==(const Side&, const Side&) = default;
 };
 inline constexpr unsigned sides = 2;
@@ -219,6 +246,7 @@ struct StateOf {
   std::array<Node, Nodes> nodes{};
   std::array<Side, sides> parts{};
   ClusterConfig cluster{};
+  Storage storage{};
 
   friend constexpr bool operator==(const StateOf&, const StateOf&) = default;
 };

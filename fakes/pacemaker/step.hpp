@@ -10,7 +10,10 @@
 // - A transition that is aborted waits for the actions that are under way, as the real one does;
 //   when a partition is noticed, both sides begin anew at once.
 // - More than two parts; startup-fencing of nodes that were never seen; the expiry of a failure
-//   that was never recovered from; clones, groups and promotable resources.
+//   that was never recovered from; groups, promotable resources, and clones but the Storage.
+// - The storage is first in the CIB and the addresses are last, with no stickiness of their own.
+//   Both sides of a partition know where they are started.
+// - Some rules apply only to clusters with orders, storage or addresses (dependencies.hpp).
 // - The monitor of an unmanaged resource whose migration has failed goes to the target; here it
 //   goes to the source. The service refreshes such a resource first.
 // - The connection to a remote node is no resource: it lasts while any cluster node reaches it.
@@ -38,6 +41,7 @@ struct View {
   Plan* plans;
   Node* nodes;
   Side* parts;
+  Storage* storage;
   const ClusterConfig* cluster;
   std::uint32_t* last_order;
   std::uint8_t resource_capacity;
@@ -65,6 +69,7 @@ View view_of(StateOf<Nodes, Resources>& s) {
           s.plans.data()->data(),
           s.nodes.data(),
           s.parts.data(),
+          &s.storage,
           &s.cluster,
           &s.last_order,
           Resources,
@@ -107,6 +112,7 @@ struct Status {
   NodeSet forced = {};                   // to be stopped, whatever is known
   NodeId partial_source = NodeId::none;  // a migration whose migrate_to alone is done
   NodeId partial_target = NodeId::none;
+  NodeId listed_first = NodeId::none;  // of several active nodes, if not the lowest
   bool blocked = false;
   bool assumed = false;  // active by a failed migration alone: its own histories say stopped
 };
@@ -127,6 +133,8 @@ struct Assignment {
   std::array<std::int32_t, max_nodes> memory_left{};
   NodeSet available = {};
   NodeSet clean = {};
+  NodeSet storage = {};  // where it shall run
+  bool has_dependencies = false;
 };
 constexpr Score add_scores(Score a, Score b) {
   if (a <= -infinity || b <= -infinity) return -infinity;
@@ -145,7 +153,7 @@ void assign_all(const Machine& m, unsigned side, Assignment& a);
 // plan.cpp: what is to be done. graph.cpp: does it, one pass after the other.
 void make_plan(Machine& m, unsigned side);
 void settle_step(Machine& m, unsigned side, ResourceId r, NodeId n, Op op, bool ok);
-void run_graph(Machine& m, unsigned side);
+bool run_graph(Machine& m, unsigned side);         // true: it has fired an action
 void abort_transition(Machine& m, unsigned side);  // another one follows, when nothing is in flight
 void proceed(Machine& m, unsigned side);
 void restart_as_new_dc(Machine& m, unsigned side);  // nothing is known of a transition
@@ -182,6 +190,7 @@ void step(StateOf<Nodes, Resources>& state, const Event& event, Outbox& out) {
 // What crm_mon says of a resource on that side, and what crm_simulate would do with it.
 Status status_in(View view, unsigned side, ResourceId r);
 Plan plan_in(View view, unsigned side, ResourceId r);
+void plan_all_in(View view, unsigned side);
 
 template <class S>
 Status status_of(const S& state, unsigned side, ResourceId r) {
@@ -190,6 +199,11 @@ Status status_of(const S& state, unsigned side, ResourceId r) {
 template <class S>
 Plan plan_for(S copy, unsigned side, ResourceId r) {
   return plan_in(view_of(copy), side, r);
+}
+// Overwrites the transition in copy.plans[side] and copy.parts[side] with the next one.
+template <class S>
+void plan_all(S& copy, unsigned side) {
+  plan_all_in(view_of(copy), side);
 }
 
 }  // namespace xvm::fakes::pacemaker
