@@ -33,13 +33,22 @@ typical_prepare_nodes() {
   for job in "${jobs[@]}"; do wait "$job" || fail "a node cannot be prepared for the storage"; done
 }
 
+# initrd_with_ballast MIB: QEMU does not copy pages of zeros, so a file has to fill the memory.
+initrd_with_ballast() {
+  cat "$("$CI_NODE" domain any | sed -n 's|.*<initrd>\(.*\)</initrd>|\1|p')"
+  head -c "$1M" /dev/zero | tr '\0' x >"$LAB/cluster/ballast"
+  cpio --quiet --create --format newc --directory "$LAB/cluster" <<<ballast | gzip -1
+  rm "$LAB/cluster/ballast"
+}
+
 typical_definition() {
   local options=(--tick "${XVM_LAB_TICK_MS:-500}" --disk "$TYPICAL_IMAGES/$1.qcow2") edit=''
   "$CI_NODE" disk "$1" >/dev/null
   case $1 in
-    replica) # QEMU does not copy pages of zeros, so the kernel fills its free ones.
-      options+=(--memory-mib 128)
-      edit='s|</cmdline>| page_poison=1&|'
+    replica)
+      options+=(--memory-mib 224)
+      initrd_with_ballast 80 >"$LAB/cluster/guests/$1.initrd"
+      edit="s|<initrd>.*<|<initrd>$LAB/cluster/guests/$1.initrd<|"
       ;;
     legacy) # Shared memory ties it to its host, as a PCI device would.
       options+=(--mode ignore)
@@ -124,8 +133,10 @@ typical_up() {
   done
   protect_guests "${TYPICAL_GUESTS[@]}"
   protect_guests app --after db
-  typical_step crm_resource --resource replica --set-parameter migrate_bandwidth --parameter-value 1
-  typical_step crm_resource --resource legacy --set-parameter stop_grace --parameter-value 20
+  typical_step crm_resource -r replica -p migrate_bandwidth -v 1
+  # An emulated guest can arrive damaged from a copy in several passes. This ends it after one.
+  typical_step crm_resource -r replica -p migrate_downtime -v 15000
+  typical_step crm_resource -r legacy -p stop_grace -v 20
   typical_step cibadmin --create --scope resources --xml-text "$(typical_address)"
   typical_step cibadmin --modify --scope constraints \
     --xml-text "<constraints>$(typical_constraints)</constraints>"
