@@ -270,7 +270,7 @@ Called clear_for_removal(const DefinitionPlaces& p, NodeId node) {
   }
   if (saved.stays_defined) {
     return {CallOutcome::refused,
-            "leaving it defined, because an unreachable node may have missed its last disk change"};
+            "leaving it defined, because it may be the only record of the last disk change"};
   }
   const Called end = is_active(k.look().seen) ? Called{CallOutcome::ok, {}} : k.forget_snapshots();
   return {end.outcome == CallOutcome::ok ? end.outcome : CallOutcome::refused, end.detail};

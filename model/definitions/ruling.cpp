@@ -45,6 +45,15 @@ bool has_other_disks(const Version& v, const Mark& m) {
   return m != Mark{} && m.disks != v.mark.disks;
 }
 
+bool has_unknown_disks(const Version& v, const Mark& m) {
+  return has_other_disks(v, m) && !v.supersedes_disks(m);
+}
+
+// It was read from a hypervisor while no version was known, and nothing has run from it since.
+bool has_no_base(const Version& v) {
+  return v.number.stamp == 1 && v.number.amendment != 0 && v.home != NodeId::none;
+}
+
 bool is_owner(const Census& c) { return c.claim.held_by(c.node) || c.claim.moving_from(c.node); }
 
 bool is_clean(const Version& v) { return v.phase == Phase::stopped || v.phase == Phase::chosen; }
@@ -93,6 +102,14 @@ void bring_home(Version& v, const Census& c) {
 
 // --- a guest that is active ----------------------------------------------------------------------
 
+// Without any version only the claim tells where the guest ran last. A migration that had finished
+// would have undefined it there, so a copy that does not execute is what a failed one left.
+bool yields_to_owner(const Census& c) {
+  return !newest(c).exists() && is_active(found_on(c, c.node).seen) &&
+         c.claim.held_by(c.claim.owner) && found_on(c, c.claim.owner).seen == Seen::defined &&
+         nodes_where(c, Seen::executing).empty();
+}
+
 // An active domain may also be what a migration left, or what somebody started from an old file.
 bool is_the_guest(const Census& c, const Version& v) {
   const Found here = found_on(c, c.node);
@@ -100,7 +117,7 @@ bool is_the_guest(const Census& c, const Version& v) {
   const NodeSet rivals = nodes_where(c, Seen::executing).without(c.node);
   // Until a migration has finished, its target shows whatever definition it had before.
   if (here.seen == Seen::incomplete) return false;
-  if (!v.exists()) return true;
+  if (!v.exists()) return !yields_to_owner(c);
   if (!rivals.empty()) {
     // Copies that agree leave no doubt about the definition, whichever of them is the guest.
     const NodeSet alike = nodes_that(c, [&](NodeId n) { return found_on(c, n).mark == here.mark; });
@@ -113,6 +130,8 @@ bool is_the_guest(const Census& c, const Version& v) {
   if (v.is_at_home() && v.home == c.node) {
     return executes || c.claim.state != ClaimState::held || is_new(v, here.mark);
   }
+  // It was started after the last known run, and counts even if it has crashed or paused since.
+  if (!v.is_at_home() && v.clear.contains(c.node) && has_unknown_disks(v, here.mark)) return true;
   // It has migrated here, and a commit may have brought an earlier definition back since.
   const Seen at_home = found_on(c, v.home).seen;
   const bool has_left_home =
@@ -129,9 +148,26 @@ NodeSet former_homes(const Census& c, const Version& v) {
   return homes.without(c.node).without(nodes_where(c, Seen::absent));
 }
 
+bool is_behind_own_notice(const Census& c) {
+  return newest(c).number < c.notice.number && c.notice.holder == c.node;
+}
+
+bool is_undisputed_owner(const Census& c, const Version& v) {
+  const auto differs = [&](NodeId n) { return has_other_disks(v, found_on(c, n).mark); };
+  return c.claim.held_by(c.node) && nodes_that(c, differs).empty();
+}
+
+// A stamp outranks all earlier runs, and hides their writes from the inspection of the storage. A
+// copy that does not execute gets one only in place of a lost one, and if nothing ran past it.
+bool deserves_stamp(const Census& c, const Version& v) {
+  if (found_on(c, c.node).seen == Seen::executing) return true;
+  const bool has_lost_versions = !newest(c).exists() || is_behind_own_notice(c);
+  return has_lost_versions && is_undisputed_owner(c, v);
+}
+
 void follow_guest(Ruling& r, const Census& c) {
   Version& v = r.current;
-  const auto [seen, mark] = found_on(c, c.node);
+  const Mark mark = found_on(c, c.node).mark;
   const bool is_away = v.exists() && (v.home != c.node || v.snapshots_away);
   r.source = Source::hypervisor;
   r.from = c.node;
@@ -146,16 +182,17 @@ void follow_guest(Ruling& r, const Census& c) {
   bring_home(v, c);
   v.clear = former_homes(c, newest(c));
   const bool has_changed = v != newest(c) || c.details_changed;
-  const bool has_lost_versions =
-      !newest(c).exists() || (v.number < c.notice.number && c.notice.holder == c.node);
-  if (seen == Seen::executing || has_lost_versions) {
+  if (deserves_stamp(c, v)) {
     const bool may_be_outranked =
         v.number.amendment != 0 || v.number < c.notice.number || misses_directory(c);
     if (has_changed || may_be_outranked) v.number = next_run(c);
-  } else if (has_changed) {
+  } else if (has_changed || is_behind_own_notice(c)) {
+    if (is_behind_own_notice(c)) v.number = c.notice.number;
     // It may be a copy that a migration left, and must not outrank the guest that ran past it.
     amend(v, mark != newest(c).mark);
   }
+  // A guest that the cluster took over while it was paused must fail over as after a first boot.
+  if (has_no_base(v) && is_undisputed_owner(c, v) && is_complete(c)) v.number.stamp = 2;
 }
 
 // --- a guest that is off -------------------------------------------------------------------------
@@ -208,6 +245,12 @@ void take_definition(Ruling& r, const Census& c, NodeId from) {
   v.clear = nodes_where(c, Seen::absent).with(from);
 }
 
+void take_owners_definition(Ruling& r, const Census& c) {
+  take_definition(r, c, c.claim.owner);
+  const Mark leftover = found_on(c, c.node).mark;
+  if (has_other_disks(r.current, leftover)) r.current.former.front() = leftover;
+}
+
 // The stopped guest was defined as it is stored, to take a snapshot of it.
 bool has_new_snapshots(const Census& c, const Version& v) {
   const Found here = found_on(c, c.node);
@@ -244,6 +287,13 @@ bool is_sole_evidence(const Census& c, const Version& v) {
          silent_peer(c) != NodeId::none && nodes_where(c, Seen::executing).empty();
 }
 
+// A version without a base may be a leftover's. Other disks refuse its boot only while they are
+// defined (better_informed_node).
+bool disputes_version(const Census& c, const Version& v) {
+  return c.occasion == Occasion::undefine && has_no_base(v) &&
+         has_unknown_disks(v, found_on(c, c.node).mark) && nodes_where(c, Seen::executing).empty();
+}
+
 // --- a boot --------------------------------------------------------------------------------------
 
 // What was read after records were lost may be newer than its number says: an unknown definition on
@@ -251,10 +301,10 @@ bool is_sole_evidence(const Census& c, const Version& v) {
 NodeId contradicting_node(const Census& c, const Version& v) {
   const bool lacks_end = v.phase == Phase::running && found_on(c, v.home).mark == Mark{};
   const auto contradicts = [&](const Version& other) {
-    if (other.phase != Phase::interrupted || !is_new(v, other.mark)) return false;
-    const bool has_no_base = other.number.stamp == 1 && has_other_disks(v, other.mark);
+    if (!is_new(v, other.mark)) return false;
+    if (has_no_base(other) && has_other_disks(v, other.mark)) return v.phase != Phase::chosen;
     const bool is_of_home = other.home == v.home && other.clear.contains(v.home);
-    return (lacks_end && is_of_home) || (has_no_base && v.phase != Phase::chosen);
+    return other.phase == Phase::interrupted && lacks_end && is_of_home;
   };
   // Beside a directory that is up to date, nobody renews what the nodes keep.
   if (c.directory.version.number.stamp == v.number.stamp) return NodeId::none;
@@ -275,11 +325,9 @@ NodeId better_informed_node(const Census& c, const Version& v) {
       c.claim.epoch > (c.claim.held_by(c.self) ? 1U : 0U) || !nodes_that(c, differs).empty();
   if (may_have_run && !c.has_directory && silent_peer(c) != NodeId::none) return silent_peer(c);
   if (v.home == NodeId::none) return NodeId::none;
-  const auto is_unknown = [&](const Mark& m) {
-    return has_other_disks(v, m) && !v.supersedes_disks(m);
-  };
   return first_of(nodes_that(c, [&](NodeId n) {
-    return is_unknown(found_on(c, n).mark) || is_unknown(c.kept[index(n)].version.mark);
+    return has_unknown_disks(v, found_on(c, n).mark) ||
+           has_unknown_disks(v, c.kept[index(n)].version.mark);
   }));
 }
 
@@ -370,8 +418,12 @@ Ruling rule(const Census& c) {
   const Version& known = newest(c);
   const auto [seen, mark] = found_on(c, c.node);
   Ruling r{.current = known, .source = known.exists() ? Source::store : Source::nothing};
-  if (is_active(seen)) {
-    if (is_the_guest(c, known)) follow_guest(r, c);
+  const bool follows = is_active(seen) && is_the_guest(c, known);
+  if (follows) {
+    follow_guest(r, c);
+  } else if (is_active(seen)) {
+    // The watcher reads no claim, and may know only an old one.
+    if (yields_to_owner(c) && c.occasion != Occasion::watch) take_owners_definition(r, c);
   } else if (const NodeId from = authoritative_node(c, known); from != NodeId::none) {
     // Between a start's define and its create the domain is off, and has not been stopped.
     const bool is_due = c.occasion != Occasion::watch &&
@@ -382,12 +434,15 @@ Ruling rule(const Census& c) {
     r.snapshots = Snapshots::both;
     ++r.current.number.amendment;
   }
-  if (!is_active(seen)) keep_doubt(r.current, c);
+  // The target of a migration shows its old definition for a while, and a watcher removes no sign.
+  const bool may_be_arriving =
+      is_active(seen) && known.is_at_home() && c.occasion == Occasion::watch && !has_gap(c);
+  if (!follows && !may_be_arriving) keep_doubt(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
   // A running domain that is defined with other disks loses its writes at the next boot.
   r.persists_as_found = is_active(seen) && mark.disks != r.current.mark.disks;
-  r.stays_defined = is_sole_evidence(c, r.current);
+  r.stays_defined = is_sole_evidence(c, r.current) || disputes_version(c, r.current);
   r.is_change = is_change(c, r.current);
   return r;
 }

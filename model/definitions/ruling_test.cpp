@@ -569,6 +569,91 @@ TEST_F(ARuling, MakesATransientDomainPersistentWithTheDisksThatItWritesTo) {
   EXPECT_FALSE(rule(c).persists_as_found);
 }
 
+TEST_F(ARuling, FollowsACrashedGuestThatWasStartedSinceTheStopAndHasNewDisks) {
+  c.occasion = Occasion::save;
+  c.node = n3;
+  const Mark copy{30, 3};
+  has(n3, Seen::dead, copy);
+  EXPECT_EQ(rule(c).current.mark, copy);
+  EXPECT_EQ(rule(c).current.number.stamp, stored().number.stamp);
+  stored().clear = NodeSet::of(n2);
+  EXPECT_EQ(rule(c).current.mark, overlay) << "it may have been there before the stop";
+}
+
+TEST_F(ARuling, KeepsItsDoubtBesideACopyThatItDoesNotFollow) {
+  c.occasion = Occasion::save;
+  c.node = n3;
+  has(n3, Seen::dead, base);
+  EXPECT_EQ(rule(c).current.phase, Phase::interrupted);
+  has(n3, Seen::dead, overlay);
+  EXPECT_EQ(rule(c).current, stored());
+  c.kept[0] = std::exchange(c.directory, {.answered = true});
+  EXPECT_EQ(rule(c).current.phase, Phase::interrupted) << "the directory is refilled";
+}
+
+TEST_F(ARuling, StampsAPausedCopyWithoutAnyVersionOnlyOnAnUndisputedOwner) {
+  c.occasion = Occasion::save;
+  stored() = {};
+  has(n1, Seen::paused, overlay);
+  EXPECT_EQ(rule(c).current.number.stamp, c.now_ms);
+  has(n2, Seen::defined, base);
+  EXPECT_FALSE(rule(c).current.has_run());
+  silence(n2);
+  c.claim = held(c.claim, n2);
+  EXPECT_FALSE(rule(c).current.has_run());
+  c.notice = {{150, 0}, overlay.text, n1};
+  EXPECT_EQ(rule(c).current.number.stamp, 150U);
+  EXPECT_GT(rule(c).current.number, c.notice.number);
+}
+
+TEST_F(ARuling, PrefersTheOwnersDefinitionToAPausedCopyWithoutAnyVersion) {
+  stored() = {};
+  c.claim = held(c.claim, n2);
+  has(n1, Seen::paused, overlay);
+  has(n2, Seen::defined, base);
+  c.occasion = Occasion::watch;
+  EXPECT_FALSE(rule(c).current.exists());
+  c.occasion = Occasion::save;
+  stored() = rule(c).current;
+  c.occasion = Occasion::boot;
+  has(n1, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).current.mark, base);
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  EXPECT_TRUE(rule(c).inspects_storage);
+}
+
+TEST_F(ARuling, LeavesOtherDisksDefinedBesideAVersionWithoutABase) {
+  stored() = {{1, Number::new_definition}, overlay, n1, Phase::interrupted};
+  c.occasion = Occasion::undefine;
+  c.node = n2;
+  has(n2, Seen::defined, edited);
+  EXPECT_FALSE(rule(c).stays_defined);
+  has(n2, Seen::defined, base);
+  EXPECT_TRUE(rule(c).stays_defined);
+  stored() = rule_by_choice(c, overlay).current;
+  EXPECT_FALSE(rule(c).stays_defined);
+}
+
+TEST_F(ARuling, HeedsUnknownDisksOfAPausedCopyThatWasSavedWithoutAnyVersion) {
+  c.kept[0] = c.directory;
+  stored() = {{1, Number::new_definition}, {30, 3}, n3, Phase::running};
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  EXPECT_EQ(rule(c).holder, n3);
+}
+
+TEST_F(ARuling, FailsOverAGuestThatWasTakenOverWhilePaused) {
+  stored() = {{1, Number::new_definition}, overlay, n2, Phase::running};
+  keep_on_nodes();
+  Census owned = c;
+  owned.occasion = Occasion::save;
+  owned.self = owned.node = owned.claim.owner = n2;
+  owned.found[index(n2)] = {Seen::paused, overlay};
+  c.kept.fill({true, rule(owned).current});
+  silence(n2);
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  EXPECT_FALSE(rule(c).current.has_run());
+}
+
 TEST(ARelative, IsNotOutdatedByTheClosingOfItsSource) {
   constexpr std::int64_t s = 1'000'000'000;
   EXPECT_FALSE(is_outdated({Kinship::copy, 100 * s, 101 * s}));
