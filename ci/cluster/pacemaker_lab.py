@@ -114,7 +114,9 @@ class PacemakerLab:
         try:
             if "S_IDLE" not in self.on(leader, "crmadmin", "--status", leader, bound_s=30):
                 return None
-            self.on(leader, "crm_resource", "--wait", bound_s=20)
+            # Actions that an unmanaged resource blocks stay pending for as long as it is.
+            if seen.find("resources//resource[@managed='false']") is None:
+                self.on(leader, "crm_resource", "--wait", bound_s=20)
         except LabError:
             return None
         return seen

@@ -29,7 +29,8 @@ class Changes:
         if verb == "lose versions of":
             return self.lose_versions(guest, node)
         self.count += 1
-        image = f"{self.lab}/storage/{guest}.{self.count}"
+        disks = ElementTree.parse(f"{self.lab}/cluster/guests/{guest}.xml").findall("*/disk/source")
+        image = f"{os.path.dirname(disks[0].attrib['file'])}/{guest}.{self.count}"
         is_done, said = self.on(node, *{
             "virsh edit": ["virsh", "desc", guest, "--config", "--title", str(self.count)],
             "virsh snapshot": ["virsh", "snapshot-create-as", guest, "--disk-only", "--atomic",

@@ -1,14 +1,14 @@
 #!/usr/bin/python3
 """ci/tests/torture/compare.py --lab FOLDER [options]: 'ci/lab compare' calls it.
 
-One guest under our agent and one under VirtualDomain meet the same faults and commands (rounds.py).
-After each step their consoles tell what became of them, and ours must not fare worse (verdict.py).
+The guests of the typical cluster and their twins under VirtualDomain (twins.py) meet the same
+faults and commands (rounds.py). After each step their consoles tell what became of them. Ours must
+not fare worse (verdict.py), nor harm the cluster (harms.py).
 """
 import argparse
 import contextlib
 import os
 import random
-import re
 import shutil
 import subprocess
 import sys
@@ -16,20 +16,22 @@ import time
 import xml.etree.ElementTree as ElementTree
 from collections import Counter, defaultdict
 
-from administrator import DESK, TOOLS, install_tools, join_property_sets
+import typical
+from administrator import DESK, TOOLS, Administrator, install_tools, join_property_sets
 from consoles import Consoles
-from log_file import LogFile
+from harms import Harms
 from pacemaker_lab import CI, PATIENCE_S, LabError, PacemakerLab
-from rounds import GUESTS, KINDS, OURS, THEIRS, Round, Step, Steps, kind_of
+from round_order import Lineup, kind_of, lineup_of, repetition_of
+from rounds import KINDS, Round, Step, Steps
+from twins import add_twins, twin_of, with_twins
 from under_pacemaker import Pacemaker
 from verdict import Verdict, fate_of, judge
 
 MONITORS_S = 11  # each guest's monitor has run once more
-RESTING_S = 2 * PATIENCE_S  # VirtualDomain waits out its migrate_to when the target dies
+RESTING_S = 2 * PATIENCE_S
 BROKEN = "broken"  # a round that could not be performed
 OUTCOMES = [*(verdict.value for verdict in Verdict), BROKEN]  # the last of a round's steps counts
 FAILED = (Verdict.WORSE.value, BROKEN)
-OUR_FENCING = re.compile(rf"will be fenced: {OURS}\b")
 
 
 def options() -> argparse.Namespace:
@@ -46,32 +48,37 @@ def options() -> argparse.Namespace:
     return parser.parse_args()
 
 
-class Pair:
-    """The two guests in a cluster of their own."""
+class Pairs:
+    """The guests and their twins in a cluster of their own. Those of the lineup run."""
 
     def __init__(self, lab: PacemakerLab) -> None:
         self.lab = lab
         self.consoles = Consoles({(guest, name): f"{node.folder}/log/{guest}.console"
-                                  for guest in GUESTS for name, node in lab.nodes.items()})
-        self.logs = [LogFile(node.folder + "/cluster-log/pacemaker.log")
-                     for node in lab.nodes.values()]
-        self.boots: dict[str, str | None] = dict.fromkeys(GUESTS)
+                                  for guest in with_twins(typical.GUESTS)
+                                  for name, node in lab.nodes.items()})
+        self.harms = Harms(lab.nodes.values(), typical.GUESTS)
+        self.lineup: Lineup = ()
+        self.boots: dict[str, str | None] = {}
         self.status: ElementTree.Element | None = None  # at the last rest
         self.fenced: list[str] = []  # in this step, and not by its plan
         self.consoles.start()
+        self.harms.start()
+
+    def close(self) -> None:
+        self.consoles.over.set()
+        self.harms.over.set()
 
     def prepare(self) -> None:
         join_property_sets(self.lab)
-        self.lab.ignore_load()
         self.lab.set_property("node-action-limit", "8")
-        self.lab.call("lab", "guest", THEIRS, "VirtualDomain")
-        # It would ask for a capacity that no node has, and stop under a placement strategy.
-        theirs = ("crm_resource", "--resource", THEIRS)
-        self.lab.on(DESK, *theirs, "-p", "autoset_utilization_host_memory", "-v", "false")
-        self.settle(Step("first start"))
-        self.lab.on(DESK, *theirs, "--utilization", "--delete-parameter", "host_memory")
-        if None in self.boots.values():
-            raise LabError(f"the guests do not start: {self.boots}")
+        Administrator(self.lab, "pacemaker", list(typical.GUESTS)).do("disable")
+        # The rounds that need a long copy slow it down themselves; the others would only wait.
+        self.lab.on(DESK, "crm_resource", "-r", "replica", "-d", "migrate_bandwidth")
+        add_twins(self.lab)
+        self.settle(Step("twins added"))
+
+    def read_boots(self) -> None:
+        self.boots = {guest: self.consoles.boot(guest) for guest in with_twins(self.lineup)}
 
     def boot_the_fenced(self, step: Step) -> None:
         for name, node in self.lab.nodes.items():
@@ -86,47 +93,52 @@ class Pair:
             return True
         if self.lab.homes(guest) or self.status is None:
             return False
-        return step.may_be_down or (guest == THEIRS and self.status.find(
-            f"resources/resource[@id='{THEIRS}'][@active='true']") is None)
+        return step.may_be_down or (guest not in self.lineup and self.status.find(
+            f"resources/resource[@id='{guest}'][@active='true']") is None)
 
     def settle(self, step: Step) -> None:
         """Waits for rest, then for ticks that are newer than the rest, and finds it still there."""
         members = set(self.lab.nodes) - set(step.off)
         until_s, was_known, self.status = time.monotonic() + RESTING_S, False, None
         while time.monotonic() < until_s:
+            if self.harms.found:
+                raise LabError(f"after: {step.what}")
             self.boot_the_fenced(step)
             was_at_rest = self.status is not None
             self.status = self.lab.status_at_rest(members)
             if not was_at_rest or self.status is None:
                 self.consoles.mark()
-            self.boots = {guest: self.consoles.boot(guest) for guest in GUESTS}
-            is_known = all(self.is_known(guest, step) for guest in GUESTS)
-            if self.status is not None and is_known and was_known:
+            self.read_boots()
+            is_known = all(self.is_known(guest, step) for guest in self.boots)
+            is_quiet = self.harms.quiet_s() > step.quiet_s
+            if self.status is not None and is_quiet and is_known and was_known:
                 return
             was_known = is_known
             time.sleep(0.7)
         self.consoles.mark()
         time.sleep(MONITORS_S)
-        self.boots = {guest: self.consoles.boot(guest) for guest in GUESTS}
-        if self.status is None:
+        self.read_boots()
+        if self.status is None or not is_quiet:
             raise LabError(f"the cluster is not at rest {RESTING_S} s after: {step.what}")
 
-    def judge(self, step: Step) -> tuple[Verdict, str]:
+    def judge(self, step: Step) -> tuple[str, str]:
+        """The outcome of the pair that fared worst, and the story of all."""
         before, self.fenced = self.boots, []
         self.settle(step)
-        ours, theirs = (fate_of(before[guest], self.boots[guest]) for guest in GUESTS)
-        # A node that was merely slow may have had only one of them. One that our guest's failure
-        # got fenced is no excuse.
-        is_our_fencing = any([OUR_FENCING.search(log.news()) for log in self.logs])
-        is_fair = step.is_fair and (not self.fenced or is_our_fencing)
-        twice = self.consoles.ran_twice(OURS)
-        words = (f"both {ours.name.lower()}" if ours == theirs else
-                 f"ours {ours.name.lower()}, VirtualDomain's {theirs.name.lower()}")
+        # A node that was merely slow may have had only one of a pair.
+        is_fair = step.is_fair and not self.fenced
+        outcomes, words = [], []
+        for guest in self.lineup:
+            ours, theirs = (fate_of(before.get(name), self.boots[name])
+                            for name in (guest, twin_of(guest)))
+            words.append(f"both {guest} {ours.name.lower()}" if ours == theirs else
+                         f"our {guest} {ours.name.lower()}, VirtualDomain's {theirs.name.lower()}")
+            if twice := self.consoles.ran_twice(guest):
+                words.append(f"our {guest} ran twice or lost data: {twice}")
+            outcomes.append(judge(ours, theirs, bool(twice), is_fair).value)
         if self.fenced:
-            words += f", {' and '.join(self.fenced)} fenced"
-        if twice:
-            words += f", ours ran twice or lost data: {twice}"
-        return judge(ours, theirs, bool(twice), is_fair), f"{step.what}: {words}"
+            words.append(f"{' and '.join(self.fenced)} fenced")
+        return max(outcomes, key=OUTCOMES.index), f"{step.what}: {', '.join(words)}"
 
     def has_failures(self) -> bool:
         return self.status is not None and self.status.find("failures/failure") is not None
@@ -139,44 +151,47 @@ class Comparison:
         self.failures: list[str] = []
         self.began_s = time.monotonic()
 
-    def form(self) -> Pair:
-        code = self.lab.up("--guests", OURS, "--agent", "ha-xvm", "--records", "cluster",
-                           "--system", self.wanted.system)
+    def form(self) -> Pairs:
+        code = self.lab.up("--typical", "--records", "cluster", "--system", self.wanted.system)
         if code != 0:
             raise LabError(f"'ci/lab up' exited with {code}", code)
         try:
             install_tools(self.lab)
         except LabError as error:
             raise LabError(f"cannot install pcs and crmsh: {error}", 3) from error
-        pair = Pair(self.lab)
-        pair.prepare()
-        return pair
+        pairs = Pairs(self.lab)
+        pairs.prepare()
+        return pairs
 
-    def steps(self, pair: Pair, number: int, kind: str) -> Steps:
-        tidy = Round(self.lab, random.Random(f"{self.wanted.seed} before {number}"), "pacemaker")
-        if pair.has_failures():
-            yield from tidy.forget_failures()
-        if len(tidy.homes()) > 1:
-            yield from tidy.move()
-        yield from KINDS[kind](
-            Round(self.lab, random.Random(f"{self.wanted.seed} {number}"), self.wanted.tool))
+    def steps(self, pairs: Pairs, number: int, kind: str) -> Steps:
+        seed, kinds, before = self.wanted.seed, self.wanted.kinds, pairs.lineup
+        draw = random.Random(f"{seed} before {number}")
+        if before and pairs.has_failures():
+            yield from Round(self.lab, draw, before).forget_failures()
+        pairs.lineup = lineup_of(seed, number, kinds)
+        yield from Round(self.lab, draw, pairs.lineup).line_up(before)
+        yield from KINDS[kind](Round(self.lab, random.Random(f"{seed} {number}"), pairs.lineup,
+                                     self.wanted.tool, repetition_of(seed, number, kinds)))
         time.sleep(MONITORS_S)
         yield Step("later")
 
-    def perform(self, pair: Pair, number: int, kind: str) -> tuple[str, list[str]]:
+    def perform(self, pairs: Pairs, number: int, kind: str) -> tuple[str, list[str]]:
         outcome, story = OUTCOMES[0], []
         try:
-            for step in self.steps(pair, number, kind):
-                verdict, words = pair.judge(step)
-                outcome = max(outcome, verdict.value, key=OUTCOMES.index)
+            for step in self.steps(pairs, number, kind):
+                verdict, words = pairs.judge(step)
+                outcome = max(outcome, verdict, key=OUTCOMES.index)
                 story.append(words)
-                down = [] if step.may_be_down else [g for g in GUESTS if not pair.boots[g]]
-                if verdict != Verdict.WORSE and OURS in down:
-                    raise LabError(f"neither guest runs after: {step.what}")
-                if verdict == Verdict.WORSE or down:
+                down = {guest for guest, boot in pairs.boots.items()
+                        if not boot and not step.may_be_down}
+                if verdict not in FAILED and down & set(pairs.lineup):
+                    raise LabError(f"neither a guest nor its twin runs after: {step.what}")
+                if verdict in FAILED or down:
                     break
         except LabError as error:
-            return BROKEN, [*story, str(error)]
+            outcome, story = BROKEN, [*story, str(error)]
+        if pairs.harms.found:
+            return Verdict.WORSE.value, [*story, ", ".join(pairs.harms.found)]
         return outcome, story
 
     def keep_evidence(self, number: int, line: str) -> str:
@@ -198,16 +213,16 @@ class Comparison:
         return folder
 
     def run(self) -> None:
-        pair: Pair | None = self.form()
+        pairs: Pairs | None = self.form()
         self.began_s = time.monotonic()
         for number in range(self.wanted.round, self.wanted.round + self.wanted.rounds):
             if self.counts and time.monotonic() - self.began_s > self.wanted.minutes * 60:
                 break
-            if pair is None:
+            if pairs is None:
                 self.lab.call("lab", "down")
-                pair = self.form()
+                pairs = self.form()
             kind = kind_of(self.wanted.seed, number, self.wanted.kinds)
-            outcome, story = self.perform(pair, number, kind)
+            outcome, story = self.perform(pairs, number, kind)
             self.counts[kind][outcome] += 1
             line = (f"{time.monotonic() - self.began_s:5.0f} s  round {number:<3} {kind:<20} "
                     f"{outcome.upper() if outcome in FAILED else outcome:<6}  {'; '.join(story)}")
@@ -216,9 +231,9 @@ class Comparison:
                 self.failures.append(f"round {number} ({kind}) is {outcome}: {story[-1]}\n"
                                      f"  logs: {self.keep_evidence(number, line)}")
             # A round that was cut short leaves its faults behind: the next gets a new cluster.
-            if outcome in FAILED or None in pair.boots.values():
-                pair.consoles.over.set()
-                pair = None
+            if outcome in FAILED or None in pairs.boots.values():
+                pairs.close()
+                pairs = None
 
     def conclude(self) -> None:
         print(f"\n{'':<20}" + "".join(f"{outcome:>8}" for outcome in OUTCOMES))

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from changes import DEED, Changes
 from engine import Engine
 from lab_nodes import Node
+from plan import REFUSAL
 
 BOUND_S = 60
 
@@ -60,6 +61,10 @@ class Deeds:
             if not homes:
                 return False, "it runs nowhere"
             deed = deed.replace("*", homes[0])
+        if refusal := REFUSAL.fullmatch(deed):
+            is_done, said = self.call("lab", "migrations", refusal[2],
+                                      "accepted" if refusal[1] else "refused")
+            return is_done, deed if is_done else said
         if change := DEED.fullmatch(deed):
             is_done, said = self.changes.do(*change.groups())
             return is_done, deed if is_done else said
@@ -129,6 +134,7 @@ class Deeds:
         self.call("node", "admin", "back")
         self.call("node", "heal")
         for name in self.nodes:
+            self.call("lab", "migrations", name, "accepted")
             self.heal(name)
 
     def take_back(self, guests: list[str]) -> list[str]:

@@ -9,6 +9,8 @@ moment of the deed can tell is "*": "guest web on * crashes".
 import random
 import re
 
+import typical
+
 STEPS = 18  # of a storm: about a minute
 PACE = 10  # a scenario's time passes so much faster on real nodes (docs/lab.md)
 Steps = list[tuple[float, str]]
@@ -16,6 +18,8 @@ Steps = list[tuple[float, str]]
 MOVES = {"pacemaker": "move {guest} to {node}", "gds": "switch {guest} to {node}"}
 ORDERS = {"pacemaker": ["offline {guest}", "online {guest}", "standby {node}", "unstandby {node}"],
           "gds": ["disable {guest}", "enable {guest}", "evacuate {node}", "remaster {guest}"]}
+# The scenario language has no such deed: a saved storm has it as a comment that only --plan reads.
+REFUSAL = re.compile(r"(undo )?refuse migrations to (\S+)")
 
 
 class Storm:
@@ -32,8 +36,12 @@ class Storm:
     def draw(self) -> Steps:
         # A minority of nodes suffers; now and then one more, and the guests have to wait.
         sufferers = (len(self.nodes) - 1) // 2 + (self.random.random() < 0.15)
+        refusal_at = self.random.randrange(STEPS // 2) if is_typical(self.guests) else STEPS
         while len(self.steps) < STEPS:
-            if self.ailing and self.random.random() < 0.35:
+            if len(self.steps) >= refusal_at:
+                self.refused_drain()
+                refusal_at = STEPS
+            elif self.ailing and self.random.random() < 0.35:
                 self.add("undo " + self.ailing.pop(self.random.choice(sorted(self.ailing))))
             elif self.random.random() < 0.35:
                 self.add(self.change())
@@ -52,6 +60,15 @@ class Storm:
         # Much happens while something else is under way, some things after it was noticed.
         shortest, longest = self.random.choice([(0, 1), (0, 1), (0.2, 3), (1, 6), (6, 15)])
         self.steps.append((round(self.random.uniform(shortest, longest), 2), deed))
+
+    def refused_drain(self) -> None:
+        source, *others = self.random.sample(self.nodes, len(self.nodes))
+        for node in others if self.random.random() < 0.7 else others[:1]:
+            self.ailing[f"migrations to {node}"] = f"refuse migrations to {node}"
+            self.steps.append((0, f"refuse migrations to {node}"))
+        self.add(f"standby {source}")
+        # Time for the migrations to fail, and for what Pacemaker makes of that.
+        self.steps.append((round(self.random.uniform(10, 25), 2), self.order()[1]))
 
     def order(self) -> tuple[str, str]:
         """A guest, and what an administrator may ask for at any time."""
@@ -100,6 +117,10 @@ class Storm:
             f"kill corosync on {node}" if self.engine == "pacemaker" else f"freeze {node}"])
 
 
+def is_typical(guests: list[str]) -> bool:
+    return tuple(guests) == typical.GUESTS
+
+
 def storm(seed: int, number: int, nodes: list[str], guests: list[str], engine: str) -> Steps:
     return Storm(seed, number, nodes, guests, engine).draw()
 
@@ -107,21 +128,28 @@ def storm(seed: int, number: int, nodes: list[str], guests: list[str], engine: s
 def to_scenario(name: str, engine: str, nodes: list[str], guests: list[str],
                 done: list[tuple[float, str]]) -> str:
     """What was done, each deed at its second since the storm began."""
+    options = typical.SCENARIO_OPTIONS if is_typical(guests) else {}
+    domains = [f"domain: {guest} {options.get(guest, '')}".rstrip() for guest in guests]
     lines = [f"name: {name}", "description: Faults and orders of a storm on real nodes, each at "
              "its moment.", "origin: ci/lab torture", f"engine: {engine}",
-             "nodes: " + " ".join(nodes), *(f"domain: {guest}" for guest in guests), "storm: yes",
-             ""]
+             "nodes: " + " ".join(nodes), *domains, "storm: yes", ""]
     for at_s, deed in done:
-        lines.append(f"at {round(at_s * PACE, 1)} s: {deed}")
+        comment = "# lab only: " if REFUSAL.fullmatch(deed) else ""
+        lines.append(f"{comment}at {round(at_s * PACE, 1)} s: {deed}")
         if deed.startswith("announce"):  # one command here, two deeds in a scenario
             lines.append(re.sub(r"announce \w+", "finish change", lines[-1]))
     return "\n".join(lines) + "\n"
+
+
+def guests_in(scenario: str) -> list[str]:
+    return re.findall(r"^domain: (\S+)", scenario, re.M)
 
 
 def from_scenario(text: str) -> Steps:
     """The deeds of such a file, at the pace of real nodes."""
     steps, before_s = [], 0.0
     for line in text.splitlines():
+        line = line.removeprefix("# lab only: ")
         if found := re.fullmatch(r"at ([\d.]+) s: (?!finish change)(.+)", line.strip()):
             at_s = float(found[1]) / PACE
             steps.append((round(max(at_s - before_s, 0), 2), found[2]))

@@ -1,6 +1,6 @@
-"""rounds.py: the rounds of a comparison. Each begins with both guests on one node of a
-whole cluster, does the same to both, and undoes it. At each Step it yields, the cluster comes to
-rest and the guests are judged."""
+"""rounds.py: the rounds of a comparison. Each begins with some guests and their twins side by
+side in a whole cluster, does the same to both, and undoes it. At each Step it yields, the cluster
+comes to rest and the guests are judged."""
 import contextlib
 import random
 import xml.etree.ElementTree as ElementTree
@@ -10,14 +10,20 @@ from dataclasses import dataclass
 
 from administrator import DESK, TOOLS, Administrator
 from pacemaker_lab import LabError, PacemakerLab, wait_for
+from round_order import Lineup
+from twins import with_twins
 
-GUESTS = OURS, THEIRS = "ours", "theirs"
+APART = with_twins(("replica",))  # they cannot share the node of the others
 KNOWN_PROPERTIES = {
     "cluster-infrastructure", "cluster-name", "cluster-recheck-interval", "dc-deadtime",
     "dc-version", "have-watchdog", "load-threshold", "maintenance-mode", "migration-limit",
     "node-action-limit", "placement-strategy", "stonith-action", "stonith-enabled",
     "stonith-timeout"}
 SLOW_MIB_S, FAST_MIB_S = 1, 100_000
+# (command, whether all other nodes refuse): in this order, so that a short run has the worst ones.
+REFUSALS = (("standby", True), ("xvm drain", True), ("standby", False), ("move", True),
+            ("xvm drain", False), ("move", False))
+HOLD_QUIET_S = 8  # a hold, and the retries that follow it at once, are several transitions
 
 
 @dataclass
@@ -26,15 +32,19 @@ class Step:
     off: tuple[str, ...] = ()  # nodes that have no power after it
     may_be_down: bool = False  # the guests are not meant to run after it
     is_fair: bool = True  # it has hit both guests alike
+    quiet_s: float = 1  # rest is no transition for so long
 
 
 Steps = Iterator[Step]
 
 
 class Round:
-    def __init__(self, lab: PacemakerLab, draw: random.Random, tool: str | None = None) -> None:
-        self.lab, self.draw = lab, draw
-        self.guests = draw.sample(GUESTS, 2)
+    def __init__(self, lab: PacemakerLab, draw: random.Random, lineup: Lineup,
+                 tool: str | None = None, repetition: int = 0) -> None:
+        self.lab, self.draw, self.repetition = lab, draw, repetition
+        self.running, self.leaders = with_twins(lineup), with_twins(lineup[:1])
+        self.guests = [guest for guest in self.running if guest not in APART]
+        draw.shuffle(self.guests)
         drawn = draw.choice(TOOLS)
         self.admin = Administrator(lab, tool or drawn, self.guests)
         self.plain = Administrator(lab, "pacemaker", self.guests)
@@ -42,7 +52,7 @@ class Round:
     # --- places ---
 
     def homes(self) -> set[str]:
-        return {home for guest in GUESTS for home in self.lab.homes(guest)}
+        return {home for guest in self.guests for home in self.lab.homes(guest)}
 
     def home(self) -> str:
         homes = self.homes()
@@ -51,7 +61,33 @@ class Round:
         return homes.pop()
 
     def other(self) -> str:
-        return self.draw.choice(sorted(set(self.lab.nodes) - self.homes()))
+        """A node without the leaders; if possible, one without any guest."""
+        def without(guests: list[str]) -> list[str]:
+            return sorted(set(self.lab.nodes).difference(*map(self.lab.homes, guests)))
+
+        return self.draw.choice(without(self.running) or without(self.leaders))
+
+    @contextlib.contextmanager
+    def locations(self, scores: list[tuple[str, str, int | str]]) -> Iterator[None]:
+        """(guest, node, score)"""
+        xml = "".join(f'<rsc_location id="round-{guest}-{node}" rsc="{guest}" node="{node}" '
+                      f'score="{score}"/>' for guest, node, score in scores)
+        self.lab.on(DESK, "cibadmin", "--modify", "--scope", "constraints", "--xml-text",
+                    f"<constraints>{xml}</constraints>")
+        yield
+        self.lab.on(DESK, "cibadmin", "--delete-all", "--force", "--xpath",
+                    "//rsc_location[starts-with(@id,'round-')]")
+
+    def line_up(self, before: Lineup) -> Steps:
+        """Stops the guests of the last round, and starts each of this one beside its twin."""
+        leaving = [guest for guest in with_twins(before) if guest not in self.running]
+        Administrator(self.lab, "pacemaker", leaving).do("disable")
+        home = self.home() if len(self.homes()) == 1 else self.other()
+        apart = self.draw.choice(sorted(set(self.lab.nodes) - {home}))
+        with self.locations([(guest, apart if guest in APART else home, "INFINITY")
+                             for guest in self.running]):
+            Administrator(self.lab, "pacemaker", self.running).do("enable")
+            yield Step(f"lined up on {home}")
 
     def victim(self) -> tuple[str, str]:
         """Mostly the guests' node. Also returns its description."""
@@ -141,7 +177,6 @@ class Round:
         yield Step("online")
 
     def move(self) -> Steps:
-        """Also brings guests together that are apart: of three nodes, one has neither."""
         target = self.other()
         self.admin.do("move", node=target)
         yield Step(self.typed(f"move to {target}"))
@@ -191,7 +226,8 @@ class Round:
     def forget_failures(self) -> Steps:
         """So that no ban or failure of one round decides a later one."""
         self.plain.do("property", name="maintenance-mode", value="true")
-        self.plain.do("refresh")
+        Administrator(self.lab, "pacemaker", self.running).do("refresh")
+        self.plain.shell("crm_resource --cleanup")
         yield Step("refresh in maintenance mode", may_be_down=True)
         self.plain.do("property", name="maintenance-mode", value="false")
         yield Step("end of maintenance")
@@ -226,8 +262,8 @@ class Round:
         yield from self.aftermath()
 
     def replace(self) -> Steps:
-        """The file is new, or as old as the last such round of this tool."""
-        file = f"/root/saved-by-{self.admin.tool}"
+        """The file is new, or as old as the last such round of this tool and these guests."""
+        file = f"/root/saved-by-{self.admin.tool}-for-{'-'.join(self.running)}"
         if self.draw.random() < 0.5 or not self.plain.shell(f"ls {file} 2>/dev/null || true"):
             self.admin.do("save", file=file)
         yield from self.move()
@@ -265,54 +301,85 @@ class Round:
         yield from self.draw.choice([
             self.drain, self.drain,
             lambda: self.lose("kill", f"power loss of their node {home}", home)])()
-        for name in ("placement-strategy", "migration-limit"):
-            self.plain.shell(f"crm_attribute --name {name} --delete")
+        self.plain.shell("crm_attribute --name placement-strategy --delete")
+        self.plain.do("property", name="migration-limit", value="2")
         yield Step("default placement")
+
+    # --- refused migrations ---
+
+    def xvm_drain(self, node: str) -> None:
+        self.plain.shell(f"xvm drain {node} >&2 || [ $? = 3 ]")  # 3: a guest remains
+
+    def is_all_managed(self) -> bool:
+        status = self.lab.status()
+        return status is not None and status.find("resources//resource[@managed='false']") is None
+
+    def refused_migration(self) -> Steps:
+        command, all_refuse = REFUSALS[self.repetition % len(REFUSALS)]
+        source, target = self.home(), self.other()
+        refusing = sorted(set(self.lab.nodes) - {source}) if all_refuse else [target]
+        leave, stay = {
+            "standby": (lambda: self.admin.do("standby", node=source),
+                        lambda: self.admin.do("online", node=source)),
+            "xvm drain": (lambda: self.xvm_drain(source),
+                          lambda: self.plain.shell(f"xvm undrain {source} --stay")),
+            # pcs would wait for the guest to arrive.
+            "move": (lambda: self.plain.do("move", node=target), lambda: self.plain.do("clear")),
+        }[command]
+        # Below their stickiness, so that all of them try the same node first.
+        with self.locations([(guest, target, 30) for guest in self.guests]):
+            for node in refusing:
+                self.lab.call("lab", "migrations", node, "refused")
+            leave()
+            yield Step(f"{command} from {source}, refused by {' and '.join(refusing)}",
+                       quiet_s=HOLD_QUIET_S)
+            for node in refusing:
+                self.lab.call("lab", "migrations", node, "accepted")
+            if command == "xvm drain":
+                self.plain.shell(f"xvm drain {source} >&2")
+                yield Step("accepted, and drained again")
+            stay()
+            wait_for("every hold ends", self.is_all_managed, period_s=2)
+            yield Step("all undone")
 
     # --- during a migration ---
 
     def limit_migrations(self, mib_s: int) -> None:
-        for guest in self.guests:
+        for guest in self.leaders:
             for node in self.lab.homes(guest):
                 with contextlib.suppress(LabError):  # its emulator there has just ended
                     self.lab.on(node, "virsh", "migrate-setspeed", guest, str(mib_s), bound_s=30)
 
     def both_migrate(self) -> bool:
-        return all(len(self.lab.homes(guest)) == 2 for guest in GUESTS)
+        return all(len(self.lab.homes(guest)) == 2 for guest in self.leaders)
 
     def both_copy(self, source: str) -> bool:
         return self.both_migrate() and all(
             "Memory processed" in self.lab.on(source, "virsh", "domjobinfo", guest)
-            for guest in GUESTS)
+            for guest in self.leaders)
 
     @contextlib.contextmanager
     def slow_migrations(self, source: str) -> Iterator[None]:
-        """Drains the node, and keeps both guests in the middle of their copy."""
+        """Drains the node, and keeps both leaders in the middle of their copy."""
         self.limit_migrations(SLOW_MIB_S)
         self.plain.do("standby", node=source)
         wait_for("both guests migrate", lambda: self.both_copy(source))
         yield
         self.limit_migrations(FAST_MIB_S)
 
-    def set_constraints(self, xml: str) -> None:
-        self.lab.on(DESK, "cibadmin", "--replace", "--scope", "constraints", "--xml-text",
-                    f"<constraints>{xml}</constraints>")
-
     def during_migration(self, interfere: Callable[[str, str], Step]) -> Steps:
         """Pacemaker chooses anew for a guest that is half-way. Both rank the nodes alike, below
         their stickiness, so that it chooses the same for both."""
         source, target = self.home(), self.other()
         scores = {target: 30, source: self.draw.choice((20, 40))}
-        self.set_constraints("".join(
-            f'<rsc_location id="{guest}-{node}" rsc="{guest}" node="{node}" score="{score}"/>'
-            for guest in GUESTS for node, score in scores.items()))
-        with self.slow_migrations(source):
-            step = interfere(source, target)
-        step.what = f"while both migrate from {source} to {target}: {step.what}"
-        yield step
-        for node in step.off:
-            yield self.bring_back(node)
-        self.set_constraints("")
+        with self.locations([(guest, node, score) for guest in self.guests
+                             for node, score in scores.items()]):
+            with self.slow_migrations(source):
+                step = interfere(source, target)
+            step.what = f"while both migrate from {source} to {target}: {step.what}"
+            yield step
+            for node in step.off:
+                yield self.bring_back(node)
         for node in (source, target):
             self.plain.do("online", node=node)
         self.plain.do("enable")
@@ -349,10 +416,4 @@ KINDS: dict[str, Callable[[Round], Steps]] = {kind.__name__.replace("_", "-"): k
     Round.pacemaker_restart, Round.cold_start, Round.cold_start_of_two, Round.drain, Round.move,
     Round.disable, Round.restart, Round.cleanup, Round.refresh, Round.maintenance, Round.unmanage,
     Round.checkpoint, Round.replace, Round.rebuild, Round.placement, Round.command_in_migration,
-    Round.fault_in_migration)}
-
-
-def kind_of(seed: int, number: int, kinds: list[str]) -> str:
-    """Of the round with this number, from 1. Every kind has its turn before one comes again."""
-    turn, place = divmod(number - 1, len(kinds))
-    return random.Random(f"{seed} turn {turn}").sample(kinds, len(kinds))[place]
+    Round.fault_in_migration, Round.refused_migration)}

@@ -20,15 +20,19 @@ from collections.abc import Callable
 
 import plan
 import told_history
+import typical
 from deeds import Deeds
 from engine import Engine
 from lab_nodes import nodes_of
+from pacemaker_lab import PacemakerLab
 from under_gds import ResourceGroupManager
 from under_pacemaker import Pacemaker
 from witness import Witness
 
-PATIENCE_S = 240  # a crowded machine is slow, not broken
+PATIENCE_S = 480  # a crowded machine is slow, and a storm may end with two long copies to go
 STEADY_S = 4
+# Faults that can make a stop fail, and so justify a fencing: of the nodes they name, else of any.
+HINDERS_STOP = re.compile(r"kill agent|(kill|freeze) libvirtd|freeze |admin ")
 
 
 def options() -> argparse.Namespace:
@@ -42,9 +46,20 @@ def options() -> argparse.Namespace:
     parser.add_argument("--plan", help="one storm: the deeds of this scenario")
     parser.add_argument("--save", help="write what was done in the last storm to this scenario")
     parser.add_argument("--engine", default="pacemaker", choices=("pacemaker", "gds"))
-    parser.add_argument("--guests", default="web,db,mail", help="[web,db,mail]")
+    parser.add_argument("--guests", help="independent guests instead of the typical cluster "
+                        "[web,db,mail under gds, or with other than 3 nodes]")
     parser.add_argument("--nodes", type=int, default=3, choices=range(2, 7), help="[3]")
-    return parser.parse_args()
+    wanted = parser.parse_args()
+    if wanted.plan and not wanted.guests:
+        try:
+            with open(wanted.plan, encoding="utf-8") as file:
+                wanted.guests = ",".join(plan.guests_in(file.read()))
+        except OSError as error:
+            parser.error(f"--plan: {error}")
+    can_be_typical = wanted.engine == "pacemaker" and wanted.nodes == 3
+    wanted.guests = wanted.guests or (",".join(typical.GUESTS) if can_be_typical else "web,db,mail")
+    wanted.typical = can_be_typical and plan.is_typical(wanted.guests.split(","))
+    return wanted
 
 
 class Torture:
@@ -86,6 +101,9 @@ class Torture:
 
     def perform_one(self, deed: str) -> None:
         when_s = time.time()
+        if HINDERS_STOP.match(deed):
+            named = set(deed.split()) & set(self.names)
+            self.witness.harms.fencing.faulty_nodes.update(named or self.names)
         is_done, said = self.deeds.do(deed)
         if deed.startswith("kill agent"):
             when_s = time.time()
@@ -107,7 +125,15 @@ class Torture:
             nodes, ticking = self.witness.lives_on(guest)
             if len(nodes) != 1 or ticking != nodes:
                 return f"{guest} has emulators on {nodes or 'none'}, ticks on {ticking or 'none'}"
+        if self.wanted.engine == "pacemaker" and not self.is_pacemaker_at_rest():
+            return "Pacemaker does not come to rest"
         return ""
+
+    def is_pacemaker_at_rest(self) -> bool:
+        lab = PacemakerLab(self.wanted.lab)
+        lab.nodes = self.deeds.nodes
+        return (lab.status_at_rest(set(self.names)) is not None
+                and self.witness.harms.quiet_s() > STEADY_S)
 
     def wait_for(self, is_over: Callable[[], str]) -> str:
         """Until nothing is wrong for some seconds; who is fenced late is booted again."""
@@ -136,6 +162,7 @@ class Torture:
             self.witness.say(f"L1: {PATIENCE_S} s after the last fault: {wrong}")
         if not self.witness.complaints:
             self.note(f"all guests run again after {time.time() - began_s:.0f} s")
+            self.witness.harms.fencing.faulty_nodes.clear()
             self.sweep()
         if not self.witness.complaints:
             self.judge_edits()
@@ -232,7 +259,7 @@ class Torture:
         for when_s, wrong in self.witness.complaints[:5]:
             self.note("VIOLATION " + wrong, when_s)
         if not self.witness.complaints:
-            print(f"no violation of S1, S2, S3, S4, S10 and L1 (seed {self.wanted.seed})")
+            print(f"no violation of S1, S2, S3, S4, S10 and L1, no harm (seed {self.wanted.seed})")
             return
         folder = self.keep_evidence(storm)
         print(f"What happened is in {folder}. Repeat this storm, or what was done in it, with\n"
@@ -270,10 +297,11 @@ def main() -> int:
     if not os.path.exists(wanted.programs + "/../tests/lab_replay"):
         print("ci/lab torture: most faults need lab_replay: build that target", file=sys.stderr)
         return 1
+    shape = ["--typical"] if wanted.typical else [
+        "--nodes", str(wanted.nodes), "--guests", wanted.guests, "--engine", wanted.engine,
+        "--agent", "ha-xvm", *(["--made-by", "protect"] if wanted.engine == "pacemaker" else [])]
     up = subprocess.run(
-        [wanted.ci + "/lab", "up", "--nodes", str(wanted.nodes), "--guests", wanted.guests,
-         "--engine", wanted.engine, "--agent", "ha-xvm", "--trace", "yes",
-         *(["--made-by", "protect"] if wanted.engine == "pacemaker" else [])],
+        [wanted.ci + "/lab", "up", *shape, "--trace", "yes"],
         env={**os.environ, "XVM_LAB": wanted.lab, "XVM_LAB_TICK_MS": "200",
              "XVM_LAB_DISKS": "yes"}, check=False)
     if up.returncode != 0:

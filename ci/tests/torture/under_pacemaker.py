@@ -1,14 +1,12 @@
 """ci/tests/torture/under_pacemaker.py: what a torture asks of Pacemaker, and what its logs tell."""
 import os
-import re
-import time
 
 from board import members_of_pacemaker
 from lab_nodes import Node
 from log_file import LogFile, Told
+from pacemaker_log import matches
 
-RESULT = re.compile(r"(\w+ +\d+ [\d:]+)\.(\d+) .*Result of (start|stop|monitor) operation for "
-                    r"(\S+) on (\S+): (ok|not running|error) ")
+RESULT = r"Result of (start|stop|monitor) operation for (\S+) on (\S+): (ok|not running|error) "
 
 
 class Pacemaker:
@@ -56,13 +54,10 @@ class Pacemaker:
         an "alarm", a monitor that did not find the guest well."""
         found = []
         for log in self.logs:
-            for when, fraction, verb, guest, node, word in RESULT.findall(log.news()):
-                if (verb == "monitor") == (word == "ok"):
-                    continue
-                verb = "alarm" if verb == "monitor" else verb
-                year = time.localtime().tm_year
-                moment = time.strptime(f"{year} {when}", "%Y %b %d %H:%M:%S")
-                found.append((time.mktime(moment) + float("0." + fraction), verb, guest, node))
+            for when_s, result in matches(RESULT, log.news()):
+                verb, guest, node, word = result.groups()
+                if (verb == "monitor") != (word == "ok"):
+                    found.append((when_s, "alarm" if verb == "monitor" else verb, guest, node))
         return found
 
     def clean_up(self, guests: list[str]) -> list[list[str]]:

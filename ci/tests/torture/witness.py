@@ -6,6 +6,7 @@ the invariants (docs/architecture.md, section 7). It asks neither the agent nor 
   S4       when a stop is said to have gone well, no emulator is left; after a start there is one
   S10      each boot finds every write that was acknowledged before it (ci/cluster/writes.py)
   alarm    no monitor finds a guest ill that goes on ticking
+  harm     under Pacemaker: no unmount under a guest, no loop, no needless fencing (harms.py)
 """
 import os
 import re
@@ -13,6 +14,7 @@ import threading
 import time
 
 from engine import Engine
+from harms import Harms
 from history import History, ticks_in
 from lab_nodes import Node
 from log_file import LogFile
@@ -64,6 +66,7 @@ class Witness(threading.Thread):
         self.consoles = {(node.name, guest): LogFile(f"{node.folder}/log/{guest}.console")
                          for node in self.nodes for guest in guests}
         self.emulators = Emulators()
+        self.harms = Harms(self.nodes, guests)
         # (node, guest, pid) -> (began, first seen, last seen)
         self.seen: dict[tuple[str, str, int], tuple[float, float, float]] = {}
         # (node, guest) -> (pid, began), of the last look
@@ -114,6 +117,9 @@ class Witness(threading.Thread):
             elif guest in self.guests:
                 self.say(self.wrong("S4", guest, self.untrue(when_s, verb, guest, node, now_s)))
         self.judge_alarms(now_s)
+        self.harms.look()
+        for harm in self.harms.found:
+            self.say("harm: " + harm)
         for guest in self.guests:
             self.say(self.wrong("S3", guest, self.is_lost(guest)))
             if not self.complaints:  # its numbers change with every write

@@ -1,0 +1,6 @@
+"""typical.py: the names in the cluster of 'ci/lab up --typical' (ci/cluster/typical.sh)."""
+GUESTS = ("db", "app", "web", "replica", "legacy")
+FILESYSTEM = "images"
+MOUNT_POINT = "/srv/cluster/images"
+# What the header of a scenario can say about them (docs/scenarios.md).
+SCENARIO_OPTIONS = {"replica": "apart-from=db", "legacy": "failover=normal guest=hung"}
