@@ -7,10 +7,12 @@ xvm_room(fakes_pacemaker SOURCES
 xvm_test(fakes_pacemaker_test
   SOURCES
     step_test.cpp failures_test.cpp recorded_migration_test.cpp recorded_nodes_test.cpp
-    recorded_placement_test.cpp
+    recorded_placement_test.cpp dependencies_test.cpp
   LINKS xvm_fakes_pacemaker)
 xvm_test(fakes_pacemaker_oracle_test OPTIMISED
-  SOURCES oracle_cluster_test.cpp oracle_test.cpp
+  SOURCES
+    oracle_cib_test.cpp oracle_cluster_test.cpp oracle_graph_test.cpp oracle_test.cpp
+    oracle_surprises_test.cpp oracle_typical_test.cpp
   LINKS xvm_fakes_pacemaker pugixml::pugixml)
 xvm_test(fakes_pacemaker_walk_test OPTIMISED SOURCES random_walk_test.cpp LINKS xvm_fakes_pacemaker)
 xvm_test(fakes_pacemaker_allocation_test OPTIMISED

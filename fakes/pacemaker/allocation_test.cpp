@@ -21,6 +21,9 @@ TEST(Allocation, is_none_in_a_cluster_of_16_nodes_and_64_resources) {
   const auto asked = std::make_unique<Outbox>(), more = std::make_unique<Outbox>();
   s->cluster.node_count = max_nodes;
   for (Resource& r : s->resources) r.config.exists = r.config.allow_migrate = true;
+  ResourceConfig& dependent = s->resources[1].config;
+  dependent.needs_storage = dependent.has_address = true;
+  dependent.after[dependent.order_count++] = ResourceId{0};
   const std::size_t before = allocations;
   for (std::uint8_t i = 0; i < max_nodes; ++i) step(*s, NodeJoined{NodeId{i}}, *more);
   step(*s, TimerExpired{{TimerName::join}}, *asked);

@@ -94,6 +94,7 @@ Scores own_scores(const Machine& m, const Assignment& a, ResourceId r) {
       score = add_scores(score, resource.config.stickiness);
     }
     if (is_banned_by_failures(m.v.cell(r, n), m.v.config(r))) score = -infinity;
+    if (a.has_dependencies && m.v.cell(r, n).stop.result == Result::failed) score = -infinity;
     scores[i] = score;
   }
   return scores;
@@ -371,7 +372,7 @@ void assign_all(const Machine& m, unsigned side, Assignment& a) {
   for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
     const ResourceId r = resource_at(i);
     if (!m.v.has(r)) continue;
-    a.status[i] = assess(m, side, r);
+    a.status[i] = a.has_dependencies ? status_in(m.v, side, r) : assess(m, side, r);
     if (a.has_dependencies) a.status[i].listed_first = listed_first(m, r, a.status[i]);
     a.scores[i] = own_scores(m, a, r);
   }

@@ -49,7 +49,7 @@ struct Revision {
     const NodeSet unwanted = started.without(wanted);
     s.storage_starts = wanted.without(started);
     s.storage_stops = unwanted & a.clean;
-    if (!(unwanted & stoppable()).empty()) s.clone_stop = Progress::wanted;
+    if (!unwanted.empty() && !(started & stoppable()).empty()) s.clone_stop = Progress::wanted;
     s.is_clone_stop_blocked = any_resource(
         m, [&](ResourceId r) { return m.v.config(r).needs_storage && status(r).blocked; });
     // An instance that loses its node takes a free one, and no guest migrates while one moves.
@@ -63,7 +63,8 @@ struct Revision {
     p.has_start = p.chosen != NodeId::none && !s.blocked;
     f.can_start = p.has_start && online_members(m, side).contains(p.chosen) &&
                   does_quorum_allow(!s.active.empty());
-    f.is_pseudo = p.has_start && s.active.size() > 1 && s.partial_source == NodeId::none &&
+    f.is_pseudo = p.has_start && p.start == Progress::none && s.active.size() > 1 &&
+                  s.partial_source == NodeId::none &&
                   m.v.config(r).multiple_active == MultipleActive::stop_unexpected;
     f.must_stop = p.blocked || !(stopping(p) & s.active).empty();
     f.must_start = f.can_start && (p.start == Progress::wanted || f.is_pseudo);

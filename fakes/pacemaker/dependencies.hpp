@@ -7,7 +7,12 @@
 // A cluster that has none of them skips all this, and with it some rules that Pacemaker applies to
 // every cluster:
 // - A migration waits for fencing, and becomes a restart while an earlier one dangles.
-// - After a failed migration a resource counts as being on the target.
+// - After a failed migration a resource counts as being on the target. (An unmanaged one gets no
+//   monitor there, unlike the real one.)
+// - stop_unexpected does not apply to a partial migration, and does not rule out a new one.
+// - The history of a migration counts also on a node that has left.
+// - An unmanaged resource that a monitor has found absent is placed nowhere.
+// - A failed stop bans the resource from its node, which those that are colocated with it notice.
 // - What cannot start stops those that must be with it.
 #pragma once
 

@@ -1,54 +1,16 @@
 #include "fakes/pacemaker/oracle_cluster_test.hpp"
 
+#include "fakes/pacemaker/oracle_tools_test.hpp"
 #include "model/settings/recommended_settings.hpp"
 
 #include <sys/wait.h>
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <sstream>
 #include <utility>
 
 namespace xvm::fakes::pacemaker {
-namespace {
-
-std::string name_of(NodeId n) { return "n" + std::to_string(xvm::index(n) + 1); }
-std::string name_of(ResourceId r) { return "r" + std::to_string(index(r)); }
-std::string text_of(Score score) {
-  if (score >= infinity) return "INFINITY";
-  return score <= -infinity ? "-INFINITY" : std::to_string(score);
-}
-
-pugi::xml_node add(pugi::xml_node parent, const char* tag, const std::string& id) {
-  pugi::xml_node child = parent.append_child(tag);
-  child.append_attribute("id").set_value(id.c_str());
-  return child;
-}
-void set_pair(pugi::xml_node parent, const char* set, const std::string& owner,
-              const std::string& name, const std::string& value) {
-  pugi::xml_node attributes = parent.child(set);
-  if (!attributes) attributes = add(parent, set, owner + "-" + set);
-  pugi::xml_node pair = attributes.find_child_by_attribute("nvpair", "name", name.c_str());
-  if (!pair) pair = add(attributes, "nvpair", owner + "-" + set + "-" + name);
-  pair.remove_attribute("name"), pair.remove_attribute("value");
-  pair.append_attribute("name").set_value(name.c_str());
-  pair.append_attribute("value").set_value(value.c_str());
-}
-
-std::string output_of(const std::string& command, int& status) {
-  std::string text;
-  FILE* pipe = popen(command.c_str(), "r");
-  if (pipe == nullptr) return text;
-  std::array<char, 65536> part{};
-  while (const std::size_t size = fread(part.data(), 1, part.size(), pipe)) {
-    text.append(part.data(), size);
-  }
-  status = pclose(pipe);
-  return text;
-}
-
-}  // namespace
 
 Twins::Twins(std::uint64_t seed, std::string folder, Settings settings)
     : dice_(seed), settings_(settings), folder_(std::move(folder)), file_(folder_ + "/cib.xml") {
@@ -140,97 +102,13 @@ void Twins::draw_colocations() {
   }
 }
 
-void Twins::write_resource(pugi::xml_node resources, unsigned i) {
-  const ResourceConfig& c = s_.resources[i].config;
-  const std::string id = name_of(resource_at(i));
-  pugi::xml_node node = add(resources, "primitive", id);
-  const bool device = c.kind == ResourceClass::stonith;
-  node.append_attribute("class").set_value(device ? "stonith" : "ocf");
-  if (!device) node.append_attribute("provider").set_value("pacemaker");
-  node.append_attribute("type").set_value(device ? "fence_lab" : "Dummy");
-  const auto meta = [&](const char* name, const std::string& value) {
-    set_pair(node, "meta_attributes", id, name, value);
-  };
-  meta("resource-stickiness", text_of(c.stickiness));
-  meta("priority", text_of(c.priority));
-  if (c.allow_migrate) meta("allow-migrate", "true");
-  if (c.migration_threshold != 0) meta("migration-threshold", text_of(c.migration_threshold));
-  for (const settings::Advice& advice : settings::guest_defaults) {
-    if (device || settings_ != Settings::protect) break;
-    meta(std::string(advice.name).c_str(), std::string(advice.value));
-  }
-  if (!device) {
-    pugi::xml_node op = add(node.append_child("operations"), "op", id + "-monitor");
-    op.append_attribute("name").set_value("monitor");
-    op.append_attribute("interval").set_value("5s");
-  }
-  if (c.memory != 0) set_pair(node, "utilization", id, "memory", std::to_string(c.memory));
-}
-
-void Twins::write_constraints() {
-  pugi::xml_node constraints = configuration().append_child("constraints");
-  for (unsigned i = 0; i < resources_; ++i) {
-    const ResourceConfig& c = s_.resources[i].config;
-    const std::string id = name_of(resource_at(i));
-    for (unsigned n = 0; n < nodes_; ++n) {
-      if (c.location[n] == 0) continue;
-      pugi::xml_node x = add(constraints, "rsc_location", id + "-on-" + name_of(node_at(n)));
-      x.append_attribute("rsc").set_value(id.c_str());
-      x.append_attribute("node").set_value(name_of(node_at(n)).c_str());
-      x.append_attribute("score").set_value(text_of(c.location[n]).c_str());
-    }
-    for (unsigned k = 0; k < c.colocation_count; ++k) {
-      const std::string with = name_of(c.colocations[k].with);
-      pugi::xml_node x = add(constraints, "rsc_colocation", id + "-with-" + with);
-      x.append_attribute("rsc").set_value(id.c_str());
-      x.append_attribute("with-rsc").set_value(with.c_str());
-      x.append_attribute("score").set_value(text_of(c.colocations[k].score).c_str());
-    }
-    if (c.order_count == 0) continue;
-    pugi::xml_node x = add(constraints, "rsc_order", id + "-order");
-    x.append_attribute("first").set_value(name_of(c.after[0]).c_str());
-    x.append_attribute("then").set_value(id.c_str());
-  }
-}
-
 void Twins::write_cib() {
-  pugi::xml_node cib = cib_.append_child("cib");
-  for (const auto& [name, value] : {std::pair{"admin_epoch", "0"},
-                                    {"epoch", "1"},
-                                    {"num_updates", "0"},
-                                    {"validate-with", "pacemaker-3.9"},
-                                    {"crm_feature_set", "3.16.1"},
-                                    {"have-quorum", "1"},
-                                    {"dc-uuid", "1"}}) {
-    cib.append_attribute(name).set_value(value);
-  }
-  pugi::xml_node config = cib.append_child("configuration");
-  pugi::xml_node options = config.append_child("crm_config");
-  const auto option = [&](const char* name, std::string_view value) {
-    set_pair(options, "cluster_property_set", "options", name, std::string(value));
-  };
-  option("stonith-enabled", "true");
-  option("no-quorum-policy", "ignore");
-  option("placement-strategy", to_text(s_.cluster.placement));
-  pugi::xml_node nodes = config.append_child("nodes");
-  pugi::xml_node states = cib.append_child("status");
-  for (unsigned i = 0; i < nodes_; ++i) {
-    const std::string name = name_of(node_at(i)), id = std::to_string(i + 1);
-    pugi::xml_node node = add(nodes, "node", id);
-    node.append_attribute("uname").set_value(name.c_str());
-    set_pair(node, "utilization", name, "memory", std::to_string(s_.nodes[i].memory));
-    pugi::xml_node state = add(states, "node_state", id);
-    state.append_attribute("uname").set_value(name.c_str());
-    for (const auto& [key, value] : {std::pair{"in_ccm", "true"},
-                                     {"crmd", "online"},
-                                     {"join", "member"},
-                                     {"expected", "member"}}) {
-      state.append_attribute(key).set_value(value);
+  cib_ = cib_of(s_);
+  for (unsigned i = 1; i < resources_ && settings_ == Settings::protect; ++i) {
+    for (const settings::Advice& advice : settings::guest_defaults) {
+      set_meta(resource_at(i), std::string(advice.name).c_str(), std::string(advice.value).c_str());
     }
   }
-  pugi::xml_node resources = config.append_child("resources");
-  for (unsigned i = 0; i < resources_; ++i) write_resource(resources, i);
-  write_constraints();
   cib_.save_file(file_.c_str());
 }
 

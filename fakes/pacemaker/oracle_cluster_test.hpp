@@ -6,7 +6,7 @@
 //   Outcome model = twins.model(), oracle = twins.crm_simulate();
 #pragma once
 
-#include "fakes/pacemaker/state.hpp"
+#include "fakes/pacemaker/oracle_cib_test.hpp"
 #include "fakes/pacemaker/step.hpp"
 
 #include <pugixml.hpp>
@@ -30,8 +30,8 @@ enum class Settings : std::uint8_t { any, protect };
 
 class Twins {
  public:
-  static constexpr unsigned most_nodes = 6, most_resources = 9;
-  using S = StateOf<most_nodes, most_resources>;
+  using S = OracleState;
+  static constexpr unsigned most_nodes = S::node_capacity, most_resources = S::resource_capacity;
 
   Twins(std::uint64_t seed, std::string folder, Settings settings);
 
@@ -56,8 +56,6 @@ class Twins {
   pugi::xml_node primitive(ResourceId r);
   pugi::xml_node node_entry(NodeId n);
   void write_cib();
-  void write_resource(pugi::xml_node resources, unsigned i);
-  void write_constraints();
   void set_meta(ResourceId r, const char* name, const char* value);  // nullptr: deletes it
   void set_cli_location(ResourceId r, const char* kind, NodeId n, const char* score);
 

@@ -2,14 +2,10 @@
 // where Pacemaker 2.1.5 does, with the same actions. Pacemaker 3 chooses otherwise now and then
 // among nodes that are as good; how often is bounded. The CIB of a mismatch is kept and named.
 #include "fakes/pacemaker/oracle_cluster_test.hpp"
+#include "fakes/pacemaker/oracle_tools_test.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include <unistd.h>
-
-#include <cstdlib>
-#include <filesystem>
 
 namespace xvm::fakes::pacemaker {
 namespace {
@@ -19,34 +15,6 @@ constexpr unsigned clusters = 6;
 #else
 constexpr unsigned clusters = 60;
 #endif
-
-class Folder {
- public:
-  explicit Folder(unsigned seed)
-      : path_(::testing::TempDir() + "xvm-crm-simulate-" + std::to_string(getpid()) + "-" +
-              std::to_string(seed)) {
-    std::filesystem::create_directories(path_);
-  }
-  ~Folder() {
-    if (!keep) std::filesystem::remove_all(path_);
-  }
-  Folder(const Folder&) = delete;
-  Folder& operator=(const Folder&) = delete;
-  const std::string& path() const { return path_; }
-  bool keep = false;
-
- private:
-  std::string path_;
-};
-
-std::string difference(const std::set<std::string>& model, const std::set<std::string>& oracle) {
-  std::string text;
-  for (const std::string& x : model) text += oracle.contains(x) ? "" : "\n  model alone: " + x;
-  for (const std::string& x : oracle) {
-    text += model.contains(x) ? "" : "\n  crm_simulate alone: " + x;
-  }
-  return text;
-}
 
 // Empty: both agree. Else what differs, and where the CIB is.
 std::string disagreement(Twins& twins, unsigned seed) {
@@ -59,16 +27,11 @@ std::string disagreement(Twins& twins, unsigned seed) {
          "\n";
 }
 
-bool runs(const std::string& command) {
-  return std::system(("PATH=$PATH:/usr/sbin " + command + " >/dev/null 2>&1").c_str()) == 0;
-}
-
 void compare(Settings settings, unsigned changes) {
   if (!runs("crm_simulate --version")) {
     FAIL() << "crm_simulate does not run here; install pacemaker-cli-utils (ci/install does)";
   }
-  const bool is_same_version = runs("crm_simulate --version | grep -q '^Pacemaker 2'");
-  const unsigned allowed = is_same_version ? 0 : clusters / 10;
+  const unsigned allowed = is_pacemaker_2() ? 0 : clusters / 10;
   unsigned differ = 0;
   std::string differences;
   for (unsigned seed = 1; seed <= clusters; ++seed) {

@@ -83,7 +83,8 @@ struct Reader {
   void migration_from(NodeId n) {
     const Record& to = cell(n).migrate_to;
     if (to.result == Result::none || started_since(to.order)) return;
-    if (!online.contains(n) && !m.v.node(n).unclean) return;
+    const bool is_kept = m.v.node(n).unclean || (m.v.node(n).has_left && has_dependencies(m));
+    if (!online.contains(n) && !is_kept) return;
     switch (to.result) {
       case Result::pending:
         if (!online.contains(n) && online.contains(to.peer)) s.forced = s.forced.with(to.peer);
@@ -120,7 +121,9 @@ NodeId current_node(const Status& s, NodeSet clean) {
 bool has_managed_resource(const Machine& m, unsigned side, NodeId n) {
   for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
     const ResourceId r = resource_at(i);
-    if (m.v.has(r) && m.v.resource(r).managed && assess(m, side, r).active.contains(n)) return true;
+    if (!m.v.has(r) || !m.v.resource(r).managed) continue;
+    const Status s = assess(m, side, r);
+    if (s.active.contains(n) || (s.dangling.contains(n) && has_dependencies(m))) return true;
   }
   return has_managed_companion(m, n);
 }
@@ -192,6 +195,12 @@ struct Planner {
     return m.v.config(r).allow_migrate && s.active == NodeSet::of(current) &&
            a.clean.contains(current) && s.failed.empty() && s.forced.empty();
   }
+  // With stop_unexpected the scheduler tries it even onto a node where the resource is active.
+  bool may_migrate_though_twice(ResourceId r, NodeId current) const {
+    const ResourceConfig& c = m.v.config(r);
+    return c.allow_migrate && c.multiple_active == MultipleActive::stop_unexpected &&
+           status(r).active.size() > 1 && status(r).failed.empty() && a.clean.contains(current);
+  }
 
   void stay(Plan& p, ResourceId r) const {
     const Cell& cell = m.v.cell(r, p.node);
@@ -203,7 +212,8 @@ struct Planner {
     const Status& s = status(r);
     NodeSet stops = everywhere(s);
     const bool unexpected = m.v.config(r).multiple_active == MultipleActive::stop_unexpected;
-    if (unexpected && s.active.size() > 1) {
+    const bool is_broken_off = a.has_dependencies && s.partial_source != NodeId::none;
+    if (unexpected && s.active.size() > 1 && !is_broken_off) {
       // It is not started on its node, even if it has never run there: only its monitor will tell.
       const bool has_failed = s.failed.contains(p.node);
       stop(p, s, has_failed ? stops : stops.without(p.node));
@@ -225,6 +235,12 @@ struct Planner {
       return migrate(p, r, current, Progress::done);
     }
     if (partial) return recover(p, r);
+    if (moving && a.has_dependencies && may_migrate_though_twice(r, current)) {
+      const NodeSet elsewhere = everywhere(s).without(p.node);
+      if (elsewhere == NodeSet::of(current)) return migrate(p, r, current, Progress::wanted);
+      stop(p, s, elsewhere);
+      return start(p, r);
+    }
     if (moving && may_migrate(r, current)) return migrate(p, r, current, Progress::wanted);
     if (moving || !s.failed.empty() || s.active.size() > 1 || s.forced.contains(p.node)) {
       return recover(p, r);

@@ -9,13 +9,15 @@ namespace {
 
 class Walk {
  public:
-  explicit Walk(unsigned seed) : dice_(seed) {
+  Walk(unsigned seed, bool has_companions) : dice_(seed) {
     if (roll(3) == 0) lab_.s.cluster.batch_limit = 1;
     if (roll(3) == 0) lab_.s.cluster.migration_limit = 1;
     if (roll(3) == 0) lab_.s.cluster.no_quorum_policy = NoQuorumPolicy::freeze;
     if (roll(2) == 0) lab_.config(vm2).colocations[0] = {roll(2) == 0 ? infinity : -infinity, vm1};
     lab_.config(vm2).colocation_count = 1;
     if (roll(3) == 0) lab_.config(vm3).after[0] = vm1, lab_.config(vm3).order_count = 1;
+    for (const ResourceId r : guests_) lab_.config(r).needs_storage = has_companions;
+    lab_.config(vm1).has_address = has_companions;
     for (const NodeId n : nodes_) lab_.boot(n);
     lab_.run_s(5);
   }
@@ -47,6 +49,9 @@ class Walk {
     EXPECT_EQ(members(lab_.s), NodeSet::first(3));
     EXPECT_FALSE(lab_.s.parts[0].busy);
     for (const ResourceId r : guests_) EXPECT_EQ(lab_.copies(r), 1u) << name_of(r);
+    if (!lab_.config(vm1).has_address) return;
+    EXPECT_EQ(lab_.s.storage.started, NodeSet::first(3));
+    EXPECT_TRUE(lab_.runs(vm1, lab_.s.resources[index(vm1)].address));
   }
 
  private:
@@ -105,14 +110,17 @@ constexpr unsigned walks = 20;
 constexpr unsigned walks = 1000;
 #endif
 
-TEST(RandomWalk, no_guest_runs_twice_and_all_comes_to_rest) {
+void walk_all(bool has_companions) {
   for (unsigned seed = 1; seed <= walks && !::testing::Test::HasFailure(); ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    Walk walk(seed);
+    Walk walk(seed, has_companions);
     walk.go(400);
     if (!::testing::Test::HasFailure()) walk.calm_down();
   }
 }
+
+TEST(RandomWalk, no_guest_runs_twice_and_all_comes_to_rest) { walk_all(false); }
+TEST(RandomWalk, also_with_storage_and_an_address) { walk_all(true); }
 
 }  // namespace
 }  // namespace xvm::fakes::pacemaker

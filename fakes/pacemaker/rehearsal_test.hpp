@@ -86,6 +86,9 @@ class Lab {
     parted_ = NodeSet{};
     tell(Healed{});
   }
+  void shut_down(NodeId n) { tell(Shutdown{n}); }
+  void reconfigure() { tell(Reconfigured{}); }
+  void refresh(ResourceId r) { tell(Erase{Erasure::refresh, r, s.parts[0].dc}); }
   void respawn(NodeId n, Daemon d) { tell(Respawned{n, d}); }
 
   // What goes wrong: the next such action, or every fencing.
