@@ -135,6 +135,7 @@ struct Revision {
     const Status& s = status(r);
     const bool was_to_stay = (stopping(p) & s.active).empty() && !s.assumed && !f.is_pseudo;
     if (f.must_stop && was_to_stay) p.stops = p.stops | (s.active & a.clean);
+    p.stops_implied = p.stops_implied | (s.dangling & part().fences);
     if (f.can_stop || stopping(p).empty()) return;
     p.stops = p.stops_implied = NodeSet{};
     p.blocked = true;

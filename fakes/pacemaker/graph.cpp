@@ -46,13 +46,17 @@ struct Pass {
     }
     return false;
   }
+  bool has_yet_to_leave(ResourceId r, NodeId n) const {
+    const Plan& p = plan(r);
+    if (stopping(p).contains(n)) return true;
+    if (is_alone()) return false;
+    return probing(p).contains(n) || (p.blocked && assess(m, side, r).active.contains(n));
+  }
   // Those that must not be there with it are stopped there. (A live migration does not wait.)
   bool others_left(ResourceId r, NodeId n) const {
     for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
       const ResourceId other = resource_at(i);
-      if (other == r || !m.v.has(other)) continue;
-      const NodeSet unknown = is_alone() ? NodeSet{} : probing(plan(other));
-      if (!(stopping(plan(other)) | unknown).contains(n)) continue;
+      if (other == r || !m.v.has(other) || !has_yet_to_leave(other, n)) continue;
       if (apart(r, other) || apart(other, r)) return false;
     }
     return true;
