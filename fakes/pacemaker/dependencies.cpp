@@ -97,7 +97,7 @@ struct Revision {
   void pass_on(ResourceId r) {
     const ResourceConfig& c = m.v.config(r);
     for (const ResourceId first : predecessors(c)) {
-      if (m.v.has(first)) follow(r, first);
+      if (m.v.has(first) && !c.has_optional_orders) follow(r, first);
     }
     for (const Colocation& x : std::span(c.colocations.data(), c.colocation_count)) {
       if (x.score >= infinity && m.v.has(x.with) && has_impossible_start(x.with)) {
@@ -113,6 +113,19 @@ struct Revision {
     return plan(r).has_start || m.v.config(r).has_address || any_resource(m, [&](ResourceId then) {
              return std::ranges::count(predecessors(m.v.config(then)), r) != 0;
            });
+  }
+
+  // An optional order ignores a start that is needed but impossible. The order that the scheduler
+  // derives from it for two guests that can migrate does not, so migrate_to never begins.
+  void stall_migration(ResourceId r) const {
+    const ResourceConfig& c = m.v.config(r);
+    if (!c.has_optional_orders || plan(r).migrate_to != Progress::wanted) return;
+    for (const ResourceId first : predecessors(c)) {
+      if (!m.v.has(first) || !m.v.config(first).allow_migrate) continue;
+      const Flags& f = flags[index(first)];
+      // A stop makes the start needed, even the made-up one of a guest that is to stay down.
+      if ((f.must_start || f.must_stop) && !f.can_start) plan(r).migrate_to = Progress::none;
+    }
   }
 
   void plan_address(ResourceId r) const {
@@ -181,6 +194,7 @@ void apply_dependencies(Machine& m, unsigned side, const Assignment& a) {
   for_each_resource(m, [&](ResourceId r) {
     revision.plan_address(r);
     revision.revise(r);
+    revision.stall_migration(r);
   });
 }
 

@@ -78,6 +78,44 @@ TEST_F(Dependencies, holding_all_that_belongs_together_does_neither) {
   EXPECT_EQ(lab.placed(), "vm1@n1 vm2@n1 vm3@n3");
 }
 
+TEST_F(Dependencies, an_optional_order_stops_nothing) {
+  lab.config(vm2).has_optional_orders = true;
+  db.enabled = false;
+  lab.reconfigure();
+  lab.run_s(5);
+  EXPECT_FALSE(lab.runs(vm1, n1));
+  EXPECT_TRUE(lab.runs(vm2, n1));
+}
+
+TEST_F(Dependencies, an_optional_order_still_loops_behind_a_held_guest_that_is_active_twice) {
+  lab.config(vm2).has_optional_orders = true;
+  lab.fail(Op::migrate_to, vm1, n1);
+  drain();
+  db.address_managed = storage.managed = false;
+  lab.order(Verb::unmanage, vm1);
+  lab.run_s(5);
+  EXPECT_TRUE(lab.logged(Line::transition_invalid));
+  EXPECT_TRUE(lab.runs(vm2, n1));
+}
+
+TEST_F(Dependencies, an_optional_order_delays_a_migration_until_a_disabled_guest_has_stopped) {
+  lab.config(vm2).has_optional_orders = true;
+  db.enabled = false;
+  drain();
+  lab.run_s(5);
+  EXPECT_FALSE(lab.logged(Line::transition_invalid));
+  EXPECT_TRUE(lab.runs(vm2, n2) || lab.runs(vm2, n3));
+}
+
+TEST_F(Dependencies, a_held_guest_that_was_absent_is_active_while_it_starts) {
+  Cell& cell = lab.s.cells[index(vm1)][0];
+  db.managed = false;
+  cell.absent = true;
+  EXPECT_TRUE(status_of(lab.s, 0, vm1).active.empty());
+  cell.running = Op::start;
+  EXPECT_EQ(status_of(lab.s, 0, vm1).active, NodeSet::of(n1));
+}
+
 TEST_F(Dependencies, fencing_ends_the_storage_without_a_stop_and_a_join_starts_it) {
   lab.nodes_boot = false;
   lab.kill_node(n1);

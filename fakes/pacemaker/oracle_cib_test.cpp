@@ -158,7 +158,8 @@ struct CibWriter {
     const ResourceConfig& c = resource(r).config;
     const std::string id = name_of(r);
     const auto order = [&](const std::string& first, const std::string& then) {
-      with(add(parent, "rsc_order", then + "-after-" + first), {{"first", first}, {"then", then}});
+      return with(add(parent, "rsc_order", then + "-after-" + first),
+                  {{"first", first}, {"then", then}});
     };
     const auto colocate = [&](const std::string& dependent, const std::string& other, Score score) {
       with(add(parent, "rsc_colocation", dependent + "-with-" + other),
@@ -173,7 +174,10 @@ struct CibWriter {
     for (const Colocation& x : std::span(c.colocations.data(), c.colocation_count)) {
       colocate(id, name_of(x.with), x.score);
     }
-    for (const ResourceId first : predecessors(c)) order(name_of(first), id);
+    for (const ResourceId first : predecessors(c)) {
+      const pugi::xml_node constraint = order(name_of(first), id);
+      if (c.has_optional_orders) with(constraint, {{"kind", "Optional"}});
+    }
     if (c.needs_storage) order("storage", id), colocate(id, "storage", infinity);
     if (c.has_address) order(id, id + "-ip"), colocate(id + "-ip", id, infinity);
   }

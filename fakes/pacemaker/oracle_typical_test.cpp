@@ -50,6 +50,17 @@ class TypicalCase {
     if (happens(30, "freeze")) s.cluster.no_quorum_policy = NoQuorumPolicy::freeze;
   }
 
+  // Most or all of them. False: the case is as it was.
+  bool make_orders_optional() {
+    bool has_changed = false;
+    for (unsigned i = 0; i < OracleState::resource_capacity; ++i) {
+      ResourceConfig& c = s.resources[i].config;
+      if (c.order_count == 0 || !happens(80, "; optional for " + name_of(resource_at(i)))) continue;
+      c.has_optional_orders = has_changed = true;
+    }
+    return has_changed;
+  }
+
   OracleState s{};
   std::string story;
 
@@ -193,14 +204,16 @@ unsigned from_environment(const char* name, unsigned otherwise) {
   return value == nullptr ? otherwise : static_cast<unsigned>(std::stoul(value));
 }
 
-TEST(Oracle, also_with_orders_storage_and_addresses_around_held_and_failed_guests) {
+void compare_typical_cases(bool with_optional_orders) {
   ASSERT_TRUE(runs("crm_simulate --version")) << "install pacemaker-cli-utils (ci/install does)";
   const unsigned first = from_environment("XVM_ORACLE_FIRST", 1);
   const unsigned cases = from_environment("XVM_ORACLE_CASES", typical_cases);
   std::map<std::string, unsigned> counts;
   std::string differences;
-  for (unsigned seed = first; seed < first + cases; ++seed) {
-    const TypicalCase drawn(seed);
+  for (unsigned seed = first, taken = 0; taken < cases; ++seed) {
+    TypicalCase drawn(seed);
+    if (with_optional_orders && !drawn.make_orders_optional()) continue;
+    ++taken;
     const std::string reason = reason_to_leave_out(drawn.s);
     ++counts[reason.empty() ? "compared" : "left out: " + reason];
     if (!reason.empty()) continue;
@@ -220,6 +233,12 @@ TEST(Oracle, also_with_orders_storage_and_addresses_around_held_and_failed_guest
   EXPECT_GE(counts["compared"], cases * 3 / 4);
   EXPECT_LE(counts["different"], is_pacemaker_2() ? 0 : cases / 10) << differences;
 }
+
+TEST(Oracle, also_with_orders_storage_and_addresses_around_held_and_failed_guests) {
+  compare_typical_cases(/*with_optional_orders=*/false);
+}
+
+TEST(Oracle, also_with_optional_orders) { compare_typical_cases(/*with_optional_orders=*/true); }
 
 }  // namespace
 }  // namespace xvm::fakes::pacemaker

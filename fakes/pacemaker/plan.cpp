@@ -301,7 +301,8 @@ Status status_in(View view, unsigned side, ResourceId r) {
   // Of an unmanaged resource, "not running" is no failure.
   for (const NodeId n : online_members(m, side)) {
     if (view.resource(r).managed || !view.cell(r, n).absent) continue;
-    s.active = s.active.without(n);
+    // A start that is under way is newer than what the monitor said.
+    if (!Reader::under_way(view.cell(r, n), Op::start)) s.active = s.active.without(n);
     s.failed = s.failed.without(n);
   }
   return s;

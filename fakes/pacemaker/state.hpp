@@ -44,7 +44,7 @@ struct ResourceConfig {
   std::uint16_t migration_threshold = 0;  // failures on a node that ban it from there; 0: no limit
   std::uint16_t failure_timeout_s = 0;    // 0: failures never expire
   std::uint16_t memory = 0;               // utilization
-  std::array<ResourceId, max_orders> after{};  // rsc_order: these start before it (mandatory)
+  std::array<ResourceId, max_orders> after{};  // rsc_order: these start before it
   std::uint8_t colocation_count = 0;
   std::uint8_t order_count = 0;
   ResourceClass kind = ResourceClass::ocf;
@@ -53,8 +53,10 @@ struct ResourceConfig {
   MultipleActive multiple_active = MultipleActive::stop_start;
   bool exists = false;
   bool allow_migrate = false;
-  bool needs_storage = false;  // ordered after the Storage and colocated with it
-  bool has_address = false;    // an IPaddr2 is ordered after it and colocated with it
+  bool needs_storage = false;          // ordered after the Storage and colocated with it
+  bool has_address = false;            // an IPaddr2 is ordered after it and colocated with it
+  bool has_optional_orders = false;    // kind=Optional, as `xvm protect --after` writes them
+  std::array<std::uint8_t, 3> even{};  // always 0: no padding
 
   friend constexpr bool operator==(const ResourceConfig&, const ResourceConfig&) = default;
 };

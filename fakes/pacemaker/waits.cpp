@@ -14,6 +14,16 @@ bool is_out_of_the_way(const Plan& p) { return stopping(p).empty() && !p.blocked
 
 bool is_fencing_over(const Waits& w) { return being_fenced(w.m.v.parts[w.side]).empty(); }
 
+// The stop of a blocked resource is impossible, and becomes needed when its node shuts down.
+bool blocks_shutdown(const Waits& w, ResourceId r) {
+  const Status s = assess(w.m, w.side, r);
+  if (!s.blocked) return false;
+  for (const NodeId n : s.active) {
+    if (w.m.v.node(n).shuts_down) return true;
+  }
+  return false;
+}
+
 // It waits for the starts on all nodes: interleaving has an effect between clones only.
 bool is_storage_up(const Waits& w, ResourceId r) {
   return !w.m.v.config(r).needs_storage || w.m.v.parts[w.side].storage_starts.empty();
@@ -29,6 +39,7 @@ bool all_predecessors(const Waits& w, ResourceId r, Predicate holds) {
 // A probe of what comes before it may make a restart needless. The scheduler finds such stops by
 // following starts, so it misses those of a resource that has no node to start on.
 bool are_predecessors_probed(const Waits& w, ResourceId r, std::uint64_t& visited) {
+  if (w.m.v.config(r).has_optional_orders) return true;  // they cause no restart
   const std::uint64_t bit = std::uint64_t{1} << index(r);
   if ((visited & bit) != 0 || !w.m.v.plan(w.side, r).has_start) return true;
   visited |= bit;
@@ -55,7 +66,13 @@ bool Waits::have_followers_stopped(ResourceId r, bool also_migrating) const {
   return !any_resource(m, [&](ResourceId then) {
     if (std::ranges::count(predecessors(m.v.config(then)), r) == 0) return false;
     const Plan& p = m.v.plan(side, then);
-    return p.live && !also_migrating ? !is_probed(p) : !is_out_of_the_way(p);
+    const ResourceConfig& c = m.v.config(then);
+    if (p.live && (!also_migrating || c.has_optional_orders)) return !is_probed(p);
+    // An optional order ignores an impossible stop, except before a migration if both can migrate.
+    if (c.has_optional_orders && (also_migrating || !c.allow_migrate)) {
+      return !stopping(p).empty() || !is_probed(p);
+    }
+    return !is_out_of_the_way(p) || (c.has_optional_orders && blocks_shutdown(*this, then));
   });
 }
 
