@@ -1,6 +1,6 @@
 #!/bin/bash
-# everyday: xvm start, stop, restart, maintenance, drain and undrain on three hosts, one of which
-# refuses migrations; the manual's Ansible play; autostart. No guest is rebooted unasked.
+# everyday: xvm start, stop, restart, maintenance, drain and undrain in the typical cluster, whose hosts
+# may refuse migrations; the manual's Ansible play; autostart. No guest is rebooted unasked.
 # Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -15,7 +15,7 @@ POLL_S=1
 
 command -v ansible-playbook >/dev/null || ci/install --ansible
 down_at_the_end lab down
-lab up --nodes 3 --guests web,db "$@" || exit
+lab up --typical "$@" || exit
 
 place() { lab status | awk -v guest="$1" '$0 ~ " " guest " running" { printf "%s", $1 }'; }
 boot() { lab status | sed -nE "s/.* $1 running \(boot ([0-9a-f]{8}),.*/\1/p"; }
@@ -35,7 +35,7 @@ has_no_marks() {
   fails grep -E '[."]xvm-[rsd]|cli-prefer' <(on n1 cibadmin --query --scope configuration)
 }
 is_held() { on n1 cibadmin --query --scope resources | grep -F .xvm-retry; }
-gather_on() { on n1 xvm migrate web "$1" && on n1 xvm migrate db "$1"; }
+gather_on() { for guest in web db app; do on n1 xvm migrate "$guest" "$1"; done; }
 is_well() { within 90 has_no_marks && within 60 on n1 xvm status; }
 
 # on_migrations NODE COMMANDS: libvirt runs them when a guest is to arrive.
@@ -45,7 +45,72 @@ on_migrations() {
     on "$1" sh -c 'mkdir -p /etc/libvirt/hooks; cd /etc/libvirt/hooks; cat >qemu; chmod +x qemu'
   on "$1" systemctl restart libvirtd
 }
-refuse_migrations() { on_migrations "$1" 'echo closed today >&2; exit 1'; }
+refuse_migrations() { for node in "$@"; do lab migrations "$node" refused; done; }
+accept_migrations() { for node in "$@"; do lab migrations "$node" accepted; done; }
+
+boots_of() { for guest in "$@"; do within 120 has_booted "$guest" && boot "$guest"; done; }
+has_storage() { on "$1" mountpoint /srv/cluster/images; }
+has_address() { on "$1" ip -brief address | grep -F .100/; }
+in_logs() { cat "$(lab folder)"/nodes/*/cluster-log/pacemaker.log | grep -aE "$@"; }
+# crm_resource --wait does not end while a hold blocks an action.
+is_at_rest() {
+  local transitions
+  transitions=$(in_logs -c 'Calculated transition')
+  sleep 10
+  on n1 crmadmin --status "$(on n1 crmadmin --quiet --dc_lookup)" | grep S_IDLE &&
+    [[ $(in_logs -c 'Calculated transition') == "$transitions" ]]
+}
+
+# keeps_what_guests_need COMMAND...: it drains n1, and no other node takes a guest.
+keeps_what_guests_need() {
+  local before web began=$SECONDS
+  before=$(boots_of db app replica legacy) web=$(boots_of web)
+  refuse_migrations n2 n3
+  "$@"
+  within 60 is_held
+  within 120 is_at_rest
+  same "$(place db) $(place app)" 'n1 n1'
+  # web must not be kept without its address. If that takes a reboot, the history says so.
+  [[ $(boots_of web) == "$web" ]] ||
+    on n1 xvm history web --since "$((SECONDS - began))s" | grep 'could not be kept'
+  within 60 has_address "$(place web)"
+  has_storage n1
+  accept_migrations n2 n3
+  ends 0 'safe to reboot' n1 drain n1
+  within 60 fails has_storage n1
+  within 60 has_address "$(place web)"
+  on n1 xvm undrain n1
+  gather_on n1
+  same "$(boots_of db app replica legacy)" "$before"
+  is_well
+}
+reboots_only_when_allowed() {
+  local before
+  before=$(boot legacy)
+  ends 1 --allow-reboot n1 drain n3
+  same "$(place legacy) $(boot legacy)" "n3 $before"
+  ends 0 'safe to reboot' n1 drain n3 --allow-reboot
+  within 120 is_rebooted legacy "$before"
+  on n1 xvm undrain n3 --stay
+  lab witness legacy
+  is_well
+}
+waits_for_a_long_copy() {
+  local before began=$SECONDS
+  before=$(boot replica)
+  ends 0 'safe to reboot' n1 drain n2 --allow-reboot # legacy may be there
+  ((SECONDS - began > 60))
+  within 30 has_booted replica
+  same "$(place db) $(place replica) $(boot replica)" "n1 n3 $before"
+  on n1 xvm undrain n2 --stay
+  is_well
+}
+# The checks that follow drain nodes dozens of times, and often leave only one.
+stops_the_slow_guests() {
+  ends 0 'replica: stopped' n1 stop replica
+  ends 0 'legacy: stopped' n1 stop legacy
+}
+did_no_harm() { fails in_logs 'sending signal.*qemu-system|will be fenced: .* failed there'; }
 
 stops_and_starts() {
   ends 0 'would stop web' n2 stop web --dry-run
@@ -102,6 +167,7 @@ changed_in_mid_migration() {
   local before
   before=$(boots)
   on n1 xvm migrate db n3
+  on n1 xvm migrate app n3
   on n1 xvm migrate web n1
   is_well
   on n3 rm -f /run/arriving
@@ -178,10 +244,9 @@ tries_all_nodes_again() {
   local before open
   before=$(boots)
   for open in n3 n2; do
-    refuse_migrations n2
-    refuse_migrations n3
+    refuse_migrations n2 n3
     ends 3 'NOT safe to reboot' n1 drain n1
-    on_migrations "$open" true
+    accept_migrations "$open"
     on n1 systemctl stop ha-xvm
     ends 0 'safe to reboot' n1 drain n1
     on n1 systemctl start ha-xvm
@@ -242,18 +307,28 @@ ignores_autostart() {
   lab witness web
 }
 
+check 'a drain that all nodes refuse leaves the guests their storage' \
+  keeps_what_guests_need ends 3 'NOT safe to reboot' n1 drain n1
+check '... and so does a plain standby' \
+  keeps_what_guests_need on n1 crm_standby --node n1 --update on
+check 'a guest that cannot migrate is rebooted only when that is allowed' reboots_only_when_allowed
+check 'a drain waits for a long copy, and keeps two guests apart' waits_for_a_long_copy
 check 'a guest is stopped and started' stops_and_starts
 check '... restarted, also by a command that does not wait' restarts
 check '... started at once when the cause of its failed starts is gone' lifts_its_bans
 check '... left alone in maintenance' leaves_alone
 check 'all guests stop, and start where they were' powers_down_and_up
+check 'a guest that ignores the power button is stopped, too' stops_the_slow_guests
 check 'a migration outlasts a node that returns' outlasts_a_new_plan
 check '... and the standby of its target' outlasts_the_drain_of_its_target
 check 'a guest stays when the target refuses it' stays_after_a_refusal
 check 'a drain finds the node that takes them, and they return' drains_past_a_refusal
+# From here on web has to wait on a node in standby, where its address cannot start.
+on n1 crm_resource --quiet --resource web-ip --meta --set-parameter target-role -v Stopped
 check '... also when the service is late' drains_while_the_service_is_late
 check '... also when it is repeated' tries_all_nodes_again
 check 'three hosts are rebooted in turn by the play of the manual' patches
 check 'a drain that no node takes waits, with its guests watched' waits_and_is_watched
 check 'autostart starts no guest on a node that returns' ignores_autostart
+check 'no unmount has killed a guest, and no failed stop has fenced a node' did_no_harm
 exit $((FAILURES > 0))
