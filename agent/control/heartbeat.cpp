@@ -56,4 +56,11 @@ std::string judge_heartbeat(const Prepared& p, const Hypervisors::Make& make,
                      (now.at_ms - note.silent_since->at_ms) / 1'000);
 }
 
+bool was_found_lifeless(const Prepared& p) {
+  const std::uint32_t heartbeat_s = p.resource->config.heartbeat_s;
+  if (heartbeat_s == 0) return false;
+  const OpenedFolder own = open_folder(p.state->folder().path());
+  return own.status && is_lifeless(read_note(own.folder), stamp_now(), heartbeat_s);
+}
+
 }  // namespace xvm::agent

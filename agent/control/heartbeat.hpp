@@ -20,6 +20,9 @@ using node::HeartbeatNote;  // `pulse` in the resource's node-local folder
 std::string judge_heartbeat(const Prepared& prepared, const Hypervisors::Make& make,
                             const CallTime& time);
 
+// By the last monitor; nobody is asked.
+bool was_found_lifeless(const Prepared& prepared);
+
 }  // namespace xvm::agent
 
 template <>

@@ -6,6 +6,7 @@
 #include "agent/control/cluster.hpp"
 #include "agent/control/examiner.hpp"
 #include "agent/control/find_domain.hpp"
+#include "agent/control/heartbeat.hpp"
 #include "agent/control/inspection_jobs.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_budget.hpp"
@@ -402,7 +403,13 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
     const Clock::time_point attempt = Clock::now();
     ProductionJobs jobs(tools);
     const std::unique_ptr<JobMaker> inserted = between ? between(jobs) : nullptr;
-    result.finish = Driver(setting, inserted ? *inserted : jobs, times, recorder, began).run();
+    Driver driver(setting, inserted ? *inserted : jobs, times, recorder, began);
+    if (o.method == Method::stop && was_found_lifeless(p)) {
+      driver.end_graceful_phase_if(node::lifeless_graceful_ms, [&examiner] {
+        return examiner->examine({.asks_guest = true}).is_lifeless;
+      });
+    }
+    result.finish = driver.run();
     if (!storage::may_be_of_a_lease(result.finish, ms_since(attempt))) break;
     if (!await_admin(p, admin_until)) break;
     log->warning("ADMIN answers again; repeating the start");

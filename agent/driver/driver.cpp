@@ -82,8 +82,19 @@ const Outbox& Driver::step(Run& run, const Event& event) {
   return out_;
 }
 
+void Driver::end_graceful_phase_if(std::int64_t after_ms, std::function<bool()> is_in_vain) {
+  in_vain_after_ = milliseconds(after_ms);
+  is_in_vain_ = std::move(is_in_vain);
+}
+
 void Driver::arm(Timer timer) {
-  timers_[static_cast<std::size_t>(timer)] = at_ms(plan_.deadline_ms(timer, now_ms()));
+  Clock::time_point& end = timers_[static_cast<std::size_t>(timer)];
+  end = at_ms(plan_.deadline_ms(timer, now_ms()));
+  if (timer != Timer::graceful) return;
+  graceful_end_.reset();
+  if (is_in_vain_ && Clock::now() + 3 * in_vain_after_ < end) {
+    graceful_end_ = std::exchange(end, Clock::now() + in_vain_after_);
+  }
 }
 
 // Without time or a thread there is no call: the machine hears at once that nothing is known. What
@@ -232,6 +243,10 @@ bool Driver::run_out_first_timer(Clock::time_point now) {
     const auto timer = static_cast<Timer>(i);
     if (!run_.armed.contains(timer) || timers_[i] > now) continue;
     if (!first || timers_[i] < timers_[static_cast<std::size_t>(*first)]) first = timer;
+  }
+  if (first == Timer::graceful && graceful_end_) {
+    timers_[static_cast<std::size_t>(Timer::graceful)] = *std::exchange(graceful_end_, {});
+    if (!is_in_vain_()) return true;
   }
   if (first) xvm::run_out(run_, *first, *this);
   return first.has_value();

@@ -19,6 +19,7 @@
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -54,6 +55,10 @@ class Driver {
   // `began` is the method's real start; jobs and recorder must outlive run().
   Driver(const Setting& setting, JobMaker& jobs, const TimeSettings& times, Recorder& recorder,
          Clock::time_point began = Clock::now());
+
+  // Asks once, that long after the graceful phase has begun. The loop waits for the answer, so a
+  // phase that is hardly longer just runs out.
+  void end_graceful_phase_if(std::int64_t after_ms, std::function<bool()> is_in_vain);
 
   // Always returns before the end of the budget, whatever hangs: every wait is bounded, and nothing
   // is begun near the end, so that the machine comes to its verdict from what it knows. One that
@@ -113,6 +118,9 @@ class Driver {
   std::array<Watched, max_nodes> watched_{};
   std::uint64_t last_ticket_ = 0;
   std::optional<Finish> finish_;
+  std::function<bool()> is_in_vain_;
+  std::chrono::milliseconds in_vain_after_{};
+  std::optional<Clock::time_point> graceful_end_;  // while its timer is set for that question
 };
 
 }  // namespace xvm::agent

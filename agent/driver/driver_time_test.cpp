@@ -40,6 +40,21 @@ TEST_F(DriverTest, TheGracefulPhaseIsNotCutShort) {
   EXPECT_GE(*destroyed, 420);
 }
 
+TEST_F(DriverTest, TheGracefulPhaseEndsEarlyOnlyForAGuestThatStaysLifeless) {
+  is_lifeless = [] { return true; };
+  EXPECT_EQ(run(stop(), {.budget_ms = 60'000}).reason, Reason::stopped);
+  EXPECT_EQ(recorder.heard<Expired>().at(0).timer, Timer::graceful);
+}
+
+TEST_F(DriverTest, AGuestThatStirsGetsItsWholeGracefulPhase) {
+  int questions = 0;
+  is_lifeless = [&] { return ++questions > 1; };
+  const auto began = Clock::now();
+  EXPECT_EQ(run(stop(), {.graceful_ms = 1'000}).reason, Reason::stopped);
+  EXPECT_GE(Clock::now() - began, milliseconds(1'000));
+  EXPECT_EQ(questions, 1);
+}
+
 TEST_F(DriverTest, ADisarmedTimerNeverRunsOut) {
   on<SendShutdown>([&](const SendShutdown& a) {
     guest->set(off);

@@ -57,6 +57,11 @@ inline bool is_lifeless(const HeartbeatNote& note, const records::Stamp& now,
          records::grace_is_over(*note.silent_since, now, std::uint64_t{heartbeat_s} * 1'000);
 }
 
+// The graceful phase of a guest that the monitor has found lifeless, if it still is at the end of
+// it. libvirt waits 5 s for the silent agent before it presses the power button. A guest that then
+// writes or sends anything is alive, and gets the whole phase.
+inline constexpr std::int64_t lifeless_graceful_ms = 10'000;
+
 enum class Readiness : std::uint8_t { ready, not_yet, lost };
 
 // By the end of a probe: only the plugin's 0 says ready.

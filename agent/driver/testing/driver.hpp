@@ -223,8 +223,11 @@ class DriverTest : public testing::Test {
   }
 
   Finish run(const Setting& setting, const TimeSettings& times) {
-    return Driver(setting, jobs, times, recorder).run();
+    Driver driver(setting, jobs, times, recorder);
+    driver.end_graceful_phase_if(50, is_lifeless);
+    return driver.run();
   }
+  std::function<bool()> is_lifeless;
   static Setting setting(Method method) {
     Setting s{.method = method, .self = self, .nodes = NodeSet::of(self)};
     s.last_seen = {1, ClaimState::held, self, NodeId::none, false};

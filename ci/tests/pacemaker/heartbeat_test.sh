@@ -18,7 +18,7 @@ admin=$(ci/node --lab heartbeat admin path)
 ci/node guest-agent "$folder/cluster/agent.img" || exit
 truncate --size 1M "$folder/cluster/disk.img"
 mkdir -m 700 "$admin/app"
-ci/node domain app --memory-mib 128 | sed "
+ci/node domain app --mode ignore --memory-mib 128 | sed "
   s#<initrd>.*#<initrd>$folder/cluster/agent.img</initrd>#
   s#</devices>#<disk type='file' device='disk'><driver name='qemu' type='raw'/>\
 <source file='$folder/cluster/disk.img'/><target dev='vda' bus='virtio'/></disk>\
@@ -35,6 +35,7 @@ start() {
       </instance_attributes>
       <operations>
         <op id='app-start' name='start' interval='0' timeout='300s'/>
+        <op id='app-stop' name='stop' interval='0' timeout='600s'/>
         <op id='app-monitor' name='monitor' interval='2s' timeout='60s'/>
       </operations>
     </primitive>"
@@ -66,5 +67,6 @@ silent_guest_is_restarted() {
 }
 check 'a guest whose agent answers runs' start
 check 'one that is silent and writes to its disk is left alone' busy_guest_is_left_alone
-check 'one that is silent and does nothing is restarted, with the reason' silent_guest_is_restarted
+check 'one that is silent and does nothing is soon restarted, with the reason' \
+  silent_guest_is_restarted
 exit $((FAILURES > 0))
