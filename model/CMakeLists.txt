@@ -31,6 +31,7 @@ xvm_room(model
     methods/stop_judgement.cpp
     machine/runner.cpp
     machine/step.cpp
+    node/dependency_hold.cpp
     node/evacuation.cpp
     node/permission.cpp
     node/task.cpp

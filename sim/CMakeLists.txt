@@ -3,7 +3,8 @@
 xvm_room(sim_definitions
   SOURCES definitions/changes.cpp definitions/history.cpp definitions/stores.cpp
   LINKS xvm_model xvm_fakes)
-xvm_room(sim_world SOURCES world/call.cpp world/formation.cpp world/protected_setup.cpp
+xvm_room(sim_world
+  SOURCES world/call.cpp world/formation.cpp world/protected_setup.cpp world/stop_refusal.cpp
   LINKS xvm_sim_definitions xvm_model xvm_model_invariants xvm_fakes xvm_fakes_pacemaker
         xvm_fakes_rgm fmt::fmt)
 # A run is compiled for each capacity of a world.
@@ -60,8 +61,10 @@ if(NOT XVM_SANITIZE)
   xvm_words_test(explore xvm-flaws)
 
   # Seeds of what `xvm protect` sets up, on every run of ci/test.
-  xvm_long_test(seeds.pacemaker TIMEOUT_S 900 COMMAND bin/xvm-sim run --setup protect
-    --seeds 1..5000)
+  xvm_long_test(seeds.pacemaker TIMEOUT_S 900
+    COMMAND sim/program/seeds_test.sh $<TARGET_FILE:xvm-sim>
+    INPUTS sim/program/excuses.txt bin/xvm-sim)
+  xvm_long_test(seeds.typical TIMEOUT_S 900 COMMAND bin/xvm-sim run --setup typical --seeds 1..1000)
 endif()
 
 if(XVM_BENCHMARKS)

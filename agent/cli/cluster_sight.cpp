@@ -97,14 +97,18 @@ const CrmStatus& CrmMon::status() {
     status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
     if (std::ranges::count(status_.resources, Order::unmanaged, order_of) == 0) return;
     const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
-    for (const auto& [resource, hold] : read_marks(crm).holds) held_.insert(resource);
+    const std::optional<Marks> marks = read_marks(crm);
+    if (!marks) return;
+    for (const auto& [resource, hold] : marks->holds) held_.insert(resource);
+    dependencies_ = marks->dependencies;
   });
   return status_;
 }
 
 ClusterSight CrmMon::sight_of(const Resource& resource) {
   ClusterSight sight = agent::sight_of(status(), resource);
-  sight.is_held = held_.contains(resource.name);
+  sight.is_dependency = dependencies_.contains(resource.name);
+  sight.is_held = sight.is_dependency || held_.contains(resource.name);
   return sight;
 }
 

@@ -34,6 +34,7 @@ struct ClusterSight {
   std::string action{};  // "starting", "stopping", "migrating"; empty: none, or not told
   bool is_blocked = false;
   bool is_held = false;                      // unmanaged by the agent
+  bool is_dependency = false;                // ... for the sake of another guest
   std::set<std::string> standby{};           // nodes
   std::set<std::string> banned{};            // ... where it failed too often
   std::set<std::string> unclean{};           // ... that wait to be fenced
@@ -57,6 +58,7 @@ class CrmMon {
   std::once_flag asked_;
   CrmStatus status_;
   std::set<std::string> held_;
+  std::set<std::string> dependencies_;
 };
 
 ClusterSight look_at_cluster(const Resource& resource, const std::string& commands,

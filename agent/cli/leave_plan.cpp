@@ -5,7 +5,9 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/hold_graph.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/resource_history.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -45,10 +47,16 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
       !trouble.empty()) {
     return {.trouble = std::move(trouble)};
   }
-  // Until its failure is cleared, a held guest would be recovered instead.
-  for (const CrmResource& guest : crm.schedule(present.output).status.resources) {
-    if (guest.managed || guest.failed || guest.nodes.size() > 1) continue;
-    pacemaker::lift_hold_in_place(pacemaker::find_primitive(cib, guest.id));
+  // The service clears a held guest's failure first; with it, the guest would be recovered instead.
+  const CrmStatus status = crm.schedule(present.output).status;
+  for (const CrmResource& one : status.resources) {
+    if (one.managed) continue;
+    const pugi::xml_node primitive = pacemaker::find_primitive(cib, one.id);
+    if (is_ours(pacemaker::hold_of(primitive)) && (one.failed || one.nodes.size() > 1)) {
+      pacemaker::erase_failures(cib.child("cib"), one.id,
+                                one.is_on(node) || one.nodes.empty() ? node : one.nodes.front());
+    }
+    pacemaker::set_hold_in_place(primitive, node::Hold::none);
   }
   return read_foresight(crm.schedule(pacemaker::to_raw_xml(cib), ScheduleDetail::scores),
                         present.output);
@@ -110,6 +118,7 @@ void by_pacemaker(const Situation& s, const Foresight& foresight, LeavingGuest& 
     guest.because = s.order == Order::unmanaged ? "it is unmanaged; a shutdown of the host stops it"
                                                 : "Pacemaker does not move it";
     if (s.is_held) guest.because = "its last migration failed";
+    if (s.is_dependency) guest.because = "it is held with another guest";
     return;
   }
   const ForeseenMove& move = found->second;

@@ -205,6 +205,12 @@ bool is_banned(const NodeSituation& n) { return n.is_banned; }
 
 void remark_on_hold(const Situation& s, Remarks& found) {
   if (!s.is_held) return;
+  if (s.is_dependency) {
+    found.emplace_back(
+        "an order or a colocation ties it to a held guest, so it stays where it is until that "
+        "guest's hold ends; see xvm status");
+    return;
+  }
   const auto home = std::ranges::find_if(s.nodes, is_active_here);
   if (home == s.nodes.end() || !home->is_in_standby) {
     found.emplace_back(

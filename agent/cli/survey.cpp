@@ -427,6 +427,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.action = cluster->action;
   s.is_blocked = cluster && cluster->is_blocked;
   s.is_held = cluster && cluster->is_held;
+  s.is_dependency = cluster && cluster->is_dependency;
   if (cluster)
     s.failed_resources.assign(cluster->failed_resources.begin(), cluster->failed_resources.end());
   if (s.order == Order::deleted) s.new_owner = admin->owner;

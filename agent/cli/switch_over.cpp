@@ -220,6 +220,9 @@ SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
           fmt::format("Pacemaker is still busy with {} after {} s", name, order.timeout_s));
     case node::TaskEnd::no_resource: return refused("Pacemaker has no resource " + name);
     case node::TaskEnd::unmanaged:
+      if (result.run.status.hold == node::Hold::dependency) {
+        return refused(name + " is held with another guest; migrate that one first (xvm status)");
+      }
       return refused(
           fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
     case node::TaskEnd::target_offline: return refused(order.target + " is offline");

@@ -156,8 +156,13 @@ Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) cons
   words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");
   if (detail == ScheduleDetail::scores) words.emplace_back("--show-scores");
   const CommandRun run = run_crm_tool(*this, "crm_simulate", std::move(words), input.get());
-  if (!run.succeeded()) return {.trouble = "crm_simulate: " + run.note};
-  return read_schedule(run.output, detail);
+  Schedule schedule = read_schedule(run.output, detail);
+  // It also fails after it has printed a transition that cannot complete. Pacemaker then plans the
+  // same again and again, until somebody who can still read the cluster changes it.
+  const bool is_invalid_transition = run.end == CommandEnd::exited && run.number == 1 &&
+                                     detail == ScheduleDetail::probes && !schedule.actions.empty();
+  if (!run.succeeded() && !is_invalid_transition) return {.trouble = "crm_simulate: " + run.note};
+  return schedule;
 }
 
 std::string CrmClient::commit(const std::string& present, const std::string& next) const {

@@ -19,6 +19,9 @@ ScheduledAction read_scheduled_action(pugi::xml_node element) {
                     .is_of_resource = static_cast<bool>(element.attribute("resource")),
                     .is_blocked = element.attribute("blocked").as_bool()};
   if (a.is_of_resource && a.action != "stop") a.to = first_of({"dest", "node", "source"});
+  if (a.is_of_resource && a.action != "start" && a.action != "promote") {
+    a.from = first_of({"source", "node"});
+  }
   return a;
 }
 

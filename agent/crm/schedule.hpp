@@ -23,6 +23,7 @@ struct ScheduledAction {
   std::string to{};       // where the resource runs afterwards; empty: nowhere
   bool is_of_resource = true;
   bool is_blocked = false;  // it cannot be done: what it needs is switched off
+  std::string from{};       // where it is stopped, demoted or moved from
 };
 
 struct Schedule {

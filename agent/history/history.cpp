@@ -23,6 +23,7 @@ struct GuestTrack {
   std::vector<std::pair<std::uint64_t, std::uint64_t>> pauses{};  // of migrations: when, how long
   std::uint64_t last_estimate_ms = 0;
   std::uint64_t migration_failed_ms = 0;  // in the last period
+  std::string not_held{};                 // why, in the last period
 
   bool is(GuestState state) const { return !periods.empty() && periods.back().state == state; }
   std::string node() const { return periods.empty() ? "" : periods.back().node; }
@@ -34,6 +35,7 @@ struct GuestTrack {
     periods.push_back({.state = state, .node = on, .from_ms = at_ms});
     is_paused = is_unstarted = false;
     migration_failed_ms = 0;
+    not_held.clear();
   }
 };
 
@@ -221,6 +223,11 @@ class Chronicle {
       case powered_off:
       case failed:
       case paused: return take_failure(r, track);
+      // The stop that follows a migration finds the same.
+      case not_held:
+        if (std::exchange(track.not_held, r.text) != r.text)
+          add(r, r.type, r.text).guest = track.guest;
+        return;
       case start_failed:
         if (track.periods.empty() || track.is(GuestState::stopped)) {
           track.enter(GuestState::down, r.node, r.at_ms);

@@ -23,6 +23,7 @@ enum class EventType : std::uint8_t {
   stopped,
   stop_failed,
   stop_refused,
+  not_held,
   migrated,
   migration_failed,
   migration_cancelled,

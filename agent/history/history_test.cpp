@@ -65,6 +65,14 @@ TEST_F(Story, CountsAGuestThatWasLostInItsMigrationAsDown) {
   EXPECT_EQ(history().availability.at(0).outages, 1);
 }
 
+TEST_F(Story, SaysOnceWhyAGuestWasNotHeld) {
+  const std::size_t before = told().size();
+  web(not_held, 100, "n1").text = "ip must run with it";
+  web(not_held, 101, "n1").text = "ip must run with it";
+  EXPECT_EQ(told().size(), before + 1);
+  EXPECT_EQ(told().back(), "could not be kept on n1: ip must run with it");
+}
+
 TEST_F(Story, DoesNotSayThatAGuestRanWhereItsStartFailed) {
   type({"stop", "www"}, 100, command_succeeded, 110);
   web(stopped, 105, "n1");

@@ -26,6 +26,7 @@ std::string happening_of(const HistoryEvent& e) {
     case start_failed: return "could not start on " + e.to;
     case stop_failed: return "could not stop on " + e.to;
     case stop_refused: return "was not stopped on " + e.to;
+    case not_held: return "could not be kept on " + e.to;
     case powered_off: return "powered off on " + e.to;
     case failed: return "monitor failed on " + e.to;
     case lost: return "lost on " + e.to;

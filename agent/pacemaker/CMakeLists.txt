@@ -20,14 +20,18 @@ xvm_room(agent_pacemaker
     guest_hold.cpp
     guest_nodes.cpp
     guest_program.cpp
+    hold_graph.cpp
     marked_attribute.cpp
     meta_data.cpp
+    migration_targets.cpp
     move_constraint.cpp
+    new_hold.cpp
     other_agents.cpp
     own_name.cpp
     parameters.cpp
     placement_trial.cpp
     probe_history.cpp
+    resource_history.cpp
     restart_mark.cpp
     stop_refusal.cpp
     take_over_plan.cpp

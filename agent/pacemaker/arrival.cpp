@@ -3,6 +3,7 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 
 #include <fmt/format.h>
 
@@ -18,22 +19,23 @@ std::string secure_arrival(const CrmClient& crm, const std::string& resource,
   pugi::xml_document read;
   (void)read.load_string(crm.cib().query().output.c_str());
   const pugi::xml_node cib = read.child("cib");
-  if (hold_of(find_primitive(cib, resource)) != node::Hold::none) return {};
+  const node::Hold hold = hold_of(find_primitive(cib, resource));
+  if (is_ours(hold) || hold == node::Hold::foreign) return {};
   const bool has_constraint = !move_constraint_of(cib, resource).empty();
   if (cib) add_pin_in_place(cib, resource, target);
   const Schedule next = crm.schedule(to_raw_xml(cib));
   const ScheduledAction* action = next.action_on(resource);
   const CrmResource* guest = next.status.resource(resource);
   const CrmNode* there = next.status.node(target);
-  const node::ArrivalMove move =
-      node::judge_arrival({.keeps_target = action != nullptr && action->to == target,
-                           .is_disabled = guest != nullptr && guest->disabled,
-                           .stays = stays,
-                           .node_stops = there != nullptr && there->shutdown});
+  const node::ArrivalMove move = node::judge_arrival(
+      {.keeps_target = action != nullptr && action->action != "move" && action->to == target,
+       .is_disabled = guest != nullptr && guest->disabled,
+       .stays = stays,
+       .node_stops = there != nullptr && there->shutdown});
   const bool holds = move == node::ArrivalMove::hold;
   if (move == node::ArrivalMove::none || (!holds && has_constraint)) return {};
-  const std::string trouble =
-      holds ? take_hold(crm.cib(), resource) : add_pin(crm.cib(), resource, target);
+  const std::string trouble = holds ? take_hold(crm, {.resource = resource, .home = target}).error
+                                    : add_pin(crm.cib(), resource, target);
   if (!trouble.empty()) {
     return "the cluster has changed during the migration, and Pacemaker may restart the guest: " +
            trouble;

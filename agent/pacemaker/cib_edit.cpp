@@ -109,6 +109,11 @@ void set_attribute(pugi::xml_node node, const char* name, std::string_view text)
   attribute.set_value(std::string(text).c_str());
 }
 
+pugi::xml_node with_attributes(pugi::xml_node element, Attributes attributes) {
+  for (const auto& [name, value] : attributes) set_attribute(element, name, value);
+  return element;
+}
+
 void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_view text) {
   const pugi::xml_node pair = set_of_pairs.append_child("nvpair");
   set_attribute(pair, "id", fmt::format("{}-{}", attribute_of(set_of_pairs, "id"), name));

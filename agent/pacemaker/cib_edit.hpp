@@ -26,6 +26,8 @@ std::string next_epoch(pugi::xml_document& cib);
 
 std::string_view attribute_of(pugi::xml_node node, const char* name);
 void set_attribute(pugi::xml_node node, const char* name, std::string_view text);
+using Attributes = std::initializer_list<std::pair<const char*, std::string>>;
+pugi::xml_node with_attributes(pugi::xml_node element, Attributes attributes);
 void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_view text);
 
 // Of the primitive itself; empty: it has none.

@@ -173,7 +173,7 @@ void review_parameters(pugi::xml_node primitive, const CibValues& guest, Deviati
 void review_management(pugi::xml_node primitive, const CibValues& guest, Deviations& found) {
   const std::string resource = primitive.attribute("id").value();
   const std::string managed = guest.meta("is-managed");
-  if (is_ours(hold_of(primitive))) {
+  if (is_set_by_us(hold_of(primitive))) {
     found.push_back(
         {false,
          "the agent keeps it unmanaged after a failed migration or another failure that "

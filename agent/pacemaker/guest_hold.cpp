@@ -1,14 +1,10 @@
 #include "agent/pacemaker/guest_hold.hpp"
 
-#include "agent/control/cluster.hpp"
-#include "agent/pacemaker/held_guest.hpp"
-
+#include <fmt/format.h>
 #include <strings.h>
 
 #include <algorithm>
 #include <array>
-#include <chrono>
-#include <thread>
 
 namespace xvm::agent::pacemaker {
 namespace {
@@ -23,6 +19,11 @@ bool says_managed(const std::string& value) {
 
 MarkedAttribute is_managed_of(pugi::xml_node primitive) { return {primitive, "is-managed", "Off"}; }
 
+// By another spelling, 1.1.0 takes it for an administrator's, and does not release it.
+MarkedAttribute dependency_mark_of(pugi::xml_node primitive) {
+  return {primitive, "is-managed", "OFF"};
+}
+
 std::string mark_of(Hold hold) {
   if (!is_ours(hold)) return {};
   return hold == Hold::stay ? "stay" : "retry";
@@ -33,6 +34,7 @@ std::string mark_of(Hold hold) {
 Hold hold_of(pugi::xml_node primitive) {
   const MarkedAttribute managed = is_managed_of(primitive);
   if (!managed.mark().empty()) return managed.mark() == "stay" ? Hold::stay : Hold::retry;
+  if (!dependency_mark_of(primitive).mark().empty()) return Hold::dependency;
   return managed.value().empty() || says_managed(managed.value()) ? Hold::none : Hold::foreign;
 }
 
@@ -40,16 +42,26 @@ bool names_hold(const std::string& ids, Hold kind) {
   return ids.find(std::string(mark_prefix) + mark_of(kind)) != std::string::npos;
 }
 
-void lift_hold_in_place(pugi::xml_node primitive) { is_managed_of(primitive).unmark_in_place(); }
+std::string refusal_id(std::string_view resource) {
+  return fmt::format("{}-stop{}refused", resource, mark_prefix);
+}
 
-std::string take_hold(const Cibadmin& cibadmin, const std::string& resource, Hold kind) {
-  const CommandRun read = cibadmin.query("resources");
-  if (!read.succeeded()) return read.note;
-  pugi::xml_document resources;
-  (void)resources.load_string(read.output.c_str());
-  const pugi::xml_node primitive = find_primitive(resources, resource);
-  if (!primitive) return "Pacemaker has no resource " + resource;
-  if (hold_of(primitive) != Hold::none) return {};
+bool has_refused(pugi::xml_node primitive) {
+  const std::string id = refusal_id(primitive.attribute("id").value());
+  const auto is_ours = [&id](pugi::xml_node n) { return id == n.attribute("id").value(); };
+  return !primitive.child("operations").find_node(is_ours).empty();
+}
+
+void set_hold_in_place(pugi::xml_node primitive, Hold to) {
+  const Hold before = hold_of(primitive);
+  if (before == to || before == Hold::foreign) return;
+  is_managed_of(primitive).unmark_in_place();
+  dependency_mark_of(primitive).unmark_in_place();
+  if (is_ours(to)) is_managed_of(primitive).mark_in_place(mark_of(to));
+  if (to == Hold::dependency) dependency_mark_of(primitive).mark_in_place("dependency");
+}
+
+std::string add_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold kind) {
   return is_managed_of(primitive).add_mark(cibadmin, mark_of(kind));
 }
 
@@ -57,25 +69,6 @@ std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold
   MarkedAttribute managed = is_managed_of(primitive);
   if (hold_of(primitive) == Hold::foreign) managed.forget_value();
   return managed.change_mark(cibadmin, mark_of(to));
-}
-
-std::string hold_after_migration(const Cibadmin& cibadmin, const std::string& resource,
-                                 node::MigrationEnd end, std::int64_t timeout_ms,
-                                 const std::string& systemctl) {
-  using namespace std::chrono;
-  if (!takes_hold(end)) return {};
-  end.node_stops = host_goes_down(systemctl) || pacemaker_stops(systemctl);
-  if (!takes_hold(end)) return "Pacemaker stops on this node, so it will shut the guest down";
-  // The CIB takes no change while a new DC is elected, as after the death of the target.
-  const auto until = steady_clock::now() + milliseconds(timeout_ms);
-  std::string trouble = take_hold(cibadmin, resource);
-  while (!trouble.empty() && steady_clock::now() < until) {
-    std::this_thread::sleep_for(milliseconds(500));
-    trouble = take_hold(cibadmin, resource);
-  }
-  if (!trouble.empty()) return "Pacemaker will shut the guest down: " + trouble;
-  return "the guest keeps running; it is unmanaged until the service ha-xvm has cleared the "
-         "failure";
 }
 
 }  // namespace xvm::agent::pacemaker

@@ -1,6 +1,6 @@
 #include "agent/pacemaker/guest_hold.hpp"
 
-#include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/process/testing/command_folder.hpp"
 
 #include <gmock/gmock.h>
@@ -28,8 +28,9 @@ class HeldGuest : public CommandFolder {
                             ";; *) echo ActiveState=" + pacemaker + "; echo Job=0;; esac");
   }
   std::string hold() const {
-    return hold_after_migration({at("cibadmin"), 60'000}, "web",
-                                {Result::failed, Reason::migration_failed}, 0, at("systemctl"));
+    return hold_after_migration({at(".")}, {.resource = "web", .timeout_ms = 0},
+                                {Result::failed, Reason::migration_failed}, at("."),
+                                at("systemctl"));
   }
   node::Hold held() const {
     pugi::xml_document cib;

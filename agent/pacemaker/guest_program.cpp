@@ -15,10 +15,10 @@
 #include "agent/pacemaker/arrival.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/meta_data.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/pacemaker/parameters.hpp"
@@ -338,16 +338,23 @@ void hold_if_migration_failed(const AgentCall& call, Method method, const Ending
                               const CallTime& time) {
   if (!call.by_cluster || end.code == success) return;
   if (method != Method::hand_over && method != Method::take_over) return;
-  const Config config = take_parameters(call.values).settings.config;
-  const bool stays = node::stays_on_failure(config.failover, config.on_migrate_fail);
+  const Settings s = take_parameters(call.values).settings;
+  const bool stays = node::stays_on_failure(s.config.failover, s.config.on_migrate_fail);
   if (method == Method::take_over && !stays) return;
-  const Cibadmin cibadmin{.bound_ms = static_cast<std::uint32_t>(time.bound_ms(8'000) / 2)};
-  const std::string news = hold_after_migration(cibadmin, call.resource,
-                                                {.result = Result::failed,
-                                                 .reason = end.cause,
-                                                 .stays = stays,
-                                                 .blocks_on_failure = call.on_fail == "block"},
-                                                std::min<std::int64_t>(30'000, time.left_ms() / 2));
+  const bool is_source = method == Method::hand_over;
+  const std::string news =
+      hold_after_migration(CrmClient{}.within(time.bound_ms(8'000)),
+                           {.resource = call.resource,
+                            .cause = node::HoldCause::failed_migration,
+                            .home = is_source ? call.migrate_source : call.migrate_target,
+                            .failed_target = call.migrate_target,
+                            .reason = end.cause,
+                            .timeout_ms = std::min<std::int64_t>(30'000, time.left_ms() / 2)},
+                           {.result = Result::failed,
+                            .reason = end.cause,
+                            .stays = stays,
+                            .blocks_on_failure = call.on_fail == "block"},
+                           s.state_folder);
   if (!news.empty()) warn(news);
 }
 

@@ -1,5 +1,7 @@
 #include "agent/pacemaker/marked_attribute.hpp"
 
+#include "agent/pacemaker/cib_edit.hpp"
+
 #include <fmt/format.h>
 
 #include <utility>
@@ -8,20 +10,11 @@ namespace xvm::agent::pacemaker {
 namespace {
 
 constexpr std::string_view former_value = ".was-";
+constexpr std::string_view own_set = "-xvm-meta_attributes";
 
 std::string path_of_pair(pugi::xml_node pair) {
   return fmt::format("//nvpair[@id='{}'][@value='{}']", pair.attribute("id").value(),
                      pair.attribute("value").value());
-}
-
-// Pacemaker fences a node that has left meanwhile, once its guest is managed. Other changes of the
-// status do not count: a rescue must not wait for a calm cluster.
-std::string while_members_unchanged(pugi::xml_node read, const std::string& path) {
-  const pugi::xml_node cib = read.root().child("cib");
-  const char* members = "status/node_state[@crmd='online' or @crmd>0]";
-  return fmt::format("/cib[@epoch='{}' and count({})={}]/configuration{}",
-                     cib.attribute("epoch").value(), members, cib.select_nodes(members).size(),
-                     path);
 }
 
 }  // namespace
@@ -36,7 +29,16 @@ std::string usual_meta_set(pugi::xml_node primitive) {
   for (const pugi::xml_node set : primitive.children("meta_attributes")) {
     if (set.attribute("id") && !set.child("rule")) return set.attribute("id").value();
   }
-  return fmt::format("{}-xvm-meta_attributes", primitive.attribute("id").value());
+  return fmt::format("{}{}", primitive.attribute("id").value(), own_set);
+}
+
+// Pacemaker fences a node that has left meanwhile, once its guest is managed. Other changes of the
+// status do not count: a rescue must not wait for a calm cluster.
+std::string while_members_unchanged(pugi::xml_node read) {
+  const pugi::xml_node cib = read.root().child("cib");
+  const char* members = "status/node_state[@crmd='online' or @crmd>0]";
+  return fmt::format("/cib[@epoch='{}' and count({})={}]/configuration",
+                     cib.attribute("epoch").value(), members, cib.select_nodes(members).size());
 }
 
 MarkedAttribute::MarkedAttribute(pugi::xml_node primitive, std::string name, std::string our_value)
@@ -62,12 +64,15 @@ MarkedAttribute::MarkedAttribute(pugi::xml_node primitive, std::string name, std
   value_ = was == std::string::npos ? "" : suffix.substr(was + former_value.size());
 }
 
+std::string MarkedAttribute::id_with(const std::string& mark) const {
+  return fmt::format("{}{}{}{}{}", id_, mark_prefix, mark, value_.empty() ? "" : former_value,
+                     value_);
+}
+
 std::string MarkedAttribute::xml_with(const std::string& mark) const {
   constexpr const char* form = R"(<nvpair id="{}" name="{}" value="{}"/>)";
   if (mark.empty()) return fmt::format(form, id_, name_, value_);
-  const std::string id =
-      fmt::format("{}{}{}{}{}", id_, mark_prefix, mark, value_.empty() ? "" : former_value, value_);
-  return fmt::format(form, id, name_, our_value_);
+  return fmt::format(form, id_with(mark), name_, our_value_);
 }
 
 std::string MarkedAttribute::add_mark(const Cibadmin& cibadmin, const std::string& mark) const {
@@ -82,9 +87,20 @@ std::string MarkedAttribute::add_mark(const Cibadmin& cibadmin, const std::strin
 }
 
 std::string MarkedAttribute::change_mark(const Cibadmin& cibadmin, const std::string& mark) const {
-  const std::string path = while_members_unchanged(primitive_, path_of_pair(pair_));
+  const std::string path = while_members_unchanged(primitive_) + path_of_pair(pair_);
   if (mark.empty() && value_.empty()) return cibadmin.run({"--delete", "--xpath", path}).note;
   return cibadmin.run({"--replace", "--xpath", path, "--xml-text", xml_with(mark)}).note;
+}
+
+void MarkedAttribute::mark_in_place(const std::string& mark) {
+  if (!pair_) {
+    const std::string id = usual_meta_set(primitive_);
+    pugi::xml_node set = primitive_.find_child_by_attribute("meta_attributes", "id", id.c_str());
+    if (!set) set = with_attributes(primitive_.append_child("meta_attributes"), {{"id", id}});
+    pair_ = set.append_child("nvpair");
+  }
+  mark_ = mark;
+  with_attributes(pair_, {{"id", id_with(mark)}, {"name", name_}, {"value", our_value_}});
 }
 
 void MarkedAttribute::unmark_in_place() {
@@ -92,7 +108,10 @@ void MarkedAttribute::unmark_in_place() {
   pair_.attribute("id").set_value(id_.c_str());
   pair_.attribute("value").set_value(value_.c_str());
   if (!value_.empty()) return;
-  pair_.parent().remove_child(pair_);
+  pugi::xml_node set = pair_.parent();
+  set.remove_child(pair_);
+  if (!set.first_child() && attribute_of(set, "id").ends_with(own_set))
+    primitive_.remove_child(set);
   pair_ = {};
 }
 

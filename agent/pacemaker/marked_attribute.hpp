@@ -22,6 +22,9 @@ pugi::xml_node find_primitive(pugi::xml_node cib, const std::string& resource);
 // The set that crm_resource and pcs write to. It may not exist yet.
 std::string usual_meta_set(pugi::xml_node primitive);
 
+// An XPath of <configuration> that matches only while that and the members are as they were read.
+std::string while_members_unchanged(pugi::xml_node read);
+
 class MarkedAttribute {
  public:
   MarkedAttribute(pugi::xml_node primitive, std::string name, std::string our_value);
@@ -35,10 +38,12 @@ class MarkedAttribute {
   // An empty mark gives the attribute back. Without effect if the configuration or the members have
   // changed since.
   std::string change_mark(const Cibadmin& cibadmin, const std::string& mark) const;
-  // Gives it back in the document.
+  // The same in the document.
+  void mark_in_place(const std::string& mark);
   void unmark_in_place();
 
  private:
+  std::string id_with(const std::string& mark) const;
   std::string xml_with(const std::string& mark) const;
 
   pugi::xml_node primitive_;

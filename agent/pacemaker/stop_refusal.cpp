@@ -6,7 +6,10 @@
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/hold_graph.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/resource_history.hpp"
 #include "model/node/stop_refusal.hpp"
 
 #include <fmt/format.h>
@@ -16,31 +19,9 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-using Attributes = std::initializer_list<std::pair<const char*, std::string>>;
-
-pugi::xml_node with_attributes(pugi::xml_node element, Attributes attributes) {
-  for (const auto& [name, value] : attributes) {
-    element.remove_attribute(name);
-    element.append_attribute(name).set_value(value.c_str());
-  }
-  return element;
-}
-
-std::string refusal_id(std::string_view resource) {
-  return fmt::format("{}-stop{}refused", resource, mark_prefix);
-}
-
-// A resource's id has no quotes.
-std::string path_of_histories(const std::string& resource) {
-  return fmt::format("status/node_state/lrm/*/lrm_resource[@id='{}']", resource);
-}
 std::string path_of_unfinished_stops(const std::string& resource) {
   return path_of_histories(resource) +
          "/lrm_rsc_op[@operation='stop'][@op-status!='0' or @rc-code!='0']";
-}
-
-std::string node_of_history(pugi::xml_node history) {
-  return history.parent().parent().parent().attribute("uname").value();
 }
 
 pugi::xml_node pending_record(pugi::xml_node cib, const RunningStop& stop) {
@@ -80,48 +61,11 @@ bool needs_restart(pugi::xml_node cib, const AgentCall& call) {
   });
 }
 
-// Afterwards Pacemaker only knows that the guest runs here. A silent node's copy stays if a probe
-// has found it: after a failure or a migration, Pacemaker merely expects the worst.
-void erase_failures(pugi::xml_node cib, const RunningStop& stop) {
-  const std::string& resource = stop.call.resource;
-  const std::string histories = path_of_histories(resource);
-  const std::string doubts = histories +
-                             "/lrm_rsc_op[starts-with(@operation, 'migrate_') or "
-                             "(contains(@id, '_last_failure_') and @rc-code!='0')]";
-  const bool trusts_probes = cib.select_node(doubts.c_str()).node().empty();
-  for (const pugi::xpath_node& found : cib.select_nodes(histories.c_str())) {
-    pugi::xml_node history = found.node();
-    const std::string node = node_of_history(history);
-    const bool runs =
-        node == stop.node || (trusts_probes && std::ranges::count(stop.silent, node) > 0);
-    // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
-    // anew.
-    const std::string operation = runs ? "monitor" : "stop";
-    const std::string interval = runs ? "1000" : "0";
-    history.remove_children();
-    with_attributes(history.append_child("lrm_rsc_op"),
-                    {{"id", resource + "_last_0"},
-                     {"operation_key", fmt::format("{}_{}_{}", resource, operation, interval)},
-                     {"operation", operation},
-                     {"call-id", "1"},
-                     {"rc-code", "0"},
-                     {"op-status", "0"},
-                     {"interval", interval},
-                     {"transition-key", "1:1:0:00000000-0000-0000-0000-000000000000"}});
-  }
-  const std::string counts = fmt::format(
-      "status/node_state/transient_attributes//nvpair[starts-with(@name, 'fail-count-{}#')]",
-      resource);
-  for (const pugi::xpath_node& count : cib.select_nodes(counts.c_str())) {
-    count.node().parent().remove_child(count.node());
-  }
-}
-
 Schedule forecast_without_failures(const CrmClient& crm, pugi::xml_node cib,
                                    const RunningStop& stop) {
   pugi::xml_document copy;
   const pugi::xml_node clean = copy.append_copy(cib);
-  erase_failures(clean, stop);
+  erase_failures(clean, stop.call.resource, stop.node, stop.silent);
   lift_hold_in_place(find_primitive(clean, stop.call.resource));
   return crm.schedule(to_raw_xml(clean));
 }
@@ -193,7 +137,8 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   if (!primitive) return {};
   const Schedule next = forecast_without_failures(crm, cib, stop);
   if (!next.trouble.empty()) return {CallOutcome::unknown, next.trouble};
-  const Config config = take_parameters(stop.call.values).settings.config;
+  const Settings settings = take_parameters(stop.call.values).settings;
+  const Config& config = settings.config;
   const CrmNode* self = next.status.node(stop.node);
   node::StopOrder order{.without_failures = fate_in(next, resource),
                         .is_requested = !may_refuse_stop(next.status, resource),
@@ -217,19 +162,17 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   if (!failed.trouble.empty()) return {CallOutcome::unknown, failed.trouble};
   order.can_block = is_blocked_in(failed, stop);
   if (!node::refuses_stop(order)) return {.note = "the stop's own on-fail does not let it refuse"};
-  std::string trouble = take_hold(crm.cib(), resource);
-  if (trouble.empty()) trouble = write_refusal(crm.cib(), operation);
+  HoldResult hold = take_hold(crm, {resource, node::HoldCause::refused_stop, stop.node});
+  if (hold.is_unsafe) {
+    record_not_held(settings.state_folder, resource, stop.node, hold.error);
+    return {.note = std::move(hold.error)};
+  }
+  std::string trouble = hold.error.empty() ? write_refusal(crm.cib(), operation) : hold.error;
   if (!trouble.empty()) return {CallOutcome::unknown, std::move(trouble)};
   // A tool such as pcs may write back a configuration that it read without our on-fail. Pacemaker
   // records no result of an action during which it was told to refresh, and replies only after it.
   (void)crm.within(std::min(crm.bound_ms, 3'000U)).refresh_on(resource, stop.node);
   return {CallOutcome::ok, std::move(cause)};
-}
-
-bool has_refused(pugi::xml_node primitive) {
-  const std::string id = refusal_id(primitive.attribute("id").value());
-  const auto is_ours = [&id](pugi::xml_node n) { return id == n.attribute("id").value(); };
-  return !primitive.child("operations").find_node(is_ours).empty();
 }
 
 bool has_unfinished_stop(pugi::xml_node cib, const std::string& resource) {

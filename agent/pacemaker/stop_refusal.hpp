@@ -29,8 +29,6 @@ bool may_refuse_stop(const CrmStatus& status, const std::string& resource);
 
 Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop);
 
-bool has_refused(pugi::xml_node primitive);
-
 // One that runs or has failed, on any node.
 bool has_unfinished_stop(pugi::xml_node cib, const std::string& resource);
 

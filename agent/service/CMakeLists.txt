@@ -25,6 +25,7 @@ xvm_test(agent_service_test PARTS 2
   SOURCES
     adoption_jobs_test.cpp
     cluster_changes_test.cpp
+    dependency_hold_test.cpp
     former_claim_sets_test.cpp
     history_exchange_test.cpp
     host_autostart_test.cpp

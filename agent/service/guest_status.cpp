@@ -1,9 +1,11 @@
 #include "agent/service/guest_status.hpp"
 
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/dependencies.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/resource_history.hpp"
 #include "agent/pacemaker/restart_mark.hpp"
 #include "agent/pacemaker/stop_refusal.hpp"
 
@@ -14,29 +16,6 @@
 namespace xvm::agent {
 namespace {
 
-node::Place place_of(const CrmResource& guest, const CrmStatus& status) {
-  const auto is_on = [&](const auto& which) {
-    return std::ranges::any_of(status.nodes,
-                               [&](const CrmNode& n) { return guest.is_on(n.name) && which(n); });
-  };
-  if (is_on([](const CrmNode& n) { return n.is_member(); })) return node::Place::member;
-  if (is_on([](const CrmNode& n) { return n.unclean == true; })) return node::Place::lost;
-  return guest.nodes.empty() ? node::Place::nowhere : node::Place::left;
-}
-
-// On a member: nobody can erase that of another node.
-bool has_history(pugi::xml_node cib, const CrmStatus& status, const std::string& resource,
-                 const char* condition) {
-  const std::string path = fmt::format("lrm/*/lrm_resource[lrm_rsc_op[{}]]", condition);
-  for (const pugi::xml_node state : cib.child("status").children("node_state")) {
-    if (!status.is_member(state.attribute("uname").value())) continue;
-    for (const pugi::xpath_node& found : state.select_nodes(path.c_str())) {
-      if (resource == found.node().attribute("id").value()) return true;
-    }
-  }
-  return false;
-}
-
 bool others_wait(const CrmResource& guest, const CrmStatus& status) {
   return std::ranges::any_of(status.nodes, [](const CrmNode& n) { return n.unclean == true; }) ||
          std::ranges::any_of(status.resources, [&](const CrmResource& other) {
@@ -45,12 +24,12 @@ bool others_wait(const CrmResource& guest, const CrmStatus& status) {
          });
 }
 
-bool is_drained(pugi::xml_node cib, const CrmResource& guest, const CrmStatus& status) {
-  const pugi::xml_node constraints = cib.child("configuration").child("constraints");
+bool node_cannot_stop(const CrmResource& guest, const CrmStatus& status) {
   return std::ranges::any_of(status.nodes, [&](const CrmNode& n) {
-    const std::string ban = fmt::format("cli-ban-{}-on-{}", guest.id, n.name);
-    return guest.is_on(n.name) &&
-           (n.standby || constraints.find_child_by_attribute("id", ban.c_str()));
+    const auto blocks = [&](const CrmResource& r) {
+      return &r != &guest && r.blocked && r.is_on(n.name);
+    };
+    return n.shutdown && guest.is_on(n.name) && std::ranges::any_of(status.resources, blocks);
   });
 }
 
@@ -64,10 +43,11 @@ std::set<std::string> Marks::resources() const {
   return all;
 }
 
-Marks read_marks(const CrmClient& crm) {
+std::optional<Marks> read_marks(const CrmClient& crm) {
+  const CommandRun read = crm.within(std::min(crm.bound_ms, 10'000U)).cib().query("configuration");
   pugi::xml_document cib;
-  (void)cib.load_string(
-      crm.within(std::min(crm.bound_ms, 10'000U)).cib().query("configuration").output.c_str());
+  if (!read.succeeded() || !cib.load_string(read.output.c_str()) || !cib.child("configuration"))
+    return std::nullopt;
   return marks_in(cib.child("configuration"));
 }
 
@@ -77,8 +57,13 @@ Marks marks_in(pugi::xml_node configuration) {
     const node::Hold hold = pacemaker::hold_of(found.node());
     const std::string resource = found.node().attribute("id").value();
     if (is_ours(hold)) marks.holds[resource] = hold;
+    if (hold == node::Hold::dependency) marks.dependencies.insert(resource);
     if (pacemaker::is_restarting(found.node())) marks.restarts.insert(resource);
     if (pacemaker::has_refused(found.node())) marks.refusals.insert(resource);
+  }
+  const Dependencies all = marks.holds.empty() ? Dependencies{} : read_dependencies(configuration);
+  for (const auto& [resource, hold] : marks.holds) {
+    if (all.involve(resource)) marks.with_dependencies.insert(resource);
   }
   for (auto& [resource, guest] : configured_guests(configuration)) {
     const std::string& folder = guest.values["state_folder"];
@@ -103,7 +88,7 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
   const bool is_here = seen->is_on(guest.node);
   const std::set<std::string> nodes(seen->nodes.begin(), seen->nodes.end());
   return node::GuestView{
-      .place = place_of(*seen, status),
+      .place = pacemaker::place_of(*seen, status),
       .nodes = std::hash<std::string>{}(fmt::format("{}", fmt::join(nodes, " "))),
       .members = static_cast<std::size_t>(std::ranges::count_if(status.nodes, &CrmNode::is_member)),
       .is_here = is_here,
@@ -118,9 +103,11 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
       .has_failed_here = status.has_failed(guest.resource, guest.node),
       .is_banned_here = status.is_banned(guest.resource, guest.node),
       .others_wait = guest.history.is_sending && others_wait(*seen, status),
+      .node_cannot_stop = node_cannot_stop(*seen, status),
       .hold = hold == marks.holds.end() ? node::Hold::none : hold->second,
       .has_constraint = marks.constraints.contains(guest.resource),
       .has_refused = marks.refusals.contains(guest.resource),
+      .has_dependencies = marks.with_dependencies.contains(guest.resource),
       .local = guest.history,
       .is_calm = std::ranges::none_of(status.resources, &CrmResource::is_pending)};
 }
@@ -133,27 +120,25 @@ node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedul
   const pugi::xml_node primitive = pacemaker::find_primitive(cib, resource);
   const pugi::xml_node constraint = move_constraint_of(cib, resource);
   if (target.empty()) target = constraint.attribute("node").value();
-  const bool is_busy = schedule.probed.contains(resource) ||
-                       has_history(cib, status, resource, "@op-status='-1' and @interval='0'");
+  const bool is_busy = pacemaker::is_busy(cib, schedule, resource);
   const ScheduledAction* action = schedule.action_on(resource);
   const bool is_half_way = guest.nodes.size() > 1 && !guest.failed;
   return {
       .exists = !primitive.empty(),
       .hold = pacemaker::hold_of(primitive),
       .constraint = owner_of_constraint(constraint),
-      .place = place_of(guest, status),
+      .place = pacemaker::place_of(guest, status),
       .is_quorate = pacemaker::may_act(cib),
       .is_managed = guest.managed && !guest.blocked,
       .is_busy = is_busy,
       .is_under_way = is_half_way || is_busy || (action != nullptr && !action->is_blocked),
-      .has_traces = guest.failed || guest.nodes.size() > 1 ||
-                    has_history(cib, status, resource, "starts-with(@operation, 'migrate_')"),
+      .has_traces = pacemaker::has_traces(cib, status, guest),
       .is_multiple_active = guest.nodes.size() > 1,
       .is_disabled = guest.disabled,
       .is_restarting = pacemaker::is_restarting(primitive),
       .has_refused = pacemaker::has_refused(primitive),
       .has_unfinished_stop = pacemaker::has_unfinished_stop(cib, resource),
-      .is_drained = is_drained(cib, guest, status),
+      .is_drained = pacemaker::is_drained(cib, guest, status),
       .is_on_target = guest.nodes == std::vector{target},
       .target_is_member = status.is_member(target),
       .target_takes_guests = status.is_member(target) && status.node(target)->takes_resources()};

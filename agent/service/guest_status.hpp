@@ -1,6 +1,6 @@
 // What Pacemaker says of a guest, in the terms of model/node.
 //
-//   if (const auto view = view_of(guest, status, read_marks(crm))) ...
+//   if (const auto view = view_of(guest, status, marks)) ...
 #pragma once
 
 #include "agent/crm/client.hpp"
@@ -20,14 +20,17 @@ struct Marks {
   std::map<std::string, node::Hold> holds{};
   std::set<std::string> constraints{};
   std::set<std::string> restarts{};
-  std::set<std::string> refusals{};  // of a stop
+  std::set<std::string> refusals{};           // of a stop
+  std::set<std::string> dependencies{};       // held for another resource
+  std::set<std::string> with_dependencies{};  // those of `holds` that have any
   StateFolders state_folders{};
 
+  bool has_dependency_holds() const { return !dependencies.empty() || !with_dependencies.empty(); }
   std::set<std::string> resources() const;  // with a hold, a constraint or a restart
 };
 Marks marks_in(pugi::xml_node configuration);
-// None if Pacemaker does not answer.
-Marks read_marks(const CrmClient& crm);
+// Nothing: Pacemaker does not answer.
+std::optional<Marks> read_marks(const CrmClient& crm);
 
 // Nothing: this node takes no part in the cluster, or the resource is not ours.
 std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus& status,

@@ -83,7 +83,8 @@ class HistoryKeeper {
     if (is_due_ && status_) now->is_quorate = status_->is_quorate;
     for (HistoryRecord& record : changes_between(status_, *now, name_in(*now, self_))) {
       // `xvm restart` disables it for a moment.
-      if (record.type == EventType::disabled && read_marks(crm_).restarts.contains(record.resource))
+      if (record.type == EventType::disabled &&
+          read_marks(crm_).value_or(Marks{}).restarts.contains(record.resource))
         continue;
       record.at_ms = looked_ms_;
       note(std::move(record));
@@ -105,7 +106,8 @@ class HistoryKeeper {
 
   void link_peers() {
     ClusterPeers peers = find_peers(state_folder_);
-    if (peers.self.empty()) peers = find_peers(state_folder_, read_marks(crm_).state_folders);
+    if (peers.self.empty())
+      peers = find_peers(state_folder_, read_marks(crm_).value_or(Marks{}).state_folders);
     if (peers.self.empty()) return;
     if (std::exchange(self_, peers.self).empty()) note_boot();
     std::erase_if(links_,

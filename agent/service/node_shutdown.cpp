@@ -67,10 +67,13 @@ bool unblock(const KnownGuest& guest, const CrmStatus& status, bool was_retried,
 void leave(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
            const Tell& tell) {
   const Clock::time_point end = Clock::now() + std::chrono::seconds(timeout_s);
-  const std::vector<KnownGuest> guests =
-      remembered_guests(common.state_folder, read_marks(programs.crm).state_folders);
+  std::optional<Marks> marks;
   std::map<std::string, Blocked> held;
-  while (!guests.empty() && Clock::now() < end && pacemaker_stops(programs)) {
+  while (Clock::now() < end && pacemaker_stops(programs)) {
+    if (!marks) marks = read_marks(programs.crm);
+    const std::vector<KnownGuest> guests =
+        remembered_guests(common.state_folder, marks.value_or(Marks{}).state_folders);
+    if (marks && guests.empty()) return;
     auto status = programs.crm.status();
     for (const KnownGuest& guest : guests) {
       Blocked& h = held[guest.resource];

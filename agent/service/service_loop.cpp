@@ -59,7 +59,7 @@ class GuestLoop {
   bool is_urgent() const { return is_alert_ || configuration_written() != written_; }
 
   std::vector<KnownGuest> remembered() const {
-    return remembered_guests(common_.state_folder, state_folders_);
+    return remembered_guests(common_.state_folder, marks_.state_folders);
   }
 
   // A mark is taken back by any node, also by one that has never had the guest.
@@ -68,21 +68,24 @@ class GuestLoop {
       if (std::ranges::count(guests, resource, &KnownGuest::resource) > 0) continue;
       if (self_.empty())
         self_ = guests.empty() ? pacemaker::own_name({}, 5'000) : guests.front().node;
-      const auto own = state_folders_.find(resource);
-      guests.push_back(
-          {resource, self_, own == state_folders_.end() ? common_.state_folder : own->second});
+      const auto own = marks_.state_folders.find(resource);
+      guests.push_back({resource, self_,
+                        own == marks_.state_folders.end() ? common_.state_folder : own->second});
     }
   }
 
   void ask_and_act() {
     written_ = configuration_written();
-    is_alert_ = false;
     ask();
+    if (!status_.nodes.empty()) {
+      is_alert_ = false;
+      revise_holds();
+    }
     const JoinedNodes joined(status_);
     std::vector<KnownGuest> guests = remembered();
     for (const KnownGuest& guest : guests) joined.remember(options_of(guest));
     add_marked(guests);
-    quiet_ = guests.empty() ? ask_every : 0;
+    quiet_ = guests.empty() && !marks_.has_dependency_holds() ? ask_every : 0;
     if (status_.nodes.empty() || guests.empty()) return;
     is_waiting_ = false;
     chores_ = 0;
@@ -95,7 +98,7 @@ class GuestLoop {
       if (uptime_s() - asked_s_ > oldest_status_s) ask();
     }
     const bool is_settled = status_.is_member(guests.front().node) && marks_.resources().empty() &&
-                            chores_ == 0 && !is_waiting_;
+                            !marks_.has_dependency_holds() && chores_ == 0 && !is_waiting_;
     quiet_ = is_settled ? ask_every : 0;
     // After a refresh or under a new DC, a changed parameter would restart the guest.
     if (is_settled && std::ranges::none_of(status_.resources, &CrmResource::is_pending)) {
@@ -103,13 +106,21 @@ class GuestLoop {
     }
   }
 
+  void revise_holds() {
+    if (!node::revision_is_due(marks_.has_dependency_holds(), revision_s_, uptime_s())) return;
+    const TaskOrder order{.crm = programs_.crm, .state_folder = common_.state_folder};
+    if (run_task(begin_task(Task::revise_holds), order).run.has_revised) ask();
+  }
+
   void ask() {
     // Each further process slows a drain down.
     const bool is_busy = std::ranges::any_of(status_.resources, &CrmResource::is_pending);
     const CrmClient& crm = programs_.crm;
     status_ = (is_busy ? crm.status() : crm.status_with_all_fail_counts()).value_or(CrmStatus{});
-    marks_ = status_.nodes.empty() ? Marks{} : read_marks(crm);
-    if (!status_.nodes.empty()) state_folders_ = marks_.state_folders;
+    const std::optional<Marks> marks = status_.nodes.empty() ? std::nullopt : read_marks(crm);
+    // Unknown holds are not ended holds: the last marks stay, and nothing is decided.
+    if (marks) marks_ = *marks;
+    if (!marks) status_ = {};
     asked_s_ = uptime_s();
   }
 
@@ -152,6 +163,7 @@ class GuestLoop {
          .crm = programs_.crm,
          .deadline = in_seconds(timeout_s(task)),
          .node = guest.node,
+         .state_folder = common_.state_folder,
          .observe =
              [&](const std::string& node) { return access_.observe(options_of(guest), node); },
          .perform =
@@ -182,7 +194,7 @@ class GuestLoop {
     if (end.run.stage != node::Stage::hold) return;
     if (!end.trouble.empty()) {
       tell_once(guest, fmt::format("{}: it stays unmanaged: {}", guest.resource, end.trouble));
-    } else if (!end.run.leaves_hold()) {
+    } else if (!is_set_by_us(end.run.status.hold)) {
       tell_(guest.resource + ": Pacemaker manages it again");
     }
   }
@@ -227,8 +239,8 @@ class GuestLoop {
   const GuestAccess& access_;
   const Tell& tell_;
   CrmStatus status_;  // without nodes: Pacemaker does not answer
-  Marks marks_;
-  StateFolders state_folders_;  // as Pacemaker told them last
+  Marks marks_;       // as Pacemaker told them last
+  std::int64_t revision_s_ = 0;
   std::string self_;
   bool is_alert_ = false;
   bool is_waiting_ = false;  // for the end of a pause
@@ -240,6 +252,45 @@ class GuestLoop {
   std::map<std::string, node::GuestMemory> memories_;
   std::map<std::string, std::string> told_;
 };
+
+// Returns what is still to be done; empty: nothing.
+std::string try_release(const Options& common, const CrmClient& crm, Deadline deadline,
+                        const Tell& tell) {
+  const std::optional<Marks> marks = read_marks(crm);
+  if (marks && marks->holds.empty() && marks->dependencies.empty()) return {};
+  const CrmMonAnswer answer = crm.ask_status();
+  if (answer.no_cluster) return {};
+  if (!marks || !answer.status) return "Pacemaker does not tell which guests are held";
+  const auto guests = remembered_guests(common.state_folder, marks->state_folders);
+  const std::string self = guests.empty() ? pacemaker::own_name({}, 5'000) : guests.front().node;
+  const auto is_here = [&](const std::string& resource) {
+    return std::ranges::count(answer.status->active_on(resource), self) > 0;
+  };
+  const auto run = [&](Task task, const std::string& resource) {
+    return run_task(begin_task(task), {.resource = resource,
+                                       .crm = crm,
+                                       .deadline = deadline,
+                                       .leaving = self,
+                                       .state_folder = common.state_folder});
+  };
+  std::string left;
+  for (const auto& [resource, hold] : marks->holds) {
+    // In the middle of its refresh, Pacemaker has it on no node.
+    if (answer.status->active_on(resource).empty()) {
+      (void)run(Task::rescue, resource);
+      left = resource + " is still being probed";
+    }
+    if (!is_here(resource)) continue;
+    const TaskResult end = run(Task::release_hold, resource);
+    tell(resource + (end.trouble.empty()
+                         ? ": Pacemaker manages it again, because it stops on this node"
+                         : ": it stays unmanaged: " + end.trouble));
+  }
+  const auto held = std::ranges::find_if(marks->dependencies, is_here);
+  if (held == marks->dependencies.end()) return left;
+  (void)run(Task::revise_holds, "");
+  return *held + " is still held with a guest";
+}
 
 }  // namespace
 
@@ -264,18 +315,12 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
 void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
                    const Tell& tell) {
   const Deadline deadline = in_seconds(timeout_s);
-  const Marks marks = read_marks(programs.crm);
-  if (marks.holds.empty()) return;
-  const CrmStatus status = programs.crm.status().value_or(CrmStatus{});
-  for (const KnownGuest& guest : remembered_guests(common.state_folder, marks.state_folders)) {
-    const CrmResource* seen = status.resource(guest.resource);
-    if (seen == nullptr || !seen->is_on(guest.node) || !marks.holds.contains(guest.resource))
-      continue;
-    const TaskResult end =
-        run_task(begin_task(Task::release_hold), {guest.resource, programs.crm, deadline});
-    tell(guest.resource + (end.trouble.empty()
-                               ? ": Pacemaker manages it again, because it stops on this node"
-                               : ": it stays unmanaged: " + end.trouble));
+  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
+    const std::string left = try_release(common, programs.crm, deadline, tell);
+    if (left.empty()) return;
+    if (std::chrono::steady_clock::now() < deadline) continue;
+    tell(left + "; what is unmanaged stays active when Pacemaker stops here: see xvm status");
+    return;
   }
 }
 

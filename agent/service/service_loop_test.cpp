@@ -2,8 +2,8 @@
 
 #include "agent/control/last_decision.hpp"
 #include "agent/pacemaker/arrival.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/service/guest_status.hpp"
@@ -92,7 +92,7 @@ TEST_F(Service, FinishesTheTakeOverOfANodeThatDied) {
 TEST_F(Service, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
   const std::string calm = programs.crm.circumstances();
   EXPECT_FALSE(pacemaker::may_plan_anew(calm, calm));
-  EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   const std::string held = programs.crm.circumstances();
   EXPECT_TRUE(pacemaker::may_plan_anew(held, held));
   EXPECT_TRUE(pacemaker::may_plan_anew("", ""));
@@ -100,7 +100,7 @@ TEST_F(Service, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
 
 TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
   this_node_is("n2");
-  EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   look();
   EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
   cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
@@ -110,10 +110,33 @@ TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
 
 TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
   this_node_is("n1");
-  EXPECT_EQ(pacemaker::take_hold(programs.crm.cib(), "web-rs"), "");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.put_in_standby("n1");
   release_holds(common, programs, 180, tell);
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
+TEST_F(Service, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
+  this_node_is("n1");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
+  cluster.command("cibadmin", "exit 124");
+  std::string told;
+  release_holds(common, programs, 0, [&](const std::string& line) { told = line; });
+  EXPECT_THAT(told, HasSubstr("does not tell which guests are held"));
+  cluster.command("cibadmin",
+                  R"(mkdir once && exit 124; CIB_file=cib exec /usr/sbin/cibadmin "$@")");
+  release_holds(common, programs, 180, tell);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
+TEST_F(Service, RetriesAnotherNodeThanPacemakersChoice) {
+  this_node_is("n1");
+  cluster.add_third_node();
+  cluster.prefer("n2", "20");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
+  cluster.put_in_standby("n1");
+  run_service(common, programs, 2, {}, tell);
+  EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n3" score="+1000000")"));
 }
 
 TEST_F(Service, MovesTheNoteOfAnEarlierVersionIntoTheConfiguration) {

@@ -1,8 +1,12 @@
 #include "agent/service/task_executor.hpp"
 #include "model/trace/task_trace.hpp"
 
+#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/hold_graph.hpp"
+#include "agent/pacemaker/migration_targets.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/restart_mark.hpp"
 #include "agent/pacemaker/stop_refusal.hpp"
@@ -14,7 +18,7 @@
 #include <algorithm>
 #include <fstream>
 #include <future>
-#include <sstream>
+#include <memory>
 #include <thread>
 
 namespace xvm::agent {
@@ -32,18 +36,22 @@ class TaskExecutor {
     switch (run.request) {
       case pause: return {.ok = pause_briefly()};
       case read_status: return read(run.stage == node::Stage::beginning ? order_.node : "");
-      case forecast_managed: return would_move_if_managed();
+      case forecast_managed: return would_move_if_managed(run.purpose);
       case forecast_unconstrained: return would_go_back();
       case observe_home: return {.seen = observe_copies()};
       case await_idle: return {.ok = await_cluster()};
       case take_hold:
-        return reply_to(pacemaker::take_hold(cibadmin_, resource, run.hold_to_take()));
+        return reply_to(
+            pacemaker::take_hold(crm.within(10'000), {resource, run.hold_cause()}).error);
       case convert_hold: return change_hold(node::Hold::retry);
       case keep_hold: return change_hold(node::Hold::stay);
       case release_hold:
+      case revise_holds:
         // The refresh has left one, and a parameter may have been changed to cure the migration.
         (void)pacemaker::remove_duplicate_probes(cibadmin_);
-        return change_hold(node::Hold::none);
+        if (!holds_) return change_hold(node::Hold::none);
+        if (run.request == release_hold) holds_->resource(resource).hold = node::Hold::none;
+        return commit_holds();
       case refresh: return reply_to(crm.refresh(resource).note);
       case forget_node:
         return reply_to(cibadmin_.run({"--delete", "--xpath", history_path()}).note);
@@ -134,13 +142,34 @@ class TaskExecutor {
 
   node::Reply read(const std::string& target) {
     const CommandRun answer = cibadmin_.query();
-    if (!answer.succeeded() || !read_.load_string(answer.output.c_str())) {
+    if (!answer.succeeded() || !pacemaker::load_cib(read_, answer.output)) {
       return reply_to("Pacemaker does not answer: " + answer.note);
     }
     const Schedule schedule = order_.crm.schedule(answer.output, ScheduleDetail::probes);
     if (!schedule.trouble.empty()) return reply_to(schedule.trouble);
     status_ = schedule.status;
-    return {.status = resource_status(cib(), schedule, order_.resource, target)};
+    node::ResourceStatus s = resource_status(cib(), schedule, order_.resource, target);
+    const Marks marks = marks_in(cib().child("configuration"));
+    s.has_dependencies = marks.with_dependencies.contains(order_.resource);
+    holds_.reset();
+    if (!marks.has_dependency_holds()) return {.status = s};
+    holds_ = std::make_unique<pacemaker::HoldGraph>(cib(), schedule, order_.leaving);
+    if (std::string error = holds_->forecast_release(order_.crm); !error.empty())
+      return reply_to(std::move(error));
+    s.holds_are_outdated = holds_->are_outdated();
+    return {.status = s};
+  }
+
+  node::Reply commit_holds() {
+    const std::map<std::string, std::string> reboots = holds_->explain_reboots();
+    node::revise_holds(holds_->graph());
+    const node::Reply reply = reply_to(holds_->commit(order_.crm.within(10'000)));
+    for (const auto& [resource, why] : reboots) {
+      if (!reply.ok) break;
+      pacemaker::record_not_held(order_.state_folder, resource, status_.active_on(resource).front(),
+                                 why);
+    }
+    return reply;
   }
 
   node::Reply change_hold(node::Hold to) {
@@ -151,26 +180,18 @@ class TaskExecutor {
     return node.empty() ? node::Reply{} : reply_to(add_pin(cibadmin_, order_.resource, node));
   }
 
-  // Of the CIB that was read, with that change.
-  template <class Change>
-  Schedule forecast(ScheduleDetail detail, const Change& change) const {
-    pugi::xml_document copy;
-    copy.reset(read_);
-    change(copy.child("cib"));
-    std::ostringstream text;
-    copy.save(text, "", pugi::format_raw);
-    return order_.crm.schedule(text.str(), detail);
-  }
-
-  node::Reply would_move_if_managed() {
-    const Schedule next = forecast(ScheduleDetail::scores, [this](pugi::xml_node copy) {
-      pacemaker::lift_hold_in_place(pacemaker::find_primitive(copy, order_.resource));
-    });
+  node::Reply would_move_if_managed(node::HoldPurpose purpose) {
+    pugi::xml_document document;
+    const pugi::xml_node copy = document.append_copy(cib());
+    pacemaker::lift_hold_in_place(pacemaker::find_primitive(copy, order_.resource));
+    const Schedule next = order_.crm.schedule(pacemaker::to_raw_xml(copy), ScheduleDetail::scores);
     const ScheduledAction* action = next.action_on(order_.resource);
     if (action == nullptr) return {.ok = next.trouble.empty()};
-    alternatives_ = next.nodes_open_to(order_.resource);
+    if (purpose == node::HoldPurpose::retry)
+      alternatives_ = pacemaker::migration_targets(order_.crm, copy, next, order_.resource);
+    const std::string& only = order_.only_alternative;
     std::erase_if(alternatives_, [&](const std::string& node) {
-      return order_.node.empty() ? node == action->to : node != order_.node;
+      return only.empty() ? node == action->to : node != only;
     });
     return {.moves = true,
             .stops = action->to.empty(),
@@ -179,10 +200,10 @@ class TaskExecutor {
   }
 
   node::Reply would_go_back() const {
-    const Schedule next = forecast(ScheduleDetail::actions, [this](pugi::xml_node copy) {
-      const pugi::xml_node location = move_constraint_of(copy, order_.resource);
-      location.parent().remove_child(location);
-    });
+    pugi::xml_document copy;
+    const pugi::xml_node location = move_constraint_of(copy.append_copy(cib()), order_.resource);
+    location.parent().remove_child(location);
+    const Schedule next = order_.crm.schedule(pacemaker::to_raw_xml(copy));
     const ScheduledAction* action = next.action_on(order_.resource);
     return {.ok = next.trouble.empty(),
             .moves = action != nullptr && !action->to.empty() && action->to != home()};
@@ -192,8 +213,9 @@ class TaskExecutor {
   Cibadmin cibadmin_;
   Deadline deadline_;
   pugi::xml_document read_;
-  CrmStatus status_;                       // of that CIB
-  std::vector<std::string> alternatives_;  // of the last forecast
+  CrmStatus status_;                             // of that CIB
+  std::vector<std::string> alternatives_;        // of the last forecast
+  std::unique_ptr<pacemaker::HoldGraph> holds_;  // null: no hold has dependencies
   std::string failure_;
   std::string constrained_at_;
 };

@@ -5,6 +5,7 @@
 #pragma once
 
 #include "agent/crm/client.hpp"
+#include "agent/store/local_folder.hpp"
 #include "model/node/task.hpp"
 
 #include <chrono>
@@ -21,8 +22,11 @@ struct TaskOrder {
   std::string resource{};
   CrmClient crm{};
   Deadline deadline{};
-  // The migration's target, which is a retry's only alternative; for allow_start, the banned node.
+  // The migration's target; for allow_start, the banned node.
   std::string node{};
+  std::string only_alternative{};  // of a retry; empty: any node may be one
+  std::string leaving{};           // the node where Pacemaker is about to be stopped
+  std::string state_folder = default_state_folder;  // for the history
   // Asks the hypervisor of a node that left the cluster. Not set: nobody does.
   std::function<Seen(const std::string& node)> observe{};
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and

@@ -1,6 +1,7 @@
 #include "agent/service/task_executor.hpp"
 
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/service/testing/file_cluster.hpp"
@@ -18,7 +19,7 @@ using testing::Not;
 class Tasks : public CommandFolder {
  protected:
   Cibadmin cibadmin() const { return crm.cib(); }
-  void hold() const { EXPECT_EQ(pacemaker::take_hold(cibadmin(), "web-rs"), ""); }
+  void hold() const { EXPECT_EQ(pacemaker::take_hold(crm, {"web-rs"}).error, ""); }
   TaskResult run(Task task, std::int64_t timeout_s = 180, Seen there = Seen::unknown) const {
     return run_task(begin_task(task), {.resource = "web-rs",
                                        .crm = crm,

@@ -18,6 +18,7 @@ enum class RebootCause : std::uint8_t {
   requested,
   configured,  // it may not migrate, may be rebooted if that fails, or constraints leave it no node
   failed_stop,  // its node is fenced: a stop there was killed, or could not prove its guest off
+  hold_unsafe,  // R24
   unexplained,  // a violation
 };
 

@@ -46,6 +46,9 @@ enum class Violation : std::uint8_t {
   healthy_rebooted,       // S11
   setting_overridden,     // S12
   booted_by_adoption,     // S12
+  dependency_stopped,     // S13
+  fenced_for_hold,        // S14
+  transition_loop,        // L3
 };
 template <>
 struct EnumText<Violation> {
@@ -69,9 +72,12 @@ struct EnumText<Violation> {
                                    "S10-superseded-boot"sv,
                                    "S11-healthy-rebooted"sv,
                                    "S12-setting-overridden"sv,
-                                   "S12-booted-by-adoption"sv};
+                                   "S12-booted-by-adoption"sv,
+                                   "S13-dependency-stopped"sv,
+                                   "S14-fenced-for-hold"sv,
+                                   "L3-transition-loop"sv};
 };
-static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::booted_by_adoption) + 1);
+static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::transition_loop) + 1);
 
 struct Broken {
   Violation violation = Violation::none;

@@ -9,6 +9,16 @@
 
 namespace xvm::node {
 
+// cli-prefer
+enum class Constraint : std::uint8_t {
+  none,
+  ours,       // of `xvm migrate`
+  temporary,  // ours too, and removed even if the guest then moves
+  foreign,
+};
+
+constexpr bool is_ours(Constraint c) { return c == Constraint::ours || c == Constraint::temporary; }
+
 struct MigrateView {
   bool is_under_way = false;  // an action runs or is planned, or a migration is half done
   bool is_there = false;      // on the target alone

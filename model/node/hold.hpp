@@ -16,12 +16,15 @@ namespace xvm::node {
 
 enum class Hold : std::uint8_t {
   none,
-  retry,    // ours: Pacemaker may try again to move the guest
-  stay,     // ours: an administrator was told that the guest stays
-  foreign,  // an administrator's is-managed=false
+  retry,       // ours: Pacemaker may try again to move the guest
+  stay,        // ours: an administrator was told that the guest stays
+  foreign,     // an administrator's is-managed=false
+  dependency,  // part of another guest's hold (model/node/dependency_hold.hpp)
 };
 
+// For the guest's own sake.
 constexpr bool is_ours(Hold hold) { return hold == Hold::retry || hold == Hold::stay; }
+constexpr bool is_set_by_us(Hold hold) { return is_ours(hold) || hold == Hold::dependency; }
 
 // The end of a migrate_to or migrate_from, and its circumstances.
 struct MigrationEnd {
@@ -37,12 +40,16 @@ constexpr bool stays_on_failure(FailoverType failover, OnMigrateFail on_migrate_
   return failover != FailoverType::normal && on_migrate_fail == OnMigrateFail::stay;
 }
 
+// Of a failed migration: no other node could boot the guest now.
+constexpr bool is_stranded(Reason reason) {
+  return reason == Reason::nowhere_else || reason == Reason::admin_unreadable;
+}
+
 // R16. A guest that may be rebooted is held only if no other node could boot it now.
 constexpr bool takes_hold(const MigrationEnd& e) {
   if (e.result != Result::failed || e.node_stops) return false;
   if (e.stays) return e.reason != Reason::nowhere && e.reason != Reason::nothing_arrived;
-  const bool is_stranded = e.reason == Reason::nowhere_else || e.reason == Reason::admin_unreadable;
-  return is_stranded && !e.blocks_on_failure;
+  return is_stranded(e.reason) && !e.blocks_on_failure;
 }
 
 // What a migrate_to has seen of the cluster at its beginning and at its end.
@@ -145,7 +152,7 @@ constexpr HoldMove judge_left(const HoldView& v) {
 
 constexpr HoldMove judge_hold(const HoldView& v) {
   const bool cancels = v.purpose == HoldPurpose::cancel;
-  if (v.hold == Hold::none || (v.hold == Hold::foreign && !cancels)) return HoldMove::done;
+  if (!is_ours(v.hold) && !(v.hold == Hold::foreign && cancels)) return HoldMove::done;
   if (v.purpose == HoldPurpose::rescue && v.place == Place::member) return HoldMove::done;
   // A change in a minority could later replace the majority's configuration.
   if (!v.is_quorate) return HoldMove::wait;

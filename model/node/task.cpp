@@ -141,6 +141,10 @@ Request move_constraint(TaskRun& r, bool would_go_back) {
 
 Request review_constraint(TaskRun& r) {
   const ResourceStatus& s = r.status;
+  // The pin of HoldVerdict::hold_and_pin has not been tried yet.
+  const bool awaits_try = s.constraint == Constraint::temporary && s.hold == Hold::retry &&
+                          s.has_dependencies && (s.is_busy || s.has_traces || s.holds_are_outdated);
+  if (awaits_try) return end_as(r, TaskEnd::done);
   const bool has_arrived = s.constraint == Constraint::ours && s.is_on_target && !s.is_under_way;
   return has_arrived && !r.verifies ? Request::forecast_unconstrained : move_constraint(r, false);
 }
@@ -179,7 +183,7 @@ Request begin_restart(TaskRun& r) {
   if (s.is_disabled) return end_as(r, TaskEnd::disabled);
   if (!s.is_quorate) return end_as(r, TaskEnd::no_quorum);
   if (r.setting.has_target) return begin_move(r);
-  if (!s.is_managed && !is_ours(s.hold)) return end_as(r, TaskEnd::unmanaged);
+  if (!s.is_managed && !is_set_by_us(s.hold)) return end_as(r, TaskEnd::unmanaged);
   return s.is_under_way ? pause_as(r, TaskEnd::busy) : Request::mark_restart;
 }
 
@@ -209,7 +213,18 @@ Request retry_start(TaskRun& r) {
 
 // --- replies -------------------------------------------------------------------------------------
 
+// Before all else: a refresh is safe only once the guest's dependents are held.
+bool must_revise(const TaskRun& r) {
+  const bool is_of_holds =
+      r.stage == Stage::hold || r.task == Task::clear_refusal || r.task == Task::revise_holds;
+  return is_of_holds && r.status.holds_are_outdated && r.status.is_quorate && !r.verifies;
+}
+
 Request after_status(TaskRun& r) {
+  if (must_revise(r)) {
+    return std::exchange(r.has_revised, true) ? pause_as(r, TaskEnd::busy) : Request::revise_holds;
+  }
+  if (r.task == Task::revise_holds) return end_as(r, TaskEnd::done);
   if (r.stage == Stage::hold) return review_hold(r);
   if (r.stage == Stage::constraint) return review_constraint(r);
   if (r.stage == Stage::restart) return continue_restart(r);
@@ -231,6 +246,7 @@ Request after_failure(TaskRun& r) {
     // It also returns when the guest becomes unmanaged in mid-migration.
     case Request::await_idle: return enter(r, Stage::constraint);
     case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
+    case Request::revise_holds:
     case Request::pin_here:
     case Request::pin_alternative: return Request::read_status;
     default: break;
@@ -241,7 +257,7 @@ Request after_failure(TaskRun& r) {
 
 Request after_success(TaskRun& r, const Reply& reply) {
   switch (r.request) {
-    case Request::pause: return Request::read_status;
+    case Request::pause: r.has_revised = false; return Request::read_status;
     case Request::read_status: r.status = reply.status; return after_status(r);
     case Request::forecast_managed: return after_forecast(r, reply);
     case Request::observe_home: return move_hold(r, Outlook::moves, reply.seen);
@@ -249,6 +265,7 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::add_constraint:
       if (r.stage == Stage::restart) return Request::read_status;
       return r.leaves_hold() ? enter_hold(r, HoldPurpose::let_move) : Request::await_idle;
+    case Request::revise_holds:
     case Request::pin_here:
     case Request::pin_alternative: return Request::read_status;
     case Request::mark_restart: return place_restart(r);
@@ -286,6 +303,7 @@ Request first_request(TaskRun& r) {
     case Task::none: break;
     case Task::clear_refusal:
     case Task::convert_hold:
+    case Task::revise_holds:
     case Task::retry_start:
     case Task::restart:
     case Task::migrate: return Request::read_status;

@@ -8,7 +8,7 @@
 #pragma once
 
 #include "model/node/constraint.hpp"
-#include "model/node/hold.hpp"
+#include "model/node/dependency_hold.hpp"
 
 #include <cstdint>
 
@@ -36,6 +36,8 @@ enum class Task : std::uint8_t {
   cancel_migration,
   restart,
   release_hold,  // before Pacemaker stops on this node
+  // Of the whole cluster.
+  revise_holds,
 };
 
 enum class Request : std::uint8_t {
@@ -64,6 +66,7 @@ enum class Request : std::uint8_t {
   convert_hold,
   keep_hold,
   release_hold,
+  revise_holds,  // release_hold does that too
   unmark_restart,
   // Only while Pacemaker has no unfinished stop of the guest.
   restore_on_fail,
@@ -71,16 +74,6 @@ enum class Request : std::uint8_t {
   keep_constraint,
   remove_constraint,
 };
-
-// cli-prefer
-enum class Constraint : std::uint8_t {
-  none,
-  ours,       // of `xvm migrate`
-  temporary,  // ours too, and removed even if the guest then moves
-  foreign,
-};
-
-constexpr bool is_ours(Constraint c) { return c == Constraint::ours || c == Constraint::temporary; }
 
 // One guest in one version of the CIB, and what the scheduler makes of that. The target is that of
 // `xvm migrate`; otherwise the node of the constraint.
@@ -103,6 +96,8 @@ struct ResourceStatus {
   bool is_on_target = false;  // and nowhere else
   bool target_is_member = true;
   bool target_takes_guests = true;
+  bool has_dependencies = false;    // it is held, and needs a resource or is needed by one
+  bool holds_are_outdated = false;  // revise_holds() would change any
 
   friend constexpr bool operator==(const ResourceStatus&, const ResourceStatus&) = default;
 };
@@ -156,12 +151,11 @@ struct TaskRun {
   ResourceStatus status{};       // as it was read last
   std::uint8_t alternative = 0;  // which of Reply::alternatives is tried, from 1
   bool has_refreshed = false;
-  bool verifies = false;  // this reading follows a write at once
+  bool has_revised = false;  // since the last pause
+  bool verifies = false;     // this reading follows a write at once
 
-  // A cancellation's is to stay from its first moment: if the service ended it beside a slow
-  // command, the migration would begin again, and lose its constraint in mid-copy.
-  constexpr Hold hold_to_take() const {
-    return task == Task::cancel_migration ? Hold::stay : Hold::retry;
+  constexpr HoldCause hold_cause() const {
+    return task == Task::cancel_migration ? HoldCause::cancellation : HoldCause::interruption;
   }
   // Our hold, or a constraint that keeps the guest on its target.
   constexpr bool leaves_hold() const { return is_ours(status.hold); }

@@ -159,10 +159,18 @@ void GuestMemory::note_end(const TaskRun& run, std::int64_t now_s) {
     check_s = now_s + 2 * look_every_s;
     circumstances = 0;
   }
-  if (is_done && !run.leaves_hold()) {
+  // A revision releases it only for another attempt.
+  if (is_done && !run.leaves_hold() && !run.has_revised) {
     retry = {};
     attempts = 0;
   }
+}
+
+bool revision_is_due(bool has_dependency_holds, std::int64_t& next_s, std::int64_t now_s) {
+  if (!has_dependency_holds) next_s = 0;
+  if (!has_dependency_holds || now_s < next_s) return false;
+  next_s = now_s + look_every_s / 2;
+  return true;
 }
 
 Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
@@ -174,6 +182,11 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (is_ours(v.hold) && m.held_s == 0) m.held_s = now_s;
   if (is_ours(v.hold) && v.place != Place::member) return Task::rescue;
   if (refusal_is_due(v, m, now_s)) return Task::clear_refusal;
+  // The service of that node has stopped, after its own attempt ran out of time.
+  if (is_ours(v.hold) && v.node_cannot_stop && now_s >= m.check_s) {
+    m.check_s = now_s + 2 * look_every_s;
+    return Task::release_hold;
+  }
   if (must_yield(v, m, now_s)) return Task::yield_migration;
   if (const Task task = task_of_hold(v, m, now_s); task != Task::none) return task;
   if (const Task task = task_of_failures(v, m, now_s); task != Task::none) return task;
@@ -181,7 +194,9 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (v.is_restarting && v.place == Place::nowhere) return Task::finish_restart;
   if (v.local.has_hold_note) return Task::convert_hold;
   if (adoption_is_due(v, m, now_s)) return Task::adopt;
-  if (v.has_constraint && !v.is_restarting && (v.is_calm || is_ours(v.hold))) {
+  // Its pin stays until it is settled, and that may take a sweep.
+  const bool keeps_pin = v.has_dependencies && v.is_failed;
+  if (v.has_constraint && !v.is_restarting && !keeps_pin && (v.is_calm || is_ours(v.hold))) {
     return Task::review_constraint;
   }
   if (!v.is_calm) return Task::none;

@@ -56,14 +56,16 @@ struct GuestView {
   bool is_pending = false;
   bool is_failed = false;
   bool is_disabled = false;
-  bool is_restarting = false;    // it is disabled by our mark
-  bool is_in_standby = false;    // this node
-  bool has_failed_here = false;  // it has a fail count
-  bool is_banned_here = false;   // ... that has reached the threshold
-  bool others_wait = false;      // another guest is to be recovered, or a node to be fenced
+  bool is_restarting = false;     // it is disabled by our mark
+  bool is_in_standby = false;     // this node
+  bool has_failed_here = false;   // it has a fail count
+  bool is_banned_here = false;    // ... that has reached the threshold
+  bool others_wait = false;       // another guest is to be recovered, or a node to be fenced
+  bool node_cannot_stop = false;  // Pacemaker stops on its node, but has a blocked resource there
   Hold hold = Hold::none;
   bool has_constraint = false;
-  bool has_refused = false;  // see RefusalView
+  bool has_refused = false;       // see RefusalView
+  bool has_dependencies = false;  // see ResourceStatus
   LocalHistory local{};
   // No guest is being started, stopped or moved, and this look has time left for chores.
   bool is_calm = true;
@@ -117,6 +119,10 @@ struct GuestMemory {
 
 // `now_s` is above 0.
 Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s);
+
+// Whether Task::revise_holds comes before the guests' tasks. Every node runs it, because what is
+// held for one node's guest may be needed on all. `next_s` is the service's memory of it.
+bool revision_is_due(bool has_dependency_holds, std::int64_t& next_s, std::int64_t now_s);
 
 // How often the service asks Pacemaker: while a guest is held, while something else waits, and
 // otherwise.

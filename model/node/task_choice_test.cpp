@@ -33,6 +33,14 @@ TEST_F(TaskChoice, GuestThatWasNeverHereIsSweptOnceAnHour) {
   EXPECT_THAT(times_of(Task::reconcile, 3'700), ElementsAre(0, 3'600));
 }
 
+TEST_F(TaskChoice, HoldIsEndedByAnotherNodeWherePacemakerCannotStop) {
+  runs_elsewhere();
+  view.hold = Hold::retry;
+  EXPECT_THAT(times_of(Task::release_hold, 30), IsEmpty());
+  view.node_cannot_stop = true;
+  EXPECT_THAT(times_of(Task::release_hold, 30), ElementsAre(0, 20));
+}
+
 TEST_F(TaskChoice, GuestThatWasHereIsSweptThreeTimesAfterEachMove) {
   for (int move = 0; move < 2; ++move) {
     runs_here();
@@ -162,6 +170,7 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::cancel_migration:
     case Task::restart:
     case Task::release_hold:
+    case Task::revise_holds:
     case Task::recover:
     case Task::clear_refusal:
     case Task::yield_migration:

@@ -33,6 +33,17 @@ TEST(HoldReview, RefreshesOnceAndThenReleases) {
   EXPECT_FALSE(run.leaves_hold());
 }
 
+TEST(HoldReview, HoldsTheDependentsBeforeItRefreshes) {
+  const Reply failed{.status = {.hold = Hold::retry, .has_traces = true}};
+  Reply outdated = failed;
+  outdated.status.holds_are_outdated = true;
+  TaskRun run = begin_task(Task::check_hold);
+  using enum Request;
+  EXPECT_THAT(requests_of(run, {outdated, {.ok = false}, outdated, {}, outdated, {}, failed}),
+              ElementsAre(read_status, revise_holds, read_status, pause, read_status, revise_holds,
+                          read_status, refresh));
+}
+
 TEST(HoldReview, ReleasesAGuestThatHasCrashed) {
   const Reply failed{.status = {.hold = Hold::stay, .has_traces = true}};
   TaskRun run = begin_task(Task::check_hold);

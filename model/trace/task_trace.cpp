@@ -24,7 +24,9 @@ struct Shape<node::ResourceStatus> {
                                      LaterField{"drained"sv, &T::is_drained},
                                      LaterField{"on_target"sv, &T::is_on_target},
                                      LaterField{"target_is_member"sv, &T::target_is_member},
-                                     LaterField{"target_takes_guests"sv, &T::target_takes_guests}};
+                                     LaterField{"target_takes_guests"sv, &T::target_takes_guests},
+                                     LaterField{"dependencies"sv, &T::has_dependencies},
+                                     LaterField{"holds_outdated"sv, &T::holds_are_outdated}};
 };
 template <>
 struct Shape<node::Reply> {

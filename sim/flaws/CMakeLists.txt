@@ -10,12 +10,14 @@ set(behind_flaws
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
   model/methods/stop_judgement.cpp=judge_stop
+  model/node/dependency_hold.cpp=begin_hold,revise_holds,judge_new_hold,may_forget_instance
   model/node/evacuation.cpp=step_evacuation
   model/node/permission.cpp=refusal_in_adoption,may_start_with_host
   model/node/task.cpp=begin_task,step_task
   model/node/task_choice.cpp=next_task
   fakes/node/migration.cpp=advance
-  sim/definitions/stores.cpp=save_before_undefine)
+  sim/definitions/stores.cpp=save_before_undefine
+  sim/world/stop_refusal.cpp=on_fail_of_refusal)
 set(sound "")
 foreach(pair ${behind_flaws})
   string(REGEX MATCH "^(.*)=(.*)$" parts ${pair})
@@ -30,7 +32,7 @@ set(feeds validate start stop probe reconcile shutdown migration settling act)
 list(TRANSFORM feeds REPLACE "(.+)" "feed_\\1=flawed_feed_\\1")
 set_source_files_properties(${stepper} PROPERTIES COMPILE_DEFINITIONS "${feeds}")
 set_source_files_properties(${stepper} ${sound}
-  TARGET_DIRECTORY xvm_model xvm_fakes xvm_sim_definitions
+  TARGET_DIRECTORY xvm_model xvm_fakes xvm_sim_definitions xvm_sim_world
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # a member of its archive each
 
 add_library(xvm_flaws OBJECT

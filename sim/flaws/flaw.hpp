@@ -11,6 +11,7 @@
 #include "model/machine/context.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
+#include <array>
 #include <optional>
 #include <string_view>
 
@@ -92,26 +93,38 @@ enum class Flaw : std::uint8_t {
   migration_never_yields,
   neighbours_stay,
   evacuation_never_ends,
+  refusal_without_block,
+  guest_held_alone,
+  stopped_dependents_not_held,
+  instance_not_forgotten,
+  hold_at_any_cost,
+  retry_of_one_target,
+  copy_left_paused,
 };
 
 class FlawSet {
  public:
-  constexpr bool contains(Flaw f) const { return bits_ >> static_cast<unsigned>(f) & 1u; }
+  constexpr bool contains(Flaw f) const { return (bits_[word_of(f)] & bit_of(f)) != 0; }
   constexpr FlawSet with(Flaw f) const {
     FlawSet more = *this;
-    more.bits_ |= std::uint64_t{1} << static_cast<unsigned>(f);
+    more.bits_[word_of(f)] |= bit_of(f);
     return more;
   }
   constexpr FlawSet with(FlawSet others) const {
     FlawSet more = *this;
-    more.bits_ |= others.bits_;
+    for (std::size_t i = 0; i < bits_.size(); ++i) more.bits_[i] |= others.bits_[i];
     return more;
   }
-  constexpr bool empty() const { return bits_ == 0; }
+  constexpr bool empty() const { return *this == FlawSet{}; }
   friend constexpr bool operator==(const FlawSet&, const FlawSet&) = default;
 
  private:
-  std::uint64_t bits_ = 0;
+  static constexpr std::size_t word_of(Flaw f) { return static_cast<std::size_t>(f) / 64; }
+  static constexpr std::uint64_t bit_of(Flaw f) {
+    return std::uint64_t{1} << static_cast<unsigned>(f) % 64;
+  }
+
+  std::array<std::uint64_t, 2> bits_{};
 };
 
 inline constinit FlawSet planted_flaws{};
@@ -122,7 +135,7 @@ inline bool planted(Flaw f) { return planted_flaws.contains(f); }
 }  // namespace xvm::sim
 
 namespace xvm {
-static_assert(enum_count<sim::Flaw> <= 64);
+static_assert(enum_count<sim::Flaw> <= 128);
 }  // namespace xvm
 
 namespace xvm::sim {

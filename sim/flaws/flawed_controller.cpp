@@ -1,4 +1,5 @@
 // The flawed node controller: the shipped one, told something else than what was observed.
+#include "fakes/pacemaker/event.hpp"
 #include "model/node/evacuation.hpp"
 #include "model/node/permission.hpp"
 #include "model/node/task_choice.hpp"
@@ -14,6 +15,10 @@ bool sound_may_start_with_host(bool is_protected);
 TaskRun sound_begin_task(Task task, TaskSetting setting);
 void sound_step_task(TaskRun& run, const Reply& reply);
 Task sound_next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s);
+void sound_begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause);
+void sound_revise_holds(DependencyGraph graph);
+HoldVerdict sound_judge_new_hold(const HoldRequest& request);
+bool sound_may_forget_instance(CloneKind clone);
 
 using sim::Flaw;
 using sim::planted;
@@ -24,7 +29,33 @@ Hold as_seen(Hold hold) {
   return planted(Flaw::foreign_hold_released) && hold == Hold::foreign ? Hold::retry : hold;
 }
 
+void release_too_much(DependencyGraph graph) {
+  for (ClusterResource& r : graph.resources) {
+    const bool is_missed = planted(Flaw::guest_held_alone) ||
+                           (planted(Flaw::stopped_dependents_not_held) && r.nodes == 0);
+    if (is_missed && r.hold == Hold::dependency) r.hold = Hold::none;
+  }
+}
+
 }  // namespace
+
+void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause) {
+  sound_begin_hold(graph, guest, cause);
+  release_too_much(graph);
+}
+
+void revise_holds(DependencyGraph graph) {
+  sound_revise_holds(graph);
+  release_too_much(graph);
+}
+
+HoldVerdict judge_new_hold(const HoldRequest& request) {
+  return planted(Flaw::hold_at_any_cost) ? HoldVerdict::hold : sound_judge_new_hold(request);
+}
+
+bool may_forget_instance(CloneKind clone) {
+  return sound_may_forget_instance(clone) && !planted(Flaw::instance_not_forgotten);
+}
 
 EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& view,
                                std::int64_t now_ms) {
@@ -53,6 +84,7 @@ TaskRun begin_task(Task task, TaskSetting setting) {
 void step_task(TaskRun& run, const Reply& reply) {
   Reply heard = reply;
   heard.status.hold = as_seen(reply.status.hold);
+  if (planted(Flaw::retry_of_one_target)) heard.alternatives = 0;
   sound_step_task(run, heard);
 }
 
@@ -70,3 +102,14 @@ Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
 }
 
 }  // namespace xvm::node
+
+namespace xvm::sim {
+
+fakes::pacemaker::OnFail sound_on_fail_of_refusal();
+
+fakes::pacemaker::OnFail on_fail_of_refusal() {
+  return planted(Flaw::refusal_without_block) ? fakes::pacemaker::OnFail::fence
+                                              : sound_on_fail_of_refusal();
+}
+
+}  // namespace xvm::sim

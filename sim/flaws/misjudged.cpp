@@ -100,6 +100,7 @@ Enforcement enforce(const EnforcementView& view) {
     v.other = Seen::absent;
   }
   const Enforcement next = sound_enforce(v);
+  if (planted(Flaw::copy_left_paused) && next == Enforcement::resume_owner) return Enforcement::pay;
   const bool destroys = planted(Flaw::running_copy_destroyed) && next == Enforcement::swap_owner;
   return destroys ? Enforcement::clear_other : next;
 }

@@ -43,6 +43,8 @@ void Totals::add(const RunResult& r) {
   overtaken_acts += r.overtaken_acts;
   excused_overlaps += r.excused_overlaps;
   migrations += r.migrations;
+  recovery_waits.add(r.recovery_waits);
+  killed_refusals += r.killed_refusals;
   add_to(boots, r.boots);
   add_to(reboots, r.reboots);
   add_to(ended, r.ended);
@@ -68,6 +70,15 @@ std::string text_of(const Totals& t) {
   text += counts_text<RebootCause>("guests stopped while healthy, by cause (S11)", t.reboots);
   text += counts_text<NoRecovery>("executed nowhere when left alone, because", t.left_alone);
   text += counts_text<NoRecovery>("executes nowhere in the end, because", t.unrecovered);
+  if (t.killed_refusals != 0) {
+    text += fmt::format("refusals killed between their writes: {}\n", t.killed_refusals);
+  }
+  if (const RecoveryWaits& waits = t.recovery_waits; waits.count != 0) {
+    text += fmt::format(
+        "recoveries that waited behind work on other guests: {}, mean {} s, longest {} s\n",
+        waits.count, waits.total_us / static_cast<std::int64_t>(waits.count) / second,
+        waits.longest_us / second);
+  }
   return text;
 }
 
@@ -263,9 +274,10 @@ void add_run(CLI::App& app, int& exit_code) {
   auto* engine = run->add_option("--engine", words->setup, "gds, or pacemaker without the service");
   engine->check(CLI::IsMember({"gds", "pacemaker"}));
   run->add_option("--setup", words->setup,
-                  "protect: what xvm protect sets up; varied: other settings [half of the seeds "
+                  "protect: what xvm protect sets up; typical: the cluster of ci/lab up --typical, "
+                  "whatever the size; varied: other settings [half of the seeds "
                   "protect, a quarter varied, a quarter gds]")
-      ->check(CLI::IsMember({"protect", "varied"}))
+      ->check(CLI::IsMember({"protect", "varied", "typical"}))
       ->excludes(engine);
   run->add_option("--time", c.seconds,
                   "stop after so many seconds of real time; new seeds unless they are given")

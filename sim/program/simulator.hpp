@@ -58,6 +58,8 @@ struct Totals {
   std::uint64_t excused_overlaps = 0;
   std::array<std::uint64_t, enum_count<BootFinding>> boots{};
   std::array<std::uint64_t, enum_count<RebootCause>> reboots{};
+  RecoveryWaits recovery_waits{};
+  std::uint64_t killed_refusals = 0;
   std::uint64_t migrations = 0;
   std::array<std::uint64_t, enum_count<Method>> ended{};
   std::array<std::uint64_t, enum_count<Method>> failed{};

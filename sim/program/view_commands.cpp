@@ -43,8 +43,8 @@ void ViewSource::add_to(CLI::App& command) {
       ->check(CLI::IsMember({"gds", "gds-80", "pacemaker"}));
   auto* seed = command.add_option("--seed", seed_, "run this seed instead");
   seed->excludes(files);
-  command.add_option("--setup", engine_, "of the seed: protect or varied")
-      ->check(CLI::IsMember({"protect", "varied"}))
+  command.add_option("--setup", engine_, "of the seed: protect, varied or typical")
+      ->check(CLI::IsMember({"protect", "varied", "typical"}))
       ->needs(seed)
       ->excludes("--engine");
   command.add_option("--nodes", campaign_.size.nodes, "of the seed: 1 to 16 [3]")

@@ -51,6 +51,13 @@ class DomainOptions {
     set(on_crash, static_cast<std::uint16_t>(f.on_crash), 0);
     set(image_lock, f.locks_image, 0);
     set(exported, f.exported ? 0 : 1, 0);
+    set(order_kind, f.pacemaker.has_optional_orders, 0);
+    set(filesystem, f.pacemaker.needs_storage, 0);
+    set(address, f.pacemaker.has_address, 0);
+    set(long_copy, f.has_long_copy, 0);
+    Option earlier{after, 0, {}, {}};
+    for (const std::uint8_t first : f.pacemaker.after) earlier.affinities.push_back({.to = first});
+    if (!earlier.affinities.empty()) all.push_back(earlier);
     if (f.defined) of_nodes(defined_on, *f.defined);
     if (!f.executing.empty()) of_nodes(running_on, f.executing);
   }

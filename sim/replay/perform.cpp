@@ -84,6 +84,10 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
       for (const AffinityOption& a : o.affinities) f.pacemaker.after.push_back(a.to);
       return;
     case memory: f.pacemaker.memory = o.number; return;
+    case order_kind: f.pacemaker.has_optional_orders = o.number == 1; return;
+    case filesystem: f.pacemaker.needs_storage = o.number == 1; return;
+    case address: f.pacemaker.has_address = o.number == 1; return;
+    case long_copy: f.has_long_copy = o.number == 1; return;
     case failover: p.failover = failover_types[o.number]; return;
     case on_migrate_fail: p.on_migrate_fail = static_cast<OnMigrateFail>(o.number); return;
     case on_poweroff: p.on_poweroff = static_cast<OnPoweroff>(o.number); return;

@@ -190,6 +190,38 @@ void draw_service_faults(RunOptions& o, Dice& dice) {
   }
 }
 
+// Parts of the typical cluster. Each guest has its own, with the one before it.
+void draw_dependencies(Formation& f, Dice& dice) {
+  const bool has_storage = dice.percent(75);
+  for (std::size_t d = 0; d < f.domains.size(); ++d) {
+    DomainForm& guest = f.domains[d];
+    guest.pacemaker.needs_storage = has_storage;
+    guest.pacemaker.has_address = dice.percent(25);
+    guest.has_long_copy = dice.percent(10);
+    if (dice.percent(10)) guest.policy.failover = FailoverType::normal;
+    if (d == 0) continue;
+    if (dice.coin()) {
+      guest.pacemaker.after = {static_cast<std::uint8_t>(d - 1)};
+      guest.pacemaker.has_optional_orders = dice.percent(40);
+    }
+    if (!dice.percent(30)) continue;
+    const auto kind =
+        dice.percent(65) ? rgm::Affinity::strong_negative : rgm::Affinity::strong_positive;
+    // After a guest and apart from it, the scheduler can plan invalid transitions without any hold.
+    if (kind == rgm::Affinity::strong_negative) guest.pacemaker.after.clear();
+    guest.group.affinities[guest.group.affinity_count++] = {kind, static_cast<rgm::GroupId>(d - 1)};
+  }
+}
+
+std::string dependencies_text(const DomainForm& f) {
+  std::string text;
+  for (const unsigned first : f.pacemaker.after) text += fmt::format(" after=d{}", first + 1);
+  if (f.pacemaker.has_optional_orders) text += " order-kind=optional";
+  if (f.pacemaker.needs_storage) text += " filesystem=yes";
+  if (f.pacemaker.has_address) text += " address=yes";
+  return f.has_long_copy ? text + " long-copy=yes" : text;
+}
+
 }  // namespace
 
 RunOptions draw_quiet(std::uint64_t seed, ClusterSize size) {
@@ -263,9 +295,11 @@ RunOptions with_setup(RunOptions o, Setup setup) {
       mean_of(o, Fault::storage_hindered) = mean_between_faults_s(dice);
     }
   }
-  if (setup == Setup::protect) {
+  if (setup == Setup::protect || setup == Setup::typical) {
     const std::uint16_t token_ms = o.formation.pacemaker.cluster.token_ms;
     protect(o.formation);
+    if (dice.percent(60)) draw_dependencies(o.formation, dice);
+    if (setup == Setup::typical) make_typical(o.formation);
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }
   return o;
@@ -288,7 +322,8 @@ std::string text_of(const RunOptions& o) {
   if (o.formation.engine == Engine::pacemaker) text += pacemaker_text(o.formation.pacemaker);
   std::string before;
   for (std::size_t d = 0; d < o.formation.domains.size(); ++d) {
-    const std::string domain = domain_text(o.formation.domains[d]);
+    const std::string domain =
+        domain_text(o.formation.domains[d]) + dependencies_text(o.formation.domains[d]);
     if (domain != before) text += fmt::format("\n  d{}: {}", d + 1, domain);
     before = domain;
   }

@@ -31,7 +31,7 @@ struct Pace {
 };
 
 // The cluster of a seed. The first two have no service.
-enum class Setup : std::uint8_t { gds, pacemaker, protect, varied };
+enum class Setup : std::uint8_t { gds, pacemaker, protect, varied, typical };
 
 // Where nobody names one: half of all seeds run what `xvm protect` sets up.
 constexpr Setup usual_setup(std::uint64_t seed) {

@@ -23,6 +23,18 @@ TEST(DrawnOptions, FormTheClusterThatWasAskedFor) {
   EXPECT_EQ(size_of(f), (ClusterSize{5, 8}));
 }
 
+TEST(DrawnOptions, GiveHalfOfTheProtectedClustersDependencies) {
+  const auto has_any = [](const DomainForm& d) {
+    return d.pacemaker.needs_storage || !d.pacemaker.after.empty() || d.group.affinity_count != 0;
+  };
+  int count = 0;
+  for (std::uint64_t seed = 1; seed <= 1'000; ++seed) {
+    count += std::ranges::any_of(with_setup(draw_options(seed), Setup::protect).formation.domains,
+                                 has_any);
+  }
+  EXPECT_GE(count, 500);
+}
+
 TEST(DrawnOptions, AlwaysMakeAPossibleCluster) {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     EXPECT_FALSE(check(draw_options(seed, {.nodes = 4, .domains = 4}).formation));

@@ -8,6 +8,7 @@
 #pragma once
 
 #include "sim/timed/options.hpp"
+#include "sim/timed/recovery_waits.hpp"
 #include "sim/world/apply.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/cluster.hpp"
@@ -161,6 +162,8 @@ struct RunResult {
   std::array<std::uint32_t, enum_count<Method>> failed{};        // of these
   std::array<std::uint32_t, enum_count<BootFinding>> boots{};    // by the agent (S10)
   std::array<std::uint32_t, enum_count<RebootCause>> reboots{};  // of healthy guests (S11)
+  RecoveryWaits recovery_waits{};
+  std::uint32_t killed_refusals = 0;  // between their writes
   std::uint32_t migrations = 0;
   std::uint32_t migrated = 0;  // a migration that came to its commit
   // Domains that executed nowhere for a reason: left alone, and after administrators had helped.
@@ -272,6 +275,7 @@ class Course {
   W world_;
   Judge<W> judge_;
   RestJudge<W> rest_;
+  RecoveryClock<W> waits_{};
   RunResult result_{};
   std::int64_t now_us_ = 0;
   std::int64_t repaired_us_ = 0;  // the last time

@@ -69,6 +69,11 @@ void tell_time(W& w, std::int64_t now_us) {
   w.now_s = static_cast<std::uint32_t>(now_us / second);
 }
 
+inline bool is_copy(const Choice& turn) {
+  return static_cast<fakes::Turn>(turn.detail) == fakes::Turn::proceed &&
+         static_cast<fakes::Phase>(turn.slot) == fakes::Phase::perform;
+}
+
 inline std::uint64_t mixed(std::uint64_t hash, std::uint64_t value) {
   hash ^= value + 0x9e3779b97f4a7c15u + (hash << 6) + (hash >> 2);
   return hash * 0xff51afd7ed558ccdu;
@@ -121,6 +126,9 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::grace_over: return now_us_ + 120 * second;
     case Kind::unknown_grace_over: return now_us_ + 180 * second;
     case Kind::turn:
+      if (options_.formation.domains[c.domain].has_long_copy && is_copy(c)) {
+        return now_us_ + latency_.between(120 * second, 240 * second);
+      }
       return now_us_ + latency_.of_turn(static_cast<fakes::Turn>(c.detail),
                                         static_cast<fakes::Phase>(c.slot));
     // No dice: the watcher must not shift the latencies that a saved scenario draws.
@@ -235,6 +243,8 @@ void Course<W>::note_end() {
   for (std::size_t i = 0; i < result_.boots.size(); ++i) result_.boots[i] += deeds.booted.boots[i];
   for (std::size_t i = 0; i < result_.reboots.size(); ++i)
     result_.reboots[i] += deeds.harm.reboots[i];
+  waits_.note(world_, now_us_, result_.recovery_waits);
+  if (deeds.harm.refusal_was_killed) ++result_.killed_refusals;
   if (deeds.migrates) ++result_.migrations;
   if (!deeds.ended) return;
   const auto method = static_cast<std::size_t>(deeds.end.setting.method);

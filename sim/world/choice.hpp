@@ -126,11 +126,12 @@ class StepWatch {
   virtual void stepped(const SteppedRun& step) = 0;
 };
 
-// S11 and S12.
+// S11 to S14, and L3.
 struct GuestHarm {
   std::array<std::uint8_t, enum_count<RebootCause>> reboots{};  // of healthy guests
   Broken broken{};
   std::uint8_t domain = 0;
+  bool refusal_was_killed = false;  // between its writes
 };
 
 struct Deeds {

@@ -7,8 +7,9 @@
 
 #include "fakes/pacemaker/step.hpp"
 #include "model/node/membership.hpp"
+#include "sim/world/hold_harm.hpp"
 #include "sim/world/methods.hpp"
-#include "sim/world/reboots.hpp"
+#include "sim/world/new_hold.hpp"
 
 namespace xvm::sim {
 
@@ -114,6 +115,8 @@ struct PacemakerActions {
       there.run() = {};
     }
     if (w.has_service) note_circumstances(w, there.domain);
+    if (w.has_service && a.op == pacemaker::Op::stop)
+      note_guest_stop(w, there.domain, a.node, s.deeds);
     if (there.run().life != Life::none) std::abort();  // one action of a resource at a time
     launch(there, a.op);
     w.began_s[there.domain][index(a.node)] = w.now_s;
@@ -138,11 +141,14 @@ struct PacemakerActions {
   }
   // The call of the fence agent is under way; its end is a choice (Kind::fence).
   void operator()(const pacemaker::Fence& a) const {
+    note_fence_order(w, a.node, s.deeds);
     w.fencing = w.fencing.with(a.node);
     s.deeds.cluster = true;
   }
   void operator()(const pacemaker::Answer&) const {}
   void operator()(const pacemaker::Log& a) const {
+    if (a.line == pacemaker::Line::storage_stopped) note_storage_stop(w, a.node, s.deeds);
+    if (a.line == pacemaker::Line::transition_invalid) w.transition_loop.since_s = w.now_s;
     if (a.line != pacemaker::Line::node_left) return;
     kill_processes(w, a.node);
     note_left_behind(w, a.node);
@@ -186,6 +192,8 @@ void outdate_readings(W& w, bool is_more_than_status) {
 template <PacemakerWorld W>
 void tell(W& w, const pacemaker::Event& event, Scratch& s) {
   const NodeSet members = w.pacemaker.parts[0].members;
+  note_transition_loop(w, s.deeds);
+  if (changes_status(event)) w.transition_loop.since_s = 0;
   s.pacemaker.clear();
   pacemaker::step(w.pacemaker, event, s.pacemaker);
   const bool has_other_members = members != w.pacemaker.parts[0].members;
@@ -221,6 +229,7 @@ void expire_stack_timer(W& w, NodeId n, std::uint8_t name, std::uint8_t slot, Sc
 template <PacemakerWorld W>
 void crash_host(W& w, NodeId n, Scratch& s) {
   cut_power(w, n, s);
+  w.pacemaker.storage.left_mounted = w.pacemaker.storage.left_mounted.without(n);
   w.no_corosync = w.no_corosync.without(n);  // it starts with the host
 }
 
@@ -251,6 +260,7 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
              pacemaker::Score score = 0) {
   auto& control = w.controls[domain];
   if (verb == pacemaker::Verb::manage || verb == pacemaker::Verb::unmanage) {
+    control.was_released_by_hand |= is_set_by_us(control.hold) && has_dependency_holds(w);
     control.hold = node::Hold::none;
     control.fencing = RebootCause::none;
   }
@@ -265,10 +275,45 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
 }
 
 template <PacemakerWorld W>
-void take_hold(W& w, std::uint8_t domain, node::Hold kind, Scratch& s) {
-  if (w.has_service && !w.pacemaker.resources[domain].managed) return;
-  if (w.has_service) w.controls[domain].hold = kind;
-  send_command(w, domain, pacemaker::Verb::unmanage, NodeId::none, s);
+void commit_holds(W& w, HoldGraph<W> holds, Scratch& s) {
+  holds.write_holds(w.pacemaker);
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const node::Hold hold = holds.guest(d).hold;
+    w.controls[d].hold = is_set_by_us(hold) ? hold : node::Hold::none;
+    w.controls[d].was_released_by_hand &= hold == node::Hold::foreign;
+  }
+  s.deeds.touch_all();
+  tell(w, pacemaker::Reconfigured{}, s);
+}
+
+// False: it would do more harm than a reboot.
+template <PacemakerWorld W>
+bool take_hold(W& w, const NewHold& hold, Scratch& s) {
+  const node::Hold before = hold_of(w, hold.domain);
+  const unsigned side = w.pacemaker.nodes[index(hold.host)].side;
+  auto& control = w.controls[hold.domain];
+  const auto is_colocated = [](const auto& r) { return r.config.colocation_count != 0; };
+  const bool is_alone = !has_dependencies(w, hold.domain) &&
+                        std::ranges::none_of(w.pacemaker.resources, is_colocated);
+  if (!w.has_service || is_alone) {
+    if (w.has_service && before != node::Hold::none) return true;
+    if (w.has_service) control.hold = hold_for(hold.cause);
+    send_command(w, hold.domain, pacemaker::Verb::unmanage, NodeId::none, s);
+    return true;
+  }
+  if (before == node::Hold::foreign || side == pacemaker::no_side) return true;
+  const JudgedHold judged = is_ours(before) ? JudgedHold{} : judge_hold(w, side, hold);
+  if (judged.verdict == node::HoldVerdict::none) return false;
+  HoldGraph<W> holds(w, side);
+  holds.read_status(w.pacemaker);
+  node::begin_hold(holds.graph(), hold.domain, hold.cause);
+  if (control.constraint == node::Constraint::temporary || judged.pin != NodeId::none) {
+    w.pacemaker.resources[hold.domain].preferred = judged.pin;
+    control.constraint =
+        judged.pin == NodeId::none ? node::Constraint::none : node::Constraint::temporary;
+  }
+  commit_holds(w, holds, s);
+  return true;
 }
 
 template <PacemakerWorld W>
@@ -305,18 +350,22 @@ void secure_arrival(const At<W>& at, Scratch& s) {
   const auto retries = [](const auto& control) { return control.hold == node::Hold::retry; };
   const node::TransitionView seen{.has_changed = !cell.in_graph || p.parts[side].aborted,
                                   .has_held_guest = std::ranges::any_of(at.w.controls, retries)};
-  if (!may_plan_anew(seen) || !p.resources[at.domain].managed) return;
+  const node::Hold hold = hold_of(at.w, at.domain);
+  if (!may_plan_anew(seen) || is_ours(hold) || hold == node::Hold::foreign) return;
   auto pinned = p;
   NodeId& preferred = pinned.resources[at.domain].preferred;
   if (preferred == NodeId::none) preferred = cell.target;
   const Policy& policy = at.d().policy;
-  switch (node::judge_arrival(
-      {.keeps_target = plan_for(pinned, side, resource_at(at.domain)).chosen == cell.target,
-       .is_disabled = !p.resources[at.domain].enabled,
-       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
-       .node_stops = p.nodes[index(cell.target)].shuts_down})) {
+  const pacemaker::Plan plan = plan_for(pinned, side, resource_at(at.domain));
+  switch (
+      node::judge_arrival({.keeps_target = plan.live && plan.chosen == cell.target,
+                           .is_disabled = !p.resources[at.domain].enabled,
+                           .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
+                           .node_stops = p.nodes[index(cell.target)].shuts_down})) {
     case node::ArrivalMove::pin: return pin(at.w, at.domain, cell.target, s);
-    case node::ArrivalMove::hold: return take_hold(at.w, at.domain, node::Hold::retry, s);
+    case node::ArrivalMove::hold:
+      take_hold(at.w, {.domain = at.domain, .host = at.node, .home = cell.target}, s);
+      return;
     case node::ArrivalMove::none: return;
   }
 }
@@ -332,9 +381,15 @@ void tell_end(const At<W>& at, Scratch& s) {
     run = {};
     return;
   }
-  if (holds_guest(at)) take_hold(at.w, at.domain, node::Hold::retry, s);
+  if (holds_guest(at)) {
+    const NodeId target = at.w.pacemaker.cells[at.domain][index(at.node)].target;
+    take_hold(at.w,
+              {at.domain, node::HoldCause::failed_migration, at.node, at.node, target,
+               run.machine.context.reason},
+              s);
+  }
   if (!has_failed && run.method == pacemaker::Op::migrate_to) secure_arrival(at, s);
-  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run);
+  if (at.w.has_service) note_action_end(at.w, at.domain, at.node, run, s.deeds);
   const pacemaker::OpEnded end{.began_s = at.w.began_s[at.domain][index(at.node)],
                                .resource = resource_at(at.domain),
                                .node = at.node,

@@ -71,6 +71,12 @@ void list_monitor(const W& w, unsigned domain, NodeId n, Push& push) {
 
 // --- what can happen -----------------------------------------------------------------------------
 
+// The process of the first guest does what concerns all.
+template <PacemakerWorld W>
+bool revises_holds(const W& w, unsigned domain) {
+  return domain == 0 && has_dependency_holds(w);
+}
+
 template <PacemakerWorld W>
 Urgency urgency_of(const W& w, const node::GuestView& view, node::GuestMemory memory) {
   if (next_task(view, memory, uptime_s(w)) != node::Task::none) return Urgency::due;
@@ -111,7 +117,9 @@ void list_controller(const W& w, unsigned domain, Push&& push) {
     list_task(w, domain, guest.task, Process::service, push);
     if (guest.task.is_running() || !runs_service(w, n)) continue;
     if (const auto view = guest_view(w, domain, n, known)) {
-      push(Kind::service_look, n, 0u, static_cast<unsigned>(urgency_of(w, *view, guest.memory)));
+      const Urgency least = revises_holds(w, domain) ? Urgency::waiting : Urgency::idle;
+      push(Kind::service_look, n, 0u,
+           static_cast<unsigned>(std::max(least, urgency_of(w, *view, guest.memory))));
     }
   }
   list_task(w, domain, w.controls[domain].command, Process::command, push);
@@ -177,6 +185,13 @@ void look_at_guest(W& w, unsigned domain, NodeId n) {
   GuestOnNode& guest = w.controls[domain].nodes[index(n)];
   std::optional<node::GuestView> view = guest_view(w, domain, n);
   if (!view) return;
+  // A revision that would find nothing to do is left out.
+  if (domain == 0 &&
+      node::revision_is_due(has_dependency_holds(w), w.revision_s[index(n)], uptime_s(w)) &&
+      revised_holds(w, n).has_changed()) {
+    guest.task = process_for(w, begin_task(node::Task::revise_holds), n, 0);
+    return;
+  }
   view->is_calm = is_calm(w, n);
   const node::Task task = next_task(*view, guest.memory, uptime_s(w));
   const node::TaskRun run = begin_task(task, guest.memory.task_setting(uptime_s(w)));
@@ -224,12 +239,33 @@ template <PacemakerWorld W>
 void stop_pacemaker(W& w, NodeId n) {
   end_service(w, n);
   w.stopping = w.stopping.with(n);
+  w.revision_s[index(n)] = w.now_s + release_timeout_s;
   for (unsigned domain = 0; domain < w.domain_count; ++domain) {
     const std::optional<node::GuestView> view = guest_view(w, domain, n);
     if (!view || !view->is_here || !is_ours(view->hold)) continue;
     w.controls[domain].nodes[index(n)].task =
         process_for(w, begin_task(node::Task::release_hold), n, release_timeout_s);
   }
+}
+
+// ... and revises the holds until none has a dependency on this node, or its time is up.
+template <PacemakerWorld W>
+void signal_pacemaker(W& w, NodeId n, Scratch& s) {
+  const unsigned side = w.pacemaker.nodes[index(n)].side;
+  if (has_dependency_holds(w) && side != pacemaker::no_side && w.now_s < w.revision_s[index(n)]) {
+    HoldGraph<W> holds(w, side);
+    holds.read_status(w.pacemaker, NodeSet::of(n));
+    if (std::ranges::any_of(holds.graph().resources, [](const node::ClusterResource& r) {
+          return r.hold == node::Hold::dependency && r.node_will_stop;
+        })) {
+      w.controls[0].nodes[index(n)].task =
+          process_for(w, begin_task(node::Task::revise_holds), n, 0);
+      return;
+    }
+  }
+  w.revision_s[index(n)] = 0;
+  w.stopping = w.stopping.without(n);
+  tell(w, pacemaker::Shutdown{n}, s);
 }
 
 template <PacemakerWorld W>
@@ -272,9 +308,7 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
       return end_service(w, c.node);
     case Kind::restart_service: w.no_service = w.no_service.without(c.node); return;
     case Kind::stop_pacemaker: return stop_pacemaker(w, c.node);
-    default:
-      w.stopping = w.stopping.without(c.node);
-      return tell(w, pacemaker::Shutdown{c.node}, s);
+    default: return signal_pacemaker(w, c.node, s);
   }
 }
 

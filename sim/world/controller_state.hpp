@@ -37,7 +37,8 @@ TaskProcess process_for(const W& w, const node::TaskRun& run, NodeId host, std::
 // One that runs or waits.
 struct StopOfGuest {
   RebootCause cause = RebootCause::none;
-  bool has_begun = false;  // to shut the guest down
+  bool has_begun = false;        // to shut the guest down
+  bool is_half_refused = false;  // it has taken the hold, and not yet set on-fail
   friend constexpr bool operator==(const StopOfGuest&, const StopOfGuest&) = default;
 };
 
@@ -49,8 +50,9 @@ struct GuestOnNode {
   std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
   std::uint8_t evacuation_tries = 0;
   bool autostarts = false;
-  bool was_ill = false;     // at some moment since the last action began
-  bool has_failed = false;  // see HealthyStop
+  bool was_ill = false;           // at some moment since the last action began
+  bool has_failed = false;        // see HealthyStop
+  bool has_refused_stop = false;  // the last one here, when no fencing was due yet
   StopOfGuest stop{};
   friend constexpr bool operator==(const GuestOnNode&, const GuestOnNode&) = default;
 };
@@ -62,6 +64,13 @@ struct EvacuationOnNode {
   friend constexpr bool operator==(const EvacuationOnNode&, const EvacuationOnNode&) = default;
 };
 
+// L3 (sim/world/hold_harm.hpp).
+struct TransitionLoop {
+  std::uint32_t since_s = 0;  // 0: the last transition was valid
+  std::uint32_t total_s = 0;
+  friend constexpr bool operator==(const TransitionLoop&, const TransitionLoop&) = default;
+};
+
 template <unsigned Nodes>
 struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
@@ -71,6 +80,7 @@ struct ControlOf {
   bool is_restarting = false;                            // its target-role is ours
   bool has_refused = false;                              // on-fail=block of its stop is ours
   bool was_blocking = false;                             // ... and an administrator's too
+  bool was_released_by_hand = false;        // from a hold with dependencies, and not held again yet
   RebootCause fencing = RebootCause::none;  // of the offline node on which our hold ended
   friend constexpr bool operator==(const ControlOf&, const ControlOf&) = default;
 };

@@ -11,22 +11,6 @@
 
 namespace xvm::sim {
 
-template <PacemakerWorld W>
-node::Hold hold_of(const W& w, unsigned domain) {
-  if (w.pacemaker.resources[domain].managed) return node::Hold::none;
-  return is_ours(w.controls[domain].hold) ? w.controls[domain].hold : node::Hold::foreign;
-}
-
-template <PacemakerWorld W>
-node::Place place_of(const W& w, unsigned side, NodeSet active) {
-  if (active.empty()) return node::Place::nowhere;
-  if (!(active & pacemaker::members(w.pacemaker, side)).empty()) return node::Place::member;
-  for (const NodeId n : active) {
-    if (pacemaker::is_unclean(w.pacemaker, n)) return node::Place::lost;
-  }
-  return node::Place::left;
-}
-
 // "Starting", "Stopping" or "Migrating".
 template <PacemakerWorld W>
 bool is_pending(const W& w, unsigned side, unsigned domain) {
@@ -58,6 +42,17 @@ bool others_wait(const W& w, unsigned side, unsigned domain) {
   return false;
 }
 
+template <PacemakerWorld W>
+bool node_cannot_stop(const W& w, unsigned domain, NodeSet active) {
+  for (const NodeId n : active) {
+    for (unsigned d = 0; w.pacemaker.nodes[index(n)].shuts_down && d < w.domain_count; ++d) {
+      if (d != domain && w.pacemaker.cells[d][index(n)].failure == pacemaker::Failure::block)
+        return true;
+    }
+  }
+  return false;
+}
+
 // Of one guest in one state of the world, for each side that was asked.
 using KnownStatus = std::array<std::optional<pacemaker::Status>, pacemaker::sides>;
 
@@ -75,45 +70,34 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
   const pacemaker::Status& status = *of_side;
   const pacemaker::Cell& cell = p.cells[domain][index(self)];
   history.is_sending = cell.running == pacemaker::Op::migrate_to;
-  return node::GuestView{.place = place_of(w, side, status.active),
-                         .nodes = status.active.bits(),
-                         .members = static_cast<std::size_t>(pacemaker::members(p, side).size()),
-                         .is_here = status.active.contains(self),
-                         .is_elsewhere = !status.active.without(self).empty(),
-                         .is_managed = p.resources[domain].managed && !status.blocked,
-                         .is_blocked = status.blocked,
-                         .is_pending = is_pending(w, side, domain),
-                         .is_failed = !status.failed.empty(),
-                         .is_disabled = !p.resources[domain].enabled,
-                         .is_restarting = w.controls[domain].is_restarting,
-                         .is_in_standby = p.nodes[index(self)].standby,
-                         .has_failed_here = cell.start_failed || cell.fail_count != 0,
-                         .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
-                         .others_wait = history.is_sending && others_wait(w, side, domain),
-                         .hold = hold_of(w, domain),
-                         .has_constraint = is_ours(w.controls[domain].constraint),
-                         .has_refused = w.controls[domain].has_refused,
-                         .local = history};
+  return node::GuestView{
+      .place = place_of(w, side, status.active),
+      .nodes = status.active.bits(),
+      .members = static_cast<std::size_t>(pacemaker::members(p, side).size()),
+      .is_here = status.active.contains(self),
+      .is_elsewhere = !status.active.without(self).empty(),
+      .is_managed = p.resources[domain].managed && !status.blocked,
+      .is_blocked = status.blocked,
+      .is_pending = is_pending(w, side, domain),
+      .is_failed = !status.failed.empty(),
+      .is_disabled = !p.resources[domain].enabled,
+      .is_restarting = w.controls[domain].is_restarting,
+      .is_in_standby = p.nodes[index(self)].standby,
+      .has_failed_here = cell.start_failed || cell.fail_count != 0,
+      .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
+      .others_wait = history.is_sending && others_wait(w, side, domain),
+      .node_cannot_stop = node_cannot_stop(w, domain, status.active),
+      .hold = hold_of(w, domain),
+      .has_constraint = is_ours(w.controls[domain].constraint),
+      .has_refused = w.controls[domain].has_refused,
+      .has_dependencies = is_ours(hold_of(w, domain)) && has_dependencies(w, domain),
+      .local = history};
 }
 
 template <PacemakerWorld W>
 std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self) {
   KnownStatus known;
   return guest_view(w, domain, self, known);
-}
-
-constexpr bool has_action(const pacemaker::Plan& plan) {
-  return !plan.blocked &&
-         (plan.start != pacemaker::Progress::none || !(plan.stops | plan.stops_implied).empty());
-}
-
-template <PacemakerWorld W>
-bool is_drained(const W& w, unsigned side, unsigned domain) {
-  const auto& p = w.pacemaker;
-  for (const NodeId n : pacemaker::status_of(p, side, resource_at(domain)).active) {
-    if (p.nodes[index(n)].standby || p.resources[domain].bans.contains(n)) return true;
-  }
-  return false;
 }
 
 template <PacemakerWorld W>
@@ -125,30 +109,22 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
   const pacemaker::Plan plan = pacemaker::plan_for(p, side, resource_at(domain));
   const NodeSet members = pacemaker::members(p, side);
   node::ResourceStatus s{.hold = hold_of(w, domain),
+                         .constraint = constraint_of(w, domain),
                          .place = place_of(w, side, status.active),
                          .is_quorate = may_act(w, side),
                          .is_managed = resource.managed && !status.blocked,
-                         .is_busy = !plan.probes.empty(),
-                         .has_traces = !status.failed.empty() || status.active.size() > 1,
+                         .is_busy = !plan.probes.empty() || has_pending_action(p, side, domain),
+                         .has_traces = has_traces(p, side, domain),
                          .is_multiple_active = status.active.size() > 1,
                          .is_disabled = !resource.enabled,
                          .is_restarting = w.controls[domain].is_restarting,
                          .has_refused = w.controls[domain].has_refused,
                          .has_unfinished_stop = has_unfinished_stop(w, domain),
                          .is_drained = is_drained(w, side, domain)};
-  for (const NodeId n : members) {
-    const pacemaker::Cell& cell = p.cells[domain][index(n)];
-    s.is_busy |= cell.running != pacemaker::Op::none && cell.running != pacemaker::Op::monitor;
-    s.has_traces |= cell.failure != pacemaker::Failure::none;
-    s.has_traces |= cell.migrate_to.result != pacemaker::Result::none ||
-                    cell.migrate_from.result != pacemaker::Result::none;
-  }
+  s.has_dependencies = is_ours(s.hold) && has_dependencies(w, domain);
+  s.holds_are_outdated = has_dependency_holds(w) && revised_holds(w, task.host).has_changed();
   const bool is_half_way = status.active.size() > 1 && status.failed.empty();
   s.is_under_way = is_half_way || s.is_busy || has_action(plan);
-  if (resource.preferred != NodeId::none) {
-    const node::Constraint own = w.controls[domain].constraint;
-    s.constraint = is_ours(own) ? own : node::Constraint::foreign;
-  }
   const NodeId target = task.run.stage == node::Stage::beginning ? task.target : resource.preferred;
   if (target == NodeId::none) return s;
   s.is_on_target = status.active == NodeSet::of(target);
@@ -159,23 +135,13 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
 
 template <PacemakerWorld W>
 pacemaker::Plan plan_if_managed(const W& w, unsigned side, unsigned domain) {
-  auto changed = w.pacemaker;
-  changed.resources[domain].managed = true;
-  return pacemaker::plan_for(changed, side, resource_at(domain));
+  return pacemaker::plan_for(without_hold(w, side, domain), side, resource_at(domain));
 }
 
 template <PacemakerWorld W>
 NodeSet alternatives_to(NodeId chosen, const W& w, unsigned side, unsigned domain) {
-  const auto& p = w.pacemaker;
-  const pacemaker::Resource& resource = p.resources[domain];
-  NodeSet nodes;
-  for (const NodeId n : pacemaker::members(p, side).without(resource.bans)) {
-    const bool is_closed = p.nodes[index(n)].standby || p.nodes[index(n)].shuts_down ||
-                           resource.config.location[index(n)] < 0 ||
-                           is_banned_by_failures(p.cells[domain][index(n)], resource.config);
-    if (n != chosen && !is_closed) nodes = nodes.with(n);
-  }
-  return nodes;
+  const NodeSet nodes = migration_targets(without_hold(w, side, domain), side, domain);
+  return chosen == NodeId::none ? nodes : nodes.without(chosen);
 }
 
 template <PacemakerWorld W>

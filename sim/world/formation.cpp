@@ -93,6 +93,9 @@ pacemaker::ResourceConfig resource_config(const Formation& f, unsigned domain) {
   c.monitor_timeout_s = group.probe_timeout_s;
   c.monitor_interval_s = group.thorough_probe_interval_s;
   c.memory = f.domains[domain].pacemaker.memory;
+  c.needs_storage = f.domains[domain].pacemaker.needs_storage;
+  c.has_address = f.domains[domain].pacemaker.has_address;
+  c.has_optional_orders = f.domains[domain].pacemaker.has_optional_orders;
   for (const std::uint8_t first : f.domains[domain].pacemaker.after) {
     if (c.order_count == pacemaker::max_orders) break;
     c.after[c.order_count++] = static_cast<pacemaker::ResourceId>(first);

@@ -26,6 +26,9 @@ struct ClusterSize {
 struct PacemakerDomainForm {
   std::vector<std::uint8_t> after = {};  // these domains start before it (rsc_order); at most 4
   std::uint16_t memory = 0;              // utilization
+  bool needs_storage = false;            // see pacemaker::ResourceConfig
+  bool has_address = false;
+  bool has_optional_orders = false;
 };
 
 struct DomainForm {
@@ -39,6 +42,7 @@ struct DomainForm {
   std::optional<NodeSet> defined = {};  // nullopt: on the node that the group prefers
   NodeSet executing = {};               // booted by hand before the cluster formed
   PacemakerDomainForm pacemaker{};
+  bool has_long_copy = false;  // a migration takes minutes
 };
 
 // What belongs to a cluster under Pacemaker alone. Node lists, timeouts and affinities are those of

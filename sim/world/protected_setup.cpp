@@ -80,4 +80,19 @@ void protect(Formation& f) {
   for (DomainForm& guest : f.domains) protect(guest);
 }
 
+void make_typical(Formation& f) {
+  enum : std::uint8_t { db, app, web, replica, legacy, count };
+  f.node_count = 3;
+  f.domains.assign(count, {.pacemaker = {.needs_storage = true}});
+  protect(f);
+  f.domains[app].pacemaker.after = {db};
+  f.domains[app].pacemaker.has_optional_orders = true;
+  f.domains[web].pacemaker.has_address = true;
+  f.domains[replica].group.affinities[0] = {rgm::Affinity::strong_negative, rgm::GroupId{db}};
+  f.domains[replica].group.affinity_count = 1;
+  f.domains[replica].has_long_copy = true;
+  f.domains[legacy].policy.failover = FailoverType::normal;
+  f.domains[legacy].behaviour = fakes::Behaviour::hung;
+}
+
 }  // namespace xvm::sim

@@ -14,4 +14,7 @@ void protect(DomainForm& guest);
 
 void protect(Formation& f);
 
+// The cluster of `ci/lab up --typical`: three nodes, and db, app, web, replica and legacy.
+void make_typical(Formation& f);
+
 }  // namespace xvm::sim

@@ -19,8 +19,44 @@ enum class Lapse : std::uint8_t {
   unmonitored,
   given_up,
   restarting,
-  refused
+  refused,
+  paused,  // by a migration of ours
 };
+
+// Not by a person, by a migration that a person began, or by its disk.
+template <PacemakerWorld W>
+bool is_paused_by_us(const W& w, unsigned domain) {
+  const auto& d = w.domains[domain];
+  bool is_paused = false;
+  for (const NodeId n : d.node_list) {
+    if (why_not_here(w, domain, n) != NoRecovery::paused) continue;
+    const auto& place = d.places[index(n)];
+    if (place.by_hand.suspended || place.by_hand.started ||
+        place.cell.pause == PauseReason::io_error)
+      return false;
+    is_paused = true;
+  }
+  return is_paused;
+}
+
+// A fault that has not ended: libvirt answers on no node that takes guests.
+template <PacemakerWorld W>
+bool has_no_hypervisor(const W& w, unsigned domain) {
+  for (const NodeId n : w.domains[domain].node_list) {
+    if (w.hosts[index(n)].answers() && !w.pacemaker.nodes[index(n)].standby) return false;
+  }
+  return true;
+}
+
+// What is held with a guest may wait for as long as that guest, if it runs.
+template <PacemakerWorld W>
+bool has_holder(const W& w) {
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (w.controls[d].has_refused) return true;
+    if (!is_steered(w, d) && hold_of(w, d) != node::Hold::dependency) return true;
+  }
+  return false;
+}
 
 // `has_slow_network`: migrations may time out however often they are tried.
 template <RgmWorld W>
@@ -41,6 +77,8 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (hold == node::Hold::none && (is_blocked || is_unfenced)) return Lapse::none;
   if (w.controls[domain].is_restarting) return Lapse::restarting;
   if (!is_enabled(w, domain)) return Lapse::none;
+  if (r.executing == 0 && is_paused_by_us(w, domain)) return Lapse::paused;
+  if (has_dependency_holds(w) && !has_holder(w)) return Lapse::held;
   // People have left it no node, and it waits for one.
   const bool has_no_node =
       is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
@@ -53,13 +91,18 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   for (const NodeId n : w.domains[domain].node_list) {
     is_paused = is_paused || why_not_here(w, domain, n) == NoRecovery::paused;
   }
-  if (r.executing == 0 && (stays_off || is_paused) && is_ours(hold)) return Lapse::none;
-  if (is_ours(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
+  if (r.executing == 0 && (stays_off || is_paused) && is_set_by_us(hold)) return Lapse::none;
+  const bool has_nowhere_to_start =
+      hold == node::Hold::dependency && plan_if_managed(w, 0, domain).chosen == NodeId::none;
+  if (r.executing == 0 && has_nowhere_to_start) return Lapse::none;
+  if (is_set_by_us(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
     return Lapse::held;
   }
   if (is_ours(w.controls[domain].constraint)) return Lapse::constrained;
   if (r.executing == 0) {
-    return r.why == NoRecovery::starts_failed_about ? Lapse::given_up : Lapse::none;
+    const bool is_given_up =
+        r.why == NoRecovery::starts_failed_about && !has_no_hypervisor(w, domain);
+    return is_given_up ? Lapse::given_up : Lapse::none;
   }
   // Not a guest that was started behind Pacemaker's back.
   for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {

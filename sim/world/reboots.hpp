@@ -8,13 +8,10 @@
 #include "fakes/pacemaker/step.hpp"
 #include "model/node/stop_refusal.hpp"
 #include "sim/world/choice.hpp"
+#include "sim/world/hold_graph.hpp"
 #include "sim/world/nodes.hpp"
 
 namespace xvm::sim {
-
-constexpr pacemaker::ResourceId resource_at(std::size_t i) {
-  return static_cast<pacemaker::ResourceId>(i);
-}
 
 template <class D>
 bool is_well_on(const D& d, NodeId n) {
@@ -52,22 +49,33 @@ bool pacemaker_stops(const W& w, NodeId n) {
 }
 
 // What Pacemaker would do with a managed guest of which it knew only that it runs on these nodes.
-template <PacemakerWorld W>
-node::Fate fate_on(const W& w, unsigned domain, NodeId n, NodeSet others = {}) {
-  auto p = w.pacemaker;
+template <class State>
+node::Fate fate_in(State p, unsigned domain, NodeId n, NodeSet others = {}) {
   p.resources[domain].managed = true;
-  for (const NodeId other : NodeSet::first(w.node_count)) {
-    const bool runs = others.with(n).contains(other);
-    const pacemaker::Role role = runs ? pacemaker::Role::started : pacemaker::Role::stopped;
-    p.cells[domain][index(other)] = {.role = role, .seen = role};
-  }
+  erase_failures(p, domain, others.with(n));
   const pacemaker::Plan plan = plan_for(p, p.nodes[index(n)].side, resource_at(domain));
   if (plan.live) return node::Fate::migrates;
   return (plan.stops | plan.stops_implied).contains(n) ? node::Fate::shuts_down : node::Fate::stays;
 }
 
+// What we do to keep one guest running is no cause to stop another.
+template <PacemakerWorld W>
+auto without_our_holds(const W& w, unsigned side, unsigned domain) {
+  auto p = without_hold(w, side, domain);
+  list_dependencies(w, [&](node::Dependency d) {
+    if (d.dependent != domain || d.needed >= w.domain_count) return;
+    const auto first = static_cast<unsigned>(d.needed);
+    for (const NodeId n : pacemaker::members(p, side)) {
+      if (!is_ours(hold_of(w, first)) || !is_healthy_on(w.domains[first], n)) continue;
+      p.resources[first].managed |= d.tie == node::Tie::colocation;
+      erase_failures(p, first, NodeSet::of(n));
+    }
+  });
+  return p;
+}
+
 template <PacemakerWorld W, class Run>
-void note_action_end(W& w, unsigned domain, NodeId n, const Run& run) {
+void note_action_end(W& w, unsigned domain, NodeId n, const Run& run, Deeds& deeds) {
   GuestOnNode& here = w.controls[domain].nodes[index(n)];
   const bool is_verdict =
       !run.killed && run.method != pacemaker::Op::migrate_to && run.method != pacemaker::Op::stop;
@@ -75,7 +83,14 @@ void note_action_end(W& w, unsigned domain, NodeId n, const Run& run) {
     const bool was_ill = here.was_ill || run.machine.context.result == Result::plugin;
     here.has_failed = (run.killed || run.exit_code != 0) && was_ill;
   }
-  if (run.method == pacemaker::Op::stop) here.stop = {};
+  if (run.method != pacemaker::Op::stop) return;
+  deeds.harm.refusal_was_killed = run.killed && here.stop.is_half_refused;
+  here.has_refused_stop = !run.killed && run.machine.context.reason == Reason::stop_refused &&
+                          w.pacemaker.cells[domain][index(n)].failure != pacemaker::Failure::fence;
+  // A stop that waits behind this one was sent in the same circumstances.
+  const auto& waiting = w.pacemaker.cells[domain][index(n)].waiting;
+  here.stop = {std::ranges::count(waiting, pacemaker::Op::stop) != 0 ? here.stop.cause
+                                                                     : RebootCause::none};
 }
 
 template <PacemakerWorld W>
@@ -90,7 +105,11 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
                    .has_failed = w.controls[domain].nodes[index(n)].has_failed ||
                                  w.domains[domain].places[index(n)].notes.plugin_failed};
   if (cause_of(stop) != RebootCause::unexplained) return cause_of(stop);
-  const node::Fate fate = fate_on(w, domain, n);
+  // The simulated Pacemaker forgets the storage of a node that returns unfenced.
+  if (p.resources[domain].config.needs_storage && !p.storage.started.contains(n))
+    return RebootCause::node_lost;
+  if (w.controls[domain].was_released_by_hand) return RebootCause::requested;
+  const node::Fate fate = fate_in(without_our_holds(w, p.nodes[index(n)].side, domain), domain, n);
   stop.may_survive = fate == node::Fate::stays ||
                      (fate == node::Fate::migrates &&
                       node::stays_on_failure(policy.failover, policy.on_migrate_fail));

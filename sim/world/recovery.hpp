@@ -288,6 +288,19 @@ bool colocations_allow(const W& w, unsigned domain, NodeId n) {
   return allow;
 }
 
+// It is ordered after one that Pacemaker does not have running, which is judged for itself.
+template <PacemakerWorld W>
+bool waits_for_earlier_guest(const W& w, unsigned domain) {
+  const pacemaker::ResourceConfig& c = w.pacemaker.resources[domain].config;
+  if (c.has_optional_orders) return false;
+  return std::any_of(c.after.begin(), c.after.begin() + c.order_count, [&](auto first) {
+    const pacemaker::Status status = pacemaker::status_of(w.pacemaker, 0, first);
+    const bool is_left_alone =
+        hold_of(w, static_cast<unsigned>(pacemaker::index(first))) == node::Hold::foreign;
+    return is_left_alone || status.active.size() != 1 || !status.failed.empty();
+  });
+}
+
 template <PacemakerWorld W>
 bool is_colocated(const W& w, unsigned domain) {
   for (unsigned d = 0; d < w.domain_count; ++d) {
@@ -334,7 +347,12 @@ NoRecovery why_offline(const W& w, unsigned domain) {
   if (!p.parts[0].quorate && !p.parts[1].quorate) return NoRecovery::no_quorum;
   if (!member) return NoRecovery::no_member;
   if (!free) return NoRecovery::banned;
-  if (!allowed) return NoRecovery::affinity_forbids;
+  // The storage stays held under a guest that an administrator has unmanaged, and starts nowhere.
+  for (unsigned d = 0; resource.config.needs_storage && !p.storage.managed && d < w.domain_count;
+       ++d) {
+    if (hold_of(w, d) == node::Hold::foreign) return NoRecovery::unmanaged;
+  }
+  if (!allowed || waits_for_earlier_guest(w, domain)) return NoRecovery::affinity_forbids;
   // Pacemaker also goes by what failed of those that must be with it, or apart from it.
   const bool is_placed = p.plans[0][domain].chosen != NodeId::none || !is_colocated(w, domain);
   if (eligible && is_placed) return NoRecovery::none;

@@ -23,6 +23,29 @@ NodeSet found_running(const At<W>& at) {
   return nodes & pacemaker::members(p, p.nodes[index(at.node)].side);
 }
 
+// What a refusal sets. A function of its own, so that a bug can be planted in front of it.
+pacemaker::OnFail on_fail_of_refusal();
+
+// The forecast and the first write.
+template <PacemakerWorld W>
+bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
+  const auto& p = at.w.pacemaker;
+  const unsigned side = p.nodes[index(at.node)].side;
+  const Policy& policy = at.d().policy;
+  const bool refuses = node::refuses_stop(
+      {.without_failures = fate_in(without_hold(at.w, side, at.domain), at.domain, at.node,
+                                   found_running(at) & silent),
+       .is_requested = !p.resources[at.domain].enabled,
+       .is_quorate = may_act(at.w, side),
+       .node_stops = pacemaker_stops(at.w, at.node),
+       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
+  if (!refuses) return false;
+  if (take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s)) return true;
+  at.w.controls[at.domain].nodes[index(at.node)].stop.cause = RebootCause::hold_unsafe;
+  return false;
+}
+
+// The call lands once for each write, so anything can happen between them.
 template <RgmWorld W>
 void refuse_stop(const At<W>&, Call&, Scratch&) {
   std::abort();  // its stops never ask
@@ -30,23 +53,19 @@ void refuse_stop(const At<W>&, Call&, Scratch&) {
 template <PacemakerWorld W>
 void refuse_stop(const At<W>& at, Call& call, Scratch& s) {
   auto& p = at.w.pacemaker;
-  const Policy& policy = at.d().policy;
-  const bool refuses = node::refuses_stop(
-      {.without_failures =
-           fate_on(at.w, at.domain, at.node, found_running(at) & NodeSet(call.faults)),
-       .is_requested = !p.resources[at.domain].enabled,
-       .is_quorate = may_act(at.w, p.nodes[index(at.node)].side),
-       .node_stops = pacemaker_stops(at.w, at.node),
-       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
-  call.outcome = static_cast<std::uint8_t>(refuses ? CallOutcome::ok : CallOutcome::refused);
-  if (!refuses) return;
   auto& control = at.w.controls[at.domain];
+  bool& is_half_refused = control.nodes[index(at.node)].stop.is_half_refused;
+  if (!std::exchange(is_half_refused, false)) {
+    is_half_refused = hold_for_refusal(at, NodeSet(call.faults), s);
+    call.outcome = static_cast<std::uint8_t>(CallOutcome::refused);
+    if (is_half_refused) call.stage = Stage::asked;
+    return;
+  }
+  call.outcome = static_cast<std::uint8_t>(CallOutcome::ok);
   pacemaker::OnFail& on_fail = p.resources[at.domain].config.on_stop_fail;
   if (!std::exchange(control.has_refused, true)) {
-    control.was_blocking =
-        std::exchange(on_fail, pacemaker::OnFail::block) != pacemaker::OnFail::fence;
+    control.was_blocking = std::exchange(on_fail, on_fail_of_refusal()) != pacemaker::OnFail::fence;
   }
-  take_hold(at.w, at.domain, node::Hold::retry, s);
   tell(at.w, pacemaker::Reconfigured{}, s);
 }
 

@@ -36,7 +36,13 @@ struct TaskRequest {
       case Request::observe_home: return observe_home();
       case Request::await_idle:
         return w.pacemaker.parts[side()].busy && resource().managed ? Reply{} : done;
-      case Request::take_hold: take_hold(w, domain, task.run.hold_to_take(), s); return done;
+      case Request::take_hold:
+        return node::Reply{
+            .ok = take_hold(w, {domain, task.run.hold_cause(), task.host, task.source}, s)};
+      case Request::revise_holds:
+        if (task.is_outdated) return failed;
+        commit_holds(w, revised_holds(w, task.host), s);
+        return done;
       case Request::pin_here: return pin_one_of(active(), 1);
       case Request::pin_alternative:
         return pin_one_of(
@@ -89,7 +95,8 @@ struct TaskRequest {
 
   Reply forecast_managed() const {
     const pacemaker::Plan plan = plan_if_managed(w, side(), domain);
-    const NodeSet others = alternatives_to(plan.chosen, w, side(), domain);
+    const bool retries = task.run.purpose == node::HoldPurpose::retry;
+    const NodeSet others = retries ? alternatives_to(plan.chosen, w, side(), domain) : NodeSet{};
     return node::Reply{.moves = has_action(plan),
                        .stops = has_action(plan) && plan.chosen == NodeId::none,
                        .alternatives = static_cast<std::uint8_t>(others.size())};
@@ -146,6 +153,7 @@ struct TaskRequest {
     const bool is_left = place_of(w, side(), active()) == node::Place::left;
     const RebootCause cause = task.met_silence ? RebootCause::node_lost : RebootCause::unexplained;
     control().fencing = is_left ? cause : RebootCause::none;
+    if (has_dependency_holds(w)) return commit_holds(w, revised_holds(w, task.host, domain), s);
     control().hold = node::Hold::none;
     send_command(w, domain, pacemaker::Verb::manage, NodeId::none, s);
   }

@@ -107,6 +107,9 @@ struct PacemakerEngine {
   NodeSet stopping = {};          // systemd stops Pacemaker there, and has not signalled it yet
   std::array<ControlOf<Nodes>, Domains> controls{};
   std::array<EvacuationOnNode, Nodes> evacuations{};
+  // See node::revision_is_due(). While Pacemaker is about to stop: the end of `xvm leave --holds`.
+  std::array<std::int64_t, Nodes> revision_s{};
+  TransitionLoop transition_loop{};
 
   friend constexpr bool operator==(const PacemakerEngine&, const PacemakerEngine&) = default;
 };

@@ -280,7 +280,7 @@ class LossReview {
 
   // The simulations end every hold. This one lasts for as long as the guest's node does.
   bool waits_to_leave(const ObservedGuest& guest) {
-    return is_ours(pacemaker::hold_of(primitives_[guest.resource])) &&
+    return is_set_by_us(pacemaker::hold_of(primitives_[guest.resource])) &&
            std::ranges::any_of(nodes_, [&](const auto& one) {
              return one.second.standby && listed(guest, one.first) == guest.home;
            });
@@ -427,7 +427,7 @@ std::map<std::string, std::string> cib_after_each_loss(const std::string& presen
   (void)cib.load_string(present.c_str());
   // The service on a survivor ends a hold.
   for (const pugi::xpath_node& found : cib.select_nodes("/cib/configuration//primitive")) {
-    pacemaker::lift_hold_in_place(found.node());
+    pacemaker::set_hold_in_place(found.node(), node::Hold::none);
   }
   std::map<std::string, std::string> after;
   const auto save = [&](pugi::xml_node state) {

@@ -3,6 +3,7 @@
 #include "agent/cli/lifecycle/constraint_removal.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/dependencies.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/first_looks.hpp"
@@ -260,7 +261,9 @@ std::string obstacle_to_release(std::string_view cib, const std::string& resourc
       return fmt::format("constraint {} makes Pacemaker probe it; exclude it from the pattern", id);
     }
   }
-  if (to_virtual_domain && is_ours(pacemaker::hold_of(primitive))) {
+  // With the hold, a guest on a node in standby would lose its storage.
+  if (is_set_by_us(pacemaker::hold_of(primitive)) &&
+      (to_virtual_domain || read_dependencies(configuration).involve(resource))) {
     return "it is held after a failed migration; see xvm status";
   }
   return {};

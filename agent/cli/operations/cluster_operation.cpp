@@ -84,8 +84,11 @@ bool ClusterOperation::follow(const ResourceNames& resources,
     if (trouble.empty() && is_over()) return true;
     for (const std::string& resource : resources) {
       ResourceOutcome now = state_of(resource);
-      if (now.state == "held")
-        now = {resource, "held after a migration that failed or was cancelled"};
+      if (now.state == "held") {
+        now = {resource, is_ours(status_of(resource).hold)
+                             ? "held after a migration that failed or was cancelled"
+                             : "held with another guest"};
+      }
       if (now.state == "migrating") now.node.clear();
       if (now.state == "stopping" && has_passed(is_slow_from)) {
         now.problem =
@@ -115,16 +118,19 @@ void ClusterOperation::settle(const ResourceNames& resources) {
   for (const std::string& resource : resources) {
     const node::ResourceStatus s = status_of(resource);
     if (is_ours(s.constraint)) (void)run(begin_task(node::Task::review_constraint), resource);
-    if (is_ours(s.hold)) (void)run(begin_task(node::Task::check_hold), resource);
-    has_acted = has_acted || is_ours(s.constraint) || is_ours(s.hold);
+    if (is_set_by_us(s.hold)) (void)run(begin_task(node::Task::check_hold), resource);
+    has_acted = has_acted || is_ours(s.constraint) || is_set_by_us(s.hold);
   }
   if (has_acted) (void)follow(resources, is_idle);
 }
 
 TaskResult ClusterOperation::run(node::TaskRun task, const std::string& resource,
                                  const std::string& node) {
-  return run_task(task,
-                  {.resource = resource, .crm = order_.crm, .deadline = deadline_, .node = node});
+  return run_task(task, {.resource = resource,
+                         .crm = order_.crm,
+                         .deadline = deadline_,
+                         .node = node,
+                         .only_alternative = task.task == node::Task::retry_migration ? node : ""});
 }
 
 node::ResourceStatus ClusterOperation::status_of(const std::string& resource) const {
@@ -155,7 +161,7 @@ ResourceOutcome ClusterOperation::state_of(const std::string& resource) const {
   const CrmResource* seen = cluster().resource(resource);
   if (seen == nullptr) return {resource, "stopped"};
   // Until it has probed a held guest, Pacemaker takes it for failed, or for stopped.
-  const std::string state = is_ours(status_of(resource).hold) ? "held" : state_word(*seen);
+  const std::string state = is_set_by_us(status_of(resource).hold) ? "held" : state_word(*seen);
   return {resource, state, seen->nodes.size() == 1 ? seen->nodes.front() : ""};
 }
 

@@ -63,6 +63,7 @@ class ClusterOperation {
   std::string node_of(const std::string& resource) const;  // empty: it runs nowhere
   ResourceNames guests() const;
 
+  const CrmClient& crm() const { return order_.crm; }
   Schedule forecast(pugi::xml_node changed_cib,
                     ScheduleDetail detail = ScheduleDetail::actions) const;
 

@@ -26,7 +26,7 @@ std::string unmanaged_problem(const std::string& resource) {
   return fmt::format("it is unmanaged, blocked or in maintenance; see xvm status {}", resource);
 }
 
-bool is_left_alone(const node::ResourceStatus& s) { return !s.is_managed && !is_ours(s.hold); }
+bool is_left_alone(const node::ResourceStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
 
 std::string refusal_of_names(const ClusterOperation& operation, const ResourceNames& named) {
   for (const std::string& resource : named) {

@@ -4,8 +4,9 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/hold_graph.hpp"
 #include "agent/pacemaker/marked_attribute.hpp"
+#include "agent/pacemaker/migration_targets.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 
@@ -41,6 +42,23 @@ std::string refusal_of_plan(const DrainOrder& drain) {
       fmt::join(rebooted, ", "));
 }
 
+// `cib` has the standby.
+std::string refusal_for_unmanaged_guest(const ClusterOperation& operation, pugi::xml_node cib) {
+  if (std::ranges::all_of(operation.cluster().resources, &CrmResource::managed)) return {};
+  pacemaker::HoldGraph holds(cib, {.status = operation.cluster()});
+  if (std::string error = holds.forecast_release(operation.crm()); !error.empty()) return error;
+  const node::DependencyGraph graph = holds.graph();
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    const auto guest = unmanaged_guest_on(graph, graph.resources[i]);
+    if (!guest || graph.resources[i].hold == node::Hold::dependency) continue;
+    return fmt::format(
+        "Pacemaker would stop {0} under {1}, which is unmanaged, blocked or in maintenance; "
+        "nothing was changed. See xvm status {1}",
+        holds.id_at(i), holds.id_at(*guest));
+  }
+  return {};
+}
+
 ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
   ResourceNames names;
   for (const CrmResource& resource : cluster.resources) {
@@ -70,7 +88,8 @@ NodesByGuest targets_of_held_guests(const ClusterOperation& operation, const std
   const Schedule next = operation.forecast(cib, ScheduleDetail::scores);
   NodesByGuest targets;
   for (const std::string& resource : held) {
-    std::vector<std::string> nodes = next.nodes_open_to(resource);
+    std::vector<std::string> nodes =
+        pacemaker::migration_targets(operation.crm(), cib, next, resource);
     const ScheduledAction* action = next.action_on(resource);
     if (action == nullptr || nodes.size() < 2) continue;
     if (std::erase(nodes, action->to) > 0) nodes.push_back(action->to);
@@ -83,9 +102,14 @@ NodesByGuest targets_of_held_guests(const ClusterOperation& operation, const std
 // be late or in a long pause.
 void try_other_nodes(ClusterOperation& operation, const std::string& node,
                      const ResourceNames& guests) {
-  NodesByGuest untried = targets_of_held_guests(operation, node);
-  for (std::size_t round = 0; !untried.empty() && operation.outcome.error.empty(); ++round) {
+  NodesByGuest untried;
+  for (std::size_t round = 0; operation.outcome.error.empty(); ++round) {
+    // A guest that is ordered after another one first fails when that has moved.
+    untried.merge(targets_of_held_guests(operation, node));
+    bool has_tried = false;
     for (auto& [resource, nodes] : untried) {
+      if (nodes.empty() || !awaits_retry(operation, resource)) continue;
+      has_tried = true;
       const TaskResult end = operation.run(begin_task(node::Task::retry_migration, {.attempt = 1}),
                                            resource, nodes.front());
       // A service may have ended the hold first, or removed the pin of a guest that was still held.
@@ -93,10 +117,8 @@ void try_other_nodes(ClusterOperation& operation, const std::string& node,
       if (was_sent_there || round >= 2 * operation.cluster().nodes.size())
         nodes.erase(nodes.begin());
     }
+    if (!has_tried) return;
     operation.settle(guests);
-    std::erase_if(untried, [&](const auto& guest) {
-      return guest.second.empty() || !awaits_retry(operation, guest.first);
-    });
   }
 }
 
@@ -147,10 +169,12 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;
     const node::ResourceStatus s = operation.status_of(resource);
-    const char* why = is_ours(s.hold) ? "it waits for a migration that works"
-                      : s.is_managed  ? "Pacemaker has not moved it"
-                                      : "it is unmanaged, blocked or in maintenance";
+    const char* why = is_ours(s.hold)                    ? "it waits for a migration that works"
+                      : s.hold == node::Hold::dependency ? "it stays with a guest that is held"
+                      : s.is_managed                     ? "Pacemaker has not moved it"
+                                     : "it is unmanaged, blocked or in maintenance";
     is_guest ? operation.report_trouble(resource, why) : operation.report(resource, why);
+    if (!is_guest) operation.outcome.resources.back().node = node;  // a clone has several
   }
   const CrmNode* now = operation.cluster().node(node);
   if (now != nullptr && now->is_online() && !now->standby) {
@@ -269,7 +293,8 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
       if (operation.node_of(resource) == node && !has_home)
         pacemaker::set_meta(primitive, drained_from, node);
     }
-    return pacemaker::set_standby(cib, node, true);
+    const std::string refusal = pacemaker::set_standby(cib, node, true);
+    return refusal.empty() ? refusal_for_unmanaged_guest(operation, cib) : refusal;
   });
   if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.

@@ -1,7 +1,7 @@
 #include "agent/cli/operations/node_operations.hpp"
 
 #include "agent/cli/operations/testing/operated_cluster.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 
 #include <gmock/gmock.h>
 
@@ -28,7 +28,7 @@ class NodeOperation : public OperatedCluster {
 sed -i -e "s|</nodes>|<node id=\"$n\" uname=\"n$n\"/>&|" -e "s|</status>|<node_state id=\"$n\" \
 uname=\"n$n\" in_ccm=\"true\" crmd=\"online\" join=\"member\" expected=\"member\"/>&|" cib
 done; ./happen -S; ./cibadmin -Q -o status >well; cp cib managed)");
-    ASSERT_EQ(pacemaker::take_hold(order.crm.cib(), "web-rs"), "");
+    ASSERT_EQ(pacemaker::take_hold(order.crm, {"web-rs"}).error, "");
     cluster.run("./cibadmin -Q -o resources >held; mv managed cib; mv happen succeed; : >refused");
     // A migration takes longer than the reading that follows a write.
     cluster.command("cibadmin", R"(CIB_file=cib /usr/sbin/cibadmin "$@" || exit

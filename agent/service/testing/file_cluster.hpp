@@ -61,6 +61,18 @@ esac)");
   std::string configuration() const { return run("./cibadmin --query --scope configuration"); }
   std::string said() const { return run("touch said && cat said"); }
 
+  // Pacemaker then does what is due, and a refresh finds everything so.
+  void add(const std::string& resources, const std::string& constraints) const {
+    std::ofstream(directory_ + "/more") << fmt::format(
+        "<configuration><resources>{}</resources><constraints>{}</constraints></configuration>",
+        resources, constraints);
+    run("./cibadmin --modify --scope configuration --xml-file more && ./happen -S && "
+        "./cibadmin --query --scope status >well");
+  }
+  void add_third_node() const {
+    run(R"(./cibadmin -C -o nodes -X '<node id="3" uname="n3"/>' && ./happen --node-up n3)");
+    add("", "");
+  }
   void set_managed(const std::string& value) const {
     run("./crm_resource -r web-rs --meta -p is-managed -v " + value);
   }

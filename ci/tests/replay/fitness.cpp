@@ -48,6 +48,10 @@ bool can_set(const sim::Option& o) {
     case allow_201:
     case post_copy:
     case peer_uri:
+    case order_kind:
+    case filesystem:
+    case address:
+    case long_copy:
     case remote:
     case on_crash:
     case image_lock:

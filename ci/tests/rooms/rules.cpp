@@ -269,7 +269,7 @@ Complaints check_pacemaker_tools(const SourceFile& file) {
 Complaints check_executors(const SourceFile& file) {
   static const std::regex call(
       R"((\.|->)(act\((?!Verb::undefine)|create\(key|migrate\(|send_shutdown\())"
-      R"(|\b((take|change)_hold|(un)?mark_restart)\()");
+      R"(|\b((take|add|change)_hold|(un)?mark_restart)\()");
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
   return find_in_agent(file,
                        {"agent/driver/", "agent/service/task_executor.cpp",
@@ -278,7 +278,7 @@ Complaints check_executors(const SourceFile& file) {
                         "agent/rehearsal/stand_in_trial.cpp",
                         // What they call.
                         "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
-                        "agent/pacemaker/restart_mark."},
+                        "agent/pacemaker/new_hold.", "agent/pacemaker/restart_mark."},
                        code_of(file.text), call, " must be an action of the model");
 }
 

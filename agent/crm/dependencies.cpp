@@ -1,0 +1,144 @@
+#include "agent/crm/dependencies.hpp"
+
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
+
+#include <algorithm>
+#include <map>
+
+namespace xvm::agent {
+namespace {
+
+class DependencyReader {
+ public:
+  explicit DependencyReader(pugi::xml_node configuration) : configuration_(configuration) {
+    read_names();
+    for (const pugi::xpath_node& group : configuration.select_nodes("resources//group")) {
+      Members before;
+      for (const pugi::xml_node member : group.node().children("primitive")) {
+        const Members next = named(member, "id");
+        add(next, before, Kind::colocation);
+        before = next;
+      }
+    }
+    const pugi::xml_node constraints = configuration.child("constraints");
+    for (const pugi::xml_node order : constraints.children("rsc_order")) read_order(order);
+    for (const pugi::xml_node pair : constraints.children("rsc_colocation")) read_colocation(pair);
+  }
+
+  Dependencies found;
+
+ private:
+  using Members = std::vector<std::size_t>;
+  using Kind = node::Tie;
+
+  static std::string_view text(pugi::xml_node element, const char* name) {
+    return element.attribute(name).value();
+  }
+  static bool is_infinite(pugi::xml_attribute score) {
+    const std::string_view value = score.value();
+    return value == "INFINITY" || value == "+INFINITY" || score.as_llong() >= 1'000'000;
+  }
+  static bool is_stop(std::string_view action) { return action == "stop" || action == "demote"; }
+
+  void read_names() {
+    for (const pugi::xpath_node& one : configuration_.select_nodes("resources//primitive")) {
+      const std::size_t position = found.primitives.size();
+      found.primitives.push_back(one.node());
+      for (pugi::xml_node outer = one.node(); outer.attribute("id"); outer = outer.parent()) {
+        members_[text(outer, "id")].push_back(position);
+      }
+      if (one.node().attribute("template"))
+        members_[text(one.node(), "template")].push_back(position);
+    }
+    for (const pugi::xml_node tag : configuration_.child("tags").children("tag")) {
+      members_[text(tag, "id")] = members_of(tag);
+    }
+  }
+  Members named(pugi::xml_node element, const char* attribute) {
+    return members_[text(element, attribute)];
+  }
+  Members members_of(pugi::xml_node list) {
+    Members all;
+    for (const pugi::xml_node reference : list.children()) {
+      std::ranges::copy(named(reference, "id"), std::back_inserter(all));
+    }
+    return all;
+  }
+
+  // Even an optional order keeps storage from being stopped before the guest.
+  void add(const Members& dependents, const Members& needed, Kind kind) {
+    for (const std::size_t first : needed) {
+      const bool is_guest = text(found.primitives[first], "provider") == "ha-xvm";
+      const Kind tie = kind == Kind::optional_order && !is_guest ? Kind::order : kind;
+      for (const std::size_t then : dependents) {
+        if (then != first) found.all.push_back({then, first, tie});
+      }
+    }
+  }
+  void add_in_turn(const Members& first, const Members& then, Kind kind, bool is_reversed) {
+    is_reversed ? add(first, then, kind) : add(then, first, kind);
+  }
+
+  // Within a set, each member follows the one before it. Each set of an order follows the one
+  // before it too, but that of a colocation follows the next.
+  void read_sets(pugi::xml_node constraint, Kind kind) {
+    Members set_before;
+    for (pugi::xml_node set : constraint.children("resource_set")) {
+      if (set.attribute("id-ref"))
+        set = pacemaker::with_id(constraint.parent(), text(set, "id-ref"));
+      const bool stops = is_stop(text(set, "action"));
+      const bool is_sequential = pacemaker::is_true(set.attribute("sequential").as_string("true"));
+      const auto counts = [&](pugi::xml_node scored) {
+        return kind != Kind::colocation || is_infinite(scored.attribute("score"));
+      };
+      if (is_sequential && counts(set.attribute("score") ? set : constraint)) {
+        const Members members = members_of(set);
+        for (std::size_t i = 1; i < members.size(); ++i) {
+          add_in_turn({members[i - 1]}, {members[i]}, kind,
+                      stops || text(set, "ordering") == "listed");
+        }
+      }
+      if (counts(constraint)) {
+        add_in_turn(set_before, members_of(set), kind, stops || kind == Kind::colocation);
+      }
+      set_before = members_of(set);
+    }
+  }
+
+  void read_order(pugi::xml_node order) {
+    if (text(order, "kind") == "Serialize") return;
+    const bool is_optional = text(order, "kind") == "Optional" || text(order, "score") == "0";
+    const Kind kind = is_optional ? Kind::optional_order : Kind::order;
+    add_in_turn(named(order, "first"), named(order, "then"), kind,
+                is_stop(text(order, "first-action")));
+    read_sets(order, kind);
+  }
+
+  void read_colocation(pugi::xml_node colocation) {
+    if (is_infinite(colocation.attribute("score"))) {
+      add(named(colocation, "rsc"), named(colocation, "with-rsc"), Kind::colocation);
+    }
+    read_sets(colocation, Kind::colocation);
+  }
+
+  pugi::xml_node configuration_;
+  std::map<std::string_view, Members> members_;  // by whatever a constraint may name
+};
+
+}  // namespace
+
+std::size_t Dependencies::position_of(std::string_view resource) const {
+  const auto is_it = [&](pugi::xml_node p) { return resource == p.attribute("id").value(); };
+  return static_cast<std::size_t>(std::ranges::find_if(primitives, is_it) - primitives.begin());
+}
+
+bool Dependencies::involve(std::string_view resource) const {
+  return node::has_dependencies(all, position_of(resource));
+}
+
+Dependencies read_dependencies(pugi::xml_node configuration) {
+  return DependencyReader(configuration).found;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,29 @@
+// Which primitive needs which, by the orders, mandatory colocations and groups of a configuration.
+// Groups, clones, tags and templates stand for their primitives. Pure; the document must outlive
+// the result.
+//
+//   for (const node::Dependency& d : read_dependencies(configuration).all) ...
+#pragma once
+
+#include "model/node/dependency_hold.hpp"
+
+#include <pugixml.hpp>
+
+#include <string_view>
+#include <vector>
+
+namespace xvm::agent {
+
+struct Dependencies {
+  std::vector<pugi::xml_node> primitives{};
+  std::vector<node::Dependency> all{};  // by positions in `primitives`
+
+  // The number of primitives: there is none.
+  std::size_t position_of(std::string_view resource) const;
+  // It needs a resource, or one needs it.
+  bool involve(std::string_view resource) const;
+};
+
+Dependencies read_dependencies(pugi::xml_node configuration);
+
+}  // namespace xvm::agent

@@ -1,0 +1,67 @@
+#include "agent/crm/dependencies.hpp"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+std::string dependencies_with(const std::string& constraints, const std::string& resources = "") {
+  pugi::xml_document cib;
+  EXPECT_TRUE(cib.load_string(
+      fmt::format(
+          "<configuration><resources><primitive id='a' provider='ha-xvm'/><primitive id='b' "
+          "template='t'/>"
+          "<clone id='store'><primitive "
+          "id='fs'/></clone>{}</resources><constraints>{}</constraints>"
+          "<tags><tag id='both'><obj_ref id='a'/><obj_ref id='b'/></tag></tags></configuration>",
+          resources, constraints)
+          .c_str()));
+  const Dependencies found = read_dependencies(cib.child("configuration"));
+  const std::vector words{"after", "optionally after", "with"};
+  std::string text;
+  for (const node::Dependency& d : found.all) {
+    text += fmt::format("{} {} {}; ", found.primitives[d.dependent].attribute("id").value(),
+                        words.at(static_cast<std::size_t>(d.tie)),
+                        found.primitives[d.needed].attribute("id").value());
+  }
+  return text;
+}
+
+TEST(Dependencies, NameThePrimitivesOfClonesTagsTemplatesAndGroups) {
+  EXPECT_EQ(dependencies_with("<rsc_order first='store' then='both'/>"),
+            "a after fs; b after fs; ");
+  EXPECT_EQ(dependencies_with("<rsc_colocation rsc='t' with-rsc='a' score='+INFINITY'/>"),
+            "b with a; ");
+  EXPECT_EQ(dependencies_with("<rsc_order first='g' then='a'/>",
+                              "<group id='g'><primitive id='x'/><primitive id='y'/></group>"),
+            "y with x; a after x; a after y; ");
+}
+
+TEST(Dependencies, AreNoPreferences) {
+  EXPECT_EQ(dependencies_with("<rsc_colocation rsc='b' with-rsc='a' score='500'/>"
+                              "<rsc_colocation rsc='b' with-rsc='a' score='-INFINITY'/>"
+                              "<rsc_order first='a' then='b' kind='Optional'/>"
+                              "<rsc_order first='store' then='b' kind='Serialize'/>"),
+            "b optionally after a; ");
+}
+
+TEST(Dependencies, IncludeWhateverMakesStorageWaitForTheGuestsStop) {
+  EXPECT_EQ(dependencies_with("<rsc_order first='store' then='a' kind='Optional'/>"
+                              "<rsc_order first='b' first-action='stop' then='store'/>"),
+            "a after fs; b after fs; ");
+}
+
+TEST(Dependencies, FollowSetsInPacemakersDirections) {
+  const std::string guests = "<resource_ref id='a'/><resource_ref id='b'/></resource_set>";
+  const std::string storage = "<resource_set><resource_ref id='store'/></resource_set>";
+  EXPECT_EQ(dependencies_with("<rsc_order>" + storage + "<resource_set sequential='false'>" +
+                              guests + "</rsc_order>"),
+            "a after fs; b after fs; ");
+  EXPECT_EQ(dependencies_with("<rsc_colocation score='INFINITY'><resource_set>" + guests + storage +
+                              "</rsc_colocation>"),
+            "b with a; a with fs; b with fs; ");
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,192 @@
+// Holds with dependencies from their beginning to their end, judged by Pacemaker's own scheduler.
+#include "agent/pacemaker/new_hold.hpp"
+#include "agent/process/testing/command_folder.hpp"
+#include "agent/service/guest_status.hpp"
+#include "agent/service/task_executor.hpp"
+#include "agent/service/testing/file_cluster.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+class DependencyHold : public CommandFolder {
+ protected:
+  static std::string primitive(const std::string& id, const std::string& inside = "") {
+    return fmt::format(
+        "<primitive id='{}' class='ocf' provider='pacemaker' type='Dummy'>{}</primitive>", id,
+        inside);
+  }
+  static std::string meta(const std::string& name, const std::string& value) {
+    return fmt::format(
+        "<meta_attributes id='{0}-set'><nvpair id='{0}' name='{0}' value='{1}'/></meta_attributes>",
+        name, value);
+  }
+  static std::string needs(const std::string& dependent, const std::string& needed) {
+    return fmt::format(
+        "<rsc_order id='{0}-after' first='{1}' then='{0}'/>"
+        "<rsc_colocation id='{0}-with' rsc='{0}' with-rsc='{1}' score='INFINITY'/>",
+        dependent, needed);
+  }
+  void add_storage(const std::string& inside = primitive("fs")) const {
+    cluster.add("<clone id='store'>" + inside + "</clone>", needs("web-rs", "store"));
+  }
+  pacemaker::HoldResult fail_to_drain(const std::string& target = "n2") const {
+    cluster.put_in_standby("n1");
+    return pacemaker::take_hold(crm, {"web-rs", node::HoldCause::failed_migration, "n1", target});
+  }
+  void run(node::Task task, const std::string& leaving = "") const {
+    const TaskOrder order{.resource = "web-rs",
+                          .crm = crm,
+                          .deadline = in_seconds(120),
+                          .leaving = leaving,
+                          .state_folder = path_};
+    EXPECT_EQ(run_task(begin_task(task), order).trouble, "");
+  }
+  std::vector<std::string> planned() const {
+    const Schedule next = crm.schedule(get("cib"));
+    EXPECT_EQ(next.trouble, "");
+    std::vector<std::string> all;
+    for (const ScheduledAction& a : next.actions) {
+      all.push_back(fmt::format("{} {} {}", a.action, a.subject.substr(0, a.subject.find(':')),
+                                a.to.empty() ? a.from : a.to));
+    }
+    return all;
+  }
+  Marks marks() const { return read_marks(crm).value_or(Marks{}); }
+
+  FileCluster cluster{path_};
+  CrmClient crm = cluster.programs().crm;
+};
+
+TEST_F(DependencyHold, KeepsAClonedGroupUnderTheGuestAndLeavesNothingBehind) {
+  add_storage("<group id='base'>" + primitive("dlm", meta("is-managed", "true")) + primitive("fs") +
+              "</group>");
+  cluster.put_in_standby("n1");
+  const std::string before = cluster.configuration();
+  EXPECT_EQ(fail_to_drain().error, "");
+  cluster.fail();
+  EXPECT_THAT(planned(), IsEmpty());
+  run(node::Task::check_hold);
+  EXPECT_THAT(marks().dependencies, ElementsAre("dlm", "fs"));
+  EXPECT_THAT(planned(), IsEmpty());
+  run(node::Task::retry_migration);
+  EXPECT_EQ(cluster.configuration(), before);
+}
+
+TEST_F(DependencyHold, ClearsAMonitorOfTheTargetThatHasOutlivedTheRefresh) {
+  add_storage();
+  EXPECT_EQ(fail_to_drain().error, "");
+  cluster.run("./happen -i web-rs_monitor_10000@n2=7");
+  run(node::Task::retry_migration);
+  EXPECT_THAT(planned(), testing::Contains("migrate web-rs n2"));
+}
+
+TEST_F(DependencyHold, KeepsAMirrorPromotedUnderTheGuest) {
+  cluster.run("for n in n1 n2; do ./crm_attribute -N $n -n master-drbd -v 10; done");
+  cluster.add("<clone id='mirror'>" + meta("promotable", "true") + meta("promoted-max", "2") +
+                  primitive("drbd") + "</clone>",
+              "<rsc_order id='after' first='mirror' first-action='promote' then='web-rs' "
+              "then-action='start'/>"
+              "<rsc_colocation id='with' rsc='web-rs' with-rsc='mirror' with-rsc-role='Master' "
+              "score='INFINITY'/>");
+  EXPECT_EQ(fail_to_drain().error, "");
+  run(node::Task::check_hold);
+  EXPECT_THAT(marks().dependencies, ElementsAre("drbd"));
+  EXPECT_THAT(planned(), IsEmpty());
+}
+
+TEST_F(DependencyHold, IsNoneWherePacemakerWouldStopTheStorageAllTheSame) {
+  add_storage(primitive("fs",
+                        "<meta_attributes id='always' score='INFINITY'><rule id='rule' score='1'>"
+                        "<date_expression id='date' operation='gt' start='2000-01-01'/></rule>"
+                        "<nvpair id='managed' name='is-managed' value='true'/></meta_attributes>"));
+  EXPECT_THAT(fail_to_drain().error, HasSubstr("would stop fs"));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr(".xvm-")));
+}
+
+TEST_F(DependencyHold, TriesOneMoreNodeWhileTheAddressIsDown) {
+  cluster.add_third_node();
+  cluster.add(primitive("ip"), needs("ip", "web-rs"));
+  cluster.run("./happen -i ip_stop_0@n1=0");
+  EXPECT_EQ(fail_to_drain("n2").error, "");
+  run(node::Task::review_constraint);
+  run(node::Task::check_hold);
+  EXPECT_THAT(planned(), ElementsAre("migrate web-rs n3", "start ip n3"));
+  EXPECT_THAT(fail_to_drain("n3").error, HasSubstr("ip must run with it"));
+}
+
+TEST_F(DependencyHold, EndsWhenAnotherNodeNeedsTheStorage) {
+  add_storage();
+  EXPECT_EQ(fail_to_drain().error, "");
+  cluster.add_third_node();
+  run(node::Task::revise_holds);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr(".xvm-")));
+  EXPECT_TRUE(fail_to_drain().is_unsafe);
+}
+
+TEST_F(DependencyHold, EndsBeforePacemakerStopsOnAnyNodeOfTheStorage) {
+  add_storage();
+  EXPECT_EQ(fail_to_drain().error, "");
+  run(node::Task::revise_holds, "n2");
+  EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2", "stop fs n1"));
+}
+
+TEST_F(DependencyHold, GetsNoNodeFencedThatHasLeftWithTheStorage) {
+  cluster.add_third_node();
+  cluster.add("<primitive id='fence' class='stonith' type='fence_any'/>",
+              "<rsc_location id='at' rsc='fence' node='n2' score='INFINITY'/>");
+  add_storage();
+  EXPECT_EQ(fail_to_drain().error, "");
+  cluster.run(R"(sed -i '/"fencing"/s/false/true/; /node_state id="3"/{s/"online"/"offline"/;)"
+              R"(s/"member"/"down"/g}' cib)");
+  run(node::Task::retry_migration);
+  cluster.run(R"(sed -i '/node_state id="3"/s/in_ccm="true"/in_ccm="false"/' cib)");
+  EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2", "stop fs n1"));
+}
+
+TEST_F(DependencyHold, KeepsTheStorageUnderAGuestThatAnAdministratorUnmanages) {
+  add_storage();
+  EXPECT_EQ(fail_to_drain().error, "");
+  cluster.set_managed("false");
+  run(node::Task::revise_holds);
+  EXPECT_THAT(planned(), IsEmpty());
+  cluster.set_managed("true");
+  run(node::Task::revise_holds);
+  EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2", "stop fs n1"));
+}
+
+TEST_F(DependencyHold, ExtendsAndEndsAHoldOfVersion110) {
+  add_storage();
+  cluster.add(
+      "<primitive id='web-rs'><meta_attributes id='meta'>"
+      "<nvpair id='web-rs-is-managed.xvm-stay.was-true' name='is-managed' value='Off'/>"
+      "</meta_attributes></primitive>",
+      "");
+  run(node::Task::revise_holds);
+  EXPECT_THAT(cluster.configuration(),
+              HasSubstr(R"(id="fs-is-managed.xvm-dependency" name="is-managed" value="OFF")"));
+  run(node::Task::check_hold);
+  EXPECT_THAT(cluster.configuration(),
+              HasSubstr(R"(id="web-rs-is-managed" name="is-managed" value="true")"));
+  EXPECT_THAT(marks().dependencies, IsEmpty());
+}
+
+TEST_F(DependencyHold, SendsNoGuestWhereAnotherWouldHaveToMakeWay) {
+  cluster.add_third_node();
+  cluster.add(primitive("other"),
+              "<rsc_location id='at' rsc='other' node='n3' score='100'/>"
+              "<rsc_colocation id='apart' rsc='other' with-rsc='web-rs' score='-INFINITY'/>");
+  EXPECT_EQ(fail_to_drain().error, "");
+  (void)run_task(begin_task(node::Task::retry_migration, {.attempt = 1}),
+                 {"web-rs", crm, in_seconds(120)});
+  EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2"));
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,226 @@
+#include "model/node/dependency_hold.hpp"
+
+#include <bit>
+
+namespace xvm::node {
+namespace {
+
+bool may_be_active(const ClusterResource& r) { return r.nodes != 0 || r.is_unprobed; }
+
+bool is_held_as_dependent(const ClusterResource& r, Tie tie, const ClusterResource& guest) {
+  // While Pacemaker does not know which copy counts, it would start a dependent beside the wrong
+  // one, or plan a start that can never run, over and over.
+  const bool cannot_start = guest.is_migrating || guest.is_unprobed;
+  const bool would_be_left_behind = r.node_stops || r.node_will_stop;
+  if (tie == Tie::optional_order) return guest.is_migrating && !would_be_left_behind;
+  if (!may_be_active(r)) return cannot_start;
+  // It would migrate a neighbour away, and stop a guest that has gone ahead but must not run alone.
+  const bool is_neighbour = (r.nodes & guest.nodes) != 0;
+  if (tie == Tie::colocation && (is_neighbour || r.is_guest)) return true;
+  if (r.is_failed) return cannot_start;
+  if (is_neighbour || r.is_unprobed) return true;
+  // It takes an unsettled guest for stopped or restarting.
+  return !guest.is_settled && !would_be_left_behind;
+}
+
+// Storage is held even where it seems to be stopped, as during a refresh or an election. A guest
+// that is down must not wait for one that may never settle.
+bool is_held_as_needed(const ClusterResource& r, const ClusterResource& guest) {
+  return !r.is_guest || guest.is_settled || (may_be_active(r) && !r.is_failed);
+}
+
+// These return whether they have found another resource.
+bool add_dependents(DependencyGraph graph, const ClusterResource& guest) {
+  bool has_added = false;
+  for (const Dependency& d : graph.dependencies) {
+    ClusterResource& r = graph.resources[d.dependent];
+    const ClusterResource& needed = graph.resources[d.needed];
+    if (r.relation != Relation::none || needed.relation == Relation::none) continue;
+    // A needed guest cannot leave its node either. Other guests on the same storage can.
+    const bool stays_beside =
+        needed.is_guest && d.tie == Tie::colocation && (r.nodes & needed.nodes) != 0;
+    const bool follows =
+        needed.relation == Relation::dependent && is_held_as_dependent(r, d.tie, guest);
+    if (r.is_disabled || !(stays_beside || follows)) continue;
+    r.relation = Relation::dependent;
+    has_added = true;
+  }
+  return has_added;
+}
+
+bool add_needed(DependencyGraph graph, const ClusterResource& guest) {
+  bool has_added = false;
+  for (const Dependency& d : graph.dependencies) {
+    ClusterResource& r = graph.resources[d.needed];
+    if (r.relation != Relation::none || graph.resources[d.dependent].relation == Relation::none ||
+        d.tie == Tie::optional_order || !is_held_as_needed(r, guest)) {
+      continue;
+    }
+    r.relation = Relation::needed;
+    has_added = true;
+  }
+  return has_added;
+}
+
+HoldCost cost_of_holding(const ClusterResource& r) {
+  // An unmanaged guest scores INFINITY on its node, which colocations pass on to other guests.
+  const bool is_displaced = r.is_guest && r.stops_if_held && r.planned <= Planned::migrate;
+  if (r.relation == Relation::none) return is_displaced ? HoldCost::keeps_down : HoldCost::none;
+  if (is_ours(r.hold) || r.stays_unmanaged) return HoldCost::none;
+  if (r.stops_if_held) return HoldCost::is_ignored;
+  if (r.node_stops || r.node_will_stop) return HoldCost::blocks_leave;
+  const bool has_work = r.relation == Relation::needed && r.planned == Planned::other;
+  const bool must_stop = r.is_failed || (r.is_disabled && r.nodes != 0);
+  return (has_work || must_stop) && !r.is_unprobed ? HoldCost::blocks : HoldCost::none;
+}
+
+void extend_hold(DependencyGraph graph, std::size_t guest) {
+  find_relations(graph, guest);
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    ClusterResource& r = graph.resources[i];
+    if (r.relation == Relation::none || is_ours(r.hold) || r.hold == Hold::foreign) continue;
+    if (r.is_guest && r.place == Place::left && r.hold == Hold::none) continue;  // it is fenced
+    r.hold = Hold::dependency;
+    // Pacemaker does not finish the migration of a held guest: it needs a refresh of its own.
+    if (r.is_guest && r.is_migrating && r.place == Place::member && !r.is_failed &&
+        !r.is_disabled) {
+      r.hold = Hold::retry;
+      r.is_settled = false;
+      extend_hold(graph, i);
+      find_relations(graph, guest);
+    }
+  }
+}
+
+void extend_holds(DependencyGraph graph) {
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    if (is_ours(graph.resources[i].hold)) extend_hold(graph, i);
+  }
+}
+
+}  // namespace
+
+void find_relations(DependencyGraph graph, std::size_t guest) {
+  for (ClusterResource& r : graph.resources) r.relation = Relation::none;
+  ClusterResource& g = graph.resources[guest];
+  g.relation = Relation::dependent;
+  while (add_dependents(graph, g) || add_needed(graph, g)) {
+  }
+}
+
+HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest) {
+  find_relations(graph, guest);
+  HoldObstacle worst;
+  const auto note = [&worst](HoldCost cost, std::size_t resource) {
+    if (cost > worst.cost) worst = {cost, resource};
+  };
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    note(cost_of_holding(graph.resources[i]), i);
+  }
+  for (const Dependency& d : graph.dependencies) {
+    const ClusterResource& dependent = graph.resources[d.dependent];
+    const ClusterResource& needed = graph.resources[d.needed];
+    // What another hold has, or is being probed, may only seem to be stopped.
+    const bool stays_down = dependent.would_run && !dependent.runs_if_held &&
+                            dependent.hold == Hold::none && !dependent.is_unprobed;
+    if (needed.relation == Relation::dependent && stays_down) {
+      note(HoldCost::keeps_down, d.dependent);
+    }
+    // Without an order, it has moved during the migration.
+    const bool has_gone_ahead = d.dependent == guest && d.tie == Tie::colocation &&
+                                !needed.is_guest && (needed.nodes & dependent.nodes) == 0;
+    if (has_gone_ahead) note(HoldCost::keeps_down, d.needed);
+  }
+  return worst;
+}
+
+HoldVerdict judge_new_hold(const HoldRequest& r) {
+  if (r.cost >= HoldCost::blocks_leave) return HoldVerdict::none;
+  // The stop would have to kill a guest that libvirt cannot reach, or one that is in transit.
+  const bool would_be_killed = r.reason == Reason::self_unknown || r.reason == Reason::unsettled;
+  // Otherwise the hold ends within seconds.
+  const bool must_leave = r.planned != Planned::nothing && (r.is_drained || !is_ours(r.constraint));
+  if (r.cost == HoldCost::none || !must_leave || would_be_killed ||
+      r.cause == HoldCause::cancellation) {
+    return HoldVerdict::hold;
+  }
+  if (r.cost == HoldCost::keeps_down) {
+    if (is_stranded(r.reason)) return HoldVerdict::hold;
+    // Once: the pin shows that it has had this chance. A refusal comes after that.
+    if (r.has_untried_target && r.constraint == Constraint::none &&
+        r.cause != HoldCause::refused_stop) {
+      return HoldVerdict::hold_and_pin;
+    }
+  }
+  return r.cause == HoldCause::interruption ? HoldVerdict::hold : HoldVerdict::none;
+}
+
+void forecast_holds(DependencyGraph graph, std::size_t guest) {
+  for (ClusterResource& r : graph.resources) {
+    if (r.hold == Hold::dependency) r.hold = Hold::none;
+  }
+  graph.resources[guest].is_settled = true;
+  graph.resources[guest].is_unprobed = false;
+  extend_holds(graph);
+}
+
+void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause) {
+  ClusterResource& g = graph.resources[guest];
+  if (!is_ours(g.hold)) g.hold = hold_for(cause);
+  g.is_settled = false;
+  extend_hold(graph, guest);
+}
+
+void lift_holds(DependencyGraph graph, std::size_t guest) {
+  for (ClusterResource& r : graph.resources) r = {.hold = r.hold, .is_unprobed = true};
+  find_relations(graph, guest);
+  for (ClusterResource& r : graph.resources) {
+    const bool is_related = r.relation != Relation::none && is_ours(r.hold);
+    if (is_related || r.hold == Hold::dependency) r.hold = Hold::none;
+  }
+}
+
+std::optional<std::size_t> unmanaged_guest_on(DependencyGraph graph, const ClusterResource& r) {
+  for (std::size_t i = 0; i < graph.resources.size() && !r.is_guest; ++i) {
+    const ClusterResource& guest = graph.resources[i];
+    const std::uint64_t nodes = guest.is_unprobed ? ~std::uint64_t{0} : guest.nodes;
+    // Beside a blocked guest, Pacemaker stops a clone without waiting for any guest, on any node.
+    // With the on-fail of a refusal, any stop that fails blocks.
+    const bool may_block =
+        guest.has_refused && (guest.stays_unmanaged || std::popcount(r.nodes) > 1);
+    const bool is_stopped_under = guest.stays_unmanaged && (nodes & r.stops_on) != 0;
+    if (!guest.is_guest || !(may_block || is_stopped_under)) continue;
+    find_relations(graph, i);
+    if (r.relation == Relation::needed) return i;
+  }
+  return std::nullopt;
+}
+
+bool gives_way(DependencyGraph graph, std::size_t guest) {
+  const ClusterResource& g = graph.resources[guest];
+  if (!is_ours(g.hold) || !g.is_settled || g.node_stops ||
+      !has_dependencies(graph.dependencies, guest))
+    return false;
+  const bool has_target = g.hold == Hold::retry && g.is_pinned && g.planned == Planned::migrate;
+  const HoldObstacle obstacle = find_obstacle(graph, guest);
+  // That node may be gone before the change takes effect, and would then be fenced.
+  if (obstacle.cost == HoldCost::blocks_leave)
+    return !graph.resources[obstacle.resource].node_stops;
+  return has_target || obstacle.cost == HoldCost::blocks;
+}
+
+void revise_holds(DependencyGraph graph) {
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    if (gives_way(graph, i)) graph.resources[i].hold = Hold::none;
+  }
+  for (ClusterResource& r : graph.resources) {
+    if (r.hold != Hold::dependency || unmanaged_guest_on(graph, r)) continue;
+    // Only judge_left() releases such a guest without a fencing.
+    r.hold = r.is_guest && r.place == Place::left ? Hold::retry : Hold::none;
+  }
+  extend_holds(graph);
+}
+
+bool may_forget_instance(CloneKind clone) { return !clone.is_promotable && !clone.is_unique; }
+
+}  // namespace xvm::node

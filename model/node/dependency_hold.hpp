@@ -1,0 +1,181 @@
+// R24: a hold is never worse than the reboot that it avoids. Pacemaker does not wait for an
+// unmanaged guest: it unmounts the guest's file system, and stops or restarts what follows the
+// guest. So those resources are held with it (Hold::dependency). Where that is not enough, or keeps
+// Pacemaker from other work, there is no hold. Everything follows from one reading of the cluster,
+// and nothing allocates.
+//
+//   revise_holds({resources, dependencies});        // sets each resource's hold
+#pragma once
+
+#include "model/node/constraint.hpp"
+#include "model/node/hold.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+
+namespace xvm::node {
+
+// What the scheduler would do with a resource if we held nothing. Of a clone, the last that
+// applies.
+enum class Planned : std::uint8_t {
+  nothing,
+  migrate,
+  leave,  // it only stops on a node that is in standby or lost, or moves away from there
+  other,
+};
+
+// An action that stops a resource on a node.
+struct PlannedStop {
+  bool is_migration = false;
+  bool starts = false;  // it again, there or elsewhere
+  bool node_is_member = true;
+  bool node_is_in_standby = false;
+};
+
+constexpr Planned planned_by(const PlannedStop& s) {
+  if (s.is_migration) return Planned::migrate;
+  return (s.node_is_member ? s.node_is_in_standby : !s.starts) ? Planned::leave : Planned::other;
+}
+
+enum class Relation : std::uint8_t { none, dependent, needed };
+
+// One primitive, with all its instances. A set of nodes has one bit for each.
+struct ClusterResource {
+  Hold hold = Hold::none;
+  bool is_guest = false;
+  std::uint64_t nodes = 0;  // where it is active
+  Place place = Place::nowhere;
+  bool is_unprobed = false;
+  bool is_failed = false;
+  bool is_disabled = false;
+  bool node_stops = false;      // Pacemaker, on one of its nodes
+  bool node_will_stop = false;  // ... and has not been told yet
+  bool is_migrating = false;    // Pacemaker is not done with its migration, or sees two copies
+  bool is_settled = false;      // a held guest that was probed, and of which no failure is left
+  bool is_pinned = false;
+  bool has_refused = false;  // a stop
+
+  // If we held nothing.
+  Planned planned = Planned::nothing;
+  std::uint64_t stops_on = 0;
+  bool would_run = false;
+  bool stays_unmanaged = false;
+
+  // With the hold that is about to be taken.
+  bool runs_if_held = true;
+  bool stops_if_held = false;
+
+  Relation relation = Relation::none;  // set by find_relations()
+};
+
+enum class Tie : std::uint8_t {
+  order,
+  optional_order,  // after a guest: it only staggers their starts
+  colocation,      // a mandatory one, or neighbours in a group
+};
+
+// By positions in `resources`.
+struct Dependency {
+  std::size_t dependent = 0;
+  std::size_t needed = 0;
+  Tie tie = Tie::order;
+};
+
+// It needs a resource, or one needs it.
+constexpr bool has_dependencies(std::span<const Dependency> all, std::size_t resource) {
+  return std::ranges::any_of(all, [resource](const Dependency& d) {
+    return d.dependent == resource || d.needed == resource;
+  });
+}
+
+struct DependencyGraph {
+  std::span<ClusterResource> resources;
+  std::span<const Dependency> dependencies;
+};
+
+// What a hold of that guest extends to. The guest itself counts as a dependent.
+void find_relations(DependencyGraph graph, std::size_t guest);
+
+// The worst comes last.
+enum class HoldCost : std::uint8_t {
+  none,
+  keeps_down,    // the guest's address, or another guest, cannot run beside the hold
+  blocks,        // Pacemaker has to start, stop or recover a resource that would be held
+  blocks_leave,  // Pacemaker would leave such a resource behind on a node where it stops
+  is_ignored,    // Pacemaker would stop what the guest needs all the same
+};
+
+struct HoldObstacle {
+  HoldCost cost = HoldCost::none;
+  std::size_t resource = 0;
+};
+
+// Of a settled guest.
+HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest);
+
+enum class HoldCause : std::uint8_t {
+  failed_migration,
+  refused_stop,
+  interruption,  // of a migration that may well work next time
+  cancellation,
+};
+
+// A cancellation's is to stay from its first moment: if the service ended it beside a slow
+// command, the migration would begin again, and lose its constraint in mid-copy.
+constexpr Hold hold_for(HoldCause cause) {
+  return cause == HoldCause::cancellation ? Hold::stay : Hold::retry;
+}
+
+struct HoldRequest {
+  HoldCause cause = HoldCause::failed_migration;
+  Reason reason = Reason::none;  // why the migration has failed
+  HoldCost cost = HoldCost::none;
+  Planned planned = Planned::migrate;
+  Constraint constraint = Constraint::none;
+  bool is_drained = true;           // see ResourceStatus
+  bool has_untried_target = false;  // it could migrate to a node that has not just failed
+};
+
+enum class HoldVerdict : std::uint8_t {
+  none,  // Pacemaker shuts the guest down
+  hold,
+  hold_and_pin,  // to that target, which is tried as soon as the guest is settled
+};
+
+HoldVerdict judge_new_hold(const HoldRequest& request);
+
+// For the judgement of a new hold: the holds as they would be once that guest is settled.
+void forecast_holds(DependencyGraph graph, std::size_t guest);
+
+// Holds that guest and what is related to it, and releases nothing. A pin that the guest had must
+// go in the same change: it would count as one that is still to be tried.
+void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause);
+
+// For a forecast of what becomes of that guest: releases it, the guests that could keep it in its
+// place, and all dependencies. Reads nothing but the holds.
+void lift_holds(DependencyGraph graph, std::size_t guest);
+
+// A guest under which Pacemaker would stop that resource, because an administrator has unmanaged it
+// or it is blocked. Such a resource stays held, and a drain refuses.
+std::optional<std::size_t> unmanaged_guest_on(DependencyGraph graph, const ClusterResource& r);
+
+// Whether that guest's hold is in Pacemaker's way, or has a target to try.
+bool gives_way(DependencyGraph graph, std::size_t guest);
+
+// Ends those holds, all in one change: one after the other, the first could be back before the last
+// has ended. Then holds what is related to the others, and nothing else.
+void revise_holds(DependencyGraph graph);
+
+struct CloneKind {
+  bool is_promotable = false;
+  bool is_unique = false;
+};
+
+// Of a held clone, on a node that Pacemaker has left. Once the clone is managed again, that node is
+// fenced unless the instance is forgotten. An anonymous one may be active beside the others.
+bool may_forget_instance(CloneKind clone);
+
+}  // namespace xvm::node

@@ -1,0 +1,146 @@
+#include "model/node/dependency_hold.hpp"
+
+#include <gmock/gmock.h>
+
+#include <array>
+#include <vector>
+
+namespace xvm::node {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+// db is held on the first node, beside its address and another guest. app is on the second.
+struct HeldWithDependencies : testing::Test {
+  enum : std::size_t { fs, db, ip, app, other };
+
+  std::vector<std::size_t> held_after_revision() {
+    revise_holds({r, dependencies});
+    std::vector<std::size_t> held;
+    for (std::size_t i = 0; i < r.size(); ++i) {
+      if (is_set_by_us(r[i].hold)) held.push_back(i);
+    }
+    return held;
+  }
+
+  std::array<ClusterResource, 5> r{
+      {{.nodes = 7, .place = Place::member, .planned = Planned::leave, .stops_on = 1},
+       {.hold = Hold::retry,
+        .is_guest = true,
+        .nodes = 1,
+        .place = Place::member,
+        .is_settled = true,
+        .planned = Planned::migrate},
+       {.nodes = 1, .place = Place::member},
+       {.is_guest = true, .nodes = 2, .place = Place::member},
+       {.is_guest = true, .nodes = 1, .place = Place::member}}};
+  std::array<Dependency, 5> dependencies{{{db, fs, Tie::colocation},
+                                          {app, fs, Tie::colocation},
+                                          {other, fs, Tie::colocation},
+                                          {ip, db, Tie::colocation},
+                                          {app, db, Tie::order}}};
+};
+
+TEST_F(HeldWithDependencies, HoldsALaterGuestOnAnotherNodeOnlyUntilItIsSettled) {
+  r[db].is_settled = false;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip, app));
+  r[db].is_settled = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
+}
+
+TEST_F(HeldWithDependencies, HoldsForAnOptionalOrderOnlyWhatFollowsAMigration) {
+  dependencies.back().tie = Tie::optional_order;
+  r[db].is_settled = false;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
+  r[db].is_migrating = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip, app));
+  r[db].hold = Hold::none;
+  r[app].hold = Hold::retry;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, app));
+}
+
+TEST_F(HeldWithDependencies, HoldsAStoppedAddressOnlyWhileItCouldNotStart) {
+  r[ip].nodes = 0;
+  r[db].is_settled = false;
+  r[db].is_migrating = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip, app));
+  r[db].is_migrating = false;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, app));
+}
+
+TEST_F(HeldWithDependencies, HoldsStorageThatIsBeingProbed) {
+  r[fs] = {.is_unprobed = true, .planned = Planned::other};
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
+}
+
+TEST_F(HeldWithDependencies, HoldsAnEarlierGuestWithItsAddressAndSettlesItsMigration) {
+  r[db].hold = Hold::none;
+  r[db].is_migrating = true;
+  begin_hold({r, dependencies}, app, HoldCause::failed_migration);
+  EXPECT_EQ(r[db].hold, Hold::retry);
+  r[db].hold = Hold::none;
+  r[db].is_migrating = false;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip, app));
+  EXPECT_EQ(r[db].hold, Hold::dependency);
+}
+
+TEST_F(HeldWithDependencies, KeepsNothingDownThatIsInTheMiddleOfItsOwnHold) {
+  r[app] = {.is_guest = true, .would_run = true, .runs_if_held = false};
+  EXPECT_EQ(find_obstacle({r, dependencies}, db).cost, HoldCost::keeps_down);
+  r[app].hold = Hold::retry;
+  EXPECT_EQ(find_obstacle({r, dependencies}, db).cost, HoldCost::none);
+}
+
+TEST_F(HeldWithDependencies, EndsAllHoldsAtOnceThatKeepStorageFromBeingRecovered) {
+  r[other] = r[db];
+  r[fs].is_failed = true;
+  EXPECT_THAT(held_after_revision(), IsEmpty());
+}
+
+TEST_F(HeldWithDependencies, EndsBeforeANodeStopsButNotWhileItDoes) {
+  r[fs].node_stops = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
+  r[fs].node_stops = false;
+  r[fs].node_will_stop = true;
+  EXPECT_THAT(held_after_revision(), IsEmpty());
+}
+
+TEST_F(HeldWithDependencies, KeepsStorageWhileARefusedStopBlocksItsGuest) {
+  r[fs] = {.hold = Hold::dependency, .nodes = 7};
+  r[db].hold = Hold::none;
+  r[db].has_refused = r[db].stays_unmanaged = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs));
+}
+
+TEST_F(HeldWithDependencies, LeavesWhatAnAdministratorHasUnmanaged) {
+  r[fs].hold = Hold::foreign;
+  EXPECT_THAT(held_after_revision(), ElementsAre(db, ip));
+}
+
+TEST(NewHold, WithoutItsAddressIsTakenOnlyIfARebootIsWorse) {
+  using enum HoldVerdict;
+  constexpr HoldCost cost = HoldCost::keeps_down;
+  EXPECT_EQ(judge_new_hold({.cost = cost}), none);
+  EXPECT_EQ(judge_new_hold({.cost = cost, .has_untried_target = true}), hold_and_pin);
+  EXPECT_EQ(judge_new_hold(
+                {.cost = cost, .constraint = Constraint::temporary, .has_untried_target = true}),
+            none);
+  EXPECT_EQ(
+      judge_new_hold({.cause = HoldCause::refused_stop, .cost = cost, .has_untried_target = true}),
+      none);
+  EXPECT_EQ(judge_new_hold({.reason = Reason::nowhere_else, .cost = cost}), hold);
+  EXPECT_EQ(judge_new_hold({.reason = Reason::self_unknown, .cost = cost}), hold);
+  EXPECT_EQ(judge_new_hold({.cause = HoldCause::cancellation, .cost = cost}), hold);
+  EXPECT_EQ(judge_new_hold({.cost = cost, .constraint = Constraint::ours, .is_drained = false}),
+            hold);
+}
+
+TEST(NewHold, IsNeverTakenWhereStorageWouldBeStoppedOrLeftBehind) {
+  for (const HoldCost cost : {HoldCost::blocks_leave, HoldCost::is_ignored}) {
+    EXPECT_EQ(judge_new_hold({.cause = HoldCause::cancellation, .cost = cost}), HoldVerdict::none);
+  }
+}
+
+}  // namespace
+}  // namespace xvm::node

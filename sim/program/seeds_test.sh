@@ -1,0 +1,27 @@
+#!/bin/bash
+# seeds_test.sh XVM-SIM: 5,000 seeds of what `xvm protect` sets up break no invariant, and the judges
+# excuse no more than sim/program/excuses.txt allows: an excuse can hide harm.
+set -euo pipefail
+cd "$(dirname "$0")"
+report=$(cd ../.. && "$1" run --setup protect --seeds 1..5000) || { echo "$report" && exit 1; }
+echo "$report"
+grep -q '^refusals killed between their writes' <<<"$report" ||
+  { echo 'no seed has killed a refusal between its writes' && exit 1; }
+awk '
+  NR == FNR { if (!/^#/) allowed[$1 " " $2] = $3; next }
+  { judge = "" }
+  /\(S10\):/ { judge = "boot" }
+  /\(S11\):/ { judge = "reboot" }
+  /^executed nowhere/ { judge = "down" }
+  /^executes nowhere/ { judge = "stays-down" }
+  judge {
+    sub(/.*: /, "")
+    for (i = 1; i < NF; i += 2) {
+      excuse = judge " " $i
+      counted++
+      if ($i == "current" || $(i + 1) <= allowed[excuse] + 0) continue
+      print "more than sim/program/excuses.txt allows:", excuse, $(i + 1)
+      has_risen = 1
+    }
+  }
+  END { exit has_risen || !counted }' excuses.txt - <<<"$report"

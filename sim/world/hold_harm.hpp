@@ -1,0 +1,98 @@
+// S13, S14 and L3: what a hold must not make Pacemaker do. They go by what Pacemaker does and by
+// where guests really execute, not by any forecast. Only where the service runs.
+//
+//   note_storage_stop(world, NodeId{0}, deeds);        // Pacemaker has unmounted it there
+#pragma once
+
+#include "sim/world/reboots.hpp"
+
+namespace xvm::sim {
+
+// Pacemaker waits for no guest that an administrator has unmanaged, has let block, or has started
+// or moved behind its back. That is so with any agent.
+template <PacemakerWorld W>
+bool is_in_our_care(const W& w, unsigned domain, NodeId n) {
+  const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
+  // The sides of a partition share one configuration here; a real minority keeps its holds.
+  if (!is_healthy_on(w.domains[domain], n) || pacemaker::is_unclean(w.pacemaker, n)) return false;
+  if (is_set_by_us(hold_of(w, domain))) return true;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const bool blocks = pacemaker::status_of(w.pacemaker, 0, resource_at(d)).blocked;
+    if (blocks && !w.controls[d].has_refused) return false;
+  }
+  return hold_of(w, domain) == node::Hold::none && cell.role == pacemaker::Role::started;
+}
+
+// S13
+template <PacemakerWorld W>
+void note_storage_stop(const W& w, NodeId n, Deeds& deeds) {
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (w.pacemaker.resources[d].config.needs_storage && is_in_our_care(w, d, n)) {
+      note_harm(deeds, d, {Violation::dependency_stopped, n});
+    }
+  }
+}
+
+// S13: Pacemaker sends a stop to a guest that others are ordered after. It may recover one that it
+// takes for failed.
+template <PacemakerWorld W>
+void note_guest_stop(const W& w, unsigned first, NodeId there, Deeds& deeds) {
+  const auto& p = w.pacemaker;
+  const unsigned side = p.nodes[index(there)].side;
+  const bool has_lost_storage =
+      p.resources[first].config.needs_storage && !p.storage.started.contains(there);
+  const bool was_sent_before_hold = !p.resources[first].managed;
+  if (has_lost_storage || was_sent_before_hold || w.controls[first].was_released_by_hand) return;
+  if (!is_healthy_on(w.domains[first], there) || side == pacemaker::no_side ||
+      !pacemaker::status_of(p, side, resource_at(first)).failed.empty()) {
+    return;
+  }
+  list_dependencies(w, [&](node::Dependency d) {
+    if (d.needed != first || d.tie != node::Tie::order) return;
+    const auto later = static_cast<unsigned>(d.dependent);
+    for (const NodeId n : pacemaker::members(p, side)) {
+      if (is_set_by_us(hold_of(w, later)) && is_healthy_on(w.domains[later], n))
+        note_harm(deeds, later, {Violation::dependency_stopped, n});
+    }
+  });
+}
+
+// S14: a node has left in order, and the storage that we held there gets it fenced. S11: a stop
+// that we refused does. By the time of the fencing, the service may have erased that failure.
+template <PacemakerWorld W>
+void note_fence_order(const W& w, NodeId n, Deeds& deeds) {
+  const auto& p = w.pacemaker;
+  if (p.nodes[index(n)].has_left && p.storage.managed && p.storage.started.contains(n)) {
+    note_harm(deeds, 0, {Violation::fenced_for_hold, n});
+  }
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (p.cells[d][index(n)].failure == pacemaker::Failure::fence &&
+        w.controls[d].nodes[index(n)].has_refused_stop) {
+      note_reboot(deeds, d, n, RebootCause::unexplained);
+    }
+  }
+}
+
+// L3: the real controller calculates an invalid transition again and again, until the next change.
+// The service has `longest_loop_s` in all to end that, while it has quorum and holds a guest with
+// dependents. An administrator's is-managed=false can cause such a transition too.
+inline constexpr std::uint32_t longest_loop_s = 30;
+
+template <PacemakerWorld W>
+void note_transition_loop(W& w, Deeds& deeds) {
+  TransitionLoop& loop = w.transition_loop;
+  if (loop == TransitionLoop{}) return;
+  std::optional<unsigned> held;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (hold_of(w, d) == node::Hold::foreign) loop = {};
+  }
+  list_dependencies(w, [&](node::Dependency d) {
+    const auto needed = static_cast<unsigned>(d.needed);
+    if (needed < w.domain_count && is_ours(hold_of(w, needed))) held = needed;
+  });
+  if (!held || !w.pacemaker.parts[0].quorate) loop = {};
+  if (loop.since_s != 0) loop.total_s += w.now_s - std::exchange(loop.since_s, w.now_s);
+  if (loop.total_s > longest_loop_s) note_harm(deeds, *held, {Violation::transition_loop});
+}
+
+}  // namespace xvm::sim

@@ -1,0 +1,51 @@
+// Whether a guest with dependencies may be held in the simulated Pacemaker: the counterpart of
+// agent/pacemaker/new_hold.cpp.
+//
+//   if (judge_hold(world, side, hold).verdict != node::HoldVerdict::none) ...
+#pragma once
+
+#include "sim/world/hold_graph.hpp"
+
+namespace xvm::sim {
+
+struct NewHold {
+  std::uint8_t domain = 0;
+  node::HoldCause cause = node::HoldCause::interruption;
+  NodeId host = NodeId::none;  // of the process that takes it
+  NodeId home = NodeId::none;  // where the guest runs
+  NodeId failed_target = NodeId::none;
+  Reason reason = Reason::none;
+};
+
+struct JudgedHold {
+  node::HoldVerdict verdict = node::HoldVerdict::hold;
+  NodeId pin = NodeId::none;
+};
+
+template <PacemakerWorld W>
+JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
+  auto p = w.pacemaker;
+  erase_failures(p, hold.domain, NodeSet::of(hold.home));
+  HoldGraph<W> holds(w, side);
+  holds.guest(hold.domain).hold = node::Hold::retry;
+  holds.read_status(p);
+  node::forecast_holds(holds.graph(), hold.domain);
+  holds.forecast_release(p);
+  holds.forecast_hold(p);
+  node::HoldRequest request{.cause = hold.cause,
+                            .reason = hold.reason,
+                            .cost = find_obstacle(holds.graph(), hold.domain).cost,
+                            .planned = holds.guest(hold.domain).planned,
+                            .constraint = constraint_of(w, hold.domain),
+                            .is_drained = p.nodes[index(hold.home)].standby ||
+                                          p.resources[hold.domain].bans.contains(hold.home)};
+  node::lift_holds(holds.graph(), hold.domain);
+  holds.write_holds(p);
+  NodeSet targets = migration_targets(p, side, hold.domain);
+  if (hold.failed_target != NodeId::none) targets = targets.without(hold.failed_target);
+  request.has_untried_target = !targets.empty() && has_dependencies(w, hold.domain);
+  const node::HoldVerdict verdict = node::judge_new_hold(request);
+  return {verdict, verdict == node::HoldVerdict::hold_and_pin ? *targets.begin() : NodeId::none};
+}
+
+}  // namespace xvm::sim
