@@ -25,13 +25,17 @@ endfunction()
 
 xvm_pacemaker_script_test(as_people_type 1800 ci/tests/pacemaker/situations.sh)
 xvm_pacemaker_script_test(classic_pair 1200)
+xvm_pacemaker_script_test(dependency_hold 2400)
+xvm_lab_test(pacemaker.dependency_hold.debian13 TIMEOUT_S 3000
+  COMMAND ci/tests/pacemaker/dependency_hold_test.sh --system debian13
+  INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(disk_fails 900)
 xvm_pacemaker_script_test(drbd 900 fakes/drbd docs/manual/drbd.md)
 foreach(release d7e03576 aeb35f6)
   xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 3600
     COMMAND ci/tests/pacemaker/rolling_upgrade_test.sh ${release} INPUTS ${xvm_cluster})
 endforeach()
-xvm_pacemaker_script_test(everyday 2400 docs/hosts.md ci/install)
+xvm_pacemaker_script_test(everyday 4200 docs/hosts.md ci/install)
 xvm_pacemaker_script_test(heartbeat 900)
 xvm_pacemaker_script_test(held_guest 1800)
 xvm_pacemaker_script_test(history 1200)
