@@ -96,9 +96,18 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
     set_hold_in_place(one, node::Hold::none);
   forget_instances_left_behind();
   const Schedule next = crm.schedule(to_raw_xml(next_cib()));
+  std::uint64_t standby_nodes = 0;
+  for (const CrmNode& n : status_.nodes) {
+    if (n.standby && n.is_member()) standby_nodes |= bit_of(n.name);
+  }
+  for (std::size_t i = 0; i < resources_.size(); ++i) {
+    resources_[i].stays_unmanaged = true;
+    // Maintenance or a missing probe only postpones these stops, which the forecast then lacks.
+    if (holds_read_[i] == node::Hold::dependency) resources_[i].stops_on = standby_nodes;
+  }
   for (const CrmResource& seen : next.status.resources) {
     if (node::ClusterResource* r = find(seen.id)) {
-      r->stays_unmanaged = !seen.managed;
+      r->stays_unmanaged &= !seen.managed;
       r->would_run = r->nodes != 0;
     }
   }

@@ -161,6 +161,22 @@ TEST_F(DependencyHold, KeepsTheStorageUnderAGuestThatAnAdministratorUnmanages) {
   EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2", "stop fs n1"));
 }
 
+TEST_F(DependencyHold, KeepsThatStorageWhilePacemakerPlansNothingForIt) {
+  add_storage();
+  EXPECT_EQ(fail_to_drain().error, "");
+  cluster.set_managed("false");
+  const std::vector<std::pair<std::string, std::string>> interludes{
+      {"./crm_attribute -n maintenance-mode -v true", "./crm_attribute -n maintenance-mode -D"},
+      {"./crm_attribute -N n1 -n maintenance -v true", "./crm_attribute -N n1 -n maintenance -D"},
+      {R"(./cibadmin --delete-all --force --xpath '//lrm_resource[@id="fs"]')", "true"}};
+  for (const auto& [begin, end] : interludes) {
+    cluster.run(begin);
+    run(node::Task::revise_holds);
+    EXPECT_THAT(marks().dependencies, ElementsAre("fs")) << begin;
+    cluster.run(end);
+  }
+}
+
 TEST_F(DependencyHold, ExtendsAndEndsAHoldOfVersion110) {
   add_storage();
   cluster.add(
