@@ -56,6 +56,10 @@ migrations() {
   for node in "${@:2}"; do lab migrations "$node" "$1"; done
 }
 standby() { on n1 crm_standby --node "$1" --update "$2"; }
+prefer() {
+  on n1 cibadmin --create --scope constraints \
+    --xml-text "<rsc_location id='$1-likes' rsc='$1' node='$2' score='20'/>"
+}
 bring_back() {
   local guest
   migrations accepted n2 n3
@@ -75,10 +79,8 @@ failed_move() {
 }
 one_node_refuses() {
   local guest
-  for guest in app web; do
-    on n1 cibadmin --create --scope constraints \
-      --xml-text "<rsc_location id='$guest-likes' rsc='$guest' node='n2' score='20'/>"
-  done
+  prefer app n2
+  prefer web n2
   migrations accepted n3
   migrations refused n2
   standby n1 on
@@ -148,6 +150,7 @@ another_node_stops() {
   within 120 has_mark images-is-managed
   within 90 rests
   migrations accepted n1
+  prefer db n1 # it gets one more attempt, to Pacemaker's choice
   on n2 systemctl stop pacemaker
   fails is_mounted n2
   is_kept_on db n1
