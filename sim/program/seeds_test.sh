@@ -1,6 +1,6 @@
 #!/bin/bash
-# seeds_test.sh XVM-SIM: 5,000 seeds of what `xvm protect` sets up break no invariant, and the judges
-# excuse no more than sim/program/excuses.txt allows: an excuse can hide harm.
+# seeds_test.sh XVM-SIM: 5,000 seeds of what `xvm protect` sets up break no invariant, and the
+# judges excuse no more than sim/program/excuses.txt allows: an excuse can hide harm.
 set -euo pipefail
 cd "$(dirname "$0")"
 report=$(cd ../.. && "$1" run --setup protect --seeds 1..5000) || { echo "$report" && exit 1; }

@@ -1,6 +1,6 @@
 #!/bin/bash
-# dependency_hold: migrations fail in the typical cluster. A held guest keeps its storage, the guests
-# after it are not restarted, Pacemaker comes to rest, and no node is fenced. A guest that would be
+# dependency_hold: migrations fail in the typical cluster. A held guest keeps its storage, later
+# guests are not restarted, Pacemaker comes to rest, and no node is fenced. A guest that would be
 # without its address is rebooted instead. Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -35,7 +35,8 @@ has_mark() { on n1 cibadmin --query --scope configuration | grep -E "${1:-[.]xvm
 is_copied() { on "$2" virsh domjobinfo "$1" | grep 'Data processed'; }
 is_mounted() { on "$1" mountpoint -q /srv/cluster/images; }
 has_address() { on "$(place web)" ip -o address | grep -F '.100/24'; }
-transitions() { cat "$FOLDER"/nodes/*/cluster-log/pacemaker.log | grep -ac 'Calculated transition'; }
+logged() { grep -aE "$1" "$FOLDER"/nodes/*/cluster-log/pacemaker.log; }
+transitions() { logged 'Calculated transition' | wc -l; }
 rests() {
   local before
   before=$(transitions)
@@ -43,8 +44,8 @@ rests() {
   (($(transitions) == before))
 }
 is_unharmed() {
-  fails grep -aE 'will be fenced|Transition failed|Invalid transition|[)]: Terminated|ending signal' \
-    "$FOLDER"/nodes/*/cluster-log/pacemaker.log
+  (($(transitions) > 0)) &&
+    fails logged 'will be fenced|Transition failed|Invalid transition|[)]: Terminated|ending signal'
 }
 is_released() {
   within 120 fails has_mark

@@ -1,6 +1,6 @@
 #!/bin/bash
-# everyday: xvm start, stop, restart, maintenance, drain and undrain in the typical cluster, whose hosts
-# may refuse migrations; the manual's Ansible play; autostart. No guest is rebooted unasked.
+# everyday: xvm start, stop, restart, maintenance, drain and undrain in the typical cluster, whose
+# hosts may refuse migrations; the manual's Ansible play; autostart. No guest is rebooted unasked.
 # Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
