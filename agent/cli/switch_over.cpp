@@ -129,7 +129,8 @@ Failure failure_since(const Prepared& p, const std::string& began) {
     const bool moves = d.method == Method::hand_over || d.method == Method::take_over ||
                        d.method == Method::start || d.method == Method::stop;
     if (!moves || d.ended < began) continue;
-    failure.was_rebooted = failure.was_rebooted || d.reason == Reason::started;
+    // Times have whole seconds. A boot that ended in the first one came before the move.
+    failure.was_rebooted |= d.reason == Reason::started && d.ended > began;
     if (d.result != Result::failed || !failure.why.empty()) continue;
     const std::string because = without_numbers(because_of(d));
     const std::string_view what = d.refusal.empty() ? words_of(d.reason).means : "refused";
