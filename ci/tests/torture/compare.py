@@ -104,6 +104,8 @@ class Pairs:
             if self.harms.found:
                 raise LabError(f"after: {step.what}")
             self.boot_the_fenced(step)
+            if step.meanwhile:
+                step.meanwhile()
             was_at_rest = self.status is not None
             self.status = self.lab.status_at_rest(members)
             if not was_at_rest or self.status is None:

@@ -33,6 +33,7 @@ class Step:
     may_be_down: bool = False  # the guests are not meant to run after it
     is_fair: bool = True  # it has hit both guests alike
     quiet_s: float = 1  # rest is no transition for so long
+    meanwhile: Callable[[], None] | None = None  # repeated until the cluster is at rest
 
 
 Steps = Iterator[Step]
@@ -358,14 +359,11 @@ class Round:
             "Memory processed" in self.lab.on(source, "virsh", "domjobinfo", guest)
             for guest in self.leaders)
 
-    @contextlib.contextmanager
-    def slow_migrations(self, source: str) -> Iterator[None]:
+    def begin_slow_migrations(self, source: str) -> None:
         """Drains the node, and keeps both leaders in the middle of their copy."""
         self.limit_migrations(SLOW_MIB_S)
         self.plain.do("standby", node=source)
         wait_for("both guests migrate", lambda: self.both_copy(source))
-        yield
-        self.limit_migrations(FAST_MIB_S)
 
     def during_migration(self, interfere: Callable[[str, str], Step]) -> Steps:
         """Pacemaker chooses anew for a guest that is half-way. Both rank the nodes alike, below
@@ -374,8 +372,10 @@ class Round:
         scores = {target: 30, source: self.draw.choice((20, 40))}
         with self.locations([(guest, node, score) for guest in self.guests
                              for node, score in scores.items()]):
-            with self.slow_migrations(source):
-                step = interfere(source, target)
+            self.begin_slow_migrations(source)
+            step = interfere(source, target)
+            # After a failed migration libvirt restores the limit with which it began.
+            step.meanwhile = lambda: self.limit_migrations(FAST_MIB_S)
             step.what = f"while both migrate from {source} to {target}: {step.what}"
             yield step
             for node in step.off:

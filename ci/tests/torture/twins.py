@@ -9,8 +9,8 @@ from administrator import DESK
 from pacemaker_lab import PacemakerLab
 
 MOUNT_POINT = typical.MOUNT_POINT.replace("images", "vd")
-# VirtualDomain waits this out when its target dies.
-MIGRATE_TO_TIMEOUT = "120s"
+# VirtualDomain waits both out when its target dies, and no other guest is recovered meanwhile.
+TIMEOUTS = {"migrate_to": "120s", "stop": "90s"}
 
 
 def twin_of(name: str) -> str:
@@ -53,8 +53,9 @@ def use_virtual_domain(primitive: ElementTree.Element, config: str) -> None:
         ElementTree.SubElement(pairs, "nvpair", id=f"{name}-{key}", name=key, value=value)
     for operation in primitive.findall("operations/op[@name='monitor']"):
         operation.attrib.update(interval="10s", timeout="60s")
-    for operation in primitive.findall("operations/op[@name='migrate_to']"):
-        operation.set("timeout", MIGRATE_TO_TIMEOUT)
+    for action, timeout in TIMEOUTS.items():
+        for operation in primitive.findall(f"operations/op[@name='{action}']"):
+            operation.set("timeout", timeout)
 
 
 def add_twins(lab: PacemakerLab) -> None:
