@@ -1,5 +1,7 @@
 #include "agent/service/cluster_changes.hpp"
 
+#include "agent/control/node_names.hpp"
+
 #include <algorithm>
 
 namespace xvm::agent {
@@ -30,6 +32,13 @@ std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& befor
       records.push_back({.type = disabled, .resource = guest.id});
   }
   return records;
+}
+
+bool is_new_fencing(const HistoryRecord& fencing, const std::vector<HistoryRecord>& known) {
+  return std::ranges::none_of(known, [&](const HistoryRecord& r) {
+    return r.type == fencing.type && r.at_ms == fencing.at_ms &&
+           same_node(r.subject, fencing.subject) && r.since_ms >= fencing.since_ms;
+  });
 }
 
 bool is_being_drained(const CrmStatus& status) {

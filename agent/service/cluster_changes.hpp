@@ -15,6 +15,9 @@ namespace xvm::agent {
 std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& before,
                                            const CrmStatus& now, const std::string& self);
 
+// It is not recorded yet, or only by nodes that lost contact with the fenced one earlier.
+bool is_new_fencing(const HistoryRecord& fencing, const std::vector<HistoryRecord>& known);
+
 // A node is in standby or shutting down, and still has resources.
 bool is_being_drained(const CrmStatus& status);
 

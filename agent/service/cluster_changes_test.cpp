@@ -12,6 +12,17 @@ std::vector<EventType> types_of(const std::vector<HistoryRecord>& records) {
   return types;
 }
 
+TEST(Fencing, IsNotedAgainByANodeThatHadContactForLonger) {
+  const HistoryRecord cut_off{
+      .type = EventType::fenced, .at_ms = 30'000, .subject = "n2", .since_ms = 10'000};
+  HistoryRecord in_contact = cut_off;
+  in_contact.since_ms = 29'000;
+  EXPECT_TRUE(is_new_fencing(cut_off, {}));
+  EXPECT_TRUE(is_new_fencing(in_contact, {cut_off}));
+  EXPECT_FALSE(is_new_fencing(cut_off, {in_contact}));
+  EXPECT_FALSE(is_new_fencing(in_contact, {cut_off, in_contact}));
+}
+
 TEST(ClusterChanges, AreNotedByTheNodeThatTheyConcern) {
   using enum EventType;
   using testing::ElementsAre;

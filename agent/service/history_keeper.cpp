@@ -164,10 +164,6 @@ class HistoryKeeper {
                            .at_ms = static_cast<std::uint64_t>(f.completed_s) * 1'000,
                            .subject = f.target,
                            .actor = f.executioner};
-      const auto is_it = [&](const HistoryRecord& r) {
-        return r.type == record.type && r.at_ms == record.at_ms && same_node(r.subject, f.target);
-      };
-      if (std::ranges::any_of(known, is_it)) continue;
       if (same_node(self_, f.target)) record.subject = self_;
       for (const auto& [node, link] : links_) {
         if (!same_node(node, f.target)) continue;
@@ -177,7 +173,7 @@ class HistoryKeeper {
         const std::uint64_t member_ms = std::min(was_member_ms_[node], record.at_ms);
         if (member_ms < died_ms + membership_lag_ms) record.since_ms = died_ms;
       }
-      note(std::move(record));
+      if (is_new_fencing(record, known)) note(std::move(record));
     }
   }
 
