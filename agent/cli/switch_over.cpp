@@ -278,6 +278,10 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
   }
   const std::string why = obstacle_on_target(p, order.target);
   if (why.empty()) return {};
+  // A node in standby has no storage mounted. The migration is refused for the standby itself.
+  const CrmStatus status = order.crm.status().value_or(CrmStatus{});
+  if (const CrmNode* target = status.node(order.target); target != nullptr && target->standby)
+    return {};
   return fmt::format(
       "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check {0}",
       order.common.resource, order.target, why);

@@ -1,6 +1,9 @@
 #include "agent/control/inspection_jobs.hpp"
 
 #include "agent/control/method_budget.hpp"
+#include "agent/control/node_names.hpp"
+#include "agent/crm/client.hpp"
+#include "agent/crm/dependencies.hpp"
 #include "agent/definitions/domain_file.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
@@ -37,6 +40,19 @@ std::optional<std::vector<std::string>> look(const AdminFolder& admin, const std
   return lacks_here(uri, {exported.text, check_export(live, uuid) ? live.text : std::string()});
 }
 
+bool awaits_storage(const std::string& resource, const std::string& node) {
+  const CrmClient crm = CrmClient{}.within(patience_ms);
+  const std::optional<CrmStatus> status = crm.is_installed() ? crm.status() : std::nullopt;
+  pugi::xml_document cib;
+  if (!status ||
+      !cib.load_string(crm.cib().run({"--query", "--scope", "configuration"}).output.c_str()))
+    return false;
+  return std::ranges::any_of(status->nodes, [&](const CrmNode& n) {
+    return same_node(n.name, node) &&
+           read_dependencies(cib.document_element()).awaits_clone(resource, n.name, *status);
+  });
+}
+
 std::optional<KeptLacks> read(const Folder& folder, const std::string& name) {
   const FileContent content = folder.read(name);
   if (!content.status) return std::nullopt;
@@ -65,8 +81,11 @@ std::vector<std::string> keep_lacks(const Prepared& p, const CallTime& time) {
                               found = p.definition, domain = r.config.domain] {
     // Before its first start a guest is defined by its file.
     const bool reads_file = found.empty() && domain.naming == DomainNaming::file;
-    const auto lacks =
-        look(admin, uri, uuid, reads_file ? read_domain_file(domain.text, admin).text : found);
+    const std::string unsaved = reads_file ? read_domain_file(domain.text, admin).text : found;
+    auto lacks = look(admin, uri, uuid, unsaved);
+    // What Pacemaker has yet to mount is not missing, and it may have done so since the first look.
+    if (lacks && !lacks->empty())
+      lacks = awaits_storage(resource, node) ? std::nullopt : look(admin, uri, uuid, unsaved);
     if (!lacks) return std::vector<std::string>();
     keep(admin.path(),
          {.resource = resource, .node = node, .lacks = *lacks, .looked = wall_time_text()});

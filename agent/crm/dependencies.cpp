@@ -137,6 +137,18 @@ bool Dependencies::involve(std::string_view resource) const {
   return node::has_dependencies(all, position_of(resource));
 }
 
+bool Dependencies::awaits_clone(std::string_view resource, std::string_view node,
+                                const CrmStatus& status) const {
+  return std::ranges::any_of(all, [&, position = position_of(resource)](const node::Dependency& d) {
+    const pugi::xml_node needed = primitives[d.needed];
+    if (d.dependent != position || !needed.select_node("ancestor::clone")) return false;
+    return std::ranges::none_of(status.resources, [&](const CrmResource& r) {
+      return r.id.substr(0, r.id.find(':')) == needed.attribute("id").value() && r.is_on(node) &&
+             !r.is_pending();
+    });
+  });
+}
+
 Dependencies read_dependencies(pugi::xml_node configuration) {
   return DependencyReader(configuration).found;
 }

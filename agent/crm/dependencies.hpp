@@ -5,6 +5,7 @@
 //   for (const node::Dependency& d : read_dependencies(configuration).all) ...
 #pragma once
 
+#include "agent/crm/crm_mon.hpp"
 #include "model/node/dependency_hold.hpp"
 
 #include <pugixml.hpp>
@@ -22,6 +23,9 @@ struct Dependencies {
   std::size_t position_of(std::string_view resource) const;
   // It needs a resource, or one needs it.
   bool involve(std::string_view resource) const;
+  // It needs a clone that is not started on that node, as in standby or just after a boot.
+  bool awaits_clone(std::string_view resource, std::string_view node,
+                    const CrmStatus& status) const;
 };
 
 Dependencies read_dependencies(pugi::xml_node configuration);

@@ -38,6 +38,21 @@ TEST(Dependencies, NameThePrimitivesOfClonesTagsTemplatesAndGroups) {
             "y with x; a after x; a after y; ");
 }
 
+TEST(Dependencies, AreAwaitedWhereNoInstanceOfACloneIsStarted) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<configuration><resources><primitive id="a"/><primitive id="b"/>
+    <clone id="store"><primitive id="fs"/></clone></resources><constraints>
+    <rsc_order first="store" then="a"/><rsc_order first="a" then="b"/></constraints>
+    </configuration>)"));
+  const Dependencies found = read_dependencies(cib.first_child());
+  const CrmStatus status{.resources = {{.id = "fs", .role = "Started", .nodes = {"n1"}},
+                                       {.id = "fs", .role = "Starting", .nodes = {"n2"}}}};
+  EXPECT_FALSE(found.awaits_clone("a", "n1", status));
+  EXPECT_TRUE(found.awaits_clone("a", "n2", status));
+  EXPECT_TRUE(found.awaits_clone("a", "n3", status));
+  EXPECT_FALSE(found.awaits_clone("b", "n3", status));
+}
+
 TEST(Dependencies, AreNoPreferences) {
   EXPECT_EQ(dependencies_with("<rsc_colocation rsc='b' with-rsc='a' score='500'/>"
                               "<rsc_colocation rsc='b' with-rsc='a' score='-INFINITY'/>"

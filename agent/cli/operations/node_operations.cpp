@@ -255,6 +255,15 @@ std::string await_member(const std::string& node, OperationOrder order) {
   return node + " has not joined the cluster: start Pacemaker there, or add --stay";
 }
 
+// While a clone starts on one node, the drain of another would reboot the guests that need it.
+bool starts_resources_on(const ClusterOperation& operation, const std::string& node) {
+  return operation.is_busy_with(resources_on(operation.cluster(), node)) ||
+         std::ranges::any_of(operation.forecast(operation.cib()).actions,
+                             [&](const ScheduledAction& a) {
+                               return a.is_of_resource && !a.is_blocked && a.to == node;
+                             });
+}
+
 // The name of the wrong node must not look like success.
 std::string end_of_standby(const CrmStatus& before, const std::string& node) {
   std::vector<std::string> in_standby;
@@ -352,6 +361,8 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   }
   if (!waits) return operation.outcome;
   operation.settle(operation.guests());
+  if (operation.outcome.error.empty())
+    (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
   for (const std::string& resource : away) {
     if (operation.node_of(resource) == node) {
       operation.report(resource);

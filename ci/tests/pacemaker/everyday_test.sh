@@ -91,7 +91,10 @@ reboots_only_when_allowed() {
   same "$(place legacy) $(boot legacy)" "n3 $before"
   ends 0 'safe to reboot' n1 drain n3 --allow-reboot
   within 120 is_rebooted legacy "$before"
+  ends 1 'n3 is in standby' n1 migrate web n3
+  ends 1 'n3 is in standby' n1 migrate web n3 --dry-run
   on n1 xvm undrain n3 --stay
+  has_storage n3
   lab witness legacy
   is_well
 }
@@ -162,7 +165,7 @@ powers_down_and_up() {
   same "$(place db)" n2
   is_well
 }
-# changed_in_mid_migration COMMAND...: while web leaves n1 for n3, the only node that takes it.
+# changed_in_mid_migration CLOSE COMMAND...: while web leaves n1 for n3. CLOSE keeps it off n2.
 changed_in_mid_migration() {
   local before
   before=$(boots)
@@ -171,29 +174,34 @@ changed_in_mid_migration() {
   on n1 xvm migrate web n1
   is_well
   on n3 rm -f /run/arriving
-  on n1 crm_standby --node n2 --update on
+  "$1"
   on n1 crm_standby --node n1 --update on
   within 30 on n3 test -e /run/arriving
-  "$@"
+  "${@:2}"
   within 90 fails on n1 virsh domstate web
   on n1 crm_resource --wait
   within 150 has_no_marks
   on n1 crm_resource --wait
   same "$(boots)" "$before"
 }
-in_service() { for node in "$@"; do on n1 crm_standby --node "$node" --update off; done; }
-swap_n3_for_n2() { in_service n2 && on n1 crm_standby --node n3 --update on; }
+standby_n2() { on n1 crm_standby --node n2 --update on; }
+# n2 keeps its storage: Pacemaker migrates no guest while an instance of that clone moves.
+ban_n2() { on n1 crm_resource --quiet --resource web --ban --node n2; }
+swap_n3_for_n2() {
+  on n1 crm_resource --resource web --clear
+  on n1 crm_standby --node n3 --update on
+}
 outlasts_a_new_plan() {
   on_migrations n3 'touch /run/arriving; sleep 8'
-  changed_in_mid_migration in_service n2
+  changed_in_mid_migration standby_n2 on n1 crm_standby --node n2 --update off
   same "$(place web)" n3
-  in_service n1
+  on n1 xvm undrain n1 --stay
 }
 outlasts_the_drain_of_its_target() {
-  changed_in_mid_migration swap_n3_for_n2
+  changed_in_mid_migration ban_n2 swap_n3_for_n2
   same "$(place web)" n2
   fails grep claimed-elsewhere <(on n3 journalctl --since -3min)
-  in_service n1 n3
+  for node in n1 n3; do on n1 xvm undrain "$node" --stay; done
   on_migrations n3 true
 }
 stays_after_a_refusal() {
@@ -227,14 +235,14 @@ X
   is_well
 }
 drains_while_the_service_is_late() {
-  local before code=0
+  local before code=0 began=$SECONDS
   before=$(boots)
   on n1 systemctl kill --signal STOP --kill-whom main ha-xvm
   on n1 xvm drain n1 >"$BASE/said" 2>&1 || code=$?
   on n1 systemctl kill --signal CONT --kill-whom main ha-xvm
   cat "$BASE/said"
   same "$code" 0
-  grep 'held after a migration that failed' "$BASE/said"
+  on n1 xvm history --json --since "$((SECONDS - began))s" | grep -c migration-failed
   same "$(place web) $(place db) $(boots)" "n2 n2 $before"
   on n1 xvm undrain n1
   is_well
