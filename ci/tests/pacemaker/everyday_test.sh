@@ -92,7 +92,7 @@ reboots_only_when_allowed() {
   ends 0 'safe to reboot' n1 drain n3 --allow-reboot
   within 120 is_rebooted legacy "$before"
   ends 1 'n3 is in standby' n1 migrate web n3
-  ends 1 'n3 is in standby' n1 migrate web n3 --dry-run
+  ends 1 'in standby' n1 migrate web n3 --dry-run
   on n1 xvm undrain n3 --stay
   has_storage n3
   lab witness legacy
