@@ -76,6 +76,14 @@ std::uint64_t HoldGraph::bit_of(const std::string& node) const {
   return found == nullptr ? 0 : std::uint64_t{1} << (found - status_.nodes.data()) % 64;
 }
 
+std::uint64_t HoldGraph::standby_members() const {
+  std::uint64_t nodes = 0;
+  for (const CrmNode& n : status_.nodes) {
+    if (n.standby && n.is_member()) nodes |= bit_of(n.name);
+  }
+  return nodes;
+}
+
 std::string HoldGraph::id_at(std::size_t position) const {
   return dependencies_.primitives[position].attribute("id").value();
 }
@@ -96,15 +104,7 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
     set_hold_in_place(one, node::Hold::none);
   forget_instances_left_behind();
   const Schedule next = crm.schedule(to_raw_xml(next_cib()));
-  std::uint64_t standby_nodes = 0;
-  for (const CrmNode& n : status_.nodes) {
-    if (n.standby && n.is_member()) standby_nodes |= bit_of(n.name);
-  }
-  for (std::size_t i = 0; i < resources_.size(); ++i) {
-    resources_[i].stays_unmanaged = true;
-    // Maintenance or a missing probe only postpones these stops, which the forecast then lacks.
-    if (holds_read_[i] == node::Hold::dependency) resources_[i].stops_on = standby_nodes;
-  }
+  for (node::ClusterResource& r : resources_) r.stays_unmanaged = true;
   for (const CrmResource& seen : next.status.resources) {
     if (node::ClusterResource* r = find(seen.id)) {
       r->stays_unmanaged &= !seen.managed;
@@ -155,7 +155,7 @@ std::string HoldGraph::explain(const node::HoldObstacle& obstacle) const {
 
 bool HoldGraph::are_outdated() const {
   std::vector<node::ClusterResource> revised = resources_;
-  node::revise_holds({revised, dependencies_.all});
+  node::revise_holds({revised, dependencies_.all, standby_members()});
   return !std::ranges::equal(revised, holds_read_, {}, &node::ClusterResource::hold);
 }
 

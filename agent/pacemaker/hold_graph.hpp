@@ -25,7 +25,7 @@ class HoldGraph {
   // `schedule` is that of `cib`. `leaving`: a node where Pacemaker is about to be stopped.
   HoldGraph(pugi::xml_node cib, const Schedule& schedule, const std::string& leaving = {});
 
-  node::DependencyGraph graph() { return {resources_, dependencies_.all}; }
+  node::DependencyGraph graph() { return {resources_, dependencies_.all, standby_members()}; }
   std::size_t position_of(const std::string& resource) const { return positions_.at(resource); }
   node::ClusterResource& resource(const std::string& id) { return resources_[position_of(id)]; }
   std::string id_at(std::size_t position) const;
@@ -48,6 +48,7 @@ class HoldGraph {
 
  private:
   node::ClusterResource* find(const std::string& instance);
+  std::uint64_t standby_members() const;
   std::uint64_t bit_of(const std::string& node) const;
   node::Planned planned_by(const ScheduledAction& action) const;
   void read_status(const Schedule& schedule, const std::string& leaving);

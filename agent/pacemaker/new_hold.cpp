@@ -81,9 +81,14 @@ class HoldAttempts {
          .planned = holds.resource(hold_.resource).planned,
          .constraint = constraint,
          .is_drained = is_drained(cib, {.id = hold_.resource, .nodes = {home}}, refreshed.status),
-         .has_untried_target = !pin_.empty()});
+         .has_untried_target = !pin_.empty(),
+         .is_source = !hold_.failed_target.empty() && hold_.failed_target != home});
     if (verdict != node::HoldVerdict::hold_and_pin) pin_.clear();
-    if (verdict != node::HoldVerdict::none) return {};
+    if (is_hold(verdict)) return {};
+    if (verdict == node::HoldVerdict::probe_target) {
+      (void)crm_.within(std::min(crm_.bound_ms, 3'000U))
+          .refresh_on(hold_.resource, hold_.failed_target);
+    }
     return {.error = holds.explain(obstacle), .is_unsafe = true};
   }
 
@@ -127,17 +132,13 @@ std::string hold_after_migration(const CrmClient& crm, const NewHold& hold, node
                                  const std::string& state_folder, const std::string& systemctl) {
   if (!takes_hold(end)) return {};
   end.node_stops = host_goes_down(systemctl) || pacemaker_stops(systemctl);
-  const auto [error, is_unsafe] =
-      takes_hold(end) ? take_hold(crm, hold) : HoldResult{"Pacemaker is stopping on this node"};
+  const std::string error =
+      takes_hold(end) ? take_hold(crm, hold).error : "Pacemaker is stopping on this node";
   if (error.empty()) {
     return "the guest keeps running; it is unmanaged until the service ha-xvm has cleared the "
            "failure";
   }
   record_not_held(state_folder, hold.resource, hold.home, error);
-  // Unless it probes the target, Pacemaker takes the guest for running there (stop_unexpected),
-  // and starts what depends on it first.
-  if (is_unsafe && hold.failed_target != hold.home)
-    (void)crm.within(std::min(crm.bound_ms, 3'000U)).refresh_on(hold.resource, hold.failed_target);
   return "Pacemaker will shut the guest down: " + error;
 }
 

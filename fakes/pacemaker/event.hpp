@@ -209,6 +209,7 @@ enum class Erasure : std::uint8_t {
   refresh,          // crm_resource --refresh: the history on every member
   offline_history,  // that on nodes where Pacemaker was stopped
   fail_count,       // on `by`
+  node_refresh,     // crm_resource --refresh --node: the history on `by`
 };
 struct Erase {
   Erasure what = Erasure::refresh;

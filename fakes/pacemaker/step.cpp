@@ -351,7 +351,9 @@ void on_erase(Machine& m, const Erase& e) {
     }
     if (e.what == Erasure::offline_history && m.v.node(n).has_left) forget(cell);
     const bool is_idle = cell.running == Op::none || cell.running == Op::monitor;
-    if (e.what != Erasure::refresh || !online_members(m, side).contains(n) || !is_idle) continue;
+    const bool refreshes =
+        e.what == Erasure::refresh || (e.what == Erasure::node_refresh && n == e.by);
+    if (!refreshes || !online_members(m, side).contains(n) || !is_idle) continue;
     m.v.node(n).respawned = false;
     stop_monitoring(m, e.resource, n);
     forget(cell);

@@ -135,7 +135,8 @@ HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest) {
 }
 
 HoldVerdict judge_new_hold(const HoldRequest& r) {
-  if (r.cost >= HoldCost::blocks_leave) return HoldVerdict::none;
+  const HoldVerdict no_hold = r.is_source ? HoldVerdict::probe_target : HoldVerdict::none;
+  if (r.cost >= HoldCost::blocks_leave) return no_hold;
   // The stop would have to kill a guest that libvirt cannot reach, or one that is in transit.
   const bool would_be_killed = r.reason == Reason::self_unknown || r.reason == Reason::unsettled;
   // Otherwise the hold ends within seconds.
@@ -152,7 +153,7 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
       return HoldVerdict::hold_and_pin;
     }
   }
-  return r.cause == HoldCause::interruption ? HoldVerdict::hold : HoldVerdict::none;
+  return r.cause == HoldCause::interruption ? HoldVerdict::hold : no_hold;
 }
 
 void forecast_holds(DependencyGraph graph, std::size_t guest) {
@@ -181,6 +182,9 @@ void lift_holds(DependencyGraph graph, std::size_t guest) {
 }
 
 std::optional<std::size_t> unmanaged_guest_on(DependencyGraph graph, const ClusterResource& r) {
+  // Maintenance or a missing probe only postpones a stop, which the forecast then lacks.
+  const std::uint64_t stops_on =
+      r.stops_on | (r.hold == Hold::dependency ? graph.standby_members : 0);
   for (std::size_t i = 0; i < graph.resources.size() && !r.is_guest; ++i) {
     const ClusterResource& guest = graph.resources[i];
     const std::uint64_t nodes = guest.is_unprobed ? ~std::uint64_t{0} : guest.nodes;
@@ -188,7 +192,7 @@ std::optional<std::size_t> unmanaged_guest_on(DependencyGraph graph, const Clust
     // With the on-fail of a refusal, any stop that fails blocks.
     const bool may_block =
         guest.has_refused && (guest.stays_unmanaged || std::popcount(r.nodes) > 1);
-    const bool is_stopped_under = guest.stays_unmanaged && (nodes & r.stops_on) != 0;
+    const bool is_stopped_under = guest.stays_unmanaged && (nodes & stops_on) != 0;
     if (!guest.is_guest || !(may_block || is_stopped_under)) continue;
     find_relations(graph, i);
     if (r.relation == Relation::needed) return i;
@@ -198,7 +202,7 @@ std::optional<std::size_t> unmanaged_guest_on(DependencyGraph graph, const Clust
 
 bool gives_way(DependencyGraph graph, std::size_t guest) {
   const ClusterResource& g = graph.resources[guest];
-  if (!is_ours(g.hold) || !g.is_settled || g.node_stops ||
+  if (!is_ours(g.hold) || !g.is_settled || g.has_refused || g.node_stops ||
       !has_dependencies(graph.dependencies, guest))
     return false;
   const bool has_target = g.hold == Hold::retry && g.is_pinned && g.planned == Planned::migrate;

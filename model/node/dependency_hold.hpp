@@ -94,6 +94,7 @@ constexpr bool has_dependencies(std::span<const Dependency> all, std::size_t res
 struct DependencyGraph {
   std::span<ClusterResource> resources;
   std::span<const Dependency> dependencies;
+  std::uint64_t standby_members = 0;
 };
 
 // What a hold of that guest extends to. The guest itself counts as a dependent.
@@ -137,13 +138,19 @@ struct HoldRequest {
   Constraint constraint = Constraint::none;
   bool is_drained = true;           // see ResourceStatus
   bool has_untried_target = false;  // it could migrate to a node that has not just failed
+  bool is_source = false;           // its migrate_to has failed
 };
 
 enum class HoldVerdict : std::uint8_t {
   none,  // Pacemaker shuts the guest down
+  // The same, after a probe on the target. Otherwise Pacemaker takes the guest for running there
+  // (stop_unexpected), and starts what depends on it first.
+  probe_target,
   hold,
   hold_and_pin,  // to that target, which is tried as soon as the guest is settled
 };
+
+constexpr bool is_hold(HoldVerdict verdict) { return verdict >= HoldVerdict::hold; }
 
 HoldVerdict judge_new_hold(const HoldRequest& request);
 

@@ -118,10 +118,20 @@ TEST_F(HeldWithDependencies, LeavesWhatAnAdministratorHasUnmanaged) {
   EXPECT_THAT(held_after_revision(), ElementsAre(db, ip));
 }
 
+TEST_F(HeldWithDependencies, KeepsStorageUnderAGuestInMaintenanceUntilTheStandbyEnds) {
+  r[fs] = {.hold = Hold::dependency, .nodes = 7, .place = Place::member};
+  r[db].hold = Hold::none;
+  r[db].stays_unmanaged = true;
+  revise_holds({r, dependencies, r[db].nodes});
+  EXPECT_EQ(r[fs].hold, Hold::dependency);
+  EXPECT_THAT(held_after_revision(), IsEmpty());
+}
+
 TEST(NewHold, WithoutItsAddressIsTakenOnlyIfARebootIsWorse) {
   using enum HoldVerdict;
   constexpr HoldCost cost = HoldCost::keeps_down;
   EXPECT_EQ(judge_new_hold({.cost = cost}), none);
+  EXPECT_EQ(judge_new_hold({.cost = cost, .is_source = true}), probe_target);
   EXPECT_EQ(judge_new_hold({.cost = cost, .has_untried_target = true}), hold_and_pin);
   EXPECT_EQ(judge_new_hold(
                 {.cost = cost, .constraint = Constraint::temporary, .has_untried_target = true}),

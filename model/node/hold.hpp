@@ -116,6 +116,7 @@ struct HoldView {
   bool is_overdue = false;     // that node left longer ago than its guests need to shut down
   bool has_lasted = false;     // long enough for a reconcile to settle a migration
   bool is_multiple_active = false;
+  bool has_refreshed = false;  // this task
 };
 
 enum class HoldMove : std::uint8_t {
@@ -160,7 +161,11 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
   const bool is_down = v.purpose == HoldPurpose::recover || v.there == Seen::dead ||
                        proves_inactive(v.there) || is_stranded(v);
-  if (v.place == Place::member && (is_down || v.is_disabled) && is_ours(v.hold)) {
+  // Until the refresh, monitors keep failing on the target of a failed migration. Their fail count
+  // would ban a guest that is being restarted from that node.
+  const bool may_stop =
+      v.is_disabled && (v.has_refreshed || !v.is_multiple_active || !v.has_traces);
+  if (v.place == Place::member && (is_down || may_stop) && is_ours(v.hold)) {
     return HoldMove::release;
   }
   if (v.place == Place::member && v.has_traces) return HoldMove::refresh;

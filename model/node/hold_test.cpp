@@ -9,7 +9,7 @@ namespace {
 
 std::vector<HoldView> every_hold_view() {
   std::vector<HoldView> all;
-  for (unsigned n = 0; n < 4 * 6 * 4 * 3 * 7 * 128; ++n) {
+  for (unsigned n = 0; n < 4 * 6 * 4 * 3 * 7 * 256; ++n) {
     unsigned rest = n;
     const auto take = [&rest](unsigned of) {
       const unsigned digit = rest % of;
@@ -19,7 +19,7 @@ std::vector<HoldView> every_hold_view() {
     all.push_back({static_cast<Hold>(take(4)), static_cast<HoldPurpose>(take(6)),
                    static_cast<Place>(take(4)), take(2) == 1, take(2) == 1, take(2) == 1,
                    take(2) == 1, static_cast<Outlook>(take(3)), static_cast<Seen>(take(7)),
-                   take(2) == 1, take(2) == 1, take(2) == 1});
+                   take(2) == 1, take(2) == 1, take(2) == 1, take(2) == 1});
   }
   return all;
 }
@@ -45,6 +45,15 @@ TEST(EveryHold, EndsOnAMemberOnlyWhenPacemakerKnowsThatTheGuestIsWellOrItIsDown)
     EXPECT_FALSE(v.has_traces && move == HoldMove::release && !is_down && !is_stuck &&
                  !v.is_disabled);
   }
+}
+
+TEST(HoldOfADisabledGuest, EndsAfterOneRefreshIfItsMigrationHasJustFailed) {
+  HoldView v{.hold = Hold::retry, .has_traces = true, .is_disabled = true};
+  EXPECT_EQ(judge_hold(v), HoldMove::release);
+  v.is_multiple_active = true;
+  EXPECT_EQ(judge_hold(v), HoldMove::refresh);
+  v.has_refreshed = true;
+  EXPECT_EQ(judge_hold(v), HoldMove::release);
 }
 
 TEST(EveryHold, OnAMemberNeedsNoRescue) {

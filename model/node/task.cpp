@@ -59,7 +59,8 @@ Request move_hold(TaskRun& r, Outlook outlook, Seen there) {
                       .there = there,
                       .is_overdue = r.setting.is_overdue,
                       .has_lasted = r.setting.has_lasted,
-                      .is_multiple_active = s.is_multiple_active})) {
+                      .is_multiple_active = s.is_multiple_active,
+                      .has_refreshed = r.has_refreshed})) {
     case HoldMove::done: break;
     case HoldMove::wait: return await_cluster(r);
     // Each one aborts Pacemaker's transition.
@@ -85,11 +86,26 @@ Request after_forecast(TaskRun& r, const Reply& forecast) {
   return r.alternative == 0 ? next : Request::pin_alternative;
 }
 
+RefusalMove refusal_move(const TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  return judge_refusal({.has_refused = s.has_refused,
+                        .place = s.place,
+                        .is_quorate = s.is_quorate,
+                        .is_busy = s.is_managed ? s.is_under_way : s.is_busy,
+                        .has_refreshed = r.has_refreshed,
+                        .has_unfinished_stop = s.has_unfinished_stop});
+}
+
 Request review_hold(TaskRun& r) {
   const ResourceStatus& s = r.status;
   // At once: after a pause, another migration may have failed.
   if (std::exchange(r.verifies, false)) {
     return is_ours(s.hold) ? pause_as(r, TaskEnd::busy) : end_of_hold(r);
+  }
+  // The stop that comes next must not block if it fails, and the service may have ended.
+  if (is_ours(s.hold) && r.purpose == HoldPurpose::let_move) {
+    if (refusal_move(r) == RefusalMove::refresh) return Request::refresh;
+    if (refusal_move(r) == RefusalMove::restore_on_fail) return Request::restore_on_fail;
   }
   // Active on two nodes, it has had another migration since its monitor failed.
   if (r.purpose == HoldPurpose::recover && s.is_multiple_active) r.purpose = HoldPurpose::check;
@@ -108,14 +124,8 @@ Request convert_hold(TaskRun& r) {
 }
 
 Request clear_refusal(TaskRun& r) {
-  const ResourceStatus& s = r.status;
   const bool has_just_written = std::exchange(r.verifies, false);
-  const RefusalMove move = judge_refusal({.has_refused = s.has_refused,
-                                          .place = s.place,
-                                          .is_quorate = s.is_quorate,
-                                          .is_busy = s.is_managed ? s.is_under_way : s.is_busy,
-                                          .has_refreshed = r.has_refreshed,
-                                          .has_unfinished_stop = s.has_unfinished_stop});
+  const RefusalMove move = refusal_move(r);
   if (move == RefusalMove::done) return end_as(r, TaskEnd::done);
   if (move == RefusalMove::wait || has_just_written) return await_cluster(r);
   return move == RefusalMove::refresh ? Request::refresh : Request::restore_on_fail;

@@ -44,6 +44,17 @@ TEST(HoldReview, HoldsTheDependentsBeforeItRefreshes) {
                           read_status, refresh));
 }
 
+TEST(HoldReview, ClearsARefusalBeforeItsNodeStops) {
+  const Reply refused{.status = {.hold = Hold::retry, .has_refused = true}};
+  const Reply cleared{.status = {.hold = Hold::retry}};
+  TaskRun run = begin_task(Task::release_hold);
+  using enum Request;
+  EXPECT_THAT(
+      requests_of(run, {refused, {}, {}, refused, {}, cleared, {}, cleared, {.moves = true}}),
+      ElementsAre(read_status, refresh, pause, read_status, restore_on_fail, read_status, pause,
+                  read_status, forecast_managed, release_hold));
+}
+
 TEST(HoldReview, ReleasesAGuestThatHasCrashed) {
   const Reply failed{.status = {.hold = Hold::stay, .has_traces = true}};
   TaskRun run = begin_task(Task::check_hold);

@@ -284,6 +284,11 @@ void settle_excuses(W& w, std::uint8_t domain) {
   if (!known) return;
   for (std::size_t i = 0; i < d.places.size(); ++i) {
     ByHand& hand = d.places[i].by_hand;
+    if constexpr (PacemakerWorld<W>) {
+      // A person's migration that has left the guest paused is that person's to mend.
+      hand.suspended |=
+          w.has_service && hand.started && d.places[i].cell.activity == Activity::incomplete;
+    }
     hand.started = false;
     hand.presumed_dead = w.presumed_dead.contains(node_at(i));
   }

@@ -303,7 +303,14 @@ bool take_hold(W& w, const NewHold& hold, Scratch& s) {
   }
   if (before == node::Hold::foreign || side == pacemaker::no_side) return true;
   const JudgedHold judged = is_ours(before) ? JudgedHold{} : judge_hold(w, side, hold);
-  if (judged.verdict == node::HoldVerdict::none) return false;
+  if (judged.verdict == node::HoldVerdict::probe_target &&
+      pacemaker::is_online(w.pacemaker, hold.failed_target, side)) {
+    tell(w,
+         pacemaker::Erase{pacemaker::Erasure::node_refresh, resource_at(hold.domain),
+                          hold.failed_target},
+         s);
+  }
+  if (!is_hold(judged.verdict)) return false;
   HoldGraph<W> holds(w, side);
   holds.read_status(w.pacemaker);
   node::begin_hold(holds.graph(), hold.domain, hold.cause);

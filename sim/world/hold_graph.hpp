@@ -61,7 +61,13 @@ class HoldGraph {
   }
 
   node::DependencyGraph graph() {
-    return {{resources_.data(), 2 * count_ + 1}, {dependencies_.data(), dependency_count_}};
+    NodeSet standby;
+    for (const NodeId n : NodeSet::first(w_.pacemaker.cluster.node_count)) {
+      if (w_.pacemaker.nodes[index(n)].standby && is_member(n)) standby = standby.with(n);
+    }
+    return {{resources_.data(), 2 * count_ + 1},
+            {dependencies_.data(), dependency_count_},
+            standby.bits()};
   }
   node::ClusterResource& guest(std::size_t d) { return resources_[d]; }
 

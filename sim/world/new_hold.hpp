@@ -1,7 +1,7 @@
 // Whether a guest with dependencies may be held in the simulated Pacemaker: the counterpart of
 // agent/pacemaker/new_hold.cpp.
 //
-//   if (judge_hold(world, side, hold).verdict != node::HoldVerdict::none) ...
+//   if (is_hold(judge_hold(world, side, hold).verdict)) ...
 #pragma once
 
 #include "sim/world/hold_graph.hpp"
@@ -32,13 +32,15 @@ JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
   node::forecast_holds(holds.graph(), hold.domain);
   holds.forecast_release(p);
   holds.forecast_hold(p);
-  node::HoldRequest request{.cause = hold.cause,
-                            .reason = hold.reason,
-                            .cost = find_obstacle(holds.graph(), hold.domain).cost,
-                            .planned = holds.guest(hold.domain).planned,
-                            .constraint = constraint_of(w, hold.domain),
-                            .is_drained = p.nodes[index(hold.home)].standby ||
-                                          p.resources[hold.domain].bans.contains(hold.home)};
+  node::HoldRequest request{
+      .cause = hold.cause,
+      .reason = hold.reason,
+      .cost = find_obstacle(holds.graph(), hold.domain).cost,
+      .planned = holds.guest(hold.domain).planned,
+      .constraint = constraint_of(w, hold.domain),
+      .is_drained =
+          p.nodes[index(hold.home)].standby || p.resources[hold.domain].bans.contains(hold.home),
+      .is_source = hold.failed_target != NodeId::none && hold.failed_target != hold.home};
   node::lift_holds(holds.graph(), hold.domain);
   holds.write_holds(p);
   NodeSet targets = migration_targets(p, side, hold.domain);
