@@ -16,6 +16,7 @@ xvm_room(agent_cli
     live_pacemaker.cpp
     metrics.cpp
     migration_outlook.cpp
+    move_forecast.cpp
     node_versions.cpp
     present_state.cpp
     record_place.cpp
@@ -50,6 +51,7 @@ xvm_test(agent_cli_test PARTS 2
     live_pacemaker_test.cpp
     metrics_test.cpp
     migration_outlook_test.cpp
+    move_forecast_test.cpp
     node_versions_test.cpp
     record_place_test.cpp
     remarks_test.cpp

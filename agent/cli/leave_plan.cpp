@@ -5,8 +5,6 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/hold_graph.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/resource_history.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -41,14 +39,19 @@ Foresight read_foresight(const Schedule& schedule, std::string_view configuratio
 Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
   const CommandRun present = crm.within(10'000).cib().query();
   if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
+  return foresee_leaving(node, crm, present.output);
+}
+
+Foresight foresee_leaving(const std::string& node, const CrmClient& crm,
+                          const std::string& present_cib) {
   pugi::xml_document cib;
-  (void)cib.load_string(present.output.c_str());
+  (void)cib.load_string(present_cib.c_str());
   if (std::string trouble = pacemaker::set_standby(cib.child("cib"), node, true);
       !trouble.empty()) {
     return {.trouble = std::move(trouble)};
   }
   // The service clears a held guest's failure first; with it, the guest would be recovered instead.
-  const CrmStatus status = crm.schedule(present.output).status;
+  const CrmStatus status = crm.schedule(present_cib).status;
   for (const CrmResource& one : status.resources) {
     if (one.managed) continue;
     const pugi::xml_node primitive = pacemaker::find_primitive(cib, one.id);
@@ -59,36 +62,7 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
     pacemaker::set_hold_in_place(primitive, node::Hold::none);
   }
   return read_foresight(crm.schedule(pacemaker::to_raw_xml(cib), ScheduleDetail::scores),
-                        present.output);
-}
-
-std::string refusal_of_reboot(const std::string& resource, const std::string& target,
-                              const CrmClient& crm) {
-  const auto unknown = [&](const std::string& trouble) {
-    return fmt::format(
-        "Pacemaker does not tell whether it would reboot {}: {}; nothing was changed. Check the "
-        "cluster with crm_mon -1, and try again",
-        resource, trouble);
-  };
-  const CommandRun present = crm.within(30'000).cib().query();
-  if (!present.succeeded()) return unknown(present.note);
-  pugi::xml_document document;
-  (void)document.load_string(present.output.c_str());
-  const pugi::xml_node cib = document.child("cib");
-  const pugi::xml_node configuration = cib.child("configuration");
-  if (!pacemaker::has_orders(configuration) ||
-      !pacemaker::allows_migration(configuration, resource))
-    return {};
-  pacemaker::lift_hold_in_place(pacemaker::find_primitive(cib, resource));
-  add_pin_in_place(cib, resource, target);
-  const Schedule schedule = crm.schedule(pacemaker::to_raw_xml(cib));
-  if (!schedule.trouble.empty()) return unknown(schedule.trouble);
-  const ScheduledAction* action = schedule.action_on(resource);
-  if (action == nullptr || action->action != "move") return {};
-  return fmt::format(
-      "cannot migrate {} live: it is ordered after a resource that has to move too, so Pacemaker "
-      "reboots it; nothing was changed. To accept a reboot, add --allow-reboot",
-      resource);
+                        present_cib);
 }
 
 namespace {

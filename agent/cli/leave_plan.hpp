@@ -45,11 +45,8 @@ Foresight read_foresight(const Schedule& schedule, std::string_view configuratio
 
 // If that node were emptied.
 Foresight foresee_leaving(const std::string& node, const CrmClient& crm);
-
-// The error if Pacemaker would shut the guest down to bring it there although it may migrate, or if
-// nobody can tell. Empty: it would not.
-std::string refusal_of_reboot(const std::string& resource, const std::string& target,
-                              const CrmClient& crm);
+Foresight foresee_leaving(const std::string& node, const CrmClient& crm,
+                          const std::string& present_cib);
 
 enum class Leaving : std::uint8_t {
   moves,  // with its memory

@@ -1,7 +1,5 @@
 #include "agent/cli/leave_plan.hpp"
 #include "agent/cli/situation_text.hpp"
-#include "agent/service/testing/file_cluster.hpp"
-#include "agent/store/testing/real_folder.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
@@ -21,25 +19,6 @@ Situation running_on(const std::string& resource, const std::string& node) {
         {.node = name, .seen = is_home ? running : absent, .member = true, .online = is_home});
   }
   return s;
-}
-
-using MoveForecast = RealFolder;
-
-TEST_F(MoveForecast, KnowsTheRebootOfAGuestThatFollowsAnotherResource) {
-  const FileCluster cluster(path_);
-  const auto add = [&](const std::string& scope, const std::string& xml) {
-    cluster.run("./cibadmin -C -o " + scope + " -X '" + xml + "' && ./happen -S");
-  };
-  add("resources", R"(<primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/>)");
-  add("constraints", R"(<rsc_order id="after" first="ip" then="web-rs"/>)");
-  add("constraints", R"(<rsc_location id="ip-home" rsc="ip" node="n1" score="10"/>)");
-  const auto refusal = [&] { return refusal_of_reboot("web-rs", "n2", cluster.programs().crm); };
-  EXPECT_EQ(refusal(), "");
-  add("constraints", R"(<rsc_colocation id="with" rsc="web-rs" with-rsc="ip" score="INFINITY"/>)");
-  EXPECT_TRUE(refusal().ends_with("add --allow-reboot"));
-  cluster.run("rm crm_simulate");
-  EXPECT_TRUE(refusal().starts_with("Pacemaker does not tell"));
-  EXPECT_EQ(refusal().find("--allow-reboot"), std::string::npos);
 }
 
 // As crm_simulate 2.1.5 prints it, shortened: n2 is emptied.

@@ -1,7 +1,7 @@
 #include "agent/cli/switch_over.hpp"
 
-#include "agent/cli/leave_plan.hpp"
 #include "agent/cli/migration_outlook.hpp"
+#include "agent/cli/move_forecast.hpp"
 #include "agent/cli/situation_text.hpp"
 #include "agent/cli/survey.hpp"
 #include "agent/control/cluster.hpp"
@@ -272,10 +272,9 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
                        fmt::join(nodes, ", "));
   }
   if (!is_by_pacemaker(order)) return {};
-  if (!order.allows_reboot) {
-    std::string refusal = refusal_of_reboot(order.common.resource, order.target, order.crm);
-    if (!refusal.empty()) return refusal;
-  }
+  std::string refusal = refusal_of_move(order.common.resource, order.target,
+                                        {order.allows_reboot, order.allows_stop}, order.crm);
+  if (!refusal.empty()) return refusal;
   const std::string why = obstacle_on_target(p, order.target);
   if (why.empty()) return {};
   // A node in standby has no storage mounted. The migration is refused for the standby itself.

@@ -24,6 +24,7 @@ struct SwitchOrder {
   // Hears each second how far the copy is. Not set: nobody does.
   std::function<void(const std::string&)> tell{};
   bool allows_reboot = false;
+  bool allows_stop = false;
 };
 
 struct SwitchEnd {

@@ -85,6 +85,14 @@ bool may_act(pugi::xml_node cib) {
          cluster_option(cib.child("configuration"), "no-quorum-policy") == "ignore";
 }
 
+bool is_forming(pugi::xml_node cib) {
+  const auto count = [&](const char* path) { return cib.select_nodes(path).size(); };
+  const bool misses_node = count("status/node_state[@expected]") <
+                           count("configuration/nodes/node[not(@type='remote')]");
+  return count("status/node_state[@join='member']") == 0 || (misses_node && !may_act(cib)) ||
+         count("status/node_state[@crmd='online' or @crmd>0][@join='pending']") > 0;
+}
+
 pugi::xml_node CibValues::resource_template() const {
   const char* id = primitive_.attribute("template").value();
   return *id == '\0' ? pugi::xml_node() : by_id(configuration_, "template", id);

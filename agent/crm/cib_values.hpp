@@ -33,6 +33,10 @@ std::string cluster_option(pugi::xml_node configuration, std::string_view name);
 // The cluster has quorum, or needs none.
 bool may_act(pugi::xml_node cib);
 
+// No node has joined yet, one is joining, or the quorum waits for one that was never seen. The
+// scheduler then takes healthy nodes for lost.
+bool is_forming(pugi::xml_node cib);
+
 struct CibOperation {
   bool is_there = false;  // configured for the resource, and enabled
   std::string timeout;    // as written, wherever; empty: nobody says

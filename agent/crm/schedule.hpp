@@ -24,6 +24,10 @@ struct ScheduledAction {
   bool is_of_resource = true;
   bool is_blocked = false;  // it cannot be done: what it needs is switched off
   std::string from{};       // where it is stopped, demoted or moved from
+
+  bool migrates() const { return action == "migrate"; }
+  // It runs, and is stopped, to start again or not.
+  bool shuts_down() const { return !from.empty() && !migrates(); }
 };
 
 struct Schedule {

@@ -33,6 +33,7 @@ xvm_room(agent_pacemaker
     probe_history.cpp
     resource_history.cpp
     restart_mark.cpp
+    side_effects.cpp
     stop_refusal.cpp
     take_over_plan.cpp
     utilization_note.cpp

@@ -93,7 +93,7 @@ node::Planned HoldGraph::planned_by(const ScheduledAction& a) const {
   // An instance of a clone that "moves" is one that another node lacks.
   const bool starts_instance = a.subject.find(':') != std::string::npos && !a.to.empty();
   if (from == nullptr || starts_instance) return node::Planned::other;
-  return node::planned_by({.is_migration = a.action == "migrate",
+  return node::planned_by({.is_migration = a.migrates(),
                            .starts = !a.to.empty(),
                            .node_is_member = from->is_member(),
                            .node_is_in_standby = from->standby});
@@ -129,7 +129,7 @@ std::string HoldGraph::forecast_hold(const CrmClient& crm) {
     node::ClusterResource* r = find(a.subject);
     if (r == nullptr || !a.is_of_resource || a.is_blocked) continue;
     r->runs_if_held = !a.to.empty();
-    r->stops_if_held |= status_.is_member(a.from) && a.action != "migrate";
+    r->stops_if_held |= status_.is_member(a.from) && a.shuts_down();
   }
   return next.trouble;
 }

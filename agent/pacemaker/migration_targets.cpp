@@ -1,8 +1,8 @@
 #include "agent/pacemaker/migration_targets.hpp"
 
-#include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/side_effects.hpp"
 
 #include <algorithm>
 
@@ -23,17 +23,13 @@ bool disturbs_others(const Schedule& pinned, const Schedule& unpinned) {
 std::vector<std::string> migration_targets(const CrmClient& crm, pugi::xml_node cib,
                                            const Schedule& schedule, const std::string& resource) {
   std::vector<std::string> nodes = schedule.nodes_open_to(resource);
-  const pugi::xml_node configuration = cib.child("configuration");
-  const bool is_independent = !has_orders(configuration) &&
-                              !configuration.child("constraints").child("rsc_colocation") &&
-                              cluster_option(configuration, "placement-strategy").empty();
-  if (is_independent) return nodes;
+  if (are_independent(cib.child("configuration"))) return nodes;
   std::erase_if(nodes, [&](const std::string& node) {
     pugi::xml_document copy;
     add_pin_in_place(copy.append_copy(cib), resource, node);
     const Schedule pinned = crm.schedule(to_raw_xml(copy));
     const ScheduledAction* action = pinned.action_on(resource);
-    const bool migrates = action != nullptr && action->action == "migrate" && action->to == node;
+    const bool migrates = action != nullptr && action->migrates() && action->to == node;
     return !migrates || disturbs_others(pinned, schedule);
   });
   return nodes;

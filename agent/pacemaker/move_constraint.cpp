@@ -33,6 +33,10 @@ pugi::xml_node location_called(pugi::xml_node cib, const std::string& id) {
   return constraints.find_child_by_attribute("rsc_location", "id", id.c_str());
 }
 
+pugi::xml_node ban_of(pugi::xml_node cib, const std::string& resource, const std::string& node) {
+  return location_called(cib, fmt::format("cli-ban-{}-on-{}", resource, node));
+}
+
 std::string path_of_location(pugi::xml_node location) {
   return fmt::format("/constraints/rsc_location[@id='{}']", location.attribute("id").value());
 }
@@ -68,14 +72,20 @@ node::Constraint owner_of_constraint(pugi::xml_node location) {
   return score == our_score ? node::Constraint::ours : node::Constraint::foreign;
 }
 
+void add_move_constraint_in_place(pugi::xml_node cib, const std::string& resource,
+                                  const std::string& target) {
+  pugi::xml_node constraints = cib.child("configuration").child("constraints");
+  constraints.remove_child(move_constraint_of(cib, resource));
+  constraints.remove_child(ban_of(cib, resource, target));
+  append_constraint(constraints, resource, target, our_score);
+}
+
 std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
                                 const std::string& resource, const std::string& target) {
   const CommandRun run =
       cibadmin.run({move_constraint_of(cib, resource) ? "--replace" : "--create", "--scope",
                     "constraints", "--xml-text", constraint_xml(resource, target, our_score)});
-  // As crm_resource --move does.
-  const pugi::xml_node ban =
-      location_called(cib, fmt::format("cli-ban-{}-on-{}", resource, target));
+  const pugi::xml_node ban = ban_of(cib, resource, target);
   if (!run.succeeded() || !ban) return run.note;
   return cibadmin.run({"--delete", "--xpath", "/cib/configuration" + path_of_location(ban)}).note;
 }

@@ -20,6 +20,9 @@ pugi::xml_node move_constraint_of(pugi::xml_node cib, const std::string& resourc
 
 node::Constraint owner_of_constraint(pugi::xml_node location);
 
+// Both replace an earlier move, and lift a ban from the target, as crm_resource --move does.
+void add_move_constraint_in_place(pugi::xml_node cib, const std::string& resource,
+                                  const std::string& target);
 std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
                                 const std::string& resource, const std::string& target);
 

@@ -111,7 +111,7 @@ constexpr std::array table{
               "and persist across reboots."},
 };
 
-// A stop has the 600 s of the 2008 design; a migration is given up at 45 % of its timeout.
+// A stop has the 600 s of the 2008 design.
 constexpr std::array advice{
     ActionAdvice{"start", 300, 0},        ActionAdvice{"stop", 600, 0},
     ActionAdvice{"monitor", 30, 1},       ActionAdvice{"migrate_to", 600, 0},

@@ -73,7 +73,7 @@ Schedule forecast_without_failures(const CrmClient& crm, pugi::xml_node cib,
 node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
   const ScheduledAction* action = schedule.action_on(resource);
   if (action == nullptr) return node::Fate::stays;
-  return action->action == "migrate" ? node::Fate::migrates : node::Fate::shuts_down;
+  return action->migrates() ? node::Fate::migrates : node::Fate::shuts_down;
 }
 
 // Returns the operation. One of our own takes the place of a template's.

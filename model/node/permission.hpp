@@ -44,7 +44,7 @@ constexpr bool may_shut_down(Care care, bool host_goes_down) {
 // An administrator may be repairing the disk of an unmanaged guest.
 constexpr bool may_resume(Care care) { return care == Care::managed || care == Care::no_cluster; }
 
-// What an administrator accepts for a drain.
+// What an administrator accepts for a drain or a migration.
 struct Consent {
   bool reboot = false;
   bool stop = false;
@@ -52,6 +52,19 @@ struct Consent {
 
 constexpr bool may_drain(bool reboots_guest, bool stops_guest, Consent consent) {
   return stops_guest ? consent.stop : !reboots_guest || consent.reboot;
+}
+
+// A guest that Pacemaker would shut down because of `xvm migrate`.
+struct ShutdownForMove {
+  bool is_moved = false;         // the command names it
+  bool allows_migration = true;  // the one that it names
+  bool stays_off = false;
+};
+
+// Consent to a stop covers the reboot of other guests, but never that of the one that is to move.
+constexpr bool may_shut_down_for_move(const ShutdownForMove& s, Consent consent) {
+  if (s.stays_off) return consent.stop;
+  return consent.reboot || (s.is_moved ? !s.allows_migration : consent.stop);
 }
 
 // Pacemaker does not stop while it has a blocked guest on this node.

@@ -82,9 +82,6 @@ std::vector<std::string> rehearsal_notes(const std::string& node, const std::str
 }
 
 Outcome plan_and_drain(DrainRequest& request) {
-  ResourceNames none;
-  if (std::string wrong = prepare_operation(request.operation, none); !wrong.empty())
-    return {.error = std::move(wrong)};
   if (std::string trouble = await_settled_guests(request.operation.order); !trouble.empty())
     return {.error = std::move(trouble)};
   const auto wanted = wanted_resources(request.operation.locations, {});
@@ -104,6 +101,7 @@ Outcome plan_and_drain(DrainRequest& request) {
       std::ranges::count(nodes_that_quorum_needs(ask_quorum(5'000)), request.node) > 0;
   return drain_node(
       {.plan = p.plan,
+       .moves = p.foresight.moves,
        .consent = request.consent,
        .costs_quorum = costs_quorum,
        .find_home =
@@ -115,6 +113,17 @@ Outcome plan_and_drain(DrainRequest& request) {
                     has_booted_since(prepare_resource(*options), began);
            }},
       request.operation.order);
+}
+
+Outcome drain(DrainRequest& request) {
+  ResourceNames none;
+  if (std::string wrong = prepare_operation(request.operation, none); !wrong.empty())
+    return {.error = std::move(wrong)};
+  for (int plans = 1;; ++plans) {
+    Outcome outcome = plan_and_drain(request);
+    if (outcome.error != outdated_plan || plans == 10) return outcome;
+    request.operation.order.tell("the cluster has changed: planning again");
+  }
 }
 
 void add_node_option(CLI::App& command, std::string& node) {
@@ -135,7 +144,7 @@ Subcommand add_drain_command(CLI::App& app) {
   command->add_flag("--allow-stop", request->consent.stop,
                     "Stop guests that no other node can run");
   add_operation_options(*command, request->operation);
-  return {command, [request] { return report(request->operation, plan_and_drain(*request)); }};
+  return {command, [request] { return report(request->operation, drain(*request)); }};
 }
 
 Subcommand add_undrain_command(CLI::App& app) {

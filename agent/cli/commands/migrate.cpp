@@ -90,6 +90,7 @@ Subcommand add_migrate_command(CLI::App& app) {
       ->excludes(to);
   command->add_flag("--allow-reboot", order.allows_reboot,
                     "If it cannot migrate, reboot the guest\non the destination");
+  command->add_flag("--allow-stop", order.allows_stop, "Shut down guests that have to make way");
   command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
       ->excludes("--cancel");
   add_json_option(*command, request->as_json);

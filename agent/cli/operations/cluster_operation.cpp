@@ -41,6 +41,16 @@ std::string ClusterOperation::try_read() {
 
 bool ClusterOperation::read() {
   outcome.error = try_read();
+  if (!outcome.error.empty() || !pacemaker::is_forming(cib())) return outcome.error.empty();
+  order_.tell("waiting for the cluster to form");
+  const Deadline until = std::min(deadline_, in_seconds(300));
+  while (pacemaker::is_forming(cib()) && !has_passed(until)) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    outcome.error = try_read();
+  }
+  // One node that never finishes joining must not keep commands from the others.
+  if (std::ranges::none_of(cluster().nodes, &CrmNode::is_member))
+    outcome.error = "the cluster has not formed: see crm_mon -1, and start Pacemaker on all nodes";
   return outcome.error.empty();
 }
 

@@ -44,7 +44,7 @@ class ClusterOperation {
 
   explicit ClusterOperation(OperationOrder order);
 
-  // False: the outcome has an error.
+  // Waits for a cluster that is forming. False: the outcome has an error.
   bool read();
   // ... or there is nothing to wait for, because the order says so.
   bool change(const Edit& edit);

@@ -1,5 +1,6 @@
 #include "agent/cli/operations/guest_operations.hpp"
 
+#include "agent/cli/move_forecast.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
@@ -183,6 +184,7 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
     }
     return operation.outcome;
   }
+  if (!operation.read()) return operation.outcome;
   // Without time, the task ends after its first writes, and the service does the rest.
   const auto run = [&](std::int64_t timeout_s) {
     return run_task(begin_task(Task::restart, {.has_target = !target.empty()}),
@@ -216,7 +218,7 @@ Outcome plan_move(const std::string& resource, const std::string& target, Operat
     const CrmStatus& cluster = operation.cluster();
     if (!cluster.is_member(target) || !cluster.node(target)->takes_resources())
       return refusal_of_restart(resource, target, {{.end = node::TaskEnd::target_closed}});
-    add_pin_in_place(cib, resource, target);
+    move_in_place(cib, resource, target);
     return refusal_of_names(operation, {resource});
   });
   return operation.outcome;

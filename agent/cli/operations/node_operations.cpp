@@ -9,6 +9,7 @@
 #include "agent/pacemaker/migration_targets.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/other_agents.hpp"
+#include "agent/pacemaker/side_effects.hpp"
 
 #include <fmt/format.h>
 
@@ -40,6 +41,11 @@ std::string refusal_of_plan(const DrainOrder& drain) {
   return fmt::format(
       "the drain would reboot {}; nothing was changed. To accept that, add --allow-reboot",
       fmt::join(rebooted, ", "));
+}
+
+bool is_as_planned(const DrainOrder& drain, const CrmClient& crm, pugi::xml_node cib) {
+  return !drain.moves ||
+         foresee_leaving(drain.plan.node, crm, pacemaker::to_raw_xml(cib)).moves == drain.moves;
 }
 
 // `cib` has the standby.
@@ -203,27 +209,17 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
                 node, reboot_may_help ? "add --allow-reboot, " : "");
 }
 
-// What Pacemaker would shut down or fail to run.
-std::size_t interruptions(const Schedule& schedule) {
-  return static_cast<std::size_t>(
-      std::ranges::count_if(schedule.actions, [&](const ScheduledAction& a) {
-        const CrmResource* resource = schedule.status.resource(a.subject);
-        return resource != nullptr && resource->is_guest() && a.action != "migrate" &&
-               a.action != "start";
-      }));
-}
-
 // All at once, or else one by one. Returns those that cannot return without a reboot of some guest.
 ResourceNames pin_live_returns(const ClusterOperation& operation, pugi::xml_node cib,
                                const ResourceNames& guests, const std::string& node) {
   if (guests.empty()) return {};
-  const std::size_t anyway = interruptions(operation.forecast(cib));
+  const Schedule anyway = operation.forecast(cib);
   const auto try_pins = [&](const ResourceNames& some) {
     pugi::xml_document copy;
     const pugi::xml_node trial = copy.append_copy(cib);
     for (const std::string& resource : some) add_pin_in_place(trial, resource, node);
     const Schedule next = operation.forecast(trial);
-    if (!next.trouble.empty() || interruptions(next) > anyway) return false;
+    if (!next.trouble.empty() || !pacemaker::added_shutdowns(anyway, next).empty()) return false;
     for (const std::string& resource : some) add_pin_in_place(cib, resource, node);
     return true;
   };
@@ -295,6 +291,9 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
                                          " the cluster loses quorum, and may stop all guests");
   ResourceNames guests;
   const bool waits = operation.change([&](pugi::xml_node cib) {
+    // The write is conditional on this very configuration, so of two drains only one passes.
+    if (!order.is_dry_run && !is_as_planned(drain, order.crm, cib))
+      return std::string(outdated_plan);
     guests = operation.guests();
     for (const std::string& resource : guests) {
       const pugi::xml_node primitive = find_primitive(cib, resource);

@@ -10,6 +10,7 @@ namespace xvm::agent {
 
 struct DrainOrder {
   LeavePlan plan{};
+  std::optional<std::map<std::string, ForeseenMove>> moves{};  // from which that was made
   node::Consent consent{};
   bool costs_quorum = false;  // a reboot of the node
   // A node where the guest is known to be able to boot; empty: none.
@@ -25,6 +26,10 @@ struct DrainOrder {
 // Before a plan is made: amid a migration or its failure, Pacemaker's forecast is a reboot. Returns
 // why it did not happen.
 std::string await_settled_guests(const OperationOrder& order);
+
+// The error of a drain whose plan no longer holds.
+inline constexpr std::string_view outdated_plan =
+    "the cluster has changed since the plan was made; nothing was changed. Try again";
 
 Outcome drain_node(const DrainOrder& drain, const OperationOrder& order);
 Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order);

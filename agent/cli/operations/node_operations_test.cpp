@@ -112,6 +112,28 @@ TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
   EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 was not in standby.");
 }
 
+TEST_F(NodeOperation, WritesNothingIfAnotherDrainHasOutdatedItsPlan) {
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  drain.moves = foresee_leaving("n1", order.crm).moves;
+  cluster.put_in_standby("n2");
+  EXPECT_EQ(drain_node(drain, order).error, outdated_plan);
+  EXPECT_THAT(status(), HasSubstr("Started n1"));
+  EXPECT_EQ(undrain_node("n2", true, order).error, "");
+  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr("no cluster resource"));
+}
+
+TEST_F(NodeOperation, WaitsForAClusterThatIsForming) {
+  cluster.run("cp cib formed; sed -i '/<node_state/,/<.node_state>/d' cib");
+  OperationOrder hurried = order;
+  hurried.timeout_s = 0;
+  EXPECT_THAT(drain_node(drain_of_n1(Leaving::moves), hurried).error, HasSubstr("not formed"));
+  order.tell = [&](const std::string& line) {
+    if (line.ends_with("to form")) cluster.run("mv formed cib");
+  };
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2"));
+}
+
 TEST_F(NodeOperation, CostsNoGuestWithoutConsent) {
   EXPECT_THAT(drain_node(drain_of_n1(Leaving::boots), order).error, HasSubstr("--allow-reboot"));
   EXPECT_THAT(drain_node(drain_of_n1(Leaving::ends), order).error, HasSubstr("--allow-stop"));
