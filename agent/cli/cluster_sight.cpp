@@ -5,6 +5,7 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
+#include "agent/pacemaker/other_agents.hpp"
 #include "agent/service/guest_status.hpp"
 
 #include <algorithm>
@@ -61,6 +62,20 @@ std::string action_of(const CrmResource& resource) {
   return resource.role == "Migrating" ? "migrating" : "";
 }
 
+std::string delaying_stop(const CrmStatus& status, const CrmResource& own) {
+  for (const CrmResource& r : status.resources) {
+    const bool shuts_down = r.role == "Stopping" && r.nodes.size() == 1 &&
+                            status.is_member(r.nodes.front()) &&
+                            (r.is_guest() || pacemaker::runs_guests(r.agent));
+    const auto is_delayed = [&](const CrmResource& other) {
+      return &other != &r && (&r == &own || &other == &own) && status.awaits_recovery(other);
+    };
+    if (shuts_down && std::ranges::any_of(status.resources, is_delayed))
+      return r.id + " on " + r.nodes.front();
+  }
+  return {};
+}
+
 }  // namespace
 
 ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
@@ -83,6 +98,7 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
   if (own == nullptr) return sight;
   sight.action = action_of(*own);
   sight.is_blocked = own->blocked;
+  sight.delaying_stop = delaying_stop(status, *own);
   for (const CrmHistory& one : status.history) {
     if (!one.has_failed || !active_on.empty()) continue;
     const CrmResource* other = status.resource(one.resource);

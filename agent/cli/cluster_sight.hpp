@@ -40,6 +40,8 @@ struct ClusterSight {
   std::set<std::string> unclean{};           // ... that wait to be fenced
   std::set<std::string> pending{};           // ... that run Corosync, but no Pacemaker
   std::set<std::string> failed_resources{};  // that are no guests and run nowhere
+  // "db on n1": a guest whose stop keeps a recovery waiting, if either is this resource's.
+  std::string delaying_stop{};
 };
 
 ClusterSight sight_of(const CrmStatus& status, const Resource& resource);

@@ -85,6 +85,13 @@ void remark_on_fencing(const Situation& s, Remarks& found) {
   }
 }
 
+void remark_on_delaying_stop(const Situation& s, Remarks& found) {
+  found.push_back(
+      fmt::format("Pacemaker fences and recovers nothing until the stop of {} has ended; to end it "
+                  "now, power that guest off with virsh destroy",
+                  s.delaying_stop));
+}
+
 void remark_on_held_claim(const Situation& s, Remarks& found) {
   const std::string owner = s.claim.claim.owner.value_or("?");
   const NodeSituation* node = find_node(s, owner);
@@ -328,7 +335,7 @@ std::vector<std::string> remarks_on(const Situation& s) {
   Remarks found;
   if (!s.new_owner.empty()) return found;  // which has remarks of its own
   remark_on_copies(s, found);
-  remark_on_fencing(s, found);
+  s.delaying_stop.empty() ? remark_on_fencing(s, found) : remark_on_delaying_stop(s, found);
   remark_on_storage(s, found);
   remark_on_claim(s, found);
   remark_on_cluster(s, found);

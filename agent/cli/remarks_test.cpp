@@ -47,6 +47,25 @@ class RemarksTest : public testing::Test {
 
 TEST_F(RemarksTest, AreNoneWhereAllIsWell) { EXPECT_THAT(remarks_on(s), IsEmpty()); }
 
+TEST_F(RemarksTest, NameTheStopThatARecoveryWaitsFor) {
+  const std::string agent = "ocf:ha-xvm:guest";
+  CrmStatus status{.nodes = {{.name = "n1", .online = true}, {.name = "n2", .online = true}},
+                   .resources = {{.id = "db", .agent = agent, .role = "Stopping", .nodes = {"n1"}},
+                                 {.id = "app", .agent = agent, .nodes = {"n1"}},
+                                 {.id = "web", .agent = agent, .nodes = {"n2"}}}};
+  const auto remarks_of = [&](const char* name) {
+    Resource resource;
+    resource.name = name;
+    s.delaying_stop = sight_of(status, resource).delaying_stop;
+    return remarks_on(s);
+  };
+  EXPECT_THAT(remarks_of("db"), IsEmpty());
+  status.nodes[1].unclean = true;
+  EXPECT_THAT(remarks_of("db"), says("until the stop of db on n1"));
+  EXPECT_THAT(remarks_of("web"), says("until the stop of db on n1"));
+  EXPECT_THAT(remarks_of("app"), IsEmpty());
+}
+
 TEST_F(RemarksTest, BeginWithAGuestThatRunsTwice) {
   s.nodes[1].seen = running;
   EXPECT_THAT(remarks_on(s).front(), HasSubstr("IT RUNS TWICE, on n1 and n2"));

@@ -94,6 +94,7 @@ struct Situation {
   bool is_dependency = false;                   // ... that of another guest
   std::vector<std::string> pending{};           // what its next boot changes: "memory", "disks"
   std::vector<std::string> failed_resources{};  // no guests; only while it is down
+  std::string delaying_stop{};                  // see ClusterSight
 };
 
 }  // namespace xvm::agent
@@ -140,17 +141,29 @@ struct xvm::json::Shape<xvm::agent::OwedByNode> {
 template <>
 struct xvm::json::Shape<xvm::agent::Situation> {
   using T = agent::Situation;
-  static constexpr std::tuple fields{
-      Field{"resource"sv, &T::resource},   Field{"group"sv, &T::group},
-      Field{"domain"sv, &T::domain},       Field{"asked_on"sv, &T::asked_on},
-      Field{"cluster"sv, &T::cluster},     Field{"running_method"sv, &T::running},
-      Field{"nodes"sv, &T::nodes},         Field{"claim"sv, &T::claim},
-      Field{"export"sv, &T::exported},     Field{"owed"sv, &T::owed},
-      Field{"remarks"sv, &T::remarks},     Field{"errors"sv, &T::errors},
-      Field{"order"sv, &T::order},         Field{"copy"sv, &T::copy},
-      Field{"unlocked"sv, &T::unlocked},   Field{"new_owner"sv, &T::new_owner},
-      Field{"uuid"sv, &T::uuid},           Field{"action"sv, &T::action},
-      Field{"has_admin"sv, &T::has_admin}, Field{"blocked"sv, &T::is_blocked},
-      Field{"held"sv, &T::is_held},        Field{"held_as_dependency"sv, &T::is_dependency},
-      Field{"pending"sv, &T::pending},     Field{"failed_resources"sv, &T::failed_resources}};
+  static constexpr std::tuple fields{Field{"resource"sv, &T::resource},
+                                     Field{"group"sv, &T::group},
+                                     Field{"domain"sv, &T::domain},
+                                     Field{"asked_on"sv, &T::asked_on},
+                                     Field{"cluster"sv, &T::cluster},
+                                     Field{"running_method"sv, &T::running},
+                                     Field{"nodes"sv, &T::nodes},
+                                     Field{"claim"sv, &T::claim},
+                                     Field{"export"sv, &T::exported},
+                                     Field{"owed"sv, &T::owed},
+                                     Field{"remarks"sv, &T::remarks},
+                                     Field{"errors"sv, &T::errors},
+                                     Field{"order"sv, &T::order},
+                                     Field{"copy"sv, &T::copy},
+                                     Field{"unlocked"sv, &T::unlocked},
+                                     Field{"new_owner"sv, &T::new_owner},
+                                     Field{"uuid"sv, &T::uuid},
+                                     Field{"action"sv, &T::action},
+                                     Field{"has_admin"sv, &T::has_admin},
+                                     Field{"blocked"sv, &T::is_blocked},
+                                     Field{"held"sv, &T::is_held},
+                                     Field{"held_as_dependency"sv, &T::is_dependency},
+                                     Field{"pending"sv, &T::pending},
+                                     Field{"failed_resources"sv, &T::failed_resources},
+                                     Field{"delaying_stop"sv, &T::delaying_stop}};
 };

@@ -140,6 +140,12 @@ bool CrmStatus::can_run(std::string_view id, const CrmNode& on) const {
          });
 }
 
+bool CrmStatus::awaits_recovery(const CrmResource& r) const {
+  const auto has_lost_it = [&](const CrmNode& n) { return n.unclean == true && r.is_on(n.name); };
+  return r.managed && !r.blocked && !r.agent.starts_with("stonith:") &&
+         (r.failed || std::ranges::any_of(nodes, has_lost_it));
+}
+
 std::vector<std::string> CrmStatus::node_names() const {
   std::vector<std::string> names(nodes.size());
   std::ranges::transform(nodes, names.begin(), &CrmNode::name);

@@ -77,6 +77,8 @@ struct CrmStatus {
   bool is_banned(std::string_view id, std::string_view from) const;
   // False also where the resource's probe has found no hypervisor, or not its agent.
   bool can_run(std::string_view id, const CrmNode& on) const;
+  // It has failed or lost its node, and Pacemaker will act on that. No fence device counts.
+  bool awaits_recovery(const CrmResource& r) const;
   std::vector<std::string> node_names() const;
   // Where it is active, or an action for it runs; of a clone, every instance.
   std::vector<std::string> active_on(std::string_view id) const;

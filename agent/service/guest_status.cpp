@@ -19,8 +19,7 @@ namespace {
 bool others_wait(const CrmResource& guest, const CrmStatus& status) {
   return std::ranges::any_of(status.nodes, [](const CrmNode& n) { return n.unclean == true; }) ||
          std::ranges::any_of(status.resources, [&](const CrmResource& other) {
-           return &other != &guest && other.is_guest() && other.failed && other.managed &&
-                  !other.blocked;
+           return &other != &guest && status.awaits_recovery(other);
          });
 }
 

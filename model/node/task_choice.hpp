@@ -60,7 +60,7 @@ struct GuestView {
   bool is_in_standby = false;     // this node
   bool has_failed_here = false;   // it has a fail count
   bool is_banned_here = false;    // ... that has reached the threshold
-  bool others_wait = false;       // another guest is to be recovered, or a node to be fenced
+  bool others_wait = false;       // another resource is to be recovered, or a node to be fenced
   bool node_cannot_stop = false;  // Pacemaker stops on its node, but has a blocked resource there
   Hold hold = Hold::none;
   bool has_constraint = false;
