@@ -25,6 +25,7 @@ xvm_room(model
     methods/findings.cpp
     methods/health.cpp
     methods/migration_judgement.cpp
+    methods/migration_progress.cpp
     methods/reconcile_judgement.cpp
     methods/start_judgement.cpp
     methods/time_plan.cpp

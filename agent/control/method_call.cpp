@@ -126,7 +126,8 @@ TimeSettings times_for(const Options& o, const MethodBudget& budget, const Setti
   // wait for may be queued behind it.
   const bool ends = s.method == (s.engine == Engine::gds ? Method::stop : Method::hand_over);
   TimeSettings times{.budget_ms = budget.ms,
-                     .migrates = ends && s.failover != FailoverType::normal};
+                     .migrates = ends && s.failover != FailoverType::normal,
+                     .is_migrate_to = s.method == Method::hand_over};
   if (o.graceful_ms) times.graceful_ms = *o.graceful_ms;
   return times;
 }
@@ -395,8 +396,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   }
   const auto examiner = std::make_shared<Examiner>(p, maker_for(p), time);
   Tools tools = tools_for(o, p, log, examiner, time);
-  tools.migrate_until =
-      began + std::chrono::milliseconds(migration_phases(times.budget_ms).abort_at_ms);
+  tools.migrate_until = began + std::chrono::milliseconds(TimePlan(times).migration().abort_at_ms);
+  tools.is_migrate_to = times.is_migrate_to;
   if (Clock::now() - began > std::chrono::milliseconds(500)) records.reset();
   // The lock is kept in between: a stop must find this start, and end it.
   for (;;) {

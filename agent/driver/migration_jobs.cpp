@@ -41,6 +41,7 @@ MigrationTime time_for(Hypervisor& h, const Tools& t) {
     const DefinitionFacts guest = h.describe_needs(t.resource->key).needs.definition;
     needs.memory_mib = guest.memory_kib / 1024;
     needs.slows_down = t.resource->config.migration.auto_converge && guest.type != "xen";
+    needs.counts_passes = !t.is_migrate_to || guest.type == "xen";
   }
   return migration_time(needs);
 }
@@ -138,7 +139,11 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
   const DomainKey key = t.resource->key;
   Called end = copy_domain(source, t, clear, order, {});
   order.post_copy = PostCopy::resume;
-  while (end.outcome != CallOutcome::ok && t.until_abort_ms() > 0) {
+  const std::int64_t spare_ms =
+      t.is_migrate_to
+          ? std::max<std::int64_t>(t.until_abort_ms() - node::post_copy_resume_timeout_ms, 0)
+          : 0;
+  while (end.outcome != CallOutcome::ok && t.until_abort_ms() > spare_ms) {
     using node::PostCopyMove;
     node::PostCopyView view{.source = source->observe(key).seen};
     // A target that hangs must not delay the end of a copy that never switched.

@@ -71,6 +71,7 @@ struct Tools {
   CallBounds bounds = {};
   // When the machine's migration_limit runs out (R11).
   std::chrono::steady_clock::time_point migrate_until = {};
+  bool is_migrate_to = false;
   std::string node_folder = {};  // node-local, shared by all resources: migration slots
   Method method = Method::start;
   std::function<void(const std::string&)> say = [](const std::string&) {};  // a line for the log

@@ -17,6 +17,7 @@
 
 #include "agent/hypervisor/definition_facts.hpp"
 #include "model/methods/migration_facts.hpp"
+#include "model/methods/migration_progress.hpp"
 #include "model/ports/hypervisor.hpp"
 
 #include <cstdint>
@@ -70,18 +71,6 @@ struct MigrationOrder {
   std::uint32_t downtime_ms = 0;      // longest pause that the hypervisor may choose
   bool compress = false;
   PostCopy post_copy = PostCopy::no;
-};
-
-// What the hypervisor says of the copy. Amounts are bytes of guest memory.
-struct MigrationProgress {
-  bool known = false;  // false: no job, or no answer
-  std::uint64_t total_bytes = 0;
-  std::uint64_t remaining_bytes = 0;
-  std::uint64_t processed_bytes = 0;  // grows beyond the total when pages are sent again
-  std::uint64_t bytes_per_s = 0;      // 0: not said
-  std::uint32_t iteration = 0;        // passes over the memory; 0: not said
-  std::uint64_t pause_ms = 0;         // that the hypervisor expects at the end; 0: not said
-  std::uint32_t slowed_percent = 0;   // processor time taken from the guest (auto_converge)
 };
 
 struct Resolved {

@@ -19,32 +19,6 @@
 
 namespace xvm::agent {
 
-constexpr std::uint32_t most_slowed_percent = 99;  // of QEMU, which never stops a guest
-
-Pace StallDetector::feed(const MigrationProgress& progress, std::int64_t now_ms) {
-  if (progress.total_bytes == 0 || settings_.stall_ms == 0) return Pace::moving;
-  const std::uint64_t step = std::max<std::uint64_t>(progress.total_bytes / 100, 1);
-  const bool is_another_try = settings_.slows_down && progress.iteration != pass_ &&
-                              progress.slowed_percent < most_slowed_percent;
-  pass_ = progress.iteration;
-  if (!began_ || is_another_try ||
-      (lowest_bytes_ >= step && progress.remaining_bytes <= lowest_bytes_ - step)) {
-    began_ = true;
-    lowest_bytes_ = progress.remaining_bytes;
-    lowest_at_ms_ = now_ms;
-    return Pace::moving;
-  }
-  return now_ms - lowest_at_ms_ >= settings_.stall_ms ? Pace::stalled : Pace::moving;
-}
-
-bool OutpaceDetector::feed(const MigrationProgress& progress, std::int64_t now_ms) {
-  if (!progress.known) return false;
-  const bool stalls = nearer_.feed(progress, now_ms) == Pace::stalled;
-  const bool flows =
-      progress.processed_bytes > std::exchange(sent_bytes_, progress.processed_bytes);
-  return flows && progress.iteration >= 3 && (stalls || now_ms >= limit_ms_ / 3);
-}
-
 std::string text_of(const MigrationProgress& progress) {
   if (!progress.known) return "progress unknown";
   if (progress.total_bytes == 0) return "no transfer reported yet";
@@ -56,22 +30,15 @@ std::string text_of(const MigrationProgress& progress) {
                   progress.total_bytes / mib, progress.remaining_bytes / mib);
   if (progress.iteration != 0) text += fmt::format(", iteration {}", progress.iteration);
   if (progress.bytes_per_s != 0) text += fmt::format(", {} MiB/s", progress.bytes_per_s / mib);
+  if (const std::uint64_t s = seconds_left(progress).value_or(0); s >= 10) {
+    text +=
+        s < 120 ? fmt::format(", about {} s left", s) : fmt::format(", about {} min left", s / 60);
+  }
   if (progress.slowed_percent != 0) {
     text += fmt::format(", vCPUs throttled by {}%", progress.slowed_percent);
   }
   if (progress.pause_ms != 0) text += fmt::format(", expected downtime {} ms", progress.pause_ms);
   return text;
-}
-
-MigrationTime migration_time(const MigrationNeeds& needs) {
-  const std::int64_t passes_allowed = needs.slows_down ? 25 : 10;
-  const std::int64_t least_ms = needs.slows_down ? 45'000 : 20'000;
-  const std::int64_t available_ms = std::max<std::int64_t>(needs.until_abort_ms, 0);
-  if (needs.bandwidth_mib_s == 0) return {available_ms > 0, 0, available_ms};
-  // Memory sizes are far below 2^53 ms at any bandwidth.
-  const auto pass_ms = static_cast<std::int64_t>(needs.memory_mib * 1000 / needs.bandwidth_mib_s);
-  const std::int64_t patience_ms = std::max(pass_ms * passes_allowed, least_ms);
-  return {pass_ms < available_ms, pass_ms, std::min(patience_ms, available_ms)};
 }
 
 namespace {
@@ -116,11 +83,16 @@ std::string reason_to_abort(StallDetector& detector, const MigrationProgress& pr
   std::int64_t abort_ms = prepared_ms + settings.limit_ms;
   if (settings.timeout_ms != 0) abort_ms = std::min(abort_ms, settings.timeout_ms);
   if (settings.limit_ms != 0 && now_ms >= abort_ms) {
-    return fmt::format("aborted after {} ms: {}", abort_ms, text_of(progress));
+    return fmt::format("aborted after {} ms: {}", abort_ms, agent::text_of(progress));
   }
-  if (detector.feed(progress, now_ms) == Pace::moving) return {};
+  const Pace pace = detector.feed(progress, now_ms);
+  if (pace == Pace::moving) return {};
+  if (pace == Pace::not_converging) {
+    return "aborted: no progress, because the guest dirties memory as fast as it is sent: " +
+           agent::text_of(progress);
+  }
   return fmt::format("aborted: no progress for {} ms: {}", settings.stall.stall_ms,
-                     text_of(progress));
+                     agent::text_of(progress));
 }
 
 void allow_long_pause(const WatchedMigration& migration) {
@@ -151,7 +123,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
     if (progress.known && !began_copy) prepared_ms = now_ms;
     std::string why = reason_to_abort(detector, progress, settings, prepared_ms, now_ms);
     if (migration.outpaced && outpace.feed(progress, now_ms)) {
-      why = "is not converging, switching to post-copy: " + text_of(progress);
+      why = "is not converging, switching to post-copy: " + agent::text_of(progress);
       migration.outpaced();
     }
     if (migration.switch_over && !has_switched && why.empty() && progress.processed_bytes != 0) {
@@ -172,7 +144,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
     }
     if (now_ms - said_at_ms < settings.say_every_ms) continue;
     said_at_ms = now_ms;
-    migration.say("migration: " + text_of(progress));
+    migration.say("migration: " + agent::text_of(progress));
   }
 }
 

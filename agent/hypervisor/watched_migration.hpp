@@ -17,81 +17,8 @@
 
 namespace xvm::agent {
 
-// Is a running migration getting anywhere? A guest that dirties its memory faster than the network
-// carries it never arrives; the sooner that is known, the more of the stop's budget is left for an
-// orderly shutdown (2008 design, section 5: "if the migration fails, shut down").
-//
-//   StallDetector detector({.stall_ms = 30'000});
-//   if (detector.feed(progress, now_ms) == Pace::stalled) abort_job();
-enum class Pace : std::uint8_t { moving, stalled };
-
-struct StallSettings {
-  std::int64_t stall_ms = 30'000;  // 0: never stalled
-  bool slows_down = false;         // the guest, more with every other pass, until it converges
-};
-
-// Stalled: for stall_ms the copy came no nearer to its end, that is, what remains reached no new
-// low that is at least 1 % of the memory lower. Both kinds count: nothing is sent at all, and as
-// much is dirtied as is sent. While the guest can still be slowed down each pass is judged for
-// itself: the next may be the one that converges. Only the timeout bounds an unknown progress, and
-// the time before the first byte: the target may take minutes to allocate memory or run its hooks.
-class StallDetector {
- public:
-  explicit StallDetector(StallSettings settings) : settings_(settings) {}
-
-  Pace feed(const MigrationProgress& progress, std::int64_t now_ms);
-
- private:
-  StallSettings settings_;
-  bool began_ = false;
-  std::uint32_t pass_ = 0;
-  std::uint64_t lowest_bytes_ = 0;
-  std::int64_t lowest_at_ms_ = 0;
-};
-
-// Memory flows, all of it was sent once and what changed meanwhile as well, and the copy comes no
-// nearer to its end or has had a third of its time: the rest is for a post-copy.
-class OutpaceDetector {
- public:
-  explicit OutpaceDetector(std::int64_t limit_ms) : limit_ms_(limit_ms) {}
-
-  bool feed(const MigrationProgress& progress, std::int64_t now_ms);
-
- private:
-  StallDetector nearer_{{.stall_ms = 3'000}};
-  std::int64_t limit_ms_;
-  std::uint64_t sent_bytes_ = 0;
-};
-
 // "43 % of 96 MiB copied, 55 MiB remain, pass 2, 118 MiB/s"
 std::string text_of(const MigrationProgress& progress);
-
-// Can this guest be moved in the time that is left, and when is it to be given up? From its memory,
-// the bandwidth that the administrator allows, and the budget (R11).
-//
-//   migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 270'000})
-//     == {.fits = true, .limit_ms = 270'000}             // one pass takes 41 s
-struct MigrationNeeds {
-  std::uint64_t memory_mib = 0;       // of the guest
-  std::uint32_t bandwidth_mib_s = 0;  // MIGRATE_BANDWIDTH; 0: not limited, so not known
-  std::int64_t until_abort_ms = 0;    // until 45 % of B are over
-  bool slows_down = false;            // the guest, until it converges
-};
-
-struct MigrationTime {
-  bool fits = true;           // false: one pass over the memory alone takes longer than there is
-  std::int64_t pass_ms = 0;   // one pass at that bandwidth; 0: not known
-  std::int64_t limit_ms = 0;  // the copy is aborted then; never beyond until_abort_ms
-
-  friend bool operator==(const MigrationTime&, const MigrationTime&) = default;
-};
-
-// A copy that took ten passes' time is not converging: waiting on would only cost the guest the
-// time for its shutdown. QEMU slows a guest down a little more after every other pass, and at most
-// every other second: then the copy may take 25 passes, and 45 s. Without a bandwidth there is no
-// pass to count and the budget alone bounds. Small guests get 20 s whatever their size: connections
-// and devices take time as well.
-MigrationTime migration_time(const MigrationNeeds& needs);
 
 struct WatchedMigration {
   std::function<Called()> migrate;

@@ -25,84 +25,11 @@ MigrationProgress remaining(std::uint64_t left_mib) {
   return {.known = true, .total_bytes = 1000 * mib, .remaining_bytes = left_mib * mib};
 }
 
-struct AfterTenSeconds {
-  StallDetector detector{{.stall_ms = 10'000}};
-  AfterTenSeconds() { detector.feed(remaining(800), 0); }
-};
-
-TEST(StallDetector, CallsACopyStalledThatSendsNothing) {
-  AfterTenSeconds then;
-  EXPECT_EQ(then.detector.feed(remaining(800), 9'999), Pace::moving);
-  EXPECT_EQ(then.detector.feed(remaining(800), 10'000), Pace::stalled);
-}
-
-TEST(StallDetector, CallsACopyStalledThatDirtiesAsMuchAsItSends) {
-  AfterTenSeconds then;
-  EXPECT_EQ(then.detector.feed(remaining(900), 5'000), Pace::moving);
-  EXPECT_EQ(then.detector.feed(remaining(801), 10'000), Pace::stalled);
-}
-
-TEST(StallDetector, CountsAnewFromEveryNewLow) {
-  AfterTenSeconds then;
-  EXPECT_EQ(then.detector.feed(remaining(790), 9'000), Pace::moving);
-  EXPECT_EQ(then.detector.feed(remaining(790), 18'999), Pace::moving);
-  EXPECT_EQ(then.detector.feed(remaining(790), 19'000), Pace::stalled);
-}
-
-TEST(StallDetector, TakesLessThanOnePercentForNoProgress) {
-  AfterTenSeconds then;
-  EXPECT_EQ(then.detector.feed(remaining(791), 9'000), Pace::moving);
-  EXPECT_EQ(then.detector.feed(remaining(791), 10'000), Pace::stalled);
-}
-
-TEST(StallDetector, DoesNotJudgeFromAnUnknownProgress) {
-  AfterTenSeconds then;
-  EXPECT_EQ(then.detector.feed(MigrationProgress{}, 60'000), Pace::moving);
-}
-
-// The first look may come before the first byte.
-TEST(StallDetector, DoesNotTakeACopyThatHasYetToBeginForOneThatIsOver) {
-  StallDetector detector({.stall_ms = 1'000});
-  EXPECT_EQ(detector.feed({.known = true}, 0), Pace::moving);
-  EXPECT_EQ(detector.feed(remaining(900), 900), Pace::moving);
-  EXPECT_EQ(detector.feed(remaining(800), 1'800), Pace::moving);
-  EXPECT_EQ(detector.feed(remaining(800), 2'800), Pace::stalled);
-}
-
-TEST(StallDetector, DoesNotCountTheTargetsPreparation) {
-  StallDetector detector({.stall_ms = 1'000});
-  EXPECT_EQ(detector.feed({.known = true}, 0), Pace::moving);
-  EXPECT_EQ(detector.feed({.known = true}, 60'000), Pace::moving);
-  EXPECT_EQ(detector.feed(remaining(1000), 61'000), Pace::moving);
-  EXPECT_EQ(detector.feed(remaining(1000), 62'000), Pace::stalled);
-}
-
 MigrationProgress in_pass(std::uint32_t iteration, std::uint32_t slowed_percent) {
   MigrationProgress progress = remaining(800);
   progress.iteration = iteration;
   progress.slowed_percent = slowed_percent;
   return progress;
-}
-
-TEST(StallDetector, JudgesEachPassForItselfWhileTheGuestCanBeSlowedDown) {
-  StallDetector detector({.stall_ms = 10'000, .slows_down = true});
-  detector.feed(in_pass(1, 0), 0);
-  EXPECT_EQ(detector.feed(in_pass(2, 0), 9'000), Pace::moving);
-  EXPECT_EQ(detector.feed(in_pass(3, 20), 18'000), Pace::moving);
-  EXPECT_EQ(detector.feed(in_pass(3, 20), 28'000), Pace::stalled) << "this pass sends nothing";
-}
-
-TEST(StallDetector, GivesUpAGuestThatCannotBeSlowedDownAnyFurther) {
-  StallDetector detector({.stall_ms = 10'000, .slows_down = true});
-  detector.feed(in_pass(30, 90), 0);
-  EXPECT_EQ(detector.feed(in_pass(31, 99), 9'000), Pace::moving);
-  EXPECT_EQ(detector.feed(in_pass(32, 99), 10'000), Pace::stalled);
-}
-
-TEST(StallDetector, IsSwitchedOffByZero) {
-  StallDetector detector({.stall_ms = 0});
-  detector.feed(remaining(800), 0);
-  EXPECT_EQ(detector.feed(remaining(800), 3'600'000), Pace::moving);
 }
 
 TEST(ProgressText, SaysWhatPeopleWantToKnow) {
@@ -122,6 +49,14 @@ TEST(ProgressText, SaysWhatPeopleWantToKnow) {
             "downtime 80 ms");
 }
 
+TEST(ProgressText, HasTheTimeLeftOfALongCopy) {
+  MigrationProgress progress = remaining(600);
+  progress.bytes_per_s = 20 * mib;
+  EXPECT_THAT(text_of(progress), testing::EndsWith("20 MiB/s, about 30 s left"));
+  progress.bytes_per_s = mib;
+  EXPECT_THAT(text_of(progress), testing::EndsWith("about 10 min left"));
+}
+
 TEST(ProgressText, LeavesOutWhatTheHypervisorDoesNotSay) {
   EXPECT_EQ(text_of(remaining(1000)), "0% of 1000 MiB transferred, 1000 MiB remaining");
   EXPECT_EQ(text_of(MigrationProgress{}), "progress unknown");
@@ -130,50 +65,6 @@ TEST(ProgressText, LeavesOutWhatTheHypervisorDoesNotSay) {
 TEST(ProgressText, GivesNoPercentageOfNothing) {
   EXPECT_EQ(text_of({.known = true}), "no transfer reported yet");
   EXPECT_EQ(text_of({.known = true, .remaining_bytes = 5 * mib}), "no transfer reported yet");
-}
-
-TEST(MigrationTime, IsTheWholeBudgetWhenNoBandwidthIsGiven) {
-  EXPECT_EQ(migration_time({.memory_mib = 4096, .until_abort_ms = 270'000}),
-            (MigrationTime{true, 0, 270'000}));
-}
-
-TEST(MigrationTime, IsTenPassesOverTheMemory) {
-  EXPECT_EQ(migration_time({.memory_mib = 400, .bandwidth_mib_s = 100, .until_abort_ms = 270'000}),
-            (MigrationTime{true, 4'000, 40'000}));
-}
-
-TEST(MigrationTime, IsLongerWhereTheGuestIsSlowedDown) {
-  EXPECT_EQ(migration_time({.memory_mib = 400,
-                            .bandwidth_mib_s = 100,
-                            .until_abort_ms = 270'000,
-                            .slows_down = true}),
-            (MigrationTime{true, 4'000, 100'000}));
-  EXPECT_EQ(migration_time({.memory_mib = 96,
-                            .bandwidth_mib_s = 1000,
-                            .until_abort_ms = 270'000,
-                            .slows_down = true}),
-            (MigrationTime{true, 96, 45'000}));
-}
-
-TEST(MigrationTime, IsTwentySecondsForASmallGuest) {
-  EXPECT_EQ(migration_time({.memory_mib = 96, .bandwidth_mib_s = 1000, .until_abort_ms = 270'000}),
-            (MigrationTime{true, 96, 20'000}));
-}
-
-TEST(MigrationTime, NeverGoesBeyondTheAbort) {
-  EXPECT_EQ(migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 50'000}),
-            (MigrationTime{true, 40'960, 50'000}));
-}
-
-TEST(MigrationTime, DoesNotFitWhenOnePassTakesLongerThanThereIs) {
-  EXPECT_FALSE(
-      migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 40'960}).fits);
-  EXPECT_TRUE(
-      migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 40'961}).fits);
-}
-
-TEST(MigrationTime, DoesNotFitWhenTheTimeIsOverAlready) {
-  EXPECT_EQ(migration_time({.memory_mib = 96, .until_abort_ms = -5}), (MigrationTime{false, 0, 0}));
 }
 
 using std::chrono::milliseconds;

@@ -94,7 +94,7 @@ struct MigrationTable : TableOf<MigrationTable> {
     Row<Rereading, ClaimRead,     Done,      Do<give<Return::overtaken>>, When<is_not_newest>>,
     // R6: after every attempt, whatever it returned, both sides are observed and settled.
     Row<Copying,   Migrated,      Settling,  Do<note_end, unwatch_source, disarm, call<Table::settling>>>,
-    // R11: abort at 45 % of B, through the hypervisor; a killed client would not stop the copy.
+    // R11: abort at the time limit, through the hypervisor; a killed client would not stop the copy.
     Row<Copying,   Expired,       Aborting,  Do<abort_job>, When<is<Timer::migration_limit>>>,
     // R10: a guest that dies in mid-copy is not carried along; settling then knows that it is dead.
     Row<Copying,   Observed,      Aborting,  Do<note_death, abort_job>, When<is_dead>>,

@@ -7,6 +7,7 @@ xvm_test(model_decisions_test
     ${CMAKE_CURRENT_LIST_DIR}/health_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/may_act_blind_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/migration_judgement_test.cpp
+    ${CMAKE_CURRENT_LIST_DIR}/migration_progress_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/oracle_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/reconcile_judgement_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/settling_test.cpp

@@ -28,9 +28,12 @@ ShutdownPhases shutdown_phases(std::int64_t budget_ms, std::int64_t begun_ms) {
   return {graceful_end, graceful_end + percent(left, 25)};
 }
 
-MigrationPhases migration_phases(std::int64_t budget_ms) {
+MigrationPhases migration_phases(std::int64_t budget_ms, bool is_migrate_to) {
   const std::int64_t budget = std::max<std::int64_t>(budget_ms, 0);
-  return {percent(budget, 45), percent(budget, 50)};
+  const MigrationPhases of_stop{percent(budget, 45), percent(budget, 50)};
+  if (!is_migrate_to) return of_stop;
+  return {std::max(of_stop.abort_at_ms, budget - migrate_to_reserve_ms),
+          std::max(of_stop.settled_by_ms, budget - migrate_to_reserve_ms / 2)};
 }
 
 // --- time plan -----------------------------------------------------------------------------------
@@ -83,6 +86,15 @@ std::int64_t TimePlan::phase_end_ms(Timer timer, std::int64_t now_ms) {
   return end;
 }
 
+// A long timeout is for a long copy. Pacemaker fences no silent target while migrate_to waits for
+// it.
+std::int64_t TimePlan::settled_by_ms(std::int64_t now_ms) const {
+  if (!settings_.is_migrate_to) return migration().settled_by_ms;
+  const std::int64_t after_short_copy = std::min<std::int64_t>(settings_.budget_ms / 2, 300'000);
+  return std::min(migration().settled_by_ms,
+                  std::max(after_short_copy, now_ms + migrate_to_reserve_ms));
+}
+
 std::int64_t TimePlan::call_ms(std::int64_t bound_ms, std::int64_t now_ms) const {
   return std::min(bound_ms, longest_call_ms(settings_.budget_ms, now_ms));
 }
@@ -110,11 +122,11 @@ std::int64_t TimePlan::deadline_ms(Timer timer, std::int64_t now_ms) {
       }
       break;
     case Timer::settle_poll: at = now_ms + settings_.settle_poll_ms; break;
-    case Timer::migration_limit: at = migration_phases(budget).abort_at_ms; break;
+    case Timer::migration_limit: at = migration().abort_at_ms; break;
     case Timer::reboot_gap: at = std::min(now_ms + reboot_gap_ms, calls_end); break;
     case Timer::storage_limit: at = calls_end - std::min(last_try_ms, budget / 4); break;
     case Timer::settle_limit:
-      at = settings_.migrates ? migration_phases(budget).settled_by_ms
+      at = settings_.migrates ? settled_by_ms(now_ms)
                               : std::min(now_ms + settle_alone_ms, calls_end);
       break;
   }

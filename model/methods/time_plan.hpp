@@ -33,8 +33,8 @@ struct ShutdownPhases {
 };
 
 struct MigrationPhases {
-  std::int64_t abort_at_ms;    // 45 % of B
-  std::int64_t settled_by_ms;  // 50 % of B
+  std::int64_t abort_at_ms;
+  std::int64_t settled_by_ms;
   friend bool operator==(const MigrationPhases&, const MigrationPhases&) = default;
 };
 
@@ -42,7 +42,10 @@ struct MigrationPhases {
 // and negative ones, count as B and 0: the phases are never negative and never end after B.
 ShutdownPhases shutdown_phases(std::int64_t budget_ms, std::int64_t begun_ms);
 
-MigrationPhases migration_phases(std::int64_t budget_ms);
+// A stop keeps half of B for the shutdown: 45 % and 50 %. No shutdown follows in migrate_to, which
+// keeps only this reserve, to settle the migration and hold the guest.
+inline constexpr std::int64_t migrate_to_reserve_ms = 60'000;
+MigrationPhases migration_phases(std::int64_t budget_ms, bool is_migrate_to = false);
 
 struct TimeSettings {
   std::int64_t budget_ms = 600'000;  // B
@@ -51,7 +54,8 @@ struct TimeSettings {
   // The state of a watched domain is asked for although no event came: a daemon that was restarted
   // loses events.
   std::int64_t audit_ms = 1'000;
-  bool migrates = false;  // a stop or hand-over that may migrate: 45 % and 50 % of B
+  bool migrates = false;  // a stop or hand-over that may migrate
+  bool is_migrate_to = false;
   // The longest that a guest is waited for before it is destroyed; the phases of B may give less.
   std::int64_t graceful_ms = std::numeric_limits<std::int64_t>::max();
 };
@@ -120,10 +124,14 @@ class TimePlan {
   std::int64_t note_ms(std::int64_t bound_ms, std::int64_t now_ms) const;
 
   std::int64_t loop_end_ms() const { return method_end(settings_.budget_ms).loop_ms; }
+  MigrationPhases migration() const {
+    return migration_phases(settings_.budget_ms, settings_.is_migrate_to);
+  }
   std::int64_t audit_ms() const { return settings_.audit_ms; }
 
  private:
   std::int64_t phase_end_ms(Timer timer, std::int64_t now_ms);
+  std::int64_t settled_by_ms(std::int64_t now_ms) const;
 
   TimeSettings settings_;
   std::optional<ShutdownPhases> phases_;  // of the shutdown that began last

@@ -68,6 +68,19 @@ TEST(StopBudget, AbortsAMigrationAt45PercentAndSettlesItBy50) {
   EXPECT_EQ(migration_phases(480'000), (MigrationPhases{216'000, 240'000}));
 }
 
+TEST(MigrateTo, CopiesUntilItsLastMinuteButNeverForLessThanAStop) {
+  EXPECT_EQ(migration_phases(600'000, true), (MigrationPhases{540'000, 570'000}));
+  EXPECT_EQ(migration_phases(20'000, true), migration_phases(20'000));
+}
+
+TEST(MigrateTo, DoesNotSpendALongTimeoutOnASilentTarget) {
+  TimePlan plan({.budget_ms = 3'600'000, .migrates = true, .is_migrate_to = true});
+  EXPECT_EQ(plan.deadline_ms(Timer::migration_limit, 0), 3'540'000);
+  EXPECT_EQ(plan.deadline_ms(Timer::settle_limit, 5'000), 300'000);
+  EXPECT_EQ(plan.deadline_ms(Timer::settle_limit, 1'000'000), 1'060'000);
+  EXPECT_EQ(plan.deadline_ms(Timer::settle_limit, 3'540'000), 3'570'000);
+}
+
 TEST(StopBudget, SplitsWhatAFailedMigrationLeaves70And25And5) {
   const std::int64_t settled_by = migration_phases(600'000).settled_by_ms;
   const ShutdownPhases phases = shutdown_phases(600'000, settled_by);

@@ -10,6 +10,9 @@
 
 namespace xvm::node {
 
+// In migrate_to, whose timeout is sized for the whole copy. The guest hangs meanwhile.
+inline constexpr std::int64_t post_copy_resume_timeout_ms = 270'000;
+
 struct PostCopyView {
   Observation source{};
   Seen target = Seen::unknown;

@@ -6,6 +6,7 @@
 
 #include "model/vocabulary/method.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <string_view>
@@ -56,10 +57,20 @@ inline constexpr std::array guest_operations{
                     "times out gets the node fenced"},
     OperationAdvice{"monitor", 1, 30,
                     "it listens for most of its timeout; the interval is the pause in between"},
-    OperationAdvice{"migrate_to", 0, 600, "a migration is cancelled after 45 % of it"},
+    OperationAdvice{"migrate_to", 0, 600, "a migration is cancelled a minute before its end"},
     OperationAdvice{"migrate_from", 0, 300,
                     "the guest is located and resumed, and its definition saved"},
 };
+
+// Nobody can measure the network without migrating, so estimates assume 1 Gbit/s.
+inline constexpr std::uint32_t assumed_bandwidth_mib_s = 110;
+
+// For two passes over the memory, on a link that a second migration shares, and the reserve. A copy
+// that makes no progress ends long before.
+constexpr std::uint32_t migrate_to_timeout_s(std::uint64_t memory_mib) {
+  const std::uint64_t minutes = 4 * memory_mib / assumed_bandwidth_mib_s / 60 + 1;
+  return static_cast<std::uint32_t>(std::clamp<std::uint64_t>(60 * minutes, 600, 86'400));
+}
 
 // What Pacemaker gives an operation for which nobody configured a timeout.
 inline constexpr std::uint32_t default_timeout_s = 20;

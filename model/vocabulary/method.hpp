@@ -18,7 +18,7 @@ enum class Timer : std::uint8_t {
   graceful,         // end of the graceful phase of a shutdown (R11: 70 %)
   repeat,           // send the graceful request again, or look again
   immediate,        // end of the immediate phase (R11: 25 %)
-  migration_limit,  // abort the copy (R11: 45 % of B)
+  migration_limit,  // abort the copy (R11)
   settle_poll,      // look at both sides again
   settle_limit,     // settled or given up (R11: 50 % of B)
   reboot_gap,       // probe on Xen: a guest that reboots is back by then, as a new domain

@@ -148,9 +148,8 @@ class MethodClock {
   std::int64_t call_us(std::int64_t bound_ms, std::int64_t now_us) const {
     return plan_.call_ms(bound_ms, spent_ms(now_us)) * 1000;
   }
-  // The copy is aborted at 45 % of B.
   std::int64_t until_abort_ms(std::int64_t now_us) const {
-    return migration_phases(budget_ms_).abort_at_ms - spent_ms(now_us);
+    return plan_.migration().abort_at_ms - spent_ms(now_us);
   }
   // Of a start.
   std::int64_t admin_timeout_us(Engine engine) const {

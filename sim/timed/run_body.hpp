@@ -42,7 +42,9 @@ TimeSettings time_of(const W& w, std::uint8_t domain, pacemaker::Op op) {
       default: return c.monitor_timeout_s;
     }
   }();
-  return {.budget_ms = std::int64_t{seconds} * 1000, .migrates = op == pacemaker::Op::migrate_to};
+  const bool migrates = op == pacemaker::Op::migrate_to;
+  return {
+      .budget_ms = std::int64_t{seconds} * 1000, .migrates = migrates, .is_migrate_to = migrates};
 }
 
 // A timer of the cluster manager that is about no domain.

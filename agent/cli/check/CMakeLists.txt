@@ -10,6 +10,7 @@ xvm_room(agent_cli_check
     failover_verdict.cpp
     guest_inquiry.cpp
     host_findings.cpp
+    migration_time.cpp
     needed_resources.cpp
     node_inquiry.cpp
     node_loss.cpp
@@ -26,6 +27,7 @@ xvm_test(agent_cli_check_test
     cures_test.cpp
     failover_verdict_test.cpp
     host_findings_test.cpp
+    migration_time_test.cpp
     needed_resources_test.cpp
     node_loss_test.cpp
     rehearsal_plan_test.cpp

@@ -1,18 +1,17 @@
 #include "agent/cli/check/node_loss.hpp"
 
+#include "agent/cli/check/migration_time.hpp"
 #include "agent/config/config_file.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
-#include "agent/hypervisor/watched_migration.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/command_run.hpp"
-#include "model/methods/time_plan.hpp"
 #include "model/settings/recommended_settings.hpp"
 
 #include <fmt/format.h>
@@ -93,13 +92,14 @@ class LossReview {
       review_placement(guest);
       review_fence_devices(guest);
       review_failed_fencing(guest);
-      review_migration_time(guest);
+      review_migration_time(values_of(guest), guest, cluster_.findings);
       review_standby(guest);
       if (pacemaker::is_true(values_of(guest).meta("allow-migrate"))) continue;
       guest.migrates_live = false;
       cluster_.findings.push_back(
           {Severity::note, guest.resource, "", "no live migration: allow-migrate is not true"});
     }
+    review_shutdown_time(configuration_, cluster_);
   }
 
  private:
@@ -112,27 +112,6 @@ class LossReview {
                               : d.is_grave        ? Severity::warning
                                                   : Severity::advice;
     cluster_.findings.push_back({severity, resource, "", d.text, d.cure});
-  }
-
-  // A migration is refused if its memory cannot be sent once.
-  void review_migration_time(ObservedGuest& guest) {
-    const CibValues values = values_of(guest);
-    const std::int64_t timeout_s = pacemaker::seconds_of(values.operation("migrate_to").timeout)
-                                       .value_or(settings::default_timeout_s);
-    const auto bandwidth = static_cast<std::uint32_t>(
-        std::strtoul(values.parameter("migrate_bandwidth").c_str(), nullptr, 10));
-    const MigrationTime time =
-        migration_time({.memory_mib = guest.memory_kib / 1024,
-                        .bandwidth_mib_s = bandwidth,
-                        .until_abort_ms = migration_phases(timeout_s * 1'000).abort_at_ms});
-    if (timeout_s == 0) guest.migrates_live = false;
-    if (time.fits || bandwidth == 0) return;
-    guest.migrates_live = false;
-    cluster_.findings.push_back(
-        {Severity::warning, guest.resource, "",
-         fmt::format("no live migration: its memory takes {} s at migrate_bandwidth={}, but the "
-                     "copy may take only {} s: raise that, or the timeout of migrate_to",
-                     time.pass_ms / 1'000, bandwidth, time.limit_ms / 1'000)});
   }
 
   void review_standby(ObservedGuest& guest) {

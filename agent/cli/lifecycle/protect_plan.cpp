@@ -11,6 +11,7 @@
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/migration_judgement.hpp"
+#include "model/settings/recommended_settings.hpp"
 
 #include <fmt/format.h>
 
@@ -267,6 +268,8 @@ class ProtectPlanner {
       guest.notes.push_back(fmt::format("autostart is turned off on {}: the cluster starts it",
                                         fmt::join(guest.autostarts_on, ", ")));
     }
+    if (const auto read = read_any_definition(own.definition))
+      guest.memory_mib = read->memory_kib / 1024;
     const MigrationFacts ties{
         .seen = {.activity = Activity::running},
         .ties = read_host_ties(own.definition, [](const ImageSource&) { return false; })};
@@ -370,6 +373,10 @@ class ProtectWriter {
       // On a single connection, GnuTLS can crash QEMU when it renews the key (QEMU issue 1937).
       recommended.guest.parameters.push_back({"migrate_tls", "true"});
       recommended.guest.parameters.push_back({"migrate_parallel", "2"});
+    }
+    for (pacemaker::PlannedOperation& operation : recommended.guest.operations) {
+      if (operation.name == "migrate_to")
+        operation.timeout_s = settings::migrate_to_timeout_s(guest.memory_mib);
     }
     for (pacemaker::NameValue& meta : recommended.guest.meta) {
       if (meta.name == "allow-migrate" && !guest.migrates) meta.value = "false";

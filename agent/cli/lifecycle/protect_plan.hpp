@@ -31,6 +31,7 @@ struct GuestToProtect {
   std::string node{};  // where it runs, or is defined
   Seen seen = Seen::unknown;
   bool migrates = true;
+  std::uint64_t memory_mib = 0;
   std::vector<std::string> autostarts_on{};
   std::string stickiness{};  // empty: the recommended one
   std::vector<std::string> notes{};

@@ -1,0 +1,139 @@
+#include "model/methods/migration_progress.hpp"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace xvm {
+namespace {
+
+// As QEMU reports it, once a second.
+struct PreCopy {
+  std::uint64_t memory_mib = 1'000;
+  std::uint64_t sent_mib_s = 100;
+  std::uint64_t dirtied_mib_s = 0;
+  std::int64_t syncs_every_s = 0;  // after the first pass, as QEMU 10 does; 0: after each pass
+  StallSettings settings{};
+
+  // The verdict and its second. Pace::moving: the guest has arrived.
+  std::pair<Pace, std::int64_t> run() const {
+    StallDetector detector(settings);
+    MigrationProgress p{.known = true, .total_bytes = memory_mib << 20U, .iteration = 1};
+    p.remaining_bytes = p.total_bytes;
+    const std::uint64_t sent = sent_mib_s << 20U;
+    std::uint64_t dirty = 0;
+    for (std::int64_t s = 0;; ++s) {
+      const Pace pace = detector.feed(p, s * 1'000);
+      if (pace != Pace::moving || p.remaining_bytes + dirty <= sent / 2) return {pace, s};
+      p.processed_bytes += sent;
+      p.remaining_bytes -= std::min(sent, p.remaining_bytes);
+      dirty += (dirtied_mib_s << 20U) * (100 - p.slowed_percent) / 100;
+      const bool is_due = syncs_every_s != 0 && p.iteration > 1 && s % syncs_every_s == 0;
+      if (p.remaining_bytes != 0 && !is_due) continue;
+      p.remaining_bytes = std::min(p.remaining_bytes + std::exchange(dirty, 0), p.total_bytes);
+      ++p.iteration;
+      if (settings.slows_down) p.slowed_percent = std::min(p.slowed_percent + 5, 99U);
+    }
+  }
+};
+
+TEST(StallDetector, LetsAGuestOfAnySizeArriveThatConverges) {
+  for (const std::uint64_t memory_mib : {100U, 40'000U, 524'288U}) {
+    for (const std::uint64_t dirtied_mib_s : {0U, 10U, 45U}) {
+      for (const std::int64_t sync_s : {0, 5}) {
+        EXPECT_EQ((PreCopy{memory_mib, 100, dirtied_mib_s, sync_s}.run().first), Pace::moving)
+            << memory_mib << " " << dirtied_mib_s << " " << sync_s;
+      }
+    }
+  }
+}
+
+TEST(StallDetector, GivesUpACopyThatSendsNothing) {
+  EXPECT_EQ(PreCopy{.sent_mib_s = 0}.run(), std::pair(Pace::stalled, std::int64_t{30}));
+}
+
+TEST(StallDetector, GivesUpABusyGuestAfterItsTimeAndTwoPasses) {
+  PreCopy copy{.dirtied_mib_s = 150};
+  EXPECT_EQ(copy.run(), std::pair(Pace::not_converging, std::int64_t{30}));
+  copy.memory_mib = 40'000;
+  EXPECT_EQ(copy.run(), std::pair(Pace::not_converging, std::int64_t{800}));
+}
+
+TEST(StallDetector, WaitsWhileTheGuestCanBeSlowedDown) {
+  PreCopy copy{.dirtied_mib_s = 2'000, .settings = {.slows_down = true}};
+  EXPECT_EQ(copy.run().first, Pace::moving);
+  copy.dirtied_mib_s = 20'000;
+  EXPECT_EQ(copy.run().first, Pace::not_converging);
+}
+
+TEST(StallDetector, CountsFromTheFirstByteAndDoesNotJudgeTheUnknown) {
+  StallDetector detector({.stall_ms = 1'000});
+  const MigrationProgress begun{.known = true, .total_bytes = 900, .remaining_bytes = 900};
+  EXPECT_EQ(detector.feed({.known = true}, 60'000), Pace::moving);
+  EXPECT_EQ(detector.feed(begun, 61'000), Pace::moving);
+  EXPECT_EQ(detector.feed({}, 62'000), Pace::moving);
+  EXPECT_EQ(detector.feed(begun, 62'000), Pace::stalled);
+}
+
+TEST(StallDetector, IsSwitchedOffByZero) {
+  StallDetector detector({.stall_ms = 0});
+  const MigrationProgress begun{.known = true, .total_bytes = 900, .remaining_bytes = 900};
+  detector.feed(begun, 0);
+  EXPECT_EQ(detector.feed(begun, 3'600'000), Pace::moving);
+}
+
+TEST(MigrationTime, OfMigrateToDoesNotExpectTheLinkToReachTheBandwidthLimit) {
+  EXPECT_EQ(migration_time({.memory_mib = 400,
+                            .bandwidth_mib_s = 100,
+                            .until_abort_ms = 540'000,
+                            .counts_passes = false}),
+            (MigrationTime{true, 4'000, 540'000}));
+}
+
+TEST(MigrationTime, IsTheWholeBudgetWhenNoBandwidthIsGiven) {
+  EXPECT_EQ(migration_time({.memory_mib = 4096, .until_abort_ms = 270'000}),
+            (MigrationTime{true, 0, 270'000}));
+}
+
+TEST(MigrationTime, IsTenPassesOverTheMemory) {
+  EXPECT_EQ(migration_time({.memory_mib = 400, .bandwidth_mib_s = 100, .until_abort_ms = 270'000}),
+            (MigrationTime{true, 4'000, 40'000}));
+}
+
+TEST(MigrationTime, IsLongerWhereTheGuestIsSlowedDown) {
+  EXPECT_EQ(migration_time({.memory_mib = 400,
+                            .bandwidth_mib_s = 100,
+                            .until_abort_ms = 270'000,
+                            .slows_down = true}),
+            (MigrationTime{true, 4'000, 100'000}));
+  EXPECT_EQ(migration_time({.memory_mib = 96,
+                            .bandwidth_mib_s = 1000,
+                            .until_abort_ms = 270'000,
+                            .slows_down = true}),
+            (MigrationTime{true, 96, 45'000}));
+}
+
+TEST(MigrationTime, IsTwentySecondsForASmallGuest) {
+  EXPECT_EQ(migration_time({.memory_mib = 96, .bandwidth_mib_s = 1000, .until_abort_ms = 270'000}),
+            (MigrationTime{true, 96, 20'000}));
+}
+
+TEST(MigrationTime, NeverGoesBeyondTheAbort) {
+  EXPECT_EQ(migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 50'000}),
+            (MigrationTime{true, 40'960, 50'000}));
+}
+
+TEST(MigrationTime, DoesNotFitWhenOnePassTakesLongerThanThereIs) {
+  EXPECT_FALSE(
+      migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 40'960}).fits);
+  EXPECT_TRUE(
+      migration_time({.memory_mib = 4096, .bandwidth_mib_s = 100, .until_abort_ms = 40'961}).fits);
+}
+
+TEST(MigrationTime, DoesNotFitWhenTheTimeIsOverAlready) {
+  EXPECT_EQ(migration_time({.memory_mib = 96, .until_abort_ms = -5}), (MigrationTime{false, 0, 0}));
+}
+
+}  // namespace
+}  // namespace xvm
