@@ -151,6 +151,11 @@ class MethodClock {
   std::int64_t until_abort_ms(std::int64_t now_us) const {
     return plan_.migration().abort_at_ms - spent_ms(now_us);
   }
+  // A copy that does not converge is given up before its limit. No bytes are counted here, so that
+  // is at a fixed share of B, on which the times in released scenarios depend.
+  std::int64_t no_convergence_us() const {
+    return began_us_ + migration_phases(budget_ms_).abort_at_ms * 1000;
+  }
   // Of a start.
   std::int64_t admin_timeout_us(Engine engine) const {
     return began_us_ + storage::admin_timeout_ms(engine, Method::start, budget_ms_) * 1000;

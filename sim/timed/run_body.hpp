@@ -158,6 +158,8 @@ template <class W>
 std::int64_t Course<W>::expire_due_us(const Choice& c) {
   const auto timer = static_cast<Timer>(c.detail);
   if (timer == Timer::graceful) times_of(c).shutdown_begins(now_us_);
+  if (timer == Timer::migration_limit && world_.domains[c.domain].outpaces)
+    return std::max(now_us_, clock_of(c).no_convergence_us());
   return clock_of(c).deadline_us(timer, now_us_);
 }
 
