@@ -101,6 +101,8 @@ reboots_only_when_allowed() {
 waits_for_a_long_copy() {
   local before began=$SECONDS
   before=$(boot replica)
+  # Half of this is too short for its memory.
+  on n1 cibadmin --modify --xml-text "<op id='replica-migrate_to-interval-0' timeout='330s'/>"
   ends 0 'safe to reboot' n1 drain n2 --allow-reboot # legacy may be there
   ((SECONDS - began > 60))
   within 30 has_booted replica
