@@ -31,7 +31,7 @@ xvm_lab_test(pacemaker.dependency_hold.debian13 TIMEOUT_S 3000
   INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(disk_fails 900)
 xvm_pacemaker_script_test(drbd 900 fakes/drbd docs/manual/drbd.md)
-foreach(release d7e03576 aeb35f6)
+foreach(release d19b69ff d7e03576 aeb35f6)
   xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 3600
     COMMAND ci/tests/pacemaker/rolling_upgrade_test.sh ${release} INPUTS ${xvm_cluster})
 endforeach()

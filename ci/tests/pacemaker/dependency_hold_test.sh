@@ -132,6 +132,14 @@ refreshed_and_killed() {
   within 90 rests
   is_kept_on db n1 && within 20 has_same_boot app && is_mounted n1 && is_unharmed
 }
+through_maintenance_mode() {
+  on n1 crm_attribute --name maintenance-mode --update true
+  within 180 fails has_mark xvm-retry
+  on n1 crm_attribute --name maintenance-mode --delete
+  within 90 has_mark xvm-retry
+  within 180 rests
+  is_kept_on db n1 && within 20 has_same_boot app && is_mounted n1 && is_unharmed
+}
 repaired() {
   migrations accepted n2 n3
   on n2 xvm drain n1
@@ -177,6 +185,7 @@ check 'a drain refuses to unmount the storage under a guest in maintenance' gues
 check 'if all refuse, guests keep their storage; one without its address is rebooted' \
   all_nodes_refuse
 check 'they still do after a refresh of all resources, and a killed monitor' refreshed_and_killed
+check '... and after maintenance-mode, which ends their holds' through_maintenance_mode
 check 'after the repair, a second drain migrates them and unmounts the storage' repaired
 check 'a node that stops unmounts the held storage, and is not fenced' another_node_stops
 check 'a held guest fails over when its node dies' its_node_dies
