@@ -50,6 +50,9 @@ class Chronicle {
       if (r.node == r.actor) known->second = r;
       known->second.since_ms = since_ms;
     }
+    for (const HistoryRecord& r : records) {
+      if (r.type == EventType::booted) correct_fencing(r);
+    }
     for (const HistoryRecord& r : records) r.resource.empty() ? take_of_node(r) : take_of_guest(r);
     std::ranges::stable_sort(events, {}, &HistoryEvent::time_ms);
   }
@@ -58,6 +61,17 @@ class Chronicle {
   std::map<std::string, GuestTrack> tracks;
 
  private:
+  // A node that was only cut off knows better for how long its guests ran, but less exactly.
+  void correct_fencing(const HistoryRecord& boot) {
+    constexpr std::uint64_t inexact_ms = 4'000;
+    const std::uint64_t alive_ms = boot.since_ms - std::min(boot.since_ms, inexact_ms);
+    const auto next = fencings_.lower_bound({boot.node, alive_ms});
+    if (next == fencings_.end() || next->second.subject != boot.node) return;
+    HistoryRecord& fencing = next->second;
+    if (fencing.since_ms != 0 && fencing.since_ms < alive_ms)
+      fencing.since_ms = std::min(boot.since_ms, fencing.at_ms);
+  }
+
   HistoryEvent& add(const HistoryRecord& r, EventType type, std::string cause = {}) {
     return events.emplace_back(HistoryEvent{.time_ms = r.at_ms,
                                             .type = type,

@@ -65,6 +65,14 @@ TEST_F(Story, CountsAGuestThatWasLostInItsMigrationAsDown) {
   EXPECT_EQ(history().availability.at(0).outages, 1);
 }
 
+TEST_F(Story, TakesTheEndOfANodeThatWasOnlyCutOffFromItsOwnSignOfLife) {
+  fence("n2", 40);
+  web(started, 135, "n2");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 95'000);
+  of_node(booted, 200, "n1").since_ms = 131'000;
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 5'000);
+}
+
 TEST_F(Story, SaysOnceWhyAGuestWasNotHeld) {
   const std::size_t before = told().size();
   web(not_held, 100, "n1").text = "ip must run with it";
