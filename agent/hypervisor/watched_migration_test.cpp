@@ -279,26 +279,5 @@ TEST(Departure, ThatFailsWhileTheEmulatorRunsOnIsWhatTheCallSays) {
   EXPECT_FALSE(*guest.clears_up);
 }
 
-// Its second at which a copy of 100 MiB, of which 30 always remain, counts as outpaced; -1: never.
-int outpaced_at_s(std::uint64_t sent_per_s, std::uint32_t pass, std::uint64_t nearer_per_s = 0) {
-  OutpaceDetector detector(/*limit_ms=*/30'000);
-  for (std::uint64_t s = 0; s < 14; ++s) {
-    const MigrationProgress now{.known = true,
-                                .total_bytes = 100 << 20,
-                                .remaining_bytes = (30 - nearer_per_s * s) << 20,
-                                .processed_bytes = (100 + sent_per_s * s) << 20,
-                                .iteration = pass};
-    if (detector.feed(now, static_cast<std::int64_t>(s) * 1000)) return static_cast<int>(s);
-  }
-  return -1;
-}
-
-TEST(ACopy, IsOutpacedWhenMemoryFlowsAgainAndAgainInVain) {
-  EXPECT_EQ(outpaced_at_s(10, 3), 3);
-  EXPECT_EQ(outpaced_at_s(10, 3, 2), 10) << "too slowly: two thirds are left for the post-copy";
-  EXPECT_EQ(outpaced_at_s(10, 2), -1);
-  EXPECT_EQ(outpaced_at_s(0, 3), -1) << "a post-copy over a dead link would lose the guest";
-}
-
 }  // namespace
 }  // namespace xvm::agent

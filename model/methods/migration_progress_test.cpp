@@ -83,6 +83,29 @@ TEST(StallDetector, IsSwitchedOffByZero) {
   EXPECT_EQ(detector.feed(begun, 3'600'000), Pace::moving);
 }
 
+// Its second at which a copy of 100 MiB, of which 30 always remain, counts as outpaced; -1: never.
+int outpaced_at_s(std::uint64_t sent_per_s, std::uint32_t last_pass,
+                  std::uint64_t nearer_per_s = 0) {
+  OutpaceDetector detector(/*limit_ms=*/30'000);
+  for (std::uint64_t s = 0; s < 14; ++s) {
+    const MigrationProgress now{
+        .known = true,
+        .total_bytes = 100U << 20U,
+        .remaining_bytes = (30 - nearer_per_s * s) << 20U,
+        .processed_bytes = (100 + sent_per_s * s) << 20U,
+        .iteration = std::min(last_pass, static_cast<std::uint32_t>(3 + s / 3))};
+    if (detector.feed(now, static_cast<std::int64_t>(s) * 1000)) return static_cast<int>(s);
+  }
+  return -1;
+}
+
+TEST(ACopy, IsOutpacedWhenMemoryFlowsAgainAndAgainInVain) {
+  EXPECT_EQ(outpaced_at_s(10, 9), 6) << "after two passes in vain";
+  EXPECT_EQ(outpaced_at_s(10, 9, 2), 10) << "too slowly: two thirds are left for the post-copy";
+  EXPECT_EQ(outpaced_at_s(10, 2), -1);
+  EXPECT_EQ(outpaced_at_s(0, 9), -1) << "a post-copy over a dead link would lose the guest";
+}
+
 TEST(MigrationTime, OfMigrateToDoesNotExpectTheLinkToReachTheBandwidthLimit) {
   EXPECT_EQ(migration_time({.memory_mib = 400,
                             .bandwidth_mib_s = 100,
