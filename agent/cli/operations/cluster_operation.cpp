@@ -49,7 +49,7 @@ bool ClusterOperation::read() {
     outcome.error = try_read();
   }
   // One node that never finishes joining must not keep commands from the others.
-  if (std::ranges::none_of(cluster().nodes, &CrmNode::is_member))
+  if (std::ranges::none_of(cluster().nodes, &CrmNode::is_member) || !pacemaker::may_act(cib()))
     outcome.error = "the cluster has not formed: see crm_mon -1, and start Pacemaker on all nodes";
   return outcome.error.empty();
 }
