@@ -155,11 +155,12 @@ another_node_stops() {
   on n1 timeout 120 crm_resource --wait
   runs_on app n3 || on n1 xvm migrate app n3
   migrations refused n1 n2
+  # It gets one more attempt when n2 stops, which a retry of the service could spend on n2.
+  on n1 crm_resource --resource db --ban --node n2
   on n1 crm_resource --resource db --ban --node n3
   within 120 has_mark images-is-managed
   within 90 rests
   migrations accepted n1
-  prefer db n1 # it gets one more attempt, to Pacemaker's choice
   on n2 systemctl stop pacemaker
   fails is_mounted n2
   is_kept_on db n1
