@@ -88,7 +88,7 @@ void remark_on_fencing(const Situation& s, Remarks& found) {
 void remark_on_delaying_stop(const Situation& s, Remarks& found) {
   found.push_back(
       fmt::format("Pacemaker fences and recovers nothing until the stop of {} has ended; to end it "
-                  "now, power that guest off with virsh destroy",
+                  "now, power that guest off with virsh destroy, which loses its unsaved data",
                   s.delaying_stop));
 }
 
