@@ -139,10 +139,12 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
   const DomainKey key = t.resource->key;
   Called end = copy_domain(source, t, clear, order, {});
   order.post_copy = PostCopy::resume;
-  const std::int64_t spare_ms =
-      t.is_migrate_to
-          ? std::max<std::int64_t>(t.until_abort_ms() - node::post_copy_resume_timeout_ms, 0)
-          : 0;
+  const auto spare_from_now = [&t] {
+    return t.is_migrate_to
+               ? std::max<std::int64_t>(t.until_abort_ms() - node::post_copy_resume_timeout_ms, 0)
+               : 0;
+  };
+  std::int64_t spare_ms = spare_from_now();
   while (end.outcome != CallOutcome::ok && t.until_abort_ms() > spare_ms) {
     using node::PostCopyMove;
     node::PostCopyView view{.source = source->observe(key).seen};
@@ -156,7 +158,9 @@ Called copy_after_guest(const std::shared_ptr<Hypervisor>& source, Hypervisor& t
     const bool resumes = move == PostCopyMove::resume;
     if (resumes) t.say("resuming the interrupted post-copy: " + end.detail);
     std::this_thread::sleep_for(std::chrono::seconds(2));
+    const std::int64_t left_ms = t.until_abort_ms();
     if (resumes) end = source->migrate(key, order);
+    if (is_new_break(view, left_ms - t.until_abort_ms())) spare_ms = spare_from_now();
   }
   return end;
 }

@@ -27,4 +27,10 @@ constexpr PostCopyMove judge_post_copy(const PostCopyView& v) {
   return v.source.pause == PauseReason::postcopy ? PostCopyMove::resume : PostCopyMove::give_up;
 }
 
+// After a resume that has failed in the end. If it has run for a while, this is a new break, and
+// gets the whole timeout again. A call to a silent target takes long too.
+constexpr bool is_new_break(const PostCopyView& before, std::int64_t resume_ms) {
+  return before.target != Seen::unknown && resume_ms >= 10'000;
+}
+
 }  // namespace xvm::node

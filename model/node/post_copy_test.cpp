@@ -25,5 +25,11 @@ TEST(BrokenPostCopy, IsGivenUpWhenOneHalfIsGone) {
   }
 }
 
+TEST(BrokenPostCopy, GetsNewTimeOnlyAfterAResumeThatHasRun) {
+  EXPECT_TRUE(is_new_break({half, Seen::incomplete}, 400'000));
+  EXPECT_FALSE(is_new_break({half, Seen::incomplete}, 300));
+  EXPECT_FALSE(is_new_break({half, Seen::unknown}, 130'000));
+}
+
 }  // namespace
 }  // namespace xvm::node
