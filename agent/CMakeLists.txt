@@ -15,6 +15,7 @@ add_subdirectory(gds)
 add_subdirectory(control)
 add_subdirectory(pacemaker)
 add_subdirectory(service)
+add_subdirectory(jobs)
 add_subdirectory(cli)
 # Last: it packs what the others build.
 add_subdirectory(package)

@@ -12,7 +12,7 @@ foreach(name act migration probe reconcile settling shutdown start stop validate
   list(APPEND rows ${CMAKE_CURRENT_BINARY_DIR}/rows_${name}.cpp)
 endforeach()
 # Five at a time: they share Boost's headers.
-add_library(xvm_tables OBJECT ${feeds})
+add_library(xvm_tables OBJECT ${feeds} jobs/job_table.cpp)
 target_link_libraries(xvm_tables PRIVATE xvm_build xvm_msm)
 set_target_properties(xvm_tables PROPERTIES UNITY_BUILD_BATCH_SIZE 5)
 xvm_compile(xvm_tables)
@@ -20,6 +20,12 @@ xvm_compile(xvm_tables)
 xvm_room(model
   SOURCES
     definitions/ruling.cpp
+    jobs/controller.cpp
+    jobs/drain.cpp
+    jobs/job_judgement.cpp
+    jobs/placement.cpp
+    jobs/snapshot.cpp
+    jobs/submission.cpp
     methods/settling.cpp
     methods/examination.cpp
     methods/findings.cpp
@@ -44,6 +50,7 @@ xvm_room(model_catalogue
   SOURCES
     ${rows}
     tables/catalogue.cpp
+    tables/job_rows.cpp
   LINKS xvm_model)
 # Debug information of Boost.MSM would be 155 of the 157 MB of each program, for its names are long,
 # and full information triples the time to compile. Headers that are precompiled with it cannot be
@@ -62,6 +69,8 @@ xvm_test(model_tables_test
   LINKS xvm_model_catalogue xvm_model_samples)
 
 xvm_test(model_definitions_test SOURCES definitions/ruling_test.cpp LINKS xvm_model)
+
+xvm_test(model_jobs_test SOURCES jobs/job_table_test.cpp jobs/lease_test.cpp LINKS xvm_model)
 
 include(machine/tests.cmake)
 include(invariants/invariants.cmake)

@@ -10,6 +10,7 @@ xvm_room(agent_cli
     command_history.cpp
     definition_command.cpp
     forget_command.cpp
+    guest_access.cpp
     guest_places.cpp
     known_resources.cpp
     leave_plan.cpp
@@ -31,7 +32,7 @@ xvm_room(agent_cli
     take_over_checks.cpp
     terminal.cpp
   LINKS xvm_agent_control xvm_agent_gds xvm_agent_process xvm_agent_pacemaker xvm_agent_service
-        xvm_command_line pugixml::pugixml)
+        xvm_agent_jobs xvm_command_line pugixml::pugixml)
 target_compile_definitions(xvm_agent_cli PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 add_subdirectory(certificates)
 add_subdirectory(check)

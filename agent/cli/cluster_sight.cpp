@@ -6,10 +6,10 @@
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/pacemaker/other_agents.hpp"
-#include "agent/service/guest_status.hpp"
 
 #include <algorithm>
 #include <filesystem>
+#include <future>
 
 namespace xvm::agent {
 
@@ -110,21 +110,27 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
 
 const CrmStatus& CrmMon::status() {
   std::call_once(asked_, [this] {
-    status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
-    if (std::ranges::count(status_.resources, Order::unmanaged, order_of) == 0) return;
     const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
-    const std::optional<Marks> marks = read_marks(crm);
-    if (!marks) return;
-    for (const auto& [resource, hold] : marks->holds) held_.insert(resource);
-    dependencies_ = marks->dependencies;
+    auto marks = std::async(std::launch::async, read_marks, crm);
+    status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
+    marks_ = marks.get().value_or(Marks{});
   });
   return status_;
 }
 
 ClusterSight CrmMon::sight_of(const Resource& resource) {
   ClusterSight sight = agent::sight_of(status(), resource);
-  sight.is_dependency = dependencies_.contains(resource.name);
-  sight.is_held = sight.is_dependency || held_.contains(resource.name);
+  sight.is_dependency = marks_.dependencies.contains(resource.name);
+  sight.is_held = sight.is_dependency || marks_.holds.contains(resource.name);
+  for (const auto& [node, drain] : marks_.drains) sight.draining.insert(node);
+  const jobs::Job job = marks_.job_of(resource.name);
+  if (job.exists()) sight.job = to_text(job.state);
+  if (job.shuts_down() && job.state != jobs::JobState::queued &&
+      !status_.active_on(resource.name).empty())
+    sight.action = "stopping";
+  if (job.may_have_arrived() &&
+      status_.active_on(resource.name) != std::vector{marks_.job_marks.at(resource.name).target})
+    sight.action = "migrating";
   return sight;
 }
 

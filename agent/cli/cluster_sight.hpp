@@ -10,6 +10,7 @@
 #include "agent/cli/known_resources.hpp"
 #include "agent/crm/crm_mon.hpp"
 #include "agent/driver/job.hpp"
+#include "agent/service/guest_status.hpp"
 #include "model/text/json.hpp"
 
 #include <cstdint>
@@ -42,6 +43,8 @@ struct ClusterSight {
   std::set<std::string> failed_resources{};  // that are no guests and run nowhere
   // "db on n1": a guest whose stop keeps a recovery waiting, if either is this resource's.
   std::string delaying_stop{};
+  std::string job{};                 // its state; empty: it has none
+  std::set<std::string> draining{};  // nodes
 };
 
 ClusterSight sight_of(const CrmStatus& status, const Resource& resource);
@@ -59,8 +62,7 @@ class CrmMon {
   std::string program_;
   std::once_flag asked_;
   CrmStatus status_;
-  std::set<std::string> held_;
-  std::set<std::string> dependencies_;
+  Marks marks_;
 };
 
 ClusterSight look_at_cluster(const Resource& resource, const std::string& commands,

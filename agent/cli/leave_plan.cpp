@@ -5,6 +5,7 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/resource_history.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -50,6 +51,8 @@ Foresight foresee_leaving(const std::string& node, const CrmClient& crm,
       !trouble.empty()) {
     return {.trouble = std::move(trouble)};
   }
+  for (const auto& [other, drain] : pacemaker::drains_in(pacemaker::configuration_of(cib)))
+    (void)pacemaker::set_standby(cib.child("cib"), other, true);
   // The service clears a held guest's failure first; with it, the guest would be recovered instead.
   const CrmStatus status = crm.schedule(present_cib).status;
   for (const CrmResource& one : status.resources) {

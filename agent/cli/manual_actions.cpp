@@ -21,6 +21,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/service/adoption_jobs.hpp"
+#include "agent/service/guest_status.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
@@ -60,7 +61,13 @@ void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   if (o.method != Method::stop && !ask().status) return;
   o.settings = config;
   o.budget_ms = budget_ms;
-  o.cluster = std::make_shared<pacemaker::Pacemaker>(pacemaker::FactsSources{.ask = ask});
+  const auto has_job = [resource = o.resource, method = o.method] {
+    if (method != Method::reconcile) return false;
+    const std::optional<Marks> marks = read_marks(CrmClient{}.within(4'000));
+    return !marks || marks->job_of(resource).may_have_arrived();
+  };
+  o.cluster = std::make_shared<pacemaker::Pacemaker>(
+      pacemaker::FactsSources{.ask = ask, .has_job = has_job});
 }
 
 // A method in words for people, who see nothing of its log.

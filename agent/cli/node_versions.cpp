@@ -1,17 +1,12 @@
 #include "agent/cli/node_versions.hpp"
 
 #include "agent/control/node_names.hpp"
+#include "agent/jobs/service_presence.hpp"
 #include "agent/process/background_call.hpp"
-#include "agent/store/private_attribute.hpp"
 
 #include <fmt/format.h>
 
 namespace xvm::agent {
-namespace {
-
-constexpr const char* version_attribute = "ha-xvm-version";
-
-}  // namespace
 
 std::string_view own_version() { return XVM_VERSION; }
 

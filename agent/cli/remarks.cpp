@@ -211,15 +211,16 @@ void remark_on_methods(const Situation& s, Remarks& found) {
 bool is_banned(const NodeSituation& n) { return n.is_banned; }
 
 void remark_on_hold(const Situation& s, Remarks& found) {
-  if (!s.is_held) return;
+  const auto home = std::ranges::find_if(s.nodes, is_active_here);
+  const bool blocks_drain = s.job == to_text(jobs::JobState::failed) && home != s.nodes.end();
+  if (!s.is_held && !blocks_drain) return;
   if (s.is_dependency) {
     found.emplace_back(
         "an order or a colocation ties it to a held guest, so it stays where it is until that "
         "guest's hold ends; see xvm status");
     return;
   }
-  const auto home = std::ranges::find_if(s.nodes, is_active_here);
-  if (home == s.nodes.end() || !home->is_in_standby) {
+  if (!blocks_drain && (home == s.nodes.end() || !home->is_in_standby)) {
     found.emplace_back(
         "it is unmanaged after a migration or a failed action, until the service ha-xvm has "
         "checked where it belongs; "

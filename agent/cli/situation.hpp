@@ -40,9 +40,10 @@ struct NodeSituation {
   std::vector<StorageTrouble> storage{};  // of the guest there, or of a start that waits
   std::string version{};                  // of ha-xvm there; empty: unknown, or older than 1.0
   bool is_in_standby = false;
-  bool is_banned = false;   // the guest failed too often there
-  bool is_unclean = false;  // it waits to be fenced
-  bool is_pending = false;  // it runs Corosync, but Pacemaker has not joined
+  bool is_banned = false;    // the guest failed too often there
+  bool is_unclean = false;   // it waits to be fenced
+  bool is_pending = false;   // it runs Corosync, but Pacemaker has not joined
+  bool is_draining = false;  // its standby or shutdown is still to come
 };
 
 struct ClaimSituation {
@@ -95,6 +96,7 @@ struct Situation {
   std::vector<std::string> pending{};           // what its next boot changes: "memory", "disks"
   std::vector<std::string> failed_resources{};  // no guests; only while it is down
   std::string delaying_stop{};                  // see ClusterSight
+  std::string job{};                            // the same
 };
 
 }  // namespace xvm::agent
@@ -115,7 +117,7 @@ struct xvm::json::Shape<xvm::agent::NodeSituation> {
       Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage},
       Field{"version"sv, &T::version},     Field{"standby"sv, &T::is_in_standby},
       Field{"banned"sv, &T::is_banned},    Field{"unclean"sv, &T::is_unclean},
-      Field{"pending"sv, &T::is_pending}};
+      Field{"pending"sv, &T::is_pending},  Field{"draining"sv, &T::is_draining}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {
@@ -165,5 +167,6 @@ struct xvm::json::Shape<xvm::agent::Situation> {
                                      Field{"held_as_dependency"sv, &T::is_dependency},
                                      Field{"pending"sv, &T::pending},
                                      Field{"failed_resources"sv, &T::failed_resources},
-                                     Field{"delaying_stop"sv, &T::delaying_stop}};
+                                     Field{"delaying_stop"sv, &T::delaying_stop},
+                                     Field{"job"sv, &T::job}};
 };

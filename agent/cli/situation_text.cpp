@@ -28,7 +28,10 @@ std::string cluster_text(const NodeSituation& n) {
   if (!n.member) return "";
   if (!*n.member) return "not a member";
   if (n.is_pending) return "pending: Pacemaker is not running";
-  return fmt::format("member{}{}", n.is_in_standby ? ", standby" : "",
+  return fmt::format("member{}{}",
+                     n.is_in_standby ? ", standby"
+                     : n.is_draining ? ", draining"
+                                     : "",
                      n.online == true ? ", online" : "");
 }
 
@@ -116,7 +119,7 @@ std::string remedy_for(const Decision& d, const Situation& s) {
                        d.reason == Reason::absent_here || d.reason == Reason::emulator_gone;
   if (is_down && s.order == Order::disabled) return "nothing: the resource is disabled";
   const auto is_closed = [](const NodeSituation& n) {
-    return n.is_banned || n.is_in_standby || n.member == false;
+    return n.is_banned || n.is_in_standby || n.is_draining || n.member == false;
   };
   if (is_down && s.order == Order::serve && std::ranges::all_of(s.nodes, is_closed)) {
     return fmt::format("no node may run it now; see xvm status {}", s.resource);

@@ -161,11 +161,13 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   std::map<std::string, NodeSituation> nodes;
   std::map<std::string, std::string> unreachable;
   std::set<std::string> standby;
+  std::set<std::string> draining;
   bool is_clustered = false;
   for (const Situation& s : all) {
     is_clustered = is_clustered || !s.cluster.empty();
     for (const NodeSituation& n : s.nodes) {
       nodes.try_emplace(n.node, NodeSituation{.node = n.node, .version = n.version});
+      if (n.is_draining) draining.insert(text::one_line(n.node));
       if (n.is_in_standby) standby.insert(text::one_line(n.node));
       if (is_unreachable(n)) unreachable.try_emplace(n.node, remark_on_silence(n));
     }
@@ -175,6 +177,8 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   sorted.reserve(nodes.size());
   for (const auto& [name, node] : nodes) sorted.push_back(node);
   std::string text = "ha-xvm versions: " + text::one_line(versions_text(sorted)) + "\n";
+  if (!draining.empty())
+    text += fmt::format("Being drained: {} (xvm undrain ends it)\n", fmt::join(draining, ", "));
   if (!standby.empty())
     text += fmt::format("In standby: {} (xvm undrain ends it)\n", fmt::join(standby, ", "));
   if (!is_clustered) text += "No cluster manager answers on this node.\n";

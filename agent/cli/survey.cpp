@@ -426,6 +426,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.order = cluster->order;
   if (cluster) s.action = cluster->action;
   if (cluster) s.delaying_stop = cluster->delaying_stop;
+  s.job = cluster->job;
   s.is_blocked = cluster && cluster->is_blocked;
   s.is_held = cluster && cluster->is_held;
   s.is_dependency = cluster && cluster->is_dependency;
@@ -439,6 +440,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
     if (cluster) {
       node.member = cluster->member[i];
       node.online = cluster->online[i];
+      node.is_draining = cluster->draining.contains(node.node);
       node.is_in_standby = cluster->standby.contains(node.node);
       node.is_banned = cluster->banned.contains(node.node);
       node.is_unclean = cluster->unclean.contains(node.node);

@@ -11,6 +11,7 @@
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/service/task_executor.hpp"
@@ -79,12 +80,6 @@ void tell_when_interrupted(const SwitchOrder& order) {
   }).detach();
 }
 
-void tell_progress_of(const SwitchOrder& order) {
-  if (!order.tell) return;
-  const std::string copy = survey({order.common}, 900).front().copy;
-  if (!copy.empty()) order.tell(copy);
-}
-
 // Waits for the cluster's command, and tells meanwhile how far the copy is.
 CommandRun run_and_tell(const CommandOrder& command, const SwitchOrder& order) {
   auto end = std::async(std::launch::async, [&command] { return run_command(command); });
@@ -150,7 +145,10 @@ bool is_claimed_by(const Prepared& p, const std::string& node) {
 }
 
 SwitchEnd stays(const SwitchOrder& order) {
-  return {.error = order.common.resource + " stays where it runs: the migration was cancelled"};
+  return {.error = order.common.resource + " stays where it runs: the migration was cancelled" +
+                   (is_by_pacemaker(order)
+                        ? "; if nobody did that, journalctl -u ha-xvm on its node says why"
+                        : "")};
 }
 
 // False if the configuration cannot be read.
@@ -180,10 +178,12 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   if (is_there && (!was_rebooted || (why.empty() && moves_by_reboot(order))))
     return {.exit_code = 0};
   if (is_there) {
+    const char* otherwise = p.resource->config.failover == FailoverType::normal
+                                ? "it has failover=normal"
+                                : "no failed migration is on record; see xvm history";
     return {.exit_code = booted_anew,
-            .output = fmt::format(
-                "{} is on {}, but it was rebooted instead of migrated: {}\n", name, order.target,
-                why.empty() ? "no failed migration is on record; see xvm history" : why)};
+            .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
+                                  name, order.target, why.empty() ? otherwise : why)};
   }
   if (why.empty() && now->empty()) {
     return {.error = fmt::format(
@@ -235,13 +235,30 @@ SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
   }
 }
 
-bool is_by_pacemaker(const SwitchOrder& order) {
-  return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
+SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool has_constraint) {
+  if (!has_constraint || !end.error.empty()) return end;
+  end.output += fmt::format(
+      "{0} prefers another node, so a constraint keeps it here; to let it return: "
+      "crm_resource --clear --resource {0}\n",
+      resource);
+  return end;
+}
+
+bool has_move_constraint(const SwitchOrder& order) {
+  pugi::xml_document cib;
+  (void)cib.load_string(order.crm.cib().query("configuration").output.c_str());
+  return owner_of_constraint(move_constraint_of(cib, order.common.resource)) ==
+         node::Constraint::foreign;
 }
 
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const std::string& resource = order.common.resource;
   const Deadline deadline = in_seconds(order.timeout_s);
+  const std::string began = wall_time_text();
+  if (const auto error = order.by_job ? order.by_job() : std::nullopt) {
+    if (!error->empty()) return {.error = *error};
+    return with_constraint_note(judge_move(order, p, began), resource, has_move_constraint(order));
+  }
   const TaskResult result = run_task(begin_task(node::Task::migrate),
                                      {.resource = resource,
                                       .crm = order.crm,
@@ -253,17 +270,21 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
     return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
                                  order.timeout_s, result.trouble)};
   }
-  SwitchEnd end = judge_move(order, p, result.constrained_at);
-  if (result.run.leaves_constraint()) {
-    end.output += fmt::format(
-        "{0} prefers another node, so a constraint keeps it here; to let it return: "
-        "crm_resource --clear --resource {0}\n",
-        resource);
-  }
-  return end;
+  return with_constraint_note(judge_move(order, p, result.constrained_at), resource,
+                              result.run.leaves_constraint());
 }
 
 }  // namespace
+
+bool is_by_pacemaker(const SwitchOrder& order) {
+  return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
+}
+
+void tell_progress_of(const SwitchOrder& order) {
+  if (!order.tell) return;
+  const std::string copy = survey({order.common}, 900).front().copy;
+  if (!copy.empty()) order.tell(copy);
+}
 
 std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
   const std::vector<std::string>& nodes = p.resource->nodes;

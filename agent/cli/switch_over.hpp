@@ -25,6 +25,8 @@ struct SwitchOrder {
   std::function<void(const std::string&)> tell{};
   bool allows_reboot = false;
   bool allows_stop = false;
+  // Tried first under Pacemaker: see migrate_by_job().
+  std::function<std::optional<std::string>()> by_job{};
 };
 
 struct SwitchEnd {
@@ -36,6 +38,9 @@ struct SwitchEnd {
 };
 
 struct Prepared;
+
+bool is_by_pacemaker(const SwitchOrder& order);
+void tell_progress_of(const SwitchOrder& order);
 
 // Why the guest cannot go there; empty: nothing is known against it.
 std::string refusal_of_target(const SwitchOrder& order, const Prepared& prepared);

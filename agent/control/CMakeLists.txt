@@ -8,6 +8,7 @@ xvm_room(agent_control
     guest_care.cpp
     heartbeat.cpp
     inspection_jobs.cpp
+    job_lease.cpp
     last_decision.cpp
     libvirt_file.cpp
     method_budget.cpp
@@ -36,6 +37,7 @@ xvm_test(agent_control_test
     action_history_test.cpp
     examiner_test.cpp
     guest_care_test.cpp
+    job_lease_test.cpp
     last_decision_test.cpp
     libvirt_file_test.cpp
     method_call_test.cpp

@@ -8,6 +8,7 @@
 #include "agent/control/find_domain.hpp"
 #include "agent/control/heartbeat.hpp"
 #include "agent/control/inspection_jobs.hpp"
+#include "agent/control/job_lease.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/control/method_lock.hpp"
@@ -245,7 +246,9 @@ void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
 
 bool take_lock(MethodLock& lock, const Options& o, const Prepared& p, const CallTime& time,
                Log& log, CallResult& result) {
-  lock = take_method_lock(p.state->folder(), lock_of(o), time);
+  lock = take_method_lock(p.state->folder(), lock_of(o), time, o.is_job);
+  if (o.is_job && lock.trouble.empty() && JobLease(p.state->folder()).kind() == jobs::Lease::none)
+    lock.trouble = "Pacemaker has acted on the guest since the job began";
   if (!lock.note.empty()) log.warning(lock.note);
   if (lock.trouble.empty()) return true;
   Log(LogSettings{.tag = cluster_of(o)->log_tag(o), .to_stderr = false})
@@ -293,6 +296,28 @@ bool await_admin(const Prepared& p, Clock::time_point until) {
            admin.read_export(DefinitionKind::persistent_xml).intact;
   });
   return answer_by(answer, until).has_value();
+}
+
+// What a job has done is not news: its own method keeps the records.
+bool follows_job(const Options& o, const Prepared& p, CallResult& result) {
+  const NodeId self = p.resource->self;
+  if (o.method == Method::hand_over) {
+    return result.finish.result == Result::success &&
+           jobs::copy_of(result.claim, self) == jobs::Copy::at_target;
+  }
+  const jobs::Lease lease = JobLease(p.state->folder()).kind();
+  if (o.method != Method::probe || (lease == jobs::Lease::none && !o.is_job_target)) return false;
+  const Finish found = result.finish;
+  result.finish = jobs::report_of({.lease = lease,
+                                   .copy = jobs::copy_of(p.state->last_seen(), self),
+                                   .here = classify(result.here),
+                                   .is_probe = o.first_look,
+                                   .job = o.job,
+                                   .is_target = o.is_job_target},
+                                  found);
+  if (result.finish.result == found.result) return false;
+  result.here = {};
+  return true;
 }
 
 }  // namespace
@@ -419,6 +444,10 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   result.because = recorder.because(result.finish);
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;
+  if (follows_job(o, p, result) && !recorder.move()) {
+    log->flush();
+    return result;
+  }
   if (o.method == Method::start && storage::is_hindrance(result.finish.reason)) {
     bounded(time.bound_ms(1'000), [own = maker_for(p)(p.resource->uri, false), name = o.resource] {
       return publish_storage_report(*own, {}, name);

@@ -26,9 +26,9 @@ struct Holder {
   Emulator process;
 };
 
-std::string signature_of(Method method) {
+std::string signature_of(std::string_view method) {
   const auto self = identify(::getpid());
-  return self ? fmt::format("{} {}", to_text(method), self->to_text()) : std::string();
+  return self ? fmt::format("{} {}", method, self->to_text()) : std::string();
 }
 
 std::optional<Holder> read_holder(const std::string& signature) {
@@ -52,8 +52,10 @@ std::optional<Holder> proven_holder(const LocalFolder& folder) {
 }
 
 // A sweep may be waiting for the very node whose death this start is to make up for.
-bool gives_way(const Holder& holder, Method to) {
+bool gives_way(const Holder& holder, Method to, bool is_job) {
   if (holder.method == to_text(Method::reconcile)) return to != Method::reconcile;
+  if (is_job) return false;
+  if (holder.method == job_signature) return to != Method::reconcile;
   return holder.method == to_text(Method::start) && to == Method::stop;
 }
 
@@ -87,7 +89,8 @@ std::string why_not_held(const NodeLock& lock) {
 
 }  // namespace
 
-MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time) {
+MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time,
+                            bool is_job) {
   MethodLock taken;
   if (!needs_lock(method)) return taken;
   const auto wait = [&](std::int64_t patience_ms) {
@@ -98,19 +101,20 @@ MethodLock take_method_lock(const LocalFolder& folder, Method method, const Call
     wait(method == Method::reconcile ? 0 : time.bound_ms(usual_patience_ms));
   }
   const auto holder = is_held_by_another(taken.lock) ? proven_holder(folder) : std::nullopt;
-  if (holder && gives_way(*holder, method)) {
+  if (holder && gives_way(*holder, method, is_job)) {
     taken.note = end(*holder, method, time.bound_ms(usual_patience_ms));
     wait(time.bound_ms(usual_patience_ms));
   }
   // R20: one that was killed keeps the lock for as long as storage that hangs keeps a thread of it.
   const auto signer = read_holder(folder.method_lock_signature());
-  const bool is_dying =
-      holder ? gives_way(*holder, method) : signer && witness(signer->process) == Witness::gone;
+  const bool is_dying = holder ? gives_way(*holder, method, is_job)
+                               : signer && witness(signer->process) == Witness::gone;
   if (method == Method::start && is_dying && is_held_by_another(taken.lock))
     wait(time.left_ms() / 2);
   if (!taken.lock.held()) {
     taken.trouble = why_not_held(taken.lock);
-  } else if (!taken.lock.sign(signature_of(method)) && method != Method::stop) {
+  } else if (!taken.lock.sign(signature_of(is_job ? job_signature : to_text(method))) &&
+             method != Method::stop) {
     taken.note =
         "cannot record the lock holder: a stop will not be able to interrupt this operation";
   }

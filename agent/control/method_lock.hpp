@@ -17,6 +17,9 @@
 
 namespace xvm::agent {
 
+// What the method of a job signs with. Any action of Pacemaker ends it.
+inline constexpr std::string_view job_signature = "job";
+
 struct MethodLock {
   NodeLock lock;
   std::string trouble;  // why it is not held although the method needs it, one line
@@ -29,7 +32,8 @@ struct MethodLock {
 
 // Waits at most 5 s of a whole budget, a start only 0.2 s for a reconcile. Then 5 s more for the
 // end of whom it killed, and 5 s for the lock.
-MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time);
+MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time,
+                            bool is_job = false);
 
 // Whether a start of this resource holds the lock now, or left it as a failure since the node has
 // booted. SUNW.gds would take its START for good at the first probe that says 0. False also when

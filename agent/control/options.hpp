@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/config/config.hpp"
+#include "model/jobs/job.hpp"
 #include "model/machine/step.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
@@ -54,6 +55,9 @@ struct Options {
   bool adopts = false;       // start: by a person or a service, of a guest that runs
   bool may_refuse = false;   // stop: see Setting
   bool has_no_name = false;  // validate: the resource is not made yet, `resource` is no name
+  bool is_job = false;       // the service calls, ahead of Pacemaker
+  jobs::JobState job = jobs::JobState::done;  // as Pacemaker tells a probe
+  bool is_job_target = false;
 };
 
 // Prints help to standard output and one line about a mistake to standard error; then there is an

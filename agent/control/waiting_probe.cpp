@@ -62,8 +62,9 @@ namespace {
 
 using std::chrono::milliseconds;
 
+// No event tells of the end of a job's lease.
 bool is_well(const CallResult& r) {
-  return r.errors.empty() && r.resource &&
+  return r.errors.empty() && r.resource && r.finish.reason != Reason::method_running &&
          (r.finish.result == Result::success || r.finish.result == Result::degraded);
 }
 

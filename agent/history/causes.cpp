@@ -76,6 +76,8 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
     Command& command = commands_[ended->second];
     const bool goes_on = went_well && (has_word(*command.record, "--no-wait") ||
                                        command.record->words.front() == "protect");
+    // A guest's shutdown waits for those after it, and the resource is disabled only afterwards.
+    if (goes_on && command.record->words.front() == "stop") continue;
     command.until_ms = r.at_ms + (goes_on ? effect_of_no_wait_ms : 0);
   }
 }

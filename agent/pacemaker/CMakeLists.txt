@@ -21,6 +21,7 @@ xvm_room(agent_pacemaker
     guest_nodes.cpp
     guest_program.cpp
     hold_graph.cpp
+    job_mark.cpp
     marked_attribute.cpp
     meta_data.cpp
     migration_targets.cpp
@@ -59,6 +60,7 @@ xvm_test(agent_pacemaker_test PARTS 2
     guest_attribute_test.cpp
     guest_hold_test.cpp
     guest_nodes_test.cpp
+    job_mark_test.cpp
     manual_test.cpp
     other_agents_test.cpp
     parameters_test.cpp

@@ -114,6 +114,7 @@ void take_meta(AgentCall& call, std::string_view name, std::string_view value) {
   if (name == "on_node") call.node = value;
   if (name == "migrate_source") call.migrate_source = value;
   if (name == "migrate_target") call.migrate_target = value;
+  if (name == "xvm_job") call.job = value;
   if (name == "on_fail") call.on_fail = value;
   if (name == "timeout") call.timeout_ms = number(value);
   if (name == "interval") call.interval_ms = number(value).value_or(0);
@@ -138,6 +139,7 @@ AgentCall read_call(std::string_view action, const std::vector<std::string>& env
       call.values.emplace(name.substr(parameter.size()), value);
     }
     if (name == "OCF_RESOURCE_INSTANCE") call.resource = value;
+    if (name == "XVM_JOB") call.by_job = true;
     if (name == "OCF_CHECK_LEVEL") call.check_level = static_cast<int>(number(value).value_or(10));
     if (name == "OCF_EXIT_REASON_PREFIX" && !value.empty()) call.reason_prefix = value;
   }

@@ -135,13 +135,18 @@ bool has_orders(pugi::xml_node configuration) {
 }
 
 std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on) {
+  return set_node_attribute(cib, node, "standby", is_on ? "on" : "");
+}
+
+std::string set_node_attribute(pugi::xml_node cib, const std::string& node, const std::string& name,
+                               const std::string& value) {
   std::vector<std::string_view> names;
   for (const pugi::xml_node entry : cib.child("configuration").child("nodes").children("node")) {
     names.push_back(attribute_of(entry, "uname"));
     if (names.back() != node) continue;
     // The set that crm_standby writes to.
     const std::string set = fmt::format("nodes-{}", attribute_of(entry, "id"));
-    set_pair(entry, "instance_attributes", set, "standby", is_on ? "on" : "");
+    set_pair(entry, "instance_attributes", set, name, value);
     return {};
   }
   return fmt::format("{} is not a node of this cluster; its nodes are {}", node,

@@ -40,6 +40,8 @@ bool has_orders(pugi::xml_node configuration);
 
 // Returns why not: the cluster has no such node.
 std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on);
+std::string set_node_attribute(pugi::xml_node cib, const std::string& node, const std::string& name,
+                               const std::string& value);
 
 // The property set that takes precedence over all others. It is created if missing.
 inline constexpr const char* bootstrap_options_id = "cib-bootstrap-options";

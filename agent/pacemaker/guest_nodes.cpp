@@ -147,8 +147,9 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   if (knows_nobody && status.nodes.empty() && answer && call.by_cluster)
     found.trouble = answer->note;
   found.answer = std::move(answer);
-  // Only before its own start has Pacemaker surely probed every node.
-  if (call.by_cluster && method == Method::start) {
+  // Only before its own start has Pacemaker surely probed every node, and a job may have taken the
+  // guest to one since.
+  if (call.by_cluster && method == Method::start && call.job.empty()) {
     found.excluded = excluded_nodes(told, status.with_groups(call.resource));
   }
   return found;

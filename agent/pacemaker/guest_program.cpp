@@ -1,6 +1,7 @@
 #include "agent/pacemaker/guest_program.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/job_lease.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/control/method_call.hpp"
@@ -17,6 +18,7 @@
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/other_agents.hpp"
@@ -136,10 +138,14 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   if (config.uri.empty()) config.uri = default_uri();
   if (config.peer_uri.empty()) config.peer_uri = peer_address(config.uri);
   o.settings = std::move(config);
-  o.budget_ms = budget_ms(call);
+  o.budget_ms = budget_ms(call) - call.waited_ms;
   if (s.stop_grace_s) o.graceful_ms = std::int64_t{*s.stop_grace_s} * 1000;
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
+  const JobMark mark = read_job_mark(call.job);
+  o.is_job = call.by_job;
+  o.job = mark.job.state;
+  o.is_job_target = !mark.target.empty() && mark.target == call.node;
   o.may_refuse = method == Method::stop && call.by_cluster &&
                  (nodes.status() == nullptr || may_refuse_stop(*nodes.status(), call.resource)) &&
                  !may_have_failed(LocalFolder(s.state_folder, call.resource).path());
@@ -147,7 +153,8 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   if (const CrmStatus* status = nodes.status()) {
     told.status = *status;
     // What Pacemaker migrates is this resource's guest.
-    if (!call.by_cluster || (method != Method::hand_over && method != Method::take_over)) {
+    if (!(call.by_cluster || call.by_job) ||
+        (method != Method::hand_over && method != Method::take_over)) {
       told.other_guests = ask_other_agents(of_other_agents(*status),
                                            static_cast<std::uint32_t>(time.bound_ms(4'000)));
     }
@@ -271,8 +278,16 @@ CallResult repeat_monitor(const AgentCall& call, const Options& options, const P
   return probe_and_wait(options, monitor, probe);
 }
 
-Ending run_method(const AgentCall& call, Method method, const Carrier& carrier,
-                  const CallTime& time) {
+// The method gets what is left of the timeout.
+void await_job(AgentCall& call, Method method, const LocalFolder& folder, const CallTime& time) {
+  if (call.by_job || method == Method::probe || method == Method::validate) return;
+  const std::int64_t before_ms = time.left_ms();
+  JobLease(folder).await_and_end(method == Method::hand_over ? call.migrate_target : "",
+                                 budget_ms(call));
+  call.waited_ms = before_ms - time.left_ms();
+}
+
+Ending run_method(AgentCall call, Method method, const Carrier& carrier, const CallTime& time) {
   if (!check_plain_name(call.resource)) {
     const std::string why = fmt::format(
         "OCF_RESOURCE_INSTANCE: '{}' is not a valid directory name: use a different resource ID",
@@ -292,6 +307,7 @@ Ending run_method(const AgentCall& call, Method method, const Carrier& carrier,
   if (!is_repeated && method != Method::validate) {
     take_turn(LocalFolder(taken.settings.state_folder, call.resource));
   }
+  await_job(call, method, LocalFolder(taken.settings.state_folder, call.resource), time);
   GuestNodes nodes = find_nodes(call, taken.settings, method, time);
   if (const std::string why = who_is_unknown(nodes); !why.empty()) {
     // A configuration may be written before its cluster runs.

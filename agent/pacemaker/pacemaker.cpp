@@ -91,6 +91,7 @@ Facts PacemakerFacts::read() {
                                            ? "nodelist names a node that the cluster does not have"
                                            : answer.note));
   }
+  if (sources_.has_job && sources_.has_job()) facts.methods = facts.members;
   facts.last_plugin_ok = !sources_.last_plugin_ok || sources_.last_plugin_ok();
   return facts;
 }

@@ -40,6 +40,8 @@ struct FactsSources {
   std::function<void(const std::string&)> note = {};
   // With the names of RefuseStop::silent.
   std::function<Refusal(std::vector<std::string>)> refuse_stop = {};
+  // It may run a method, or nobody can tell.
+  std::function<bool()> has_job = {};
 };
 
 class PacemakerFacts final : public ClusterFacts {

@@ -42,6 +42,11 @@ std::set<std::string> Marks::resources() const {
   return all;
 }
 
+jobs::Job Marks::job_of(const std::string& resource) const {
+  const auto found = job_marks.find(resource);
+  return found == job_marks.end() ? jobs::Job{} : found->second.job;
+}
+
 std::optional<Marks> read_marks(const CrmClient& crm) {
   const CommandRun read = crm.within(std::min(crm.bound_ms, 10'000U)).cib().query("configuration");
   pugi::xml_document cib;
@@ -51,7 +56,8 @@ std::optional<Marks> read_marks(const CrmClient& crm) {
 }
 
 Marks marks_in(pugi::xml_node configuration) {
-  Marks marks;
+  Marks marks{.job_marks = pacemaker::jobs_in(configuration),
+              .drains = pacemaker::drains_in(configuration)};
   for (const pugi::xpath_node& found : configuration.select_nodes(".//primitive")) {
     const node::Hold hold = pacemaker::hold_of(found.node());
     const std::string resource = found.node().attribute("id").value();
@@ -107,6 +113,8 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
       .has_constraint = marks.constraints.contains(guest.resource),
       .has_refused = marks.refusals.contains(guest.resource),
       .has_dependencies = marks.with_dependencies.contains(guest.resource),
+      .has_job = marks.job_of(guest.resource).exists(),
+      .job_is_ahead = marks.job_of(guest.resource).excludes_tasks(),
       .local = guest.history,
       .is_calm = std::ranges::none_of(status.resources, &CrmResource::is_pending)};
 }

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "agent/crm/client.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/service/known_guests.hpp"
 
 #include <pugixml.hpp>
@@ -24,7 +25,10 @@ struct Marks {
   std::set<std::string> dependencies{};       // held for another resource
   std::set<std::string> with_dependencies{};  // those of `holds` that have any
   StateFolders state_folders{};
+  std::map<std::string, pacemaker::JobMark> job_marks{};
+  std::map<std::string, jobs::Drain> drains{};  // by node
 
+  jobs::Job job_of(const std::string& resource) const;
   bool has_dependency_holds() const { return !dependencies.empty() || !with_dependencies.empty(); }
   std::set<std::string> resources() const;  // with a hold, a constraint or a restart
 };

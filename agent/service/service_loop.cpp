@@ -19,6 +19,8 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <future>
+#include <mutex>
 #include <thread>
 
 namespace xvm::agent {
@@ -30,19 +32,27 @@ using node::Task;
 constexpr std::int64_t ask_every = node::idle_look_every_s / node::look_every_s;  // looks
 constexpr int chores_each_look = 4;
 constexpr std::int64_t oldest_status_s = 3;
+// A task that takes longer goes on beside those of other guests.
+constexpr auto longest_turn = std::chrono::seconds(2);
 
-std::int64_t uptime_s() {
-  const auto now = std::chrono::steady_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::seconds>(now).count() + 1;
+constexpr bool is_chore(Task task) {
+  return task == Task::reconcile || task == Task::write_utilization;
 }
 
 class GuestLoop {
  public:
   GuestLoop(const Options& common, const HostPrograms& programs, const GuestAccess& access,
             const Tell& tell)
-      : common_(common), programs_(programs), access_(access), tell_(tell) {}
+      : common_(common),
+        programs_(programs),
+        access_(access),
+        tell_([this, &tell](const std::string& line) {
+          const std::scoped_lock lock(telling_);
+          tell(line);
+        }) {}
 
   void look() {
+    collect();
     const auto needs_attention = &node::LocalHistory::needs_attention;
     if (--quiet_ <= 0 || is_urgent() ||
         std::ranges::any_of(remembered(), needs_attention, &KnownGuest::history)) {
@@ -52,10 +62,36 @@ class GuestLoop {
 
   // Between two looks: a held guest has no cluster to restart it.
   void glance() {
+    collect();
     if (is_urgent()) ask_and_act();
   }
 
+  void finish() {
+    for (const auto& [resource, running] : running_) running.end.wait();
+    collect();
+  }
+
  private:
+  struct RunningTask {
+    KnownGuest guest;
+    Task task;
+    std::future<TaskResult> end;
+  };
+
+  void collect() {
+    for (auto one = running_.begin(); one != running_.end();) {
+      RunningTask& running = one->second;
+      if (running.end.wait_for(std::chrono::seconds(0)) != std::future_status::ready) {
+        ++one;
+        continue;
+      }
+      const TaskResult end = running.end.get();
+      memories_[one->first].note_end(end.run, uptime_s());
+      report(running.guest, end);
+      one = running_.erase(one);
+    }
+  }
+
   bool is_urgent() const { return is_alert_ || configuration_written() != written_; }
 
   std::vector<KnownGuest> remembered() const {
@@ -88,7 +124,8 @@ class GuestLoop {
     quiet_ = guests.empty() && !marks_.has_dependency_holds() ? ask_every : 0;
     if (status_.nodes.empty() || guests.empty()) return;
     is_waiting_ = false;
-    chores_ = 0;
+    chores_ = static_cast<int>(
+        std::ranges::count_if(running_, [](const auto& one) { return is_chore(one.second.task); }));
     // The chores go round, so that no guest's turn is always taken by another.
     const std::size_t first = after_chore_;
     for (std::size_t i = first; i < first + guests.size() && !status_.nodes.empty(); ++i) {
@@ -152,13 +189,24 @@ class GuestLoop {
     }
     view->is_calm = view->is_calm && chores_ < chores_each_look;
     node::GuestMemory& memory = memories_[guest.resource];
-    const Task task = next_task(*view, memory, uptime_s());
+    const bool is_running = running_.contains(guest.resource);
+    const Task task = is_running ? Task::none : next_task(*view, memory, uptime_s());
     is_alert_ |=
         ((is_ours(view->hold) || view->has_refused) && view->is_here) || view->is_restarting;
-    is_waiting_ |= memory.start.next_s != 0;
+    is_waiting_ |= memory.start.next_s != 0 || is_running;
     if (task == Task::none) return;
-    const TaskResult end = run_task(
-        begin_task(task, memory.task_setting(uptime_s())),
+    if (is_chore(task)) ++chores_;
+    auto end = std::async(std::launch::async, &GuestLoop::run, this, guest, task,
+                          memory.task_setting(uptime_s()));
+    (void)end.wait_for(longest_turn);
+    running_.emplace(guest.resource, RunningTask{guest, task, std::move(end)});
+    collect();
+  }
+
+  // On a thread of its own.
+  TaskResult run(const KnownGuest& guest, Task task, node::TaskSetting setting) {
+    return run_task(
+        begin_task(task, setting),
         {.resource = guest.resource,
          .crm = programs_.crm,
          .deadline = in_seconds(timeout_s(task)),
@@ -174,8 +222,6 @@ class GuestLoop {
                return access_.abort_migration(options_of(guest), in_seconds(timeout_s(task)));
              },
          .trace_file = trace_file_of(guest)});
-    memory.note_end(end.run, uptime_s());
-    report(guest, end);
   }
 
   void report(const KnownGuest& guest, const TaskResult& end) {
@@ -200,12 +246,12 @@ class GuestLoop {
   }
 
   void tell_once(const KnownGuest& guest, const std::string& text) {
+    const std::scoped_lock lock(telling_);
     if (std::exchange(told_[guest.resource], text) != text) tell_(text);
   }
 
   bool perform(Task task, const KnownGuest& guest) {
     if (task == Task::adopt) return run_xvm(task, guest, tell_);
-    ++chores_;
     if (task == Task::write_utilization) return write_utilization(guest);
     std::string said;
     const bool has_ended_well = run_xvm(
@@ -237,7 +283,8 @@ class GuestLoop {
   const Options& common_;
   const HostPrograms& programs_;
   const GuestAccess& access_;
-  const Tell& tell_;
+  std::recursive_mutex telling_;  // also guards told_
+  Tell tell_;
   CrmStatus status_;  // without nodes: Pacemaker does not answer
   Marks marks_;       // as Pacemaker told them last
   std::int64_t revision_s_ = 0;
@@ -251,6 +298,7 @@ class GuestLoop {
   std::size_t after_chore_ = 0;
   std::map<std::string, node::GuestMemory> memories_;
   std::map<std::string, std::string> told_;
+  std::map<std::string, RunningTask> running_;  // by resource
 };
 
 // Returns what is still to be done; empty: nothing.
@@ -303,7 +351,7 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
     guests.look();
     unfinished.look();
     if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
-    if (round == rounds) return;
+    if (round == rounds) return guests.finish();
     for (std::int64_t left_s = node::look_every_s; left_s > 0;) {
       std::this_thread::sleep_for(std::chrono::seconds(node::alert_look_every_s));
       left_s -= node::alert_look_every_s;

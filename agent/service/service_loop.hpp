@@ -19,6 +19,8 @@ namespace xvm::agent {
 struct GuestAccess {
   std::function<Seen(const Options& resource, const std::string& node)> observe{};
   std::function<node::Reply(const Options& resource, Deadline deadline)> abort_migration{};
+  // Returns why it failed.
+  std::function<std::string(const Options& resource, const std::string& node)> destroy{};
 };
 
 // Looks every few seconds; `rounds` 0: until it is ended.

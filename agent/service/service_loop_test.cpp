@@ -66,6 +66,22 @@ TEST_F(Service, SweepsWhereAnotherNodeRunsTheGuest) {
   EXPECT_EQ(get("calls"), "reconcile web-rs\n");
 }
 
+TEST_F(Service, EndsAHoldBesideAReconcileThatHangs) {
+  this_node_is("n1");
+  cluster.add(R"(<primitive id="a" class="ocf" provider="ha-xvm" type="guest"/>)",
+              R"(<rsc_location id="a-home" rsc="a" node="n2" score="9"/>)");
+  ASSERT_TRUE(LocalFolder(at("state"), "a").create());
+  put("state/a/decision.n1.probe",
+      *records::print_record(Decision{
+          .resource = "a", .node = "n1", .method = Method::probe, .result = Result::not_running}),
+      0600);
+  ASSERT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
+  programs.xvm = script("xvm", "while grep -q is-managed " + at("cib") +
+                                   "; do sleep 0.2; done; echo $1 $2 >> " + at("calls"));
+  look();
+  EXPECT_EQ(get("calls"), "reconcile a\n");
+}
+
 TEST_F(Service, FinishesATakeOverOnlyIfItWasKilled) {
   {
     const NodeLock running = lock_take_over(at("state"));

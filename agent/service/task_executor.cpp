@@ -226,6 +226,11 @@ Deadline in_seconds(std::int64_t s) {
   return std::chrono::steady_clock::now() + std::chrono::seconds(s);
 }
 
+std::int64_t uptime_s() {
+  const auto now = std::chrono::steady_clock::now().time_since_epoch();
+  return std::chrono::duration_cast<std::chrono::seconds>(now).count() + 1;
+}
+
 TaskResult run_task(node::TaskRun run, const TaskOrder& order) {
   TaskExecutor executor(order);
   trace::TaskTrace recorded{run.task, run.setting};

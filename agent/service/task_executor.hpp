@@ -17,6 +17,7 @@ namespace xvm::agent {
 using Deadline = std::chrono::steady_clock::time_point;
 
 Deadline in_seconds(std::int64_t s);
+std::int64_t uptime_s();  // above 0
 
 struct TaskOrder {
   std::string resource{};

@@ -4,8 +4,8 @@ from collections.abc import Sequence
 from statistics import median, quantiles
 
 
-def print_heading(title: str = "") -> None:
-    print(f"{title:<38}{'ours':>24}{'VirtualDomain':>24}{'ratio':>7}{'target':>8}")
+def print_heading(title: str = "", peer: str = "VirtualDomain") -> None:
+    print(f"{title:<38}{'ours':>24}{peer:>24}{'ratio':>7}{'target':>8}")
 
 
 def compare(what: str, ours: Sequence[float], theirs: Sequence[float], target: float | None,

@@ -193,9 +193,9 @@ class Run:
         self.news()
         return guests
 
-    def drain(self, name: str) -> None:
+    def drain(self, name: str, *command: str) -> None:
         guests, began_s = self.guests_of(name), time.time()
-        self.lab.on(name, "crm_standby", "--node", name, "--update", "on")
+        self.lab.on(name, *(command or ("crm_standby", "--node", name, "--update", "on")))
         self.note(DRAIN, began_s, self.follow(guests), "drain")
         self.figures["  guests drained"] = len(guests)
         rebooted = sorted(guest for node in self.lab.nodes.values()

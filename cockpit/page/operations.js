@@ -57,7 +57,7 @@ export const drain = (node) => ({
   command: 'drain',
   verb: 'Drain',
   subject: node,
-  about: 'Puts the node in standby and live-migrates its guests to the others.',
+  about: 'Live-migrates the guests to the other nodes, then puts the node in standby.',
   options: [
     ['--allow-reboot', 'Reboot guests that cannot migrate'],
     ['--allow-stop', 'Stop guests that no other node can run'],

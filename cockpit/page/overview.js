@@ -44,9 +44,11 @@ function nodeTile({ name, seen, guests }, controls) {
       seen.member === false && label('danger', 'offline'),
       seen.member !== false && isSilent && label('warning', 'not answering'),
       seen.member && !isSilent && !seen.standby && label('success', 'online'),
+      seen.draining && label('info', 'draining'),
       seen.standby && label('info', 'standby')),
     h('span', { class: 'note' }, facts.filter(Boolean).join(', ')),
-    buttons(controls, (!seen.standby || guests > 0) && drain(name), seen.standby && undrain(name)),
+    buttons(controls, (!seen.standby || guests > 0) && drain(name),
+      (seen.standby || seen.draining) && undrain(name)),
     isSilent && h('small', { class: 'problem' }, seen.trouble));
 }
 

@@ -10,6 +10,7 @@ interface NodeSituation {
   asked: boolean;
   version: string;
   standby: boolean;
+  draining?: boolean;
   banned: boolean;
   lacks: string[];
 }

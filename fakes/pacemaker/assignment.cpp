@@ -86,8 +86,8 @@ Scores own_scores(const Machine& m, const Assignment& a, ResourceId r) {
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
     const NodeId n = node_at(i);
     Score score = resource.config.location[i];
-    if (resource.preferred == n) score = add_scores(score, infinity);
-    if (resource.bans.contains(n)) score = -infinity;
+    if (resource.preferred == n || resource.job_target == n) score = add_scores(score, infinity);
+    if ((resource.bans | resource.job_bans).contains(n)) score = -infinity;
     if (!resource.managed) {
       if (s.active.contains(n)) score = add_scores(score, infinity);
     } else if (s.active == NodeSet::of(n)) {

@@ -42,6 +42,8 @@ enum class Op : std::uint8_t {
   // The node's service calls the agent for these; Pacemaker never hears of them.
   reconcile,
   adopt,
+  job_migrate,
+  job_stop,
 };
 
 // What an agent's exit code means here (OCF): 0 and 7 are the two that are no failure.
@@ -90,9 +92,9 @@ enum class Why : std::uint8_t {
 namespace xvm {
 template <>
 struct EnumText<fakes::pacemaker::Op> {
-  static constexpr std::array text{"none"sv,         "probe"sv,     "start"sv,
-                                   "stop"sv,         "monitor"sv,   "migrate_to"sv,
-                                   "migrate_from"sv, "reconcile"sv, "adopt"sv};
+  static constexpr std::array text{"none"sv,    "probe"sv,       "start"sv,        "stop"sv,
+                                   "monitor"sv, "migrate_to"sv,  "migrate_from"sv, "reconcile"sv,
+                                   "adopt"sv,   "job-migrate"sv, "job-stop"sv};
 };
 template <>
 struct EnumText<fakes::pacemaker::MultipleActive> {

@@ -194,6 +194,8 @@ void settle_step(Machine& m, unsigned side, ResourceId r, NodeId n, Op op, bool 
     case Op::probe:
     case Op::reconcile:
     case Op::adopt:
+    case Op::job_migrate:
+    case Op::job_stop:
     case Op::none: return;
   }
 }

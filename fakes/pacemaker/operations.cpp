@@ -21,6 +21,8 @@ std::uint16_t timeout_of(const ResourceConfig& c, Op op) {
     case Op::monitor:
     case Op::reconcile:
     case Op::adopt:
+    case Op::job_migrate:
+    case Op::job_stop:
     case Op::none: break;
   }
   return c.monitor_timeout_s;
@@ -275,6 +277,8 @@ bool record(Machine& m, const OpEnded& e, bool in_graph) {
     case Op::migrate_from: return entry.migrate_from() || foreign;
     case Op::reconcile:
     case Op::adopt:
+    case Op::job_migrate:
+    case Op::job_stop:
     case Op::none: break;
   }
   return false;

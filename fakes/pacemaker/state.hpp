@@ -102,6 +102,10 @@ struct Resource {
   bool restarting = false;        // crm_resource --restart waits for its stop
   NodeId address = NodeId::none;  // where its address is started
   bool address_managed = true;
+  // Location constraints of infinite score that crm_resource --clear does not remove.
+  NodeSet job_bans = {};
+  NodeId job_target = NodeId::none;
+  std::uint8_t even = 0;
   friend constexpr bool operator==(const Resource&, const Resource&) = default;
 };
 

@@ -49,6 +49,7 @@ enum class Violation : std::uint8_t {
   dependency_stopped,     // S13
   fenced_for_hold,        // S14
   transition_loop,        // L3
+  told_before_work,       // L4
 };
 template <>
 struct EnumText<Violation> {
@@ -75,9 +76,10 @@ struct EnumText<Violation> {
                                    "S12-booted-by-adoption"sv,
                                    "S13-dependency-stopped"sv,
                                    "S14-fenced-for-hold"sv,
-                                   "L3-transition-loop"sv};
+                                   "L3-transition-loop"sv,
+                                   "L4-told-before-work"sv};
 };
-static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::transition_loop) + 1);
+static_assert(enum_count<Violation> == static_cast<std::size_t>(Violation::told_before_work) + 1);
 
 struct Broken {
   Violation violation = Violation::none;

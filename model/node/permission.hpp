@@ -48,6 +48,7 @@ constexpr bool may_resume(Care care) { return care == Care::managed || care == C
 struct Consent {
   bool reboot = false;
   bool stop = false;
+  friend constexpr bool operator==(const Consent&, const Consent&) = default;
 };
 
 constexpr bool may_drain(bool reboots_guest, bool stops_guest, Consent consent) {

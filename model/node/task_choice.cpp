@@ -180,6 +180,7 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (v.place == Place::left && m.left_s == 0) m.left_s = now_s;
   if (!is_ours(v.hold)) m.held_s = 0;
   if (is_ours(v.hold) && m.held_s == 0) m.held_s = now_s;
+  if (v.job_is_ahead) return Task::none;
   if (is_ours(v.hold) && v.place != Place::member) return Task::rescue;
   if (refusal_is_due(v, m, now_s)) return Task::clear_refusal;
   // The service of that node has stopped, after its own attempt ran out of time.
@@ -190,7 +191,7 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (must_yield(v, m, now_s)) return Task::yield_migration;
   if (const Task task = task_of_hold(v, m, now_s); task != Task::none) return task;
   if (const Task task = task_of_failures(v, m, now_s); task != Task::none) return task;
-  if (v.is_pending) return Task::none;
+  if (v.is_pending || v.has_job) return Task::none;
   if (v.is_restarting && v.place == Place::nowhere) return Task::finish_restart;
   if (v.local.has_hold_note) return Task::convert_hold;
   if (adoption_is_due(v, m, now_s)) return Task::adopt;

@@ -66,6 +66,8 @@ struct GuestView {
   bool has_constraint = false;
   bool has_refused = false;       // see RefusalView
   bool has_dependencies = false;  // see ResourceStatus
+  bool has_job = false;           // model/jobs
+  bool job_is_ahead = false;      // of Pacemaker
   LocalHistory local{};
   // No guest is being started, stopped or moved, and this look has time left for chores.
   bool is_calm = true;

@@ -84,7 +84,7 @@ std::string name_of_written(const std::type_info& written) {
 // function begin with "(xvm::Context" or "(const".
 std::string readable_name(std::string_view pretty) {
   std::string text = with_enumerators(std::string(pretty));
-  for (std::string_view cut : {"(xvm::Context", "(const ", "(Context"}) {
+  for (std::string_view cut : {"(xvm::Context", "(xvm::jobs::JobStep", "(const ", "(Context"}) {
     if (const std::size_t at = text.find(cut); at != std::string::npos) text.erase(at);
   }
   std::string name;

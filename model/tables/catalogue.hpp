@@ -150,9 +150,13 @@ struct TableView {
   std::vector<RowView> rows;
   std::vector<std::string_view> states;  // in the order of their numbers
   FeedFunction feed;
+  std::string_view directory = "methods";  // below model/
 };
 
 const std::vector<TableView>& catalogue();
+
+// Only to be drawn: it has events of its own, and no stepper calls it.
+TableView job_table_view();
 
 #define XVM_TABLE_VIEW(name)          \
   std::vector<RowView> name##_rows(); \

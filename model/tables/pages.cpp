@@ -90,8 +90,8 @@ std::string drawn(const std::vector<Arrow>& arrows) {
 
 std::string mermaid_of(const TableView& table) {
   return "stateDiagram-v2\n"
-         "  %% Made by xvm-diagrams from model/methods/" +
-         std::string(table.name) +
+         "  %% Made by xvm-diagrams from model/" +
+         std::string(table.directory) + "/" + std::string(table.name) +
          "_table.hpp. Do not edit.\n"
          "  [*] --> " +
          std::string(table.states.front()) + "\n" + drawn(stays_of(table)) +
@@ -112,8 +112,8 @@ std::string label(const std::vector<std::string>& lines) {
 std::string header(const TableView& table) {
   std::string name(table.name);
   return "@startuml\n"
-         "' Made by xvm-diagrams from model/methods/" +
-         name +
+         "' Made by xvm-diagrams from model/" +
+         std::string(table.directory) + "/" + name +
          "_table.hpp. Do not edit.\n"
          "title " +
          name +
@@ -313,7 +313,11 @@ std::string section(const TableView& table) {
 std::string readme() {
   std::string text = introduction() + contents();
   for (const TableView& table : catalogue()) text += section(table);
-  return text;
+  return text +
+         "\n## job\n\nA migration or a shutdown outside Pacemaker's transitions "
+         "([table](../../model/jobs/job_table.hpp)). Its state is stored in the CIB, and each "
+         "snapshot of the cluster yields at most one event.\n\n```mermaid\n" +
+         mermaid_of(job_table_view()) + "```\n";
 }
 
 }  // namespace

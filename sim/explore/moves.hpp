@@ -83,6 +83,10 @@ inline Haste haste_of_controller(const Choice& c) {
       return static_cast<Urgency>(c.detail) == Urgency::due ? Haste::in_time : Haste::never;
     case Kind::task_timeout: return is_method ? Haste::never : Haste::in_time;
     case Kind::monitor_wakes: return Haste::never;
+    case Kind::job_look:
+      return static_cast<JobUrgency>(c.detail) == JobUrgency::retries ? Haste::never
+                                                                      : Haste::in_time;
+    case Kind::leave_ends: return c.detail != 0 ? Haste::at_rest : Haste::in_time;
     default: return Haste::in_time;
   }
 }

@@ -5,6 +5,7 @@
 # symbols are all there, and refuses two of a kind.
 set(behind_flaws
   model/definitions/ruling.cpp=rule,recipients
+  model/jobs/job_judgement.cpp=judge_job
   model/machine/runner.cpp=silence_of
   model/methods/reconcile_judgement.cpp=judge_reconcile
   model/methods/settling.cpp=enforce,settle

@@ -100,6 +100,9 @@ enum class Flaw : std::uint8_t {
   hold_at_any_cost,
   retry_of_one_target,
   copy_left_paused,
+  told_before_work,
+  drain_of_one_target,
+  arrival_not_watched,
 };
 
 class FlawSet {

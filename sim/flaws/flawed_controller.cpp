@@ -1,5 +1,6 @@
 // The flawed node controller: the shipped one, told something else than what was observed.
 #include "fakes/pacemaker/event.hpp"
+#include "model/jobs/job_judgement.hpp"
 #include "model/node/evacuation.hpp"
 #include "model/node/permission.hpp"
 #include "model/node/task_choice.hpp"
@@ -102,6 +103,26 @@ Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
 }
 
 }  // namespace xvm::node
+
+namespace xvm::jobs {
+
+std::optional<JobEvent> sound_judge_job(JobStep& step);
+
+std::optional<JobEvent> judge_job(JobStep& step) {
+  using sim::Flaw;
+  if (planted(Flaw::drain_of_one_target) && step.local.memory.tried != 0)
+    step.local.memory.tried = ~Nodes{0};
+  const std::optional<JobEvent> event = sound_judge_job(step);
+  if (!event) return event;
+  if (planted(Flaw::told_before_work) && std::holds_alternative<NotBegun>(*event) &&
+      step.settings.job.state != JobState::probing) {
+    return WorkDone{};
+  }
+  if (planted(Flaw::arrival_not_watched) && std::holds_alternative<Diverged>(*event)) return {};
+  return event;
+}
+
+}  // namespace xvm::jobs
 
 namespace xvm::sim {
 

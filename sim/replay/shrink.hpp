@@ -201,6 +201,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::xvm_migrate:
     case Kind::xvm_cancel:
     case Kind::xvm_restart:
+    case Kind::job_command:
     case Kind::autostart:
     case Kind::kill_command:
     case Kind::kill_service:

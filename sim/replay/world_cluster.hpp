@@ -29,6 +29,8 @@ constexpr Work work_of(pacemaker::Op op) {
     case pacemaker::Op::migrate_from: return Work::migrate_from;
     case pacemaker::Op::reconcile: return Work::reconcile;
     case pacemaker::Op::adopt: return Work::adopt;
+    case pacemaker::Op::job_migrate:
+    case pacemaker::Op::job_stop: return Work::job;
     default: return Work::probe;
   }
 }

@@ -264,6 +264,16 @@ constexpr std::array deeds{
     DeedRow{kill_service, "kill ha-xvm on NODE", "SIGKILL to the service and its methods; systemd restarts it after 10 s", pacemaker, is(Kind::kill_service), nothing, simulated},
     DeedRow{stop_pacemaker, "stop pacemaker on NODE", "`systemctl stop pacemaker`: our holds there end, and the node leaves", pacemaker, is(Kind::stop_pacemaker), start_pacemaker, simulated},
     DeedRow{start_pacemaker, "start pacemaker on NODE", "... and joins again, also after `kill corosync`", pacemaker, is(Kind::start_corosync), nothing, simulated},
+    DeedRow{job_migrate, "job migrate DOMAIN to NODE", "`xvm migrate` submits a job, if one can do it now", pacemaker, is(Kind::job_command, JobCommand::migrate), nothing, simulated},
+    DeedRow{job_cancel, "job cancel DOMAIN", "`xvm migrate --cancel` of such a job", pacemaker, is(Kind::job_command, JobCommand::cancel), nothing, simulated},
+    DeedRow{job_stop, "job stop DOMAIN", "`xvm stop`", pacemaker, is(Kind::job_command, JobCommand::stop), nothing, simulated},
+    DeedRow{job_force_stop, "job destroy DOMAIN", "`xvm stop --force`", pacemaker, is(Kind::job_command, JobCommand::force_stop), nothing, simulated},
+    DeedRow{job_start, "job start DOMAIN", "`xvm start`", pacemaker, is(Kind::job_command, JobCommand::start), nothing, simulated},
+    DeedRow{job_restart, "job restart DOMAIN", "`xvm restart`", pacemaker, is(Kind::job_command, JobCommand::restart), nothing, simulated},
+    DeedRow{job_drain, "job drain NODE", "`xvm drain`", pacemaker, is(Kind::job_command, JobCommand::drain), nothing, simulated},
+    DeedRow{job_drain_with_consent, "job drain NODE with consent", "... with `--allow-reboot --allow-stop`", pacemaker, is(Kind::job_command, JobCommand::drain_with_consent), nothing, simulated},
+    DeedRow{job_undrain, "job undrain NODE for DOMAIN", "`xvm undrain`, with that guest to return", pacemaker, is(Kind::job_command, JobCommand::undrain), nothing, simulated},
+    DeedRow{job_leave, "job leave NODE", "`systemctl stop pacemaker`, which drains the node first", pacemaker, is(Kind::job_command, JobCommand::leave), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on

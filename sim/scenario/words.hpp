@@ -153,6 +153,16 @@ enum class DeedWord : std::uint8_t {
   kill_service,
   stop_pacemaker,
   start_pacemaker,
+  job_migrate,
+  job_cancel,
+  job_stop,
+  job_force_stop,
+  job_start,
+  job_restart,
+  job_drain,
+  job_drain_with_consent,
+  job_undrain,
+  job_leave,
   nothing,
 };
 
@@ -246,6 +256,7 @@ enum class Work : std::uint8_t {
   migrate_from,
   reconcile,
   adopt,
+  job,
 };
 
 // What a method asks of hypervisors, of ADMIN, of the cluster manager and of its own host.
@@ -376,7 +387,7 @@ template <>
 struct EnumText<sim::Work> {
   static constexpr std::array text{"validate"sv,  "start"sv,   "stop"sv,       "probe"sv,
                                    "boot"sv,      "monitor"sv, "migrate_to"sv, "migrate_from"sv,
-                                   "reconcile"sv, "adopt"sv};
+                                   "reconcile"sv, "adopt"sv,   "job"sv};
 };
-static_assert(enum_count<sim::Work> == static_cast<std::size_t>(sim::Work::adopt) + 1);
+static_assert(enum_count<sim::Work> == static_cast<std::size_t>(sim::Work::job) + 1);
 }  // namespace xvm

@@ -40,6 +40,17 @@ std::int64_t look_after_us(const W& w, const Choice& c, Latency& latency) {
   return (until_sweep_s > 0 ? until_sweep_s : 3'600) * second;
 }
 
+inline std::int64_t job_look_after_us(JobUrgency urgency, Latency& latency) {
+  switch (urgency) {
+    case JobUrgency::due: return latency.between(50 * ms, 600 * ms);
+    case JobUrgency::repeats: return 500 * ms;
+    // Sooner than in production, or the killed service would always be back first.
+    case JobUrgency::takes_over: return latency.between(second, 20 * second);
+    case JobUrgency::retries: break;
+  }
+  return 30 * second;
+}
+
 inline std::int64_t request_us(node::Request request, Latency& latency) {
   switch (request) {
     case node::Request::pause:
@@ -65,6 +76,10 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
       const std::int64_t most_ms = c.detail != 0 ? settings::look_every_ms(interval_ms) : 1'000;
       return now_us + latency.between(ms, most_ms * ms);
     }
+    case Kind::job_look:
+      return now_us + job_look_after_us(static_cast<JobUrgency>(c.detail), latency);
+    case Kind::leave_ends:
+      return now_us + (c.detail != 0 ? jobs::drain_before_shutdown_s * second : 500 * ms);
     case Kind::storage_look: return now_us + latency.between(second, 4 * second);
     case Kind::restart_service: return now_us + 10 * second;  // RestartSec
     default: return now_us + latency.between(20 * ms, 200 * ms);

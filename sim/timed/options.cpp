@@ -184,10 +184,18 @@ void vary_settings(Formation& f, Dice& dice) {
 void draw_service_faults(RunOptions& o, Dice& dice) {
   if (mean_of(o, Fault::xvm_cancel) != 0) mean_of(o, Fault::xvm_migrate) = 200;
   if (!is_swarm(o)) return;
-  for (std::size_t f = first_service_fault; f < fault_kinds; ++f) {
+  for (std::size_t f = first_service_fault; f < first_job_fault; ++f) {
     if (dice.percent(swarm_percent(static_cast<Fault>(f))))
       o.mean_s[f] = mean_between_faults_s(dice);
   }
+}
+
+// A node that runs jobs drains itself before Pacemaker stops.
+void draw_jobs(RunOptions& o, Dice& dice) {
+  for (std::size_t f = first_job_fault; f < fault_kinds; ++f) {
+    if (dice.percent(75)) o.mean_s[f] = dice.pick(std::array<std::uint32_t, 3>{60, 200, 600});
+  }
+  mean_of(o, Fault::pacemaker_stop) = 0;
 }
 
 // Parts of the typical cluster. Each guest has its own, with the one before it.
@@ -295,11 +303,12 @@ RunOptions with_setup(RunOptions o, Setup setup) {
       mean_of(o, Fault::storage_hindered) = mean_between_faults_s(dice);
     }
   }
-  if (setup == Setup::protect || setup == Setup::typical) {
+  if (setup == Setup::protect || setup >= Setup::typical) {
     const std::uint16_t token_ms = o.formation.pacemaker.cluster.token_ms;
     protect(o.formation);
     if (dice.percent(60)) draw_dependencies(o.formation, dice);
     if (setup == Setup::typical) make_typical(o.formation);
+    if (setup == Setup::jobs) draw_jobs(o, dice);
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }
   return o;

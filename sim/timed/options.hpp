@@ -31,11 +31,11 @@ struct Pace {
 };
 
 // The cluster of a seed. The first two have no service.
-enum class Setup : std::uint8_t { gds, pacemaker, protect, varied, typical };
+enum class Setup : std::uint8_t { gds, pacemaker, protect, varied, typical, jobs };
 
 // Where nobody names one: half of all seeds run what `xvm protect` sets up.
 constexpr Setup usual_setup(std::uint64_t seed) {
-  return std::array{Setup::protect, Setup::protect, Setup::varied, Setup::gds}[seed % 4];
+  return std::array{Setup::protect, Setup::jobs, Setup::varied, Setup::gds}[seed % 4];
 }
 
 // The options of xvm-sim that choose it.

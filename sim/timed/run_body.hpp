@@ -34,7 +34,9 @@ TimeSettings time_of(const W& w, std::uint8_t domain, pacemaker::Op op) {
   const auto seconds = [&]() -> std::uint16_t {
     switch (op) {
       case pacemaker::Op::start: return c.start_timeout_s;
+      case pacemaker::Op::job_stop:
       case pacemaker::Op::stop: return c.stop_timeout_s;
+      case pacemaker::Op::job_migrate:
       case pacemaker::Op::migrate_to: return c.migrate_to_timeout_s;
       case pacemaker::Op::migrate_from: return c.migrate_from_timeout_s;
       case pacemaker::Op::reconcile:
@@ -42,7 +44,7 @@ TimeSettings time_of(const W& w, std::uint8_t domain, pacemaker::Op op) {
       default: return c.monitor_timeout_s;
     }
   }();
-  const bool migrates = op == pacemaker::Op::migrate_to;
+  const bool migrates = method_for(op) == Method::hand_over;
   return {
       .budget_ms = std::int64_t{seconds} * 1000, .migrates = migrates, .is_migrate_to = migrates};
 }
@@ -169,6 +171,11 @@ std::int64_t Course<W>::lock_due_us(const Choice& c) {
   constexpr std::int64_t patience_us = 5 * second;
   if (c.detail != 0) return now_us_ + 20 * ms;  // killed
   queued_us_[c.domain][index(c.node)] = now_us_;
+  if constexpr (PacemakerWorld<W>) {
+    const auto op = static_cast<pacemaker::Op>(c.more);
+    return now_us_ + ms * longest_wait_ms(action_view(world_, c.domain, c.node, op),
+                                          time_of(world_, c.domain, op).budget_ms);
+  }
   return now_us_ + patience_us;
 }
 

@@ -33,7 +33,7 @@ void Course<W>::fall_due(std::size_t f) {
                               fault == Fault::xvm_cancel;
   const bool waits =
       needs_a_method || (options_.eager && fault != Fault::command && fault != Fault::xvm_migrate &&
-                         fault != Fault::hand_autostart);
+                         fault < Fault::hand_autostart);
   if (!waits) return strike(f);
   pending_ |= std::uint64_t{1} << f;
   draw_fault(f);
@@ -113,6 +113,12 @@ void repair_domain(const W& w, unsigned d, Order&& order) {
 
 template <class W>
 void Course<W>::repair() {
+  if constexpr (PacemakerWorld<W>) {
+    for (const NodeId n : NodeSet::first(world_.node_count)) {
+      if (world_.jobs[index(n)].drain.exists() && !result_.verdict)
+        happen({Kind::job_command, 0, n, 0, 0, told(JobCommand::undrain)});
+    }
+  }
   for (unsigned d = 0; d < world_.domain_count; ++d) {
     repair_domain(world_, d, [&](auto verb, NodeId n) {
       if (result_.verdict) return;

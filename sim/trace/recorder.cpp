@@ -43,6 +43,9 @@ bool is_progress(Kind kind) {
     case Kind::restart_service:
     case Kind::signal_pacemaker:
     case Kind::storage_look:
+    case Kind::job_look:
+    case Kind::job_commit:
+    case Kind::leave_ends:
     case Kind::admin_answers:
     case Kind::admin_timeout:
     case Kind::stack_timer: return true;
@@ -62,6 +65,7 @@ const char* name_for(const Choice& c) {
     case Kind::xvm_migrate:
     case Kind::xvm_cancel:
     case Kind::xvm_restart:
+    case Kind::job_command:
     case Kind::stop_pacemaker: return "command";
     case Kind::by_hand:
     case Kind::autostart:

@@ -252,6 +252,7 @@ void apply(W& w, const Choice& choice, Scratch& s) {
   }
   follow_controller(w, choice, s.deeds);
   if (s.deeds.cluster) settle_membership(w, s);
+  follow_jobs(w, s);
   for (unsigned d = 0; d < w.domain_count; ++d) {
     if ((s.deeds.touched >> d & 1u) == 0) continue;
     follow_definitions(w, d, s.deeds);

@@ -48,6 +48,7 @@ Facts facts_for(const W& w, std::uint8_t domain, NodeId self) {
     f.methods = f.methods.with(n);
     if (!is_probe(op)) f.online = f.online.with(n);
   }
+  if (w.controls[domain].job.may_have_arrived()) f.methods = p.parts[side].members;
   f.online = f.online.without(self);
   const NodeSet alive = not_proven_dead(w, side);
   for (const NodeId n : NodeSet::first(w.node_count)) {
@@ -87,14 +88,42 @@ void arm(std::array<ArmedPacemakerTimer, Capacity>& timers, std::uint8_t& count,
 // A node where Pacemaker has stopped counts as dead. A paused copy there is swept when it joins;
 // one that executes although its stop was proven (S4) was started by a person.
 template <PacemakerWorld W>
-void note_left_behind(W& w, NodeId n) {
+void note_left_behind(W& w, NodeId n, Deeds& deeds) {
   for (unsigned domain = 0; domain < w.domain_count; ++domain) {
     auto& d = w.domains[domain];
     auto& place = d.places[index(n)];
     place.stray |= is_paused_copy(classify(fakes::observe(place.cell)));
     const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
+    if (!is_known && is_in_our_care(w, domain, n) && is_ahead_on(w, domain, n))
+      note_harm(deeds, domain, {Violation::dependency_stopped, n});
     if (fakes::executing(place.cell) && !is_known) place.by_hand.started = d.excused = true;
   }
+}
+
+// A method that Pacemaker has not ordered gives way to any other (agent/control/method_lock).
+template <PacemakerWorld W>
+void end_unordered_method(const At<W>& at) {
+  if (!is_of_service(at.run().method) && !is_of_job(at.run().method)) return;
+  kill_run(at);
+  at.run() = {};
+}
+
+template <PacemakerWorld W>
+void launch_action(const At<W>& at, pacemaker::Op op) {
+  auto& control = at.w.controls[at.domain];
+  JobOnNode& job = control.nodes[index(at.node)].job;
+  job.probed = op == pacemaker::Op::probe ? control.job : jobs::Job{};
+  if (!is_probe(op)) job.end_lease();
+  end_unordered_method(at);
+  if (at.run().life != Life::none) std::abort();  // one action of a resource at a time
+  launch(at, op);
+}
+
+// An action has waited for a job, and goes on.
+template <PacemakerWorld W>
+void refuse_lock(const At<W>& at, Scratch&) {
+  launch_action(at, std::exchange(at.place().queue, {}).method);
+  at.run().waited = true;
 }
 
 template <PacemakerWorld W>
@@ -109,19 +138,22 @@ struct PacemakerActions {
   }
   void operator()(const pacemaker::Launch& a) const {
     const At<W> there = at(a.resource, a.node, a.op);
-    // An action ends a method of the service that holds the lock (agent/control/method_lock).
-    if (is_of_service(there.run().method)) {
-      kill_run(there);
-      there.run() = {};
-    }
+    if (is_of_service(there.run().method)) end_unordered_method(there);
     if (w.has_service) note_circumstances(w, there.domain);
     if (w.has_service && a.op == pacemaker::Op::stop)
       note_guest_stop(w, there.domain, a.node, s.deeds);
-    if (there.run().life != Life::none) std::abort();  // one action of a resource at a time
-    launch(there, a.op);
+    if (!is_probe(a.op) && action_waits(action_view(w, there.domain, a.node, a.op))) {
+      there.place().queue.method = a.op;
+    } else {
+      launch_action(there, a.op);
+    }
     w.began_s[there.domain][index(a.node)] = w.now_s;
   }
-  void operator()(const pacemaker::Kill& a) const { kill_run(at(a.resource, a.node, a.op)); }
+  void operator()(const pacemaker::Kill& a) const {
+    const At<W> there = at(a.resource, a.node, a.op);
+    if (there.place().queue.method == a.op) refuse_lock(there, s);
+    kill_run(there);
+  }
   void operator()(const pacemaker::Arm& a) const {
     const ArmedPacemakerTimer armed{a.timer, a.ms};
     if (is_of_stack(a.timer.name)) {
@@ -151,7 +183,7 @@ struct PacemakerActions {
     if (a.line == pacemaker::Line::transition_invalid) w.transition_loop.since_s = w.now_s;
     if (a.line != pacemaker::Line::node_left) return;
     kill_processes(w, a.node);
-    note_left_behind(w, a.node);
+    note_left_behind(w, a.node, s.deeds);
     w.no_corosync = w.no_corosync.with(a.node);
     s.deeds.touch_all();
   }
@@ -199,6 +231,9 @@ void tell(W& w, const pacemaker::Event& event, Scratch& s) {
   const bool has_other_members = members != w.pacemaker.parts[0].members;
   if (w.has_service && (has_other_members || changes_status(event))) {
     outdate_readings(w, has_other_members || changes_configuration(event));
+  }
+  if (w.has_service && changes_configuration(event)) {
+    for (const NodeId n : NodeSet::first(w.node_count)) drop_job_decision(w, n);
   }
   for (const pacemaker::Action& action : s.pacemaker) {
     std::visit(PacemakerActions<W>{w, s}, action);
@@ -260,7 +295,8 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
              pacemaker::Score score = 0) {
   auto& control = w.controls[domain];
   if (verb == pacemaker::Verb::manage || verb == pacemaker::Verb::unmanage) {
-    control.was_released_by_hand |= is_set_by_us(control.hold) && has_dependency_holds(w);
+    control.was_released_by_hand |=
+        hold_of(w, domain) != node::Hold::none && has_dependency_holds(w);
     control.hold = node::Hold::none;
     control.fencing = RebootCause::none;
   }
@@ -382,6 +418,10 @@ template <PacemakerWorld W>
 void tell_end(const At<W>& at, Scratch& s) {
   auto& run = at.run();
   const bool has_failed = run.killed || run.exit_code != 0;
+  if (is_of_job(run.method)) {
+    run = {};
+    return;
+  }
   if (is_of_service(run.method)) {
     TaskProcess& task = at.w.controls[at.domain].nodes[index(at.node)].task;
     task.has_succeeded = task.has_launched && !has_failed;
@@ -407,9 +447,6 @@ void tell_end(const At<W>& at, Scratch& s) {
   tell(at.w, end, s);
 }
 
-// The executor runs one action of a resource at a time: nobody waits for the lock of another.
-template <PacemakerWorld W>
-void refuse_lock(const At<W>&, Scratch&) {}
 // Nobody but the cluster manager watches the process.
 template <PacemakerWorld W>
 void withdraw_tag(const At<W>&, Scratch&) {}

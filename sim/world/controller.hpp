@@ -1,12 +1,13 @@
 // The service ha-xvm on every simulated node, the commands `xvm migrate` and `xvm restart`, and the
-// monitor that waits for events. They decide by model/node, as the real ones do. A real service
-// takes its guests in turn; here each has a process of its own, which allows more orders.
+// monitor that waits for events. They decide by model/node, as the real ones do. Each guest has
+// a process of its own here, which allows more orders than the real service's turns.
 //
 //   list_controller(world, 0, push);
 //   apply_to_controller(world, choice, scratch);        // is_of_controller(choice.kind)
 #pragma once
 
 #include "sim/world/evacuation.hpp"
+#include "sim/world/jobs.hpp"
 #include "sim/world/task_requests.hpp"
 
 namespace xvm::sim {
@@ -54,10 +55,11 @@ std::uint16_t appearance_of(const W& w, unsigned domain, NodeId n) {
   const auto& d = w.domains[domain];
   const auto& place = d.places[index(n)];
   const auto bits = [](auto value, unsigned at) { return static_cast<unsigned>(value) << at; };
-  return static_cast<std::uint16_t>(bits(place.cell.activity, 0) | bits(place.cell.pause, 4) |
-                                    bits(w.hosts[index(n)].daemon, 8) | bits(d.plugin, 10) |
-                                    bits(place.notes.booting && d.policy.has_plugin, 13) |
-                                    bits(place.notes.grace_over, 14));
+  return static_cast<std::uint16_t>(
+      bits(place.cell.activity, 0) | bits(place.cell.pause, 4) | bits(w.hosts[index(n)].daemon, 8) |
+      bits(d.plugin, 10) | bits(place.notes.booting && d.policy.has_plugin, 13) |
+      bits(place.notes.grace_over, 14) |
+      bits(w.controls[domain].nodes[index(n)].job.lease != jobs::Lease::none, 15));
 }
 
 template <PacemakerWorld W, class Push>
@@ -123,6 +125,7 @@ void list_controller(const W& w, unsigned domain, Push&& push) {
     }
   }
   list_task(w, domain, w.controls[domain].command, Process::command, push);
+  if (domain == 0) list_jobs(w, push);
 }
 
 template <RgmWorld W>
@@ -173,6 +176,13 @@ bool controller_allows(const W& w, const Choice& c) {
     return w.has_service && can_type(w, c.node) && d.places[index(c.node)].cell.defined;
   }
   if (console_of(w) == NodeId::none) return false;
+  const jobs::Job& job = w.controls[c.domain].job;
+  if (c.kind == Kind::job_command) {
+    const auto what = static_cast<JobCommand>(c.detail);
+    return !command.is_running() && (what != JobCommand::cancel || job.migrates());
+  }
+  // These are what the commands do if they cannot use a job.
+  if (job.exists()) return false;
   if (c.kind == Kind::xvm_restart && c.node == NodeId::none) return !command.is_running();
   if (c.kind != Kind::xvm_cancel) return !command.is_running() && d.node_list.contains(c.node);
   return d.newest.is_moving() && command.run.task != node::Task::cancel_migration;
@@ -305,9 +315,19 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::kill_command: w.controls[c.domain].command = {}; return;
     case Kind::kill_service:
       w.no_service = w.no_service.with(c.node);
+      end_job_controller(w, c.node);
       return end_service(w, c.node);
     case Kind::restart_service: w.no_service = w.no_service.without(c.node); return;
     case Kind::stop_pacemaker: return stop_pacemaker(w, c.node);
+    case Kind::job_look: return look_at_jobs(w, c, s);
+    case Kind::job_commit: return commit_job_decision(w, c.node, s);
+    case Kind::job_command:
+      if (controller_allows(w, c)) submit_job(w, c, console_of(w), s);
+      return;
+    case Kind::leave_ends:
+      s.deeds.touch_all();
+      w.jobs[index(c.node)].leaves = false;
+      return stop_pacemaker(w, c.node);
     default: return signal_pacemaker(w, c.node, s);
   }
 }
@@ -335,11 +355,16 @@ void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
   GuestOnNode& guest = w.controls[c.domain].nodes[index(c.node)];
   if (is_of_service(run.method)) {
     if (c.kind == Kind::land) note_service_call(w, c.domain, run.calls[c.slot], deeds);
+  } else if (is_of_job(run.method)) {
+    return;
   } else if (c.kind == Kind::begin) {
     if (w.has_service) guest.was_ill = !is_well_on(w.domains[c.domain], c.node);
     if (w.waits_for_events) guest.monitored_as = appearance_of(w, c.domain, c.node);
   } else if (w.has_service && run.method == pacemaker::Op::stop) {
     note_stop_call(w, c.domain, c.node, run.calls[c.slot], deeds);
+  } else if (const Call& call = run.calls[c.slot];
+             ends_guest(call) && is_ahead_on(w, c.domain, call.node)) {
+    note_service_call(w, c.domain, call, deeds);
   }
 }
 
@@ -347,8 +372,11 @@ void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
 template <PacemakerWorld W>
 void lose_controller(W& w, NodeId n) {
   end_service(w, n);
+  end_job_controller(w, n);
   w.stopping = w.stopping.without(n);
+  w.jobs[index(n)].leaves = false;
   for (auto& control : w.controls) {
+    control.nodes[index(n)].job = {};
     if (control.command.host == n) control.command = {};
   }
 }

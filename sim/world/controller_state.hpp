@@ -5,6 +5,7 @@
 #include "model/invariants/healthy_guest.hpp"
 #include "model/node/evacuation.hpp"
 #include "model/node/task_choice.hpp"
+#include "sim/world/job_state.hpp"
 
 #include <array>
 
@@ -54,6 +55,7 @@ struct GuestOnNode {
   bool has_failed = false;        // see HealthyStop
   bool has_refused_stop = false;  // the last one here, when no fencing was due yet
   StopOfGuest stop{};
+  JobOnNode job{};
   friend constexpr bool operator==(const GuestOnNode&, const GuestOnNode&) = default;
 };
 
@@ -74,8 +76,9 @@ struct TransitionLoop {
 template <unsigned Nodes>
 struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
-  TaskProcess command{};               // xvm migrate, its --cancel, or xvm restart
-  node::Hold hold = node::Hold::none;  // of ours; Pacemaker only knows is-managed
+  TaskProcess command{};  // xvm migrate, its --cancel, or xvm restart
+  jobs::Job job{};
+  node::Hold hold = node::Hold::none;                    // of ours; Pacemaker only knows is-managed
   node::Constraint constraint = node::Constraint::none;  // of ours
   bool is_restarting = false;                            // its target-role is ours
   bool has_refused = false;                              // on-fail=block of its stop is ours

@@ -91,6 +91,8 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
       .has_constraint = is_ours(w.controls[domain].constraint),
       .has_refused = w.controls[domain].has_refused,
       .has_dependencies = is_ours(hold_of(w, domain)) && has_dependencies(w, domain),
+      .has_job = w.controls[domain].job.exists(),
+      .job_is_ahead = w.controls[domain].job.excludes_tasks(),
       .local = history};
 }
 

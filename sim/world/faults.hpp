@@ -255,6 +255,23 @@ struct FaultLister {
       }
     }
   }
+  void on_jobs(std::initializer_list<JobCommand> commands) const {
+    for (std::uint8_t d = 0; d < w.domain_count; ++d) {
+      for (const JobCommand command : commands) {
+        Choice c{.kind = Kind::job_command, .domain = d, .detail = told(command)};
+        const bool is_of_node = command >= JobCommand::drain;
+        if (!is_of_node && command != JobCommand::migrate) {
+          if (controller_allows(w, c)) list.push(c);
+        } else if (!is_of_node || d == 0 || command == JobCommand::undrain) {
+          for (const NodeId n : w.domains[d].node_list) {
+            c.node = n;
+            if (is_of_node && command != JobCommand::undrain) c.domain = Choice::no_domain;
+            if (controller_allows(w, c)) list.push(c);
+          }
+        }
+      }
+    }
+  }
   void all(Fault fault) const {
     switch (fault) {
       case Fault::host_crash: return on_hosts(Kind::crash_host, false);
@@ -312,6 +329,13 @@ struct FaultLister {
       case Fault::xvm_cancel: return on_commands(Kind::xvm_cancel);
       case Fault::xvm_restart: return on_commands(Kind::xvm_restart);
       case Fault::hand_autostart: return on_commands(Kind::autostart);
+      case Fault::job_migrate: return on_jobs({JobCommand::migrate, JobCommand::cancel});
+      case Fault::job_stop:
+        return on_jobs(
+            {JobCommand::stop, JobCommand::force_stop, JobCommand::start, JobCommand::restart});
+      case Fault::job_drain:
+        return on_jobs({JobCommand::drain, JobCommand::drain_with_consent, JobCommand::undrain,
+                        JobCommand::leave});
     }
   }
 };

@@ -4,6 +4,7 @@
 //   note_storage_stop(world, NodeId{0}, deeds);        // Pacemaker has unmounted it there
 #pragma once
 
+#include "sim/world/job_lease.hpp"
 #include "sim/world/reboots.hpp"
 
 namespace xvm::sim {
@@ -20,7 +21,8 @@ bool is_in_our_care(const W& w, unsigned domain, NodeId n) {
     const bool blocks = pacemaker::status_of(w.pacemaker, 0, resource_at(d)).blocked;
     if (blocks && !w.controls[d].has_refused) return false;
   }
-  return hold_of(w, domain) == node::Hold::none && cell.role == pacemaker::Role::started;
+  return hold_of(w, domain) == node::Hold::none &&
+         (cell.role == pacemaker::Role::started || is_ahead_on(w, domain, n));
 }
 
 // S13

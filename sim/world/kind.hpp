@@ -107,15 +107,34 @@ enum class Kind : std::uint8_t {
   // new ones come last.
   admin_answers,
   admin_timeout,
+  // Jobs (sim/world/jobs.hpp). What concerns all guests is listed with the first.
+  job_look,  // detail: JobUrgency
+  job_commit,
+  leave_ends,   // detail: 1 at its timeout
+  job_command,  // fault: detail: JobCommand
 };
 
 constexpr bool is_of_controller(Kind kind) {
-  return kind >= Kind::service_look && kind <= Kind::storage_look;
+  return (kind >= Kind::service_look && kind <= Kind::storage_look) || kind >= Kind::job_look;
 }
 
 constexpr bool is_of_definitions(Kind kind) {
   return kind >= Kind::change && kind <= Kind::definition_chosen;
 }
+
+// What Kind::job_command stands for.
+enum class JobCommand : std::uint8_t {
+  migrate,
+  cancel,
+  stop,
+  force_stop,
+  start,
+  restart,
+  drain,
+  drain_with_consent,
+  undrain,
+  leave,  // systemctl stop pacemaker
+};
 
 enum class Alteration : std::uint8_t {
   edit,      // of anything but its disk

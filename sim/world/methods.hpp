@@ -12,6 +12,7 @@
 #include "model/storage/admin_lease.hpp"
 #include "model/vocabulary/method.hpp"
 #include "sim/world/choice.hpp"
+#include "sim/world/job_lease.hpp"
 #include "sim/world/nodes.hpp"
 
 #include <algorithm>
@@ -51,7 +52,9 @@ inline Method method_for(pacemaker::Op op) {
     case pacemaker::Op::start:
     case pacemaker::Op::adopt: return Method::start;
     case pacemaker::Op::reconcile: return Method::reconcile;
+    case pacemaker::Op::job_stop:
     case pacemaker::Op::stop: return Method::stop;
+    case pacemaker::Op::job_migrate:
     case pacemaker::Op::migrate_to: return Method::hand_over;
     case pacemaker::Op::migrate_from: return Method::take_over;
     case pacemaker::Op::probe:
@@ -76,6 +79,8 @@ NodeId hand_over_target(const At<W>&) {
 }
 template <PacemakerWorld W>
 NodeId hand_over_target(const At<W>& at) {
+  const JobOnNode& job = at.w.controls[at.domain].nodes[index(at.node)].job;
+  if (at.run().method == pacemaker::Op::job_migrate && !job.settles) return job.target;
   if (at.run().method != pacemaker::Op::migrate_to) return NodeId::none;
   return at.w.pacemaker.cells[at.domain][index(at.node)].target;
 }
@@ -99,7 +104,7 @@ template <PacemakerWorld W>
 void add_examinations(const At<W>& at, Setting& s) {
   s.examines = (at.w.has_service || s.retries_io) && at.run().method != pacemaker::Op::probe;
   s.inspects_domain = at.w.has_service;
-  s.may_refuse = at.w.has_service && s.method == Method::stop &&
+  s.may_refuse = at.w.has_service && at.run().method == pacemaker::Op::stop &&
                  !at.w.controls[at.domain].nodes[index(at.node)].history.has_failed;
   s.is_initial = at.w.has_service && at.run().method == pacemaker::Op::probe;
   if (s.is_initial) s.on_poweroff = OnPoweroff::restart;
@@ -292,7 +297,8 @@ void note_sweeping(const At<W>& at, const Finish& f) {
 }
 
 template <class W>
-void finish_run(const At<W>& at, const Finish& f, Deeds& deeds) {
+void finish_run(const At<W>& at, const Finish& found, Deeds& deeds) {
+  const Finish f = at.probe == 1 ? reported_by_monitor(at.w, at.domain, at.node, found) : found;
   auto& run = at.run();
   leave_calls(at);
   run.life = Life::ended;

@@ -21,6 +21,7 @@ enum class Lapse : std::uint8_t {
   restarting,
   refused,
   paused,  // by a migration of ours
+  job,     // it does not end
 };
 
 // Not by a person, by a migration that a person began, or by its disk.
@@ -75,6 +76,10 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   bool is_unfenced = false;
   for (const NodeId n : NodeSet::first(w.node_count)) is_unfenced |= waits_for_fencing_at(w, n);
   if (hold == node::Hold::none && (is_blocked || is_unfenced)) return Lapse::none;
+  const jobs::Job& job = w.controls[domain].job;
+  const bool is_of_blocked_drain = job.goal == jobs::Goal::evacuate &&
+                                   w.jobs[job.source].drain.stage == jobs::DrainStage::blocked;
+  if (job.exists() && !is_of_blocked_drain && !is_unfenced) return Lapse::job;
   if (w.controls[domain].is_restarting) return Lapse::restarting;
   if (!is_enabled(w, domain)) return Lapse::none;
   if (r.executing == 0 && is_paused_by_us(w, domain)) return Lapse::paused;

@@ -339,7 +339,7 @@ NoRecovery why_offline(const W& w, unsigned domain) {
     const pacemaker::Node& node = p.nodes[index(n)];
     if (!pacemaker::is_online(p, n) || node.standby || node.shuts_down) continue;
     member = true;
-    if (resource.bans.contains(n)) continue;
+    if ((resource.bans | resource.job_bans).contains(n)) continue;
     free = true;
     if (!colocations_allow(w, domain, n)) continue;
     allowed = true;

@@ -107,6 +107,7 @@ struct PacemakerEngine {
   NodeSet stopping = {};          // systemd stops Pacemaker there, and has not signalled it yet
   std::array<ControlOf<Nodes>, Domains> controls{};
   std::array<EvacuationOnNode, Nodes> evacuations{};
+  std::array<JobsOnNode<Nodes>, Nodes> jobs{};
   // See node::revision_is_due(). While Pacemaker is about to stop: the end of `xvm leave --holds`.
   std::array<std::int64_t, Nodes> revision_s{};
   TransitionLoop transition_loop{};
@@ -121,6 +122,10 @@ constexpr bool is_probe(pacemaker::Op op) {
 constexpr bool is_of_service(rgm::Method) { return false; }
 constexpr bool is_of_service(pacemaker::Op op) {
   return op == pacemaker::Op::reconcile || op == pacemaker::Op::adopt;
+}
+
+constexpr bool is_of_job(pacemaker::Op op) {
+  return op == pacemaker::Op::job_migrate || op == pacemaker::Op::job_stop;
 }
 
 constexpr NodeId node_at(std::size_t i) { return static_cast<NodeId>(i); }
@@ -352,8 +357,13 @@ enum class Fault : std::uint8_t {
   xvm_cancel,
   xvm_restart,
   hand_autostart,  // or libvirt-guests is to start it when its host boots
+  // Commands that the service carries out as jobs.
+  job_migrate,  // or its cancellation
+  job_stop,     // or start, or restart
+  job_drain,    // or undrain, or systemctl stop pacemaker
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::hand_autostart) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::job_drain) + 1;
+inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
 inline constexpr std::size_t definition_faults_end =

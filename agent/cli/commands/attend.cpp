@@ -3,11 +3,11 @@
 #include "agent/cli/check/certificate_expiry.hpp"
 #include "agent/cli/commands/examine.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/migration_cancel.hpp"
+#include "agent/cli/guest_access.hpp"
 #include "agent/cli/node_versions.hpp"
-#include "agent/cli/survey.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/jobs/job_runner.hpp"
 #include "agent/rehearsal/node_examination.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/service/history_exchange.hpp"
@@ -62,18 +62,10 @@ constexpr int sweeps_after_rehearsal = 60;
 }
 
 void start_threads(const std::string& state_folder) {
+  std::thread([] { JobRunner({}, libvirt_access(), tell_journal).serve(); }).detach();
   std::thread(keep_node_published).detach();
   std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();
   if (has_libvirt()) std::thread(answer_other_nodes, state_folder).detach();
-}
-
-Seen observe_guest(Options resource, const std::string& node) {
-  if (!complete(resource).empty()) return Seen::unknown;
-  for (const Situation& s : survey({resource}, 5'000)) {
-    const auto there = std::ranges::find(s.nodes, node, &NodeSituation::node);
-    if (there != s.nodes.end()) return classify(there->seen);
-  }
-  return Seen::unknown;
 }
 
 }  // namespace
@@ -92,7 +84,7 @@ Subcommand add_attend_command(CLI::App& app) {
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
             if (*rounds == 0) start_threads(locations->state_folder);
-            run_service(*locations, {}, *rounds, {observe_guest, abort_migration}, tell_journal);
+            run_service(*locations, {}, *rounds, libvirt_access(), tell_journal);
             return all_is_well;
           }};
 }

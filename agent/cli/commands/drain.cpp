@@ -134,11 +134,11 @@ void add_node_option(CLI::App& command, std::string& node) {
 
 Subcommand add_drain_command(CLI::App& app) {
   auto request = std::make_shared<DrainRequest>();
-  CLI::App* command =
-      add_command(app, "drain",
-                  "Put a node in standby and live-migrate its guests to the others. A guest whose\n"
-                  "migration fails keeps running on the node.",
-                  "xvm drain node1 && ssh node1 reboot");
+  CLI::App* command = add_command(
+      app, "drain",
+      "Live-migrate a node's guests to the others, and put it in standby. A guest whose\n"
+      "migration fails keeps running on the node.",
+      "xvm drain node1 && ssh node1 reboot");
   add_node_option(*command, request->node);
   command->add_flag("--allow-reboot", request->consent.reboot, "Reboot guests that cannot migrate");
   command->add_flag("--allow-stop", request->consent.stop,

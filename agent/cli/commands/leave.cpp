@@ -1,6 +1,7 @@
 #include "agent/cli/commands/leave.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/cli/operations/node_operations.hpp"
 #include "agent/cli/terminal.hpp"
 #include "agent/history/history_log.hpp"
 #include "agent/service/cluster_peers.hpp"
@@ -16,10 +17,22 @@ struct LeaveRequest {
   bool only_holds = false;
 };
 
-void note_shutdown(const std::string& state_folder) {
+void prepare_shutdown(const LeaveRequest& request) {
+  const std::string& state_folder = request.locations.state_folder;
   const std::string self = find_peers(state_folder).self;
   if (!self.empty())
     HistoryLog::of(state_folder).append({.type = EventType::shutdown, .node = self});
+  if (!self.empty() && pacemaker_stops({})) {
+    const std::string error = drain_before_shutdown(
+        self, {.timeout_s = jobs::drain_before_shutdown_s, .tell = tell_journal});
+    if (!error.empty()) tell_journal("Pacemaker moves the remaining guests itself: " + error);
+  }
+  release_holds(request.locations, {}, request.timeout_s, tell_journal);
+}
+
+void end_service(const LeaveRequest& request) {
+  leave(request.locations, {}, request.timeout_s, tell_journal);
+  if (CrmClient{}.status()) ServicePresence(CrmClient{}).withdraw();
 }
 
 }  // namespace
@@ -33,13 +46,11 @@ Subcommand add_leave_command(CLI::App& app) {
       "xvm leave --timeout 600");
   command->add_flag(
       "--holds", request->only_holds,
-      "Only let Pacemaker manage again the guests\nthat the agent made unmanaged here");
+      "Only prepare for Pacemaker's stop: drain this\nnode, and end the agent's holds here");
   add_timeout_option(*command, request->timeout_s, "Time for all guests");
   add_location_options(*command, request->locations);
   return {command, [request] {
-            if (request->only_holds) note_shutdown(request->locations.state_folder);
-            const auto step = request->only_holds ? release_holds : leave;
-            step(request->locations, {}, request->timeout_s, tell_journal);
+            (request->only_holds ? prepare_shutdown : end_service)(*request);
             return all_is_well;
           }};
 }

@@ -51,6 +51,21 @@ Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, cons
   return outcome;
 }
 
+OperationOrder operation_for(const SwitchOrder& order) {
+  return {.crm = order.crm,
+          .timeout_s = order.timeout_s,
+          .show_copy = [&order](const std::string&) { tell_progress_of(order); }};
+}
+
+SwitchEnd cancel(const SwitchOrder& order) {
+  const auto outcome = is_by_pacemaker(order)
+                           ? cancel_job(order.common.resource, operation_for(order))
+                           : std::nullopt;
+  if (!outcome) return call_off(order);
+  if (!outcome->error.empty()) return {.error = outcome->error};
+  return {.exit_code = all_is_well, .output = outcome->summary + "\n"};
+}
+
 int migrate_or_cancel(MigrateRequest& request) {
   SwitchOrder& order = request.order;
   if (!find_resource_or_complain(order.common)) return refused_or_failed;
@@ -60,7 +75,10 @@ int migrate_or_cancel(MigrateRequest& request) {
   }
   if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
   if (!request.as_json) order.tell = show_progress;
-  SwitchEnd end = request.cancels ? call_off(order) : switch_over(order);
+  order.by_job = [&] {
+    return migrate_by_job(order.common.resource, order.target, operation_for(order));
+  };
+  SwitchEnd end = request.cancels ? cancel(order) : switch_over(order);
   if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (request.as_json) return report({.as_json = true}, outcome_of(order, request, end));
   end_progress();

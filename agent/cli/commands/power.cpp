@@ -14,6 +14,11 @@ struct PowerRequest {
   bool is_for_all = false;
 };
 
+void add_force_option(CLI::App& command, OperationOrder& order) {
+  command.add_flag("--force", order.is_forced,
+                   "Power off at once, also during a shutdown;\nunsaved data is lost");
+}
+
 Subcommand for_some_or_all(CLI::App* command, const std::string& about_all,
                            Outcome (*operate)(const ResourceNames&, const OperationOrder&)) {
   auto request = std::make_shared<PowerRequest>();
@@ -22,6 +27,7 @@ Subcommand for_some_or_all(CLI::App* command, const std::string& about_all,
                                    "The resources, or their guests")
                       ->type_name("NAME..."),
                   command->add_flag("--all", request->is_for_all, about_all)});
+  if (operate == stop_guests) add_force_option(*command, request->operation.order);
   add_operation_options(*command, request->operation);
   return {command, [request, operate] {
             if (request->resources.empty() && !request->is_for_all) {
@@ -59,6 +65,7 @@ Subcommand add_restart_command(CLI::App& app) {
                   "Shut a guest down and boot it on the same node. This applies a pending edit.",
                   "xvm restart web");
   add_resource_option(*command, request->locations);
+  add_force_option(*command, request->order);
   add_operation_options(*command, *request);
   return {command, [request] {
             ResourceNames names{request->locations.resource};

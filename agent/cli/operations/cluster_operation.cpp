@@ -1,5 +1,6 @@
 #include "agent/cli/operations/cluster_operation.hpp"
 
+#include "agent/cli/guest_access.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
@@ -27,16 +28,14 @@ std::string state_word(const CrmResource& resource) {
 }  // namespace
 
 ClusterOperation::ClusterOperation(OperationOrder order)
-    : order_(std::move(order)), deadline_(in_seconds(order_.timeout_s)) {}
+    : order_(std::move(order)),
+      deadline_(in_seconds(order_.timeout_s)),
+      runner_({order_.crm}, libvirt_access(), order_.tell) {}
 
 std::string ClusterOperation::try_read() {
-  CommandRun answer = order_.crm.within(20'000).cib().query();
-  if (!answer.succeeded()) return "Pacemaker does not answer on this node: " + answer.note;
-  Schedule schedule = order_.crm.schedule(answer.output, ScheduleDetail::probes);
-  if (!schedule.trouble.empty()) return schedule.trouble;
-  schedule_ = std::move(schedule);
-  text_ = std::move(answer.output);
-  return pacemaker::load_cib(cib_, text_) ? "" : "cannot parse the output of cibadmin";
+  std::string error = runner_.read();
+  if (error.empty() && !order_.is_dry_run) runner_.lead_abandoned_jobs();
+  return error;
 }
 
 bool ClusterOperation::read() {
@@ -58,19 +57,59 @@ Schedule ClusterOperation::forecast(pugi::xml_node changed_cib, ScheduleDetail d
   return order_.crm.schedule(pacemaker::to_raw_xml(changed_cib), detail);
 }
 
-bool ClusterOperation::change(const Edit& edit) {
+// Reads the cluster until the submission is decided.
+bool ClusterOperation::await_submission(const Submit& submit, jobs::Configuration& next) {
+  for (int round = 0; read(); ++round) {
+    has_submitted_ = false;
+    if (!submit || order_.is_dry_run) return true;
+    const CibSnapshot& s = runner_.snapshot_with_services();
+    next = s.configuration;
+    const jobs::Submission verdict =
+        s.is_quorate ? submit(s, next) : jobs::Submission::by_pacemaker;
+    outcome.error = s.error();
+    has_submitted_ = verdict == jobs::Submission::queued;
+    if (verdict != jobs::Submission::later || !outcome.error.empty()) break;
+    if (next != s.configuration) (void)s.commit(next);
+    if (round == 6) order_.tell("waiting for other work in the cluster to end");
+    if (has_passed(deadline_)) {
+      outcome.error =
+          fmt::format("the cluster is still busy after {} s; see xvm status", order_.timeout_s);
+      break;
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(300));
+  }
+  return outcome.error.empty();
+}
+
+bool ClusterOperation::submit(const Submit& submit) {
   const Deadline last_try = std::min(deadline_, in_seconds(60));
-  while (read()) {
-    pugi::xml_document next;
-    next.reset(cib_);
-    const pugi::xml_node root = next.child("cib");
-    outcome.error = pacemaker::may_act(root) ? edit(root) : "the cluster has no quorum";
+  for (jobs::Configuration next; await_submission(submit, next) && has_submitted_;) {
+    if (next != snapshot().configuration) outcome.error = snapshot().commit(next);
+    outcome.has_changed = outcome.error.empty();
+    if (outcome.has_changed || has_passed(last_try)) return outcome.has_changed;
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+  }
+  return false;
+}
+
+bool ClusterOperation::change(const Edit& edit, const Edit& goal, const Submit& submit) {
+  const Deadline last_try = std::min(deadline_, in_seconds(60));
+  for (jobs::Configuration queued; await_submission(submit, queued);) {
+    pugi::xml_document with_jobs;
+    const pugi::xml_node begun = with_jobs.append_copy(cib());
+    outcome.error = pacemaker::may_act(begun) ? edit(begun) : "the cluster has no quorum";
+    pugi::xml_document at_goal;
+    const pugi::xml_node root = at_goal.append_copy(begun);
+    if (outcome.error.empty() && goal) outcome.error = goal(root);
     if (!outcome.error.empty()) return false;
-    const bool differs = pacemaker::to_raw_xml(root) != pacemaker::to_raw_xml(cib());
+    if (has_submitted_) snapshot().write(begun, queued);
+    pugi::xml_document& next = has_submitted_ ? with_jobs : at_goal;
+    const bool differs = pacemaker::to_raw_xml(next) != pacemaker::to_raw_xml(cib());
     if (order_.is_dry_run || !differs) {
       outcome.summary = order_.is_dry_run ? "Dry run: nothing was changed." : "";
     } else {
-      outcome.error = order_.crm.within(30'000).commit(text_, pacemaker::next_epoch(next));
+      outcome.error =
+          order_.crm.within(30'000).commit(snapshot().text(), pacemaker::next_epoch(next));
       outcome.has_changed = outcome.error.empty();
     }
     if (outcome.error.empty()) {
@@ -101,9 +140,13 @@ bool ClusterOperation::follow(const ResourceNames& resources,
       }
       if (now.state == "migrating") now.node.clear();
       if (now.state == "stopping" && has_passed(is_slow_from)) {
-        now.problem =
+        now.problem = fmt::format(
             "it has not shut down yet, and is destroyed within 70% of its stop timeout; "
-            "virsh destroy on its node does that now";
+            "xvm {} --force {} does that now",
+            job_of(resource).goal == jobs::Goal::restart || status_of(resource).is_restarting
+                ? "restart"
+                : "stop",
+            resource);
       }
       const std::string line = to_text({.resources = {now}});
       const bool is_at_rest = now.state == "running" || now.state == "stopped";
@@ -144,13 +187,28 @@ TaskResult ClusterOperation::run(node::TaskRun task, const std::string& resource
 }
 
 node::ResourceStatus ClusterOperation::status_of(const std::string& resource) const {
-  return resource_status(cib(), schedule_, resource, "");
+  return resource_status(cib(), snapshot().schedule(), resource, "");
+}
+
+jobs::Job ClusterOperation::job_of(const std::string& resource) const {
+  const auto r = snapshot().find(resource);
+  return r ? snapshot().configuration.resources[*r].job : jobs::Job{};
+}
+
+bool ClusterOperation::has_job_under_way(const std::string& resource) const {
+  const auto r = snapshot().find(resource);
+  return r && is_under_way(snapshot(), *r);
+}
+
+jobs::Drain ClusterOperation::drain_of(const std::string& node) const {
+  const jobs::Node n = snapshot().node_called(node);
+  return n == jobs::no_node ? jobs::Drain{} : snapshot().configuration.nodes[n].drain;
 }
 
 bool ClusterOperation::is_busy_with(const ResourceNames& resources) const {
   return std::ranges::any_of(resources, [&](const std::string& resource) {
     const node::ResourceStatus s = status_of(resource);
-    return s.is_under_way && (s.is_managed || s.is_busy);
+    return has_job_under_way(resource) || (s.is_under_way && (s.is_managed || s.is_busy));
   });
 }
 
@@ -171,7 +229,10 @@ ResourceOutcome ClusterOperation::state_of(const std::string& resource) const {
   const CrmResource* seen = cluster().resource(resource);
   if (seen == nullptr) return {resource, "stopped"};
   // Until it has probed a held guest, Pacemaker takes it for failed, or for stopped.
-  const std::string state = is_set_by_us(status_of(resource).hold) ? "held" : state_word(*seen);
+  std::string state = is_set_by_us(status_of(resource).hold) ? "held" : state_word(*seen);
+  const jobs::Job job = job_of(resource);
+  if (state == "running" && has_job_under_way(resource) && job.state != jobs::JobState::queued)
+    state = job.shuts_down() ? "stopping" : "migrating";
   return {resource, state, seen->nodes.size() == 1 ? seen->nodes.front() : ""};
 }
 

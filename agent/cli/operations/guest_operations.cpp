@@ -39,9 +39,30 @@ std::string refusal_of_names(const ClusterOperation& operation, const ResourceNa
   return {};
 }
 
+bool is_to_stay_off(const ClusterOperation& operation, const std::string& resource) {
+  const node::ResourceStatus s = operation.status_of(resource);
+  return (s.is_disabled && !s.is_restarting) || operation.job_of(resource).goal == jobs::Goal::stop;
+}
+
 void set_target_role(pugi::xml_node primitive, const char* role) {
   pacemaker::target_role_of(primitive).unmark_in_place();
   set_meta(primitive, "target-role", role);
+}
+
+// For those of them that Pacemaker manages.
+jobs::Submission submit_shutdowns(const CibSnapshot& s, jobs::Configuration& next,
+                                  const ResourceNames& names, const jobs::Job& job) {
+  std::vector<jobs::Resource> guests;
+  for (const std::string& name : names) {
+    const auto r = s.find(name);
+    if (r && (s.resources[*r].is_managed || s.resources[*r].is_held)) guests.push_back(*r);
+  }
+  return submit_shutdown(s, next, guests, job);
+}
+
+// Without a service on the guest's node, only this command would destroy it.
+bool follows_anyway(const ClusterOperation& operation, const OperationOrder& order) {
+  return order.is_forced && operation.has_submitted() && operation.outcome.error.empty();
 }
 
 void clear_failures(ClusterOperation& operation, const CrmStatus& now,
@@ -104,19 +125,23 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
     if (named.empty()) {
       // Those that were disabled before stay so.
       std::erase_if(guests, [&](const std::string& resource) {
-        return operation.status_of(resource).is_disabled &&
+        return is_to_stay_off(operation, resource) &&
                own_meta(find_primitive(cib, resource), stopped_on).empty();
       });
     }
+    const CibSnapshot& s = operation.snapshot();
+    jobs::Configuration next = s.configuration;
     for (const std::string& resource : guests) {
       const pugi::xml_node primitive = find_primitive(cib, resource);
       const std::string home = own_meta(primitive, stopped_on);
       set_meta(primitive, stopped_on, "");
+      if (const auto r = s.find(resource); r && cancel_stop(next, *r)) continue;
       if (!operation.status_of(resource).is_disabled) continue;
       set_target_role(primitive, "Started");
       if (operation.node_of(resource).empty() && operation.cluster().is_member(home))
         add_pin_in_place(cib, resource, home);
     }
+    if (next != s.configuration) s.write(cib, next);
     return refusal_of_names(operation, named);
   });
   if (operation.outcome.error.empty() && !order.is_dry_run) {
@@ -136,8 +161,10 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
 Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
   ClusterOperation operation(order);
   ResourceNames guests;
-  const bool waits = operation.change([&](pugi::xml_node cib) {
+  ResourceNames managed;
+  const auto note_homes = [&](pugi::xml_node cib) {
     guests = named.empty() ? operation.guests() : named;
+    managed.clear();
     for (const std::string& resource : guests) {
       const pugi::xml_node primitive = find_primitive(cib, resource);
       const node::ResourceStatus s = operation.status_of(resource);
@@ -145,13 +172,24 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
       const std::string home = operation.node_of(resource);
       if (!named.empty()) {
         set_meta(primitive, stopped_on, "");
-      } else if (!s.is_disabled || s.is_restarting) {
+      } else if (!is_to_stay_off(operation, resource)) {
         set_meta(primitive, stopped_on, home.empty() ? on_no_node : home);
       }
-      set_target_role(primitive, "Stopped");
+      managed.push_back(resource);
     }
     return refusal_of_names(operation, named);
-  });
+  };
+  const auto disable = [&](pugi::xml_node cib) {
+    for (const std::string& resource : managed)
+      set_target_role(find_primitive(cib, resource), "Stopped");
+    return std::string();
+  };
+  const auto submit = [&](const CibSnapshot& s, jobs::Configuration& next) {
+    return submit_shutdowns(s, next, named.empty() ? operation.guests() : named,
+                            {.goal = jobs::Goal::stop, .is_forced = order.is_forced});
+  };
+  const bool waits =
+      operation.change(note_homes, disable, submit) || follows_anyway(operation, order);
   if (named.empty() && operation.outcome.error.empty())
     std::ranges::copy(warn_of_other_agents(operation), std::back_inserter(guests));
   if (!waits) return operation.outcome;
@@ -184,7 +222,18 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
     }
     return operation.outcome;
   }
-  if (!operation.read()) return operation.outcome;
+  const bool has_job = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
+    const jobs::Node to = s.node_called(target);
+    if (!target.empty() && !s.is_open(to)) return jobs::Submission::by_pacemaker;
+    return submit_shutdowns(
+        s, next, {resource},
+        {.goal = jobs::Goal::restart, .target = to, .is_forced = order.is_forced});
+  });
+  if (has_job && (!order.does_not_wait || follows_anyway(operation, order))) {
+    operation.settle({resource});
+    report_running(operation, resource);
+  }
+  if (has_job || !operation.outcome.error.empty()) return operation.outcome;
   // Without time, the task ends after its first writes, and the service does the rest.
   const auto run = [&](std::int64_t timeout_s) {
     return run_task(begin_task(Task::restart, {.has_target = !target.empty()}),
@@ -211,12 +260,47 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
   return operation.outcome;
 }
 
+std::optional<std::string> migrate_by_job(const std::string& resource, const std::string& target,
+                                          const OperationOrder& order) {
+  ClusterOperation operation(order);
+  const bool has_job = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
+    const auto r = s.find(resource);
+    return r ? submit_migration(s, next, *r, s.node_called(target))
+             : jobs::Submission::by_pacemaker;
+  });
+  if (has_job) operation.settle({resource});
+  if (has_job || !operation.outcome.error.empty()) return operation.outcome.error;
+  if (operation.drain_of(target).exists() && operation.node_of(resource) != target)
+    return fmt::format("cannot migrate: {0} is being drained; xvm undrain {0} ends that", target);
+  return std::nullopt;
+}
+
+std::optional<Outcome> cancel_job(const std::string& resource, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  std::string source;
+  const bool has_job = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
+    const auto r = s.find(resource);
+    if (!r || !cancel_migration(next, *r)) return jobs::Submission::by_pacemaker;
+    source = s.name_of(next.resources[*r].job.source);
+    return jobs::Submission::queued;
+  });
+  if (!has_job) return source.empty() ? std::nullopt : std::optional(operation.outcome);
+  const std::string target = operation.snapshot().name_of(operation.job_of(resource).target);
+  operation.settle({resource});
+  const std::string node = operation.node_of(resource);
+  if (operation.outcome.error.empty() && !node.empty() && node != source)
+    return Outcome{.error = fmt::format("too late: {} has arrived on {}", resource, node)};
+  operation.outcome.summary = fmt::format("{} stays on {}: the migration{} was cancelled", resource,
+                                          source, target.empty() ? "" : " to " + target);
+  return operation.outcome;
+}
+
 Outcome plan_move(const std::string& resource, const std::string& target, OperationOrder order) {
   order.is_dry_run = true;
   ClusterOperation operation(std::move(order));
   (void)operation.change([&](pugi::xml_node cib) {
-    const CrmStatus& cluster = operation.cluster();
-    if (!cluster.is_member(target) || !cluster.node(target)->takes_resources())
+    const CibSnapshot& s = operation.snapshot();
+    if (!s.is_open(s.node_called(target)))
       return refusal_of_restart(resource, target, {{.end = node::TaskEnd::target_closed}});
     move_in_place(cib, resource, target);
     return refusal_of_names(operation, {resource});

@@ -73,6 +73,14 @@ ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
   return names;
 }
 
+// The guests to wait for. A slow shutdown elsewhere is no concern of a drain's.
+ResourceNames unless_shutting_down(const ClusterOperation& operation) {
+  ResourceNames guests = operation.guests();
+  std::erase_if(guests,
+                [&](const std::string& guest) { return operation.job_of(guest).shuts_down(); });
+  return guests;
+}
+
 using NodesByGuest = std::map<std::string, std::vector<std::string>>;
 
 bool awaits_retry(const ClusterOperation& operation, const std::string& resource) {
@@ -128,11 +136,16 @@ void try_other_nodes(ClusterOperation& operation, const std::string& node,
   }
 }
 
+bool has_failed_to_leave(const ClusterOperation& operation, const std::string& resource) {
+  return is_ours(operation.status_of(resource).hold) ||
+         operation.job_of(resource).state == jobs::JobState::failed;
+}
+
 void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
                         const OperationOrder& order) {
   for (const std::string& resource : resources_on(operation.cluster(), drain.plan.node)) {
     const std::string home =
-        is_ours(operation.status_of(resource).hold) ? drain.find_home(resource) : "";
+        has_failed_to_leave(operation, resource) ? drain.find_home(resource) : "";
     if (home.empty()) continue;
     order.tell(fmt::format("{}: cannot migrate; rebooting it on {}", resource, home));
     const std::string error = restart_guest(resource, home, order).error;
@@ -175,15 +188,22 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;
     const node::ResourceStatus s = operation.status_of(resource);
-    const char* why = is_ours(s.hold)                    ? "it waits for a migration that works"
+    const bool is_last = operation.drain_of(node).exists() && s.is_managed;
+    if (is_last && !is_guest) continue;
+    const char* why = has_failed_to_leave(operation, resource)
+                          ? "it waits for a migration that works"
                       : s.hold == node::Hold::dependency ? "it stays with a guest that is held"
-                      : s.is_managed                     ? "Pacemaker has not moved it"
+                      : is_last ? "it is moved or shut down last, when nothing blocks the drain"
+                      : s.is_managed ? "Pacemaker has not moved it"
                                      : "it is unmanaged, blocked or in maintenance";
     is_guest ? operation.report_trouble(resource, why) : operation.report(resource, why);
     if (!is_guest) operation.outcome.resources.back().node = node;  // a clone has several
   }
   const CrmNode* now = operation.cluster().node(node);
-  if (now != nullptr && now->is_online() && !now->standby) {
+  const bool is_draining = operation.drain_of(node).exists();
+  operation.outcome.needs_attention |= is_draining;
+  if (is_draining) operation.outcome.planned.clear();
+  if (now != nullptr && now->is_online() && !now->standby && !is_draining) {
     operation.outcome.needs_attention = true;
     operation.outcome.summary = node + " was taken out of standby meanwhile: NOT safe to reboot.";
     return;
@@ -197,16 +217,17 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
   }
   const bool reboot_may_help =
       !drain.consent.reboot && std::ranges::any_of(left, [&](const std::string& resource) {
-        return is_ours(operation.status_of(resource).hold);
+        return has_failed_to_leave(operation, resource);
       });
   operation.outcome.summary =
-      left.empty()
+      left.empty() && !is_draining
           ? fmt::format("{0} runs no cluster resource: safe to reboot. Afterwards: xvm undrain {0}",
                         node)
           : fmt::format(
-                "{0} is in standby, but NOT safe to reboot. Correct the cause and repeat "
+                "{0} {2}, but NOT safe to reboot. Correct the cause and repeat "
                 "xvm drain {0}, {1}or give up with xvm undrain {0}",
-                node, reboot_may_help ? "add --allow-reboot, " : "");
+                node, reboot_may_help ? "add --allow-reboot, " : "",
+                is_draining ? "is closed to new guests" : "is in standby");
 }
 
 // All at once, or else one by one. Returns those that cannot return without a reboot of some guest.
@@ -234,6 +255,23 @@ ResourceNames pin_live_returns(const ClusterOperation& operation, pugi::xml_node
     if (!try_pins({resource})) staying.push_back(resource);
   }
   return staying;
+}
+
+// Returns the guests that have got a job.
+ResourceNames replace_pins_by_jobs(const CibSnapshot& s, pugi::xml_node cib,
+                                   const ResourceNames& guests, const std::string& node) {
+  ResourceNames returning;
+  jobs::Configuration next = s.configuration;
+  for (const std::string& resource : guests) {
+    const pugi::xml_node pin = move_constraint_of(cib, resource);
+    const auto r = s.find(resource);
+    if (!r || !pin || move_constraint_of(s.cib(), resource)) continue;
+    const jobs::Submission verdict = submit_return(s, next, *r, s.node_called(node));
+    if (verdict != jobs::Submission::by_pacemaker) pin.parent().remove_child(pin);
+    if (verdict == jobs::Submission::queued) returning.push_back(resource);
+  }
+  s.write(cib, next);
+  return returning;
 }
 
 // Its host may be booting, and this command may run on it. Returns why it is no member.
@@ -277,7 +315,7 @@ std::string end_of_standby(const CrmStatus& before, const std::string& node) {
 std::string await_settled_guests(const OperationOrder& order) {
   ClusterOperation operation(order);
   if (!order.is_dry_run && !order.does_not_wait && operation.read())
-    operation.settle(operation.guests());
+    operation.settle(unless_shutting_down(operation));
   return operation.outcome.error;
 }
 
@@ -290,20 +328,27 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     operation.outcome.warnings.push_back("without " + node +
                                          " the cluster loses quorum, and may stop all guests");
   ResourceNames guests;
-  const bool waits = operation.change([&](pugi::xml_node cib) {
+  const auto note_homes = [&](pugi::xml_node cib) {
     // The write is conditional on this very configuration, so of two drains only one passes.
     if (!order.is_dry_run && !is_as_planned(drain, order.crm, cib))
       return std::string(outdated_plan);
-    guests = operation.guests();
+    guests = unless_shutting_down(operation);
     for (const std::string& resource : guests) {
       const pugi::xml_node primitive = find_primitive(cib, resource);
       const bool has_home = !pacemaker::own_meta(primitive, drained_from).empty();
       if (operation.node_of(resource) == node && !has_home)
         pacemaker::set_meta(primitive, drained_from, node);
     }
+    return std::string();
+  };
+  const auto set_standby = [&](pugi::xml_node cib) {
     const std::string refusal = pacemaker::set_standby(cib, node, true);
     return refusal.empty() ? refusal_for_unmanaged_guest(operation, cib) : refusal;
-  });
+  };
+  const bool waits = operation.change(
+      note_homes, set_standby, [&](const CibSnapshot& s, jobs::Configuration& next) {
+        return submit_drain(s, next, s.node_called(node), {.consent = drain.consent});
+      });
   if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
   for (const LeavingGuest& guest : drain.plan.guests) {
@@ -312,7 +357,8 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   }
   if (!waits) return operation.outcome;
   const auto is_idle = [&] {
-    return !operation.is_busy_with(resources_on(operation.cluster(), node)) &&
+    return !operation.drain_of(node).is_under_way() &&
+           !operation.is_busy_with(resources_on(operation.cluster(), node)) &&
            !operation.is_busy_with(guests);
   };
   if (operation.follow(guests, is_idle)) operation.settle(guests);
@@ -325,19 +371,45 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   return operation.outcome;
 }
 
+std::string drain_before_shutdown(const std::string& node, const OperationOrder& order) {
+  // Pacemaker's stop must not wait for a cluster that has not formed.
+  const auto status = order.crm.status();
+  if (!status || !status->is_member(node) || status->is_quorate != true) return {};
+  ClusterOperation operation(order);
+  const bool drains = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
+    return submit_drain(s, next, s.node_called(node),
+                        {.is_for_shutdown = true, .consent = {true, true}});
+  });
+  const auto is_over = [&] {
+    return !operation.drain_of(node).is_under_way() || !operation.snapshot().is_quorate;
+  };
+  if (drains) (void)operation.follow({}, is_over);
+  return operation.outcome.error;
+}
+
 Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order) {
   ClusterOperation operation(order);
+  // First of all, or this would wait for the drain's migrations.
+  const bool was_draining = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
+    if (!s.is_draining(s.node_called(node))) return jobs::Submission::by_pacemaker;
+    cancel_drain(next, s.node_called(node));
+    return jobs::Submission::queued;
+  });
+  operation.outcome.error.clear();
   if (!guests_stay && !order.is_dry_run) {
     if (std::string absence = await_member(node, order); !absence.empty())
       return {.error = std::move(absence)};
-    if (!operation.follow({}, [&] { return !operation.is_busy_with(operation.guests()); }))
+    if (!operation.follow({},
+                          [&] { return !operation.is_busy_with(unless_shutting_down(operation)); }))
       return operation.outcome;
   }
   if (!operation.read()) return operation.outcome;
-  const std::string summary = end_of_standby(operation.cluster(), node);
+  const std::string summary = was_draining ? node + " is no longer being drained."
+                                           : end_of_standby(operation.cluster(), node);
   if (!order.is_dry_run && operation.cluster().is_member(node))
     (void)order.crm.clear_transient_standby(node);
   ResourceNames away;
+  ResourceNames returning;
   ResourceNames staying;
   const bool waits = operation.change([&](pugi::xml_node cib) {
     away.clear();
@@ -350,8 +422,13 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
     }
     std::string refusal = pacemaker::set_standby(cib, node, false);
     if (refusal.empty()) staying = pin_live_returns(operation, cib, away, node);
+    returning.clear();
+    if (refusal.empty() && !order.is_dry_run)
+      returning = replace_pins_by_jobs(operation.snapshot_with_services(), cib, away, node);
     return refusal;
   });
+  for (const std::string& resource : returning)
+    operation.outcome.planned.push_back({resource, "migrate", node});
   for (const std::string& resource : staying) {
     std::erase(away, resource);
     operation.outcome.warnings.push_back(
@@ -359,7 +436,7 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
                     resource, operation.node_of(resource), node));
   }
   if (!waits) return operation.outcome;
-  operation.settle(operation.guests());
+  operation.settle(unless_shutting_down(operation));
   if (operation.outcome.error.empty())
     (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
   for (const std::string& resource : away) {

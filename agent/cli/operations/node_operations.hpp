@@ -32,6 +32,8 @@ inline constexpr std::string_view outdated_plan =
     "the cluster has changed since the plan was made; nothing was changed. Try again";
 
 Outcome drain_node(const DrainOrder& drain, const OperationOrder& order);
+// Before Pacemaker is stopped on that node, which is this one. Returns what went wrong.
+std::string drain_before_shutdown(const std::string& node, const OperationOrder& order);
 Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order);
 
 }  // namespace xvm::agent

@@ -32,7 +32,7 @@ ends() {
   grep -qF -- "$2" "$BASE/said"
 }
 has_no_marks() {
-  fails grep -E '[."]xvm-[rsd]|cli-prefer' <(on n1 cibadmin --query --scope configuration)
+  fails grep -E '[."]xvm-[rsdj]|cli-prefer' <(on n1 cibadmin --query --scope configuration)
 }
 is_held() { on n1 cibadmin --query --scope resources | grep -F .xvm-retry; }
 gather_on() { for guest in web db app; do on n1 xvm migrate "$guest" "$1"; done; }
@@ -67,7 +67,7 @@ keeps_what_guests_need() {
   before=$(boots_of db app replica legacy) web=$(boots_of web)
   refuse_migrations n2 n3
   "$@"
-  within 60 is_held
+  if [[ $1 == ends ]]; then fails is_held; else within 60 is_held; fi
   within 120 is_at_rest
   same "$(place db) $(place app)" 'n1 n1'
   # web must not be kept without its address. If that takes a reboot, the history says so.

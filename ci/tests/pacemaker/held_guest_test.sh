@@ -75,23 +75,23 @@ killed_switch() {
   on "$HERE" timeout 90 bash -c 'xvm switch web --to "$0" &
     until virsh domjobinfo web | grep -q "Data processed"; do sleep 0.2; done
     kill -KILL $!' "$AWAY"
-  configured cli-prefer-web
+  configured xvm-job
   is_alive_on "$AWAY"
+  within 90 fails configured xvm-job
   within 90 fails configured cli-prefer-web
   is_alive_on "$AWAY"
 }
 killed_cancel() {
   look
-  on "$AWAY" xvm switch web --to "$AWAY" &
+  on "$AWAY" crm_resource --resource web --move --node "$AWAY"
   within 60 copies
   # shellcheck disable=SC2016 # for the node's shell
   on "$AWAY" timeout 90 bash -c 'xvm switch web --cancel &
     until cibadmin --query --scope resources | grep -q xvm-stay; do :; done
     kill -KILL $!'
   configured .xvm-stay
+  on "$AWAY" crm_resource --resource web --clear
   within 240 fails configured is-managed
-  wait
-  within 90 fails configured cli-prefer-web
   settled
   [[ $(boot) == "$BOOT" ]]
 }

@@ -273,6 +273,7 @@ Complaints check_executors(const SourceFile& file) {
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
   return find_in_agent(file,
                        {"agent/driver/", "agent/service/task_executor.cpp",
+                        "agent/jobs/job_runner.cpp", "agent/cli/guest_access.cpp",
                         "agent/pacemaker/arrival.cpp", "agent/pacemaker/stop_refusal.cpp",
                         // Its domains are no guests.
                         "agent/rehearsal/stand_in_trial.cpp",

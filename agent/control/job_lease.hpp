@@ -1,0 +1,36 @@
+// The lease of a job (model/jobs/lease.hpp): the file `job` in the resource's directory on the
+// source. Its modification time is that of its last renewal. Any thread.
+#pragma once
+
+#include "agent/store/local_folder.hpp"
+#include "model/jobs/lease.hpp"
+
+#include <cstdint>
+#include <string>
+
+namespace xvm::agent {
+
+class JobLease {
+ public:
+  explicit JobLease(LocalFolder folder) : folder_(std::move(folder)) {}
+
+  // `target`: of a migration; empty for a shutdown. Returns why it failed.
+  std::string begin(const std::string& target) const;
+  void renew() const;  // unless it has been ended
+  void end() const;
+
+  jobs::Lease kind() const;  // none also when it has expired
+  bool is_working() const;
+  jobs::Copy copy(const std::string& self) const;
+
+  // Before an action of Pacemaker. `migrate_target`: empty unless that is a migrate_to.
+  void await_and_end(const std::string& migrate_target, std::int64_t timeout_ms) const;
+
+ private:
+  std::string path() const;
+  std::string target() const;
+
+  LocalFolder folder_;
+};
+
+}  // namespace xvm::agent

@@ -1,0 +1,218 @@
+#include "agent/jobs/cib_snapshot.hpp"
+
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/dependencies.hpp"
+#include "agent/hypervisor/hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/jobs/job_constraints.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/job_mark.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/other_agents.hpp"
+#include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/resource_history.hpp"
+#include "agent/pacemaker/restart_mark.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+namespace xvm::agent {
+namespace {
+
+using jobs::ResourceKind;
+using jobs::TargetRole;
+
+// Only Pacemaker evaluates rules, and knows the values of cibsecret.
+bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node primitive) {
+  for (pugi::xml_node owner = primitive; owner.attribute("id"); owner = owner.parent()) {
+    if (std::ranges::any_of(values.parameter_sets(owner), &pacemaker::AttributeSet::has_rule))
+      return false;
+  }
+  const std::map<std::string, std::string> all = values.parameters();
+  return std::ranges::none_of(all, [](const auto& one) { return one.second == "lrm://"; });
+}
+
+}  // namespace
+
+CibSnapshot::CibSnapshot(CrmClient crm, std::string text)
+    : crm_(std::move(crm)),
+      text_(std::move(text)),
+      schedule_(crm_.schedule(text_, ScheduleDetail::probes)) {
+  error_ = pacemaker::load_cib(document_, text_) ? schedule_.trouble
+                                                 : "cannot parse the output of cibadmin";
+  if (!error_.empty()) return;
+  const pugi::xml_node all = cib().child("configuration");
+  Dependencies found = read_dependencies(all);
+  primitives_ = std::move(found.primitives);
+  dependencies = std::move(found.all);
+  guests_ = configured_guests(all);
+  read_nodes();
+  for (const pugi::xml_node one : primitives_) read_resource(one);
+  read_status();
+  plan = plan_of(schedule_);
+  forecast = [this](const jobs::Configuration& next) { return ask_scheduler(next); };
+  // Without a DC, the status may be from before a node was lost.
+  is_quorate = pacemaker::may_act(cib()) && std::ranges::any_of(nodes, &jobs::NodeState::is_member);
+  has_shutdown_lock = pacemaker::is_true(pacemaker::cluster_option(all, "shutdown-lock"));
+  const long limit =
+      std::strtol(pacemaker::cluster_option(all, "migration-limit").c_str(), nullptr, 10);
+  if (limit > 0) migration_limit = static_cast<unsigned>(std::min(limit, 64L));
+}
+
+void CibSnapshot::read_nodes() {
+  std::map<std::string, jobs::Drain> drains = pacemaker::drains_in(cib().child("configuration"));
+  for (const CrmNode& n : schedule_.status.nodes) {
+    if (nodes.size() == jobs::most_nodes) return;
+    configuration.nodes.push_back({drains[n.name], n.standby});
+    nodes.push_back({n.is_member(), n.shutdown, n.maintenance, jobs::Service::absent});
+  }
+}
+
+void CibSnapshot::read_resource(pugi::xml_node primitive) {
+  const std::string id = primitive.attribute("id").value();
+  positions_.emplace(id, resources.size());
+  pacemaker::JobMark mark = pacemaker::job_of(primitive);
+  mark.job.source = node_called(mark.source);
+  mark.job.target = node_called(mark.target);
+  const pugi::xml_node location = move_constraint_of(cib(), id);
+  configuration.resources.push_back(
+      {mark.job, pacemaker::is_restarting(primitive) ? TargetRole::restarting : TargetRole::started,
+       owner_of_constraint(location), node_called(location.attribute("node").value())});
+  const bool is_cloned =
+      primitive.select_node("ancestor::clone | ancestor::master | ancestor::bundle");
+  jobs::ResourceState& state = resources.emplace_back(
+      jobs::ResourceState{.kind = is_cloned ? ResourceKind::clone : ResourceKind::primitive,
+                          .is_held = is_set_by_us(pacemaker::hold_of(primitive)),
+                          .takes_jobs = false});
+  if (is_cloned || !guests_.contains(id)) return;
+  const pacemaker::CibValues values(cib().child("configuration"), primitive);
+  const Config config = pacemaker::take_parameters(guests_[id].values).settings.config;
+  state.kind = ResourceKind::guest;
+  // The resources inside a guest node depend on it without any constraint.
+  state.takes_jobs = is_qemu(config.uri.empty() ? default_uri() : config.uri) &&
+                     has_plain_parameters(values, primitive) &&
+                     values.meta("remote-node").empty() &&
+                     schedule_.status.nodes.size() <= jobs::most_nodes;
+  state.can_migrate =
+      pacemaker::is_true(values.meta("allow-migrate")) && config.failover != FailoverType::normal;
+  state.stays_on_failure = node::stays_on_failure(config.failover, config.on_migrate_fail);
+}
+
+void CibSnapshot::read_status() {
+  for (const CrmResource& seen : schedule_.status.resources) {
+    const auto r = find(seen.id);
+    if (!r) continue;
+    jobs::ResourceState& state = resources[*r];
+    if (state.kind == ResourceKind::primitive && pacemaker::runs_guests(seen.agent))
+      state.kind = ResourceKind::foreign_guest;
+    for (const std::string& name : seen.nodes) state.nodes |= jobs::only(node_called(name));
+    state.is_managed &= seen.managed && !seen.blocked;
+    state.is_failed |= seen.failed;
+    state.is_pending |= seen.is_pending();
+    state.is_stopping |= seen.role == "Stopping";
+    TargetRole& role = configuration.resources[*r].role;
+    if (seen.disabled && role == TargetRole::started) role = TargetRole::stopped;
+  }
+  for (const std::string& id : pacemaker::migrating_resources(cib(), schedule_.status)) {
+    if (const auto r = find(id)) resources[*r].is_migrating = true;
+  }
+  for (const std::string& id : schedule_.probed) {
+    if (const auto r = find(id)) resources[*r].is_unprobed = true;
+  }
+  for (const pugi::xpath_node& found :
+       cib().select_nodes("status/node_state/lrm/*/*/lrm_rsc_op[@op-status='-1'][@interval='0']")) {
+    const pugi::xml_node history = found.node().parent();
+    const auto r = find(history.attribute("id").value());
+    if (!r || !schedule_.status.is_member(pacemaker::node_of_history(history))) continue;
+    const std::string_view operation = found.node().attribute("operation").value();
+    if (operation == "monitor") resources[*r].is_unprobed = true;
+    if (operation == "migrate_to")
+      resources[*r].sent_to = node_called(found.node().attribute("migrate_target").value());
+    if (operation == "stop") resources[*r].is_stopping = resources[*r].is_pending = true;
+  }
+}
+
+jobs::Plan CibSnapshot::plan_of(const Schedule& schedule) const {
+  jobs::Plan effects(resources.size());
+  for (const ScheduledAction& a : schedule.actions) {
+    const auto r = find(a.subject);
+    if (!r || !a.is_of_resource || a.is_blocked || a.action.starts_with("reload")) continue;
+    effects[*r].stops_on |= jobs::only(node_called(a.from));
+    effects[*r].starts_on |= jobs::only(node_called(a.to));
+    effects[*r].is_live = a.migrates();
+  }
+  return effects;
+}
+
+jobs::Plan CibSnapshot::ask_scheduler(const jobs::Configuration& next) {
+  for (const auto& [asked, answer] : forecasts_) {
+    if (asked == next) return answer;
+  }
+  pugi::xml_document copy;
+  write(copy.append_copy(cib()), next);
+  const Schedule answer = error_.empty() ? crm_.schedule(pacemaker::to_raw_xml(copy)) : Schedule{};
+  if (error_.empty()) error_ = answer.trouble;
+  return forecasts_.emplace_back(next, plan_of(answer)).second;
+}
+
+std::optional<jobs::Resource> CibSnapshot::find(const std::string& instance) const {
+  const auto found = positions_.find(instance.substr(0, instance.find(':')));
+  return found == positions_.end() ? std::nullopt : std::optional(found->second);
+}
+
+jobs::Node CibSnapshot::node_called(const std::string& name) const {
+  const CrmNode* found = schedule_.status.node(name);
+  const auto position = found == nullptr ? jobs::most_nodes : found - schedule_.status.nodes.data();
+  return position < jobs::most_nodes ? static_cast<jobs::Node>(position) : jobs::no_node;
+}
+
+std::string CibSnapshot::name_of(jobs::Node n) const {
+  return n < nodes.size() ? schedule_.status.nodes[n].name : "";
+}
+
+void CibSnapshot::set_services(const ServicePresence& presence) {
+  for (std::size_t n = 0; n < nodes.size(); ++n)
+    nodes[n].service = presence.of(schedule_.status.nodes[n].name);
+}
+
+void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
+                                 const jobs::ResourceSettings& next) const {
+  const jobs::ResourceSettings& before = configuration.resources[r];
+  if (next == before) return;
+  const std::string id = id_of(r);
+  const pugi::xml_node element = pacemaker::find_primitive(copy, id);
+  pacemaker::set_job(element, {next.job, name_of(next.job.source), name_of(next.job.target)});
+  if (next.role != before.role) {
+    pacemaker::target_role_of(element).unmark_in_place();
+    if (next.role == TargetRole::stopped) pacemaker::set_meta(element, "target-role", "Stopped");
+    if (before.role == TargetRole::stopped) pacemaker::set_meta(element, "target-role", "Started");
+    if (next.role == TargetRole::restarting)
+      pacemaker::target_role_of(element).mark_in_place("restart");
+  }
+  if (next.has_new_move(before)) add_move_constraint_in_place(copy, id, name_of(next.preferred));
+  if (next.constraint == node::Constraint::temporary)
+    add_pin_in_place(copy, id, name_of(next.preferred));
+}
+
+void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) const {
+  for (jobs::Resource r = 0; r < resources.size(); ++r) write_resource(copy, r, next.resources[r]);
+  for (std::size_t n = 0; n < nodes.size(); ++n) {
+    const std::string& name = schedule_.status.nodes[n].name;
+    const jobs::NodeSettings& before = configuration.nodes[n];
+    if (next.nodes[n].drain != before.drain)
+      (void)pacemaker::set_drain(copy, name, next.nodes[n].drain);
+    if (next.nodes[n].is_in_standby != before.is_in_standby)
+      (void)pacemaker::set_standby(copy, name, next.nodes[n].is_in_standby);
+  }
+  write_job_constraints(copy, *this, next);
+}
+
+std::string CibSnapshot::commit(const jobs::Configuration& next) const {
+  pugi::xml_document copy;
+  copy.reset(document_);
+  write(copy.child("cib"), next);
+  return crm_.commit(text_, pacemaker::next_epoch(copy));
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,67 @@
+// One version of the CIB as model/jobs/snapshot.hpp sees it. write() turns a Configuration back
+// into XML, for forecasts and commits alike.
+#pragma once
+
+#include "agent/crm/client.hpp"
+#include "agent/jobs/service_presence.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
+#include "model/jobs/snapshot.hpp"
+
+#include <pugixml.hpp>
+
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+class CibSnapshot : public jobs::Snapshot {
+ public:
+  CibSnapshot() = default;
+  // `text`: the whole CIB. Asks the scheduler.
+  CibSnapshot(CrmClient crm, std::string text);
+  CibSnapshot(const CibSnapshot&) = delete;
+  CibSnapshot& operator=(const CibSnapshot&) = delete;
+
+  // Why the snapshot, or a forecast since, is not to be trusted; empty: it is.
+  const std::string& error() const { return error_; }
+  const std::string& text() const { return text_; }
+  pugi::xml_node cib() const { return document_.child("cib"); }
+  const Schedule& schedule() const { return schedule_; }
+
+  std::optional<jobs::Resource> find(const std::string& instance) const;
+  pugi::xml_node primitive(jobs::Resource r) const { return primitives_[r]; }
+  std::string id_of(jobs::Resource r) const { return primitives_[r].attribute("id").value(); }
+  jobs::Node node_called(const std::string& name) const;
+  std::string name_of(jobs::Node n) const;  // empty: there is none
+  const ConfiguredGuests& guests() const { return guests_; }
+
+  void set_services(const ServicePresence& presence);
+
+  // Into a copy of this CIB.
+  void write(pugi::xml_node copy, const jobs::Configuration& next) const;
+  // Unless the configuration has changed meanwhile. Returns why not.
+  std::string commit(const jobs::Configuration& next) const;
+
+ private:
+  void read_nodes();
+  void read_resource(pugi::xml_node primitive);
+  void read_status();
+  jobs::Plan plan_of(const Schedule& schedule) const;
+  jobs::Plan ask_scheduler(const jobs::Configuration& next);
+  void write_resource(pugi::xml_node copy, jobs::Resource r,
+                      const jobs::ResourceSettings& next) const;
+
+  CrmClient crm_;
+  std::string text_;
+  std::string error_;
+  pugi::xml_document document_;
+  Schedule schedule_;
+  ConfiguredGuests guests_;
+  std::vector<pugi::xml_node> primitives_;
+  std::map<std::string, jobs::Resource> positions_;
+  std::vector<std::pair<jobs::Configuration, jobs::Plan>> forecasts_;
+};
+
+}  // namespace xvm::agent

@@ -1,0 +1,121 @@
+// The job controller on Pacemaker's own scheduler.
+#include "agent/jobs/cib_snapshot.hpp"
+
+#include "agent/service/testing/file_cluster.hpp"
+#include "agent/store/testing/real_folder.hpp"
+#include "model/jobs/controller.hpp"
+#include "model/jobs/submission.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using jobs::JobState;
+using jobs::Submission;
+using jobs::Work;
+using testing::HasSubstr;
+using testing::Not;
+
+class JobsInCib : public RealFolder {
+ protected:
+  CibSnapshot& read() {
+    snapshot = std::make_unique<CibSnapshot>(cluster.programs().crm, cluster.run("cat cib"));
+    EXPECT_EQ(snapshot->error(), "");
+    for (jobs::NodeState& n : snapshot->nodes) n.service = jobs::Service::running;
+    next = snapshot->configuration;
+    return *snapshot;
+  }
+  // What is committed reads back as the same value, and has the effects that were forecast.
+  void commit() {
+    if (next == snapshot->configuration) return;
+    const jobs::Configuration wanted = next;
+    const jobs::Plan forecast = snapshot->forecast(wanted);
+    ASSERT_EQ(snapshot->commit(wanted), "");
+    EXPECT_EQ(read().configuration, wanted);
+    EXPECT_EQ(snapshot->plan, forecast);
+  }
+  // Returns the work on web-rs.
+  Work look() {
+    const jobs::Decision decision = decide(read(), host);
+    next = decision.next;
+    commit();
+    return decision.steps[0].work;
+  }
+  jobs::Job job() const { return next.resources[0].job; }
+  void add_guest(const std::string& id, const std::string& constraints) const {
+    cluster.add(
+        fmt::format(R"(<primitive id="{}" class="ocf" provider="ha-xvm" type="guest"/>)", id),
+        constraints);
+  }
+
+  FileCluster cluster{path_};
+  std::unique_ptr<CibSnapshot> snapshot;
+  jobs::Configuration next;
+  jobs::Host host{.self = 0};
+};
+
+TEST_F(JobsInCib, DrainANodeThatItsGuestPrefersAndSetTheStandbyLast) {
+  cluster.prefer("n1", "INFINITY");
+  ASSERT_EQ(submit_drain(read(), next, 0, {}), Submission::queued);
+  commit();
+  look();
+  EXPECT_EQ(look(), Work::migrate);
+  EXPECT_FALSE(snapshot->is_busy());
+  host.jobs[0].copy = jobs::Copy::at_target;
+  look();
+  EXPECT_EQ(snapshot->plan[0], (jobs::Effect{jobs::only(0), jobs::only(1), true}));
+  EXPECT_FALSE(next.nodes[0].is_in_standby);
+  cluster.run("./happen -S");
+  look();
+  EXPECT_TRUE(next.nodes[0].is_in_standby);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-job")));
+}
+
+TEST_F(JobsInCib, KeepGuestsAwayFromANodeThatIsDrained) {
+  add_guest("db.1", R"(<rsc_location id="db-home" rsc="db.1" node="n2" score="9"/>)");
+  submit_drain(read(), next, 0, {});
+  commit();
+  cluster.put_in_standby("n2");
+  EXPECT_EQ(read().destination_of(1), 0U);
+}
+
+TEST_F(JobsInCib, BlockADrainThatWouldStopAGuestUnasked) {
+  submit_drain(read(), next, 0, {});
+  commit();
+  cluster.put_in_standby("n2");
+  look();
+  look();
+  EXPECT_EQ(next.nodes[0].drain.stage, jobs::DrainStage::blocked);
+  EXPECT_FALSE(snapshot->is_busy());
+}
+
+TEST_F(JobsInCib, StopAnotherAgentsResourceBeforeTheGuestThatItFollows) {
+  cluster.add(
+      R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
+      R"(<rsc_order id="o" first="web-rs" then="ip"/><rsc_colocation id="c" rsc="ip" with-rsc="web-rs" score="INFINITY"/>)");
+  submit_shutdown(read(), next, {0}, {.goal = jobs::Goal::stop});
+  commit();
+  look();
+  EXPECT_EQ(job().state, JobState::queued);
+  cluster.run("./happen -S");
+  look();
+  EXPECT_EQ(look(), Work::shut_down);
+  EXPECT_EQ(snapshot->destination_of(1), 0U);
+  look();
+  cluster.run("./happen -S");
+  look();
+  EXPECT_EQ(next.resources[0], (jobs::ResourceSettings{.role = jobs::TargetRole::stopped}));
+  EXPECT_EQ(next.resources[1], jobs::ResourceSettings{});
+}
+
+TEST_F(JobsInCib, LeaveAMigrationToPacemakerIfANodeIsOlderOrHasNoService) {
+  for (const jobs::Service service : {jobs::Service::older, jobs::Service::absent}) {
+    read().nodes[1].service = service;
+    EXPECT_EQ(submit_migration(*snapshot, next, 0, 1), Submission::by_pacemaker);
+  }
+  EXPECT_EQ(submit_migration(read(), next, 0, 1), Submission::queued);
+}
+
+}  // namespace
+}  // namespace xvm::agent

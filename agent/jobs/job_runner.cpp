@@ -1,0 +1,265 @@
+#include "agent/jobs/job_runner.hpp"
+
+#include "agent/jobs/job_method.hpp"
+#include "agent/pacemaker/job_mark.hpp"
+#include "agent/pacemaker/new_hold.hpp"
+#include "agent/pacemaker/own_name.hpp"
+#include "agent/pacemaker/parameters.hpp"
+#include "agent/process/background_call.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
+namespace xvm::agent {
+
+using jobs::Work;
+using namespace std::chrono_literals;
+
+namespace {
+
+std::string_view reason_of(jobs::Objection objection) {
+  switch (objection) {
+    case jobs::Objection::no_quorum: return "the cluster has no quorum";
+    case jobs::Objection::target_closed:
+      return "the target is offline, in standby or being drained";
+    case jobs::Objection::other_plan: return "Pacemaker would no longer migrate it to that node";
+    case jobs::Objection::unwatched: return "the process that watched it was killed";
+    default: return "it was cancelled";
+  }
+}
+
+}  // namespace
+
+JobRunner::JobRunner(HostPrograms programs, GuestAccess access, Tell tell)
+    : programs_(std::move(programs)),
+      access_(std::move(access)),
+      tell_(std::move(tell)),
+      presence_(programs_.crm) {}
+
+std::string JobRunner::read() {
+  CommandRun answer = programs_.crm.within(20'000).cib().query();
+  if (!answer.succeeded()) return "Pacemaker does not answer on this node: " + answer.note;
+  if (!self_.empty() && guests_.empty()) {
+    // The scheduler is costly, and most changes of the CIB are no concern of this node's.
+    pugi::xml_document document;
+    (void)document.load_string(answer.output.c_str());
+    note_sources(document.child("cib").child("configuration"));
+    if (!leads_any()) return {};
+  }
+  if (!answer.output.empty() && snapshot_->error().empty() && snapshot_->text() == answer.output)
+    return {};
+  auto next = std::make_unique<CibSnapshot>(programs_.crm.within(30'000), std::move(answer.output));
+  if (!next->error().empty()) return next->error();
+  snapshot_ = std::move(next);
+  note_sources(snapshot_->cib().child("configuration"));
+  return {};
+}
+
+void JobRunner::note_sources(pugi::xml_node configuration) {
+  sources_.clear();
+  working_.clear();
+  for (const auto& [resource, mark] : pacemaker::jobs_in(configuration)) {
+    sources_.insert(mark.source);
+    if (mark.job.goal != jobs::Goal::evacuate || mark.job.excludes_tasks())
+      working_.insert(mark.source);
+  }
+  for (const auto& [node, drain] : pacemaker::drains_in(configuration)) {
+    sources_.insert(node);
+    if (drain.is_under_way()) working_.insert(node);
+  }
+}
+
+bool JobRunner::leads_any() const {
+  return !guests_.empty() || std::ranges::any_of(sources_, [this](const std::string& node) {
+    return node == self_ || !presence_.is_published(node) ||
+           presence_.of(node) != jobs::Service::running;
+  });
+}
+
+const CibSnapshot& JobRunner::snapshot_with_services() {
+  presence_.read(working_, uptime_s());
+  snapshot_->set_services(presence_);
+  return *snapshot_;
+}
+
+JobLease JobRunner::lease_of(const std::string& resource) {
+  return JobLease({guests_[resource].state_folder, resource});
+}
+
+jobs::Host JobRunner::observe() {
+  const CibSnapshot& s = *snapshot_;
+  jobs::Host host{.self = s.node_called(self_), .now_s = uptime_s()};
+  host.is_stopping = s.is_draining(host.self) &&
+                     s.configuration.nodes[host.self].drain.is_for_shutdown &&
+                     pacemaker_stops(programs_);
+  host.jobs.resize(s.resources.size());
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
+    const std::string id = s.id_of(r);
+    const jobs::Job& job = s.configuration.resources[r].job;
+    const auto configured = s.guests().find(id);
+    if (!guests_.contains(id) && !jobs::leads(s, host, job)) continue;
+    Guest& guest = guests_[id];
+    host.jobs[r].memory = guest.memory;
+    if (configured == s.guests().end()) continue;
+    guest.state_folder =
+        pacemaker::take_parameters(configured->second.values).settings.state_folder;
+    if (self_.empty()) continue;
+    const JobLease lease = lease_of(id);
+    // A late abort must not meet the next migration.
+    const bool is_aborting = job.migrates() && guest.call.valid();
+    // In this order: the claim of a method that has ended is final.
+    host.jobs[r] = {lease.kind(), guest.method.valid() || is_aborting || lease.is_working(),
+                    lease.copy(self_), guest.memory};
+  }
+  return host;
+}
+
+void JobRunner::call_libvirt(const std::string& resource, Work work, const std::string& node) {
+  Guest& guest = guests_[resource];
+  if (guest.call.valid()) return;
+  Options o;
+  o.resource = resource;
+  o.state_folder = guest.state_folder;
+  guest.call = in_background([access = access_, o, work, node]() -> std::string {
+    if (work == Work::destroy) return access.destroy(o, node);
+    return access.abort_migration(o, in_seconds(30)).ok ? "" : "cannot abort its migration";
+  });
+}
+
+void JobRunner::execute(jobs::Resource r, Work work) {
+  const CibSnapshot& s = *snapshot_;
+  const std::string id = s.id_of(r);
+  const jobs::Job& job = s.configuration.resources[r].job;
+  std::string error;
+  switch (work) {
+    case Work::none: return;
+    case Work::migrate:
+    case Work::settle:
+    case Work::shut_down:
+      error = lease_of(id).begin(job.migrates() ? s.name_of(job.target) : "");
+      if (!error.empty()) break;
+      guests_[id].method = in_background([order = method_of_job(s, r, work)] {
+        const CommandRun run = run_command(order);
+        // It logs its own failures.
+        return run.end == CommandEnd::exited ? "" : run.note;
+      });
+      return;
+    case Work::abort:
+    case Work::destroy: return call_libvirt(id, work, s.name_of(job.source));
+    case Work::hold:
+      error = pacemaker::take_hold(programs_.crm.within(10'000),
+                                   {.resource = id, .home = s.name_of(job.target)})
+                  .error;
+      break;
+    case Work::refresh: {
+      // Pacemaker replies only after a pending action, which may be waiting for this job.
+      const CommandRun run = programs_.crm.within(5'000).refresh(id);
+      guests_[id].memory.has_refreshed = run.succeeded() || run.end == CommandEnd::timed_out;
+      error = run.note;
+    }
+  }
+  if (!error.empty()) tell_(fmt::format("{}: cannot {}: {}", id, to_text(work), error));
+}
+
+// Returns whether a method has ended.
+bool JobRunner::collect_ended() {
+  bool has_ended = false;
+  for (auto& [resource, guest] : guests_) {
+    for (std::future<std::string>* task : {&guest.method, &guest.call}) {
+      if (!task->valid() || task->wait_for(0s) != std::future_status::ready) continue;
+      has_ended = has_ended || task == &guest.method;
+      if (const std::string error = answer_by(*task, {}).value_or("out of memory or threads");
+          !error.empty())
+        tell_once(resource + ": " + error);
+    }
+  }
+  return has_ended;
+}
+
+void JobRunner::tell_once(const std::string& error) {
+  if (std::exchange(last_error_, error) != error) tell_(error);
+}
+
+void JobRunner::tell_changes(const jobs::Configuration& next) const {
+  const CibSnapshot& s = *snapshot_;
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
+    const jobs::Job& before = s.configuration.resources[r].job;
+    const jobs::Job& now = next.resources[r].job;
+    if (now.state == before.state) continue;
+    tell_(fmt::format("{}: job {}: {}{}", s.id_of(r), to_text((now.exists() ? now : before).goal),
+                      to_text(now.state),
+                      now.may_have_arrived() ? ", target " + s.name_of(now.target) : ""));
+  }
+}
+
+// Returns whether the configuration has changed.
+bool JobRunner::step() {
+  const CibSnapshot& s = snapshot_with_services();
+  jobs::Host host = observe();
+  const jobs::Decision decision = decide(s, host);
+  if (!s.error().empty()) {
+    tell_once("cannot plan the jobs: " + s.error());
+    return false;
+  }
+  for (auto& [resource, guest] : guests_) {
+    const auto r = s.find(resource);
+    if (!r && guest.method.valid()) call_libvirt(resource, Work::abort, self_);
+    if (!r) continue;
+    if (decision.steps[*r].work == Work::abort && !guest.memory.has_aborted)
+      tell_once(fmt::format("{}: aborting its migration: {}", resource,
+                            reason_of(decision.steps[*r].objection)));
+    guest.memory = host.jobs[*r].memory;
+    execute(*r, decision.steps[*r].work);
+    if (self_.empty() || guest.state_folder.empty()) continue;
+    decision.steps[*r].keeps_lease ? lease_of(resource).renew() : lease_of(resource).end();
+  }
+  std::erase_if(guests_, [&](const auto& entry) {
+    const auto r = s.find(entry.first);
+    const bool has_job =
+        r && (host.jobs[*r].is_working || jobs::leads(s, host, s.configuration.resources[*r].job));
+    return !has_job && !entry.second.method.valid();
+  });
+  if (decision.next == s.configuration) return false;
+  const std::string error = s.commit(decision.next);
+  // Mostly somebody else was quicker.
+  if (!self_.empty()) error.empty() ? tell_changes(decision.next) : tell_once(error);
+  return error.empty();
+}
+
+void JobRunner::lead_abandoned_jobs() {
+  (void)collect_ended();
+  if (!sources_.empty()) (void)step();
+}
+
+void JobRunner::serve() {
+  using Clock = std::chrono::steady_clock;
+  while ((self_ = pacemaker::own_name({}, 5'000)).empty()) std::this_thread::sleep_for(2s);
+  constexpr std::int64_t publish_every_s = 8;
+  std::filesystem::file_time_type written;
+  Clock::time_point next_look;
+  Clock::time_point next_presence;
+  for (std::int64_t published_s = 0;;
+       std::this_thread::sleep_for(sources_.empty() ? 100ms : 20ms)) {
+    const Clock::time_point now = Clock::now();
+    if (now >= next_presence) {
+      presence_.read(working_, uptime_s());
+      const bool is_due = working_.contains(self_) && uptime_s() - published_s >= publish_every_s;
+      if (is_due || !presence_.is_published(self_)) presence_.publish(published_s = uptime_s());
+      next_presence = now + (working_.empty() ? 3s : 1s);
+      if (leads_any()) next_look = now;
+    }
+    const auto before = std::exchange(written, configuration_written());
+    if (!collect_ended() && written == before && now < next_look) continue;
+    const bool is_read = read().empty();
+    const bool has_changed = is_read && leads_any() && step();
+    // A remote node has no file that tells of changes.
+    const bool polls = !is_read || written == std::filesystem::file_time_type::min();
+    const std::chrono::milliseconds pause = working_.contains(self_) ? 250ms : polls ? 3s : 60s;
+    next_look = Clock::now() + (has_changed ? 0ms : pause);
+  }
+}
+
+}  // namespace xvm::agent

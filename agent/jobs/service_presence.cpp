@@ -1,0 +1,53 @@
+#include "agent/jobs/service_presence.hpp"
+
+#include <utility>
+
+namespace xvm::agent {
+namespace {
+
+constexpr const char* stopped_service = "off";
+// Longer than a restart of the service, and shorter than a lease.
+constexpr std::int64_t longest_silence_s = 30;
+
+}  // namespace
+
+ServicePresence::ServicePresence(const CrmClient& crm)
+    : attribute_("ha-xvm-jobs", crm.directory + "/attrd_updater"),
+      version_(version_attribute, crm.directory + "/attrd_updater") {}
+
+void ServicePresence::read(const std::set<std::string>& working, std::int64_t now_s) {
+  now_s_ = now_s;
+  std::map<std::string, Peer> before = peers_;
+  for (auto& [node, peer] : peers_) peer = {.alive_s = working.contains(node) ? peer.alive_s : 0};
+  const NodeValues values = attribute_.read();
+  for (const NodeValue& one : values.all) {
+    Peer& peer = peers_[one.node];
+    peer.value = one.value;
+    const bool is_alive = !working.contains(one.node) || before[one.node].value != one.value;
+    if (is_alive && one.value != stopped_service) peer.alive_s = now_s;
+  }
+  if (values.all.empty()) return;
+  for (const NodeValue& one : version_.read().all) peers_[one.node].has_version = true;
+}
+
+jobs::Service ServicePresence::of(const std::string& node) const {
+  const auto found = peers_.find(node);
+  if (found == peers_.end()) return jobs::Service::absent;
+  const Peer& peer = found->second;
+  if (peer.alive_s != 0 && now_s_ - peer.alive_s < longest_silence_s) return jobs::Service::running;
+  return peer.has_version && peer.value.empty() ? jobs::Service::older : jobs::Service::absent;
+}
+
+bool ServicePresence::is_published(const std::string& node) const {
+  const auto found = peers_.find(node);
+  return found != peers_.end() && !found->second.value.empty() &&
+         found->second.value != stopped_service;
+}
+
+void ServicePresence::publish(std::int64_t now_s) const {
+  (void)attribute_.write(std::to_string(now_s));
+}
+
+void ServicePresence::withdraw() const { (void)attribute_.write(stopped_service); }
+
+}  // namespace xvm::agent

@@ -1,0 +1,35 @@
+// Jobs and drains (model/jobs/job.hpp) as the CIB stores them: a meta attribute of the resource,
+// and an attribute of the node. What cannot be parsed counts as absent. Pure.
+//
+//   <nvpair name="xvm-job" value="migrate migrating n1 n2 cancelled"/>
+//   <nvpair name="xvm-drain" value="blocked allow-reboot"/>
+#pragma once
+
+#include "model/jobs/job.hpp"
+
+#include <pugixml.hpp>
+
+#include <map>
+#include <string>
+
+namespace xvm::agent::pacemaker {
+
+// The positions in `job` are not set.
+struct JobMark {
+  jobs::Job job{};
+  std::string source{};
+  std::string target{};
+};
+
+JobMark read_job_mark(const std::string& text);
+JobMark job_of(pugi::xml_node primitive);
+void set_job(pugi::xml_node primitive, const JobMark& mark);
+// By resource.
+std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration);
+
+// By node.
+std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration);
+// Returns why not: the cluster has no such node.
+std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain);
+
+}  // namespace xvm::agent::pacemaker

@@ -1,0 +1,92 @@
+#include "model/jobs/controller.hpp"
+
+#include "model/jobs/drain.hpp"
+#include "model/jobs/job_judgement.hpp"
+
+#include <cstdlib>
+
+namespace xvm::jobs {
+namespace {
+
+// By the committed state: a decision may be lost.
+void forget_ended_attempts(JobMemory& memory, const Job& job) {
+  if (job.state == JobState::queued) memory = {.tried = memory.tried, .retry = memory.retry};
+  if (job.state == JobState::failed) memory = {.retry = memory.retry};
+  if (!job.exists()) memory = {};
+}
+
+void remember(JobMemory& memory, Work work) {
+  if (work == Work::migrate || work == Work::shut_down) {
+    memory.has_begun = true;
+    memory.has_aborted = memory.has_settled = false;
+  }
+  memory.has_aborted |= work == Work::abort && !memory.has_settled;
+  memory.has_settled |= work == Work::settle;
+  memory.has_refreshed |= work == Work::refresh;
+}
+
+bool needs_lease(const Job& job, const LocalJob& local) {
+  if (job.state == JobState::probing) return !local.memory.has_refreshed;
+  return job.may_have_arrived() || (job.shuts_down() && job.state != JobState::queued);
+}
+
+// Anything else can wait for the end of Pacemaker's migrations.
+bool is_urgent(const JobEvent& event, const Job& job) {
+  return std::holds_alternative<Diverged>(event) || job.is_forced ||
+         job.state == JobState::probing ||
+         (std::holds_alternative<Abandoned>(event) && job.shuts_down());
+}
+
+LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource r) {
+  LocalJob& local = host.jobs[r];
+  const Job job = next.resources[r].job;
+  if (!leads(s, host, job)) {
+    // Somebody has removed the job of a method that still runs.
+    const bool copies = local.is_working && local.lease == Lease::migration;
+    return {copies ? Work::abort : Work::none, local.is_working};
+  }
+  JobStep step{s, next, host, r, next.resources[r], local};
+  const std::optional<JobEvent> event = judge_job(step);
+  if (event && !take_event(step, *event)) std::abort();
+  if (!s.is_quorate) {
+    return {step.work == Work::abort || step.work == Work::destroy ? step.work : Work::none,
+            local.is_working || !s.resources[r].is_pending, step.objection};
+  }
+  if (event && (!s.has_migration() || is_urgent(*event, job))) next.resources[r] = step.settings;
+  remember(local.memory, step.work);
+  local.is_working |= step.work == Work::migrate;
+  return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection};
+}
+
+}  // namespace
+
+bool leads(const Snapshot& s, const Host& host, const Job& job) {
+  return job.exists() && (job.source == host.self || !s.has_service(job.source));
+}
+
+Decision decide(const Snapshot& s, Host& host) {
+  const std::size_t count = s.resources.size();
+  Decision decision{s.configuration, std::vector<LocalStep>(count)};
+  host.jobs.resize(count);
+  for (Resource r = 0; r < count; ++r)
+    forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
+  if (s.is_quorate && !s.has_migration()) step_drains(s, host, decision.next);
+  // Queued jobs come last, and take the slots that the others give up.
+  const Configuration before = decision.next;
+  for (const bool queued : {false, true}) {
+    for (Resource r = 0; r < count; ++r) {
+      if ((before.resources[r].job.state == JobState::queued) == queued)
+        decision.steps[r] = step_job(s, host, decision.next, r);
+    }
+  }
+  return decision;
+}
+
+bool is_under_way(const Snapshot& s, Resource r) {
+  const Job& job = s.configuration.resources[r].job;
+  if (job.state == JobState::moving && job.goal == Goal::evacuate)
+    return !s.rests_on(r, job.target);
+  return job.exists() && job.state != JobState::failed && job.state != JobState::deferred;
+}
+
+}  // namespace xvm::jobs

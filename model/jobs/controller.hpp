@@ -1,0 +1,85 @@
+// The job controller: from one snapshot to the next configuration, and to what this node does for
+// each guest. The service of every node runs it, and so does a command that waits. A job is led by
+// its source, and by anybody while that has no service.
+//
+//   const Decision decision = decide(snapshot, host);
+#pragma once
+
+#include "model/jobs/lease.hpp"
+#include "model/jobs/snapshot.hpp"
+#include "model/node/task_choice.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace xvm::jobs {
+
+// Losing it costs another attempt, never a guest.
+struct JobMemory {
+  Nodes tried = 0;
+  node::Backoff retry{};
+  bool has_begun = false;  // the job's method
+  bool has_aborted = false;
+  bool has_settled = false;
+  bool has_stayed = false;
+  bool has_refreshed = false;
+  friend constexpr bool operator==(const JobMemory&, const JobMemory&) = default;
+};
+
+// What only the source knows of a job.
+struct LocalJob {
+  Lease lease = Lease::none;
+  bool is_working = false;
+  Copy copy = Copy::at_source;
+  JobMemory memory{};
+};
+
+struct Host {
+  Node self = no_node;       // of a service
+  bool is_stopping = false;  // systemd stops Pacemaker here
+  std::int64_t now_s = 1;
+  std::vector<LocalJob> jobs{};  // by resource
+};
+
+enum class Work : std::uint8_t {
+  none,
+  migrate,
+  settle,  // what a killed method has left of a migration
+  shut_down,
+  abort,
+  destroy,
+  hold,  // on the target; before the commit
+  refresh,
+};
+
+// Why a copy is aborted.
+enum class Objection : std::uint8_t {
+  none,
+  cancelled,
+  no_quorum,
+  target_closed,
+  other_plan,
+  unwatched
+};
+
+struct LocalStep {
+  Work work = Work::none;
+  bool keeps_lease = false;  // afterwards
+  Objection objection = Objection::cancelled;
+};
+
+struct Decision {
+  // To be committed if the configuration is still that of the snapshot.
+  Configuration next{};
+  std::vector<LocalStep> steps{};  // by resource
+};
+
+bool leads(const Snapshot& s, const Host& host, const Job& job);
+
+// Updates the memories in `host`.
+Decision decide(const Snapshot& s, Host& host);
+
+// Pacemaker has yet to finish the job, or has not been told.
+bool is_under_way(const Snapshot& s, Resource r);
+
+}  // namespace xvm::jobs

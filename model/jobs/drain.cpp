@@ -1,0 +1,163 @@
+#include "model/jobs/drain.hpp"
+
+#include "model/jobs/placement.hpp"
+#include "model/jobs/submission.hpp"
+
+#include <bit>
+
+namespace xvm::jobs {
+namespace {
+
+class DrainStep {
+ public:
+  DrainStep(const Snapshot& s, Configuration& next, Node n)
+      : s_(s), next_(next), node_(n), drain_(next.nodes[n].drain) {}
+
+  void run(const Host& host) {
+    const bool is_called_off = host.self == node_ && !host.is_stopping;
+    const bool is_over = !s_.is_member(node_) || s_.nodes[node_].is_stopping;
+    if (next_.nodes[node_].is_in_standby || is_over || (drain_.is_for_shutdown && is_called_off))
+      return end();
+    if (drain_.stage == DrainStage::ready) return;
+    if (drain_.is_for_shutdown && s_.has_shutdown_lock) drain_.stage = DrainStage::shutting_down;
+    if (drain_.stage != DrainStage::shutting_down && queue_migrations())
+      drain_.stage = DrainStage::migrating;
+    if (has_work()) {
+      if (drain_.stage == DrainStage::blocked) drain_.stage = DrainStage::migrating;
+      return;
+    }
+    Configuration standby = next_;
+    standby.nodes[node_].is_in_standby = true;
+    const Plan plan = s_.forecast(standby);
+    // While a clone starts or a node is probed, Pacemaker would reboot what can migrate later.
+    if (s_.is_busy() && shuts_guest_down(plan)) return;
+    if (!drain_.is_for_shutdown && is_blocked(plan)) {
+      drain_.stage = DrainStage::blocked;
+    } else if (drain_.stage != DrainStage::shutting_down && queue_shutdowns(plan)) {
+      drain_.stage = DrainStage::shutting_down;
+    } else if (drain_.is_for_shutdown) {
+      drain_.stage = DrainStage::ready;
+    } else {
+      end();
+    }
+  }
+
+ private:
+  std::size_t count() const { return s_.resources.size(); }
+  bool is_here(Resource r) const { return has(s_.resources[r].nodes, node_); }
+
+  void end() {
+    next_.nodes[node_].is_in_standby |= !drain_.is_for_shutdown;
+    drain_ = {};
+    for (Resource r = 0; r < count(); ++r) {
+      Job& job = next_.resources[r].job;
+      if (job.goal == Goal::evacuate && job.source == node_ && !is_under_way(s_, r)) job = {};
+    }
+  }
+
+  bool queue_migrations() {
+    bool has_queued = false;
+    for (Resource r = 0; r < count(); ++r) {
+      const ResourceState& guest = s_.resources[r];
+      Job& job = next_.resources[r].job;
+      if (job.exists() || !guest.takes_jobs || !guest.can_migrate || !s_.rests_on(r, node_))
+        continue;
+      job = {Goal::evacuate, JobState::queued, node_};
+      has_queued = true;
+    }
+    return has_queued;
+  }
+
+  bool has_work() const {
+    for (Resource r = 0; r < count(); ++r) {
+      const Job& job = next_.resources[r].job;
+      const bool is_new = job.state == JobState::queued;
+      if (job.source == node_ && (is_new || is_under_way(s_, r))) return true;
+      if (job.target == node_ && job.may_have_arrived()) return true;
+      // It gets its job when Pacemaker has started or found it.
+      const ResourceState& guest = s_.resources[r];
+      const bool arrives = has(s_.plan[r].starts_on, node_) || (is_here(r) && guest.is_pending);
+      if (guest.takes_jobs && (arrives || (guest.is_unprobed && guest.nodes == 0))) return true;
+    }
+    return false;
+  }
+
+  bool is_shut_down(const Plan& plan, Resource r) const {
+    const bool is_live = plan[r].is_live && s_.resources[r].can_migrate &&
+                         next_.resources[r].job.state != JobState::failed;
+    return s_.resources[r].is_any_guest() && plan[r].stops_on != 0 && !is_live &&
+           !s_.plan[r].shuts_down();
+  }
+
+  bool shuts_guest_down(const Plan& plan) const {
+    for (Resource r = 0; r < count(); ++r) {
+      if (is_shut_down(plan, r)) return true;
+    }
+    return false;
+  }
+
+  // The cluster may have changed since the administrator saw the plan.
+  bool is_blocked(const Plan& plan) const {
+    for (Resource r = 0; r < count(); ++r) {
+      const ResourceState& guest = s_.resources[r];
+      if (is_here(r) && next_.resources[r].job.state == JobState::failed) return true;
+      if (is_shut_down(plan, r) && !may_drain(true, plan[r].starts_on == 0, drain_.consent))
+        return true;
+      // Pacemaker does not wait for an unmanaged guest before it stops that guest's storage.
+      if (guest.is_any_guest() && is_here(r) && !guest.is_managed &&
+          stops_needed_on(s_, plan, r, node_))
+        return true;
+    }
+    return false;
+  }
+
+  // Without a ban, only its pin keeps the guest from starting on this node again.
+  bool stays_away(Resource r, Node target) const {
+    if (drain_.bans_node()) return true;
+    if (!s_.is_open(target) || next_.resources[r].constraint != node::Constraint::none)
+      return false;
+    Configuration pinned = next_;
+    pinned.resources[r].constraint = node::Constraint::temporary;
+    pinned.resources[r].preferred = target;
+    return s_.forecast(pinned)[r].starts_on == only(target);
+  }
+
+  // What only moves together with a file system or another guest is left to Pacemaker.
+  bool needs_local_resource(const Plan& plan, Resource guest) const {
+    const std::vector<bool> needed = s_.needed_by(guest);
+    for (Resource r = 0; r < count(); ++r) {
+      if (needed[r] && s_.resources[r].kind != ResourceKind::clone && plan[r].exists()) return true;
+    }
+    return false;
+  }
+
+  bool queue_shutdowns(const Plan& plan) {
+    bool has_queued = false;
+    for (Resource r = 0; r < count(); ++r) {
+      if (!is_shut_down(plan, r) || !s_.rests_on(r, node_) || needs_local_resource(plan, r))
+        continue;
+      const Nodes to = plan[r].starts_on;
+      const Node target = to == 0 ? no_node : static_cast<Node>(std::countr_zero(to));
+      if (!stays_away(r, target)) continue;
+      const Job job{.goal = Goal::restart, .target = target};
+      has_queued |= submit_shutdown(s_, next_, {r}, job) == Submission::queued;
+    }
+    return has_queued;
+  }
+
+  const Snapshot& s_;
+  Configuration& next_;
+  Node node_;
+  Drain& drain_;
+};
+
+}  // namespace
+
+void step_drains(const Snapshot& s, const Host& host, Configuration& next) {
+  for (std::size_t i = 0; i < s.nodes.size(); ++i) {
+    const auto n = static_cast<Node>(i);
+    if (s.is_draining(n) && (n == host.self || !s.has_service(n))) DrainStep(s, next, n).run(host);
+  }
+}
+
+}  // namespace xvm::jobs

@@ -1,0 +1,104 @@
+// A job is a migration or a shutdown that the service of the guest's node does outside Pacemaker's
+// transitions. Pacemaker is told afterwards, and its actions find nothing left to do (architecture,
+// "Jobs"). Jobs and drains are stored in the CIB, so that any node can finish them.
+#pragma once
+
+#include "model/node/permission.hpp"
+
+#include <cstdint>
+
+namespace xvm::jobs {
+
+using xvm::to_text;
+
+// A position among the cluster's nodes. A set of nodes has one bit for each.
+using Node = std::uint8_t;
+using Nodes = std::uint64_t;
+inline constexpr Node most_nodes = 64;
+inline constexpr Node no_node = 255;
+
+constexpr Nodes only(Node n) { return n < most_nodes ? Nodes{1} << n : 0; }
+constexpr bool has(Nodes nodes, Node n) { return (nodes & only(n)) != 0; }
+
+enum class Goal : std::uint8_t {
+  migrate,    // to the node that an administrator has named
+  evacuate,   // to any node, for a drain
+  move_back,  // after a drain
+  stop,
+  restart,  // also of what has to be off while another resource stops
+};
+
+// The states of job_table.hpp, in its order.
+enum class JobState : std::uint8_t {
+  queued,
+  migrating,
+  moving,  // Pacemaker was told
+  probing,
+  failed,    // on every target
+  deferred,  // Pacemaker moves it when the drain ends
+  shutting_down,
+  stopping,  // Pacemaker was told
+  done,
+};
+
+struct Job {
+  Goal goal = Goal::migrate;
+  JobState state = JobState::done;
+  Node source = no_node;
+  Node target = no_node;
+  bool is_cancelled = false;
+  bool is_forced = false;  // the guest is destroyed
+
+  constexpr bool exists() const { return state != JobState::done; }
+  constexpr bool shuts_down() const { return exists() && goal >= Goal::stop; }
+  constexpr bool migrates() const { return exists() && goal < Goal::stop; }
+  // The guest may be on the target, whatever Pacemaker says.
+  constexpr bool may_have_arrived() const {
+    return state == JobState::migrating || state == JobState::moving || state == JobState::probing;
+  }
+  // The service's other tasks go by Pacemaker's status, which may be behind in these states.
+  constexpr bool excludes_tasks() const {
+    return state == JobState::migrating || state == JobState::probing ||
+           state == JobState::shutting_down;
+  }
+
+  // The location constraints that come and go with the job. A guest that is to stop must not boot
+  // elsewhere if its node dies.
+  constexpr bool confines_to_source() const {
+    return state == JobState::shutting_down || (state == JobState::queued && goal == Goal::stop);
+  }
+  // `xvm migrate` has a constraint of its own, which may outlast the job.
+  constexpr bool points_to_target() const {
+    return state == JobState::moving && goal != Goal::migrate;
+  }
+
+  friend constexpr bool operator==(const Job&, const Job&) = default;
+};
+
+enum class DrainStage : std::uint8_t {
+  none,
+  migrating,
+  blocked,  // a guest cannot leave; it is tried again
+  shutting_down,
+  ready,  // Pacemaker may be stopped
+};
+
+// Then Pacemaker takes over what is left. systemd forces a reboot after 30 minutes.
+inline constexpr std::int64_t drain_before_shutdown_s = 900;
+
+struct Drain {
+  DrainStage stage = DrainStage::none;
+  bool is_for_shutdown = false;  // of Pacemaker on the node; otherwise a standby follows
+  node::Consent consent{};
+
+  constexpr bool exists() const { return stage != DrainStage::none; }
+  constexpr bool is_under_way() const {
+    return stage == DrainStage::migrating || stage == DrainStage::shutting_down;
+  }
+  // From guests that are elsewhere. A shutdown's bans would outlast a stop of the whole cluster.
+  constexpr bool bans_node() const { return exists() && !is_for_shutdown; }
+
+  friend constexpr bool operator==(const Drain&, const Drain&) = default;
+};
+
+}  // namespace xvm::jobs

@@ -1,0 +1,259 @@
+#include "model/jobs/job_judgement.hpp"
+
+#include "model/jobs/placement.hpp"
+
+#include <algorithm>
+
+namespace xvm::jobs {
+namespace {
+
+using Verdict = std::optional<JobEvent>;
+constexpr std::nullopt_t waits = std::nullopt;
+
+class Judgement {
+ public:
+  explicit Judgement(JobStep& step)
+      : step_(step),
+        s_(step.snapshot),
+        r_(step.resource),
+        state_(s_.resources[r_]),
+        job_(step.settings.job),
+        local_(step.local) {}
+
+  Verdict judge() {
+    switch (job_.state) {
+      case JobState::queued: return job_.migrates() ? queued_migration() : queued_shutdown();
+      case JobState::migrating: return is_source() ? migrating() : abandoned_migration();
+      case JobState::moving: return moving();
+      case JobState::probing: return probing();
+      case JobState::failed:
+      case JobState::deferred: return left_behind();
+      case JobState::shutting_down: return shutting_down();
+      case JobState::stopping: return stopping();
+      case JobState::done: break;
+    }
+    return waits;
+  }
+
+ private:
+  bool is_source() const { return step_.host.self == job_.source && s_.is_member(job_.source); }
+  bool rests() const { return s_.rests_on(r_, job_.source); }
+  bool is_on(Node n) const { return has(state_.nodes, n); }
+  // In the middle of a refresh, Pacemaker's status and plan rest on half a history.
+  bool is_being_found() const {
+    return state_.is_unprobed && !state_.is_stopping && state_.sent_to == no_node && !rests() &&
+           s_.is_member(job_.source);
+  }
+  bool has_lost_its_drain() const {
+    return job_.goal == Goal::evacuate && !s_.is_draining(job_.source);
+  }
+  Fit fit(Configuration next) const {
+    next.resources[r_].job = job_;
+    return fit_of(s_, std::move(next), r_);
+  }
+
+  // --- before a migration ------------------------------------------------------------------------
+
+  // A drain reserves targets in advance. Its copies then follow each other while Pacemaker is busy
+  // with the earlier ones, and the configuration must not change.
+  bool has_slot(Node n) const {
+    constexpr unsigned advance = 3;
+    unsigned load = 0;
+    for (const ResourceSettings& other : step_.next.resources) {
+      const Job& job = other.job;
+      if (job.state != JobState::migrating || (job.source != n && job.target != n)) continue;
+      load += job_.goal == Goal::evacuate && job.source == job_.source ? 1 : advance;
+    }
+    return load < advance * s_.migration_limit;
+  }
+
+  bool may_begin_copy() const {
+    const auto copies = [](const LocalJob& other) {
+      return other.is_working && other.lease != Lease::shutdown;
+    };
+    return std::ranges::count_if(step_.host.jobs, copies) < s_.migration_limit;
+  }
+
+  Verdict queued_migration() {
+    if (is_being_found()) return waits;
+    if (!is_on(job_.source) || !state_.is_managed || has_lost_its_drain()) return Obsolete{};
+    const bool evacuates = job_.goal == Goal::evacuate;
+    if (job_.is_cancelled) return evacuates ? Verdict(AllTried{}) : Obsolete{};
+    if (!rests()) return s_.is_busy() ? waits : evacuates ? Verdict(NoTarget{}) : Obsolete{};
+    if (state_.is_unprobed || s_.has_migration() || !has_slot(job_.source)) return waits;
+    return evacuates ? choose_target() : check_target();
+  }
+
+  Verdict check_target() const {
+    const bool has_failed = has(local_.memory.tried, job_.target);
+    if (!s_.is_open(job_.target) || (has_failed && state_.stays_on_failure)) return Obsolete{};
+    if (!has_slot(job_.target)) return waits;
+    const Fit f = fit(with_reservations(step_.next));
+    if (f == Fit::later) return waits;
+    if (f == Fit::no) return Obsolete{};
+    const bool works = f == Fit::yes && is_source() && s_.has_service(job_.target) && !has_failed;
+    return works ? Verdict(CanMigrate{}) : CannotMigrate{};
+  }
+
+  Verdict choose_target() {
+    if (!is_source()) return NoTarget{};
+    bool has_other_way = !state_.stays_on_failure || local_.memory.tried == 0;
+    for (const Node target : targets_for_drain(s_, r_)) {
+      if (has(local_.memory.tried, target)) continue;
+      job_.target = target;
+      const Fit f = has_slot(target) ? fit(with_reservations(step_.next)) : Fit::later;
+      if (f == Fit::later) return waits;
+      if (f == Fit::yes && s_.has_service(target)) return CanMigrate{};
+      has_other_way = has_other_way || f == Fit::yes;
+    }
+    job_.target = no_node;
+    return has_other_way ? Verdict(NoTarget{}) : AllTried{};
+  }
+
+  Verdict left_behind() const {
+    if (has_lost_its_drain() || (!is_on(job_.source) && !is_being_found())) return Obsolete{};
+    const bool retries = job_.state == JobState::failed && !job_.is_cancelled;
+    if (retries && local_.memory.retry.is_due(step_.host.now_s, 60, 900)) return RetryDue{};
+    return waits;
+  }
+
+  // --- during and after a migration --------------------------------------------------------------
+
+  // Pacemaker migrates the guest to the same node.
+  bool is_joined() const {
+    if (state_.sent_to != no_node) return state_.sent_to == job_.target;
+    return s_.plan[r_].is_live && s_.plan[r_].starts_on == only(job_.target);
+  }
+
+  // The scheduler is costly, and no job is told before Pacemaker's migrations have ended.
+  Fit present_fit(const Configuration& next) const {
+    if (is_being_found()) return s_.is_open(job_.target) ? Fit::later : Fit::no;
+    if (!rests()) return Fit::no;
+    const bool is_safe = s_.is_open(job_.target) && !stops_needed_on(s_, s_.plan, r_, job_.target);
+    return s_.has_migration() && is_safe ? Fit::later : fit(next);
+  }
+
+  Objection objection() const {
+    if (job_.is_cancelled) return Objection::cancelled;
+    if (!s_.is_quorate) return Objection::no_quorum;
+    if (is_joined()) return Objection::none;
+    if (!s_.is_open(job_.target)) return Objection::target_closed;
+    if (has_lost_its_drain()) return Objection::cancelled;
+    // One that waits for its turn is judged then.
+    if (!local_.is_working && !may_begin_copy() && rests()) return Objection::none;
+    const Fit f = present_fit(s_.configuration);
+    return f == Fit::yes || f == Fit::later ? Objection::none : Objection::other_plan;
+  }
+
+  Verdict migrating() const {
+    const JobMemory& memory = local_.memory;
+    // Nobody watches the progress of a copy whose method was killed.
+    if (local_.is_working) {
+      step_.objection = memory.has_settled ? Objection::unwatched : objection();
+      return step_.objection == Objection::none ? waits : Verdict(Unwanted{});
+    }
+    // From here on, the claim may be that of Pacemaker's own migration.
+    if (is_joined()) return Abandoned{};
+    if (memory.has_stayed) return Stayed{};
+    if (local_.copy == Copy::unsettled)
+      return memory.has_settled ? Verdict(Diverged{}) : Interrupted{};
+    if (local_.copy == Copy::at_target) return arrived(WorkDone{});
+    if (memory.has_begun || objection() != Objection::none) return Stayed{};
+    return rests() && may_begin_copy() ? Verdict(NotBegun{}) : waits;
+  }
+
+  Verdict arrived(const JobEvent& tell) const {
+    if ((is_on(job_.target) && !is_being_found()) || is_joined()) return tell;
+    const Fit f = present_fit(step_.next);
+    if (f == Fit::later) return waits;
+    return f == Fit::no ? Diverged{} : tell;
+  }
+
+  // If the source is lost, the start on the target finds the guest there, or boots it.
+  Verdict abandoned_migration() const {
+    if (!s_.is_member(job_.source)) return Abandoned{};
+    return job_.is_cancelled ? Diverged{} : arrived(Abandoned{});
+  }
+
+  Verdict moving() const {
+    const bool goes_there = s_.destination_of(r_) == only(job_.target) || is_joined();
+    if (local_.is_working) return goes_there && !job_.is_cancelled ? waits : Verdict(Unwanted{});
+    if (is_on(job_.target)) {
+      // Without the job's constraints, the guest might return to a node that is still drained.
+      const bool is_kept = job_.goal == Goal::evacuate && s_.is_draining(job_.source);
+      const bool stays = goes_there && state_.is_managed && s_.is_open(job_.target);
+      if (state_.is_pending || s_.plan[r_].is_live || (is_kept && stays)) return waits;
+      return CaughtUp{};
+    }
+    const bool is_restarted = is_on(job_.source) && s_.is_member(job_.source) && !is_joined();
+    if (goes_there && !is_restarted) return waits;
+    // A start on a third node has asked the target.
+    if (!is_on(job_.source) && s_.rests_on(r_, s_.node_of(r_))) return CaughtUp{};
+    return Diverged{};
+  }
+
+  Verdict probing() const {
+    if (local_.is_working) return Unwanted{};
+    if (!local_.memory.has_refreshed) return NotBegun{};
+    return state_.is_unprobed ? waits : Verdict(CaughtUp{});
+  }
+
+  // --- shutdowns ---------------------------------------------------------------------------------
+
+  bool is_going_down(Resource other) const {
+    const ResourceState& state = s_.resources[other];
+    return s_.configuration.resources[other].job.shuts_down() && state.nodes != 0 &&
+           state.is_managed;
+  }
+
+  // In a circle of orders and colocations, nobody waits.
+  bool awaits_dependent() const {
+    const std::vector<bool> needed = s_.needed_by(r_);
+    for (Resource other = 0; other < needed.size(); ++other) {
+      if (!needed[other] && is_going_down(other) && s_.needed_by(other)[r_]) return true;
+    }
+    return false;
+  }
+
+  bool awaits_needed() const {
+    const std::vector<bool> needed = s_.needed_by(r_);
+    for (Resource other = 0; other < needed.size(); ++other) {
+      if (needed[other] && is_going_down(other)) return true;
+    }
+    return false;
+  }
+
+  Verdict queued_shutdown() const {
+    if (is_being_found() || (rests() && awaits_dependent())) return waits;
+    return rests() && state_.takes_jobs && is_source() ? Verdict(CanShutDown{}) : CannotShutDown{};
+  }
+
+  Verdict shutting_down() const {
+    if (!is_source() || (!rests() && !is_being_found())) return Abandoned{};
+    if (local_.is_working) return job_.is_forced ? Verdict(Forced{}) : waits;
+    return local_.memory.has_begun ? Verdict(WorkDone{}) : NotBegun{};
+  }
+
+  Verdict stopping() const {
+    const bool is_shutting_down = state_.is_stopping || local_.is_working;
+    if (is_shutting_down) return job_.is_forced && is_on(job_.source) ? Verdict(Forced{}) : waits;
+    if (step_.settings.role == TargetRole::started) return Obsolete{};
+    if (state_.nodes != 0) return state_.is_managed || state_.is_held ? waits : Verdict(Obsolete{});
+    const bool restarts = step_.settings.role == TargetRole::restarting;
+    if (restarts && (state_.is_unprobed || awaits_needed())) return waits;
+    return CaughtUp{};
+  }
+
+  JobStep& step_;
+  const Snapshot& s_;
+  Resource r_;
+  const ResourceState& state_;
+  Job& job_;
+  LocalJob& local_;
+};
+
+}  // namespace
+
+std::optional<JobEvent> judge_job(JobStep& step) { return Judgement(step).judge(); }
+
+}  // namespace xvm::jobs

@@ -1,0 +1,92 @@
+#include "model/jobs/placement.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace xvm::jobs {
+
+void tell_move(ResourceSettings& guest) {
+  guest.job.state = JobState::moving;
+  if (guest.job.goal != Goal::migrate) return;
+  guest.constraint = node::Constraint::ours;
+  guest.preferred = guest.job.target;
+}
+
+void tell_stop(ResourceSettings& resource, const Snapshot& s, Resource r) {
+  const Job& job = resource.job;
+  if (job.goal == Goal::stop) resource.role = TargetRole::stopped;
+  if (resource.role == TargetRole::stopped) return;
+  resource.role = TargetRole::restarting;
+  // A stopped guest has no stickiness.
+  const Node home = job.target != no_node ? job.target : job.source;
+  const bool is_named = job.target != no_node && !s.is_draining(job.source);
+  if (s.resources[r].kind != ResourceKind::guest || !s.is_open(home)) return;
+  if (!is_named && resource.constraint != node::Constraint::none) return;
+  resource.constraint = is_named ? node::Constraint::ours : node::Constraint::temporary;
+  resource.preferred = home;
+}
+
+Configuration with_reservations(Configuration next) {
+  for (ResourceSettings& guest : next.resources) {
+    if (guest.job.state == JobState::migrating) tell_move(guest);
+  }
+  return next;
+}
+
+Configuration after_drains(Configuration next) {
+  for (NodeSettings& n : next.nodes) n.is_in_standby = n.is_in_standby || n.drain.exists();
+  return with_reservations(std::move(next));
+}
+
+bool stops_needed_on(const Snapshot& s, const Plan& plan, Resource guest, Node n) {
+  const std::vector<bool> needed = s.needed_by(guest);
+  for (Resource r = 0; r < plan.size(); ++r) {
+    if (needed[r] && !s.resources[r].is_any_guest() && has(plan[r].stops_on, n)) return true;
+  }
+  return false;
+}
+
+Fit fit_of(const Snapshot& s, Configuration next, Resource guest) {
+  tell_move(next.resources[guest]);
+  const Node target = next.resources[guest].job.target;
+  const Plan plan = s.forecast(next);
+  if (!s.is_member(target) || plan[guest].starts_on != only(target) ||
+      stops_needed_on(s, plan, guest, target))
+    return Fit::no;
+  const std::vector<bool> needed = s.needed_by(guest);
+  bool reboots = !plan[guest].is_live;
+  bool waits = false;
+  for (Resource r = 0; r < plan.size(); ++r) {
+    const Effect& e = plan[r];
+    if (r == guest) continue;
+    if (!s.resources[r].is_any_guest()) {
+      waits = waits || (needed[r] && has(e.starts_on, target));
+      continue;
+    }
+    reboots = reboots || (e.shuts_down() && !s.plan[r].shuts_down());
+    // The room is taken, or they are to stay apart.
+    const bool makes_way = has(e.stops_on, target) && !s.plan[r].exists() &&
+                           next.resources[r].job.state != JobState::moving;
+    const bool is_dragged = e.is_live && !s.plan[r].exists() && !s.resources[r].can_migrate;
+    waits = waits || makes_way;
+    reboots = reboots || is_dragged;
+  }
+  if ((reboots || waits) && s.is_busy()) return Fit::later;
+  return reboots ? Fit::no : waits ? Fit::by_pacemaker : Fit::yes;
+}
+
+std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest) {
+  std::vector<Node> targets;
+  for (std::size_t n = 0; n < s.nodes.size(); ++n) {
+    if (s.is_open(static_cast<Node>(n))) targets.push_back(static_cast<Node>(n));
+  }
+  if (targets.size() < 2) return targets;
+  const Nodes chosen = s.forecast(after_drains(s.configuration))[guest].starts_on;
+  std::ranges::stable_sort(targets, {}, [&](Node n) {
+    return std::pair(!has(chosen, n),
+                     std::ranges::count(s.resources, only(n), &ResourceState::nodes));
+  });
+  return targets;
+}
+
+}  // namespace xvm::jobs

@@ -1,0 +1,34 @@
+// Where a job may take a guest. Pacemaker's scheduler chooses: it is asked what it would do if it
+// were told of the move.
+#pragma once
+
+#include "model/jobs/snapshot.hpp"
+
+namespace xvm::jobs {
+
+// What Pacemaker is told when a job's work is done.
+void tell_move(ResourceSettings& guest);
+void tell_stop(ResourceSettings& resource, const Snapshot& s, Resource r);
+
+// As if every migration under way had ended, so that no room is given away twice.
+Configuration with_reservations(Configuration next);
+// ... and every drain too.
+Configuration after_drains(Configuration next);
+
+// The plan stops something on that node that the guest needs, such as its storage.
+bool stops_needed_on(const Snapshot& s, const Plan& plan, Resource guest, Node n);
+
+enum class Fit : std::uint8_t {
+  yes,
+  by_pacemaker,  // it migrates, but something else has to start or move first
+  later,         // not now, but the cluster is changing
+  no,
+};
+
+// Of the move that the guest's job in `next` describes.
+Fit fit_of(const Snapshot& s, Configuration next, Resource guest);
+
+// Pacemaker's choice first, then the nodes with the fewest guests.
+std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest);
+
+}  // namespace xvm::jobs

@@ -1,0 +1,124 @@
+// One version of the CIB as plain data. Production (agent/jobs/cib_snapshot.hpp) and the simulator
+// (sim/world/job_snapshot.hpp) only fill it in. A change is a new Configuration: the same value is
+// forecast and committed.
+#pragma once
+
+#include "model/jobs/job.hpp"
+#include "model/node/constraint.hpp"
+#include "model/node/dependency_hold.hpp"
+
+#include <cstddef>
+#include <functional>
+#include <vector>
+
+namespace xvm::jobs {
+
+// A position among the cluster's primitives.
+using Resource = std::size_t;
+
+enum class TargetRole : std::uint8_t { started, stopped, restarting };
+
+struct ResourceSettings {
+  Job job{};
+  TargetRole role = TargetRole::started;
+  node::Constraint constraint = node::Constraint::none;
+  Node preferred = no_node;  // by that constraint
+
+  // That lifts a ban from its target, as crm_resource --move does.
+  constexpr bool has_new_move(const ResourceSettings& before) const {
+    return constraint == node::Constraint::ours &&
+           (before.constraint != constraint || before.preferred != preferred);
+  }
+  friend constexpr bool operator==(const ResourceSettings&, const ResourceSettings&) = default;
+};
+
+struct NodeSettings {
+  Drain drain{};
+  bool is_in_standby = false;
+  friend constexpr bool operator==(const NodeSettings&, const NodeSettings&) = default;
+};
+
+struct Configuration {
+  std::vector<ResourceSettings> resources{};
+  std::vector<NodeSettings> nodes{};
+  friend bool operator==(const Configuration&, const Configuration&) = default;
+};
+
+// What the scheduler does with a resource.
+struct Effect {
+  Nodes stops_on = 0;
+  Nodes starts_on = 0;
+  bool is_live = false;
+
+  constexpr bool exists() const { return (stops_on | starts_on) != 0; }
+  constexpr bool shuts_down() const { return stops_on != 0 && !is_live; }
+  friend constexpr bool operator==(const Effect&, const Effect&) = default;
+};
+using Plan = std::vector<Effect>;
+
+enum class ResourceKind : std::uint8_t { guest, foreign_guest, primitive, clone };
+
+struct ResourceState {
+  ResourceKind kind = ResourceKind::guest;
+  Nodes nodes = 0;         // where it is active
+  bool is_managed = true;  // and not blocked
+  bool is_held = false;    // by us
+  bool is_failed = false;
+  bool is_pending = false;   // an action starts, stops or moves it
+  bool is_stopping = false;  // ... a stop
+  bool is_migrating = false;
+  Node sent_to = no_node;  // by a migrate_to that runs
+  bool is_unprobed = false;
+  bool takes_jobs = true;  // the service can run its methods
+  bool can_migrate = true;
+  bool stays_on_failure = true;  // of a migration
+
+  constexpr bool is_any_guest() const { return kind <= ResourceKind::foreign_guest; }
+};
+
+enum class Service : std::uint8_t {
+  running,
+  absent,  // or it has not been heard for long
+  older,   // it knows no jobs, and would interfere with them
+};
+
+struct NodeState {
+  bool is_member = true;
+  bool is_stopping = false;  // Pacemaker
+  bool is_in_maintenance = false;
+  Service service = Service::running;
+};
+
+struct Snapshot {
+  Configuration configuration{};
+  std::vector<ResourceState> resources{};
+  std::vector<NodeState> nodes{};
+  std::vector<node::Dependency> dependencies{};
+  Plan plan{};
+  // What the scheduler would do with that configuration. If it gives no answer, the caller drops
+  // whatever was decided.
+  std::function<Plan(const Configuration&)> forecast{};
+  bool is_quorate = true;
+  bool has_shutdown_lock = false;  // the guests of a node that stops are to wait for its return
+  unsigned migration_limit = 2;
+
+  bool is_member(Node n) const;
+  bool has_service(Node n) const;
+  // Pacemaker may place resources there, and nobody drains it.
+  bool is_open(Node n) const;
+  bool is_draining(Node n) const;
+  // Whether a drain of that node keeps the resource away from it.
+  bool is_banned_by_drain(const Configuration& next, Resource r, Node n) const;
+
+  Node node_of(Resource r) const;  // no_node: it is active on none, or on several
+  Nodes destination_of(Resource r) const;
+  // It runs well there, and Pacemaker has nothing to do for it.
+  bool rests_on(Resource r, Node n) const;
+  bool is_busy() const;
+  // Pacemaker may reboot guests if the configuration changes now.
+  bool has_migration() const;
+  // By any chain of orders and colocations.
+  std::vector<bool> needed_by(Resource r) const;
+};
+
+}  // namespace xvm::jobs

@@ -1,0 +1,152 @@
+#include "model/jobs/submission.hpp"
+
+#include "model/jobs/controller.hpp"
+#include "model/jobs/placement.hpp"
+
+#include <algorithm>
+
+namespace xvm::jobs {
+namespace {
+
+bool works_on(const Snapshot& s, Node n) {
+  return s.is_quorate && s.has_service(n) && std::ranges::none_of(s.nodes, [](const NodeState& x) {
+           return x.is_member && x.service == Service::older;
+         });
+}
+
+bool can_move_ahead(const Snapshot& s, Resource guest, Node target) {
+  const ResourceState& state = s.resources[guest];
+  const Node source = s.node_of(guest);
+  return state.takes_jobs && s.rests_on(guest, source) && source != target && works_on(s, source) &&
+         works_on(s, target);
+}
+
+// A later command overrules an earlier one, but cannot take back a destroy.
+void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job job) {
+  const Job before = settings.job;
+  job.state = before.shuts_down() ? before.state : JobState::queued;
+  job.source = before.shuts_down() ? before.source : s.node_of(r);
+  job.is_forced |= before.is_forced;
+  settings.job = job;
+  if (job.goal == Goal::restart && job.is_forced && job.source != no_node)
+    settings.role = TargetRole::started;
+  if (job.state == JobState::queued && s.rests_on(r, job.source)) return;
+  if (job.state == JobState::shutting_down) return;
+  settings.job.state = JobState::stopping;
+  tell_stop(settings, s, r);
+}
+
+}  // namespace
+
+Submission submit_migration(const Snapshot& s, Configuration& next, Resource guest, Node target) {
+  const ResourceState& state = s.resources[guest];
+  const bool is_moving = state.is_pending || state.is_unprobed || s.plan[guest].exists();
+  if (is_under_way(s, guest) || (is_moving && state.is_managed && works_on(s, target)))
+    return Submission::later;
+  if (!can_move_ahead(s, guest, target) || !s.is_open(target)) return Submission::by_pacemaker;
+  Configuration queued = next;
+  queued.resources[guest].job = {Goal::migrate, JobState::queued, s.node_of(guest), target};
+  if (!state.can_migrate) {
+    tell_move(queued.resources[guest]);
+    if (s.forecast(queued)[guest].starts_on != only(target)) return Submission::by_pacemaker;
+    return submit_shutdown(s, next, {guest}, {.goal = Goal::restart, .target = target});
+  }
+  const Fit fit = s.has_migration() ? Fit::later : fit_of(s, queued, guest);
+  if (fit != Fit::yes) return fit == Fit::later ? Submission::later : Submission::by_pacemaker;
+  next = queued;
+  return Submission::queued;
+}
+
+Submission submit_return(const Snapshot& s, Configuration& next, Resource guest, Node target) {
+  if (is_under_way(s, guest)) return Submission::later;
+  if (!can_move_ahead(s, guest, target) || !s.resources[guest].can_migrate ||
+      next.resources[guest].constraint == node::Constraint::foreign) {
+    return Submission::by_pacemaker;
+  }
+  next.resources[guest].job = {Goal::move_back, JobState::queued, s.node_of(guest), target};
+  return Submission::queued;
+}
+
+Submission submit_shutdown(const Snapshot& s, Configuration& next,
+                           const std::vector<Resource>& guests, Job job) {
+  const auto is_worked_on = [&](Resource r) {
+    const Node n = s.node_of(r);
+    return next.resources[r].job.exists() || (job.is_forced && s.resources[r].nodes != 0) ||
+           (s.resources[r].takes_jobs && s.rests_on(r, n) && works_on(s, n));
+  };
+  if (std::ranges::none_of(guests, is_worked_on)) return Submission::by_pacemaker;
+  Configuration stopped = next;
+  for (const Resource r : guests) stopped.resources[r].role = TargetRole::stopped;
+  const Plan plan = s.forecast(stopped);
+  std::vector<Resource> all = guests;
+  for (Resource r = 0; r < plan.size(); ++r) {
+    const bool stops_too = plan[r].shuts_down() && plan[r].starts_on == 0 && !s.plan[r].exists();
+    if (stops_too && std::ranges::count(guests, r) == 0) all.push_back(r);
+  }
+  bool waits = false;
+  for (const Resource r : all) {
+    if (!next.resources[r].job.may_have_arrived() || !is_under_way(s, r)) continue;
+    cancel_migration(next, r);
+    waits = true;
+  }
+  if (waits) return Submission::later;
+  // Only Pacemaker can stop some instances of a clone, and it must do so before the guest.
+  const bool has_clone = std::ranges::any_of(
+      all, [&](Resource r) { return s.resources[r].kind == ResourceKind::clone; });
+  for (const Resource r : guests) {
+    Job& own = next.resources[r].job;
+    if (has_clone && !own.shuts_down()) own = {job.goal, JobState::stopping, s.node_of(r)};
+    add_shutdown(s, next.resources[r], r, job);
+  }
+  for (const Resource r : all) {
+    if (!has_clone && !next.resources[r].job.shuts_down())
+      add_shutdown(s, next.resources[r], r, {.goal = Goal::restart});
+  }
+  return Submission::queued;
+}
+
+Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain drain) {
+  // No guest may be sent there while the node stops or loses its storage.
+  const bool is_involved = std::ranges::any_of(next.resources, [n](const ResourceSettings& r) {
+    return r.job.migrates() && (r.job.goal == Goal::evacuate || r.job.target == n);
+  });
+  const bool has_guest = std::ranges::any_of(
+      s.resources, [n](const ResourceState& r) { return r.takes_jobs && has(r.nodes, n); });
+  if (!s.is_member(n) || next.nodes[n].is_in_standby || s.nodes[n].is_in_maintenance)
+    return Submission::by_pacemaker;
+  if (!is_involved && !((has_guest || drain.is_for_shutdown) && works_on(s, n)))
+    return Submission::by_pacemaker;
+  // An administrator's drain ends in a standby, also if the host is rebooted meanwhile.
+  if (!drain.is_for_shutdown || !s.is_draining(n)) next.nodes[n].drain = drain;
+  next.nodes[n].drain.stage = DrainStage::migrating;
+  for (ResourceSettings& guest : next.resources) {
+    const bool was_given_up =
+        guest.job.state == JobState::failed || guest.job.state == JobState::deferred;
+    if (was_given_up && guest.job.source == n) guest.job = {};
+  }
+  return Submission::queued;
+}
+
+void cancel_drain(Configuration& next, Node n) {
+  next.nodes[n].is_in_standby = false;
+  if (!next.nodes[n].drain.is_for_shutdown) next.nodes[n].drain = {};
+}
+
+bool cancel_migration(Configuration& next, Resource guest) {
+  Job& job = next.resources[guest].job;
+  if (!job.migrates() || job.state > JobState::migrating) return false;
+  job.is_cancelled = true;
+  return true;
+}
+
+bool cancel_stop(Configuration& next, Resource guest) {
+  ResourceSettings& settings = next.resources[guest];
+  if (!settings.job.shuts_down()) return false;
+  settings.job.goal = Goal::restart;
+  if (settings.job.state == JobState::queued) settings.job = {};
+  const bool was_told = settings.job.state == JobState::stopping;
+  settings.role = was_told ? TargetRole::restarting : TargetRole::started;
+  return true;
+}
+
+}  // namespace xvm::jobs

@@ -1,0 +1,118 @@
+// The simulated Pacemaker as model/jobs/snapshot.hpp sees it: the counterpart of
+// agent/jobs/cib_snapshot.cpp. The guests come first, then the storage. Unlike the rest of the
+// world it allocates, and is therefore taken only while there are jobs.
+#pragma once
+
+#include "model/jobs/snapshot.hpp"
+#include "sim/world/controller_view.hpp"
+
+namespace xvm::sim {
+
+template <class State>
+void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& next) {
+  for (std::size_t n = 0; n < next.nodes.size(); ++n)
+    p.nodes[n].standby = next.nodes[n].is_in_standby;
+  for (std::size_t d = 0; d + 1 < next.resources.size(); ++d) {
+    const jobs::ResourceSettings& settings = next.resources[d];
+    const jobs::Job& job = settings.job;
+    pacemaker::Resource& r = p.resources[d];
+    r.enabled = settings.role == jobs::TargetRole::started;
+    r.preferred = NodeId{settings.preferred};
+    if (settings.has_new_move(s.configuration.resources[d])) r.bans = r.bans.without(r.preferred);
+    r.job_target = job.points_to_target() ? NodeId{job.target} : NodeId::none;
+    r.job_bans = {};
+    for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
+      const bool is_source = n == NodeId{job.source};
+      if ((is_source ? job.points_to_target() : job.confines_to_source()) ||
+          s.is_banned_by_drain(next, d, static_cast<jobs::Node>(n))) {
+        r.job_bans = r.job_bans.with(n);
+      }
+    }
+  }
+}
+
+// Its forecasts refer to the world and to itself.
+template <PacemakerWorld W>
+class JobSnapshot : public jobs::Snapshot {
+ public:
+  JobSnapshot(const W& w, NodeId host) : w_(w), side_(w.pacemaker.nodes[index(host)].side) {
+    const auto& p = w.pacemaker;
+    for (const NodeId n : NodeSet::first(w.node_count)) {
+      configuration.nodes.push_back({w.jobs[index(n)].drain, p.nodes[index(n)].standby});
+      nodes.push_back(
+          {.is_member = pacemaker::is_online(p, n, side_) && !pacemaker::is_unclean(p, n),
+           .is_stopping = p.nodes[index(n)].shuts_down,
+           .service = w.no_service.contains(n) ? jobs::Service::absent : jobs::Service::running});
+    }
+    for (unsigned d = 0; d < w.domain_count; ++d) add_guest(d);
+    configuration.resources.emplace_back();
+    resources.push_back({.kind = jobs::ResourceKind::clone,
+                         .nodes = p.storage.started.bits(),
+                         .is_managed = p.storage.managed,
+                         .takes_jobs = false});
+    list_dependencies(w, [&](node::Dependency d) {
+      d.needed = std::min<std::size_t>(d.needed, w.domain_count);
+      if (d.dependent < w.domain_count) dependencies.push_back(d);
+    });
+    is_quorate = may_act(w, side_);
+    if (p.cluster.migration_limit != 0) migration_limit = p.cluster.migration_limit;
+    plan = plan_of(p);
+    forecast = [this](const jobs::Configuration& next) {
+      auto changed = w_.pacemaker;
+      configure(changed, *this, next);
+      return plan_of(changed);
+    };
+  }
+  JobSnapshot(const JobSnapshot&) = delete;
+  JobSnapshot& operator=(const JobSnapshot&) = delete;
+
+ private:
+  void add_guest(unsigned d) {
+    using jobs::TargetRole;
+    const auto& p = w_.pacemaker;
+    const pacemaker::Resource& r = p.resources[d];
+    const pacemaker::Status status = pacemaker::status_of(p, side_, resource_at(d));
+    const Policy& policy = w_.domains[d].policy;
+    const TargetRole off =
+        w_.controls[d].is_restarting ? TargetRole::restarting : TargetRole::stopped;
+    configuration.resources.push_back({w_.controls[d].job, r.enabled ? TargetRole::started : off,
+                                       constraint_of(w_, d), static_cast<jobs::Node>(r.preferred)});
+    resources.push_back(
+        {.nodes = status.active.bits(),
+         .is_managed = r.managed && !status.blocked,
+         .is_held = is_set_by_us(hold_of(w_, d)),
+         .is_failed = !status.failed.empty(),
+         .is_pending = is_pending(w_, side_, d),
+         .is_stopping = has_history(
+             p, side_, d,
+             [](const pacemaker::Cell& cell) { return cell.running == pacemaker::Op::stop; }),
+         .is_migrating = is_migrating(p, side_, d),
+         .is_unprobed = is_unprobed(p, side_, d),
+         .can_migrate = r.config.allow_migrate && policy.failover != FailoverType::normal,
+         .stays_on_failure = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
+    for (const NodeId n : pacemaker::members(p, side_)) {
+      const pacemaker::Cell& cell = p.cells[d][index(n)];
+      if (cell.running == pacemaker::Op::migrate_to)
+        resources.back().sent_to = static_cast<jobs::Node>(cell.target);
+    }
+  }
+
+  jobs::Plan plan_of(decltype(W::pacemaker) p) const {
+    pacemaker::plan_all(p, side_);
+    jobs::Plan effects(w_.domain_count);
+    for (unsigned d = 0; d < w_.domain_count; ++d) {
+      const pacemaker::Plan& one = p.plans[side_][d];
+      if (!has_action(one)) continue;
+      const bool starts = one.live || one.start != pacemaker::Progress::none;
+      effects[d] = {(one.stops | one.stops_implied).bits(),
+                    starts ? jobs::only(static_cast<jobs::Node>(one.chosen)) : 0, one.live};
+    }
+    effects.push_back({p.parts[side_].storage_stops.bits(), p.parts[side_].storage_starts.bits()});
+    return effects;
+  }
+
+  const W& w_;
+  unsigned side_;
+};
+
+}  // namespace xvm::sim

@@ -1,0 +1,37 @@
+// What a world under Pacemaker holds of jobs and of their controller (sim/world/jobs.hpp).
+#pragma once
+
+#include "model/jobs/controller.hpp"
+
+#include <array>
+
+namespace xvm::sim {
+
+// Of one guest on one node.
+struct JobOnNode {
+  jobs::JobMemory memory{};
+  jobs::ResourceSettings decided{};  // and not committed yet
+  jobs::Job probed{};                // as the probe that runs was told
+  jobs::Lease lease = jobs::Lease::none;
+  NodeId target = NodeId::none;  // of the lease
+  bool settles = false;          // the job's method
+  bool has_arrived = false;      // see is_ahead_on()
+
+  constexpr void end_lease() {
+    lease = jobs::Lease::none;
+    target = NodeId::none;
+    settles = false;
+  }
+  friend constexpr bool operator==(const JobOnNode&, const JobOnNode&) = default;
+};
+
+template <unsigned Nodes>
+struct JobsOnNode {
+  jobs::Drain drain{};
+  std::array<jobs::NodeSettings, Nodes> decided{};
+  bool has_decided = false;
+  bool leaves = false;  // `xvm leave` waits for the drain
+  friend constexpr bool operator==(const JobsOnNode&, const JobsOnNode&) = default;
+};
+
+}  // namespace xvm::sim

@@ -1,0 +1,255 @@
+// The job controller of every simulated node, and the commands that submit jobs: the counterpart of
+// agent/jobs/job_runner.cpp. A decision and its commit are two events.
+#pragma once
+
+#include "model/jobs/submission.hpp"
+#include "sim/world/by_hand.hpp"
+#include "sim/world/job_snapshot.hpp"
+
+namespace xvm::sim {
+
+// Of the controller's next look.
+enum class JobUrgency : std::uint8_t {
+  due,
+  repeats,     // an abort or a destroy
+  takes_over,  // from a service that was killed
+  retries,
+};
+
+template <PacemakerWorld W>
+jobs::Host job_host(const W& w, NodeId n) {
+  jobs::Host host{.self = static_cast<jobs::Node>(n),
+                  .is_stopping = w.jobs[index(n)].leaves || pacemaker_stops(w, n),
+                  .now_s = std::int64_t{w.now_s} + 1};
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const JobOnNode& local = w.controls[d].nodes[index(n)].job;
+    host.jobs.push_back({local.lease, works_on_job(w, d, n), copy_known_to(w, d, n), local.memory});
+  }
+  return host;
+}
+
+template <PacemakerWorld W>
+bool runs_job_controller(const W& w, NodeId n) {
+  return in_touch(w, n) && !w.no_service.contains(n) &&
+         pacemaker::is_online(w.pacemaker, n, w.pacemaker.nodes[index(n)].side);
+}
+
+// Nothing: a look would change nothing.
+template <PacemakerWorld W>
+std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
+  JobSnapshot<W> snapshot(w, n);
+  std::optional<JobUrgency> urgency;
+  if (!w.no_service.empty()) {
+    jobs::Host host = job_host(w, n);
+    if (decide(snapshot, host).next != snapshot.configuration) urgency = JobUrgency::takes_over;
+    for (jobs::NodeState& other : snapshot.nodes) other.service = jobs::Service::running;
+  }
+  jobs::Host host = job_host(w, n);
+  const jobs::Decision decision = decide(snapshot, host);
+  if (decision.next != snapshot.configuration) return JobUrgency::due;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const JobOnNode& local = w.controls[d].nodes[index(n)].job;
+    const jobs::LocalStep& step = decision.steps[d];
+    const bool ends_lease = local.lease != jobs::Lease::none && !step.keeps_lease;
+    if (ends_lease || host.jobs[d].memory != local.memory) return JobUrgency::due;
+    if (step.work != jobs::Work::none) urgency = JobUrgency::repeats;
+    if (!urgency && local.memory.retry.next_s != 0) urgency = JobUrgency::retries;
+  }
+  return urgency;
+}
+
+// Calls push(kind, node, slot, detail).
+template <PacemakerWorld W, class Push>
+void list_jobs(const W& w, Push& push) {
+  if (!has_jobs(w)) return;
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    const auto& local = w.jobs[index(n)];
+    if (local.leaves && awake(w, n))
+      push(Kind::leave_ends, n, 0U, local.drain.is_under_way() ? 1U : 0U);
+    if (!runs_job_controller(w, n)) continue;
+    if (local.has_decided) {
+      push(Kind::job_commit, n, 0U, 0U);
+    } else if (const auto urgency = job_urgency(w, n)) {
+      push(Kind::job_look, n, 0U, static_cast<unsigned>(*urgency));
+    }
+  }
+}
+
+template <PacemakerWorld W>
+void commit_jobs(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration& next,
+                 Scratch& s) {
+  if (next == snapshot.configuration) return;
+  configure(w.pacemaker, snapshot, next);
+  for (unsigned n = 0; n < w.node_count; ++n) w.jobs[n].drain = next.nodes[n].drain;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const jobs::ResourceSettings& settings = next.resources[d];
+    auto& control = w.controls[d];
+    control.job = settings.job;
+    control.is_restarting = settings.role == jobs::TargetRole::restarting;
+    control.constraint =
+        is_ours(settings.constraint) ? settings.constraint : node::Constraint::none;
+    // The real controller looks again after each change.
+    for (GuestOnNode& guest : control.nodes) {
+      if (!control.job.exists()) guest.job.memory = {};
+    }
+  }
+  s.deeds.touch_all();
+  tell(w, pacemaker::Reconfigured{}, s);
+}
+
+template <PacemakerWorld W>
+void launch_job(const At<W>& at, jobs::Work work) {
+  auto& control = at.w.controls[at.domain];
+  JobOnNode& local = control.nodes[index(at.node)].job;
+  end_unordered_method(at);
+  if (at.run().life != Life::none) return;  // the lock
+  const bool shuts_down = work == jobs::Work::shut_down;
+  local.lease = shuts_down ? jobs::Lease::shutdown : jobs::Lease::migration;
+  local.target = NodeId{control.job.target};
+  local.settles = work == jobs::Work::settle;
+  launch(at, shuts_down ? pacemaker::Op::job_stop : pacemaker::Op::job_migrate);
+}
+
+template <PacemakerWorld W>
+void do_job_work(const At<W>& at, jobs::Work work, Scratch& s) {
+  W& w = at.w;
+  const jobs::Job job = w.controls[at.domain].job;
+  const auto ask = [&](NodeId n, fakes::Ask what) {
+    if (can_type(w, n) && talk(w, at.node, n)) ask_node(w, at.d(), n, what);
+  };
+  switch (work) {
+    case jobs::Work::none: return;
+    case jobs::Work::migrate:
+    case jobs::Work::settle:
+    case jobs::Work::shut_down: return launch_job(at, work);
+    case jobs::Work::abort: return ask(at.node, fakes::Ask::abort_job);
+    case jobs::Work::destroy: return ask(NodeId{job.source}, fakes::Ask::destroy);
+    case jobs::Work::hold:
+      take_hold(w, {.domain = at.domain, .host = at.node, .home = NodeId{job.target}}, s);
+      return;
+    case jobs::Work::refresh:
+      return tell(w, pacemaker::Erase{pacemaker::Erasure::refresh, resource_at(at.domain), at.node},
+                  s);
+  }
+}
+
+// L4: a recovery waits for Pacemaker's transition, so that must not be given a copy or a shutdown
+// that the service could have done.
+template <PacemakerWorld W>
+bool is_told_before_work(const W& w, const jobs::Snapshot& snapshot, unsigned d,
+                         const jobs::Job& next) {
+  using jobs::JobState;
+  const jobs::Job& job = w.controls[d].job;
+  const NodeId source{job.source};
+  const bool is_told = next.state != job.state &&
+                       (next.state == JobState::moving || next.state == JobState::stopping);
+  if (!is_told || !w.no_service.empty() || !snapshot.rests_on(d, job.source)) return false;
+  if (works_on_job(w, d, source)) return true;
+  const bool was_tried = w.controls[d].nodes[job.source].job.memory != jobs::JobMemory{};
+  const bool is_claimed = w.domains[d].places[job.source].notes.last_seen.held_by(source);
+  // The scheduler may need to move something else first.
+  const bool could_begin = job.state != JobState::queued || job.shuts_down();
+  return could_begin && !was_tried && is_claimed && is_healthy_on(w.domains[d], source);
+}
+
+template <PacemakerWorld W>
+void look_at_jobs(W& w, const Choice& c, Scratch& s) {
+  const NodeId n = c.node;
+  JobSnapshot<W> snapshot(w, n);
+  if (static_cast<JobUrgency>(c.detail) != JobUrgency::takes_over) {
+    for (jobs::NodeState& other : snapshot.nodes) other.service = jobs::Service::running;
+  }
+  jobs::Host host = job_host(w, n);
+  const jobs::Decision decision = decide(snapshot, host);
+  auto& own = w.jobs[index(n)];
+  own.has_decided = decision.next != snapshot.configuration;
+  if (own.has_decided) std::ranges::copy(decision.next.nodes, own.decided.begin());
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (is_told_before_work(w, snapshot, d, decision.next.resources[d].job))
+      note_harm(s.deeds, d, {Violation::told_before_work, n});
+    JobOnNode& local = w.controls[d].nodes[index(n)].job;
+    local.memory = host.jobs[d].memory;
+    if (own.has_decided) local.decided = decision.next.resources[d];
+  }
+  s.deeds.touch_all();
+  for (std::uint8_t d = 0; d < w.domain_count; ++d) {
+    do_job_work(At<W>{w, d, n, 0}, decision.steps[d].work, s);
+    if (!decision.steps[d].keeps_lease) w.controls[d].nodes[index(n)].job.end_lease();
+  }
+}
+
+template <PacemakerWorld W>
+void commit_job_decision(W& w, NodeId n, Scratch& s) {
+  const JobSnapshot<W> snapshot(w, n);
+  jobs::Configuration next = snapshot.configuration;
+  std::copy_n(w.jobs[index(n)].decided.begin(), w.node_count, next.nodes.begin());
+  for (unsigned d = 0; d < w.domain_count; ++d)
+    next.resources[d] = w.controls[d].nodes[index(n)].job.decided;
+  drop_job_decision(w, n);
+  commit_jobs(w, snapshot, next, s);
+}
+
+// What is left to Pacemaker, or has to wait, the other commands of a seed cover.
+template <PacemakerWorld W>
+void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
+  const JobSnapshot<W> snapshot(w, console);
+  jobs::Configuration next = snapshot.configuration;
+  const auto n = static_cast<jobs::Node>(c.node);
+  const auto command = static_cast<JobCommand>(c.detail);
+  const bool agrees = command != JobCommand::drain;
+  switch (command) {
+    case JobCommand::migrate: submit_migration(snapshot, next, c.domain, n); break;
+    case JobCommand::cancel: cancel_migration(next, c.domain); break;
+    case JobCommand::stop:
+    case JobCommand::force_stop:
+    case JobCommand::restart:
+      if (hold_of(w, c.domain) == node::Hold::foreign) break;
+      submit_shutdown(
+          snapshot, next, {c.domain},
+          {.goal = command == JobCommand::restart ? jobs::Goal::restart : jobs::Goal::stop,
+           .is_forced = command == JobCommand::force_stop});
+      break;
+    case JobCommand::start:
+      if (!cancel_stop(next, c.domain)) next.resources[c.domain].role = jobs::TargetRole::started;
+      break;
+    case JobCommand::leave: w.jobs[n].leaves = true; [[fallthrough]];
+    case JobCommand::drain:
+    case JobCommand::drain_with_consent:
+      submit_drain(snapshot, next, n,
+                   {.is_for_shutdown = command == JobCommand::leave, .consent = {agrees, agrees}});
+      break;
+    case JobCommand::undrain: cancel_drain(next, n); submit_return(snapshot, next, c.domain, n);
+  }
+  if (snapshot.is_quorate) commit_jobs(w, snapshot, next, s);
+}
+
+// The method of a job outlives the service.
+template <PacemakerWorld W>
+void end_job_controller(W& w, NodeId n) {
+  drop_job_decision(w, n);
+  for (auto& control : w.controls) control.nodes[index(n)].job.memory = {};
+}
+
+// After every choice.
+template <RgmWorld W>
+void follow_jobs(W&, Scratch&) {}
+template <PacemakerWorld W>
+void follow_jobs(W& w, Scratch& s) {
+  if (!w.has_service) return;
+  if (has_jobs(w)) s.deeds.touch(0);
+  for (std::uint8_t d = 0; d < w.domain_count; ++d) {
+    if ((s.deeds.touched >> d & 1U) == 0) continue;
+    for (const NodeId n : NodeSet::first(w.node_count)) {
+      const At<W> at{w, d, n, 0};
+      const jobs::Job& job = w.controls[d].job;
+      bool& has_arrived = w.controls[d].nodes[index(n)].job.has_arrived;
+      has_arrived = (has_arrived || (job.may_have_arrived() && NodeId{job.target} == n)) &&
+                    fakes::active(at.place().cell) &&
+                    w.pacemaker.cells[d][index(n)].role != pacemaker::Role::started;
+      const pacemaker::Op op = at.place().queue.method;
+      if (op != pacemaker::Op::none && !action_waits(action_view(w, d, n, op))) refuse_lock(at, s);
+    }
+  }
+}
+
+}  // namespace xvm::sim
