@@ -1,12 +1,12 @@
 #include "agent/cli/command_history.hpp"
 
-#include "agent/cli/terminal.hpp"
 #include "agent/history/history_log.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/host_programs.hpp"
 #include "agent/store/local_folder.hpp"
 #include "agent/store/wall_time.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <pwd.h>
 #include <unistd.h>

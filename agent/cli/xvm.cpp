@@ -1,11 +1,11 @@
 // xvm: what an administrator sees and does beside the cluster's own commands. To add a subcommand,
 // write a file in commands/, and name it below and in commands/help.cpp.
-#include "agent/cli/certificates/certificates_command.hpp"
-#include "agent/cli/check/check_command.hpp"
 #include "agent/cli/command_history.hpp"
 #include "agent/cli/commands/adopt.hpp"
 #include "agent/cli/commands/attend.hpp"
+#include "agent/cli/commands/certificates.hpp"
 #include "agent/cli/commands/change.hpp"
+#include "agent/cli/commands/check.hpp"
 #include "agent/cli/commands/completion.hpp"
 #include "agent/cli/commands/console.hpp"
 #include "agent/cli/commands/definition.hpp"
@@ -16,6 +16,7 @@
 #include "agent/cli/commands/help.hpp"
 #include "agent/cli/commands/history.hpp"
 #include "agent/cli/commands/leave.hpp"
+#include "agent/cli/commands/lifecycle.hpp"
 #include "agent/cli/commands/maintenance.hpp"
 #include "agent/cli/commands/migrate.hpp"
 #include "agent/cli/commands/plan.hpp"
@@ -29,10 +30,9 @@
 #include "agent/cli/commands/template.hpp"
 #include "agent/cli/commands/trace.hpp"
 #include "agent/cli/commands/watch.hpp"
-#include "agent/cli/lifecycle/lifecycle_commands.hpp"
-#include "agent/cli/node_versions.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/control/program.hpp"
+#include "agent/status/node_versions.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 

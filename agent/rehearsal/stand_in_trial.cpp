@@ -3,6 +3,7 @@
 #include "agent/config/config_file.hpp"
 #include "agent/driver/migration_order.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/rehearsal/stand_in.hpp"
@@ -16,6 +17,7 @@
 #include <ctime>
 #include <set>
 #include <span>
+#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -149,6 +151,12 @@ bool sweep_stand_ins(const std::string& uri) {
   }
   remove_files_of_former(present);
   return !present.empty();
+}
+
+void keep_sweeping(std::atomic<int>& sweeps) {
+  for (;; std::this_thread::sleep_for(std::chrono::seconds(10))) {
+    if (sweeps > 0 && is_qemu(default_uri()) && !sweep_stand_ins(default_uri())) --sweeps;
+  }
 }
 
 }  // namespace xvm::agent

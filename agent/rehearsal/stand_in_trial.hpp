@@ -4,6 +4,7 @@
 
 #include "agent/rehearsal/trial.hpp"
 
+#include <atomic>
 #include <string>
 #include <vector>
 
@@ -14,5 +15,8 @@ std::vector<Trial> try_stand_in(const std::string& uri, const StandIn& stand_in)
 // Removes the stand-ins of rehearsals that were killed, and the logs and NVRAM files of those that
 // are gone. Returns whether any stand-in is left, which may still be in use.
 bool sweep_stand_ins(const std::string& uri);
+
+// Every 10 s, until so many sweeps have found nothing. Others may raise that number.
+[[noreturn]] void keep_sweeping(std::atomic<int>& sweeps);
 
 }  // namespace xvm::agent

@@ -93,7 +93,7 @@ class AdminFolder {
   Linking link_claim(std::uint32_t epoch, std::string_view text,
                      const std::string& deputy = {}) const;
 
-  // For who moves a resource from one ADMIN to another (agent/cli/record_place). Its
+  // For who moves a resource from one ADMIN to another (agent/lifecycle/record_place). Its
   // records here become those that `from` has, exports included; what was here before makes way.
   // Returns the newest claim, or why it could not be done.
   NewestClaimFile take_over(const AdminFolder& from) const;

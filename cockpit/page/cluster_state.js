@@ -1,5 +1,5 @@
 // A line for each guest and node from the JSON of xvm status, which has facts but no summary. The
-// words are those of its table (agent/cli/status_table.cpp).
+// words are those of its table (agent/status/status_table.cpp).
 import { byName } from './wording.js';
 
 /**

@@ -1,6 +1,6 @@
 // What the page reads of xvm's JSON. Enumerations are strings, since later versions add words.
 
-// xvm status: agent/cli/situation.hpp
+// xvm status: agent/status/situation.hpp
 interface NodeSituation {
   node: string;
   guest: { activity: string };
@@ -30,7 +30,7 @@ interface Situation {
   pending: string[];
 }
 
-// xvm check: agent/cli/check/check_report.hpp
+// xvm check: agent/check/check_report.hpp
 interface CheckFinding {
   severity: string;
   resource: string;
@@ -59,7 +59,7 @@ interface CheckReport {
   not_rehearsed?: string[];
 }
 
-// xvm plan: agent/cli/leave_plan.hpp
+// xvm plan: agent/operations/leave_plan.hpp
 interface LeavingGuest {
   resource: string;
   how: string;
@@ -75,7 +75,7 @@ interface LeavePlan {
   guests: LeavingGuest[];
 }
 
-// xvm migrate, start, stop, drain and undrain: agent/cli/operations/outcome.hpp
+// xvm migrate, start, stop, drain and undrain: agent/operations/outcome.hpp
 interface Outcome {
   planned: { resource: string; action: string; node: string }[];
   resources: { resource: string; state: string; node: string; problem: string }[];

@@ -1,9 +1,11 @@
-# The subcommands of xvm: their options and help. The work is done by the files of agent/cli.
+# The subcommands of xvm: their options, help and output.
 xvm_room(agent_cli_commands
   SOURCES
     adopt.cpp
     attend.cpp
+    certificates.cpp
     change.cpp
+    check.cpp
     completion.cpp
     console.cpp
     definition.cpp
@@ -14,6 +16,7 @@ xvm_room(agent_cli_commands
     help.cpp
     history.cpp
     leave.cpp
+    lifecycle.cpp
     maintenance.cpp
     migrate.cpp
     operation_options.cpp
@@ -29,4 +32,4 @@ xvm_room(agent_cli_commands
     template.cpp
     trace.cpp
     watch.cpp
-  LINKS xvm_agent_cli xvm_agent_cli_check xvm_agent_cli_lifecycle xvm_agent_cli_operations)
+  LINKS xvm_agent_check xvm_agent_lifecycle xvm_agent_operations xvm_command_line)

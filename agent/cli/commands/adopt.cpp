@@ -1,8 +1,8 @@
 #include "agent/cli/commands/adopt.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/manual_actions.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/operations/manual_actions.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 

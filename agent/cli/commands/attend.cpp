@@ -1,49 +1,27 @@
 #include "agent/cli/commands/attend.hpp"
 
-#include "agent/cli/check/certificate_expiry.hpp"
+#include "agent/check/node_attributes.hpp"
 #include "agent/cli/commands/examine.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/guest_access.hpp"
-#include "agent/cli/node_versions.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_runner.hpp"
+#include "agent/operations/guest_access.hpp"
 #include "agent/rehearsal/node_examination.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/service/history_exchange.hpp"
 #include "agent/service/history_keeper.hpp"
 #include "agent/service/service_loop.hpp"
+#include "agent/terminal/terminal.hpp"
 #include "model/text/json_parse.hpp"
 
-#include <algorithm>
 #include <atomic>
-#include <chrono>
 #include <thread>
 
 namespace xvm::agent {
 namespace {
 
-// Pacemaker may not be ready yet, and forgets private attributes when its daemons restart.
-[[noreturn]] void keep_node_published() {
-  constexpr int rounds_until_again = 60;
-  std::string published_dates;
-  for (int quiet = 0;; std::this_thread::sleep_for(std::chrono::seconds(10))) {
-    const std::string dates = certificate_dates();
-    if (--quiet > 0 && dates == published_dates) continue;
-    const bool is_taken = publish_own_version() && certificate_attribute().write(dates);
-    quiet = is_taken ? rounds_until_again : 0;
-    published_dates = dates;
-  }
-}
-
 // Other nodes may go on sending stand-ins after this node's own rehearsal has ended.
 constexpr int sweeps_after_rehearsal = 60;
-
-[[noreturn]] void keep_sweeping(std::atomic<int>& sweeps) {
-  for (;; std::this_thread::sleep_for(std::chrono::seconds(10))) {
-    if (sweeps > 0 && is_qemu(default_uri()) && !sweep_stand_ins(default_uri())) --sweeps;
-  }
-}
 
 [[noreturn]] void answer_other_nodes(const std::string& state_folder) {
   std::atomic<int> sweeps = 1;

@@ -1,9 +1,9 @@
 #include "agent/cli/commands/change.hpp"
 
-#include "agent/cli/change_command.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/guest_places.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/operations/change_command.hpp"
+#include "agent/status/guest_places.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -2,9 +2,9 @@
 
 #include "agent/cli/commands/explain.hpp"
 #include "agent/cli/commands/template.hpp"
-#include "agent/cli/known_resources.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/status/known_resources.hpp"
 
 #include <algorithm>
 #include <sstream>

@@ -1,12 +1,12 @@
 #include "agent/cli/commands/console.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/lifecycle/foreground_program.hpp"
-#include "agent/cli/survey.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/lifecycle/foreground_program.hpp"
+#include "agent/status/survey.hpp"
+#include "agent/terminal/terminal.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
 #include <fmt/format.h>

@@ -1,9 +1,9 @@
 #include "agent/cli/commands/definition.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/definition_command.hpp"
-#include "agent/cli/guest_places.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/lifecycle/definition_command.hpp"
+#include "agent/status/guest_places.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <unistd.h>
 

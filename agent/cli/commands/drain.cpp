@@ -1,19 +1,19 @@
 #include "agent/cli/commands/drain.hpp"
 
-#include "agent/cli/check/node_loss.hpp"
-#include "agent/cli/check/service_inquiry.hpp"
+#include "agent/check/node_loss.hpp"
+#include "agent/check/service_inquiry.hpp"
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/plan.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/migration_outlook.hpp"
-#include "agent/cli/operations/node_operations.hpp"
-#include "agent/cli/situation_text.hpp"
-#include "agent/cli/switch_over.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/operations/migration_outlook.hpp"
+#include "agent/operations/node_operations.hpp"
+#include "agent/operations/switch_over.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/service/cluster_peers.hpp"
+#include "agent/status/situation_text.hpp"
 #include "agent/store/wall_time.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 

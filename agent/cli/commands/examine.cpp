@@ -1,8 +1,8 @@
 #include "agent/cli/commands/examine.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/service/host_programs.hpp"
+#include "agent/terminal/terminal.hpp"
 #include "model/text/json_parse.hpp"
 
 #include <iostream>

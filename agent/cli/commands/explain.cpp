@@ -2,12 +2,12 @@
 
 #include "agent/cli/commands/history.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/known_resources.hpp"
-#include "agent/cli/present_state.hpp"
-#include "agent/cli/situation_text.hpp"
-#include "agent/cli/survey.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/status/known_resources.hpp"
+#include "agent/status/present_state.hpp"
+#include "agent/status/situation_text.hpp"
+#include "agent/status/survey.hpp"
 #include "agent/store/wall_time.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <future>
 

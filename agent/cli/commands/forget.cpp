@@ -1,8 +1,8 @@
 #include "agent/cli/commands/forget.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/forget_command.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/lifecycle/forget_command.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 

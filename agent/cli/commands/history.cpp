@@ -1,12 +1,12 @@
 #include "agent/cli/commands/history.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/known_resources.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/history/history_page.hpp"
 #include "agent/history/history_text.hpp"
 #include "agent/service/history_exchange.hpp"
+#include "agent/status/known_resources.hpp"
 #include "agent/store/wall_time.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,12 +1,12 @@
 #include "agent/cli/commands/leave.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/operations/node_operations.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/history/history_log.hpp"
+#include "agent/operations/node_operations.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/node_shutdown.hpp"
 #include "agent/service/service_loop.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/operations/guest_operations.hpp"
+#include "agent/operations/guest_operations.hpp"
 
 namespace xvm::agent {
 

@@ -2,11 +2,11 @@
 
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/migration_cancel.hpp"
-#include "agent/cli/migration_outlook.hpp"
-#include "agent/cli/operations/guest_operations.hpp"
-#include "agent/cli/switch_over.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/operations/guest_operations.hpp"
+#include "agent/operations/migration_cancel.hpp"
+#include "agent/operations/migration_outlook.hpp"
+#include "agent/operations/switch_over.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <cstdio>
 

@@ -1,10 +1,10 @@
 #include "agent/cli/commands/operation_options.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/survey.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/status/survey.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -1,9 +1,9 @@
 // What the commands that change a running cluster share: options, progress and the result.
 #pragma once
 
-#include "agent/cli/operations/cluster_operation.hpp"
 #include "agent/cli/subcommand.hpp"
 #include "agent/control/options.hpp"
+#include "agent/operations/cluster_operation.hpp"
 
 namespace xvm::agent {
 

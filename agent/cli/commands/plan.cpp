@@ -1,11 +1,11 @@
 #include "agent/cli/commands/plan.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/leave_plan.hpp"
-#include "agent/cli/migration_outlook.hpp"
-#include "agent/cli/survey.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/operations/leave_plan.hpp"
+#include "agent/operations/migration_outlook.hpp"
+#include "agent/status/survey.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
 // `xvm plan`.
 #pragma once
 
-#include "agent/cli/leave_plan.hpp"
 #include "agent/cli/subcommand.hpp"
+#include "agent/operations/leave_plan.hpp"
 
 namespace xvm::agent {
 

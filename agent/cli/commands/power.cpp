@@ -2,8 +2,8 @@
 
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/operations/guest_operations.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/operations/guest_operations.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,8 +1,8 @@
 #include "agent/cli/commands/prepare_boot.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/service/host_autostart.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 

@@ -1,8 +1,8 @@
 #include "agent/cli/commands/records.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/record_place.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/lifecycle/record_place.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 namespace {

@@ -1,10 +1,10 @@
 #include "agent/cli/commands/resource_options.hpp"
 
-#include "agent/cli/known_resources.hpp"
-#include "agent/cli/manual_actions.hpp"
 #include "agent/crm/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/operations/manual_actions.hpp"
 #include "agent/service/joined_nodes.hpp"
+#include "agent/status/known_resources.hpp"
 
 #include <fmt/format.h>
 

@@ -1,10 +1,10 @@
 #include "agent/cli/commands/shutdown.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/known_resources.hpp"
-#include "agent/cli/manual_actions.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/operations/manual_actions.hpp"
 #include "agent/service/node_shutdown.hpp"
+#include "agent/status/known_resources.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 namespace {

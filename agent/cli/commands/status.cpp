@@ -1,17 +1,17 @@
 #include "agent/cli/commands/status.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/known_resources.hpp"
-#include "agent/cli/metrics.hpp"
-#include "agent/cli/node_versions.hpp"
-#include "agent/cli/situation_text.hpp"
-#include "agent/cli/status_table.hpp"
-#include "agent/cli/status_watch.hpp"
-#include "agent/cli/survey.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/service/host_programs.hpp"
+#include "agent/status/known_resources.hpp"
+#include "agent/status/metrics.hpp"
+#include "agent/status/node_versions.hpp"
+#include "agent/status/situation_text.hpp"
+#include "agent/status/status_table.hpp"
+#include "agent/status/status_watch.hpp"
+#include "agent/status/survey.hpp"
 #include "agent/store/wall_time.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>

@@ -1,12 +1,12 @@
 #include "agent/cli/commands/take_over.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/live_pacemaker.hpp"
-#include "agent/cli/take_over.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/lifecycle/live_pacemaker.hpp"
+#include "agent/lifecycle/take_over.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/service/take_over_lock.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <cstdio>
 

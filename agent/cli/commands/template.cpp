@@ -1,10 +1,10 @@
 #include "agent/cli/commands/template.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/config/value_checks.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 #include "agent/cli/commands/trace.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/known_resources.hpp"
-#include "agent/cli/recorded_trace.hpp"
-#include "agent/cli/terminal.hpp"
+#include "agent/status/known_resources.hpp"
+#include "agent/status/recorded_trace.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <fstream>

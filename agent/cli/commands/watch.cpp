@@ -1,8 +1,8 @@
 #include "agent/cli/commands/watch.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/cli/terminal.hpp"
 #include "agent/control/definition_watcher.hpp"
+#include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
 

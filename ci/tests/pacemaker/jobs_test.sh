@@ -12,7 +12,7 @@ is_idle() { on n1 crmadmin --status "$(on n1 crmadmin --dc_lookup --quiet 2>&1)"
 is_clean() { fails grep -E 'Failed|FAILED|unmanaged' <(on n1 crm_mon --one-shot --inactive); }
 is_known_on() { on n1 crm_resource --locate --resource "$1" | grep -w "$2"; }
 is_in_standby() { on n1 crm_standby --node "$1" --query | grep 'value=on'; }
-is_active() { on "$2" virsh domstate "$1" | grep running; }
+is_active() { lab status | grep " $1 running"; }
 all_are_kept() {
   local guest
   for guest in db app web; do within 20 has_same_boot "$guest"; done
@@ -77,7 +77,7 @@ copy_goes_on() {
   on n2 xvm reconcile app || true
   on n1 systemctl kill --kill-who=main --signal=KILL ha-xvm
   on n1 virsh destroy web
-  within 30 is_active web n1
+  within 30 is_active web
   is_copied app n1
   finish_copy n1
   within 90 is_known_on app n2

@@ -97,6 +97,11 @@ TEST(Executors, AloneActOnAGuest) {
   }
 }
 
+TEST(CommandLine, OnlyParsesAndPrints) {
+  EXPECT_THAT(check_command_line(file("agent/cli/a.cpp", "pugi::xml_node cib;")), SizeIs(1));
+  EXPECT_THAT(check_command_line(file("agent/status/a.cpp", "pugi::xml_node cib;")), IsEmpty());
+}
+
 TEST(Length, EndsAt800Lines) {
   const std::string line = "int i;\n";
   std::string text;
@@ -217,9 +222,11 @@ INSTANTIATE_TEST_SUITE_P(
     House, TreeKeeps,
     testing::Values(NamedRule{"includes", check_includes}, NamedRule{"purity", check_purity},
                     NamedRule{"pacemaker_tools", check_pacemaker_tools},
-                    NamedRule{"executors", check_executors}, NamedRule{"length", check_length},
-                    NamedRule{"width", check_width}, NamedRule{"names", check_names},
-                    NamedRule{"rows", check_rows}, NamedRule{"leftovers", check_leftovers}),
+                    NamedRule{"executors", check_executors},
+                    NamedRule{"command_line", check_command_line},
+                    NamedRule{"length", check_length}, NamedRule{"width", check_width},
+                    NamedRule{"names", check_names}, NamedRule{"rows", check_rows},
+                    NamedRule{"leftovers", check_leftovers}),
     [](const auto& tested) { return std::string(tested.param.name); });
 
 }  // namespace

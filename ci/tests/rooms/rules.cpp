@@ -273,7 +273,7 @@ Complaints check_executors(const SourceFile& file) {
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
   return find_in_agent(file,
                        {"agent/driver/", "agent/service/task_executor.cpp",
-                        "agent/jobs/job_runner.cpp", "agent/cli/guest_access.cpp",
+                        "agent/jobs/job_runner.cpp", "agent/operations/guest_access.cpp",
                         "agent/pacemaker/arrival.cpp", "agent/pacemaker/stop_refusal.cpp",
                         // Its domains are no guests.
                         "agent/rehearsal/stand_in_trial.cpp",
@@ -281,6 +281,12 @@ Complaints check_executors(const SourceFile& file) {
                         "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
                         "agent/pacemaker/new_hold.", "agent/pacemaker/restart_mark."},
                        code_of(file.text), call, " must be an action of the model");
+}
+
+Complaints check_command_line(const SourceFile& file) {
+  static const std::regex work(R"(pugi|<libvirt/|sleep_for|begin_task)");
+  if (!file.path.starts_with("agent/cli/")) return {};
+  return find_in_agent(file, {}, file.text, work, " is more than parsing and printing");
 }
 
 Complaints check_rows(const SourceFile& file) {

@@ -57,6 +57,9 @@ Complaints check_pacemaker_tools(const SourceFile& file);
 // guest.
 Complaints check_executors(const SourceFile& file);
 
+// agent/cli handles no XML, calls no libvirt, waits for nothing and runs no task.
+Complaints check_command_line(const SourceFile& file);
+
 // No source file passes 800 lines.
 Complaints check_length(const SourceFile& file);
 

@@ -1,0 +1,36 @@
+# xvm check: would every guest recover from the failure of any one node?
+find_package(GnuTLS REQUIRED)
+xvm_room(agent_check
+  SOURCES
+    certificate_expiry.cpp
+    cluster_inquiry.cpp
+    cures.cpp
+    disk_sharing.cpp
+    failover_verdict.cpp
+    guest_inquiry.cpp
+    host_findings.cpp
+    migration_time.cpp
+    needed_resources.cpp
+    node_attributes.cpp
+    node_inquiry.cpp
+    node_loss.cpp
+    rehearsal_plan.cpp
+    report_text.cpp
+    resource_group.cpp
+    second_writers.cpp
+    service_inquiry.cpp
+  LINKS xvm_agent_certificates xvm_agent_rehearsal xvm_agent_status GnuTLS::GnuTLS)
+
+xvm_test(agent_check_test
+  SOURCES
+    certificate_expiry_test.cpp
+    cures_test.cpp
+    failover_verdict_test.cpp
+    host_findings_test.cpp
+    migration_time_test.cpp
+    needed_resources_test.cpp
+    node_loss_test.cpp
+    rehearsal_plan_test.cpp
+    report_text_test.cpp
+    second_writers_test.cpp
+  LINKS xvm_agent_check)

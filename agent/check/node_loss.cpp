@@ -1,0 +1,507 @@
+#include "agent/check/node_loss.hpp"
+
+#include "agent/check/migration_time.hpp"
+#include "agent/config/config_file.hpp"
+#include "agent/control/node_names.hpp"
+#include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/client.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/corosync_review.hpp"
+#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/process/command_run.hpp"
+#include "model/settings/recommended_settings.hpp"
+
+#include <fmt/format.h>
+#include <pugixml.hpp>
+
+#include <algorithm>
+#include <future>
+#include <set>
+#include <sstream>
+
+namespace xvm::agent {
+namespace {
+
+using pacemaker::CibValues;
+using text::shell_word;
+
+// The cluster after the failure of one node.
+struct SimulatedLoss {
+  std::map<std::string, std::string> place{};             // by resource; empty: it does not run
+  std::map<std::string, std::set<std::string>> banned{};  // by resource
+};
+
+SimulatedLoss read_loss(const Schedule& schedule, const std::string& failed) {
+  SimulatedLoss loss{.banned = schedule.banned};
+  for (const CrmResource& resource : schedule.status.resources) {
+    for (const std::string& node : resource.nodes) {
+      if (node != failed) loss.place[resource.id] = node;
+    }
+  }
+  for (const ScheduledAction& action : schedule.actions) {
+    if (!action.is_of_resource) continue;
+    loss.place[action.subject] = action.is_blocked || action.to == failed ? "" : action.to;
+  }
+  return loss;
+}
+
+bool lists_host(std::string hosts, const std::string& node) {
+  std::ranges::replace_if(
+      hosts, [](char c) { return c == ',' || c == ';'; }, ' ');
+  std::istringstream entries(hosts);
+  for (std::string entry; entries >> entry;) {
+    if (same_node(entry.substr(0, entry.find_first_of(":=")), node)) return true;
+  }
+  return false;
+}
+
+class LossReview {
+ public:
+  LossReview(const PacemakerAnswers& answers, ObservedCluster& cluster)
+      : answers_(answers), cluster_(cluster) {
+    (void)cib_.load_string(answers.cib.c_str());
+    configuration_ = cib_.child("cib").child("configuration");
+    for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
+      primitives_[found.node().attribute("id").value()] = found.node();
+    }
+    for (const auto& [node, schedule] : answers.losses) {
+      if (!schedule.trouble.empty()) continue;
+      losses_[node] = read_loss(schedule, node);
+      for (const CrmNode& other : schedule.status.nodes) {
+        if (other.name != node) nodes_.emplace(other.name, other);
+      }
+    }
+  }
+
+  void run() {
+    for (const pacemaker::Deviation& d : pacemaker::review_cluster(configuration_)) add("", d);
+    for (const pacemaker::Deviation& d : pacemaker::review_corosync(answers_.corosync_conf))
+      add("", d);
+    review_quorum();
+    for (ObservedGuest& guest : cluster_.guests) {
+      if (!primitives_.contains(guest.resource)) continue;
+      for (const auto& d : pacemaker::review_guest(configuration_, primitives_[guest.resource])) {
+        add(guest.resource, d);
+      }
+      exclude_unavailable(guest);
+      review_node_list(guest);
+      if (listed(guest, guest.home).empty()) continue;
+      review_placement(guest);
+      review_fence_devices(guest);
+      review_failed_fencing(guest);
+      review_migration_time(values_of(guest), guest, cluster_.findings);
+      review_standby(guest);
+      if (pacemaker::is_true(values_of(guest).meta("allow-migrate"))) continue;
+      guest.migrates_live = false;
+      cluster_.findings.push_back(
+          {Severity::note, guest.resource, "", "no live migration: allow-migrate is not true"});
+    }
+    review_shutdown_time(configuration_, cluster_);
+  }
+
+ private:
+  CibValues values_of(const ObservedGuest& guest) {
+    return {configuration_, primitives_[guest.resource]};
+  }
+
+  void add(const std::string& resource, const pacemaker::Deviation& d) {
+    const Severity severity = d.prevents_failover ? Severity::error
+                              : d.is_grave        ? Severity::warning
+                                                  : Severity::advice;
+    cluster_.findings.push_back({severity, resource, "", d.text, d.cure});
+  }
+
+  void review_standby(ObservedGuest& guest) {
+    for (const auto& [node, schedule] : answers_.standbys) {
+      const ScheduledAction* action = schedule.action_on(guest.resource);
+      if (listed(guest, node) != guest.home || action == nullptr || action->action != "move" ||
+          !pacemaker::allows_migration(configuration_, guest.resource))
+        continue;
+      guest.migrates_live = false;
+      cluster_.findings.push_back({Severity::note, guest.resource, "",
+                                   "no live migration: it is ordered after a resource that has to "
+                                   "move too, so Pacemaker reboots it"});
+    }
+  }
+
+  // A device that tells the state may still not switch, and only an attempt shows that.
+  void review_failed_fencing(const ObservedGuest& guest) {
+    for (const std::string& node : answers_.failed_fencings) {
+      if (listed(guest, node) != guest.home) continue;
+      cluster_.findings.push_back(
+          {Severity::unknown, guest.resource, "",
+           fmt::format("the last attempt to fence {0} failed: repair its fence device, then try it "
+                       "with xvm drain {0} and stonith_admin --reboot {0}, or forget the attempt "
+                       "with stonith_admin --history {0} --cleanup",
+                       node)});
+    }
+  }
+
+  // As the node list spells it.
+  static std::string listed(const ObservedGuest& guest, const std::string& node) {
+    return name_in_cluster(node, guest.nodes);
+  }
+
+  // Pacemaker does not know the parameter, and nothing was checked on a node that it omits.
+  void review_node_list(ObservedGuest& guest) {
+    if (values_of(guest).parameter("nodelist").empty()) return;
+    std::map<std::string, Severity> omitted;
+    for (auto& [failed, loss] : losses_) {
+      for (const auto& [name, node] : nodes_) {
+        if (name == failed || !node.can_be_hypervisor || !listed(guest, name).empty()) continue;
+        const CrmResource* now = answers_.losses.at(failed).status.resource(guest.resource);
+        if (guest.home.empty() && now != nullptr && now->is_on(name)) guest.home = name;
+        if (loss.place[guest.resource] == name) omitted[name] = Severity::unknown;
+        if (node.online == true && !node.standby && !loss.banned[guest.resource].contains(name))
+          omitted.try_emplace(name, Severity::warning);
+      }
+    }
+    for (const auto& [name, severity] : omitted) {
+      cluster_.findings.push_back(
+          {severity, guest.resource, "",
+           fmt::format("its nodelist omits {0}, which was not checked, but Pacemaker may run it "
+                       "there: ban {0}, or add it to the list, which restarts the guest",
+                       name),
+           fmt::format("crm_resource --resource {} --ban --node {}", shell_word(guest.resource),
+                       shell_word(name))});
+    }
+  }
+
+  void review_quorum() {
+    if (pacemaker::cluster_option(configuration_, "no-quorum-policy") == "ignore") return;
+    if (answers_.quorum.find("Total votes:") == std::string::npos) {
+      cluster_.findings.push_back(
+          {Severity::unknown, "", "", "corosync-quorumtool does not report the votes"});
+      return;
+    }
+    const std::vector<std::string> needed = nodes_that_quorum_needs(answers_.quorum);
+    if (needed.empty()) return;
+    std::vector<std::string> cures;
+    for (const auto& [name, node] : nodes_) {
+      if (node.online != true) cures.push_back(start_cluster_on(name));
+    }
+    cluster_.findings.push_back(
+        {Severity::error, "", "",
+         fmt::format("quorum is lost if {} fails: {}", fmt::join(needed, " or "),
+                     cures.empty()
+                         ? "add a node or a quorum device, or set two_node in corosync.conf"
+                         : "bring the offline nodes back"),
+         fmt::format("{}", fmt::join(cures, "; "))});
+  }
+
+  static std::string start_cluster_on(const std::string& node) {
+    return fmt::format("ssh {} systemctl start pacemaker", shell_word(node));
+  }
+
+  void exclude_unavailable(ObservedGuest& guest) {
+    for (const auto& listed_node : nodes_) {
+      const CrmNode& node = listed_node.second;
+      const std::string& name = node.name;
+      const std::string end_maintenance = fmt::format(
+          "for l in forever reboot; do crm_attribute --node {} --name maintenance --lifetime $l "
+          "--delete; done",
+          shell_word(name));
+      const std::string own = listed(guest, name);
+      if (own.empty()) continue;
+      if (node.online != true || node.shutdown) {
+        guest.excluded[own] = {"the node is offline", start_cluster_on(name)};
+      } else if (node.pending == true) {
+        guest.excluded[own] = {"Pacemaker is not running there", start_cluster_on(name)};
+      } else if (node.standby_on_fail) {
+        guest.excluded[own] = {"the node is in standby after a failure",
+                               "crm_resource --cleanup --node " + shell_word(name)};
+      } else if (node.standby) {
+        guest.excluded[own] = {"the node is in standby", "xvm undrain " + shell_word(name)};
+      } else if (node.maintenance) {
+        guest.excluded[own] = {"the node is in maintenance mode", end_maintenance};
+        if (own != guest.home) continue;
+        cluster_.findings.push_back(
+            {Severity::error, guest.resource, "",
+             name + " is in maintenance mode, so its guests are not recovered", end_maintenance});
+      }
+    }
+  }
+
+  std::optional<Exclusion> banning_constraint(const std::string& resource,
+                                              const std::string& node) {
+    const std::string_view group = primitives_[resource].parent().attribute("id").value();
+    for (const pugi::xml_node location :
+         configuration_.child("constraints").children("rsc_location")) {
+      const std::string_view subject = location.attribute("rsc").value();
+      if (subject != resource && (group.empty() || subject != group)) continue;
+      const bool bans = location.select_node("(. | rule)[starts-with(@score, '-')]") &&
+                        (location.child("rule") || location.attribute("node").value() == node);
+      if (!bans) continue;
+      const std::string id = location.attribute("id").value();
+      return Exclusion{fmt::format("constraint {} keeps it from that node", id),
+                       "cibadmin --delete --xml-text " +
+                           shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
+    }
+    return std::nullopt;
+  }
+
+  Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
+    if (auto ban = banning_constraint(guest.resource, node)) return *std::move(ban);
+    for (const pugi::xpath_node& health : cib_.select_nodes(
+             "//nvpair[starts-with(@name, '#health')][@value!='green' and @value!='0']")) {
+      if (pugi::xpath_query("string(ancestor::*/@uname)").evaluate_string(health) != node) continue;
+      return {fmt::format("the node's attribute {} is {}", health.node().attribute("name").value(),
+                          health.node().attribute("value").value())};
+    }
+    return {
+        fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
+                    "crm_simulate --live-check --show-scores --node-fail {}",
+                    shell_word(guest.home))};
+  }
+
+  // The simulations end every hold. This one lasts for as long as the guest's node does.
+  bool waits_to_leave(const ObservedGuest& guest) {
+    return is_set_by_us(pacemaker::hold_of(primitives_[guest.resource])) &&
+           std::ranges::any_of(nodes_, [&](const auto& one) {
+             return one.second.standby && listed(guest, one.first) == guest.home;
+           });
+  }
+
+  void review_placement(ObservedGuest& guest) {
+    const bool is_held = waits_to_leave(guest);
+    if (is_held) {
+      cluster_.findings.push_back(
+          {Severity::warning, guest.resource, "",
+           fmt::format("it waits to leave {}, which is in standby; xvm explain tells why",
+                       guest.home),
+           "xvm drain " + shell_word(guest.home)});
+    }
+    bool is_simulated = false;
+    for (auto& [failed, loss] : losses_) {
+      const std::string place = listed(guest, loss.place[guest.resource]);
+      if (listed(guest, failed) != guest.home) {
+        if (is_held || !loss.place[guest.resource].empty()) continue;
+        cluster_.findings.push_back({Severity::error, guest.resource, "",
+                                     fmt::format("Pacemaker would stop it if {0} fails: see "
+                                                 "crm_simulate --live-check --run --node-fail {0}",
+                                                 failed)});
+        continue;
+      }
+      is_simulated = true;
+      for (const std::string& node : loss.banned[guest.resource]) {
+        const std::string own = listed(guest, node);
+        if (!own.empty() && own != place && !guest.excluded.contains(own)) {
+          guest.excluded[own] = reason_of_ban(guest, node);
+        }
+      }
+      std::stable_partition(guest.nodes.begin(), guest.nodes.end(),
+                            [&](const std::string& node) { return node == place; });
+      if (loss.place[guest.resource].empty()) explain_no_placement(guest, failed);
+    }
+    if (is_simulated) return;
+    cluster_.findings.push_back(
+        {Severity::unknown, guest.resource, "",
+         "crm_simulate did not tell what happens if " + guest.home + " fails"});
+  }
+
+  void explain_no_placement(const ObservedGuest& guest, const std::string& failed) {
+    const bool has_candidate = std::ranges::any_of(guest.nodes, [&](const std::string& node) {
+      return node != guest.home && !guest.excluded.contains(node);
+    });
+    const bool is_explained =
+        std::ranges::any_of(cluster_.findings, [&](const CheckFinding& found) {
+          return found.severity == Severity::error && found.node.empty() &&
+                 (found.resource.empty() || found.resource == guest.resource);
+        });
+    if (!has_candidate || is_explained) return;
+    cluster_.findings.push_back(
+        {Severity::error, guest.resource, "",
+         fmt::format(
+             "Pacemaker would not start it on any node, for lack of capacity or of a resource that "
+             "it depends on: see crm_simulate --live-check --run --show-utilization --node-fail {}",
+             failed)});
+  }
+
+  // A device that is disabled is not used, and one that cannot be started will not work.
+  void review_fence_devices(const ObservedGuest& guest) {
+    const auto loss = std::ranges::find_if(
+        losses_, [&](const auto& one) { return listed(guest, one.first) == guest.home; });
+    if (loss == losses_.end() || !pacemaker::is_fencing_enabled(configuration_) ||
+        !pacemaker::can_fence(configuration_) ||
+        pacemaker::is_true(pacemaker::cluster_option(configuration_, "have-watchdog"))) {
+      return;
+    }
+    CheckFinding found{
+        Severity::error, guest.resource, "",
+        fmt::format("no fence device lists {} in pcmk_host_list or pcmk_host_map", guest.home)};
+    for (const auto& [id, primitive] : primitives_) {
+      const pugi::xml_attribute outline = primitive.attribute("template");
+      const pugi::xml_node kind =
+          outline ? pacemaker::with_id(configuration_, outline.value()) : primitive;
+      if (std::string_view(kind.attribute("class").value()) != "stonith") continue;
+      const CibValues device(configuration_, primitive);
+      const std::string hosts =
+          device.parameter("pcmk_host_list") + " " + device.parameter("pcmk_host_map");
+      const std::string how = device.parameter("pcmk_host_check");
+      const bool is_static = how.empty() ? hosts != " " : how == "static-list";
+      if (is_static && !lists_host(hosts, loss->first)) continue;
+      const std::string role = device.meta("target-role");
+      if (role == "Stopped" || role == "stopped") {
+        found.text =
+            fmt::format("{} cannot be fenced: fence device {} is disabled", guest.home, id);
+        found.cure = fmt::format(
+            "crm_resource --resource {} --meta --set-parameter target-role "
+            "--parameter-value Started",
+            shell_word(id));
+        continue;
+      }
+      const auto is_banned = [&, &name = id](const std::string& node) {
+        return node == guest.home || loss->second.banned[name].contains(node);
+      };
+      if (!loss->second.place[id].empty() || !std::ranges::all_of(guest.nodes, is_banned)) return;
+      // What keeps every resource away, such as a node's health, is not the device's fault.
+      const auto bans_guest = [&](const std::string& node) {
+        return node == guest.home || loss->second.banned[guest.resource].contains(node);
+      };
+      if (std::ranges::all_of(guest.nodes, bans_guest)) return;
+      found.text = fmt::format(
+          "{} cannot be fenced: fence device {} has failed or is banned on all other nodes",
+          guest.home, id);
+      found.cure = "crm_resource --cleanup --resource " + shell_word(id);
+      for (const std::string& node : guest.nodes) {
+        const auto ban = banning_constraint(id, node);
+        if (ban && node != guest.home) found.cure = ban->cure;
+      }
+    }
+    cluster_.findings.push_back(std::move(found));
+  }
+
+  const PacemakerAnswers& answers_;
+  ObservedCluster& cluster_;
+  pugi::xml_document cib_;
+  std::map<std::string, CrmNode> nodes_;  // each as it is while another one fails
+  pugi::xml_node configuration_;
+  std::map<std::string, pugi::xml_node> primitives_;
+  std::map<std::string, SimulatedLoss> losses_;
+};
+
+// Empty where no order can turn a migration into a reboot.
+std::string cib_with_standby(const std::string& present, const std::string& node) {
+  pugi::xml_document document;
+  (void)document.load_string(present.c_str());
+  const pugi::xml_node cib = document.child("cib");
+  const bool is_of_use = pacemaker::has_orders(cib.child("configuration")) &&
+                         pacemaker::set_standby(cib, node, true).empty();
+  return is_of_use ? pacemaker::to_raw_xml(cib) : "";
+}
+
+}  // namespace
+
+std::string ask_quorum(std::uint32_t bound_ms) {
+  return run_command(
+             {.program = "/usr/sbin/corosync-quorumtool", .words = {"-s"}, .timeout_ms = bound_ms})
+      .output;
+}
+
+std::map<std::string, std::string> cib_after_each_loss(const std::string& present) {
+  pugi::xml_document cib;
+  (void)cib.load_string(present.c_str());
+  // The service on a survivor ends a hold.
+  for (const pugi::xpath_node& found : cib.select_nodes("/cib/configuration//primitive")) {
+    pacemaker::set_hold_in_place(found.node(), node::Hold::none);
+  }
+  std::map<std::string, std::string> after;
+  const auto save = [&](pugi::xml_node state) {
+    after[state.attribute("uname").value()] = pacemaker::to_raw_xml(cib.child("cib"));
+  };
+  // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]")) {
+    // What --node-fail does. With that option, Pacemaker 3.0 prints no actions in XML.
+    pugi::xml_attribute is_member = found.node().attribute("in_ccm");
+    const std::string was = is_member.value();
+    is_member.set_value("false");
+    save(found.node());
+    is_member.set_value(was.c_str());
+  }
+  // A remote node has no membership to lose. In standby, its guests are placed the same way.
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("/cib/status/node_state[@remote_node='true'][@uname="
+                        "/cib/configuration/resources//primitive[@type='remote']/@id]")) {
+    pugi::xml_node state = found.node();
+    pugi::xml_node added = state.prepend_child("transient_attributes");
+    added.append_attribute("id") = state.attribute("id").value();
+    pugi::xml_node set = added.append_child("instance_attributes");
+    set.append_attribute("id") = "xvm-loss";
+    pacemaker::add_pair(set, "standby", "on");
+    save(state);
+    state.remove_child(added);
+  }
+  return after;
+}
+
+PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
+  auto quorum = std::async(std::launch::async, ask_quorum, bound_ms);
+  const CrmClient crm{.bound_ms = bound_ms};
+  auto failed_fencings = std::async(std::launch::async, [crm] { return crm.failed_fencings(); });
+  CommandRun present = crm.cib().query();
+  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
+  PacemakerAnswers answers{.cib = std::move(present.output)};
+  std::map<std::string, std::future<Schedule>> runs;
+  for (auto& [node, input] : cib_after_each_loss(answers.cib)) {
+    runs[node] = std::async(std::launch::async, [cib = std::move(input), crm] {
+      return crm.schedule(cib, ScheduleDetail::scores);
+    });
+  }
+  for (auto& [node, run] : runs) {
+    answers.losses[node] = run.get();
+    if (const std::string input = cib_with_standby(answers.cib, node); !input.empty())
+      answers.standbys[node] = crm.schedule(input);
+  }
+  answers.failed_fencings = failed_fencings.get();
+  answers.quorum = quorum.get();
+  answers.corosync_conf = read_text_file("/etc/corosync/corosync.conf").text;
+  return answers;
+}
+
+bool has_fencing(const std::string& cib) {
+  pugi::xml_document document;
+  return document.load_string(cib.c_str()) &&
+         pacemaker::is_fencing_enabled(document.child("cib").child("configuration"));
+}
+
+void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster) {
+  if (answers.trouble.empty()) return LossReview(answers, cluster).run();
+  cluster.findings.push_back({Severity::unknown, "", "", answers.trouble});
+}
+
+std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status) {
+  const auto number_after = [&](std::string_view label) {
+    const std::size_t at = quorumtool_status.find(label);
+    return at == std::string::npos
+               ? 0
+               : std::strtol(quorumtool_status.c_str() + at + label.size(), nullptr, 10);
+  };
+  const long total = number_after("\nTotal votes:");
+  const long quorum = number_after("\nQuorum:");
+  // By default it lets the half with the lowest node ID go on, which is listed first.
+  const bool breaks_ties = quorumtool_status.find("AutoTieBreaker") != std::string::npos;
+  std::istringstream lines(quorumtool_status.substr(
+      std::min(quorumtool_status.find("Nodeid"), quorumtool_status.size())));
+  std::string line;
+  std::getline(lines, line);
+  const bool has_device_column = line.find("Qdevice") != std::string::npos;
+  std::vector<std::string> needed;
+  for (bool is_lowest = true; std::getline(lines, line); is_lowest = false) {
+    std::string id, device, name;
+    long votes = 0;
+    std::istringstream words(line);
+    words >> id >> votes;
+    if (has_device_column) words >> device;
+    if (!(words >> name)) continue;  // the quorum device itself
+    const bool wins_tie =
+        breaks_ties && !is_lowest && 2 * (total - votes) == number_after("\nExpected votes:");
+    if (total - votes < quorum && !wins_tie) needed.push_back(name);
+  }
+  return needed;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,39 @@
+// What Pacemaker would do if each node failed in turn, by its own scheduler, and whether the others
+// could fence it and would keep quorum. The cluster itself is only read.
+#pragma once
+
+#include "agent/check/failover_verdict.hpp"
+#include "agent/crm/schedule.hpp"
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+struct PacemakerAnswers {
+  std::string trouble{};  // why nothing is known
+  std::string cib{};
+  std::map<std::string, Schedule> losses{};  // by failed node
+  std::string quorum{};                      // corosync-quorumtool -s
+  std::string corosync_conf{};
+  std::map<std::string, Schedule> standbys{};  // by node; only where resources are ordered
+  std::vector<std::string> failed_fencings{};  // nodes
+};
+
+// What corosync-quorumtool -s prints.
+std::string ask_quorum(std::uint32_t bound_ms);
+
+PacemakerAnswers ask_about_losses(std::uint32_t bound_ms);
+std::map<std::string, std::string> cib_after_each_loss(const std::string& present);  // by node
+
+// Orders and excludes each guest's nodes, and adds findings. Pure.
+void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster);
+
+bool has_fencing(const std::string& cib);
+
+// The nodes whose failure would cost the others their quorum. Pure.
+std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status);
+
+}  // namespace xvm::agent

@@ -1,0 +1,33 @@
+# Everyday work: xvm start, stop, restart, migrate, maintenance, drain and undrain.
+xvm_room(agent_operations
+  SOURCES
+    change_command.cpp
+    cluster_operation.cpp
+    guest_access.cpp
+    guest_operations.cpp
+    leave_plan.cpp
+    manual_actions.cpp
+    migration_cancel.cpp
+    migration_outlook.cpp
+    move_forecast.cpp
+    node_operations.cpp
+    outcome.cpp
+    switch_over.cpp
+  LINKS xvm_agent_status xvm_agent_terminal)
+
+xvm_test(agent_operations_test PARTS 4
+  SOURCES
+    guest_operations_test.cpp
+    leave_plan_test.cpp
+    migration_cancel_test.cpp
+    migration_outlook_test.cpp
+    move_forecast_test.cpp
+    node_operations_test.cpp
+    switch_over_test.cpp
+  LINKS xvm_agent_operations)
+
+xvm_test_program(agent_killed_operations_test SOURCES killed_operations_test.cpp
+  LINKS xvm_agent_operations)
+if(XVM_SANITIZE)
+  xvm_long_test(operations.killed TIMEOUT_S 900 COMMAND tests/agent_killed_operations_test)
+endif()

@@ -1,0 +1,103 @@
+// The steps that all operations share: read the cluster, change its configuration in one write, and
+// follow what Pacemaker makes of that. Whenever the process is killed, the change is made or not,
+// and the service ha-xvm does the rest. Main thread; blocks until the timeout.
+//
+//   ClusterOperation operation(order);
+//   if (operation.change([](pugi::xml_node cib) { ...; return std::string(); }))
+//   operation.settle(guests);
+#pragma once
+
+#include "agent/jobs/job_runner.hpp"
+#include "agent/operations/outcome.hpp"
+#include "agent/service/host_programs.hpp"
+#include "agent/service/task_executor.hpp"
+#include "model/jobs/submission.hpp"
+
+#include <pugixml.hpp>
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+using ResourceNames = std::vector<std::string>;
+
+struct OperationOrder {
+  CrmClient crm{};
+  std::int64_t timeout_s = 1'800;
+  bool is_dry_run = false;
+  bool does_not_wait = false;
+  bool is_forced = false;  // of a stop or a restart
+  // Hears of each change of a resource's state.
+  Tell tell = [](const std::string&) {};
+  // Each second, of a guest that migrates.
+  std::function<void(const std::string& resource)> show_copy = [](const std::string&) {};
+  // What is known against a guest; empty: nothing.
+  std::function<std::string(const std::string& resource)> diagnose = [](const std::string&) {
+    return std::string();
+  };
+};
+
+class ClusterOperation {
+ public:
+  // Changes the CIB that was just read, or returns why it must not.
+  using Edit = std::function<std::string(pugi::xml_node cib)>;
+
+  using Submit = std::function<jobs::Submission(const CibSnapshot& s, jobs::Configuration& next)>;
+
+  explicit ClusterOperation(OperationOrder order);
+
+  // Waits for a cluster that is forming. False: the outcome has an error.
+  bool read();
+  // ... or there is nothing to wait for, because the order says so.
+  // `goal` is the part that `submit` may leave to jobs, which arrive at the same configuration.
+  bool change(const Edit& edit, const Edit& goal = {}, const Submit& submit = {});
+  // Only jobs. False: there are none, and the outcome may have an error.
+  bool submit(const Submit& submit);
+  bool has_submitted() const { return has_submitted_; }
+  // Until `is_over`. False: the time is up.
+  bool follow(const ResourceNames& resources, const std::function<bool()>& is_over);
+  // Until Pacemaker has nothing more to do for them. Then ends their pins and holds where that is
+  // due.
+  void settle(const ResourceNames& resources);
+  TaskResult run(node::TaskRun task, const std::string& resource, const std::string& node = {});
+
+  // As they were read last.
+  const CibSnapshot& snapshot() const { return runner_.snapshot(); }
+  const CibSnapshot& snapshot_with_services() { return runner_.snapshot_with_services(); }
+  pugi::xml_node cib() const { return snapshot().cib(); }
+  const CrmStatus& cluster() const { return snapshot().schedule().status; }
+  jobs::Job job_of(const std::string& resource) const;
+  bool has_job_under_way(const std::string& resource) const;
+  jobs::Drain drain_of(const std::string& node) const;
+  node::ResourceStatus status_of(const std::string& resource) const;
+  bool is_busy_with(const ResourceNames& resources) const;
+  std::string node_of(const std::string& resource) const;  // empty: it runs nowhere
+  ResourceNames guests() const;
+
+  const CrmClient& crm() const { return order_.crm; }
+  Schedule forecast(pugi::xml_node changed_cib,
+                    ScheduleDetail detail = ScheduleDetail::actions) const;
+
+  // Adds the resource to the outcome, as it is now.
+  void report(const std::string& resource, std::string problem = {});
+  // ... with what is known against it, or else with that.
+  void report_trouble(const std::string& resource, const std::string& otherwise);
+
+  Outcome outcome{};
+
+ private:
+  std::string try_read();
+  bool await_submission(const Submit& submit, jobs::Configuration& next);
+  ResourceOutcome state_of(const std::string& resource) const;
+
+  OperationOrder order_;
+  Deadline deadline_;
+  JobRunner runner_;
+  bool has_submitted_ = false;
+  std::map<std::string, std::string> told_;
+};
+
+}  // namespace xvm::agent

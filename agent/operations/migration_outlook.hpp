@@ -1,0 +1,34 @@
+// Corrects a plan by what each migration would find: the cluster manager only knows that it will
+// try one. Changes nothing. Back after `patience_ms`; threads that still wait are left behind.
+//
+//   LeavePlan plan = plan_leaving("n1", all, &foresight);
+//   foresee_migrations(plan, resources, 2'000);
+#pragma once
+
+#include "agent/control/resource_setup.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/operations/leave_plan.hpp"
+#include "model/methods/migration_judgement.hpp"
+
+#include <cstdint>
+#include <vector>
+
+namespace xvm::agent {
+
+struct MigrationOutlook {
+  MigrationVerdict verdict{};
+  std::vector<GuestJob> jobs{};
+  std::string lacks{};  // why the target could not even boot it
+};
+
+// For a guest that the cluster manager would migrate. `stays`: after a migration that fails.
+void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook, bool stays);
+
+// Why the guest could neither migrate to that node nor boot there; empty: nothing is known against
+// it.
+std::string obstacle_on_target(const Prepared& prepared, const std::string& target);
+
+void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
+                        std::int64_t patience_ms);
+
+}  // namespace xvm::agent

@@ -1,0 +1,155 @@
+#include "agent/operations/node_operations.hpp"
+
+#include "agent/operations/testing/operated_cluster.hpp"
+#include "agent/pacemaker/new_hold.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+class NodeOperation : public OperatedCluster {
+ protected:
+  static DrainOrder drain_of_n1(Leaving how) {
+    DrainOrder drain;
+    drain.plan.node = "n1";
+    drain.plan.guests.push_back({.resource = "web-rs", .how = how, .from = "n1", .to = "n2"});
+    return drain;
+  }
+
+  // Of four nodes only `open` takes a migration; the others leave the guest held, and are noted in
+  // the file `refused`. Pacemaker prefers n3, and after a failure the next node in turn.
+  void refuse_migrations_but_to(const std::string& open) const {
+    cluster.prefer("n3", "50");
+    cluster.run(R"(for n in 3 4; do
+sed -i -e "s|</nodes>|<node id=\"$n\" uname=\"n$n\"/>&|" -e "s|</status>|<node_state id=\"$n\" \
+uname=\"n$n\" in_ccm=\"true\" crmd=\"online\" join=\"member\" expected=\"member\"/>&|" cib
+done; ./happen -S; ./cibadmin -Q -o status >well; cp cib managed)");
+    ASSERT_EQ(pacemaker::take_hold(order.crm, {"web-rs"}).error, "");
+    cluster.run("./cibadmin -Q -o resources >held; mv managed cib; mv happen succeed; : >refused");
+    // A migration takes longer than the reading that follows a write.
+    cluster.command("cibadmin", R"(CIB_file=cib /usr/sbin/cibadmin "$@" || exit
+[ "$1" != --query ] || ./happen -S)");
+    cluster.command("happen", "open=" + open + R"(
+to=$(./crm_simulate -x cib -R | sed -n 's/.*Migrate.*-> \(n[0-9]\).*/\1/p')
+[ "${to:-$open}" != "$open" ] || exec ./succeed "$@"
+printf '%s ' "$to" >>refused
+sed -i '/id="home"/{s/"n2"/"n5"/;s/"n3"/"n2"/;s/"n4"/"n3"/;s/"n5"/"n4"/}' cib
+CIB_file=cib /usr/sbin/cibadmin --replace -o resources --xml-file held)");
+  }
+};
+
+TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2\nn1 runs no cluster resource: safe to reboot"));
+  EXPECT_THAT(to_text(undrain_node("n1", false, order)), HasSubstr("web-rs: running on n1"));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-drained-from")));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(NodeOperation, CallsNoNodeSafeThatWasUndrainedMeanwhile) {
+  cluster.run("mv cibadmin alone");
+  cluster.command("cibadmin", R"(./alone "$@" && sed -i '/name="standby"/d' cib)");
+  const Outcome outcome = drain_node(drain_of_n1(Leaving::moves), order);
+  EXPECT_THAT(outcome.summary, HasSubstr("out of standby"));
+  EXPECT_TRUE(outcome.needs_attention);
+}
+
+TEST_F(NodeOperation, FindsTheNodeThatTakesAGuestThoughPacemakersChoiceShifts) {
+  refuse_migrations_but_to("n2");
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2\nn1 runs no cluster resource: safe to reboot"));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(NodeOperation, TriesANodeAgainWhosePinAServiceHasRemoved) {
+  refuse_migrations_but_to("n2");
+  cluster.run("mv cibadmin alone");
+  cluster.command("cibadmin", R"(./alone "$@" || exit
+if grep -q 'cli-prefer.*node="n2"' cib && mkdir once 2>/dev/null; then
+  sed -i /cli-prefer/d cib
+fi)");
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2"));
+}
+
+TEST_F(NodeOperation, GivesUpWhenEachOtherNodeHasHadItsTurn) {
+  refuse_migrations_but_to("none");
+  EXPECT_THAT(drain_node(drain_of_n1(Leaving::moves), order).summary, HasSubstr("NOT safe"));
+  EXPECT_EQ(cluster.run("cat refused"), "n3 n3 n4 n2 ");
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(NodeOperation, TellsWhetherTheGuestOfAnotherAgentWasRebooted) {
+  const auto warnings_of_drain = [&] {
+    DrainOrder drain = drain_of_n1(Leaving::moves);
+    drain.plan.guests.push_back({.resource = "vd", .how = Leaving::moves, .from = "n1"});
+    return drain_node(drain, order).warnings;
+  };
+  add_virtual_domain();
+  EXPECT_THAT(warnings_of_drain(), testing::IsEmpty());
+  EXPECT_EQ(undrain_node("n1", true, order).error, "");
+  cluster.run("./crm_resource -r vd --meta -p allow-migrate -v false");
+  EXPECT_THAT(warnings_of_drain(), testing::ElementsAre("vd was rebooted"));
+}
+
+TEST_F(NodeOperation, TellsOfOurGuestsRebootOnlyIfTheAgentHasBootedIt) {
+  cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  EXPECT_THAT(drain_node(drain, order).warnings, testing::IsEmpty());
+  drain.has_booted = [](const std::string&) { return true; };
+  EXPECT_THAT(drain_node(drain, order).warnings, testing::ElementsAre("web-rs was rebooted"));
+}
+
+TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
+  cluster.put_in_standby("n1");
+  cluster.run("./happen -S");
+  EXPECT_EQ(undrain_node("n2", true, order).summary, "n2 was not in standby. In standby: n1.");
+  EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 is no longer in standby.");
+  EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 was not in standby.");
+}
+
+TEST_F(NodeOperation, WritesNothingIfAnotherDrainHasOutdatedItsPlan) {
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  drain.moves = foresee_leaving("n1", order.crm).moves;
+  cluster.put_in_standby("n2");
+  EXPECT_EQ(drain_node(drain, order).error, outdated_plan);
+  EXPECT_THAT(status(), HasSubstr("Started n1"));
+  EXPECT_EQ(undrain_node("n2", true, order).error, "");
+  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr("no cluster resource"));
+}
+
+TEST_F(NodeOperation, WaitsForAClusterThatIsForming) {
+  cluster.run("cp cib formed; sed -i '/<node_state/,/<.node_state>/d' cib");
+  OperationOrder hurried = order;
+  hurried.timeout_s = 0;
+  EXPECT_THAT(drain_node(drain_of_n1(Leaving::moves), hurried).error, HasSubstr("not formed"));
+  order.tell = [&](const std::string& line) {
+    if (line.ends_with("to form")) cluster.run("mv formed cib");
+  };
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),
+              HasSubstr("web-rs: running on n2"));
+}
+
+TEST_F(NodeOperation, CostsNoGuestWithoutConsent) {
+  EXPECT_THAT(drain_node(drain_of_n1(Leaving::boots), order).error, HasSubstr("--allow-reboot"));
+  EXPECT_THAT(drain_node(drain_of_n1(Leaving::ends), order).error, HasSubstr("--allow-stop"));
+  EXPECT_THAT(status(), Not(HasSubstr("standby")));
+}
+
+TEST_F(NodeOperation, CallsNoNodeSafeToRebootThatHasAGuestOrThatQuorumNeeds) {
+  cluster.set_managed("false");
+  DrainOrder drain = drain_of_n1(Leaving::stays);
+  EXPECT_THAT(drain_node(drain, order).summary,
+              testing::AllOf(HasSubstr("NOT safe"), Not(HasSubstr("--allow-reboot"))));
+  cluster.set_managed("true");
+  cluster.run("./happen -S");
+  drain.costs_quorum = true;
+  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr("NOT safe to reboot until quorum"));
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,336 @@
+#include "agent/operations/switch_over.hpp"
+
+#include "agent/control/cluster.hpp"
+#include "agent/control/last_decision.hpp"
+#include "agent/control/resource_setup.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/driver/production_jobs.hpp"
+#include "agent/gds/cluster_commands.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/operations/migration_outlook.hpp"
+#include "agent/operations/move_forecast.hpp"
+#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/process/command_run.hpp"
+#include "agent/service/task_executor.hpp"
+#include "agent/status/situation_text.hpp"
+#include "agent/status/survey.hpp"
+#include "agent/store/admin_folder.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
+#include "agent/xen/toolstack_hypervisor.hpp"
+#include "model/records/resource_records.hpp"
+
+#include <fmt/format.h>
+#include <pthread.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <future>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::int64_t admin_patience_ms = 5'000;
+
+// Empty: the hint lies in ADMIN.
+std::string write_hint(const Prepared& p, const std::string& target) {
+  const auto written = bounded(
+      admin_patience_ms, [resource = p.resource, names = *p.names, target]() -> std::string {
+        const AdminFolder admin(resource->config.admin, resource->name);
+        const auto [claim, note] = ClaimStore(admin, names, {resource->name, {}, {}}).read();
+        if (claim.outcome != StoreOutcome::ok) return note;
+        const auto text =
+            records::print_record(records::SwitchHint{.resource = resource->name,
+                                                      .target = target,
+                                                      .writer = resource->node_name(resource->self),
+                                                      .epoch = claim.newest.epoch,
+                                                      .written = wall_time_text()});
+        if (!text) return text.error().text;
+        const FileStatus status = admin.write_hint(*text);
+        return status ? std::string() : status.text;
+      });
+  return written.value_or(p.resource->config.admin + " does not answer");
+}
+
+void remove_hint(const Prepared& p) {
+  (void)bounded(admin_patience_ms, [resource = p.resource] {
+    return AdminFolder(resource->config.admin, resource->name).remove_hint().ok();
+  });
+}
+
+// Before any other thread is begun: each inherits who hears of signals. The cluster's command goes
+// on, and so does the move; `xvm attend` removes its constraint afterwards.
+void tell_when_interrupted(const SwitchOrder& order) {
+  sigset_t asked{};
+  ::sigemptyset(&asked);
+  for (const int one : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&asked, one);
+  ::pthread_sigmask(SIG_BLOCK, &asked, nullptr);
+  std::thread([asked, order] {
+    int which = 0;
+    ::sigwait(&asked, &which);
+    const char* const name = order.common.resource.c_str();
+    std::fprintf(stderr,
+                 "\nxvm: a migration in progress continues; xvm status %s shows its progress, "
+                 "xvm migrate %s --cancel cancels it\n",
+                 name, name);
+    ::_exit(128 + which);
+  }).detach();
+}
+
+// Waits for the cluster's command, and tells meanwhile how far the copy is.
+CommandRun run_and_tell(const CommandOrder& command, const SwitchOrder& order) {
+  auto end = std::async(std::launch::async, [&command] { return run_command(command); });
+  while (end.wait_for(std::chrono::seconds(1)) != std::future_status::ready)
+    tell_progress_of(order);
+  return end.get();
+}
+
+// Where the cluster says that the resource is; nothing: it does not tell.
+std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
+  const auto status = order.crm.status();
+  if (!status) return std::nullopt;
+  const CrmResource* guest = status->resource(order.common.resource);
+  return guest != nullptr ? guest->nodes : std::vector<std::string>{};
+}
+
+// Of all nodes. Without a shared folder each is asked for its own.
+std::vector<KeptDecision> all_decisions(const Prepared& p) {
+  const Resource& r = *p.resource;
+  if (!is_in_cluster(r.config.admin)) return read_decisions(r.config.admin + "/" + r.name);
+  std::vector<KeptDecision> all;
+  Hypervisors nodes(r, make_hypervisor);
+  for (const NodeId n : r.node_set()) {
+    const auto there = nodes.at(n);
+    if (!there) continue;
+    for (KeptDecision& kept : decisions_of(*there, r.name)) all.push_back(std::move(kept));
+  }
+  return all;
+}
+
+struct Failure {
+  std::string why{};           // empty: no method of this move has failed
+  bool was_cancelled = false;  // by `xvm switch --cancel`, or through libvirt
+  bool was_rebooted = false;
+};
+
+Failure failure_since(const Prepared& p, const std::string& began) {
+  const auto decisions = bounded(admin_patience_ms, [p] { return all_decisions(p); });
+  Failure failure;
+  for (const KeptDecision& kept : decisions.value_or(std::vector<KeptDecision>{})) {
+    const Decision& d = kept.decision;
+    const bool moves = d.method == Method::hand_over || d.method == Method::take_over ||
+                       d.method == Method::start || d.method == Method::stop;
+    if (!moves || d.ended < began) continue;
+    // Times have whole seconds. A boot that ended in the first one came before the move.
+    failure.was_rebooted |= d.reason == Reason::started && d.ended > began;
+    if (d.result != Result::failed || !failure.why.empty()) continue;
+    const std::string because = without_numbers(because_of(d));
+    const std::string_view what = d.refusal.empty() ? words_of(d.reason).means : "refused";
+    failure.why =
+        fmt::format("{} on {}: {}", to_text(d.method), d.node, because.empty() ? what : because);
+    failure.was_cancelled = was_cancelled(d);
+  }
+  return failure;
+}
+
+bool is_claimed_by(const Prepared& p, const std::string& node) {
+  const auto owner = bounded(admin_patience_ms, [r = p.resource, names = *p.names] {
+    const ClaimStore claims(AdminFolder(r->config.admin, r->name), names, {r->name, {}, {}});
+    return claims.read().read.newest.owner;
+  });
+  return owner && *owner != NodeId::none && p.resource->node_name(*owner) == node;
+}
+
+SwitchEnd stays(const SwitchOrder& order) {
+  return {.error = order.common.resource + " stays where it runs: the migration was cancelled" +
+                   (is_by_pacemaker(order)
+                        ? "; if nobody did that, journalctl -u ha-xvm on its node says why"
+                        : "")};
+}
+
+// False if the configuration cannot be read.
+bool moves_by_reboot(const SwitchOrder& order) {
+  pugi::xml_document cib;
+  return cib.load_string(order.crm.cib().query("configuration").output.c_str()) &&
+         !pacemaker::allows_migration(cib.child("configuration"), order.common.resource);
+}
+
+// The cluster did what it could; whether the guest is there, and whether it came alive, is another
+// question.
+SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
+  constexpr int booted_anew = 3;
+  auto now = places(order);
+  if (!now && is_claimed_by(p, order.target)) now = {order.target};
+  const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
+  const std::string& name = order.common.resource;
+  if (!now) {
+    return {.error = fmt::format(
+                "cannot tell whether {0} has arrived on {1}: Pacemaker does not answer{2}; "
+                "xvm status {0}",
+                name, order.target, why.empty() ? why : " (" + why + ")")};
+  }
+  // Pacemaker may still look where the guest is.
+  if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
+  const bool is_there = now->size() == 1 && now->front() == order.target;
+  if (is_there && (!was_rebooted || (why.empty() && moves_by_reboot(order))))
+    return {.exit_code = 0};
+  if (is_there) {
+    const char* otherwise = p.resource->config.failover == FailoverType::normal
+                                ? "it has failover=normal"
+                                : "no failed migration is on record; see xvm history";
+    return {.exit_code = booted_anew,
+            .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
+                                  name, order.target, why.empty() ? otherwise : why)};
+  }
+  if (why.empty() && now->empty()) {
+    return {.error = fmt::format(
+                "{0} is not running: it is disabled or cannot start; xvm status {0}", name)};
+  }
+  const std::string where =
+      now->empty() ? "runs on no node" : fmt::format("is on {}", fmt::join(*now, " and "));
+  if (why.empty()) {
+    return {.error = fmt::format(
+                "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity prevents "
+                "that; see crm_simulate --live-check --show-scores",
+                name, where, order.target)};
+  }
+  if (now->size() == 1 && !was_rebooted) {
+    return {.error = fmt::format(
+                "{0} keeps running on {1}: its migration to {2} failed: {3}; see xvm explain {0}",
+                name, now->front(), order.target, why),
+            .has_stayed = true};
+  }
+  return {.error = fmt::format("{0} {1}{2}, not on {3}: {4}; see xvm explain {0}", name,
+                               was_rebooted ? "was rebooted and " : "", where, order.target, why)};
+}
+
+// The task has ended before it set its constraint.
+SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
+  const std::string& name = order.common.resource;
+  const auto refused = [](const std::string& why) {
+    return SwitchEnd{.error = "cannot migrate: " + why};
+  };
+  switch (result.run.end) {
+    case node::TaskEnd::already_there:
+      return {.exit_code = 0, .output = fmt::format("{} is already on {}\n", name, order.target)};
+    case node::TaskEnd::busy:
+      return refused(
+          fmt::format("Pacemaker is still busy with {} after {} s", name, order.timeout_s));
+    case node::TaskEnd::no_resource: return refused("Pacemaker has no resource " + name);
+    case node::TaskEnd::unmanaged:
+      if (result.run.status.hold == node::Hold::dependency) {
+        return refused(name + " is held with another guest; migrate that one first (xvm status)");
+      }
+      return refused(
+          fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
+    case node::TaskEnd::target_offline: return refused(order.target + " is offline");
+    case node::TaskEnd::target_closed:
+      return refused(fmt::format(
+          "{0} is in standby or maintenance, or shutting down; xvm undrain {0} ends a standby",
+          order.target));
+    default: return refused(result.trouble);
+  }
+}
+
+SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool has_constraint) {
+  if (!has_constraint || !end.error.empty()) return end;
+  end.output += fmt::format(
+      "{0} prefers another node, so a constraint keeps it here; to let it return: "
+      "crm_resource --clear --resource {0}\n",
+      resource);
+  return end;
+}
+
+bool has_move_constraint(const SwitchOrder& order) {
+  pugi::xml_document cib;
+  (void)cib.load_string(order.crm.cib().query("configuration").output.c_str());
+  return owner_of_constraint(move_constraint_of(cib, order.common.resource)) ==
+         node::Constraint::foreign;
+}
+
+SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
+  const std::string& resource = order.common.resource;
+  const Deadline deadline = in_seconds(order.timeout_s);
+  const std::string began = wall_time_text();
+  if (const auto error = order.by_job ? order.by_job() : std::nullopt) {
+    if (!error->empty()) return {.error = *error};
+    return with_constraint_note(judge_move(order, p, began), resource, has_move_constraint(order));
+  }
+  const TaskResult result = run_task(begin_task(node::Task::migrate),
+                                     {.resource = resource,
+                                      .crm = order.crm,
+                                      .deadline = deadline,
+                                      .node = order.target,
+                                      .show_progress = [&] { tell_progress_of(order); }});
+  if (result.run.stage == node::Stage::beginning) return refusal_of(order, result);
+  if (!result.trouble.empty()) {
+    return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
+                                 order.timeout_s, result.trouble)};
+  }
+  return with_constraint_note(judge_move(order, p, result.constrained_at), resource,
+                              result.run.leaves_constraint());
+}
+
+}  // namespace
+
+bool is_by_pacemaker(const SwitchOrder& order) {
+  return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
+}
+
+void tell_progress_of(const SwitchOrder& order) {
+  if (!order.tell) return;
+  const std::string copy = survey({order.common}, 900).front().copy;
+  if (!copy.empty()) order.tell(copy);
+}
+
+std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
+  const std::vector<std::string>& nodes = p.resource->nodes;
+  if (std::ranges::count(nodes, order.target) == 0) {
+    return fmt::format("'{}' is not a node of this resource; its nodes are {}", order.target,
+                       fmt::join(nodes, ", "));
+  }
+  if (!is_by_pacemaker(order)) return {};
+  std::string refusal = refusal_of_move(order.common.resource, order.target,
+                                        {order.allows_reboot, order.allows_stop}, order.crm);
+  if (!refusal.empty()) return refusal;
+  const std::string why = obstacle_on_target(p, order.target);
+  if (why.empty()) return {};
+  // A node in standby has no storage mounted. The migration is refused for the standby itself.
+  const CrmStatus status = order.crm.status().value_or(CrmStatus{});
+  if (const CrmNode* target = status.node(order.target); target != nullptr && target->standby)
+    return {};
+  return fmt::format(
+      "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check {0}",
+      order.common.resource, order.target, why);
+}
+
+bool has_booted_since(const Prepared& prepared, const std::string& time) {
+  return prepared.errors.empty() && failure_since(prepared, time).was_rebooted;
+}
+
+SwitchEnd switch_over(const SwitchOrder& order) {
+  tell_when_interrupted(order);
+  const Prepared p = prepare_resource(order.common);
+  if (!p.errors.empty()) return {.error = p.errors.front()};
+  if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
+  if (is_by_pacemaker(order)) return switch_by_pacemaker(order, p);
+  if (const std::string why = write_hint(p, order.target); !why.empty()) {
+    return {.error = "cannot migrate: cannot record the destination: " + why};
+  }
+  const std::string began = wall_time_text();
+  const CommandRun run =
+      run_and_tell({.program = order.common.cluster_commands + "/clrg",
+                    .words = {"switch", "-n", order.target, order.common.group},
+                    .timeout_ms = static_cast<std::uint32_t>(order.timeout_s * 1000),
+                    .environment = own_environment()},
+                   order);
+  remove_hint(p);
+  if (run.end != CommandEnd::exited) return {.error = run.note};
+  if (run.number != 0 && failure_since(p, began).was_cancelled) return stays(order);
+  return {.exit_code = run.number, .output = run.output + run.errors};
+}
+
+}  // namespace xvm::agent

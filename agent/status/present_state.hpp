@@ -1,0 +1,15 @@
+// The beginning of `xvm explain`: how a guest is now, how it came to that, and what to do. Pure.
+#pragma once
+
+#include "agent/history/history.hpp"
+#include "agent/status/situation.hpp"
+
+#include <string>
+#include <string_view>
+
+namespace xvm::agent {
+
+// `history`: of that guest. `now`: wall time as the records have it.
+std::string present_state(const Situation& situation, const History& history, std::string_view now);
+
+}  // namespace xvm::agent

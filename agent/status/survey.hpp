@@ -1,0 +1,23 @@
+// Asks everybody about the resources at the same time: each node's hypervisor, ADMIN, the cluster
+// manager, this node's own notes. Changes nothing. Main thread; back after `patience_ms`, whoever
+// is dead or frozen. Threads that wait for those are left behind: end the process by _exit.
+//
+//   std::vector<Situation> all = survey({options_of_web, options_of_db}, 2'000);
+#pragma once
+
+#include "agent/control/options.hpp"
+#include "agent/crm/crm_mon.hpp"
+#include "agent/status/questions.hpp"
+#include "agent/status/remarks.hpp"
+#include "agent/status/situation.hpp"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace xvm::agent {
+
+std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
+                              const std::string& crm_mon = crm_mon_path);
+
+}  // namespace xvm::agent

@@ -1,0 +1,16 @@
+#include "agent/terminal/terminal.hpp"
+
+#include <cstdio>
+
+namespace xvm::agent {
+
+void print(const std::string& text) { std::fputs(xvm::text::many_lines(text).c_str(), stdout); }
+
+void print_exactly(const std::string& text) { std::fwrite(text.data(), 1, text.size(), stdout); }
+
+int complain(const std::string& line) {
+  std::fprintf(stderr, "xvm: %s\n", xvm::text::many_lines(line).c_str());
+  return refused_or_failed;
+}
+
+}  // namespace xvm::agent
