@@ -305,16 +305,15 @@ bool follows_job(const Options& o, const Prepared& p, CallResult& result) {
     return result.finish.result == Result::success &&
            jobs::copy_of(result.claim, self) == jobs::Copy::at_target;
   }
-  const jobs::Lease lease = JobLease(p.state->folder()).kind();
-  if (o.method != Method::probe || (lease == jobs::Lease::none && !o.is_job_target)) return false;
+  if (o.method != Method::probe) return false;
   const Finish found = result.finish;
-  result.finish = jobs::report_of({.lease = lease,
-                                   .copy = jobs::copy_of(p.state->last_seen(), self),
-                                   .here = classify(result.here),
-                                   .is_probe = o.first_look,
-                                   .job = o.job,
-                                   .is_target = o.is_job_target},
-                                  found);
+  jobs::MonitorView view{.lease = JobLease(p.state->folder()).kind(),
+                         .here = classify(result.here),
+                         .is_probe = o.first_look};
+  if (view.lease != jobs::Lease::none) view.copy = jobs::copy_of(p.state->last_seen(), self);
+  if (o.ask_job && (view.lease != jobs::Lease::none || found.result != Result::not_running))
+    o.ask_job(view);
+  result.finish = jobs::report_of(view, found);
   if (result.finish.result == found.result) return false;
   result.here = {};
   return true;

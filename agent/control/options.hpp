@@ -3,12 +3,13 @@
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "model/jobs/job.hpp"
+#include "model/jobs/lease.hpp"
 #include "model/machine/step.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/vocabulary/method.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -56,8 +57,8 @@ struct Options {
   bool may_refuse = false;   // stop: see Setting
   bool has_no_name = false;  // validate: the resource is not made yet, `resource` is no name
   bool is_job = false;       // the service calls, ahead of Pacemaker
-  jobs::JobState job = jobs::JobState::done;  // as Pacemaker tells a probe
-  bool is_job_target = false;
+  // Of a probe: fills in what the CIB says of the guest's job.
+  std::function<void(jobs::MonitorView&)> ask_job{};
 };
 
 // Prints help to standard output and one line about a mistake to standard error; then there is an

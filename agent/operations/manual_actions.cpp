@@ -16,9 +16,9 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/gds_facts.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/pacemaker.hpp"
 #include "agent/service/adoption_jobs.hpp"
-#include "agent/service/guest_status.hpp"
 #include "agent/status/situation.hpp"
 #include "agent/status/situation_text.hpp"
 #include "agent/status/survey.hpp"
@@ -63,8 +63,8 @@ void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   o.budget_ms = budget_ms;
   const auto has_job = [resource = o.resource, method = o.method] {
     if (method != Method::reconcile) return false;
-    const std::optional<Marks> marks = read_marks(CrmClient{}.within(4'000));
-    return !marks || marks->job_of(resource).may_have_arrived();
+    const auto mark = pacemaker::ask_job(resource, 4'000);
+    return !mark || mark->job.may_have_arrived();
   };
   o.cluster = std::make_shared<pacemaker::Pacemaker>(
       pacemaker::FactsSources{.ask = ask, .has_job = has_job});

@@ -114,7 +114,6 @@ void take_meta(AgentCall& call, std::string_view name, std::string_view value) {
   if (name == "on_node") call.node = value;
   if (name == "migrate_source") call.migrate_source = value;
   if (name == "migrate_target") call.migrate_target = value;
-  if (name == "xvm_job") call.job = value;
   if (name == "on_fail") call.on_fail = value;
   if (name == "timeout") call.timeout_ms = number(value);
   if (name == "interval") call.interval_ms = number(value).value_or(0);

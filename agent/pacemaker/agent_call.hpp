@@ -48,7 +48,6 @@ struct AgentCall {
   bool by_cluster = false;   // Pacemaker calls, or crm_resource for a person
   bool wants_trace = false;  // trace_ra, as crmsh sets it
   std::string reason_prefix = "ocf-exit-reason:";
-  std::string job{};           // the resource's; see job_mark.hpp
   bool by_job = false;         // the service calls
   std::int64_t waited_ms = 0;  // for a job
 

@@ -3,6 +3,7 @@
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"
@@ -147,10 +148,14 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
   if (knows_nobody && status.nodes.empty() && answer && call.by_cluster)
     found.trouble = answer->note;
   found.answer = std::move(answer);
-  // Only before its own start has Pacemaker surely probed every node, and a job may have taken the
-  // guest to one since.
-  if (call.by_cluster && method == Method::start && call.job.empty()) {
+  // Only before its own start has Pacemaker surely probed every node.
+  if (call.by_cluster && method == Method::start) {
     found.excluded = excluded_nodes(told, status.with_groups(call.resource));
+  }
+  // A job may have taken the guest to one of them since.
+  if (!found.excluded.empty()) {
+    const std::optional<JobMark> mark = ask_job(call.resource, time.bound_ms(4'000));
+    std::erase_if(found.excluded, [&](const std::string& n) { return !mark || n == mark->target; });
   }
   return found;
 }

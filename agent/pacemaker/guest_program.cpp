@@ -142,10 +142,14 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   if (s.stop_grace_s) o.graceful_ms = std::int64_t{*s.stop_grace_s} * 1000;
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
-  const JobMark mark = read_job_mark(call.job);
   o.is_job = call.by_job;
-  o.job = mark.job.state;
-  o.is_job_target = !mark.target.empty() && mark.target == call.node;
+  if (method == Method::probe && o.first_look && call.by_cluster) {
+    o.ask_job = [resource = call.resource, self = call.node, time](jobs::MonitorView& view) {
+      const JobMark mark = ask_job(resource, time.bound_ms(4'000)).value_or(JobMark{});
+      view.job = mark.job.state;
+      view.is_target = mark.target == self;
+    };
+  }
   o.may_refuse = method == Method::stop && call.by_cluster &&
                  (nodes.status() == nullptr || may_refuse_stop(*nodes.status(), call.resource)) &&
                  !may_have_failed(LocalFolder(s.state_folder, call.resource).path());

@@ -1,6 +1,8 @@
 #include "agent/pacemaker/job_mark.hpp"
 
+#include "agent/crm/client.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/marked_attribute.hpp"
 
 #include <fmt/format.h>
 
@@ -56,6 +58,13 @@ void set_job(pugi::xml_node primitive, const JobMark& mark) {
       "{} {} {} {}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
       word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "");
   set_meta(primitive, job_attribute, job.exists() ? text : "");
+}
+
+std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms) {
+  const CommandRun read = CrmClient{}.within(timeout_ms).cib().query("resources");
+  pugi::xml_document resources;
+  if (!read.succeeded() || !resources.load_string(read.output.c_str())) return std::nullopt;
+  return job_of(find_primitive(resources, resource));
 }
 
 std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration) {

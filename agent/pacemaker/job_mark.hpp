@@ -1,5 +1,5 @@
 // Jobs and drains (model/jobs/job.hpp) as the CIB stores them: a meta attribute of the resource,
-// and an attribute of the node. What cannot be parsed counts as absent. Pure.
+// and an attribute of the node. What cannot be parsed counts as absent.
 //
 //   <nvpair name="xvm-job" value="migrate migrating n1 n2 cancelled"/>
 //   <nvpair name="xvm-drain" value="blocked allow-reboot"/>
@@ -9,7 +9,9 @@
 
 #include <pugixml.hpp>
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 
 namespace xvm::agent::pacemaker {
@@ -24,6 +26,8 @@ struct JobMark {
 JobMark read_job_mark(const std::string& text);
 JobMark job_of(pugi::xml_node primitive);
 void set_job(pugi::xml_node primitive, const JobMark& mark);
+// Pacemaker passes no meta attribute of ours to the agent. Nothing: it does not answer.
+std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms);
 // By resource.
 std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration);
 

@@ -165,8 +165,8 @@ class Judgement {
   Verdict arrived(const JobEvent& tell) const {
     if ((is_on(job_.target) && !is_being_found()) || is_joined()) return tell;
     const Fit f = present_fit(step_.next);
-    if (f == Fit::later) return waits;
-    return f == Fit::no ? Diverged{} : tell;
+    if (f == Fit::no) return Diverged{};
+    return f == Fit::later || state_.is_unprobed ? waits : Verdict(tell);
   }
 
   // If the source is lost, the start on the target finds the guest there, or boots it.

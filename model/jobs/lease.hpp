@@ -26,7 +26,8 @@ struct MonitorView {
   Lease lease = Lease::none;
   Copy copy = Copy::at_source;
   Seen here = Seen::unknown;
-  // A probe is told the job of the same CIB as its transition, so those of all nodes agree.
+  // Only a probe reads the job in the CIB. Those of all nodes agree, since it is not told
+  // meanwhile.
   bool is_probe = false;
   JobState job = JobState::done;
   bool is_target = false;

@@ -110,10 +110,7 @@ void end_unordered_method(const At<W>& at) {
 
 template <PacemakerWorld W>
 void launch_action(const At<W>& at, pacemaker::Op op) {
-  auto& control = at.w.controls[at.domain];
-  JobOnNode& job = control.nodes[index(at.node)].job;
-  job.probed = op == pacemaker::Op::probe ? control.job : jobs::Job{};
-  if (!is_probe(op)) job.end_lease();
+  if (!is_probe(op)) at.w.controls[at.domain].nodes[index(at.node)].job.end_lease();
   end_unordered_method(at);
   if (at.run().life != Life::none) std::abort();  // one action of a resource at a time
   launch(at, op);

@@ -57,8 +57,8 @@ Finish reported_by_monitor(const W& w, unsigned domain, NodeId n, const Finish& 
                           .copy = copy_known_to(w, domain, n),
                           .here = run.machine.context.survey.at(n),
                           .is_probe = run.method == pacemaker::Op::probe,
-                          .job = local.probed.state,
-                          .is_target = NodeId{local.probed.target} == n},
+                          .job = w.controls[domain].job.state,
+                          .is_target = NodeId{w.controls[domain].job.target} == n},
                          found);
 }
 

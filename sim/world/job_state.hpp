@@ -11,7 +11,6 @@ namespace xvm::sim {
 struct JobOnNode {
   jobs::JobMemory memory{};
   jobs::ResourceSettings decided{};  // and not committed yet
-  jobs::Job probed{};                // as the probe that runs was told
   jobs::Lease lease = jobs::Lease::none;
   NodeId target = NodeId::none;  // of the lease
   bool settles = false;          // the job's method

@@ -74,7 +74,9 @@ copy_goes_on() {
   begin_copy n2
   within 10 is_idle
   on n1 crm_resource --refresh --resource app --force
-  on n2 xvm reconcile app || true
+  on n1 timeout 60 crm_resource --wait
+  is_clean
+  on n2 xvm reconcile app
   on n1 systemctl kill --kill-who=main --signal=KILL ha-xvm
   on n1 virsh destroy web
   within 30 is_active web

@@ -43,6 +43,8 @@ is_unharmed() {
     fails logged 'will be fenced|Transition failed|Invalid transition|[)]: Terminated|ending signal'
 }
 is_released() {
+  # A change may lead to a hold only a moment later.
+  within 180 rests
   within 120 fails has_mark
   on n1 timeout 240 crm_resource --wait
   is_unharmed
