@@ -5,7 +5,9 @@
 namespace xvm::jobs {
 namespace {
 
-Result reported(const MonitorView& view, Result found) { return report_of(view, {found}).result; }
+Result reported(const MonitorView& view, Result found) {
+  return report_of(view, {found, Reason::absent_here, NodeId::none}).result;
+}
 
 TEST(MonitorDuringJob, ToleratesAGuestThatHasLeftOnlyUnderALease) {
   MonitorView view{Lease::migration, Copy::at_target, Seen::absent};
