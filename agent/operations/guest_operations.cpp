@@ -285,6 +285,13 @@ std::optional<Outcome> cancel_job(const std::string& resource, const OperationOr
     return jobs::Submission::queued;
   });
   if (!has_job) return source.empty() ? std::nullopt : std::optional(operation.outcome);
+  if (operation.drain_of(source).is_for_shutdown) {
+    operation.outcome.needs_attention = true;
+    operation.outcome.summary = fmt::format(
+        "The migration is cancelled, but Pacemaker is stopping on {}: {} will be shut down there",
+        source, resource);
+    return operation.outcome;
+  }
   const std::string target = operation.snapshot().name_of(operation.job_of(resource).target);
   operation.settle({resource});
   const std::string node = operation.node_of(resource);

@@ -144,6 +144,7 @@ bool has_failed_to_leave(const ClusterOperation& operation, const std::string& r
 void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
                         const OperationOrder& order) {
   for (const std::string& resource : resources_on(operation.cluster(), drain.plan.node)) {
+    if (operation.job_of(resource).is_cancelled) continue;
     const std::string home =
         has_failed_to_leave(operation, resource) ? drain.find_home(resource) : "";
     if (home.empty()) continue;
@@ -205,6 +206,7 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
   if (is_draining) operation.outcome.planned.clear();
   if (now != nullptr && now->is_online() && !now->standby && !is_draining) {
     operation.outcome.needs_attention = true;
+    operation.outcome.planned.clear();
     operation.outcome.summary = node + " was taken out of standby meanwhile: NOT safe to reboot.";
     return;
   }

@@ -94,6 +94,16 @@ copy_is_cancelled() {
   all_are_kept
   runs_on app n2
 }
+drain_is_cancelled() {
+  on n1 xvm drain n2 --allow-reboot &
+  within 60 is_copied app n2
+  on n3 xvm migrate app --cancel
+  fails wait $!
+  fails on n1 xvm release app
+  on n1 xvm undrain n2
+  all_are_kept
+  runs_on app n2
+}
 pacemaker_joins() {
   begin_copy n1
   on n1 crm_resource --move --resource app --node n1
@@ -174,6 +184,7 @@ check 'a drain that all nodes refuse leaves no failure, hold or standby' all_nod
 check 'repeated, it finds the node that accepts; undrain brings all back' one_node_refuses
 check 'a copy outlasts probes, a killed service and the restart of a crashed guest' copy_goes_on
 check 'it can be cancelled' copy_is_cancelled
+check 'a drain that may reboot leaves a guest whose copy was cancelled' drain_is_cancelled
 check 'a move by Pacemaker to the same node joins it' pacemaker_joins
 check 'a standby of its target ends it' target_closes
 check 'its killed method leaves the guest running' method_is_killed
