@@ -206,7 +206,8 @@ bool JobRunner::step() {
   }
   for (auto& [resource, guest] : guests_) {
     const auto r = s.find(resource);
-    if (!r && guest.method.valid()) call_libvirt(resource, Work::abort, self_);
+    if (!r && guest.method.valid() && lease_of(resource).kind() == jobs::Lease::migration)
+      call_libvirt(resource, Work::abort, self_);
     if (!r) continue;
     if (decision.steps[*r].work == Work::abort && !guest.memory.has_aborted)
       tell_once(fmt::format("{}: aborting its migration: {}", resource,

@@ -9,6 +9,7 @@
 #include "agent/pacemaker/first_looks.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
 #include <fmt/format.h>
@@ -280,6 +281,16 @@ NextCib with_release_begun(const std::string& cib, const Forecast& now,
     pugi::xml_node primitive = pacemaker::with_id(configuration.child("resources"), resource);
     if (!pacemaker::is_our_guest(configuration, primitive) || mark_in(primitive, release_mark)) {
       continue;
+    }
+    // The standby at the end of a drain may unmount the storage under a released guest.
+    if (guest.is_active && pacemaker::drains_in(configuration).contains(guest.order.home)) {
+      return {.refusal = fmt::format("{0} runs on {1}, which is being drained; xvm undrain {1} "
+                                     "ends that",
+                                     resource, guest.order.home)};
+    }
+    if (pacemaker::job_of(primitive).job.exists()) {
+      return {.refusal = fmt::format(
+                  "a migration, drain or shutdown of {} has not ended; see xvm status", resource)};
     }
     const auto place = now.places.find(resource);
     if (place != now.places.end() &&

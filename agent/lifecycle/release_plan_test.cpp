@@ -2,6 +2,8 @@
 
 #include "agent/lifecycle/node_cleanup.hpp"
 #include "agent/lifecycle/testing/sample_cib.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 
 #include <gmock/gmock.h>
 
@@ -90,6 +92,18 @@ TEST_F(Release, ProtectsDependentsUntilVirtualDomainHasFoundTheGuest) {
   const std::string done = next_release_step(probed, online).configuration;
   EXPECT_EQ(count_in_cib(done, "//rsc_colocation"), 1);
   EXPECT_EQ(count_in_cib(done, "//nvpair[@name='is-managed']"), 0);
+}
+
+TEST_F(Release, IsRefusedDuringAJobOrADrain) {
+  pugi::xml_document document;
+  ASSERT_TRUE(pacemaker::load_cib(document, cluster.xml()));
+  const pugi::xml_node cib = document.child("cib");
+  const pugi::xml_node primitive = pacemaker::find_primitive(cib, "web");
+  pacemaker::set_job(primitive, pacemaker::read_job_mark("stop shutting-down n1 -"));
+  EXPECT_THAT(begin(pacemaker::to_raw_xml(cib)).refusal, HasSubstr("has not ended"));
+  pacemaker::set_job(primitive, {});
+  ASSERT_EQ(pacemaker::set_drain(cib, "n1", {jobs::DrainStage::blocked}), "");
+  EXPECT_THAT(begin(pacemaker::to_raw_xml(cib)).refusal, HasSubstr("xvm undrain n1"));
 }
 
 TEST_F(Release, NamesWhatStandsInItsWay) {
