@@ -72,6 +72,16 @@ TEST_F(JobsInCib, DrainANodeThatItsGuestPrefersAndSetTheStandbyLast) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-job")));
 }
 
+TEST_F(JobsInCib, LetTheNodesOfAClusterThatStopsGoTogether) {
+  submit_drain(read(), next, 0, {.is_for_shutdown = true});
+  submit_drain(*snapshot, next, 1, {.is_for_shutdown = true});
+  commit();
+  look();
+  EXPECT_FALSE(job().exists());
+  EXPECT_EQ(next.nodes[0].drain.stage, jobs::DrainStage::ready);
+  EXPECT_EQ(next.nodes[1].drain.stage, jobs::DrainStage::ready);
+}
+
 TEST_F(JobsInCib, KeepGuestsAwayFromANodeThatIsDrained) {
   add_guest("db.1", R"(<rsc_location id="db-home" rsc="db.1" node="n2" score="9"/>)");
   submit_drain(read(), next, 0, {});

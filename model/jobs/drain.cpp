@@ -19,6 +19,7 @@ class DrainStep {
     if (next_.nodes[node_].is_in_standby || is_over || (drain_.is_for_shutdown && is_called_off))
       return end();
     if (drain_.stage == DrainStage::ready) return;
+    if (drain_.is_for_shutdown && !has_open_node()) return stop_together();
     if (drain_.is_for_shutdown && s_.has_shutdown_lock) drain_.stage = DrainStage::shutting_down;
     if (drain_.stage != DrainStage::shutting_down && queue_migrations())
       drain_.stage = DrainStage::migrating;
@@ -45,6 +46,24 @@ class DrainStep {
  private:
   std::size_t count() const { return s_.resources.size(); }
   bool is_here(Resource r) const { return has(s_.resources[r].nodes, node_); }
+
+  bool has_open_node() const {
+    for (std::size_t n = 0; n < s_.nodes.size(); ++n) {
+      if (s_.is_open(static_cast<Node>(n))) return true;
+    }
+    return false;
+  }
+
+  // The whole cluster stops. Pacemaker would send the guests of the first node to the last one.
+  void stop_together() {
+    for (std::size_t n = 0; n < s_.nodes.size(); ++n) {
+      const DrainStep other(s_, next_, static_cast<Node>(n));
+      if (other.drain_.is_for_shutdown && other.has_work()) return;
+    }
+    for (NodeSettings& other : next_.nodes) {
+      if (other.drain.is_for_shutdown) other.drain.stage = DrainStage::ready;
+    }
+  }
 
   void end() {
     next_.nodes[node_].is_in_standby |= !drain_.is_for_shutdown;
