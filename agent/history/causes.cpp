@@ -43,6 +43,16 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   return is_stop && is_named && (verb == "stop" || verb == "restart" || verb == "shutdown");
 }
 
+// Nothing else tells that the job of a command that did not wait, or was killed, has ended.
+bool ends_job_of(const HistoryRecord& command, const HistoryRecord& event) {
+  if (!has_word(command, event.resource) && !has_word(command, event.guest)) return false;
+  const std::string& verb = command.words.front();
+  if (event.type == EventType::started) return verb == "stop" || verb == "migrate";
+  return verb == "migrate" &&
+         (event.type == EventType::migrated || event.type == EventType::migration_failed ||
+          event.type == EventType::migration_cancelled);
+}
+
 }  // namespace
 
 std::optional<EventType> switch_of(EventType type) {
@@ -66,6 +76,11 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
     // The service may outlive a restart of Pacemaker, and then notes no join.
     if (r.type == EventType::started) switches_[{EventType::shutdown, r.node}][r.at_ms] = false;
     if (r.type == EventType::migrated) switches_[{EventType::shutdown, r.subject}][r.at_ms] = false;
+    for (auto c = commands_.rbegin();
+         c != commands_.rend() && c->record->at_ms + longest_command_ms > r.at_ms; ++c) {
+      if (c->until_ms > r.at_ms && c->record->at_ms < r.since_ms && ends_job_of(*c->record, r))
+        c->until_ms = r.at_ms;
+    }
     if (r.type == EventType::command && !r.words.empty()) {
       begun[{r.node, r.at_ms}] = commands_.size();
       commands_.push_back({&r, r.at_ms + longest_command_ms});

@@ -154,6 +154,14 @@ TEST_F(Story, DoesNotCountAStopOnRequestAsDowntime) {
   EXPECT_EQ(a.ppm, 1'000'000);
 }
 
+TEST_F(Story, BlamesNoStopCommandAfterWhichTheGuestWasStarted) {
+  type({"stop", "www", "--no-wait"}, 100, command_succeeded, 101);
+  fence("n2", 110);
+  web(started, 200, "n2");
+  web(stopped, 600, "n2");
+  EXPECT_THAT(told().back(), Not(HasSubstr("typed")));
+}
+
 TEST_F(Story, BlamesNoCommandThatHadEndedOrWasForAnotherGuest) {
   type({"migrate", "web", "n2"}, 90, command_failed, 91);
   type({"migrate", "db", "n2"}, 95, command_succeeded, 120);

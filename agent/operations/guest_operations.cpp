@@ -268,7 +268,16 @@ std::optional<std::string> migrate_by_job(const std::string& resource, const std
     return r ? submit_migration(s, next, *r, s.node_called(target))
              : jobs::Submission::by_pacemaker;
   });
-  if (has_job) operation.settle({resource});
+  if (has_job) {
+    operation.settle({resource});
+    const CibSnapshot& s = operation.snapshot();
+    if (!s.is_open(s.node_called(target)) && operation.node_of(resource) != target) {
+      return fmt::format(
+          "{0} is not on {1}, which went offline, into standby or was drained "
+          "meanwhile; see xvm status {0}",
+          resource, target);
+    }
+  }
   if (has_job || !operation.outcome.error.empty()) return operation.outcome.error;
   if (operation.drain_of(target).exists() && operation.node_of(resource) != target)
     return fmt::format("cannot migrate: {0} is being drained; xvm undrain {0} ends that", target);
@@ -325,6 +334,8 @@ Outcome set_maintenance(const std::string& resource, bool is_on, const Operation
     // Nobody has monitored it, so it may have been stopped or moved.
     const bool was_left_alone = is_left_alone(operation.status_of(resource));
     if (!is_on && was_left_alone) (void)order.crm.refresh(resource);
+    if (operation.has_job_under_way(resource))
+      order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
     if (!operation.follow({resource}, is_idle)) return operation.outcome;
   }
   const bool waits = operation.change([&](pugi::xml_node cib) {

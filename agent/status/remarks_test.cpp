@@ -183,6 +183,13 @@ TEST_F(RemarksTest, NameAMigrationThatWasCutShort) {
   EXPECT_THAT(remarks_on(s), says("a migration between n1 and n2 is not finished"));
 }
 
+TEST_F(RemarksTest, AreNotNeededForAShutdownThatTheHeadlineShows) {
+  s.action = "stopping";
+  s.job = "shutting-down";
+  EXPECT_THAT(remarks_on(s), testing::IsEmpty());
+  EXPECT_THAT(to_text(s, ""), testing::HasSubstr("runs on n1; stopping\n"));
+}
+
 TEST_F(RemarksTest, NameASecondDefinition) {
   s.nodes[1].seen = off;
   EXPECT_THAT(remarks_on(s), says("defined on n1 and n2"));

@@ -208,6 +208,7 @@ std::string headline_of(const Situation& s) {
     where += fmt::format("{}{} on {}", where.empty() ? "" : ", ", state, n.node);
   }
   if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
+  if (s.action == "stopping" && !s.job.empty()) where += "; stopping";
   if (s.order == Order::disabled) where += "; disabled";
   if (!s.pending.empty())
     where += fmt::format("; xvm restart would change its {}", fmt::join(s.pending, ", "));

@@ -426,7 +426,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.order = cluster->order;
   if (cluster) s.action = cluster->action;
   if (cluster) s.delaying_stop = cluster->delaying_stop;
-  s.job = cluster->job;
+  if (cluster) s.job = cluster->job;
   s.is_blocked = cluster && cluster->is_blocked;
   s.is_held = cluster && cluster->is_held;
   s.is_dependency = cluster && cluster->is_dependency;
