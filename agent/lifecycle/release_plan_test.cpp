@@ -4,6 +4,7 @@
 #include "agent/lifecycle/testing/sample_cib.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/job_mark.hpp"
+#include "agent/pacemaker/marked_attribute.hpp"
 
 #include <gmock/gmock.h>
 

@@ -295,7 +295,6 @@ std::optional<Outcome> cancel_job(const std::string& resource, const OperationOr
   });
   if (!has_job) return source.empty() ? std::nullopt : std::optional(operation.outcome);
   if (operation.drain_of(source).is_for_shutdown) {
-    operation.outcome.needs_attention = true;
     operation.outcome.summary = fmt::format(
         "The migration is cancelled, but Pacemaker is stopping on {}: {} will be shut down there",
         source, resource);
