@@ -48,7 +48,7 @@ function nodeTile({ name, seen, guests }, controls) {
       seen.standby && label('info', 'standby')),
     h('span', { class: 'note' }, facts.filter(Boolean).join(', ')),
     buttons(controls, (!seen.standby || guests > 0) && drain(name),
-      (seen.standby || seen.draining) && undrain(name)),
+      (seen.standby || seen.draining === true) && undrain(name)),
     isSilent && h('small', { class: 'problem' }, seen.trouble));
 }
 
