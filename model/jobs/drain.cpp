@@ -3,6 +3,7 @@
 #include "model/jobs/placement.hpp"
 #include "model/jobs/submission.hpp"
 
+#include <algorithm>
 #include <bit>
 
 namespace xvm::jobs {
@@ -16,8 +17,12 @@ class DrainStep {
   void run(const Host& host) {
     const bool is_called_off = host.self == node_ && !host.is_stopping;
     const bool is_over = !s_.is_member(node_) || s_.nodes[node_].is_stopping;
-    if (next_.nodes[node_].is_in_standby || is_over || (drain_.is_for_shutdown && is_called_off))
-      return end();
+    if (is_over || (drain_.is_for_shutdown && is_called_off)) return end();
+    if (next_.nodes[node_].is_in_standby) {
+      // Pacemaker would leave without a stop for a guest that it has not found here yet.
+      if (!has_arrival()) end();
+      return;
+    }
     if (drain_.stage == DrainStage::ready) return;
     if (drain_.is_for_shutdown && !has_open_node()) return stop_together();
     if (drain_.is_for_shutdown && s_.has_shutdown_lock) drain_.stage = DrainStage::shutting_down;
@@ -87,12 +92,18 @@ class DrainStep {
     return has_queued;
   }
 
+  bool has_arrival() const {
+    return std::ranges::any_of(next_.resources, [this](const ResourceSettings& guest) {
+      return guest.job.target == node_ && guest.job.may_have_arrived();
+    });
+  }
+
   bool has_work() const {
+    if (has_arrival()) return true;
     for (Resource r = 0; r < count(); ++r) {
       const Job& job = next_.resources[r].job;
       const bool is_new = job.state == JobState::queued;
       if (job.source == node_ && (is_new || is_under_way(s_, r))) return true;
-      if (job.target == node_ && job.may_have_arrived()) return true;
       // It gets its job when Pacemaker has started or found it.
       const ResourceState& guest = s_.resources[r];
       const bool arrives = has(s_.plan[r].starts_on, node_) || (is_here(r) && guest.is_pending);

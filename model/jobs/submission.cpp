@@ -112,7 +112,8 @@ Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain dr
   });
   const bool has_guest = std::ranges::any_of(
       s.resources, [n](const ResourceState& r) { return r.takes_jobs && has(r.nodes, n); });
-  if (!s.is_member(n) || next.nodes[n].is_in_standby || s.nodes[n].is_in_maintenance)
+  if (!s.is_member(n) || s.nodes[n].is_in_maintenance) return Submission::by_pacemaker;
+  if (next.nodes[n].is_in_standby && !(is_involved && drain.is_for_shutdown))
     return Submission::by_pacemaker;
   if (!is_involved && !((has_guest || drain.is_for_shutdown) && works_on(s, n)))
     return Submission::by_pacemaker;
