@@ -140,7 +140,9 @@ TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
   cluster.prefer("n2", "-INFINITY");
   left_by_move(Result::failed, Reason::migration_failed,
                "libvirt 78/10: Operation abgebrochen: vom Client abgebrochen");
-  EXPECT_EQ(switch_over(order).error, "web-rs stays where it runs: the migration was cancelled");
+  EXPECT_EQ(switch_over(order).error,
+            "web-rs stays where it runs: the migration was cancelled; if nobody did that, "
+            "journalctl -u ha-xvm on its node says why");
 }
 
 // As Pacemaker 2.1.5 does once the guest is unmanaged: --wait returns while the copy runs.
