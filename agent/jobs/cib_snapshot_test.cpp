@@ -62,6 +62,7 @@ TEST_F(JobsInCib, DrainANodeThatItsGuestPrefersAndSetTheStandbyLast) {
   look();
   EXPECT_EQ(look(), Work::migrate);
   EXPECT_FALSE(snapshot->is_busy());
+  host.jobs[0].is_working = false;
   host.jobs[0].copy = jobs::Copy::at_target;
   look();
   EXPECT_EQ(snapshot->plan[0], (jobs::Effect{jobs::only(0), jobs::only(1), true}));
@@ -73,6 +74,7 @@ TEST_F(JobsInCib, DrainANodeThatItsGuestPrefersAndSetTheStandbyLast) {
 }
 
 TEST_F(JobsInCib, LetTheNodesOfAClusterThatStopsGoTogether) {
+  host.is_stopping = true;
   submit_drain(read(), next, 0, {.is_for_shutdown = true});
   submit_drain(*snapshot, next, 1, {.is_for_shutdown = true});
   commit();
@@ -101,9 +103,9 @@ TEST_F(JobsInCib, BlockADrainThatWouldStopAGuestUnasked) {
 }
 
 TEST_F(JobsInCib, StopAnotherAgentsResourceBeforeTheGuestThatItFollows) {
-  cluster.add(
-      R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
-      R"(<rsc_order id="o" first="web-rs" then="ip"/><rsc_colocation id="c" rsc="ip" with-rsc="web-rs" score="INFINITY"/>)");
+  cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
+              R"(<rsc_order id="o" first="web-rs" then="ip"/>)"
+              R"(<rsc_colocation id="c" rsc="ip" with-rsc="web-rs" score="INFINITY"/>)");
   submit_shutdown(read(), next, {0}, {.goal = jobs::Goal::stop});
   commit();
   look();

@@ -1,5 +1,6 @@
 #include "agent/jobs/service_presence.hpp"
 
+#include <filesystem>
 #include <utility>
 
 namespace xvm::agent {
@@ -9,11 +10,14 @@ constexpr const char* stopped_service = "off";
 // Longer than a restart of the service, and shorter than a lease.
 constexpr std::int64_t longest_silence_s = 30;
 
+std::string updater_of(const CrmClient& crm) {
+  return crm.directory / std::filesystem::path(attrd_updater).filename();
+}
+
 }  // namespace
 
 ServicePresence::ServicePresence(const CrmClient& crm)
-    : attribute_("ha-xvm-jobs", crm.directory + "/attrd_updater"),
-      version_(version_attribute, crm.directory + "/attrd_updater") {}
+    : attribute_("ha-xvm-jobs", updater_of(crm)), version_(version_attribute, updater_of(crm)) {}
 
 void ServicePresence::read(const std::set<std::string>& working, std::int64_t now_s) {
   now_s_ = now_s;

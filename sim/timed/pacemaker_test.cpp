@@ -92,9 +92,10 @@ TEST(ProtectedGuests, AreHalfOfAllSeedsAndDifferInNoSetting) {
   const PacemakerForm advised = protected_cluster();
   int count = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    if (usual_setup(seed) != Setup::protect) continue;
+    const Setup setup = usual_setup(seed);
+    if (setup != Setup::protect && setup != Setup::jobs) continue;
     ++count;
-    const PacemakerForm form = with_setup(draw_options(seed), Setup::protect).formation.pacemaker;
+    const PacemakerForm form = with_setup(draw_options(seed), setup).formation.pacemaker;
     EXPECT_TRUE(form.has_service && form.waits_for_events);
     EXPECT_EQ(form.cluster.claims, pacemaker::Claims::nodes);
     EXPECT_EQ(form.cluster.migration_limit, advised.cluster.migration_limit);

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Brings up the typical cluster as the lab LAB, with the test's arguments, and has the words in which
-# tests speak of it.
+# Brings up the typical cluster as the lab LAB, with the test's arguments, and has the words in
+# which tests speak of it.
 lab() { ci/lab --lab "$LAB" "$@"; }
 on() { lab shell "$@"; }
 BASE=$(mktemp -d)
@@ -26,7 +26,9 @@ remember() {
 has_same_boot() { [[ $(boot "$1") == "$(<"$BASE/$1")" ]]; }
 was_rebooted() { boot "$1" && ! has_same_boot "$1"; }
 is_kept_on() { within 240 runs_on "$1" "$2" && within 20 has_same_boot "$1"; }
-has_mark() { on n1 cibadmin --query --scope configuration | grep -E "${1:-[.]xvm-|cli-prefer|xvm-job}"; }
+has_mark() {
+  on n1 cibadmin --query --scope configuration | grep -E "${1:-[.]xvm-|cli-prefer|xvm-job}"
+}
 is_copied() { on "$2" virsh domjobinfo "$1" | grep 'Data processed'; }
 is_mounted() { on "$1" mountpoint -q /srv/cluster/images; }
 has_address() { on "$(place web)" ip -o address | grep -F '.100/24'; }
