@@ -92,7 +92,7 @@ TEST(ProtectedGuests, AreHalfOfAllSeedsAndDifferInNoSetting) {
   const PacemakerForm advised = protected_cluster();
   int count = 0;
   for (std::uint64_t seed = 1; seed <= 100; ++seed) {
-    const Setup setup = usual_setup(seed);
+    const auto setup = usual_setup(seed);
     if (setup != Setup::protect && setup != Setup::jobs) continue;
     ++count;
     const PacemakerForm form = with_setup(draw_options(seed), setup).formation.pacemaker;
