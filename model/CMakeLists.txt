@@ -20,10 +20,12 @@ xvm_compile(xvm_tables)
 xvm_room(model
   SOURCES
     definitions/ruling.cpp
+    jobs/change.cpp
     jobs/controller.cpp
     jobs/drain.cpp
     jobs/job_judgement.cpp
     jobs/placement.cpp
+    jobs/reservation.cpp
     jobs/snapshot.cpp
     jobs/submission.cpp
     methods/settling.cpp

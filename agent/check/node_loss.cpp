@@ -4,13 +4,15 @@
 #include "agent/config/config_file.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/job_mark.hpp"
+#include "agent/crm/lost_node.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/settings/recommended_settings.hpp"
 
@@ -215,6 +217,8 @@ class LossReview {
                                "crm_resource --cleanup --node " + shell_word(name)};
       } else if (node.standby) {
         guest.excluded[own] = {"the node is in standby", "xvm undrain " + shell_word(name)};
+      } else if (pacemaker::drains_in(configuration_)[name].bans_node()) {
+        guest.excluded[own] = {"the node is being drained", "xvm undrain " + shell_word(name)};
       } else if (node.maintenance) {
         guest.excluded[own] = {"the node is in maintenance mode", end_maintenance};
         if (own != guest.home) continue;
@@ -267,11 +271,12 @@ class LossReview {
 
   void review_placement(ObservedGuest& guest) {
     const bool is_held = waits_to_leave(guest);
-    if (is_held) {
+    if (is_held ||
+        pacemaker::job_of(primitives_[guest.resource]).job.state == jobs::JobState::failed) {
       cluster_.findings.push_back(
           {Severity::warning, guest.resource, "",
-           fmt::format("it waits to leave {}, which is in standby; xvm explain tells why",
-                       guest.home),
+           fmt::format("it waits to leave {}, which is {}; xvm explain tells why", guest.home,
+                       is_held ? "in standby" : "being drained"),
            "xvm drain " + shell_word(guest.home)});
     }
     bool is_simulated = false;
@@ -399,43 +404,6 @@ std::string ask_quorum(std::uint32_t bound_ms) {
   return run_command(
              {.program = "/usr/sbin/corosync-quorumtool", .words = {"-s"}, .timeout_ms = bound_ms})
       .output;
-}
-
-std::map<std::string, std::string> cib_after_each_loss(const std::string& present) {
-  pugi::xml_document cib;
-  (void)cib.load_string(present.c_str());
-  // The service on a survivor ends a hold.
-  for (const pugi::xpath_node& found : cib.select_nodes("/cib/configuration//primitive")) {
-    pacemaker::set_hold_in_place(found.node(), node::Hold::none);
-  }
-  std::map<std::string, std::string> after;
-  const auto save = [&](pugi::xml_node state) {
-    after[state.attribute("uname").value()] = pacemaker::to_raw_xml(cib.child("cib"));
-  };
-  // Pacemaker 3 has the time of joining there, and 0 for a node that is offline.
-  for (const pugi::xpath_node& found :
-       cib.select_nodes("/cib/status/node_state[@crmd='online' or @crmd>0]")) {
-    // What --node-fail does. With that option, Pacemaker 3.0 prints no actions in XML.
-    pugi::xml_attribute is_member = found.node().attribute("in_ccm");
-    const std::string was = is_member.value();
-    is_member.set_value("false");
-    save(found.node());
-    is_member.set_value(was.c_str());
-  }
-  // A remote node has no membership to lose. In standby, its guests are placed the same way.
-  for (const pugi::xpath_node& found :
-       cib.select_nodes("/cib/status/node_state[@remote_node='true'][@uname="
-                        "/cib/configuration/resources//primitive[@type='remote']/@id]")) {
-    pugi::xml_node state = found.node();
-    pugi::xml_node added = state.prepend_child("transient_attributes");
-    added.append_attribute("id") = state.attribute("id").value();
-    pugi::xml_node set = added.append_child("instance_attributes");
-    set.append_attribute("id") = "xvm-loss";
-    pacemaker::add_pair(set, "standby", "on");
-    save(state);
-    state.remove_child(added);
-  }
-  return after;
 }
 
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {

@@ -26,7 +26,6 @@ struct PacemakerAnswers {
 std::string ask_quorum(std::uint32_t bound_ms);
 
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms);
-std::map<std::string, std::string> cib_after_each_loss(const std::string& present);  // by node
 
 // Orders and excludes each guest's nodes, and adds findings. Pure.
 void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster);

@@ -1,6 +1,7 @@
 #include "agent/check/node_loss.hpp"
 
 #include "agent/crm/client.hpp"
+#include "agent/crm/lost_node.hpp"
 
 #include <gmock/gmock.h>
 #include <unistd.h>

@@ -44,9 +44,7 @@ bool awaits_storage(const std::string& resource, const std::string& node) {
   const CrmClient crm = CrmClient{}.within(patience_ms);
   const std::optional<CrmStatus> status = crm.is_installed() ? crm.status() : std::nullopt;
   pugi::xml_document cib;
-  if (!status ||
-      !cib.load_string(crm.cib().run({"--query", "--scope", "configuration"}).output.c_str()))
-    return false;
+  if (!status || !cib.load_string(crm.cib().query("configuration").output.c_str())) return false;
   return std::ranges::any_of(status->nodes, [&](const CrmNode& n) {
     return same_node(n.name, node) &&
            read_dependencies(cib.document_element()).awaits_clone(resource, n.name, *status);

@@ -156,4 +156,15 @@ bool follows_other_resources(pugi::xml_node configuration, const std::string& re
   });
 }
 
+bool can_fence(pugi::xml_node configuration) {
+  const pugi::xml_node device = configuration.find_node([](pugi::xml_node node) {
+    return std::string_view(node.attribute("class").value()) == "stonith";
+  });
+  if (device) return true;
+  std::string wait = cluster_option(configuration, "fencing-watchdog-timeout");
+  if (wait.empty()) wait = cluster_option(configuration, "stonith-watchdog-timeout");
+  const bool waits = !wait.empty() && seconds_of(wait) != std::uint32_t{0};
+  return waits && is_true(cluster_option(configuration, "have-watchdog"));
+}
+
 }  // namespace xvm::agent::pacemaker

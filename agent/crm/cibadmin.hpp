@@ -13,6 +13,13 @@ namespace xvm::agent {
 
 inline constexpr const char* cibadmin_path = "/usr/sbin/cibadmin";
 
+// Pacemaker 2 writes 1, and true where it writes truth values anew. A node that has just booted has
+// the configuration from before on its disk, with the quorum of then; members are never on a disk.
+// With no-quorum-policy=ignore fencing alone decides who goes on, as with Corosync's two_node.
+inline constexpr const char* quorate_cib =
+    "/cib[(@have-quorum='1' or @have-quorum='true' or configuration/crm_config/*/"
+    "nvpair[@name='no-quorum-policy' and @value='ignore']) and status/node_state[@join='member']]";
+
 struct Cibadmin {
   std::string program = cibadmin_path;
   std::uint32_t bound_ms = 10'000;

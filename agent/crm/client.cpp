@@ -149,6 +149,12 @@ std::string CrmClient::circumstances() const {
 
 CommandRun CrmClient::ask_node_name() const { return run_crm_tool(*this, "crm_node", {"--name"}); }
 
+Schedule CrmClient::read(ScheduleDetail detail) const {
+  const CommandRun run = within(std::min(bound_ms, 10'000U)).cib().query();
+  if (!run.succeeded()) return {.trouble = "Pacemaker does not answer: " + run.note};
+  return schedule(run.output, detail);
+}
+
 Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) const {
   const Descriptor input = text_as_input(cib);
   if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
@@ -162,6 +168,7 @@ Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) cons
   const bool is_invalid_transition = run.end == CommandEnd::exited && run.number == 1 &&
                                      detail == ScheduleDetail::probes && !schedule.actions.empty();
   if (!run.succeeded() && !is_invalid_transition) return {.trouble = "crm_simulate: " + run.note};
+  schedule.cib = cib;
   return schedule;
 }
 
@@ -198,6 +205,12 @@ CommandRun CrmClient::refresh_on(const std::string& resource, const std::string&
 
 CommandRun CrmClient::clean_up(const std::string& resource, const std::string& node) const {
   return run_crm_tool(*this, "crm_resource", {"--cleanup", "--resource", resource, "--node", node});
+}
+
+CommandRun CrmClient::forget_history(const std::string& resource, const std::string& node) const {
+  return cib().run(
+      {"--delete", "--xpath",
+       fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']", node, resource)});
 }
 
 CommandRun CrmClient::clear_fail_count(const std::string& resource, const std::string& node) const {

@@ -56,11 +56,13 @@ struct CrmClient {
   std::string circumstances() const;
   CommandRun ask_node_name() const;  // as the cluster calls this node
 
+  // The cluster as it is now, and what it is about to do.
+  Schedule read(ScheduleDetail detail = ScheduleDetail::actions) const;
   // What the scheduler makes of that CIB. The cluster is not asked.
   Schedule schedule(const std::string& cib, ScheduleDetail detail = ScheduleDetail::actions) const;
 
   // Puts `next` in the place of `present`, unless the configuration has changed since that was
-  // read. Returns why it was not done, or may not have been.
+  // read. Returns why it was not done, or may not have been. For cib_change.hpp alone.
   std::string commit(const std::string& present, const std::string& next) const;
 
   // Until the cluster has nothing to do. False: it still has.
@@ -71,6 +73,8 @@ struct CrmClient {
   CommandRun refresh_on(const std::string& resource, const std::string& node) const;
   // The same, if the resource has failed there.
   CommandRun clean_up(const std::string& resource, const std::string& node) const;
+  // Of a node that is offline.
+  CommandRun forget_history(const std::string& resource, const std::string& node) const;
   // Only the fail count: without its records of a migration Pacemaker would restart a guest.
   CommandRun clear_fail_count(const std::string& resource, const std::string& node) const;
   // That of crm_standby --lifetime reboot.

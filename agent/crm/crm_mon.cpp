@@ -104,6 +104,15 @@ CrmMonAnswer run_crm_mon(std::uint32_t bound_ms, const std::string& program,
   return {.note = run.note};
 }
 
+std::set<std::string> hosts_among(const std::vector<CrmNode>& nodes,
+                                  bool (*counts)(const CrmNode&)) {
+  std::set<std::string> names;
+  for (const CrmNode& n : nodes) {
+    if (n.can_be_hypervisor && counts(n)) names.insert(n.name);
+  }
+  return names;
+}
+
 }  // namespace
 
 bool CrmResource::is_on(std::string_view node) const { return std::ranges::count(nodes, node) > 0; }
@@ -152,6 +161,30 @@ std::vector<std::string> CrmStatus::node_names() const {
   return names;
 }
 
+std::size_t CrmStatus::member_count() const {
+  return static_cast<std::size_t>(std::ranges::count_if(nodes, &CrmNode::is_member));
+}
+
+std::set<std::string> CrmStatus::online_hosts() const {
+  return hosts_among(nodes, [](const CrmNode& n) { return n.online == true; });
+}
+
+std::set<std::string> CrmStatus::offline_hosts() const {
+  return hosts_among(nodes, [](const CrmNode& n) { return n.online != true; });
+}
+
+std::set<std::string> CrmStatus::standby_hosts() const {
+  return hosts_among(nodes, [](const CrmNode& n) { return n.standby; });
+}
+
+std::map<std::string, std::set<std::string>> CrmStatus::places() const {
+  std::map<std::string, std::set<std::string>> all;
+  for (const CrmResource& one : resources) {
+    for (const std::string& name : one.nodes) all[one.id].insert(name);
+  }
+  return all;
+}
+
 std::vector<std::string> CrmStatus::active_on(std::string_view id) const {
   std::vector<std::string> names;
   for (const CrmResource& one : resources) {
@@ -194,7 +227,8 @@ std::optional<CrmStatus> read_crm_status(std::string_view xml) {
     status.nodes.push_back(read_crm_node(node));
   }
   for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
-    status.resources.push_back(read_crm_resource(found.node()));
+    CrmResource one = read_crm_resource(found.node());
+    (is_reservation(one.id) ? status.reservations : status.resources).push_back(std::move(one));
   }
   for (const pugi::xml_node node : root.child("node_history").children("node")) {
     for (const pugi::xml_node element : node.children("resource_history")) {

@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +17,11 @@ namespace xvm::agent {
 
 inline constexpr const char* crm_mon_path = "/usr/sbin/crm_mon";
 inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
+
+// The resource that reserves a node (model/jobs/reservation.hpp) has its name after this. Only the
+// job controller sees it among the resources.
+inline constexpr std::string_view reservation_prefix = "xvm-job-target-";
+constexpr bool is_reservation(std::string_view id) { return id.starts_with(reservation_prefix); }
 
 struct CrmNode {
   std::string name{};
@@ -68,6 +75,7 @@ struct CrmStatus {
   std::vector<CrmResource> resources{};
   std::vector<CrmHistory> history{};
   std::optional<bool> is_quorate{};  // none: there is no designated controller to tell
+  std::vector<CrmResource> reservations{};
 
   // Null: the cluster has none of that name.
   const CrmNode* node(std::string_view name) const;
@@ -80,6 +88,13 @@ struct CrmStatus {
   // It has failed or lost its node, and Pacemaker will act on that. No fence device counts.
   bool awaits_recovery(const CrmResource& r) const;
   std::vector<std::string> node_names() const;
+  std::size_t member_count() const;
+  // Of the nodes that can be hypervisors.
+  std::set<std::string> online_hosts() const;
+  std::set<std::string> offline_hosts() const;
+  std::set<std::string> standby_hosts() const;
+  // By resource, the nodes where it is active.
+  std::map<std::string, std::set<std::string>> places() const;
   // Where it is active, or an action for it runs; of a clone, every instance.
   std::vector<std::string> active_on(std::string_view id) const;
   // The ids that a constraint on it may name: its own, and those of its groups.

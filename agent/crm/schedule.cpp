@@ -1,5 +1,6 @@
 #include "agent/crm/schedule.hpp"
 
+#include <fmt/format.h>
 #include <pugixml.hpp>
 
 #include <algorithm>
@@ -27,6 +28,21 @@ ScheduledAction read_scheduled_action(pugi::xml_node element) {
 
 }  // namespace
 
+std::map<std::string, std::string> Schedule::runnable() const {
+  std::map<std::string, std::string> all;
+  for (const ScheduledAction& a : actions) {
+    if (!a.is_blocked) all[a.subject] = a.action;
+  }
+  return all;
+}
+
+std::string Schedule::describe_actions() const {
+  std::string words;
+  for (const auto& [subject, action] : runnable())
+    words += fmt::format("{}{} {}", words.empty() ? "" : ", ", action, subject);
+  return words;
+}
+
 const ScheduledAction* Schedule::action_on(std::string_view resource) const {
   const auto found = std::ranges::find_if(
       actions, [&](const ScheduledAction& a) { return a.is_of_resource && a.subject == resource; });
@@ -53,7 +69,9 @@ Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
   }
   Schedule schedule{.status = read_crm_status(xml).value_or(CrmStatus{})};
   for (const pugi::xml_node action : root.child("actions").children()) {
-    schedule.actions.push_back(read_scheduled_action(action));
+    ScheduledAction a = read_scheduled_action(action);
+    (is_reservation(a.subject) ? schedule.reservation_actions : schedule.actions)
+        .push_back(std::move(a));
   }
   for (const pugi::xpath_node& probe :
        root.select_nodes("transition/rsc_action[@op='monitor' and not(@interval)]")) {

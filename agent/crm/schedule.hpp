@@ -38,7 +38,12 @@ struct Schedule {
   std::map<std::string, std::set<std::string>>
       banned{};  // by resource: nodes with a negative score
   std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
+  std::vector<ScheduledAction> reservation_actions{};
+  std::string cib{};  // that it is of
 
+  // The actions that can be done, by resource or node.
+  std::map<std::string, std::string> runnable() const;
+  std::string describe_actions() const;  // "restart app, start web"
   const ScheduledAction* action_on(std::string_view resource) const;
   // Members that take resources and allow this one. Needs the scores.
   std::vector<std::string> nodes_open_to(const std::string& resource) const;

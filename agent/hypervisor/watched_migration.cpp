@@ -95,8 +95,7 @@ std::string reason_to_abort(StallDetector& detector, const MigrationProgress& pr
                      agent::text_of(progress));
 }
 
-void allow_long_pause(const WatchedMigration& migration) {
-  constexpr std::uint32_t pause_ms = 5'000;
+void allow_downtime(const WatchedMigration& migration, std::uint32_t pause_ms) {
   const Called end = migration.allow_pause(pause_ms);
   migration.say("migration: throttling the guest is not enough: " +
                 (end.outcome == CallOutcome::ok
@@ -113,7 +112,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   std::int64_t prepared_ms = 0;
   bool began_copy = false;
   bool has_switched = false;
-  bool may_pause_long = false;
+  std::uint32_t allowed_ms = 0;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
     const MigrationProgress progress = migration.look();
     if (!shared.wait(milliseconds(0))) return;  // a late answer may be of the next copy
@@ -138,9 +137,9 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
       migration.abort();
       return;  // what comes of it the migration's own call will tell
     }
-    if (migration.allow_pause && progress.slowed_percent >= most_slowed_percent &&
-        !std::exchange(may_pause_long, true)) {
-      allow_long_pause(migration);
+    if (migration.allow_pause && allowed_downtime_ms(progress.slowed_percent) > allowed_ms) {
+      allowed_ms = allowed_downtime_ms(progress.slowed_percent);
+      allow_downtime(migration, allowed_ms);
     }
     if (now_ms - said_at_ms < settings.say_every_ms) continue;
     said_at_ms = now_ms;

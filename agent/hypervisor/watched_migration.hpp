@@ -30,8 +30,7 @@ struct WatchedMigration {
   // Of a post-copy: called when memory flows. The copy is aborted where that fails, and never
   // after.
   std::function<Called()> switch_over{};
-  // Called once, when the guest cannot be slowed down any further. It all but stands still by then,
-  // and a pause of seconds costs it less than the shutdown that would follow.
+  // Called once for each step of allowed_downtime_ms().
   std::function<Called(std::uint32_t pause_ms)> allow_pause{};
 };
 

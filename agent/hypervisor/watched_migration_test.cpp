@@ -122,8 +122,8 @@ TEST(WatchedMigration, IsAbortedAtItsLimitAlthoughItMoves) {
   EXPECT_EQ(copy.aborts, 1);
 }
 
-TEST(WatchedMigration, MayEndWithALongPauseWhenTheGuestCannotBeSlowedDownFurther) {
-  for (const std::uint32_t percent : {90U, 99U}) {
+TEST(WatchedMigration, GetsMoreDowntimeAsTheGuestIsSlowedDown) {
+  for (const std::uint32_t percent : {40U, 70U, 99U}) {
     Copy copy;
     std::vector<std::uint32_t> allowed_ms;
     WatchedMigration functions = copy.functions();
@@ -133,7 +133,8 @@ TEST(WatchedMigration, MayEndWithALongPauseWhenTheGuestCannotBeSlowedDownFurther
       return Called{CallOutcome::ok, {}};
     };
     run_watched(functions, quick);
-    EXPECT_EQ(allowed_ms, std::vector<std::uint32_t>(percent == 99 ? 1 : 0, 5'000));
+    EXPECT_EQ(allowed_ms,
+              std::vector<std::uint32_t>(percent == 40 ? 0 : 1, percent == 99 ? 5'000 : 1'000));
   }
 }
 

@@ -5,6 +5,7 @@ xvm_room(agent_jobs
     job_constraints.cpp
     job_method.cpp
     job_runner.cpp
+    reservation_resource.cpp
     service_presence.cpp
   LINKS xvm_agent_service)
 xvm_test(agent_job_runner_test SOURCES cib_snapshot_test.cpp service_presence_test.cpp

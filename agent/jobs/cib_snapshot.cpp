@@ -1,18 +1,20 @@
 #include "agent/jobs/cib_snapshot.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/dependencies.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/hold_graph.hpp"
+#include "agent/crm/job_mark.hpp"
+#include "agent/crm/move_constraint.hpp"
+#include "agent/crm/resource_history.hpp"
+#include "agent/crm/restart_mark.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_constraints.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/job_mark.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/jobs/reservation_resource.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/parameters.hpp"
-#include "agent/pacemaker/resource_history.hpp"
-#include "agent/pacemaker/restart_mark.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -22,6 +24,9 @@ namespace {
 
 using jobs::ResourceKind;
 using jobs::TargetRole;
+
+constexpr const char* drained_from = "xvm-drained-from";
+constexpr const char* stopped_on = "xvm-stopped-on";
 
 // Only Pacemaker evaluates rules, and knows the values of cibsecret.
 bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node primitive) {
@@ -35,12 +40,10 @@ bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node pri
 
 }  // namespace
 
-CibSnapshot::CibSnapshot(CrmClient crm, std::string text)
-    : crm_(std::move(crm)),
-      text_(std::move(text)),
-      schedule_(crm_.schedule(text_, ScheduleDetail::probes)) {
-  error_ = pacemaker::load_cib(document_, text_) ? schedule_.trouble
-                                                 : "cannot parse the output of cibadmin";
+CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
+    : crm_(std::move(crm)), schedule_(crm_.schedule(text, ScheduleDetail::probes)) {
+  error_ = pacemaker::load_cib(document_, text) ? schedule_.trouble
+                                                : "cannot parse the output of cibadmin";
   if (!error_.empty()) return;
   const pugi::xml_node all = cib().child("configuration");
   Dependencies found = read_dependencies(all);
@@ -51,7 +54,7 @@ CibSnapshot::CibSnapshot(CrmClient crm, std::string text)
   for (const pugi::xml_node one : primitives_) read_resource(one);
   read_status();
   plan = plan_of(schedule_);
-  forecast = [this](const jobs::Configuration& next) { return ask_scheduler(next); };
+  forecast = [this](const jobs::Configuration& next) { return plan_of(schedule_of(next)); };
   // Without a DC, the status may be from before a node was lost.
   is_quorate = pacemaker::may_act(cib()) && std::ranges::any_of(nodes, &jobs::NodeState::is_member);
   has_shutdown_lock = pacemaker::is_true(pacemaker::cluster_option(all, "shutdown-lock"));
@@ -62,10 +65,17 @@ CibSnapshot::CibSnapshot(CrmClient crm, std::string text)
 
 void CibSnapshot::read_nodes() {
   std::map<std::string, jobs::Drain> drains = pacemaker::drains_in(cib().child("configuration"));
-  for (const CrmNode& n : schedule_.status.nodes) {
+  std::vector<CrmNode> all = schedule_.status.nodes;
+  std::stable_partition(all.begin(), all.end(),
+                        [](const CrmNode& n) { return n.can_be_hypervisor; });
+  for (const CrmNode& n : all) {
     if (nodes.size() == jobs::most_nodes) return;
-    configuration.nodes.push_back({drains[n.name], n.standby});
-    nodes.push_back({n.is_member(), n.shutdown, n.maintenance, jobs::Service::absent});
+    node_names_.push_back(n.name);
+    configuration.nodes.push_back(
+        {drains[n.name], n.standby, is_reserved(cib().child("configuration"), n.name)});
+    nodes.push_back(
+        {n.is_member(), n.shutdown, n.maintenance, jobs::Service::absent,
+         n.is_member() ? planned_reservation(schedule_, n.name) : jobs::Reservation::none});
   }
 }
 
@@ -76,14 +86,24 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
   mark.job.source = node_called(mark.source);
   mark.job.target = node_called(mark.target);
   const pugi::xml_node location = move_constraint_of(cib(), id);
+  const auto meta = [&](const char* name) { return pacemaker::own_meta(primitive, name); };
+  const bool is_restarting = pacemaker::is_restarting(primitive);
   configuration.resources.push_back(
-      {mark.job, pacemaker::is_restarting(primitive) ? TargetRole::restarting : TargetRole::started,
-       owner_of_constraint(location), node_called(location.attribute("node").value())});
+      {.job = mark.job,
+       .role = is_restarting ? TargetRole::restarting : TargetRole::started,
+       .constraint = owner_of_constraint(location),
+       .preferred = node_called(location.attribute("node").value()),
+       .is_disabled_itself = !is_restarting && meta("target-role") == "Stopped",
+       .is_in_maintenance = pacemaker::is_true(meta("maintenance")),
+       .is_unmanaged = pacemaker::hold_of(primitive) == node::Hold::foreign,
+       .drained_from = node_called(meta(drained_from)),
+       .was_stopped_with_all = !meta(stopped_on).empty(),
+       .stopped_on = node_called(meta(stopped_on))});
   const bool is_cloned =
       primitive.select_node("ancestor::clone | ancestor::master | ancestor::bundle");
   jobs::ResourceState& state = resources.emplace_back(
       jobs::ResourceState{.kind = is_cloned ? ResourceKind::clone : ResourceKind::primitive,
-                          .is_held = is_set_by_us(pacemaker::hold_of(primitive)),
+                          .hold = pacemaker::hold_of(primitive),
                           .takes_jobs = false});
   if (is_cloned || !guests_.contains(id)) return;
   const pacemaker::CibValues values(cib().child("configuration"), primitive);
@@ -120,15 +140,15 @@ void CibSnapshot::read_status() {
   for (const std::string& id : schedule_.probed) {
     if (const auto r = find(id)) resources[*r].is_unprobed = true;
   }
-  for (const pugi::xpath_node& found :
-       cib().select_nodes("status/node_state/lrm/*/*/lrm_rsc_op[@op-status='-1'][@interval='0']")) {
-    const pugi::xml_node history = found.node().parent();
-    const auto r = find(history.attribute("id").value());
-    if (!r || !schedule_.status.is_member(pacemaker::node_of_history(history))) continue;
-    const std::string_view operation = found.node().attribute("operation").value();
+  for (const auto& [id, operation, target] : pacemaker::pending_actions(cib(), schedule_.status)) {
+    const jobs::Node reserved =
+        is_reservation(id) ? node_called(id.substr(reservation_prefix.size())) : jobs::no_node;
+    if (reserved != jobs::no_node && operation == "stop")
+      nodes[reserved].reservation = jobs::Reservation::stopping;
+    const auto r = find(id);
+    if (!r) continue;
     if (operation == "monitor") resources[*r].is_unprobed = true;
-    if (operation == "migrate_to")
-      resources[*r].sent_to = node_called(found.node().attribute("migrate_target").value());
+    if (operation == "migrate_to") resources[*r].sent_to = node_called(target);
     if (operation == "stop") resources[*r].is_stopping = resources[*r].is_pending = true;
   }
 }
@@ -145,15 +165,16 @@ jobs::Plan CibSnapshot::plan_of(const Schedule& schedule) const {
   return effects;
 }
 
-jobs::Plan CibSnapshot::ask_scheduler(const jobs::Configuration& next) {
+const Schedule& CibSnapshot::schedule_of(const jobs::Configuration& next) const {
+  if (next == configuration) return schedule_;
   for (const auto& [asked, answer] : forecasts_) {
     if (asked == next) return answer;
   }
   pugi::xml_document copy;
   write(copy.append_copy(cib()), next);
-  const Schedule answer = error_.empty() ? crm_.schedule(pacemaker::to_raw_xml(copy)) : Schedule{};
+  Schedule answer = error_.empty() ? crm_.schedule(pacemaker::to_raw_xml(copy)) : Schedule{};
   if (error_.empty()) error_ = answer.trouble;
-  return forecasts_.emplace_back(next, plan_of(answer)).second;
+  return forecasts_.emplace_back(next, std::move(answer)).second;
 }
 
 std::optional<jobs::Resource> CibSnapshot::find(const std::string& instance) const {
@@ -162,18 +183,17 @@ std::optional<jobs::Resource> CibSnapshot::find(const std::string& instance) con
 }
 
 jobs::Node CibSnapshot::node_called(const std::string& name) const {
-  const CrmNode* found = schedule_.status.node(name);
-  const auto position = found == nullptr ? jobs::most_nodes : found - schedule_.status.nodes.data();
-  return position < jobs::most_nodes ? static_cast<jobs::Node>(position) : jobs::no_node;
+  const auto found = std::ranges::find(node_names_, name);
+  return found == node_names_.end() ? jobs::no_node
+                                    : static_cast<jobs::Node>(found - node_names_.begin());
 }
 
 std::string CibSnapshot::name_of(jobs::Node n) const {
-  return n < nodes.size() ? schedule_.status.nodes[n].name : "";
+  return n < nodes.size() ? node_names_[n] : "";
 }
 
 void CibSnapshot::set_services(const ServicePresence& presence) {
-  for (std::size_t n = 0; n < nodes.size(); ++n)
-    nodes[n].service = presence.of(schedule_.status.nodes[n].name);
+  for (std::size_t n = 0; n < nodes.size(); ++n) nodes[n].service = presence.of(node_names_[n]);
 }
 
 void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
@@ -183,12 +203,26 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
   const std::string id = id_of(r);
   const pugi::xml_node element = pacemaker::find_primitive(copy, id);
   pacemaker::set_job(element, {next.job, name_of(next.job.source), name_of(next.job.target)});
+  const auto set = [&](const char* name, const std::string& value) {
+    pacemaker::set_meta(element, name, value);
+  };
   if (next.role != before.role) {
     pacemaker::target_role_of(element).unmark_in_place();
-    if (next.role == TargetRole::stopped) pacemaker::set_meta(element, "target-role", "Stopped");
-    if (before.role == TargetRole::stopped) pacemaker::set_meta(element, "target-role", "Started");
+    if (before.role == TargetRole::stopped) set("target-role", "Started");
     if (next.role == TargetRole::restarting)
       pacemaker::target_role_of(element).mark_in_place("restart");
+  }
+  if (next.is_disabled_itself && !before.is_disabled_itself) set("target-role", "Stopped");
+  if (next.is_in_maintenance != before.is_in_maintenance)
+    set("maintenance", next.is_in_maintenance ? "true" : "");
+  if (before.is_unmanaged && !next.is_unmanaged) set("is-managed", "");
+  set(drained_from, name_of(next.drained_from));
+  const bool ran_nowhere = next.was_stopped_with_all && next.stopped_on == jobs::no_node;
+  set(stopped_on, ran_nowhere ? "(none)" : name_of(next.stopped_on));
+  if (next.released_on != jobs::no_node) {
+    if (resources[r].is_failed || node_of(r) == jobs::no_node)
+      pacemaker::erase_failures(copy, id, name_of(next.released_on));
+    pacemaker::lift_hold_in_place(element);
   }
   if (next.has_new_move(before)) add_move_constraint_in_place(copy, id, name_of(next.preferred));
   if (next.constraint == node::Constraint::temporary)
@@ -198,21 +232,23 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
 void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) const {
   for (jobs::Resource r = 0; r < resources.size(); ++r) write_resource(copy, r, next.resources[r]);
   for (std::size_t n = 0; n < nodes.size(); ++n) {
-    const std::string& name = schedule_.status.nodes[n].name;
+    const std::string& name = node_names_[n];
     const jobs::NodeSettings& before = configuration.nodes[n];
     if (next.nodes[n].drain != before.drain)
       (void)pacemaker::set_drain(copy, name, next.nodes[n].drain);
     if (next.nodes[n].is_in_standby != before.is_in_standby)
       (void)pacemaker::set_standby(copy, name, next.nodes[n].is_in_standby);
+    write_reservation(copy, *this, next, static_cast<jobs::Node>(n));
   }
   write_job_constraints(copy, *this, next);
 }
 
-std::string CibSnapshot::commit(const jobs::Configuration& next) const {
+NextCib CibSnapshot::change_to(const jobs::Configuration& next) const {
+  if (next == configuration) return {};
   pugi::xml_document copy;
   copy.reset(document_);
   write(copy.child("cib"), next);
-  return crm_.commit(text_, pacemaker::next_epoch(copy));
+  return {.configuration = pacemaker::next_epoch(copy), .present = text()};
 }
 
 }  // namespace xvm::agent

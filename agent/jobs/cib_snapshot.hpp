@@ -2,6 +2,7 @@
 // into XML, for forecasts and commits alike.
 #pragma once
 
+#include "agent/crm/cib_change.hpp"
 #include "agent/crm/client.hpp"
 #include "agent/jobs/service_presence.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
@@ -9,6 +10,7 @@
 
 #include <pugixml.hpp>
 
+#include <list>
 #include <map>
 #include <optional>
 #include <string>
@@ -20,13 +22,13 @@ class CibSnapshot : public jobs::Snapshot {
  public:
   CibSnapshot() = default;
   // `text`: the whole CIB. Asks the scheduler.
-  CibSnapshot(CrmClient crm, std::string text);
+  CibSnapshot(CrmClient crm, const std::string& text);
   CibSnapshot(const CibSnapshot&) = delete;
   CibSnapshot& operator=(const CibSnapshot&) = delete;
 
   // Why the snapshot, or a forecast since, is not to be trusted; empty: it is.
   const std::string& error() const { return error_; }
-  const std::string& text() const { return text_; }
+  const std::string& text() const { return schedule_.cib; }
   pugi::xml_node cib() const { return document_.child("cib"); }
   const Schedule& schedule() const { return schedule_; }
 
@@ -39,29 +41,28 @@ class CibSnapshot : public jobs::Snapshot {
 
   void set_services(const ServicePresence& presence);
 
-  // Into a copy of this CIB.
-  void write(pugi::xml_node copy, const jobs::Configuration& next) const;
-  // Unless the configuration has changed meanwhile. Returns why not.
-  std::string commit(const jobs::Configuration& next) const;
+  // The forecast, in Pacemaker's own words.
+  const Schedule& schedule_of(const jobs::Configuration& next) const;
+  NextCib change_to(const jobs::Configuration& next) const;
 
  private:
+  void write(pugi::xml_node copy, const jobs::Configuration& next) const;
   void read_nodes();
   void read_resource(pugi::xml_node primitive);
   void read_status();
   jobs::Plan plan_of(const Schedule& schedule) const;
-  jobs::Plan ask_scheduler(const jobs::Configuration& next);
   void write_resource(pugi::xml_node copy, jobs::Resource r,
                       const jobs::ResourceSettings& next) const;
 
   CrmClient crm_;
-  std::string text_;
-  std::string error_;
+  mutable std::string error_;
   pugi::xml_document document_;
   Schedule schedule_;
   ConfiguredGuests guests_;
   std::vector<pugi::xml_node> primitives_;
   std::map<std::string, jobs::Resource> positions_;
-  std::vector<std::pair<jobs::Configuration, jobs::Plan>> forecasts_;
+  std::vector<std::string> node_names_;
+  mutable std::list<std::pair<jobs::Configuration, Schedule>> forecasts_;
 };
 
 }  // namespace xvm::agent

@@ -31,7 +31,7 @@ class JobsInCib : public RealFolder {
     if (next == snapshot->configuration) return;
     const jobs::Configuration wanted = next;
     const jobs::Plan forecast = snapshot->forecast(wanted);
-    ASSERT_EQ(snapshot->commit(wanted), "");
+    ASSERT_EQ(change_cib(cluster.programs().crm, [&] { return snapshot->change_to(wanted); }), "");
     EXPECT_EQ(read().configuration, wanted);
     EXPECT_EQ(snapshot->plan, forecast);
   }
@@ -117,7 +117,8 @@ TEST_F(JobsInCib, StopAnotherAgentsResourceBeforeTheGuestThatItFollows) {
   look();
   cluster.run("./happen -S");
   look();
-  EXPECT_EQ(next.resources[0], (jobs::ResourceSettings{.role = jobs::TargetRole::stopped}));
+  EXPECT_EQ(next.resources[0], (jobs::ResourceSettings{.role = jobs::TargetRole::stopped,
+                                                       .is_disabled_itself = true}));
   EXPECT_EQ(next.resources[1], jobs::ResourceSettings{});
 }
 
@@ -127,6 +128,33 @@ TEST_F(JobsInCib, LeaveAMigrationToPacemakerIfANodeIsOlderOrHasNoService) {
     EXPECT_EQ(submit_migration(*snapshot, next, 0, 1), Submission::by_pacemaker);
   }
   EXPECT_EQ(submit_migration(read(), next, 0, 1), Submission::queued);
+}
+
+TEST_F(JobsInCib, ReserveTheTargetSoThatItsStorageStopsOnlyAfterTheJob) {
+  cluster.add(
+      R"(<clone id="all"><primitive id="fs" class="ocf" provider="pacemaker" type="Dummy"/>)"
+      "</clone>",
+      "");
+  cluster.add("", R"(<rsc_order id="o" first="all" then="web-rs"/>)");
+  ASSERT_EQ(submit_migration(read(), next, 0, 1), Submission::queued);
+  commit();
+  look();
+  EXPECT_EQ(look(), Work::none) << "before its reservation has started";
+  cluster.run("./happen -S");
+  EXPECT_EQ(look(), Work::migrate);
+  EXPECT_EQ(snapshot->resources.size(), 2U);
+  for (const char* closing :
+       {"crm_resource -r all --ban -N n2", "crm_attribute -N n2 -n standby -v on"}) {
+    cluster.run(fmt::format("./crm_resource -r all --clear && ./{}", closing));
+    EXPECT_THAT(cluster.run("./crm_simulate -x cib -R -D graph >/dev/null && cat graph"),
+                HasSubstr(R"("xvm-job-target-n2_stop_0 n2" -> "all_stop_0")"));
+    EXPECT_EQ(look(), Work::abort);
+    EXPECT_TRUE(next.nodes[1].is_reserved);
+  }
+  host.jobs[0].is_working = false;
+  look();
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-job-target")));
 }
 
 }  // namespace

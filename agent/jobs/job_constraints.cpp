@@ -1,6 +1,6 @@
 #include "agent/jobs/job_constraints.hpp"
 
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/crm/cib_edit.hpp"
 
 #include <fmt/format.h>
 
@@ -20,7 +20,8 @@ class JobConstraints {
     for (jobs::Resource r = 0; r < next_.resources.size(); ++r) write_job(r);
     for (std::size_t n = 0; n < next_.nodes.size(); ++n) write_drain(static_cast<jobs::Node>(n));
     for (const pugi::xpath_node& found : all_.select_nodes("*[starts-with(@id, 'xvm-job-')]")) {
-      if (!kept_.contains(found.node())) all_.remove_child(found.node());
+      if (!kept_.contains(found.node()) && !is_reservation(found.node().attribute("id").value()))
+        all_.remove_child(found.node());
     }
   }
 

@@ -1,7 +1,8 @@
 #include "agent/jobs/job_runner.hpp"
 
+#include "agent/crm/job_mark.hpp"
 #include "agent/jobs/job_method.hpp"
-#include "agent/pacemaker/job_mark.hpp"
+#include "agent/jobs/reservation_resource.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/parameters.hpp"
@@ -40,22 +41,32 @@ JobRunner::JobRunner(HostPrograms programs, GuestAccess access, Tell tell)
       presence_(programs_.crm) {}
 
 std::string JobRunner::read() {
-  CommandRun answer = programs_.crm.within(20'000).cib().query();
+  // The scheduler is costly, and most changes of the CIB are no concern of this node's.
+  if (!self_.empty() && guests_.empty() && ask_sources() && !leads_any()) return {};
+  const CommandRun answer = programs_.crm.within(20'000).cib().query();
   if (!answer.succeeded()) return "Pacemaker does not answer on this node: " + answer.note;
-  if (!self_.empty() && guests_.empty()) {
-    // The scheduler is costly, and most changes of the CIB are no concern of this node's.
-    pugi::xml_document document;
-    (void)document.load_string(answer.output.c_str());
-    note_sources(document.child("cib").child("configuration"));
-    if (!leads_any()) return {};
-  }
   if (!answer.output.empty() && snapshot_->error().empty() && snapshot_->text() == answer.output)
     return {};
-  auto next = std::make_unique<CibSnapshot>(programs_.crm.within(30'000), std::move(answer.output));
+  auto next = std::make_unique<CibSnapshot>(programs_.crm.within(30'000), answer.output);
   if (!next->error().empty()) return next->error();
   snapshot_ = std::move(next);
   note_sources(snapshot_->cib().child("configuration"));
   return {};
+}
+
+bool JobRunner::ask_sources() {
+  const CommandRun answer = programs_.crm.within(20'000).cib().query("configuration");
+  pugi::xml_document document;
+  if (!answer.succeeded() || !document.load_string(answer.output.c_str())) return false;
+  note_sources(document.child("configuration"));
+  return true;
+}
+
+bool JobRunner::is_at_same_work() {
+  const std::set<std::string> before = working_;
+  if (before.empty()) return false;
+  const auto written = std::exchange(written_, configuration_written());
+  return written == written_ || (ask_sources() && working_ == before);
 }
 
 void JobRunner::note_sources(pugi::xml_node configuration) {
@@ -70,6 +81,12 @@ void JobRunner::note_sources(pugi::xml_node configuration) {
     sources_.insert(node);
     if (drain.is_under_way()) working_.insert(node);
   }
+  if (!sources_.empty()) return;
+  // A reservation has outlasted its jobs.
+  for (const pugi::xml_node one : configuration.child("nodes").children("node")) {
+    const std::string name = one.attribute("uname").value();
+    if (is_reserved(configuration, name)) sources_.insert(name);
+  }
 }
 
 bool JobRunner::leads_any() const {
@@ -80,7 +97,8 @@ bool JobRunner::leads_any() const {
 }
 
 const CibSnapshot& JobRunner::snapshot_with_services() {
-  presence_.read(working_, uptime_s());
+  // While the service leads jobs, its regular readings will do.
+  if (self_.empty() || guests_.empty()) presence_.read(working_, uptime_s());
   snapshot_->set_services(presence_);
   return *snapshot_;
 }
@@ -224,7 +242,8 @@ bool JobRunner::step() {
     return !has_job && !entry.second.method.valid();
   });
   if (decision.next == s.configuration) return false;
-  const std::string error = s.commit(decision.next);
+  const std::string error =
+      change_cib(programs_.crm.within(30'000), [&] { return s.change_to(decision.next); });
   // Mostly somebody else was quicker.
   if (!self_.empty()) error.empty() ? tell_changes(decision.next) : tell_once(error);
   return error.empty();
@@ -238,8 +257,6 @@ void JobRunner::lead_abandoned_jobs() {
 void JobRunner::serve() {
   using Clock = std::chrono::steady_clock;
   while ((self_ = pacemaker::own_name({}, 5'000)).empty()) std::this_thread::sleep_for(2s);
-  constexpr std::int64_t publish_every_s = 8;
-  std::filesystem::file_time_type written;
   Clock::time_point next_look;
   Clock::time_point next_presence;
   for (std::int64_t published_s = 0;;
@@ -247,18 +264,22 @@ void JobRunner::serve() {
     const Clock::time_point now = Clock::now();
     if (now >= next_presence) {
       presence_.read(working_, uptime_s());
-      const bool is_due = working_.contains(self_) && uptime_s() - published_s >= publish_every_s;
+      const bool is_due = !working_.empty() && uptime_s() - published_s >= publish_every_s;
       if (is_due || !presence_.is_published(self_)) presence_.publish(published_s = uptime_s());
-      next_presence = now + (working_.empty() ? 3s : 1s);
-      if (leads_any()) next_look = now;
+      next_presence = now + 3s;
+      if (leads_any() && !working_.contains(self_)) next_look = now;
     }
-    const auto before = std::exchange(written, configuration_written());
-    if (!collect_ended() && written == before && now < next_look) continue;
+    const auto before = std::exchange(written_, configuration_written());
+    if (!collect_ended() && written_ == before && now < next_look) continue;
     const bool is_read = read().empty();
     const bool has_changed = is_read && leads_any() && step();
     // A remote node has no file that tells of changes.
-    const bool polls = !is_read || written == std::filesystem::file_time_type::min();
-    const std::chrono::milliseconds pause = working_.contains(self_) ? 250ms : polls ? 3s : 60s;
+    const bool polls = !is_read || written_ == std::filesystem::file_time_type::min();
+    // The end of a method is noticed at once, but that of Pacemaker's actions only by asking.
+    const bool runs_method =
+        std::ranges::any_of(guests_, [](const auto& guest) { return guest.second.method.valid(); });
+    std::chrono::milliseconds pause = polls ? 3s : 60s;
+    if (working_.contains(self_)) pause = runs_method ? 1'000ms : 150ms;
     next_look = Clock::now() + (has_changed ? 0ms : pause);
   }
 }

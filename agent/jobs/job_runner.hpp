@@ -21,6 +21,8 @@ class JobRunner {
 
   // Returns why it could not.
   std::string read();
+  // Cheap: the same nodes have work under way as at the last read().
+  bool is_at_same_work();
   // As it was read last.
   const CibSnapshot& snapshot() const { return *snapshot_; }
   // Adds which nodes have a service.
@@ -39,6 +41,7 @@ class JobRunner {
     std::future<std::string> call{};
   };
 
+  bool ask_sources();
   void note_sources(pugi::xml_node configuration);
   bool leads_any() const;
   bool step();
@@ -59,6 +62,7 @@ class JobRunner {
   std::set<std::string> sources_;  // nodes with a job or a drain
   std::set<std::string> working_;  // ... that is under way
   std::map<std::string, Guest> guests_;
+  std::filesystem::file_time_type written_;
   std::string last_error_;
 };
 

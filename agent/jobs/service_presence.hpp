@@ -1,5 +1,5 @@
 // Which nodes have a service that runs jobs. Each publishes a private node attribute, and changes
-// it now and then while it has work under way. No clock is compared between nodes.
+// it now and then while any has work under way. No clock is compared between nodes.
 #pragma once
 
 #include "agent/store/private_attribute.hpp"
@@ -14,6 +14,8 @@ namespace xvm::agent {
 
 // Every service since 1.0 publishes it.
 inline constexpr const char* version_attribute = "ha-xvm-version";
+
+inline constexpr std::int64_t publish_every_s = 8;
 
 class ServicePresence {
  public:
@@ -34,12 +36,15 @@ class ServicePresence {
     std::string value{};
     bool has_version = false;
     std::int64_t alive_s = 0;  // when it last showed that; 0: never
+    std::int64_t heard_s = 0;  // the same, by heard_s_
   };
 
   PrivateAttribute attribute_;
   PrivateAttribute version_;
   std::map<std::string, Peer> peers_;
   std::int64_t now_s_ = 0;
+  std::int64_t news_s_ = 0;   // when any value last changed
+  std::int64_t heard_s_ = 0;  // a clock that runs only while values change
 };
 
 }  // namespace xvm::agent

@@ -14,19 +14,22 @@ TEST_F(PresenceOfService, EndsWhenANodeWithWorkFallsSilent) {
   const FileCluster cluster(path_);
   cluster.command("attrd_updater", R"(say() { echo "name=\"$1\" host=\"$2\" value=\"$3\""; }
 case "$*" in
-  *ha-xvm-jobs*) say ha-xvm-jobs n1 `cat beat`; say ha-xvm-jobs n2 7; say ha-xvm-jobs n3 off ;;
+  *ha-xvm-jobs*) say ha-xvm-jobs n1 `cat a`; say ha-xvm-jobs n2 `cat b`; say ha-xvm-jobs n3 off ;;
   *) for n in n1 n2 n3 n4; do say ha-xvm-version $n 1.1.0; done ;;
 esac)");
   ServicePresence presence(cluster.programs().crm);
-  const auto n1_at = [&](int now_s, int beat) {
-    cluster.run(fmt::format("echo {} >beat", beat));
+  const auto n1_at = [&](int now_s, int beat, int beat_of_n2) {
+    cluster.run(fmt::format("echo {} >a; echo {} >b", beat, beat_of_n2));
     presence.read({"n1"}, now_s);
     return presence.of("n1");
   };
-  EXPECT_EQ(n1_at(100, 1), Service::running);
-  EXPECT_EQ(n1_at(120, 1), Service::running);
-  EXPECT_EQ(n1_at(140, 1), Service::absent);
-  EXPECT_EQ(n1_at(141, 2), Service::running);
+  EXPECT_EQ(n1_at(100, 1, 1), Service::running);
+  EXPECT_EQ(n1_at(160, 1, 1), Service::running) << "Corosync delivers nothing";
+  EXPECT_EQ(n1_at(161, 1, 2), Service::running);
+  EXPECT_EQ(n1_at(171, 1, 3), Service::running);
+  EXPECT_EQ(n1_at(181, 1, 4), Service::absent);
+  EXPECT_EQ(n1_at(182, 2, 4), Service::running);
+  EXPECT_EQ(n1_at(400, 2, 4), Service::absent);
   EXPECT_EQ(presence.of("n2"), Service::running);
   EXPECT_EQ(presence.of("n3"), Service::absent);
   EXPECT_EQ(presence.of("n4"), Service::older);

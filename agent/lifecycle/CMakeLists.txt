@@ -1,13 +1,13 @@
 # A guest's way into the cluster and out of it: xvm protect, take-over, edit, release and forget.
 xvm_room(agent_lifecycle
   SOURCES
-    cib_change.cpp
     constraint_removal.cpp
     definition_command.cpp
     edit_command.cpp
     foreground_program.cpp
     forget_command.cpp
     guest_inventory.cpp
+    idle_change.cpp
     live_pacemaker.cpp
     managed_guests.cpp
     node_cleanup.cpp
@@ -19,6 +19,7 @@ xvm_room(agent_lifecycle
     release_plan.cpp
     take_over.cpp
     take_over_checks.cpp
+    template_command.cpp
     virtual_domain_file.cpp
   LINKS xvm_agent_certificates xvm_agent_operations)
 

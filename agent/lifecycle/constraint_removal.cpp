@@ -1,6 +1,6 @@
 #include "agent/lifecycle/constraint_removal.hpp"
 
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/crm/cib_edit.hpp"
 
 #include <fmt/format.h>
 

@@ -2,13 +2,13 @@
 
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/stored_guests.hpp"
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/job_wait.hpp"
-#include "agent/lifecycle/cib_change.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/lifecycle/idle_change.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
@@ -120,7 +120,7 @@ std::string remove_records(const DefinitionPlaces& p, bool has_heir) {
 
 // VirtualDomain may have been given the agent's copy of libvirt's file.
 bool is_named_by_a_resource(const std::string& directory) {
-  const CommandRun run = Cibadmin{.bound_ms = 20'000}.query("resources");
+  const CommandRun run = CrmClient{}.within(20'000).cib().query("resources");
   return !run.succeeded() || run.output.find(directory + "/") != std::string::npos;
 }
 
@@ -135,7 +135,7 @@ bool order_cleanup(LivePacemaker& cluster, const Situation& s, const DefinitionP
                                 .admin = p.has_directory() ? p.admin : "",
                                 .uri = uri};
   for (const NodeSituation& n : s.nodes) order.nodes.insert(n.node);
-  const auto with_order = [&](const std::string& cib, const Forecast&) -> NextCib {
+  const auto with_order = [&](const std::string& cib, const Schedule&) -> NextCib {
     pugi::xml_document document;
     if (!pacemaker::load_cib(document, cib)) return {.refusal = "cannot parse the CIB"};
     const pugi::xml_node configuration = pacemaker::configuration_of(document);
@@ -144,7 +144,7 @@ bool order_cleanup(LivePacemaker& cluster, const Situation& s, const DefinitionP
     if (pacemaker::to_raw_xml(configuration) == before) return {};
     return {.configuration = pacemaker::next_epoch(document)};
   };
-  return change_cib(cluster, with_order, 20).empty();
+  return change_when_idle(cluster, with_order, 20).empty();
 }
 
 // A resource of the same name, created at once, would boot what a node still has. Returns the
@@ -158,7 +158,8 @@ std::set<std::string> await_cleanup(const LivePacemaker& cluster, const Situatio
   const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(60);
   for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) {
     pugi::xml_document cib;
-    if (!cib.load_string(Cibadmin{}.query("configuration").output.c_str())) return pending;
+    if (!cib.load_string(CrmClient{}.within(10'000).cib().query("configuration").output.c_str()))
+      return pending;
     pending.clear();
     for (const auto& order : pacemaker::cleanup_orders(cib.child("configuration"))) {
       if (order.resource == s.resource) pending.insert(order.nodes.begin(), order.nodes.end());

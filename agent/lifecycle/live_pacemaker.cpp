@@ -3,10 +3,10 @@
 #include "agent/config/config.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/probe_history.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/take_over.hpp"
 #include "agent/pacemaker/own_name.hpp"
-#include "agent/pacemaker/probe_history.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/atomic_file.hpp"
@@ -39,22 +39,6 @@ sigset_t ends() {
 
 }  // namespace
 
-Forecast forecast_of(const Schedule& schedule) {
-  Forecast seen{.trouble = schedule.trouble};
-  for (const CrmNode& node : schedule.status.nodes) {
-    if (!node.can_be_hypervisor) continue;
-    (node.online == true ? seen.online : seen.offline).insert(node.name);
-    if (node.standby) seen.standby.insert(node.name);
-  }
-  for (const CrmResource& resource : schedule.status.resources) {
-    for (const std::string& node : resource.nodes) seen.places[resource.id].insert(node);
-  }
-  for (const ScheduledAction& action : schedule.actions) {
-    if (!action.is_blocked) seen.deeds[action.subject] = action.action;
-  }
-  return seen;
-}
-
 LivePacemaker::LivePacemaker(Places places) : places_(std::move(places)) {
   const sigset_t signals = ends();
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
@@ -73,12 +57,12 @@ std::string LivePacemaker::configuration() {
   return run.succeeded() ? run.output : std::string();
 }
 
-Forecast LivePacemaker::forecast(const std::string& configuration) {
-  return forecast_of(places_.crm.schedule(configuration));
+Schedule LivePacemaker::forecast(const std::string& configuration) {
+  return places_.crm.schedule(configuration);
 }
 
-std::string LivePacemaker::commit(const std::string& present, const std::string& next) {
-  return places_.crm.within(30'000).commit(present, next);
+std::string LivePacemaker::change(const CibPlanner& plan, const Retry& retry) {
+  return change_cib(places_.crm.within(30'000), plan, retry);
 }
 
 std::string LivePacemaker::look_again(const std::vector<std::string>& resources) {

@@ -26,8 +26,8 @@ class LivePacemaker final : public TakeOverCluster {
   explicit LivePacemaker(Places places);
 
   std::string configuration() override;
-  Forecast forecast(const std::string& configuration) override;
-  std::string commit(const std::string& present, const std::string& next) override;
+  Schedule forecast(const std::string& configuration) override;
+  std::string change(const CibPlanner& plan, const Retry& retry) override;
   std::string look_again(const std::vector<std::string>& resources) override;
   bool rest() override;
   std::string fault_of_this_node(const std::string& admin) override;
@@ -47,7 +47,5 @@ class LivePacemaker final : public TakeOverCluster {
   std::string self_;
   std::map<std::string, std::string> silent_;  // hypervisors, by URI: why
 };
-
-Forecast forecast_of(const Schedule& schedule);
 
 }  // namespace xvm::agent

@@ -37,13 +37,13 @@ TEST_F(LivePacemakerTest, ChangesWhatItHasRead) {
   const std::string present = cluster.configuration();
   const auto plan = pacemaker::plan_take_over(present, {.admin = "/global/xvm"}, {});
   EXPECT_EQ(cluster.forecast(plan.begun).trouble, "");
-  EXPECT_EQ(cluster.commit(present, plan.begun), "");
+  EXPECT_EQ(CrmClient{}.commit(present, plan.begun), "");
   const std::string now = cluster.configuration();
   EXPECT_THAT(now, HasSubstr("type=\"guest\""));
   ASSERT_TRUE(pacemaker::unfinished(now));
-  EXPECT_EQ(cluster.commit(now, pacemaker::given_back(now)), "");
+  EXPECT_EQ(CrmClient{}.commit(now, pacemaker::given_back(now)), "");
   const std::string back = cluster.configuration();
-  EXPECT_EQ(cluster.commit(back, pacemaker::concluded(back)), "");
+  EXPECT_EQ(CrmClient{}.commit(back, pacemaker::concluded(back)), "");
   EXPECT_THAT(cluster.configuration(), HasSubstr("type=\"VirtualDomain\""));
   EXPECT_THAT(cluster.configuration(), HasSubstr("value=\"/srv/Gäste 1.xml\""));
 }
@@ -51,9 +51,9 @@ TEST_F(LivePacemakerTest, ChangesWhatItHasRead) {
 TEST_F(LivePacemakerTest, ChangesNothingThatSomebodyElseChangedMeanwhile) {
   const std::string present = cluster.configuration();
   const auto plan = pacemaker::plan_take_over(present, {.admin = "/global/xvm"}, {});
-  ASSERT_EQ(cluster.commit(present, plan.begun), "");
+  ASSERT_EQ(CrmClient{}.commit(present, plan.begun), "");
   const std::string now = cluster.configuration();
-  EXPECT_THAT(cluster.commit(present, plan.begun), HasSubstr("older than existing"));
+  EXPECT_THAT(CrmClient{}.commit(present, plan.begun), HasSubstr("older than existing"));
   EXPECT_EQ(cluster.configuration(), now);
 }
 
@@ -62,7 +62,7 @@ TEST_F(LivePacemakerTest, ChangesACopyThatHasCountedOtherStatusUpdates) {
   std::string present = cluster.configuration();
   present.insert(present.find("num_updates=\"") + std::string_view("num_updates=\"").size(), "7");
   const auto plan = pacemaker::plan_take_over(present, {.admin = "/global/xvm"}, {});
-  EXPECT_EQ(cluster.commit(present, plan.begun), "");
+  EXPECT_EQ(CrmClient{}.commit(present, plan.begun), "");
   EXPECT_THAT(cluster.configuration(), HasSubstr("type=\"guest\""));
 }
 
@@ -84,11 +84,9 @@ TEST_F(LivePacemakerTest, LetsSignalsWait) {
   ::sigwait(&asked, &which);
 }
 
-Forecast forecast_in(std::string_view xml) { return forecast_of(read_schedule(xml)); }
-
 // As Pacemaker 2.1.5 answers.
-TEST(Forecast, SaysWhereAllIsAndWhatWouldHappen) {
-  const Forecast seen = forecast_in(R"(<pacemaker-result><cluster_status><nodes>
+TEST(Schedule, SaysWhereAllIsAndWhatWouldHappen) {
+  const Schedule seen = read_schedule(R"(<pacemaker-result><cluster_status><nodes>
     <node name="n1" online="true" type="member"/><node name="n2" online="false" type="member"/>
     <node name="inside" online="true" type="remote" id_as_resource="app"/></nodes>
     <resources><resource id="ip" nodes_running_on="0"/><group id="g"><resource id="web">
@@ -97,11 +95,11 @@ TEST(Forecast, SaysWhereAllIsAndWhatWouldHappen) {
     <rsc_action action="start" resource="app" node="n1" reason="unrunnable db start" blocked="true"/>
     <node_action task="fence" node="n2"/></actions></pacemaker-result>)");
   EXPECT_EQ(seen.trouble, "");
-  EXPECT_THAT(seen.online, ElementsAre("n1"));
-  EXPECT_THAT(seen.places, ElementsAre(Pair("web", ElementsAre("n1"))));
-  EXPECT_THAT(seen.deeds, ElementsAre(Pair("n2", "fence"), Pair("web", "restart")));
-  EXPECT_THAT(forecast_in("crm_simulate: no").trouble, HasSubstr("cannot parse"));
-  EXPECT_THAT(forecast_in("<pacemaker-result><cluster_status/></pacemaker-result>").deeds,
+  EXPECT_THAT(seen.status.online_hosts(), ElementsAre("n1"));
+  EXPECT_THAT(seen.status.places(), ElementsAre(Pair("web", ElementsAre("n1"))));
+  EXPECT_THAT(seen.runnable(), ElementsAre(Pair("n2", "fence"), Pair("web", "restart")));
+  EXPECT_THAT(read_schedule("crm_simulate: no").trouble, HasSubstr("cannot parse"));
+  EXPECT_THAT(read_schedule("<pacemaker-result><cluster_status/></pacemaker-result>").runnable(),
               IsEmpty());
 }
 

@@ -2,9 +2,9 @@
 
 #include "agent/config/value_checks.hpp"
 #include "agent/control/find_domain.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/definitions/domain_file.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/process/background_call.hpp"
 
 #include <algorithm>

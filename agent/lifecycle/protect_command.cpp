@@ -2,11 +2,11 @@
 
 #include "agent/certificates/pki_files.hpp"
 #include "agent/control/shared_definition.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/definitions/disk_images.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/foreground_program.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/meta_data.hpp"
@@ -46,9 +46,9 @@ class ProtectCommand {
  private:
   // Returns why nothing can be done, like the next ones.
   std::string look() {
-    auto [cib, now] = read_cluster(cluster_);
+    const Schedule now = read_cluster(cluster_);
     if (!now.trouble.empty()) return now.trouble;
-    facts_ = {.cib = std::move(cib), .now = std::move(now)};
+    facts_ = {.cib = now.cib, .now = now};
     facts_.managed = identified_guests(facts_.cib);
     if (wishes_.peer_uri.empty()) wishes_.peer_uri = usual_peer_uri(facts_.managed);
     const pacemaker::Taken taken = pacemaker::take_parameters(
@@ -65,13 +65,14 @@ class ProtectCommand {
       return "--all needs libvirt; name the guests instead";
     }
     self_ = pacemaker::own_name({}, 5'000);
-    if (!facts_.now.online.contains(self_)) return "this node is not online in the cluster";
+    if (!facts_.now.status.online_hosts().contains(self_))
+      return "this node is not online in the cluster";
     InventoryOrder order{
         .self = self_, .paths = {pacemaker::installed_agent}, .names = wishes_.guests};
     if (config_.uri.starts_with("qemu"))
       order.migration_certificates = certificates::migration_certificates();
     if (!wishes_.admin.empty()) order.paths.push_back(config_.admin);
-    for (const std::string& node : facts_.now.online) {
+    for (const std::string& node : facts_.now.status.online_hosts()) {
       order.uris[node] = node == self_ ? config_.uri : uri_for_node(config_.peer_uri, node);
     }
     facts_.inventory = take_inventory(order);
@@ -97,7 +98,7 @@ class ProtectCommand {
           return guest.key.uuid == order.uuid || guest.resource == order.resource;
         });
         for (const std::string& node : order.nodes) {
-          if (!matters || !facts_.now.online.contains(node)) continue;
+          if (!matters || !facts_.now.status.online_hosts().contains(node)) continue;
           why = fmt::format("{} has not finished releasing {}; check systemctl status ha-xvm there",
                             node, order.resource);
         }
@@ -116,7 +117,7 @@ class ProtectCommand {
 
   std::string write_resources(bool commits) {
     const Forecaster forecast = [this](const std::string& cib) { return cluster_.forecast(cib); };
-    return change_cib(cluster_, [&](const std::string& cib, const Forecast& now) {
+    return change_when_idle(cluster_, [&](const std::string& cib, const Schedule& now) {
       NextCib next = with_protection(cib, now, wishes_, plan_, forecast);
       is_changed_ = is_changed_ || !next.configuration.empty();
       if (!commits) next.configuration.clear();
@@ -138,10 +139,10 @@ class ProtectCommand {
     };
     add(self_);
     add(guest.node);
-    for (const std::string& node : facts_.now.online) {
+    for (const std::string& node : facts_.now.status.online_hosts()) {
       if (is_reachable(node)) add(node);
     }
-    for (const std::string& node : facts_.now.offline) add(node);
+    for (const std::string& node : facts_.now.status.offline_hosts()) add(node);
     const Prepared p = prepare_resource(o);
     if (!p.errors.empty()) return p.errors.front();
     p.resource->key = guest.key;

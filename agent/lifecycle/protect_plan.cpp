@@ -2,12 +2,12 @@
 
 #include "agent/config/value_checks.hpp"
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/first_looks.hpp"
 #include "agent/hypervisor/host_ties.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
-#include "agent/pacemaker/first_looks.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/migration_judgement.hpp"
@@ -74,7 +74,7 @@ class ProtectPlanner {
           "with enable-startup-probes=false Pacemaker would not find the running guests; remove "
           "that cluster option";
     }
-    for (const std::string& node : facts_.now.offline) {
+    for (const std::string& node : facts_.now.status.offline_hosts()) {
       plan_.notes.push_back(fmt::format(
           "{} is offline and was not checked; it gets the definitions when it returns", node));
     }
@@ -101,7 +101,7 @@ class ProtectPlanner {
           node.trouble.empty()
               ? fmt::format("{} has no {}", name, node.missing_paths.front())
               : fmt::format("cannot reach libvirt on {} at {}: {}", name, node.uri, node.trouble);
-      if (facts_.now.standby.contains(name) || runs_no_guests(name)) {
+      if (facts_.now.status.standby_hosts().contains(name) || runs_no_guests(name)) {
         plan_.notes.push_back(fault + "; it cannot take over guests");
       } else if (plan_.refusal.empty()) {
         const bool lacks_agent =
@@ -236,8 +236,8 @@ class ProtectPlanner {
         return fmt::format("resource {} has a different guest with this name", m.resource);
       }
       if (!m.key.name.empty() || !m.key.uuid.empty()) continue;
-      const auto place = facts_.now.places.find(m.resource);
-      const bool is_beside = place != facts_.now.places.end() && place->second.contains(guest.node);
+      const CrmResource* other = facts_.now.status.resource(m.resource);
+      const bool is_beside = other != nullptr && other->is_on(guest.node);
       if (!is_beside && std::filesystem::path(m.file).stem() != guest.key.name) continue;
       return fmt::format(
           "resource {} may already manage it, and its file {} cannot be read here; run this "
@@ -368,7 +368,7 @@ class ProtectWriter {
                                                                .domain = domain,
                                                                .admin = wishes_.admin,
                                                                .peer_uri = wishes_.peer_uri},
-                                                              pacemaker::read_present(present_));
+                                                              configuration_);
     if (plan_.encrypts && guest.migrates) {
       // On a single connection, GnuTLS can crash QEMU when it renews the key (QEMU issue 1937).
       recommended.guest.parameters.push_back({"migrate_tls", "true"});
@@ -485,9 +485,9 @@ class ProtectWriter {
 };
 
 // Maintenance only postpones what Pacemaker would do to the added guests.
-Forecast forecast_beyond_maintenance(const std::string& cib, const pacemaker::Places& added,
+Schedule forecast_beyond_maintenance(const std::string& cib, const pacemaker::Places& added,
                                      const Forecaster& forecast) {
-  Forecast then = forecast(cib);
+  Schedule then = forecast(cib);
   pugi::xml_document document;
   (void)pacemaker::load_cib(document, cib);
   const pugi::xpath_node_set switches = pacemaker::configuration_of(document).select_nodes(
@@ -495,10 +495,10 @@ Forecast forecast_beyond_maintenance(const std::string& cib, const pacemaker::Pl
       "rsc_defaults//nvpair[@name='is-managed' or @name='maintenance']");
   if (switches.empty() || !then.trouble.empty()) return then;
   for (const pugi::xpath_node& pair : switches) set_attribute(pair.node(), "name", "ignored");
-  const Forecast later = forecast(pacemaker::to_raw_xml(document));
+  const Schedule later = forecast(pacemaker::to_raw_xml(document));
   then.trouble = later.trouble;
-  for (const auto& [subject, action] : later.deeds) {
-    if (added.contains(subject)) then.deeds[subject] = action;
+  for (const ScheduledAction& a : later.actions) {
+    if (added.contains(a.subject)) then.actions.push_back(a);
   }
   return then;
 }
@@ -518,27 +518,30 @@ ProtectPlan plan_protection(const ProtectWishes& wishes, const ProtectFacts& fac
   return ProtectPlanner(wishes, facts).run();
 }
 
-NextCib with_protection(const std::string& cib, const Forecast& now, const ProtectWishes& wishes,
+NextCib with_protection(const std::string& cib, const Schedule& now, const ProtectWishes& wishes,
                         ProtectPlan& plan, const Forecaster& forecast) {
   for (;;) {
     ProtectWriter writer(cib, wishes, plan);
     NextCib next = writer.run();
     if (next.configuration.empty()) return next;
-    const Forecast then = forecast_beyond_maintenance(
-        pacemaker::as_probed(next.configuration, writer.added, now.online), writer.added, forecast);
+    const Schedule then = forecast_beyond_maintenance(
+        pacemaker::as_probed(next.configuration, writer.added, now.status.online_hosts()),
+        writer.added, forecast);
     if (!then.trouble.empty()) return {.refusal = then.trouble};
-    if (then.deeds.empty()) return next;
+    const std::map<std::string, std::string> actions = then.runnable();
+    if (actions.empty()) return next;
     bool is_replanned = false;
     for (GuestToProtect& guest : plan.guests) {
-      const auto deed = then.deeds.find(guest.resource);
-      if (deed == then.deeds.end() || !writer.added.contains(guest.resource)) continue;
+      const auto deed = actions.find(guest.resource);
+      if (deed == actions.end() || !writer.added.contains(guest.resource)) continue;
       is_replanned = true;
-      if (!now.standby.contains(guest.node) && raise_stickiness(guest)) continue;
-      guest.obstacle = fmt::format(
-          "Pacemaker would {} it, because {} {}", deed->second, guest.node,
-          now.standby.contains(guest.node) ? "is in standby" : "is not allowed to run it");
+      if (!now.status.standby_hosts().contains(guest.node) && raise_stickiness(guest)) continue;
+      guest.obstacle =
+          fmt::format("Pacemaker would {} it, because {} {}", deed->second, guest.node,
+                      now.status.standby_hosts().contains(guest.node) ? "is in standby"
+                                                                      : "is not allowed to run it");
     }
-    if (!is_replanned) return {.refusal = "Pacemaker would then " + describe_actions(then.deeds)};
+    if (!is_replanned) return {.refusal = "Pacemaker would then " + then.describe_actions()};
   }
 }
 

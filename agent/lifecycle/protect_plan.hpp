@@ -4,8 +4,8 @@
 //   const NextCib next = with_protection(cib, now, wishes, plan, forecast);
 #pragma once
 
-#include "agent/lifecycle/cib_change.hpp"
 #include "agent/lifecycle/guest_inventory.hpp"
+#include "agent/lifecycle/idle_change.hpp"
 #include "agent/lifecycle/managed_guests.hpp"
 
 #include <cstdint>
@@ -50,7 +50,7 @@ struct ProtectPlan {
 
 struct ProtectFacts {
   std::string cib{};
-  Forecast now{};
+  Schedule now{};
   Inventory inventory{};
   std::vector<ManagedGuest> managed{};
 };
@@ -59,7 +59,7 @@ ProtectPlan plan_protection(const ProtectWishes& wishes, const ProtectFacts& fac
 
 // The next CIB, which the scheduler has shown to start, stop and migrate nothing. For that a
 // guest's stickiness may be raised; a guest that would still be touched gets an obstacle.
-NextCib with_protection(const std::string& cib, const Forecast& now, const ProtectWishes& wishes,
+NextCib with_protection(const std::string& cib, const Schedule& now, const ProtectWishes& wishes,
                         ProtectPlan& plan, const Forecaster& forecast);
 
 // The peer_uri that all guests of the cluster have; empty if they differ.

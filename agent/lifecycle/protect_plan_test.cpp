@@ -14,7 +14,7 @@ class Protection : public testing::Test {
  protected:
   Protection() {
     for (const char* node : {"n1", "n2", "n3"}) {
-      facts.now.online.insert(node);
+      facts.now.status.nodes.push_back({.name = node, .online = true});
       facts.inventory[node];
     }
   }
@@ -132,7 +132,7 @@ TEST_F(Protection, GivesNoGuestASecondResource) {
   facts.managed = {{.resource = "shop", .other_agent = "VirtualDomain", .key = {"", "web"}}};
   EXPECT_THAT(first().obstacle, HasSubstr("xvm take-over --from VirtualDomain shop"));
   facts.managed = {{.resource = "shop", .other_agent = "VirtualDomain", .file = "/srv/shop.xml"}};
-  facts.now.places["shop"] = {"n1"};
+  facts.now.status.resources.push_back({.id = "shop", .nodes = {"n1"}});
   EXPECT_THAT(first().obstacle, HasSubstr("may already manage it"));
 }
 
@@ -141,7 +141,7 @@ TEST_F(Protection, NeedsFencingAndEveryNodeThatIsNotInStandby) {
   facts.inventory["n3"].trouble = "refused";
   first();
   EXPECT_THAT(plan.refusal, HasSubstr("cannot reach libvirt on n3"));
-  facts.now.standby = {"n3"};
+  facts.now.status.nodes[2].standby = true;
   EXPECT_TRUE(first().is_added());
   EXPECT_EQ(plan.refusal, "");
   cluster.options = "<nvpair id='off' name='stonith-enabled' value='false'/>";

@@ -8,10 +8,10 @@
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/succession.hpp"
 #include "agent/crm/cibadmin.hpp"
+#include "agent/crm/probe_history.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/operations/manual_actions.hpp"
-#include "agent/pacemaker/probe_history.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -37,22 +37,9 @@ HandEnd refuse_to_move(const std::string& why) { return {refused_or_failed, why 
 // there, and an older agent could not reload `admin`. Each node caches the meta-data until it
 // starts a guest or Pacemaker restarts; a migration does not refresh it. Empty: no restart.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
-  constexpr int no_such_object = 105;
-  constexpr const char* unknown = "cannot tell whether Pacemaker would restart the guest";
-  const Cibadmin cibadmin = programs.crm.cib();
-  if (!pacemaker::remove_duplicate_probes(cibadmin)) return unknown;
-  // What came before a node's last start or stop no longer counts. No double quotes and no "<":
-  // Pacemaker 2.1.5 does not escape them behind an umlaut.
-  const CommandRun found =
-      cibadmin.run({"--query", "--xpath",
-                    fmt::format("//lrm_resource[@id='{}']/lrm_rsc_op[@operation='start' or "
-                                "@operation='migrate_from' or @operation='monitor'][@rc-code='0']"
-                                "[contains(@op-force-restart,' admin ')]"
-                                "[not(../lrm_rsc_op[@operation='start' or @operation='stop']"
-                                "[@rc-code='0']/@call-id > @call-id)]",
-                                resource)});
-  if (found.end == CommandEnd::exited && found.number == no_such_object) return {};
-  if (!found.succeeded()) return unknown;
+  const auto restarts = pacemaker::restarts_for_parameter(programs.crm.cib(), resource, "admin");
+  if (!restarts) return "cannot tell whether Pacemaker would restart the guest";
+  if (!*restarts) return {};
   return fmt::format(
       "Pacemaker would restart {0}, because it still has an older agent's meta-data. Restart "
       "Pacemaker on another node, run xvm migrate {0} THAT_NODE, and try again",

@@ -1,5 +1,6 @@
 #include "agent/lifecycle/release_command.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/census.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
@@ -8,7 +9,6 @@
 #include "agent/lifecycle/release_completion.hpp"
 #include "agent/lifecycle/release_plan.hpp"
 #include "agent/lifecycle/virtual_domain_file.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
@@ -43,7 +43,7 @@ class Departure {
   }
 
   // Returns why it cannot be released.
-  std::string examine(const Forecast& now) {
+  std::string examine(const Schedule& now) {
     if (p_.claim.unsettled()) return "a migration of it is not finished; see xvm status";
     t_ = take_census(p_, definitions::Occasion::boot, p_.self, Scope::every_node);
     if (std::string why = find_active_node(now); !why.empty()) return why;
@@ -89,7 +89,7 @@ class Departure {
   GuestToRelease guest;
 
  private:
-  std::string find_active_node(const Forecast& now) {
+  std::string find_active_node(const Schedule& now) {
     for (const NodeId n : t_.census.nodes) {
       const Seen seen = t_.looks[index(n)].seen;
       if (!is_active(seen)) continue;
@@ -101,8 +101,9 @@ class Departure {
       guest.is_active = true;
       home_ = n;
     }
-    const auto place = now.places.find(p_.resource);
-    if (guest.is_active || place == now.places.end()) return {};
+    const pacemaker::Places places = now.status.places();
+    const auto place = places.find(p_.resource);
+    if (guest.is_active || place == places.end()) return {};
     return fmt::format("Pacemaker has it on {0}, which does not confirm that; try it on {0}",
                        *place->second.begin());
   }
@@ -145,11 +146,12 @@ class Departure {
     return fmt::format("cannot define it on {}: {}", p_.name_of(home_), checked->detail);
   }
 
-  std::string find_config(const Forecast& now) {
+  std::string find_config(const Schedule& now) {
     std::map<std::string, std::string> peers;
     for (const NodeId n : p_.nodes.without(p_.self)) {
       const std::string name = p_.name_of(n);
-      if (now.online.contains(name)) peers[name] = uri_for_node(config_.peer_uri, name);
+      if (now.status.online_hosts().contains(name))
+        peers[name] = uri_for_node(config_.peer_uri, name);
     }
     const bool is_chosen = !wishes_.config_directory.empty();
     std::vector<std::string> paths = config_candidates(p_.resource, p_.file, definition_);
@@ -185,8 +187,8 @@ class ReleaseCommand {
 
   int run() {
     // What is examined must not be on the move.
-    std::string why = change_cib(cluster_, [this](const std::string& cib, const Forecast& now) {
-      state_ = {cib, now};
+    std::string why = change_when_idle(cluster_, [this](const std::string&, const Schedule& now) {
+      state_ = now;
       return NextCib{};
     });
     if (!why.empty()) return complain(why + "; nothing was changed");
@@ -238,7 +240,7 @@ class ReleaseCommand {
     const auto places = find_places(o);
     if (refuses(word, places ? "" : places.error())) return;
     auto departure = std::make_unique<Departure>(*places, o, wishes_);
-    if (refuses(word, departure->examine(state_.now))) return;
+    if (refuses(word, departure->examine(state_))) return;
     if (wishes_.to_virtual_domain && refuses(word, lack_of_agent(departure->guest))) return;
     departures_.push_back(std::move(departure));
   }
@@ -258,7 +260,7 @@ class ReleaseCommand {
     std::string pattern = usual_peer_uri(managed_);
     if (pattern.empty()) pattern = pacemaker::peer_address(default_uri());
     InventoryOrder order{.self = self_, .names = {word}};
-    for (const std::string& node : state_.now.online) {
+    for (const std::string& node : state_.status.online_hosts()) {
       order.uris[node] = node == self_ ? default_uri() : uri_for_node(pattern, node);
     }
     const auto is_meant = [&](const ListedGuest& guest) {
@@ -277,7 +279,7 @@ class ReleaseCommand {
     for (const auto& one : departures_) guests_.push_back(one->guest);
     if (guests_.empty()) return {};
     const Forecaster forecast = [this](const std::string& cib) { return cluster_.forecast(cib); };
-    return change_cib(cluster_, [&](const std::string& cib, const Forecast& now) {
+    return change_when_idle(cluster_, [&](const std::string& cib, const Schedule& now) {
       NextCib next = with_release_begun(cib, now, guests_, forecast);
       if (!commits) next.configuration.clear();
       return next;
@@ -323,8 +325,10 @@ class ReleaseCommand {
       return somebody_should_look;
     }
     if (const std::string why = obey_cleanup_orders(cluster_, self_); !why.empty()) complain(why);
-    const auto is_online = [this](const std::string& n) { return state_.now.online.contains(n); };
-    std::set<std::string> nodes = state_.now.online;
+    const auto is_online = [this](const std::string& n) {
+      return state_.status.online_hosts().contains(n);
+    };
+    std::set<std::string> nodes = state_.status.online_hosts();
     for (int seconds = 0; seconds < 60 && !cluster_.is_told_to_end(); ++seconds) {
       nodes = nodes_to_wait_for().value_or(nodes);
       if (std::ranges::none_of(nodes, is_online)) break;
@@ -343,7 +347,7 @@ class ReleaseCommand {
   const ReleaseWishes& wishes_;
   LivePacemaker cluster_{LivePacemaker::Places{}};
   CrmMon crm_mon_{crm_mon_bound_ms};
-  ClusterState state_;
+  Schedule state_;
   std::string self_;
   std::vector<ManagedGuest> managed_;
   std::set<std::string> resources_;

@@ -1,9 +1,9 @@
 #include "agent/lifecycle/release_completion.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/lifecycle/managed_guests.hpp"
 #include "agent/lifecycle/node_cleanup.hpp"
 #include "agent/lifecycle/release_plan.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/terminal/terminal.hpp"
 
@@ -39,7 +39,7 @@ std::string obey_order(pacemaker::CleanupOrder order, const std::string& self,
 }
 
 // Also strikes off the nodes that have been removed from the cluster.
-NextCib with_node_done(const std::string& cib, const Forecast& now, const std::string& self,
+NextCib with_node_done(const std::string& cib, const Schedule& now, const std::string& self,
                        const std::set<std::string>& done) {
   pugi::xml_document document;
   if (!pacemaker::load_cib(document, cib)) return {};
@@ -50,7 +50,8 @@ NextCib with_node_done(const std::string& cib, const Forecast& now, const std::s
     if (unfinished.contains(order.resource)) continue;
     const std::size_t struck = std::erase_if(order.nodes, [&](const std::string& node) {
       if (node == self) return done.contains(order.resource);
-      return !now.online.contains(node) && !now.offline.contains(node);
+      return !now.status.online_hosts().contains(node) &&
+             !now.status.offline_hosts().contains(node);
     });
     if (struck == 0 && !order.nodes.empty()) continue;
     pacemaker::put_cleanup_order(configuration, order);
@@ -63,37 +64,25 @@ NextCib with_node_done(const std::string& cib, const Forecast& now, const std::s
 
 std::string complete_releases(LivePacemaker& cluster, int patience_s) {
   using std::chrono::steady_clock;
-  const auto deadline = steady_clock::now() + std::chrono::seconds(patience_s);
   steady_clock::time_point next_refresh;
-  std::string trouble;
-  do {
-    const auto [cib, now] = read_cluster(cluster);
-    trouble = now.trouble;
-    if (!trouble.empty()) continue;
-    if (releases_in_progress(cib).empty()) return {};
-    if (!now.deeds.empty()) {
-      trouble = "Pacemaker is about to " + describe_actions(now.deeds);
-      continue;
-    }
-    const ReleaseStep step = next_release_step(cib, now.online);
-    trouble = step.waits_for;
-    if (!step.to_refresh.empty() && steady_clock::now() >= next_refresh) {
-      if (std::string why = cluster.look_again(step.to_refresh); !why.empty()) trouble = why;
-      next_refresh = steady_clock::now() + std::chrono::seconds(20);
-    } else if (!step.configuration.empty()) {
-      const std::string why = cluster.commit(cib, step.configuration);
-      if (why.empty() && trouble.empty()) return {};
-      if (!why.empty()) trouble = why;
-    }
-  } while (pause_until(deadline, cluster));
-  return trouble;
+  const auto plan = [&](const std::string& cib, const Schedule& now) -> NextCib {
+    ReleaseStep step = next_release_step(cib, now.status.online_hosts());
+    if (step.to_refresh.empty() || steady_clock::now() < next_refresh)
+      return {.configuration = step.configuration, .waits_for = step.waits_for};
+    const std::string why = cluster.look_again(step.to_refresh);
+    next_refresh = steady_clock::now() + std::chrono::seconds(20);
+    return {.waits_for = why.empty() ? step.waits_for : why};
+  };
+  const auto is_done = [](const std::string& cib) { return releases_in_progress(cib).empty(); };
+  return change_when_idle(cluster, plan, patience_s, is_done);
 }
 
 std::string obey_cleanup_orders(LivePacemaker& cluster, const std::string& self) {
-  const auto [cib, now] = read_cluster(cluster);
+  const Schedule now = read_cluster(cluster);
+  const std::string& cib = now.cib;
   if (!now.trouble.empty()) return now.trouble;
   // Until a node has joined, its configuration may be from before it went down.
-  if (!now.online.contains(self)) return "this node has not joined the cluster";
+  if (!now.status.online_hosts().contains(self)) return "this node has not joined the cluster";
   pugi::xml_document document;
   (void)pacemaker::load_cib(document, cib);
   const std::set<std::string> unfinished = releases_in_progress(cib);
@@ -108,9 +97,9 @@ std::string obey_cleanup_orders(LivePacemaker& cluster, const std::string& self)
       trouble = fmt::format("cannot clean up after {}: {}", order.resource, why);
     }
   }
-  const std::string unwritten = change_cib(
+  const std::string unwritten = change_when_idle(
       cluster,
-      [&](const std::string& present, const Forecast& at) {
+      [&](const std::string& present, const Schedule& at) {
         return with_node_done(present, at, self, done);
       },
       5);
@@ -120,12 +109,13 @@ std::string obey_cleanup_orders(LivePacemaker& cluster, const std::string& self)
 int resume_releases() {
   LivePacemaker cluster({});
   const std::string self = pacemaker::own_name({}, 5'000);
-  const auto [cib, now] = read_cluster(cluster);
+  const Schedule now = read_cluster(cluster);
   if (!now.trouble.empty()) return complain(now.trouble);
   // The command may still be at work, and a second refresh could land after its last write. So the
   // nodes take turns.
+  const std::set<std::string> online = now.status.online_hosts();
   const auto rank =
-      std::min<std::ptrdiff_t>(std::distance(now.online.begin(), now.online.lower_bound(self)), 3);
+      std::min<std::ptrdiff_t>(std::distance(online.begin(), online.lower_bound(self)), 3);
   const auto turn = std::chrono::steady_clock::now() + std::chrono::seconds(15 + 10 * rank);
   while (!releases_in_progress(cluster.configuration()).empty() && pause_until(turn, cluster)) {
   }

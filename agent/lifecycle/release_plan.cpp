@@ -1,15 +1,16 @@
 #include "agent/lifecycle/release_plan.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/dependencies.hpp"
+#include "agent/crm/first_looks.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/job_mark.hpp"
+#include "agent/crm/resource_history.hpp"
 #include "agent/lifecycle/constraint_removal.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/first_looks.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
-#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
 #include <fmt/format.h>
@@ -156,10 +157,10 @@ void give_to_virtual_domain(pugi::xml_node configuration, pugi::xml_node primiti
 // Not those that lack the package, or are never probed and so may lack it: nobody there would
 // clean up.
 std::set<std::string> nodes_to_clean(const std::string& cib, pugi::xml_node configuration,
-                                     pugi::xml_node primitive, const Forecast& now) {
+                                     pugi::xml_node primitive, const Schedule& now) {
   const std::string resource(attribute_of(primitive, "id"));
-  std::set<std::string> nodes = now.offline;
-  nodes.insert(now.online.begin(), now.online.end());
+  std::set<std::string> nodes = now.status.offline_hosts();
+  nodes.merge(now.status.online_hosts());
   std::vector<std::string> owners{resource};
   if (const pugi::xml_attribute group = primitive.parent().attribute("id")) {
     owners.emplace_back(group.value());
@@ -198,9 +199,9 @@ void conclude_release(pugi::xml_node configuration, pugi::xml_node primitive,
 
 // Between the refresh and its probe a guest counts as stopped, and what depends on it would be
 // stopped too. False: there is an action that unmanaging does not prevent.
-bool unmanage_dependents(pugi::xml_node configuration, const Forecast& then) {
+bool unmanage_dependents(pugi::xml_node configuration, const Schedule& then) {
   bool has_helped = false;
-  for (const auto& [subject, action] : then.deeds) {
+  for (const auto& [subject, action] : then.runnable()) {
     const pugi::xml_node primitive =
         pacemaker::with_id(configuration.child("resources"), subject.substr(0, subject.find(':')));
     if (std::string_view(primitive.name()) != "primitive") continue;
@@ -270,7 +271,7 @@ std::string obstacle_to_release(std::string_view cib, const std::string& resourc
   return {};
 }
 
-NextCib with_release_begun(const std::string& cib, const Forecast& now,
+NextCib with_release_begun(const std::string& cib, const Schedule& now,
                            std::vector<GuestToRelease>& guests, const Forecaster& forecast) {
   pugi::xml_document document;
   if (!pacemaker::load_cib(document, cib)) return {.refusal = "cannot read the configuration"};
@@ -292,8 +293,9 @@ NextCib with_release_begun(const std::string& cib, const Forecast& now,
       return {.refusal = fmt::format(
                   "a migration, drain or shutdown of {} has not ended; see xvm status", resource)};
     }
-    const auto place = now.places.find(resource);
-    if (place != now.places.end() &&
+    const pacemaker::Places places = now.status.places();
+    const auto place = places.find(resource);
+    if (place != places.end() &&
         (!guest.is_active || place->second != std::set{guest.order.home})) {
       return {.refusal = fmt::format("Pacemaker now has {} on {}; try again", resource,
                                      fmt::join(place->second, " and "))};
@@ -312,22 +314,21 @@ NextCib with_release_begun(const std::string& cib, const Forecast& now,
     begun[resource];
   }
   if (begun.empty()) return {};
-  const auto refusal_of = [](const Forecast& then) {
-    return then.trouble.empty() ? "Pacemaker would then " + describe_actions(then.deeds)
-                                : then.trouble;
+  const auto refusal_of = [](const Schedule& then) {
+    return then.trouble.empty() ? "Pacemaker would then " + then.describe_actions() : then.trouble;
   };
   for (const bool is_refreshed : {false, true}) {
     for (;;) {
       const std::string state = pacemaker::to_raw_xml(document);
-      const Forecast then =
+      const Schedule then =
           forecast(is_refreshed ? pacemaker::without_history(state, begun) : state);
-      if (then.trouble.empty() && then.deeds.empty()) break;
+      if (then.trouble.empty() && then.runnable().empty()) break;
       if (!unmanage_dependents(configuration, then)) return {.refusal = refusal_of(then)};
     }
   }
   std::string next = pacemaker::next_epoch(document);
-  const Forecast end = forecast(as_concluded(next, guests, now.online));
-  if (!end.trouble.empty() || !end.deeds.empty()) return {.refusal = refusal_of(end)};
+  const Schedule end = forecast(as_concluded(next, guests, now.status.online_hosts()));
+  if (!end.trouble.empty() || !end.runnable().empty()) return {.refusal = refusal_of(end)};
   return {.configuration = std::move(next)};
 }
 
@@ -346,14 +347,8 @@ ReleaseStep next_release_step(const std::string& cib, const std::set<std::string
   pugi::xml_document document;
   if (!pacemaker::load_cib(document, cib)) return {.waits_for = "cannot read the configuration"};
   const pugi::xml_node configuration = pacemaker::configuration_of(document);
-  std::set<std::string> remembered;
-  for (const pugi::xpath_node& found :
-       document.select_nodes("cib/status/node_state//lrm_resource[@provider='ha-xvm']")) {
-    const pugi::xml_node node = found.node().select_node("ancestor::node_state").node();
-    if (online.contains(node.attribute("uname").value())) {
-      remembered.emplace(attribute_of(found.node(), "id"));
-    }
-  }
+  const std::set<std::string> remembered =
+      pacemaker::recorded_guests(document.child("cib"), online);
   const std::vector<pacemaker::CleanupOrder> orders = pacemaker::cleanup_orders(configuration);
   pacemaker::Looks looks = pacemaker::first_looks(cib, releases_in_progress(cib));
   ReleaseStep step;

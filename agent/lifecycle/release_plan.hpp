@@ -8,7 +8,7 @@
 //   3. One write deletes the resource, or lets VirtualDomain manage it.
 #pragma once
 
-#include "agent/lifecycle/cib_change.hpp"
+#include "agent/lifecycle/idle_change.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/virtual_domain.hpp"
 
@@ -31,7 +31,7 @@ std::string obstacle_to_release(std::string_view cib, const std::string& resourc
                                 bool to_virtual_domain);
 
 // Step 1, if the scheduler shows that no step starts, stops or migrates anything. Sets the notes.
-NextCib with_release_begun(const std::string& cib, const Forecast& now,
+NextCib with_release_begun(const std::string& cib, const Schedule& now,
                            std::vector<GuestToRelease>& guests, const Forecaster& forecast);
 
 // The resources that are past step 1.

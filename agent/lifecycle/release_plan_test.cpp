@@ -1,10 +1,10 @@
 #include "agent/lifecycle/release_plan.hpp"
 
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/job_mark.hpp"
+#include "agent/crm/marked_attribute.hpp"
 #include "agent/lifecycle/node_cleanup.hpp"
 #include "agent/lifecycle/testing/sample_cib.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/job_mark.hpp"
-#include "agent/pacemaker/marked_attribute.hpp"
 
 #include <gmock/gmock.h>
 
@@ -16,7 +16,11 @@ using testing::HasSubstr;
 class Release : public testing::Test {
  protected:
   NextCib begin(const std::string& cib) {
-    Forecast now{.online = online, .places = cluster.places, .offline = {"n4"}};
+    Schedule now{.status = {.nodes = {{.name = "n4"}}}};
+    for (const std::string& node : online)
+      now.status.nodes.push_back({.name = node, .online = true});
+    for (const auto& [name, nodes] : cluster.places)
+      now.status.resources.push_back({.id = name, .nodes = {nodes.begin(), nodes.end()}});
     return with_release_begun(cib, now, guests, run_scheduler);
   }
   std::string refreshed(const std::string& cib) const {

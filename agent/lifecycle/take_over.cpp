@@ -24,14 +24,6 @@ constexpr int writes = 8;       // others write at the same time
 constexpr int most_rests = 12;  // while nobody answers
 
 // "restart app, start web"
-std::string to_words(const std::map<std::string, std::string>& deeds) {
-  std::string words;
-  for (const auto& [subject, deed] : deeds) {
-    words += fmt::format("{}{} {}", words.empty() ? "" : ", ", deed, subject);
-  }
-  return words;
-}
-
 // The worst of several counts.
 enum class Sight : std::uint8_t { right, waiting, wrong };
 
@@ -83,15 +75,15 @@ class TakeOver {
   }
 
   int begin(const std::string& seen) {
-    Forecast now = cluster_.forecast(seen);
+    Schedule now = cluster_.forecast(seen);
     if (!now.trouble.empty()) return fail(now.trouble);
-    TakeOverPlan plan = plan_take_over(seen, wishes_, now.places);
+    TakeOverPlan plan = plan_take_over(seen, wishes_, now.status.places());
     if (!plan.trouble.empty()) return fail(plan.trouble);
     if (!plan.begun.empty()) {
       const std::string fault = cluster_.fault_of_this_node(wishes_.admin);
       if (!fault.empty()) return fail(fault);
       examine_all(seen, now, plan);
-      plan = plan_take_over(seen, wishes_, now.places);
+      plan = plan_take_over(seen, wishes_, now.status.places());
     }
     tell_(to_text(plan));
     stay_behind_ = std::any_of(plan.guests.begin(), plan.guests.end(),
@@ -124,20 +116,22 @@ class TakeOver {
 
   // By guest, the online nodes that location constraints keep it from. Of a guest that the
   // scheduler would start nowhere that tells nothing.
-  pacemaker::Places excluded_nodes(const std::string& cib, const Forecast& now,
+  pacemaker::Places excluded_nodes(const std::string& cib, const Schedule& now,
                                    const std::set<std::string>& guests) {
     pacemaker::Places excluded;
-    for (const std::string& node : now.online) {
-      const Forecast trial = cluster_.forecast(pacemaker::confined_to(cib, guests, node));
+    for (const std::string& node : now.status.online_hosts()) {
+      const Schedule trial = cluster_.forecast(pacemaker::confined_to(cib, guests, node));
       for (const std::string& guest : guests) {
-        if (trial.trouble.empty() && !trial.deeds.contains(guest)) excluded[guest].insert(node);
+        if (trial.trouble.empty() && !trial.runnable().contains(guest))
+          excluded[guest].insert(node);
       }
     }
-    std::erase_if(excluded, [&](const auto& guest) { return guest.second == now.online; });
+    std::erase_if(excluded,
+                  [&](const auto& guest) { return guest.second == now.status.online_hosts(); });
     return excluded;
   }
 
-  void examine_all(const std::string& cib, const Forecast& now, const TakeOverPlan& plan) {
+  void examine_all(const std::string& cib, const Schedule& now, const TakeOverPlan& plan) {
     std::set<std::string> names;
     for (const PlannedGuest& guest : plan.guests) {
       if (guest.obstacles.empty()) names.insert(guest.resource);
@@ -145,9 +139,10 @@ class TakeOver {
     pacemaker::Places excluded = excluded_nodes(cib, now, names);
     for (const PlannedGuest& guest : plan.guests) {
       if (!guest.obstacles.empty()) continue;
-      NodeRoles roles{excluded[guest.resource], now.standby, now.offline};
+      NodeRoles roles{excluded[guest.resource], now.status.standby_hosts(),
+                      now.status.offline_hosts()};
       for (const std::string& node : guest.nodes) roles.excluded.erase(node);
-      std::set<std::string> nodes = now.online;
+      std::set<std::string> nodes = now.status.online_hosts();
       std::erase_if(nodes, [&](const std::string& node) {
         return roles.excluded.contains(node) || guest.barred.contains(node);
       });
@@ -155,56 +150,51 @@ class TakeOver {
     }
   }
 
-  struct Next {
-    std::string configuration{};  // empty: it is like that already, or must not be
-    std::string refusal{};
-  };
-  using Transition = std::function<Next(const std::string& present)>;
+  using Transition = std::function<NextCib(const std::string& present)>;
 
   // Somebody else may write at the same time: then the step is made anew from what he wrote. Says
   // why it was not done.
   std::string change(const Transition& step) {
-    std::string trouble = "cannot reach Pacemaker";
-    for (int i = 0; i < writes; ++i) {
+    const auto plan = [&]() -> NextCib {
       const std::string present = cluster_.configuration();
-      const Next next = present.empty() ? Next{} : step(present);
-      if (!next.refusal.empty()) return next.refusal;
-      if (!present.empty() && next.configuration.empty()) return {};
-      if (!present.empty()) {
-        has_written_ = true;
-        trouble = cluster_.commit(present, next.configuration);
-      }
-      if (trouble.empty()) return {};
+      if (present.empty()) return {.waits_for = "cannot reach Pacemaker"};
+      NextCib next = step(present);
+      next.present = present;
+      has_written_ |= next.refusal.empty() && !next.configuration.empty();
+      return next;
+    };
+    int attempts = 0;
+    return cluster_.change(plan, [&] {
       cluster_.rest();
-    }
-    return trouble;
+      return ++attempts < writes;
+    });
   }
 
   // Plans the first write anew, and asks the scheduler what it will make of it. Says why it must
   // not be made.
   std::string rehearse(const std::string& present, TakeOverPlan& plan) {
-    const Forecast now = cluster_.forecast(present);
+    const Schedule now = cluster_.forecast(present);
     if (!now.trouble.empty()) return now.trouble;
-    if (!now.deeds.empty()) {
-      return fmt::format("Pacemaker is about to {}; wait until it is idle", to_words(now.deeds));
+    if (!now.runnable().empty()) {
+      return fmt::format("Pacemaker is about to {}; wait until it is idle", now.describe_actions());
     }
-    plan = plan_take_over(present, wishes_, now.places);
+    plan = plan_take_over(present, wishes_, now.status.places());
     const auto is_new = [&](const PlannedGuest& guest) {
       return guest.obstacles.empty() && !wishes_.examined.contains(guest.resource);
     };
     if (plan.begun.empty() || std::ranges::any_of(plan.guests, is_new)) {
       return "the configuration has just been changed";
     }
-    const Forecast then = cluster_.forecast(plan.begun);
+    const Schedule then = cluster_.forecast(plan.begun);
     if (!then.trouble.empty()) return then.trouble;
-    if (!then.deeds.empty()) {
-      return "even in maintenance mode Pacemaker would " + to_words(then.deeds);
+    if (!then.runnable().empty()) {
+      return "even in maintenance mode Pacemaker would " + then.describe_actions();
     }
     return is_interrupted() ? "interrupted" : "";
   }
 
   // The one write that changes the agents.
-  Next first(const std::string& present) {
+  NextCib first(const std::string& present) {
     if (pacemaker::unfinished(present)) return {};  // an answer was lost, not the write
     TakeOverPlan plan;
     if (std::string why = rehearse(present, plan); !why.empty()) return {.refusal = std::move(why)};
@@ -241,7 +231,7 @@ class TakeOver {
   int give_back(const UnfinishedTakeOver& left, const std::string& why) {
     if (!why.empty()) tell_(fmt::format("{}: VirtualDomain gets its guests back.\n", why));
     bool is_over = false;  // by another call: Pacemaker acts again on what it forgets
-    std::string trouble = change([&](const std::string& present) -> Next {
+    std::string trouble = change([&](const std::string& present) -> NextCib {
       const auto now = pacemaker::unfinished(present);
       is_over = !now;
       if (!now || now->gives_back) return {};
@@ -270,7 +260,7 @@ class TakeOver {
   }
 
   // The end of the maintenance, if that is the end of nothing else.
-  Next last(const std::string& present, const UnfinishedTakeOver& left, bool is_forward) {
+  NextCib last(const std::string& present, const UnfinishedTakeOver& left, bool is_forward) {
     std::string next = pacemaker::concluded(present);
     // Another call may have gone the other way, and to its end.
     const std::size_t ours = pacemaker::ours_among(present, left.places).size();
@@ -281,18 +271,18 @@ class TakeOver {
       has_been_finished_ = !is_forward && ours > 0;
       return {};
     }
-    Forecast then = cluster_.forecast(next);
+    Schedule then = cluster_.forecast(next);
     if (!then.trouble.empty()) return {.refusal = then.trouble};
-    std::erase_if(then.deeds, [&](const auto& deed) {
-      const auto guest = left.places.find(deed.first);
+    std::erase_if(then.actions, [&](const ScheduledAction& a) {
+      const auto guest = left.places.find(a.subject);
       const bool runs = guest != left.places.end() && !guest->second.empty();
       // A guest that was off may start: Pacemaker has forgotten its failures.
-      if (is_forward) return !runs && deed.second == "start";
+      if (is_forward) return !runs && a.action == "start";
       // What was given back is looked after as before, whatever happened in the meantime.
-      return !runs || ended_.contains(deed.first);
+      return !runs || ended_.contains(a.subject);
     });
-    if (!then.deeds.empty()) {
-      return {.refusal = "without maintenance mode Pacemaker would " + to_words(then.deeds)};
+    if (!then.runnable().empty()) {
+      return {.refusal = "without maintenance mode Pacemaker would " + then.describe_actions()};
     }
     return {.configuration = std::move(next)};
   }
@@ -339,12 +329,12 @@ class TakeOver {
   std::map<std::string, Verdict> look(const UnfinishedTakeOver& left,
                                       const std::set<std::string>& wanted, bool is_at_rest) {
     const std::string present = cluster_.configuration();
-    const Forecast now = cluster_.forecast(present);
+    const Schedule now = cluster_.forecast(present);
     if (present.empty() || !now.trouble.empty()) return {};
     pacemaker::Looks looks = pacemaker::first_looks(present, wanted);
     std::map<std::string, Verdict> sights;
     for (const std::string& name : wanted) {
-      std::set<std::string> asked = now.online;
+      std::set<std::string> asked = now.status.online_hosts();
       if (const auto barred = left.barred.find(name); barred != left.barred.end()) {
         for (const std::string& node : barred->second) asked.erase(node);
       }

@@ -8,6 +8,8 @@
 //   return take_over({.wishes = {.admin = "/global/xvm"}}, cluster, print);
 #pragma once
 
+#include "agent/crm/cib_change.hpp"
+#include "agent/crm/schedule.hpp"
 #include "agent/lifecycle/take_over_checks.hpp"
 
 #include <functional>
@@ -18,16 +20,6 @@
 
 namespace xvm::agent {
 
-// What Pacemaker makes of a configuration.
-struct Forecast {
-  std::string trouble{};                       // why nobody can tell
-  std::set<std::string> online{};              // nodes
-  pacemaker::Places places{};                  // where it holds resources for active
-  std::map<std::string, std::string> deeds{};  // what it would do, by resource or node
-  std::set<std::string> standby{};             // of the online nodes
-  std::set<std::string> offline{};
-};
-
 // The cluster, as far as a take-over needs it. Every call is bounded.
 class TakeOverCluster {
  public:
@@ -35,10 +27,9 @@ class TakeOverCluster {
 
   // As it is now, status included; empty: no answer.
   virtual std::string configuration() = 0;
-  virtual Forecast forecast(const std::string& configuration) = 0;
-  // Puts `next` in the place of `present`; does nothing where somebody else changed that meanwhile.
-  // Says why it was not done, or may not have been.
-  virtual std::string commit(const std::string& present, const std::string& next) = 0;
+  virtual Schedule forecast(const std::string& configuration) = 0;
+  // See change_cib().
+  virtual std::string change(const CibPlanner& plan, const Retry& retry) = 0;
   // Pacemaker forgets what it knows of these resources, and asks their agents on every node. Says
   // why it does not.
   virtual std::string look_again(const std::vector<std::string>& resources) = 0;

@@ -66,18 +66,25 @@ class ClusterInMemory final : public TakeOverCluster {
     return out.str();
   }
 
-  Forecast forecast(const std::string& configuration) override {
+  Schedule forecast(const std::string& configuration) override {
     if (fails()) return {.trouble = "crm_simulate hangs"};
     pugi::xml_document document;
     (void)document.load_string(configuration.c_str());
-    Forecast seen{.online = online, .deeds = deeds_of(document)};
+    Schedule seen;
+    for (const std::string& node : online)
+      seen.status.nodes.push_back({.name = node, .online = true});
+    for (const auto& [name, action] : deeds_of(document)) seen.actions.push_back({name, action});
     for (const auto& [name, node] : runs_on) {
-      if (known_[name].contains(node)) seen.places[name] = {node};
+      if (known_[name].contains(node))
+        seen.status.resources.push_back({.id = name, .nodes = {node}});
     }
     return seen;
   }
 
-  std::string commit(const std::string& present, const std::string& next) override {
+  std::string change(const CibPlanner& plan, const Retry& retry) override {
+    return change_cib(*this, plan, retry);
+  }
+  std::string commit(const std::string& present, const std::string& next) {
     pugi::xml_document before;
     pugi::xml_document after;
     EXPECT_TRUE(before.load_string(present.c_str()) && after.load_string(next.c_str()));

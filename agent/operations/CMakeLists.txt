@@ -9,19 +9,19 @@ xvm_room(agent_operations
     manual_actions.cpp
     migration_cancel.cpp
     migration_outlook.cpp
-    move_forecast.cpp
     node_operations.cpp
     outcome.cpp
+    plan_text.cpp
     switch_over.cpp
   LINKS xvm_agent_status xvm_agent_terminal)
 
 xvm_test(agent_operations_test PARTS 4
   SOURCES
+    cluster_operation_test.cpp
     guest_operations_test.cpp
     leave_plan_test.cpp
     migration_cancel_test.cpp
     migration_outlook_test.cpp
-    move_forecast_test.cpp
     node_operations_test.cpp
     switch_over_test.cpp
   LINKS xvm_agent_operations)

@@ -2,8 +2,7 @@
 
 #include "agent/crm/cib_values.hpp"
 #include "agent/operations/guest_access.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/operations/plan_text.hpp"
 #include "agent/service/guest_status.hpp"
 
 #include <fmt/format.h>
@@ -53,107 +52,110 @@ bool ClusterOperation::read() {
   return outcome.error.empty();
 }
 
-Schedule ClusterOperation::forecast(pugi::xml_node changed_cib, ScheduleDetail detail) const {
-  return order_.crm.schedule(pacemaker::to_raw_xml(changed_cib), detail);
-}
-
-// Reads the cluster until the submission is decided.
-bool ClusterOperation::await_submission(const Submit& submit, jobs::Configuration& next) {
-  for (int round = 0; read(); ++round) {
-    has_submitted_ = false;
-    if (!submit || order_.is_dry_run) return true;
-    const CibSnapshot& s = runner_.snapshot_with_services();
-    next = s.configuration;
-    const jobs::Submission verdict =
-        s.is_quorate ? submit(s, next) : jobs::Submission::by_pacemaker;
-    outcome.error = s.error();
-    has_submitted_ = verdict == jobs::Submission::queued;
-    if (verdict != jobs::Submission::later || !outcome.error.empty()) break;
-    if (next != s.configuration) (void)s.commit(next);
-    if (round == 6) order_.tell("waiting for other work in the cluster to end");
-    if (has_passed(deadline_)) {
-      outcome.error =
-          fmt::format("the cluster is still busy after {} s; see xvm status", order_.timeout_s);
-      break;
-    }
-    std::this_thread::sleep_for(std::chrono::milliseconds(300));
+// Returns why it is refused.
+std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames& guests,
+                                        const std::string& node, const Review& review) {
+  const CibSnapshot& s = runner_.snapshot_with_services();
+  for (const std::string& guest : guests) {
+    const auto r = s.find(guest);
+    if (!r) return refusal_of(node::TaskEnd::no_resource, guest, node);
+    change.guests.push_back(*r);
   }
-  return outcome.error.empty();
+  change.node = s.node_called(node);
+  if (change.node == jobs::no_node && (change.needs_node() || !node.empty())) {
+    if (cluster().node(node) != nullptr)
+      return node + " is not among the first 64 hosts: use pcs or crm";
+    return fmt::format("{} is not a node of this cluster; its nodes are {}", node,
+                       fmt::join(cluster().node_names(), ", "));
+  }
+  plan_ = plan_change(s, change);
+  planned_guests_.clear();
+  for (const jobs::Resource r : plan_.guests) planned_guests_.push_back(s.id_of(r));
+  outcome.planned = planned_actions(s, change, plan_);
+  if (!s.error().empty()) return "Pacemaker does not tell what it would do: " + s.error();
+  const std::string objection = review ? review() : "";
+  return objection.empty() ? refusal_of(s, change, plan_) : objection;
 }
 
-bool ClusterOperation::submit(const Submit& submit) {
-  const Deadline last_try = std::min(deadline_, in_seconds(60));
-  for (jobs::Configuration next; await_submission(submit, next) && has_submitted_;) {
-    if (next != snapshot().configuration) outcome.error = snapshot().commit(next);
-    outcome.has_changed = outcome.error.empty();
-    if (outcome.has_changed || has_passed(last_try)) return outcome.has_changed;
+bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& guests,
+                             const std::string& node, const Review& review) {
+  Deadline last_write = in_seconds(60);
+  const Deadline is_slow_from = in_seconds(2);
+  bool has_told = false;
+  bool writes = false;
+  const auto plan = [&]() -> NextCib {
+    if (!read()) return {.refusal = outcome.error};
+    if (std::string refusal = make_plan(change, guests, node, review); !refusal.empty())
+      return {.refusal = std::move(refusal)};
+    if (order_.is_dry_run) return {};
+    NextCib next = snapshot().change_to(plan_.next);
+    writes |= !next.configuration.empty();
+    if (plan_.submission != jobs::Submission::later) return next;
+    last_write = in_seconds(60);
+    if (has_passed(is_slow_from) && !std::exchange(has_told, true))
+      order_.tell("waiting for other work in the cluster to end");
+    next.waits_for =
+        fmt::format("the cluster is still busy after {} s; see xvm status", order_.timeout_s);
+    return next;
+  };
+  outcome.error = change_cib(order_.crm.within(30'000), plan, [&] {
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    return !has_passed(std::min(deadline_, last_write));
+  });
+  if (!outcome.error.empty()) {
+    if (!order_.is_dry_run) outcome.planned.clear();
+    return false;
   }
-  return false;
+  outcome.has_changed |= writes;
+  if (order_.is_dry_run) outcome.summary = "Dry run: nothing was changed.";
+  return !order_.is_dry_run && !order_.does_not_wait;
 }
 
-bool ClusterOperation::change(const Edit& edit, const Edit& goal, const Submit& submit) {
-  const Deadline last_try = std::min(deadline_, in_seconds(60));
-  for (jobs::Configuration queued; await_submission(submit, queued);) {
-    pugi::xml_document with_jobs;
-    const pugi::xml_node begun = with_jobs.append_copy(cib());
-    outcome.error = pacemaker::may_act(begun) ? edit(begun) : "the cluster has no quorum";
-    pugi::xml_document at_goal;
-    const pugi::xml_node root = at_goal.append_copy(begun);
-    if (outcome.error.empty() && goal) outcome.error = goal(root);
-    if (!outcome.error.empty()) return false;
-    if (has_submitted_) snapshot().write(begun, queued);
-    pugi::xml_document& next = has_submitted_ ? with_jobs : at_goal;
-    const bool differs = pacemaker::to_raw_xml(next) != pacemaker::to_raw_xml(cib());
-    if (order_.is_dry_run || !differs) {
-      outcome.summary = order_.is_dry_run ? "Dry run: nothing was changed." : "";
-    } else {
-      outcome.error =
-          order_.crm.within(30'000).commit(snapshot().text(), pacemaker::next_epoch(next));
-      outcome.has_changed = outcome.error.empty();
+void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slow) {
+  for (const std::string& resource : resources) {
+    ResourceOutcome now = state_of(resource);
+    if (now.state == "held") {
+      now = {resource, is_ours(status_of(resource).hold)
+                           ? "held after a migration that failed or was cancelled"
+                           : "held with another guest"};
     }
-    if (outcome.error.empty()) {
-      for (const ScheduledAction& a : forecast(root).actions) {
-        if (a.is_of_resource && !a.is_blocked)
-          outcome.planned.push_back({a.subject, a.action, a.to});
-      }
-      return !order_.is_dry_run && !order_.does_not_wait;
+    if (now.state == "migrating") now.node.clear();
+    if (now.state == "stopping" && is_slow) {
+      now.problem = fmt::format(
+          "it has not shut down yet, and is destroyed within 70% of its stop timeout; "
+          "xvm {} --force {} does that now",
+          job_of(resource).goal == jobs::Goal::restart || status_of(resource).is_restarting
+              ? "restart"
+              : "stop",
+          resource);
     }
-    if (has_passed(last_try)) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    const std::string line = to_text({.resources = {now}});
+    const bool is_at_rest = now.state == "running" || now.state == "stopped";
+    const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;
+    if (std::exchange(known->second, line) != line) order_.tell(line.substr(0, line.size() - 1));
+    const bool is_told = job_of(resource).state == jobs::JobState::moving && resources.size() > 1;
+    if (now.state != "migrating" || is_told || !has_passed(next_progress_)) continue;
+    order_.show_copy(resource);
+    next_progress_ = in_seconds(resources.size() > 1 ? 5 : 1);
   }
-  return false;
+}
+
+// A reading asks the scheduler, which competes with the migrations for the CPU.
+void ClusterOperation::pause() {
+  const Deadline latest = std::min(deadline_, in_seconds(2));
+  if (!runner_.is_at_same_work())
+    return std::this_thread::sleep_for(std::chrono::milliseconds(300));
+  do {
+    std::this_thread::sleep_for(std::chrono::milliseconds(50));
+  } while (!has_passed(latest) && runner_.is_at_same_work());
 }
 
 bool ClusterOperation::follow(const ResourceNames& resources,
                               const std::function<bool()>& is_over) {
-  const Deadline is_slow_from = in_seconds(45);
-  for (;; std::this_thread::sleep_for(std::chrono::milliseconds(500))) {
+  for (const Deadline is_slow_from = in_seconds(45);; pause()) {
     const std::string trouble = try_read();
     if (trouble.empty() && is_over()) return true;
-    for (const std::string& resource : resources) {
-      ResourceOutcome now = state_of(resource);
-      if (now.state == "held") {
-        now = {resource, is_ours(status_of(resource).hold)
-                             ? "held after a migration that failed or was cancelled"
-                             : "held with another guest"};
-      }
-      if (now.state == "migrating") now.node.clear();
-      if (now.state == "stopping" && has_passed(is_slow_from)) {
-        now.problem = fmt::format(
-            "it has not shut down yet, and is destroyed within 70% of its stop timeout; "
-            "xvm {} --force {} does that now",
-            job_of(resource).goal == jobs::Goal::restart || status_of(resource).is_restarting
-                ? "restart"
-                : "stop",
-            resource);
-      }
-      const std::string line = to_text({.resources = {now}});
-      const bool is_at_rest = now.state == "running" || now.state == "stopped";
-      const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;
-      if (std::exchange(known->second, line) != line) order_.tell(line.substr(0, line.size() - 1));
-      if (now.state == "migrating") order_.show_copy(resource);
-    }
+    tell_progress(resources, has_passed(is_slow_from));
     if (!has_passed(deadline_)) continue;
     outcome.error =
         trouble.empty()
@@ -179,11 +181,8 @@ void ClusterOperation::settle(const ResourceNames& resources) {
 
 TaskResult ClusterOperation::run(node::TaskRun task, const std::string& resource,
                                  const std::string& node) {
-  return run_task(task, {.resource = resource,
-                         .crm = order_.crm,
-                         .deadline = deadline_,
-                         .node = node,
-                         .only_alternative = task.task == node::Task::retry_migration ? node : ""});
+  return run_task(task,
+                  {.resource = resource, .crm = order_.crm, .deadline = deadline_, .node = node});
 }
 
 node::ResourceStatus ClusterOperation::status_of(const std::string& resource) const {

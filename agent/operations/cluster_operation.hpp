@@ -3,15 +3,14 @@
 // and the service ha-xvm does the rest. Main thread; blocks until the timeout.
 //
 //   ClusterOperation operation(order);
-//   if (operation.change([](pugi::xml_node cib) { ...; return std::string(); }))
-//   operation.settle(guests);
+//   if (operation.apply({.command = jobs::Command::stop}, guests)) operation.settle(guests);
 #pragma once
 
 #include "agent/jobs/job_runner.hpp"
 #include "agent/operations/outcome.hpp"
 #include "agent/service/host_programs.hpp"
 #include "agent/service/task_executor.hpp"
-#include "model/jobs/submission.hpp"
+#include "model/jobs/change.hpp"
 
 #include <pugixml.hpp>
 
@@ -32,7 +31,7 @@ struct OperationOrder {
   bool is_forced = false;  // of a stop or a restart
   // Hears of each change of a resource's state.
   Tell tell = [](const std::string&) {};
-  // Each second, of a guest that migrates.
+  // Now and then, of a guest that migrates.
   std::function<void(const std::string& resource)> show_copy = [](const std::string&) {};
   // What is known against a guest; empty: nothing.
   std::function<std::string(const std::string& resource)> diagnose = [](const std::string&) {
@@ -42,21 +41,22 @@ struct OperationOrder {
 
 class ClusterOperation {
  public:
-  // Changes the CIB that was just read, or returns why it must not.
-  using Edit = std::function<std::string(pugi::xml_node cib)>;
-
-  using Submit = std::function<jobs::Submission(const CibSnapshot& s, jobs::Configuration& next)>;
+  // Sees each plan before it is committed. Returns why it must not be.
+  using Review = std::function<std::string()>;
 
   explicit ClusterOperation(OperationOrder order);
 
   // Waits for a cluster that is forming. False: the outcome has an error.
   bool read();
   // ... or there is nothing to wait for, because the order says so.
-  // `goal` is the part that `submit` may leave to jobs, which arrive at the same configuration.
-  bool change(const Edit& edit, const Edit& goal = {}, const Submit& submit = {});
-  // Only jobs. False: there are none, and the outcome may have an error.
-  bool submit(const Submit& submit);
-  bool has_submitted() const { return has_submitted_; }
+  bool apply(const jobs::Change& change, const ResourceNames& guests, const std::string& node = {},
+             const Review& review = {});
+  // Of the last apply().
+  jobs::Submission submission() const { return plan_.submission; }
+  const ResourceNames& planned_guests() const { return planned_guests_; }
+  // Only until the next reading.
+  const jobs::PlannedChange& plan() const { return plan_; }
+
   // Until `is_over`. False: the time is up.
   bool follow(const ResourceNames& resources, const std::function<bool()>& is_over);
   // Until Pacemaker has nothing more to do for them. Then ends their pins and holds where that is
@@ -66,7 +66,6 @@ class ClusterOperation {
 
   // As they were read last.
   const CibSnapshot& snapshot() const { return runner_.snapshot(); }
-  const CibSnapshot& snapshot_with_services() { return runner_.snapshot_with_services(); }
   pugi::xml_node cib() const { return snapshot().cib(); }
   const CrmStatus& cluster() const { return snapshot().schedule().status; }
   jobs::Job job_of(const std::string& resource) const;
@@ -77,10 +76,6 @@ class ClusterOperation {
   std::string node_of(const std::string& resource) const;  // empty: it runs nowhere
   ResourceNames guests() const;
 
-  const CrmClient& crm() const { return order_.crm; }
-  Schedule forecast(pugi::xml_node changed_cib,
-                    ScheduleDetail detail = ScheduleDetail::actions) const;
-
   // Adds the resource to the outcome, as it is now.
   void report(const std::string& resource, std::string problem = {});
   // ... with what is known against it, or else with that.
@@ -90,13 +85,18 @@ class ClusterOperation {
 
  private:
   std::string try_read();
-  bool await_submission(const Submit& submit, jobs::Configuration& next);
+  std::string make_plan(jobs::Change change, const ResourceNames& guests, const std::string& node,
+                        const Review& review);
+  void tell_progress(const ResourceNames& resources, bool is_slow);
+  void pause();
   ResourceOutcome state_of(const std::string& resource) const;
 
   OperationOrder order_;
   Deadline deadline_;
   JobRunner runner_;
-  bool has_submitted_ = false;
+  jobs::PlannedChange plan_;
+  ResourceNames planned_guests_;
+  Deadline next_progress_;
   std::map<std::string, std::string> told_;
 };
 

@@ -1,11 +1,7 @@
 #include "agent/operations/guest_operations.hpp"
 
-#include "agent/operations/move_forecast.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/operations/plan_text.hpp"
 #include "agent/pacemaker/other_agents.hpp"
-#include "agent/pacemaker/restart_mark.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -15,13 +11,8 @@
 namespace xvm::agent {
 namespace {
 
+using jobs::Command;
 using node::Task;
-using pacemaker::find_primitive;
-using pacemaker::own_meta;
-using pacemaker::set_meta;
-
-constexpr const char* stopped_on = "xvm-stopped-on";
-constexpr const char* on_no_node = "(none)";
 
 std::string unmanaged_problem(const std::string& resource) {
   return fmt::format("it is unmanaged, blocked or in maintenance; see xvm status {}", resource);
@@ -29,40 +20,10 @@ std::string unmanaged_problem(const std::string& resource) {
 
 bool is_left_alone(const node::ResourceStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
 
-std::string refusal_of_names(const ClusterOperation& operation, const ResourceNames& named) {
-  for (const std::string& resource : named) {
-    const node::ResourceStatus s = operation.status_of(resource);
-    if (!s.exists) return "Pacemaker has no resource " + resource;
-    // It would take effect when nobody expects it.
-    if (is_left_alone(s)) return resource + ": " + unmanaged_problem(resource);
-  }
-  return {};
-}
-
-bool is_to_stay_off(const ClusterOperation& operation, const std::string& resource) {
-  const node::ResourceStatus s = operation.status_of(resource);
-  return (s.is_disabled && !s.is_restarting) || operation.job_of(resource).goal == jobs::Goal::stop;
-}
-
-void set_target_role(pugi::xml_node primitive, const char* role) {
-  pacemaker::target_role_of(primitive).unmark_in_place();
-  set_meta(primitive, "target-role", role);
-}
-
-// For those of them that Pacemaker manages.
-jobs::Submission submit_shutdowns(const CibSnapshot& s, jobs::Configuration& next,
-                                  const ResourceNames& names, const jobs::Job& job) {
-  std::vector<jobs::Resource> guests;
-  for (const std::string& name : names) {
-    const auto r = s.find(name);
-    if (r && (s.resources[*r].is_managed || s.resources[*r].is_held)) guests.push_back(*r);
-  }
-  return submit_shutdown(s, next, guests, job);
-}
-
 // Without a service on the guest's node, only this command would destroy it.
 bool follows_anyway(const ClusterOperation& operation, const OperationOrder& order) {
-  return order.is_forced && operation.has_submitted() && operation.outcome.error.empty();
+  return order.is_forced && !order.is_dry_run &&
+         operation.submission() == jobs::Submission::queued && operation.outcome.error.empty();
 }
 
 void clear_failures(ClusterOperation& operation, const CrmStatus& now,
@@ -73,19 +34,6 @@ void clear_failures(ClusterOperation& operation, const CrmStatus& now,
     (void)operation.run(begin_task(is_off ? Task::retry_start : Task::allow_start), resource,
                         h.node);
     if (is_off) return;
-  }
-}
-
-std::string refusal_of_restart(const std::string& resource, const std::string& target,
-                               const TaskResult& end) {
-  switch (end.run.end) {
-    case node::TaskEnd::no_resource: return "Pacemaker has no resource " + resource;
-    case node::TaskEnd::disabled:
-      return fmt::format("{0} is stopped; to start it: xvm start {0}", resource);
-    case node::TaskEnd::unmanaged: return resource + ": " + unmanaged_problem(resource);
-    case node::TaskEnd::target_offline:
-    case node::TaskEnd::target_closed: return target + " is offline, in standby or in maintenance";
-    default: return end.trouble;
   }
 }
 
@@ -119,31 +67,8 @@ ResourceNames warn_of_other_agents(ClusterOperation& operation) {
 
 Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
   ClusterOperation operation(order);
-  ResourceNames guests;
-  const bool waits = operation.change([&](pugi::xml_node cib) {
-    guests = named.empty() ? operation.guests() : named;
-    if (named.empty()) {
-      // Those that were disabled before stay so.
-      std::erase_if(guests, [&](const std::string& resource) {
-        return is_to_stay_off(operation, resource) &&
-               own_meta(find_primitive(cib, resource), stopped_on).empty();
-      });
-    }
-    const CibSnapshot& s = operation.snapshot();
-    jobs::Configuration next = s.configuration;
-    for (const std::string& resource : guests) {
-      const pugi::xml_node primitive = find_primitive(cib, resource);
-      const std::string home = own_meta(primitive, stopped_on);
-      set_meta(primitive, stopped_on, "");
-      if (const auto r = s.find(resource); r && cancel_stop(next, *r)) continue;
-      if (!operation.status_of(resource).is_disabled) continue;
-      set_target_role(primitive, "Started");
-      if (operation.node_of(resource).empty() && operation.cluster().is_member(home))
-        add_pin_in_place(cib, resource, home);
-    }
-    if (next != s.configuration) s.write(cib, next);
-    return refusal_of_names(operation, named);
-  });
+  const bool waits = operation.apply({.command = Command::start}, named);
+  const ResourceNames guests = operation.planned_guests();
   if (operation.outcome.error.empty() && !order.is_dry_run) {
     // The scheduler's status has no fail counts.
     const CrmStatus now =
@@ -160,36 +85,10 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
 
 Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
   ClusterOperation operation(order);
-  ResourceNames guests;
-  ResourceNames managed;
-  const auto note_homes = [&](pugi::xml_node cib) {
-    guests = named.empty() ? operation.guests() : named;
-    managed.clear();
-    for (const std::string& resource : guests) {
-      const pugi::xml_node primitive = find_primitive(cib, resource);
-      const node::ResourceStatus s = operation.status_of(resource);
-      if (!s.exists || is_left_alone(s)) continue;
-      const std::string home = operation.node_of(resource);
-      if (!named.empty()) {
-        set_meta(primitive, stopped_on, "");
-      } else if (!is_to_stay_off(operation, resource)) {
-        set_meta(primitive, stopped_on, home.empty() ? on_no_node : home);
-      }
-      managed.push_back(resource);
-    }
-    return refusal_of_names(operation, named);
-  };
-  const auto disable = [&](pugi::xml_node cib) {
-    for (const std::string& resource : managed)
-      set_target_role(find_primitive(cib, resource), "Stopped");
-    return std::string();
-  };
-  const auto submit = [&](const CibSnapshot& s, jobs::Configuration& next) {
-    return submit_shutdowns(s, next, named.empty() ? operation.guests() : named,
-                            {.goal = jobs::Goal::stop, .is_forced = order.is_forced});
-  };
   const bool waits =
-      operation.change(note_homes, disable, submit) || follows_anyway(operation, order);
+      operation.apply({.command = Command::stop, .is_forced = order.is_forced}, named) ||
+      follows_anyway(operation, order);
+  ResourceNames guests = operation.planned_guests();
   if (named.empty() && operation.outcome.error.empty())
     std::ranges::copy(warn_of_other_agents(operation), std::back_inserter(guests));
   if (!waits) return operation.outcome;
@@ -209,31 +108,14 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
 Outcome restart_guest(const std::string& resource, const std::string& target,
                       const OperationOrder& order) {
   ClusterOperation operation(order);
-  if (order.is_dry_run) {
-    (void)operation.change([&](pugi::xml_node cib) {
-      const node::ResourceStatus s = operation.status_of(resource);
-      if (s.is_disabled && !s.is_restarting)
-        return refusal_of_restart(resource, target, {{.end = node::TaskEnd::disabled}});
-      if (s.exists) set_target_role(find_primitive(cib, resource), "Stopped");
-      return refusal_of_names(operation, {resource});
-    });
-    for (PlannedAction& planned : operation.outcome.planned) {
-      if (planned.action == "stop") planned.action = "restart";
-    }
-    return operation.outcome;
-  }
-  const bool has_job = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
-    const jobs::Node to = s.node_called(target);
-    if (!target.empty() && !s.is_open(to)) return jobs::Submission::by_pacemaker;
-    return submit_shutdowns(
-        s, next, {resource},
-        {.goal = jobs::Goal::restart, .target = to, .is_forced = order.is_forced});
-  });
-  if (has_job && (!order.does_not_wait || follows_anyway(operation, order))) {
+  const bool waits = operation.apply({.command = Command::restart, .is_forced = order.is_forced},
+                                     {resource}, target);
+  const bool has_job = operation.submission() == jobs::Submission::queued;
+  if (has_job && (waits || follows_anyway(operation, order))) {
     operation.settle({resource});
     report_running(operation, resource);
   }
-  if (has_job || !operation.outcome.error.empty()) return operation.outcome;
+  if (has_job || order.is_dry_run || !operation.outcome.error.empty()) return operation.outcome;
   // Without time, the task ends after its first writes, and the service does the rest.
   const auto run = [&](std::int64_t timeout_s) {
     return run_task(begin_task(Task::restart, {.has_target = !target.empty()}),
@@ -248,7 +130,7 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
       end = run(0);
   }
   if (end.run.stage == node::Stage::beginning)
-    return {.error = refusal_of_restart(resource, target, end)};
+    return {.error = end.trouble.empty() ? refusal_of(end.run.end, resource, target) : end.trouble};
   operation.outcome.has_changed = true;
   if (order.does_not_wait) return operation.outcome;
   operation.settle({resource});
@@ -260,40 +142,12 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
   return operation.outcome;
 }
 
-std::optional<std::string> migrate_by_job(const std::string& resource, const std::string& target,
-                                          const OperationOrder& order) {
-  ClusterOperation operation(order);
-  const bool has_job = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
-    const auto r = s.find(resource);
-    return r ? submit_migration(s, next, *r, s.node_called(target))
-             : jobs::Submission::by_pacemaker;
-  });
-  if (has_job) {
-    operation.settle({resource});
-    const CibSnapshot& s = operation.snapshot();
-    if (!s.is_open(s.node_called(target)) && operation.node_of(resource) != target) {
-      return fmt::format(
-          "{0} is not on {1}, which went offline, into standby or was drained "
-          "meanwhile; see xvm status {0}",
-          resource, target);
-    }
-  }
-  if (has_job || !operation.outcome.error.empty()) return operation.outcome.error;
-  if (operation.drain_of(target).exists() && operation.node_of(resource) != target)
-    return fmt::format("cannot migrate: {0} is being drained; xvm undrain {0} ends that", target);
-  return std::nullopt;
-}
-
 std::optional<Outcome> cancel_job(const std::string& resource, const OperationOrder& order) {
   ClusterOperation operation(order);
-  std::string source;
-  const bool has_job = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
-    const auto r = s.find(resource);
-    if (!r || !cancel_migration(next, *r)) return jobs::Submission::by_pacemaker;
-    source = s.name_of(next.resources[*r].job.source);
-    return jobs::Submission::queued;
-  });
-  if (!has_job) return source.empty() ? std::nullopt : std::optional(operation.outcome);
+  const bool is_cancelled = operation.apply({.command = Command::cancel_migration}, {resource});
+  if (operation.submission() != jobs::Submission::queued) return std::nullopt;
+  if (!is_cancelled) return operation.outcome;
+  const std::string source = operation.snapshot().name_of(operation.job_of(resource).source);
   if (operation.drain_of(source).is_for_shutdown) {
     operation.outcome.summary = fmt::format(
         "The migration is cancelled, but Pacemaker is stopping on {}: {} will be shut down there",
@@ -307,19 +161,6 @@ std::optional<Outcome> cancel_job(const std::string& resource, const OperationOr
     return Outcome{.error = fmt::format("too late: {} has arrived on {}", resource, node)};
   operation.outcome.summary = fmt::format("{} stays on {}: the migration{} was cancelled", resource,
                                           source, target.empty() ? "" : " to " + target);
-  return operation.outcome;
-}
-
-Outcome plan_move(const std::string& resource, const std::string& target, OperationOrder order) {
-  order.is_dry_run = true;
-  ClusterOperation operation(std::move(order));
-  (void)operation.change([&](pugi::xml_node cib) {
-    const CibSnapshot& s = operation.snapshot();
-    if (!s.is_open(s.node_called(target)))
-      return refusal_of_restart(resource, target, {{.end = node::TaskEnd::target_closed}});
-    move_in_place(cib, resource, target);
-    return refusal_of_names(operation, {resource});
-  });
   return operation.outcome;
 }
 
@@ -337,14 +178,8 @@ Outcome set_maintenance(const std::string& resource, bool is_on, const Operation
       order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
     if (!operation.follow({resource}, is_idle)) return operation.outcome;
   }
-  const bool waits = operation.change([&](pugi::xml_node cib) {
-    const pugi::xml_node primitive = find_primitive(cib, resource);
-    set_meta(primitive, "maintenance", is_on ? "true" : "");
-    if (!is_on && pacemaker::hold_of(primitive) == node::Hold::foreign)
-      set_meta(primitive, "is-managed", "");
-    return std::string();
-  });
-  if (!waits) return operation.outcome;
+  const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;
+  if (!operation.apply({.command = command}, {resource})) return operation.outcome;
   operation.settle({resource});
   const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));
   operation.report(

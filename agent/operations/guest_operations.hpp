@@ -15,13 +15,7 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
 
 Outcome set_maintenance(const std::string& resource, bool is_on, const OperationOrder& order);
 
-// Returns when the job has ended, however it did, or with an error. Nothing: no job can do it.
-std::optional<std::string> migrate_by_job(const std::string& resource, const std::string& target,
-                                          const OperationOrder& order);
 // Nothing: no job migrates the guest.
 std::optional<Outcome> cancel_job(const std::string& resource, const OperationOrder& order);
-
-// What Pacemaker would do if the guest preferred that node. Changes nothing.
-Outcome plan_move(const std::string& resource, const std::string& target, OperationOrder order);
 
 }  // namespace xvm::agent

@@ -54,11 +54,7 @@ class KilledOperation : public OperatedCluster {
     EXPECT_GT(last, 3);
   }
 
-  static Outcome drain(const OperationOrder& o) {
-    DrainOrder wish;
-    wish.plan.node = "n1";
-    return drain_node(wish, o);
-  }
+  static Outcome drain(const OperationOrder& o) { return drain_node({.node = "n1"}, o); }
 
  private:
   std::string state() const {

@@ -1,11 +1,7 @@
 #include "agent/operations/leave_plan.hpp"
 
-#include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/job_mark.hpp"
-#include "agent/pacemaker/resource_history.hpp"
+#include "agent/pacemaker/other_agents.hpp"
 #include "agent/status/situation_text.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -16,57 +12,6 @@
 #include <vector>
 
 namespace xvm::agent {
-
-Foresight read_foresight(const Schedule& schedule, std::string_view configuration) {
-  if (!schedule.trouble.empty()) return {.trouble = schedule.trouble};
-  pugi::xml_document cib;
-  (void)cib.load_buffer(configuration.data(), configuration.size());
-  const pugi::xml_node all = cib.select_node("//configuration").node();
-  Foresight seen{.allowed = schedule.allowed};
-  for (const CrmNode& node : schedule.status.nodes) {
-    if (schedule.status.is_member(node.name) && node.takes_resources()) seen.open.insert(node.name);
-  }
-  for (const ScheduledAction& action : schedule.actions) {
-    if (!action.is_of_resource) continue;
-    const std::string_view type = pacemaker::with_id(all, action.subject).attribute("type").value();
-    seen.moves[action.subject] = {.action = action.action,
-                                  .to = action.to,
-                                  .may_migrate = pacemaker::allows_migration(all, action.subject),
-                                  .is_foreign_guest = type == "VirtualDomain" || type == "Xen"};
-  }
-  return seen;
-}
-
-Foresight foresee_leaving(const std::string& node, const CrmClient& crm) {
-  const CommandRun present = crm.within(10'000).cib().query();
-  if (!present.succeeded()) return {.trouble = "Pacemaker does not answer: " + present.note};
-  return foresee_leaving(node, crm, present.output);
-}
-
-Foresight foresee_leaving(const std::string& node, const CrmClient& crm,
-                          const std::string& present_cib) {
-  pugi::xml_document cib;
-  (void)cib.load_string(present_cib.c_str());
-  if (std::string trouble = pacemaker::set_standby(cib.child("cib"), node, true);
-      !trouble.empty()) {
-    return {.trouble = std::move(trouble)};
-  }
-  for (const auto& [other, drain] : pacemaker::drains_in(pacemaker::configuration_of(cib)))
-    (void)pacemaker::set_standby(cib.child("cib"), other, true);
-  // The service clears a held guest's failure first; with it, the guest would be recovered instead.
-  const CrmStatus status = crm.schedule(present_cib).status;
-  for (const CrmResource& one : status.resources) {
-    if (one.managed) continue;
-    const pugi::xml_node primitive = pacemaker::find_primitive(cib, one.id);
-    if (is_ours(pacemaker::hold_of(primitive)) && (one.failed || one.nodes.size() > 1)) {
-      pacemaker::erase_failures(cib.child("cib"), one.id,
-                                one.is_on(node) || one.nodes.empty() ? node : one.nodes.front());
-    }
-    pacemaker::set_hold_in_place(primitive, node::Hold::none);
-  }
-  return read_foresight(crm.schedule(pacemaker::to_raw_xml(cib), ScheduleDetail::scores),
-                        present_cib);
-}
 
 namespace {
 
@@ -89,22 +34,37 @@ std::vector<std::string> lacks_at(const Situation& s, const std::string& node) {
   return {};
 }
 
-void by_pacemaker(const Situation& s, const Foresight& foresight, LeavingGuest& guest) {
-  const auto found = foresight.moves.find(s.resource);
-  if (found == foresight.moves.end()) {
+Leaving way_of(const ScheduledAction& a) {
+  return a.migrates() ? Leaving::moves : a.to.empty() ? Leaving::ends : Leaving::boots;
+}
+
+void by_pacemaker(const Situation& s, const ScheduledAction* action, pugi::xml_node configuration,
+                  LeavingGuest& guest) {
+  if (action == nullptr) {
     guest.because = s.order == Order::unmanaged ? "it is unmanaged; a shutdown of the host stops it"
                                                 : "Pacemaker does not move it";
     if (s.is_held) guest.because = "its last migration failed";
     if (s.is_dependency) guest.because = "it is held with another guest";
     return;
   }
-  const ForeseenMove& move = found->second;
-  guest.to = move.to;
-  guest.how = move.to.empty() ? Leaving::ends : Leaving::boots;
-  if (move.action == "migrate") guest.how = Leaving::moves;
+  guest.to = action->to;
+  guest.how = way_of(*action);
   if (guest.how == Leaving::ends) guest.because = "Pacemaker has no other node for it";
-  if (guest.how == Leaving::boots && !move.may_migrate) {
+  if (guest.how == Leaving::boots && !pacemaker::allows_migration(configuration, s.resource)) {
     guest.because = "its meta attribute allow-migrate is not true";
+  }
+}
+
+void add_foreign_guests(const Schedule& goal, LeavePlan& plan) {
+  for (const ScheduledAction& a : goal.actions) {
+    const CrmResource* other = goal.status.resource(a.subject);
+    if (other == nullptr || a.from.empty() || !pacemaker::runs_guests(other->agent)) continue;
+    const std::string risk = a.migrates() ? ", and may reboot it if that fails" : "";
+    plan.guests.push_back({.resource = a.subject,
+                           .how = way_of(a),
+                           .from = a.from,
+                           .to = a.to,
+                           .warning = "not checked: another agent manages it" + risk});
   }
 }
 
@@ -144,22 +104,25 @@ bool LeavePlan::is_well() const {
 }
 
 LeavePlan plan_leaving(const std::string& node, const std::vector<Situation>& all,
-                       const Foresight* foresight) {
+                       const Schedule* goal) {
+  pugi::xml_document cib;
+  if (goal != nullptr) (void)cib.load_string(goal->cib.c_str());
   LeavePlan plan{.node = node};
   for (const Situation& s : all) {
     const NodeSituation* home = home_of(s);
     if (home == nullptr || s.order == Order::deleted) continue;
-    const bool has_to_move = foresight != nullptr && foresight->moves.count(s.resource) > 0;
-    if (home->node != node && !has_to_move) continue;
+    const ScheduledAction* action = goal == nullptr ? nullptr : goal->action_on(s.resource);
+    if (home->node != node && action == nullptr) continue;
     LeavingGuest guest{.resource = s.resource, .guest = s.domain, .from = home->node};
-    if (foresight != nullptr) {
-      by_pacemaker(s, *foresight, guest);
+    if (goal != nullptr) {
+      by_pacemaker(s, action, cib.child("cib").child("configuration"), guest);
     } else {
       by_node_list(s, guest);
     }
     guest.lacks = lacks_at(s, guest.to);
     plan.guests.push_back(std::move(guest));
   }
+  if (goal != nullptr) add_foreign_guests(*goal, plan);
   return plan;
 }
 

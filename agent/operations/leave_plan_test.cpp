@@ -43,9 +43,15 @@ constexpr const char* configuration = R"(<cib><configuration>
     <primitive id="test"/><primitive id="db"/>
   </resources></configuration></cib>)";
 
+Schedule goal_of_drain() {
+  Schedule goal = read_schedule(simulated);
+  goal.cib = configuration;
+  return goal;
+}
+
 std::string plan_by_pacemaker(const std::vector<Situation>& all) {
-  const Foresight foresight = read_foresight(read_schedule(simulated), configuration);
-  return to_text(plan_leaving("n2", all, &foresight));
+  const Schedule goal = goal_of_drain();
+  return to_text(plan_leaving("n2", all, &goal));
 }
 
 TEST(LeavePlan, SaysWherePacemakerMovesAGuest) {
@@ -73,8 +79,8 @@ TEST(LeavePlan, SaysWhoStays) {
 TEST(LeavePlan, WarnsOfATargetThatCannotRunTheGuest) {
   Situation s = running_on("web", "n2");
   s.nodes[2].lacks = {"no /srv/iso/tools.iso"};
-  const Foresight foresight = read_foresight(read_schedule(simulated), configuration);
-  const LeavePlan plan = plan_leaving("n2", {s}, &foresight);
+  const Schedule goal = goal_of_drain();
+  const LeavePlan plan = plan_leaving("n2", {s}, &goal);
   EXPECT_THAT(to_text(plan), HasSubstr("! it cannot run there: no /srv/iso/tools.iso"));
   EXPECT_THAT(to_text(plan), HasSubstr("fails to migrate to n3\n"));
   EXPECT_FALSE(plan.is_well());
@@ -91,17 +97,6 @@ TEST(LeavePlan, GoesByTheNodeListWithoutPacemaker) {
 TEST(LeavePlan, SaysThatAnEmptyNodeIsEmpty) {
   EXPECT_EQ(plan_by_pacemaker({running_on("web", "n1")}).substr(0, 4), "web ");
   EXPECT_EQ(plan_by_pacemaker({running_on("idle", "n1")}), "no guest runs on n2\n");
-}
-
-TEST(Foresight, TakesTheNearestWordOnMigration) {
-  const Foresight f = read_foresight(read_schedule(simulated), configuration);
-  EXPECT_FALSE(f.moves.at("web").may_migrate);
-  EXPECT_TRUE(f.moves.at("test").may_migrate);
-  EXPECT_EQ(f.moves.at("db"), (ForeseenMove{.action = "stop", .to = "", .may_migrate = true}));
-}
-
-TEST(Foresight, SaysWhenNobodyUnderstandsTheAnswer) {
-  EXPECT_FALSE(read_foresight(read_schedule("<x/>"), configuration).trouble.empty());
 }
 
 }  // namespace

@@ -172,4 +172,22 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
     apply_outlook(*guest, answer_by(answer, end).value_or(late), stays);
 }
 
+LeavePlan describe_leaving(const std::string& node, std::vector<Options> resources,
+                           const Schedule* goal, std::int64_t timeout_ms) {
+  // Their monitors vouch for guests that run elsewhere.
+  std::erase_if(resources, [&](const Options& o) {
+    const CrmResource* seen = goal == nullptr ? nullptr : goal->status.resource(o.resource);
+    return seen != nullptr && seen->managed && !seen->nodes.empty() && !seen->is_on(node) &&
+           goal->action_on(o.resource) == nullptr;
+  });
+  const std::vector<Situation> all = survey(resources, timeout_ms);
+  const auto names_it = [&](const Situation& s) {
+    return std::ranges::count(s.nodes, node, &NodeSituation::node) > 0;
+  };
+  if (goal == nullptr && std::ranges::none_of(all, names_it)) return {};
+  LeavePlan plan = plan_leaving(node, all, goal);
+  foresee_migrations(plan, resources, timeout_ms);
+  return plan;
+}
+
 }  // namespace xvm::agent

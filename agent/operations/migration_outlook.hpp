@@ -1,7 +1,7 @@
 // Corrects a plan by what each migration would find: the cluster manager only knows that it will
 // try one. Changes nothing. Back after `patience_ms`; threads that still wait are left behind.
 //
-//   LeavePlan plan = plan_leaving("n1", all, &foresight);
+//   LeavePlan plan = plan_leaving("n1", all, &schedule);
 //   foresee_migrations(plan, resources, 2'000);
 #pragma once
 
@@ -30,5 +30,9 @@ std::string obstacle_on_target(const Prepared& prepared, const std::string& targ
 
 void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
                         std::int64_t patience_ms);
+
+// Both steps, after a survey of the guests. Without a node: it is in no resource's node list.
+LeavePlan describe_leaving(const std::string& node, std::vector<Options> resources,
+                           const Schedule* goal, std::int64_t timeout_ms);
 
 }  // namespace xvm::agent

@@ -1,15 +1,11 @@
 #include "agent/operations/node_operations.hpp"
 
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/resource_history.hpp"
 #include "agent/operations/guest_operations.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/configured_guests.hpp"
-#include "agent/pacemaker/hold_graph.hpp"
-#include "agent/pacemaker/marked_attribute.hpp"
-#include "agent/pacemaker/migration_targets.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
 #include "agent/pacemaker/other_agents.hpp"
-#include "agent/pacemaker/side_effects.hpp"
+#include "model/jobs/drain.hpp"
+#include "model/node/task_choice.hpp"
 
 #include <fmt/format.h>
 
@@ -18,14 +14,11 @@
 namespace xvm::agent {
 namespace {
 
-using pacemaker::find_primitive;
-
-constexpr const char* drained_from = "xvm-drained-from";
-
-std::string refusal_of_plan(const DrainOrder& drain) {
+// The hypervisors may know of reboots that the scheduler does not.
+std::string refusal_of_plan(const DrainOrder& drain, const LeavePlan& plan) {
   ResourceNames rebooted;
   ResourceNames stopped;
-  for (const LeavingGuest& guest : drain.plan.guests) {
+  for (const LeavingGuest& guest : plan.guests) {
     // One that is shut down for a node where it cannot boot may stay off.
     const bool stops =
         guest.how == Leaving::ends || (guest.how == Leaving::boots && !guest.lacks.empty());
@@ -41,28 +34,6 @@ std::string refusal_of_plan(const DrainOrder& drain) {
   return fmt::format(
       "the drain would reboot {}; nothing was changed. To accept that, add --allow-reboot",
       fmt::join(rebooted, ", "));
-}
-
-bool is_as_planned(const DrainOrder& drain, const CrmClient& crm, pugi::xml_node cib) {
-  return !drain.moves ||
-         foresee_leaving(drain.plan.node, crm, pacemaker::to_raw_xml(cib)).moves == drain.moves;
-}
-
-// `cib` has the standby.
-std::string refusal_for_unmanaged_guest(const ClusterOperation& operation, pugi::xml_node cib) {
-  if (std::ranges::all_of(operation.cluster().resources, &CrmResource::managed)) return {};
-  pacemaker::HoldGraph holds(cib, {.status = operation.cluster()});
-  if (std::string error = holds.forecast_release(operation.crm()); !error.empty()) return error;
-  const node::DependencyGraph graph = holds.graph();
-  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    const auto guest = unmanaged_guest_on(graph, graph.resources[i]);
-    if (!guest || graph.resources[i].hold == node::Hold::dependency) continue;
-    return fmt::format(
-        "Pacemaker would stop {0} under {1}, which is unmanaged, blocked or in maintenance; "
-        "nothing was changed. See xvm status {1}",
-        holds.id_at(i), holds.id_at(*guest));
-  }
-  return {};
 }
 
 ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
@@ -81,72 +52,39 @@ ResourceNames unless_shutting_down(const ClusterOperation& operation) {
   return guests;
 }
 
-using NodesByGuest = std::map<std::string, std::vector<std::string>>;
-
-bool awaits_retry(const ClusterOperation& operation, const std::string& resource) {
-  return operation.status_of(resource).hold == node::Hold::retry;
-}
-
-// Pacemaker's choice comes last, and alone not at all: it is the likeliest to have just failed.
-NodesByGuest targets_of_held_guests(const ClusterOperation& operation, const std::string& node) {
-  ResourceNames held = resources_on(operation.cluster(), node);
-  std::erase_if(held, [&](const std::string& resource) {
-    return !awaits_retry(operation, resource) ||
-           operation.status_of(resource).constraint == node::Constraint::foreign;
-  });
-  if (held.empty()) return {};
-  pugi::xml_document copy;
-  const pugi::xml_node cib = copy.append_copy(operation.cib());
-  for (const std::string& resource : held)
-    pacemaker::lift_hold_in_place(find_primitive(cib, resource));
-  const Schedule next = operation.forecast(cib, ScheduleDetail::scores);
-  NodesByGuest targets;
-  for (const std::string& resource : held) {
-    std::vector<std::string> nodes =
-        pacemaker::migration_targets(operation.crm(), cib, next, resource);
-    const ScheduledAction* action = next.action_on(resource);
-    if (action == nullptr || nodes.size() < 2) continue;
-    if (std::erase(nodes, action->to) > 0) nodes.push_back(action->to);
-    targets[resource] = std::move(nodes);
-  }
-  return targets;
-}
-
-// By name, since Pacemaker's choice shifts as other guests move. The service does the same, but may
-// be late or in a long pause.
-void try_other_nodes(ClusterOperation& operation, const std::string& node,
-                     const ResourceNames& guests) {
-  NodesByGuest untried;
-  for (std::size_t round = 0; operation.outcome.error.empty(); ++round) {
-    // A guest that is ordered after another one first fails when that has moved.
-    untried.merge(targets_of_held_guests(operation, node));
-    bool has_tried = false;
-    for (auto& [resource, nodes] : untried) {
-      if (nodes.empty() || !awaits_retry(operation, resource)) continue;
+// As the service does, which may be absent or in a long pause.
+void retry_held_guests(ClusterOperation& operation, const std::string& node,
+                       const ResourceNames& guests) {
+  std::map<std::string, std::uint8_t> attempts;
+  for (bool has_tried = true; std::exchange(has_tried, false) && operation.outcome.error.empty();) {
+    for (const std::string& resource : resources_on(operation.cluster(), node)) {
+      if (operation.status_of(resource).hold != node::Hold::retry ||
+          !node::has_untried_node(operation.cluster().member_count(), attempts[resource]))
+        continue;
       has_tried = true;
-      const TaskResult end = operation.run(begin_task(node::Task::retry_migration, {.attempt = 1}),
-                                           resource, nodes.front());
-      // A service may have ended the hold first, or removed the pin of a guest that was still held.
-      const bool was_sent_there = end.run.alternative != 0 && is_ours(end.run.status.constraint);
-      if (was_sent_there || round >= 2 * operation.cluster().nodes.size())
-        nodes.erase(nodes.begin());
+      (void)operation.run(
+          begin_task(node::Task::retry_migration, {.attempt = ++attempts[resource]}), resource);
     }
-    if (!has_tried) return;
-    operation.settle(guests);
+    if (has_tried) operation.settle(guests);
   }
 }
 
 bool has_failed_to_leave(const ClusterOperation& operation, const std::string& resource) {
-  return is_ours(operation.status_of(resource).hold) ||
-         operation.job_of(resource).state == jobs::JobState::failed;
+  const auto r = operation.snapshot().find(resource);
+  return r && jobs::has_failed_to_leave(operation.snapshot(), *r);
 }
 
-void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
-                        const OperationOrder& order) {
-  for (const std::string& resource : resources_on(operation.cluster(), drain.plan.node)) {
-    if (operation.job_of(resource).is_cancelled) continue;
+void reboot_refused_guests(ClusterOperation& operation, const DrainOrder& drain,
+                           const OperationOrder& order) {
+  for (const std::string& resource : resources_on(operation.cluster(), drain.node)) {
+    // The last reboot took minutes, in which somebody may have cancelled the drain.
+    if (!has_failed_to_leave(operation, resource) || !operation.read()) continue;
+    const CibSnapshot& s = operation.snapshot();
+    const auto r = s.find(resource);
+    const auto can_boot = [&](jobs::Node n) { return drain.can_boot(resource, s.name_of(n)); };
     const std::string home =
-        has_failed_to_leave(operation, resource) ? drain.find_home(resource) : "";
+        r ? s.name_of(target_of_reboot(s, *r, s.node_called(drain.node), drain.consent, can_boot))
+          : "";
     if (home.empty()) continue;
     order.tell(fmt::format("{}: cannot migrate; rebooting it on {}", resource, home));
     const std::string error = restart_guest(resource, home, order).error;
@@ -159,22 +97,16 @@ bool was_rebooted(const ClusterOperation& operation, const DrainOrder& drain,
                   const std::string& resource) {
   const CrmResource* seen = operation.cluster().resource(resource);
   if (seen == nullptr || !(seen->is_guest() || pacemaker::runs_guests(seen->agent))) return false;
-  const pugi::xml_node last =
-      operation.cib()
-          .child("status")
-          .find_child_by_attribute("node_state", "uname", operation.node_of(resource).c_str())
-          .first_element_by_path("lrm/lrm_resources")
-          .find_child_by_attribute("id", resource.c_str())
-          .find_child_by_attribute("id", (resource + "_last_0").c_str());
-  return std::string_view(last.attribute("operation").value()) == "start" &&
+  return pacemaker::last_operation(operation.cib(), resource, operation.node_of(resource)) ==
+             "start" &&
          (!seen->is_guest() || drain.has_booted(resource));
 }
 
-void report_drain(ClusterOperation& operation, const DrainOrder& drain,
+void report_drain(ClusterOperation& operation, const DrainOrder& drain, const LeavePlan& plan,
                   const ResourceNames& guests) {
-  const std::string& node = drain.plan.node;
+  const std::string& node = drain.node;
   const ResourceNames left = resources_on(operation.cluster(), node);
-  for (const LeavingGuest& guest : drain.plan.guests) {
+  for (const LeavingGuest& guest : plan.guests) {
     if (std::ranges::count(left, guest.resource) > 0) continue;
     if (guest.how != Leaving::ends && operation.node_of(guest.resource).empty()) {
       operation.report_trouble(guest.resource, "it has not started on another node");
@@ -232,50 +164,6 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain,
                 is_draining ? "is closed to new guests" : "is in standby");
 }
 
-// All at once, or else one by one. Returns those that cannot return without a reboot of some guest.
-ResourceNames pin_live_returns(const ClusterOperation& operation, pugi::xml_node cib,
-                               const ResourceNames& guests, const std::string& node) {
-  if (guests.empty()) return {};
-  const Schedule anyway = operation.forecast(cib);
-  const auto try_pins = [&](const ResourceNames& some) {
-    pugi::xml_document copy;
-    const pugi::xml_node trial = copy.append_copy(cib);
-    for (const std::string& resource : some) add_pin_in_place(trial, resource, node);
-    const Schedule next = operation.forecast(trial);
-    if (!next.trouble.empty() || !pacemaker::added_shutdowns(anyway, next).empty()) return false;
-    for (const std::string& resource : some) add_pin_in_place(cib, resource, node);
-    return true;
-  };
-  ResourceNames staying;
-  ResourceNames live;
-  ConfiguredGuests configured = configured_guests(cib.child("configuration"));
-  for (const std::string& resource : guests) {
-    (configured[resource].values["failover"] == "normal" ? staying : live).push_back(resource);
-  }
-  if (try_pins(live)) return staying;
-  for (const std::string& resource : live) {
-    if (!try_pins({resource})) staying.push_back(resource);
-  }
-  return staying;
-}
-
-// Returns the guests that have got a job.
-ResourceNames replace_pins_by_jobs(const CibSnapshot& s, pugi::xml_node cib,
-                                   const ResourceNames& guests, const std::string& node) {
-  ResourceNames returning;
-  jobs::Configuration next = s.configuration;
-  for (const std::string& resource : guests) {
-    const pugi::xml_node pin = move_constraint_of(cib, resource);
-    const auto r = s.find(resource);
-    if (!r || !pin || move_constraint_of(s.cib(), resource)) continue;
-    const jobs::Submission verdict = submit_return(s, next, *r, s.node_called(node));
-    if (verdict != jobs::Submission::by_pacemaker) pin.parent().remove_child(pin);
-    if (verdict == jobs::Submission::queued) returning.push_back(resource);
-  }
-  s.write(cib, next);
-  return returning;
-}
-
 // Its host may be booting, and this command may run on it. Returns why it is no member.
 std::string await_member(const std::string& node, OperationOrder order) {
   order.timeout_s = std::min<std::int64_t>(order.timeout_s, 300);
@@ -294,7 +182,7 @@ std::string await_member(const std::string& node, OperationOrder order) {
 // While a clone starts on one node, the drain of another would reboot the guests that need it.
 bool starts_resources_on(const ClusterOperation& operation, const std::string& node) {
   return operation.is_busy_with(resources_on(operation.cluster(), node)) ||
-         std::ranges::any_of(operation.forecast(operation.cib()).actions,
+         std::ranges::any_of(operation.snapshot().schedule().actions,
                              [&](const ScheduledAction& a) {
                                return a.is_of_resource && !a.is_blocked && a.to == node;
                              });
@@ -314,46 +202,42 @@ std::string end_of_standby(const CrmStatus& before, const std::string& node) {
 
 }  // namespace
 
-std::string await_settled_guests(const OperationOrder& order) {
-  ClusterOperation operation(order);
-  if (!order.is_dry_run && !order.does_not_wait && operation.read())
-    operation.settle(unless_shutting_down(operation));
-  return operation.outcome.error;
+std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan) {
+  ClusterOperation operation({.timeout_s = 60, .is_dry_run = true});
+  (void)operation.apply({.command = jobs::Command::drain, .consent = {true, true}}, {}, node, [&] {
+    plan = describe(operation.snapshot().schedule_of(operation.plan().goal));
+    plan.planned = operation.outcome.planned;
+    return std::string();
+  });
+  // A reboot of the node has these effects, even where a drain would refuse.
+  return plan.node.empty() ? operation.outcome.error : "";
 }
 
 Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
-  if (std::string refusal = refusal_of_plan(drain); !refusal.empty())
-    return {.error = std::move(refusal)};
-  const std::string& node = drain.plan.node;
+  const std::string& node = drain.node;
   ClusterOperation operation(order);
+  // Amid a migration or its failure, Pacemaker's forecast is a reboot.
+  if (!order.is_dry_run && !order.does_not_wait && operation.read())
+    operation.settle(unless_shutting_down(operation));
+  if (!operation.outcome.error.empty()) return operation.outcome;
   if (drain.costs_quorum)
     operation.outcome.warnings.push_back("without " + node +
                                          " the cluster loses quorum, and may stop all guests");
-  ResourceNames guests;
-  const auto note_homes = [&](pugi::xml_node cib) {
-    // The write is conditional on this very configuration, so of two drains only one passes.
-    if (!order.is_dry_run && !is_as_planned(drain, order.crm, cib))
-      return std::string(outdated_plan);
-    guests = unless_shutting_down(operation);
-    for (const std::string& resource : guests) {
-      const pugi::xml_node primitive = find_primitive(cib, resource);
-      const bool has_home = !pacemaker::own_meta(primitive, drained_from).empty();
-      if (operation.node_of(resource) == node && !has_home)
-        pacemaker::set_meta(primitive, drained_from, node);
+  LeavePlan plan;
+  const auto review = [&] {
+    if (plan.node.empty() || plan.planned != operation.outcome.planned) {
+      if (!plan.node.empty()) order.tell("the cluster has changed: planning again");
+      plan = drain.describe(operation.snapshot().schedule_of(operation.plan().goal));
+      plan.planned = operation.outcome.planned;
     }
-    return std::string();
+    return refusal_of_plan(drain, plan);
   };
-  const auto set_standby = [&](pugi::xml_node cib) {
-    const std::string refusal = pacemaker::set_standby(cib, node, true);
-    return refusal.empty() ? refusal_for_unmanaged_guest(operation, cib) : refusal;
-  };
-  const bool waits = operation.change(
-      note_homes, set_standby, [&](const CibSnapshot& s, jobs::Configuration& next) {
-        return submit_drain(s, next, s.node_called(node), {.consent = drain.consent});
-      });
+  const bool waits = operation.apply({.command = jobs::Command::drain, .consent = drain.consent},
+                                     {}, node, review);
+  const ResourceNames guests = unless_shutting_down(operation);
   if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
-  for (const LeavingGuest& guest : drain.plan.guests) {
+  for (const LeavingGuest& guest : plan.guests) {
     if (guest.how != Leaving::stays && is_ours(operation.status_of(guest.resource).hold))
       (void)operation.run(begin_task(node::Task::release_hold), guest.resource);
   }
@@ -364,12 +248,13 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
            !operation.is_busy_with(guests);
   };
   if (operation.follow(guests, is_idle)) operation.settle(guests);
-  if (operation.outcome.error.empty()) try_other_nodes(operation, node, guests);
-  if (operation.outcome.error.empty() && drain.consent.reboot)
-    reboot_held_guests(operation, drain, order);
-  if (operation.outcome.error.empty() && operation.follow(guests, is_idle))
-    operation.settle(guests);
-  report_drain(operation, drain, guests);
+  if (operation.drain_of(node).exists() || !resources_on(operation.cluster(), node).empty()) {
+    retry_held_guests(operation, node, guests);
+    if (operation.outcome.error.empty()) reboot_refused_guests(operation, drain, order);
+    if (operation.outcome.error.empty() && operation.follow(guests, is_idle))
+      operation.settle(guests);
+  }
+  report_drain(operation, drain, plan, guests);
   return operation.outcome;
 }
 
@@ -378,10 +263,8 @@ std::string drain_before_shutdown(const std::string& node, const OperationOrder&
   const auto status = order.crm.status();
   if (!status || !status->is_member(node) || status->is_quorate != true) return {};
   ClusterOperation operation(order);
-  const bool drains = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
-    return submit_drain(s, next, s.node_called(node),
-                        {.is_for_shutdown = true, .consent = {true, true}});
-  });
+  const bool drains = operation.apply({.command = jobs::Command::leave}, {}, node) &&
+                      operation.submission() == jobs::Submission::queued;
   const auto is_over = [&] {
     return !operation.drain_of(node).is_under_way() || !operation.snapshot().is_quorate;
   };
@@ -392,11 +275,8 @@ std::string drain_before_shutdown(const std::string& node, const OperationOrder&
 Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order) {
   ClusterOperation operation(order);
   // First of all, or this would wait for the drain's migrations.
-  const bool was_draining = operation.submit([&](const CibSnapshot& s, jobs::Configuration& next) {
-    if (!s.is_draining(s.node_called(node))) return jobs::Submission::by_pacemaker;
-    cancel_drain(next, s.node_called(node));
-    return jobs::Submission::queued;
-  });
+  (void)operation.apply({.command = jobs::Command::cancel_drain}, {}, node);
+  const bool was_draining = operation.outcome.has_changed;
   operation.outcome.error.clear();
   if (!guests_stay && !order.is_dry_run) {
     if (std::string absence = await_member(node, order); !absence.empty())
@@ -410,29 +290,12 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
                                            : end_of_standby(operation.cluster(), node);
   if (!order.is_dry_run && operation.cluster().is_member(node))
     (void)order.crm.clear_transient_standby(node);
-  ResourceNames away;
-  ResourceNames returning;
-  ResourceNames staying;
-  const bool waits = operation.change([&](pugi::xml_node cib) {
-    away.clear();
-    for (const std::string& resource : operation.guests()) {
-      const pugi::xml_node primitive = find_primitive(cib, resource);
-      if (pacemaker::own_meta(primitive, drained_from) != node) continue;
-      pacemaker::set_meta(primitive, drained_from, "");
-      const std::string place = operation.node_of(resource);
-      if (!guests_stay && !place.empty() && place != node) away.push_back(resource);
-    }
-    std::string refusal = pacemaker::set_standby(cib, node, false);
-    if (refusal.empty()) staying = pin_live_returns(operation, cib, away, node);
-    returning.clear();
-    if (refusal.empty() && !order.is_dry_run)
-      returning = replace_pins_by_jobs(operation.snapshot_with_services(), cib, away, node);
-    return refusal;
-  });
-  for (const std::string& resource : returning)
-    operation.outcome.planned.push_back({resource, "migrate", node});
-  for (const std::string& resource : staying) {
-    std::erase(away, resource);
+  const bool waits =
+      operation.apply({.command = jobs::Command::undrain, .guests_stay = guests_stay}, {}, node);
+  if (!operation.outcome.error.empty()) return operation.outcome;
+  const ResourceNames away = operation.planned_guests();
+  for (const jobs::Resource r : operation.plan().staying) {
+    const std::string resource = operation.snapshot().id_of(r);
     operation.outcome.warnings.push_back(
         fmt::format("{0} stays on {1}, because its return needs a reboot: xvm migrate {0} {2}",
                     resource, operation.node_of(resource), node));

@@ -1,5 +1,5 @@
-// `xvm drain` and `xvm undrain`. A drain is a standby that remembers, in the CIB, which guests it
-// sends away. The service ha-xvm retries what fails.
+// `xvm drain`, `undrain` and `plan`. A drain remembers, in the CIB, which guests it sends away. The
+// service ha-xvm retries what fails.
 #pragma once
 
 #include "agent/operations/cluster_operation.hpp"
@@ -8,28 +8,24 @@
 
 namespace xvm::agent {
 
+// Adds what the hypervisors say to the forecast for a drain.
+using DescribeDrain = std::function<LeavePlan(const Schedule& goal)>;
+
 struct DrainOrder {
-  LeavePlan plan{};
-  std::optional<std::map<std::string, ForeseenMove>> moves{};  // from which that was made
+  std::string node{};
   node::Consent consent{};
   bool costs_quorum = false;  // a reboot of the node
-  // A node where the guest is known to be able to boot; empty: none.
-  std::function<std::string(const std::string& resource)> find_home = [](const std::string&) {
-    return std::string();
-  };
+  DescribeDrain describe = [](const Schedule&) { return LeavePlan{}; };
+  std::function<bool(const std::string& resource, const std::string& node)> can_boot =
+      [](const std::string&, const std::string&) { return false; };
   // Whether the agent has booted the guest since the drain began.
   std::function<bool(const std::string& resource)> has_booted = [](const std::string&) {
     return false;
   };
 };
 
-// Before a plan is made: amid a migration or its failure, Pacemaker's forecast is a reboot. Returns
-// why it did not happen.
-std::string await_settled_guests(const OperationOrder& order);
-
-// The error of a drain whose plan no longer holds.
-inline constexpr std::string_view outdated_plan =
-    "the cluster has changed since the plan was made; nothing was changed. Try again";
+// Changes nothing. Returns why there is no plan.
+std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan);
 
 Outcome drain_node(const DrainOrder& drain, const OperationOrder& order);
 // Before Pacemaker is stopped on that node, which is this one. Returns what went wrong.

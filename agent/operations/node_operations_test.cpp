@@ -13,11 +13,10 @@ using testing::Not;
 
 class NodeOperation : public OperatedCluster {
  protected:
-  static DrainOrder drain_of_n1(Leaving how) {
-    DrainOrder drain;
-    drain.plan.node = "n1";
-    drain.plan.guests.push_back({.resource = "web-rs", .how = how, .from = "n1", .to = "n2"});
-    return drain;
+  static DrainOrder drain_of_n1(Leaving how, const std::string& guest = "web-rs") {
+    return {.node = "n1", .describe = [how, guest](const Schedule&) {
+              return LeavePlan{"n1", {{.resource = guest, .how = how, .from = "n1", .to = "n2"}}};
+            }};
   }
 
   // Of four nodes only `open` takes a migration; the others leave the guest held, and are noted in
@@ -85,8 +84,8 @@ TEST_F(NodeOperation, GivesUpWhenEachOtherNodeHasHadItsTurn) {
 
 TEST_F(NodeOperation, TellsWhetherTheGuestOfAnotherAgentWasRebooted) {
   const auto warnings_of_drain = [&] {
-    DrainOrder drain = drain_of_n1(Leaving::moves);
-    drain.plan.guests.push_back({.resource = "vd", .how = Leaving::moves, .from = "n1"});
+    DrainOrder drain = drain_of_n1(Leaving::moves, "vd");
+    drain.consent.reboot = true;
     return drain_node(drain, order).warnings;
   };
   add_virtual_domain();
@@ -99,6 +98,7 @@ TEST_F(NodeOperation, TellsWhetherTheGuestOfAnotherAgentWasRebooted) {
 TEST_F(NodeOperation, TellsOfOurGuestsRebootOnlyIfTheAgentHasBootedIt) {
   cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
   DrainOrder drain = drain_of_n1(Leaving::moves);
+  drain.consent.reboot = true;
   EXPECT_THAT(drain_node(drain, order).warnings, testing::IsEmpty());
   drain.has_booted = [](const std::string&) { return true; };
   EXPECT_THAT(drain_node(drain, order).warnings, testing::ElementsAre("web-rs was rebooted"));
@@ -114,9 +114,12 @@ TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
 
 TEST_F(NodeOperation, WritesNothingIfAnotherDrainHasOutdatedItsPlan) {
   DrainOrder drain = drain_of_n1(Leaving::moves);
-  drain.moves = foresee_leaving("n1", order.crm).moves;
-  cluster.put_in_standby("n2");
-  EXPECT_EQ(drain_node(drain, order).error, outdated_plan);
+  DrainOrder overtaken = drain;
+  overtaken.describe = [&](const Schedule& goal) {
+    cluster.put_in_standby("n2");
+    return drain.describe(goal);
+  };
+  EXPECT_THAT(drain_node(overtaken, order).error, HasSubstr("would stop web-rs"));
   EXPECT_THAT(status(), HasSubstr("Started n1"));
   EXPECT_EQ(undrain_node("n2", true, order).error, "");
   EXPECT_THAT(drain_node(drain, order).summary, HasSubstr("no cluster resource"));

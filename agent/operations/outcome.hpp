@@ -10,8 +10,11 @@ namespace xvm::agent {
 
 struct PlannedAction {
   std::string resource{};
-  std::string action{};  // as Pacemaker says: start, stop, migrate, move, restart
-  std::string node{};    // where it runs afterwards
+  std::string action{};           // as Pacemaker says: start, stop, migrate, move, restart
+  std::string node{};             // where it runs afterwards
+  bool is_in_transition = false;  // see model/jobs/change.hpp
+
+  friend bool operator==(const PlannedAction&, const PlannedAction&) = default;
 };
 
 struct ResourceOutcome {
@@ -40,7 +43,8 @@ template <>
 struct xvm::json::Shape<xvm::agent::PlannedAction> {
   using T = agent::PlannedAction;
   static constexpr std::tuple fields{Field{"resource"sv, &T::resource},
-                                     Field{"action"sv, &T::action}, Field{"node"sv, &T::node}};
+                                     Field{"action"sv, &T::action}, Field{"node"sv, &T::node},
+                                     Field{"in_transition"sv, &T::is_in_transition}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ResourceOutcome> {

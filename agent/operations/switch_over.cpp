@@ -7,9 +7,9 @@
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/operations/guest_operations.hpp"
 #include "agent/operations/migration_outlook.hpp"
-#include "agent/operations/move_forecast.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/operations/plan_text.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/service/task_executor.hpp"
@@ -34,6 +34,7 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::int64_t admin_patience_ms = 5'000;
+constexpr int booted_anew = 3;
 
 // Empty: the hint lies in ADMIN.
 std::string write_hint(const Prepared& p, const std::string& target) {
@@ -78,6 +79,36 @@ void tell_when_interrupted(const SwitchOrder& order) {
                  name, name);
     ::_exit(128 + which);
   }).detach();
+}
+
+void tell_progress_of(const SwitchOrder& order) {
+  if (!order.tell) return;
+  const std::string copy = survey({order.common}, 900).front().copy;
+  if (!copy.empty()) order.tell(copy);
+}
+
+std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
+  const std::vector<std::string>& nodes = p.resource->nodes;
+  if (std::ranges::count(nodes, order.target) == 0) {
+    return fmt::format("'{}' is not a node of this resource; its nodes are {}", order.target,
+                       fmt::join(nodes, ", "));
+  }
+  return {};
+}
+
+bool submit_move(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p) {
+  auto obstacle = std::async(std::launch::async, obstacle_on_target, p, order.target).share();
+  const auto review = [&]() -> std::string {
+    // A node in standby has no storage mounted. The migration is refused for the standby itself.
+    if (operation.plan().is_refused() || obstacle.get().empty()) return {};
+    return fmt::format(
+        "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check "
+        "{0}",
+        order.common.resource, order.target, obstacle.get());
+  };
+  return operation.apply(
+      {.command = jobs::Command::migrate, .consent = {order.allows_reboot, order.allows_stop}},
+      {order.common.resource}, order.target, review);
 }
 
 // Waits for the cluster's command, and tells meanwhile how far the copy is.
@@ -161,7 +192,6 @@ bool moves_by_reboot(const SwitchOrder& order) {
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
 // question.
 SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
-  constexpr int booted_anew = 3;
   auto now = places(order);
   if (!now && is_claimed_by(p, order.target)) now = {order.target};
   const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
@@ -175,8 +205,13 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   // Pacemaker may still look where the guest is.
   if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
   const bool is_there = now->size() == 1 && now->front() == order.target;
-  if (is_there && (!was_rebooted || (why.empty() && moves_by_reboot(order))))
-    return {.exit_code = 0};
+  if (is_there && !was_rebooted) return {.exit_code = 0};
+  if (is_there && why.empty() && moves_by_reboot(order)) {
+    return {.exit_code = 0,
+            .output =
+                fmt::format("{} is on {}: it was rebooted, because its allow-migrate is not true\n",
+                            name, order.target)};
+  }
   if (is_there) {
     const char* otherwise = p.resource->config.failover == FailoverType::normal
                                 ? "it has failover=normal"
@@ -208,7 +243,7 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
 }
 
 // The task has ended before it set its constraint.
-SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
+SwitchEnd end_of_task(const SwitchOrder& order, const TaskResult& result) {
   const std::string& name = order.common.resource;
   const auto refused = [](const std::string& why) {
     return SwitchEnd{.error = "cannot migrate: " + why};
@@ -219,19 +254,9 @@ SwitchEnd refusal_of(const SwitchOrder& order, const TaskResult& result) {
     case node::TaskEnd::busy:
       return refused(
           fmt::format("Pacemaker is still busy with {} after {} s", name, order.timeout_s));
-    case node::TaskEnd::no_resource: return refused("Pacemaker has no resource " + name);
-    case node::TaskEnd::unmanaged:
-      if (result.run.status.hold == node::Hold::dependency) {
-        return refused(name + " is held with another guest; migrate that one first (xvm status)");
-      }
-      return refused(
-          fmt::format("{0} is unmanaged, blocked or in maintenance; xvm status {0}", name));
-    case node::TaskEnd::target_offline: return refused(order.target + " is offline");
-    case node::TaskEnd::target_closed:
-      return refused(fmt::format(
-          "{0} is in standby or maintenance, or shutting down; xvm undrain {0} ends a standby",
-          order.target));
-    default: return refused(result.trouble);
+    default:
+      return refused(result.trouble.empty() ? refusal_of(result.run.end, name, order.target)
+                                            : result.trouble);
   }
 }
 
@@ -244,28 +269,42 @@ SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool 
   return end;
 }
 
-bool has_move_constraint(const SwitchOrder& order) {
-  pugi::xml_document cib;
-  (void)cib.load_string(order.crm.cib().query("configuration").output.c_str());
-  return owner_of_constraint(move_constraint_of(cib, order.common.resource)) ==
-         node::Constraint::foreign;
+SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p) {
+  const std::string& resource = order.common.resource;
+  const std::string began = wall_time_text();
+  const auto other_target = [&] {
+    const jobs::Job job = operation.job_of(resource);
+    const std::string target = operation.snapshot().name_of(job.target);
+    return job.migrates() && target != order.target ? target : "";
+  };
+  // Another command may have waited for this job.
+  if (operation.follow(
+          {resource},
+          [&] { return !other_target().empty() || !operation.is_busy_with({resource}); }) &&
+      other_target().empty())
+    operation.settle({resource});
+  if (!operation.outcome.error.empty()) return {.error = operation.outcome.error};
+  const CibSnapshot& s = operation.snapshot();
+  if (!s.is_open(s.node_called(order.target)) && operation.node_of(resource) != order.target) {
+    return {.error =
+                fmt::format("{0} is not on {1}, which went offline, into standby or was drained "
+                            "meanwhile; see xvm status {0}",
+                            resource, order.target)};
+  }
+  return with_constraint_note(
+      judge_move(order, p, began), resource,
+      operation.status_of(resource).constraint == node::Constraint::foreign);
 }
 
-SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
+SwitchEnd migrate_in_transition(const SwitchOrder& order, const Prepared& p, Deadline deadline) {
   const std::string& resource = order.common.resource;
-  const Deadline deadline = in_seconds(order.timeout_s);
-  const std::string began = wall_time_text();
-  if (const auto error = order.by_job ? order.by_job() : std::nullopt) {
-    if (!error->empty()) return {.error = *error};
-    return with_constraint_note(judge_move(order, p, began), resource, has_move_constraint(order));
-  }
   const TaskResult result = run_task(begin_task(node::Task::migrate),
                                      {.resource = resource,
                                       .crm = order.crm,
                                       .deadline = deadline,
                                       .node = order.target,
                                       .show_progress = [&] { tell_progress_of(order); }});
-  if (result.run.stage == node::Stage::beginning) return refusal_of(order, result);
+  if (result.run.stage == node::Stage::beginning) return end_of_task(order, result);
   if (!result.trouble.empty()) {
     return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
                                  order.timeout_s, result.trouble)};
@@ -274,37 +313,48 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
                               result.run.leaves_constraint());
 }
 
+SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
+  const std::string& name = order.common.resource;
+  if (order.warn) order.warn(failure);
+  const Outcome outcome = restart_guest(name, order.target, operation_for(order));
+  if (!outcome.error.empty()) return {.error = outcome.error};
+  if (outcome.needs_attention || outcome.resources.front().node != order.target) {
+    return {.error = name + " did not boot on " + order.target + "; see xvm status " + name};
+  }
+  return {.exit_code = booted_anew, .output = name + " was rebooted on " + order.target + "\n"};
+}
+
+SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
+  const Deadline deadline = in_seconds(order.timeout_s);
+  ClusterOperation operation(operation_for(order));
+  if (!submit_move(operation, order, p)) return {.error = operation.outcome.error};
+  SwitchEnd end = operation.submission() == jobs::Submission::queued
+                      ? follow_job(operation, order, p)
+                      : migrate_in_transition(order, p, deadline);
+  if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
+  if (end.error.empty()) end.planned = operation.outcome.planned;
+  return end;
+}
+
 }  // namespace
 
 bool is_by_pacemaker(const SwitchOrder& order) {
   return !cluster_commands_present(order.common.cluster_commands) && order.crm.is_installed();
 }
 
-void tell_progress_of(const SwitchOrder& order) {
-  if (!order.tell) return;
-  const std::string copy = survey({order.common}, 900).front().copy;
-  if (!copy.empty()) order.tell(copy);
+OperationOrder operation_for(const SwitchOrder& order) {
+  return {.crm = order.crm,
+          .timeout_s = order.timeout_s,
+          .show_copy = [&order](const std::string&) { tell_progress_of(order); }};
 }
 
-std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
-  const std::vector<std::string>& nodes = p.resource->nodes;
-  if (std::ranges::count(nodes, order.target) == 0) {
-    return fmt::format("'{}' is not a node of this resource; its nodes are {}", order.target,
-                       fmt::join(nodes, ", "));
-  }
-  if (!is_by_pacemaker(order)) return {};
-  std::string refusal = refusal_of_move(order.common.resource, order.target,
-                                        {order.allows_reboot, order.allows_stop}, order.crm);
-  if (!refusal.empty()) return refusal;
-  const std::string why = obstacle_on_target(p, order.target);
-  if (why.empty()) return {};
-  // A node in standby has no storage mounted. The migration is refused for the standby itself.
-  const CrmStatus status = order.crm.status().value_or(CrmStatus{});
-  if (const CrmNode* target = status.node(order.target); target != nullptr && target->standby)
-    return {};
-  return fmt::format(
-      "cannot migrate {0} to {1}: {2}; it stays where it runs. Correct that, or see xvm check {0}",
-      order.common.resource, order.target, why);
+Outcome plan_migration(const SwitchOrder& order) {
+  const Prepared p = prepare_resource(order.common);
+  if (!p.errors.empty()) return {.error = p.errors.front()};
+  if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
+  ClusterOperation operation({.crm = order.crm, .is_dry_run = true});
+  (void)submit_move(operation, order, p);
+  return operation.outcome;
 }
 
 bool has_booted_since(const Prepared& prepared, const std::string& time) {

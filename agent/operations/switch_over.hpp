@@ -8,7 +8,7 @@
 #pragma once
 
 #include "agent/control/options.hpp"
-#include "agent/crm/client.hpp"
+#include "agent/operations/cluster_operation.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -25,25 +25,26 @@ struct SwitchOrder {
   std::function<void(const std::string&)> tell{};
   bool allows_reboot = false;
   bool allows_stop = false;
-  // Tried first under Pacemaker: see migrate_by_job().
-  std::function<std::optional<std::string>()> by_job{};
+  // Hears why the guest is about to be rebooted.
+  std::function<void(const std::string&)> warn{};
 };
 
 struct SwitchEnd {
   // Of clrg, when there is no error. Under Pacemaker 0: it is there; 3: it is, but was booted anew.
   int exit_code = 1;
-  std::string output{};     // what it said
-  std::string error{};      // one line: it is not there
+  std::string output{};  // what it said
+  std::string error{};   // one line: it is not there
+  std::vector<PlannedAction> planned{};
   bool has_stayed = false;  // its migration failed, and it runs on where it was
 };
 
 struct Prepared;
 
 bool is_by_pacemaker(const SwitchOrder& order);
-void tell_progress_of(const SwitchOrder& order);
+OperationOrder operation_for(const SwitchOrder& order);
 
-// Why the guest cannot go there; empty: nothing is known against it.
-std::string refusal_of_target(const SwitchOrder& order, const Prepared& prepared);
+// Changes nothing.
+Outcome plan_migration(const SwitchOrder& order);
 
 // Whether a start has booted the guest on any node since that wall time.
 bool has_booted_since(const Prepared& prepared, const std::string& time);

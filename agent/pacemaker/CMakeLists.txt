@@ -6,35 +6,22 @@ xvm_room(agent_pacemaker
     arrival.cpp
     barred_nodes.cpp
     cib_archive.cpp
-    cib_edit.cpp
     cib_review.cpp
     cleanup_order.cpp
     configured_guests.cpp
     corosync_review.cpp
-    first_looks.cpp
-    present_cluster.cpp
     pacemaker.cpp
     cluster_plan.cpp
     guest_attribute.cpp
     held_guest.cpp
-    guest_hold.cpp
     guest_nodes.cpp
     guest_program.cpp
-    hold_graph.cpp
-    job_mark.cpp
-    marked_attribute.cpp
     meta_data.cpp
-    migration_targets.cpp
-    move_constraint.cpp
     new_hold.cpp
     other_agents.cpp
     own_name.cpp
     parameters.cpp
     placement_trial.cpp
-    probe_history.cpp
-    resource_history.cpp
-    restart_mark.cpp
-    side_effects.cpp
     stop_refusal.cpp
     take_over_plan.cpp
     utilization_note.cpp
@@ -56,16 +43,12 @@ xvm_test(agent_pacemaker_test PARTS 2
     cluster_plan_test.cpp
     coming_from_virtualdomain_test.cpp
     corosync_review_test.cpp
-    first_looks_test.cpp
     guest_attribute_test.cpp
-    guest_hold_test.cpp
     guest_nodes_test.cpp
-    job_mark_test.cpp
     manual_test.cpp
     other_agents_test.cpp
     parameters_test.cpp
     placement_trial_test.cpp
-    probe_history_test.cpp
     stop_refusal_test.cpp
     take_over_plan_test.cpp
     template_test.cpp

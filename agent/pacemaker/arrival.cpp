@@ -1,8 +1,8 @@
 #include "agent/pacemaker/arrival.hpp"
 
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/move_constraint.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 
 #include <fmt/format.h>

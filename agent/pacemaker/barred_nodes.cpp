@@ -1,6 +1,5 @@
 #include "agent/pacemaker/barred_nodes.hpp"
-
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/client.hpp"
 
 #include <pugixml.hpp>
 
@@ -10,7 +9,7 @@
 namespace xvm::agent::pacemaker {
 
 std::string ask_constraints(std::uint32_t bound_ms) {
-  const CommandRun run = Cibadmin{.bound_ms = bound_ms}.query("constraints");
+  const CommandRun run = CrmClient{}.within(bound_ms).cib().query("constraints");
   return run.succeeded() ? run.output : std::string();
 }
 

@@ -2,10 +2,10 @@
 
 #include "agent/config/config_file.hpp"
 #include "agent/crm/cib_values.hpp"
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/client.hpp"
+#include "agent/crm/guest_hold.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/process/command_run.hpp"
@@ -313,7 +313,7 @@ Deviations review_cib(std::string_view xml, std::string_view resource) {
 std::vector<Deviation> review_live_cluster(const std::string& resource, std::uint32_t bound_ms,
                                            const std::string& corosync_conf) {
   std::vector<Deviation> found;
-  const CommandRun run = Cibadmin{.bound_ms = bound_ms}.query();
+  const CommandRun run = CrmClient{}.within(bound_ms).cib().query();
   if (run.succeeded()) {
     found = review_cib(run.output, resource);
   } else {

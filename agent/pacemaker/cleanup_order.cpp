@@ -1,7 +1,7 @@
 #include "agent/pacemaker/cleanup_order.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/crm/cib_edit.hpp"
 
 #include <fmt/format.h>
 

@@ -61,20 +61,24 @@ std::string score_of(AffinityKind kind) {
 
 }  // namespace
 
-ClusterPlan make_plan(const PlanWishes& wishes, const PresentCluster& present) {
+ClusterPlan make_plan(const PlanWishes& wishes, pugi::xml_node configuration) {
   ClusterPlan plan;
   if (wishes.replaces) {
     plan.guest = guest_of(wishes);
     plan.only_guest = true;
     return plan;
   }
+  const auto has_option = [&](std::string_view name) {
+    const auto is_it = [&](pugi::xml_node pair) { return name == pair.attribute("name").value(); };
+    return !configuration.child("crm_config").find_node(is_it).empty();
+  };
   for (const settings::Advice& a : settings::cluster_options) {
     const bool is_set =
-        present.has(present.options, a.name) ||
-        (a.name == "stonith-enabled" && present.has(present.options, "fencing-enabled"));
+        has_option(a.name) || (a.name == "stonith-enabled" && has_option("fencing-enabled"));
     if (!is_set) plan.options.push_back({std::string(a.name), std::string(a.value)});
   }
-  for (const std::string& node : present.can_fence ? std::vector<std::string>{} : wishes.nodes) {
+  for (const std::string& node :
+       can_fence(configuration) ? std::vector<std::string>{} : wishes.nodes) {
     plan.fences.push_back(fence_of(node, wishes.fence_agent));
     plan.bans.push_back({"fence-" + node + "-elsewhere", "fence-" + node, node});
   }

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "agent/config/config.hpp"
-#include "agent/pacemaker/present_cluster.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "model/settings/recommended_settings.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
@@ -80,8 +80,8 @@ struct ClusterPlan {
   bool only_guest = false;
 };
 
-// What `present` has is left as it is: no option, and no fence device where it can fence.
-ClusterPlan make_plan(const PlanWishes& wishes, const PresentCluster& present = {});
+// What `configuration` has is left as it is: no option, and no fence device where it can fence.
+ClusterPlan make_plan(const PlanWishes& wishes, pugi::xml_node configuration = {});
 
 // As a <primitive> below `parent`.
 void add_resource(pugi::xml_node parent, const PlannedResource& resource);

@@ -6,44 +6,32 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-using testing::ElementsAre;
-using testing::IsEmpty;
-
-PresentCluster present(const std::string& options, const std::string& resources = "") {
-  return read_present("<cib><configuration><crm_config><cluster_property_set id='s'>" + options +
-                      "</cluster_property_set></crm_config><nodes><node id='1' uname='n1'/></nodes>"
-                      "<resources>" +
-                      resources + "</resources></configuration></cib>");
+ClusterPlan plan_beside(const std::string& options, const std::string& resources = "") {
+  const std::string xml = "<configuration><crm_config><cluster_property_set id='s'>" + options +
+                          "</cluster_property_set></crm_config><resources>" + resources +
+                          "</resources></configuration>";
+  pugi::xml_document cib;
+  EXPECT_TRUE(cib.load_string(xml.c_str()));
+  return make_plan({}, cib.document_element());
 }
 std::string option(const std::string& name, const std::string& value) {
   return "<nvpair id='" + name + "' name='" + name + "' value='" + value + "'/>";
 }
 
-TEST(PresentCluster, HasOptionsNodesAndResources) {
-  const PresentCluster found = present(
-      option("no-quorum-policy", "freeze"),
-      "<group id='g'><primitive id='web' class='ocf'/></group><clone id='c'><primitive id='p'/>"
-      "</clone>");
-  EXPECT_THAT(found.options, ElementsAre("no-quorum-policy"));
-  EXPECT_THAT(found.nodes, ElementsAre("n1"));
-  EXPECT_THAT(found.resources, ElementsAre("g", "web", "c", "p"));
-  EXPECT_FALSE(found.can_fence);
+TEST(ClusterPlan, LeavesOutAnOptionThatIsSet) {
+  EXPECT_EQ(plan_beside(option("fencing-enabled", "true")).options.size() + 1,
+            make_plan({}).options.size());
 }
 
-TEST(PresentCluster, FencesByADeviceOrByAWatchdog) {
-  EXPECT_TRUE(present("", "<primitive id='f' class='stonith' type='fence_x'/>").can_fence);
+TEST(ClusterPlan, AddsNoFenceDeviceBesideADeviceOrAWatchdog) {
+  EXPECT_TRUE(plan_beside("", "<primitive id='f' class='stonith' type='fence_x'/>").fences.empty());
   const std::string watchdog = option("have-watchdog", "true");
-  EXPECT_FALSE(present(watchdog).can_fence) << "SBD with a disk has a device";
-  EXPECT_FALSE(present(watchdog + option("stonith-watchdog-timeout", "0")).can_fence);
-  EXPECT_TRUE(present(watchdog + option("stonith-watchdog-timeout", "10")).can_fence);
-  EXPECT_TRUE(present(watchdog + option("stonith-watchdog-timeout", "-1")).can_fence);
-  EXPECT_TRUE(present(watchdog + option("fencing-watchdog-timeout", "10s")).can_fence);
-  EXPECT_FALSE(present(option("stonith-watchdog-timeout", "10")).can_fence);
-}
-
-TEST(PresentCluster, IsEmptyWhereNobodyAnswers) {
-  EXPECT_THAT(read_present("").nodes, IsEmpty());
-  EXPECT_THAT(read_present("cibadmin: not connected").resources, IsEmpty());
+  EXPECT_FALSE(plan_beside(watchdog).fences.empty()) << "SBD with a disk has a device";
+  EXPECT_FALSE(plan_beside(watchdog + option("stonith-watchdog-timeout", "0")).fences.empty());
+  EXPECT_TRUE(plan_beside(watchdog + option("stonith-watchdog-timeout", "10")).fences.empty());
+  EXPECT_TRUE(plan_beside(watchdog + option("stonith-watchdog-timeout", "-1")).fences.empty());
+  EXPECT_TRUE(plan_beside(watchdog + option("fencing-watchdog-timeout", "10s")).fences.empty());
+  EXPECT_FALSE(plan_beside(option("stonith-watchdog-timeout", "10")).fences.empty());
 }
 
 }  // namespace

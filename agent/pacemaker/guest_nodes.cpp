@@ -2,8 +2,8 @@
 
 #include "agent/control/cluster.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/crm/job_mark.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "model/records/record_text.hpp"

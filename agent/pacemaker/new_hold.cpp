@@ -1,14 +1,14 @@
 #include "agent/pacemaker/new_hold.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/hold_graph.hpp"
+#include "agent/crm/migration_targets.hpp"
+#include "agent/crm/move_constraint.hpp"
+#include "agent/crm/resource_history.hpp"
 #include "agent/history/history_log.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
 #include "agent/pacemaker/held_guest.hpp"
-#include "agent/pacemaker/hold_graph.hpp"
-#include "agent/pacemaker/migration_targets.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
-#include "agent/pacemaker/resource_history.hpp"
 
 #include <chrono>
 #include <thread>
@@ -80,7 +80,8 @@ class HoldAttempts {
          .cost = obstacle.cost,
          .planned = holds.resource(hold_.resource).planned,
          .constraint = constraint,
-         .is_drained = is_drained(cib, {.id = hold_.resource, .nodes = {home}}, refreshed.status),
+         .is_drained =
+             facts_of({.id = hold_.resource, .nodes = {home}}, refreshed.status, cib).is_drained(),
          .has_untried_target = !pin_.empty(),
          .is_source = !hold_.failed_target.empty() && hold_.failed_target != home});
     if (verdict != node::HoldVerdict::hold_and_pin) pin_.clear();
@@ -107,7 +108,7 @@ class HoldAttempts {
     if (owner_of_constraint(tried) == node::Constraint::temporary)
       tried.parent().remove_child(tried);
     if (!pin_.empty()) add_pin_in_place(holds.next_cib(), hold_.resource, pin_);
-    return holds.commit(crm_);
+    return holds.write(crm_);
   }
 
   const CrmClient& crm_;

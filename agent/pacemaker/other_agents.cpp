@@ -1,6 +1,5 @@
 #include "agent/pacemaker/other_agents.hpp"
-
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/client.hpp"
 
 #include <pugixml.hpp>
 
@@ -69,7 +68,7 @@ std::vector<OtherGuest> definitions_in(std::string_view cib_resources,
 std::vector<OtherGuest> ask_other_agents(const std::vector<std::string>& resources,
                                          std::uint32_t bound_ms) {
   if (resources.empty()) return {};
-  const CommandRun run = Cibadmin{.bound_ms = bound_ms}.query("resources");
+  const CommandRun run = CrmClient{}.within(bound_ms).cib().query("resources");
   return run.succeeded() ? definitions_in(run.output, resources) : std::vector<OtherGuest>();
 }
 

@@ -1,11 +1,9 @@
-// The refusal of a stop, as it stands in Pacemaker's configuration: a hold, and a marked on-fail.
-// When a stop is refused: model/node/stop_refusal.hpp. Any thread; each call is bounded.
-//
-//   <op id="web-stop" name="stop" ...>
-//     <meta_attributes id="web-stop.xvm-refused"><nvpair name="on-fail" value="block" .../>
+// Refuses a stop that Pacemaker runs now, if model/node/stop_refusal.hpp says so. Any thread; each
+// call is bounded.
 #pragma once
 
 #include "agent/crm/client.hpp"
+#include "agent/crm/refusal_mark.hpp"
 #include "agent/driver/job.hpp"
 #include "agent/pacemaker/agent_call.hpp"
 
@@ -28,11 +26,5 @@ struct RunningStop {
 bool may_refuse_stop(const CrmStatus& status, const std::string& resource);
 
 Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop);
-
-// One that runs or has failed, on any node.
-bool has_unfinished_stop(pugi::xml_node cib, const std::string& resource);
-
-// Without effect while there is such a stop. Returns why it failed.
-std::string restore_on_fail(const Cibadmin& cibadmin, const std::string& resource);
 
 }  // namespace xvm::agent::pacemaker

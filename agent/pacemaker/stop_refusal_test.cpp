@@ -1,6 +1,6 @@
 #include "agent/pacemaker/stop_refusal.hpp"
 
-#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/crm/guest_hold.hpp"
 #include "agent/process/testing/command_folder.hpp"
 
 #include <fmt/format.h>

@@ -12,8 +12,8 @@
 // give back: what is unfinished stands in a set of cluster properties, as other agents keep theirs.
 #pragma once
 
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/first_looks.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/first_looks.hpp"
 #include "agent/pacemaker/virtual_domain.hpp"
 #include "model/vocabulary/enum_text.hpp"
 

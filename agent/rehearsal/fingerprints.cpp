@@ -1,8 +1,8 @@
 #include "agent/rehearsal/fingerprints.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/hypervisor/host_ties.hpp"
 #include "agent/hypervisor/node_probe.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/store/definition_files.hpp"
 
 #include <fcntl.h>

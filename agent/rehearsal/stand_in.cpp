@@ -1,6 +1,6 @@
 #include "agent/rehearsal/stand_in.hpp"
 
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/store/definition_files.hpp"
 
 #include <pugixml.hpp>

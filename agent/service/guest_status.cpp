@@ -2,12 +2,12 @@
 
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/dependencies.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/move_constraint.hpp"
+#include "agent/crm/refusal_mark.hpp"
+#include "agent/crm/resource_history.hpp"
+#include "agent/crm/restart_mark.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
-#include "agent/pacemaker/resource_history.hpp"
-#include "agent/pacemaker/restart_mark.hpp"
-#include "agent/pacemaker/stop_refusal.hpp"
 
 #include <fmt/format.h>
 
@@ -23,15 +23,6 @@ bool others_wait(const CrmResource& guest, const CrmStatus& status) {
          });
 }
 
-bool node_cannot_stop(const CrmResource& guest, const CrmStatus& status) {
-  return std::ranges::any_of(status.nodes, [&](const CrmNode& n) {
-    const auto blocks = [&](const CrmResource& r) {
-      return &r != &guest && r.blocked && r.is_on(n.name);
-    };
-    return n.shutdown && guest.is_on(n.name) && std::ranges::any_of(status.resources, blocks);
-  });
-}
-
 }  // namespace
 
 std::set<std::string> Marks::resources() const {
@@ -40,6 +31,10 @@ std::set<std::string> Marks::resources() const {
   all.insert(refusals.begin(), refusals.end());
   for (const auto& [resource, hold] : holds) all.insert(resource);
   return all;
+}
+
+bool Marks::has_drain_under_way() const {
+  return std::ranges::any_of(drains, [](const auto& drain) { return drain.second.is_under_way(); });
 }
 
 jobs::Job Marks::job_of(const std::string& resource) const {
@@ -85,38 +80,25 @@ Marks marks_in(pugi::xml_node configuration) {
 std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus& status,
                                        const Marks& marks) {
   const CrmResource* seen = status.resource(guest.resource);
-  const bool takes_part = status.is_member(guest.node) && !status.node(guest.node)->shutdown;
   // Given back by `xvm release`.
-  if (seen == nullptr || seen->agent.ends_with(":VirtualDomain") || !takes_part)
-    return std::nullopt;
-  const auto hold = marks.holds.find(guest.resource);
-  const bool is_here = seen->is_on(guest.node);
+  if (seen == nullptr || seen->agent.ends_with(":VirtualDomain")) return std::nullopt;
+  node::GuestFacts g = pacemaker::facts_of(*seen, status, {}, guest.node);
+  if (marks.holds.contains(guest.resource)) g.hold = marks.holds.at(guest.resource);
+  if (marks.constraints.contains(guest.resource)) g.constraint = node::Constraint::ours;
+  g.is_restarting = marks.restarts.contains(guest.resource);
+  g.has_refused = marks.refusals.contains(guest.resource);
+  g.has_dependencies = marks.with_dependencies.contains(guest.resource);
   const std::set<std::string> nodes(seen->nodes.begin(), seen->nodes.end());
-  return node::GuestView{
-      .place = pacemaker::place_of(*seen, status),
-      .nodes = std::hash<std::string>{}(fmt::format("{}", fmt::join(nodes, " "))),
-      .members = static_cast<std::size_t>(std::ranges::count_if(status.nodes, &CrmNode::is_member)),
-      .is_here = is_here,
-      .is_elsewhere = nodes.size() > (is_here ? 1U : 0U),
-      .is_managed = seen->managed,
-      .is_blocked = seen->blocked,
-      .is_pending = seen->is_pending(),
-      .is_failed = seen->failed,
-      .is_disabled = seen->disabled,
-      .is_restarting = marks.restarts.contains(guest.resource),
-      .is_in_standby = status.node(guest.node)->standby,
-      .has_failed_here = status.has_failed(guest.resource, guest.node),
-      .is_banned_here = status.is_banned(guest.resource, guest.node),
-      .others_wait = guest.history.is_sending && others_wait(*seen, status),
-      .node_cannot_stop = node_cannot_stop(*seen, status),
-      .hold = hold == marks.holds.end() ? node::Hold::none : hold->second,
-      .has_constraint = marks.constraints.contains(guest.resource),
-      .has_refused = marks.refusals.contains(guest.resource),
-      .has_dependencies = marks.with_dependencies.contains(guest.resource),
-      .has_job = marks.job_of(guest.resource).exists(),
-      .job_is_ahead = marks.job_of(guest.resource).excludes_tasks(),
-      .local = guest.history,
-      .is_calm = std::ranges::none_of(status.resources, &CrmResource::is_pending)};
+  return node::guest_view(
+      g, {.self = jobs::only(0),
+          .placement = std::hash<std::string>{}(fmt::format("{}", fmt::join(nodes, " "))),
+          .member_count = status.member_count(),
+          .is_pending = seen->is_pending(),
+          .has_failed_here = status.has_failed(guest.resource, guest.node),
+          .is_banned_here = status.is_banned(guest.resource, guest.node),
+          .others_wait = guest.history.is_sending && others_wait(*seen, status),
+          .job = marks.job_of(guest.resource),
+          .local = guest.history});
 }
 
 node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedule,
@@ -127,28 +109,22 @@ node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedul
   const pugi::xml_node primitive = pacemaker::find_primitive(cib, resource);
   const pugi::xml_node constraint = move_constraint_of(cib, resource);
   if (target.empty()) target = constraint.attribute("node").value();
-  const bool is_busy = pacemaker::is_busy(cib, schedule, resource);
+  node::GuestFacts g = pacemaker::facts_of(guest, status, cib, target);
+  g.hold = pacemaker::hold_of(primitive);
+  g.constraint = owner_of_constraint(constraint);
+  g.is_restarting = pacemaker::is_restarting(primitive);
+  g.has_refused = pacemaker::has_refused(primitive);
+  g.has_dependencies =
+      is_ours(g.hold) && read_dependencies(cib.child("configuration")).involve(resource);
   const ScheduledAction* action = schedule.action_on(resource);
-  const bool is_half_way = guest.nodes.size() > 1 && !guest.failed;
-  return {
-      .exists = !primitive.empty(),
-      .hold = pacemaker::hold_of(primitive),
-      .constraint = owner_of_constraint(constraint),
-      .place = pacemaker::place_of(guest, status),
-      .is_quorate = pacemaker::may_act(cib),
-      .is_managed = guest.managed && !guest.blocked,
-      .is_busy = is_busy,
-      .is_under_way = is_half_way || is_busy || (action != nullptr && !action->is_blocked),
-      .has_traces = pacemaker::has_traces(cib, status, guest),
-      .is_multiple_active = guest.nodes.size() > 1,
-      .is_disabled = guest.disabled,
-      .is_restarting = pacemaker::is_restarting(primitive),
-      .has_refused = pacemaker::has_refused(primitive),
-      .has_unfinished_stop = pacemaker::has_unfinished_stop(cib, resource),
-      .is_drained = pacemaker::is_drained(cib, guest, status),
-      .is_on_target = guest.nodes == std::vector{target},
-      .target_is_member = status.is_member(target),
-      .target_takes_guests = status.is_member(target) && status.node(target)->takes_resources()};
+  return node::resource_status(
+      g, {.target = target.empty() ? 0 : jobs::only(0),
+          .exists = !primitive.empty(),
+          .is_quorate = pacemaker::may_act(cib),
+          .is_busy = pacemaker::is_busy(cib, schedule, resource),
+          .has_action = action != nullptr && !action->is_blocked,
+          .has_traces = pacemaker::has_traces(cib, status, guest),
+          .has_unfinished_stop = pacemaker::has_unfinished_stop(cib, resource)});
 }
 
 }  // namespace xvm::agent

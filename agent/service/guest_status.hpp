@@ -4,7 +4,7 @@
 #pragma once
 
 #include "agent/crm/client.hpp"
-#include "agent/pacemaker/job_mark.hpp"
+#include "agent/crm/job_mark.hpp"
 #include "agent/service/known_guests.hpp"
 
 #include <pugixml.hpp>
@@ -29,6 +29,7 @@ struct Marks {
   std::map<std::string, jobs::Drain> drains{};  // by node
 
   jobs::Job job_of(const std::string& resource) const;
+  bool has_drain_under_way() const;
   bool has_dependency_holds() const { return !dependencies.empty() || !with_dependencies.empty(); }
   std::set<std::string> resources() const;  // with a hold, a constraint or a restart
 };

@@ -2,11 +2,11 @@
 
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/probe_history.hpp"
 #include "agent/driver/reason_words.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/own_name.hpp"
-#include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/service/former_claim_sets.hpp"
 #include "agent/service/guest_status.hpp"
@@ -63,7 +63,7 @@ class GuestLoop {
   // Between two looks: a held guest has no cluster to restart it.
   void glance() {
     collect();
-    if (is_urgent()) ask_and_act();
+    if (is_urgent() && !has_only_jobs()) ask_and_act();
   }
 
   void finish() {
@@ -93,6 +93,16 @@ class GuestLoop {
   }
 
   bool is_urgent() const { return is_alert_ || configuration_written() != written_; }
+
+  // A drain writes the configuration every few seconds, and asking for the status is costly.
+  bool has_only_jobs() {
+    if (is_alert_) return false;
+    written_ = configuration_written();
+    quiet_ = 0;
+    const std::optional<Marks> marks = read_marks(programs_.crm);
+    return marks && marks->has_drain_under_way() && marks->resources().empty() &&
+           marks->dependencies.empty();
+  }
 
   std::vector<KnownGuest> remembered() const {
     return remembered_guests(common_.state_folder, marks_.state_folders);
@@ -187,7 +197,12 @@ class GuestLoop {
     if (guest.history.has_utilization_note && !view->is_here && !view->is_pending) {
       pacemaker::forget_utilization(folder_of(guest));
     }
-    view->is_calm = view->is_calm && chores_ < chores_each_look;
+    // The sweeps that follow each move would slow a drain down.
+    const bool can_wait =
+        !is_ours(view->hold) && !view->has_constraint && marks_.has_drain_under_way();
+    is_waiting_ |= can_wait;
+    view->is_calm = std::ranges::none_of(status_.resources, &CrmResource::is_pending) &&
+                    chores_ < chores_each_look && !can_wait;
     node::GuestMemory& memory = memories_[guest.resource];
     const bool is_running = running_.contains(guest.resource);
     const Task task = is_running ? Task::none : next_task(*view, memory, uptime_s());

@@ -1,15 +1,15 @@
 #include "agent/service/task_executor.hpp"
 #include "model/trace/task_trace.hpp"
 
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/guest_hold.hpp"
-#include "agent/pacemaker/hold_graph.hpp"
-#include "agent/pacemaker/migration_targets.hpp"
-#include "agent/pacemaker/move_constraint.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/hold_graph.hpp"
+#include "agent/crm/migration_targets.hpp"
+#include "agent/crm/move_constraint.hpp"
+#include "agent/crm/probe_history.hpp"
+#include "agent/crm/refusal_mark.hpp"
+#include "agent/crm/restart_mark.hpp"
 #include "agent/pacemaker/new_hold.hpp"
-#include "agent/pacemaker/probe_history.hpp"
-#include "agent/pacemaker/restart_mark.hpp"
-#include "agent/pacemaker/stop_refusal.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/store/wall_time.hpp"
 
@@ -27,7 +27,7 @@ namespace {
 class TaskExecutor {
  public:
   explicit TaskExecutor(const TaskOrder& order)
-      : order_(order), cibadmin_(order.crm.within(10'000).cib()), deadline_(order.deadline) {}
+      : order_(order), quick_(order.crm.within(10'000)), deadline_(order.deadline) {}
 
   node::Reply execute(const node::TaskRun& run) {
     using enum node::Request;
@@ -48,26 +48,25 @@ class TaskExecutor {
       case release_hold:
       case revise_holds:
         // The refresh has left one, and a parameter may have been changed to cure the migration.
-        (void)pacemaker::remove_duplicate_probes(cibadmin_);
+        (void)pacemaker::remove_duplicate_probes(quick_.cib());
         if (!holds_) return change_hold(node::Hold::none);
         if (run.request == release_hold) holds_->resource(resource).hold = node::Hold::none;
         return commit_holds();
       case refresh: return reply_to(crm.refresh(resource).note);
-      case forget_node:
-        return reply_to(cibadmin_.run({"--delete", "--xpath", history_path()}).note);
+      case forget_node: return reply_to(quick_.forget_history(resource, home()).note);
       case add_constraint:
         constrained_at_ = wall_time_text();
-        return reply_to(add_move_constraint(cibadmin_, cib(), resource, order_.node));
-      case keep_constraint: return reply_to(keep_move_constraint(cibadmin_, constraint()));
-      case remove_constraint: return reply_to(remove_move_constraint(cibadmin_, constraint()));
+        return reply_to(add_move_constraint(quick_.cib(), cib(), resource, order_.node));
+      case keep_constraint: return reply_to(keep_move_constraint(quick_.cib(), constraint()));
+      case remove_constraint: return reply_to(remove_move_constraint(quick_.cib(), constraint()));
       case clear_constraint: return reply_to(crm.clear_constraints(resource, order_.node).note);
       case clear_fail_count:
         return reply_to(crm.within(20'000).clear_fail_count(resource, order_.node).note);
       case pin_here: return pin(home());
       case pin_alternative: return pin(alternatives_.at(run.alternative - 1U));
-      case mark_restart: return reply_to(pacemaker::mark_restart(cibadmin_, primitive()));
-      case unmark_restart: return reply_to(pacemaker::unmark_restart(cibadmin_, primitive()));
-      case restore_on_fail: return reply_to(pacemaker::restore_on_fail(cibadmin_, resource));
+      case mark_restart: return reply_to(pacemaker::mark_restart(quick_.cib(), primitive()));
+      case unmark_restart: return reply_to(pacemaker::unmark_restart(quick_.cib(), primitive()));
+      case restore_on_fail: return reply_to(pacemaker::restore_on_fail(quick_.cib(), resource));
       case abort_migration:
       case adopt:
       case reconcile:
@@ -112,10 +111,6 @@ class TaskExecutor {
     }
     return all.value_or(Seen::unknown);
   }
-  std::string history_path() const {
-    return fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']", home(),
-                       order_.resource);
-  }
 
   node::Reply reply_to(std::string failure) {
     if (failure.empty()) return {};
@@ -141,16 +136,12 @@ class TaskExecutor {
   }
 
   node::Reply read(const std::string& target) {
-    const CommandRun answer = cibadmin_.query();
-    if (!answer.succeeded() || !pacemaker::load_cib(read_, answer.output)) {
-      return reply_to("Pacemaker does not answer: " + answer.note);
-    }
-    const Schedule schedule = order_.crm.schedule(answer.output, ScheduleDetail::probes);
+    const Schedule schedule = order_.crm.read(ScheduleDetail::probes);
     if (!schedule.trouble.empty()) return reply_to(schedule.trouble);
+    (void)pacemaker::load_cib(read_, schedule.cib);
     status_ = schedule.status;
     node::ResourceStatus s = resource_status(cib(), schedule, order_.resource, target);
     const Marks marks = marks_in(cib().child("configuration"));
-    s.has_dependencies = marks.with_dependencies.contains(order_.resource);
     holds_.reset();
     if (!marks.has_dependency_holds()) return {.status = s};
     holds_ = std::make_unique<pacemaker::HoldGraph>(cib(), schedule, order_.leaving);
@@ -163,7 +154,7 @@ class TaskExecutor {
   node::Reply commit_holds() {
     const std::map<std::string, std::string> reboots = holds_->explain_reboots();
     node::revise_holds(holds_->graph());
-    const node::Reply reply = reply_to(holds_->commit(order_.crm.within(10'000)));
+    const node::Reply reply = reply_to(holds_->write(order_.crm.within(10'000)));
     for (const auto& [resource, why] : reboots) {
       if (!reply.ok) break;
       pacemaker::record_not_held(order_.state_folder, resource, status_.active_on(resource).front(),
@@ -173,11 +164,11 @@ class TaskExecutor {
   }
 
   node::Reply change_hold(node::Hold to) {
-    return reply_to(pacemaker::change_hold(cibadmin_, primitive(), to));
+    return reply_to(pacemaker::change_hold(quick_.cib(), primitive(), to));
   }
 
   node::Reply pin(const std::string& node) {
-    return node.empty() ? node::Reply{} : reply_to(add_pin(cibadmin_, order_.resource, node));
+    return node.empty() ? node::Reply{} : reply_to(add_pin(quick_.cib(), order_.resource, node));
   }
 
   node::Reply would_move_if_managed(node::HoldPurpose purpose) {
@@ -189,10 +180,7 @@ class TaskExecutor {
     if (action == nullptr) return {.ok = next.trouble.empty()};
     if (purpose == node::HoldPurpose::retry)
       alternatives_ = pacemaker::migration_targets(order_.crm, copy, next, order_.resource);
-    const std::string& only = order_.only_alternative;
-    std::erase_if(alternatives_, [&](const std::string& node) {
-      return only.empty() ? node == action->to : node != only;
-    });
+    std::erase(alternatives_, action->to);
     return {.moves = true,
             .stops = action->to.empty(),
             .alternatives =
@@ -210,7 +198,7 @@ class TaskExecutor {
   }
 
   const TaskOrder& order_;
-  Cibadmin cibadmin_;
+  CrmClient quick_;
   Deadline deadline_;
   pugi::xml_document read_;
   CrmStatus status_;                             // of that CIB

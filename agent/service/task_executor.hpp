@@ -25,8 +25,7 @@ struct TaskOrder {
   Deadline deadline{};
   // The migration's target; for allow_start, the banned node.
   std::string node{};
-  std::string only_alternative{};  // of a retry; empty: any node may be one
-  std::string leaving{};           // the node where Pacemaker is about to be stopped
+  std::string leaving{};  // the node where Pacemaker is about to be stopped
   std::string state_folder = default_state_folder;  // for the history
   // Asks the hypervisor of a node that left the cluster. Not set: nobody does.
   std::function<Seen(const std::string& node)> observe{};

@@ -1,6 +1,6 @@
 #include "agent/service/task_executor.hpp"
 
-#include "agent/pacemaker/guest_hold.hpp"
+#include "agent/crm/guest_hold.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/process/testing/command_folder.hpp"
 #include "agent/service/guest_status.hpp"

@@ -6,13 +6,13 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/control/stored_guests.hpp"
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
@@ -38,7 +38,7 @@ constexpr std::uint32_t lookup_timeout_ms = 3'000;
 class CibSnapshot {
  public:
   CibSnapshot() {
-    const CommandRun run = Cibadmin{.bound_ms = lookup_timeout_ms}.query("configuration");
+    const CommandRun run = CrmClient{}.within(lookup_timeout_ms).cib().query("configuration");
     is_live_ = run.succeeded() && document_.load_string(run.output.c_str());
     if (!is_live_) document_.load_file("/var/lib/pacemaker/cib/cib.xml");
     guests_ = configured_guests(configuration());

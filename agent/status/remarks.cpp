@@ -250,7 +250,8 @@ void remark_on_protection(const Situation& s, Remarks& found) {
   if (s.cluster != "Pacemaker") return;
   if (s.order == Order::unmanaged && !s.is_held && !s.is_blocked) {
     found.push_back(fmt::format(
-        "it is unmanaged or in maintenance, so nothing restarts it: xvm maintenance {} off",
+        "it is unmanaged or in maintenance, so nothing restarts it: xvm maintenance {} off ends "
+        "that, unless it is set for its node or the cluster",
         s.resource));
   }
   if (s.order != Order::serve || is_in_transit(s)) return;

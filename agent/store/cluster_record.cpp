@@ -1,5 +1,6 @@
 #include "agent/store/cluster_record.hpp"
 
+#include "agent/crm/cibadmin.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
@@ -27,13 +28,6 @@ constexpr std::string_view record_prefix = "ha-xvm-";
 constexpr std::string_view section = "/configuration/crm_config";
 // No configuration is without it. An answer that has not even this is none.
 constexpr std::string_view always_there = "/configuration/nodes";
-
-// Pacemaker 2 writes 1, and true where it writes truth values anew. A node that has just booted has
-// the configuration from before on its disk, with the quorum of then; members are never on a disk.
-// With no-quorum-policy=ignore fencing alone decides who goes on, as with Corosync's two_node.
-constexpr std::string_view quorate =
-    "/cib[(@have-quorum='1' or @have-quorum='true' or configuration/crm_config/*/"
-    "nvpair[@name='no-quorum-policy' and @value='ignore']) and status/node_state[@join='member']]";
 
 // crmsh cannot parse a dot in the id of a property set, but version 0.1 stored its kinds with one.
 std::string prefix_of(std::string_view kind) {
@@ -104,7 +98,7 @@ Sets read_sets(const std::string& program, std::string_view condition) {
   Sets sets;
   const CommandRun run = ask(program, {"--query", "--xpath",
                                        fmt::format("{0}{1}/cluster_property_set[{2}] | {0}{3}",
-                                                   quorate, section, condition, always_there)});
+                                                   quorate_cib, section, condition, always_there)});
   if (run.end == CommandEnd::exited && run.number == no_such_object) {
     sets.status = {FileFault::stale, without_quorum};
   } else if (!run.succeeded()) {
@@ -238,8 +232,8 @@ FileStatus ClusterRecord::make_place(std::uint32_t before) const {
   if (was_there(run)) {
     // Only a set that was emptied: one that has a record is somebody's.
     (void)ask(program_, {"--delete", "--xpath",
-                         fmt::format("{}{}/cluster_property_set[@id='{}' and not(nvpair)]", quorate,
-                                     section, id_)});
+                         fmt::format("{}{}/cluster_property_set[@id='{}' and not(nvpair)]",
+                                     quorate_cib, section, id_)});
     run = create();
   }
   return run.succeeded() || was_there(run) ? FileStatus{} : failed(run);
@@ -254,8 +248,8 @@ Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   }
   const CommandRun run =
       ask(program_, {"--replace", "--xpath",
-                     fmt::format("{}{}/cluster_property_set[@id='{}']/nvpair[@id='{}.{}']", quorate,
-                                 section, id_, id_, number - 1),
+                     fmt::format("{}{}/cluster_property_set[@id='{}']/nvpair[@id='{}.{}']",
+                                 quorate_cib, section, id_, id_, number - 1),
                      "--xml-text", element(number, text)});
   if (run.succeeded()) return {LinkEnd::linked, {}};
   if (surely_not_done(fault_of(run))) return {LinkEnd::failed, failed(run)};
@@ -287,9 +281,9 @@ Linking ClusterRecord::begin(std::uint32_t number, std::string_view text) const 
 
 FileStatus ClusterRecord::remove() const {
   if (!refusal_) return refusal_;
-  const CommandRun run =
-      ask(program_, {"--delete", "--xpath",
-                     fmt::format("{}{}/cluster_property_set[@id='{}']", quorate, section, id_)});
+  const CommandRun run = ask(
+      program_, {"--delete", "--xpath",
+                 fmt::format("{}{}/cluster_property_set[@id='{}']", quorate_cib, section, id_)});
   if (!run.succeeded()) return failed(run);
   // cibadmin also succeeds when nothing matches, as without quorum.
   return read_sets(program_, fmt::format("@id='{}'", id_)).status;

@@ -57,6 +57,7 @@ def drains(folder: str, agent: str, runs: int) -> list[float]:
         times = []
         for _ in range(runs):
             place(run, {guest: nodes[i % 3] for i, guest in enumerate(run.guests)})
+            run.await_sweeps(12)
             run.drain(nodes[0], *(("xvm", "drain", nodes[0]) if agent == OURS else ()))
             times.append(run.figures[DRAIN])
         return times
@@ -108,7 +109,8 @@ class Recoveries:
         self.run.rest()
 
     def forget_failure(self) -> None:
-        self.on("crm_resource", "--cleanup", "--resource", "g1")
+        # After a cleanup on one node, Pacemaker 2.1.5 takes an old migration for unfinished.
+        self.on("crm_resource", "--refresh", "--force", "--resource", "g1")
 
 
 def compare_recoveries(folder: str, runs: int) -> bool:

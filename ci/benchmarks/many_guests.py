@@ -171,16 +171,19 @@ class Run:
         self.figures["first minute after it, % of a CPU"] = meters[0].total()
         self.programs = meters[0].programs()[:TOP_PROGRAMS]
 
-    def idle(self) -> None:
-        meter = Meter(self.lab.nodes.values())
+    def await_sweeps(self, quiet_s: float) -> None:
         seen_s = [time.monotonic()]
 
         def has_settled() -> bool:
             if any(is_reconciling(node) for node in self.lab.nodes.values()):
                 seen_s[0] = time.monotonic()
-            return time.monotonic() - seen_s[0] > SETTLED_AFTER_S
+            return time.monotonic() - seen_s[0] > quiet_s
 
         wait_for("the services have settled", has_settled, PATIENCE_S + 10 * len(self.guests), 0.2)
+
+    def idle(self) -> None:
+        meter = Meter(self.lab.nodes.values())
+        self.await_sweeps(SETTLED_AFTER_S)
         self.figures["until it has settled, % of a CPU"] = meter.total()
         meter = Meter(self.lab.nodes.values())
         time.sleep(IDLE_S)

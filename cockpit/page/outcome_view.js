@@ -42,7 +42,10 @@ export function planView(dryRun, leaving) {
     ...(dryRun?.planned ?? []).filter(({ resource }) => !told.has(resource)).map((planned) =>
       h('tr', {}, nameCell(planned.resource), cell(actionText(planned)))),
   ];
-  return rows.length > 0 && table(['Resource', 'Plan'], rows);
+  const slow = (dryRun?.planned ?? []).filter((one) => one.in_transition);
+  return rows.length > 0 && h('div', {}, table(['Resource', 'Plan'], rows), slow.length > 0 &&
+    h('p', {}, `Recoveries wait until Pacemaker is done with ${
+      slow.map(({ resource }) => resource).join(', ')}.`));
 }
 
 /**

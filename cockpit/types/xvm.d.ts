@@ -77,7 +77,7 @@ interface LeavePlan {
 
 // xvm migrate, start, stop, drain and undrain: agent/operations/outcome.hpp
 interface Outcome {
-  planned: { resource: string; action: string; node: string }[];
+  planned: { resource: string; action: string; node: string; in_transition?: boolean }[];
   resources: { resource: string; state: string; node: string; problem: string }[];
   warnings: string[];
   summary: string;

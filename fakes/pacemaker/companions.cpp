@@ -24,6 +24,7 @@ bool run_address(Machine& m, unsigned side, ResourceId r) {
 }
 
 bool run_storage(Machine& m, unsigned side) {
+  if (awaits_reservation(m, side)) return false;
   const Waits waits{m, side};
   Side& s = m.v.parts[side];
   NodeSet& started = m.v.storage->started;
@@ -51,6 +52,10 @@ bool has_storage(const Machine& m) {
   return any_resource(m, [&](ResourceId r) { return m.v.config(r).needs_storage; });
 }
 
+bool awaits_reservation(const Machine& m, unsigned side) {
+  return !(m.v.storage->reservation_stopping & m.v.parts[side].members).empty();
+}
+
 bool has_managed_companion(const Machine& m, NodeId n) {
   return any_resource(m, [&](ResourceId r) {
     const Resource& guest = m.v.resource(r);
@@ -74,6 +79,8 @@ void drop_storage_plan(Side& s) {
 void lose_companions(Machine& m, NodeId n) {
   Storage& storage = *m.v.storage;
   storage.started = storage.started.without(n);
+  storage.reservation_started = storage.reservation_started.without(n);
+  storage.reservation_stopping = storage.reservation_stopping.without(n);
   storage.left_mounted = storage.left_mounted.without(n);
   for_each_resource(m, [&](ResourceId r) {
     if (m.v.resource(r).address == n) m.v.resource(r).address = NodeId::none;

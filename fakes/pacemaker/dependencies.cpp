@@ -39,11 +39,20 @@ struct Revision {
            (policy == NoQuorumPolicy::freeze && is_active);
   }
 
+  void plan_reservations(NodeSet online, NodeSet allowed) {
+    Storage& storage = *m.v.storage;
+    NodeSet& started = storage.reservation_started;
+    started = (started | (allowed & online)) & storage.reserved;
+    storage.reservation_stopping =
+        storage.reservation_stopping | (started & online).without(allowed);
+  }
+
   void plan_storage() {
     const NodeSet started = m.v.storage->started, online = online_members(m, side);
     NodeSet wanted = does_quorum_allow(true) ? a.storage : NodeSet{};
     if (!does_quorum_allow(false)) wanted = wanted & started;
     can_storage_run = !(wanted & online).empty();
+    plan_reservations(online, wanted & a.available);
     if (!m.v.storage->managed) return;
     Side& s = part();
     const NodeSet unwanted = started.without(wanted);

@@ -70,6 +70,7 @@ bool is_finished(const Machine& m, unsigned side);  // no planned action is left
 
 // companions.cpp
 bool has_storage(const Machine& m);
+bool awaits_reservation(const Machine& m, unsigned side);
 bool has_managed_companion(const Machine& m, NodeId n);
 bool run_companions(Machine& m, unsigned side);  // true: one has started or stopped
 void drop_storage_plan(Side& s);

@@ -177,7 +177,7 @@ bool run_graph(Machine& m, unsigned side) {
     if (!pass.is_alone() && run_companions(m, side)) pass.progress = pass.has_fired = true;
     pass.fences();
   } while (pass.progress);
-  if (m.v.parts[side].in_flight == 0) m.v.parts[side].busy = false;
+  if (m.v.parts[side].in_flight == 0 && !awaits_reservation(m, side)) m.v.parts[side].busy = false;
   return pass.has_fired;
 }
 
@@ -212,7 +212,7 @@ void proceed(Machine& m, unsigned side) {
   end_restarts(m);
   const bool is_new = s.aborted;
   if (is_new) {
-    if (s.in_flight != 0) return;
+    if (s.in_flight != 0 || awaits_reservation(m, side)) return;
     s.aborted = false;
     s.busy = true;
     make_plan(m, side);

@@ -116,8 +116,13 @@ struct Storage {
   // Pacemaker has left these nodes without stopping it. Their next probe finds it, whatever became
   // of the history, unless NodeLost or fencing comes first.
   NodeSet left_mounted = {};
+  // A resource on each of these nodes depends on the clone (model/jobs/reservation.hpp). It starts
+  // with the next transition, and its stop lasts until it is no longer configured.
+  NodeSet reserved = {};
+  NodeSet reservation_started = {};
+  NodeSet reservation_stopping = {};
   bool managed = true;
-  std::array<std::uint8_t, 3> even{};
+  std::uint8_t even = 0;
   friend constexpr bool operator==(const Storage&, const Storage&) = default;
 };
 

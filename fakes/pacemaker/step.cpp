@@ -60,6 +60,10 @@ struct Dispatch {
   }
   void operator()(const Parted& e) { on_parted(m, e); }
   void operator()(const Reconfigured&) {
+    Storage& storage = *m.v.storage;
+    const NodeSet stopped = storage.reservation_stopping.without(storage.reserved);
+    storage.reservation_started = storage.reservation_started.without(stopped);
+    storage.reservation_stopping = storage.reservation_stopping.without(stopped);
     for (unsigned side = 0; side < sides; ++side) abort_transition(m, side);
     for (unsigned side = 0; side < sides; ++side) proceed(m, side);
   }

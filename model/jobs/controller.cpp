@@ -2,6 +2,7 @@
 
 #include "model/jobs/drain.hpp"
 #include "model/jobs/job_judgement.hpp"
+#include "model/jobs/reservation.hpp"
 
 #include <cstdlib>
 
@@ -37,7 +38,8 @@ bool is_urgent(const JobEvent& event, const Job& job) {
          (std::holds_alternative<Abandoned>(event) && job.shuts_down());
 }
 
-LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource r) {
+LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource r,
+                   bool may_change) {
   LocalJob& local = host.jobs[r];
   const Job job = next.resources[r].job;
   if (!leads(s, host, job)) {
@@ -52,7 +54,10 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
     return {step.work == Work::abort || step.work == Work::destroy ? step.work : Work::none,
             local.is_working || !s.resources[r].is_pending, step.objection};
   }
-  if (event && (!s.has_migration() || is_urgent(*event, job))) next.resources[r] = step.settings;
+  if (event && (may_change || is_urgent(*event, job))) {
+    next.resources[r] = step.settings;
+    if (step.reserves_target) next.nodes[step.settings.job.target].is_reserved = true;
+  }
   remember(local.memory, step.work);
   local.is_working |= step.work == Work::migrate;
   return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection};
@@ -70,13 +75,14 @@ Decision decide(const Snapshot& s, Host& host) {
   host.jobs.resize(count);
   for (Resource r = 0; r < count; ++r)
     forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
-  if (s.is_quorate && !s.has_migration()) step_drains(s, host, decision.next);
+  const bool may_change = s.is_quorate && takes_change(s) && !end_reservations(s, decision.next);
+  if (may_change) step_drains(s, host, decision.next);
   // Queued jobs come last, and take the slots that the others give up.
   const Configuration before = decision.next;
   for (const bool queued : {false, true}) {
     for (Resource r = 0; r < count; ++r) {
       if ((before.resources[r].job.state == JobState::queued) == queued)
-        decision.steps[r] = step_job(s, host, decision.next, r);
+        decision.steps[r] = step_job(s, host, decision.next, r, may_change);
     }
   }
   return decision;

@@ -144,27 +144,15 @@ class DrainStep {
   // Without a ban, only its pin keeps the guest from starting on this node again.
   bool stays_away(Resource r, Node target) const {
     if (drain_.bans_node()) return true;
-    if (!s_.is_open(target) || next_.resources[r].constraint != node::Constraint::none)
-      return false;
     Configuration pinned = next_;
-    pinned.resources[r].constraint = node::Constraint::temporary;
-    pinned.resources[r].preferred = target;
-    return s_.forecast(pinned)[r].starts_on == only(target);
-  }
-
-  // What only moves together with a file system or another guest is left to Pacemaker.
-  bool needs_local_resource(const Plan& plan, Resource guest) const {
-    const std::vector<bool> needed = s_.needed_by(guest);
-    for (Resource r = 0; r < count(); ++r) {
-      if (needed[r] && s_.resources[r].kind != ResourceKind::clone && plan[r].exists()) return true;
-    }
-    return false;
+    return s_.is_open(target) && pinned.resources[r].pin_to(target) &&
+           s_.forecast(pinned)[r].starts_on == only(target);
   }
 
   bool queue_shutdowns(const Plan& plan) {
     bool has_queued = false;
     for (Resource r = 0; r < count(); ++r) {
-      if (!is_shut_down(plan, r) || !s_.rests_on(r, node_) || needs_local_resource(plan, r))
+      if (!is_shut_down(plan, r) || !s_.rests_on(r, node_) || moves_with_other(s_, plan, r))
         continue;
       const Nodes to = plan[r].starts_on;
       const Node target = to == 0 ? no_node : static_cast<Node>(std::countr_zero(to));
@@ -188,6 +176,26 @@ void step_drains(const Snapshot& s, const Host& host, Configuration& next) {
     const auto n = static_cast<Node>(i);
     if (s.is_draining(n) && (n == host.self || !s.has_service(n))) DrainStep(s, next, n).run(host);
   }
+}
+
+bool has_failed_to_leave(const Snapshot& s, Resource guest) {
+  return is_ours(s.resources[guest].hold) ||
+         s.configuration.resources[guest].job.state == JobState::failed;
+}
+
+Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Consent consent,
+                      const std::function<bool(Node)>& can_boot) {
+  if (!consent.reboot || s.is_open(drained) || !has(s.resources[guest].nodes, drained) ||
+      !has_failed_to_leave(s, guest) || s.configuration.resources[guest].job.is_cancelled) {
+    return no_node;
+  }
+  for (const Node target : targets_for_drain(s, guest)) {
+    Configuration moved = after_drains(s.configuration);
+    moved.resources[guest].released_on = drained;
+    moved.resources[guest].pin_to(target);
+    if (s.forecast(moved)[guest].starts_on == only(target) && can_boot(target)) return target;
+  }
+  return no_node;
 }
 
 }  // namespace xvm::jobs

@@ -8,4 +8,10 @@ namespace xvm::jobs {
 
 void step_drains(const Snapshot& s, const Host& host, Configuration& next);
 
+bool has_failed_to_leave(const Snapshot& s, Resource guest);
+
+// Where `xvm drain` reboots a guest that no node has accepted. no_node: it keeps running.
+Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Consent consent,
+                      const std::function<bool(Node)>& can_boot);
+
 }  // namespace xvm::jobs

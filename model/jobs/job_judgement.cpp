@@ -1,6 +1,7 @@
 #include "model/jobs/job_judgement.hpp"
 
 #include "model/jobs/placement.hpp"
+#include "model/jobs/reservation.hpp"
 
 #include <algorithm>
 
@@ -47,6 +48,10 @@ class Judgement {
   bool has_lost_its_drain() const {
     return job_.goal == Goal::evacuate && !s_.is_draining(job_.source);
   }
+  // A migrate_to that runs makes Pacemaker look at the target itself.
+  bool is_unreserved() const {
+    return loses_reservation(s_, job_.target) && state_.sent_to != job_.target;
+  }
   Fit fit(Configuration next) const {
     next.resources[r_].job = job_;
     return fit_of(s_, std::move(next), r_);
@@ -54,7 +59,7 @@ class Judgement {
 
   // --- before a migration ------------------------------------------------------------------------
 
-  // A drain reserves targets in advance. Its copies then follow each other while Pacemaker is busy
+  // A drain chooses targets in advance. Its copies then follow each other while Pacemaker is busy
   // with the earlier ones, and the configuration must not change.
   bool has_slot(Node n) const {
     constexpr unsigned advance = 3;
@@ -64,14 +69,15 @@ class Judgement {
       if (job.state != JobState::migrating || (job.source != n && job.target != n)) continue;
       load += job_.goal == Goal::evacuate && job.source == job_.source ? 1 : advance;
     }
-    return load < advance * s_.migration_limit;
+    return load < advance * s_.migration_limit && !loses_reservation(s_, n);
   }
 
   bool may_begin_copy() const {
     const auto copies = [](const LocalJob& other) {
       return other.is_working && other.lease != Lease::shutdown;
     };
-    return std::ranges::count_if(step_.host.jobs, copies) < s_.migration_limit;
+    return std::ranges::count_if(step_.host.jobs, copies) < s_.migration_limit &&
+           s_.nodes[job_.target].reservation != Reservation::starting;
   }
 
   Verdict queued_migration() {
@@ -80,7 +86,7 @@ class Judgement {
     const bool evacuates = job_.goal == Goal::evacuate;
     if (job_.is_cancelled) return evacuates ? Verdict(AllTried{}) : Obsolete{};
     if (!rests()) return s_.is_busy() ? waits : evacuates ? Verdict(NoTarget{}) : Obsolete{};
-    if (state_.is_unprobed || s_.has_migration() || !has_slot(job_.source)) return waits;
+    if (state_.is_unprobed || !takes_change(s_) || !has_slot(job_.source)) return waits;
     return evacuates ? choose_target() : check_target();
   }
 
@@ -88,7 +94,7 @@ class Judgement {
     const bool has_failed = has(local_.memory.tried, job_.target);
     if (!s_.is_open(job_.target) || (has_failed && state_.stays_on_failure)) return Obsolete{};
     if (!has_slot(job_.target)) return waits;
-    const Fit f = fit(with_reservations(step_.next));
+    const Fit f = fit(after_migrations(step_.next));
     if (f == Fit::later) return waits;
     if (f == Fit::no) return Obsolete{};
     const bool works = f == Fit::yes && is_source() && s_.has_service(job_.target) && !has_failed;
@@ -101,7 +107,7 @@ class Judgement {
     for (const Node target : targets_for_drain(s_, r_)) {
       if (has(local_.memory.tried, target)) continue;
       job_.target = target;
-      const Fit f = has_slot(target) ? fit(with_reservations(step_.next)) : Fit::later;
+      const Fit f = has_slot(target) ? fit(after_migrations(step_.next)) : Fit::later;
       if (f == Fit::later) return waits;
       if (f == Fit::yes && s_.has_service(target)) return CanMigrate{};
       has_other_way = has_other_way || f == Fit::yes;
@@ -136,12 +142,15 @@ class Judgement {
   Objection objection() const {
     if (job_.is_cancelled) return Objection::cancelled;
     if (!s_.is_quorate) return Objection::no_quorum;
+    if (is_unreserved()) return Objection::target_closed;
     if (is_joined()) return Objection::none;
     if (!s_.is_open(job_.target)) return Objection::target_closed;
     if (has_lost_its_drain()) return Objection::cancelled;
     // One that waits for its turn is judged then.
     if (!local_.is_working && !may_begin_copy() && rests()) return Objection::none;
-    const Fit f = present_fit(s_.configuration);
+    // This forecast serves all copies, and mostly settles it.
+    Fit f = present_fit(after_migrations(s_.configuration));
+    if (f != Fit::yes) f = present_fit(s_.configuration);
     return f == Fit::yes || f == Fit::later ? Objection::none : Objection::other_plan;
   }
 
@@ -164,7 +173,7 @@ class Judgement {
 
   Verdict arrived(const JobEvent& tell) const {
     if ((is_on(job_.target) && !is_being_found()) || is_joined()) return tell;
-    const Fit f = present_fit(step_.next);
+    const Fit f = is_unreserved() ? Fit::no : present_fit(step_.next);
     if (f == Fit::no) return Diverged{};
     return f == Fit::later || state_.is_unprobed ? waits : Verdict(tell);
   }
@@ -176,7 +185,8 @@ class Judgement {
   }
 
   Verdict moving() const {
-    const bool goes_there = s_.destination_of(r_) == only(job_.target) || is_joined();
+    const bool goes_there = (s_.destination_of(r_) == only(job_.target) || is_joined()) &&
+                            (is_on(job_.target) || !is_unreserved());
     if (local_.is_working) return goes_there && !job_.is_cancelled ? waits : Verdict(Unwanted{});
     if (is_on(job_.target)) {
       // Without the job's constraints, the guest might return to a node that is still drained.
@@ -238,7 +248,7 @@ class Judgement {
     const bool is_shutting_down = state_.is_stopping || local_.is_working;
     if (is_shutting_down) return job_.is_forced && is_on(job_.source) ? Verdict(Forced{}) : waits;
     if (step_.settings.role == TargetRole::started) return Obsolete{};
-    if (state_.nodes != 0) return state_.is_managed || state_.is_held ? waits : Verdict(Obsolete{});
+    if (state_.nodes != 0) return state_.is_left_alone() ? Verdict(Obsolete{}) : waits;
     const bool restarts = step_.settings.role == TargetRole::restarting;
     if (restarts && (state_.is_unprobed || awaits_needed())) return waits;
     return CaughtUp{};

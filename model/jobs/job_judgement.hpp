@@ -39,6 +39,7 @@ struct JobStep {
   LocalJob& local;
   Work work = Work::none;
   Objection objection = Objection::other_plan;
+  bool reserves_target = false;
 };
 
 // Nothing: the job waits. With CanMigrate, the job in `step` has its target.

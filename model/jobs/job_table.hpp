@@ -4,6 +4,7 @@
 
 #include "model/jobs/job_judgement.hpp"
 #include "model/jobs/placement.hpp"
+#include "model/jobs/reservation.hpp"
 #include "model/tables/row.hpp"
 
 namespace xvm::jobs {
@@ -30,6 +31,9 @@ struct JobTable : TableOf<JobTable> {
 
   JobStep* step = nullptr;
 
+  static void reserve_target(JobStep& j) {
+    j.reserves_target = !clones_needed_on(j.snapshot, j.resource, j.settings.job.target).empty();
+  }
   static void migrate(JobStep& j) { j.work = Work::migrate; }
   static void abort_copy(JobStep& j) { j.work = Work::abort; }
   static void settle(JobStep& j) { j.work = Work::settle; }
@@ -41,7 +45,9 @@ struct JobTable : TableOf<JobTable> {
   static void note_failure(JobStep& j) {
     JobMemory& memory = j.local.memory;
     memory.has_stayed = true;
-    if (memory.has_begun && !memory.has_aborted) memory.tried |= only(j.settings.job.target);
+    const Node target = j.settings.job.target;
+    const bool cannot_reserve = j.snapshot.is_open(target) && loses_reservation(j.snapshot, target);
+    if (memory.has_begun ? !memory.has_aborted : cannot_reserve) memory.tried |= only(target);
   }
   static void hold_if_running(JobStep& j) {
     const ResourceState& guest = j.snapshot.resources[j.resource];
@@ -57,7 +63,7 @@ struct JobTable : TableOf<JobTable> {
   // clang-format off
   using transition_table = Rows<
     // R25: the work begins only when the CIB says so, since probes and other nodes go by that.
-    Row<Queued,       CanMigrate,     Migrating>,
+    Row<Queued,       CanMigrate,     Migrating, Run<reserve_target>>,
     Row<Queued,       CanShutDown,    ShuttingDown>,
     // R25: what the service cannot do, Pacemaker does in a transition.
     Row<Queued,       CannotMigrate,  Moving,   Run<request_move>>,

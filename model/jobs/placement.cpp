@@ -7,26 +7,23 @@ namespace xvm::jobs {
 
 void tell_move(ResourceSettings& guest) {
   guest.job.state = JobState::moving;
-  if (guest.job.goal != Goal::migrate) return;
-  guest.constraint = node::Constraint::ours;
-  guest.preferred = guest.job.target;
+  if (guest.job.goal == Goal::migrate) guest.move_to(guest.job.target);
 }
 
 void tell_stop(ResourceSettings& resource, const Snapshot& s, Resource r) {
   const Job& job = resource.job;
-  if (job.goal == Goal::stop) resource.role = TargetRole::stopped;
+  if (job.goal == Goal::stop) resource.set_role(TargetRole::stopped);
   if (resource.role == TargetRole::stopped) return;
   resource.role = TargetRole::restarting;
   // A stopped guest has no stickiness.
   const Node home = job.target != no_node ? job.target : job.source;
   const bool is_named = job.target != no_node && !s.is_draining(job.source);
   if (s.resources[r].kind != ResourceKind::guest || !s.is_open(home)) return;
-  if (!is_named && resource.constraint != node::Constraint::none) return;
-  resource.constraint = is_named ? node::Constraint::ours : node::Constraint::temporary;
-  resource.preferred = home;
+  if (is_named) return resource.move_to(home);
+  resource.pin_to(home);
 }
 
-Configuration with_reservations(Configuration next) {
+Configuration after_migrations(Configuration next) {
   for (ResourceSettings& guest : next.resources) {
     if (guest.job.state == JobState::migrating) tell_move(guest);
   }
@@ -35,13 +32,21 @@ Configuration with_reservations(Configuration next) {
 
 Configuration after_drains(Configuration next) {
   for (NodeSettings& n : next.nodes) n.is_in_standby = n.is_in_standby || n.drain.exists();
-  return with_reservations(std::move(next));
+  return after_migrations(std::move(next));
 }
 
 bool stops_needed_on(const Snapshot& s, const Plan& plan, Resource guest, Node n) {
   const std::vector<bool> needed = s.needed_by(guest);
   for (Resource r = 0; r < plan.size(); ++r) {
     if (needed[r] && !s.resources[r].is_any_guest() && has(plan[r].stops_on, n)) return true;
+  }
+  return false;
+}
+
+bool moves_with_other(const Snapshot& s, const Plan& plan, Resource guest) {
+  const std::vector<bool> needed = s.needed_by(guest);
+  for (Resource r = 0; r < plan.size(); ++r) {
+    if (needed[r] && s.resources[r].kind != ResourceKind::clone && plan[r].exists()) return true;
   }
   return false;
 }

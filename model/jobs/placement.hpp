@@ -11,12 +11,15 @@ void tell_move(ResourceSettings& guest);
 void tell_stop(ResourceSettings& resource, const Snapshot& s, Resource r);
 
 // As if every migration under way had ended, so that no room is given away twice.
-Configuration with_reservations(Configuration next);
+Configuration after_migrations(Configuration next);
 // ... and every drain too.
 Configuration after_drains(Configuration next);
 
 // The plan stops something on that node that the guest needs, such as its storage.
 bool stops_needed_on(const Snapshot& s, const Plan& plan, Resource guest, Node n);
+
+// With a file system or another guest. No job shuts it down for that: Pacemaker does.
+bool moves_with_other(const Snapshot& s, const Plan& plan, Resource guest);
 
 enum class Fit : std::uint8_t {
   yes,

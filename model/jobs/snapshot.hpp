@@ -22,8 +22,34 @@ struct ResourceSettings {
   Job job{};
   TargetRole role = TargetRole::started;
   node::Constraint constraint = node::Constraint::none;
-  Node preferred = no_node;  // by that constraint
+  Node preferred = no_node;         // by that constraint
+  bool is_disabled_itself = false;  // and not only by its group, or by a default
+  bool is_in_maintenance = false;
+  bool is_unmanaged = false;  // by an administrator
 
+  // What `xvm undrain` and `xvm start --all` go by.
+  Node drained_from = no_node;
+  bool was_stopped_with_all = false;
+  Node stopped_on = no_node;
+
+  // Only in a forecast: our hold has ended, and Pacemaker has found the guest there.
+  Node released_on = no_node;
+
+  // A pin replaces no other constraint.
+  constexpr bool pin_to(Node n) {
+    if (constraint != node::Constraint::none) return false;
+    constraint = node::Constraint::temporary;
+    preferred = n;
+    return true;
+  }
+  constexpr void move_to(Node n) {
+    constraint = node::Constraint::ours;
+    preferred = n;
+  }
+  constexpr void set_role(TargetRole to) {
+    role = to;
+    is_disabled_itself = to == TargetRole::stopped;
+  }
   // That lifts a ban from its target, as crm_resource --move does.
   constexpr bool has_new_move(const ResourceSettings& before) const {
     return constraint == node::Constraint::ours &&
@@ -35,6 +61,7 @@ struct ResourceSettings {
 struct NodeSettings {
   Drain drain{};
   bool is_in_standby = false;
+  bool is_reserved = false;  // see reservation.hpp
   friend constexpr bool operator==(const NodeSettings&, const NodeSettings&) = default;
 };
 
@@ -62,7 +89,7 @@ struct ResourceState {
   ResourceKind kind = ResourceKind::guest;
   Nodes nodes = 0;         // where it is active
   bool is_managed = true;  // and not blocked
-  bool is_held = false;    // by us
+  node::Hold hold = node::Hold::none;
   bool is_failed = false;
   bool is_pending = false;   // an action starts, stops or moves it
   bool is_stopping = false;  // ... a stop
@@ -73,6 +100,8 @@ struct ResourceState {
   bool can_migrate = true;
   bool stays_on_failure = true;  // of a migration
 
+  // By an administrator's will, or because it is blocked.
+  constexpr bool is_left_alone() const { return !is_managed && !is_set_by_us(hold); }
   constexpr bool is_any_guest() const { return kind <= ResourceKind::foreign_guest; }
 };
 
@@ -82,11 +111,15 @@ enum class Service : std::uint8_t {
   older,   // it knows no jobs, and would interfere with them
 };
 
+// What Pacemaker does with the resource that reserves a node.
+enum class Reservation : std::uint8_t { none, starting, active, to_stop, stopping };
+
 struct NodeState {
   bool is_member = true;
   bool is_stopping = false;  // Pacemaker
   bool is_in_maintenance = false;
   Service service = Service::running;
+  Reservation reservation = Reservation::none;
 };
 
 struct Snapshot {

@@ -29,7 +29,7 @@ void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job
   job.is_forced |= before.is_forced;
   settings.job = job;
   if (job.goal == Goal::restart && job.is_forced && job.source != no_node)
-    settings.role = TargetRole::started;
+    settings.set_role(TargetRole::started);
   if (job.state == JobState::queued && s.rests_on(r, job.source)) return;
   if (job.state == JobState::shutting_down) return;
   settings.job.state = JobState::stopping;
@@ -76,7 +76,7 @@ Submission submit_shutdown(const Snapshot& s, Configuration& next,
   };
   if (std::ranges::none_of(guests, is_worked_on)) return Submission::by_pacemaker;
   Configuration stopped = next;
-  for (const Resource r : guests) stopped.resources[r].role = TargetRole::stopped;
+  for (const Resource r : guests) stopped.resources[r].set_role(TargetRole::stopped);
   const Plan plan = s.forecast(stopped);
   std::vector<Resource> all = guests;
   for (Resource r = 0; r < plan.size(); ++r) {
@@ -146,7 +146,7 @@ bool cancel_stop(Configuration& next, Resource guest) {
   settings.job.goal = Goal::restart;
   if (settings.job.state == JobState::queued) settings.job = {};
   const bool was_told = settings.job.state == JobState::stopping;
-  settings.role = was_told ? TargetRole::restarting : TargetRole::started;
+  settings.set_role(was_told ? TargetRole::restarting : TargetRole::started);
   return true;
 }
 

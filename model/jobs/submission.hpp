@@ -1,5 +1,5 @@
-// What the commands of xvm write into the configuration. The controller does the rest, so a command
-// may be killed at any moment.
+// The jobs and drains by which a change (change.hpp) reaches its goal. The controller does the
+// rest, so a command may be killed at any moment.
 #pragma once
 
 #include "model/jobs/snapshot.hpp"

@@ -54,7 +54,7 @@ struct Bound {
   }
   std::int64_t operator()(const ReadFacts&) const { return bounds.facts_ms(); }
   std::int64_t operator()(const Define&) const { return bounds.act_ms; }
-  std::int64_t operator()(const SendShutdown&) const { return bounds.act_ms; }
+  std::int64_t operator()(const SendShutdown&) const { return bounds.shutdown_ms; }
   // The call itself waits, and then it has to answer.
   std::int64_t operator()(const AwaitIdle&) const {
     return bounds.idle_wait_ms + bounds.question_ms;

@@ -149,6 +149,11 @@ TEST(BoundOf, ACreateIsLongerThanThatOfOtherActs) {
   EXPECT_EQ(bound_ms(Act{Verb::destroy, self}, bounds), bounds.act_ms);
 }
 
+TEST(BoundOf, AShutdownRequestOutlastsAGuestAgentButNotTheGracefulPhase) {
+  EXPECT_GT(bound_ms(SendShutdown{self}, call_bounds(600'000)), 60'000);
+  EXPECT_LT(bound_ms(SendShutdown{self}, call_bounds(60'000)), 42'000);
+}
+
 TEST(BoundOf, ALookAtAStrangerIsShortAndShorterWhenItWasSilent) {
   const CallBounds bounds;
   EXPECT_EQ(bound_ms(Observe{peer}, bounds), bounds.question_ms);

@@ -27,6 +27,16 @@ inline constexpr std::uint32_t most_slowed_percent = 99;  // QEMU never stops a 
 // At the present rate. Pages of zeros take less, and what the guest dirties meanwhile comes on top.
 std::optional<std::uint64_t> seconds_left(const MigrationProgress& progress);
 
+// It grows with the throttle: each further step of that takes two passes over a large guest, which
+// is slow all the while. 0: the hypervisor's own limit stays.
+constexpr std::uint32_t allowed_downtime_ms(std::uint32_t slowed_percent) {
+  if (slowed_percent >= most_slowed_percent) return 5'000;
+  return slowed_percent >= 90   ? 2'000
+         : slowed_percent >= 70 ? 1'000
+         : slowed_percent >= 50 ? 500
+                                : 0;
+}
+
 enum class Pace : std::uint8_t { moving, stalled, not_converging };
 
 struct StallSettings {

@@ -118,7 +118,12 @@ bool may_stay(const StopView& v, StopIntent intent) {
 
 // R23. Only the claim tells a guest that is paused from a copy that was left behind.
 bool tries_refusal(const StopView& v) {
-  const bool waits = (v.suspended || v.waits_for_disk) && v.claim.held_by(v.setting.self);
+  // Under a claim that was rolled back, the monitor would fail again after each refusal.
+  const Claim& known = v.setting.last_seen;
+  const bool is_outdated = known.epoch >= v.claim.epoch && known.state == ClaimState::held &&
+                           known.owner != v.setting.self;
+  const bool waits =
+      (v.suspended || v.waits_for_disk) && v.claim.held_by(v.setting.self) && !is_outdated;
   const bool is_stale = v.claim.state == ClaimState::condemned && v.claim.involves(v.setting.self);
   // It may be the guest, and nothing could boot without a claim.
   const bool awaits_claim = is_paused_copy(v.here) && !v.admin_readable && v.claim.unsettled();

@@ -64,6 +64,8 @@ CallBounds call_bounds(std::int64_t budget_ms, std::int64_t spent_ms, std::int64
                               &bounds.idle_wait_ms, &bounds.migration_return_ms}) {
     *bound = scaled_bound_ms(*bound, budget_ms, whole_from_ms);
   }
+  // A daemon that hangs must be known for that before the graceful phase ends.
+  bounds.shutdown_ms = std::max(bounds.act_ms, std::min(bounds.shutdown_ms, budget_ms * 3 / 5));
   // Who raised Start_timeout did so because the guest takes long to start: it gets half of that.
   bounds.create_ms = std::max(scaled_bound_ms(bounds.create_ms, budget_ms, whole_from_ms),
                               longest_call_ms(budget_ms, spent_ms) / 2);

@@ -83,6 +83,8 @@ struct CallBounds {
   std::int64_t stranger_ms = 300;        // the first look at a node that is no member
   std::int64_t silent_stranger_ms = 50;  // ... and the next, when it did not answer
   std::int64_t act_ms = 30'000;          // a destroy of QEMU takes up to 15 s
+  // Through a guest agent, libvirt waits up to 60 s for the power-off (qemuAgentShutdown).
+  std::int64_t shutdown_ms = 75'000;
   // A start: its daemon may have to set aside all of the guest's memory before it answers.
   std::int64_t create_ms = 120'000;
   std::int64_t idle_wait_ms = 10'000;         // R14: how long a stop waits for calls to end

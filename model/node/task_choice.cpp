@@ -32,11 +32,9 @@ std::uint64_t circumstances_of(const GuestView& v) {
   return all;
 }
 
-// Each other node gets its turn at once; after that the pauses double. Pacemaker's choice gets one
-// too: once other guests have moved, it may no longer be the target that has failed.
+// Each other node gets its turn at once; after that the pauses double.
 bool retry_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
-  const bool has_untried_node = v.members > 2 && m.attempts + 1U < v.members;
-  if (has_untried_node && m.retry.next_s == 0) m.retry.next_s = now_s + 5;
+  if (has_untried_node(v.members, m.attempts) && m.retry.next_s == 0) m.retry.next_s = now_s + 5;
   if (!v.is_calm || !m.retry.is_due(now_s, first_retry_s, longest_pause_s)) return false;
   m.attempts = static_cast<std::uint8_t>(m.attempts == 255 ? 128 : m.attempts + 1);
   return true;

@@ -118,7 +118,11 @@ std::optional<JobEvent> judge_job(JobStep& step) {
       step.settings.job.state != JobState::probing) {
     return WorkDone{};
   }
-  if (planted(Flaw::arrival_not_watched) && std::holds_alternative<Diverged>(*event)) return {};
+  if (planted(Flaw::arrival_not_watched) && std::holds_alternative<CanMigrate>(*event)) {
+    // Past the row that reserves the target.
+    step.settings.job.state = JobState::migrating;
+    return Unwanted{};
+  }
   return event;
 }
 

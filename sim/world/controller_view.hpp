@@ -43,14 +43,34 @@ bool others_wait(const W& w, unsigned side, unsigned domain) {
 }
 
 template <PacemakerWorld W>
-bool node_cannot_stop(const W& w, unsigned domain, NodeSet active) {
-  for (const NodeId n : active) {
-    for (unsigned d = 0; w.pacemaker.nodes[index(n)].shuts_down && d < w.domain_count; ++d) {
+NodeSet with_other_blocked(const W& w, unsigned domain, NodeSet nodes) {
+  NodeSet found;
+  for (const NodeId n : nodes) {
+    for (unsigned d = 0; d < w.domain_count; ++d) {
       if (d != domain && w.pacemaker.cells[d][index(n)].failure == pacemaker::Failure::block)
-        return true;
+        found = found.with(n);
     }
   }
-  return false;
+  return found;
+}
+
+template <PacemakerWorld W>
+node::GuestFacts guest_facts(const W& w, unsigned side, unsigned domain,
+                             const pacemaker::Status& status) {
+  const pacemaker::Resource& resource = w.pacemaker.resources[domain];
+  node::GuestFacts g = node_facts(w, side, status.active);
+  g.banned = resource.bans.bits();
+  g.with_other_blocked = with_other_blocked(w, domain, status.active).bits();
+  g.is_managed = resource.managed;
+  g.is_blocked = status.blocked;
+  g.is_failed = !status.failed.empty();
+  g.is_disabled = !resource.enabled;
+  g.hold = hold_of(w, domain);
+  g.constraint = constraint_of(w, domain);
+  g.is_restarting = w.controls[domain].is_restarting;
+  g.has_refused = w.controls[domain].has_refused;
+  g.has_dependencies = is_ours(g.hold) && has_dependencies(w, domain);
+  return g;
 }
 
 // Of one guest in one state of the world, for each side that was asked.
@@ -70,30 +90,17 @@ std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId se
   const pacemaker::Status& status = *of_side;
   const pacemaker::Cell& cell = p.cells[domain][index(self)];
   history.is_sending = cell.running == pacemaker::Op::migrate_to;
-  return node::GuestView{
-      .place = place_of(w, side, status.active),
-      .nodes = status.active.bits(),
-      .members = static_cast<std::size_t>(pacemaker::members(p, side).size()),
-      .is_here = status.active.contains(self),
-      .is_elsewhere = !status.active.without(self).empty(),
-      .is_managed = p.resources[domain].managed && !status.blocked,
-      .is_blocked = status.blocked,
-      .is_pending = is_pending(w, side, domain),
-      .is_failed = !status.failed.empty(),
-      .is_disabled = !p.resources[domain].enabled,
-      .is_restarting = w.controls[domain].is_restarting,
-      .is_in_standby = p.nodes[index(self)].standby,
-      .has_failed_here = cell.start_failed || cell.fail_count != 0,
-      .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
-      .others_wait = history.is_sending && others_wait(w, side, domain),
-      .node_cannot_stop = node_cannot_stop(w, domain, status.active),
-      .hold = hold_of(w, domain),
-      .has_constraint = is_ours(w.controls[domain].constraint),
-      .has_refused = w.controls[domain].has_refused,
-      .has_dependencies = is_ours(hold_of(w, domain)) && has_dependencies(w, domain),
-      .has_job = w.controls[domain].job.exists(),
-      .job_is_ahead = w.controls[domain].job.excludes_tasks(),
-      .local = history};
+  return node::guest_view(
+      guest_facts(w, side, domain, status),
+      {.self = NodeSet::of(self).bits(),
+       .placement = status.active.bits(),
+       .member_count = static_cast<std::size_t>(pacemaker::members(p, side).size()),
+       .is_pending = is_pending(w, side, domain),
+       .has_failed_here = cell.start_failed || cell.fail_count != 0,
+       .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
+       .others_wait = history.is_sending && others_wait(w, side, domain),
+       .job = w.controls[domain].job,
+       .local = history});
 }
 
 template <PacemakerWorld W>
@@ -109,30 +116,16 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
   const pacemaker::Resource& resource = p.resources[domain];
   const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
   const pacemaker::Plan plan = pacemaker::plan_for(p, side, resource_at(domain));
-  const NodeSet members = pacemaker::members(p, side);
-  node::ResourceStatus s{.hold = hold_of(w, domain),
-                         .constraint = constraint_of(w, domain),
-                         .place = place_of(w, side, status.active),
-                         .is_quorate = may_act(w, side),
-                         .is_managed = resource.managed && !status.blocked,
-                         .is_busy = !plan.probes.empty() || has_pending_action(p, side, domain),
-                         .has_traces = has_traces(p, side, domain),
-                         .is_multiple_active = status.active.size() > 1,
-                         .is_disabled = !resource.enabled,
-                         .is_restarting = w.controls[domain].is_restarting,
-                         .has_refused = w.controls[domain].has_refused,
-                         .has_unfinished_stop = has_unfinished_stop(w, domain),
-                         .is_drained = is_drained(w, side, domain)};
-  s.has_dependencies = is_ours(s.hold) && has_dependencies(w, domain);
-  s.holds_are_outdated = has_dependency_holds(w) && revised_holds(w, task.host).has_changed();
-  const bool is_half_way = status.active.size() > 1 && status.failed.empty();
-  s.is_under_way = is_half_way || s.is_busy || has_action(plan);
   const NodeId target = task.run.stage == node::Stage::beginning ? task.target : resource.preferred;
-  if (target == NodeId::none) return s;
-  s.is_on_target = status.active == NodeSet::of(target);
-  s.target_is_member = members.contains(target);
-  s.target_takes_guests = !p.nodes[index(target)].standby && !p.nodes[index(target)].shuts_down;
-  return s;
+  return node::resource_status(
+      guest_facts(w, side, domain, status),
+      {.target = jobs::only(static_cast<jobs::Node>(target)),
+       .is_quorate = may_act(w, side),
+       .is_busy = !plan.probes.empty() || has_pending_action(p, side, domain),
+       .has_action = has_action(plan),
+       .has_traces = has_traces(p, side, domain),
+       .has_unfinished_stop = has_unfinished_stop(w, domain),
+       .holds_are_outdated = has_dependency_holds(w) && revised_holds(w, task.host).has_changed()});
 }
 
 template <PacemakerWorld W>

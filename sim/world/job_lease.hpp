@@ -17,7 +17,7 @@ bool has_jobs(const W& w) {
       if (control.job.exists() || control.nodes[n].job.lease != jobs::Lease::none) return true;
     }
   }
-  return false;
+  return !w.pacemaker.storage.reserved.empty();
 }
 
 template <PacemakerWorld W>

@@ -10,8 +10,11 @@ namespace xvm::sim {
 
 template <class State>
 void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& next) {
-  for (std::size_t n = 0; n < next.nodes.size(); ++n)
-    p.nodes[n].standby = next.nodes[n].is_in_standby;
+  p.storage.reserved = {};
+  for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
+    p.nodes[index(n)].standby = next.nodes[index(n)].is_in_standby;
+    if (next.nodes[index(n)].is_reserved) p.storage.reserved = p.storage.reserved.with(n);
+  }
   for (std::size_t d = 0; d + 1 < next.resources.size(); ++d) {
     const jobs::ResourceSettings& settings = next.resources[d];
     const jobs::Job& job = settings.job;
@@ -37,8 +40,13 @@ class JobSnapshot : public jobs::Snapshot {
  public:
   JobSnapshot(const W& w, NodeId host) : w_(w), side_(w.pacemaker.nodes[index(host)].side) {
     const auto& p = w.pacemaker;
+    nodes.reserve(w.node_count);
+    configuration.nodes.reserve(w.node_count);
+    resources.reserve(w.domain_count + 1U);
+    configuration.resources.reserve(w.domain_count + 1U);
     for (const NodeId n : NodeSet::first(w.node_count)) {
-      configuration.nodes.push_back({w.jobs[index(n)].drain, p.nodes[index(n)].standby});
+      configuration.nodes.push_back(
+          {w.jobs[index(n)].drain, p.nodes[index(n)].standby, p.storage.reserved.contains(n)});
       nodes.push_back(
           {.is_member = pacemaker::is_online(p, n, side_) && !pacemaker::is_unclean(p, n),
            .is_stopping = p.nodes[index(n)].shuts_down,
@@ -56,11 +64,16 @@ class JobSnapshot : public jobs::Snapshot {
     });
     is_quorate = may_act(w, side_);
     if (p.cluster.migration_limit != 0) migration_limit = p.cluster.migration_limit;
-    plan = plan_of(p);
+    auto planned = p;
+    plan = plan_in(planned);
+    for (const NodeId n : pacemaker::members(p, side_))
+      nodes[index(n)].reservation = reservation_of(n, p.storage, planned.storage);
     forecast = [this](const jobs::Configuration& next) {
       auto changed = w_.pacemaker;
       configure(changed, *this, next);
-      return plan_of(changed);
+      for (unsigned d = 0; d < w_.domain_count; ++d)
+        release(changed, d, NodeId{next.resources[d].released_on});
+      return plan_in(changed);
     };
   }
   JobSnapshot(const JobSnapshot&) = delete;
@@ -76,11 +89,12 @@ class JobSnapshot : public jobs::Snapshot {
     const TargetRole off =
         w_.controls[d].is_restarting ? TargetRole::restarting : TargetRole::stopped;
     configuration.resources.push_back({w_.controls[d].job, r.enabled ? TargetRole::started : off,
-                                       constraint_of(w_, d), static_cast<jobs::Node>(r.preferred)});
+                                       constraint_of(w_, d), static_cast<jobs::Node>(r.preferred),
+                                       !r.enabled && off == TargetRole::stopped});
     resources.push_back(
         {.nodes = status.active.bits(),
          .is_managed = r.managed && !status.blocked,
-         .is_held = is_set_by_us(hold_of(w_, d)),
+         .hold = hold_of(w_, d),
          .is_failed = !status.failed.empty(),
          .is_pending = is_pending(w_, side_, d),
          .is_stopping = has_history(
@@ -97,7 +111,27 @@ class JobSnapshot : public jobs::Snapshot {
     }
   }
 
-  jobs::Plan plan_of(decltype(W::pacemaker) p) const {
+  static jobs::Reservation reservation_of(NodeId n, const pacemaker::Storage& now,
+                                          const pacemaker::Storage& planned) {
+    using enum jobs::Reservation;
+    if (now.reservation_stopping.contains(n)) return stopping;
+    const bool will_run =
+        planned.reservation_started.without(planned.reservation_stopping).contains(n);
+    if (now.reservation_started.contains(n)) return will_run ? active : to_stop;
+    return will_run ? starting : none;
+  }
+
+  void release(decltype(W::pacemaker)& p, unsigned d, NodeId home) const {
+    if (home == NodeId::none) return;
+    erase_failures(p, d, NodeSet::of(home));
+    if (!is_set_by_us(hold_of(w_, d))) return;
+    const auto released = without_hold(w_, side_, d);
+    p.storage.managed |= released.storage.managed;
+    for (unsigned other = 0; other < w_.domain_count; ++other)
+      p.resources[other].managed |= released.resources[other].managed;
+  }
+
+  jobs::Plan plan_in(decltype(W::pacemaker)& p) const {
     pacemaker::plan_all(p, side_);
     jobs::Plan effects(w_.domain_count);
     for (unsigned d = 0; d < w_.domain_count; ++d) {

@@ -2,7 +2,8 @@
 // agent/jobs/job_runner.cpp. A decision and its commit are two events.
 #pragma once
 
-#include "model/jobs/submission.hpp"
+#include "model/jobs/change.hpp"
+#include "model/jobs/drain.hpp"
 #include "sim/world/by_hand.hpp"
 #include "sim/world/job_snapshot.hpp"
 
@@ -34,9 +35,34 @@ bool runs_job_controller(const W& w, NodeId n) {
          pacemaker::is_online(w.pacemaker, n, w.pacemaker.nodes[index(n)].side);
 }
 
+// As in production, a node that leads nothing does not ask the scheduler.
+template <PacemakerWorld W>
+bool may_lead(const W& w, NodeId n) {
+  const NodeSet members = pacemaker::members(w.pacemaker, w.pacemaker.nodes[index(n)].side);
+  const auto leads = [&](NodeId source) {
+    return source == n || source == NodeId::none || !members.contains(source) ||
+           w.no_service.contains(source) || pacemaker::is_unclean(w.pacemaker, source);
+  };
+  bool has_job = false;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const auto& control = w.controls[d];
+    const JobOnNode& local = control.nodes[index(n)].job;
+    has_job |= control.job.exists();
+    if (local.lease != jobs::Lease::none || local.memory != jobs::JobMemory{} ||
+        (control.job.exists() && leads(NodeId{control.job.source})))
+      return true;
+  }
+  for (const NodeId other : NodeSet::first(w.node_count)) {
+    const bool is_left_over = !has_job && w.pacemaker.storage.reserved.contains(other);
+    if ((w.jobs[index(other)].drain.exists() || is_left_over) && leads(other)) return true;
+  }
+  return false;
+}
+
 // Nothing: a look would change nothing.
 template <PacemakerWorld W>
 std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
+  if (!may_lead(w, n)) return std::nullopt;
   JobSnapshot<W> snapshot(w, n);
   std::optional<JobUrgency> urgency;
   if (!w.no_service.empty()) {
@@ -189,38 +215,40 @@ void commit_job_decision(W& w, NodeId n, Scratch& s) {
   commit_jobs(w, snapshot, next, s);
 }
 
-// What is left to Pacemaker, or has to wait, the other commands of a seed cover.
+inline jobs::Change change_of(const Choice& c) {
+  using enum jobs::Command;
+  const auto n = static_cast<jobs::Node>(c.node);
+  switch (static_cast<JobCommand>(c.detail)) {
+    case JobCommand::migrate: return {migrate, {c.domain}, n};
+    case JobCommand::cancel: return {cancel_migration, {c.domain}};
+    case JobCommand::stop: return {stop, {c.domain}};
+    case JobCommand::force_stop: return {.command = stop, .guests = {c.domain}, .is_forced = true};
+    case JobCommand::restart: return {restart, {c.domain}};
+    case JobCommand::start: return {start, {c.domain}};
+    case JobCommand::leave: return {leave, {}, n};
+    case JobCommand::drain: return {drain, {}, n};
+    case JobCommand::drain_with_consent: return {drain, {}, n, {true, true}};
+    case JobCommand::undrain: break;
+  }
+  return {undrain, {}, n};
+}
+
+// What has to wait, or needs a task, the other commands of a seed cover.
 template <PacemakerWorld W>
 void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
-  const JobSnapshot<W> snapshot(w, console);
-  jobs::Configuration next = snapshot.configuration;
-  const auto n = static_cast<jobs::Node>(c.node);
-  const auto command = static_cast<JobCommand>(c.detail);
-  const bool agrees = command != JobCommand::drain;
-  switch (command) {
-    case JobCommand::migrate: submit_migration(snapshot, next, c.domain, n); break;
-    case JobCommand::cancel: cancel_migration(next, c.domain); break;
-    case JobCommand::stop:
-    case JobCommand::force_stop:
-    case JobCommand::restart:
-      if (hold_of(w, c.domain) == node::Hold::foreign) break;
-      submit_shutdown(
-          snapshot, next, {c.domain},
-          {.goal = command == JobCommand::restart ? jobs::Goal::restart : jobs::Goal::stop,
-           .is_forced = command == JobCommand::force_stop});
-      break;
-    case JobCommand::start:
-      if (!cancel_stop(next, c.domain)) next.resources[c.domain].role = jobs::TargetRole::started;
-      break;
-    case JobCommand::leave: w.jobs[n].leaves = true; [[fallthrough]];
-    case JobCommand::drain:
-    case JobCommand::drain_with_consent:
-      submit_drain(snapshot, next, n,
-                   {.is_for_shutdown = command == JobCommand::leave, .consent = {agrees, agrees}});
-      break;
-    case JobCommand::undrain: cancel_drain(next, n); submit_return(snapshot, next, c.domain, n);
+  JobSnapshot<W> snapshot(w, console);
+  jobs::Change change = change_of(c);
+  const jobs::Node n = change.node;
+  if (change.command == jobs::Command::leave) w.jobs[n].leaves = true;
+  if (change.command == jobs::Command::undrain)
+    snapshot.configuration.resources[c.domain].drained_from = n;
+  // A repeated drain stands for the command that has waited for its first round.
+  for (jobs::Resource r = 0; change.command == jobs::Command::drain && r < w.domain_count; ++r) {
+    const jobs::Node target =
+        target_of_reboot(snapshot, r, n, change.consent, [](jobs::Node) { return true; });
+    if (target != jobs::no_node) change = {jobs::Command::restart, {r}, target};
   }
-  if (snapshot.is_quorate) commit_jobs(w, snapshot, next, s);
+  commit_jobs(w, snapshot, plan_change(snapshot, change).next, s);
 }
 
 // The method of a job outlives the service.

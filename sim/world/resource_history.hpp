@@ -1,10 +1,11 @@
 // What the simulated Pacemaker records of a guest: the counterpart of
-// agent/pacemaker/resource_history.cpp.
+// agent/crm/resource_history.cpp.
 //
 //   if (is_ours(hold_of(world, 0)) && has_traces(world.pacemaker, side, 0)) ...
 #pragma once
 
 #include "fakes/pacemaker/step.hpp"
+#include "model/node/guest_facts.hpp"
 #include "sim/world/world.hpp"
 
 namespace xvm::sim {
@@ -20,13 +21,21 @@ node::Hold hold_of(const W& w, unsigned domain) {
 }
 
 template <PacemakerWorld W>
-node::Place place_of(const W& w, unsigned side, NodeSet active) {
-  if (active.empty()) return node::Place::nowhere;
-  if (!(active & pacemaker::members(w.pacemaker, side)).empty()) return node::Place::member;
-  for (const NodeId n : active) {
-    if (pacemaker::is_unclean(w.pacemaker, n)) return node::Place::lost;
+node::GuestFacts node_facts(const W& w, unsigned side, NodeSet active) {
+  const auto& p = w.pacemaker;
+  node::GuestFacts g{.active = active.bits(), .members = pacemaker::members(p, side).bits()};
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    const jobs::Nodes bit = NodeSet::of(n).bits();
+    if (pacemaker::is_unclean(p, n)) g.unclean |= bit;
+    if (p.nodes[index(n)].standby) g.in_standby |= bit;
+    if (p.nodes[index(n)].shuts_down) g.stopping |= bit;
   }
-  return node::Place::left;
+  return g;
+}
+
+template <PacemakerWorld W>
+node::Place place_of(const W& w, unsigned side, NodeSet active) {
+  return node_facts(w, side, active).place();
 }
 
 constexpr bool has_action(const pacemaker::Plan& plan) {
@@ -37,10 +46,10 @@ constexpr bool has_action(const pacemaker::Plan& plan) {
 template <PacemakerWorld W>
 bool is_drained(const W& w, unsigned side, unsigned domain) {
   const auto& p = w.pacemaker;
-  for (const NodeId n : pacemaker::status_of(p, side, resource_at(domain)).active) {
-    if (p.nodes[index(n)].standby || p.resources[domain].bans.contains(n)) return true;
-  }
-  return false;
+  node::GuestFacts g =
+      node_facts(w, side, pacemaker::status_of(p, side, resource_at(domain)).active);
+  g.banned = p.resources[domain].bans.bits();
+  return g.is_drained();
 }
 
 template <PacemakerWorld W>

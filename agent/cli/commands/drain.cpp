@@ -3,7 +3,6 @@
 #include "agent/check/node_loss.hpp"
 #include "agent/check/service_inquiry.hpp"
 #include "agent/cli/commands/operation_options.hpp"
-#include "agent/cli/commands/plan.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/operations/migration_outlook.hpp"
@@ -30,35 +29,6 @@ struct DrainRequest {
   bool guests_stay = false;
 };
 
-void add_foreign_guests(Prediction& p) {
-  for (const auto& [resource, move] : p.foresight.moves) {
-    if (!move.is_foreign_guest || move.action == "start") continue;
-    const Leaving how = move.action == "migrate" ? Leaving::moves
-                        : move.to.empty()        ? Leaving::ends
-                                                 : Leaving::boots;
-    const std::string risk = how == Leaving::moves ? ", and may reboot it if that fails" : "";
-    p.plan.guests.push_back({.resource = resource,
-                             .how = how,
-                             .from = p.plan.node,
-                             .to = move.to,
-                             .warning = "not checked: another agent manages it" + risk});
-  }
-}
-
-std::string bootable_node(const Prediction& p, const std::vector<Options>& resources,
-                          const std::string& resource) {
-  const auto options = std::ranges::find(resources, resource, &Options::resource);
-  const auto allowed = p.foresight.allowed.find(resource);
-  if (options == resources.end() || allowed == p.foresight.allowed.end()) return {};
-  const Prepared prepared = prepare_resource(*options);
-  for (const std::string& node : allowed->second) {
-    if (prepared.errors.empty() && p.foresight.open.contains(node) &&
-        obstacle_on_target(prepared, node).empty())
-      return node;
-  }
-  return {};
-}
-
 // The last rehearsal's migrations from that node: how old they are, and which ones failed.
 std::vector<std::string> rehearsal_notes(const std::string& node, const std::string& state_folder) {
   using namespace std::chrono_literals;
@@ -81,49 +51,43 @@ std::vector<std::string> rehearsal_notes(const std::string& node, const std::str
   return notes;
 }
 
-Outcome plan_and_drain(DrainRequest& request) {
-  if (std::string trouble = await_settled_guests(request.operation.order); !trouble.empty())
-    return {.error = std::move(trouble)};
-  const auto wanted = wanted_resources(request.operation.locations, {});
-  if (!wanted || wanted->has_unusable)
-    return {.error = "cannot predict what happens to that resource"};
-  Prediction p = predict_leaving(request.node, wanted->usable, true, 10'000);
-  if (!p.error.empty()) return {.error = p.error};
-  add_foreign_guests(p);
-  if (!request.operation.as_json) {
-    print(to_text(p.plan));
-    for (const std::string& note :
-         rehearsal_notes(request.node, request.operation.locations.state_folder))
-      print(text::one_line(note) + "\n");
-  }
+void print_drain_plan(const DrainRequest& request, const LeavePlan& plan) {
+  print(to_text(plan));
+  for (const std::string& note :
+       rehearsal_notes(request.node, request.operation.locations.state_folder))
+    print(text::one_line(note) + "\n");
   std::fflush(stdout);
-  const bool costs_quorum =
-      std::ranges::count(nodes_that_quorum_needs(ask_quorum(5'000)), request.node) > 0;
-  return drain_node(
-      {.plan = p.plan,
-       .moves = p.foresight.moves,
-       .consent = request.consent,
-       .costs_quorum = costs_quorum,
-       .find_home =
-           [&](const std::string& resource) { return bootable_node(p, wanted->usable, resource); },
-       .has_booted =
-           [&, began = wall_time_text()](const std::string& resource) {
-             const auto options = std::ranges::find(wanted->usable, resource, &Options::resource);
-             return options != wanted->usable.end() &&
-                    has_booted_since(prepare_resource(*options), began);
-           }},
-      request.operation.order);
 }
 
 Outcome drain(DrainRequest& request) {
   ResourceNames none;
   if (std::string wrong = prepare_operation(request.operation, none); !wrong.empty())
     return {.error = std::move(wrong)};
-  for (int plans = 1;; ++plans) {
-    Outcome outcome = plan_and_drain(request);
-    if (outcome.error != outdated_plan || plans == 10) return outcome;
-    request.operation.order.tell("the cluster has changed: planning again");
-  }
+  const auto wanted = wanted_resources(request.operation.locations, {});
+  if (!wanted || wanted->has_unusable)
+    return {.error = "cannot predict what happens to that resource"};
+  const auto prepared = [&](const std::string& resource) {
+    const auto options = std::ranges::find(wanted->usable, resource, &Options::resource);
+    return options == wanted->usable.end() ? std::nullopt
+                                           : std::optional(prepare_resource(*options));
+  };
+  DrainOrder order{.node = request.node, .consent = request.consent};
+  order.costs_quorum =
+      std::ranges::count(nodes_that_quorum_needs(ask_quorum(5'000)), request.node) > 0;
+  order.describe = [&](const Schedule& goal) {
+    LeavePlan plan = describe_leaving(request.node, wanted->usable, &goal, 10'000);
+    if (!request.operation.as_json) print_drain_plan(request, plan);
+    return plan;
+  };
+  order.can_boot = [&](const std::string& resource, const std::string& node) {
+    const auto p = prepared(resource);
+    return p && p->errors.empty() && obstacle_on_target(*p, node).empty();
+  };
+  order.has_booted = [&, began = wall_time_text()](const std::string& resource) {
+    const auto p = prepared(resource);
+    return p && has_booted_since(*p, began);
+  };
+  return drain_node(order, request.operation.order);
 }
 
 void add_node_option(CLI::App& command, std::string& node) {

@@ -4,7 +4,6 @@
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/operations/guest_operations.hpp"
 #include "agent/operations/migration_cancel.hpp"
-#include "agent/operations/migration_outlook.hpp"
 #include "agent/operations/switch_over.hpp"
 #include "agent/terminal/terminal.hpp"
 
@@ -20,41 +19,15 @@ struct MigrateRequest {
   bool is_dry_run = false;
 };
 
-SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
-  end_progress();
-  complain(failure);
-  const std::string& name = order.common.resource;
-  const Outcome outcome =
-      restart_guest(name, order.target, {.crm = order.crm, .timeout_s = order.timeout_s});
-  if (!outcome.error.empty()) return {.error = outcome.error};
-  if (outcome.needs_attention || outcome.resources.front().node != order.target) {
-    return {.error = name + " did not boot on " + order.target + "; see xvm status " + name};
-  }
-  return {.exit_code = somebody_should_look,
-          .output = name + " was rebooted on " + order.target + "\n"};
-}
-
-Outcome plan_migration(const SwitchOrder& order) {
-  const Prepared p = prepare_resource(order.common);
-  if (!p.errors.empty()) return {.error = p.errors.front()};
-  if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
-  return plan_move(order.common.resource, order.target, {.crm = order.crm});
-}
-
 Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, const SwitchEnd& end) {
   Outcome outcome{.has_changed = end.error.empty(),
                   .error = end.error,
+                  .planned = end.planned,
                   .needs_attention = end.exit_code != all_is_well};
   if (end.error.empty() && !request.cancels)
     outcome.resources.push_back({order.common.resource, "running", order.target});
   if (!end.output.empty()) outcome.warnings.push_back(end.output.substr(0, end.output.size() - 1));
   return outcome;
-}
-
-OperationOrder operation_for(const SwitchOrder& order) {
-  return {.crm = order.crm,
-          .timeout_s = order.timeout_s,
-          .show_copy = [&order](const std::string&) { tell_progress_of(order); }};
 }
 
 SwitchEnd cancel(const SwitchOrder& order) {
@@ -75,11 +48,11 @@ int migrate_or_cancel(MigrateRequest& request) {
   }
   if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
   if (!request.as_json) order.tell = show_progress;
-  order.by_job = [&] {
-    return migrate_by_job(order.common.resource, order.target, operation_for(order));
+  order.warn = [](const std::string& failure) {
+    end_progress();
+    complain(failure);
   };
   SwitchEnd end = request.cancels ? cancel(order) : switch_over(order);
-  if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (request.as_json) return report({.as_json = true}, outcome_of(order, request, end));
   end_progress();
   if (!request.cancels && end.exit_code == all_is_well && end.error.empty() && end.output.empty())

@@ -1,57 +1,14 @@
 #include "agent/cli/commands/template.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/config/value_checks.hpp"
-#include "agent/pacemaker/cluster_plan.hpp"
-#include "agent/pacemaker/parameters.hpp"
-#include "agent/terminal/terminal.hpp"
-
-#include <fmt/format.h>
+#include "agent/lifecycle/template_command.hpp"
 
 namespace xvm::agent {
 namespace {
 
-struct TemplateRequest {
-  pacemaker::PlanWishes wishes{};
-  std::string syntax = "pcs";
-  std::string nodes{};
-  std::string affinities{};
-};
-
-// What the agent or the cluster would refuse later; empty: nothing.
-std::string fault_of_template(const pacemaker::PlanWishes& w,
-                              const pacemaker::PresentCluster& present) {
-  const pacemaker::Taken taken = pacemaker::take_parameters(
-      {{"domain", w.domain}, {"admin", w.admin}, {"peer_uri", w.peer_uri}});
-  if (!taken.errors.empty()) return to_line(taken.errors.front());
-  for (const Affinity& a : w.affinities) {
-    if (present.resources.empty() || present.has(present.resources, a.group)) continue;
-    return fmt::format("--affinities: the cluster has no resource {}", a.group);
-  }
-  return {};
-}
-
 int print_template(TemplateRequest& request, bool has_domain) {
-  pacemaker::PlanWishes& w = request.wishes;
-  if (!has_domain) w.domain = w.resource;
-  const pacemaker::PresentCluster present = pacemaker::ask_present(5'000);
-  w.replaces = present.has(present.resources, w.resource);
-  if (w.replaces && request.syntax != "xml") {
-    return complain(fmt::format(
-        "the cluster has a resource {} already; --syntax xml prints a replacement", w.resource));
-  }
-  if (!present.nodes.empty()) w.nodes = present.nodes;
-  std::string wrong;
-  if (!request.nodes.empty()) wrong = check_nodelist(request.nodes, w.nodes);
-  if (!wrong.empty()) return complain("--nodes: " + wrong);
-  if (!request.affinities.empty()) wrong = check_affinities(request.affinities, w.affinities);
-  if (!wrong.empty()) return complain("--affinities: " + wrong);
-  wrong = check_resource_name(w.resource, w.resource);
-  if (!wrong.empty()) return complain("--resource: " + wrong);
-  wrong = fault_of_template(w, present);
-  if (!wrong.empty()) return complain(wrong);
-  print_exactly(to_text(make_plan(w, present), *from_text<pacemaker::PlanSyntax>(request.syntax)));
-  return all_is_well;
+  if (!has_domain) request.wishes.domain = request.wishes.resource;
+  return run_template(request);
 }
 
 }  // namespace

@@ -71,6 +71,7 @@ class ResourceTest : public RealFolder {
             .names = names,
             .bounds = {.question_ms = 1'000,
                        .act_ms = 3'000,
+                       .shutdown_ms = 3'000,
                        .create_ms = 12'000,
                        .idle_wait_ms = 2'000},
             .migrate_until = std::chrono::steady_clock::now() + std::chrono::minutes(1),

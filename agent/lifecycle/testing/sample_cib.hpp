@@ -1,8 +1,8 @@
 // For tests only: the CIB of three online nodes with fencing, and Pacemaker's real scheduler.
 #pragma once
 
-#include "agent/lifecycle/cib_change.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/lifecycle/idle_change.hpp"
 #include "agent/process/command_run.hpp"
 
 #include <fmt/format.h>
@@ -39,8 +39,8 @@ struct SampleCib {
   }
 };
 
-inline Forecast run_scheduler(const std::string& cib) {
-  return forecast_of(CrmClient{}.within(120'000).schedule(cib));
+inline Schedule run_scheduler(const std::string& cib) {
+  return CrmClient{}.within(120'000).schedule(cib);
 }
 
 inline std::size_t count_in_cib(const std::string& cib, const char* xpath) {

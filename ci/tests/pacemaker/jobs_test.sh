@@ -134,17 +134,41 @@ method_is_killed() {
 target_closes_after_arrival() {
   parameter app migrate_bandwidth 1000
   on n1 xvm migrate app n1
+  parameter app migrate_bandwidth 1
+  begin_copy n2
   block_pacemaker
-  fails on n1 timeout 8 xvm migrate app n2
+  finish_copy n1
   within 60 runs_on app n2
   standby n2 on
   within 30 has_mark images-is-managed
+  on n1 crm_resource --resource app --set-parameter migrate_bandwidth --parameter-value 1000
   unblock_pacemaker
   within 240 fails is_mounted n2
   within 20 has_same_boot app
   standby n2 off
   within 120 fails has_mark
   on n1 xvm start legacy
+}
+# The source's service stands still, so Pacemaker is idle and knows of no guest on the target.
+target_closes_before_telling() {
+  local source
+  source=$(place app)
+  parameter app migrate_bandwidth 1
+  begin_copy n2
+  on "$source" systemctl kill --kill-who=main --signal=STOP ha-xvm
+  finish_copy "$source"
+  within 60 runs_on app n2
+  standby n2 on
+  sleep 6
+  on "$source" systemctl kill --kill-who=main --signal=CONT ha-xvm
+  is_mounted n2
+  logged 'Initiating stop operation xvm-job-target-n2'
+  on n1 crm_resource --resource app --set-parameter migrate_bandwidth --parameter-value 1000
+  within 240 fails is_mounted n2
+  within 20 has_same_boot app
+  standby n2 off
+  within 120 fails has_mark
+  is_unharmed
 }
 dependents_stop_first() {
   on n1 xvm stop db web
@@ -190,6 +214,7 @@ check 'a standby of its target ends it' target_closes
 check 'its killed method leaves the guest running' method_is_killed
 check 'a guest keeps its storage on a target that closes before Pacemaker has caught up' \
   target_closes_after_arrival
+check '... and on one that closes before Pacemaker is told' target_closes_before_telling
 check 'what is ordered after a guest stops before it, and returns' dependents_stop_first
 check 'a node where Pacemaker stops tries each target' pacemaker_stops
 check 'a guest whose node dies during xvm stop stays off, and the others fail over' source_dies

@@ -97,6 +97,17 @@ TEST(Executors, AloneActOnAGuest) {
   }
 }
 
+TEST(Cib, IsReadAndCommittedInOnePlace) {
+  EXPECT_THAT(check_cib_access(file("agent/check/a.cpp", "\"status/node_state\"")), SizeIs(1));
+  EXPECT_THAT(check_cib_access(file("agent/crm/a.cpp", "\"status/node_state\"")), IsEmpty());
+  EXPECT_THAT(check_cib_access(file("agent/crm/a.cpp", "crm.commit(a, b);")), SizeIs(1));
+}
+
+TEST(Layers, IncludeOnlyDownwards) {
+  EXPECT_THAT(check_layers(file("agent/crm/a.cpp", "#include \"agent/jobs/b.hpp\"")), SizeIs(1));
+  EXPECT_THAT(check_layers(file("agent/jobs/a.cpp", "#include \"agent/crm/b.hpp\"")), IsEmpty());
+}
+
 TEST(CommandLine, OnlyParsesAndPrints) {
   EXPECT_THAT(check_command_line(file("agent/cli/a.cpp", "pugi::xml_node cib;")), SizeIs(1));
   EXPECT_THAT(check_command_line(file("agent/status/a.cpp", "pugi::xml_node cib;")), IsEmpty());
@@ -222,6 +233,7 @@ INSTANTIATE_TEST_SUITE_P(
     House, TreeKeeps,
     testing::Values(NamedRule{"includes", check_includes}, NamedRule{"purity", check_purity},
                     NamedRule{"pacemaker_tools", check_pacemaker_tools},
+                    NamedRule{"cib_access", check_cib_access}, NamedRule{"layers", check_layers},
                     NamedRule{"executors", check_executors},
                     NamedRule{"command_line", check_command_line},
                     NamedRule{"length", check_length}, NamedRule{"width", check_width},

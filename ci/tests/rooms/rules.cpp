@@ -266,6 +266,35 @@ Complaints check_pacemaker_tools(const SourceFile& file) {
   return find_in_agent(file, {"agent/crm/"}, file.text, tool, " is run by agent/crm alone");
 }
 
+Complaints check_cib_access(const SourceFile& file) {
+  static const std::regex access(R"(lrm_rsc_op|["/:]node_state[^.]|\bCibadmin\b)");
+  static const std::regex commit(R"((\.|->)commit\()");
+  Complaints found =
+      find_in_agent(file, {"agent/crm/"}, file.text, access, " belongs in agent/crm");
+  if (!found.empty() || file.text.find("commit(") == std::string::npos) return found;
+  return find_in_agent(file, {"agent/crm/cib_change.hpp"}, file.text, commit, ": use change_cib()");
+}
+
+Complaints check_layers(const SourceFile& file) {
+  static const std::vector<std::string> layers = parts_of(
+      "process ssh_probe config crm store history hypervisor xen inspection definitions storage "
+      "driver control gds pacemaker rehearsal service jobs status terminal certificates check "
+      "operations lifecycle cli package",
+      ' ');
+  const auto layer_of = [](const std::string& path) {
+    return std::ranges::find(layers, parts_of(path, '/').at(1));
+  };
+  Complaints found;
+  if (room_of(file) != "agent" || !is_cpp(file) || is_test(file)) return found;
+  std::size_t number = 0;
+  for (const std::string& line : lines_of(file.text)) {
+    ++number;
+    if (line.starts_with("#include \"agent/") && layer_of(line) > layer_of(file.path))
+      found.push_back(complaint(file, number, "includes a higher layer; see check_layers()"));
+  }
+  return found;
+}
+
 Complaints check_executors(const SourceFile& file) {
   static const std::regex call(
       R"((\.|->)(act\((?!Verb::undefine)|create\(key|migrate\(|send_shutdown\())"
@@ -278,8 +307,8 @@ Complaints check_executors(const SourceFile& file) {
                         // Its domains are no guests.
                         "agent/rehearsal/stand_in_trial.cpp",
                         // What they call.
-                        "agent/hypervisor/", "agent/xen/", "agent/pacemaker/guest_hold.",
-                        "agent/pacemaker/new_hold.", "agent/pacemaker/restart_mark."},
+                        "agent/hypervisor/", "agent/xen/", "agent/crm/guest_hold.",
+                        "agent/pacemaker/new_hold.", "agent/crm/restart_mark."},
                        code_of(file.text), call, " must be an action of the model");
 }
 

@@ -53,6 +53,12 @@ Complaints check_purity(const SourceFile& file);
 // In agent/, only agent/crm names a tool of Pacemaker as a program to run.
 Complaints check_pacemaker_tools(const SourceFile& file);
 
+// In agent/, only agent/crm reads the CIB's status, and only change_cib() commits a configuration.
+Complaints check_cib_access(const SourceFile& file);
+
+// A directory of agent/ includes only those below it, so there is no cycle.
+Complaints check_layers(const SourceFile& file);
+
 // In agent/, only the executors of the model's actions start, stop, migrate, resume or hold a
 // guest.
 Complaints check_executors(const SourceFile& file);

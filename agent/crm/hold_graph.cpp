@@ -1,0 +1,210 @@
+#include "agent/crm/hold_graph.hpp"
+
+#include "agent/crm/cib_change.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/guest_hold.hpp"
+#include "agent/crm/move_constraint.hpp"
+#include "agent/crm/resource_history.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent::pacemaker {
+
+void lift_hold_in_place(pugi::xml_node primitive) {
+  if (!is_set_by_us(hold_of(primitive))) return;
+  const Dependencies dependencies =
+      read_dependencies(primitive.select_node("ancestor::configuration").node());
+  std::vector<node::ClusterResource> resources;
+  for (const pugi::xml_node one : dependencies.primitives) resources.push_back({hold_of(one)});
+  node::lift_holds({resources, dependencies.all},
+                   dependencies.position_of(attribute_of(primitive, "id")));
+  for (std::size_t i = 0; i < resources.size(); ++i) {
+    set_hold_in_place(dependencies.primitives[i], resources[i].hold);
+  }
+}
+
+HoldGraph::HoldGraph(pugi::xml_node cib, const Schedule& schedule, const std::string& leaving)
+    : read_(to_raw_xml(cib)),
+      status_(schedule.status),
+      dependencies_(read_dependencies(next_.append_copy(cib).child("configuration"))) {
+  for (const pugi::xml_node primitive : dependencies_.primitives) {
+    positions_.emplace(attribute_of(primitive, "id"), resources_.size());
+    holds_read_.push_back(hold_of(primitive));
+    resources_.push_back({.hold = holds_read_.back(), .has_refused = has_refused(primitive)});
+  }
+  read_status(schedule, leaving);
+}
+
+void HoldGraph::read_status(const Schedule& schedule, const std::string& leaving) {
+  const pugi::xml_node cib = next_cib();
+  const std::set<std::string> migrating = migrating_resources(cib, status_);
+  for (const CrmResource& seen : status_.resources) {
+    node::ClusterResource* r = find(seen.id);
+    if (r == nullptr) continue;
+    const node::Place place = facts_of(seen, status_).place();
+    r->is_guest = seen.is_guest();
+    r->place = std::min(r->place, place);
+    r->is_failed |= seen.failed && place == node::Place::member;
+    r->is_disabled |= seen.disabled;
+    r->is_migrating = migrating.contains(seen.id) || seen.nodes.size() > 1;
+    for (const std::string& node : seen.nodes) {
+      r->nodes |= bit_of(node);
+      r->node_stops |= status_.is_member(node) && status_.node(node)->shutdown;
+      r->node_will_stop |= node == leaving;
+    }
+    if (!is_ours(r->hold)) continue;
+    r->is_settled = place == node::Place::member && !is_busy(cib, schedule, seen.id) &&
+                    !has_traces(cib, status_, seen);
+    r->is_pinned =
+        owner_of_constraint(move_constraint_of(cib, seen.id)) == node::Constraint::temporary;
+  }
+  for (const std::string& instance : schedule.probed) {
+    if (node::ClusterResource* r = find(instance)) r->is_unprobed = true;
+  }
+}
+
+node::ClusterResource* HoldGraph::find(const std::string& instance) {
+  const auto found = positions_.find(instance.substr(0, instance.find(':')));
+  return found == positions_.end() ? nullptr : &resources_[found->second];
+}
+
+// Nodes that share a bit only make a hold extend further.
+std::uint64_t HoldGraph::bit_of(const std::string& node) const {
+  const CrmNode* found = status_.node(node);
+  return found == nullptr ? 0 : std::uint64_t{1} << (found - status_.nodes.data()) % 64;
+}
+
+std::uint64_t HoldGraph::standby_members() const {
+  std::uint64_t nodes = 0;
+  for (const CrmNode& n : status_.nodes) {
+    if (n.standby && n.is_member()) nodes |= bit_of(n.name);
+  }
+  return nodes;
+}
+
+std::string HoldGraph::id_at(std::size_t position) const {
+  return dependencies_.primitives[position].attribute("id").value();
+}
+
+node::Planned HoldGraph::planned_by(const ScheduledAction& a) const {
+  const CrmNode* from = status_.node(a.from);
+  // An instance of a clone that "moves" is one that another node lacks.
+  const bool starts_instance = a.subject.find(':') != std::string::npos && !a.to.empty();
+  if (from == nullptr || starts_instance) return node::Planned::other;
+  return node::planned_by({.is_migration = a.migrates(),
+                           .starts = !a.to.empty(),
+                           .node_is_member = from->is_member(),
+                           .node_is_in_standby = from->standby});
+}
+
+std::string HoldGraph::forecast_release(const CrmClient& crm) {
+  for (const pugi::xml_node one : dependencies_.primitives)
+    set_hold_in_place(one, node::Hold::none);
+  forget_instances_left_behind();
+  const Schedule next = crm.schedule(to_raw_xml(next_cib()));
+  for (node::ClusterResource& r : resources_) r.stays_unmanaged = true;
+  for (const CrmResource& seen : next.status.resources) {
+    if (node::ClusterResource* r = find(seen.id)) {
+      r->stays_unmanaged &= !seen.managed;
+      r->would_run = r->nodes != 0;
+    }
+  }
+  for (const ScheduledAction& a : next.actions) {
+    node::ClusterResource* r = find(a.subject);
+    if (r == nullptr || !a.is_of_resource || a.is_blocked) continue;
+    r->planned = std::max(r->planned, planned_by(a));
+    r->stops_on |= bit_of(a.from);
+    r->would_run = !a.to.empty();
+  }
+  return next.trouble;
+}
+
+std::string HoldGraph::forecast_hold(const CrmClient& crm) {
+  write_holds();
+  const Schedule next = crm.schedule(to_raw_xml(next_cib()));
+  for (node::ClusterResource& r : resources_) r.runs_if_held = r.nodes != 0;
+  for (const ScheduledAction& a : next.actions) {
+    node::ClusterResource* r = find(a.subject);
+    if (r == nullptr || !a.is_of_resource || a.is_blocked) continue;
+    r->runs_if_held = !a.to.empty();
+    r->stops_if_held |= status_.is_member(a.from) && a.shuts_down();
+  }
+  return next.trouble;
+}
+
+std::string HoldGraph::explain(const node::HoldObstacle& obstacle) const {
+  const std::string id = id_at(obstacle.resource);
+  switch (obstacle.cost) {
+    case node::HoldCost::none: break;
+    case node::HoldCost::keeps_down:
+      if (resources_[obstacle.resource].is_guest)
+        return fmt::format("a hold would keep {} from running", id);
+      return fmt::format("{} must run with it, and cannot run on this node now", id);
+    case node::HoldCost::blocks:
+      return fmt::format("a hold would keep Pacemaker from starting, stopping or recovering {}",
+                         id);
+    case node::HoldCost::blocks_leave:
+      return fmt::format("a hold would leave {} active on a node where Pacemaker is stopping", id);
+    case node::HoldCost::is_ignored:
+      return fmt::format("Pacemaker would stop {} in spite of a hold; see its is-managed", id);
+  }
+  return {};
+}
+
+bool HoldGraph::are_outdated() const {
+  std::vector<node::ClusterResource> revised = resources_;
+  node::revise_holds({revised, dependencies_.all, standby_members()});
+  return !std::ranges::equal(revised, holds_read_, {}, &node::ClusterResource::hold);
+}
+
+std::map<std::string, std::string> HoldGraph::explain_reboots() {
+  std::map<std::string, std::string> reasons;
+  for (std::size_t i = 0; i < resources_.size(); ++i) {
+    if (resources_[i].planned > node::Planned::migrate && gives_way(graph(), i))
+      reasons[id_at(i)] = explain(find_obstacle(graph(), i));
+  }
+  return reasons;
+}
+
+void HoldGraph::write_holds() {
+  for (std::size_t i = 0; i < resources_.size(); ++i) {
+    set_hold_in_place(dependencies_.primitives[i], resources_[i].hold);
+  }
+}
+
+void HoldGraph::forget_instances_left_behind() {
+  for (std::size_t i = 0; i < resources_.size(); ++i) {
+    const pugi::xml_node primitive = dependencies_.primitives[i];
+    if (holds_read_[i] != node::Hold::dependency || !primitive.select_node("ancestor::clone"))
+      continue;
+    const CibValues values(configuration_of(next_), primitive);
+    const node::CloneKind kind{is_true(values.meta("promotable")),
+                               is_true(values.meta("globally-unique"))};
+    if (!may_forget_instance(kind)) continue;
+    for (const auto& history : next_cib().select_nodes(path_of_histories(id_at(i)).c_str())) {
+      const CrmNode* node = status_.node(node_of_history(history.node()));
+      // Its Corosync may still run.
+      const bool has_left = !history.node()
+                                 .select_nodes("ancestor::node_state[@crmd='offline' or @crmd='0']")
+                                 .empty();
+      if (node != nullptr && node->unclean == false && has_left)
+        history.node().parent().remove_child(history.node());
+    }
+  }
+}
+
+std::string HoldGraph::write(const CrmClient& crm) {
+  write_holds();
+  if (to_raw_xml(next_cib()) == read_) return {};
+  // A patch can only be conditional on the configuration.
+  const CommandRun same =
+      crm.cib().run({"--query", "--no-children", "--xpath", while_members_unchanged(next_cib())});
+  if (!same.succeeded()) return "the cluster has changed meanwhile, or does not answer";
+  return change_cib(
+      crm, [this] { return NextCib{.configuration = next_epoch(next_), .present = read_}; });
+}
+
+}  // namespace xvm::agent::pacemaker

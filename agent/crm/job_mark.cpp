@@ -1,0 +1,100 @@
+#include "agent/crm/job_mark.hpp"
+
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/client.hpp"
+#include "agent/crm/marked_attribute.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <sstream>
+#include <vector>
+
+namespace xvm::agent::pacemaker {
+namespace {
+
+constexpr const char* job_attribute = "xvm-job";
+constexpr const char* no_job_node = "-";
+
+std::vector<std::string> words_of_mark(const std::string& text) {
+  std::istringstream stream(text);
+  return {std::istream_iterator<std::string>(stream), {}};
+}
+
+}  // namespace
+
+JobMark read_job_mark(const std::string& text) {
+  const std::vector<std::string> words = words_of_mark(text);
+  if (words.size() < 4) return {};
+  const auto goal = from_text<jobs::Goal>(words[0]);
+  const auto state = from_text<jobs::JobState>(words[1]);
+  if (!goal || !state || *state == jobs::JobState::done) return {};
+  // A person's typing must not shut a guest down that was to migrate.
+  const jobs::Job job{.goal = *goal, .state = *state};
+  const bool is_of_shutdown = *state >= jobs::JobState::shutting_down;
+  if (*state != jobs::JobState::queued && job.shuts_down() != is_of_shutdown) return {};
+  if (job.may_have_arrived() && words[3] == no_job_node) return {};
+  const auto has = [&](const char* flag) {
+    return std::count(words.begin() + 4, words.end(), flag) > 0;
+  };
+  const auto name = [&](std::size_t i) { return words[i] == no_job_node ? "" : words[i]; };
+  return {{.goal = *goal,
+           .state = *state,
+           .is_cancelled = has("cancelled"),
+           .is_forced = has("forced")},
+          name(2),
+          name(3)};
+}
+
+JobMark job_of(pugi::xml_node primitive) {
+  return read_job_mark(own_meta(primitive, job_attribute));
+}
+
+void set_job(pugi::xml_node primitive, const JobMark& mark) {
+  const jobs::Job& job = mark.job;
+  const auto word = [](const std::string& node) { return node.empty() ? no_job_node : node; };
+  const std::string text = fmt::format(
+      "{} {} {} {}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
+      word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "");
+  set_meta(primitive, job_attribute, job.exists() ? text : "");
+}
+
+std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms) {
+  const CommandRun read = CrmClient{}.within(timeout_ms).cib().query("resources");
+  pugi::xml_document resources;
+  if (!read.succeeded() || !resources.load_string(read.output.c_str())) return std::nullopt;
+  return job_of(find_primitive(resources, resource));
+}
+
+std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration) {
+  std::map<std::string, JobMark> all;
+  for (const pugi::xpath_node& found : configuration.select_nodes("resources//primitive")) {
+    if (JobMark mark = job_of(found.node()); mark.job.exists())
+      all.emplace(attribute_of(found.node(), "id"), std::move(mark));
+  }
+  return all;
+}
+
+std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration) {
+  std::map<std::string, jobs::Drain> all;
+  for (const pugi::xpath_node& found :
+       configuration.select_nodes("nodes/node/instance_attributes/nvpair[@name='xvm-drain']")) {
+    const std::vector<std::string> words = words_of_mark(found.node().attribute("value").value());
+    const auto has = [&](const char* flag) { return std::ranges::count(words, flag) > 0; };
+    const auto stage = from_text<jobs::DrainStage>(words.empty() ? "" : words.front());
+    if (!stage || *stage == jobs::DrainStage::none) continue;
+    all.emplace(attribute_of(found.node().parent().parent(), "uname"),
+                jobs::Drain{*stage, has("for-shutdown"), {has("allow-reboot"), has("allow-stop")}});
+  }
+  return all;
+}
+
+std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain) {
+  const std::string text = fmt::format(
+      "{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
+      drain.consent.reboot ? " allow-reboot" : "", drain.consent.stop ? " allow-stop" : "");
+  return set_node_attribute(cib, node, "xvm-drain", drain.exists() ? text : "");
+}
+
+}  // namespace xvm::agent::pacemaker

@@ -1,0 +1,171 @@
+#include "agent/crm/resource_history.hpp"
+
+#include "agent/crm/cib_edit.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent::pacemaker {
+namespace {
+
+// On a member: nobody can erase that of another node.
+bool has_history(pugi::xml_node cib, const CrmStatus& status, const std::string& resource,
+                 const char* condition) {
+  const std::string path = fmt::format("lrm/*/lrm_resource[lrm_rsc_op[{}]]", condition);
+  for (const pugi::xml_node state : cib.child("status").children("node_state")) {
+    if (!status.is_member(state.attribute("uname").value())) continue;
+    for (const pugi::xpath_node& found : state.select_nodes(path.c_str())) {
+      if (resource == found.node().attribute("id").value()) return true;
+    }
+  }
+  return false;
+}
+
+// The stop that ends a migration waits for the guests that are ordered after it. If Pacemaker plans
+// anew meanwhile, it reboots those. Their hold has the earlier guest refreshed, which ends that.
+void finish_migrations(pugi::xml_node cib) {
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("status/node_state/lrm/*/lrm_resource[@provider='ha-xvm']/"
+                        "lrm_rsc_op[@operation='migrate_to'][@op-status='0'][@rc-code='0']")) {
+    const std::string resource = found.node().parent().attribute("id").value();
+    const std::string arrived =
+        path_of_histories(resource) +
+        "/lrm_rsc_op[@operation='migrate_from'][@op-status='0'][@rc-code='0']";
+    if (!cib.select_node(arrived.c_str())) continue;
+    with_attributes(found.node(), {{"operation", "stop"}, {"operation_key", resource + "_stop_0"}});
+  }
+}
+
+}  // namespace
+
+// A resource's id has no quotes.
+std::string path_of_histories(const std::string& resource) {
+  return fmt::format("status/node_state/lrm/*/lrm_resource[@id='{}']", resource);
+}
+
+std::string node_of_history(pugi::xml_node history) {
+  return history.parent().parent().parent().attribute("uname").value();
+}
+
+node::GuestFacts facts_of(const CrmResource& guest, const CrmStatus& status, pugi::xml_node cib,
+                          const std::string& first) {
+  const pugi::xml_node constraints = cib.child("configuration").child("constraints");
+  node::GuestFacts g{.is_managed = guest.managed,
+                     .is_blocked = guest.blocked,
+                     .is_failed = guest.failed,
+                     .is_disabled = guest.disabled};
+  jobs::Node others = 0;
+  for (const CrmNode& n : status.nodes) {
+    if (n.name != first && !guest.is_on(n.name)) continue;
+    const jobs::Nodes bit = jobs::only(n.name == first ? 0 : ++others);
+    const std::string ban = fmt::format("cli-ban-{}-on-{}", guest.id, n.name);
+    const auto blocks = [&](const CrmResource& r) {
+      return r.blocked && r.id != guest.id && r.is_on(n.name);
+    };
+    if (guest.is_on(n.name)) g.active |= bit;
+    if (n.is_member()) g.members |= bit;
+    if (n.unclean == true) g.unclean |= bit;
+    if (n.standby) g.in_standby |= bit;
+    if (n.maintenance) g.in_maintenance |= bit;
+    if (n.shutdown) g.stopping |= bit;
+    if (constraints.find_child_by_attribute("id", ban.c_str())) g.banned |= bit;
+    if (std::ranges::any_of(status.resources, blocks)) g.with_other_blocked |= bit;
+  }
+  return g;
+}
+
+bool is_busy(pugi::xml_node cib, const Schedule& schedule, const std::string& resource) {
+  return schedule.probed.contains(resource) ||
+         has_history(cib, schedule.status, resource, "@op-status='-1' and @interval='0'");
+}
+
+bool has_traces(pugi::xml_node cib, const CrmStatus& status, const CrmResource& guest) {
+  // Pacemaker monitors the target of a failed migration, and the last result can land after the
+  // refresh. Its "not running" shows as a failure only once the guest is managed again.
+  return guest.failed || guest.nodes.size() > 1 ||
+         has_history(cib, status, guest.id,
+                     "starts-with(@operation, 'migrate_') or (contains(@id, '_last_failure_') and "
+                     "@interval!='0' and @rc-code='7')");
+}
+
+std::vector<PendingAction> pending_actions(pugi::xml_node cib, const CrmStatus& status) {
+  std::vector<PendingAction> all;
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("status/node_state/lrm/*/*/lrm_rsc_op[@op-status='-1'][@interval='0']")) {
+    const pugi::xml_node action = found.node();
+    if (!status.is_member(node_of_history(action.parent()))) continue;
+    all.push_back({action.parent().attribute("id").value(), action.attribute("operation").value(),
+                   action.attribute("migrate_target").value()});
+  }
+  return all;
+}
+
+std::string last_operation(pugi::xml_node cib, const std::string& resource,
+                           const std::string& node) {
+  const std::string path =
+      fmt::format("{}/*[@id='{}_last_0']", path_of_histories(resource), resource);
+  for (const pugi::xpath_node& found : cib.select_nodes(path.c_str())) {
+    if (node_of_history(found.node().parent()) == node)
+      return found.node().attribute("operation").value();
+  }
+  return {};
+}
+
+std::set<std::string> recorded_guests(pugi::xml_node cib, const std::set<std::string>& nodes) {
+  std::set<std::string> resources;
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("status/node_state/lrm/*/lrm_resource[@provider='ha-xvm']")) {
+    if (nodes.contains(node_of_history(found.node())))
+      resources.emplace(attribute_of(found.node(), "id"));
+  }
+  return resources;
+}
+
+std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& status) {
+  std::set<std::string> resources;
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("status/node_state/lrm/*/lrm_resource[lrm_rsc_op[@operation='migrate_to']"
+                        "[@op-status='-1' or not(@call-id < ../*[@interval='0']/@call-id)]]")) {
+    if (status.is_member(node_of_history(found.node())))
+      resources.emplace(found.node().attribute("id").value());
+  }
+  return resources;
+}
+
+void erase_failures(pugi::xml_node cib, const std::string& resource, const std::string& home,
+                    const std::vector<std::string>& silent) {
+  const std::string histories = path_of_histories(resource);
+  const std::string doubts = histories +
+                             "/lrm_rsc_op[starts-with(@operation, 'migrate_') or "
+                             "(contains(@id, '_last_failure_') and @rc-code!='0')]";
+  const bool trusts_probes = cib.select_node(doubts.c_str()).node().empty();
+  for (const pugi::xpath_node& found : cib.select_nodes(histories.c_str())) {
+    pugi::xml_node history = found.node();
+    const std::string node = node_of_history(history);
+    const bool runs = node == home || (trusts_probes && std::ranges::count(silent, node) > 0);
+    // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
+    // anew.
+    const std::string operation = runs ? "monitor" : "stop";
+    const std::string interval = runs ? "1000" : "0";
+    history.remove_children();
+    with_attributes(history.append_child("lrm_rsc_op"),
+                    {{"id", resource + "_last_0"},
+                     {"operation_key", fmt::format("{}_{}_{}", resource, operation, interval)},
+                     {"operation", operation},
+                     {"call-id", "1"},
+                     {"rc-code", "0"},
+                     {"op-status", "0"},
+                     {"interval", interval},
+                     {"transition-key", "1:1:0:00000000-0000-0000-0000-000000000000"}});
+  }
+  finish_migrations(cib);
+  const std::string counts = fmt::format(
+      "status/node_state/transient_attributes//nvpair[starts-with(@name, 'fail-count-{}#')]",
+      resource);
+  for (const pugi::xpath_node& count : cib.select_nodes(counts.c_str())) {
+    count.node().parent().remove_child(count.node());
+  }
+}
+
+}  // namespace xvm::agent::pacemaker

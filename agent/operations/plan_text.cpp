@@ -1,0 +1,85 @@
+#include "agent/operations/plan_text.hpp"
+
+#include <fmt/format.h>
+
+namespace xvm::agent {
+namespace {
+
+std::string missing_consent(const CibSnapshot& s, const jobs::PlannedChange& plan) {
+  std::vector<std::string> effects;
+  node::Consent missing;
+  for (const jobs::GuestShutdown& one : plan.without_consent) {
+    (one.stays_off ? missing.stop : missing.reboot) = true;
+    effects.push_back(fmt::format("{} {}", one.stays_off ? "stop" : "reboot", s.id_of(one.guest)));
+  }
+  return fmt::format("Pacemaker would {}; nothing was changed. To accept that, add{}{}",
+                     fmt::join(effects, ", "), missing.reboot ? " --allow-reboot" : "",
+                     missing.stop ? " --allow-stop" : "");
+}
+
+std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
+                        const jobs::PlannedChange& plan) {
+  if (plan.refusal == node::TaskEnd::no_quorum) return refusal_of(plan.refusal, "", "");
+  const std::string guest = s.id_of(plan.refused_for);
+  if (plan.stopped_under) {
+    return fmt::format(
+        "Pacemaker would stop {0} under {1}, which is unmanaged, blocked or in maintenance; "
+        "nothing was changed. See xvm status {1}",
+        s.id_of(*plan.stopped_under), guest);
+  }
+  if (plan.refusal == node::TaskEnd::unmanaged && !s.resources[plan.refused_for].is_left_alone())
+    return guest + " is held with another guest; migrate that one first (xvm status)";
+  if (plan.refusal == node::TaskEnd::target_closed && s.is_draining(change.node))
+    return fmt::format("{0} is being drained; xvm undrain {0} ends that", s.name_of(change.node));
+  return refusal_of(plan.refusal, guest, s.name_of(change.node));
+}
+
+}  // namespace
+
+std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Change& change,
+                                           const jobs::PlannedChange& plan) {
+  std::vector<PlannedAction> all;
+  for (const ScheduledAction& a : s.schedule_of(plan.goal).actions) {
+    if (!a.is_of_resource || a.is_blocked) continue;
+    PlannedAction& one = all.emplace_back(PlannedAction{a.subject, a.action, a.to});
+    if (change.command == jobs::Command::restart && a.action == "stop") one.action = "restart";
+    const auto r = s.find(a.subject);
+    if (!r || !s.resources[*r].is_any_guest()) continue;
+    // With failover=normal, the agent fails the migration.
+    if (a.migrates() && !s.resources[*r].can_migrate) one.action = "move";
+    one.is_in_transition = is_in_transition(s, plan, *r);
+  }
+  return all;
+}
+
+std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
+                       const jobs::PlannedChange& plan) {
+  if (!plan.is_refused()) return {};
+  const bool migrates = change.command == jobs::Command::migrate;
+  if (plan.refusal != node::TaskEnd::done)
+    return (migrates ? "cannot migrate: " : "") + obstacle_of(s, change, plan);
+  if (!migrates) return missing_consent(s, plan);
+  return fmt::format("cannot migrate {} to {}: because of orders, colocations or capacity, {}",
+                     s.id_of(change.guests.front()), s.name_of(change.node),
+                     missing_consent(s, plan));
+}
+
+std::string refusal_of(node::TaskEnd end, const std::string& resource, const std::string& target) {
+  switch (end) {
+    case node::TaskEnd::no_quorum: return "the cluster has no quorum";
+    case node::TaskEnd::no_resource: return "Pacemaker has no resource " + resource;
+    case node::TaskEnd::disabled:
+      return fmt::format("{0} is stopped; to start it: xvm start {0}", resource);
+    case node::TaskEnd::unmanaged:
+      return fmt::format("{0} is unmanaged, blocked or in maintenance; see xvm status {0}",
+                         resource);
+    case node::TaskEnd::target_offline: return target + " is offline";
+    case node::TaskEnd::target_closed:
+      return fmt::format(
+          "{0} is in standby or maintenance, or shutting down; xvm undrain {0} ends a standby",
+          target);
+    default: return {};
+  }
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,271 @@
+#include "model/jobs/change.hpp"
+
+#include "model/jobs/placement.hpp"
+
+#include <algorithm>
+#include <bit>
+#include <utility>
+
+namespace xvm::jobs {
+namespace {
+
+using node::TaskEnd;
+
+class ChangePlanner {
+ public:
+  ChangePlanner(const Snapshot& s, const Change& change)
+      : s_(s),
+        change_(change),
+        node_(change.node),
+        p_{.goal = s.configuration, .next = s.configuration, .guests = change.guests} {}
+
+  PlannedChange plan() {
+    switch (change_.command) {
+      case Command::start: start(); break;
+      case Command::stop: stop(); break;
+      case Command::restart: restart(p_.guests.front()); break;
+      case Command::migrate: migrate(p_.guests.front()); break;
+      case Command::cancel_migration:
+        if (cancel_migration(p_.next, p_.guests.front())) p_.submission = Submission::queued;
+        break;
+      case Command::begin_maintenance: set_maintenance(true); break;
+      case Command::end_maintenance: set_maintenance(false); break;
+      case Command::drain: drain(); break;
+      case Command::leave:
+        p_.submission =
+            submit_drain(s_, p_.next, node_, {.is_for_shutdown = true, .consent = {true, true}});
+        break;
+      case Command::cancel_drain:
+        if (s_.is_draining(node_)) cancel_drain(p_.next, node_);
+        break;
+      case Command::undrain: undrain();
+    }
+    if (!s_.is_quorate) p_.refusal = TaskEnd::no_quorum;
+    if (p_.is_refused()) p_.next = s_.configuration;
+    return p_;
+  }
+
+ private:
+  std::vector<Resource> our_guests() const {
+    std::vector<Resource> guests;
+    for (Resource r = 0; r < s_.resources.size(); ++r) {
+      if (s_.resources[r].kind == ResourceKind::guest) guests.push_back(r);
+    }
+    return guests;
+  }
+
+  bool is_left_to_pacemaker() const { return p_.submission == Submission::by_pacemaker; }
+
+  bool is_to_stay_off(Resource r) const {
+    const ResourceSettings& guest = s_.configuration.resources[r];
+    return guest.role == TargetRole::stopped || guest.job.goal == Goal::stop;
+  }
+
+  void refuse(TaskEnd why, Resource guest) {
+    if (p_.refusal != TaskEnd::done) return;
+    p_.refusal = why;
+    p_.refused_for = guest;
+  }
+
+  // The change would take effect when nobody expects it.
+  void refuse_unmanaged() {
+    for (const Resource r : change_.guests) {
+      if (s_.resources[r].is_left_alone()) refuse(TaskEnd::unmanaged, r);
+    }
+  }
+
+  void refuse_closed_target(Resource guest) {
+    if (s_.is_open(node_)) return;
+    refuse(s_.is_member(node_) ? TaskEnd::target_closed : TaskEnd::target_offline, guest);
+  }
+
+  // After a failed migration, Pacemaker lists the guest on both nodes.
+  void forecast_release(Resource r, Nodes likely) {
+    const Nodes active = s_.resources[r].nodes;
+    const Nodes homes = (active & likely) != 0 ? active & likely : active;
+    if (homes != 0) p_.goal.resources[r].released_on = static_cast<Node>(std::countr_zero(homes));
+  }
+
+  // Of the guests of any agent. Without those that would fare no better without the change.
+  std::vector<GuestShutdown> added_shutdowns(const Plan& without, const Plan& with) const {
+    std::vector<GuestShutdown> added;
+    for (Resource r = 0; r < with.size(); ++r) {
+      const auto harm = [&](const Effect& e) {
+        if (e.stops_on == 0 || (e.is_live && s_.resources[r].can_migrate)) return 0;
+        return e.starts_on != 0 ? 1 : 2;
+      };
+      if (s_.resources[r].is_any_guest() && harm(with[r]) > harm(without[r]))
+        added.push_back({r, with[r].starts_on == 0});
+    }
+    return added;
+  }
+
+  void start() {
+    refuse_unmanaged();
+    if (change_.guests.empty()) {
+      p_.guests = our_guests();
+      // Those that were disabled before `xvm stop --all` stay so.
+      std::erase_if(p_.guests, [this](Resource r) {
+        return is_to_stay_off(r) && !p_.next.resources[r].was_stopped_with_all;
+      });
+    }
+    for (const Resource r : p_.guests) {
+      ResourceSettings& guest = p_.next.resources[r];
+      const Node home = std::exchange(guest.stopped_on, no_node);
+      guest.was_stopped_with_all = false;
+      if (cancel_stop(p_.next, r) || guest.role == TargetRole::started) continue;
+      guest.set_role(TargetRole::started);
+      if (s_.resources[r].nodes == 0 && s_.is_member(home)) guest.pin_to(home);
+    }
+    p_.goal = p_.next;
+  }
+
+  void stop() {
+    refuse_unmanaged();
+    const bool is_for_all = change_.guests.empty();
+    if (is_for_all) p_.guests = our_guests();
+    std::vector<Resource> managed = p_.guests;
+    std::erase_if(managed, [this](Resource r) { return s_.resources[r].is_left_alone(); });
+    for (const Resource r : managed) {
+      ResourceSettings& guest = p_.next.resources[r];
+      if (is_for_all && is_to_stay_off(r)) continue;
+      guest.was_stopped_with_all = is_for_all;
+      guest.stopped_on = is_for_all ? s_.node_of(r) : no_node;
+    }
+    p_.goal = p_.next;
+    for (const Resource r : managed) p_.goal.resources[r].set_role(TargetRole::stopped);
+    p_.submission =
+        submit_shutdown(s_, p_.next, managed, {.goal = Goal::stop, .is_forced = change_.is_forced});
+    if (is_left_to_pacemaker()) p_.next = p_.goal;
+  }
+
+  // Its goal is the moment in which the guest is off.
+  void restart(Resource r) {
+    refuse_unmanaged();
+    if (node_ != no_node) refuse_closed_target(r);
+    p_.goal.resources[r].set_role(TargetRole::stopped);
+    p_.submission = submit_shutdown(
+        s_, p_.next, {r}, {.goal = Goal::restart, .target = node_, .is_forced = change_.is_forced});
+    if (is_left_to_pacemaker() && is_to_stay_off(r)) refuse(TaskEnd::disabled, r);
+  }
+
+  void migrate(Resource r) {
+    const ResourceState& guest = s_.resources[r];
+    p_.submission = submit_migration(s_, p_.next, r, node_);
+    if (s_.node_of(r) == node_) return;
+    refuse_unmanaged();
+    if (guest.hold == node::Hold::dependency) refuse(TaskEnd::unmanaged, r);
+    refuse_closed_target(r);
+    if (p_.is_refused()) return;
+    p_.goal.resources[r].job = {};
+    p_.goal.resources[r].move_to(node_);
+    if (is_ours(guest.hold) || s_.node_of(r) == no_node) forecast_release(r, ~only(node_));
+    // In a cluster that is changing, Pacemaker would reboot what can migrate later.
+    if (p_.submission == Submission::later) return;
+    p_.without_consent = added_shutdowns(s_.plan, s_.forecast(p_.goal));
+    std::erase_if(p_.without_consent, [&](const GuestShutdown& one) {
+      return may_shut_down_for_move({one.guest == r, guest.can_migrate, one.stays_off},
+                                    change_.consent);
+    });
+  }
+
+  void set_maintenance(bool is_on) {
+    for (const Resource r : p_.guests) {
+      p_.next.resources[r].is_in_maintenance = is_on;
+      p_.next.resources[r].is_unmanaged &= is_on;
+    }
+    p_.goal = p_.next;
+  }
+
+  void drain() {
+    for (const Resource r : our_guests()) {
+      ResourceSettings& guest = p_.next.resources[r];
+      if (!has(s_.resources[r].nodes, node_) || guest.job.shuts_down()) continue;
+      if (guest.drained_from == no_node) guest.drained_from = node_;
+    }
+    p_.goal = after_drains(p_.next);
+    p_.goal.nodes[node_].is_in_standby = true;
+    for (const Resource r : our_guests()) {
+      if (is_ours(s_.resources[r].hold)) forecast_release(r, only(node_));
+    }
+    const Plan plan = s_.forecast(p_.goal);
+    refuse_stop_under_unmanaged(plan);
+    p_.without_consent = added_shutdowns(s_.plan, plan);
+    std::erase_if(p_.without_consent, [this](const GuestShutdown& one) {
+      return is_to_stay_off(one.guest) || may_drain(true, one.stays_off, change_.consent);
+    });
+    p_.submission = submit_drain(s_, p_.next, node_, {.consent = change_.consent});
+    if (is_left_to_pacemaker()) p_.next.nodes[node_].is_in_standby = true;
+  }
+
+  // Pacemaker does not wait for such a guest. What we hold for it stays held.
+  void refuse_stop_under_unmanaged(const Plan& plan) {
+    for (Resource guest = 0; guest < plan.size() && !p_.stopped_under; ++guest) {
+      const ResourceState& state = s_.resources[guest];
+      if (!state.is_any_guest() || !state.is_left_alone()) continue;
+      const std::vector<bool> needed = s_.needed_by(guest);
+      for (Resource r = 0; r < plan.size(); ++r) {
+        const bool stops = (plan[r].stops_on & state.nodes) != 0 && s_.resources[r].is_managed;
+        if (!needed[r] || s_.resources[r].is_any_guest() || !stops) continue;
+        refuse(TaskEnd::unmanaged, guest);
+        p_.stopped_under = r;
+      }
+    }
+  }
+
+  void undrain() {
+    cancel_drain(p_.next, node_);
+    for (const Resource r : our_guests()) {
+      if (p_.next.resources[r].drained_from != node_) continue;
+      p_.next.resources[r].drained_from = no_node;
+      const Nodes active = s_.resources[r].nodes;
+      if (change_.guests_stay || active == 0 || has(active, node_)) continue;
+      (s_.resources[r].can_migrate ? p_.guests : p_.staying).push_back(r);
+    }
+    p_.goal = p_.next;
+    if (!p_.guests.empty() && !try_return(p_.guests)) {
+      for (const Resource r : std::exchange(p_.guests, {}))
+        (try_return({r}) ? p_.guests : p_.staying).push_back(r);
+    }
+    for (const Resource r : p_.guests) {
+      if (p_.goal.resources[r] == p_.next.resources[r]) continue;
+      const Submission one = submit_return(s_, p_.next, r, node_);
+      if (one == Submission::by_pacemaker) p_.next.resources[r] = p_.goal.resources[r];
+      if (one == Submission::queued) p_.submission = one;
+    }
+  }
+
+  // Adds them to the goal, unless some guest would be rebooted for it.
+  bool try_return(const std::vector<Resource>& guests) {
+    Configuration pinned = p_.goal;
+    for (const Resource r : guests) pinned.resources[r].pin_to(node_);
+    if (!added_shutdowns(s_.forecast(p_.next), s_.forecast(pinned)).empty()) return false;
+    p_.goal = pinned;
+    return true;
+  }
+
+  const Snapshot& s_;
+  const Change& change_;
+  Node node_;
+  PlannedChange p_;
+};
+
+}  // namespace
+
+PlannedChange plan_change(const Snapshot& s, const Change& change) {
+  return ChangePlanner(s, change).plan();
+}
+
+bool is_in_transition(const Snapshot& s, const PlannedChange& plan, Resource guest) {
+  const Plan effects = s.forecast(plan.goal);
+  if (effects[guest].stops_on == 0 || plan.is_refused() || plan.submission == Submission::later)
+    return false;
+  if (!s.resources[guest].takes_jobs) return true;
+  const Job& job = plan.next.resources[guest].job;
+  if (job.exists()) return job.state == JobState::deferred || job.state == JobState::stopping;
+  const Node source = s.node_of(guest);
+  return !s.rests_on(guest, source) || !plan.next.nodes[source].drain.exists() ||
+         (!effects[guest].is_live && moves_with_other(s, effects, guest));
+}
+
+}  // namespace xvm::jobs

@@ -1,0 +1,69 @@
+// What a command of xvm asks for, and the one plan that follows from it. A dry run, the consent
+// flags and the write all go by that plan. It is committed only on the snapshot that it was made
+// for, and made again otherwise.
+//
+//   const PlannedChange p = plan_change(snapshot, {.command = Command::drain, .node = 0});
+#pragma once
+
+#include "model/jobs/submission.hpp"
+#include "model/node/task.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace xvm::jobs {
+
+enum class Command : std::uint8_t {
+  start,
+  stop,
+  restart,
+  migrate,
+  cancel_migration,
+  begin_maintenance,
+  end_maintenance,
+  drain,
+  leave,  // the drain before Pacemaker stops
+  cancel_drain,
+  undrain,
+};
+
+struct Change {
+  Command command = Command::start;
+  std::vector<Resource> guests{};  // of a start or a stop, none means all
+  Node node = no_node;
+  node::Consent consent{};
+  bool is_forced = false;
+  bool guests_stay = false;  // of an undrain
+
+  bool needs_node() const { return command == Command::migrate || command >= Command::drain; }
+};
+
+struct GuestShutdown {
+  Resource guest = 0;
+  bool stays_off = false;
+};
+
+struct PlannedChange {
+  Configuration goal{};  // when all is done: this is forecast
+  Configuration next{};  // to be committed: the goal, or jobs that arrive at it
+  Submission submission = Submission::by_pacemaker;
+  std::vector<Resource> guests{};   // that the command is about
+  std::vector<Resource> staying{};  // after an undrain, because their return needs a reboot
+
+  // With any of these, `next` changes nothing.
+  node::TaskEnd refusal = node::TaskEnd::done;
+  Resource refused_for = 0;
+  std::optional<Resource> stopped_under{};  // that guest, which is unmanaged
+  std::vector<GuestShutdown> without_consent{};
+
+  bool is_refused() const { return refusal != node::TaskEnd::done || !without_consent.empty(); }
+};
+
+// A migration or a restart that is left to Pacemaker has several steps. `next` then changes
+// nothing, and the task of that name (model/node/task.hpp) arrives at the goal.
+PlannedChange plan_change(const Snapshot& s, const Change& change);
+
+// Pacemaker itself would copy that guest or shut it down, and recover nothing meanwhile.
+bool is_in_transition(const Snapshot& s, const PlannedChange& plan, Resource guest);
+
+}  // namespace xvm::jobs
