@@ -224,6 +224,8 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
       pacemaker::erase_failures(copy, id, name_of(next.released_on));
     pacemaker::lift_hold_in_place(element);
   }
+  if (const pugi::xml_node old = move_constraint_of(copy, id); next.constraint != before.constraint)
+    old.parent().remove_child(old);
   if (next.has_new_move(before)) add_move_constraint_in_place(copy, id, name_of(next.preferred));
   if (next.constraint == node::Constraint::temporary)
     add_pin_in_place(copy, id, name_of(next.preferred));

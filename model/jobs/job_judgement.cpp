@@ -180,7 +180,13 @@ class Judgement {
 
   // If the source is lost, the start on the target finds the guest there, or boots it.
   Verdict abandoned_migration() const {
-    if (!s_.is_member(job_.source)) return Abandoned{};
+    if (!s_.is_member(job_.source)) {
+      // A start on a third node asks the target, and the guest must not be moved again.
+      const Node third = s_.node_of(r_);
+      if (third == job_.target || !s_.is_member(third)) return Abandoned{};
+      if (s_.rests_on(r_, third)) return Obsolete{};
+      return state_.is_pending ? waits : Verdict(Diverged{});
+    }
     return job_.is_cancelled ? Diverged{} : arrived(Abandoned{});
   }
 

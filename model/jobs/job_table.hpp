@@ -77,6 +77,7 @@ struct JobTable : TableOf<JobTable> {
     Row<Migrating,    Unwanted,       Stay,     Run<abort_copy>>,
     Row<Migrating,    Interrupted,    Stay,     Run<settle>>,
     Row<Migrating,    Stayed,         Queued,   Run<note_failure>>,
+    Row<Migrating,    Obsolete,       Done>,
     // Section 5: "If the stop function successfully performs a migration then a NO-OP stop".
     Row<Migrating,    WorkDone,       Moving,   Run<request_move>>,
     Row<Migrating,    Abandoned,      Moving,   Run<request_move>>,

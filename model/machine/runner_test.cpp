@@ -150,8 +150,8 @@ TEST(BoundOf, ACreateIsLongerThanThatOfOtherActs) {
 }
 
 TEST(BoundOf, AShutdownRequestOutlastsAGuestAgentButNotTheGracefulPhase) {
-  EXPECT_GT(bound_ms(SendShutdown{self}, call_bounds(600'000)), 60'000);
-  EXPECT_LT(bound_ms(SendShutdown{self}, call_bounds(60'000)), 42'000);
+  EXPECT_GT(bound_ms(SendShutdown{self}, call_bounds(600'000, 0, 100'000)), 60'000);
+  EXPECT_LT(bound_ms(SendShutdown{self}, call_bounds(60'000, 0, 100'000)), 42'000);
 }
 
 TEST(BoundOf, ALookAtAStrangerIsShortAndShorterWhenItWasSilent) {

@@ -34,6 +34,10 @@ enum class Repairs : std::uint8_t {
 // and every round of that multiplies the states.
 enum class Copies : std::uint8_t { may_time_out, quick };
 
+// Whether a service's call of a tool of Pacemaker may outlast what takes seconds, and a fencing the
+// boot of its node. Faults strike between two calls either way.
+enum class Tools : std::uint8_t { may_be_slow, quick };
+
 struct Exploration {
   Formation formation{};                           // at most 3 nodes and 2 domains
   std::array<std::uint8_t, fault_count> faults{};  // how many of each kind can strike
@@ -42,6 +46,7 @@ struct Exploration {
   bool reduced = true;  // false: every order of steps, to compare
   Repairs repairs = Repairs::any_time;
   Copies copies = Copies::may_time_out;
+  Tools tools = Tools::may_be_slow;
   Limits limits{};
 };
 

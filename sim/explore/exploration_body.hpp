@@ -177,6 +177,7 @@ Explored Explorer<W>::explore(const Exploration& e, const ShowTally& show) {
                              .order = e.reduced ? Order::reduced : Order::every,
                              .repairs = e.repairs,
                              .copies = e.copies,
+                             .tools = e.tools,
                              .most_bytes = e.limits.memory_bytes};
   const auto model = std::make_unique<WorldModel<W>>(first_world(e), options);
   Search search(*model, e.limits);

@@ -10,6 +10,7 @@
 #include "sim/world/choices.hpp"
 #include "sim/world/faults.hpp"
 
+#include <functional>
 #include <vector>
 
 namespace xvm::sim::explore {
@@ -91,6 +92,11 @@ inline Haste haste_of_controller(const Choice& c) {
   }
 }
 
+inline bool runs_tool(const Choice& c) {
+  return c.kind == Kind::job_commit ||
+         (c.kind == Kind::task_step && !is_wait(static_cast<node::Request>(c.detail)));
+}
+
 template <class W>
 Haste haste_of(W& w, const Choice& c) {
   if (is_repair(c)) return Haste::any_time;
@@ -142,8 +148,9 @@ struct Move {
 template <class W>
 class Moves {
  public:
-  explicit Moves(Repairs repairs = Repairs::any_time, Copies copies = Copies::may_time_out)
-      : repairs_(repairs), copies_(copies) {}
+  explicit Moves(Repairs repairs = Repairs::any_time, Copies copies = Copies::may_time_out,
+                 Tools tools = Tools::may_be_slow)
+      : repairs_(repairs), copies_(copies), tools_(tools) {}
 
   void list(W& w, Order order) {
     moves_.clear();
@@ -164,6 +171,7 @@ class Moves {
     } else if (!at_once_.empty()) {
       add_at_once(order);
     } else {
+      if (tools_ == Tools::quick) let_tools_end();
       add(in_time_);
       if (is_at_rest_) add(at_rest_);
     }
@@ -181,8 +189,13 @@ class Moves {
   using Choices = std::vector<Choice>;
 
   static bool cuts_a_copy_short(W& w, const Choice& c) {
-    if (c.kind != Kind::expire || static_cast<Timer>(c.detail) != Timer::migration_limit)
-      return false;
+    const bool is_limit =
+        c.kind == Kind::expire && static_cast<Timer>(c.detail) == Timer::migration_limit;
+    // Pacemaker's migrate_to waits for the copy of a job as long as it would for its own.
+    bool ends_job = false;
+    if constexpr (PacemakerWorld<W>)
+      ends_job = c.kind == Kind::lock_refused && works_on_job(w, c.domain, c.node);
+    if (!is_limit && !ends_job) return false;
     return fakes::advance(crossing(w, w.domains[c.domain]), fakes::Turn::proceed).has_value();
   }
   void sort_in(W& w, const Choice& c) {
@@ -197,6 +210,13 @@ class Moves {
       case Haste::at_rest: return at_rest_.push_back(c);
       case Haste::never: return;
     }
+  }
+  void let_tools_end() {
+    if (std::ranges::any_of(in_time_, runs_tool)) std::erase_if(in_time_, std::not_fn(runs_tool));
+    // A node that joins first is reset while it runs, and lost again: one crash would be any
+    // number.
+    if (std::ranges::count(in_time_, Kind::fence, &Choice::kind) > 0)
+      std::erase_if(in_time_, [](const Choice& c) { return c.kind == Kind::join; });
   }
   void add(const Choices& choices) {
     for (const Choice& c : choices) moves_.push_back({c});
@@ -245,6 +265,7 @@ class Moves {
 
   Repairs repairs_;
   Copies copies_;
+  Tools tools_;
   DomainChoices<W::node_capacity> domain_list_;
   ClusterChoices<W::node_capacity> cluster_list_;
   FaultChoices<W::node_capacity, W::domain_capacity> fault_list_;

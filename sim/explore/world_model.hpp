@@ -22,6 +22,7 @@ struct ModelOptions {
   Order order = Order::reduced;
   Repairs repairs = Repairs::any_time;
   Copies copies = Copies::may_time_out;
+  Tools tools = Tools::may_be_slow;
   std::size_t most_bytes = std::size_t{2} << 30;
 };
 
@@ -121,9 +122,9 @@ class WorldModel {
         judge_(first),
         next_judge_(first),
         rest_judge_(first),
-        moves_(options.repairs, options.copies),
-        probe_moves_(options.repairs, options.copies),
-        on_the_way_(options.repairs, options.copies) {
+        moves_(options.repairs, options.copies, options.tools),
+        probe_moves_(options.repairs, options.copies, options.tools),
+        on_the_way_(options.repairs, options.copies, options.tools) {
     numbers_.resize(parts_.size() + 1);
     next_numbers_.resize(parts_.size() + 1);
   }

@@ -72,6 +72,7 @@ struct ExploreWords {
   bool every_order = false;
   bool repairs_between = false;
   bool quick_copies = false;
+  bool quick_tools = false;
   bool each_pair = false;
   unsigned threads = 1;
   std::size_t skip_pairs = 0;
@@ -143,6 +144,7 @@ Exploration exploration_of(const ExploreWords& words) {
   e.reduced = !words.every_order;
   if (words.repairs_between) e.repairs = explore::Repairs::between;
   if (words.quick_copies) e.copies = explore::Copies::quick;
+  if (words.quick_tools) e.tools = explore::Tools::quick;
   e.limits.memory_bytes = words.memory_mb << 20;
   if (words.seconds > 0) e.limits.seconds = words.seconds;
   if (words.states > 0) e.limits.states = words.states;
@@ -151,7 +153,7 @@ Exploration exploration_of(const ExploreWords& words) {
 
 std::string repeat_words(const ExploreWords& words) {
   return fmt::format(
-      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}{}{}", called_as(),
+      "{} explore --nodes {} --domains {} {}{}{}{}{}{}{}{}{}{}{}{}{}{}", called_as(),
       words.size.nodes, words.size.domains,
       words_for(from_text<Setup>(words.engine).value_or(Setup::protect)),
       words.faults.empty() ? "" : " --faults ", fmt::join(words.faults, ","),
@@ -162,7 +164,7 @@ std::string repeat_words(const ExploreWords& words) {
                         : "",
       words.claim_first ? " --claim-first" : "", words.post_copy ? " --post-copy" : "",
       words.admin_wait ? " --admin-wait" : "", words.repairs_between ? " --repairs-between" : "",
-      words.quick_copies ? " --quick-copies" : "");
+      words.quick_copies ? " --quick-copies" : "", words.quick_tools ? " --quick-tools" : "");
 }
 
 std::string text_of(const Tally& t) {
@@ -347,6 +349,9 @@ void add_explore(CLI::App& app, int& exit_code) {
                     "repairs, fencing and joining wait while methods ask and are answered");
   command->add_flag("--quick-copies", words->quick_copies,
                     "a migration that can go on does not reach its timeout");
+  command->add_flag(
+      "--quick-tools", words->quick_tools,
+      "Pacemaker's tools answer at once, and a lost node is fenced before it rejoins");
   command->add_flag("--each-pair", words->each_pair,
                     "every pair of the --faults, each in a search of its own; a line for each");
   command->add_option("--threads", words->threads, "searches at a time, with --each-pair [1]")

@@ -147,7 +147,6 @@ target_closes_after_arrival() {
   within 20 has_same_boot app
   standby n2 off
   within 120 fails has_mark
-  on n1 xvm start legacy
 }
 # The source's service stands still, so Pacemaker is idle and knows of no guest on the target.
 target_closes_before_telling() {
@@ -169,6 +168,7 @@ target_closes_before_telling() {
   standby n2 off
   within 120 fails has_mark
   is_unharmed
+  on n1 xvm start legacy
 }
 dependents_stop_first() {
   on n1 xvm stop db web
