@@ -279,7 +279,10 @@ void JobRunner::serve() {
     const bool runs_method =
         std::ranges::any_of(guests_, [](const auto& guest) { return guest.second.method.valid(); });
     std::chrono::milliseconds pause = polls ? 3s : 60s;
-    if (working_.contains(self_)) pause = runs_method ? 1'000ms : 150ms;
+    if (working_.contains(self_)) {
+      const auto moves = std::ranges::count_if(snapshot_->plan, &jobs::Effect::exists);
+      pause = 100ms * (runs_method ? 10 : std::min(1 + moves, 10L));
+    }
     next_look = Clock::now() + (has_changed ? 0ms : pause);
   }
 }

@@ -152,6 +152,7 @@ void ClusterOperation::pause() {
 
 bool ClusterOperation::follow(const ResourceNames& resources,
                               const std::function<bool()>& is_over) {
+  next_progress_ = in_seconds(resources.size() > 1 ? 5 : 1);
   for (const Deadline is_slow_from = in_seconds(45);; pause()) {
     const std::string trouble = try_read();
     if (trouble.empty() && is_over()) return true;

@@ -14,11 +14,15 @@
 
 namespace xvm::jobs {
 
+// How long a drained guest that has arrived may wait for others, before Pacemaker is told.
+inline constexpr std::int64_t batch_s = 5;
+
 // Losing it costs another attempt, never a guest.
 struct JobMemory {
   Nodes tried = 0;
   node::Backoff retry{};
-  bool has_begun = false;  // the job's method
+  std::int64_t arrived_s = 0;  // 0: not yet
+  bool has_begun = false;      // the job's method
   bool has_aborted = false;
   bool has_settled = false;
   bool has_stayed = false;

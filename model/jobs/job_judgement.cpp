@@ -54,7 +54,7 @@ class Judgement {
   }
   Fit fit(Configuration next) const {
     next.resources[r_].job = job_;
-    return fit_of(s_, std::move(next), r_);
+    return fit_among_neighbours(s_, next, r_);
   }
 
   // --- before a migration ------------------------------------------------------------------------
@@ -62,7 +62,7 @@ class Judgement {
   // A drain chooses targets in advance. Its copies then follow each other while Pacemaker is busy
   // with the earlier ones, and the configuration must not change.
   bool has_slot(Node n) const {
-    constexpr unsigned advance = 3;
+    constexpr unsigned advance = 8;
     unsigned load = 0;
     for (const ResourceSettings& other : step_.next.resources) {
       const Job& job = other.job;
@@ -148,10 +148,25 @@ class Judgement {
     if (has_lost_its_drain()) return Objection::cancelled;
     // One that waits for its turn is judged then.
     if (!local_.is_working && !may_begin_copy() && rests()) return Objection::none;
-    // This forecast serves all copies, and mostly settles it.
-    Fit f = present_fit(after_migrations(s_.configuration));
-    if (f != Fit::yes) f = present_fit(s_.configuration);
+    const Fit f = present_fit(s_.configuration);
     return f == Fit::yes || f == Fit::later ? Objection::none : Objection::other_plan;
+  }
+
+  // Each telling costs all nodes a change of the CIB and a transition.
+  bool awaits_batch() const {
+    if (job_.goal != Goal::evacuate) return false;
+    const Host& host = step_.host;
+    if (local_.memory.arrived_s == 0) local_.memory.arrived_s = host.now_s;
+    bool has_more = false;
+    for (Resource r = 0; r < host.jobs.size(); ++r) {
+      const Job& job = s_.configuration.resources[r].job;
+      const LocalJob& other = host.jobs[r];
+      if (job.state != JobState::migrating || job.source != job_.source) continue;
+      if (other.memory.arrived_s != 0 && host.now_s - other.memory.arrived_s > batch_s)
+        return false;
+      has_more |= other.is_working || other.copy == Copy::at_source;
+    }
+    return has_more;
   }
 
   Verdict migrating() const {
@@ -166,7 +181,11 @@ class Judgement {
     if (memory.has_stayed) return Stayed{};
     if (local_.copy == Copy::unsettled)
       return memory.has_settled ? Verdict(Diverged{}) : Interrupted{};
-    if (local_.copy == Copy::at_target) return arrived(WorkDone{});
+    if (local_.copy == Copy::at_target) {
+      const Verdict verdict = arrived(WorkDone{});
+      return verdict && std::holds_alternative<WorkDone>(*verdict) && awaits_batch() ? waits
+                                                                                     : verdict;
+    }
     if (memory.has_begun || objection() != Objection::none) return Stayed{};
     return rests() && may_begin_copy() ? Verdict(NotBegun{}) : waits;
   }

@@ -4,6 +4,17 @@
 #include <utility>
 
 namespace xvm::jobs {
+namespace {
+
+// It needs only clones, and no guest needs it.
+bool moves_alone(const Snapshot& s, Resource r) {
+  return std::ranges::none_of(s.dependencies, [&](const node::Dependency& d) {
+    return (d.dependent == r && s.resources[d.needed].kind != ResourceKind::clone) ||
+           (d.needed == r && s.resources[d.dependent].is_any_guest());
+  });
+}
+
+}  // namespace
 
 void tell_move(ResourceSettings& guest) {
   guest.job.state = JobState::moving;
@@ -82,6 +93,26 @@ Fit fit_of(const Snapshot& s, Configuration next, Resource guest) {
   }
   if ((reboots || waits) && s.is_busy()) return Fit::later;
   return reboots ? Fit::no : waits ? Fit::by_pacemaker : Fit::yes;
+}
+
+Fit fit_among_neighbours(const Snapshot& s, const Configuration& next, Resource guest) {
+  const Job& own = next.resources[guest].job;
+  Configuration all = next;
+  bool has_neighbours = false;
+  for (Resource r = 0; r < all.resources.size() && own.goal == Goal::evacuate; ++r) {
+    Job& job = all.resources[r].job;
+    if (r == guest || job.goal != own.goal || job.source != own.source || !moves_alone(s, r))
+      continue;
+    if (job.state == JobState::queued && own.state == JobState::queued) {
+      job.target = targets_for_drain(s, r).front();
+    } else if (job.state != JobState::migrating) {
+      continue;
+    }
+    tell_move(all.resources[r]);
+    has_neighbours = true;
+  }
+  const bool fits = has_neighbours && moves_alone(s, guest) && fit_of(s, all, guest) == Fit::yes;
+  return fits ? Fit::yes : fit_of(s, next, guest);
 }
 
 std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest) {

@@ -31,6 +31,10 @@ enum class Fit : std::uint8_t {
 // Of the move that the guest's job in `next` describes.
 Fit fit_of(const Snapshot& s, Configuration next, Resource guest);
 
+// The same, but first by one forecast for all that leave the guest's node: the scheduler is costly,
+// and what fits with them all fits without them too. Not so among guests that depend on each other.
+Fit fit_among_neighbours(const Snapshot& s, const Configuration& next, Resource guest);
+
 // Pacemaker's choice first, then the nodes with the fewest guests.
 std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest);
 

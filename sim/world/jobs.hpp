@@ -12,7 +12,7 @@ namespace xvm::sim {
 // Of the controller's next look.
 enum class JobUrgency : std::uint8_t {
   due,
-  repeats,     // an abort or a destroy
+  repeats,     // an abort, a destroy, or the wait for a batch
   takes_over,  // from a service that was killed
   retries,
 };
@@ -78,7 +78,10 @@ std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
     const jobs::LocalStep& step = decision.steps[d];
     const bool ends_lease = local.lease != jobs::Lease::none && !step.keeps_lease;
     if (ends_lease || host.jobs[d].memory != local.memory) return JobUrgency::due;
-    if (step.work != jobs::Work::none) urgency = JobUrgency::repeats;
+    const bool is_batched = local.memory.arrived_s != 0 &&
+                            host.now_s - local.memory.arrived_s <= jobs::batch_s &&
+                            w.controls[d].job.state == jobs::JobState::migrating;
+    if (step.work != jobs::Work::none || is_batched) urgency = JobUrgency::repeats;
     if (!urgency && local.memory.retry.next_s != 0) urgency = JobUrgency::retries;
   }
   return urgency;
