@@ -39,7 +39,8 @@ struct Schedule {
       banned{};  // by resource: nodes with a negative score
   std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
   std::vector<ScheduledAction> reservation_actions{};
-  std::string cib{};  // that it is of
+  bool is_futile = false;  // the simulated transition cannot begin any action
+  std::string cib{};       // that it is of
 
   // The actions that can be done, by resource or node.
   std::map<std::string, std::string> runnable() const;

@@ -157,12 +157,13 @@ jobs::Plan CibSnapshot::plan_of(const Schedule& schedule) const {
   jobs::Plan effects(resources.size());
   for (const ScheduledAction& a : schedule.actions) {
     const auto r = find(a.subject);
+    if (r && a.is_blocked && a.action == "start") effects[*r].cannot_start = true;
     if (!r || !a.is_of_resource || a.is_blocked || a.action.starts_with("reload")) continue;
     effects[*r].stops_on |= jobs::only(node_called(a.from));
     effects[*r].starts_on |= jobs::only(node_called(a.to));
     effects[*r].is_live = a.migrates();
   }
-  return effects;
+  return mark_stalled(std::move(effects));
 }
 
 const Schedule& CibSnapshot::schedule_of(const jobs::Configuration& next) const {

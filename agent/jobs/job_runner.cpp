@@ -142,8 +142,9 @@ void JobRunner::call_libvirt(const std::string& resource, Work work, const std::
   o.resource = resource;
   o.state_folder = guest.state_folder;
   guest.call = in_background([access = access_, o, work, node]() -> std::string {
-    if (work == Work::destroy) return access.destroy(o, node);
-    return access.abort_migration(o, in_seconds(30)).ok ? "" : "cannot abort its migration";
+    if (work == Work::abort) (void)access.abort_migration(o, in_seconds(30));
+    const std::string error = (work == Work::abort ? access.abort_job : access.destroy)(o, node);
+    return error.empty() ? error : fmt::format("cannot {}: {}", to_text(work), error);
   });
 }
 
@@ -165,7 +166,7 @@ void JobRunner::execute(jobs::Resource r, Work work) {
         return run.end == CommandEnd::exited ? "" : run.note;
       });
       return;
-    case Work::abort:
+    case Work::abort: return call_libvirt(id, work, self_);
     case Work::destroy: return call_libvirt(id, work, s.name_of(job.source));
     case Work::hold:
       error = pacemaker::take_hold(programs_.crm.within(10'000),

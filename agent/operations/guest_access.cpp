@@ -23,7 +23,9 @@ Seen observe_guest(Options resource, const std::string& node) {
   return Seen::unknown;
 }
 
-std::string destroy_guest(Options resource, const std::string& node) {
+using HypervisorCall = Called (*)(Hypervisor&, const DomainKey&);
+
+std::string call_on(Options resource, const std::string& node, HypervisorCall call) {
   if (std::string error = complete(resource); !error.empty()) return error;
   const Prepared p = prepare_resource(resource);
   if (!p.errors.empty()) return p.errors.front();
@@ -33,13 +35,26 @@ std::string destroy_guest(Options resource, const std::string& node) {
   const auto there =
       id == NodeId::none ? nullptr : Hypervisors(*p.resource, make_hypervisor).at(id);
   if (!there) return "cannot reach libvirt on " + node + "; repeat the command there";
-  const Called called = there->act(Verb::destroy, found.key);
-  // A refusal means that it is off already.
-  return called.outcome == CallOutcome::unknown ? "cannot destroy it: " + called.detail : "";
+  const Called called = call(*there, found.key);
+  // A refusal means that there is nothing to do.
+  return called.outcome == CallOutcome::unknown ? "libvirt does not confirm it: " + called.detail
+                                                : "";
+}
+
+std::string destroy_guest(const Options& resource, const std::string& node) {
+  return call_on(resource, node,
+                 [](Hypervisor& h, const DomainKey& key) { return h.act(Verb::destroy, key); });
+}
+
+std::string abort_libvirt_job(const Options& resource, const std::string& node) {
+  return call_on(resource, node,
+                 [](Hypervisor& h, const DomainKey& key) { return h.abort_job(key); });
 }
 
 }  // namespace
 
-GuestAccess libvirt_access() { return {observe_guest, abort_migration, destroy_guest}; }
+GuestAccess libvirt_access() {
+  return {observe_guest, abort_migration, destroy_guest, abort_libvirt_job};
+}
 
 }  // namespace xvm::agent

@@ -38,6 +38,7 @@ std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
 
 std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Change& change,
                                            const jobs::PlannedChange& plan) {
+  const jobs::Plan effects = s.forecast(plan.goal);
   std::vector<PlannedAction> all;
   for (const ScheduledAction& a : s.schedule_of(plan.goal).actions) {
     if (!a.is_of_resource || a.is_blocked) continue;
@@ -46,8 +47,9 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
     const auto r = s.find(a.subject);
     if (!r || !s.resources[*r].is_any_guest()) continue;
     // With failover=normal, the agent fails the migration.
-    if (a.migrates() && !s.resources[*r].can_migrate) one.action = "move";
-    one.is_in_transition = is_in_transition(s, plan, *r);
+    if (a.migrates() && (!s.resources[*r].can_migrate || effects[*r].is_stalled))
+      one.action = "move";
+    one.is_in_transition = is_in_transition(s, plan, effects, *r);
   }
   return all;
 }

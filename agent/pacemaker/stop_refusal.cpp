@@ -82,7 +82,8 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                         .stays = node::stays_on_failure(config.failover, config.on_migrate_fail),
                         .was_failed_by_hand = was_failed_by_hand(record.parent()),
                         .needs_restart = needs_restart(cib, stop.call),
-                        .is_recorded = !record.empty()};
+                        .is_recorded = !record.empty(),
+                        .is_held_with_other = hold_of(primitive) == node::Hold::dependency};
   if (!node::refuses_stop(order)) {
     return {.note = order.is_recorded
                         ? "the stop is not only due to the guest's own failed actions"

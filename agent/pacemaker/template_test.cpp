@@ -147,7 +147,10 @@ TEST_F(Template, LeavesEverythingElseAsItWas) {
       <constraints><rsc_location id="home" rsc="db" node="a" score="5"/></constraints>
       </configuration>')");
   const std::set<std::string> before = meaning();
-  put("template", to_text(make_plan(wishes, read_present(get("cib.xml"))), PlanSyntax::xml));
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(get("cib.xml").c_str()));
+  put("template",
+      to_text(make_plan(wishes, cib.child("cib").child("configuration")), PlanSyntax::xml));
   shell(load_xml);
   const std::set<std::string> after = meaning();
   EXPECT_TRUE(std::includes(after.begin(), after.end(), before.begin(), before.end()));

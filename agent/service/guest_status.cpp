@@ -123,6 +123,7 @@ node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedul
           .is_quorate = pacemaker::may_act(cib),
           .is_busy = pacemaker::is_busy(cib, schedule, resource),
           .has_action = action != nullptr && !action->is_blocked,
+          .is_stalled = action != nullptr && action->migrates() && schedule.is_futile,
           .has_traces = pacemaker::has_traces(cib, status, guest),
           .has_unfinished_stop = pacemaker::has_unfinished_stop(cib, resource)});
 }

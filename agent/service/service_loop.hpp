@@ -21,6 +21,8 @@ struct GuestAccess {
   std::function<node::Reply(const Options& resource, Deadline deadline)> abort_migration{};
   // Returns why it failed.
   std::function<std::string(const Options& resource, const std::string& node)> destroy{};
+  // Needs no claim, but misses a migration that has not reached libvirt yet.
+  std::function<std::string(const Options& resource, const std::string& node)> abort_job{};
 };
 
 // Looks every few seconds; `rounds` 0: until it is ended.

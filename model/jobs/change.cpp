@@ -157,7 +157,11 @@ class ChangePlanner {
     if (guest.hold == node::Hold::dependency) refuse(TaskEnd::unmanaged, r);
     refuse_closed_target(r);
     if (p_.is_refused()) return;
-    p_.goal.resources[r].job = {};
+    // As it will be told, so that one forecast serves the submission too.
+    Job& job = p_.goal.resources[r].job;
+    job = p_.submission == Submission::queued
+              ? Job{Goal::migrate, JobState::moving, s_.node_of(r), node_}
+              : Job{};
     p_.goal.resources[r].move_to(node_);
     if (is_ours(guest.hold) || s_.node_of(r) == no_node) forecast_release(r, ~only(node_));
     // In a cluster that is changing, Pacemaker would reboot what can migrate later.
@@ -256,8 +260,8 @@ PlannedChange plan_change(const Snapshot& s, const Change& change) {
   return ChangePlanner(s, change).plan();
 }
 
-bool is_in_transition(const Snapshot& s, const PlannedChange& plan, Resource guest) {
-  const Plan effects = s.forecast(plan.goal);
+bool is_in_transition(const Snapshot& s, const PlannedChange& plan, const Plan& effects,
+                      Resource guest) {
   if (effects[guest].stops_on == 0 || plan.is_refused() || plan.submission == Submission::later)
     return false;
   if (!s.resources[guest].takes_jobs) return true;

@@ -64,6 +64,7 @@ struct PlannedChange {
 PlannedChange plan_change(const Snapshot& s, const Change& change);
 
 // Pacemaker itself would copy that guest or shut it down, and recover nothing meanwhile.
-bool is_in_transition(const Snapshot& s, const PlannedChange& plan, Resource guest);
+bool is_in_transition(const Snapshot& s, const PlannedChange& plan, const Plan& effects,
+                      Resource guest);
 
 }  // namespace xvm::jobs

@@ -16,12 +16,15 @@ void forget_ended_attempts(JobMemory& memory, const Job& job) {
   if (!job.exists()) memory = {};
 }
 
-void remember(JobMemory& memory, Work work) {
+void remember(LocalJob& local, Work work) {
+  JobMemory& memory = local.memory;
   if (work == Work::migrate || work == Work::shut_down) {
     memory.has_begun = true;
     memory.has_aborted = memory.has_settled = false;
   }
-  memory.has_aborted |= work == Work::abort && !memory.has_settled;
+  memory.has_aborted |=
+      work == Work::abort && local.is_working && !memory.has_settled && !memory.has_aborted_orphan;
+  memory.has_aborted_orphan |= work == Work::abort && !local.is_working;
   memory.has_settled |= work == Work::settle;
   memory.has_refreshed |= work == Work::refresh;
 }
@@ -58,7 +61,7 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
     next.resources[r] = step.settings;
     if (step.reserves_target) next.nodes[step.settings.job.target].is_reserved = true;
   }
-  remember(local.memory, step.work);
+  remember(local, step.work);
   local.is_working |= step.work == Work::migrate;
   return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection};
 }
@@ -92,7 +95,7 @@ bool is_under_way(const Snapshot& s, Resource r) {
   const Job& job = s.configuration.resources[r].job;
   if (job.state == JobState::moving && job.goal == Goal::evacuate)
     return !s.rests_on(r, job.target);
-  return job.exists() && job.state != JobState::failed && job.state != JobState::deferred;
+  return job.exists() && !job.is_left_behind();
 }
 
 }  // namespace xvm::jobs

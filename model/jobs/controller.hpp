@@ -24,6 +24,7 @@ struct JobMemory {
   std::int64_t arrived_s = 0;  // 0: not yet
   bool has_begun = false;      // the job's method
   bool has_aborted = false;
+  bool has_aborted_orphan = false;  // a copy whose method has ended
   bool has_settled = false;
   bool has_stayed = false;
   bool has_refreshed = false;

@@ -52,6 +52,10 @@ struct Job {
   constexpr bool exists() const { return state != JobState::done; }
   constexpr bool shuts_down() const { return exists() && goal >= Goal::stop; }
   constexpr bool migrates() const { return exists() && goal < Goal::stop; }
+  // By a drain, possibly for days.
+  constexpr bool is_left_behind() const {
+    return state == JobState::failed || state == JobState::deferred;
+  }
   // The guest may be on the target, whatever Pacemaker says.
   constexpr bool may_have_arrived() const {
     return state == JobState::migrating || state == JobState::moving || state == JobState::probing;

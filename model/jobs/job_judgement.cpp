@@ -152,6 +152,13 @@ class Judgement {
     return f == Fit::yes || f == Fit::later ? Objection::none : Objection::other_plan;
   }
 
+  // libvirt goes on without the method. If the claim is lost too, nobody resumes the copy.
+  bool may_copy_unwatched() const {
+    step_.objection = Objection::unwatched;
+    return is_source() && local_.copy == Copy::unsettled && !local_.memory.has_aborted_orphan &&
+           !is_joined();
+  }
+
   // Each telling costs all nodes a change of the CIB and a transition.
   bool awaits_batch() const {
     if (job_.goal != Goal::evacuate) return false;
@@ -179,6 +186,7 @@ class Judgement {
     // From here on, the claim may be that of Pacemaker's own migration.
     if (is_joined()) return Abandoned{};
     if (memory.has_stayed) return Stayed{};
+    if (may_copy_unwatched()) return Unwanted{};
     if (local_.copy == Copy::unsettled)
       return memory.has_settled ? Verdict(Diverged{}) : Interrupted{};
     if (local_.copy == Copy::at_target) {
@@ -228,7 +236,7 @@ class Judgement {
   }
 
   Verdict probing() const {
-    if (local_.is_working) return Unwanted{};
+    if (local_.is_working || may_copy_unwatched()) return Unwanted{};
     if (!local_.memory.has_refreshed) return NotBegun{};
     return state_.is_unprobed ? waits : Verdict(CaughtUp{});
   }

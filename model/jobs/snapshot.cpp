@@ -57,6 +57,20 @@ bool Snapshot::has_migration() const {
          });
 }
 
+Plan Snapshot::mark_stalled(Plan effects) const {
+  for (const node::Dependency& d : dependencies) {
+    Effect& then = effects[d.dependent];
+    const ResourceState& first = resources[d.needed];
+    if (d.tie != node::Tie::optional_order || !then.is_live ||
+        resources[d.dependent].is_migrating || !effects[d.needed].cannot_start ||
+        first.nodes != 0 || !first.can_migrate)
+      continue;
+    then.is_live = false;
+    then.is_stalled = true;
+  }
+  return effects;
+}
+
 std::vector<bool> Snapshot::needed_by(Resource r) const {
   std::vector<bool> needed(resources.size());
   for (std::vector<Resource> open{r}; !open.empty();) {

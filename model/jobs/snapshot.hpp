@@ -76,6 +76,8 @@ struct Effect {
   Nodes stops_on = 0;
   Nodes starts_on = 0;
   bool is_live = false;
+  bool cannot_start = false;  // it has a node, but something that it needs stays off
+  bool is_stalled = false;    // see mark_stalled()
 
   constexpr bool exists() const { return (stops_on | starts_on) != 0; }
   constexpr bool shuts_down() const { return stops_on != 0 && !is_live; }
@@ -150,6 +152,9 @@ struct Snapshot {
   bool is_busy() const;
   // Pacemaker may reboot guests if the configuration changes now.
   bool has_migration() const;
+  // Pacemaker plans the migration of a guest that has an optional order after one that cannot
+  // start, but never begins it. Only a job's restart can move that guest.
+  Plan mark_stalled(Plan effects) const;
   // By any chain of orders and colocations.
   std::vector<bool> needed_by(Resource r) const;
 };

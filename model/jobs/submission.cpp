@@ -46,9 +46,10 @@ Submission submit_migration(const Snapshot& s, Configuration& next, Resource gue
   if (!can_move_ahead(s, guest, target) || !s.is_open(target)) return Submission::by_pacemaker;
   Configuration queued = next;
   queued.resources[guest].job = {Goal::migrate, JobState::queued, s.node_of(guest), target};
-  if (!state.can_migrate) {
-    tell_move(queued.resources[guest]);
-    if (s.forecast(queued)[guest].starts_on != only(target)) return Submission::by_pacemaker;
+  Configuration told = queued;
+  tell_move(told.resources[guest]);
+  if (const Effect move = s.forecast(told)[guest]; !state.can_migrate || move.is_stalled) {
+    if (move.starts_on != only(target)) return Submission::by_pacemaker;
     return submit_shutdown(s, next, {guest}, {.goal = Goal::restart, .target = target});
   }
   const Fit fit = s.has_migration() ? Fit::later : fit_of(s, queued, guest);
@@ -121,9 +122,7 @@ Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain dr
   if (!drain.is_for_shutdown || !s.is_draining(n)) next.nodes[n].drain = drain;
   next.nodes[n].drain.stage = DrainStage::migrating;
   for (ResourceSettings& guest : next.resources) {
-    const bool was_given_up =
-        guest.job.state == JobState::failed || guest.job.state == JobState::deferred;
-    if (was_given_up && guest.job.source == n) guest.job = {};
+    if (guest.job.is_left_behind() && guest.job.source == n) guest.job = {};
   }
   return Submission::queued;
 }

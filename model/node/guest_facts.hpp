@@ -75,7 +75,7 @@ constexpr std::optional<GuestView> guest_view(const GuestFacts& g, const StatusF
                    .has_constraint = is_ours(g.constraint),
                    .has_refused = g.has_refused,
                    .has_dependencies = g.has_dependencies,
-                   .has_job = s.job.exists(),
+                   .has_job = s.job.exists() && !s.job.is_left_behind(),
                    .job_is_ahead = s.job.excludes_tasks(),
                    .local = s.local};
 }
@@ -87,6 +87,7 @@ struct ScheduleFacts {
   bool is_quorate = true;
   bool is_busy = false;
   bool has_action = false;
+  bool is_stalled = false;  // that is a migration which Pacemaker never begins
   bool has_traces = false;
   bool has_unfinished_stop = false;
   bool holds_are_outdated = false;
@@ -101,7 +102,8 @@ constexpr ResourceStatus resource_status(const GuestFacts& g, const ScheduleFact
           .is_quorate = s.is_quorate,
           .is_managed = g.is_managed && !g.is_blocked,
           .is_busy = s.is_busy,
-          .is_under_way = (is_multiple_active && !g.is_failed) || s.is_busy || s.has_action,
+          .is_under_way =
+              (is_multiple_active && !g.is_failed) || s.is_busy || (s.has_action && !s.is_stalled),
           .has_traces = s.has_traces,
           .is_multiple_active = is_multiple_active,
           .is_disabled = g.is_disabled,

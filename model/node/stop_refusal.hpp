@@ -26,13 +26,17 @@ struct StopOrder {
   // As pending. Otherwise on-fail could be restored before Pacemaker hears of the failure.
   bool is_recorded = true;
   bool can_block = true;  // an administrator's on-fail may take precedence over ours
+  // Since the stop was sent. That guest's failures then spoil the forecast, and this one could not
+  // start again.
+  bool is_held_with_other = false;
 };
 
 constexpr bool refuses_stop(const StopOrder& o) {
   const bool is_wanted = o.is_requested || o.was_failed_by_hand || o.needs_restart;
   const bool risks_fencing = !o.is_recorded || !o.can_block;
   if (is_wanted || risks_fencing || !o.is_quorate || o.node_stops) return false;
-  return o.without_failures == Fate::stays || (o.without_failures == Fate::migrates && o.stays);
+  return o.is_held_with_other || o.without_failures == Fate::stays ||
+         (o.without_failures == Fate::migrates && o.stays);
 }
 
 struct RefusalView {

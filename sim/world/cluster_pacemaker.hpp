@@ -89,12 +89,16 @@ void arm(std::array<ArmedPacemakerTimer, Capacity>& timers, std::uint8_t& count,
 // one that executes although its stop was proven (S4) was started by a person.
 template <PacemakerWorld W>
 void note_left_behind(W& w, NodeId n, Deeds& deeds) {
+  const auto& p = w.pacemaker;
+  const bool had_quorum =
+      !pacemaker::is_unclean(p, n) && 2 * p.parts[0].members.with(n).size() > w.node_count;
   for (unsigned domain = 0; domain < w.domain_count; ++domain) {
     auto& d = w.domains[domain];
     auto& place = d.places[index(n)];
     place.stray |= is_paused_copy(classify(fakes::observe(place.cell)));
     const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
-    if (!is_known && is_in_our_care(w, domain, n) && is_ahead_on(w, domain, n))
+    // Without quorum nobody can tell Pacemaker (architecture, section 12).
+    if (!is_known && had_quorum && is_in_our_care(w, domain, n) && is_ahead_on(w, domain, n))
       note_harm(deeds, domain, {Violation::dependency_stopped, n});
     if (fakes::executing(place.cell) && !is_known) place.by_hand.started = d.excused = true;
   }

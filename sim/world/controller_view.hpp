@@ -123,6 +123,8 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
        .is_quorate = may_act(w, side),
        .is_busy = !plan.probes.empty() || has_pending_action(p, side, domain),
        .has_action = has_action(plan),
+       .is_stalled =
+           plan.live && plan.migrate_to == pacemaker::Progress::none && !p.parts[side].busy,
        .has_traces = has_traces(p, side, domain),
        .has_unfinished_stop = has_unfinished_stop(w, domain),
        .holds_are_outdated = has_dependency_holds(w) && revised_holds(w, task.host).has_changed()});

@@ -136,13 +136,14 @@ class JobSnapshot : public jobs::Snapshot {
     jobs::Plan effects(w_.domain_count);
     for (unsigned d = 0; d < w_.domain_count; ++d) {
       const pacemaker::Plan& one = p.plans[side_][d];
+      effects[d].cannot_start = one.has_start && resources[d].nodes == 0 && p.resources[d].managed;
       if (!has_action(one)) continue;
       const bool starts = one.live || one.start != pacemaker::Progress::none;
       effects[d] = {(one.stops | one.stops_implied).bits(),
                     starts ? jobs::only(static_cast<jobs::Node>(one.chosen)) : 0, one.live};
     }
     effects.push_back({p.parts[side_].storage_stops.bits(), p.parts[side_].storage_starts.bits()});
-    return effects;
+    return mark_stalled(std::move(effects));
   }
 
   const W& w_;

@@ -38,7 +38,8 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
        .is_requested = !p.resources[at.domain].enabled,
        .is_quorate = may_act(at.w, side),
        .node_stops = pacemaker_stops(at.w, at.node),
-       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
+       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
+       .is_held_with_other = hold_of(at.w, at.domain) == node::Hold::dependency});
   if (!refuses) return false;
   if (take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s)) return true;
   at.w.controls[at.domain].nodes[index(at.node)].stop.cause = RebootCause::hold_unsafe;
