@@ -31,7 +31,8 @@ constexpr const char* reservation_primitive = R"(
   </meta_attributes>
   <operations>
     <op id="{0}.start" name="start" interval="0" timeout="60s" on-fail="stop"/>
-    <op id="{0}.stop" name="stop" interval="0" timeout="900s" on-fail="ignore" record-pending="true"/>
+    <op id="{0}.stop" name="stop" interval="0" timeout="900s" on-fail="ignore"
+        record-pending="true"/>
   </operations>
 </primitive>)";
 
@@ -48,7 +49,8 @@ constexpr const char* reservation_dependency = R"(
 <rsc_order id="{0}.after-{1}" first="{1}" then="{0}"/>)";
 
 constexpr const char* reservation_demotion = R"(
-<rsc_order id="{0}.demote-{1}" first="{1}" first-action="promote" then="{0}" then-action="start" kind="Optional"/>)";
+<rsc_order id="{0}.demote-{1}" first="{1}" first-action="promote" then="{0}"
+           then-action="start" kind="Optional"/>)";
 
 }  // namespace
 

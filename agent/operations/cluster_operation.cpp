@@ -95,7 +95,8 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
     if (has_passed(is_slow_from) && !std::exchange(has_told, true))
       order_.tell("waiting for other work in the cluster to end");
     next.waits_for =
-        fmt::format("the cluster is still busy after {} s; see xvm status", order_.timeout_s);
+        fmt::format("Pacemaker is still busy{}{} after {} s; see xvm status",
+                    guests.empty() ? "" : " with ", fmt::join(guests, ", "), order_.timeout_s);
     return next;
   };
   outcome.error = change_cib(order_.crm.within(30'000), plan, [&] {

@@ -79,8 +79,9 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
       ASSERT_TRUE(operation.apply({.command = command, .consent = {true, true}},
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
-      if (command == Command::drain)
-        (void)operation.run(begin_task(node::Task::release_hold), "web-rs");
+      if (command == Command::drain) {
+        EXPECT_EQ(operation.run(begin_task(node::Task::release_hold), "web-rs").trouble, "");
+      }
       EXPECT_EQ(section_of(operation.snapshot().schedule_of(operation.plan().goal).cib,
                            "//configuration"),
                 section_of(cluster.run("cat cib"), "//configuration"));

@@ -56,14 +56,17 @@ ResourceNames unless_shutting_down(const ClusterOperation& operation) {
 void retry_held_guests(ClusterOperation& operation, const std::string& node,
                        const ResourceNames& guests) {
   std::map<std::string, std::uint8_t> attempts;
+  std::set<std::string> repeated;
   for (bool has_tried = true; std::exchange(has_tried, false) && operation.outcome.error.empty();) {
     for (const std::string& resource : resources_on(operation.cluster(), node)) {
       if (operation.status_of(resource).hold != node::Hold::retry ||
           !node::has_untried_node(operation.cluster().member_count(), attempts[resource]))
         continue;
       has_tried = true;
-      (void)operation.run(
-          begin_task(node::Task::retry_migration, {.attempt = ++attempts[resource]}), resource);
+      const node::TaskRun retry =
+          begin_task(node::Task::retry_migration, {.attempt = ++attempts[resource]});
+      if (operation.run(retry, resource).run.has_lost_pin() && repeated.insert(resource).second)
+        --attempts[resource];
     }
     if (has_tried) operation.settle(guests);
   }

@@ -78,7 +78,7 @@ fi)");
 TEST_F(NodeOperation, GivesUpWhenEachOtherNodeHasHadItsTurn) {
   refuse_migrations_but_to("none");
   EXPECT_THAT(drain_node(drain_of_n1(Leaving::moves), order).summary, HasSubstr("NOT safe"));
-  EXPECT_EQ(cluster.run("cat refused"), "n3 n3 n4 n2 ");
+  EXPECT_EQ(cluster.run("cat refused"), "n3 n4 n3 n2 ");
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 

@@ -63,7 +63,7 @@ class TaskExecutor {
       case clear_fail_count:
         return reply_to(crm.within(20'000).clear_fail_count(resource, order_.node).note);
       case pin_here: return pin(home());
-      case pin_alternative: return pin(alternatives_.at(run.alternative - 1U));
+      case pin_alternative: return pin(alternatives_.at(alternatives_.size() - run.alternative));
       case mark_restart: return reply_to(pacemaker::mark_restart(quick_.cib(), primitive()));
       case unmark_restart: return reply_to(pacemaker::unmark_restart(quick_.cib(), primitive()));
       case restore_on_fail: return reply_to(pacemaker::restore_on_fail(quick_.cib(), resource));
@@ -180,7 +180,7 @@ class TaskExecutor {
     if (action == nullptr) return {.ok = next.trouble.empty()};
     if (purpose == node::HoldPurpose::retry)
       alternatives_ = pacemaker::migration_targets(order_.crm, copy, next, order_.resource);
-    std::erase(alternatives_, action->to);
+    if (alternatives_ == std::vector{action->to}) alternatives_.clear();
     return {.moves = true,
             .stops = action->to.empty(),
             .alternatives =

@@ -40,9 +40,9 @@ void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job
 
 Submission submit_migration(const Snapshot& s, Configuration& next, Resource guest, Node target) {
   const ResourceState& state = s.resources[guest];
-  const bool is_moving = state.is_pending || state.is_unprobed || s.plan[guest].exists();
-  if (is_under_way(s, guest) || (is_moving && state.is_managed && works_on(s, target)))
-    return Submission::later;
+  const bool is_moving = state.is_pending || state.is_unprobed ||
+                         (s.plan[guest].exists() && !s.plan[guest].is_stalled);
+  if (is_under_way(s, guest) || (is_moving && state.is_managed)) return Submission::later;
   if (!can_move_ahead(s, guest, target) || !s.is_open(target)) return Submission::by_pacemaker;
   Configuration queued = next;
   queued.resources[guest].job = {Goal::migrate, JobState::queued, s.node_of(guest), target};

@@ -33,6 +33,10 @@ struct MigrationTable : TableOf<MigrationTable> {
     const bool live = c.setting.failover == FailoverType::migrate_live;
     out.push(StartMigration{c.source, c.target, live, c.post_copy});
   }
+  // Whoever had paused the guest has changed their mind.
+  static void note_resume(Context& c, Outbox&, const Observed& e) {
+    if (classify(e.seen) == Seen::executing) c.suspended = false;
+  }
   static void note_end(Context& c, Outbox&, const Migrated& e) {
     c.just_copied = c.setting.resumes_first && !c.suspended && e.outcome == CallOutcome::ok;
     c.outpaced = e.outpaced;
@@ -98,7 +102,7 @@ struct MigrationTable : TableOf<MigrationTable> {
     Row<Copying,   Expired,       Aborting,  Do<abort_job>, When<is<Timer::migration_limit>>>,
     // R10: a guest that dies in mid-copy is not carried along; settling then knows that it is dead.
     Row<Copying,   Observed,      Aborting,  Do<note_death, abort_job>, When<is_dead>>,
-    Row<Copying,   Observed,      Stay,      none, When<is_not_dead>>,
+    Row<Copying,   Observed,      Stay,      Do<note_resume>, When<is_not_dead>>,
     Row<Aborting,  Observed,      Stay,      Do<note_death>, When<is_dead>>,
     Row<Aborting,  Observed,      Stay,      none, When<is_not_dead>>,
     Row<Aborting,  JobAborted,    Stay>,

@@ -107,7 +107,9 @@ struct Reply {
   ResourceStatus status{};
   bool moves = false;  // the answer of a forecast; of an abort: the guest has arrived already
   bool stops = false;  // ... and no node would take it
-  std::uint8_t alternatives = 0;  // other nodes than the forecast one that could
+  // The nodes that could, unless that is only the forecast one. They are tried by name, since
+  // Pacemaker's choice shifts as other guests move, and from the last, since it prefers the first.
+  std::uint8_t alternatives = 0;
   Seen seen = Seen::unknown;
 
   friend constexpr bool operator==(const Reply&, const Reply&) = default;
@@ -157,6 +159,8 @@ struct TaskRun {
   constexpr HoldCause hold_cause() const {
     return task == Task::cancel_migration ? HoldCause::cancellation : HoldCause::interruption;
   }
+  // A service has removed it while the guest was still held.
+  constexpr bool has_lost_pin() const { return alternative != 0 && !is_ours(status.constraint); }
   // Our hold, or a constraint that keeps the guest on its target.
   constexpr bool leaves_hold() const { return is_ours(status.hold); }
   constexpr bool leaves_constraint() const {

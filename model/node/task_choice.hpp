@@ -119,8 +119,7 @@ struct GuestMemory {
   friend constexpr bool operator==(const GuestMemory&, const GuestMemory&) = default;
 };
 
-// After so many runs of Task::retry_migration. Pacemaker's choice gets a turn too: once other
-// guests have moved, it may no longer be the target that has failed.
+// After so many runs of Task::retry_migration.
 constexpr bool has_untried_node(std::size_t members, std::uint8_t attempts) {
   return members > 2 && attempts + 1U < members;
 }

@@ -138,7 +138,7 @@ pacemaker::Plan plan_if_managed(const W& w, unsigned side, unsigned domain) {
 template <PacemakerWorld W>
 NodeSet alternatives_to(NodeId chosen, const W& w, unsigned side, unsigned domain) {
   const NodeSet nodes = migration_targets(without_hold(w, side, domain), side, domain);
-  return chosen == NodeId::none ? nodes : nodes.without(chosen);
+  return chosen != NodeId::none && nodes == NodeSet::of(chosen) ? NodeSet{} : nodes;
 }
 
 template <PacemakerWorld W>

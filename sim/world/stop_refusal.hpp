@@ -32,16 +32,20 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
   const auto& p = at.w.pacemaker;
   const unsigned side = p.nodes[index(at.node)].side;
   const Policy& policy = at.d().policy;
+  const NodeSet unproven = (found_running(at) & silent).without(at.node);
   const bool refuses = node::refuses_stop(
-      {.without_failures = fate_in(without_hold(at.w, side, at.domain), at.domain, at.node,
-                                   found_running(at) & silent),
+      {.without_failures =
+           fate_in(without_hold(at.w, side, at.domain), at.domain, at.node, unproven),
        .is_requested = !p.resources[at.domain].enabled,
        .is_quorate = may_act(at.w, side),
        .node_stops = pacemaker_stops(at.w, at.node),
        .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
        .is_held_with_other = hold_of(at.w, at.domain) == node::Hold::dependency});
-  if (!refuses) return false;
-  if (take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s)) return true;
+  // Beside a copy that a probe has found and nobody can observe, the guest may be running twice.
+  const RebootCause known = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
+  if (!refuses && (unproven.empty() || known != RebootCause::unexplained)) return false;
+  if (refuses && take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s))
+    return true;
   at.w.controls[at.domain].nodes[index(at.node)].stop.cause = RebootCause::hold_unsafe;
   return false;
 }

@@ -44,10 +44,11 @@ struct TaskRequest {
         commit_holds(w, revised_holds(w, task.host), s);
         return done;
       case Request::pin_here: return pin_one_of(active(), 1);
-      case Request::pin_alternative:
-        return pin_one_of(
-            alternatives_to(plan_if_managed(w, side(), domain).chosen, w, side(), domain),
-            task.run.alternative);
+      case Request::pin_alternative: {
+        const NodeSet all =
+            alternatives_to(plan_if_managed(w, side(), domain).chosen, w, side(), domain);
+        return pin_one_of(all, static_cast<unsigned>(all.size() + 1 - task.run.alternative));
+      }
       case Request::mark_restart: return mark_restart();
       case Request::restore_on_fail: restore_on_fail(w, domain, s); return done;
       case Request::refresh: return erase(pacemaker::Erasure::refresh);
