@@ -1,6 +1,7 @@
 #include "agent/crm/cib_edit.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/crm/crm_mon.hpp"
 #include "agent/crm/marked_attribute.hpp"
 
@@ -133,6 +134,13 @@ void set_meta(pugi::xml_node primitive, const std::string& name, const std::stri
 
 bool has_orders(pugi::xml_node configuration) {
   return !configuration.select_node("constraints/rsc_order | resources//group").node().empty();
+}
+
+bool has_standby(pugi::xml_node cib, const std::string& node) {
+  const pugi::xml_node entry =
+      cib.child("configuration").child("nodes").find_child_by_attribute("uname", node.c_str());
+  const std::vector<pugi::xml_node> pairs = pairs_called(entry, "instance_attributes", "standby");
+  return !pairs.empty() && is_true(attribute_of(pairs.front(), "value"));
 }
 
 std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on) {

@@ -38,6 +38,8 @@ void set_meta(pugi::xml_node primitive, const std::string& name, const std::stri
 // Whether any resource is ordered after another one, by a constraint or a group.
 bool has_orders(pugi::xml_node configuration);
 
+// As set_standby() writes it.
+bool has_standby(pugi::xml_node cib, const std::string& node);
 // Returns why not: the cluster has no such node.
 std::string set_standby(pugi::xml_node cib, const std::string& node, bool is_on);
 std::string set_node_attribute(pugi::xml_node cib, const std::string& node, const std::string& name,

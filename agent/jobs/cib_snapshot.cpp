@@ -71,11 +71,13 @@ void CibSnapshot::read_nodes() {
   for (const CrmNode& n : all) {
     if (nodes.size() == jobs::most_nodes) return;
     node_names_.push_back(n.name);
+    const bool is_in_standby = pacemaker::has_standby(cib(), n.name);
     configuration.nodes.push_back(
-        {drains[n.name], n.standby, is_reserved(cib().child("configuration"), n.name)});
+        {drains[n.name], is_in_standby, is_reserved(cib().child("configuration"), n.name)});
     nodes.push_back(
         {n.is_member(), n.shutdown, n.maintenance, jobs::Service::absent,
-         n.is_member() ? planned_reservation(schedule_, n.name) : jobs::Reservation::none});
+         n.is_member() ? planned_reservation(schedule_, n.name) : jobs::Reservation::none,
+         n.standby && !is_in_standby});
   }
 }
 

@@ -260,6 +260,7 @@ void JobRunner::serve() {
   while ((self_ = pacemaker::own_name({}, 5'000)).empty()) std::this_thread::sleep_for(2s);
   Clock::time_point next_look;
   Clock::time_point next_presence;
+  Clock::time_point busy_since;
   for (std::int64_t published_s = 0;;
        std::this_thread::sleep_for(sources_.empty() ? 100ms : 20ms)) {
     const Clock::time_point now = Clock::now();
@@ -272,6 +273,7 @@ void JobRunner::serve() {
     }
     const auto before = std::exchange(written_, configuration_written());
     if (!collect_ended() && written_ == before && now < next_look) continue;
+    if (written_ != before) busy_since = now;
     const bool is_read = read().empty();
     const bool has_changed = is_read && leads_any() && step();
     // A remote node has no file that tells of changes.
@@ -282,7 +284,7 @@ void JobRunner::serve() {
     std::chrono::milliseconds pause = polls ? 3s : 60s;
     if (working_.contains(self_)) {
       const auto moves = std::ranges::count_if(snapshot_->plan, &jobs::Effect::exists);
-      pause = 100ms * (runs_method ? 10 : std::min(1 + moves, 10L));
+      pause = 100ms * (runs_method || now - busy_since > 5s ? 10 : std::min(1 + moves, 10L));
     }
     next_look = Clock::now() + (has_changed ? 0ms : pause);
   }

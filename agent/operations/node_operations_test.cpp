@@ -112,6 +112,14 @@ TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
   EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 was not in standby.");
 }
 
+TEST_F(NodeOperation, MakesAStandbyOutlastTheReboot) {
+  cluster.run(R"(./cibadmin -M -o status -X '<node_state id="1"><transient_attributes id="1">)"
+              R"(<instance_attributes id="s"><nvpair id="s-1" name="standby" value="on"/>)"
+              R"(</instance_attributes></transient_attributes></node_state>')");
+  EXPECT_EQ(drain_node({.node = "n1"}, order).error, "");
+  EXPECT_THAT(cluster.configuration(), HasSubstr("standby"));
+}
+
 TEST_F(NodeOperation, WritesNothingIfAnotherDrainHasOutdatedItsPlan) {
   DrainOrder drain = drain_of_n1(Leaving::moves);
   DrainOrder overtaken = drain;

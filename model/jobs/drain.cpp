@@ -18,9 +18,9 @@ class DrainStep {
     const bool is_called_off = host.self == node_ && !host.is_stopping;
     const bool is_over = !s_.is_member(node_) || s_.nodes[node_].is_stopping;
     if (is_over || (drain_.is_for_shutdown && is_called_off)) return end();
-    if (next_.nodes[node_].is_in_standby) {
+    if (next_.nodes[node_].is_in_standby || s_.nodes[node_].has_other_standby) {
       // Pacemaker would leave without a stop for a guest that it has not found here yet.
-      if (!has_arrival()) end();
+      if (!s_.expects_guest(node_)) end();
       return;
     }
     if (drain_.stage == DrainStage::ready) return;
@@ -92,14 +92,8 @@ class DrainStep {
     return has_queued;
   }
 
-  bool has_arrival() const {
-    return std::ranges::any_of(next_.resources, [this](const ResourceSettings& guest) {
-      return guest.job.target == node_ && guest.job.may_have_arrived();
-    });
-  }
-
   bool has_work() const {
-    if (has_arrival()) return true;
+    if (s_.expects_guest(node_)) return true;
     for (Resource r = 0; r < count(); ++r) {
       const Job& job = next_.resources[r].job;
       const bool is_new = job.state == JobState::queued;

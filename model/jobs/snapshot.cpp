@@ -13,11 +13,17 @@ bool Snapshot::has_service(Node n) const {
 
 bool Snapshot::is_open(Node n) const {
   return is_member(n) && !nodes[n].is_stopping && !nodes[n].is_in_maintenance &&
-         !configuration.nodes[n].is_in_standby && !is_draining(n);
+         !configuration.nodes[n].is_in_standby && !nodes[n].has_other_standby && !is_draining(n);
 }
 
 bool Snapshot::is_draining(Node n) const {
   return n < nodes.size() && configuration.nodes[n].drain.exists();
+}
+
+bool Snapshot::expects_guest(Node n) const {
+  return std::ranges::any_of(configuration.resources, [n](const ResourceSettings& guest) {
+    return guest.job.target == n && guest.job.may_have_arrived();
+  });
 }
 
 bool Snapshot::is_banned_by_drain(const Configuration& next, Resource r, Node n) const {

@@ -122,6 +122,7 @@ struct NodeState {
   bool is_in_maintenance = false;
   Service service = Service::running;
   Reservation reservation = Reservation::none;
+  bool has_other_standby = false;  // until its reboot, by a rule, or after a failure
 };
 
 struct Snapshot {
@@ -142,6 +143,8 @@ struct Snapshot {
   // Pacemaker may place resources there, and nobody drains it.
   bool is_open(Node n) const;
   bool is_draining(Node n) const;
+  // A job may have brought one there.
+  bool expects_guest(Node n) const;
   // Whether a drain of that node keeps the resource away from it.
   bool is_banned_by_drain(const Configuration& next, Resource r, Node n) const;
 
