@@ -26,6 +26,7 @@ std::string_view reason_of(jobs::Objection objection) {
     case jobs::Objection::no_quorum: return "the cluster has no quorum";
     case jobs::Objection::target_closed:
       return "the target is offline, in standby or being drained";
+    case jobs::Objection::unmanaged: return "it is unmanaged or in maintenance";
     case jobs::Objection::other_plan: return "Pacemaker would no longer migrate it to that node";
     case jobs::Objection::unwatched: return "the process that watched it was killed";
     default: return "it was cancelled";

@@ -47,6 +47,13 @@ TEST_F(ChangePlan, KnowsTheRebootOfAGuestThatFollowsAnotherResource) {
   EXPECT_EQ(refusal().find("--allow-reboot"), std::string::npos);
 }
 
+TEST_F(ChangePlan, RebootsAGuestThatMayNotMigrateOnlyWithConsent) {
+  const FileCluster cluster(path_);
+  cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
+  EXPECT_THAT(refusal_of_move(cluster, {}), testing::EndsWith("add --allow-reboot"));
+  EXPECT_EQ(refusal_of_move(cluster, {.reboot = true}), "");
+}
+
 TEST_F(ChangePlan, NamesTheGuestThatHasToMakeWay) {
   const FileCluster cluster(path_);
   cluster.add(R"(<primitive id="vd" class="ocf" provider="heartbeat" type="VirtualDomain"/>)",
@@ -80,7 +87,8 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
       if (command == Command::drain) {
-        EXPECT_EQ(operation.run(begin_task(node::Task::release_hold), "web-rs").trouble, "");
+        EXPECT_EQ(operation.run(begin_task(node::Task::release_hold), "web-rs").trouble, "")
+            << cluster.run("cp cib /tmp/x/dbg.xml");
       }
       EXPECT_EQ(section_of(operation.snapshot().schedule_of(operation.plan().goal).cib,
                            "//configuration"),

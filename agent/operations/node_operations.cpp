@@ -79,9 +79,12 @@ bool has_failed_to_leave(const ClusterOperation& operation, const std::string& r
 
 void reboot_refused_guests(ClusterOperation& operation, const DrainOrder& drain,
                            const OperationOrder& order) {
-  for (const std::string& resource : resources_on(operation.cluster(), drain.node)) {
+  ResourceNames refused;
+  for (const jobs::Resource r : refused_guests(operation.snapshot()))
+    refused.push_back(operation.snapshot().id_of(r));
+  for (const std::string& resource : refused) {
     // The last reboot took minutes, in which somebody may have cancelled the drain.
-    if (!has_failed_to_leave(operation, resource) || !operation.read()) continue;
+    if (!operation.read()) return;
     const CibSnapshot& s = operation.snapshot();
     const auto r = s.find(resource);
     const auto can_boot = [&](jobs::Node n) { return drain.can_boot(resource, s.name_of(n)); };

@@ -116,6 +116,7 @@ TEST_F(NodeOperation, MakesAStandbyOutlastTheReboot) {
   cluster.run(R"(./cibadmin -M -o status -X '<node_state id="1"><transient_attributes id="1">)"
               R"(<instance_attributes id="s"><nvpair id="s-1" name="standby" value="on"/>)"
               R"(</instance_attributes></transient_attributes></node_state>')");
+  order.does_not_wait = true;
   EXPECT_EQ(drain_node({.node = "n1"}, order).error, "");
   EXPECT_THAT(cluster.configuration(), HasSubstr("standby"));
 }

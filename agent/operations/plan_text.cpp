@@ -61,8 +61,11 @@ std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
   if (plan.refusal != node::TaskEnd::done)
     return (migrates ? "cannot migrate: " : "") + obstacle_of(s, change, plan);
   if (!migrates) return missing_consent(s, plan);
-  return fmt::format("cannot migrate {} to {}: because of orders, colocations or capacity, {}",
-                     s.id_of(change.guests.front()), s.name_of(change.node),
+  return fmt::format("cannot migrate {} to {}: because {}, {}", s.id_of(change.guests.front()),
+                     s.name_of(change.node),
+                     s.resources[change.guests.front()].can_migrate
+                         ? "of orders, colocations or capacity"
+                         : "it is not set up for live migration",
                      missing_consent(s, plan));
 }
 

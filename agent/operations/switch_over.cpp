@@ -145,6 +145,7 @@ struct Failure {
   std::string why{};           // empty: no method of this move has failed
   bool was_cancelled = false;  // by `xvm switch --cancel`, or through libvirt
   bool was_rebooted = false;
+  std::set<std::string> arrivals{};  // nodes
 };
 
 Failure failure_since(const Prepared& p, const std::string& began) {
@@ -157,6 +158,8 @@ Failure failure_since(const Prepared& p, const std::string& began) {
     if (!moves || d.ended < began) continue;
     // Times have whole seconds. A boot that ended in the first one came before the move.
     failure.was_rebooted |= d.reason == Reason::started && d.ended > began;
+    if (d.method == Method::take_over && d.result != Result::failed && d.ended > began)
+      failure.arrivals.insert(d.node);
     if (d.result != Result::failed || !failure.why.empty()) continue;
     const std::string because = without_numbers(because_of(d));
     const std::string_view what = d.refusal.empty() ? words_of(d.reason).means : "refused";
@@ -194,7 +197,7 @@ bool moves_by_reboot(const SwitchOrder& order) {
 SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
   auto now = places(order);
   if (!now && is_claimed_by(p, order.target)) now = {order.target};
-  const auto [why, was_cancelled, was_rebooted] = failure_since(p, began);
+  const auto [why, was_cancelled, was_rebooted, arrivals] = failure_since(p, began);
   const std::string& name = order.common.resource;
   if (!now) {
     return {.error = fmt::format(
@@ -226,6 +229,11 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   }
   const std::string where =
       now->empty() ? "runs on no node" : fmt::format("is on {}", fmt::join(*now, " and "));
+  if (why.empty() && arrivals.contains(order.target)) {
+    return {.error =
+                fmt::format("{0} arrived on {1}, but was moved again and {2}; see xvm history {0}",
+                            name, order.target, where)};
+  }
   if (why.empty()) {
     return {.error = fmt::format(
                 "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity prevents "
@@ -272,19 +280,13 @@ SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool 
 SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p) {
   const std::string& resource = order.common.resource;
   const std::string began = wall_time_text();
-  const auto other_target = [&] {
-    const jobs::Job job = operation.job_of(resource);
-    const std::string target = operation.snapshot().name_of(job.target);
-    return job.migrates() && target != order.target ? target : "";
-  };
-  // Another command may have waited for this job.
-  if (operation.follow(
-          {resource},
-          [&] { return !other_target().empty() || !operation.is_busy_with({resource}); }) &&
-      other_target().empty())
-    operation.settle({resource});
+  operation.settle({resource});
   if (!operation.outcome.error.empty()) return {.error = operation.outcome.error};
   const CibSnapshot& s = operation.snapshot();
+  if (operation.node_of(resource) != order.target && !operation.status_of(resource).is_managed &&
+      !is_set_by_us(operation.status_of(resource).hold))
+    return {.error =
+                "the migration was aborted: " + refusal_of(node::TaskEnd::unmanaged, resource, "")};
   if (!s.is_open(s.node_called(order.target)) && operation.node_of(resource) != order.target) {
     return {.error =
                 fmt::format("{0} is not on {1}, which went offline, into standby or was drained "

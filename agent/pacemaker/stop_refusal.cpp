@@ -37,6 +37,12 @@ Schedule forecast_without_failures(const CrmClient& crm, pugi::xml_node cib,
   return crm.schedule(to_raw_xml(clean));
 }
 
+bool is_held_with_other(pugi::xml_node cib, const std::string& resource) {
+  const Dependencies found = read_dependencies(cib.child("configuration"));
+  return node::follows_held_guest(found.all, found.position_of(resource),
+                                  [&](std::size_t r) { return hold_of(found.primitives.at(r)); });
+}
+
 node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
   const ScheduledAction* action = schedule.action_on(resource);
   if (action == nullptr) return node::Fate::stays;
@@ -83,7 +89,7 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                         .was_failed_by_hand = was_failed_by_hand(record.parent()),
                         .needs_restart = needs_restart(cib, stop.call),
                         .is_recorded = !record.empty(),
-                        .is_held_with_other = hold_of(primitive) == node::Hold::dependency};
+                        .is_held_with_other = is_held_with_other(cib, resource)};
   if (!node::refuses_stop(order)) {
     return {.note = order.is_recorded
                         ? "the stop is not only due to the guest's own failed actions"

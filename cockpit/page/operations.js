@@ -31,6 +31,7 @@ export function migrate({ resource, nodes, situation }) {
     verb: 'Migrate',
     subject: resource,
     about: 'Moves the guest to another node, live if its resource allows that.',
+    options: [['--allow-reboot', 'Reboot guests that cannot migrate']],
     targets: others.map((node) => [node.node, node.node + caveat(node)]),
   };
 }

@@ -166,10 +166,11 @@ class ChangePlanner {
     if (is_ours(guest.hold) || s_.node_of(r) == no_node) forecast_release(r, ~only(node_));
     // In a cluster that is changing, Pacemaker would reboot what can migrate later.
     if (p_.submission == Submission::later) return;
-    p_.without_consent = added_shutdowns(s_.plan, s_.forecast(p_.goal));
+    const Plan plan = s_.forecast(p_.goal);
+    p_.without_consent = added_shutdowns(s_.plan, plan);
     std::erase_if(p_.without_consent, [&](const GuestShutdown& one) {
-      return may_shut_down_for_move({one.guest == r, guest.can_migrate, one.stays_off},
-                                    change_.consent);
+      return may_shut_down_for_move(
+          {one.guest == r, guest.can_migrate, one.stays_off, plan[r].is_live}, change_.consent);
     });
   }
 

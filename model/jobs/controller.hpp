@@ -63,6 +63,7 @@ enum class Objection : std::uint8_t {
   cancelled,
   no_quorum,
   target_closed,
+  unmanaged,
   other_plan,
   unwatched
 };

@@ -177,6 +177,16 @@ bool has_failed_to_leave(const Snapshot& s, Resource guest) {
          s.configuration.resources[guest].job.state == JobState::failed;
 }
 
+std::vector<Resource> refused_guests(const Snapshot& s) {
+  std::vector<Resource> guests;
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    if (has_failed_to_leave(s, r)) guests.push_back(r);
+  }
+  std::ranges::stable_sort(guests, {},
+                           [&](Resource r) { return std::ranges::count(s.needed_by(r), true); });
+  return guests;
+}
+
 Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Consent consent,
                       const std::function<bool(Node)>& can_boot) {
   if (!consent.reboot || s.is_open(drained) || !has(s.resources[guest].nodes, drained) ||

@@ -9,6 +9,8 @@ namespace xvm::jobs {
 void step_drains(const Snapshot& s, const Host& host, Configuration& next);
 
 bool has_failed_to_leave(const Snapshot& s, Resource guest);
+// All of those, each after the guests that it needs: their reboot may take it along.
+std::vector<Resource> refused_guests(const Snapshot& s);
 
 // Where `xvm drain` reboots a guest that no node has accepted. no_node: it keeps running.
 Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Consent consent,

@@ -142,6 +142,7 @@ class Judgement {
   Objection objection() const {
     if (job_.is_cancelled) return Objection::cancelled;
     if (!s_.is_quorate) return Objection::no_quorum;
+    if (state_.is_left_alone() && !is_joined()) return Objection::unmanaged;
     if (is_unreserved()) return Objection::target_closed;
     if (is_joined()) return Objection::none;
     if (!s_.is_open(job_.target)) return Objection::target_closed;
@@ -222,6 +223,8 @@ class Judgement {
                             (is_on(job_.target) || !is_unreserved());
     if (local_.is_working) return goes_there && !job_.is_cancelled ? waits : Verdict(Unwanted{});
     if (is_on(job_.target)) {
+      // Pacemaker does not finish the migration of a held guest, and forgets it with the source.
+      if (state_.is_migrating && !state_.is_pending && !state_.is_managed) return Diverged{};
       // Without the job's constraints, the guest might return to a node that is still drained.
       const bool is_kept = job_.goal == Goal::evacuate && s_.is_draining(job_.source);
       const bool stays = goes_there && state_.is_managed && s_.is_open(job_.target);

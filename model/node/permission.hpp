@@ -60,12 +60,14 @@ struct ShutdownForMove {
   bool is_moved = false;         // the command names it
   bool allows_migration = true;  // the one that it names
   bool stays_off = false;
+  bool is_by_failover_type = false;  // failover=normal asks for that
 };
 
-// Consent to a stop covers the reboot of other guests, but never that of the one that is to move.
+// Consent to a stop covers a reboot, but not that of a guest which is to move and can migrate.
 constexpr bool may_shut_down_for_move(const ShutdownForMove& s, Consent consent) {
   if (s.stays_off) return consent.stop;
-  return consent.reboot || (s.is_moved ? !s.allows_migration : consent.stop);
+  if (consent.reboot || (s.is_moved && s.is_by_failover_type)) return true;
+  return consent.stop && !(s.is_moved && s.allows_migration);
 }
 
 // Pacemaker does not stop while it has a blocked guest on this node.

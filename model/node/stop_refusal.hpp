@@ -26,8 +26,8 @@ struct StopOrder {
   // As pending. Otherwise on-fail could be restored before Pacemaker hears of the failure.
   bool is_recorded = true;
   bool can_block = true;  // an administrator's on-fail may take precedence over ours
-  // Since the stop was sent. That guest's failures then spoil the forecast, and this one could not
-  // start again.
+  // See follows_held_guest(). That guest's failures spoil the forecast, and this one could not
+  // start anywhere else.
   bool is_held_with_other = false;
 };
 

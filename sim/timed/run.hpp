@@ -279,6 +279,7 @@ class Course {
   RunResult result_{};
   std::int64_t now_us_ = 0;
   std::int64_t repaired_us_ = 0;  // the last time
+  std::array<LostMigrationClaim, W::domain_capacity> lost_claims_{};
   std::array<std::int64_t, fault_kinds> fault_due_us_{};
   std::size_t next_fault_ = 0;  // the first of the earliest
   std::uint64_t pending_ = 0;   // faults that wait for something to disturb, a bit for each kind

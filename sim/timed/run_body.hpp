@@ -304,6 +304,9 @@ void Course<W>::carry_out(const Choice& choice) {
   ++result_.events;
   result_.hash = mixed(mixed(result_.hash, static_cast<std::uint64_t>(now_us_)), choice.bits());
   note_end();
+  if constexpr (PacemakerWorld<W>) {
+    for (unsigned d = 0; d < world_.domain_count; ++d) lost_claims_[d].follow(world_.domains[d]);
+  }
   Verdict v = judge_.check(world_, scratch_.deeds);
   if (!v && timing != Timing::kept) v = {{}, choice.domain, false, timing};
   if (v) result_.verdict = v;

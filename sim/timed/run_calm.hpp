@@ -215,7 +215,10 @@ void Course<W>::judge_protection() {
     const auto has_time = [&] {
       return now_us_ < std::max(repaired_us_, storm_end_us) + limit_s * second;
     };
-    const auto lapse = [&] { return lapse_of(world_, d, has_slow_network); };
+    const auto lapse = [&] {
+      const Lapse found = lapse_of(world_, d, has_slow_network);
+      return lost_claims_[d].excuses(found) ? Lapse::none : found;
+    };
     while (lapse() != Lapse::none && has_time() && pass(step_s)) {
     }
     result_.lapse = result_.verdict ? Lapse::none : lapse();

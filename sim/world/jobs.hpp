@@ -246,7 +246,8 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
   if (change.command == jobs::Command::undrain)
     snapshot.configuration.resources[c.domain].drained_from = n;
   // A repeated drain stands for the command that has waited for its first round.
-  for (jobs::Resource r = 0; change.command == jobs::Command::drain && r < w.domain_count; ++r) {
+  for (const jobs::Resource r : refused_guests(snapshot)) {
+    if (change.command != jobs::Command::drain) break;
     const jobs::Node target =
         target_of_reboot(snapshot, r, n, change.consent, [](jobs::Node) { return true; });
     if (target != jobs::no_node) change = {jobs::Command::restart, {r}, target};

@@ -27,6 +27,8 @@ enum class Lapse : std::uint8_t {
 // Not by a person, by a migration that a person began, or by its disk.
 template <PacemakerWorld W>
 bool is_paused_by_us(const W& w, unsigned domain) {
+  // A copy that is left of a guest which has no node to start on.
+  if (pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).active.empty()) return false;
   const auto& d = w.domains[domain];
   bool is_paused = false;
   for (const NodeId n : d.node_list) {
@@ -39,6 +41,27 @@ bool is_paused_by_us(const W& w, unsigned domain) {
   }
   return is_paused;
 }
+
+// A migration's claim is all that tells its copy from a guest that a person has paused
+// (architecture, section 12). This follows one guest, and excuses it until it executes again.
+class LostMigrationClaim {
+ public:
+  template <class D>
+  void follow(const D& d) {
+    if (unsettled_ != 0 && (d.torn || d.newest.epoch < unsettled_)) is_lost_ = true;
+    unsettled_ = d.newest.unsettled() ? d.newest.epoch : 0;
+    if (!is_lost_) return;
+    const auto executes = [](const auto& place) { return fakes::executing(place.cell); };
+    const auto runs_method = [](const auto& place) { return place.runs[0].life != Life::none; };
+    is_lost_ = has_journey(d) || std::ranges::none_of(d.places, executes) ||
+               std::ranges::any_of(d.places, runs_method);
+  }
+  bool excuses(Lapse lapse) const { return is_lost_ && lapse == Lapse::paused; }
+
+ private:
+  std::uint32_t unsettled_ = 0;  // the epoch of such a claim
+  bool is_lost_ = false;
+};
 
 // A fault that has not ended: libvirt answers on no node that takes guests.
 template <PacemakerWorld W>

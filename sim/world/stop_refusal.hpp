@@ -33,6 +33,7 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
   const unsigned side = p.nodes[index(at.node)].side;
   const Policy& policy = at.d().policy;
   const NodeSet unproven = (found_running(at) & silent).without(at.node);
+  HoldGraph<W> holds(at.w, side);
   const bool refuses = node::refuses_stop(
       {.without_failures =
            fate_in(without_hold(at.w, side, at.domain), at.domain, at.node, unproven),
@@ -40,7 +41,9 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
        .is_quorate = may_act(at.w, side),
        .node_stops = pacemaker_stops(at.w, at.node),
        .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
-       .is_held_with_other = hold_of(at.w, at.domain) == node::Hold::dependency});
+       .is_held_with_other =
+           node::follows_held_guest(holds.graph().dependencies, at.domain,
+                                    [&](std::size_t r) { return holds.guest(r).hold; })});
   // Beside a copy that a probe has found and nobody can observe, the guest may be running twice.
   const RebootCause known = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
   if (!refuses && (unproven.empty() || known != RebootCause::unexplained)) return false;
