@@ -37,7 +37,7 @@ constexpr const char* reservation_primitive = R"(
 </primitive>)";
 
 constexpr const char* reservation_locations = R"(
-<rsc_location id="{0}.here" rsc="{0}" node="{1}" score="0" resource-discovery="never"/>
+<rsc_location id="{0}.here" rsc="{0}" node="{1}" score="0" resource-discovery="exclusive"/>
 <rsc_location id="{0}.only" rsc="{0}" resource-discovery="never">
   <rule id="{0}.rule" score="-INFINITY">
     <expression id="{0}.node" attribute="#uname" operation="ne" value="{1}"/>

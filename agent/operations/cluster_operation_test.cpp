@@ -71,7 +71,8 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
   const CrmClient crm = cluster.programs().crm;
   cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
               R"(<rsc_order id="o" first="web-rs" then="ip"/>)");
-  cluster.run("cp cib plain");
+  // Without a feature set, crm_diff makes patches of an old format, which cannot reorder.
+  cluster.run(R"(sed 's/<cib /&crm_feature_set="3.0.14" /' cib >plain)");
   for (const std::string before : {"--ban --node n2", "--move --node n2 --lifetime PT1H", "hold"}) {
     cluster.run("cp plain cib" +
                 (before == "hold" ? "" : " && ./crm_resource -r web-rs " + before));
@@ -87,8 +88,7 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
       if (command == Command::drain) {
-        EXPECT_EQ(operation.run(begin_task(node::Task::release_hold), "web-rs").trouble, "")
-            << cluster.run("cp cib /tmp/x/dbg.xml");
+        EXPECT_EQ(operation.run(begin_task(node::Task::release_hold), "web-rs").trouble, "");
       }
       EXPECT_EQ(section_of(operation.snapshot().schedule_of(operation.plan().goal).cib,
                            "//configuration"),

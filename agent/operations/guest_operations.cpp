@@ -43,6 +43,17 @@ void report_running(ClusterOperation& operation, const std::string& resource) {
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
+void probe_again(ClusterOperation& operation, const std::string& resource, const CrmClient& crm) {
+  const auto guest = operation.snapshot().find(resource);
+  if (guest && operation.snapshot().has_followers(*guest)) {
+    // No hold replaces an administrator's is-managed=false.
+    if (operation.status_of(resource).hold == node::Hold::foreign)
+      (void)operation.apply({.command = Command::begin_maintenance, .is_forced = true}, {resource});
+    if (operation.run(begin_task(Task::refresh), resource).run.end == node::TaskEnd::done) return;
+  }
+  (void)crm.refresh(resource);
+}
+
 // Whoever stops all guests is about to cut the power. Returns those that Pacemaker stops too.
 ResourceNames warn_of_other_agents(ClusterOperation& operation) {
   Outcome& outcome = operation.outcome;
@@ -173,7 +184,7 @@ Outcome set_maintenance(const std::string& resource, bool is_on, const Operation
   if (!order.is_dry_run) {
     // Nobody has monitored it, so it may have been stopped or moved.
     const bool was_left_alone = is_left_alone(operation.status_of(resource));
-    if (!is_on && was_left_alone) (void)order.crm.refresh(resource);
+    if (!is_on && was_left_alone) probe_again(operation, resource, order.crm);
     if (operation.has_job_under_way(resource))
       order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
     if (!operation.follow({resource}, is_idle)) return operation.outcome;

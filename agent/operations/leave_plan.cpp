@@ -21,9 +21,12 @@ bool runs_at(const NodeSituation& n) {
   return is_active(classify(n.seen)) || (n.seen.activity == Activity::unknown && n.online == true);
 }
 
+Seen seen_at(const NodeSituation& n) { return classify(n.seen); }
+
 // Where it runs; the first, should there be more.
 const NodeSituation* home_of(const Situation& s) {
-  const auto found = std::find_if(s.nodes.begin(), s.nodes.end(), runs_at);
+  auto found = std::ranges::find(s.nodes, Seen::executing, seen_at);
+  if (found == s.nodes.end()) found = std::ranges::find_if(s.nodes, runs_at);
   return found == s.nodes.end() ? nullptr : &*found;
 }
 
@@ -49,6 +52,8 @@ void by_pacemaker(const Situation& s, const ScheduledAction* action, pugi::xml_n
   }
   guest.to = action->to;
   guest.how = way_of(*action);
+  if (std::ranges::count(s.nodes, Seen::incomplete, seen_at) > 0)
+    guest.because = "a migration is under way";
   if (guest.how == Leaving::ends) guest.because = "Pacemaker has no other node for it";
   if (guest.how == Leaving::boots && !pacemaker::allows_migration(configuration, s.resource)) {
     guest.because = "its meta attribute allow-migrate is not true";

@@ -70,6 +70,13 @@ TEST(LeavePlan, NamesGuestsOfOtherNodesThatMakeRoom) {
             "test  on n3 makes room: migrates to n1 while it runs\n");
 }
 
+TEST(LeavePlan, DoesNotTakeTheTargetOfARunningMigrationForTheGuestsNode) {
+  Situation s = running_on("web", "n2");
+  s.nodes[0].seen.activity = Activity::incomplete;
+  EXPECT_EQ(plan_by_pacemaker({s}),
+            "web  migrates to n3 while it runs: a migration is under way\n");
+}
+
 TEST(LeavePlan, SaysWhoStays) {
   Situation s = running_on("idle", "n2");
   s.order = Order::unmanaged;

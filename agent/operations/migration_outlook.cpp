@@ -145,7 +145,8 @@ void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
     const auto options = std::find_if(resources.begin(), resources.end(), [&](const Options& o) {
       return o.resource == guest.resource;
     });
-    if (guest.how != Leaving::moves || options == resources.end()) continue;
+    if (guest.how != Leaving::moves || !guest.because.empty() || options == resources.end())
+      continue;
     const Prepared p = prepare_resource(*options, CallTime(10'000));
     if (!p.errors.empty()) {
       apply_outlook(guest, {{Passage::unknown, p.errors.front()}}, true);

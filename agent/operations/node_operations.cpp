@@ -310,7 +310,8 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   for (const jobs::Resource r : operation.plan().staying) {
     const std::string resource = operation.snapshot().id_of(r);
     operation.outcome.warnings.push_back(
-        fmt::format("{0} stays on {1}, because its return needs a reboot: xvm migrate {0} {2}",
+        fmt::format("{0} stays on {1}, because its return needs a reboot: "
+                    "xvm migrate {0} {2} --allow-reboot",
                     resource, operation.node_of(resource), node));
   }
   if (!waits) return operation.outcome;

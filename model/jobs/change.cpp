@@ -177,7 +177,7 @@ class ChangePlanner {
   void set_maintenance(bool is_on) {
     for (const Resource r : p_.guests) {
       p_.next.resources[r].is_in_maintenance = is_on;
-      p_.next.resources[r].is_unmanaged &= is_on;
+      p_.next.resources[r].is_unmanaged &= is_on && !change_.is_forced;
     }
     p_.goal = p_.next;
   }

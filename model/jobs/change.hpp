@@ -32,7 +32,7 @@ struct Change {
   std::vector<Resource> guests{};  // of a start or a stop, none means all
   Node node = no_node;
   node::Consent consent{};
-  bool is_forced = false;
+  bool is_forced = false;  // a guest is destroyed; maintenance takes the place of is-managed=false
   bool guests_stay = false;  // of an undrain
 
   bool needs_node() const { return command == Command::migrate || command >= Command::drain; }

@@ -77,6 +77,14 @@ Plan Snapshot::mark_stalled(Plan effects) const {
   return effects;
 }
 
+bool Snapshot::has_followers(Resource r) const {
+  return resources[r].nodes != 0 &&
+         std::ranges::any_of(dependencies, [&](const node::Dependency& d) {
+           return d.needed == r && d.tie != node::Tie::optional_order &&
+                  resources[d.dependent].nodes != 0;
+         });
+}
+
 std::vector<bool> Snapshot::needed_by(Resource r) const {
   std::vector<bool> needed(resources.size());
   for (std::vector<Resource> open{r}; !open.empty();) {

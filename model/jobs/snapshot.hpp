@@ -158,6 +158,8 @@ struct Snapshot {
   // Pacemaker plans the migration of a guest that has an optional order after one that cannot
   // start, but never begins it. Only a job's restart can move that guest.
   Plan mark_stalled(Plan effects) const;
+  // It is active, and so is something that needs it.
+  bool has_followers(Resource r) const;
   // By any chain of orders and colocations.
   std::vector<bool> needed_by(Resource r) const;
 };

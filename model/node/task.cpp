@@ -283,14 +283,15 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::mark_restart: return place_restart(r);
     case Request::await_idle: return enter(r, Stage::constraint);
     // Pacemaker restarts a guest whose migrate_to fails, unless it is unmanaged.
-    case Request::take_hold: return Request::abort_migration;
+    case Request::take_hold:
+      return r.task == Task::refresh ? Request::refresh : Request::abort_migration;
     case Request::abort_migration:
       if (reply.moves) return enter_hold(r, HoldPurpose::let_move);
       if (r.task == Task::yield_migration) return enter_hold(r, HoldPurpose::check);
       return enter(r, Stage::aborted);
     case Request::clear_constraint: return enter_hold(r, HoldPurpose::cancel);
     case Request::refresh:
-      if (r.task == Task::retry_start) break;
+      if (r.task == Task::retry_start || r.task == Task::refresh) break;
       r.has_refreshed = true;
       return pause_as(r, TaskEnd::not_probed);
     case Request::forget_node:
@@ -330,6 +331,7 @@ Request first_request(TaskRun& r) {
     case Task::allow_start: return Request::clear_fail_count;
     case Task::write_utilization: return Request::write_utilization;
     case Task::reconcile: return Request::reconcile;
+    case Task::refresh:
     case Task::yield_migration:
     case Task::cancel_migration: return Request::take_hold;
   }

@@ -38,6 +38,8 @@ enum class Task : std::uint8_t {
   release_hold,  // before Pacemaker stops on this node
   // Of the whole cluster.
   revise_holds,
+  // Of a command. Until its probe the guest seems stopped, so what follows it is held first.
+  refresh,
 };
 
 enum class Request : std::uint8_t {

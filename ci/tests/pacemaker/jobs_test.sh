@@ -157,6 +157,7 @@ target_closes_before_telling() {
   on "$source" systemctl kill --kill-who=main --signal=STOP ha-xvm
   finish_copy "$source"
   within 60 runs_on app n2
+  on n1 crm_resource --refresh --resource xvm-job-target-n2 --node n2
   standby n2 on
   sleep 6
   on "$source" systemctl kill --kill-who=main --signal=CONT ha-xvm
@@ -178,6 +179,14 @@ dependents_stop_first() {
   remember
   on n1 xvm restart db
   within 120 was_rebooted db && within 120 was_rebooted app && has_address && is_clean
+}
+maintenance_ends() {
+  local stops
+  stops=$(logged 'Result of stop operation for web-ip' | wc -l)
+  on n1 xvm maintenance web on
+  on n1 xvm maintenance web off
+  is_released && is_clean
+  (($(logged 'Result of stop operation for web-ip' | wc -l) == stops))
 }
 pacemaker_stops() {
   remember
@@ -204,6 +213,7 @@ source_dies() {
   fails console legacy
 }
 check 'a guest migrates, and the one after it keeps running' ordered_guests_migrate
+check 'a guest keeps its address when its maintenance ends' maintenance_ends
 check 'a drain that all nodes refuse leaves no failure, hold or standby' all_nodes_refuse
 check 'repeated, it finds the node that accepts; undrain brings all back' one_node_refuses
 check 'a copy outlasts probes, a killed service and the restart of a crashed guest' copy_goes_on
