@@ -181,12 +181,12 @@ dependents_stop_first() {
   within 120 was_rebooted db && within 120 was_rebooted app && has_address && is_clean
 }
 maintenance_ends() {
-  local stops
-  stops=$(logged 'Result of stop operation for web-ip' | wc -l)
+  local actions
+  actions=$(logged 'Result of (start|stop) operation for web-ip' | wc -l)
   on n1 xvm maintenance web on
   on n1 xvm maintenance web off
   is_released && is_clean
-  (($(logged 'Result of stop operation for web-ip' | wc -l) == stops))
+  (($(logged 'Result of (start|stop) operation for web-ip' | wc -l) == actions))
 }
 pacemaker_stops() {
   remember
