@@ -168,6 +168,7 @@ bool is_permitted(Task task, const GuestView& v) {
     // Those of commands, and those whose causes these views lack.
     case Task::migrate:
     case Task::cancel_migration:
+    case Task::refresh:
     case Task::restart:
     case Task::release_hold:
     case Task::revise_holds:
