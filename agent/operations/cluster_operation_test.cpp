@@ -100,14 +100,16 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
 TEST_F(ChangePlan, ForecastsTheConstraintsOfAMigrationInATransition) {
   const FileCluster cluster(path_);
   const CrmClient crm = cluster.programs().crm;
-  for (const char* before : {"--ban --node n2", "--move --node n2 --lifetime PT1H"}) {
+  for (const auto& [before, target] :
+       {std::pair{"--ban --node n2", "n2"},
+        std::pair{"--move --node n2 --lifetime PT1H && ./happen -S", "n1"}}) {
     cluster.run(
         fmt::format("./crm_resource -r web-rs --clear && ./crm_resource -r web-rs {}", before));
-    ClusterOperation operation({.crm = crm});
-    ASSERT_TRUE(operation.apply({.command = Command::migrate}, {"web-rs"}, "n2"));
+    ClusterOperation operation({.crm = crm, .timeout_s = 60});
+    ASSERT_TRUE(operation.apply({.command = Command::migrate}, {"web-rs"}, target));
     EXPECT_THAT(operation.outcome.planned,
-                testing::ElementsAre(PlannedAction{"web-rs", "migrate", "n2", true}));
-    ASSERT_EQ(add_move_constraint(crm.cib(), operation.cib(), "web-rs", "n2"), "");
+                testing::ElementsAre(PlannedAction{"web-rs", "migrate", target, true}));
+    ASSERT_EQ(add_move_constraint(crm.cib(), operation.cib(), "web-rs", target), "");
     EXPECT_EQ(
         section_of(operation.snapshot().schedule_of(operation.plan().goal).cib, "//constraints"),
         section_of(cluster.run("cat cib"), "//constraints"))
