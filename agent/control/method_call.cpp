@@ -422,6 +422,11 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   Tools tools = tools_for(o, p, log, examiner, time);
   tools.migrate_until = began + std::chrono::milliseconds(TimePlan(times).migration().abort_at_ms);
   tools.is_migrate_to = times.is_migrate_to;
+  if (o.configured_ms) {
+    TimeSettings configured = times;
+    configured.budget_ms = *o.configured_ms;
+    tools.configured_ms = TimePlan(configured).migration().abort_at_ms;
+  }
   if (Clock::now() - began > std::chrono::milliseconds(500)) records.reset();
   // The lock is kept in between: a stop must find this start, and end it.
   for (;;) {

@@ -184,7 +184,7 @@ Job ProductionJobs::make(const StartMigration& a) {
   const bool own = a.source == tools_.resource->self;
   DefinitionPlaces places = places_for(a.source);
   places.hypervisors[index(a.target)] = target;
-  const Clearance clear{.jobs = {.whole_ms = tools_.until_abort_ms(),
+  const Clearance clear{.jobs = {.whole_ms = tools_.configured_ms.value_or(tools_.until_abort_ms()),
                                  .bandwidth_mib_s = order.bandwidth_mib_s,
                                  .left_ms = [t = tools_] { return t.until_abort_ms(); },
                                  .objection = [a, h, t = tools_] { return objection_to(a, *h, t); },

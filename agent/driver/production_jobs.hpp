@@ -72,6 +72,8 @@ struct Tools {
   // When the machine's migration_limit runs out (R11).
   std::chrono::steady_clock::time_point migrate_until = {};
   bool is_migrate_to = false;
+  // A job's copy may outlast the timeout of migrate_to, but its wait for a backup may not.
+  std::optional<std::int64_t> configured_ms = {};
   std::string node_folder = {};  // node-local, shared by all resources: migration slots
   Method method = Method::start;
   std::function<void(const std::string&)> say = [](const std::string&) {};  // a line for the log

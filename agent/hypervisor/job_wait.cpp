@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <thread>
 #include <utility>
@@ -24,13 +25,16 @@ std::string why_not_drained(const MigrationFacts& facts) {
 Called await_jobs(Hypervisor& hypervisor, const DomainKey& key, const JobWait& wait) {
   std::vector<GuestJob> awaited;
   std::set<std::string> said;
+  const auto began = std::chrono::steady_clock::now();
   for (;; std::this_thread::sleep_for(wait.pause)) {
     const MigrationFacts facts = hypervisor.migration_facts(key);
     if (!awaited.empty() || !facts.jobs.empty()) {
       if (std::string why = wait.objection(); !why.empty())
         return {CallOutcome::refused, std::move(why)};
     }
-    const DrainTime time{wait.left_ms(),
+    const std::int64_t waited_ms =
+        (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(1);
+    const DrainTime time{std::min(wait.left_ms(), wait.whole_ms - waited_ms),
                          copy_reserve_ms(wait.whole_ms, facts.memory_mib, wait.bandwidth_mib_s)};
     const bool is_news = std::exchange(awaited, facts.jobs) != facts.jobs;
     switch (judge_drain(facts, time)) {

@@ -15,7 +15,7 @@
 namespace xvm::agent {
 
 struct JobWait {
-  std::int64_t whole_ms = 0;  // what the migration had when it began
+  std::int64_t whole_ms = 0;  // what the resource's timeout leaves for the wait and the copy
   std::uint32_t bandwidth_mib_s = 0;
   std::function<std::int64_t()> left_ms;
   // Why the migration is no longer wanted; empty: it is. Not asked where there is no job.

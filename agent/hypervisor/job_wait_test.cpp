@@ -13,7 +13,7 @@ struct AwaitedJobs : testing::Test {
   std::string objection;
   std::string said;
 
-  Called await() {
+  Called await(std::optional<std::int64_t> whole_ms = {}) {
     ON_CALL(hypervisor, migration_facts).WillByDefault([this](const DomainKey&) {
       left_ms -= 10'000;
       MigrationFacts facts{{Activity::running}};
@@ -21,7 +21,7 @@ struct AwaitedJobs : testing::Test {
       return facts;
     });
     return await_jobs(hypervisor, {},
-                      {.whole_ms = left_ms,
+                      {.whole_ms = whole_ms.value_or(left_ms),
                        .left_ms = [this] { return left_ms; },
                        .objection = [this] { return objection; },
                        .say = [this](const std::string& line) { said += line + "\n"; },
@@ -44,6 +44,16 @@ TEST_F(AwaitedJobs, OneThatDoesNotIsCancelledWhenTheCopyNeedsTheTime) {
   EXPECT_EQ(await().outcome, CallOutcome::ok);
   EXPECT_EQ(job_ends_at_ms, 30'000);
   EXPECT_THAT(said, testing::HasSubstr("cancelled a block copy of vda"));
+}
+
+TEST_F(AwaitedJobs, TheResourcesTimeoutEndsTheWaitOfACopyThatHasLonger) {
+  left_ms = 900'000;
+  EXPECT_CALL(hypervisor, cancel_job(testing::_, job)).WillOnce([this] {
+    job_ends_at_ms = left_ms;
+    return Called{CallOutcome::ok, {}};
+  });
+  EXPECT_EQ(await(30'000).outcome, CallOutcome::ok);
+  EXPECT_EQ(job_ends_at_ms, 890'000);
 }
 
 TEST_F(AwaitedJobs, OneThatCannotBeCancelledIsNotWaitedForWithoutEnd) {
