@@ -10,6 +10,7 @@
 #include <pugixml.hpp>
 
 #include <array>
+#include <cstdlib>
 #include <ctime>
 
 namespace xvm::agent::pacemaker {
@@ -93,7 +94,8 @@ std::string seen_trouble(const CallResult& r) {
 bool was_tried_lately(const std::string& path) {
   struct stat st {};
   const std::time_t now = std::time(nullptr);
-  return ::stat(path.c_str(), &st) == 0 && st.st_mtime <= now && now - st.st_mtime < patience_s;
+  // time() lags by up to a tick, so a file that was just written may seem to be from the future.
+  return ::stat(path.c_str(), &st) == 0 && std::abs(now - st.st_mtime) < patience_s;
 }
 
 }  // namespace
