@@ -278,10 +278,11 @@ std::string drain_before_shutdown(const std::string& node, const OperationOrder&
     (void)operation.follow({}, [&] { return operation.snapshot().is_quorate || may_give_up(); });
     if (!operation.snapshot().is_quorate) return operation.outcome.error;
   }
-  const bool drains = operation.apply({.command = jobs::Command::leave}, {}, node) &&
-                      operation.submission() == jobs::Submission::queued;
   const auto is_over = [&] { return !operation.drain_of(node).is_under_way() || may_give_up(); };
-  if (drains) (void)operation.follow({}, is_over);
+  while (operation.apply({.command = jobs::Command::leave}, {}, node) &&
+         operation.submission() == jobs::Submission::queued && operation.follow({}, is_over) &&
+         must_drain_again(operation.snapshot(), operation.snapshot().node_called(node))) {
+  }
   return operation.outcome.error;
 }
 

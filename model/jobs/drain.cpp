@@ -172,6 +172,10 @@ void step_drains(const Snapshot& s, const Host& host, Configuration& next) {
   }
 }
 
+bool must_drain_again(const Snapshot& s, Node n) {
+  return s.is_quorate && !s.is_draining(n) && (s.is_open(n) || s.expects_guest(n));
+}
+
 bool has_failed_to_leave(const Snapshot& s, Resource guest) {
   return is_ours(s.resources[guest].hold) ||
          s.configuration.resources[guest].job.state == JobState::failed;

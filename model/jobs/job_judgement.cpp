@@ -241,7 +241,9 @@ class Judgement {
   Verdict probing() const {
     if (local_.is_working || may_copy_unwatched()) return Unwanted{};
     if (!local_.memory.has_refreshed) return NotBegun{};
-    return state_.is_unprobed ? waits : Verdict(CaughtUp{});
+    // A node is probed only when its stop has ended.
+    const bool may_be_hidden = state_.is_unprobed || (state_.is_stopping && state_.nodes == 0);
+    return may_be_hidden ? waits : Verdict(CaughtUp{});
   }
 
   // --- shutdowns ---------------------------------------------------------------------------------

@@ -19,6 +19,8 @@ enum class Copy : std::uint8_t { at_source, unsettled, at_target };
 
 constexpr Copy copy_of(const Claim& claim, NodeId source) {
   if (claim.unsettled() && claim.involves(source)) return Copy::unsettled;
+  // The copy on a silent target may have outlived its destroy.
+  if (claim.state == ClaimState::condemned && claim.owner != source) return Copy::unsettled;
   return claim.migrated_away_from(source) ? Copy::at_target : Copy::at_source;
 }
 

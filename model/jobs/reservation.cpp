@@ -9,9 +9,10 @@ bool has_unknown_guest(const Snapshot& s, Node n) {
   for (Resource r = 0; r < s.resources.size(); ++r) {
     const Job& job = s.configuration.resources[r].job;
     if (job.target != n || !job.may_have_arrived()) continue;
-    // Pacemaker probes a guest before it stops what that needs.
-    const bool is_known = has(s.resources[r].nodes, n) ||
-                          (job.state == JobState::probing && s.resources[r].is_unprobed);
+    // Pacemaker probes a guest before it stops what that needs. A new DC does not wait for a stop.
+    const ResourceState& guest = s.resources[r];
+    const bool is_known = has(guest.nodes, n) || (job.state == JobState::probing &&
+                                                  guest.is_unprobed && !guest.is_stopping);
     if (job.state == JobState::migrating || !is_known) return true;
   }
   return false;

@@ -127,7 +127,10 @@ bool tries_refusal(const StopView& v) {
   const bool is_stale = v.claim.state == ClaimState::condemned && v.claim.involves(v.setting.self);
   // It may be the guest, and nothing could boot without a claim.
   const bool awaits_claim = is_paused_copy(v.here) && !v.admin_readable && v.claim.unsettled();
-  const bool may_be_well = v.here == Seen::executing || v.here == Seen::unknown;
+  // libvirt resumes it once an abort has taken effect.
+  const bool is_being_sent = v.here == Seen::incomplete && v.claim.state == ClaimState::moving &&
+                             v.claim.owner == v.setting.self;
+  const bool may_be_well = v.here == Seen::executing || v.here == Seen::unknown || is_being_sent;
   return (may_be_well || waits || awaits_claim) && v.may_refuse && v.facts.last_plugin_ok &&
          !is_stale && !v.shutdown_begun;
 }
@@ -135,8 +138,10 @@ bool tries_refusal(const StopView& v) {
 }  // namespace
 
 bool refuses_unseen(const StopView& v, Witness witness) {
-  const bool is_tolerated = witness == Witness::unknown && !v.setting.unknown_grace_over &&
-                            v.claim.named().contains(v.setting.self);
+  const bool may_be_here =
+      v.claim.state == ClaimState::none || v.claim.named().contains(v.setting.self);
+  const bool is_tolerated =
+      witness == Witness::unknown && !v.setting.unknown_grace_over && may_be_here;
   return (witness == Witness::alive || is_tolerated) && tries_refusal(v);
 }
 

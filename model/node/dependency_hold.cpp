@@ -13,7 +13,9 @@ bool is_held_as_dependent(const ClusterResource& r, Tie tie, const ClusterResour
   const bool cannot_start = guest.is_migrating || guest.is_unprobed;
   const bool would_be_left_behind = r.node_stops || r.node_will_stop;
   if (tie == Tie::optional_order) return guest.is_migrating && !would_be_left_behind;
-  if (!may_be_active(r)) return cannot_start;
+  // A hold hides the failure of one that is blocked, and its end would only bring that back.
+  const bool may_be_blocked = r.stays_unmanaged && guest.has_refused;
+  if (!may_be_active(r)) return cannot_start || may_be_blocked;
   // It would migrate a neighbour away, and stop a guest that has gone ahead but must not run alone.
   const bool is_neighbour = (r.nodes & guest.nodes) != 0;
   if (tie == Tie::colocation && (is_neighbour || r.is_guest)) return true;

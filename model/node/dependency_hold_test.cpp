@@ -69,6 +69,14 @@ TEST_F(HeldWithDependencies, HoldsAStoppedAddressOnlyWhileItCouldNotStart) {
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, app));
 }
 
+TEST_F(HeldWithDependencies, KeepsHoldingWhatARefusalHasBlockedAlthoughItSeemsStopped) {
+  r[ip] = {.hold = Hold::dependency, .stays_unmanaged = true};
+  r[db].has_refused = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
+  r[db].has_refused = false;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs, db));
+}
+
 TEST_F(HeldWithDependencies, HoldsStorageThatIsBeingProbed) {
   r[fs] = {.is_unprobed = true, .planned = Planned::other};
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));

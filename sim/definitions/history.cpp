@@ -60,6 +60,9 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
   const bool ran_beside = (h.forked_images >> xml.image & 1U) != 0 && xml.edit >= h.forked_edit;
   // Of two edits that knew nothing of each other, either may apply. That excuses no old image.
   const bool is_rival = h.rival_edit != 0 && xml.edit >= h.rival_edit && h.left[xml.image] == 0;
+  // Without records, the disks that a choice gave up look like those of a run that followed it.
+  const bool has_last_writes = h.has_lost_records && h.host == NodeId::none &&
+                               h.written[xml.image] > h.written[h.current.image];
   return {.image_left = h.left[xml.image],
           .edit = xml.edit,
           .due_edit = h.due_edit,
@@ -68,7 +71,8 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
           .storage_shows = is_related && xml.image != h.overruled_image &&
                            h.left[xml.image] <= node.decided &&
                            h.written[h.current.image] > h.written[xml.image],
-          .is_forked = ran_beside || is_rival || (h.doubled_images >> xml.image & 1U) != 0};
+          .is_forked = ran_beside || is_rival || has_last_writes ||
+                       (h.doubled_images >> xml.image & 1U) != 0};
 }
 
 // A fork lasts until the nodes that have saved it hear of a later run.

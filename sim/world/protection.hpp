@@ -43,17 +43,21 @@ bool is_paused_by_us(const W& w, unsigned domain) {
 }
 
 // A migration's claim is all that tells its copy from a guest that a person has paused
-// (architecture, section 12). This follows one guest, and excuses it until it executes again.
+// (architecture, section 12). This follows one guest, and excuses it until it executes alone.
 class LostMigrationClaim {
  public:
   template <class D>
   void follow(const D& d) {
     if (unsettled_ != 0 && (d.torn || d.newest.epoch < unsettled_)) is_lost_ = true;
-    unsettled_ = d.newest.unsettled() ? d.newest.epoch : 0;
+    const NodeId other = d.newest.other;
+    const bool names_copy = other != NodeId::none && fakes::active(d.places[index(other)].cell);
+    unsettled_ = d.newest.unsettled() || names_copy ? d.newest.epoch : 0;
     if (!is_lost_) return;
     const auto executes = [](const auto& place) { return fakes::executing(place.cell); };
     const auto runs_method = [](const auto& place) { return place.runs[0].life != Life::none; };
+    const auto is_active = [](const auto& place) { return fakes::active(place.cell); };
     is_lost_ = has_journey(d) || std::ranges::none_of(d.places, executes) ||
+               std::ranges::count_if(d.places, is_active) > 1 ||
                std::ranges::any_of(d.places, runs_method);
   }
   bool excuses(Lapse lapse) const { return is_lost_ && lapse == Lapse::paused; }
@@ -80,6 +84,14 @@ bool has_holder(const W& w) {
     if (!is_steered(w, d) && hold_of(w, d) != node::Hold::dependency) return true;
   }
   return false;
+}
+
+// The scheduler would undo its own transition, as it can with guests that are to stay apart. That
+// happens at the next cluster-recheck-interval, which is not simulated.
+template <PacemakerWorld W>
+bool awaits_recheck(const W& w, unsigned domain) {
+  const pacemaker::Plan plan = pacemaker::plan_for(w.pacemaker, 0, resource_at(domain));
+  return !w.pacemaker.parts[0].busy && !plan.stops.empty() && !plan.live;
 }
 
 // `has_slow_network`: migrations may time out however often they are tried.
@@ -126,7 +138,8 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (is_set_by_us(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
     return Lapse::held;
   }
-  if (is_ours(w.controls[domain].constraint)) return Lapse::constrained;
+  if (is_ours(w.controls[domain].constraint) && !awaits_recheck(w, domain))
+    return Lapse::constrained;
   if (r.executing == 0) {
     const bool is_given_up =
         r.why == NoRecovery::starts_failed_about && !has_no_hypervisor(w, domain);

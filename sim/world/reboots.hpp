@@ -129,7 +129,8 @@ void note_circumstances(W& w, unsigned domain) {
       here.stop.cause = RebootCause::node_lost;
     } else if (here.stop.cause == RebootCause::none ||
                here.stop.cause == RebootCause::unexplained) {
-      const bool matters = fakes::active(w.domains[domain].places[index(n)].cell);
+      const auto& d = w.domains[domain];
+      const bool matters = fakes::active(d.places[index(n)].cell) || d.newest.unsettled();
       here.stop.cause = matters ? cause_of_stop(w, domain, n) : RebootCause::unexplained;
     }
   }
