@@ -42,10 +42,20 @@ domain_xml() {
   domain_text "guest.name=$name guest.mode=$mode guest.dirty=$dirty guest.tick=$tick"
 }
 
+# QEMU 7.2 tracks all writes of an emulated guest only if its memory is no multiple of 256 KiB
+# (docs/lab.md), and libvirt rounds to MiB.
+odd_memory() {
+  local size=$(($1 * 1024 + 8))k
+  printf "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>"
+  printf "<arg value='%s'/>" -object "memory-backend-ram,id=odd,size=$size" -m "size=$size" \
+    -machine memory-backend=odd
+  printf '</commandline>'
+}
+
 # domain_text GUEST: with the name, uuid, memory, variables and image of domain_xml; GUEST is what
 # the kernel is told.
 domain_text() {
-  local type accel='' machine=pc-i440fx-7.2 kernel firmware='' tpm='' disk=''
+  local type accel='' machine=pc-i440fx-7.2 kernel firmware='' tpm='' disk='' options=''
   kernel=$(guest_kernel)
   if [[ -n $variables ]]; then
     machine=pc-q35-7.2 kernel=${kernel%/*}/vmlinuz
@@ -66,6 +76,8 @@ domain_text() {
   type=$(accelerator)
   if [[ $type == tcg ]]; then
     type=qemu accel="<tcg><tb-cache unit='MiB'>32</tb-cache></tcg>"
+    # Tests edit the memory of the smaller ones, which these options would overrule.
+    ((memory < 512)) || options=$(odd_memory "$memory")
   fi
   cat <<X
 <domain type='$type'>
@@ -92,7 +104,7 @@ domain_text() {
     </serial>
     $tpm<memballoon model='none'/>
     <panic model='isa'/>
-  </devices>
+  </devices>$options
 </domain>
 X
 }
