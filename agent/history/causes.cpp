@@ -36,7 +36,8 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   const bool is_migration = !is_start && !is_stop;
   if (verb == "drain") return !is_start && has_word(command, action.node);
   if (verb == "undrain") return is_migration && has_word(command, action.subject);
-  if (verb == "migrate" || verb == "switch") return !is_start && is_named;
+  if (verb == "migrate" || verb == "switch")
+    return is_named && (is_stop || (is_migration && has_word(command, action.subject)));
   if (verb == "start" || verb == "protect") return is_start && is_named;
   if (verb == "shutdown" && command.words.size() == 1)
     return is_stop && command.node == action.node;
@@ -48,7 +49,7 @@ bool ends_job_of(const HistoryRecord& command, const HistoryRecord& event) {
   if (!has_word(command, event.resource) && !has_word(command, event.guest)) return false;
   const std::string& verb = command.words.front();
   if (event.type == EventType::started) return verb == "stop" || verb == "migrate";
-  return verb == "migrate" &&
+  return verb == "migrate" && (event.subject.empty() || has_word(command, event.subject)) &&
          (event.type == EventType::migrated || event.type == EventType::migration_failed ||
           event.type == EventType::migration_cancelled);
 }
@@ -122,16 +123,19 @@ bool Causes::holds(EventType on, const std::string& subject, const HistoryRecord
 }
 
 Cause Causes::of(const HistoryRecord& action) {
+  const bool is_disabled =
+      action.type == EventType::stopped && holds(EventType::disabled, action.resource, action);
   if (const HistoryRecord* command = command_for(action)) {
     const std::string& verb = command->words.front();
-    return {typed_command(*command), verb == "stop" || verb == "shutdown"};
+    const bool stays_off = verb == "stop" || verb == "shutdown";
+    // Somebody else has stopped a guest that was only to move.
+    if (stays_off || verb == "restart" || !is_disabled) return {typed_command(*command), stays_off};
   }
   if (action.type == EventType::started) return {};
   const std::string& node = action.node;
   if (action.type == EventType::stopped) {
     if (holds(EventType::quorum_lost, node, action)) return {node + " had lost quorum"};
-    if (holds(EventType::disabled, action.resource, action))
-      return {"its resource was disabled", true};
+    if (is_disabled) return {"its resource was disabled", true};
   }
   if (holds(EventType::standby, node, action)) return {node + " was in standby"};
   if (holds(EventType::shutdown, node, action)) return {"Pacemaker was stopping on " + node};

@@ -172,6 +172,21 @@ TEST_F(Story, BlamesNoCommandThatHadEndedOrWasForAnotherGuest) {
   EXPECT_THAT(told(), ElementsAre("migrated from n1 to n2: n1 was in standby; paused for 45 ms"));
 }
 
+TEST_F(Story, TellsTwoMigrationsAtOnceApartByTheirTargets) {
+  type({"migrate", "web", "n2"}, 90, command_succeeded, 101);
+  type({"migrate", "web", "n3"}, 91, command_succeeded, 121);
+  web(migrated, 100, "n1").subject = "n2";
+  web(migrated, 120, "n2").subject = "n3";
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("migrate web n2"), HasSubstr("migrate web n3")));
+}
+
+TEST_F(Story, BlamesNoMigrationForTheStopOfADisabledGuest) {
+  type({"migrate", "web", "n2"}, 90, command_failed, 120);
+  web(disabled, 95, "n1");
+  web(stopped, 100, "n1");
+  EXPECT_EQ(told().back(), "stopped on n1: its resource was disabled");
+}
+
 TEST_F(Story, NamesTheLossOfQuorumAndCountsAnOutageThatLasts) {
   of_node(quorum_lost, 98, "n1");
   web(stopped, 110, "n1");

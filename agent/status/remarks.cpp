@@ -333,6 +333,12 @@ const Decision& last_that_counts(const Situation& s, const NodeSituation& n) {
   return std::ranges::any_of(s.nodes, ran_there) ? last : start->decision;
 }
 
+bool is_obsolete(const OwedByNode& debt, const Situation& s) {
+  const auto node = std::ranges::find(s.nodes, debt.node, &NodeSituation::node);
+  if (debt.debt != Debt::destroy_copy || node == s.nodes.end()) return false;
+  return proves_inactive(classify(node->seen)) || s.claim.claim.owner == debt.node;
+}
+
 std::vector<std::string> remarks_on(const Situation& s) {
   Remarks found;
   if (!s.new_owner.empty()) return found;  // which has remarks of its own

@@ -172,6 +172,15 @@ TEST_F(RemarksTest, NameDebts) {
   EXPECT_THAT(remarks_on(s), says("n2 could not finish: undefine on n1 (claim 2)"));
 }
 
+TEST_F(RemarksTest, ADestroyIsOwedOnlyWhileTheCopyMayExist) {
+  const OwedByNode debt{"n1", Debt::destroy_copy, "n2", 2};
+  EXPECT_TRUE(is_obsolete(debt, s));
+  s.nodes[1].seen = {};
+  EXPECT_FALSE(is_obsolete(debt, s));
+  s.nodes[1].seen = {.activity = Activity::paused};
+  EXPECT_FALSE(is_obsolete(debt, s));
+}
+
 TEST_F(RemarksTest, NameAGuestThatWasStartedByHand) {
   s.claim.claim = {};
   s.exported.intact = true;

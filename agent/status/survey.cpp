@@ -319,6 +319,7 @@ void add_debts(Situation& s) {
       s.owed.push_back({node.node, d.debt, d.node, d.epoch});
     }
   }
+  std::erase_if(s.owed, [&s](const OwedByNode& debt) { return is_obsolete(debt, s); });
 }
 
 // Of a migration that runs now; a few do so at a time.
