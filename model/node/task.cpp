@@ -88,10 +88,12 @@ Request after_forecast(TaskRun& r, const Reply& forecast) {
 
 RefusalMove refusal_move(const TaskRun& r) {
   const ResourceStatus& s = r.status;
+  // A start may wait for a fencing, and the guest should not run with the refusal's on-fail.
+  const bool may_migrate = s.is_managed && s.place != Place::nowhere;
   return judge_refusal({.has_refused = s.has_refused,
                         .place = s.place,
                         .is_quorate = s.is_quorate,
-                        .is_busy = s.is_managed ? s.is_under_way : s.is_busy,
+                        .is_busy = may_migrate ? s.is_under_way : s.is_busy,
                         .has_refreshed = r.has_refreshed,
                         .has_unfinished_stop = s.has_unfinished_stop});
 }

@@ -195,7 +195,9 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (adoption_is_due(v, m, now_s)) return Task::adopt;
   // Its pin stays until it is settled, and that may take a sweep.
   const bool keeps_pin = v.has_dependencies && v.is_failed;
-  if (v.has_constraint && !v.is_restarting && !keeps_pin && (v.is_calm || is_ours(v.hold))) {
+  // Another node would remove the pin of a retry before that has ended the hold.
+  const bool may_review = is_ours(v.hold) ? v.is_here : v.is_calm;
+  if (v.has_constraint && !v.is_restarting && !keeps_pin && may_review) {
     return Task::review_constraint;
   }
   if (!v.is_calm) return Task::none;

@@ -181,7 +181,8 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::convert_hold: return v.local.has_hold_note && !v.is_pending;
     case Task::check_hold: return is_ours(v.hold) && v.is_here && !v.is_pending;
     case Task::rescue: return is_ours(v.hold) && v.place != Place::member;
-    case Task::review_constraint: return v.has_constraint && !v.is_pending;
+    case Task::review_constraint:
+      return v.has_constraint && !v.is_pending && (v.is_here || !is_ours(v.hold));
     case Task::adopt:
       return v.is_here && !v.is_pending &&
              (is_ours(v.hold) ||
