@@ -84,16 +84,19 @@ std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration) {
     const auto has = [&](const char* flag) { return std::ranges::count(words, flag) > 0; };
     const auto stage = from_text<jobs::DrainStage>(words.empty() ? "" : words.front());
     if (!stage || *stage == jobs::DrainStage::none) continue;
-    all.emplace(attribute_of(found.node().parent().parent(), "uname"),
-                jobs::Drain{*stage, has("for-shutdown"), {has("allow-reboot"), has("allow-stop")}});
+    all.emplace(
+        attribute_of(found.node().parent().parent(), "uname"),
+        jobs::Drain{
+            *stage, has("for-shutdown"), {has("allow-reboot"), has("allow-stop")}, has("awaited")});
   }
   return all;
 }
 
 std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain) {
-  const std::string text = fmt::format(
-      "{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
-      drain.consent.reboot ? " allow-reboot" : "", drain.consent.stop ? " allow-stop" : "");
+  const std::string text =
+      fmt::format("{}{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
+                  drain.consent.reboot ? " allow-reboot" : "",
+                  drain.consent.stop ? " allow-stop" : "", drain.is_awaited ? " awaited" : "");
   return set_node_attribute(cib, node, "xvm-drain", drain.exists() ? text : "");
 }
 

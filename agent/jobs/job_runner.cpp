@@ -112,7 +112,7 @@ jobs::Host JobRunner::observe() {
   const CibSnapshot& s = *snapshot_;
   jobs::Host host{.self = s.node_called(self_), .now_s = uptime_s()};
   host.is_stopping = s.is_draining(host.self) &&
-                     s.configuration.nodes[host.self].drain.is_for_shutdown &&
+                     s.configuration.nodes[host.self].drain.node_stops() &&
                      pacemaker_stops(programs_);
   host.jobs.resize(s.resources.size());
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) {

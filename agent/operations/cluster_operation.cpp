@@ -130,6 +130,9 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
               : "stop",
           resource);
     }
+    if (is_slow && job_of(resource).shuts_down() && now.state == "running" &&
+        snapshot().has_migration())
+      now.problem = "it waits for a migration of Pacemaker's; xvm migrate GUEST --cancel ends that";
     const std::string line = to_text({.resources = {now}});
     const bool is_at_rest = now.state == "running" || now.state == "stopped";
     const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;

@@ -40,6 +40,8 @@ void clear_failures(ClusterOperation& operation, const CrmStatus& now,
 void report_running(ClusterOperation& operation, const std::string& resource) {
   const CrmResource* seen = operation.cluster().resource(resource);
   if (seen != nullptr && !seen->nodes.empty() && !seen->failed) return operation.report(resource);
+  if (operation.status_of(resource).is_disabled && !operation.status_of(resource).is_restarting)
+    return operation.report(resource, "somebody has stopped it meanwhile; see xvm history");
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
@@ -109,6 +111,9 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
       operation.report(resource);
     } else if (is_left_alone(operation.status_of(resource))) {
       operation.report(resource, unmanaged_problem(resource));
+    } else if (std::ranges::count(operation.planned_guests(), resource) > 0 &&
+               !operation.status_of(resource).is_disabled && !operation.job_of(resource).exists()) {
+      operation.report(resource, "somebody has started it meanwhile; see xvm history");
     } else {
       operation.report_trouble(resource, "Pacemaker has not stopped it");
     }
@@ -159,7 +164,7 @@ std::optional<Outcome> cancel_job(const std::string& resource, const OperationOr
   if (operation.submission() != jobs::Submission::queued) return std::nullopt;
   if (!is_cancelled) return operation.outcome;
   const std::string source = operation.snapshot().name_of(operation.job_of(resource).source);
-  if (operation.drain_of(source).is_for_shutdown) {
+  if (operation.drain_of(source).node_stops()) {
     operation.outcome.summary = fmt::format(
         "The migration is cancelled, but Pacemaker is stopping on {}: {} will be shut down there",
         source, resource);

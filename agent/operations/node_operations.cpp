@@ -139,13 +139,20 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain, const Le
     if (!is_guest) operation.outcome.resources.back().node = node;  // a clone has several
   }
   const CrmNode* now = operation.cluster().node(node);
+  if (operation.drain_of(node).is_for_shutdown) {
+    operation.outcome.needs_attention = true;
+    operation.outcome.planned.clear();
+    operation.outcome.summary =
+        "Pacemaker is stopping on " + node + ". The drain was ended meanwhile: it gets no standby.";
+    return;
+  }
   const bool is_draining = operation.drain_of(node).exists();
   operation.outcome.needs_attention |= is_draining;
   if (is_draining) operation.outcome.planned.clear();
   if (now != nullptr && now->is_online() && !now->standby && !is_draining) {
     operation.outcome.needs_attention = true;
     operation.outcome.planned.clear();
-    operation.outcome.summary = node + " was taken out of standby meanwhile: NOT safe to reboot.";
+    operation.outcome.summary = node + " was undrained meanwhile: NOT safe to reboot.";
     return;
   }
   if (left.empty() && drain.costs_quorum) {
@@ -177,9 +184,11 @@ std::string await_member(const std::string& node, OperationOrder order) {
   const auto is_over = [&] {
     const CrmNode* seen = operation.cluster().node(node);
     return seen == nullptr ||
-           (seen->is_member() && !seen->shutdown && pacemaker::may_act(operation.cib()));
+           (seen->is_member() && !seen->shutdown && !operation.drain_of(node).node_stops() &&
+            pacemaker::may_act(operation.cib()));
   };
   if (operation.read() && is_over()) return {};
+  if (operation.drain_of(node).node_stops()) order.tell("Pacemaker is stopping on " + node);
   order.tell("waiting for " + node + " to join the cluster");
   if (operation.follow({}, is_over)) return {};
   return node + " has not joined the cluster: start Pacemaker there, or add --stay";
@@ -278,11 +287,10 @@ std::string drain_before_shutdown(const std::string& node, const OperationOrder&
     (void)operation.follow({}, [&] { return operation.snapshot().is_quorate || may_give_up(); });
     if (!operation.snapshot().is_quorate) return operation.outcome.error;
   }
+  const bool drains = operation.apply({.command = jobs::Command::leave}, {}, node) &&
+                      operation.submission() == jobs::Submission::queued;
   const auto is_over = [&] { return !operation.drain_of(node).is_under_way() || may_give_up(); };
-  while (operation.apply({.command = jobs::Command::leave}, {}, node) &&
-         operation.submission() == jobs::Submission::queued && operation.follow({}, is_over) &&
-         must_drain_again(operation.snapshot(), operation.snapshot().node_called(node))) {
-  }
+  if (drains) (void)operation.follow({}, is_over);
   return operation.outcome.error;
 }
 

@@ -196,6 +196,11 @@ class ChangePlanner {
     const Plan plan = s_.forecast(p_.goal);
     refuse_stop_under_unmanaged(plan);
     p_.without_consent = added_shutdowns(s_.plan, plan);
+    for (Resource r = 0; r < plan.size(); ++r) {
+      const ResourceState& guest = s_.resources[r];
+      if (has(guest.nodes, node_) && guest.reboots_once_managed())
+        p_.without_consent.push_back({r});
+    }
     std::erase_if(p_.without_consent, [this](const GuestShutdown& one) {
       return is_to_stay_off(one.guest) || may_drain(true, one.stays_off, change_.consent);
     });

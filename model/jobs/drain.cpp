@@ -18,6 +18,7 @@ class DrainStep {
     const bool is_called_off = host.self == node_ && !host.is_stopping;
     const bool is_over = !s_.is_member(node_) || s_.nodes[node_].is_stopping;
     if (is_over || (drain_.is_for_shutdown && is_called_off)) return end();
+    drain_.is_awaited &= !is_called_off;
     if (next_.nodes[node_].is_in_standby || s_.nodes[node_].has_other_standby) {
       // Pacemaker would leave without a stop for a guest that it has not found here yet.
       if (!s_.expects_guest(node_)) end();
@@ -37,12 +38,13 @@ class DrainStep {
     const Plan plan = s_.forecast(standby);
     // While a clone starts or a node is probed, Pacemaker would reboot what can migrate later.
     if (s_.is_busy() && shuts_guest_down(plan)) return;
-    if (!drain_.is_for_shutdown && is_blocked(plan)) {
-      drain_.stage = DrainStage::blocked;
-    } else if (drain_.stage != DrainStage::shutting_down && queue_shutdowns(plan)) {
+    const bool may_go_on = drain_.node_stops() || !is_blocked(plan);
+    if (may_go_on && drain_.stage != DrainStage::shutting_down && queue_shutdowns(plan)) {
       drain_.stage = DrainStage::shutting_down;
     } else if (drain_.is_for_shutdown) {
       drain_.stage = DrainStage::ready;
+    } else if (is_blocked(plan)) {
+      drain_.stage = DrainStage::blocked;
     } else {
       end();
     }
@@ -127,6 +129,8 @@ class DrainStep {
       if (is_here(r) && next_.resources[r].job.state == JobState::failed) return true;
       if (is_shut_down(plan, r) && !may_drain(true, plan[r].starts_on == 0, drain_.consent))
         return true;
+      if (is_here(r) && guest.reboots_once_managed() && !may_drain(true, false, drain_.consent))
+        return true;
       // Pacemaker does not wait for an unmanaged guest before it stops that guest's storage.
       if (guest.is_any_guest() && is_here(r) && !guest.is_managed &&
           stops_needed_on(s_, plan, r, node_))
@@ -170,10 +174,6 @@ void step_drains(const Snapshot& s, const Host& host, Configuration& next) {
     const auto n = static_cast<Node>(i);
     if (s.is_draining(n) && (n == host.self || !s.has_service(n))) DrainStep(s, next, n).run(host);
   }
-}
-
-bool must_drain_again(const Snapshot& s, Node n) {
-  return s.is_quorate && !s.is_draining(n) && (s.is_open(n) || s.expects_guest(n));
 }
 
 bool has_failed_to_leave(const Snapshot& s, Resource guest) {

@@ -8,9 +8,6 @@ namespace xvm::jobs {
 
 void step_drains(const Snapshot& s, const Host& host, Configuration& next);
 
-// Of a node that stops, and has waited for an administrator's drain: that was called off.
-bool must_drain_again(const Snapshot& s, Node n);
-
 bool has_failed_to_leave(const Snapshot& s, Resource guest);
 // All of those, each after the guests that it needs: their reboot may take it along.
 std::vector<Resource> refused_guests(const Snapshot& s);

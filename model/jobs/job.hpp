@@ -94,7 +94,9 @@ struct Drain {
   DrainStage stage = DrainStage::none;
   bool is_for_shutdown = false;  // of Pacemaker on the node; otherwise a standby follows
   node::Consent consent{};
+  bool is_awaited = false;  // by a shutdown, although an administrator has begun it
 
+  constexpr bool node_stops() const { return is_for_shutdown || is_awaited; }
   constexpr bool exists() const { return stage != DrainStage::none; }
   constexpr bool is_under_way() const {
     return stage == DrainStage::migrating || stage == DrainStage::shutting_down;

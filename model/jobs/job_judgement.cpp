@@ -283,6 +283,10 @@ class Judgement {
   }
 
   Verdict stopping() const {
+    const bool is_sent_in_vain = job_.goal == Goal::stop && state_.sent_to != no_node &&
+                                 step_.settings.role == TargetRole::stopped;
+    if (is_sent_in_vain && is_on(step_.host.self) && step_.host.self != state_.sent_to)
+      return Unwanted{};
     const bool is_shutting_down = state_.is_stopping || local_.is_working;
     if (is_shutting_down) return job_.is_forced && is_on(job_.source) ? Verdict(Forced{}) : waits;
     if (step_.settings.role == TargetRole::started) return Obsolete{};

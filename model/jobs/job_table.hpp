@@ -100,6 +100,8 @@ struct JobTable : TableOf<JobTable> {
     Row<ShuttingDown, WorkDone,       Stopping, Run<request_stop>>,
     Row<ShuttingDown, Abandoned,      Stopping, Run<request_stop>>,
     Row<Stopping,     Forced,         Stay,     Run<destroy>>,
+    // R25: no stop waits for Pacemaker's copy of a guest that is to be off.
+    Row<Stopping,     Unwanted,       Stay,     Run<abort_copy>>,
     Row<Stopping,     CaughtUp,       Done,     Run<allow_start>>,
     Row<Stopping,     Obsolete,       Done>
   >;

@@ -105,6 +105,10 @@ struct ResourceState {
   // By an administrator's will, or because it is blocked.
   constexpr bool is_left_alone() const { return !is_managed && !is_set_by_us(hold); }
   constexpr bool is_any_guest() const { return kind <= ResourceKind::foreign_guest; }
+  // On a node in standby. No forecast shows that.
+  constexpr bool reboots_once_managed() const {
+    return is_any_guest() && is_left_alone() && !can_migrate && !is_failed;
+  }
 };
 
 enum class Service : std::uint8_t {

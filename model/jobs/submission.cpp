@@ -4,6 +4,7 @@
 #include "model/jobs/placement.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace xvm::jobs {
 namespace {
@@ -72,7 +73,10 @@ Submission submit_shutdown(const Snapshot& s, Configuration& next,
                            const std::vector<Resource>& guests, Job job) {
   const auto is_worked_on = [&](Resource r) {
     const Node n = s.node_of(r);
-    return next.resources[r].job.exists() || (job.is_forced && s.resources[r].nodes != 0) ||
+    const bool ends_copy = job.goal == Goal::stop && s.resources[r].sent_to != no_node &&
+                           s.resources[r].takes_jobs && works_on(s, s.resources[r].sent_to);
+    return next.resources[r].job.exists() || ends_copy ||
+           (job.is_forced && s.resources[r].nodes != 0) ||
            (s.resources[r].takes_jobs && s.rests_on(r, n) && works_on(s, n));
   };
   if (std::ranges::none_of(guests, is_worked_on)) return Submission::by_pacemaker;
@@ -119,8 +123,11 @@ Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain dr
   if (!is_involved && !((has_guest || drain.is_for_shutdown) && works_on(s, n)))
     return Submission::by_pacemaker;
   // An administrator's drain ends in a standby, also if the host is rebooted meanwhile.
-  if (!drain.is_for_shutdown || !s.is_draining(n)) next.nodes[n].drain = drain;
-  next.nodes[n].drain.stage = DrainStage::migrating;
+  Drain& own = next.nodes[n].drain;
+  const bool node_stops = drain.node_stops() || own.node_stops();
+  if (!drain.is_for_shutdown || !own.exists()) own = drain;
+  own.is_awaited = node_stops && !own.is_for_shutdown;
+  own.stage = DrainStage::migrating;
   for (ResourceSettings& guest : next.resources) {
     if (guest.job.is_left_behind() && guest.job.source == n) guest.job = {};
   }
@@ -129,7 +136,14 @@ Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain dr
 
 void cancel_drain(Configuration& next, Node n) {
   next.nodes[n].is_in_standby = false;
-  if (!next.nodes[n].drain.is_for_shutdown) next.nodes[n].drain = {};
+  Drain& drain = next.nodes[n].drain;
+  if (drain.is_awaited) drain = {DrainStage::migrating, true, {true, true}};
+  if (drain.is_for_shutdown || std::exchange(drain, {}).stage != DrainStage::shutting_down) return;
+  // What it is shutting down boots here again.
+  for (ResourceSettings& guest : next.resources) {
+    if (guest.job.shuts_down() && guest.job.source == n && guest.drained_from == n)
+      guest.job.target = no_node;
+  }
 }
 
 bool cancel_migration(Configuration& next, Resource guest) {

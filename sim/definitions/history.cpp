@@ -299,7 +299,8 @@ bool is_in_doubt(const Scene& s) {
   if (std::ranges::any_of(s.nodes, is_full) && std::ranges::any_of(s.nodes, has_doubt)) return true;
   Knowledge kept = s.has_directory ? s.shared.told : Knowledge{};
   const std::uint32_t last_change = *std::max_element(h.left.begin(), h.left.end());
-  if (s.is_unconnected) return kept.as_of < last_change;
+  if (s.is_unconnected)
+    return kept.as_of < last_change || s.shared.version.phase == definitions::Phase::changing;
   for (const NodeDefinitions& node : s.nodes) kept.add(node.secret.told);
   const bool is_kept = kept.as_of >= last_change;
   return !is_kept &&

@@ -326,7 +326,6 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
       return;
     case Kind::leave_ends:
       s.deeds.touch_all();
-      if (c.detail == 0 && drains_again(w, c.node, s)) return;
       w.jobs[index(c.node)].leaves = false;
       return stop_pacemaker(w, c.node);
     default: return signal_pacemaker(w, c.node, s);

@@ -20,6 +20,11 @@ bool is_in_our_care(const W& w, unsigned domain, NodeId n) {
   for (unsigned d = 0; d < w.domain_count; ++d) {
     const bool blocks = pacemaker::status_of(w.pacemaker, 0, resource_at(d)).blocked;
     if (blocks && !w.controls[d].has_refused) return false;
+    // No hold may keep a node from leaving. Without our on-fail, it would be fenced for this stop.
+    const bool has_failed_stop =
+        w.pacemaker.cells[d][index(n)].failure == pacemaker::Failure::block &&
+        !w.controls[d].nodes[index(n)].has_refused_stop;
+    if (has_failed_stop && pacemaker_stops(w, n)) return false;
   }
   return hold_of(w, domain) == node::Hold::none &&
          (cell.role == pacemaker::Role::started || is_ahead_on(w, domain, n));

@@ -255,17 +255,6 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
   commit_jobs(w, snapshot, plan_change(snapshot, change).next, s);
 }
 
-// As `xvm leave` does when its wait has ended.
-template <PacemakerWorld W>
-bool drains_again(W& w, NodeId n, Scratch& s) {
-  if (!in_touch(w, n) || w.pacemaker.nodes[index(n)].side == pacemaker::no_side) return false;
-  const JobSnapshot<W> snapshot(w, n);
-  const auto self = static_cast<jobs::Node>(n);
-  if (!must_drain_again(snapshot, self)) return false;
-  commit_jobs(w, snapshot, plan_change(snapshot, {jobs::Command::leave, {}, self}).next, s);
-  return w.jobs[self].drain.exists();
-}
-
 // The method of a job outlives the service.
 template <PacemakerWorld W>
 void end_job_controller(W& w, NodeId n) {

@@ -86,12 +86,12 @@ bool has_holder(const W& w) {
   return false;
 }
 
-// The scheduler would undo its own transition, as it can with guests that are to stay apart. That
-// happens at the next cluster-recheck-interval, which is not simulated.
+// The scheduler has a start or stop that Pacemaker does not run: it follows an unmanaged guest, or
+// waits for the next cluster-recheck-interval, which is not simulated.
 template <PacemakerWorld W>
-bool awaits_recheck(const W& w, unsigned domain) {
+bool has_postponed_action(const W& w, unsigned domain) {
   const pacemaker::Plan plan = pacemaker::plan_for(w.pacemaker, 0, resource_at(domain));
-  return !w.pacemaker.parts[0].busy && !plan.stops.empty() && !plan.live;
+  return !w.pacemaker.parts[0].busy && has_action(plan) && !plan.live;
 }
 
 // `has_slow_network`: migrations may time out however often they are tried.
@@ -138,7 +138,7 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (is_set_by_us(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
     return Lapse::held;
   }
-  if (is_ours(w.controls[domain].constraint) && !awaits_recheck(w, domain))
+  if (is_ours(w.controls[domain].constraint) && !has_postponed_action(w, domain))
     return Lapse::constrained;
   if (r.executing == 0) {
     const bool is_given_up =

@@ -5,6 +5,7 @@
 //   r.executing == 1 || r.why != NoRecovery::none     // else L1 is broken
 #pragma once
 
+#include "fakes/pacemaker/step.hpp"
 #include "fakes/rgm/step.hpp"
 #include "model/invariants/invariants.hpp"
 #include "sim/world/cluster.hpp"
@@ -271,6 +272,10 @@ NoRecovery why_at_master(const W& w, unsigned domain) {
   const NodeId n = master_of(w, domain);
   if (is_lost_unclean(w, n) || waits_for_fencing_at(w, n)) return NoRecovery::not_fenced;
   if (const NoRecovery why = why_not_here(w, domain, n); why != NoRecovery::none) return why;
+  // Pacemaker starts no monitor ahead of a migration, even one that an order keeps it from.
+  if (!w.pacemaker.cells[domain][index(n)].monitored &&
+      pacemaker::plan_for(w.pacemaker, 0, resource_at(domain)).live)
+    return NoRecovery::affinity_forbids;
   const bool stays = w.domains[domain].policy.on_poweroff == OnPoweroff::stay;
   const bool off = !fakes::active(w.domains[domain].places[index(n)].cell);
   return stays && off ? NoRecovery::stays_off : NoRecovery::none;

@@ -104,6 +104,18 @@ drain_is_cancelled() {
   all_are_kept
   runs_on app n2
 }
+stop_ends_foreign_copy() {
+  on n1 crm_resource --move --resource app --node n1
+  within 60 is_copied app n2
+  on n3 timeout 60 xvm stop app
+  grep 'stopped on n2' <(on n1 xvm history app)
+  on n1 crm_resource --move --resource app --node n2
+  on n1 xvm start app
+  on n1 crm_resource --clear --resource app
+  within 120 was_rebooted app
+  boot app >"$BASE/app"
+  all_are_kept
+}
 pacemaker_joins() {
   begin_copy n1
   on n1 crm_resource --move --resource app --node n1
@@ -200,6 +212,24 @@ pacemaker_stops() {
   within 120 is_mounted n2
   fails has_mark '"xvm-drain"|xvm-job'
 }
+undrain_while_pacemaker_stops() {
+  local aborts
+  on n1 xvm migrate app n2
+  parameter app migrate_bandwidth 1
+  aborts=$(on n2 journalctl -u ha-xvm | grep -c aborting)
+  on n1 xvm drain n2 --no-wait
+  within 60 is_copied app n2
+  on n2 systemctl stop pacemaker &
+  within 30 has_mark awaited
+  on n1 xvm undrain n2 --stay --no-wait
+  sleep 5
+  finish_copy n2
+  wait $!
+  (($(on n2 journalctl -u ha-xvm | grep -c aborting) == aborts))
+  within 20 has_same_boot app
+  on n2 systemctl start pacemaker
+  within 120 is_mounted n2
+}
 source_dies() {
   on n1 xvm migrate legacy n2 --allow-reboot
   on n1 xvm migrate legacy n3 --allow-reboot
@@ -219,6 +249,7 @@ check 'repeated, it finds the node that accepts; undrain brings all back' one_no
 check 'a copy outlasts probes, a killed service and the restart of a crashed guest' copy_goes_on
 check 'it can be cancelled' copy_is_cancelled
 check 'a drain that may reboot leaves a guest whose copy was cancelled' drain_is_cancelled
+check 'xvm stop does not wait for a copy that Pacemaker began' stop_ends_foreign_copy
 check 'a move by Pacemaker to the same node joins it' pacemaker_joins
 check 'a standby of its target ends it' target_closes
 check 'its killed method leaves the guest running' method_is_killed
@@ -227,5 +258,6 @@ check 'a guest keeps its storage on a target that closes before Pacemaker has ca
 check '... and on one that closes before Pacemaker is told' target_closes_before_telling
 check 'what is ordered after a guest stops before it, and returns' dependents_stop_first
 check 'a node where Pacemaker stops tries each target' pacemaker_stops
+check '... and goes on with a drain that is called off' undrain_while_pacemaker_stops
 check 'a guest whose node dies during xvm stop stays off, and the others fail over' source_dies
 exit $((FAILURES > 0))
