@@ -77,6 +77,15 @@ TEST_F(HeldWithDependencies, KeepsHoldingWhatARefusalHasBlockedAlthoughItSeemsSt
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db));
 }
 
+TEST_F(HeldWithDependencies, KeepsTheLastInstanceOfItsStorageHeldWhileAStopCouldBlock) {
+  r[fs] = {.hold = Hold::dependency, .nodes = r[db].nodes};
+  r[db].hold = Hold::none;
+  r[db].has_refused = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs));
+  r[fs].node_will_stop = true;
+  EXPECT_THAT(held_after_revision(), ElementsAre());
+}
+
 TEST_F(HeldWithDependencies, HoldsStorageThatIsBeingProbed) {
   r[fs] = {.is_unprobed = true, .planned = Planned::other};
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));

@@ -240,6 +240,8 @@ void watch_definition(const Scene& s) {
   if (!s.answering.contains(s.self) || s.dump(s.self) == Xml{}) return;
   const Census c = take_census(s, Occasion::watch, s.self);
   if (fakes::active(s.cell(s.self))) note_look(s, s.self);
+  // No notice is owed for what has reached all nodes since.
+  if (s.node_list.without(s.answering).empty()) s.on(s.self).has_news = false;
   store(s, c, rule(c));
 }
 

@@ -299,8 +299,10 @@ bool waits_for_earlier_guest(const W& w, unsigned domain) {
   const pacemaker::ResourceConfig& c = w.pacemaker.resources[domain].config;
   return std::any_of(c.after.begin(), c.after.begin() + c.order_count, [&](auto first) {
     const pacemaker::Status status = pacemaker::status_of(w.pacemaker, 0, first);
-    const bool is_left_alone =
-        hold_of(w, static_cast<unsigned>(pacemaker::index(first))) == node::Hold::foreign;
+    const auto earlier = static_cast<unsigned>(pacemaker::index(first));
+    if (earlier < domain && status.active.empty() && waits_for_earlier_guest(w, earlier))
+      return true;
+    const bool is_left_alone = hold_of(w, earlier) == node::Hold::foreign;
     // Even an optional order waits for a guest that was unmanaged by hand as its migration failed.
     if (c.has_optional_orders) return is_left_alone && status.active.size() > 1;
     return is_left_alone || status.active.size() != 1 || !status.failed.empty();

@@ -100,7 +100,7 @@ survives_a_hangup() {
   lab shell "$home" timeout 90 bash -c 'xvm switch web --to "$0" &
     until virsh domjobinfo web | grep -q "Data processed"; do sleep 0.2; done
     kill -HUP $!; wait' "$target"
-  lab shell n1 timeout 180 crm_resource --wait
+  within 180 fails lab shell n1 cibadmin --query --xpath '//nvpair[@name="xvm-job"]'
   within 30 fails lab shell n1 cibadmin --query --xpath '//rsc_location[@id="cli-prefer-web"]'
   lab shell n1 crm_resource --resource web --delete-parameter migrate_bandwidth
   lab shell n1 timeout 60 crm_resource --wait
