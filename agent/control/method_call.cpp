@@ -118,6 +118,7 @@ Setting setting_for(const Options& o, const Prepared& p) {
       known.unknown_since &&
       grace_is_over(*known.unknown_since, now, std::uint64_t{config.unknown_grace_s} * 1000u);
   s.release_owed = owes(known, Debt::release);
+  s.destroy_owed = s.method == Method::stop && owes(known, Debt::destroy_copy);
   s.last_seen = p.state->last_seen();
   return s;
 }

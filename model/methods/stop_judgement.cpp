@@ -93,7 +93,8 @@ StopVerdict judge_inactive(const StopView& v, StopIntent intent) {
   if (v.claim.held_by(self)) {
     // R19: the claim that this node remembers may be of a series that was lost since.
     const bool may_be_lost = v.setting.engine == Engine::pacemaker && !v.admin_readable;
-    return {may_be_lost ? StopMove::finish : StopMove::release, Reason::stopped, self};
+    const bool keeps_claim = may_be_lost || claim_marks_stale_copy(v);
+    return {keeps_claim ? StopMove::finish : StopMove::release, Reason::stopped, self};
   }
   if (v.claim.migrated_away_from(self)) {
     return {StopMove::finish, Reason::migrated_away, v.claim.owner};
@@ -136,6 +137,13 @@ bool tries_refusal(const StopView& v) {
 }
 
 }  // namespace
+
+bool claim_marks_stale_copy(const StopView& v) {
+  // Only where libvirt answers: the next start will ask it for proof.
+  return v.setting.engine == Engine::pacemaker && v.setting.destroy_owed &&
+         v.here == Seen::absent && v.claim.other != NodeId::none &&
+         v.facts.members.contains(v.claim.other);
+}
 
 bool refuses_unseen(const StopView& v, Witness witness) {
   const bool may_be_here =

@@ -72,6 +72,10 @@ struct StopView {
 
 StopVerdict judge_stop(const StopView& view);
 
+// A probe may find what a failed migration left. Without the claim, it would take that copy for a
+// guest which a person has paused.
+bool claim_marks_stale_copy(const StopView& view);
+
 // R23, when the hypervisor is silent: a monitor would not call the guest failed either.
 bool refuses_unseen(const StopView& view, Witness witness);
 

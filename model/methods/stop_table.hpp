@@ -153,7 +153,8 @@ struct StopTable : TableOf<StopTable> {
                          c.claim.state != ClaimState::released;
     // A managed save is the guest's memory: the claim goes on naming its node (R8).
     const bool is_saved = c.survey.saved.contains(c.subject);
-    if (!ours || !can_end || is_saved) return StopEnd::keep_claim;
+    if (!ours || !can_end || is_saved || claim_marks_stale_copy(view_of(c)))
+      return StopEnd::keep_claim;
     return c.admin_readable ? StopEnd::release : StopEnd::owe_release;
   }
   // Unknown is not stopped, and it is not active either: the administrator is told which it was.

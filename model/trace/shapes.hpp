@@ -59,7 +59,8 @@ struct Shape<Setting> {
       LaterField{"on_io_error"sv, &Setting::on_io_error},
       LaterField{"inspects_domain"sv, &Setting::inspects_domain},
       LaterField{"doubts_claim"sv, &Setting::doubts_claim},
-      LaterField{"may_refuse"sv, &Setting::may_refuse}};
+      LaterField{"may_refuse"sv, &Setting::may_refuse},
+      LaterField{"destroy_owed"sv, &Setting::destroy_owed}};
 };
 
 // --- events --------------------------------------------------------------------------------------

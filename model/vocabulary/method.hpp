@@ -85,6 +85,7 @@ struct Setting {
   bool inspects_domain = false;  // start: it boots no domain that validate refuses
   bool doubts_claim = false;     // stop, reconcile: there may be a migration that it does not show
   bool may_refuse = false;       // stop: Pacemaker asks, and no monitor has found the guest failed
+  bool destroy_owed = false;     // stop, node-local debt: a failed migration may have left a copy
 
   friend constexpr bool operator==(const Setting&, const Setting&) = default;
 };

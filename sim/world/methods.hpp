@@ -137,6 +137,7 @@ Setting setting_for(const At<W>& at) {
   s.starting = s.method == Method::probe && start_is_not_over(at);
   s.unknown_grace_over = notes.grace_over;
   s.release_owed = notes.release_owed;
+  s.destroy_owed = PacemakerWorld<W> && s.method == Method::stop && !notes.copy_owed.empty();
   s.last_seen = notes.last_seen;
   return s;
 }
