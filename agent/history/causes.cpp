@@ -27,6 +27,10 @@ bool has_word(const HistoryRecord& command, const std::string& word) {
          std::find(command.words.begin() + 1, command.words.end(), word) != command.words.end();
 }
 
+bool has_target(const HistoryRecord& command, const std::string& node) {
+  return has_word(command, node) || has_word(command, "--to=" + node);
+}
+
 bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   const std::string& verb = command.words.front();
   const bool is_named = has_word(command, action.resource) || has_word(command, action.guest) ||
@@ -37,7 +41,7 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   if (verb == "drain") return !is_start && has_word(command, action.node);
   if (verb == "undrain") return is_migration && has_word(command, action.subject);
   if (verb == "migrate" || verb == "switch")
-    return is_named && (is_stop || (is_migration && has_word(command, action.subject)));
+    return is_named && (is_stop || (is_migration && has_target(command, action.subject)));
   if (verb == "start" || verb == "protect") return is_start && is_named;
   if (verb == "shutdown" && command.words.size() == 1)
     return is_stop && command.node == action.node;
@@ -49,7 +53,7 @@ bool ends_job_of(const HistoryRecord& command, const HistoryRecord& event) {
   if (!has_word(command, event.resource) && !has_word(command, event.guest)) return false;
   const std::string& verb = command.words.front();
   if (event.type == EventType::started) return verb == "stop" || verb == "migrate";
-  return verb == "migrate" && (event.subject.empty() || has_word(command, event.subject)) &&
+  return verb == "migrate" && (event.subject.empty() || has_target(command, event.subject)) &&
          (event.type == EventType::migrated || event.type == EventType::migration_failed ||
           event.type == EventType::migration_cancelled);
 }

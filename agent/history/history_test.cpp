@@ -174,10 +174,10 @@ TEST_F(Story, BlamesNoCommandThatHadEndedOrWasForAnotherGuest) {
 
 TEST_F(Story, TellsTwoMigrationsAtOnceApartByTheirTargets) {
   type({"migrate", "web", "n2"}, 90, command_succeeded, 101);
-  type({"migrate", "web", "n3"}, 91, command_succeeded, 121);
+  type({"migrate", "web", "--to=n3"}, 91, command_succeeded, 121);
   web(migrated, 100, "n1").subject = "n2";
   web(migrated, 120, "n2").subject = "n3";
-  EXPECT_THAT(told(), ElementsAre(HasSubstr("migrate web n2"), HasSubstr("migrate web n3")));
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("migrate web n2"), HasSubstr("--to=n3")));
 }
 
 TEST_F(Story, BlamesNoMigrationForTheStopOfADisabledGuest) {

@@ -41,7 +41,7 @@ void report_running(ClusterOperation& operation, const std::string& resource) {
   const CrmResource* seen = operation.cluster().resource(resource);
   if (seen != nullptr && !seen->nodes.empty() && !seen->failed) return operation.report(resource);
   if (operation.status_of(resource).is_disabled && !operation.status_of(resource).is_restarting)
-    return operation.report(resource, "somebody has stopped it meanwhile; see xvm history");
+    return operation.report(resource, "its resource is disabled; see xvm history");
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
@@ -113,7 +113,7 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
       operation.report(resource, unmanaged_problem(resource));
     } else if (std::ranges::count(operation.planned_guests(), resource) > 0 &&
                !operation.status_of(resource).is_disabled && !operation.job_of(resource).exists()) {
-      operation.report(resource, "somebody has started it meanwhile; see xvm history");
+      operation.report(resource, "its resource is enabled again; see xvm history");
     } else {
       operation.report_trouble(resource, "Pacemaker has not stopped it");
     }
