@@ -77,7 +77,7 @@ TEST_F(RefusedStop, GoesByTheEmulatorWhenTheHypervisorIsSilent) {
   const Observed silence{self, {}};
   EXPECT_EQ(after({silence, Witnessed{self, Witness::alive}}), asks);
   EXPECT_EQ(after({silence, Witnessed{self, Witness::unknown}}), asks);
-  read.claim = {};
+  read.newest = {};
   EXPECT_EQ(after({silence, Witnessed{self, Witness::unknown}}), asks);
   setting.unknown_grace_over = true;
   EXPECT_NE(after({silence, Witnessed{self, Witness::unknown}}), asks);
