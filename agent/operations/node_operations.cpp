@@ -152,7 +152,7 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain, const Le
   if (now != nullptr && now->is_online() && !now->standby && !is_draining) {
     operation.outcome.needs_attention = true;
     operation.outcome.planned.clear();
-    operation.outcome.summary = node + " was undrained meanwhile: NOT safe to reboot.";
+    operation.outcome.summary = node + " was taken out of standby meanwhile: NOT safe to reboot.";
     return;
   }
   if (left.empty() && drain.costs_quorum) {
