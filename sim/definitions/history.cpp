@@ -208,7 +208,9 @@ void note_change(const Scene& s, Xml xml) {
   for (const NodeId n : s.node_list) {
     is_known = is_known && knows_host(s.has_directory ? s.shared : s.on(n).secret);
   }
-  if (s.started_manually.contains(s.self) && !is_known) note_fork(h, h.current);
+  // Only a person makes a transient guest, also on a node that the claim still names.
+  const bool is_manual = s.started_manually.contains(s.self) || !s.cell(s.self).defined;
+  if (is_manual && !is_known) note_fork(h, h.current);
   make_current(s, xml);
   h.is_news = true;
 }
