@@ -191,10 +191,10 @@ std::optional<std::size_t> unmanaged_guest_on(DependencyGraph graph, const Clust
     const ClusterResource& guest = graph.resources[i];
     const std::uint64_t nodes = guest.is_unprobed ? ~std::uint64_t{0} : guest.nodes;
     // Beside a blocked guest, Pacemaker stops a clone without waiting for any guest, on any node.
-    // With the on-fail of a refusal, any stop that fails blocks.
-    const bool is_beside = (r.nodes & guest.nodes) != 0 && !r.node_stops && !r.node_will_stop;
-    const bool may_block =
-        guest.has_refused && (guest.stays_unmanaged || is_beside || std::popcount(r.nodes) > 1);
+    // With the on-fail of a refusal any stop that fails blocks, also after the guest's next start.
+    const bool would_be_left_behind =
+        (r.node_stops || r.node_will_stop) && std::popcount(r.nodes) <= 1;
+    const bool may_block = guest.has_refused && (guest.stays_unmanaged || !would_be_left_behind);
     const bool is_stopped_under = guest.stays_unmanaged && (nodes & stops_on) != 0;
     if (!guest.is_guest || !(may_block || is_stopped_under)) continue;
     find_relations(graph, i);

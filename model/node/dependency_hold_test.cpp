@@ -86,6 +86,14 @@ TEST_F(HeldWithDependencies, KeepsTheLastInstanceOfItsStorageHeldWhileAStopCould
   EXPECT_THAT(held_after_revision(), ElementsAre());
 }
 
+TEST_F(HeldWithDependencies, StartsNoStorageForAGuestWhoseNextStopCouldBlock) {
+  r[fs] = {.hold = Hold::dependency};
+  r[db] = {.is_guest = true, .has_refused = true};
+  EXPECT_THAT(held_after_revision(), ElementsAre(fs));
+  r[db].has_refused = false;
+  EXPECT_THAT(held_after_revision(), ElementsAre());
+}
+
 TEST_F(HeldWithDependencies, HoldsStorageThatIsBeingProbed) {
   r[fs] = {.is_unprobed = true, .planned = Planned::other};
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));

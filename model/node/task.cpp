@@ -229,8 +229,9 @@ Request retry_start(TaskRun& r) {
 bool must_revise(const TaskRun& r) {
   const bool is_of_holds =
       r.stage == Stage::hold || r.task == Task::clear_refusal || r.task == Task::revise_holds;
-  // A hold hides failures, so revisions can undo each other. A rescue refreshes nothing.
-  if (r.purpose == HoldPurpose::rescue && r.has_revised) return false;
+  // A hold hides failures, so revisions can undo each other. These two refresh nothing.
+  const bool recovers = r.purpose == HoldPurpose::recover && !r.status.is_multiple_active;
+  if ((r.purpose == HoldPurpose::rescue || recovers) && r.has_revised) return false;
   return is_of_holds && r.status.holds_are_outdated && r.status.is_quorate && !r.verifies;
 }
 

@@ -44,6 +44,14 @@ TEST(HoldReview, HoldsTheDependentsBeforeItRefreshes) {
                           read_status, refresh));
 }
 
+TEST(HoldReview, ReleasesAFailedGuestAlthoughRevisionsUndoEachOther) {
+  const Reply outdated{.status = {.hold = Hold::retry, .holds_are_outdated = true}};
+  TaskRun run = begin_task(Task::recover);
+  using enum Request;
+  EXPECT_THAT(requests_of(run, {outdated, {}, outdated}),
+              ElementsAre(read_status, revise_holds, read_status, release_hold));
+}
+
 TEST(HoldReview, ClearsARefusalBeforeItsNodeStops) {
   const Reply refused{.status = {.hold = Hold::retry, .has_refused = true}};
   const Reply cleared{.status = {.hold = Hold::retry}};

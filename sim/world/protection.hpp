@@ -86,12 +86,14 @@ bool has_holder(const W& w) {
   return false;
 }
 
-// The scheduler has a start or stop that Pacemaker does not run: it follows an unmanaged guest, or
+// The scheduler has an action that Pacemaker does not run: it follows an unmanaged guest, or
 // waits for the next cluster-recheck-interval, which is not simulated.
 template <PacemakerWorld W>
 bool has_postponed_action(const W& w, unsigned domain) {
   const pacemaker::Plan plan = pacemaker::plan_for(w.pacemaker, 0, resource_at(domain));
-  return !w.pacemaker.parts[0].busy && has_action(plan) && !plan.live;
+  // The service ends a stalled migration itself.
+  const bool is_stalled = plan.live && plan.migrate_to == pacemaker::Progress::none;
+  return !w.pacemaker.parts[0].busy && has_action(plan) && !is_stalled;
 }
 
 // `has_slow_network`: migrations may time out however often they are tried.
