@@ -84,8 +84,9 @@ class Storm:
         if self.random.random() < 0.4:
             self.overlaid.append(guest)
             return f"virsh snapshot {guest} on *"
-        return self.random.choice([f"virsh edit {guest} on *",
-                                   f"announce blockcopy of {guest} on *",
+        # A copy of a whole Debian would outlast the storm.
+        copies = [] if guest == typical.REAL_GUEST else [f"announce blockcopy of {guest} on *"]
+        return self.random.choice([f"virsh edit {guest} on *", *copies,
                                    f"lose versions of {guest} on {node}"])
 
     def fault(self, sufferers: int) -> None:
@@ -118,7 +119,7 @@ class Storm:
 
 
 def is_typical(guests: list[str]) -> bool:
-    return tuple(guests) == typical.GUESTS
+    return tuple(guests) in (typical.GUESTS, (*typical.GUESTS, typical.REAL_GUEST))
 
 
 def storm(seed: int, number: int, nodes: list[str], guests: list[str], engine: str) -> Steps:

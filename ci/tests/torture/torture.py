@@ -3,10 +3,12 @@
 
 Storms of random faults on a real cluster, each followed by a calm in which everything is repaired.
 A witness looks for violations all the time (witness.py); after each calm every guest must run on
-exactly one node (L1) and, once 'xvm reconcile' swept up, be defined there alone (S2).
+exactly one node (L1) and, once 'xvm reconcile' swept up, be defined there alone (S2). With the
+real guest, rounds with sick hosts come before each storm (sick_hosts.py).
 """
 import argparse
 import glob
+import math
 import os
 import random
 import re
@@ -19,18 +21,25 @@ from collections import Counter
 from collections.abc import Callable
 
 import plan
-import told_history
+import sick_hosts
 import typical
 from deeds import Deeds
 from engine import Engine
 from lab_nodes import nodes_of
-from pacemaker_lab import PacemakerLab
+from ledger import acknowledged
+from pacemaker_lab import LabError, PacemakerLab
+from round_order import in_turn
+from standstills import Span
+from told_history import Facts, ToldHistory
+from told_status import StatusJudge, status_on
 from under_gds import ResourceGroupManager
 from under_pacemaker import Pacemaker
 from witness import Witness
 
 PATIENCE_S = 480  # a crowded machine is slow, and a storm may end with two long copies to go
 STEADY_S = 4
+SICK_ROUNDS = 2  # before each storm
+ALL_CLEAR_S = 60  # for xvm status, once the cluster is at rest
 # Faults that can make a stop fail, and so justify a fencing: of the nodes they name, else of any.
 HINDERS_STOP = re.compile(r"kill agent|(kill|freeze) libvirtd|freeze |admin ")
 
@@ -49,6 +58,10 @@ def options() -> argparse.Namespace:
     parser.add_argument("--guests", help="independent guests instead of the typical cluster "
                         "[web,db,mail under gds, or with other than 3 nodes]")
     parser.add_argument("--nodes", type=int, default=3, choices=range(2, 7), help="[3]")
+    parser.add_argument("--real-guest", action="store_true",
+                        help="the typical cluster with a real Debian, and rounds with sick hosts")
+    parser.add_argument("--sick-hosts", nargs="*", choices=list(sick_hosts.KINDS), metavar="KIND",
+                        help=f"only these rounds, and no storm [{' '.join(sick_hosts.KINDS)}]")
     wanted = parser.parse_args()
     if wanted.plan and not wanted.guests:
         try:
@@ -59,6 +72,11 @@ def options() -> argparse.Namespace:
     can_be_typical = wanted.engine == "pacemaker" and wanted.nodes == 3
     wanted.guests = wanted.guests or (",".join(typical.GUESTS) if can_be_typical else "web,db,mail")
     wanted.typical = can_be_typical and plan.is_typical(wanted.guests.split(","))
+    if wanted.real_guest or wanted.sick_hosts is not None:
+        if not wanted.typical:
+            parser.error("--real-guest and --sick-hosts need the typical cluster")
+        wanted.guests = ",".join([*typical.GUESTS, typical.REAL_GUEST])
+    wanted.real_guest = wanted.typical and typical.REAL_GUEST in wanted.guests.split(",")
     return wanted
 
 
@@ -76,6 +94,18 @@ class Torture:
         self.story: list[str] = []
         self.storm_began_s = self.began_s
         self.done: list[tuple[float, str]] = []  # in this storm
+        self.lab = PacemakerLab(wanted.lab)
+        self.lab.nodes = self.deeds.nodes
+        self.disabled: dict[str, list[Span]] = {guest: [] for guest in self.guests}
+        self.impaired: dict[str, list[Span]] = {guest: [] for guest in self.guests}
+        self.status_judge = StatusJudge(self.witness, self.disabled, self.find)
+        self.findings: dict[str, float] = {}
+
+    def find(self, wrong: str) -> None:
+        """A violation that leaves the cluster sound: the torture goes on, and fails at its end."""
+        if wrong not in self.findings:
+            self.findings[wrong] = time.time()
+            self.note("WRONG " + wrong)
 
     def note(self, text: str, when_s: float | None = None) -> None:
         line = f"{(when_s or time.time()) - self.began_s:8.2f}  {text}"
@@ -104,6 +134,9 @@ class Torture:
         if HINDERS_STOP.match(deed):
             named = set(deed.split()) & set(self.names)
             self.witness.harms.fencing.faulty_nodes.update(named or self.names)
+        for guest in self.guests:
+            if deed in (f"offline {guest}", f"offline {typical.STARTS_AFTER.get(guest)}"):
+                self.disabled[guest].append((when_s, math.inf))  # until the calm
         is_done, said = self.deeds.do(deed)
         if deed.startswith("kill agent"):
             when_s = time.time()
@@ -125,14 +158,14 @@ class Torture:
             nodes, ticking = self.witness.lives_on(guest)
             if len(nodes) != 1 or ticking != nodes:
                 return f"{guest} has emulators on {nodes or 'none'}, ticks on {ticking or 'none'}"
+        if self.wanted.real_guest and time.time() - max(acknowledged(self.wanted.lab).values()) > 3:
+            return f"{typical.REAL_GUEST} does not serve its client"
         if self.wanted.engine == "pacemaker" and not self.is_pacemaker_at_rest():
             return "Pacemaker does not come to rest"
         return ""
 
     def is_pacemaker_at_rest(self) -> bool:
-        lab = PacemakerLab(self.wanted.lab)
-        lab.nodes = self.deeds.nodes
-        return (lab.status_at_rest(set(self.names)) is not None
+        return (self.lab.status_at_rest(set(self.names)) is not None
                 and self.witness.harms.quiet_s() > STEADY_S)
 
     def wait_for(self, is_over: Callable[[], str]) -> str:
@@ -158,6 +191,8 @@ class Torture:
             for said in self.deeds.take_back(self.guests):
                 self.note(f"taking orders back: {said}")
             wrong = self.wait_for(self.unrest)
+            for spans in self.disabled.values():
+                spans[:] = [(from_s, min(until_s, time.time())) for from_s, until_s in spans]
         if wrong and not self.witness.complaints:
             self.witness.say(f"L1: {PATIENCE_S} s after the last fault: {wrong}")
         if not self.witness.complaints:
@@ -167,7 +202,47 @@ class Torture:
         if not self.witness.complaints:
             self.judge_edits()
         if not self.witness.complaints and self.wanted.engine == "pacemaker":
-            self.judge_history()
+            self.judge_at_rest()
+
+    def sicken(self, kind: str, number: int) -> None:
+        if self.witness.complaints or not self.comes_to_rest():
+            return
+        self.note(f"--- sick host: {kind}")
+        self.counts[kind] += 1
+        sick = sick_hosts.SickRound(self.lab, self.witness,
+                                    random.Random(f"{self.wanted.seed} sick {number}"), self.note)
+        try:
+            sick_hosts.KINDS[kind](sick)
+        except LabError as error:
+            self.witness.say(f"{kind}: {error}")
+        for guest, span in sick.impaired.items():
+            self.impaired[guest].append(span)
+        if self.comes_to_rest():
+            self.judge_at_rest()
+            sick.judge_guests()
+        for wrong in sick.wrong:
+            self.find(f"{kind}: {wrong}")
+
+    def comes_to_rest(self) -> bool:
+        if (wrong := self.wait_for(self.unrest)) and not self.witness.complaints:
+            self.witness.say(f"L1: {PATIENCE_S} s after the last fault: {wrong}")
+        return not self.witness.complaints
+
+    def judge_at_rest(self) -> None:
+        if self.wanted.real_guest:
+            has_all, said = self.deeds.call("lab", "witness", typical.REAL_GUEST)
+            self.note(f"{typical.REAL_GUEST}: {said}")
+            self.witness.say(None if has_all else f"S10: {typical.REAL_GUEST}: {said}")
+        self.judge_all_clear()
+        self.judge_history()
+
+    def judge_all_clear(self) -> None:
+        until_s = time.time() + ALL_CLEAR_S
+        for node in self.witness.nodes:
+            while not (told := status_on(node, "--timeout", "20")) or told.code or told.faults:
+                if time.time() > until_s:
+                    return self.find(f"status: all is well, but {node.name} reports {told}")
+                time.sleep(2)
 
     def sweep(self) -> None:
         for guest in self.guests:
@@ -189,13 +264,14 @@ class Torture:
                                "--json", "--timeout", "20", "--since", f"{self.observed_s()}s"],
                               env={**os.environ, "XVM_LAB": self.wanted.lab}, check=True,
                               capture_output=True, text=True).stdout
+        with open(self.wanted.lab + "/cluster/history.json", "w", encoding="utf-8") as evidence:
+            evidence.write(told)
         for guest in self.guests:
-            lives = [(node, began_s, last_s) for (node, whose, _), (began_s, _, last_s)
-                     in list(self.witness.seen.items()) if whose == guest]
             for home in self.witness.lives_on(guest)[0]:
-                wrong = told_history.untrue(told, guest, home, lives,
-                                            list(self.witness.tick_times[guest]))
-                self.witness.say(self.witness.wrong("history", guest, wrong))
+                facts = Facts(home, self.witness.lives(guest), list(self.witness.tick_times[guest]),
+                              self.impaired[guest], self.disabled[guest])
+                for wrong in ToldHistory(told, guest).untruths(facts):
+                    self.find(f"history: {guest}: {wrong}")
 
     def observed_s(self) -> int:
         return int(time.time() - self.began_s)
@@ -210,7 +286,17 @@ class Torture:
     def run(self) -> int:
         self.witness.start()
         storm, until_s = self.wanted.storm, self.began_s + self.wanted.minutes * 60
+        if self.wanted.engine == "pacemaker":
+            self.status_judge.start()
+        kinds = list(sick_hosts.KINDS)
+        if self.wanted.sick_hosts is not None:
+            until_s = 0
+            for number, kind in enumerate(self.wanted.sick_hosts or kinds):
+                self.sicken(kind, number)
         while time.time() < until_s and not self.witness.complaints:
+            if self.wanted.real_guest and not self.wanted.plan:
+                for number in range((storm - 1) * SICK_ROUNDS, storm * SICK_ROUNDS):
+                    self.sicken(kinds[in_turn(str(self.wanted.seed), number, len(kinds))], number)
             self.note(f"--- storm {storm} of seed {self.wanted.seed}")
             if self.wanted.plan:
                 with open(self.wanted.plan, encoding="utf-8") as file:
@@ -223,6 +309,7 @@ class Torture:
                 self.calm()
             storm += 1
         self.witness.stop()
+        self.witness.complaints += [(when_s, wrong) for wrong, when_s in self.findings.items()]
         if self.wanted.save:
             self.save_storm(self.wanted.save, storm - 1)
         self.retrace()
@@ -255,15 +342,17 @@ class Torture:
               f"{sum(h.moves for h in histories)} live migrations, "
               f"{sum(len(h.boots) for h in histories)} boots, "
               f"{sum(w.count() for w in self.witness.writes.values())} acknowledged writes, "
-              f"{self.witness.looks} looks")
+              f"{self.witness.looks} looks, "
+              f"{self.status_judge.judged} answers of xvm status about a guest that was down")
         for when_s, wrong in self.witness.complaints[:5]:
             self.note("VIOLATION " + wrong, when_s)
         if not self.witness.complaints:
             print(f"no violation of S1, S2, S3, S4, S10 and L1, no harm (seed {self.wanted.seed})")
             return
         folder = self.keep_evidence(storm)
+        shape = " --real-guest" if self.wanted.real_guest else ""
         print(f"What happened is in {folder}. Repeat this storm, or what was done in it, with\n"
-              f"  ci/lab torture --seed {self.wanted.seed} --storm {storm} --minutes 1\n"
+              f"  ci/lab torture{shape} --seed {self.wanted.seed} --storm {storm} --minutes 1\n"
               f"  ci/lab torture --plan {folder}/storm.scn\n"
               f"  xvm-sim replay {folder}/storm.scn")
 
@@ -300,6 +389,8 @@ def main() -> int:
     shape = ["--typical"] if wanted.typical else [
         "--nodes", str(wanted.nodes), "--guests", wanted.guests, "--engine", wanted.engine,
         "--agent", "ha-xvm", *(["--made-by", "protect"] if wanted.engine == "pacemaker" else [])]
+    if wanted.real_guest:
+        shape.append("--real-guest")
     up = subprocess.run(
         [wanted.ci + "/lab", "up", *shape, "--trace", "yes"],
         env={**os.environ, "XVM_LAB": wanted.lab, "XVM_LAB_TICK_MS": "200",

@@ -18,6 +18,7 @@ from harms import Harms
 from history import History, ticks_in
 from lab_nodes import Node
 from log_file import LogFile
+from standstills import Life
 from writes import Writes
 
 PERIOD_S = 0.15
@@ -162,6 +163,10 @@ class Witness(threading.Thread):
     def defined_on(self, guest: str) -> list[str]:
         return [node.name for node in self.nodes
                 if os.path.exists(f"{node.folder}/etc/qemu/{guest}.xml")]
+
+    def lives(self, guest: str) -> list[Life]:
+        return [(node, began_s, last_s) for (node, whose, _), (began_s, _, last_s)
+                in list(self.seen.items()) if whose == guest]
 
     def lives_on(self, guest: str) -> tuple[list[str], list[str]]:
         """The nodes that have an emulator of it, and those where it ticked just now."""
