@@ -66,6 +66,21 @@ TEST_F(RefusedStop, IsNoneOfAGuestThatHasFailed) {
   EXPECT_EQ(after({here}), shuts_down);
 }
 
+TEST_F(RefusedStop, IsNoneOfAGuestThatCannotBeResumedAfterItsMigration) {
+  read = {StoreOutcome::ok, {3, ClaimState::held, self, peer, true}};
+  const Observed paused{self, {.activity = Activity::paused, .pause = PauseReason::user}};
+  const Observed gone{peer, {.activity = Activity::inactive}};
+  const Observed silent{peer, {}};
+  const JobIdle idle{self, CallOutcome::ok};
+  const Expired limit{Timer::settle_limit};
+  const Acted failed{Verb::resume, self, CallOutcome::unknown};
+  EXPECT_EQ(after({paused, idle, paused, gone, read, failed, paused, gone, limit, paused, gone,
+                   read, paused, gone, read, paused}),
+            shuts_down);
+  EXPECT_EQ(after({paused, idle, paused, silent, limit, paused, silent, read, paused, silent}),
+            asks);
+}
+
 TEST_F(RefusedStop, IsNoneOfAGuestThatExecutesTwice) {
   facts.online = NodeSet::of(peer);
   EXPECT_EQ(after({here, Observed{peer, running}, read, here}), shuts_down);

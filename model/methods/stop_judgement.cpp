@@ -179,7 +179,10 @@ StopVerdict judge_stop(const StopView& v) {
     if (v.elsewhere == Elsewhere::called_off) return {StopMove::fail, Reason::called_off, self};
     if (v.elsewhere == Elsewhere::nobody) return {StopMove::fail, why, self};
   }
-  return {tries_refusal(v) ? StopMove::refuse : StopMove::bring_down, Reason::none, self};
+  if (!tries_refusal(v)) return {StopMove::bring_down, Reason::none, self};
+  // libvirt calls a guest that has arrived paused "paused by the user".
+  const bool is_unresumed = v.suspended && v.claim.resume_owed && v.admin_readable;
+  return {StopMove::refuse, is_unresumed ? Reason::unsettled : Reason::none, self};
 }
 
 bool may_act_blind(Method method, bool on_self, Verb verb, const Claim& last_seen, NodeId self) {

@@ -96,7 +96,8 @@ struct StopTable : TableOf<StopTable> {
     c.next = Next::judged;
   }
   static void survey_online(Context& c, Outbox& out) {
-    ask_about(c, out, listed_elsewhere(c));
+    const NodeSet listed = listed_elsewhere(c);
+    ask_about(c, out, c.reason == Reason::unsettled ? listed.with(c.claim.other) : listed);
     end_survey(c, out);
   }
   static void end_survey(Context& c, Outbox&) {
@@ -214,7 +215,12 @@ struct StopTable : TableOf<StopTable> {
   static bool runs_twice(const Context& c) {
     return !(listed_elsewhere(c) & c.survey.executing()).empty();
   }
-  static bool runs_once(const Context& c) { return !runs_twice(c); }
+  // No other copy was in the way of its resume, so only a restart helps.
+  static bool cannot_resume(const Context& c) {
+    return c.reason == Reason::unsettled && proves_inactive(c.survey.at(c.claim.other));
+  }
+  static bool must_stop(const Context& c) { return runs_twice(c) || cannot_resume(c); }
+  static bool may_run_on(const Context& c) { return !must_stop(c); }
   static bool is_refused(const Context&, const StopRefused& e) {
     return e.outcome == CallOutcome::ok;
   }
@@ -310,8 +316,8 @@ struct StopTable : TableOf<StopTable> {
     Row<Witnessing,   Witnessed,   Observing,    Do<judge_healthy>, When<may_be_healthy>>,
     Row<Observing,    Judged,      Surveying,    Do<survey_online>, When<M::refuse>>,
     Row<Surveying,    Observed,    Stay,         Do<note_seen, end_survey>>,
-    Row<Surveying,    Judged,      ReadingClaim, Do<spend_refusals, look_again>, When<runs_twice>>,
-    Row<Surveying,    Judged,      Refusing,     Do<refuse>, When<runs_once>>,
+    Row<Surveying,    Judged,      ReadingClaim, Do<spend_refusals, look_again>, When<must_stop>>,
+    Row<Surveying,    Judged,      Refusing,     Do<refuse>, When<may_run_on>>,
     Row<Refusing,     StopRefused, Done,         Do<finish<Result::failed, Reason::stop_refused>>, When<is_refused>>,
     Row<Refusing,     StopRefused, ReadingClaim, Do<note_refusal, look_again>, When<is_not_refused>>,
 
