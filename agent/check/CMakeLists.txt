@@ -6,6 +6,7 @@ xvm_room(agent_check
     cluster_inquiry.cpp
     cures.cpp
     disk_sharing.cpp
+    failed_arrivals.cpp
     failover_verdict.cpp
     guest_inquiry.cpp
     host_findings.cpp
@@ -19,18 +20,22 @@ xvm_room(agent_check
     resource_group.cpp
     second_writers.cpp
     service_inquiry.cpp
+    storage_round.cpp
+    unnoticed_failures.cpp
   LINKS xvm_agent_certificates xvm_agent_rehearsal xvm_agent_status GnuTLS::GnuTLS)
 
 xvm_test(agent_check_test
   SOURCES
     certificate_expiry_test.cpp
     cures_test.cpp
+    failed_arrivals_test.cpp
     failover_verdict_test.cpp
     host_findings_test.cpp
     migration_time_test.cpp
     needed_resources_test.cpp
     node_loss_test.cpp
     rehearsal_plan_test.cpp
+    unnoticed_failures_test.cpp
     report_text_test.cpp
     second_writers_test.cpp
   LINKS xvm_agent_check)

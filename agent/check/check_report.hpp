@@ -26,7 +26,8 @@ struct CheckFinding {
   std::string node{};      // empty: it concerns all nodes
   std::string text{};
   std::string cure{};  // for a shell on the node that checks; empty: `text` says what to do
-  bool bars_migration = false;  // from where it runs to that node
+  bool bars_migration = false;       // from where it runs to that node
+  bool is_only_of_failover = false;  // a migration would work; not in the JSON
   friend bool operator==(const CheckFinding&, const CheckFinding&) = default;
 };
 
@@ -70,6 +71,7 @@ struct CheckReport {
 template <>
 struct xvm::json::Shape<xvm::agent::CheckFinding> {
   using T = agent::CheckFinding;
+  static constexpr bool is_part = true;
   static constexpr std::tuple fields{
       Field{"severity"sv, &T::severity}, Field{"resource"sv, &T::resource},
       Field{"node"sv, &T::node},         Field{"text"sv, &T::text},

@@ -1,6 +1,7 @@
 #include "agent/check/cluster_inquiry.hpp"
 
 #include "agent/check/certificate_expiry.hpp"
+#include "agent/check/failed_arrivals.hpp"
 #include "agent/check/host_findings.hpp"
 #include "agent/check/needed_resources.hpp"
 #include "agent/check/node_inquiry.hpp"
@@ -9,10 +10,12 @@
 #include "agent/check/resource_group.hpp"
 #include "agent/check/second_writers.hpp"
 #include "agent/check/service_inquiry.hpp"
+#include "agent/check/storage_round.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/definitions/storage_inspection.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/history/history_log.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/pacemaker/other_agents.hpp"
@@ -40,6 +43,7 @@ class ClusterInquiry {
  public:
   ClusterInquiry(const Options& common, std::chrono::milliseconds timeout)
       : timeout_(timeout),
+        history_(HistoryLog::of(common.state_folder)),
         is_pacemaker_(!cluster_commands_present(common.cluster_commands) &&
                       ::access(cibadmin_path, X_OK) == 0),
         crm_mon_(std::make_shared<CrmMon>(bound_ms())) {}
@@ -48,6 +52,7 @@ class ClusterInquiry {
     auto losses = in_background([asks = is_pacemaker_, bound = bound_ms()] {
       return asks ? ask_about_losses(bound) : PacemakerAnswers{};
     });
+    auto history = in_background([log = history_] { return log.read(); });
     prepare(resources);
     connect();
     ask_about_guests();
@@ -69,6 +74,8 @@ class ClusterInquiry {
       spare_other_agents(pacemaker.cib);
       apply_limits(scope.guests, limits_, floating_addresses(pacemaker.cib), cluster_);
       apply_trials(scope, trials_, cluster_);
+      if (const auto records = answer_by(history, deadline()))
+        apply_failed_arrivals(scope, trials_, *records, cluster_);
     }
     return std::move(cluster_);
   }
@@ -103,7 +110,7 @@ class ClusterInquiry {
     const CallTime time(timeout_.count());
     for (Options o : resources) {
       o.joined = joined.of(o);
-      GuestQuestion question{prepare_resource(o, time)};
+      GuestQuestion question{prepare_for_reading(o, time)};
       for (const std::string& error : question.prepared.errors) {
         cluster_.findings.push_back({Severity::error, o.resource, "", error});
       }
@@ -301,35 +308,12 @@ class ClusterInquiry {
     }
   }
 
-  // A round of its own, so that the markers exist only for a moment.
   void try_storage(const RehearsalScope& scope) {
-    std::vector<std::string> disks;
-    for (const InquiredGuest* guest : scope.guests)
-      std::ranges::move(shared_disks(*guest), std::back_inserter(disks));
     std::map<std::string, std::string> uris;
     for (const auto& [uri, node] : by_uri_) {
       if (trials_.contains(node.name)) uris.emplace(node.name, uri);
     }
-    if (disks.empty()) return;
-    const auto round = answer_within(
-        3 * timeout_, [disks, uris, own_uri = question_for({}).uri, timeout = timeout_] {
-          const StorageMarkers markers(disks);
-          const NodeQuestion question{own_uri, {}, RehearsalOrder{.markers = markers.created()}};
-          std::pair<NodeTrials, std::vector<std::string>> found{{}, markers.failures()};
-          for (const auto& [node, uri] : uris) {
-            const Checked<NodeFacts> facts = ask_service(uri, question, timeout);
-            if (facts) found.first[node] = facts->trials;
-            if (!facts) found.second.push_back(node + ": " + facts.error().text);
-          }
-          return found;
-        });
-    if (round) {
-      for (const auto& [node, trials] : round->first) trials_[node] = trials;
-    }
-    for (const std::string& why : round ? round->second : std::vector{too_late()}) {
-      cluster_.findings.push_back({round ? Severity::note : Severity::unknown, "", "",
-                                   "not tried whether the storage is shared: " + why});
-    }
+    add_all(rehearse_storage(scope, {uris, question_for({}).uri, timeout_}, trials_));
   }
 
   void ask_nodes(const std::string& cib) {
@@ -469,6 +453,7 @@ class ClusterInquiry {
   }
 
   const std::chrono::milliseconds timeout_;
+  const HistoryLog history_;
   const bool is_pacemaker_;
   const std::shared_ptr<CrmMon> crm_mon_;
   const SharedConnections one_for_each_node_{};

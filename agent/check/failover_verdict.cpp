@@ -139,10 +139,16 @@ Readiness readiness_at(const ObservedGuest& guest, const std::string& node,
   return gravest == Severity::unknown || is_down ? Readiness::unknown : Readiness::ready;
 }
 
-void judge_migrations(const CheckFindings& findings, GuestOutlook& outlook) {
+void judge_migrations(const ObservedGuest& guest, const CheckFindings& all, GuestOutlook& outlook) {
+  CheckFindings findings;
+  std::ranges::copy_if(all, std::back_inserter(findings), [&](const CheckFinding& found) {
+    return !found.is_only_of_failover &&
+           (found.resource.empty() || found.resource == guest.resource);
+  });
   const auto has_target = [&](Readiness state) {
     return std::ranges::any_of(outlook.nodes, [&](const NodeReadiness& n) {
-      return n.state == state && std::ranges::none_of(findings, [&](const CheckFinding& found) {
+      return readiness_at(guest, n.node, findings) == state &&
+             std::ranges::none_of(findings, [&](const CheckFinding& found) {
                return found.bars_migration && found.resource == outlook.resource &&
                       (found.node == n.node || found.node.empty());
              });
@@ -209,7 +215,7 @@ CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::stri
           {node, readiness_at(guest, node, guest.is_disabled ? unweighed : findings)});
     }
     add_recovery(guest, findings, outlook);
-    judge_migrations(findings, outlook);
+    judge_migrations(guest, findings, outlook);
     if (outlook.recovers == Recovery::stopped) {
       findings.push_back(
           {Severity::warning, guest.resource, "", "it is not running; xvm explain tells why"});

@@ -46,6 +46,14 @@ struct ObservedCluster {
   std::map<std::string, std::uint64_t> rehearsed_s{};  // by resource; 0: never
 };
 
+// What `review` finds keeps no guest from migrating, as a fault of quorum or fencing.
+template <class Review>
+void review_failover_only(ObservedCluster& cluster, const Review& review) {
+  std::size_t i = cluster.findings.size();
+  review();
+  for (; i < cluster.findings.size(); ++i) cluster.findings[i].is_only_of_failover = true;
+}
+
 // `shown`: the resources to report; empty: all. The others still take up memory.
 CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::string>& shown = {});
 

@@ -77,5 +77,12 @@ TEST_F(FailoverVerdict, AnUnprotectedGuestIsAFindingUnlessOthersAreNamed) {
   EXPECT_TRUE(is_all_clear(judge_failovers(cluster, {"web"})));
 }
 
+TEST_F(FailoverVerdict, AFaultOfQuorumDeniesNoMigration) {
+  cluster.guests[0].migrates_live = true;
+  review_failover_only(cluster, [this] { find(Severity::error, ""); });
+  EXPECT_EQ(fate(), "no !");
+  EXPECT_EQ(judge_failovers(cluster).guests[0].migrates_live, true);
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -1,13 +1,17 @@
 #include "agent/check/guest_inquiry.hpp"
 
+#include "agent/check/unnoticed_failures.hpp"
 #include "agent/control/inspection_jobs.hpp"
 #include "agent/definitions/backing_chain.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/firmware_file.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/pending_changes.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
+#include "agent/rehearsal/disk_trial.hpp"
 #include "agent/rehearsal/stand_in.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/storage/storage_advice.hpp"
@@ -15,6 +19,7 @@
 
 #include <fmt/format.h>
 #include <unistd.h>
+#include <pugixml.hpp>
 
 #include <algorithm>
 #include <filesystem>
@@ -38,8 +43,10 @@ class GuestInquiry {
     } else {
       a_.definition = taken.looks[index(home)].definition;
       review_versions(taken, home);
+      review_firmware(taken, home);
     }
     review_silent_members();
+    review_health();
     if (!a_.definition.empty()) describe(home == NodeId::none ? "" : taken.looks[index(home)].live);
     return std::move(a_);
   }
@@ -144,7 +151,9 @@ class GuestInquiry {
               " does not answer, so the stored definition was checked instead of the current one");
     }
     const BootVeto veto = veto_of_boot(*places_, taken, ruling);
-    if (veto.reason != Reason::none) add(Severity::error, "", veto.text);
+    if (veto.reason != Reason::none) return add(Severity::error, "", veto.text);
+    const std::string lack = review_firmware_boot(*places_, taken, a_.definition).refusal;
+    if (!lack.empty()) add(Severity::error, r_.node_name(r_.self), lack);
   }
 
   // The ruling that each node's start would make without the guest's node.
@@ -182,6 +191,22 @@ class GuestInquiry {
                 "; while the guest runs, correct its disks with xvm edit instead",
             "xvm edit " + text::shell_word(r_.name));
       }
+    }
+  }
+
+  void review_firmware(const TakenCensus& taken, NodeId home) {
+    for (const auto& [node, lack] : review_firmware_copies(*places_, taken, home)) {
+      const bool boots = lack.refusal.empty();
+      add(boots ? Severity::warning : Severity::error, r_.node_name(node),
+          boots ? lack.warning : lack.refusal);
+      a_.findings.back().is_only_of_failover = true;
+    }
+    if (std::ranges::any_of(firmware_files(a_.definition), &FirmwareFile::is_tpm) &&
+        r_.config.copy_firmware == CopyFirmware::encrypted && !r_.config.migration.tls &&
+        r_.config.failover != FailoverType::normal) {
+      add(Severity::warning, "",
+          "a live migration sends its TPM state unencrypted, with its memory: set "
+          "migrate_tls=true, or accept that with copy_firmware_state=always");
     }
   }
 
@@ -228,6 +253,10 @@ class GuestInquiry {
     a_.servers = sole_servers(a_.definition);
     a_.make = make_of(a_.definition);
     a_.stand_in = stand_in_of(a_.definition, r_.config);
+    a_.tried_disks = disks_to_try(a_.definition);
+    if (std::string text = unnoticed_failures(a_.definition, r_.config); !text.empty())
+      add(Severity::note, "", std::move(text));
+    describe_cpu(live);
     describe_hot_plugs(live);
     describe_edits(live);
     for (const HostNeed& need : a_.needs) {
@@ -238,6 +267,35 @@ class GuestInquiry {
     a_.directories = {q_.prepared.state->folder().path()};
     if (places_->has_directory()) a_.directories.push_back(r_.config.admin + "/" + r_.name);
     validate(facts);
+  }
+
+  // That of the running guest: host-model has become a model of its own at the boot.
+  void describe_cpu(const std::string& live) {
+    pugi::xml_document document;
+    (void)document.load_buffer(live.data(), live.size());
+    const pugi::xml_node guest = document.select_node("domain[@type='kvm']").node();
+    if (!guest || r_.config.failover == FailoverType::normal) return;
+    a_.has_host_cpu = guest.select_node("cpu[@mode='host-passthrough' or @mode='maximum']");
+    for (HostNeed& need : needs_of(live)) {
+      if (need.kind == HostNeed::Kind::cpu_model) a_.live_needs.push_back(std::move(need));
+    }
+    if (guest.select_node("features/hyperv/reenlightenment[@state='on']") &&
+        !guest.select_node("clock/timer[@name='tsc']/@frequency")) {
+      add(Severity::warning, "",
+          "QEMU refuses to migrate it while it uses Hyper-V re-enlightenment: give its timer 'tsc' "
+          "a frequency");
+    }
+  }
+
+  // The check finds the other kinds of faults itself.
+  void review_health() {
+    for (const auto& [name, faults] : q_.cluster.faults) {
+      for (const ReportedFault& one : faults) {
+        if (one.fault != node::NodeFault::uplink && one.fault != node::NodeFault::emulator)
+          continue;
+        add(Severity::warning, name, one.text);
+      }
+    }
   }
 
   void describe_hot_plugs(const std::string& live) {

@@ -39,6 +39,8 @@ struct InquiredGuest {
   std::vector<DiskSharing> disks{};
   std::map<std::string, std::string> secret_uuids{};  // by HostNeed::name
   std::vector<CheckFinding> findings{};
+  std::vector<TriedDisk> tried_disks{};
+  bool has_host_cpu = false;  // host-passthrough
 
   NodeAccess home() const;
 };

@@ -85,6 +85,7 @@ class HostReview {
   }
 
   void compare(const std::string& node, const HostLimits& there, const HostLimits& home) {
+    compare_cpus(node, there, home);
     if (text_in(there.guest_hooks, guest_.resource) != text_in(home.guest_hooks, guest_.resource)) {
       add(Severity::unknown, node,
           fmt::format("the libvirt hooks that name it differ from those on {}, and cannot be "
@@ -134,6 +135,22 @@ class HostReview {
   }
 
  private:
+  // QEMU does not refuse such a migration.
+  void compare_cpus(const std::string& node, const HostLimits& there, const HostLimits& home) {
+    constexpr std::size_t most_shown = 5;
+    if (!inquired_.has_host_cpu || there.cpu_flags.empty()) return;
+    std::vector<std::string> missing = home.cpu_flags;
+    std::erase_if(missing, [&](const std::string& flag) { return lists(there.cpu_flags, flag); });
+    if (missing.empty()) return;
+    missing.resize(std::min(missing.size(), most_shown));
+    add(Severity::warning, node,
+        fmt::format("it has the CPU of {} (host-passthrough), and may crash after a live migration "
+                    "to one that lacks flags such as {}: give it a CPU model that all nodes have "
+                    "(virsh hypervisor-cpu-baseline)",
+                    guest_.home, fmt::join(missing, ", ")));
+    findings_.back().bars_migration = true;
+  }
+
   void add(Severity severity, const std::string& node, std::string text) {
     findings_.push_back({severity, guest_.resource, node, std::move(text)});
   }
@@ -142,6 +159,23 @@ class HostReview {
   const ObservedGuest& guest_;
   std::vector<CheckFinding>& findings_;
 };
+
+// All nodes were asked at the same time.
+void review_clocks(const std::map<std::string, HostLimits>& limits, ObservedCluster& cluster) {
+  constexpr std::uint64_t most_skew_s = 30;
+  std::map<std::uint64_t, std::string> clocks;
+  for (const auto& [node, there] : limits) {
+    if (there.clock_s != 0) clocks[there.clock_s] = node;
+  }
+  if (clocks.empty() || clocks.rbegin()->first - clocks.begin()->first <= most_skew_s) return;
+  cluster.findings.push_back(
+      {Severity::warning, "", "",
+       fmt::format(
+           "the clock of {} is about {} s ahead of that of {}, and Pacemaker orders actions "
+           "by their times: synchronize the clocks",
+           clocks.rbegin()->second, clocks.rbegin()->first - clocks.begin()->first,
+           clocks.begin()->second)});
+}
 
 }  // namespace
 
@@ -169,6 +203,7 @@ void apply_limits(const std::vector<const InquiredGuest*>& guests,
     std::uint64_t& available_kib = cluster.nodes[node].memory.available_kib;
     available_kib = std::min(available_kib, there.memory_left_kib.value_or(available_kib));
   }
+  review_clocks(limits, cluster);
   for (const InquiredGuest* guest : guests) {
     HostReview review(*guest, cluster.findings);
     review.review_servers(limits, floating_addresses);

@@ -69,5 +69,19 @@ TEST_F(HostFindings, TellNothingOfASecretButThatItDiffersOrWasNotRead) {
   EXPECT_TRUE(told("unreadable").starts_with("secret luks was not compared"));
 }
 
+TEST_F(HostFindings, CompareClocksAndTheCpuOfAGuestThatHasItsHosts) {
+  const auto findings = [this](const HostLimits& on_n2) {
+    ObservedCluster cluster;
+    apply_limits({&web}, {{"n1", {.clock_s = 1'000, .cpu_flags = {"sse", "avx"}}}, {"n2", on_n2}},
+                 {}, cluster);
+    return cluster.findings.size();
+  };
+  EXPECT_EQ(findings({.clock_s = 1'005, .cpu_flags = {"sse"}}), 0);
+  EXPECT_EQ(findings({.clock_s = 900}), 1);
+  web.has_host_cpu = true;
+  EXPECT_EQ(findings({.cpu_flags = {"sse"}}), 1);
+  EXPECT_EQ(findings({.cpu_flags = {"sse", "avx", "avx2"}}), 0);
+}
+
 }  // namespace
 }  // namespace xvm::agent

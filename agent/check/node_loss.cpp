@@ -13,6 +13,7 @@
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
+#include "agent/pacemaker/sbd_devices.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/settings/recommended_settings.hpp"
 
@@ -80,9 +81,13 @@ class LossReview {
 
   void run() {
     for (const pacemaker::Deviation& d : pacemaker::review_cluster(configuration_)) add("", d);
-    for (const pacemaker::Deviation& d : pacemaker::review_corosync(answers_.corosync_conf))
-      add("", d);
-    review_quorum();
+    review_failover_only(cluster_, [this] {
+      const bool has_diskless_sbd =
+          pacemaker::has_sbd(configuration_) && answers_.sbd_devices.empty();
+      for (const auto& d : pacemaker::review_corosync(answers_.corosync_conf, has_diskless_sbd))
+        add("", d);
+      review_quorum();
+    });
     for (ObservedGuest& guest : cluster_.guests) {
       if (!primitives_.contains(guest.resource)) continue;
       for (const auto& d : pacemaker::review_guest(configuration_, primitives_[guest.resource])) {
@@ -91,9 +96,11 @@ class LossReview {
       exclude_unavailable(guest);
       review_node_list(guest);
       if (listed(guest, guest.home).empty()) continue;
-      review_placement(guest);
-      review_fence_devices(guest);
-      review_failed_fencing(guest);
+      review_failover_only(cluster_, [&] {
+        review_placement(guest);
+        review_fence_devices(guest);
+        review_failed_fencing(guest);
+      });
       review_migration_time(values_of(guest), guest, cluster_.findings);
       review_standby(guest);
       if (pacemaker::is_true(values_of(guest).meta("allow-migrate"))) continue;
@@ -330,8 +337,7 @@ class LossReview {
     const auto loss = std::ranges::find_if(
         losses_, [&](const auto& one) { return listed(guest, one.first) == guest.home; });
     if (loss == losses_.end() || !pacemaker::is_fencing_enabled(configuration_) ||
-        !pacemaker::can_fence(configuration_) ||
-        pacemaker::is_true(pacemaker::cluster_option(configuration_, "have-watchdog"))) {
+        !pacemaker::can_fence(configuration_) || pacemaker::fences_by_watchdog(configuration_)) {
       return;
     }
     CheckFinding found{
@@ -426,6 +432,7 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   }
   answers.failed_fencings = failed_fencings.get();
   answers.quorum = quorum.get();
+  answers.sbd_devices = pacemaker::sbd_devices();
   answers.corosync_conf = read_text_file("/etc/corosync/corosync.conf").text;
   return answers;
 }
@@ -470,6 +477,13 @@ std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_s
     if (total - votes < quorum && !wins_tie) needed.push_back(name);
   }
   return needed;
+}
+
+bool quorum_may_need(const std::string& quorumtool_status, const std::string& node) {
+  return std::ranges::any_of(nodes_that_quorum_needs(quorumtool_status), [&](const auto& name) {
+    return same_node(name, node) || name.find(':') != std::string::npos ||
+           name.find_first_not_of("0123456789.") == std::string::npos;
+  });
 }
 
 }  // namespace xvm::agent

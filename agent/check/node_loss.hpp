@@ -20,6 +20,7 @@ struct PacemakerAnswers {
   std::string corosync_conf{};
   std::map<std::string, Schedule> standbys{};  // by node; only where resources are ordered
   std::vector<std::string> failed_fencings{};  // nodes
+  std::string sbd_devices{};
 };
 
 // What corosync-quorumtool -s prints.
@@ -34,5 +35,7 @@ bool has_fencing(const std::string& cib);
 
 // The nodes whose failure would cost the others their quorum. Pure.
 std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status);
+// Corosync may list a node by its full name, or by an address, which could be any node's.
+bool quorum_may_need(const std::string& quorumtool_status, const std::string& node);
 
 }  // namespace xvm::agent

@@ -1,5 +1,6 @@
 #include "agent/check/rehearsal_plan.hpp"
 
+#include "agent/rehearsal/lock_trial.hpp"
 #include "agent/rehearsal/storage_markers.hpp"
 
 #include <fmt/format.h>
@@ -156,6 +157,55 @@ class TrialReview {
     }
   }
 
+  void review_disks(const InquiredGuest& guest) {
+    const bool is_doubtful = !dependencies_of(guest, scope_).empty();
+    for (const TriedDisk& disk : guest.tried_disks) {
+      for (const std::string& node : guest.guest.nodes) {
+        const Trial* trial = find_trial(node, TrialType::storage, disk.subject);
+        if (trial == nullptr || trial->failure.empty() || is_explained(guest.guest, node)) continue;
+        CheckFinding found{Severity::note, guest.guest.resource, node,
+                           fmt::format("disk {} was not opened: {}", disk.target, trial->failure)};
+        if (trial->target != not_tried) {
+          found.severity = is_doubtful ? Severity::unknown : Severity::error;
+          found.text = fmt::format("QEMU cannot open disk {} there: {}{}", disk.target,
+                                   trial->failure, rehearse_again);
+        }
+        cluster_.findings.push_back(std::move(found));
+      }
+    }
+  }
+
+  void review_locks(const InquiredGuest& guest) {
+    std::set<bool> is_barred;
+    for (const std::string& disk : shared_disks(guest)) {
+      const std::string directory = directory_of_disk(disk);
+      for (const std::string& node : guest.guest.nodes) {
+        const Trial* first =
+            find_trial(node, TrialType::storage, std::string(first_lock) + directory);
+        const Trial* second =
+            find_trial(node, TrialType::storage, std::string(second_lock) + directory);
+        if (second != nullptr && second->target != not_tried)
+          is_barred.insert(second->failure.empty());
+        if (first == nullptr || first->failure.empty() || is_explained(guest.guest, node)) continue;
+        cluster_.findings.push_back(
+            {Severity::error, guest.guest.resource, node,
+             fmt::format("a stand-in with a scratch disk in {} did not start there: {}{}",
+                         directory, first->failure, rehearse_again)});
+      }
+    }
+    const bool has_other_disks = shared_disks(guest).empty() && !guest.tried_disks.empty() &&
+                                 cluster_.rehearsed_s[guest.guest.resource] != 0;
+    if (is_barred.empty() && !has_other_disks) return;
+    const char* verdict =
+        is_barred.empty() ? "not tried whether a lock bars a second start, since it has no shared "
+                            "image file; virtlockd locks no network disk, and a block device only "
+                            "with a shared lockspace"
+        : is_barred.contains(false)
+            ? "no lock would bar a second start by hand: two nodes ran a scratch disk at once"
+            : "a lock would bar a second start on another node, as tried with a scratch disk";
+    cluster_.findings.push_back({Severity::note, guest.guest.resource, "", verdict});
+  }
+
   // A node that could not take part has heard nobody, and was not heard.
   void review_networks(const InquiredGuest& guest) {
     const std::string& home = guest.guest.home;
@@ -218,6 +268,13 @@ class TrialReview {
   }
 
  private:
+  bool is_explained(const ObservedGuest& guest, const std::string& node) const {
+    return std::ranges::any_of(cluster_.findings, [&](const CheckFinding& other) {
+      return other.severity <= Severity::error && other.resource == guest.resource &&
+             other.node == node;
+    });
+  }
+
   const std::vector<Trial>& trials_of(const std::string& node) const {
     static const std::vector<Trial> none;
     const auto found = trials_.find(node);
@@ -242,11 +299,7 @@ class TrialReview {
                fmt::format("its stand-in did not migrate there from {}", node)};
       found.bars_migration = node == guest.home;
     } else {
-      const auto explains_it = [&](const CheckFinding& other) {
-        return other.severity <= Severity::error && other.resource == guest.resource &&
-               other.node == node;
-      };
-      if (std::ranges::any_of(cluster_.findings, explains_it)) return;
+      if (is_explained(guest, node)) return;
       found.text = trial.type == TrialType::start
                        ? "its stand-in did not start there"
                        : fmt::format("it needs {}, which is not valid there", trial.subject);
@@ -298,6 +351,9 @@ RehearsalOrder rehearsal_for(const std::string& node, const RehearsalScope& scop
     std::vector<std::string> peers = rehearsing_nodes(*guest, scope);
     if (std::erase(peers, node) == 0) continue;
     add_networks(*guest, peers, order.networks);
+    for (const TriedDisk& disk : guest->tried_disks) {
+      if (std::ranges::count(order.disks, disk) == 0) order.disks.push_back(disk);
+    }
     for (const std::string& resource : dependencies_of(*guest, scope)) {
       if (node != guest->guest.home) add_once(order.dependencies, resource);
     }
@@ -322,10 +378,12 @@ void apply_trials(const RehearsalScope& scope, const NodeTrials& trials, Observe
   for (const InquiredGuest* guest : scope.guests) {
     review.review(*guest);
     review.review_storage(*guest);
+    review.review_disks(*guest);
+    review.review_locks(*guest);
     review.review_networks(*guest);
   }
   for (const std::string& node : scope.nodes) {
-    if (scope.has_fencing) review.review_fencing(node);
+    if (scope.has_fencing) review_failover_only(cluster, [&] { review.review_fencing(node); });
   }
 }
 

@@ -78,6 +78,9 @@ std::string to_file_text(const Config& c) {
   put(out, "WAIT_FOR_PLUGIN", yes_or_no(c.wait_for_plugin));
   put(out, "ON_IO_ERROR", to_text(c.on_io_error));
   put(out, "HEARTBEAT", std::to_string(c.heartbeat_s));
+  // Nodes that are not upgraded read this text too, and refuse a key that they do not know.
+  if (c.copy_firmware != Config{}.copy_firmware)
+    put(out, "COPY_FIRMWARE_STATE", to_text(c.copy_firmware));
   put_migration(out, c.migration);
   return out;
 }
@@ -298,6 +301,14 @@ constexpr std::array keys{
                    "resume resumes it once the disk responds again, restart reboots it, and move "
                    "boots it on another node. The value move also applies to hung storage, and "
                    "takes effect only if another node can read the storage."},
+    Key{.name = "COPY_FIRMWARE_STATE",
+        .allowed = "encrypted, always, never",
+        .take = [](std::string_view v, Config& c) { return take_word(v, c.copy_firmware); },
+        .words = EnumText<CopyFirmware>::text,
+        .default_value = "encrypted",
+        .meaning = "When to copy the guest's TPM state and UEFI variables to the other nodes, for "
+                   "a failover: only over encrypted connections (TLS or SSH), always, or never. "
+                   "With never, the guest may boot with a blank TPM. QEMU only."},
     Key{.name = "HEARTBEAT",
         .allowed = "0 to 86400 (seconds; 0 disables it)",
         .take = [](std::string_view v,

@@ -86,6 +86,9 @@ inline std::string admin_in_cluster(std::string_view folder) {
 }
 constexpr bool is_in_cluster(std::string_view admin) { return admin.starts_with(cluster_prefix); }
 
+// Over which connections a guest's TPM state and UEFI variables are copied to the other nodes.
+enum class CopyFirmware : std::uint8_t { encrypted, always, never };
+
 struct Config {
   // 2008 design, section 8
   DomainRef domain;                              // mandatory
@@ -113,6 +116,7 @@ struct Config {
   OnIoError on_io_error = OnIoError::leave;
   std::uint32_t heartbeat_s = 0;  // 0..86400; 0: the guest agent is not asked
   bool strict_peers = false;      // R3: a silent member refuses a start
+  CopyFirmware copy_firmware = CopyFirmware::encrypted;
   MigrationSettings migration;
 
   friend bool operator==(const Config&, const Config&) = default;

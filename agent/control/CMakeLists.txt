@@ -5,6 +5,7 @@ xvm_room(agent_control
     definition_watcher.cpp
     examiner.cpp
     find_domain.cpp
+    firmware_watcher.cpp
     guest_care.cpp
     heartbeat.cpp
     inspection_jobs.cpp

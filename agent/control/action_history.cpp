@@ -48,6 +48,7 @@ std::optional<HistoryRecord> record_of(const Decision& d, const std::optional<Mo
   if (!type) return std::nullopt;
   HistoryRecord record{.type = *type, .node = d.node, .resource = d.resource};
   if (d.subject != d.node) record.subject = d.subject;
+  if (d.result == Result::failed) record.reason = to_text(d.reason);
   if (move) record.paused_ms = move->paused_ms;
   if ((d.result == Result::failed && *type != EventType::migration_cancelled) ||
       *type == EventType::failed) {

@@ -1,9 +1,11 @@
 #include "agent/control/definition_watcher.hpp"
 
+#include "agent/control/firmware_watcher.hpp"
 #include "agent/control/last_decision.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/storage_health.hpp"
 #include "agent/control/watch_list.hpp"
+#include "agent/definitions/firmware_file.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/libvirt_files.hpp"
 #include "agent/history/history_log.hpp"
@@ -82,6 +84,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
 
   Log log{{.tag = "ha-xvm", .to_stderr = ::isatty(STDERR_FILENO) != 0}};
   StorageWatcher storage;
+  FirmwareWatcher firmware;
 
  private:
   struct Guest {
@@ -96,6 +99,23 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     if (std::exchange(guest.is_due, false)) return true;
     --guest.threads;
     return false;
+  }
+
+  void watch_firmware(const std::string& uuid, const std::string& resource,
+                      const std::string& definition) {
+    FirmwareWatcher::Guest guest;
+    for (FirmwareFile& file : firmware_files(definition))
+      guest.paths.push_back(std::move(file.path));
+    if (guest.paths.empty()) return;
+    guest.paths.push_back(fmt::format("{}/{}/{}", state_base_, resource, kept_configuration));
+    guest.places = [base = state_base_, uuid] {
+      const auto prepared = prepare_watched(base, uuid);
+      return prepared ? std::optional(places_of_watched(*prepared)) : std::nullopt;
+    };
+    guest.warn = [self = shared_from_this(), resource](const std::string& errors) {
+      self->log.warning(resource + ": " + errors);
+    };
+    firmware.watch(uuid, std::move(guest));
   }
 
   void look(const std::string& uuid) {
@@ -119,6 +139,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     }
     const std::string definition = stored();
     storage.note(uuid, *prepared->resource, definition);
+    watch_firmware(uuid, places.resource, definition);
     const auto facts = read_any_definition(definition);
     if (facts && is_changed && !before.empty() && definition != before) {
       HistoryLog::of(state_base_)
@@ -159,12 +180,14 @@ bool watch_definitions(const std::string& state_base) {
     const NodeLock lock = list.take_lock(200);
     if (!lock.held()) return true;
     for (FileNews news{.has_gaps = true}; !list.uuids().empty(); news = files.await(1s)) {
-      watcher->storage.look(list.uuids(), watcher->log);
+      const std::vector<std::string> uuids = list.uuids();
+      watcher->storage.look(uuids, watcher->log);
+      watcher->firmware.keep_only(uuids);
       if (!unknown && is_replaced(program) && !watcher->storage.has_hanging_read()) {
         ::execl(program.c_str(), "xvm", "watch", "--state-folder", state_base.c_str(), nullptr);
         return true;
       }
-      for (const std::string& uuid : list.uuids()) {
+      for (const std::string& uuid : uuids) {
         if (news.has_gaps || news.entries.contains(uuid)) watcher->look_soon(uuid);
       }
       if (!news.domains.empty()) watcher->look_soon_at(news.domains);

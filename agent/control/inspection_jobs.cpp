@@ -146,6 +146,7 @@ InspectionInput inspection_input(const Prepared& p, const Hypervisors::Make& mak
   in.failover = std::string(to_text(config.failover));
   in.plugin_probe = config.plugin_probe;
   in.admin = config.admin;
+  in.copies_firmware = p.resource->copies_firmware();
   in.node_count = p.resource->nodes.size();
   // Any answer will do: a domain of that name need not exist for the hypervisor to be there.
   in.ask_host = [make, uri]() -> Called {

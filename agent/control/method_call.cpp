@@ -28,6 +28,7 @@
 #include "agent/driver/method_recorder.hpp"
 #include "agent/driver/node_state.hpp"
 #include "agent/driver/production_jobs.hpp"
+#include "agent/history/history_log.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
@@ -175,6 +176,15 @@ Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>&
                                         : inspection_for(std::move(input), log);
   t.examine = std::bind_front(&Examiner::examine, examiner);
   t.note_resume = std::bind_front(&Examiner::note_resume, examiner);
+  t.note_refused_resume = [p, once = std::make_shared<std::once_flag>()](const std::string& why) {
+    std::call_once(*once, [&] {
+      HistoryLog::of(p.state->folder().base())
+          .append({.type = EventType::not_resumed,
+                   .node = p.resource->node_name(p.resource->self),
+                   .resource = p.resource->name,
+                   .text = in_short(why)});
+    });
+  };
   t.run_plugin = plugin_for(p, log, time);
   t.method = o.method;
   t.node_folder = o.state_folder;
@@ -226,6 +236,15 @@ void look_ahead(const Prepared& p, const CallTime& time, Log& log) {
   }
 }
 
+// Also of a guest that no start has booted here: its end must be noticed without libvirt.
+void remember_emulator(const Prepared& p) {
+  const std::string pid_folder = qemu_pid_folder(p.resource->uri);
+  const std::optional<Emulator> known = p.state->emulator();
+  if (pid_folder.empty() || (known && witness(*known) == Witness::alive)) return;
+  if (const auto found = find_emulator(p.resource->key, pid_folder))
+    p.state->remember_emulator(*found);
+}
+
 // While the guest is here, changes of its definition are saved.
 void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
                   const CallTime& time, Log& log) {
@@ -233,10 +252,15 @@ void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
   const bool is_well =
       result.finish.result == Result::success || result.finish.result == Result::degraded;
   const bool leaves = o.method == Method::stop || o.method == Method::hand_over;
+  const bool arrives = o.method == Method::start || o.method == Method::take_over;
+  const bool may_have_run =
+      o.first_look || (o.method == Method::stop && result.finish.reason == Reason::stopped);
+  if ((arrives && is_well) || (may_have_run && proves_inactive(here)))
+    save_firmware_state(p, maker_for(p), time, log);
+  if (is_active(here) && is_well && !leaves) remember_emulator(p);
   if (leaves ? is_well : o.method == Method::probe && proves_inactive(here))
     return unwatch_guest(p);
   const bool is_monitored = o.method == Method::probe && !o.first_look;
-  const bool arrives = o.method == Method::start || o.method == Method::take_over;
   if (!is_well || !(arrives || (is_monitored && is_active(here)))) return;
   const std::string trouble = watch_guest(p);
   if (!trouble.empty() && arrives) {

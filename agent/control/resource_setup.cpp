@@ -267,15 +267,14 @@ ClaimedNodes find_claimed_nodes(const Options& o, const LocalFolder& folder, con
   return claimed;
 }
 
-}  // namespace
-
-Prepared prepare_resource(const Options& options, const CallTime& time, bool goes_on) {
+Prepared prepare(const Options& options, const CallTime& time, bool goes_on, bool is_read_only) {
   Prepared p;
   if (FileStatus named = check_plain_name(options.resource); !named) {
     p.errors.push_back(fmt::format("--resource: {}; use the resource's exact name", named.text));
     return p;
   }
-  const std::string base = state_folder(options, goes_on, p.notes);
+  const std::string base =
+      is_read_only ? options.state_folder : state_folder(options, goes_on, p.notes);
   const LocalFolder folder(base.empty() ? options.state_folder : base, options.resource);
   ParseResult parsed = options.settings ? ParseResult{*options.settings, {}} : load(options.config);
   if (goes_on) {
@@ -328,6 +327,17 @@ Prepared prepare_resource(const Options& options, const CallTime& time, bool goe
   p.state = std::make_shared<NodeState>(folder, options.resource, *names);
   p.resource = std::move(resource);
   return p;
+}
+
+}  // namespace
+
+Prepared prepare_resource(const Options& options, const CallTime& time, bool goes_on) {
+  return prepare(options, time, goes_on, false);
+}
+
+Prepared prepare_for_reading(const Options& options, const CallTime& time) {
+  const bool is_read_only = ::access(options.state_folder.c_str(), W_OK) != 0 && errno == EROFS;
+  return prepare(options, time, false, is_read_only);
 }
 
 }  // namespace xvm::agent

@@ -109,4 +109,7 @@ struct Prepared {
 Prepared prepare_resource(const Options& options, const CallTime& time = CallTime(),
                           bool goes_on = false);
 
+// For commands that change nothing: they also work where the state directory has become read-only.
+Prepared prepare_for_reading(const Options& options, const CallTime& time = CallTime());
+
 }  // namespace xvm::agent

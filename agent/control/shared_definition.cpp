@@ -2,6 +2,7 @@
 
 #include "agent/control/stored_guests.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/process/background_call.hpp"
@@ -60,6 +61,15 @@ void apply_edited_file(const Prepared& p, const Hypervisors::Make& make, const C
            (d.is_safe ? " has changed; using the new definition" : " is ignored: " + d.trouble);
   });
   if (!note.value_or("").empty()) log.warning(*note);
+}
+
+void save_firmware_state(const Prepared& p, const Hypervisors::Make& make, const CallTime& time,
+                         Log& log) {
+  using namespace std::chrono_literals;
+  DefinitionPlaces places = places_of(p, make);
+  places.patience = {2s, 500ms, 1500ms};
+  const auto errors = bounded(time.bound_ms(8'000), [places] { return save_firmware(places); });
+  if (!errors.value_or("").empty()) log.info(*errors);
 }
 
 void save_changes(const Prepared& p, const Hypervisors::Make& make, const CallTime& time,

@@ -25,4 +25,8 @@ void save_changes(const Prepared& prepared, const Hypervisors::Make& make, const
 void apply_edited_file(const Prepared& p, const Hypervisors::Make& make, const CallTime& time,
                        Log& log);
 
+// The TPM state and UEFI variables that this node has. While the guest runs, the watcher does that.
+void save_firmware_state(const Prepared& prepared, const Hypervisors::Make& make,
+                         const CallTime& time, Log& log);
+
 }  // namespace xvm::agent

@@ -160,11 +160,18 @@ bool can_fence(pugi::xml_node configuration) {
   const pugi::xml_node device = configuration.find_node([](pugi::xml_node node) {
     return std::string_view(node.attribute("class").value()) == "stonith";
   });
-  if (device) return true;
+  return device || fences_by_watchdog(configuration);
+}
+
+bool has_sbd(pugi::xml_node configuration) {
+  return is_true(cluster_option(configuration, "have-watchdog"));
+}
+
+bool fences_by_watchdog(pugi::xml_node configuration) {
   std::string wait = cluster_option(configuration, "fencing-watchdog-timeout");
   if (wait.empty()) wait = cluster_option(configuration, "stonith-watchdog-timeout");
   const bool waits = !wait.empty() && seconds_of(wait) != std::uint32_t{0};
-  return waits && is_true(cluster_option(configuration, "have-watchdog"));
+  return waits && has_sbd(configuration);
 }
 
 }  // namespace xvm::agent::pacemaker

@@ -30,10 +30,13 @@ bool is_true(std::string_view value);
 // An option of crm_config; empty: not set.
 std::string cluster_option(pugi::xml_node configuration, std::string_view name);
 
-// Whether the cluster can reset a node. SBD without a disk is no resource: each node resets itself,
-// and the others wait for stonith-watchdog-timeout, which Pacemaker 3.0.2 reads as
-// fencing-watchdog-timeout first.
+// Whether the cluster can reset a node.
 bool can_fence(pugi::xml_node configuration);
+// sbd runs, which alone fences nothing.
+bool has_sbd(pugi::xml_node configuration);
+// That needs no resource: each node resets itself, and the others wait for
+// stonith-watchdog-timeout, which Pacemaker 3.0.2 reads as fencing-watchdog-timeout first.
+bool fences_by_watchdog(pugi::xml_node configuration);
 
 // The cluster has quorum, or needs none.
 bool may_act(pugi::xml_node cib);

@@ -1,4 +1,5 @@
 # Versions of a guest's definition on real hypervisors and stores (model/definitions decides).
+find_package(GnuTLS REQUIRED)
 xvm_room(agent_definitions
   SOURCES
     announcement.cpp
@@ -10,6 +11,9 @@ xvm_room(agent_definitions
     disk_images.cpp
     domain_file.cpp
     domain_look.cpp
+    firmware_file.cpp
+    firmware_keeper.cpp
+    firmware_store.cpp
     keeper.cpp
     libvirt_files.cpp
     plain_export.cpp
@@ -22,13 +26,14 @@ xvm_room(agent_definitions
     version_directory.cpp
     version_secret.cpp
   LINKS xvm_model xvm_records xvm_agent_config xvm_agent_hypervisor xvm_agent_process
-        xvm_agent_store pugixml::pugixml fmt::fmt Threads::Threads)
+        xvm_agent_store pugixml::pugixml fmt::fmt Threads::Threads GnuTLS::GnuTLS)
 
 xvm_test(agent_definitions_test
   SOURCES
     backing_chain_test.cpp
     disk_images_test.cpp
     domain_file_test.cpp
+    firmware_keeper_test.cpp
     keeper_test.cpp
     libvirt_files_test.cpp
     released_formats_test.cpp

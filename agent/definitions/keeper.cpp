@@ -3,6 +3,7 @@
 #include "agent/definitions/announcement.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/definitions/libvirt_files.hpp"
 #include "agent/definitions/quarantine.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
@@ -217,7 +218,9 @@ Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
     k.export_live(saved);
     return saved;
   }
-  if (r.standing != Standing::current || veto_of_boot(p, k.taken(), r).reason != Reason::none) {
+  // Only define_current() can refuse a boot, or warn.
+  if (r.standing != Standing::current || veto_of_boot(p, k.taken(), r).reason != Reason::none ||
+      restore_firmware(p, k.taken(), k.look().definition) != FirmwareLack{}) {
     return {.outcome = ExportOutcome::intact, .not_for_boot = true};
   }
   if (const FileStatus kept = k.set_aside(r); !kept) return {.trouble = kept.text};
@@ -254,11 +257,14 @@ DefineEnd define_current(const DefinitionPlaces& p, Method method, NodeId node) 
     k.taken().add_trouble("no definition is stored in " + place_of_records(p.admin, p.resource));
     return refuse(k.taken().trouble);
   }
+  FirmwareLack lack;
+  if (k.is_boot()) lack = restore_firmware(p, k.taken(), definition_of(k.taken(), r));
+  if (!lack.refusal.empty()) return refuse(std::move(lack.refusal), Reason::tpm_unavailable);
   if (const FileStatus kept = k.set_aside(r); !kept) return refuse(kept.text);
   Called end = p.at(node)->define(
       p.key, r.persists_as_found ? k.look().definition : definition_of(k.taken(), r));
   if (end.outcome == CallOutcome::ok && k.is_boot()) end.detail = k.store(r, method).trouble;
-  return {std::move(end)};
+  return {std::move(end), Reason::none, std::move(lack.warning)};
 }
 
 Called clear_for_removal(const DefinitionPlaces& p, NodeId node) {

@@ -29,6 +29,7 @@ Saved quarantine_definition(const DefinitionPlaces& places, Method method, NodeI
 struct DefineEnd {
   Called called{};
   Reason veto = Reason::none;
+  std::string warning{};
 };
 DefineEnd define_current(const DefinitionPlaces& places, Method method, NodeId node);
 

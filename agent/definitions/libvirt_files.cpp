@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstring>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 
@@ -46,6 +47,14 @@ std::string state_of_libvirts_files(const std::string& name, const std::string& 
   add(defined_domains, ".xml");
   add(metadata_of_domains, "");
   return state;
+}
+
+// A second write within the same tick of the clock leaves the time as it is.
+std::string change_mark_of(const std::string& path) {
+  struct stat found {};
+  if (::stat(path.c_str(), &found) != 0) return {};
+  return fmt::format("{}.{}.{}.{},", found.st_ino, found.st_mtim.tv_sec, found.st_mtim.tv_nsec,
+                     std::time(nullptr) > found.st_mtim.tv_sec + 1);
 }
 
 LibvirtFiles::LibvirtFiles(std::string own_directory, std::string root)

@@ -52,4 +52,7 @@ class LibvirtFiles {
 // Differs whenever one of those files has changed. Empty: libvirt runs no such domain here.
 std::string state_of_libvirts_files(const std::string& name, const std::string& root = {});
 
+// The same for any one file or directory. Empty: there is none.
+std::string change_mark_of(const std::string& path);
+
 }  // namespace xvm::agent

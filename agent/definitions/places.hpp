@@ -4,6 +4,7 @@
 
 #include "agent/config/config.hpp"
 #include "agent/crm/cibadmin.hpp"
+#include "agent/crm/client.hpp"
 #include "agent/definitions/version_directory.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -35,6 +36,10 @@ struct DefinitionPlaces {
   Patience patience{};
   std::string cibadmin_program = cibadmin_path;
   bool is_unconnected = false;  // see Census
+  bool copies_firmware = false;
+  bool may_send_secrets = false;  // over the connections to the other nodes
+  std::string root{};             // before libvirt's paths
+  std::string attrd_program = attrd_updater;
 
   bool has_directory() const { return !is_in_cluster(admin); }
   const std::shared_ptr<Hypervisor>& at(NodeId n) const { return hypervisors[index(n)]; }

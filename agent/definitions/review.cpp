@@ -2,6 +2,7 @@
 
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/hypervisor/pending_changes.hpp"
 #include "agent/process/background_call.hpp"
@@ -37,6 +38,9 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
         fmt::format("the guest's definition has not reached that node yet: it has {}",
                     kept.version.exists() ? "an older one" : "none");
   }
+  for (const auto& [n, lack] : review_firmware_copies(p, t, node)) {
+    if (!lack.refusal.empty()) review.lacks.try_emplace(p.name_of(n), lack.refusal);
+  }
   for (const std::string& path :
        node == p.self ? missing_images(t.subject().definition) : std::vector<std::string>()) {
     // Without its directory it is storage that only the hypervisor sees.
@@ -56,6 +60,10 @@ void review_running(const DefinitionPlaces& p, const TakenCensus& t, NodeId node
 
 void review_boot(const DefinitionPlaces& p, const TakenCensus& t, DefinitionReview& review) {
   const BootVeto veto = veto_of_boot(p, t, rule(t.census));
+  if (veto.reason == Reason::none) {
+    std::string lack = review_firmware_boot(p, t, t.newest.content.definition).refusal;
+    if (!lack.empty()) review.remarks.push_back(std::move(lack));
+  }
   if (veto.reason == Reason::none || veto.reason == Reason::admin_unreadable) return;
   review.remarks.push_back("it will not be started: " + veto.text);
 }

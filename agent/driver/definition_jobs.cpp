@@ -20,6 +20,9 @@ DefinitionPlaces places_of(const Resource& r, const NodeState& state, Hypervisor
                           .file = domain.naming == DomainNaming::file ? domain.text : "",
                           .claim = state.last_seen()};
   places.is_unconnected = r.config.peer_uri == no_peer_uri;
+  places.copies_firmware = r.copies_firmware();
+  places.may_send_secrets =
+      r.config.copy_firmware == CopyFirmware::always || is_encrypted(r.config.peer_uri);
   if (places.is_unconnected) places.nodes = NodeSet::of(r.self);
   for (const NodeId n : asked) places.hypervisors[index(n)] = hypervisors.at(n);
   return places;
@@ -57,8 +60,10 @@ Job ProductionJobs::make(const Quarantine& a) {
 
 Job ProductionJobs::make(const Define& a) {
   return {fmt::format("define on {}", tools_.resource->node_name(a.node)),
-          [places = places_for(a.node), method = tools_.method, node = a.node]() -> Answer {
+          [places = places_for(a.node), method = tools_.method, node = a.node,
+           say = tools_.say]() -> Answer {
             DefineEnd end = define_current(places, method, node);
+            if (!end.warning.empty()) say(end.warning);
             return {Defined{node, end.called.outcome, end.veto}, std::move(end.called.detail)};
           }};
 }

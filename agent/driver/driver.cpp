@@ -166,6 +166,13 @@ void Driver::hear(const Pending& pending, const std::optional<Event>& event) {
     const std::int64_t pause_ms = watched.nudged ? 0 : plan_.audit_ms();
     watched = {.nudged = false, .next_look = Clock::now() + milliseconds(pause_ms)};
   }
+  const Acted* acted = event ? std::get_if<Acted>(&*event) : nullptr;
+  // Before each further attempt, the node has answered that the guest is still paused.
+  if (acted != nullptr && acted->verb == Verb::resume && acted->outcome != CallOutcome::ok &&
+      ++failed_resumes_ == 3) {
+    Clock::time_point& limit = timers_[static_cast<std::size_t>(Timer::settle_limit)];
+    limit = std::min(limit, at_ms(now_ms() + refused_resume_ms));
+  }
   if (event) xvm::answer(run_, *event, *pending.asker, *this);
 }
 

@@ -191,6 +191,9 @@ Job ProductionJobs::make(const Act& a) {
               // A probe's resume begins no grace period.
               t.method == Method::probe ? t.note_resume() : remember_started(t);
             }
+            if (!own && a.verb == Verb::resume && end.outcome != CallOutcome::ok &&
+                classify(h->observe(t.resource->key).seen) == Seen::paused)
+              t.note_refused_resume(end.detail);
             if (!own && a.verb == Verb::resume) await_clearing_up(*clears_up, t.bounds.question_ms);
             return {Acted{a.verb, a.node, end.outcome}, std::move(end.detail)};
           }};

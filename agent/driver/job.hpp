@@ -37,6 +37,10 @@ struct Resource {
   std::string node_name(NodeId node) const {
     return index(node) < nodes.size() ? nodes[index(node)] : std::string("?");
   }
+  bool copies_firmware() const {
+    return config.copy_firmware != CopyFirmware::never && is_qemu(uri) &&
+           uri.find("/session") == std::string::npos;
+  }
   NodeSet node_set() const { return NodeSet::first(static_cast<unsigned>(nodes.size())); }
 };
 

@@ -2,6 +2,7 @@
 
 #include "agent/driver/log.hpp"
 #include "agent/driver/log_sentences.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -35,6 +36,7 @@ Refusals::Place Refusals::place_of(const Event& event) {
   if (const auto* e = std::get_if<Observed>(&event)) return {Topic::observed, e->node};
   if (const auto* e = std::get_if<Defined>(&event)) return {Topic::defined, e->node};
   if (const auto* e = std::get_if<Acted>(&event)) {
+    if (e->verb == Verb::resume) return {Topic::resumed, e->node};
     return {e->verb == Verb::create ? Topic::created : Topic::acted, e->node};
   }
   if (std::holds_alternative<Migrated>(event)) return {Topic::moved, none};
@@ -89,6 +91,7 @@ std::string Refusals::behind(const Finish& finish) const {
     case Reason::definition_outdated:
     case Reason::change_unconfirmed:
     case Reason::disk_in_doubt:
+    case Reason::tpm_unavailable:
     case Reason::no_definition: return newest_of({Topic::defined, Topic::exported});
     case Reason::export_failed: return newest(Topic::exported).words;
     case Reason::disk_locked:
@@ -102,6 +105,9 @@ std::string Refusals::behind(const Finish& finish) const {
     case Reason::stayed_put: return newest(Topic::moved).words;
     case Reason::nowhere_else: return newest(Topic::elsewhere).words;
     case Reason::unsettled:
+      // That the guest is still paused is only the consequence.
+      if (newest(Topic::resumed).turn != 0)
+        return "libvirt cannot resume it: " + without_numbers(newest(Topic::resumed).words);
       return newest_of({Topic::observed, Topic::acted, Topic::idle, Topic::claim_read,
                         Topic::claim_linked, Topic::exported});
     case Reason::debts_left: {

@@ -147,6 +147,7 @@ class Refusals {
     idle,
     plugin,
     inspected,
+    resumed,
     stop_refused,
     other,
   };

@@ -123,16 +123,29 @@ std::string NodeState::remember_linked(const Claim& claim) const {
   });
 }
 
+namespace {
+
+records::Emulator as_recorded(const Emulator& emulator) {
+  return {.boot = emulator.boot_id,
+          .pid_namespace = emulator.pid_namespace,
+          .pid = static_cast<std::uint32_t>(emulator.pid),
+          .start_ticks = emulator.start_ticks};
+}
+
+}  // namespace
+
 std::string NodeState::remember_started(const std::optional<Emulator>& emulator) const {
   return change([&](records::LocalState& s) {
     s.started = stamp_now();
     s.emulator.reset();
-    if (emulator) {
-      s.emulator = records::Emulator{.boot = emulator->boot_id,
-                                     .pid_namespace = emulator->pid_namespace,
-                                     .pid = static_cast<std::uint32_t>(emulator->pid),
-                                     .start_ticks = emulator->start_ticks};
-    }
+    if (emulator) s.emulator = as_recorded(*emulator);
+    return true;
+  });
+}
+
+std::string NodeState::remember_emulator(const Emulator& emulator) const {
+  return change([&](records::LocalState& s) {
+    s.emulator = as_recorded(emulator);
     return true;
   });
 }

@@ -40,6 +40,7 @@ class NodeState {
   // anew.
   std::string remember_linked(const Claim& claim) const;
   std::string remember_started(const std::optional<Emulator>& emulator) const;
+  std::string remember_emulator(const Emulator& emulator) const;
   std::string stamp_unknown(bool unknown) const;  // the first time only; false forgets the stamp
   std::string remember_plugin(bool ok) const;
   std::string add_debt(const records::OwedDebt& owed) const;

@@ -68,6 +68,7 @@ struct Tools {
   std::function<Answer()> run_plugin = {};               // probe
   std::function<Examined(const Examine&)> examine = {};  // probe
   std::function<void()> note_resume = [] {};             // probe: it has resumed the guest
+  std::function<void(const std::string& why)> note_refused_resume = [](const std::string&) {};
   CallBounds bounds = {};
   // When the machine's migration_limit runs out (R11).
   std::chrono::steady_clock::time_point migrate_until = {};

@@ -3,6 +3,7 @@
 #include "agent/history/history.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/wall_time.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -48,6 +49,18 @@ CommandRun run_hook(const std::string& program, const HistoryEvent& e) {
   return run_command(order);
 }
 
+// A serial number is the time of its record, but goes on counting after the clock was set back.
+std::uint64_t last_due_serial(const std::vector<HistoryRecord>& records, const std::string& node,
+                              std::uint64_t until_ms) {
+  constexpr std::uint64_t ahead_of_clock_ms = 10'000;
+  std::uint64_t last = 0;
+  for (const HistoryRecord& r : records) {
+    const bool is_due = r.serial <= until_ms || r.serial > unix_time_ms() + ahead_of_clock_ms;
+    if (r.node == node && is_due) last = std::max(last, r.serial);
+  }
+  return last;
+}
+
 }  // namespace
 
 std::vector<std::string> EventHooks::run(std::uint64_t until_ms) const {
@@ -56,12 +69,16 @@ std::vector<std::string> EventHooks::run(std::uint64_t until_ms) const {
   if (!own.status) return failures;
   const std::uint64_t done =
       std::strtoull(own.folder.read(notified_file).text.c_str(), nullptr, 10);
+  const std::vector<std::string> programs = hook_programs(directory);
+  std::vector<HistoryRecord> records;
+  if (done != 0 && !programs.empty()) {
+    records = log.read();
+    until_ms = last_due_serial(records, node, until_ms);
+  }
   // First: a program that brings the service down must not do so again and again.
   if (until_ms <= done || !own.folder.replace(notified_file, fmt::format("{}\n", until_ms)))
     return failures;
-  const std::vector<std::string> programs = hook_programs(directory);
-  if (done == 0 || programs.empty()) return failures;
-  for (const HistoryEvent& e : history_of(log.read(), {}).events) {
+  for (const HistoryEvent& e : history_of(records, {}).events) {
     if (e.recorder != node || e.serial <= done || e.serial > until_ms) continue;
     for (const std::string& program : programs) {
       const CommandRun ended = run_hook(program, e);

@@ -19,6 +19,8 @@ struct GuestTrack {
   bool has_failed = false;        // ... which nobody asked for
   bool is_estimate = false;       // its beginning
   bool is_paused = false;
+  bool is_impaired = false;  // down, although its domain is active
+  std::uint64_t watchdog_ms = 0;
   bool is_unstarted = false;  // down, because its start after a stop has failed
   std::vector<std::pair<std::uint64_t, std::uint64_t>> pauses{};  // of migrations: when, how long
   std::uint64_t last_estimate_ms = 0;
@@ -28,12 +30,13 @@ struct GuestTrack {
   bool is(GuestState state) const { return !periods.empty() && periods.back().state == state; }
   std::string node() const { return periods.empty() ? "" : periods.back().node; }
   bool runs_on(const std::string& n) const {
-    return node() == n && (is(GuestState::running) || is_paused);
+    return node() == n && (is(GuestState::running) || is_paused || is_impaired);
   }
   void enter(GuestState state, const std::string& on, std::uint64_t at_ms) {
     if (!periods.empty()) periods.back().to_ms = at_ms = std::max(at_ms, periods.back().from_ms);
     periods.push_back({.state = state, .node = on, .from_ms = at_ms});
-    is_paused = is_unstarted = false;
+    is_paused = is_impaired = is_unstarted = false;
+    watchdog_ms = 0;
     migration_failed_ms = 0;
     not_held.clear();
   }
@@ -73,14 +76,15 @@ class Chronicle {
   }
 
   HistoryEvent& add(const HistoryRecord& r, EventType type, std::string cause = {}) {
-    return events.emplace_back(HistoryEvent{.time_ms = r.at_ms,
-                                            .type = type,
-                                            .resource = r.resource,
-                                            .guest = r.guest,
-                                            .to = r.node,
-                                            .cause = std::move(cause),
-                                            .recorder = r.node,
-                                            .serial = r.serial});
+    return events.emplace_back(
+        HistoryEvent{.time_ms = r.at_ms,
+                     .type = type,
+                     .resource = r.resource,
+                     .guest = r.resource.empty() ? "" : tracks[r.resource].guest,
+                     .to = r.node,
+                     .cause = std::move(cause),
+                     .recorder = r.node,
+                     .serial = r.serial});
   }
 
   void take_of_node(const HistoryRecord& r) {
@@ -111,7 +115,6 @@ class Chronicle {
     for (auto& [resource, track] : tracks) {
       if (!track.runs_on(node)) continue;
       r.resource = resource;
-      r.guest = track.guest;
       add(r, EventType::lost, cause).to = node;
       begin_outage(track, r.since_ms == 0 ? r.at_ms : r.since_ms, cause);
     }
@@ -119,7 +122,8 @@ class Chronicle {
 
   static void begin_outage(GuestTrack& track, std::uint64_t at_ms, std::string cause) {
     if (!track.is(GuestState::down)) track.enter(GuestState::down, track.node(), at_ms);
-    track.cause = std::move(cause);
+    // The first cause counts.
+    if (!std::exchange(track.is_impaired, false)) track.cause = std::move(cause);
     track.has_failed = track.is_estimate = true;
     track.is_paused = false;
     track.last_estimate_ms = at_ms;
@@ -161,7 +165,7 @@ class Chronicle {
     if (!was_running && !cause.stays_off) return;
     add(r, EventType::stopped, cause.text);
     if (cause.stays_off) return track.enter(GuestState::stopped, r.node, r.at_ms);
-    if (std::exchange(track.is_paused, false)) return;
+    if (std::exchange(track.is_paused, false) || std::exchange(track.is_impaired, false)) return;
     track.enter(GuestState::down, r.node, r.at_ms);
     track.cause = cause.text;
     track.has_failed = track.is_estimate = false;
@@ -185,7 +189,8 @@ class Chronicle {
   // A start that was killed has recorded nothing, and neither has one by hand.
   void take_unrecorded_boot(const HistoryRecord& r, GuestTrack& track) {
     const bool was_off = !track.periods.empty() && !track.is(GuestState::running) &&
-                         !track.is_paused && track.periods.back().from_ms < r.booted_ms;
+                         !track.is_paused && !track.is_impaired &&
+                         track.periods.back().from_ms < r.booted_ms;
     if (!was_off) return;
     HistoryEvent& event = add(r, EventType::adopted);
     event.time_ms = r.booted_ms;
@@ -201,6 +206,7 @@ class Chronicle {
     event.to = r.subject;
     if (r.type == EventType::migration_failed) track.migration_failed_ms = r.at_ms;
     if (r.type != EventType::migrated) return;
+    if (track.is_impaired && event.cause.empty()) event.cause = track.cause;
     event.downtime_ms = r.paused_ms;
     track.pauses.emplace_back(r.at_ms, r.paused_ms.value_or(0));
     const bool stays_paused = track.is_paused;
@@ -212,12 +218,35 @@ class Chronicle {
   void take_failure(const HistoryRecord& r, GuestTrack& track) {
     if (!track.runs_on(r.node) || (r.type == EventType::paused && track.is_paused)) return;
     const bool is_told = r.type == EventType::failed || r.type == EventType::paused;
-    add(r, r.type, is_told ? r.text : "");
+    constexpr std::uint64_t watchdog_effect_ms = 120'000;
+    const bool is_of_watchdog =
+        track.watchdog_ms != 0 && r.at_ms < track.watchdog_ms + watchdog_effect_ms;
+    if (!is_of_watchdog) add(r, r.type, is_told ? r.text : "");
     begin_outage(track, r.at_ms,
-                 r.type == EventType::crashed       ? "it had crashed"
+                 is_of_watchdog                     ? "its watchdog had fired"
+                 : r.type == EventType::crashed     ? "it had crashed"
                  : r.type == EventType::powered_off ? "it had powered off"
                                                     : r.text);
     track.is_paused = r.type == EventType::paused;
+  }
+
+  void take_impairment(const HistoryRecord& r, GuestTrack& track) {
+    if (!track.runs_on(r.node) || !track.is(GuestState::running)) return;
+    const std::uint64_t from_ms =
+        std::max(r.since_ms == 0 ? r.at_ms : r.since_ms, track.periods.back().from_ms);
+    add(r, r.type, r.text).time_ms = from_ms;
+    begin_outage(track, from_ms, r.text);
+    track.is_impaired = true;
+  }
+
+  // Nobody knows for how long the guest had hung. No monitor sees a reset.
+  void take_watchdog(const HistoryRecord& r, GuestTrack& track) {
+    add(r, r.type, r.text);
+    if (!track.runs_on(r.node)) return;
+    track.watchdog_ms = r.at_ms;
+    if (r.text != "reset" || !track.is(GuestState::running)) return;
+    begin_outage(track, r.at_ms, {});
+    track.enter(GuestState::running, r.node, r.at_ms);
   }
 
   void take_of_guest(const HistoryRecord& r) {
@@ -237,10 +266,16 @@ class Chronicle {
       case powered_off:
       case failed:
       case paused: return take_failure(r, track);
+      case cut_off:
+      case frozen:
+      case not_resumed: return take_impairment(r, track);
+      case recovered:
+        if (track.is_impaired && track.node() == r.node) end_outage(track, add(r, r.type));
+        return;
+      case watchdog: return take_watchdog(r, track);
       // The stop that follows a migration finds the same.
       case not_held:
-        if (std::exchange(track.not_held, r.text) != r.text)
-          add(r, r.type, r.text).guest = track.guest;
+        if (std::exchange(track.not_held, r.text) != r.text) add(r, r.type, r.text);
         return;
       case start_failed:
         if (track.periods.empty() || track.is(GuestState::stopped)) {
@@ -253,7 +288,8 @@ class Chronicle {
       case stop_refused:
       case edited: add(r, r.type, r.text); return;
       case disabled:
-        if (track.is(GuestState::down) && !track.is_paused && track.has_failed)
+        if (track.is(GuestState::down) && !track.is_paused && !track.is_impaired &&
+            track.has_failed)
           track.enter(GuestState::stopped, track.node(), r.at_ms);
         return;
       default: return;

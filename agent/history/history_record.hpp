@@ -33,6 +33,12 @@ enum class EventType : std::uint8_t {
   lost,  // with its node
   paused,
   resumed,
+  // It counts as running, and serves nobody: until it has recovered, migrated or started anew.
+  cut_off,
+  frozen,
+  not_resumed,  // after a migration
+  recovered,
+  watchdog,  // text: its action
   edited,
   disabled,  // explains a stop; no event
   // Of a node.
@@ -63,6 +69,7 @@ struct HistoryRecord {
   std::uint64_t booted_ms = 0;               // the emulator that the action found; 0: none
   std::optional<std::uint64_t> paused_ms{};  // by a migration
   std::vector<std::string> words{};          // of a command, without "xvm"
+  std::string reason{};                      // with which an action has failed, as in the manual
   std::uint64_t serial = 0;                  // its place in its log; not in the JSON
 
   friend bool operator==(const HistoryRecord&, const HistoryRecord&) = default;
@@ -85,5 +92,6 @@ struct xvm::json::Shape<xvm::agent::HistoryRecord> {
                                      LaterField{"since_ms"sv, &T::since_ms},
                                      LaterField{"booted_ms"sv, &T::booted_ms},
                                      LaterField{"paused_ms"sv, &T::paused_ms},
-                                     LaterField{"words"sv, &T::words}};
+                                     LaterField{"words"sv, &T::words},
+                                     LaterField{"reason"sv, &T::reason}};
 };

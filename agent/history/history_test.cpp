@@ -227,5 +227,24 @@ TEST(Moments, AreAgesOrTimes) {
     EXPECT_EQ(read_moment(wrong, 0), std::nullopt) << wrong;
 }
 
+TEST_F(Story, CountsAGuestThatServesNobodyAsDownWhateverItsMonitorSays) {
+  web(frozen, 130, "n1").since_ms = 100'000;
+  web(running, 140, "n1");
+  web(recovered, 150, "n1");
+  web(recovered, 160, "n1");
+  web(cut_off, 201, "n1").text = "the uplink was down";
+  web(migrated, 220, "n1").subject = "n2";
+  EXPECT_EQ(told().back(), "migrated from n1 to n2: the uplink was down");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 70'000);
+}
+
+TEST_F(Story, NamesTheWatchdogAndNotWhatItDid) {
+  web(watchdog, 100, "n1").text = "poweroff";
+  web(crashed, 101, "n1");
+  web(started, 104, "n1");
+  EXPECT_THAT(told(), ElementsAre("its watchdog fired on n1: poweroff",
+                                  "restarted on n1: its watchdog had fired; down for about 3.0 s"));
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -30,6 +30,9 @@ std::string happening_of(const HistoryEvent& e) {
     case powered_off: return "powered off on " + e.to;
     case failed: return "monitor failed on " + e.to;
     case lost: return "lost on " + e.to;
+    case cut_off: return "cut off on " + e.to;
+    case not_resumed: return "stayed paused after its migration from " + e.to;
+    case watchdog: return "its watchdog fired on " + e.to;
     case edited: return "definition changed on " + e.to;
     case fenced: return e.to + " was fenced" + (e.from.empty() ? "" : " by " + e.from);
     case booted: return e.to + " has booted";

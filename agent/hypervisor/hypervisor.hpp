@@ -273,5 +273,12 @@ inline bool is_toolstack(std::string_view uri) {
 }
 inline bool is_xen(std::string_view uri) { return driver_of(uri) == "xen" || is_toolstack(uri); }
 inline bool is_qemu(std::string_view uri) { return driver_of(uri) == "qemu"; }
+// Without a transport, libvirt uses a local socket or TLS.
+inline bool is_encrypted(std::string_view uri) {
+  const std::string_view scheme = uri.substr(0, uri.find(':'));
+  const std::string_view transport = scheme.substr(driver_of(uri).size());
+  return transport.empty() || transport == "+tls" || transport == "+ssh" ||
+         transport.starts_with("+libssh");
+}
 
 }  // namespace xvm::agent

@@ -66,7 +66,7 @@ There file_there(virConnectPtr node, const std::string& path, bool is_local) {
 }
 
 // The daemon reads the head of the file, and finds that it is no saved guest. A read that fails has
-// the same code, and only its text tells.
+// the same code, and its text is in the daemon's language, so an empty file has to show it.
 bool LibvirtHypervisor::can_read(const std::string& path) {
   const LibvirtConnection::Opened opened = connection_->open();
   if (!opened.lease) return false;
@@ -74,8 +74,10 @@ bool LibvirtHypervisor::can_read(const std::string& path) {
   const CText saved(virDomainSaveImageGetXMLDesc(opened.lease.get(), path.c_str(), 0));
   if (saved) return true;
   const LibvirtError error = take_error();
-  return error.code == VIR_ERR_OPERATION_FAILED && !error.is_transport() &&
-         error.message.find("failed to read") == std::string::npos;
+  if (error.code != VIR_ERR_OPERATION_FAILED || error.is_transport()) return false;
+  const CText none(virDomainSaveImageGetXMLDesc(opened.lease.get(), "/dev/null", 0));
+  const LibvirtError failed_read = take_error();
+  return failed_read.code == error.code && failed_read.message != error.message;
 }
 
 std::vector<Lack> missing_resources(virConnectPtr node, const DefinitionFacts& needs,

@@ -257,11 +257,8 @@ UnmetNeed NodeProbe::ask_path(const HostNeed& need) {
   }
   const bool is_disk = need.element == "disk" && need.kind != HostNeed::Kind::directory;
   if (!is_local() || !(is_image || is_disk)) return {};
-  if (!emulator_user_) {
-    emulator_user_ = emulator_user(capability("host/secmodel[model='dac']/baselabel"));
-  }
   AccessFault fault = fault_of_access(need.name, need.is_written,
-                                      need.has_own_user ? EmulatorUser{} : *emulator_user_);
+                                      need.has_own_user ? EmulatorUser{} : user_of_emulator());
   if (fault.text.empty() && !capability("host/secmodel[model='selinux']/model").empty()) {
     fault = fault_of_selinux(need.name, selinux_label_of(need.name));
   }

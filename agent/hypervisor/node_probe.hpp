@@ -73,6 +73,11 @@ class NodeProbe {
   // What a probe on that node itself has answered.
   void take_answer(const HostNeed& need, UnmetNeed answer);
 
+  EmulatorUser user_of_emulator() {
+    if (!emulator_user_)
+      emulator_user_ = emulator_user(capability("host/secmodel[model='dac']/baselabel"));
+    return *emulator_user_;
+  }
   std::string host_uuid() { return capability("host/uuid"); }
   There has(const std::string& path);
   const std::vector<ProbedDomain>& domains();

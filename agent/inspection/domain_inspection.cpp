@@ -134,7 +134,7 @@ void check_failover(const InspectionInput& input, const DefinitionFacts* facts, 
 }
 
 void check_local_state(const InspectionInput& input, const DefinitionFacts* facts, Report& report) {
-  if (facts == nullptr || input.node_count < 2) return;
+  if (facts == nullptr || input.node_count < 2 || input.copies_firmware) return;
   for (const auto& [has, what, loss] :
        {std::tuple(facts->nvram, "UEFI variables (NVRAM)", "boots with new ones"),
         std::tuple(facts->tpm, "TPM state", "finds an empty TPM without its keys")}) {
@@ -142,8 +142,7 @@ void check_local_state(const InspectionInput& input, const DefinitionFacts* fact
     report.add(
         Finding::local_nvram,
         fmt::format("'{}' keeps {} on the node where it runs: live migration transfers them; "
-                    "after a failover it {}, unless they are on "
-                    "shared storage",
+                    "after a failover it {}; see COPY_FIRMWARE_STATE",
                     facts->name, what, loss));
   }
 }

@@ -59,6 +59,7 @@ struct InspectionInput {
   std::string plugin_probe;    // command line; empty: none
   std::string admin;           // ADMIN
   std::size_t node_count = 1;  // of the resource's node list
+  bool copies_firmware = false;
 
   // Does the hypervisor answer at all? ok and refused do; unknown does not (Called::detail: why).
   std::function<Called()> ask_host;

@@ -118,6 +118,7 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
                      schedule_.status.nodes.size() <= jobs::most_nodes;
   state.can_migrate =
       pacemaker::is_true(values.meta("allow-migrate")) && config.failover != FailoverType::normal;
+  state.allows_unhealthy_nodes = pacemaker::is_true(values.meta("allow-unhealthy-nodes"));
   state.stays_on_failure = node::stays_on_failure(config.failover, config.on_migrate_fail);
 }
 
@@ -197,6 +198,23 @@ std::string CibSnapshot::name_of(jobs::Node n) const {
 
 void CibSnapshot::set_services(const ServicePresence& presence) {
   for (std::size_t n = 0; n < nodes.size(); ++n) nodes[n].service = presence.of(node_names_[n]);
+}
+
+void CibSnapshot::set_health(ClusterHealth health) {
+  health_ = std::move(health);
+  for (jobs::Resource r = 0; r < resources.size(); ++r) {
+    if (resources[r].kind != ResourceKind::guest) continue;
+    resources[r].faults.clear();
+    for (const std::string& name : node_names_)
+      resources[r].faults.push_back(health_.fault_set(name, id_of(r)));
+  }
+}
+
+std::string CibSnapshot::faults_of(jobs::Resource guest, jobs::Node n) const {
+  std::string text;
+  for (const ReportedFault& one : health_.faults_of(name_of(n), id_of(guest)))
+    text += (text.empty() ? "" : "; ") + one.text;
+  return text;
 }
 
 void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,

@@ -4,6 +4,7 @@
 
 #include "agent/crm/cib_change.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/health/cluster_health.hpp"
 #include "agent/jobs/service_presence.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
 #include "model/jobs/snapshot.hpp"
@@ -40,6 +41,9 @@ class CibSnapshot : public jobs::Snapshot {
   const ConfiguredGuests& guests() const { return guests_; }
 
   void set_services(const ServicePresence& presence);
+  void set_health(ClusterHealth health);
+  // The faults that make that node worse for the guest, in words.
+  std::string faults_of(jobs::Resource guest, jobs::Node n) const;
 
   // The forecast, in Pacemaker's own words.
   const Schedule& schedule_of(const jobs::Configuration& next) const;
@@ -59,6 +63,7 @@ class CibSnapshot : public jobs::Snapshot {
   pugi::xml_document document_;
   Schedule schedule_;
   ConfiguredGuests guests_;
+  ClusterHealth health_;
   std::vector<pugi::xml_node> primitives_;
   std::map<std::string, jobs::Resource> positions_;
   std::vector<std::string> node_names_;

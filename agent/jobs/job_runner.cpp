@@ -75,8 +75,10 @@ void JobRunner::note_sources(pugi::xml_node configuration) {
   working_.clear();
   for (const auto& [resource, mark] : pacemaker::jobs_in(configuration)) {
     sources_.insert(mark.source);
-    if (mark.job.goal != jobs::Goal::evacuate || mark.job.excludes_tasks())
-      working_.insert(mark.source);
+    const bool lingers = mark.job.goal == jobs::Goal::reconnect
+                             ? mark.job.state == jobs::JobState::moving
+                             : mark.job.may_linger() && !mark.job.excludes_tasks();
+    if (!lingers) working_.insert(mark.source);
   }
   for (const auto& [node, drain] : pacemaker::drains_in(configuration)) {
     sources_.insert(node);
@@ -91,16 +93,27 @@ void JobRunner::note_sources(pugi::xml_node configuration) {
 }
 
 bool JobRunner::leads_any() const {
+  const auto is_at_work = [](const auto& one) { return one.second.is_at_work(); };
+  if (!self_.empty() &&
+      (health_.cuts_a_guest_off(self_) || std::ranges::any_of(reconnections_, is_at_work)))
+    return true;
   return !guests_.empty() || std::ranges::any_of(sources_, [this](const std::string& node) {
     return node == self_ || !presence_.is_published(node) ||
            presence_.of(node) != jobs::Service::running;
   });
 }
 
+void JobRunner::read_nodes() {
+  presence_.read(working_, uptime_s());
+  if (const NodeValues reports = health_attribute(programs_.crm).read(); reports.status)
+    health_ = ClusterHealth(reports.all);
+}
+
 const CibSnapshot& JobRunner::snapshot_with_services() {
   // While the service leads jobs, its regular readings will do.
-  if (self_.empty() || guests_.empty()) presence_.read(working_, uptime_s());
+  if (self_.empty() || guests_.empty()) read_nodes();
   snapshot_->set_services(presence_);
+  snapshot_->set_health(health_);
   return *snapshot_;
 }
 
@@ -219,10 +232,18 @@ void JobRunner::tell_changes(const jobs::Configuration& next) const {
 bool JobRunner::step() {
   const CibSnapshot& s = snapshot_with_services();
   jobs::Host host = observe();
+  for (const auto& [resource, memory] : reconnections_) {
+    if (const auto r = s.find(resource)) host.jobs[*r].reconnection = memory;
+  }
   const jobs::Decision decision = decide(s, host);
   if (!s.error().empty()) {
     tell_once("cannot plan the jobs: " + s.error());
     return false;
+  }
+  reconnections_.clear();
+  for (jobs::Resource r = 0; r < host.jobs.size(); ++r) {
+    if (host.jobs[r].reconnection != jobs::ReconnectionMemory{})
+      reconnections_[s.id_of(r)] = host.jobs[r].reconnection;
   }
   for (auto& [resource, guest] : guests_) {
     const auto r = s.find(resource);
@@ -266,7 +287,7 @@ void JobRunner::serve() {
        std::this_thread::sleep_for(sources_.empty() ? 100ms : 20ms)) {
     const Clock::time_point now = Clock::now();
     if (now >= next_presence) {
-      presence_.read(working_, uptime_s());
+      read_nodes();
       const bool is_due = !working_.empty() && uptime_s() - published_s >= publish_every_s;
       if (is_due || !presence_.is_published(self_)) presence_.publish(published_s = uptime_s());
       next_presence = now + 3s;

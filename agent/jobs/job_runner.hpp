@@ -25,7 +25,7 @@ class JobRunner {
   bool is_at_same_work();
   // As it was read last.
   const CibSnapshot& snapshot() const { return *snapshot_; }
-  // Adds which nodes have a service.
+  // Adds which nodes have a service, and their health.
   const CibSnapshot& snapshot_with_services();
 
   // For a command, after read(): leads the jobs of nodes that have no service.
@@ -42,6 +42,7 @@ class JobRunner {
   };
 
   bool ask_sources();
+  void read_nodes();
   void note_sources(pugi::xml_node configuration);
   bool leads_any() const;
   bool step();
@@ -58,6 +59,8 @@ class JobRunner {
   Tell tell_;
   std::string self_;  // empty: a command
   ServicePresence presence_;
+  ClusterHealth health_;
+  std::map<std::string, jobs::ReconnectionMemory> reconnections_;
   std::unique_ptr<CibSnapshot> snapshot_ = std::make_unique<CibSnapshot>();
   std::set<std::string> sources_;  // nodes with a job or a drain
   std::set<std::string> working_;  // ... that is under way

@@ -3,6 +3,7 @@
 #include "agent/definitions/backing_chain.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/process/background_call.hpp"
@@ -72,6 +73,7 @@ class DefinitionCommand {
     if (current_.empty()) {
       return refuse(t_.trouble.empty() ? "no definition is stored" : t_.trouble);
     }
+    if (order_.accepts_tpm_loss) return give_up_tpm();
     if (!order_.uses_stored && order_.images.empty()) {
       const bool is_known = ruling_.veto == Reason::none;
       return {true, is_known ? "" : "a later definition may exist: see xvm status", current_};
@@ -88,6 +90,16 @@ class DefinitionCommand {
  private:
   DefinitionEnd refuse(const std::string& why) const {
     return {false, fmt::format("{}: {}", p_.resource, why)};
+  }
+
+  DefinitionEnd give_up_tpm() const {
+    if (host_ != NodeId::none)
+      return refuse(fmt::format("it is active on {}; nothing was changed", p_.name_of(host_)));
+    const Checked<std::string> tpm = accept_tpm_loss(p_, t_, current_);
+    if (!tpm) return refuse(tpm.error().text);
+    return {true, fmt::format("{}: it will boot with {}. If the cluster has given up on it, start "
+                              "it (xvm start, clrg online)",
+                              p_.resource, *tpm)};
   }
 
   DefinitionEnd use_file() {

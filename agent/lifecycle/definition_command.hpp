@@ -13,6 +13,7 @@ struct DefinitionOrder {
   std::string file{};
   std::vector<std::string> images{};
   bool uses_stored = false;
+  bool accepts_tpm_loss = false;
   bool shows_edit = false;
   bool uses_edit = false;
   bool discards_edit = false;

@@ -4,6 +4,7 @@
 #include "agent/control/stored_guests.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
@@ -95,7 +96,8 @@ std::string remove_secrets(Hypervisor& node, const DefinitionPlaces& p, bool wit
   std::vector<std::string> uuids{uuid_of_plain_export(p.resource),
                                  made_uuid("decisions of resource " + p.resource)};
   if (with_guest) {
-    const Called end = forget_version_secret(node, p.owner());
+    Called end = forget_firmware(node, p);
+    if (end.outcome == CallOutcome::ok) end = forget_version_secret(node, p.owner());
     if (end.outcome != CallOutcome::ok) return end.detail;
     uuids.push_back(made_uuid("edit of guest " + p.key.uuid));
     uuids.push_back(cancel_request_uuid(p.key));

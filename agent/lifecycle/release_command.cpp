@@ -120,7 +120,7 @@ class Departure {
     return {};
   }
 
-  // UEFI variables and TPM state stay on the node where it ran last.
+  // Only the node where it ran last has its UEFI variables and TPM state in libvirt's files.
   std::string choose_home() {
     const NodeId last = t_.newest.version.home;
     const bool answers = last != NodeId::none && t_.looks[index(last)].seen != Seen::unknown;

@@ -40,7 +40,8 @@ std::string ClusterOperation::try_read() {
 bool ClusterOperation::read() {
   outcome.error = try_read();
   if (!outcome.error.empty() || !pacemaker::is_forming(cib())) return outcome.error.empty();
-  order_.tell("waiting for the cluster to form");
+  order_.tell(pacemaker::may_act(cib()) ? "waiting for the cluster to form"
+                                        : "waiting for the cluster to form: it has no quorum");
   const Deadline until = std::min(deadline_, in_seconds(300));
   while (pacemaker::is_forming(cib()) && !has_passed(until)) {
     std::this_thread::sleep_for(std::chrono::milliseconds(500));

@@ -27,7 +27,7 @@ using HypervisorCall = Called (*)(Hypervisor&, const DomainKey&);
 
 std::string call_on(Options resource, const std::string& node, HypervisorCall call) {
   if (std::string error = complete(resource); !error.empty()) return error;
-  const Prepared p = prepare_resource(resource);
+  const Prepared p = prepare_for_reading(resource);
   if (!p.errors.empty()) return p.errors.front();
   const FoundDomain found = find_domain(p, make_hypervisor);
   if (found.key.uuid.empty()) return found.why;

@@ -318,6 +318,12 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   const ResourceNames away = operation.planned_guests();
   for (const jobs::Resource r : operation.plan().staying) {
     const std::string resource = operation.snapshot().id_of(r);
+    if (const CibSnapshot& s = operation.snapshot(); s.is_worse_for(r, s.node_called(node))) {
+      operation.outcome.warnings.push_back(fmt::format("{} does not return to {}, where {}",
+                                                       resource, node,
+                                                       s.faults_of(r, s.node_called(node))));
+      continue;
+    }
     operation.outcome.warnings.push_back(
         fmt::format("{0} stays on {1}, because its return needs a reboot: "
                     "xvm migrate {0} {2} --allow-reboot",

@@ -3,6 +3,7 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
+#include <strings.h>
 #include <algorithm>
 
 namespace xvm::agent {
@@ -37,6 +38,7 @@ ConfiguredGuests configured_guests(pugi::xml_node configuration) {
     ConfiguredGuest& guest = guests[primitive.attribute("id").value()];
     const pacemaker::CibValues values(configuration, primitive);
     guest.values = values.parameters();
+    guest.is_enabled = ::strcasecmp(values.meta("target-role").c_str(), "Stopped") != 0;
     for (pugi::xml_node owner = primitive; owner != resources; owner = owner.parent()) {
       guest.depends_on_rule |=
           std::ranges::any_of(values.parameter_sets(owner), sets_identity_by_rule);

@@ -14,6 +14,7 @@ struct ConfiguredGuest {
   std::map<std::string, std::string> values{};
   // A rule decides which guest it is, or where its records or hypervisors are.
   bool depends_on_rule = false;
+  bool is_enabled = true;
 };
 
 // By resource name.

@@ -45,7 +45,7 @@ Quorum read_quorum(std::string_view text) {
 
 }  // namespace
 
-std::vector<Deviation> review_corosync(std::string_view text) {
+std::vector<Deviation> review_corosync(std::string_view text, bool has_diskless_sbd) {
   const Quorum q = read_quorum(text);
   const bool is_set = q.two_node == "1" || q.two_node == "yes";
   if (q.nodes > 2 && is_set) {
@@ -54,6 +54,12 @@ std::vector<Deviation> review_corosync(std::string_view text) {
                                q.nodes)}};
   }
   if (q.nodes != 2 || q.has_device) return {};
+  if (has_diskless_sbd) {
+    return {{.is_grave = true,
+             .text = "two nodes with SBD and no disk: when one dies the other resets itself, also "
+                     "with two_node; give SBD a shared disk, or add a quorum device",
+             .prevents_failover = true}};
+  }
   if (!is_set) {
     return {{false,
              "corosync.conf: two nodes without two_node: 1: when one dies the other loses "

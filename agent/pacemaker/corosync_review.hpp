@@ -8,6 +8,6 @@
 
 namespace xvm::agent::pacemaker {
 
-std::vector<Deviation> review_corosync(std::string_view text);
+std::vector<Deviation> review_corosync(std::string_view text, bool has_diskless_sbd = false);
 
 }  // namespace xvm::agent::pacemaker

@@ -51,6 +51,12 @@ TEST(ReviewOfCorosync, IsSilentAboutThreeNodesAndAboutNothing) {
   EXPECT_THAT(review_corosync("}}}{{{"), IsEmpty());
 }
 
+TEST(ReviewOfCorosync, FindsTwoNodesWhoseSbdHasNoDisk) {
+  EXPECT_THAT(review_corosync(conf(2, "  two_node: 1\n"), true), one("the other resets itself"));
+  EXPECT_THAT(review_corosync(conf(2, "  device {\n  }\n"), true), IsEmpty());
+  EXPECT_THAT(review_corosync(conf(3, ""), true), IsEmpty());
+}
+
 }  // namespace
 
 }  // namespace xvm::agent::pacemaker

@@ -92,6 +92,8 @@ constexpr std::array table{
               "detected at the next monitor interval."},
     Parameter{"on_io_error", "ON_IO_ERROR", text, "leave", false, tuning,
               "Action on a disk I/O error"},
+    Parameter{"copy_firmware_state", "COPY_FIRMWARE_STATE", text, "encrypted", false, tuning,
+              "When to copy TPM state and UEFI variables"},
     Parameter{"heartbeat", "HEARTBEAT", whole_number, "0", false, tuning,
               "Guest agent heartbeat timeout"},
     Parameter{"strict_peers", "STRICT_PEERS", yes_no, "false", false, tuning,

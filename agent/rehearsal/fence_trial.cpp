@@ -3,6 +3,7 @@
 #include "agent/config/text_file.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/pacemaker/sbd_devices.hpp"
 
 #include <fmt/format.h>
 #include <strings.h>
@@ -35,7 +36,11 @@ bool metadata_has(const std::string& metadata, const char* query) {
 
 CommandRun run_fence_agent(const std::string& program, const std::string& request) {
   const Descriptor input = text_as_input(request);
-  return run_command({.program = program, .timeout_ms = 60'000, .input = input.get()});
+  CommandOrder order{.program = program, .timeout_ms = 60'000, .input = input.get()};
+  // Pacemaker's unit reads SBD's file, and fence_sbd relies on that.
+  if (const std::string devices = pacemaker::sbd_devices(); !devices.empty())
+    order.environment.push_back("SBD_DEVICE=" + devices);
+  return run_command(order);
 }
 
 std::map<std::string, std::string> device_parameters(pugi::xml_node configuration,
@@ -228,9 +233,7 @@ std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node config
   }
   const FencingLevels levels = fencing_levels(configuration, node);
   if (!levels.empty()) return trials_of_levels(levels, trials, node);
-  const bool has_watchdog =
-      pacemaker::is_true(pacemaker::cluster_option(configuration, "have-watchdog"));
-  if (trials.empty() && !has_watchdog) {
+  if (trials.empty() && !pacemaker::fences_by_watchdog(configuration)) {
     trials.push_back({TrialType::fencing, node, "",
                       "no fence device that the other nodes may use lists it; see pcmk_host_list, "
                       "pcmk_host_map and the devices' constraints"});

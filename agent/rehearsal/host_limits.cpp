@@ -14,7 +14,9 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <iterator>
 #include <set>
+#include <sstream>
 
 namespace xvm::agent {
 namespace {
@@ -137,6 +139,16 @@ std::vector<std::string> unopened_images(std::vector<std::string> images,
     return open.empty() || open.contains(std::filesystem::weakly_canonical(image, error)) || error;
   });
   return images;
+}
+
+std::vector<std::string> cpu_flags() {
+  std::ifstream processors("/proc/cpuinfo");
+  for (std::string line; std::getline(processors, line);) {
+    if (!line.starts_with("flags")) continue;
+    std::istringstream words(line.substr(line.find(':') + 1));
+    return {std::istream_iterator<std::string>(words), {}};
+  }
+  return {};
 }
 
 HostLimits host_limits(const std::string& sysfs) {

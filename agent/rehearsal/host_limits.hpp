@@ -27,9 +27,14 @@ struct HostLimits {
   TextByName guest_hooks{};         // a hash of those that name it
   std::vector<std::string> with_untried_hooks{};
   std::vector<std::string> out_of_descriptors{};  // whose emulator is
+  std::uint64_t clock_s = 0;                      // when it was asked; 0: not told
+  std::vector<std::string> cpu_flags{};
 };
 
 HostLimits host_limits(const std::string& sysfs = "/sys");
+
+// Of the first processor.
+std::vector<std::string> cpu_flags();
 
 // Why no file can be created there. Empty also if it does not exist.
 std::string fault_of_directory(const std::string& directory);
@@ -63,5 +68,7 @@ struct xvm::json::Shape<xvm::agent::HostLimits> {
                                      Field{"changed_boot_files"sv, &T::changed_boot_files},
                                      Field{"guest_hooks"sv, &T::guest_hooks},
                                      Field{"with_untried_hooks"sv, &T::with_untried_hooks},
-                                     Field{"out_of_descriptors"sv, &T::out_of_descriptors}};
+                                     Field{"out_of_descriptors"sv, &T::out_of_descriptors},
+                                     LaterField{"clock_s"sv, &T::clock_s},
+                                     LaterField{"cpu_flags"sv, &T::cpu_flags}};
 };

@@ -8,6 +8,7 @@
 #include "agent/hypervisor/tcp_endpoints.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/rehearsal/dependency_trial.hpp"
+#include "agent/rehearsal/disk_trial.hpp"
 #include "agent/rehearsal/fence_trial.hpp"
 #include "agent/rehearsal/fingerprints.hpp"
 #include "agent/rehearsal/guest_hooks.hpp"
@@ -15,6 +16,7 @@
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/rehearsal/storage_markers.hpp"
 #include "agent/store/atomic_file.hpp"
+#include "agent/store/wall_time.hpp"
 #include "model/text/json_parse.hpp"
 
 #include <fmt/format.h>
@@ -56,6 +58,8 @@ std::vector<Trial> rehearse(const std::string& uri, const std::string& self,
     beside.push_back(
         std::async(std::launch::async, [&] { return try_network(uri, network, self); }));
   std::vector<Trial> trials = look_for_markers(order.markers);
+  trials.insert(trials.end(), order.results.begin(), order.results.end());
+  for (const TriedDisk& disk : order.disks) trials.push_back(try_disk(uri, disk));
   if (!order.stand_ins.empty())
     trials.push_back({TrialType::tools, "", "", CrmClient{.bound_ms = 10'000}.try_tools()});
   for (const StandIn& stand_in : order.stand_ins) {
@@ -125,6 +129,8 @@ HostLimits examine_host(const NodeQuestion& question, const std::string& state_f
   auto agent_failure = std::async(std::launch::async, try_agent);
   const std::string pid_folder = qemu_pid_folder(question.uri);
   HostLimits limits = host_limits();
+  limits.clock_s = unix_time_ms() / 1'000;
+  limits.cpu_flags = cpu_flags();
   limits.unopened_images = unopened_images(question.open_images, pid_folder);
   limits.locked_images = locked_images(question.foreign_images);
   std::ranges::copy_if(question.servers, std::back_inserter(limits.own_servers), is_own_address);
@@ -156,7 +162,7 @@ bool is_better_asked_there(const HostNeed& need) {
 
 std::int64_t longest_answer_ms(const NodeQuestion& question) {
   const RehearsalOrder order = question.rehearsal.value_or(RehearsalOrder{});
-  std::size_t trials = order.fence_targets.size() + order.dependencies.size();
+  std::size_t trials = order.fence_targets.size() + order.dependencies.size() + order.disks.size();
   for (const StandIn& stand_in : order.stand_ins) trials += 1 + stand_in.targets.size();
   return 60'000 + 100'000 * static_cast<std::int64_t>(trials);
 }

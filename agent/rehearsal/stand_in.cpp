@@ -26,7 +26,7 @@ constexpr const char* removed_parts =
     "os/nvram/@type | cpu/numa | cputune/cachetune | cputune/memorytune | "
     "memoryBacking/*[not(self::source or self::access)] | seclabel[@type='dynamic']/* | "
     "devices/*/*[self::boot or self::alias] | devices/*/target/node | "
-    "devices/graphics/@*[name()!='type' and name()!='listen'] | "
+    "devices/graphics/@*[name()!='type' and name()!='listen' and name()!='passwd'] | "
     "devices/graphics/*[not(self::listen[@address or @network])] | "
     "devices/tpm/backend/source | devices/tpm/backend/@persistent_state | "
     "devices/interface/*[not(self::source or self::model or self::driver or self::mtu or "
@@ -69,6 +69,7 @@ std::optional<StandIn> stand_in_of(const std::string& definition, const Config& 
   }
   for (pugi::xml_node graphics : domain.child("devices").children("graphics")) {
     graphics.append_attribute("autoport") = "yes";
+    graphics.attribute("passwd") = "";
   }
   for (pugi::xml_node card : domain.child("devices").children("interface")) {
     card.append_child("link").append_attribute("state") = "down";
@@ -91,6 +92,11 @@ std::string instance_of(const StandIn& stand_in, const std::string& name, const 
   pugi::xml_node domain = document.child("domain");
   domain.prepend_child("uuid").text() = uuid.c_str();
   domain.prepend_child("name").text() = name.c_str();
+  // Its console listens where the guest's does. VNC takes eight characters.
+  for (pugi::xml_node graphics : domain.child("devices").children("graphics")) {
+    if (graphics.attribute("passwd"))
+      graphics.attribute("passwd") = random_nonce().substr(0, 8).c_str();
+  }
   // libvirt knows no template for firmware of one's own, and the guest no longer needs one.
   pugi::xml_node nvram = domain.child("os").child("nvram");
   if (has_nvram && !nvram.attribute("template"))

@@ -30,12 +30,6 @@ constexpr std::chrono::seconds longest_copy{6};
 constexpr std::chrono::seconds removal_timeout{15};
 constexpr std::time_t longest_life_s = 100;  // of an instance, by the timeouts above
 
-DomainKey new_instance() {
-  const std::string nonce = random_nonce();
-  return {made_uuid(nonce),
-          fmt::format("{}{}-{}", stand_in_prefix, std::time(nullptr), nonce.substr(0, 6))};
-}
-
 void remove_instance(virDomainPtr domain) {
   if (domain == nullptr || !is_stand_in(virDomainGetName(domain))) return;
   // First: libvirt removes the TPM's state with a transient domain, or with a definition.
@@ -88,14 +82,6 @@ std::string migrate_instance(const std::string& uri, const MigrationOrder& order
                             migration_timeout.count()));
 }
 
-// Its name changes with each run, and means nothing to the reader.
-std::string without_name(std::string failure, const DomainKey& key) {
-  for (std::size_t at = 0; (at = failure.find(key.name)) != std::string::npos;) {
-    failure.replace(at, key.name.size(), "STAND-IN");
-  }
-  return failure;
-}
-
 void remove_files_of_former(const std::set<std::string>& present) {
   for (const char* directory :
        {"/var/log/libvirt/qemu", "/var/log/swtpm/libvirt/qemu", "/var/lib/libvirt/qemu/nvram"}) {
@@ -110,6 +96,19 @@ void remove_files_of_former(const std::set<std::string>& present) {
 }
 
 }  // namespace
+
+DomainKey new_instance() {
+  const std::string nonce = random_nonce();
+  return {made_uuid(nonce),
+          fmt::format("{}{}-{}", stand_in_prefix, std::time(nullptr), nonce.substr(0, 6))};
+}
+
+std::string without_name(std::string failure, const DomainKey& key) {
+  for (std::size_t at = 0; (at = failure.find(key.name)) != std::string::npos;) {
+    failure.replace(at, key.name.size(), "STAND-IN");
+  }
+  return failure;
+}
 
 std::vector<Trial> try_stand_in(const std::string& uri, const StandIn& stand_in) {
   const Config config = parse(stand_in.settings, "settings").config;

@@ -28,6 +28,17 @@ struct Trial {
   friend bool operator==(const Trial&, const Trial&) = default;
 };
 
+// As the target of a trial, whose failure then says why.
+inline constexpr const char* not_tried = "not tried";
+
+struct TriedDisk {
+  std::string subject{};  // of its trial
+  std::string target{};   // "vda"
+  std::string emulator{};
+  std::string xml{};
+  friend bool operator==(const TriedDisk&, const TriedDisk&) = default;
+};
+
 struct StandIn {
   std::string kind{};                  // the same for guests that would fare the same
   std::string xml{};                   // without a name or UUID
@@ -58,6 +69,8 @@ struct RehearsalOrder {
   std::vector<StorageMarker> markers{};
   bool is_complete = false;  // of all guests: earlier results are dropped
   std::vector<SharedNetwork> networks{};
+  std::vector<TriedDisk> disks{};
+  std::vector<Trial> results{};  // of what another node has tried here
 };
 
 }  // namespace xvm::agent
@@ -68,6 +81,12 @@ struct xvm::json::Shape<xvm::agent::Trial> {
   static constexpr std::tuple fields{Field{"type"sv, &T::type}, Field{"subject"sv, &T::subject},
                                      Field{"target"sv, &T::target}, Field{"failure"sv, &T::failure},
                                      Field{"time_s"sv, &T::time_s}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::TriedDisk> {
+  using T = agent::TriedDisk;
+  static constexpr std::tuple fields{Field{"subject"sv, &T::subject}, Field{"target"sv, &T::target},
+                                     Field{"emulator"sv, &T::emulator}, Field{"xml"sv, &T::xml}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::StandIn> {
@@ -93,5 +112,6 @@ struct xvm::json::Shape<xvm::agent::RehearsalOrder> {
   static constexpr std::tuple fields{
       Field{"stand_ins"sv, &T::stand_ins},       Field{"fence_targets"sv, &T::fence_targets},
       Field{"dependencies"sv, &T::dependencies}, Field{"markers"sv, &T::markers},
-      Field{"complete"sv, &T::is_complete},      Field{"networks"sv, &T::networks}};
+      Field{"complete"sv, &T::is_complete},      Field{"networks"sv, &T::networks},
+      LaterField{"disks"sv, &T::disks},          LaterField{"results"sv, &T::results}};
 };

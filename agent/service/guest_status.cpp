@@ -51,8 +51,10 @@ std::optional<Marks> read_marks(const CrmClient& crm) {
 }
 
 Marks marks_in(pugi::xml_node configuration) {
-  Marks marks{.job_marks = pacemaker::jobs_in(configuration),
-              .drains = pacemaker::drains_in(configuration)};
+  Marks marks{
+      .job_marks = pacemaker::jobs_in(configuration),
+      .drains = pacemaker::drains_in(configuration),
+      .ignores_quorum = pacemaker::cluster_option(configuration, "no-quorum-policy") == "ignore"};
   for (const pugi::xpath_node& found : configuration.select_nodes(".//primitive")) {
     const node::Hold hold = pacemaker::hold_of(found.node());
     const std::string resource = found.node().attribute("id").value();

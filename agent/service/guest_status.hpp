@@ -27,6 +27,7 @@ struct Marks {
   StateFolders state_folders{};
   std::map<std::string, pacemaker::JobMark> job_marks{};
   std::map<std::string, jobs::Drain> drains{};  // by node
+  bool ignores_quorum = false;                  // no-quorum-policy
 
   jobs::Job job_of(const std::string& resource) const;
   bool has_drain_under_way() const;

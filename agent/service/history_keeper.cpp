@@ -127,7 +127,7 @@ class HistoryKeeper {
 
   // The file names the boot in which it was written, and is touched as a sign of life. A boot is
   // the start of init, since a node in a container keeps its kernel.
-  void note_boot() const {
+  void note_boot() {
     const Emulator init = identify(1).value_or(Emulator{});
     const std::string boot = init.boot_id + " " + std::to_string(init.start_ticks);
     const std::string former = read_text_file(boot_file()).text;
@@ -141,6 +141,7 @@ class HistoryKeeper {
           unix_time_ms() - static_cast<std::uint64_t>(uptime.tv_sec) * 1'000 +
           init.start_ticks * 1'000 / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK)) - 1'000;
       const std::uint64_t alive_ms = static_cast<std::uint64_t>(touched.st_mtime) * 1'000;
+      alive_before_boot_ms_ = alive_ms;
       note({.type = EventType::booted,
             .at_ms = std::max(booted_ms, alive_ms),
             .since_ms = std::max(alive_ms, std::min(alive_ms + sign_of_life_ms / 2, booted_ms))});
@@ -172,6 +173,10 @@ class HistoryKeeper {
         // Otherwise only its libvirt was silent.
         const std::uint64_t member_ms = std::min(was_member_ms_[node], record.at_ms);
         if (member_ms < died_ms + membership_lag_ms) record.since_ms = died_ms;
+        // A blackout: it has not been seen since this node went down. Its own boot corrects that.
+        if (was_member_ms_[node] == 0 && link.signs().last_ms == 0 &&
+            alive_before_boot_ms_ < record.at_ms)
+          record.since_ms = alive_before_boot_ms_;
       }
       if (is_new_fencing(record, known)) note(std::move(record));
     }
@@ -181,6 +186,7 @@ class HistoryKeeper {
     using namespace std::chrono_literals;
     if (hooks_.valid() && hooks_.wait_for(0s) != std::future_status::ready) return;
     if (hooks_.valid()) std::ranges::for_each(hooks_.get(), tell_);
+    if (now_ms < notified_ms_) notified_ms_ = 0;  // the clock was set back
     if (news_ms_ <= notified_ms_ || now_ms < notified_ms_ + 2 * hook_delay_ms) return;
     notified_ms_ = now_ms - hook_delay_ms;
     hooks_ = std::async(std::launch::async, [hooks = EventHooks{log_, self_},
@@ -198,6 +204,7 @@ class HistoryKeeper {
   std::map<std::string, std::uint64_t> was_member_ms_;
   bool is_due_ = true;  // a look
   int failures_ = 0;    // of looks, in a row
+  std::uint64_t alive_before_boot_ms_ = 0;
   std::uint64_t size_ = 0;
   std::filesystem::file_time_type written_;
   std::uint64_t looked_ms_ = 0;

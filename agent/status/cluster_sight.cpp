@@ -6,6 +6,7 @@
 #include "agent/gds/gds_facts.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/pacemaker/other_agents.hpp"
+#include "agent/process/background_call.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -112,8 +113,25 @@ const CrmStatus& CrmMon::status() {
   std::call_once(asked_, [this] {
     const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
     auto marks = std::async(std::launch::async, read_marks, crm);
+    const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(bound_ms_);
+    auto services = in_background([crm] {
+      ServicePresence presence(crm);
+      presence.read({}, 1);
+      return std::pair(presence, health_attribute(crm).read());
+    });
     status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
     marks_ = marks.get().value_or(Marks{});
+    if (std::ranges::count(status_.nodes, true, &CrmNode::unclean) > 0) {
+      auto fencings = in_background([crm] { return crm.failed_fencings(); });
+      failed_fencings_ = answer_by(fencings, until).value_or(std::vector<std::string>());
+    }
+    const auto reports = answer_by(services, until);
+    if (!reports || !reports->second.status) return;
+    health_ = ClusterHealth(reports->second.all);
+    for (const CrmNode& node : status_.nodes) {
+      if (!node.shutdown && reports->first.of(node.name) == jobs::Service::absent)
+        without_service_.insert(node.name);
+    }
   });
   return status_;
 }
@@ -123,6 +141,18 @@ ClusterSight CrmMon::sight_of(const Resource& resource) {
   sight.is_dependency = marks_.dependencies.contains(resource.name);
   sight.is_held = sight.is_dependency || marks_.holds.contains(resource.name);
   for (const auto& [node, drain] : marks_.drains) sight.draining.insert(node);
+  sight.lacks_quorum = status_.is_quorate == false && !marks_.ignores_quorum;
+  sight.failed_fencings = failed_fencings_;
+  for (const CrmNode& node : status_.nodes) {
+    if (!node.is_member()) continue;
+    // What that service has reported may be long over.
+    sight.faults[node.name] =
+        without_service_.contains(node.name)
+            ? std::vector<ReportedFault>{{node::NodeFault::service,
+                                          "the service ha-xvm is not running, so nothing watches "
+                                          "that node's health: systemctl start ha-xvm"}}
+            : health_.faults_of(node.name, resource.name);
+  }
   const jobs::Job job = marks_.job_of(resource.name);
   if (job.exists()) sight.job = to_text(job.state);
   if (job.shuts_down() && job.state != jobs::JobState::queued &&

@@ -9,6 +9,8 @@
 
 #include "agent/crm/crm_mon.hpp"
 #include "agent/driver/job.hpp"
+#include "agent/health/cluster_health.hpp"
+#include "agent/jobs/service_presence.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/status/known_resources.hpp"
 #include "model/text/json.hpp"
@@ -45,6 +47,9 @@ struct ClusterSight {
   std::string delaying_stop{};
   std::string job{};                 // its state; empty: it has none
   std::set<std::string> draining{};  // nodes
+  bool lacks_quorum = false;
+  std::vector<std::string> failed_fencings{};                  // nodes that are still unclean
+  std::map<std::string, std::vector<ReportedFault>> faults{};  // by member
 };
 
 ClusterSight sight_of(const CrmStatus& status, const Resource& resource);
@@ -63,6 +68,9 @@ class CrmMon {
   std::once_flag asked_;
   CrmStatus status_;
   Marks marks_;
+  ClusterHealth health_;
+  std::set<std::string> without_service_;
+  std::vector<std::string> failed_fencings_;
 };
 
 ClusterSight look_at_cluster(const Resource& resource, const std::string& commands,

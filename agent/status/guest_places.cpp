@@ -8,7 +8,7 @@
 namespace xvm::agent {
 
 Checked<DefinitionPlaces, std::string> find_places(const Options& o) {
-  const Prepared p = prepare_resource(o);
+  const Prepared p = prepare_for_reading(o);
   if (!p.errors.empty()) return p.errors.front();
   const FoundDomain found = find_domain(p, make_hypervisor, CallTime(), Method::reconcile);
   if (found.key.uuid.empty()) return found.why;
@@ -24,7 +24,7 @@ Checked<DefinitionPlaces, std::string> find_places(const Options& o) {
 }
 
 std::vector<std::string> uris_of_nodes(const Options& o) {
-  const Prepared p = prepare_resource(o);
+  const Prepared p = prepare_for_reading(o);
   if (!p.errors.empty()) return {};
   const Hypervisors nodes(*p.resource, nullptr);
   std::vector<std::string> uris;

@@ -354,6 +354,12 @@ std::vector<std::string> parameter_mistakes(const std::string& resource) {
   return guest != nullptr ? pacemaker::mistakes_in(guest->values) : std::vector<std::string>();
 }
 
+bool is_enabled_in_pacemaker(const std::string& resource) {
+  const auto cib = cib_snapshot();
+  const ConfiguredGuest* guest = cib->find(resource);
+  return guest != nullptr && guest->is_enabled;
+}
+
 bool migrates_under_pacemaker(const std::string& resource) {
   return pacemaker::allows_migration(cib_snapshot()->configuration(), resource);
 }

@@ -33,6 +33,9 @@ std::vector<std::string> configured_nodes();
 // Invalid or unknown parameters in Pacemaker's configuration, one line each.
 std::vector<std::string> parameter_mistakes(const std::string& resource);
 
+// By the configuration that Pacemaker saved last, if it does not answer.
+bool is_enabled_in_pacemaker(const std::string& resource);
+
 bool migrates_under_pacemaker(const std::string& resource);
 
 // Whether its disks may appear on a node only when the guest is about to start there.

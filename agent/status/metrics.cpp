@@ -131,6 +131,21 @@ std::string of_storage(const std::vector<Measured>& all) {
   return trouble.text();
 }
 
+std::string of_health(const std::vector<Measured>& all) {
+  Metric metric("xvm_node_fault", "gauge",
+                "1 for a fault of a member: uplink, hypervisor, storage, state-directory, "
+                "emulator or service.");
+  std::set<std::pair<std::string, node::NodeFault>> faults;
+  for (const Measured& m : all) {
+    for (const NodeSituation& n : m.situation.nodes) {
+      for (const ReportedFault& one : n.faults) faults.emplace(n.node, one.fault);
+    }
+  }
+  for (const auto& [name, fault] : faults)
+    metric.add({{"node", name}, {"fault", xvm::to_text(fault)}}, 1);
+  return metric.text();
+}
+
 std::string of_records(const std::vector<Measured>& all) {
   Metric claim("xvm_claim_info", "gauge",
                "1 for the claim: its state (held, moving, released, condemned or none) and owner.");
@@ -252,8 +267,8 @@ std::string failure(std::string_view deed, const std::string& path) {
 }  // namespace
 
 std::string to_metrics(const std::vector<Measured>& all, std::int64_t now_s) {
-  return of_guests(all) + of_storage(all) + of_records(all) + of_methods(all) + of_failures(all) +
-         of_node(all, now_s);
+  return of_guests(all) + of_storage(all) + of_health(all) + of_records(all) + of_methods(all) +
+         of_failures(all) + of_node(all, now_s);
 }
 
 std::string write_metrics(const std::string& path, const std::string& text) {

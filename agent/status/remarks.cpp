@@ -1,6 +1,7 @@
 #include "agent/status/remarks.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/store/wall_time.hpp"
 #include "model/definitions/ruling.hpp"
 
 #include <fmt/format.h>
@@ -70,18 +71,69 @@ void remark_on_copies(const Situation& s, Remarks& found) {
   }
 }
 
+// A migration is over, and its guest is still paused. All else follows from that.
+bool remark_on_arrival(const Situation& s, Remarks& found) {
+  constexpr std::time_t usual_resume_s = 3;
+  const records::NamedClaim& claim = s.claim.claim;
+  const NodeSituation* owner = find_node(s, claim.owner.value_or(""));
+  if (!claim.resume_owed || owner == nullptr || seen(*owner) != Seen::paused ||
+      nodes_that(s, is_active_here).size() > 1 || !nodes_that(s, is_silent).empty() ||
+      std::time(nullptr) - unix_time_of(s.claim.written).value_or(0) < usual_resume_s) {
+    return false;
+  }
+  std::string because = "see libvirt's log there";
+  for (const NodeSituation& n : s.nodes) {
+    for (const auto& [d, when] : n.decisions) {
+      if (d.reason == Reason::unsettled && d.ended >= s.claim.written && !because_of(d).empty() &&
+          d.method != Method::probe) {
+        because = in_short(because_of(d));
+      }
+    }
+  }
+  found.push_back(fmt::format(
+      "it is still paused on {0} after a migration: {1}. After a repair, run xvm reconcile {2} on "
+      "{0}; otherwise it is restarted",
+      owner->node, because, s.resource));
+  return true;
+}
+
 bool is_proven_down(const Situation& s, const NodeSituation& n) {
   return s.cluster == "Pacemaker" && n.member == false && !n.is_unclean;
 }
 
+void remark_on_quorum(const Situation& s, Remarks& found) {
+  if (s.order != Order::serve) return;
+  found.push_back(fmt::format(
+      "the cluster has no quorum, so Pacemaker starts and recovers nothing: bring the other nodes "
+      "back. If they are off for good, see {}/health.md, After a blackout",
+      manual_folder));
+}
+
+// A confirmation for a node that still runs the guest destroys its data.
 void remark_on_fencing(const Situation& s, Remarks& found) {
   if (s.order != Order::serve || !nodes_that(s, is_active_here).empty()) return;
   for (const NodeSituation& n : s.nodes) {
     if (!n.is_unclean) continue;
     found.push_back(fmt::format(
-        "Pacemaker starts it nowhere until {0} is fenced; see stonith_admin --history {0}. If "
-        "fencing fails, switch {0} off yourself, and only then run stonith_admin --confirm {0}",
+        "Pacemaker starts it nowhere until {0} is fenced; see stonith_admin --history {0}",
         n.node));
+    if (!n.has_failed_fencing) continue;
+    found.back() += fmt::format(
+        ". Fencing has failed: switch {0} off yourself, and only then run stonith_admin --confirm "
+        "{0}",
+        n.node);
+  }
+}
+
+// Those of the guest's own node come first. Its storage and a silent node have other remarks.
+void remark_on_faults(const Situation& s, bool of_its_node, Remarks& found) {
+  if (s.order == Order::deleted) return;
+  for (const NodeSituation& n : s.nodes) {
+    for (const ReportedFault& fault : n.faults) {
+      const bool is_told = (fault.fault == node::NodeFault::storage && !n.storage.empty()) ||
+                           (fault.fault == node::NodeFault::hypervisor && is_silent(n));
+      if (!is_told && (n.online == true) == of_its_node) found.push_back(remark_on_fault(n, fault));
+    }
   }
 }
 
@@ -254,7 +306,14 @@ void remark_on_protection(const Situation& s, Remarks& found) {
         "that, unless it is set for its node or the cluster",
         s.resource));
   }
-  if (s.order != Order::serve || is_in_transit(s)) return;
+  if (s.order != Order::serve) return;
+  if (is_in_transit(s)) {
+    if (found.empty() && s.action != "migrating" && s.copy.empty() && s.job.empty() &&
+        nodes_that(s, executes).empty())
+      found.push_back(fmt::format("it does not run yet: Pacemaker is {} it",
+                                  s.action == "starting" ? "starting" : "restarting"));
+    return;
+  }
   const auto banned = nodes_that(s, is_banned);
   const bool is_down = std::ranges::none_of(
       s.nodes, [](const NodeSituation& n) { return n.online == true || is_active_here(n); });
@@ -305,7 +364,15 @@ void remark_on_lacks(const Situation& s, Remarks& found) {
 
 }  // namespace
 
+std::string remark_on_fault(const NodeSituation& n, const ReportedFault& fault) {
+  const bool cuts_off = fault.fault == node::NodeFault::uplink && executes(n);
+  return fmt::format("{}{}: {}", cuts_off ? "it is cut off on " : "", n.node, fault.text);
+}
+
 std::string remark_on_silence(const NodeSituation& n) {
+  const auto known =
+      std::ranges::find(n.faults, node::NodeFault::hypervisor, &ReportedFault::fault);
+  if (known != n.faults.end()) return remark_on_fault(n, *known);
   const char* state = n.is_unclean ? "not fenced yet; " : "offline or fenced; ";
   return fmt::format("{}: {}{}", n.node, n.member == false ? state : "", n.trouble);
 }
@@ -342,9 +409,16 @@ bool is_obsolete(const OwedByNode& debt, const Situation& s) {
 std::vector<std::string> remarks_on(const Situation& s) {
   Remarks found;
   if (!s.new_owner.empty()) return found;  // which has remarks of its own
+  if (remark_on_arrival(s, found)) return found;
   remark_on_copies(s, found);
+  if (s.lacks_quorum) {
+    remark_on_quorum(s, found);
+    // All else about a guest that is down follows from that.
+    if (!found.empty() && nodes_that(s, is_active_here).empty()) return found;
+  }
   s.delaying_stop.empty() ? remark_on_fencing(s, found) : remark_on_delaying_stop(s, found);
   remark_on_storage(s, found);
+  remark_on_faults(s, true, found);
   remark_on_claim(s, found);
   remark_on_cluster(s, found);
   remark_on_export(s, found);
@@ -352,6 +426,7 @@ std::vector<std::string> remarks_on(const Situation& s) {
   remark_on_methods(s, found);
   remark_on_lacks(s, found);
   remark_on_protection(s, found);
+  remark_on_faults(s, false, found);
   return found;
 }
 

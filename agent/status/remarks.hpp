@@ -24,4 +24,6 @@ bool is_obsolete(const OwedByNode& debt, const Situation& situation);
 // a stop: while the guest is wanted and off, the start counts.
 const Decision& last_that_counts(const Situation& situation, const NodeSituation& node);
 
+std::string remark_on_fault(const NodeSituation& node, const ReportedFault& fault);
+
 }  // namespace xvm::agent

@@ -47,6 +47,16 @@ class RemarksTest : public testing::Test {
 
 TEST_F(RemarksTest, AreNoneWhereAllIsWell) { EXPECT_THAT(remarks_on(s), IsEmpty()); }
 
+TEST_F(RemarksTest, AdviseAConfirmationOnlyAfterAFailedFencing) {
+  s.cluster = "Pacemaker";
+  s.nodes[0] = {.node = "n1", .member = false, .is_unclean = true};
+  EXPECT_THAT(remarks_on(s), testing::Each(testing::Not(HasSubstr("--confirm"))));
+  s.nodes[0].has_failed_fencing = true;
+  EXPECT_THAT(remarks_on(s).front(), HasSubstr("--confirm n1"));
+  s.lacks_quorum = true;
+  EXPECT_THAT(remarks_on(s), says("no quorum"));
+}
+
 TEST_F(RemarksTest, NameTheStopThatARecoveryWaitsFor) {
   const std::string agent = "ocf:ha-xvm:guest";
   CrmStatus status{.nodes = {{.name = "n1", .online = true}, {.name = "n2", .online = true}},
@@ -152,11 +162,12 @@ TEST_F(RemarksTest, AskNoExportOfADisabledGuestThatCanStart) {
   EXPECT_THAT(remarks_on(s), says("no node has its definition, so it cannot start"));
 }
 
-TEST_F(RemarksTest, AreNoneWhilePacemakerStartsTheGuest) {
+TEST_F(RemarksTest, OnlySayThatPacemakerStartsTheGuest) {
   s.nodes[0].seen = off;
   EXPECT_THAT(remarks_on(s), testing::SizeIs(2));
   s.action = "starting";
-  EXPECT_THAT(remarks_on(s), IsEmpty());
+  s.cluster = "Pacemaker";
+  EXPECT_THAT(remarks_on(s), says("it does not run yet: Pacemaker is starting it"));
   s.nodes[0].seen = s.nodes[1].seen = running;
   EXPECT_THAT(remarks_on(s), says("IT RUNS TWICE"));
 }

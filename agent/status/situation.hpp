@@ -44,6 +44,8 @@ struct NodeSituation {
   bool is_unclean = false;   // it waits to be fenced
   bool is_pending = false;   // it runs Corosync, but Pacemaker has not joined
   bool is_draining = false;  // its standby or shutdown is still to come
+  bool has_failed_fencing = false;
+  std::vector<ReportedFault> faults{};  // that the guest meets there, or would meet
 };
 
 struct ClaimSituation {
@@ -97,6 +99,7 @@ struct Situation {
   std::vector<std::string> failed_resources{};  // no guests; only while it is down
   std::string delaying_stop{};                  // see ClusterSight
   std::string job{};                            // the same
+  bool lacks_quorum = false;
 };
 
 }  // namespace xvm::agent
@@ -109,15 +112,24 @@ struct xvm::json::Shape<xvm::agent::KeptDecision> {
 template <>
 struct xvm::json::Shape<xvm::agent::NodeSituation> {
   using T = agent::NodeSituation;
-  static constexpr std::tuple fields{
-      Field{"node"sv, &T::node},           Field{"guest"sv, &T::seen},
-      Field{"trouble"sv, &T::trouble},     Field{"emulator"sv, &T::emulator},
-      Field{"member"sv, &T::member},       Field{"online"sv, &T::online},
-      Field{"decisions"sv, &T::decisions}, Field{"lacks"sv, &T::lacks},
-      Field{"asked"sv, &T::is_asked},      Field{"storage"sv, &T::storage},
-      Field{"version"sv, &T::version},     Field{"standby"sv, &T::is_in_standby},
-      Field{"banned"sv, &T::is_banned},    Field{"unclean"sv, &T::is_unclean},
-      Field{"pending"sv, &T::is_pending},  Field{"draining"sv, &T::is_draining}};
+  static constexpr std::tuple fields{Field{"node"sv, &T::node},
+                                     Field{"guest"sv, &T::seen},
+                                     Field{"trouble"sv, &T::trouble},
+                                     Field{"emulator"sv, &T::emulator},
+                                     Field{"member"sv, &T::member},
+                                     Field{"online"sv, &T::online},
+                                     Field{"decisions"sv, &T::decisions},
+                                     Field{"lacks"sv, &T::lacks},
+                                     Field{"asked"sv, &T::is_asked},
+                                     Field{"storage"sv, &T::storage},
+                                     Field{"version"sv, &T::version},
+                                     Field{"standby"sv, &T::is_in_standby},
+                                     Field{"banned"sv, &T::is_banned},
+                                     Field{"unclean"sv, &T::is_unclean},
+                                     Field{"pending"sv, &T::is_pending},
+                                     Field{"draining"sv, &T::is_draining},
+                                     Field{"failed_fencing"sv, &T::has_failed_fencing},
+                                     Field{"faults"sv, &T::faults}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::ClaimSituation> {
@@ -168,5 +180,6 @@ struct xvm::json::Shape<xvm::agent::Situation> {
                                      Field{"pending"sv, &T::pending},
                                      Field{"failed_resources"sv, &T::failed_resources},
                                      Field{"delaying_stop"sv, &T::delaying_stop},
-                                     Field{"job"sv, &T::job}};
+                                     Field{"job"sv, &T::job},
+                                     Field{"lacks_quorum"sv, &T::lacks_quorum}};
 };

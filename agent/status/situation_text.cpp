@@ -203,6 +203,8 @@ std::string headline_of(const Situation& s) {
     }
     if (!is_active(seen)) continue;
     std::string_view state = seen == Seen::executing ? "runs" : to_text(n.seen.activity);
+    if (std::ranges::count(n.faults, node::NodeFault::emulator, &ReportedFault::fault) > 0)
+      state = "frozen";
     // libvirt reports a guest that is being created like one that is arriving.
     if (seen == Seen::incomplete) state = s.action == "starting" ? "starting" : "migrating";
     where += fmt::format("{}{} on {}", where.empty() ? "" : ", ", state, n.node);

@@ -61,6 +61,11 @@ bool is_there_at_all(const NodeSituation& n) {
   return runs_there(n) || is_active(classify(n.seen));
 }
 
+// Any other fault shows once, at its node.
+bool impairs(const NodeSituation& n, const ReportedFault& fault) {
+  return !fault.resource.empty() || (fault.fault == node::NodeFault::uplink && runs_there(n));
+}
+
 // A node that does not answer matters unless the claim leaves the guest to others.
 bool may_run_unseen(const Situation& s) {
   const records::NamedClaim& claim = s.claim.claim;
@@ -97,6 +102,11 @@ GuestLine line_of_guest(const Situation& s) {
   line.problems = s.remarks;
   for (const NodeSituation& n : s.nodes) {
     if (is_unreachable(n)) std::erase(line.problems, remark_on_silence(n));
+    for (const ReportedFault& fault : n.faults) {
+      if (!impairs(n, fault)) std::erase(line.problems, remark_on_fault(n, fault));
+      if (fault.fault == node::NodeFault::emulator && line.state == "running")
+        line.state = "frozen";
+    }
     if (is_there_at_all(n)) line.nodes += (line.nodes.empty() ? "" : ",") + text::one_line(n.node);
   }
   const bool is_running = line.state == "running";
@@ -160,6 +170,7 @@ std::string guest_rows(const std::vector<GuestLine>& lines, const TableStyle& st
 std::string node_notes(const std::vector<Situation>& all, const TableStyle& style) {
   std::map<std::string, NodeSituation> nodes;
   std::map<std::string, std::string> unreachable;
+  std::set<std::string> faults;
   std::set<std::string> standby;
   std::set<std::string> draining;
   bool is_clustered = false;
@@ -170,8 +181,12 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
       if (n.is_draining) draining.insert(text::one_line(n.node));
       if (n.is_in_standby) standby.insert(text::one_line(n.node));
       if (is_unreachable(n)) unreachable.try_emplace(n.node, remark_on_silence(n));
+      for (const ReportedFault& fault : n.faults) {
+        if (!impairs(n, fault)) faults.insert(remark_on_fault(n, fault));
+      }
     }
   }
+  for (const auto& [name, remark] : unreachable) faults.insert(remark);
   if (nodes.empty()) return {};
   std::vector<NodeSituation> sorted;
   sorted.reserve(nodes.size());
@@ -182,7 +197,7 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   if (!standby.empty())
     text += fmt::format("In standby: {} (xvm undrain ends it)\n", fmt::join(standby, ", "));
   if (!is_clustered) text += "No cluster manager answers on this node.\n";
-  for (const auto& [name, remark] : unreachable) {
+  for (const std::string& remark : faults) {
     text += painted("! " + text::one_line(without_numbers(remark)), Urgency::warning, style) + "\n";
   }
   return text;

@@ -23,6 +23,7 @@
 #include "agent/process/background_call.hpp"
 #include "agent/service/joined_nodes.hpp"
 #include "agent/status/cluster_sight.hpp"
+#include "agent/status/known_resources.hpp"
 #include "agent/status/situation.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/definition_files.hpp"
@@ -428,6 +429,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.action = cluster->action;
   if (cluster) s.delaying_stop = cluster->delaying_stop;
   if (cluster) s.job = cluster->job;
+  s.lacks_quorum = cluster && cluster->lacks_quorum;
   s.is_blocked = cluster && cluster->is_blocked;
   s.is_held = cluster && cluster->is_held;
   s.is_dependency = cluster && cluster->is_dependency;
@@ -445,6 +447,9 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
       node.is_in_standby = cluster->standby.contains(node.node);
       node.is_banned = cluster->banned.contains(node.node);
       node.is_unclean = cluster->unclean.contains(node.node);
+      node.has_failed_fencing =
+          node.is_unclean && std::ranges::count(cluster->failed_fencings, node.node) > 0;
+      if (cluster->faults.contains(node.node)) node.faults = cluster->faults.at(node.node);
       node.is_pending = cluster->pending.contains(node.node);
     }
   }
@@ -461,6 +466,12 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
     s.unlocked = disk_lock(r.config.uri, "").missing;
   }
   s.remarks = remarks_on(s);
+  if (s.remarks.empty() && s.cluster.empty() && s.claim.claim.state != ClaimState::held &&
+      is_enabled_in_pacemaker(r.name)) {
+    s.remarks.push_back(fmt::format(
+        "it runs nowhere, and Pacemaker does not answer on {}: see systemctl status pacemaker",
+        s.asked_on));
+  }
   if (s.order != Order::deleted)
     s.remarks.insert(s.remarks.end(), review.remarks.begin(), review.remarks.end());
   return s;
@@ -494,7 +505,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
     // A node list that the cluster has to tell may take a second.
     Options o = resources[i];
     if (joined) o.joined = joined->of(o);
-    asked[i].prepared = prepare_resource(o, CallTime(10'000));
+    asked[i].prepared = prepare_for_reading(o, CallTime(10'000));
     if (!asked[i].prepared.errors.empty()) continue;
     const auto began = Clock::now();
     const DomainKey key = known_key(asked[i].prepared, CallTime(naming_ms, began, 2'000));

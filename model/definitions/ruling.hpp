@@ -34,10 +34,10 @@ constexpr bool trusts_last_save(Method method, bool has_directory) {
   return method == Method::hand_over && !has_directory;
 }
 
-// The reasons for which a definition or its disks keep a guest from booting.
+// The reasons for which a definition, its disks or its TPM keep a guest from booting.
 constexpr bool is_veto(Reason reason) {
   return reason == Reason::definition_outdated || reason == Reason::change_unconfirmed ||
-         reason == Reason::disk_in_doubt;
+         reason == Reason::disk_in_doubt || reason == Reason::tpm_unavailable;
 }
 
 // What a store has.

@@ -79,6 +79,22 @@ class ChangePlanner {
     refuse(s_.is_member(node_) ? TaskEnd::target_closed : TaskEnd::target_offline, guest);
   }
 
+  // A guest that is cut off is as good as stopped.
+  void refuse_worse_target(Resource guest, Node target) {
+    if (!s_.is_worse_for(guest, target) || change_.consent.stop || p_.is_refused()) return;
+    refuse(TaskEnd::target_closed, guest);
+    p_.unhealthy_node = target;
+  }
+
+  // A migration writes its claim there first.
+  void refuse_unwritable_source(Resource guest) {
+    const Node source = s_.node_of(guest);
+    if (source == no_node || change_.consent.reboot || p_.is_refused()) return;
+    if ((s_.faults_on(guest, source) & as_set(node::NodeFault::state_directory)) == 0) return;
+    refuse(TaskEnd::target_closed, guest);
+    p_.unhealthy_node = source;
+  }
+
   // After a failed migration, Pacemaker lists the guest on both nodes.
   void forecast_release(Resource r, Nodes likely) {
     const Nodes active = s_.resources[r].nodes;
@@ -156,6 +172,8 @@ class ChangePlanner {
     refuse_unmanaged();
     if (guest.hold == node::Hold::dependency) refuse(TaskEnd::unmanaged, r);
     refuse_closed_target(r);
+    refuse_unwritable_source(r);
+    refuse_worse_target(r, node_);
     if (p_.is_refused()) return;
     // As it will be told, so that one forecast serves the submission too.
     Job& job = p_.goal.resources[r].job;
@@ -193,7 +211,7 @@ class ChangePlanner {
     for (const Resource r : our_guests()) {
       if (is_ours(s_.resources[r].hold)) forecast_release(r, only(node_));
     }
-    const Plan plan = s_.forecast(p_.goal);
+    const Plan plan = avoid_worse_targets(s_.forecast(p_.goal));
     refuse_stop_under_unmanaged(plan);
     p_.without_consent = added_shutdowns(s_.plan, plan);
     for (Resource r = 0; r < plan.size(); ++r) {
@@ -206,6 +224,25 @@ class ChangePlanner {
     });
     p_.submission = submit_drain(s_, p_.next, node_, {.consent = change_.consent});
     if (is_left_to_pacemaker()) p_.next.nodes[node_].is_in_standby = true;
+  }
+
+  // Pacemaker knows nothing of a node's health. Returns the plan with the targets that the jobs
+  // will choose instead.
+  Plan avoid_worse_targets(Plan plan) {
+    for (const Resource r : our_guests()) {
+      const auto chosen = static_cast<Node>(std::countr_zero(plan[r].starts_on));
+      if (!has(s_.resources[r].nodes, node_)) continue;
+      refuse_unwritable_source(r);
+      if (!s_.is_worse_for(r, chosen)) continue;
+      const Node target = healthy_target(s_, p_.goal, r);
+      if (target == no_node) {
+        refuse_worse_target(r, chosen);
+        continue;
+      }
+      p_.goal.resources[r].job = {Goal::evacuate, JobState::moving, node_, target};
+      plan = s_.forecast(p_.goal);
+    }
+    return plan;
   }
 
   // Pacemaker does not wait for such a guest. What we hold for it stays held.
@@ -230,7 +267,8 @@ class ChangePlanner {
       p_.next.resources[r].drained_from = no_node;
       const Nodes active = s_.resources[r].nodes;
       if (change_.guests_stay || active == 0 || has(active, node_)) continue;
-      (s_.resources[r].can_migrate ? p_.guests : p_.staying).push_back(r);
+      (s_.resources[r].can_migrate && !s_.is_worse_for(r, node_) ? p_.guests : p_.staying)
+          .push_back(r);
     }
     p_.goal = p_.next;
     if (!p_.guests.empty() && !try_return(p_.guests)) {

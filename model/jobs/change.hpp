@@ -48,12 +48,13 @@ struct PlannedChange {
   Configuration next{};  // to be committed: the goal, or jobs that arrive at it
   Submission submission = Submission::by_pacemaker;
   std::vector<Resource> guests{};   // that the command is about
-  std::vector<Resource> staying{};  // after an undrain, because their return needs a reboot
+  std::vector<Resource> staying{};  // after an undrain, for a reboot or a fault of that node
 
   // With any of these, `next` changes nothing.
   node::TaskEnd refusal = node::TaskEnd::done;
   Resource refused_for = 0;
   std::optional<Resource> stopped_under{};  // that guest, which is unmanaged
+  Node unhealthy_node = no_node;            // the target or the source, if that is the reason
   std::vector<GuestShutdown> without_consent{};
 
   bool is_refused() const { return refusal != node::TaskEnd::done || !without_consent.empty(); }

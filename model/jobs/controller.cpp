@@ -2,6 +2,7 @@
 
 #include "model/jobs/drain.hpp"
 #include "model/jobs/job_judgement.hpp"
+#include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
 
 #include <cstdlib>
@@ -88,13 +89,13 @@ Decision decide(const Snapshot& s, Host& host) {
         decision.steps[r] = step_job(s, host, decision.next, r, may_change);
     }
   }
+  queue_reconnections(s, host, decision.next, may_change);
   return decision;
 }
 
 bool is_under_way(const Snapshot& s, Resource r) {
   const Job& job = s.configuration.resources[r].job;
-  if (job.state == JobState::moving && job.goal == Goal::evacuate)
-    return !s.rests_on(r, job.target);
+  if (job.state == JobState::moving && job.may_linger()) return !s.rests_on(r, job.target);
   return job.exists() && !job.is_left_behind();
 }
 

@@ -31,12 +31,24 @@ struct JobMemory {
   friend constexpr bool operator==(const JobMemory&, const JobMemory&) = default;
 };
 
+// It outlasts jobs.
+struct ReconnectionMemory {
+  std::int64_t better_since_s = 0;  // 0: no other node is better
+  Nodes tried = 0;
+  std::int64_t pause_s = 0;
+  std::int64_t next_s = 0;
+
+  constexpr bool is_at_work() const { return better_since_s != 0 || tried != 0; }
+  friend constexpr bool operator==(const ReconnectionMemory&, const ReconnectionMemory&) = default;
+};
+
 // What only the source knows of a job.
 struct LocalJob {
   Lease lease = Lease::none;
   bool is_working = false;
   Copy copy = Copy::at_source;
   JobMemory memory{};
+  ReconnectionMemory reconnection{};
 };
 
 struct Host {

@@ -115,6 +115,15 @@ class DrainStep {
            !s_.plan[r].shuts_down();
   }
 
+  // Pacemaker's choice, unless a job restarts the guest on a healthier node.
+  Node target_of(const Plan& plan, Resource r) const {
+    if (plan[r].starts_on == 0) return no_node;
+    const auto chosen = static_cast<Node>(std::countr_zero(plan[r].starts_on));
+    if (!s_.is_worse_for(r, chosen) || !is_shut_down(plan, r)) return chosen;
+    const Node other = healthy_target(s_, next_, r);
+    return other == no_node ? chosen : other;
+  }
+
   bool shuts_guest_down(const Plan& plan) const {
     for (Resource r = 0; r < count(); ++r) {
       if (is_shut_down(plan, r)) return true;
@@ -129,6 +138,7 @@ class DrainStep {
       if (is_here(r) && next_.resources[r].job.state == JobState::failed) return true;
       if (is_shut_down(plan, r) && !may_drain(true, plan[r].starts_on == 0, drain_.consent))
         return true;
+      if (is_here(r) && !drain_.consent.stop && s_.is_worse_for(r, target_of(plan, r))) return true;
       if (is_here(r) && guest.reboots_once_managed() && !may_drain(true, false, drain_.consent))
         return true;
       // Pacemaker does not wait for an unmanaged guest before it stops that guest's storage.
@@ -152,8 +162,7 @@ class DrainStep {
     for (Resource r = 0; r < count(); ++r) {
       if (!is_shut_down(plan, r) || !s_.rests_on(r, node_) || moves_with_other(s_, plan, r))
         continue;
-      const Nodes to = plan[r].starts_on;
-      const Node target = to == 0 ? no_node : static_cast<Node>(std::countr_zero(to));
+      const Node target = target_of(plan, r);
       if (!stays_away(r, target)) continue;
       const Job job{.goal = Goal::restart, .target = target};
       has_queued |= submit_shutdown(s_, next_, {r}, job) == Submission::queued;
@@ -198,6 +207,7 @@ Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Con
     return no_node;
   }
   for (const Node target : targets_for_drain(s, guest)) {
+    if (s.is_worse_for(guest, target) && !consent.stop) break;
     Configuration moved = after_drains(s.configuration);
     moved.resources[guest].released_on = drained;
     moved.resources[guest].pin_to(target);

@@ -24,6 +24,7 @@ enum class Goal : std::uint8_t {
   migrate,    // to the node that an administrator has named
   evacuate,   // to any node, for a drain
   move_back,  // after a drain
+  reconnect,  // see reconnection.hpp
   stop,
   restart,  // also of what has to be off while another resource stops
 };
@@ -52,6 +53,8 @@ struct Job {
   constexpr bool exists() const { return state != JobState::done; }
   constexpr bool shuts_down() const { return exists() && goal >= Goal::stop; }
   constexpr bool migrates() const { return exists() && goal < Goal::stop; }
+  // After the migration, its constraints may have to keep the guest from the source.
+  constexpr bool may_linger() const { return goal == Goal::evacuate || goal == Goal::reconnect; }
   // By a drain, possibly for days.
   constexpr bool is_left_behind() const {
     return state == JobState::failed || state == JobState::deferred;

@@ -1,6 +1,7 @@
 #include "model/jobs/job_judgement.hpp"
 
 #include "model/jobs/placement.hpp"
+#include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
 
 #include <algorithm>
@@ -52,6 +53,9 @@ class Judgement {
   bool is_unreserved() const {
     return loses_reservation(s_, job_.target) && state_.sent_to != job_.target;
   }
+  bool is_target_better() const {
+    return node::is_better(s_.faults_on(r_, job_.target), s_.faults_on(r_, job_.source));
+  }
   Fit fit(Configuration next) const {
     next.resources[r_].job = job_;
     return fit_among_neighbours(s_, next, r_);
@@ -98,14 +102,18 @@ class Judgement {
     if (f == Fit::later) return waits;
     if (f == Fit::no) return Obsolete{};
     const bool works = f == Fit::yes && is_source() && s_.has_service(job_.target) && !has_failed;
+    // Pacemaker may answer a failed migration with a reboot.
+    if (job_.goal == Goal::reconnect && !(works && is_target_better())) return Obsolete{};
     return works ? Verdict(CanMigrate{}) : CannotMigrate{};
   }
 
   Verdict choose_target() {
     if (!is_source()) return NoTarget{};
+    const Drain& drain = s_.configuration.nodes[job_.source].drain;
     bool has_other_way = !state_.stays_on_failure || local_.memory.tried == 0;
     for (const Node target : targets_for_drain(s_, r_)) {
       if (has(local_.memory.tried, target)) continue;
+      if (s_.is_worse_for(r_, target) && !drain.consent.stop && !drain.node_stops()) break;
       job_.target = target;
       const Fit f = has_slot(target) ? fit(after_migrations(step_.next)) : Fit::later;
       if (f == Fit::later) return waits;
@@ -226,7 +234,8 @@ class Judgement {
       // Pacemaker does not finish the migration of a held guest, and forgets it with the source.
       if (state_.is_migrating && !state_.is_pending && !state_.is_managed) return Diverged{};
       // Without the job's constraints, the guest might return to a node that is still drained.
-      const bool is_kept = job_.goal == Goal::evacuate && s_.is_draining(job_.source);
+      const bool is_kept = (job_.goal == Goal::evacuate && s_.is_draining(job_.source)) ||
+                           would_be_cut_off_again(s_, r_);
       const bool stays = goes_there && state_.is_managed && s_.is_open(job_.target);
       if (state_.is_pending || s_.plan[r_].is_live || (is_kept && stays)) return waits;
       return CaughtUp{};

@@ -1,6 +1,7 @@
 #include "model/jobs/placement.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace xvm::jobs {
@@ -123,10 +124,21 @@ std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest) {
   if (targets.size() < 2) return targets;
   const Nodes chosen = s.forecast(after_drains(s.configuration))[guest].starts_on;
   std::ranges::stable_sort(targets, {}, [&](Node n) {
-    return std::pair(!has(chosen, n),
-                     std::ranges::count(s.resources, only(n), &ResourceState::nodes));
+    return std::tuple(s.is_worse_for(guest, n), !has(chosen, n),
+                      std::ranges::count(s.resources, only(n), &ResourceState::nodes));
   });
   return targets;
+}
+
+Node healthy_target(const Snapshot& s, const Configuration& next, Resource guest) {
+  const Node source = s.node_of(guest);
+  for (const Node target : targets_for_drain(s, guest)) {
+    if (source == no_node || target == source || s.is_worse_for(guest, target)) continue;
+    Configuration told = next;
+    told.resources[guest].job = {Goal::evacuate, JobState::moving, source, target};
+    if (s.forecast(told)[guest].starts_on == only(target)) return target;
+  }
+  return no_node;
 }
 
 }  // namespace xvm::jobs

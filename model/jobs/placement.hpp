@@ -35,7 +35,11 @@ Fit fit_of(const Snapshot& s, Configuration next, Resource guest);
 // and what fits with them all fits without them too. Not so among guests that depend on each other.
 Fit fit_among_neighbours(const Snapshot& s, const Configuration& next, Resource guest);
 
-// Pacemaker's choice first, then the nodes with the fewest guests.
+// Pacemaker's choice first, then the nodes with the fewest guests. Those that are worse for it
+// come last.
 std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest);
+
+// One that is no worse for the guest than its own, and where Pacemaker would put it if told so.
+Node healthy_target(const Snapshot& s, const Configuration& next, Resource guest);
 
 }  // namespace xvm::jobs

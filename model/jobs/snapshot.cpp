@@ -34,6 +34,15 @@ bool Snapshot::is_banned_by_drain(const Configuration& next, Resource r, Node n)
   return next.nodes[n].drain.bans_node() && resources[r].is_any_guest() && !may_be_there;
 }
 
+node::FaultSet Snapshot::faults_on(Resource guest, Node n) const {
+  const ResourceState& state = resources[guest];
+  return n < state.faults.size() && !state.allows_unhealthy_nodes ? state.faults[n] : 0;
+}
+
+bool Snapshot::is_worse_for(Resource guest, Node target) const {
+  return node::is_worse(faults_on(guest, target), faults_on(guest, node_of(guest)));
+}
+
 Node Snapshot::node_of(Resource r) const {
   const Nodes active = resources[r].nodes;
   return std::has_single_bit(active) ? static_cast<Node>(std::countr_zero(active)) : no_node;

@@ -6,6 +6,7 @@
 #include "model/jobs/job.hpp"
 #include "model/node/constraint.hpp"
 #include "model/node/dependency_hold.hpp"
+#include "model/node/health.hpp"
 
 #include <cstddef>
 #include <functional>
@@ -101,6 +102,8 @@ struct ResourceState {
   bool takes_jobs = true;  // the service can run its methods
   bool can_migrate = true;
   bool stays_on_failure = true;  // of a migration
+  bool allows_unhealthy_nodes = false;
+  std::vector<node::FaultSet> faults{};  // by node; may be empty
 
   // By an administrator's will, or because it is blocked.
   constexpr bool is_left_alone() const { return !is_managed && !is_set_by_us(hold); }
@@ -151,6 +154,10 @@ struct Snapshot {
   bool expects_guest(Node n) const;
   // Whether a drain of that node keeps the resource away from it.
   bool is_banned_by_drain(const Configuration& next, Resource r, Node n) const;
+
+  node::FaultSet faults_on(Resource guest, Node n) const;
+  // Than the node where it runs.
+  bool is_worse_for(Resource guest, Node target) const;
 
   Node node_of(Resource r) const;  // no_node: it is active on none, or on several
   Nodes destination_of(Resource r) const;

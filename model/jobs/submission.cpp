@@ -15,13 +15,6 @@ bool works_on(const Snapshot& s, Node n) {
          });
 }
 
-bool can_move_ahead(const Snapshot& s, Resource guest, Node target) {
-  const ResourceState& state = s.resources[guest];
-  const Node source = s.node_of(guest);
-  return state.takes_jobs && s.rests_on(guest, source) && source != target && works_on(s, source) &&
-         works_on(s, target);
-}
-
 // A later command overrules an earlier one, but cannot take back a destroy.
 void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job job) {
   const Job before = settings.job;
@@ -38,6 +31,13 @@ void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job
 }
 
 }  // namespace
+
+bool can_move_ahead(const Snapshot& s, Resource guest, Node target) {
+  const ResourceState& state = s.resources[guest];
+  const Node source = s.node_of(guest);
+  return state.takes_jobs && s.rests_on(guest, source) && source != target && works_on(s, source) &&
+         works_on(s, target);
+}
 
 Submission submit_migration(const Snapshot& s, Configuration& next, Resource guest, Node target) {
   const ResourceState& state = s.resources[guest];

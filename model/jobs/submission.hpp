@@ -34,4 +34,7 @@ bool cancel_migration(Configuration& next, Resource guest);
 // A guest that was asked to shut down cannot be told otherwise, so it is restarted.
 bool cancel_stop(Configuration& next, Resource guest);
 
+// Both nodes run jobs, and Pacemaker has nothing to do for the guest.
+bool can_move_ahead(const Snapshot& s, Resource guest, Node target);
+
 }  // namespace xvm::jobs

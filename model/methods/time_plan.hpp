@@ -113,6 +113,10 @@ constexpr std::int64_t stop_facts_ms(Engine engine, Method method, FailoverType 
 // Those of a method with this budget, of which `spent_ms` are over.
 CallBounds call_bounds(std::int64_t budget_ms, std::int64_t spent_ms, std::int64_t whole_from_ms);
 
+// Settling ends so long after the hypervisor has failed three times to resume the guest, which is
+// down meanwhile.
+inline constexpr std::int64_t refused_resume_ms = 20'000;
+
 class TimePlan {
  public:
   explicit TimePlan(TimeSettings settings);

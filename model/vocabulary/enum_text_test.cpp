@@ -105,7 +105,7 @@ TEST(EnumTexts, OfRecordsAndTracesStayAsTheyWereWritten) {
             "booting valid invalid-host invalid-domain invalid-admin invalid-policy nothing-"
             "to-do settled swept debts-left method-running overlap definition-outdated "
             "change-unconfirmed disk-in-doubt disk-locked storage-unavailable mirror-in-use "
-            "mirror-behind mirror-degraded stop-refused");
+            "mirror-behind mirror-degraded stop-refused tpm-unavailable");
   EXPECT_EQ(spelled<Result>(), "success failed unhealthy not-running degraded plugin");
   EXPECT_EQ(spelled<Return>(),
             "ok refused unknown overtaken blind stopped failed on-target on-source nowhere "

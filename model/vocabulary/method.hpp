@@ -180,6 +180,8 @@ enum class Reason : std::uint8_t {
   mirror_degraded,  // the guest's writes do not reach every side of its mirror
   // stop, R23
   stop_refused,  // only a failure of something else asked for it: the guest runs on
+  // start, R26
+  tpm_unavailable,  // the guest would find a blank or outdated TPM
 };
 
 // --- exit code -----------------------------------------------------------------------------------

@@ -163,6 +163,8 @@ enum class DeedWord : std::uint8_t {
   job_drain_with_consent,
   job_undrain,
   job_leave,
+  uplink_down,
+  uplink_up,
   nothing,
 };
 

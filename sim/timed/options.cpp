@@ -192,7 +192,7 @@ void draw_service_faults(RunOptions& o, Dice& dice) {
 
 // A node that runs jobs drains itself before Pacemaker stops.
 void draw_jobs(RunOptions& o, Dice& dice) {
-  for (std::size_t f = first_job_fault; f < fault_kinds; ++f) {
+  for (std::size_t f = first_job_fault; static_cast<Fault>(f) <= Fault::job_drain; ++f) {
     if (dice.percent(75)) o.mean_s[f] = dice.pick(std::array<std::uint32_t, 3>{60, 200, 600});
   }
   mean_of(o, Fault::pacemaker_stop) = 0;
@@ -308,7 +308,8 @@ RunOptions with_setup(RunOptions o, Setup setup) {
     protect(o.formation);
     if (dice.percent(60)) draw_dependencies(o.formation, dice);
     if (setup == Setup::typical) make_typical(o.formation);
-    if (setup == Setup::jobs) draw_jobs(o, dice);
+    if (setup >= Setup::jobs) draw_jobs(o, dice);
+    if (setup == Setup::health) mean_of(o, Fault::uplink_down) = dice.percent(50) ? 60 : 300;
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }
   return o;

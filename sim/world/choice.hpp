@@ -72,6 +72,7 @@ constexpr bool is_repair(const Choice& c) {
     case Kind::admin_back_here:
     case Kind::fencing_works:
     case Kind::start_corosync:
+    case Kind::uplink_up:
     case Kind::admin_fresh: return true;
     default: return false;
   }

@@ -143,6 +143,9 @@ bool has_task(const W& w, unsigned domain) {
 template <PacemakerWorld W, class Push>
 void list_units(const W& w, Push&& push) {
   for (const NodeId n : w.no_service) push(Kind::restart_service, n, 0u, 0u);
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    if (w.jobs[index(n)].is_uplink_down) push(Kind::uplink_up, n, 0u, 0u);
+  }
   for (const NodeId n : w.stopping) {
     const auto runs = [n](const auto& control) {
       return control.nodes[index(n)].task.is_running();
@@ -323,6 +326,11 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::job_commit: return commit_job_decision(w, c.node, s);
     case Kind::job_command:
       if (controller_allows(w, c)) submit_job(w, c, console_of(w), s);
+      return;
+    case Kind::uplink_down:
+    case Kind::uplink_up:
+      s.deeds.touch_all();
+      w.jobs[index(c.node)].is_uplink_down = c.kind == Kind::uplink_down;
       return;
     case Kind::leave_ends:
       s.deeds.touch_all();

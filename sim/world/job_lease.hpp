@@ -11,10 +11,12 @@ namespace xvm::sim {
 template <PacemakerWorld W>
 bool has_jobs(const W& w) {
   for (unsigned n = 0; w.has_service && n < w.node_count; ++n) {
-    if (w.jobs[n].drain.exists() || w.jobs[n].leaves) return true;
+    if (w.jobs[n].drain.exists() || w.jobs[n].leaves || w.jobs[n].is_uplink_down) return true;
     for (unsigned d = 0; d < w.domain_count; ++d) {
       const auto& control = w.controls[d];
-      if (control.job.exists() || control.nodes[n].job.lease != jobs::Lease::none) return true;
+      if (control.job.exists() || control.nodes[n].job.lease != jobs::Lease::none ||
+          control.nodes[n].job.reconnection.is_at_work())
+        return true;
     }
   }
   return !w.pacemaker.storage.reserved.empty();

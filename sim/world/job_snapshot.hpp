@@ -105,6 +105,10 @@ class JobSnapshot : public jobs::Snapshot {
          .can_migrate = r.config.allow_migrate && policy.failover != FailoverType::normal,
          .stays_on_failure = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
     for (const NodeId n : pacemaker::members(p, side_)) {
+      if (w_.jobs[index(n)].is_uplink_down) {
+        resources.back().faults.resize(w_.node_count);
+        resources.back().faults[index(n)] = as_set(node::NodeFault::uplink);
+      }
       const pacemaker::Cell& cell = p.cells[d][index(n)];
       if (cell.running == pacemaker::Op::migrate_to)
         resources.back().sent_to = static_cast<jobs::Node>(cell.target);

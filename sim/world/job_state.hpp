@@ -10,6 +10,7 @@ namespace xvm::sim {
 // Of one guest on one node.
 struct JobOnNode {
   jobs::JobMemory memory{};
+  jobs::ReconnectionMemory reconnection{};
   jobs::ResourceSettings decided{};  // and not committed yet
   jobs::Lease lease = jobs::Lease::none;
   NodeId target = NodeId::none;  // of the lease
@@ -29,6 +30,7 @@ struct JobsOnNode {
   jobs::Drain drain{};
   std::array<jobs::NodeSettings, Nodes> decided{};
   bool has_decided = false;
+  bool is_uplink_down = false;
   bool leaves = false;  // `xvm leave` waits for the drain
   friend constexpr bool operator==(const JobsOnNode&, const JobsOnNode&) = default;
 };

@@ -24,7 +24,8 @@ jobs::Host job_host(const W& w, NodeId n) {
                   .now_s = std::int64_t{w.now_s} + 1};
   for (unsigned d = 0; d < w.domain_count; ++d) {
     const JobOnNode& local = w.controls[d].nodes[index(n)].job;
-    host.jobs.push_back({local.lease, works_on_job(w, d, n), copy_known_to(w, d, n), local.memory});
+    host.jobs.push_back({local.lease, works_on_job(w, d, n), copy_known_to(w, d, n), local.memory,
+                         local.reconnection});
   }
   return host;
 }
@@ -49,6 +50,7 @@ bool may_lead(const W& w, NodeId n) {
     const JobOnNode& local = control.nodes[index(n)].job;
     has_job |= control.job.exists();
     if (local.lease != jobs::Lease::none || local.memory != jobs::JobMemory{} ||
+        w.jobs[index(n)].is_uplink_down || local.reconnection.is_at_work() ||
         (control.job.exists() && leads(NodeId{control.job.source})))
       return true;
   }
@@ -77,12 +79,17 @@ std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
     const JobOnNode& local = w.controls[d].nodes[index(n)].job;
     const jobs::LocalStep& step = decision.steps[d];
     const bool ends_lease = local.lease != jobs::Lease::none && !step.keeps_lease;
-    if (ends_lease || host.jobs[d].memory != local.memory) return JobUrgency::due;
+    if (ends_lease || host.jobs[d].memory != local.memory ||
+        host.jobs[d].reconnection != local.reconnection)
+      return JobUrgency::due;
     const bool is_batched = local.memory.arrived_s != 0 &&
                             host.now_s - local.memory.arrived_s <= jobs::batch_s &&
                             w.controls[d].job.state == jobs::JobState::migrating;
-    if (step.work != jobs::Work::none || is_batched) urgency = JobUrgency::repeats;
-    if (!urgency && local.memory.retry.next_s != 0) urgency = JobUrgency::retries;
+    const std::int64_t better_s = local.reconnection.better_since_s;
+    const bool leaves_soon = better_s != 0 && host.now_s < better_s + node::better_for_s;
+    if (step.work != jobs::Work::none || is_batched || leaves_soon) urgency = JobUrgency::repeats;
+    if (!urgency && (local.memory.retry.next_s != 0 || better_s != 0))
+      urgency = JobUrgency::retries;
   }
   return urgency;
 }
@@ -198,6 +205,7 @@ void look_at_jobs(W& w, const Choice& c, Scratch& s) {
       note_harm(s.deeds, d, {Violation::told_before_work, n});
     JobOnNode& local = w.controls[d].nodes[index(n)].job;
     local.memory = host.jobs[d].memory;
+    local.reconnection = host.jobs[d].reconnection;
     if (own.has_decided) local.decided = decision.next.resources[d];
   }
   s.deeds.touch_all();
@@ -259,7 +267,10 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
 template <PacemakerWorld W>
 void end_job_controller(W& w, NodeId n) {
   drop_job_decision(w, n);
-  for (auto& control : w.controls) control.nodes[index(n)].job.memory = {};
+  for (auto& control : w.controls) {
+    control.nodes[index(n)].job.memory = {};
+    control.nodes[index(n)].job.reconnection = {};
+  }
 }
 
 // After every choice.

@@ -112,6 +112,9 @@ enum class Kind : std::uint8_t {
   job_commit,
   leave_ends,   // detail: 1 at its timeout
   job_command,  // fault: detail: JobCommand
+  // The network of all guests on a node (model/node/health.hpp).
+  uplink_down,  // fault
+  uplink_up,
 };
 
 constexpr bool is_of_controller(Kind kind) {

@@ -361,8 +361,10 @@ enum class Fault : std::uint8_t {
   job_migrate,  // or its cancellation
   job_stop,     // or start, or restart
   job_drain,    // or undrain, or systemctl stop pacemaker
+  // Only with --setup health, or by name.
+  uplink_down,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::job_drain) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::uplink_down) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);

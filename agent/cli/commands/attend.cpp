@@ -3,6 +3,7 @@
 #include "agent/check/node_attributes.hpp"
 #include "agent/cli/commands/examine.hpp"
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/health/health_monitor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_runner.hpp"
 #include "agent/operations/guest_access.hpp"
@@ -43,6 +44,7 @@ void start_threads(const std::string& state_folder) {
   std::thread([] { JobRunner({}, libvirt_access(), tell_journal).serve(); }).detach();
   std::thread(keep_node_published).detach();
   std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();
+  std::thread([state_folder] { monitor_health(state_folder, tell_journal); }).detach();
   if (has_libvirt()) std::thread(answer_other_nodes, state_folder).detach();
 }
 

@@ -18,7 +18,7 @@ namespace {
 
 int open_console(Options& o, bool forces) {
   if (!find_resource_or_complain(o)) return refused_or_failed;
-  const Prepared p = prepare_resource(o);
+  const Prepared p = prepare_for_reading(o);
   if (!p.errors.empty()) return complain(p.errors.front());
   const Situation s = survey({o}, 5'000).front();
   const auto there = std::ranges::find_if(

@@ -72,8 +72,7 @@ Outcome drain(DrainRequest& request) {
                                            : std::optional(prepare_resource(*options));
   };
   DrainOrder order{.node = request.node, .consent = request.consent};
-  order.costs_quorum =
-      std::ranges::count(nodes_that_quorum_needs(ask_quorum(5'000)), request.node) > 0;
+  order.costs_quorum = quorum_may_need(ask_quorum(5'000), request.node);
   order.describe = [&](const Schedule& goal) {
     LeavePlan plan = describe_leaving(request.node, wanted->usable, &goal, 10'000);
     if (!request.operation.as_json) print_drain_plan(request, plan);

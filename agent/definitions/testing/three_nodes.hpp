@@ -143,19 +143,24 @@ class ThreeNodes : public RealFolder, public testing::WithParamInterface<Store> 
             .claim = claim,
             .hypervisors = {nodes_[0], nodes_[1], nodes_[2]},
             .patience = {60s, 60s, 60s},
-            .cibadmin_program = path_ + "/cibadmin"};
+            .cibadmin_program = path_ + "/cibadmin",
+            .copies_firmware = true,
+            .may_send_secrets = may_send_secrets,
+            .root = state,
+            .attrd_program = path_ + "/attrd_updater"};
   }
 
   // In the order of the start table.
   DefineEnd start(NodeId n) {
     claim = held(claim, n);
+    DefineEnd end{{CallOutcome::ok, {}}};
     if (on(n).xml.empty() || export_definition(from(n), Method::start, n).not_for_boot) {
-      DefineEnd end = define_current(from(n), Method::start, n);
+      end = define_current(from(n), Method::start, n);
       if (end.called.outcome != CallOutcome::ok) return end;
     }
     on(n).runs = true;
     export_definition(from(n), Method::start, n);
-    return {{CallOutcome::ok, {}}};
+    return end;
   }
   void start_first(NodeId n) {
     on(n).xml = base;
@@ -196,6 +201,7 @@ class ThreeNodes : public RealFolder, public testing::WithParamInterface<Store> 
 
   Claim claim;
   std::string file;
+  bool may_send_secrets = true;
   const std::string base = xml_with(image("base"));
   const std::string overlay = xml_with(image("overlay"));
 

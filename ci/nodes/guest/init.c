@@ -20,8 +20,8 @@
  * Where its image has /usr/sbin/qemu-ga, that agent is started and answers libvirt. A busy disk
  * gets a sector at every tick.
  *
- * Under UEFI it says at its start and after each note "note=WORD tpm-resets=COUNT": the word that
- * it wrote into the firmware's variables last, and how often its TPM was reset.
+ * Under UEFI it says at its start and after each note "note=WORD tpm=WORD": the word that it
+ * wrote last, as the name of a boot entry and into its TPM.
  *
  * Under Xen nobody presses a button: the kernel runs /sbin/poweroff or /sbin/reboot, which are this
  * program too, and tell pid 1. It has no modules there.
@@ -33,7 +33,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
-#include <linux/fs.h>
 #include <linux/input.h>
 #include <poll.h>
 #include <signal.h>
@@ -42,7 +41,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/mount.h>
 #include <sys/reboot.h>
@@ -74,7 +72,8 @@ struct guest {
 
 static const char kAgent[] = "/usr/sbin/qemu-ga";
 static const char kVariables[] = "/sys/firmware/efi/efivars";
-static const char kNote[] = "/sys/firmware/efi/efivars/Note-6f1f1c52-6a4e-4c0b-9d6a-3b1f0f2a7c11";
+static const char kNote[] =
+    "/sys/firmware/efi/efivars/Boot0042-8be4df61-93ca-11d2-aa0d-00e098032b8c";
 
 static double uptime_s(void) {
   struct timespec now;
@@ -205,40 +204,56 @@ static void append_record(struct guest* guest) {
   say(guest, "wrote record %ld", ++guest->record_count);
 }
 
-/* Big-endian, at byte 26 of the answer to TPM2_ReadClock; 0: there is no TPM. */
-static unsigned tpm_resets(void) {
-  static const unsigned char kReadClock[] = {0x80, 1, 0, 0, 0, 10, 0, 0, 1, 0x81};
-  unsigned char answer[64] = {0};
+/* Each command of the TPM has the owner's empty password. */
+#define TPM_COMMAND(code) 0x80, 2, 0, 0, 0, 0, 0, 0, 1, code, 0x40, 0, 0, 1
+#define TPM_PASSWORD 0, 0, 0, 9, 0x40, 0, 0, 9, 0, 0, 0, 0, 0
+#define TPM_INDEX 1, 0, 0, 0x42
+enum { kNoteBytes = 16, kAnswerBytes = 64 };
+
+static void ask_tpm(unsigned char* command, size_t bytes, char* answer) {
+  command[5] = (unsigned char)bytes;
   int fd = open("/dev/tpm0", O_RDWR);
-  if (fd < 0) return 0;
-  bool read_it = write(fd, kReadClock, sizeof kReadClock) == (ssize_t)sizeof kReadClock &&
-                 read(fd, answer, sizeof answer) >= 30;
+  if (fd < 0) return;
+  if (write(fd, command, bytes) < 0 || read(fd, answer, kAnswerBytes - 1) < 0) answer[0] = '\0';
   close(fd);
-  return read_it ? (unsigned)answer[26] << 24 | (unsigned)answer[27] << 16 |
-                       (unsigned)answer[28] << 8 | answer[29]
-                 : 0;
 }
 
-/* A variable begins with four bytes: kept, and there for both firmware and kernel. */
+static void write_into_tpm(const char* word) {
+  unsigned char nv_define_space[] = {
+      TPM_COMMAND(0x2a), TPM_PASSWORD, 0, 0, 0, 14, TPM_INDEX, 0, 0xb, 2, 2, 0, 2, 0, 0, 0,
+      kNoteBytes};
+  unsigned char nv_write[33 + kNoteBytes + 2] = {TPM_COMMAND(0x37), TPM_INDEX, TPM_PASSWORD, 0,
+                                                 kNoteBytes};
+  char answer[kAnswerBytes];
+  memcpy(nv_write + 33, word, strnlen(word, kNoteBytes - 1));
+  ask_tpm(nv_define_space, sizeof nv_define_space, answer);
+  ask_tpm(nv_write, sizeof nv_write, answer);
+}
+
+/* The name of a boot entry is in UTF-16, behind its attributes and the length of its path. */
 static void tell_note(const struct guest* guest) {
-  char text[4 + kTextBytes] = {0};
+  unsigned char nv_read[] = {TPM_COMMAND(0x4e), TPM_INDEX, TPM_PASSWORD, 0, kNoteBytes, 0, 0};
+  char entry[kAnswerBytes] = {0};
+  char answer[kAnswerBytes] = {0};
+  char name[kNoteBytes] = {0};
   if (access(kVariables, F_OK) != 0) return;
-  size_t bytes = read_file(kNote, text, sizeof text);
-  say(guest, "note=%s tpm-resets=%u", bytes > 4 ? text + 4 : "", tpm_resets());
+  read_file(kNote, entry, sizeof entry);
+  for (int i = 0; i < kNoteBytes - 1; i++) name[i] = entry[10 + 2 * i];
+  ask_tpm(nv_read, sizeof nv_read, answer);
+  say(guest, "note=%s tpm=%s", name, answer + 16);
 }
 
 static void write_note(const struct guest* guest, const char* word) {
-  char text[4 + kTextBytes] = {7, 0, 0, 0};
-  int length = snprintf(text + 4, sizeof text - 4, "%.*s", kTextBytes - 1, word);
-  /* The kernel protects variables that it does not know. */
-  static const long kNoFlags = 0;
-  int old = open(kNote, O_RDONLY);
-  if (old >= 0) {
-    ioctl(old, FS_IOC_SETFLAGS, &kNoFlags);
-    close(old);
-  }
+  static const unsigned char kPath[] = {4, 4, 8, 0, 'a', 0, 0, 0, 0x7f, 0xff, 4, 0};
+  char entry[kAnswerBytes] = {7, 0, 0, 0, 1, 0, 0, 0, sizeof kPath, 0};
+  size_t letters = strnlen(word, kNoteBytes - 1);
+  for (size_t i = 0; i < letters; i++) entry[10 + 2 * i] = word[i];
+  memcpy(entry + 12 + 2 * letters, kPath, sizeof kPath);
+  write_into_tpm(word);
   int fd = open(kNote, O_WRONLY | O_CREAT, 0600);
-  if (fd < 0 || write(fd, text, 4 + (size_t)length) < 0) say(guest, "note: %s", strerror(errno));
+  if (fd < 0 || write(fd, entry, 12 + 2 * letters + sizeof kPath) < 0) {
+    say(guest, "note: %s", strerror(errno));
+  }
   if (fd >= 0) close(fd);
   tell_note(guest);
 }

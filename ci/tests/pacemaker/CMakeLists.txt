@@ -52,9 +52,10 @@ xvm_lab_test(pacemaker.refused_stop.debian13 TIMEOUT_S 2400
   COMMAND ci/tests/pacemaker/refused_stop_test.sh --system debian13
   INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(rehearsal 1200)
+xvm_pacemaker_script_test(sick_hosts 2400 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(storage_wait 900)
 xvm_pacemaker_script_test(take_over 1800)
-xvm_pacemaker_script_test(uefi 1800)
+xvm_pacemaker_script_test(uefi 2400 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(waiting_monitor 900)
 xvm_pacemaker_script_test(wrong_parameters 1800)
 
