@@ -86,8 +86,9 @@ class SickRound:
         return self.lab.on(self.home, "sh", "-c", f"xvm {arguments} 2>&1; echo exit $?").strip()
 
     def expect_no_target(self, node: str, cause: str) -> None:
-        if node not in self.lab.homes(REAL_GUEST):
-            said = self.xvm(f"migrate {REAL_GUEST} {node}")
+        if elsewhere := [g for g in (REAL_GUEST, "web", "app") if node not in self.lab.homes(g)]:
+            said = self.xvm(f"migrate {elsewhere[0]} {node}")
+            self.note(" / ".join(said.splitlines()))
             if said.endswith("exit 0") or cause not in said:
                 self.wrong.append(f"xvm migrate does not refuse {node} for '{cause}': {said}")
 

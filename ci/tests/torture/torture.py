@@ -351,7 +351,7 @@ class Torture:
             return
         folder = self.keep_evidence(storm)
         shape = " --real-guest" if self.wanted.real_guest else ""
-        print(f"What happened is in {folder}. Repeat this storm, or what was done in it, with\n"
+        print(f"What happened is in {folder}. Repeat the last storm, or its deeds, with\n"
               f"  ci/lab torture{shape} --seed {self.wanted.seed} --storm {storm} --minutes 1\n"
               f"  ci/lab torture --plan {folder}/storm.scn\n"
               f"  xvm-sim replay {folder}/storm.scn")
