@@ -29,10 +29,17 @@ constexpr std::int64_t publish_again_s = 60;
 // By then the guest's next node reports its networks.
 constexpr std::int64_t remember_user_s = 30;
 
-void note_event(const std::string& state_folder, const WatchedGuest& guest, HistoryRecord record) {
+HistoryRecord event_of(const WatchedGuest& guest, HistoryRecord record) {
   record.node = guest.node;
   record.resource = guest.resource;
-  (void)in_background([=] { return HistoryLog::of(state_folder).append(record); });
+  return record;
+}
+
+void append_to_history(const std::string& state_folder, std::vector<HistoryRecord> records) {
+  (void)in_background([state_folder, records = std::move(records)] {
+    for (const HistoryRecord& record : records) (void)HistoryLog::of(state_folder).append(record);
+    return true;
+  });
 }
 
 struct StateDirectory {
@@ -72,8 +79,9 @@ class HealthMonitor {
     if (!has_libvirt()) return;
     libvirt_.emplace(default_uri(), [=](const std::string& uuid, const std::string& action) {
       if (const auto guest = WatchList(state_folder).find(uuid)) {
-        note_event(state_folder, *guest,
-                   {.type = EventType::watchdog, .at_ms = unix_time_ms(), .text = action});
+        const HistoryRecord fired{
+            .type = EventType::watchdog, .at_ms = unix_time_ms(), .text = action};
+        append_to_history(state_folder, {event_of(*guest, fired)});
       }
     });
   }
@@ -91,6 +99,8 @@ class HealthMonitor {
     const LibvirtHealth libvirt = libvirt_ ? libvirt_->look(uuids) : LibvirtHealth{};
     std::erase_if(noted_, [&](const auto& one) { return !uuids.contains(one.first); });
     for (const std::string& uuid : uuids) note_availability(uuid, libvirt);
+    if (state_.error.empty() && !unwritten_.empty())
+      append_to_history(state_folder_, std::exchange(unwritten_, {}));
     publish({faults(libvirt), networks(uuids)});
   }
 
@@ -169,7 +179,7 @@ class HealthMonitor {
     }
     const auto [noted, is_new] = noted_.try_emplace(uuid, EventType::recovered);
     if (std::exchange(noted->second, now.type) != now.type || (is_new && published_.empty()))
-      note_event(state_folder_, state_.guests[uuid], std::move(now));
+      unwritten_.push_back(event_of(state_.guests[uuid], std::move(now)));
   }
 
   void publish(const HealthReport& report) {
@@ -196,6 +206,7 @@ class HealthMonitor {
   // By resource: when it last ran here, and on which networks.
   std::map<std::string, std::pair<std::int64_t, std::set<std::string>>> users_;
   std::map<std::string, EventType> noted_;  // by UUID
+  std::vector<HistoryRecord> unwritten_;    // until the state directory can be written
   std::vector<ReportedFault> told_;
   std::string published_;
   std::int64_t published_s_ = 0;

@@ -214,7 +214,8 @@ std::string CibSnapshot::faults_of(jobs::Resource guest, jobs::Node n) const {
   std::string text;
   for (const ReportedFault& one : health_.faults_of(name_of(n), id_of(guest)))
     text += (text.empty() ? "" : "; ") + one.text;
-  return text;
+  if (has_service(n)) return text;
+  return text + ". That is its last report; systemctl start ha-xvm there gets a new one";
 }
 
 void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,

@@ -69,6 +69,7 @@ leaves_a_dead_uplink() {
   is_home
 }
 reports_the_node() {
+  local began=$SECONDS
   on n2 mount --bind -o ro /var/lib/ha-xvm /var/lib/ha-xvm
   is_reported n2 state-directory 'Read-only'
   says 1 'would go to n2' n1 migrate web n2
@@ -77,7 +78,12 @@ reports_the_node() {
   is_reported n1 state-directory 'n1: .*Read-only'
   says 1 'cannot migrate from n1' n2 migrate web n2
   says 1 'cannot migrate from n1' n2 drain n1
+  link n1 down
+  is_reported n1 uplink 'cut off on n1'
+  link n1 up
+  sleep 5
   on n1 umount --lazy /var/lib/ha-xvm
+  within 20 says 0 'cut off on n1' n1 history web --since "$((SECONDS - began))s"
   on n2 systemctl stop ha-xvm
   is_reported n2 service 'n2: the service ha-xvm is not running'
   on n2 systemctl start ha-xvm
