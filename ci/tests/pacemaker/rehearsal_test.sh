@@ -220,7 +220,7 @@ knows_what_moves_with_it() {
     <rsc_colocation id="web-with" rsc="web" with-rsc="address" score="INFINITY"/>
     <rsc_order id="web-after" first="address" then="web"/></constraints>'
   within 60 says 0 'web +runs +ok +restarts on n2 +no' --rehearse
-  grep 'reboots it; nothing was changed' <(on n1 xvm migrate web n2 2>&1)
+  grep 'would reboot web; nothing was changed' <(on n1 xvm migrate web n2 2>&1)
   on n2 ip link delete lan7
   says 3 'error: web on n2: it needs address, which is not valid there' --rehearse
   on n1 cibadmin --delete-all --force --xpath "//constraints/*[@*='address']"
