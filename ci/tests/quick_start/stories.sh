@@ -275,7 +275,8 @@ obeys_the_printed_command() {
   [[ $(on n3 firewall-cmd --list-ports) == '16514/tcp 49152-49215/tcp' ]]
 }
 migrates_through_firewalld() {
-  on n1 xvm protect --all
+  # The migration that an earlier story has broken still counts against n3.
+  on n1 xvm protect --all || (($? == 3))
   [[ $(node_running web) != n3 ]] || on n1 xvm migrate web --to n1
   on n1 xvm migrate web --to n3
   is_same_boot web n3
