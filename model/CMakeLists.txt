@@ -25,6 +25,7 @@ xvm_room(model
     jobs/drain.cpp
     jobs/job_judgement.cpp
     jobs/placement.cpp
+    jobs/health_bans.cpp
     jobs/reconnection.cpp
     jobs/reservation.cpp
     jobs/snapshot.cpp

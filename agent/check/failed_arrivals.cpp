@@ -52,6 +52,17 @@ bool was_rehearsed_since(const NodeTrials& trials, const std::string& node,
   return is_covered;
 }
 
+// Every check looks for these causes, so one that has found none has covered them.
+bool is_checked_anew(const InquiredGuest& guest, const HistoryRecord& r, bool was_edited_since) {
+  if (r.type != EventType::start_failed || mentions(r.text, {"Hook script"})) return false;
+  if (mentions(r.text, {"Failed to reserve port", "bind socket: Cannot assign"})) return true;
+  const auto is_named = [&](const HostNeed& need) {
+    return r.text.find("'" + need.name + "'") != std::string::npos;
+  };
+  return mentions(r.text, {"No such file", "Read-only file system"}) &&
+         (was_edited_since || std::ranges::any_of(guest.needs, is_named));
+}
+
 CheckFinding finding_of_failure(const HistoryRecord& r, const std::string& node) {
   const bool is_start = r.type == EventType::start_failed;
   return {is_start ? Severity::unknown : Severity::warning,
@@ -72,7 +83,9 @@ void apply_failed_arrivals(const RehearsalScope& scope, const NodeTrials& trials
                            const std::vector<HistoryRecord>& history, ObservedCluster& cluster) {
   // By resource and node.
   std::map<std::string, std::map<std::string, const HistoryRecord*>> failures;
+  std::map<std::string, std::uint64_t> edited_ms;
   for (const HistoryRecord& r : history) {
+    if (r.type == EventType::edited) edited_ms[r.resource] = r.at_ms;
     const bool migrates = r.type == EventType::migrated || r.type == EventType::migration_failed;
     const std::string& node = migrates ? r.subject : r.node;
     if (is_libvirts_failure(r)) failures[r.resource][node] = &r;
@@ -96,6 +109,8 @@ void apply_failed_arrivals(const RehearsalScope& scope, const NodeTrials& trials
           was_rehearsed_since(trials, node, *guest, *failure))
         continue;
       cluster.findings.push_back(finding_of_failure(*failure, node));
+      if (is_checked_anew(*guest, *failure, edited_ms[failure->resource] > failure->at_ms))
+        cluster.findings.back().severity = Severity::note;
     }
   }
 }

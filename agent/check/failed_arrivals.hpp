@@ -1,5 +1,5 @@
-// A real start or migration that has failed counts against its node, whatever a check finds there:
-// until a later one has succeeded, or a rehearsal that would have met the same cause. Pure.
+// A real start or migration that has failed counts against its node until a later one has
+// succeeded, or a check or rehearsal that would have met the same cause. Pure.
 #pragma once
 
 #include "agent/check/rehearsal_plan.hpp"

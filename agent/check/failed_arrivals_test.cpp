@@ -29,5 +29,23 @@ TEST(FailedArrival, CountsUntilARealOneOrARehearsalOfItsCauseHasSucceeded) {
   EXPECT_FALSE(counts_after_rehearsal_at(4));
 }
 
+TEST(FailedArrival, IsOnlyANoteOnceTheCheckFindsTheFileThatWasMissing) {
+  InquiredGuest web{.guest = {.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}};
+  const auto severity = [&] {
+    ObservedCluster cluster;
+    apply_failed_arrivals({{&web}}, {},
+                          {{.type = EventType::start_failed,
+                            .node = "n2",
+                            .resource = "web",
+                            .text = "Could not open '/srv/web.img': No such file or directory",
+                            .reason = "not-executing"}},
+                          cluster);
+    return cluster.findings.at(0).severity;
+  };
+  EXPECT_EQ(severity(), Severity::unknown);
+  web.needs.push_back({.name = "/srv/web.img"});
+  EXPECT_EQ(severity(), Severity::note);
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -95,10 +95,15 @@ class HostReview {
     for (const HostNeed& need : compared_needs(inquired_)) {
       if (need.kind == HostNeed::Kind::bridge && lists(there.isolated_bridges, need.name) &&
           !lists(home.isolated_bridges, need.name)) {
+        // That node's service may have reported the same.
+        std::erase_if(findings_, [&](const CheckFinding& other) {
+          return other.resource == guest_.resource && other.node == node &&
+                 other.text.starts_with("the uplink of bridge " + need.name + " ");
+        });
         add(Severity::unknown, node,
             fmt::format("bridge {} has no working uplink there, so the guest would lose its "
-                        "network: connect it as on {}",
-                        need.name, guest_.home));
+                        "network: connect it as on the other nodes",
+                        need.name));
       }
       const std::string right = text_in(home.fingerprints, question_of(need));
       const std::string found = text_in(there.fingerprints, question_of(need));

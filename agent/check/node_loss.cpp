@@ -67,6 +67,7 @@ class LossReview {
       : answers_(answers), cluster_(cluster) {
     (void)cib_.load_string(answers.cib.c_str());
     configuration_ = cib_.child("cib").child("configuration");
+    health_bans_ = pacemaker::health_bans_in(configuration_);
     for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
       primitives_[found.node().attribute("id").value()] = found.node();
     }
@@ -255,6 +256,9 @@ class LossReview {
   }
 
   Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
+    for (auto [ban, end] = health_bans_.equal_range(guest.resource); ban != end; ++ban) {
+      if (ban->second == node) return {"that node has a fault, and comes last: see xvm status"};
+    }
     if (auto ban = banning_constraint(guest.resource, node)) return *std::move(ban);
     for (const pugi::xpath_node& health : cib_.select_nodes(
              "//nvpair[starts-with(@name, '#health')][@value!='green' and @value!='0']")) {
@@ -390,6 +394,7 @@ class LossReview {
   pugi::xml_document cib_;
   std::map<std::string, CrmNode> nodes_;  // each as it is while another one fails
   pugi::xml_node configuration_;
+  std::multimap<std::string, std::string> health_bans_;
   std::map<std::string, pugi::xml_node> primitives_;
   std::map<std::string, SimulatedLoss> losses_;
 };

@@ -49,8 +49,8 @@ DefinitionPlaces places_of_watched(const Prepared& p) {
 
 class Watcher : public std::enable_shared_from_this<Watcher> {
  public:
-  explicit Watcher(std::string state_base)
-      : storage(state_base), state_base_(std::move(state_base)) {}
+  Watcher(std::string state_base, Evacuation::ReadHealth read_health)
+      : storage(state_base, std::move(read_health)), state_base_(std::move(state_base)) {}
 
   // One change rewrites several files. A save that waits for a dead node does not delay the next.
   void look_soon(const std::string& uuid) {
@@ -165,9 +165,9 @@ bool is_replaced(const std::string& program) {
 
 }  // namespace
 
-bool watch_definitions(const std::string& state_base) {
+bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth read_health) {
   const WatchList list(state_base);
-  const auto watcher = std::make_shared<Watcher>(state_base);
+  const auto watcher = std::make_shared<Watcher>(state_base, std::move(read_health));
   std::error_code unknown;
   const std::string program = std::filesystem::read_symlink("/proc/self/exe", unknown);
   LibvirtFiles files(list.path());

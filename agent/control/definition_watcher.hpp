@@ -2,12 +2,14 @@
 // one of its files. One process for all guests of a node.
 #pragma once
 
+#include "agent/storage/evacuation.hpp"
+
 #include <string>
 
 namespace xvm::agent {
 
 // Returns when the list is empty, or at once if another watcher runs. False: it cannot watch, and
 // the log says why. Leaves threads behind: end the process by _exit.
-bool watch_definitions(const std::string& state_base);
+bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth read_health);
 
 }  // namespace xvm::agent

@@ -100,4 +100,12 @@ std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::D
   return set_node_attribute(cib, node, "xvm-drain", drain.exists() ? text : "");
 }
 
+std::multimap<std::string, std::string> health_bans_in(pugi::xml_node configuration) {
+  std::multimap<std::string, std::string> bans;
+  for (const pugi::xpath_node& found :
+       configuration.select_nodes("constraints/*[starts-with(@id, 'xvm-job-unhealthy-')]"))
+    bans.emplace(found.node().attribute("rsc").value(), found.node().attribute("node").value());
+  return bans;
+}
+
 }  // namespace xvm::agent::pacemaker

@@ -36,4 +36,7 @@ std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration);
 // Returns why not: the cluster has no such node.
 std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain);
 
+// The constraints of model/jobs/health_bans.hpp: their nodes, by resource.
+std::multimap<std::string, std::string> health_bans_in(pugi::xml_node configuration);
+
 }  // namespace xvm::agent::pacemaker

@@ -167,11 +167,10 @@ void Driver::hear(const Pending& pending, const std::optional<Event>& event) {
     watched = {.nudged = false, .next_look = Clock::now() + milliseconds(pause_ms)};
   }
   const Acted* acted = event ? std::get_if<Acted>(&*event) : nullptr;
-  // Before each further attempt, the node has answered that the guest is still paused.
-  if (acted != nullptr && acted->verb == Verb::resume && acted->outcome != CallOutcome::ok &&
-      ++failed_resumes_ == 3) {
+  if (acted != nullptr && acted->verb == Verb::resume && acted->outcome != CallOutcome::ok) {
     Clock::time_point& limit = timers_[static_cast<std::size_t>(Timer::settle_limit)];
-    limit = std::min(limit, at_ms(now_ms() + refused_resume_ms));
+    if (const auto end_ms = plan_.after_failed_resume(now_ms()))
+      limit = std::min(limit, at_ms(*end_ms));
   }
   if (event) xvm::answer(run_, *event, *pending.asker, *this);
 }

@@ -117,7 +117,6 @@ class Driver {
   std::array<Clock::time_point, enum_count<Timer>> timers_{};  // of those that are armed
   std::array<Watched, max_nodes> watched_{};
   std::uint64_t last_ticket_ = 0;
-  int failed_resumes_ = 0;
   std::optional<Finish> finish_;
   std::function<bool()> is_in_vain_;
   std::chrono::milliseconds in_vain_after_{};

@@ -84,7 +84,7 @@ std::vector<ReportedFault> ClusterHealth::faults_of(const std::string& node,
     if (uplink == node::Uplink::up) continue;
     faults.push_back({node::NodeFault::uplink,
                       uplink == node::Uplink::none
-                          ? network + " has no uplink"
+                          ? network + " is missing, or has no uplink"
                           : "the uplink of " + network +
                                 " is down: check its cable and switch port (ip -br link)"});
   }
@@ -105,10 +105,9 @@ node::FaultSet ClusterHealth::fault_set(const std::string& node,
   return faults;
 }
 
-bool ClusterHealth::cuts_a_guest_off(const std::string& node) const {
-  const HealthReport* report = report_of(reports_, node);
-  return report != nullptr && std::ranges::any_of(report->networks, [](const auto& network) {
-           return network.uplink == node::Uplink::down && !network.users.empty();
+bool ClusterHealth::is_sick(const std::string& node) const {
+  return fault_set(node, "") != 0 || std::ranges::any_of(broken_, [&](const auto& guest) {
+           return fault_set(node, guest.first) != 0;
          });
 }
 

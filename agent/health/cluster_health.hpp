@@ -42,7 +42,8 @@ class ClusterHealth {
   // What that guest meets, or would meet, on that node.
   std::vector<ReportedFault> faults_of(const std::string& node, const std::string& resource) const;
   node::FaultSet fault_set(const std::string& node, const std::string& resource) const;
-  bool cuts_a_guest_off(const std::string& node) const;
+  // For any guest.
+  bool is_sick(const std::string& node) const;
 
  private:
   node::Uplink uplink_on(const std::string& node, const std::string& network) const;

@@ -23,8 +23,11 @@ constexpr std::array switch_pairs{SwitchPair{EventType::disabled, EventType::sta
                                   SwitchPair{EventType::quorum_lost, EventType::quorum_regained}};
 
 bool has_word(const HistoryRecord& command, const std::string& word) {
-  return !word.empty() &&
-         std::find(command.words.begin() + 1, command.words.end(), word) != command.words.end();
+  // The value of --after is another guest.
+  const auto is_it = [&](const std::string& before, const std::string& one) {
+    return one == word && before != "--after";
+  };
+  return !word.empty() && std::ranges::adjacent_find(command.words, is_it) != command.words.end();
 }
 
 bool has_target(const HistoryRecord& command, const std::string& node) {

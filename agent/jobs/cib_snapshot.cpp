@@ -52,6 +52,10 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
   guests_ = configured_guests(all);
   read_nodes();
   for (const pugi::xml_node one : primitives_) read_resource(one);
+  for (const auto& [id, name] : pacemaker::health_bans_in(all)) {
+    if (const auto r = find(id))
+      configuration.resources[*r].health_bans |= jobs::only(node_called(name));
+  }
   read_status();
   plan = plan_of(schedule_);
   forecast = [this](const jobs::Configuration& next) { return plan_of(schedule_of(next)); };

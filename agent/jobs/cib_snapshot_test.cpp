@@ -55,6 +55,17 @@ class JobsInCib : public RealFolder {
   jobs::Host host{.self = 0};
 };
 
+TEST_F(JobsInCib, LiftTheBanOfANodeThatIsHealthyAgain) {
+  read();
+  next.resources[0].health_bans = jobs::only(1);
+  commit();
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr("xvm-job-unhealthy-n2-for-web-rs"));
+  host.self = 1;
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-job")));
+}
+
 TEST_F(JobsInCib, DrainANodeThatItsGuestPrefersAndSetTheStandbyLast) {
   cluster.prefer("n1", "INFINITY");
   ASSERT_EQ(submit_drain(read(), next, 0, {}), Submission::queued);

@@ -17,7 +17,10 @@ class JobConstraints {
       : all_(cib.child("configuration").child("constraints")), s_(s), next_(next) {}
 
   void write() {
-    for (jobs::Resource r = 0; r < next_.resources.size(); ++r) write_job(r);
+    for (jobs::Resource r = 0; r < next_.resources.size(); ++r) {
+      write_job(r);
+      write_health_bans(r);
+    }
     for (std::size_t n = 0; n < next_.nodes.size(); ++n) write_drain(static_cast<jobs::Node>(n));
     for (const pugi::xpath_node& found : all_.select_nodes("*[starts-with(@id, 'xvm-job-')]")) {
       if (!kept_.contains(found.node()) && !is_reservation(found.node().attribute("id").value()))
@@ -51,6 +54,14 @@ class JobConstraints {
                                                       {"attribute", "#uname"},
                                                       {"operation", "ne"},
                                                       {"value", source}});
+  }
+
+  void write_health_bans(jobs::Resource r) {
+    for (jobs::Node n = 0; n < jobs::most_nodes; ++n) {
+      if (!jobs::has(next_.resources[r].effective_health_bans(), n)) continue;
+      location(fmt::format("unhealthy-{}-for-{}", s_.name_of(n), s_.id_of(r)),
+               {{"rsc", s_.id_of(r)}, {"node", s_.name_of(n)}, {"score", "-INFINITY"}});
+    }
   }
 
   // A pattern matches the ids of groups, not those of their members.

@@ -1,5 +1,5 @@
-// The location constraints that follow from jobs and drains. They are written in the same change,
-// and never read. Their ids begin with "xvm-job-".
+// The location constraints that follow from jobs, drains and the nodes' health. They are written
+// in the same change. Their ids begin with "xvm-job-".
 #pragma once
 
 #include "agent/jobs/cib_snapshot.hpp"

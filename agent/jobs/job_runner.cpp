@@ -28,6 +28,8 @@ std::string_view reason_of(jobs::Objection objection) {
       return "the target is offline, in standby or being drained";
     case jobs::Objection::unmanaged: return "it is unmanaged or in maintenance";
     case jobs::Objection::other_plan: return "Pacemaker would no longer migrate it to that node";
+    case jobs::Objection::contested:
+      return "Pacemaker is starting a guest on the target that cannot run beside it";
     case jobs::Objection::unwatched: return "the process that watched it was killed";
     default: return "it was cancelled";
   }
@@ -84,7 +86,10 @@ void JobRunner::note_sources(pugi::xml_node configuration) {
     sources_.insert(node);
     if (drain.is_under_way()) working_.insert(node);
   }
-  if (!sources_.empty()) return;
+  const bool has_jobs = !sources_.empty();
+  for (const auto& [resource, node] : pacemaker::health_bans_in(configuration))
+    sources_.insert(node);
+  if (has_jobs) return;
   // A reservation has outlasted its jobs.
   for (const pugi::xml_node one : configuration.child("nodes").children("node")) {
     const std::string name = one.attribute("uname").value();
@@ -94,8 +99,7 @@ void JobRunner::note_sources(pugi::xml_node configuration) {
 
 bool JobRunner::leads_any() const {
   const auto is_at_work = [](const auto& one) { return one.second.is_at_work(); };
-  if (!self_.empty() &&
-      (health_.cuts_a_guest_off(self_) || std::ranges::any_of(reconnections_, is_at_work)))
+  if (!self_.empty() && (health_.is_sick(self_) || std::ranges::any_of(reconnections_, is_at_work)))
     return true;
   return !guests_.empty() || std::ranges::any_of(sources_, [this](const std::string& node) {
     return node == self_ || !presence_.is_published(node) ||

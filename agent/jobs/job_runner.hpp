@@ -62,7 +62,7 @@ class JobRunner {
   ClusterHealth health_;
   std::map<std::string, jobs::ReconnectionMemory> reconnections_;
   std::unique_ptr<CibSnapshot> snapshot_ = std::make_unique<CibSnapshot>();
-  std::set<std::string> sources_;  // nodes with a job or a drain
+  std::set<std::string> sources_;  // nodes with a job, a drain or a health ban
   std::set<std::string> working_;  // ... that is under way
   std::map<std::string, Guest> guests_;
   std::filesystem::file_time_type written_;

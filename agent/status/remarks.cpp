@@ -366,7 +366,11 @@ void remark_on_lacks(const Situation& s, Remarks& found) {
 
 std::string remark_on_fault(const NodeSituation& n, const ReportedFault& fault) {
   const bool cuts_off = fault.fault == node::NodeFault::uplink && executes(n);
-  return fmt::format("{}{}: {}", cuts_off ? "it is cut off on " : "", n.node, fault.text);
+  if (!cuts_off) return fmt::format("{}: {}", n.node, fault.text);
+  return fmt::format(
+      "it is cut off on {}: {}. It leaves only by live migration, for a healthier node; if it "
+      "stays, xvm migrate --dry-run says why",
+      n.node, fault.text);
 }
 
 std::string remark_on_silence(const NodeSituation& n) {

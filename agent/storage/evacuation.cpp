@@ -12,6 +12,9 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
     const auto has_left = answer_by(migration_, std::chrono::steady_clock::now());
     attempts_[leaving_].has_left = has_left.value_or(false);
   }
+  std::optional<Faults> faults;
+  if (read_hangs && !migration_.valid() && !report.troubles.empty())
+    faults = answer_within(std::chrono::seconds(1), read_health_);
   std::vector<node::EvacuationGuest> seen;
   for (const StoreUser& guest : guests) {
     const std::vector<StorageTrouble> troubles = report.of(guest.resource);
@@ -22,6 +25,8 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
                     .migrates_live = guest.migrates_live && !tried.has_left,
                     .other_nodes = guest.other_nodes.size(),
                     .tried_nodes = tried.nodes});
+    for (std::size_t n = 0; faults && n < guest.other_nodes.size(); ++n)
+      seen.back().faults.at(n) = (*faults)(guest.other_nodes[n], guest.resource);
   }
   const node::EvacuationStep step = step_evacuation(
       state_, {.guests = seen, .read_hangs = read_hangs, .is_migrating = migration_.valid()},
@@ -30,7 +35,8 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
   if (step.move == node::EvacuationMove::migrate) {
     const StoreUser& guest = guests[step.guest];
     leaving_ = guest.resource;
-    const std::string& target = guest.other_nodes[attempts_[leaving_].nodes++];
+    attempts_[leaving_].nodes |= std::uint64_t{1} << step.target;
+    const std::string& target = guest.other_nodes[step.target];
     migration_ = in_background(
         [migrate = migrate_, resource = leaving_, target] { return migrate(resource, target); });
   }

@@ -1,5 +1,5 @@
-// Observes for model/node/evacuation.hpp, and begins its migrations. Nothing here blocks; one
-// thread.
+// Observes for model/node/evacuation.hpp, and begins its migrations. One thread, which is
+// blocked for a second at most.
 //
 //   report = evacuation.delay(watch.look(guests, now), guests, watch.has_hanging_read(), now);
 #pragma once
@@ -20,7 +20,13 @@ class Evacuation {
   // Blocks, on a thread of its own. False: the guest is still here.
   using Migrate = std::function<bool(const std::string& resource, const std::string& node)>;
 
-  explicit Evacuation(Migrate migrate) : migrate_(std::move(migrate)) {}
+  using Faults =
+      std::function<node::FaultSet(const std::string& node, const std::string& resource)>;
+  // Blocks, on a thread of its own.
+  using ReadHealth = std::function<Faults()>;
+
+  Evacuation(Migrate migrate, ReadHealth read_health)
+      : migrate_(std::move(migrate)), read_health_(std::move(read_health)) {}
 
   // While guests are leaving, the report calls no outage local, so no monitor acts on it.
   StorageReport delay(StorageReport report, const std::vector<StoreUser>& guests, bool read_hangs,
@@ -28,11 +34,12 @@ class Evacuation {
 
  private:
   struct Attempts {
-    std::size_t nodes = 0;
+    std::uint64_t nodes = 0;
     bool has_left = false;  // it is watched here a moment longer
   };
 
   Migrate migrate_;
+  ReadHealth read_health_;
   node::EvacuationState state_;
   std::map<std::string, Attempts> attempts_;  // by resource
   std::string leaving_;

@@ -34,18 +34,23 @@ class EvacuatedNode : public testing::Test {
 
   std::vector<StoreUser> guests_{
       {.resource = "db", .other_nodes = {"n2", "n3"}, .wants_move = true, .migrates_live = true},
-      {.resource = "web", .other_nodes = {"n2", "n3", "n4"}, .migrates_live = true},
+      {.resource = "web", .other_nodes = {"sick", "n2", "n3", "n4"}, .migrates_live = true},
       {.resource = "pinned", .other_nodes = {"n2", "n3"}}};
   std::shared_ptr<AskedMigrations> migrations_ = std::make_shared<AskedMigrations>();
   Evacuation evacuation_{[m = migrations_](const std::string& resource, const std::string& node) {
-    m->last.wait(true);
-    const std::scoped_lock lock(m->mutex);
-    m->asked.push_back(resource + " to " + node);
-    return node == "n3";
-  }};
+                           m->last.wait(true);
+                           const std::scoped_lock lock(m->mutex);
+                           m->asked.push_back(resource + " to " + node);
+                           return node == "n3";
+                         },
+                         [] {
+                           return [](const std::string& name, const std::string&) {
+                             return name == "sick" ? as_set(node::NodeFault::uplink) : 0;
+                           };
+                         }};
 };
 
-TEST_F(EvacuatedNode, MigratesHealthyGuestsToTheFirstNodeThatTakesThem) {
+TEST_F(EvacuatedNode, MigratesHealthyGuestsToTheFirstHealthyNodeThatTakesThem) {
   EXPECT_FALSE(is_db_given_up(true, 0));
   EXPECT_THAT(asked_until_db_is_given_up(), testing::ElementsAre("web to n2", "web to n3"));
 }

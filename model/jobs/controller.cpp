@@ -1,6 +1,7 @@
 #include "model/jobs/controller.hpp"
 
 #include "model/jobs/drain.hpp"
+#include "model/jobs/health_bans.hpp"
 #include "model/jobs/job_judgement.hpp"
 #include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
@@ -90,6 +91,7 @@ Decision decide(const Snapshot& s, Host& host) {
     }
   }
   queue_reconnections(s, host, decision.next, may_change);
+  if (may_change) update_health_bans(s, host, decision.next);
   return decision;
 }
 

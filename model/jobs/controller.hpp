@@ -77,6 +77,7 @@ enum class Objection : std::uint8_t {
   target_closed,
   unmanaged,
   other_plan,
+  contested,
   unwatched
 };
 

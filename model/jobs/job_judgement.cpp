@@ -58,7 +58,10 @@ class Judgement {
   }
   Fit fit(Configuration next) const {
     next.resources[r_].job = job_;
-    return fit_among_neighbours(s_, next, r_);
+    const Fit f = fit_among_neighbours(s_, next, r_);
+    const bool gives_way =
+        f == Fit::yes && job_.state == JobState::queued && is_target_contested(s_, next, r_);
+    return gives_way ? Fit::later : f;
   }
 
   // --- before a migration ------------------------------------------------------------------------
@@ -158,7 +161,8 @@ class Judgement {
     // One that waits for its turn is judged then.
     if (!local_.is_working && !may_begin_copy() && rests()) return Objection::none;
     const Fit f = present_fit(s_.configuration);
-    return f == Fit::yes || f == Fit::later ? Objection::none : Objection::other_plan;
+    if (f != Fit::yes && f != Fit::later) return Objection::other_plan;
+    return is_target_contested(s_, s_.configuration, r_) ? Objection::contested : Objection::none;
   }
 
   // libvirt goes on without the method. If the claim is lost too, nobody resumes the copy.

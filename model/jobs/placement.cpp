@@ -116,6 +116,25 @@ Fit fit_among_neighbours(const Snapshot& s, const Configuration& next, Resource 
   return fits ? Fit::yes : fit_of(s, next, guest);
 }
 
+bool is_target_contested(const Snapshot& s, Configuration next, Resource guest) {
+  const Node target = next.resources[guest].job.target;
+  std::vector<Resource> arriving;
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    if (r == guest || !s.resources[r].is_any_guest() || next.resources[r].job.exists() ||
+        s.destination_of(r) != only(target) || !(s.plan[r].exists() || s.resources[r].is_pending))
+      continue;
+    // Otherwise the scheduler might choose another node for it only to balance the load.
+    next.resources[r].move_to(target);
+    arriving.push_back(r);
+  }
+  if (arriving.empty()) return false;
+  tell_move(next.resources[guest]);
+  arriving.push_back(guest);
+  const Plan plan = s.forecast(next);
+  return std::ranges::any_of(arriving,
+                             [&](Resource r) { return s.destination_of(r, plan) != only(target); });
+}
+
 std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest) {
   std::vector<Node> targets;
   for (std::size_t n = 0; n < s.nodes.size(); ++n) {

@@ -35,6 +35,10 @@ Fit fit_of(const Snapshot& s, Configuration next, Resource guest);
 // and what fits with them all fits without them too. Not so among guests that depend on each other.
 Fit fit_among_neighbours(const Snapshot& s, const Configuration& next, Resource guest);
 
+// Pacemaker is bringing another guest to the target of this one's job, as in a failover, and a rule
+// or its capacity keeps that node from having both.
+bool is_target_contested(const Snapshot& s, Configuration next, Resource guest);
+
 // Pacemaker's choice first, then the nodes with the fewest guests. Those that are worse for it
 // come last.
 std::vector<Node> targets_for_drain(const Snapshot& s, Resource guest);

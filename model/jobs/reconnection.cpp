@@ -26,7 +26,7 @@ bool try_to_queue(const Snapshot& s, Configuration& next, Resource guest, Node t
   const Job job{Goal::reconnect, JobState::queued, s.node_of(guest), target};
   Configuration told = after_migrations(next);
   told.resources[guest].job = job;
-  if (fit_of(s, told, guest) != Fit::yes) return false;
+  if (fit_of(s, told, guest) != Fit::yes || is_target_contested(s, told, guest)) return false;
   tell_move(told.resources[guest]);
   const Plan plan = s.forecast(told);
   for (Resource r = 0; r < plan.size(); ++r) {

@@ -48,8 +48,8 @@ Node Snapshot::node_of(Resource r) const {
   return std::has_single_bit(active) ? static_cast<Node>(std::countr_zero(active)) : no_node;
 }
 
-Nodes Snapshot::destination_of(Resource r) const {
-  return (resources[r].nodes & ~plan[r].stops_on) | plan[r].starts_on;
+Nodes Snapshot::destination_of(Resource r, const Plan& by) const {
+  return (resources[r].nodes & ~by[r].stops_on) | by[r].starts_on;
 }
 
 bool Snapshot::rests_on(Resource r, Node n) const {

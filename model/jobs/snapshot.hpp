@@ -36,6 +36,12 @@ struct ResourceSettings {
   // Only in a forecast: our hold has ended, and Pacemaker has found the guest there.
   Node released_on = no_node;
 
+  Nodes health_bans = 0;  // see health_bans.hpp
+
+  // Whoever sends the guest to a node has considered its health.
+  constexpr Nodes effective_health_bans() const {
+    return health_bans & ~only(preferred) & ~only(job.target);
+  }
   // A pin replaces no other constraint.
   constexpr bool pin_to(Node n) {
     if (constraint != node::Constraint::none) return false;
@@ -160,7 +166,8 @@ struct Snapshot {
   bool is_worse_for(Resource guest, Node target) const;
 
   Node node_of(Resource r) const;  // no_node: it is active on none, or on several
-  Nodes destination_of(Resource r) const;
+  Nodes destination_of(Resource r, const Plan& by) const;
+  Nodes destination_of(Resource r) const { return destination_of(r, plan); }
   // It runs well there, and Pacemaker has nothing to do for it.
   bool rests_on(Resource r, Node n) const;
   bool is_busy() const;

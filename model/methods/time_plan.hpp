@@ -113,10 +113,6 @@ constexpr std::int64_t stop_facts_ms(Engine engine, Method method, FailoverType 
 // Those of a method with this budget, of which `spent_ms` are over.
 CallBounds call_bounds(std::int64_t budget_ms, std::int64_t spent_ms, std::int64_t whole_from_ms);
 
-// Settling ends so long after the hypervisor has failed three times to resume the guest, which is
-// down meanwhile.
-inline constexpr std::int64_t refused_resume_ms = 20'000;
-
 class TimePlan {
  public:
   explicit TimePlan(TimeSettings settings);
@@ -128,6 +124,12 @@ class TimePlan {
   // waits for an answer of) may use the reserve.
   std::int64_t call_ms(std::int64_t bound_ms, std::int64_t now_ms) const;
   std::int64_t note_ms(std::int64_t bound_ms, std::int64_t now_ms) const;
+
+  // An earlier end for Timer::settle_limit, since the guest is down meanwhile. Before each further
+  // attempt, its node has answered that it is still paused.
+  std::optional<std::int64_t> after_failed_resume(std::int64_t now_ms) {
+    return ++failed_resumes_ == 3 ? std::optional(now_ms + 20'000) : std::nullopt;
+  }
 
   std::int64_t loop_end_ms() const { return method_end(settings_.budget_ms).loop_ms; }
   MigrationPhases migration() const {
@@ -141,6 +143,7 @@ class TimePlan {
 
   TimeSettings settings_;
   std::optional<ShutdownPhases> phases_;  // of the shutdown that began last
+  int failed_resumes_ = 0;
 };
 
 }  // namespace xvm

@@ -1,8 +1,22 @@
 #include "model/node/evacuation.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace xvm::node {
+namespace {
+
+// A sick node comes last, but is still better than one that is about to be fenced.
+std::optional<std::size_t> next_target(const EvacuationGuest& guest) {
+  std::optional<std::size_t> best;
+  for (std::size_t n = 0; n < guest.other_nodes; ++n) {
+    if ((guest.tried_nodes >> n & 1U) != 0) continue;
+    if (!best || is_healthier(guest.faults[n], guest.faults[*best])) best = n;
+  }
+  return best;
+}
+
+}  // namespace
 
 EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& view,
                                std::int64_t now_ms) {
@@ -23,8 +37,8 @@ EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& vie
   if (view.is_migrating) return {EvacuationMove::wait};
   for (std::size_t i = 0; i < view.guests.size(); ++i) {
     const EvacuationGuest& guest = view.guests[i];
-    const bool can_leave = !guest.has_trouble && guest.migrates_live;
-    if (can_leave && guest.tried_nodes < guest.other_nodes) return {EvacuationMove::migrate, i};
+    if (guest.has_trouble || !guest.migrates_live) continue;
+    if (const auto target = next_target(guest)) return {EvacuationMove::migrate, i, *target};
   }
   return give_up();
 }

@@ -1,12 +1,16 @@
-// Before a node gives up a guest whose storage hangs (R20). That stop is likely to fail, Pacemaker
-// begins no migration while it runs, and fences as soon as it has failed. So the healthy guests
-// leave first, one at a time, but they do not keep the other guest down for ever.
+// What follows from NodeFault::storage before a node gives up a guest for it (R20). That stop is
+// likely to fail, Pacemaker begins no migration while it runs, and fences as soon as it has failed.
+// So the healthy guests leave first, one at a time, but they do not keep the other guest down for
+// ever. It needs no jobs, and therefore also serves Xen and Open HA Cluster.
 //
 //   const EvacuationStep step = step_evacuation(state, {.guests = guests}, now_ms);
 #pragma once
 
+#include "model/node/health.hpp"
 #include "model/storage/remedy.hpp"
+#include "model/vocabulary/claim.hpp"
 
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -22,7 +26,9 @@ struct EvacuationGuest {
   bool wants_move = false;   // ON_IO_ERROR=move
   bool migrates_live = false;
   std::size_t other_nodes = 0;
-  std::size_t tried_nodes = 0;  // the first so many, since the last EvacuationMove::none
+  // These two are by a node's position among the other nodes.
+  std::uint64_t tried_nodes = 0;  // one bit each, since the last EvacuationMove::none
+  std::array<FaultSet, max_nodes> faults{};
 };
 
 struct EvacuationView {
@@ -46,6 +52,7 @@ enum class EvacuationMove : std::uint8_t {
 struct EvacuationStep {
   EvacuationMove move = EvacuationMove::none;
   std::size_t guest = 0;
+  std::size_t target = 0;
 
   constexpr bool delays_recovery() const {
     return move == EvacuationMove::migrate || move == EvacuationMove::wait;

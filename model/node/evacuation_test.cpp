@@ -24,9 +24,16 @@ class AnEvacuation : public testing::Test {
 
 TEST_F(AnEvacuation, TriesEachNodeForEachHealthyGuestThatMigratesLive) {
   guests_[2].tried_nodes = 1;
-  EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2}));
-  guests_[2].tried_nodes = 2;
+  EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2, 1}));
+  guests_[2].tried_nodes = 3;
   EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
+}
+
+TEST_F(AnEvacuation, TriesASickNodeLast) {
+  guests_[2].faults[0] = as_set(NodeFault::uplink);
+  EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2, 1}));
+  guests_[2].tried_nodes = 2;
+  EXPECT_EQ(step_at(1), (EvacuationStep{EvacuationMove::migrate, 2, 0}));
 }
 
 TEST_F(AnEvacuation, ThatHasGivenUpDoesNotBeginAgainForAGuestThatArrives) {

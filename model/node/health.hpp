@@ -32,7 +32,12 @@ constexpr FaultSet lost_networks(FaultSet faults) {
 
 constexpr bool is_worse(FaultSet target, FaultSet source) { return (target & ~source) != 0; }
 
-// The guest gets a network back, and loses nothing. No other fault is worth a migration.
+constexpr bool is_healthier(FaultSet one, FaultSet other) {
+  return one != other && !is_worse(one, other);
+}
+
+// The guest gets a network back, and loses nothing. Only that and hung storage
+// (evacuation.hpp) are worth a migration.
 constexpr bool is_better(FaultSet target, FaultSet source) {
   return !is_worse(target, source) && lost_networks(target) != lost_networks(source);
 }

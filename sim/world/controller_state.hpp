@@ -49,7 +49,7 @@ struct GuestOnNode {
   TaskProcess task{};
   std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
   std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
-  std::uint8_t evacuation_tries = 0;
+  std::uint16_t evacuation_tries = 0;
   bool autostarts = false;
   bool was_ill = false;           // at some moment since the last action began
   bool has_failed = false;        // see HealthyStop
@@ -78,6 +78,7 @@ struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
   TaskProcess command{};  // xvm migrate, its --cancel, or xvm restart
   jobs::Job job{};
+  NodeSet health_bans{};
   node::Hold hold = node::Hold::none;                    // of ours; Pacemaker only knows is-managed
   node::Constraint constraint = node::Constraint::none;  // of ours
   bool is_restarting = false;                            // its target-role is ours

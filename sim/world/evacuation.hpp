@@ -5,14 +5,9 @@
 #pragma once
 
 #include "sim/world/landing.hpp"
+#include "sim/world/node_health.hpp"
 
 namespace xvm::sim {
-
-template <PacemakerWorld W>
-bool watches_storage(const W& w, unsigned domain, NodeId n) {
-  const auto& d = w.domains[domain];
-  return hangs_in_kernel(d, n) && awake(w, n) && d.definitions.nodes[index(n)].has_watcher;
-}
 
 // A watcher that dies or has nothing to watch forgets it.
 template <PacemakerWorld W>
@@ -36,22 +31,25 @@ template <PacemakerWorld W>
 node::EvacuationGuest evacuation_guest(const At<W>& at) {
   const auto& d = at.d();
   if (!fakes::active(at.place().cell)) return {};
-  return {.reach = reach_of_storage(at),
-          .has_trouble = at.place().hindrance != Reason::none,
-          .wants_move = d.policy.on_io_error == OnIoError::move,
-          .migrates_live = d.policy.failover == FailoverType::migrate_live,
-          .other_nodes = static_cast<std::size_t>(d.node_list.without(at.node).size()),
-          .tried_nodes = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
+  node::EvacuationGuest guest{
+      .reach = reach_of_storage(at),
+      .has_trouble = at.place().hindrance != Reason::none,
+      .wants_move = d.policy.on_io_error == OnIoError::move,
+      .migrates_live = d.policy.failover == FailoverType::migrate_live,
+      .tried_nodes = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
+  for (const NodeId n : d.node_list.without(at.node))
+    guest.faults[guest.other_nodes++] = faults_of(at.w, n);
+  return guest;
 }
 
 // While an administrator's command runs for that guest, this try fails.
 template <PacemakerWorld W>
-void begin_evacuation_migration(W& w, std::size_t domain, NodeId n) {
-  auto& control = w.controls[domain];
-  const unsigned tried = control.nodes[index(n)].evacuation_tries++;
+void begin_evacuation_migration(W& w, const node::EvacuationStep& step, NodeId n) {
+  auto& control = w.controls[step.guest];
+  control.nodes[index(n)].evacuation_tries |= static_cast<std::uint16_t>(1U << step.target);
   if (control.command.is_running()) return;
-  auto target = w.domains[domain].node_list.without(n).begin();
-  for (unsigned i = 0; i < tried; ++i) ++target;
+  auto target = w.domains[step.guest].node_list.without(n).begin();
+  for (unsigned i = 0; i < step.target; ++i) ++target;
   control.command =
       process_for(w, begin_task(node::Task::migrate), n, node::longest_evacuation_ms / 1'000);
   control.command.target = *target;
@@ -73,7 +71,7 @@ void look_at_storage(W& w, NodeId n, Deeds& deeds) {
   evacuation.move = step.move;
   if (step.move == node::EvacuationMove::none) forget_evacuation(w, n);
   if (step.move != node::EvacuationMove::migrate) return;
-  begin_evacuation_migration(w, step.guest, n);
+  begin_evacuation_migration(w, step, n);
   deeds.touch(step.guest);
 }
 

@@ -2,6 +2,7 @@
 // agent/control/job_lease.cpp. A lease does not expire here: the service returns sooner.
 #pragma once
 
+#include "sim/world/node_health.hpp"
 #include "sim/world/world.hpp"
 
 #include <algorithm>
@@ -11,11 +12,11 @@ namespace xvm::sim {
 template <PacemakerWorld W>
 bool has_jobs(const W& w) {
   for (unsigned n = 0; w.has_service && n < w.node_count; ++n) {
-    if (w.jobs[n].drain.exists() || w.jobs[n].leaves || w.jobs[n].is_uplink_down) return true;
+    if (w.jobs[n].drain.exists() || w.jobs[n].leaves || faults_of(w, node_at(n)) != 0) return true;
     for (unsigned d = 0; d < w.domain_count; ++d) {
       const auto& control = w.controls[d];
       if (control.job.exists() || control.nodes[n].job.lease != jobs::Lease::none ||
-          control.nodes[n].job.reconnection.is_at_work())
+          control.nodes[n].job.reconnection.is_at_work() || !control.health_bans.empty())
         return true;
     }
   }

@@ -5,6 +5,7 @@
 
 #include "model/jobs/snapshot.hpp"
 #include "sim/world/controller_view.hpp"
+#include "sim/world/node_health.hpp"
 
 namespace xvm::sim {
 
@@ -27,6 +28,7 @@ void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& nex
     for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
       const bool is_source = n == NodeId{job.source};
       if ((is_source ? job.points_to_target() : job.confines_to_source()) ||
+          jobs::has(settings.effective_health_bans(), static_cast<jobs::Node>(n)) ||
           s.is_banned_by_drain(next, d, static_cast<jobs::Node>(n))) {
         r.job_bans = r.job_bans.with(n);
       }
@@ -91,6 +93,7 @@ class JobSnapshot : public jobs::Snapshot {
     configuration.resources.push_back({w_.controls[d].job, r.enabled ? TargetRole::started : off,
                                        constraint_of(w_, d), static_cast<jobs::Node>(r.preferred),
                                        !r.enabled && off == TargetRole::stopped});
+    configuration.resources.back().health_bans = w_.controls[d].health_bans.bits();
     resources.push_back(
         {.nodes = status.active.bits(),
          .is_managed = r.managed && !status.blocked,
@@ -105,9 +108,9 @@ class JobSnapshot : public jobs::Snapshot {
          .can_migrate = r.config.allow_migrate && policy.failover != FailoverType::normal,
          .stays_on_failure = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
     for (const NodeId n : pacemaker::members(p, side_)) {
-      if (w_.jobs[index(n)].is_uplink_down) {
+      if (const node::FaultSet faults = faults_of(w_, n); faults != 0) {
         resources.back().faults.resize(w_.node_count);
-        resources.back().faults[index(n)] = as_set(node::NodeFault::uplink);
+        resources.back().faults[index(n)] = faults;
       }
       const pacemaker::Cell& cell = p.cells[d][index(n)];
       if (cell.running == pacemaker::Op::migrate_to)

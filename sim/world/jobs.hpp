@@ -50,15 +50,18 @@ bool may_lead(const W& w, NodeId n) {
     const JobOnNode& local = control.nodes[index(n)].job;
     has_job |= control.job.exists();
     if (local.lease != jobs::Lease::none || local.memory != jobs::JobMemory{} ||
-        w.jobs[index(n)].is_uplink_down || local.reconnection.is_at_work() ||
+        local.reconnection.is_at_work() ||
         (control.job.exists() && leads(NodeId{control.job.source})))
       return true;
+    for (const NodeId sick : control.health_bans) {
+      if (leads(sick)) return true;
+    }
   }
   for (const NodeId other : NodeSet::first(w.node_count)) {
     const bool is_left_over = !has_job && w.pacemaker.storage.reserved.contains(other);
     if ((w.jobs[index(other)].drain.exists() || is_left_over) && leads(other)) return true;
   }
-  return false;
+  return faults_of(w, n) != 0;
 }
 
 // Nothing: a look would change nothing.
@@ -121,6 +124,11 @@ void commit_jobs(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration
     const jobs::ResourceSettings& settings = next.resources[d];
     auto& control = w.controls[d];
     control.job = settings.job;
+    control.health_bans = {};
+    for (const NodeId n : NodeSet::first(w.node_count)) {
+      if (jobs::has(settings.effective_health_bans(), static_cast<jobs::Node>(n)))
+        control.health_bans = control.health_bans.with(n);
+    }
     control.is_restarting = settings.role == jobs::TargetRole::restarting;
     control.constraint =
         is_ours(settings.constraint) ? settings.constraint : node::Constraint::none;

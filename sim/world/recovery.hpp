@@ -346,7 +346,9 @@ NoRecovery why_offline(const W& w, unsigned domain) {
     const pacemaker::Node& node = p.nodes[index(n)];
     if (!pacemaker::is_online(p, n) || node.standby || node.shuts_down) continue;
     member = true;
-    if ((resource.bans | resource.job_bans).contains(n)) continue;
+    // A ban for a node's health must give way.
+    if ((resource.bans | resource.job_bans.without(w.controls[domain].health_bans)).contains(n))
+      continue;
     free = true;
     if (!colocations_allow(w, domain, n)) continue;
     allowed = true;

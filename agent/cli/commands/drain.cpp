@@ -29,7 +29,7 @@ struct DrainRequest {
   bool guests_stay = false;
 };
 
-// The last rehearsal's migrations from that node: how old they are, and which ones failed.
+// What the last rehearsal has found about leaving that node.
 std::vector<std::string> rehearsal_notes(const std::string& node, const std::string& state_folder) {
   using namespace std::chrono_literals;
   ClusterPeers peers = find_peers(state_folder);
@@ -39,6 +39,10 @@ std::vector<std::string> rehearsal_notes(const std::string& node, const std::str
       });
   std::vector<std::string> notes;
   for (const Trial& trial : facts.value_or(NodeFacts{}).trials) {
+    if (trial.type == TrialType::network && !trial.target.empty() && !trial.failure.empty()) {
+      notes.push_back(fmt::format("rehearsal: guests on {} may lose their network on {}: {}",
+                                  trial.subject, trial.target, trial.failure));
+    }
     if (trial.type != TrialType::migration) continue;
     std::string note = fmt::format(
         "rehearsal {}: a migration to {} {}",

@@ -2,6 +2,7 @@
 
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/control/definition_watcher.hpp"
+#include "agent/health/cluster_health.hpp"
 #include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
@@ -13,8 +14,13 @@ Subcommand add_watch_command(CLI::App& app) {
                   "Save the definitions of this node's guests as they change. The agent starts it.",
                   "xvm watch --state-dir /var/lib/ha-xvm");
   add_state_directory_option(*command, *directory);
-  return {command,
-          [directory] { return watch_definitions(*directory) ? all_is_well : refused_or_failed; }};
+  const auto read_health = [] {
+    return std::bind_front(&ClusterHealth::fault_set,
+                           ClusterHealth(health_attribute({}).read().all));
+  };
+  return {command, [=] {
+            return watch_definitions(*directory, read_health) ? all_is_well : refused_or_failed;
+          }};
 }
 
 }  // namespace xvm::agent

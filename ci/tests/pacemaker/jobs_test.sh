@@ -19,10 +19,6 @@ all_are_kept() {
   is_released
   is_clean
 }
-parameter() {
-  on n1 crm_resource --resource "$1" --set-parameter "$2" --parameter-value "$3"
-  on n1 timeout 120 crm_resource --wait
-}
 # The command is ended, and its job goes on.
 begin_copy() { # TARGET
   local source

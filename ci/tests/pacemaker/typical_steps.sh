@@ -55,6 +55,10 @@ migrations() {
   local node
   for node in "${@:2}"; do lab migrations "$node" "$1"; done
 }
+parameter() {
+  on n1 crm_resource --resource "$1" --set-parameter "$2" --parameter-value "$3"
+  on n1 timeout 120 crm_resource --wait
+}
 standby() { on n1 crm_standby --node "$1" --update "$2"; }
 prefer() {
   on n1 cibadmin --create --scope constraints \
