@@ -46,7 +46,7 @@ std::vector<std::string> excluded_nodes(std::string_view constraints,
   std::vector<std::string> excluded;
   for (const pugi::xpath_node& found :
        document.select_nodes("//rsc_location[@node][@score='-INFINITY' or @score='-infinity']"
-                             "[not(starts-with(@id,'cli-'))]")) {
+                             "[not(starts-with(@id,'cli-') or starts-with(@id,'xvm-job-'))]")) {
     if (std::ranges::count(resources, std::string(found.node().attribute("rsc").value())) == 0)
       continue;
     excluded.emplace_back(found.node().attribute("node").value());

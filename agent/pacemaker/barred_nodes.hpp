@@ -23,7 +23,7 @@ std::vector<std::string> barred_nodes(std::string_view constraints,
                                       const std::vector<std::string>& nodes);
 
 // Nodes where Pacemaker looks for the resource, but that a lasting constraint keeps it from.
-// Those of a move or a ban by command (cli-...) do not count. Pure.
+// Those of a move or a ban by command (cli-...) do not count, nor do the service's own. Pure.
 std::vector<std::string> excluded_nodes(std::string_view constraints,
                                         const std::vector<std::string>& resources);
 

@@ -50,6 +50,7 @@ TEST(ExcludedNodes, AreThoseOfALastingConstraint) {
   EXPECT_THAT(excluded_nodes("<constraints>"
                              "<rsc_location id='a' rsc='vm1' node='n1' score='-INFINITY'/>"
                              "<rsc_location id='cli-ban' rsc='vm1' node='n2' score='-INFINITY'/>"
+                             "<rsc_location id='xvm-job-b' rsc='vm1' node='n2' score='-INFINITY'/>"
                              "<rsc_location id='c' rsc='vm2' node='n3' score='-INFINITY'/>"
                              "<rsc_location id='d' rsc='vm1' node='n4' score='-5'/></constraints>",
                              {"vm1"}),

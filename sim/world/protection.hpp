@@ -148,7 +148,10 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
     return is_given_up ? Lapse::given_up : Lapse::none;
   }
   // Not a guest that was started behind Pacemaker's back.
-  for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
+    // Pacemaker begins no monitor where a person has banned it, even if it cannot move it away.
+    if (w.pacemaker.resources[domain].bans.contains(n)) continue;
     const bool is_started = cell.role == pacemaker::Role::started;
     if (is_started && !cell.monitored) return Lapse::unmonitored;
   }
