@@ -86,6 +86,9 @@ void apply_failed_arrivals(const RehearsalScope& scope, const NodeTrials& trials
   std::map<std::string, std::uint64_t> edited_ms;
   for (const HistoryRecord& r : history) {
     if (r.type == EventType::edited) edited_ms[r.resource] = r.at_ms;
+    if (!r.words.empty() && r.words.front() == "edit") {
+      for (const std::string& word : r.words) edited_ms[word] = r.at_ms;
+    }
     const bool migrates = r.type == EventType::migrated || r.type == EventType::migration_failed;
     const std::string& node = migrates ? r.subject : r.node;
     if (is_libvirts_failure(r)) failures[r.resource][node] = &r;
@@ -109,7 +112,8 @@ void apply_failed_arrivals(const RehearsalScope& scope, const NodeTrials& trials
           was_rehearsed_since(trials, node, *guest, *failure))
         continue;
       cluster.findings.push_back(finding_of_failure(*failure, node));
-      if (is_checked_anew(*guest, *failure, edited_ms[failure->resource] > failure->at_ms))
+      const auto edit_ms = std::max(edited_ms[failure->resource], edited_ms[guest->guest.name]);
+      if (is_checked_anew(*guest, *failure, edit_ms > failure->at_ms))
         cluster.findings.back().severity = Severity::note;
     }
   }

@@ -86,14 +86,17 @@ bool has_holder(const W& w) {
   return false;
 }
 
+inline bool is_stalled(const pacemaker::Plan& plan) {
+  return plan.live && plan.migrate_to == pacemaker::Progress::none;
+}
+
 // The scheduler has an action that Pacemaker does not run: it follows an unmanaged guest, or
 // waits for the next cluster-recheck-interval, which is not simulated.
 template <PacemakerWorld W>
 bool has_postponed_action(const W& w, unsigned domain) {
   const pacemaker::Plan plan = pacemaker::plan_for(w.pacemaker, 0, resource_at(domain));
   // The service ends a stalled migration itself.
-  const bool is_stalled = plan.live && plan.migrate_to == pacemaker::Progress::none;
-  return !w.pacemaker.parts[0].busy && has_action(plan) && !is_stalled;
+  return !w.pacemaker.parts[0].busy && has_action(plan) && !is_stalled(plan);
 }
 
 // `has_slow_network`: migrations may time out however often they are tried.
@@ -147,11 +150,10 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
         r.why == NoRecovery::starts_failed_about && !has_no_hypervisor(w, domain);
     return is_given_up ? Lapse::given_up : Lapse::none;
   }
+  // A person has sent it away. Pacemaker neither migrates it nor begins a monitor where it is.
+  if (is_stalled(pacemaker::plan_for(w.pacemaker, 0, resource_at(domain)))) return Lapse::none;
   // Not a guest that was started behind Pacemaker's back.
-  for (const NodeId n : NodeSet::first(w.node_count)) {
-    const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
-    // Pacemaker begins no monitor where a person has banned it, even if it cannot move it away.
-    if (w.pacemaker.resources[domain].bans.contains(n)) continue;
+  for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
     const bool is_started = cell.role == pacemaker::Role::started;
     if (is_started && !cell.monitored) return Lapse::unmonitored;
   }

@@ -36,7 +36,7 @@ copy_gives_way() {
   parameter replica migrate_bandwidth 1000
   parameter db migrate_downtime 15000
   parameter db migrate_bandwidth 1
-  on n1 xvm migrate db n3 --no-wait
+  fails on n1 timeout 8 xvm migrate db n3
   within 60 is_copied db n1
   lab kill n2
   within 60 has_aborted
