@@ -217,7 +217,13 @@ NodeId authoritative_node(const Census& c, const Version& v) {
       (changed.contains(holder) || has_noticed_text(c, holder))) {
     return holder;
   }
-  if (v.is_at_home()) return defined.contains(v.home) ? v.home : first_of(changed & v.clear);
+  if (v.is_at_home()) {
+    if (defined.contains(v.home)) return v.home;
+    // Other disks on a former home may be an old file's, and must not supersede a running guest's.
+    const NodeId former = first_of(changed & v.clear);
+    const bool may_run_on = v.home != NodeId::none && found_on(c, v.home).seen == Seen::unknown;
+    return may_run_on && has_other_disks(v, found_on(c, former).mark) ? NodeId::none : former;
+  }
   if (misses_directory(c) || !(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) {
     return NodeId::none;
   }

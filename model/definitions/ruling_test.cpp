@@ -321,6 +321,17 @@ TEST_F(ARuling, ReportsAnAdoptedEditThatTheRunningGuestOverrules) {
   }
 }
 
+TEST_F(ARuling, TakesNoDisksFromAFormerHomeWhileTheGuestMayRunOn) {
+  constexpr Mark restored{30, 3};
+  c.occasion = Occasion::undefine;
+  runs_on(n2);
+  stored().clear = NodeSet::of(n1);
+  has(n1, Seen::defined, restored);
+  EXPECT_EQ(rule(c).current.mark, restored);
+  silence(n2);
+  EXPECT_EQ(rule(c).current.mark, overlay);
+}
+
 TEST_F(ARuling, AdoptsNoEditWhileItOnlyWatches) {
   c.occasion = Occasion::watch;
   has(n3, Seen::defined, edited);

@@ -83,13 +83,20 @@ struct SettlingTable : TableOf<SettlingTable> {
   }
   static void judge_enforcement(Context& c, Outbox&) {
     if (!c.survey.complete()) return;
-    c.move = static_cast<std::uint8_t>(enforce({.owner = c.survey.at(c.claim.owner),
-                                                .owner_fenced = is_fenced(c, c.claim.owner),
-                                                .other = c.survey.at(c.claim.other),
-                                                .other_fenced = is_fenced(c, c.claim.other),
-                                                .tried = c.tried,
-                                                .out_of_time = is_over<Timer::settle_limit>(c),
-                                                .stays_paused = c.suspended}));
+    // S11: the source has sent the guest away since this janitor saw it there. So a method is at
+    // work after all, under a claim that was rolled back, and its copy is the only one.
+    const bool is_overtaken = c.setting.method == Method::reconcile &&
+                              c.setting.engine == Engine::pacemaker && c.claim.owner == c.source &&
+                              c.survey.at(c.source) == Seen::absent &&
+                              c.survey.at(c.target) == Seen::paused;
+    c.move = static_cast<std::uint8_t>(
+        enforce({.owner = c.survey.at(c.claim.owner),
+                 .owner_fenced = is_fenced(c, c.claim.owner),
+                 .other = c.survey.at(c.claim.other),
+                 .other_fenced = is_fenced(c, c.claim.other),
+                 .tried = c.tried,
+                 .out_of_time = is_over<Timer::settle_limit>(c) || is_overtaken,
+                 .stays_paused = c.suspended}));
     c.next = Next::judged;
   }
   static void wake_target(Context& c, Outbox& out) {

@@ -129,8 +129,8 @@ bool tries_refusal(const StopView& v) {
   // It may be the guest, and nothing could boot without a claim.
   const bool awaits_claim = is_paused_copy(v.here) && !v.admin_readable && v.claim.unsettled();
   // libvirt resumes it once an abort has taken effect.
-  const bool is_being_sent = v.here == Seen::incomplete && v.claim.state == ClaimState::moving &&
-                             v.claim.owner == v.setting.self;
+  const bool is_being_sent = (v.here == Seen::incomplete || v.waits_for_disk) &&
+                             v.claim.state == ClaimState::moving && v.claim.owner == v.setting.self;
   const bool may_be_well = v.here == Seen::executing || v.here == Seen::unknown || is_being_sent;
   return (may_be_well || waits || awaits_claim) && v.may_refuse && v.facts.last_plugin_ok &&
          !is_stale && !v.shutdown_begun;

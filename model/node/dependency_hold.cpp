@@ -14,7 +14,7 @@ bool is_held_as_dependent(const ClusterResource& r, Tie tie, const ClusterResour
   const bool would_be_left_behind = r.node_stops || r.node_will_stop;
   if (tie == Tie::optional_order) return guest.is_migrating && !would_be_left_behind;
   // A hold hides the failure of one that is blocked, and its end would only bring that back.
-  const bool may_be_blocked = r.stays_unmanaged && guest.has_refused;
+  const bool may_be_blocked = r.stays_unmanaged && (guest.has_refused || r.hold != Hold::foreign);
   if (!may_be_active(r)) return cannot_start || may_be_blocked;
   // It would migrate a neighbour away, and stop a guest that has gone ahead but must not run alone.
   const bool is_neighbour = (r.nodes & guest.nodes) != 0;

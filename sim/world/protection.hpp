@@ -86,17 +86,14 @@ bool has_holder(const W& w) {
   return false;
 }
 
-inline bool is_stalled(const pacemaker::Plan& plan) {
-  return plan.live && plan.migrate_to == pacemaker::Progress::none;
-}
-
 // The scheduler has an action that Pacemaker does not run: it follows an unmanaged guest, or
 // waits for the next cluster-recheck-interval, which is not simulated.
 template <PacemakerWorld W>
 bool has_postponed_action(const W& w, unsigned domain) {
   const pacemaker::Plan plan = pacemaker::plan_for(w.pacemaker, 0, resource_at(domain));
   // The service ends a stalled migration itself.
-  return !w.pacemaker.parts[0].busy && has_action(plan) && !is_stalled(plan);
+  const bool is_stalled = plan.live && plan.migrate_to == pacemaker::Progress::none;
+  return !w.pacemaker.parts[0].busy && has_action(plan) && !is_stalled;
 }
 
 // `has_slow_network`: migrations may time out however often they are tried.
@@ -150,8 +147,11 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
         r.why == NoRecovery::starts_failed_about && !has_no_hypervisor(w, domain);
     return is_given_up ? Lapse::given_up : Lapse::none;
   }
-  // A person has sent it away. Pacemaker neither migrates it nor begins a monitor where it is.
-  if (is_stalled(pacemaker::plan_for(w.pacemaker, 0, resource_at(domain)))) return Lapse::none;
+  // A person has sent it away, and it is ordered after a guest that cannot start. Pacemaker neither
+  // migrates it nor begins a monitor where it is.
+  const bool is_ordered = w.pacemaker.resources[domain].config.order_count != 0;
+  if (is_ordered && pacemaker::plan_for(w.pacemaker, 0, resource_at(domain)).live)
+    return Lapse::none;
   // Not a guest that was started behind Pacemaker's back.
   for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
     const bool is_started = cell.role == pacemaker::Role::started;

@@ -300,8 +300,9 @@ bool waits_for_earlier_guest(const W& w, unsigned domain) {
   return std::any_of(c.after.begin(), c.after.begin() + c.order_count, [&](auto first) {
     const pacemaker::Status status = pacemaker::status_of(w.pacemaker, 0, first);
     const auto earlier = static_cast<unsigned>(pacemaker::index(first));
-    if (earlier < domain && status.active.empty() && waits_for_earlier_guest(w, earlier))
-      return true;
+    // A held guest that could not start again would not run without its hold either.
+    const bool must_start = status.active.empty() || is_ours(hold_of(w, earlier));
+    if (earlier < domain && must_start && waits_for_earlier_guest(w, earlier)) return true;
     const bool is_left_alone = hold_of(w, earlier) == node::Hold::foreign;
     // Even an optional order waits for a guest that was unmanaged by hand as its migration failed.
     if (c.has_optional_orders) return is_left_alone && status.active.size() > 1;
