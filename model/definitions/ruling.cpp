@@ -136,7 +136,9 @@ bool is_the_guest(const Census& c, const Version& v) {
   const Seen at_home = found_on(c, v.home).seen;
   const bool has_left_home =
       v.is_at_home() && (at_home == Seen::absent || at_home == Seen::incomplete);
-  if (!executes) return has_left_home && is_new(v, here.mark);
+  // A home that has lost its versions no longer knows which ones it has superseded.
+  const bool is_leftover = is_superseded(c.kept[index(c.node)].version, here.mark);
+  if (!executes) return has_left_home && is_new(v, here.mark) && !is_leftover;
   const bool is_target = c.claim.is_moving() && c.claim.other == c.node;
   return has_left_home || is_target || !is_superseded(v, here.mark);
 }
