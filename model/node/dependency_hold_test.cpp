@@ -69,11 +69,10 @@ TEST_F(HeldWithDependencies, HoldsAStoppedAddressOnlyWhileItCouldNotStart) {
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, app));
 }
 
-TEST_F(HeldWithDependencies, KeepsHoldingWhatARefusalHasBlockedAlthoughItSeemsStopped) {
+TEST_F(HeldWithDependencies, KeepsHoldingWhatIsBlockedAlthoughItSeemsStopped) {
   r[ip] = {.hold = Hold::dependency, .stays_unmanaged = true};
-  r[db].has_refused = true;
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
-  r[db].has_refused = false;
+  r[ip].stays_unmanaged = false;
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db));
 }
 
