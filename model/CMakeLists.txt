@@ -30,6 +30,9 @@ xvm_room(model
     jobs/reservation.cpp
     jobs/snapshot.cpp
     jobs/submission.cpp
+    jobs/upkeep.cpp
+    placement/capacity.cpp
+    placement/rule.cpp
     methods/settling.cpp
     methods/examination.cpp
     methods/findings.cpp
@@ -73,6 +76,9 @@ xvm_test(model_tables_test
   LINKS xvm_model_catalogue xvm_model_samples)
 
 xvm_test(model_definitions_test SOURCES definitions/ruling_test.cpp LINKS xvm_model)
+
+xvm_test(model_placement_test SOURCES placement/capacity_test.cpp placement/rule_test.cpp
+  LINKS xvm_model)
 
 xvm_test(model_jobs_test SOURCES jobs/job_table_test.cpp jobs/lease_test.cpp LINKS xvm_model)
 

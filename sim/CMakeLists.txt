@@ -65,6 +65,8 @@ if(NOT XVM_SANITIZE)
     COMMAND sim/program/seeds_test.sh $<TARGET_FILE:xvm-sim>
     INPUTS sim/program/excuses.txt bin/xvm-sim)
   xvm_long_test(seeds.health TIMEOUT_S 900 COMMAND bin/xvm-sim run --setup health --seeds 1..3000)
+  xvm_long_test(seeds.placement TIMEOUT_S 900
+    COMMAND bin/xvm-sim run --setup placement --seeds 1..3000)
   xvm_long_test(seeds.typical TIMEOUT_S 900 COMMAND bin/xvm-sim run --setup typical --seeds 1..1000)
 endif()
 

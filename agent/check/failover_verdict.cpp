@@ -106,12 +106,19 @@ void add_twin_hosts(const ObservedCluster& cluster, const ObservedGuest& guest,
 void add_overcommitment(const ObservedCluster& cluster, const std::string& failed,
                         CheckFindings& findings) {
   std::map<std::string, ObservedNode> left = cluster.nodes;
+  const auto free_for = [&](const ObservedGuest& guest, const std::string& node) -> std::uint64_t& {
+    return guest.huge_page_kib ? left[node].free_huge_kib[*guest.huge_page_kib]
+                               : left[node].memory.available_kib;
+  };
+  for (const ObservedGuest& guest : cluster.guests) {
+    if (std::ranges::count(guest.makes_way_after, failed) > 0)
+      free_for(guest, guest.home) += guest.memory_kib;
+  }
   for (const ObservedGuest& guest : cluster.guests) {
     if (guest.home != failed) continue;
     const std::string to = destination_of(guest, findings);
     if (!left.contains(to) || left[to].memory.total_kib == 0) continue;
-    std::uint64_t& free_kib = guest.huge_page_kib ? left[to].free_huge_kib[*guest.huge_page_kib]
-                                                  : left[to].memory.available_kib;
+    std::uint64_t& free_kib = free_for(guest, to);
     if (guest.memory_kib <= free_kib) {
       free_kib -= guest.memory_kib;
       continue;

@@ -28,6 +28,7 @@ struct ObservedGuest {
   bool reserves_memory = false;
   std::optional<std::string> huge_page_kib{};  // empty: of the default size
   std::optional<bool> migrates_live{};
+  std::vector<std::string> makes_way_after{};  // the failure of these nodes
 };
 
 struct ObservedNode {
@@ -44,6 +45,7 @@ struct ObservedCluster {
   std::vector<CheckFinding> findings{};
   bool has_asked_services = false;
   std::map<std::string, std::uint64_t> rehearsed_s{};  // by resource; 0: never
+  bool has_capacity = false;
 };
 
 // What `review` finds keeps no guest from migrating, as a fault of quorum or fencing.

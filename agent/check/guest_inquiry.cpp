@@ -237,11 +237,8 @@ class GuestInquiry {
             fmt::join(silent, " and ")),
         !is_pacemaker
             ? ""
-            : fmt::format(
-                  "crm_resource --resource {0} --set-parameter nodelist --parameter-value {1} "
-                  "&& xvm start {0}",
-                  text::shell_word(r_.name),
-                  text::shell_word(fmt::format("{}", fmt::join(answering, ",")))));
+            : fmt::format("xvm set {0} nodelist={1} && xvm start {0}", text::shell_word(r_.name),
+                          text::shell_word(fmt::format("{}", fmt::join(answering, ",")))));
   }
 
   void describe(const std::string& live) {

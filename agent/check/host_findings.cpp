@@ -34,11 +34,12 @@ class HostReview {
   HostReview(const InquiredGuest& guest, std::vector<CheckFinding>& findings)
       : inquired_(guest), guest_(guest.guest), findings_(findings) {}
 
-  void review_node(const std::string& node, const HostLimits& there) {
+  void review_node(const std::string& node, const HostLimits& there, bool has_capacity) {
     if (std::string why = text_in(there.unwritable, guest_.resource); !why.empty())
       add(Severity::unknown, node, "its start could not write all its files: " + why);
     const std::uint64_t left_kib = there.memory_left_kib.value_or(guest_.memory_kib);
-    if (node != guest_.home && left_kib < guest_.memory_kib && !guest_.huge_page_kib) {
+    if (node != guest_.home && left_kib < guest_.memory_kib && !guest_.huge_page_kib &&
+        !has_capacity) {
       add(Severity::unknown, node,
           fmt::format("machine.slice has {} MiB left for its {} MiB, so the kernel may kill it: "
                       "raise MemoryMax there",
@@ -216,7 +217,7 @@ void apply_limits(const std::vector<const InquiredGuest*>& guests,
     if (home != limits.end()) review.review_home(home->second);
     for (const auto& [node, there] : limits) {
       if (!lists(guest->guest.nodes, node)) continue;
-      review.review_node(node, there);
+      review.review_node(node, there, cluster.has_capacity);
       if (home != limits.end()) review.compare(node, there, home->second);
     }
   }

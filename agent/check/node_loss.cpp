@@ -10,10 +10,12 @@
 #include "agent/crm/guest_hold.hpp"
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/lost_node.hpp"
+#include "agent/crm/placement_edits.hpp"
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/pacemaker/sbd_devices.hpp"
+#include "agent/placement/placement_text.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/settings/recommended_settings.hpp"
 
@@ -67,6 +69,8 @@ class LossReview {
       : answers_(answers), cluster_(cluster) {
     (void)cib_.load_string(answers.cib.c_str());
     configuration_ = cib_.child("cib").child("configuration");
+    capacity_ = pacemaker::read_capacity(configuration_);
+    cluster.has_capacity = capacity_.settings.has_value();
     health_bans_ = pacemaker::health_bans_in(configuration_);
     for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
       primitives_[found.node().attribute("id").value()] = found.node();
@@ -293,6 +297,12 @@ class LossReview {
     bool is_simulated = false;
     for (auto& [failed, loss] : losses_) {
       const std::string place = listed(guest, loss.place[guest.resource]);
+      if (listed(guest, failed) != guest.home && place != guest.home)
+        guest.makes_way_after.push_back(listed(guest, failed));
+      if (place.empty() && !is_held && lacks_room(guest, failed)) {
+        is_simulated |= listed(guest, failed) == guest.home;
+        continue;
+      }
       if (listed(guest, failed) != guest.home) {
         if (is_held || !loss.place[guest.resource].empty()) continue;
         cluster_.findings.push_back({Severity::error, guest.resource, "",
@@ -316,6 +326,18 @@ class LossReview {
     cluster_.findings.push_back(
         {Severity::unknown, guest.resource, "",
          "crm_simulate did not tell what happens if " + guest.home + " fails"});
+  }
+
+  bool lacks_room(const ObservedGuest& guest, const std::string& failed) {
+    const Schedule& loss = answers_.losses.at(failed);
+    const std::string lack =
+        lack_of_room(guest.resource, capacity_, loss.status, loss.places_afterwards());
+    if (lack.empty()) return false;
+    cluster_.findings.push_back(
+        {Severity::error, guest.resource, "",
+         fmt::format("if {} fails, it {}waits for room: {}; see xvm capacity", failed,
+                     listed(guest, failed) == guest.home ? "" : "is stopped, and ", lack)});
+    return true;
   }
 
   void explain_no_placement(const ObservedGuest& guest, const std::string& failed) {
@@ -394,6 +416,7 @@ class LossReview {
   pugi::xml_document cib_;
   std::map<std::string, CrmNode> nodes_;  // each as it is while another one fails
   pugi::xml_node configuration_;
+  placement::Capacity capacity_;
   std::multimap<std::string, std::string> health_bans_;
   std::map<std::string, pugi::xml_node> primitives_;
   std::map<std::string, SimulatedLoss> losses_;

@@ -29,15 +29,30 @@ std::string user_name() {
   return found != nullptr ? entry.pw_name : "user " + std::to_string(::getuid());
 }
 
+// Without such a word, these commands only show.
+bool configures(const std::vector<std::string>& words) {
+  return std::any_of(words.begin() + 1, words.end(), [&](const std::string& word) {
+    if (word.starts_with('-')) return false;
+    if (words.front() == "set") return word.find('=') != std::string::npos;
+    return words.front() == "capacity" ||
+           (words.front() == "rule" && std::ranges::count(words, "list") == 0);
+  });
+}
+
 }  // namespace
 
 std::vector<std::string> noted_words(std::vector<std::string> words) {
   constexpr std::array changing{"protect", "release", "start",  "stop",     "restart",
                                 "migrate", "switch",  "drain",  "undrain",  "take-over",
                                 "edit",    "change",  "forget", "shutdown", "maintenance"};
-  if (words.empty() || std::ranges::count(changing, words.front()) == 0) return {};
+  if (words.empty() || (std::ranges::count(changing, words.front()) == 0 && !configures(words)))
+    return {};
   // What it runs may hold passwords.
   if (words.front() == "change") words.resize(std::min<std::size_t>(words.size(), 2));
+  for (std::string& word : words) {
+    if (word.starts_with("plugin_probe=") || word.starts_with("plugin-probe="))
+      word = "plugin_probe=...";
+  }
   for (const char* option : {"--dry-run", "--resume", "--with-host"}) {
     if (std::ranges::count(words, option) > 0) return {};
   }
@@ -55,10 +70,12 @@ int run_with_history(const std::vector<std::string>& words, const std::function<
   typed.actor = user_name();
   log.append(typed);
   const int code = command();
-  log.append(
-      {.type = code == all_is_well ? EventType::command_succeeded : EventType::command_failed,
-       .node = typed.node,
-       .since_ms = typed.at_ms});
+  // xvm protect ends with a check, whose findings are no failure of its own.
+  const bool went_well =
+      code == all_is_well || (code == somebody_should_look && words.front() == "protect");
+  log.append({.type = went_well ? EventType::command_succeeded : EventType::command_failed,
+              .node = typed.node,
+              .since_ms = typed.at_ms});
   return code;
 }
 

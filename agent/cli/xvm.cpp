@@ -3,6 +3,7 @@
 #include "agent/cli/command_history.hpp"
 #include "agent/cli/commands/adopt.hpp"
 #include "agent/cli/commands/attend.hpp"
+#include "agent/cli/commands/capacity.hpp"
 #include "agent/cli/commands/certificates.hpp"
 #include "agent/cli/commands/change.hpp"
 #include "agent/cli/commands/check.hpp"
@@ -24,6 +25,9 @@
 #include "agent/cli/commands/prepare_boot.hpp"
 #include "agent/cli/commands/reconcile.hpp"
 #include "agent/cli/commands/records.hpp"
+#include "agent/cli/commands/report.hpp"
+#include "agent/cli/commands/rule.hpp"
+#include "agent/cli/commands/set.hpp"
 #include "agent/cli/commands/shutdown.hpp"
 #include "agent/cli/commands/status.hpp"
 #include "agent/cli/commands/take_over.hpp"
@@ -47,13 +51,14 @@ namespace CLI = xvm::CLI;
 std::vector<Subcommand> add_all_commands(CLI::App& app) {
   std::vector<Subcommand> all;
   for (const auto add :
-       {add_status_command,       add_explain_command, add_trace_command,     add_plan_command,
-        add_start_command,        add_stop_command,    add_restart_command,   add_console_command,
-        add_maintenance_command,  add_drain_command,   add_undrain_command,   add_migrate_command,
-        add_definition_command,   add_change_command,  add_take_over_command, add_template_command,
-        add_records_command,      add_adopt_command,   add_reconcile_command, add_shutdown_command,
-        add_forget_command,       add_attend_command,  add_leave_command,     add_watch_command,
-        add_prepare_boot_command, add_history_command, add_examine_command}) {
+       {add_status_command,       add_explain_command,  add_trace_command,     add_plan_command,
+        add_start_command,        add_stop_command,     add_restart_command,   add_console_command,
+        add_maintenance_command,  add_drain_command,    add_undrain_command,   add_migrate_command,
+        add_definition_command,   add_change_command,   add_take_over_command, add_template_command,
+        add_records_command,      add_adopt_command,    add_reconcile_command, add_shutdown_command,
+        add_forget_command,       add_attend_command,   add_leave_command,     add_watch_command,
+        add_prepare_boot_command, add_history_command,  add_examine_command,   add_rule_command,
+        add_set_command,          add_capacity_command, add_report_command}) {
     all.push_back(add(app));
   }
   for (const auto add : {add_check_command, add_lifecycle_commands, add_certificates_command}) {
@@ -62,8 +67,12 @@ std::vector<Subcommand> add_all_commands(CLI::App& app) {
   return all;
 }
 
-int complain_of_command(const std::string& word, const std::vector<std::string>& commands) {
-  const std::vector<std::string_view> names(commands.begin(), commands.end());
+int complain_of_command(const CLI::App& app, const std::string& word,
+                        const std::vector<std::string>& commands) {
+  std::vector<std::string_view> names(commands.begin(), commands.end());
+  for (const CLI::App* command : app.all_subcommands()) {
+    if (!is_listed(command->get_name())) std::erase(names, command->get_name());
+  }
   const std::string_view near = xvm::text::nearest(word, names);
   complain(fmt::format("unknown command {}; {}", xvm::text::in_quotes(word),
                        near.empty() ? "see xvm --help" : fmt::format("did you mean {}?", near)));
@@ -91,7 +100,7 @@ std::optional<int> answer_without_command(const CLI::App& app,
     for (const CLI::App* command : app.all_subcommands())
       print("\n" + tidied_help(command->help()));
   } else if (const auto names = command_names(app); std::ranges::count(names, first) == 0) {
-    return complain_of_command(first, names);
+    return complain_of_command(app, first, names);
   } else {
     return std::nullopt;
   }

@@ -17,10 +17,12 @@ xvm_room(agent_crm
     marked_attribute.cpp
     migration_targets.cpp
     move_constraint.cpp
+    placement_edits.cpp
     probe_history.cpp
     refusal_mark.cpp
     resource_history.cpp
     restart_mark.cpp
+    rules.cpp
     schedule.cpp
   LINKS xvm_agent_process xvm_model pugixml::pugixml fmt::fmt)
 xvm_test(agent_crm_test

@@ -60,23 +60,6 @@ std::vector<pugi::xml_node> pairs_called(pugi::xml_node owner, const char* sets,
   return pairs;
 }
 
-void set_pair(pugi::xml_node owner, const char* sets, const std::string& set_id,
-              const std::string& name, const std::string& value) {
-  const std::vector<pugi::xml_node> pairs = pairs_called(owner, sets, name);
-  for (const pugi::xml_node pair : pairs) {
-    if (value.empty()) {
-      pair.parent().remove_child(pair);
-    } else {
-      set_attribute(pair, "value", value);
-    }
-  }
-  if (value.empty() || !pairs.empty()) return;
-  pugi::xml_node set = owner.find_child_by_attribute(sets, "id", set_id.c_str());
-  if (!set) set = owner.append_child(sets);
-  set_attribute(set, "id", set_id);
-  add_pair(set, name, value);
-}
-
 }  // namespace
 
 bool load_cib(pugi::xml_document& cib, std::string_view xml) {
@@ -121,6 +104,23 @@ void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_
   set_attribute(pair, "id", fmt::format("{}-{}", attribute_of(set_of_pairs, "id"), name));
   set_attribute(pair, "name", name);
   set_attribute(pair, "value", text);
+}
+
+void set_pair(pugi::xml_node owner, const char* sets, const std::string& set_id,
+              const std::string& name, const std::string& value) {
+  const std::vector<pugi::xml_node> pairs = pairs_called(owner, sets, name);
+  for (const pugi::xml_node pair : pairs) {
+    if (value.empty()) {
+      pair.parent().remove_child(pair);
+    } else {
+      set_attribute(pair, "value", value);
+    }
+  }
+  if (value.empty() || !pairs.empty()) return;
+  pugi::xml_node set = owner.find_child_by_attribute(sets, "id", set_id.c_str());
+  if (!set) set = owner.append_child(sets);
+  set_attribute(set, "id", set_id);
+  add_pair(set, name, value);
 }
 
 std::string own_meta(pugi::xml_node primitive, const std::string& name) {

@@ -30,6 +30,11 @@ using Attributes = std::initializer_list<std::pair<const char*, std::string>>;
 pugi::xml_node with_attributes(pugi::xml_node element, Attributes attributes);
 void add_pair(pugi::xml_node set_of_pairs, const std::string& name, std::string_view text);
 
+// In whichever of the owner's `sets` has it, or else in the one of that id. An empty value removes
+// it.
+void set_pair(pugi::xml_node owner, const char* sets, const std::string& set_id,
+              const std::string& name, const std::string& value);
+
 // Of the primitive itself; empty: it has none.
 std::string own_meta(pugi::xml_node primitive, const std::string& name);
 // An empty value removes it.

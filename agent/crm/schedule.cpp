@@ -49,6 +49,16 @@ const ScheduledAction* Schedule::action_on(std::string_view resource) const {
   return found == actions.end() ? nullptr : &*found;
 }
 
+std::map<std::string, std::set<std::string>> Schedule::places_afterwards() const {
+  auto places = status.places();
+  for (const ScheduledAction& a : actions) {
+    if (!a.is_of_resource || a.is_blocked || a.action.starts_with("reload")) continue;
+    places[a.subject].erase(a.from);
+    if (!a.to.empty()) places[a.subject].insert(a.to);
+  }
+  return places;
+}
+
 std::vector<std::string> Schedule::nodes_open_to(const std::string& resource) const {
   std::vector<std::string> nodes;
   const auto scored = allowed.find(resource);

@@ -46,6 +46,8 @@ struct Schedule {
   std::map<std::string, std::string> runnable() const;
   std::string describe_actions() const;  // "restart app, start web"
   const ScheduledAction* action_on(std::string_view resource) const;
+  // By resource, where it runs after the actions.
+  std::map<std::string, std::set<std::string>> places_afterwards() const;
   // Members that take resources and allow this one. Needs the scores.
   std::vector<std::string> nodes_open_to(const std::string& resource) const;
 };

@@ -45,6 +45,7 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   if (verb == "undrain") return is_migration && has_word(command, action.subject);
   if (verb == "migrate" || verb == "switch")
     return is_named && (is_stop || (is_migration && has_target(command, action.subject)));
+  if (verb == "rule" || verb == "set") return !is_start && is_named;
   if (verb == "start" || verb == "protect") return is_start && is_named;
   if (verb == "shutdown" && command.words.size() == 1)
     return is_stop && command.node == action.node;

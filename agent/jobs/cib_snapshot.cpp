@@ -7,6 +7,7 @@
 #include "agent/crm/hold_graph.hpp"
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/move_constraint.hpp"
+#include "agent/crm/placement_edits.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/crm/restart_mark.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
@@ -62,6 +63,7 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
   // Without a DC, the status may be from before a node was lost.
   is_quorate = pacemaker::may_act(cib()) && std::ranges::any_of(nodes, &jobs::NodeState::is_member);
   has_shutdown_lock = pacemaker::is_true(pacemaker::cluster_option(all, "shutdown-lock"));
+  has_capacity = !pacemaker::cluster_option(all, placement::overcommit_option).empty();
   const long limit =
       std::strtol(pacemaker::cluster_option(all, "migration-limit").c_str(), nullptr, 10);
   if (limit > 0) migration_limit = static_cast<unsigned>(std::min(limit, 64L));
@@ -268,6 +270,7 @@ void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) co
       (void)pacemaker::set_standby(copy, name, next.nodes[n].is_in_standby);
     write_reservation(copy, *this, next, static_cast<jobs::Node>(n));
   }
+  pacemaker::write_edits(copy.child("configuration"), next.edits);
   write_job_constraints(copy, *this, next);
 }
 
@@ -276,6 +279,9 @@ NextCib CibSnapshot::change_to(const jobs::Configuration& next) const {
   pugi::xml_document copy;
   copy.reset(document_);
   write(copy.child("cib"), next);
+  if (pacemaker::to_raw_xml(pacemaker::configuration_of(copy)) ==
+      pacemaker::to_raw_xml(pacemaker::configuration_of(document_)))
+    return {};
   return {.configuration = pacemaker::next_epoch(copy), .present = text()};
 }
 

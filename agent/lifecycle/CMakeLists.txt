@@ -1,6 +1,7 @@
 # A guest's way into the cluster and out of it: xvm protect, take-over, edit, release and forget.
 xvm_room(agent_lifecycle
   SOURCES
+    capacity_command.cpp
     constraint_removal.cpp
     definition_command.cpp
     edit_command.cpp

@@ -1,6 +1,7 @@
 #include "agent/lifecycle/edit_command.hpp"
 
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/lifecycle/capacity_command.hpp"
 #include "agent/lifecycle/definition_command.hpp"
 #include "agent/lifecycle/foreground_program.hpp"
 #include "agent/process/command_run.hpp"
@@ -119,9 +120,13 @@ class EditCommand {
                         violation)};
   }
 
-  static int tell(const DefinitionEnd& end) {
+  int tell(const DefinitionEnd& end) const {
     if (!end.is_done) return complain(end.message);
     print(end.message + "\n");
+    if (wishes_.is_dry_run) return all_is_well;
+    const Outcome outcome = update_needs({resource_}, {.timeout_s = 60});
+    print(to_text(outcome));
+    if (!outcome.error.empty()) print("warning: the capacity is not set: " + outcome.error + "\n");
     return all_is_well;
   }
 

@@ -6,7 +6,9 @@
 #include "agent/definitions/disk_images.hpp"
 #include "agent/definitions/keeper.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/lifecycle/capacity_command.hpp"
 #include "agent/lifecycle/foreground_program.hpp"
+#include "agent/operations/guest_settings.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/meta_data.hpp"
@@ -15,6 +17,7 @@
 #include "agent/process/background_call.hpp"
 #include "agent/terminal/terminal.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
+#include "model/placement/capacity.hpp"
 
 #include <fmt/format.h>
 
@@ -298,6 +301,23 @@ class ProtectCommand {
     return has_refused;
   }
 
+  // Not in a cluster that has had guests without it.
+  void tell_capacity() {
+    ResourceNames added;
+    for (const GuestToProtect& guest : plan_.guests) {
+      if (guest.is_added()) added.push_back(guest.resource);
+    }
+    const bool is_on = facts_.cib.find(placement::overcommit_option) != std::string::npos;
+    const bool sets_up = !is_on && facts_.managed.empty() && is_qemu(config_.uri);
+    const OperationOrder order{.timeout_s = 60};
+    const Outcome outcome = sets_up ? switch_capacity_on({}, order) : update_needs(added, order);
+    print(to_text(outcome));
+    if (!outcome.error.empty()) print("warning: the capacity is not set: " + outcome.error + "\n");
+    if (wishes_.priority && !is_on && !outcome.has_changed)
+      print(fmt::format("warning: {}\n", priority_without_capacity));
+    std::fflush(stdout);
+  }
+
   int conclude() {
     std::fflush(stdout);
     std::vector<std::string> check{"/proc/self/exe", "check"};
@@ -316,6 +336,7 @@ class ProtectCommand {
       complain(fmt::format("{} has not claimed {} yet; check systemctl status ha-xvm there",
                            *nodes.begin(), resource));
     }
+    tell_capacity();
     const int code = run_in_foreground(check);
     if (code == all_is_well) return unclaimed.empty() ? all_is_well : somebody_should_look;
     return code == somebody_should_look ? code : refused_or_failed;

@@ -251,8 +251,8 @@ class ProtectPlanner {
     const ListedGuest& own = *instances.at(guest.node);
     guest.resource = free_id(guest.key);
     if (guest.seen == Seen::defined) {
-      guest.notes.push_back(fmt::format(
-          "it stays off; start it with: crm_resource -r {} --meta -d target-role", guest.resource));
+      guest.notes.push_back(
+          fmt::format("it stays off; start it with: xvm start {}", guest.resource));
     }
     if (guest.seen == Seen::paused) {
       guest.notes.emplace_back("it stays paused, but is booted on another node if its node fails");

@@ -195,6 +195,9 @@ class ReleaseCommand {
     self_ = pacemaker::own_name({}, 5'000);
     managed_ = identified_guests(state_.cib);
     for (const std::string& word : wishes_.guests) examine(word);
+    for (const ManagedGuest& guest : managed_) {
+      if (wishes_.guests.empty() && guest.other_agent.empty()) examine(guest.resource);
+    }
     why = begin(false);
     if (!why.empty()) return complain(why + "; nothing was changed");
     if (!wishes_.is_dry_run) {
@@ -219,7 +222,11 @@ class ReleaseCommand {
   }
 
   void examine(const std::string& word) {
-    const std::string resource = resource_called(word, managed_);
+    Options o;
+    o.resource = resource_called(word, managed_);
+    // It also knows a guest that was renamed.
+    const std::string unusable = complete(o);
+    const std::string resource = o.resource;
     if (!resources_.insert(resource).second) return;
     if (releases_in_progress(state_.cib).contains(resource)) {
       return print(resource + ": its release has already begun\n");
@@ -233,9 +240,7 @@ class ReleaseCommand {
       return;
     }
     if (refuses(word, obstacle_to_release(state_.cib, resource, wishes_.to_virtual_domain))) return;
-    Options o;
-    o.resource = resource;
-    if (refuses(word, complete(o))) return;
+    if (refuses(word, unusable)) return;
     o.joined = JoinedNodes(crm_mon_.status()).of(o);
     const auto places = find_places(o);
     if (refuses(word, places ? "" : places.error())) return;

@@ -10,7 +10,7 @@
 namespace xvm::agent {
 
 struct ReleaseWishes {
-  std::vector<std::string> guests{};  // or their resources
+  std::vector<std::string> guests{};  // or their resources; empty: all
   bool to_virtual_domain = false;
   std::string config_directory{};
   std::string node{};  // that gets the definition of a guest that is off

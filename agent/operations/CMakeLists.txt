@@ -1,10 +1,11 @@
-# Everyday work: xvm start, stop, restart, migrate, maintenance, drain and undrain.
+# Everyday work: xvm start, stop, restart, migrate, maintenance, drain, undrain, rule and set.
 xvm_room(agent_operations
   SOURCES
     change_command.cpp
     cluster_operation.cpp
     guest_access.cpp
     guest_operations.cpp
+    guest_settings.cpp
     leave_plan.cpp
     manual_actions.cpp
     migration_cancel.cpp
@@ -12,6 +13,7 @@ xvm_room(agent_operations
     node_operations.cpp
     outcome.cpp
     plan_text.cpp
+    rule_operations.cpp
     switch_over.cpp
   LINKS xvm_agent_status xvm_agent_terminal)
 
@@ -19,10 +21,12 @@ xvm_test(agent_operations_test PARTS 4
   SOURCES
     cluster_operation_test.cpp
     guest_operations_test.cpp
+    guest_settings_test.cpp
     leave_plan_test.cpp
     migration_cancel_test.cpp
     migration_outlook_test.cpp
     node_operations_test.cpp
+    rule_operations_test.cpp
     switch_over_test.cpp
   LINKS xvm_agent_operations)
 

@@ -69,6 +69,11 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
     return fmt::format("{} is not a node of this cluster; its nodes are {}", node,
                        fmt::join(cluster().node_names(), ", "));
   }
+  if (editor_) {
+    auto edits = editor_(s);
+    if (!edits) return edits.error();
+    change.edits = std::move(*edits);
+  }
   plan_ = plan_change(s, change);
   planned_guests_.clear();
   for (const jobs::Resource r : plan_.guests) planned_guests_.push_back(s.id_of(r));
@@ -111,6 +116,36 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
   outcome.has_changed |= writes;
   if (order_.is_dry_run) outcome.summary = "Dry run: nothing was changed.";
   return !order_.is_dry_run && !order_.does_not_wait;
+}
+
+bool ClusterOperation::configure(const Editor& editor, const Review& review) {
+  using jobs::Command;
+  editor_ = editor;
+  const Command first = order_.does_not_wait ? Command::configure : Command::prepare_configuration;
+  if (!apply({.command = first, .consent = order_.consent}, {}, {}, review)) return false;
+  std::map<std::string, std::string> sources;
+  for (const PlannedAction& a : outcome.planned) {
+    if (snapshot().guests().contains(a.resource)) sources[a.resource] = node_of(a.resource);
+  }
+  if (submission() == jobs::Submission::queued) {
+    const ResourceNames moving = planned_guests_;
+    settle(moving);
+    for (const std::string& guest : moving) {
+      if (!outcome.error.empty() || node_of(guest) != sources[guest]) continue;
+      outcome.error = fmt::format(
+          "{0} could not migrate from {1}, so the change is not made; see xvm history {0}", guest,
+          sources[guest]);
+    }
+    outcome.planned.clear();
+    if (!outcome.error.empty() ||
+        !apply({.command = Command::configure, .consent = order_.consent}, {}, {}, review))
+      return false;
+  }
+  ResourceNames affected;
+  for (const auto& [guest, node] : sources) affected.push_back(guest);
+  settle(affected);
+  for (const std::string& guest : affected) report(guest);
+  return outcome.error.empty();
 }
 
 void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slow) {

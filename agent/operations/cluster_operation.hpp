@@ -28,7 +28,8 @@ struct OperationOrder {
   std::int64_t timeout_s = 1'800;
   bool is_dry_run = false;
   bool does_not_wait = false;
-  bool is_forced = false;  // of a stop or a restart
+  bool is_forced = false;   // of a stop or a restart
+  node::Consent consent{};  // of a start or a change of settings
   // Hears of each change of a resource's state.
   Tell tell = [](const std::string&) {};
   // Now and then, of a guest that migrates.
@@ -44,6 +45,9 @@ class ClusterOperation {
   // Sees each plan before it is committed. Returns why it must not be.
   using Review = std::function<std::string()>;
 
+  // Finds the edits anew for each plan, or why there can be none.
+  using Editor = std::function<Checked<placement::Edits, std::string>(const CibSnapshot&)>;
+
   explicit ClusterOperation(OperationOrder order);
 
   // Waits for a cluster that is forming. False: the outcome has an error.
@@ -51,6 +55,8 @@ class ClusterOperation {
   // ... or there is nothing to wait for, because the order says so.
   bool apply(const jobs::Change& change, const ResourceNames& guests, const std::string& node = {},
              const Review& review = {});
+  // The same for edits. The guests that have to move for them migrate first, by jobs.
+  bool configure(const Editor& editor, const Review& review = {});
   // Of the last apply().
   jobs::Submission submission() const { return plan_.submission; }
   const ResourceNames& planned_guests() const { return planned_guests_; }
@@ -94,6 +100,7 @@ class ClusterOperation {
   OperationOrder order_;
   Deadline deadline_;
   JobRunner runner_;
+  Editor editor_;
   jobs::PlannedChange plan_;
   ResourceNames planned_guests_;
   Deadline next_progress_;

@@ -2,6 +2,7 @@
 
 #include "agent/operations/plan_text.hpp"
 #include "agent/pacemaker/other_agents.hpp"
+#include "agent/placement/placement_text.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -80,7 +81,7 @@ ResourceNames warn_of_other_agents(ClusterOperation& operation) {
 
 Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
   ClusterOperation operation(order);
-  const bool waits = operation.apply({.command = Command::start}, named);
+  const bool waits = operation.apply({.command = Command::start, .consent = order.consent}, named);
   const ResourceNames guests = operation.planned_guests();
   if (operation.outcome.error.empty() && !order.is_dry_run) {
     // The scheduler's status has no fail counts.
@@ -88,8 +89,13 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
         order.crm.within(20'000).status_with_all_fail_counts().value_or(CrmStatus{});
     for (const std::string& resource : guests) clear_failures(operation, now, resource);
   }
+  if (waits) operation.settle(guests);
+  if (const CibSnapshot& s = operation.snapshot();
+      s.has_capacity && operation.outcome.error.empty()) {
+    operation.outcome.warnings = warnings_of_node_loss(
+        order.crm, waits ? s.text() : s.schedule_of(operation.plan().goal).cib);
+  }
   if (!waits) return operation.outcome;
-  operation.settle(guests);
   for (const std::string& resource : guests) report_running(operation, resource);
   if (guests.empty())
     operation.outcome.summary = "No guest was stopped by xvm stop --all; name those to start.";
@@ -180,30 +186,37 @@ std::optional<Outcome> cancel_job(const std::string& resource, const OperationOr
   return operation.outcome;
 }
 
-Outcome set_maintenance(const std::string& resource, bool is_on, const OperationOrder& order) {
+Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrder& order) {
   ClusterOperation operation(order);
-  const auto is_idle = [&] { return !operation.is_busy_with({resource}); };
   if (!operation.read()) return operation.outcome;
-  if (!operation.status_of(resource).exists)
-    return {.error = "Pacemaker has no resource " + resource};
+  if (!named.empty() && !operation.status_of(named).exists)
+    return {.error = "Pacemaker has no resource " + named};
+  const ResourceNames guests = named.empty() ? operation.guests() : ResourceNames{named};
   if (!order.is_dry_run) {
-    // Nobody has monitored it, so it may have been stopped or moved.
-    const bool was_left_alone = is_left_alone(operation.status_of(resource));
-    if (!is_on && was_left_alone) probe_again(operation, resource, order.crm);
-    if (operation.has_job_under_way(resource))
-      order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
-    if (!operation.follow({resource}, is_idle)) return operation.outcome;
+    for (const std::string& resource : guests) {
+      // Nobody has monitored it, so it may have been stopped or moved.
+      const bool was_left_alone = is_left_alone(operation.status_of(resource));
+      if (!is_on && was_left_alone) probe_again(operation, resource, order.crm);
+      if (operation.has_job_under_way(resource))
+        order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
+    }
+    if (!operation.follow(guests, [&] { return !operation.is_busy_with(guests); }))
+      return operation.outcome;
   }
   const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;
-  if (!operation.apply({.command = command}, {resource})) return operation.outcome;
-  operation.settle({resource});
-  const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));
-  operation.report(
-      resource,
-      is_still_on ? "its group, its node or the cluster is in maintenance or unmanaged" : "");
-  if (is_on)
+  if (!operation.apply({.command = command}, guests)) return operation.outcome;
+  operation.settle(guests);
+  for (const std::string& resource : guests) {
+    const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));
+    operation.report(
+        resource,
+        is_still_on ? "its group, its node or the cluster is in maintenance or unmanaged" : "");
+  }
+  if (is_on) {
     operation.outcome.summary =
-        fmt::format("Nothing monitors or restarts {0} until: xvm maintenance {0} off", resource);
+        fmt::format("Nothing monitors or restarts {} until: xvm maintenance {} off",
+                    named.empty() ? "them" : named, named.empty() ? "--all" : named);
+  }
   return operation.outcome;
 }
 

@@ -13,7 +13,7 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order);
 Outcome restart_guest(const std::string& resource, const std::string& target,
                       const OperationOrder& order);
 
-Outcome set_maintenance(const std::string& resource, bool is_on, const OperationOrder& order);
+Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrder& order);
 
 // Nothing: no job migrates the guest.
 std::optional<Outcome> cancel_job(const std::string& resource, const OperationOrder& order);

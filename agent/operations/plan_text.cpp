@@ -1,5 +1,7 @@
 #include "agent/operations/plan_text.hpp"
 
+#include "model/text/foreign_text.hpp"
+
 #include <fmt/format.h>
 
 namespace xvm::agent {
@@ -95,6 +97,18 @@ std::string refusal_of(node::TaskEnd end, const std::string& resource, const std
           target);
     default: return {};
   }
+}
+
+std::string unless_known(std::string_view kind, const std::string& name,
+                         const std::vector<std::string>& known) {
+  constexpr std::size_t most_listed = 8;
+  if (std::ranges::count(known, name) > 0) return {};
+  const std::vector<std::string_view> words(known.begin(), known.end());
+  const std::string_view near = text::nearest(name, words);
+  std::string wrong = fmt::format("there is no {} {}", kind, text::in_quotes(name));
+  if (!near.empty()) return fmt::format("{}; did you mean {}?", wrong, near);
+  if (known.empty() || known.size() > most_listed) return wrong;
+  return fmt::format("{}; choose from {}", wrong, fmt::join(known, ", "));
 }
 
 }  // namespace xvm::agent

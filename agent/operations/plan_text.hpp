@@ -17,4 +17,8 @@ std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
 // The same for a task.
 std::string refusal_of(node::TaskEnd end, const std::string& resource, const std::string& target);
 
+// Empty, or: "there is no node 'n4'; did you mean n3?"
+std::string unless_known(std::string_view kind, const std::string& name,
+                         const std::vector<std::string>& known);
+
 }  // namespace xvm::agent

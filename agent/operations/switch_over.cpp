@@ -272,7 +272,7 @@ SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool 
   if (!has_constraint || !end.error.empty()) return end;
   end.output += fmt::format(
       "{0} prefers another node, so a constraint keeps it here; to let it return: "
-      "crm_resource --clear --resource {0}\n",
+      "xvm rule remove cli-prefer-{0}\n",
       resource);
   return end;
 }

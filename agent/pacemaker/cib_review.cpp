@@ -49,6 +49,8 @@ std::string set_option(std::string_view name, std::string_view value) {
 }
 
 std::string set_meta(const std::string& resource, std::string_view name, std::string_view value) {
+  if (name != "requires" && name != "multiple-active" && name != "is-managed")
+    return fmt::format("xvm set {} {}={}", text::shell_word(resource), name, value);
   return fmt::format("crm_resource --resource {} --meta --set-parameter {} --parameter-value {}",
                      text::shell_word(resource), name, value);
 }

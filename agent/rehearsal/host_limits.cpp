@@ -32,8 +32,7 @@ std::optional<std::uint64_t> number_in_file(const Path& file) {
 std::optional<std::uint64_t> memory_left_kib(const Path& cgroups) {
   const bool is_version_1 = std::ifstream(cgroups / "memory/memory.limit_in_bytes").good();
   const Path cgroup = cgroups / (is_version_1 ? "memory/machine.slice" : "machine.slice");
-  const auto limit =
-      number_in_file(cgroup / (is_version_1 ? "memory.limit_in_bytes" : "memory.max"));
+  const auto limit = machine_slice_limit(cgroups);
   if (!limit) return std::nullopt;
   std::ifstream statistics(cgroup / "memory.stat");
   std::uint64_t used = 0;
@@ -44,16 +43,6 @@ std::optional<std::uint64_t> memory_left_kib(const Path& cgroups) {
     if (counts) used += bytes;
   }
   return (*limit - std::min(used, *limit)) / 1024;
-}
-
-std::vector<std::string> names_in(const Path& directory) {
-  std::vector<std::string> names;
-  std::error_code error;
-  for (std::filesystem::directory_iterator at(directory, error), end; !error && at != end;
-       at.increment(error)) {
-    names.push_back(at->path().filename());
-  }
-  return names;
 }
 
 std::vector<std::string> isolated_bridges(const Path& devices) {
@@ -149,6 +138,21 @@ std::vector<std::string> cpu_flags() {
     return {std::istream_iterator<std::string>(words), {}};
   }
   return {};
+}
+
+std::vector<std::string> names_in(const Path& directory) {
+  std::vector<std::string> names;
+  std::error_code error;
+  for (std::filesystem::directory_iterator at(directory, error), end; !error && at != end;
+       at.increment(error)) {
+    names.push_back(at->path().filename());
+  }
+  return names;
+}
+
+std::optional<std::uint64_t> machine_slice_limit(const Path& cgroups) {
+  const auto of_version_1 = number_in_file(cgroups / "memory/machine.slice/memory.limit_in_bytes");
+  return of_version_1 ? of_version_1 : number_in_file(cgroups / "machine.slice/memory.max");
 }
 
 HostLimits host_limits(const std::string& sysfs) {

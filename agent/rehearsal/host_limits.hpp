@@ -4,6 +4,7 @@
 #include "model/text/json.hpp"
 
 #include <cstdint>
+#include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
@@ -32,6 +33,12 @@ struct HostLimits {
 };
 
 HostLimits host_limits(const std::string& sysfs = "/sys");
+
+// In bytes.
+std::optional<std::uint64_t> machine_slice_limit(const std::filesystem::path& cgroups);
+
+// None if it cannot be read.
+std::vector<std::string> names_in(const std::filesystem::path& directory);
 
 // Of the first processor.
 std::vector<std::string> cpu_flags();

@@ -2,6 +2,7 @@
 
 #include "agent/config/config_file.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/pacemaker/guest_nodes.hpp"
 
 #include <fmt/format.h>
 
@@ -21,7 +22,9 @@ ClusterPeers find_peers(const std::string& state_folder, const StateFolders& own
     }
     const bool is_reached = !config.peer_uri.empty() && config.peer_uri != no_peer_uri &&
                             !is_toolstack(config.peer_uri);
-    for (const std::string& node : config.nodelist) {
+    // Nodes may have come or gone since that action.
+    const auto known = pacemaker::recall_nodes(LocalFolder(guest.state_folder, guest.resource));
+    for (const std::string& node : known.empty() ? config.nodelist : known) {
       if (node == guest.node) continue;
       std::string& uri = peers.uris[node];
       if (is_reached && (uri.empty() || guest.last_action == newest))

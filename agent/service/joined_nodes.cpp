@@ -1,8 +1,10 @@
 #include "agent/service/joined_nodes.hpp"
 
+#include "agent/control/node_names.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
+#include "agent/pacemaker/own_name.hpp"
 
 #include <algorithm>
 
@@ -23,9 +25,13 @@ std::vector<std::string> JoinedNodes::of(const Options& o) const {
 
 void JoinedNodes::remember(const Options& o) const {
   const std::vector<std::string> joined = of(o);
-  if (joined.empty()) return;
   const LocalFolder folder(o.state_folder, o.resource);
   std::vector<std::string> nodes = pacemaker::recall_nodes(folder);
+  // Pacemaker lists a node that is only offline.
+  if (status_.is_quorate == true)
+    std::erase_if(nodes, [this](const std::string& name) {
+      return name_in_cluster(name, status_.node_names()).empty();
+    });
   add_joined(nodes, joined);
   pacemaker::remember_nodes(folder, nodes);
 }

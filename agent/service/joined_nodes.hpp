@@ -20,6 +20,7 @@ class JoinedNodes {
   // Those that can run its guest. None where an administrator lists the nodes.
   std::vector<std::string> of(const Options& resource) const;
   // For its monitor, which asks no cluster and sends the definition to the nodes that it knows.
+  // Also forgets those that were removed from the cluster.
   void remember(const Options& resource) const;
 
  private:

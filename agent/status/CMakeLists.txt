@@ -13,7 +13,7 @@ xvm_room(agent_status
     status_table.cpp
     status_watch.cpp
     survey.cpp
-  LINKS xvm_agent_gds xvm_agent_jobs)
+  LINKS xvm_agent_gds xvm_agent_placement)
 target_compile_definitions(xvm_agent_status PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 xvm_test(agent_status_test

@@ -9,6 +9,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/crm/placement_edits.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
@@ -16,6 +17,7 @@
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
+#include "agent/placement/placement_text.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/status/cluster_sight.hpp"
 
@@ -229,7 +231,7 @@ std::optional<std::string> find_settings(Options& o, const std::string& base) {
 bool has_guest_called(const Options& o, const std::string& name, const CallTime& time) {
   const DomainRef domain = without_libvirts_file(settings_of(o).domain);
   if (domain.text == name) return true;
-  if (domain.naming == DomainNaming::name) return false;
+  // It may have been renamed.
   for (const StoredGuest& guest : exported_in(o.state_folder + "/" + o.resource)) {
     if (guest.key.name == name) return true;
   }
@@ -358,6 +360,19 @@ bool is_enabled_in_pacemaker(const std::string& resource) {
   const auto cib = cib_snapshot();
   const ConfiguredGuest* guest = cib->find(resource);
   return guest != nullptr && guest->is_enabled;
+}
+
+std::string lack_of_room(const std::string& resource) {
+  const auto cib = cib_snapshot();
+  const placement::Capacity capacity = pacemaker::read_capacity(cib->configuration());
+  if (!capacity.settings) return {};
+  return lack_of_room(resource, capacity, cib->status(), cib->status().places());
+}
+
+std::vector<std::string> reasons_for_place(const std::string& resource) {
+  const auto cib = cib_snapshot();
+  if (!cib->is_live() || cib->find(resource) == nullptr) return {};
+  return reasons_for_place(resource, cib->configuration(), cib->status());
 }
 
 bool migrates_under_pacemaker(const std::string& resource) {

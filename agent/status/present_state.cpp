@@ -23,7 +23,8 @@ std::string labelled(std::string_view label, const std::vector<std::string>& lin
 
 }  // namespace
 
-std::string present_state(const Situation& s, const History& history, std::string_view now) {
+std::string present_state(const Situation& s, const History& history, std::string_view now,
+                          const std::vector<std::string>& reasons_for_place) {
   std::vector<std::string> events;
   for (auto e = history.events.rbegin(); e != history.events.rend() && events.size() < events_shown;
        ++e) {
@@ -43,8 +44,8 @@ std::string present_state(const Situation& s, const History& history, std::strin
     tasks.push_back(can_start ? "nothing; to start it: xvm start " + text::shell_word(s.resource)
                               : "nothing");
   }
-  return headline_of(s) + labelled("history:", events) + labelled("to do now:", tasks) +
-         labelled("not asked:", silent);
+  return headline_of(s) + labelled("placement:", reasons_for_place) + labelled("history:", events) +
+         labelled("to do now:", tasks) + labelled("not asked:", silent);
 }
 
 }  // namespace xvm::agent

@@ -10,6 +10,7 @@
 namespace xvm::agent {
 
 // `history`: of that guest. `now`: wall time as the records have it.
-std::string present_state(const Situation& situation, const History& history, std::string_view now);
+std::string present_state(const Situation& situation, const History& history, std::string_view now,
+                          const std::vector<std::string>& reasons_for_place = {});
 
 }  // namespace xvm::agent

@@ -325,6 +325,14 @@ void remark_on_protection(const Situation& s, Remarks& found) {
                     is_down ? "the service ha-xvm retries; " : "", s.resource));
     return;
   }
+  if (is_down && !s.lack_of_room.empty()) {
+    found.insert(
+        found.begin(),
+        fmt::format("it waits for room: {}. Stop another guest, or raise its priority with "
+                    "xvm set {} priority=N",
+                    s.lack_of_room, s.resource));
+    return;
+  }
   const auto only_says_offline = [&](const NodeSituation& n) {
     return is_silent(n) && is_proven_down(s, n);
   };

@@ -100,6 +100,7 @@ struct Situation {
   std::string delaying_stop{};                  // see ClusterSight
   std::string job{};                            // the same
   bool lacks_quorum = false;
+  std::string lack_of_room{};  // of a guest that is down
 };
 
 }  // namespace xvm::agent
@@ -181,5 +182,6 @@ struct xvm::json::Shape<xvm::agent::Situation> {
                                      Field{"failed_resources"sv, &T::failed_resources},
                                      Field{"delaying_stop"sv, &T::delaying_stop},
                                      Field{"job"sv, &T::job},
-                                     Field{"lacks_quorum"sv, &T::lacks_quorum}};
+                                     Field{"lacks_quorum"sv, &T::lacks_quorum},
+                                     Field{"lack_of_room"sv, &T::lack_of_room}};
 };

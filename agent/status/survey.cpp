@@ -396,9 +396,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   }
   const auto reviewed = answer_by(asked.definitions, deadline);
   const DefinitionReview review = reviewed.value_or(DefinitionReview{});
-  if (s.domain.starts_with('/') || r.config.domain.naming == DomainNaming::uuid) {
-    if (const auto facts = read_any_definition(review.definition)) s.domain = facts->name;
-  }
+  if (const auto facts = read_any_definition(review.definition)) s.domain = facts->name;
   s.pending = review.pending;
   s.exported.is_known = s.has_admin || reviewed.has_value();
   for (auto& [node, lacks] : admin->lacks) {
@@ -465,6 +463,9 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   } else {
     s.unlocked = disk_lock(r.config.uri, "").missing;
   }
+  if (s.cluster == "Pacemaker" && s.order == Order::serve &&
+      std::ranges::none_of(s.nodes, [](const NodeSituation& n) { return n.online == true; }))
+    s.lack_of_room = lack_of_room(r.name);
   s.remarks = remarks_on(s);
   if (s.remarks.empty() && s.cluster.empty() && s.claim.claim.state != ClaimState::held &&
       is_enabled_in_pacemaker(r.name)) {

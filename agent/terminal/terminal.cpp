@@ -13,4 +13,9 @@ int complain(const std::string& line) {
   return refused_or_failed;
 }
 
+int misused(const std::string& line) {
+  complain(line);
+  return wrong_usage;
+}
+
 }  // namespace xvm::agent

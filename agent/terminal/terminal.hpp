@@ -21,6 +21,8 @@ void print_exactly(const std::string& text);
 
 // One line on standard error. Returns refused_or_failed.
 int complain(const std::string& line);
+// The same. Returns wrong_usage.
+int misused(const std::string& line);
 
 template <class T>
 void print_json(const T& value) {

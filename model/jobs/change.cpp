@@ -1,6 +1,8 @@
 #include "model/jobs/change.hpp"
 
+#include "model/jobs/controller.hpp"
 #include "model/jobs/placement.hpp"
+#include "model/jobs/reservation.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -30,6 +32,8 @@ class ChangePlanner {
         break;
       case Command::begin_maintenance: set_maintenance(true); break;
       case Command::end_maintenance: set_maintenance(false); break;
+      case Command::configure: configure(); break;
+      case Command::prepare_configuration: prepare_configuration(); break;
       case Command::drain: drain(); break;
       case Command::leave:
         p_.submission =
@@ -116,6 +120,13 @@ class ChangePlanner {
     return added;
   }
 
+  void ask_consent(const Plan& plan) {
+    p_.without_consent = added_shutdowns(s_.plan, plan);
+    std::erase_if(p_.without_consent, [this](const GuestShutdown& one) {
+      return may_drain(true, one.stays_off, change_.consent);
+    });
+  }
+
   void start() {
     refuse_unmanaged();
     if (change_.guests.empty()) {
@@ -134,6 +145,7 @@ class ChangePlanner {
       if (s_.resources[r].nodes == 0 && s_.is_member(home)) guest.pin_to(home);
     }
     p_.goal = p_.next;
+    if (s_.has_capacity) ask_consent(s_.forecast(p_.goal));
   }
 
   void stop() {
@@ -198,6 +210,54 @@ class ChangePlanner {
       p_.next.resources[r].is_unmanaged &= is_on && !change_.is_forced;
     }
     p_.goal = p_.next;
+  }
+
+  // Returns the plan; none while the change has to wait.
+  Plan configure() {
+    p_.goal.edits = change_.edits;
+    const bool is_placing = std::ranges::any_of(our_guests(), [this](Resource r) {
+      return s_.configuration.resources[r].job.migrates() && is_under_way(s_, r);
+    });
+    if (!takes_change(s_) || (is_placing && !change_.edits.added_rules.empty())) {
+      p_.submission = Submission::later;
+      return {};
+    }
+    Plan plan = s_.forecast(p_.goal);
+    ask_consent(plan);
+    refuse_stop_under_unmanaged(plan);
+    for (const Resource r : our_guests()) {
+      if (plan[r].stops_on != 0 && plan[r] != s_.plan[r])
+        refuse_worse_target(r, static_cast<Node>(std::countr_zero(plan[r].starts_on)));
+    }
+    p_.next = p_.goal;
+    return plan;
+  }
+
+  void prepare_configuration() {
+    Plan plan = configure();
+    if (plan.empty() || p_.is_refused()) return;
+    if (!std::ranges::all_of(change_.edits.added_rules, &placement::Rule::is_mandatory)) {
+      Configuration insisting = p_.goal;
+      insisting.edits.outweighs_stickiness = true;
+      plan = s_.forecast(insisting);
+    }
+    p_.guests.clear();
+    // A rule that is replaced would bring the guest back.
+    Configuration queued = s_.configuration;
+    queued.edits.removed_rules = change_.edits.removed_rules;
+    if (!queued.edits.removed_rules.empty() && s_.forecast(queued) != s_.plan) return;
+    for (const Resource r : our_guests()) {
+      const auto target = static_cast<Node>(std::countr_zero(plan[r].starts_on));
+      if (!plan[r].is_live || !s_.is_open(target) || s_.is_worse_for(r, target)) continue;
+      Configuration tried = queued;
+      if (submit_return(s_, tried, r, target) != Submission::queued ||
+          fit_of(s_, tried, r) != Fit::yes)
+        continue;
+      p_.next = queued = tried;
+      p_.goal.resources[r].job = {Goal::move_back, JobState::moving, s_.node_of(r), target};
+      p_.guests.push_back(r);
+      p_.submission = Submission::queued;
+    }
   }
 
   void drain() {

@@ -21,6 +21,8 @@ enum class Command : std::uint8_t {
   cancel_migration,
   begin_maintenance,
   end_maintenance,
+  configure,
+  prepare_configuration,  // only the jobs that those edits call for, if there are any
   drain,
   leave,  // the drain before Pacemaker stops
   cancel_drain,
@@ -34,6 +36,7 @@ struct Change {
   node::Consent consent{};
   bool is_forced = false;  // a guest is destroyed; maintenance takes the place of is-managed=false
   bool guests_stay = false;  // of an undrain
+  placement::Edits edits{};
 
   bool needs_node() const { return command == Command::migrate || command >= Command::drain; }
 };

@@ -101,4 +101,11 @@ bool is_under_way(const Snapshot& s, Resource r) {
   return job.exists() && !job.is_left_behind();
 }
 
+bool is_quiet(const Snapshot& s) {
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    if (is_under_way(s, r)) return false;
+  }
+  return !s.is_busy();
+}
+
 }  // namespace xvm::jobs

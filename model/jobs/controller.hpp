@@ -100,5 +100,7 @@ Decision decide(const Snapshot& s, Host& host);
 
 // Pacemaker has yet to finish the job, or has not been told.
 bool is_under_way(const Snapshot& s, Resource r);
+// Neither Pacemaker nor a job has anything to do.
+bool is_quiet(const Snapshot& s);
 
 }  // namespace xvm::jobs

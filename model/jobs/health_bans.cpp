@@ -11,7 +11,7 @@ class HealthBans {
 
   void update() {
     // The trials are costly, and say little in the middle of a transition.
-    const bool tries = is_quiet();
+    const bool tries = is_quiet(s_) && next_ == s_.configuration;
     for (Resource r = 0; r < count(); ++r) {
       ResourceSettings& guest = next_.resources[r];
       if (tries) guest.health_bans |= only(sick_);
@@ -34,13 +34,6 @@ class HealthBans {
   Configuration without_bans(Configuration c) const {
     for (Resource r = 0; r < count(); ++r) lift(c, r);
     return c;
-  }
-
-  bool is_quiet() const {
-    for (Resource r = 0; r < count(); ++r) {
-      if (is_under_way(s_, r)) return false;
-    }
-    return !s_.is_busy() && next_ == s_.configuration;
   }
 
   bool has_better_node(Resource guest) const {

@@ -23,7 +23,7 @@ constexpr bool has(Nodes nodes, Node n) { return (nodes & only(n)) != 0; }
 enum class Goal : std::uint8_t {
   migrate,    // to the node that an administrator has named
   evacuate,   // to any node, for a drain
-  move_back,  // after a drain
+  move_back,  // after a drain, or before a new rule
   reconnect,  // see reconnection.hpp
   stop,
   restart,  // also of what has to be off while another resource stops

@@ -7,6 +7,7 @@
 #include "model/node/constraint.hpp"
 #include "model/node/dependency_hold.hpp"
 #include "model/node/health.hpp"
+#include "model/placement/edits.hpp"
 
 #include <cstddef>
 #include <functional>
@@ -75,6 +76,7 @@ struct NodeSettings {
 struct Configuration {
   std::vector<ResourceSettings> resources{};
   std::vector<NodeSettings> nodes{};
+  placement::Edits edits{};  // none in a snapshot
   friend bool operator==(const Configuration&, const Configuration&) = default;
 };
 
@@ -149,6 +151,7 @@ struct Snapshot {
   std::function<Plan(const Configuration&)> forecast{};
   bool is_quorate = true;
   bool has_shutdown_lock = false;  // the guests of a node that stops are to wait for its return
+  bool has_capacity = false;
   unsigned migration_limit = 2;
 
   bool is_member(Node n) const;

@@ -277,7 +277,7 @@ void add_run(CLI::App& app, int& exit_code) {
                   "protect: what xvm protect sets up; typical: the cluster of ci/lab up --typical, "
                   "whatever the size; varied: other settings [half of the seeds "
                   "protect, a quarter varied, a quarter gds]")
-      ->check(CLI::IsMember({"protect", "varied", "typical", "jobs", "health"}))
+      ->check(CLI::IsMember({"protect", "varied", "typical", "jobs", "health", "placement"}))
       ->excludes(engine);
   run->add_option("--time", c.seconds,
                   "stop after so many seconds of real time; new seeds unless they are given")

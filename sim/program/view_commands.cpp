@@ -44,7 +44,7 @@ void ViewSource::add_to(CLI::App& command) {
   auto* seed = command.add_option("--seed", seed_, "run this seed instead");
   seed->excludes(files);
   command.add_option("--setup", engine_, "of the seed: protect, varied or typical")
-      ->check(CLI::IsMember({"protect", "varied", "typical", "jobs", "health"}))
+      ->check(CLI::IsMember({"protect", "varied", "typical", "jobs", "health", "placement"}))
       ->needs(seed)
       ->excludes("--engine");
   command.add_option("--nodes", campaign_.size.nodes, "of the seed: 1 to 16 [3]")

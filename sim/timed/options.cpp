@@ -221,6 +221,21 @@ void draw_dependencies(Formation& f, Dice& dice) {
   }
 }
 
+// As `xvm capacity on` and the "should" rules leave it. Some guests do not fit on one node.
+void draw_placement(Formation& f, Dice& dice) {
+  f.pacemaker.cluster.placement = pacemaker::PlacementStrategy::utilization;
+  f.pacemaker.node_memory = dice.pick(std::array<std::uint16_t, 3>{2, 3, 60});
+  for (std::size_t d = 0; d < f.domains.size(); ++d) {
+    DomainForm& guest = f.domains[d];
+    guest.pacemaker.memory = dice.coin() ? 1 : 2;
+    guest.pacemaker.priority = dice.percent(30) ? 10 : 0;
+    if (d == 0 || guest.group.affinity_count != 0 || !dice.percent(30)) continue;
+    guest.group.affinities[guest.group.affinity_count++] = {
+        dice.coin() ? rgm::Affinity::weak_negative : rgm::Affinity::weak_positive,
+        static_cast<rgm::GroupId>(d - 1)};
+  }
+}
+
 std::string dependencies_text(const DomainForm& f) {
   std::string text;
   for (const unsigned first : f.pacemaker.after) text += fmt::format(" after=d{}", first + 1);
@@ -309,6 +324,7 @@ RunOptions with_setup(RunOptions o, Setup setup) {
     if (dice.percent(60)) draw_dependencies(o.formation, dice);
     if (setup == Setup::typical) make_typical(o.formation);
     if (setup >= Setup::jobs) draw_jobs(o, dice);
+    if (setup == Setup::placement) draw_placement(o.formation, dice);
     if (setup == Setup::health) mean_of(o, Fault::uplink_down) = dice.percent(50) ? 60 : 300;
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }

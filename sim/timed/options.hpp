@@ -31,7 +31,16 @@ struct Pace {
 };
 
 // The cluster of a seed. The first two have no service.
-enum class Setup : std::uint8_t { gds, pacemaker, protect, varied, typical, jobs, health };
+enum class Setup : std::uint8_t {
+  gds,
+  pacemaker,
+  protect,
+  varied,
+  typical,
+  jobs,
+  health,
+  placement
+};
 
 // Where nobody names one: half of all seeds run what `xvm protect` sets up.
 constexpr Setup usual_setup(std::uint64_t seed) {

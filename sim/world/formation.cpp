@@ -93,6 +93,7 @@ pacemaker::ResourceConfig resource_config(const Formation& f, unsigned domain) {
   c.monitor_timeout_s = group.probe_timeout_s;
   c.monitor_interval_s = group.thorough_probe_interval_s;
   c.memory = f.domains[domain].pacemaker.memory;
+  c.priority = f.domains[domain].pacemaker.priority;
   c.needs_storage = f.domains[domain].pacemaker.needs_storage;
   c.has_address = f.domains[domain].pacemaker.has_address;
   c.has_optional_orders = f.domains[domain].pacemaker.has_optional_orders;

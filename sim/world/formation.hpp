@@ -29,6 +29,7 @@ struct PacemakerDomainForm {
   bool needs_storage = false;            // see pacemaker::ResourceConfig
   bool has_address = false;
   bool has_optional_orders = false;
+  std::uint8_t priority = 0;
 };
 
 struct DomainForm {

@@ -64,6 +64,7 @@ class JobSnapshot : public jobs::Snapshot {
       d.needed = std::min<std::size_t>(d.needed, w.domain_count);
       if (d.dependent < w.domain_count) dependencies.push_back(d);
     });
+    has_capacity = p.cluster.placement != pacemaker::PlacementStrategy::by_count;
     is_quorate = may_act(w, side_);
     if (p.cluster.migration_limit != 0) migration_limit = p.cluster.migration_limit;
     auto planned = p;

@@ -153,6 +153,7 @@ enum class NoRecovery : std::uint8_t {
   not_fenced,  // a node where it may run could not be proven dead
   no_quorum,   // of the votes
   banned,      // constraints of an administrator leave no node
+  no_room,
 };
 
 struct Recovery {
@@ -364,6 +365,12 @@ NoRecovery why_offline(const W& w, unsigned domain) {
     if (hold_of(w, d) == node::Hold::foreign) return NoRecovery::unmanaged;
   }
   if (!allowed || waits_for_earlier_guest(w, domain)) return NoRecovery::affinity_forbids;
+  if (resource.config.memory != 0 && p.plans[0][domain].chosen == NodeId::none) {
+    auto roomy = p;
+    roomy.resources[domain].config.memory = 0;
+    if (pacemaker::plan_for(roomy, 0, resource_at(domain)).chosen != NodeId::none)
+      return NoRecovery::no_room;
+  }
   // Pacemaker also goes by what failed of those that must be with it, or apart from it.
   const bool is_placed = p.plans[0][domain].chosen != NodeId::none || !is_colocated(w, domain);
   if (eligible && is_placed) return NoRecovery::none;

@@ -3,6 +3,7 @@ xvm_room(agent_cli_commands
   SOURCES
     adopt.cpp
     attend.cpp
+    capacity.cpp
     certificates.cpp
     change.cpp
     check.cpp
@@ -25,11 +26,14 @@ xvm_room(agent_cli_commands
     prepare_boot.cpp
     reconcile.cpp
     records.cpp
+    report.cpp
     resource_options.cpp
+    rule.cpp
+    set.cpp
     shutdown.cpp
     status.cpp
     take_over.cpp
     template.cpp
     trace.cpp
     watch.cpp
-  LINKS xvm_agent_check xvm_agent_lifecycle xvm_agent_operations xvm_command_line)
+  LINKS xvm_agent_check xvm_agent_lifecycle xvm_agent_report xvm_command_line)

@@ -7,8 +7,10 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_runner.hpp"
 #include "agent/operations/guest_access.hpp"
+#include "agent/placement/capacity_keeper.hpp"
 #include "agent/rehearsal/node_examination.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
+#include "agent/report/bug_report.hpp"
 #include "agent/service/history_exchange.hpp"
 #include "agent/service/history_keeper.hpp"
 #include "agent/service/service_loop.hpp"
@@ -30,6 +32,7 @@ constexpr int sweeps_after_rehearsal = 60;
   serve_calls(
       default_uri(), [&](const std::string& topic, const std::string& text) -> ServiceReply {
         if (topic == history_topic) return answer_exchange(HistoryLog::of(state_folder), text);
+        if (topic == report_topic) return part_of_report(text);
         if (topic != check_topic)
           return Problem{.text = "the service ha-xvm there is of an older version"};
         const auto question = json::parse<NodeQuestion>(text);
@@ -45,6 +48,8 @@ void start_threads(const std::string& state_folder) {
   std::thread(keep_node_published).detach();
   std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();
   std::thread([state_folder] { monitor_health(state_folder, tell_journal); }).detach();
+  if (has_libvirt() && is_qemu(default_uri()))
+    std::thread([state_folder] { keep_capacity(state_folder, tell_journal); }).detach();
   if (has_libvirt()) std::thread(answer_other_nodes, state_folder).detach();
 }
 

@@ -1,6 +1,7 @@
 #include "agent/cli/commands/completion.hpp"
 
 #include "agent/cli/commands/explain.hpp"
+#include "agent/cli/commands/rule.hpp"
 #include "agent/cli/commands/template.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/process/command_run.hpp"
@@ -77,9 +78,12 @@ Candidates operands_of(const std::string& command, std::size_t given) {
   if (command == "migrate" && given > 0) return given == 1 ? all_nodes() : Candidates{};
   if (command == "maintenance" && given == 1) return {"on", "off"};
   if (is_among(command, {"drain", "undrain"})) return given == 0 ? all_nodes() : Candidates{};
+  if (command == "capacity") return given == 0 ? Candidates{"on", "off"} : Candidates{};
+  if (command == "rule" && given == 0) return {"list", "add", "remove"};
+  if (command == "rule") return given == 1 ? rule_kinds() : all_resources();
   if (command == "protect") return local_domains();
   if (is_among(command, {"certificates", "template", "take-over", "plan", "attend", "leave",
-                         "watch", "prepare-boot"}))
+                         "watch", "prepare-boot", "report"}))
     return {};
   const bool takes_many =
       is_among(command, {"status", "check", "release", "shutdown", "start", "stop"});

@@ -44,7 +44,7 @@ int explain_last_action(ExplainRequest& request) {
     }
     print_json(all);
   } else {
-    print(present_state(s, history.get(), wall_time_text()) + "\n");
+    print(present_state(s, history.get(), wall_time_text(), reasons_for_place(o.resource)) + "\n");
     print(explain(s, method_called(request.method), wall_time_text(), request.is_verbose));
   }
   return all_is_well;

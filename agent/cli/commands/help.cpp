@@ -20,29 +20,29 @@ constexpr std::array help_lines{
     HelpLine{"", "explain, history", "Tell what happened, why, and what to do"},
     HelpLine{"Guests", "protect, release", "Make libvirt guests highly available, or end that"},
     HelpLine{"", "start, stop", "Start or shut down guests (--all: on all nodes)"},
-    HelpLine{"", "restart", "Shut a guest down and boot it"},
-    HelpLine{"", "console", "Connect to a guest's serial console"},
+    HelpLine{"", "restart, console", "Reboot a guest; connect to its serial console"},
+    HelpLine{"", "set, rule", "Change a guest's settings, and where it runs"},
     HelpLine{"", "maintenance", "Make the cluster leave a guest alone, or end that"},
     HelpLine{"", "migrate", "Live-migrate a guest to another node (alias: switch)"},
     HelpLine{"", "edit, definition", "Edit, print or replace domain XML (alias: dumpxml)"},
     HelpLine{"", "change", "Run a snapshot or backup command safely"},
     HelpLine{"Nodes", "drain, undrain", "Migrate all guests away from a node, and back"},
-    HelpLine{"", "plan", "Predict what happens when a node is drained"},
+    HelpLine{"", "plan, capacity", "Predict a drain; keep within the nodes' memory"},
     HelpLine{"Setup", "certificates", "Set up or renew libvirt's TLS on all nodes"},
     HelpLine{"", "take-over", "Convert VirtualDomain resources without a restart"},
     HelpLine{"", "template, records", "Print recommended settings; move ownership records"},
     HelpLine{"Repair", "adopt, reconcile", "Claim a guest started by hand; finish a migration"},
     HelpLine{"", "shutdown, forget", "Stop unmanaged guests; remove a deleted one's data"},
-    HelpLine{"", "trace", "Print the debug trace of the last actions"},
+    HelpLine{"", "trace, report", "Print a debug trace; collect files for a bug report"},
 };
+
+}  // namespace
 
 bool is_listed(const std::string& command) {
   return std::ranges::any_of(help_lines, [&command](const HelpLine& line) {
     return fmt::format(" {},", line.commands).find(" " + command + ",") != std::string::npos;
   });
 }
-
-}  // namespace
 
 std::string overview_of(const CLI::App& app) {
   std::string text = app.get_description() + "\nUsage: xvm COMMAND [GUEST] [OPTION]...\n";

@@ -17,4 +17,7 @@ std::string own_options();
 // other.
 std::string tidied_help(const std::string& help);
 
+// False for an internal one.
+bool is_listed(const std::string& command);
+
 }  // namespace xvm::agent

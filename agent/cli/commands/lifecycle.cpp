@@ -15,11 +15,6 @@ constexpr const char* dry_run_help = "Make every check, but change nothing";
 
 bool is_open_ha_cluster() { return cluster_commands_present(Options().cluster_commands); }
 
-int misused(const std::string& line) {
-  complain(line);
-  return wrong_usage;
-}
-
 Subcommand add_protect(CLI::App& app) {
   struct ProtectWords {
     ProtectWishes wishes;
@@ -92,6 +87,7 @@ Subcommand add_release(CLI::App& app) {
     ReleaseWishes wishes;
     std::string agent;
     bool resumes = false;
+    bool all = false;
   };
   const auto given = std::make_shared<ReleaseWords>();
   ReleaseWishes& wishes = given->wishes;
@@ -99,6 +95,7 @@ Subcommand add_release(CLI::App& app) {
       "release", "Return guests to plain libvirt or to VirtualDomain, while they run");
   CLI::Option* guests =
       words->add_option("guest", wishes.guests, "A guest, or its resource")->type_name("GUEST");
+  CLI::Option* all = words->add_flag("--all", given->all, "Release every guest")->excludes(guests);
   CLI::Option* to =
       words->add_option("--to", given->agent, "Keep the resource, with this agent instead")
           ->check(CLI::IsMember({"VirtualDomain"}))
@@ -118,11 +115,12 @@ Subcommand add_release(CLI::App& app) {
       ->add_flag("--resume", given->resumes,
                  "Finish earlier releases on this node, as the ha-xvm service does")
       ->excludes(guests)
+      ->excludes(all)
       ->excludes(dry_run);
   words->footer("Examples:\n  xvm release web\n  xvm release web db --to VirtualDomain");
   return {words, [given] {
-            if (!given->resumes && given->wishes.guests.empty()) {
-              return misused("release: name a guest");
+            if (!given->resumes && !given->all && given->wishes.guests.empty()) {
+              return misused("release: name a guest, or pass --all");
             }
             if (is_open_ha_cluster()) {
               return complain(

@@ -31,6 +31,11 @@ void add_operation_options(CLI::App& command, OperationRequest& request) {
   add_state_directory_option(command, request.locations.state_folder);
 }
 
+void add_consent_options(CLI::App& command, node::Consent& consent) {
+  command.add_flag("--allow-reboot", consent.reboot, "Accept that a guest is rebooted for it");
+  command.add_flag("--allow-stop", consent.stop, "Accept that a guest is stopped for it");
+}
+
 std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
   const Options& locations = request.locations;
   if (cluster_commands_present(locations.cluster_commands)) {

@@ -16,6 +16,8 @@ struct OperationRequest {
 // --no-wait, --dry-run, --json, --timeout and --state-dir.
 void add_operation_options(CLI::App& command, OperationRequest& request);
 
+void add_consent_options(CLI::App& command, node::Consent& consent);
+
 // Replaces guests' names by their resources', and sets the order's callbacks. Returns what is
 // wrong.
 std::string prepare_operation(OperationRequest& request, ResourceNames& names);

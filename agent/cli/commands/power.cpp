@@ -28,6 +28,7 @@ Subcommand for_some_or_all(CLI::App* command, const std::string& about_all,
                       ->type_name("NAME..."),
                   command->add_flag("--all", request->is_for_all, about_all)});
   if (operate == stop_guests) add_force_option(*command, request->operation.order);
+  if (operate == start_guests) add_consent_options(*command, request->operation.order.consent);
   add_operation_options(*command, request->operation);
   return {command, [request, operate] {
             if (request->resources.empty() && !request->is_for_all) {

@@ -69,6 +69,20 @@ esac)");
     run("./cibadmin --modify --scope configuration --xml-file more && ./happen -S && "
         "./cibadmin --query --scope status >well");
   }
+  // Like web-rs, on that node.
+  void add_guest(const std::string& id, const std::string& node) const {
+    add(fmt::format(R"(<primitive id="{0}" class="ocf" provider="ha-xvm" type="guest">
+      <meta_attributes id="{0}-meta"><nvpair id="{0}-live" name="allow-migrate" value="true"/>
+      <nvpair id="{0}-sticks" name="resource-stickiness" value="100"/></meta_attributes>
+      </primitive>)",
+                    id),
+        fmt::format(R"(<rsc_location id="first" rsc="{}" node="{}" score="1"/>)", id, node));
+    run(R"(./cibadmin --delete --xml-text '<rsc_location id="first"/>')");
+  }
+  std::string node_of(const std::string& id) const {
+    const auto nodes = programs().crm.status().value_or(CrmStatus{}).active_on(id);
+    return nodes.empty() ? "" : nodes.front();
+  }
   void add_third_node() const {
     run(R"(./cibadmin -C -o nodes -X '<node id="3" uname="n3"/>' && ./happen --node-up n3)");
     add("", "");

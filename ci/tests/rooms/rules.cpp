@@ -278,8 +278,8 @@ Complaints check_cib_access(const SourceFile& file) {
 Complaints check_layers(const SourceFile& file) {
   static const std::vector<std::string> layers = parts_of(
       "process ssh_probe config crm store history hypervisor xen inspection definitions storage "
-      "driver control gds pacemaker rehearsal service health jobs status terminal certificates "
-      "check operations lifecycle cli package",
+      "driver control gds pacemaker rehearsal service health jobs placement status terminal "
+      "certificates check operations lifecycle report cli package",
       ' ');
   const auto layer_of = [](const std::string& path) {
     return std::ranges::find(layers, parts_of(path, '/').at(1));

@@ -1,0 +1,187 @@
+#include "agent/operations/guest_settings.hpp"
+
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/placement_edits.hpp"
+#include "agent/operations/plan_text.hpp"
+#include "agent/pacemaker/parameters.hpp"
+#include "model/settings/recommended_settings.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <charconv>
+
+namespace xvm::agent {
+namespace {
+
+using placement::Attribute;
+using placement::Section;
+
+enum class ValueType : std::uint8_t { parameter, score, count, duration, timeout, truth };
+
+struct KnownSetting {
+  std::string name{};
+  ValueType type = ValueType::parameter;
+  std::string_view default_value{};
+  std::string meaning{};
+  Section section = Section::meta;
+  std::string recommended{};
+  bool restarts = false;
+
+  std::string key() const {
+    return section == Section::timeout ? name.substr(0, name.find('-')) : name;
+  }
+};
+
+std::vector<KnownSetting> known_settings() {
+  using enum ValueType;
+  std::vector<KnownSetting> all{
+      {"priority", score, "0", "When not all guests fit, the higher one runs"},
+      {"allow-migrate", truth, "false", "Whether a move is a live migration"},
+      {"resource-stickiness", count, "0", "How much it prefers to stay where it is"},
+      {"migration-threshold", count, "INFINITY", "Failures until it leaves a node"},
+      {"failure-timeout", duration, "0", "Time until a failure is forgotten"},
+      {"allow-unhealthy-nodes", truth, "false", "Whether the nodes' faults are only reported"}};
+  for (const settings::Advice& advice : settings::guest_defaults) {
+    const auto one = std::ranges::find(all, advice.name, &KnownSetting::name);
+    if (one != all.end()) one->recommended = advice.value;
+  }
+  for (const settings::OperationAdvice& op : settings::guest_operations) {
+    all.push_back({fmt::format("{}-timeout", op.name), timeout, "20s",
+                   fmt::format("Timeout of the {} action", op.name), Section::timeout,
+                   fmt::format("{}s", op.timeout_s)});
+  }
+  for (const pacemaker::Parameter& p : pacemaker::parameters()) {
+    all.push_back({std::string(p.name), parameter, p.default_value, std::string(p.brief),
+                   Section::parameter, "", !is_reloadable(p)});
+  }
+  return all;
+}
+
+std::string configured_value(pugi::xml_node configuration, const Attribute& a) {
+  const pacemaker::CibValues values(configuration,
+                                    pacemaker::with_id(configuration.child("resources"), a.owner));
+  if (a.section == Section::timeout) return values.operation(a.name).timeout;
+  return a.section == Section::meta ? values.meta(a.name) : values.parameter(a.name);
+}
+
+// Empty: the value is one of them.
+std::string_view allowed_instead(ValueType type, const std::string& value) {
+  const auto is_number_from = [&](int least) {
+    int number = 0;
+    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
+    return error == std::errc{} && *end == '\0' && number >= least && number < 1'000'000;
+  };
+  const auto seconds = pacemaker::seconds_of(value);
+  switch (type) {
+    case ValueType::score: return is_number_from(-999'999) ? "" : "-999999 to 999999";
+    case ValueType::count:
+      return is_number_from(0) || value == "INFINITY" ? "" : "0 to 999999, INFINITY";
+    case ValueType::duration: return seconds ? "" : "a time such as 600s or 1h";
+    case ValueType::timeout:
+      return seconds >= 20U && seconds <= 86'400U ? "" : "a time from 20s to 24h";
+    case ValueType::truth: return value == "true" || value == "false" ? "" : "true, false";
+    case ValueType::parameter: break;
+  }
+  return "";
+}
+
+std::string fault_of_value(const KnownSetting& setting, const std::string& value) {
+  if (setting.name == "admin") return "admin: xvm records moves the records to another place";
+  if (value.empty()) return setting.name == "domain" ? "domain cannot be empty" : "";
+  if (setting.section == Section::parameter) {
+    const std::vector<std::string> mistakes = pacemaker::mistakes_in({{setting.name, value}});
+    return mistakes.empty() ? "" : mistakes.front();
+  }
+  const std::string_view allowed = allowed_instead(setting.type, value);
+  if (allowed.empty()) return {};
+  return fmt::format("{}: invalid value {}; allowed: {}", setting.name, text::in_quotes(value),
+                     allowed);
+}
+
+Checked<placement::Edits, std::string> edits_of(const std::string& resource,
+                                                const std::vector<std::string>& assignments) {
+  const std::vector<KnownSetting> known = known_settings();
+  placement::Edits edits;
+  for (const std::string& word : assignments) {
+    const std::string name = word.substr(0, word.find('='));
+    // Parameters have underscores and meta attributes dashes, which nobody remembers.
+    const auto is_it = [&](const KnownSetting& one) {
+      const auto plain = [](char c) { return c == '_' ? '-' : c; };
+      return std::ranges::equal(one.name, name, {}, plain, plain);
+    };
+    const auto setting = std::ranges::find_if(known, is_it);
+    if (setting == known.end()) {
+      std::vector<std::string> names;
+      std::ranges::transform(known, std::back_inserter(names), &KnownSetting::name);
+      return unless_known("setting", name, names);
+    }
+    if (name == word) return fmt::format("write {0}=VALUE, or {0}= for its default", name);
+    const std::string value = word.substr(name.size() + 1);
+    if (std::string fault = fault_of_value(*setting, value); !fault.empty()) return fault;
+    std::erase_if(edits.attributes, [&](const Attribute& a) { return a.name == setting->key(); });
+    edits.attributes.push_back(
+        {setting->section, resource, setting->key(), value.empty() ? setting->recommended : value});
+  }
+  return edits;
+}
+
+// What no forecast shows.
+std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jobs::Resource guest,
+                         node::Consent consent) {
+  const pugi::xml_node before = s.cib().child("configuration");
+  pugi::xml_document copy;
+  const pugi::xml_node after = copy.append_copy(before);
+  pacemaker::write_edits(after, edits);
+  const std::vector<KnownSetting> known = known_settings();
+  for (const Attribute& a : edits.attributes) {
+    if (!a.value.empty() && configured_value(after, a) != a.value)
+      return a.name + " comes from a template, a shared set or a hold; nothing was changed";
+    const bool restarts = std::ranges::find(known, a.name, &KnownSetting::key)->restarts &&
+                          configured_value(before, a) != a.value;
+    if (restarts && s.resources[guest].nodes != 0 && !consent.reboot) {
+      return fmt::format(
+          "Pacemaker reboots {} for a change of {}; nothing was changed. To accept that, add "
+          "--allow-reboot",
+          a.owner, a.name);
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<GuestSetting> read_settings(pugi::xml_node configuration, const std::string& resource) {
+  std::vector<GuestSetting> all;
+  for (const KnownSetting& one : known_settings()) {
+    const std::string value = configured_value(configuration, {one.section, resource, one.key()});
+    all.push_back({one.name, value.empty() ? std::string(one.default_value) : value, value.empty(),
+                   one.meaning});
+  }
+  return all;
+}
+
+Outcome change_settings(const std::string& resource, const std::vector<std::string>& assignments,
+                        const OperationOrder& order) {
+  const auto edits = edits_of(resource, assignments);
+  if (!edits) return {.error = edits.error()};
+  ClusterOperation operation(order);
+  const auto review = [&] {
+    const auto guest = operation.snapshot().find(resource);
+    return guest ? objection_to(*edits, operation.snapshot(), *guest, order.consent)
+                 : refusal_of(node::TaskEnd::no_resource, resource, "");
+  };
+  const bool is_done = operation.configure([&](const CibSnapshot&) { return *edits; }, review);
+  Outcome& outcome = operation.outcome;
+  if (is_done) {
+    outcome.summary =
+        fmt::format("{} {}: {}", resource, outcome.has_changed ? "now has" : "already has",
+                    fmt::join(assignments, " "));
+  }
+  if (outcome.error.empty() && !operation.snapshot().has_capacity &&
+      std::ranges::count(edits->attributes, "priority", &Attribute::name) > 0)
+    outcome.warnings.emplace_back(priority_without_capacity);
+  return outcome;
+}
+
+}  // namespace xvm::agent

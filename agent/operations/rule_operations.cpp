@@ -1,0 +1,188 @@
+#include "agent/operations/rule_operations.hpp"
+
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/rules.hpp"
+#include "agent/operations/plan_text.hpp"
+#include "agent/placement/placement_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+using placement::Edits;
+using placement::Rule;
+using placement::RuleKind;
+using RuleEdits = Checked<Edits, std::string>;
+
+constexpr std::string_view own_rule_prefix = "xvm-rule-";
+
+class RuleEditor {
+ public:
+  explicit RuleEditor(const CibSnapshot& s)
+      : s_(s),
+        configuration_(s.cib().child("configuration")),
+        present_(pacemaker::read_rules(configuration_)) {}
+
+  RuleEdits add(const RuleOrder& order) {
+    if (std::string wrong = check_names(order); !wrong.empty()) return wrong;
+    Edits edits;
+    for (Rule& rule : rules_of(order)) {
+      rule.id = fmt::format("{}{}-{}{}{}", own_rule_prefix, rule.resource, to_text(rule.kind),
+                            rule.has_partner() ? "-" : "", rule.partner);
+      for (const Rule& old : present_) {
+        const bool is_whole = std::ranges::count(present_, old.id, &Rule::id) == 1;
+        if (old.id != rule.id && !(old.says_the_same(rule) && is_whole)) continue;
+        if (old.is_mandatory && !rule.is_mandatory) {
+          return fmt::format(
+              "there is a stronger rule: {}. Add --must, or first: xvm rule remove {}",
+              pacemaker::describe(old), old.id);
+        }
+        edits.removed_rules.push_back(old.id);
+      }
+      std::erase_if(present_, [&](const Rule& old) {
+        return std::ranges::count(edits.removed_rules, old.id) > 0;
+      });
+      if (std::string clash = describe_clash(rule); !clash.empty()) return clash;
+      present_.push_back(rule);
+      edits.added_rules.push_back(std::move(rule));
+    }
+    return edits;
+  }
+
+  Checked<std::vector<std::string>, std::string> ids_of(const RuleOrder& order) const {
+    if (std::string wrong = check_names(order); !wrong.empty()) return wrong;
+    std::vector<std::string> ids;
+    for (const Rule& rule : rules_of(order)) {
+      for (const Rule& old : present_) {
+        if (!old.says_the_same(rule)) continue;
+        if (std::ranges::count(present_, old.id, &Rule::id) > 1)
+          return fmt::format("that is a part of {0}; to remove all of it: xvm rule remove {0}",
+                             old.id);
+        ids.push_back(old.id);
+      }
+    }
+    if (ids.empty()) return std::string("there is no such rule; xvm rule lists them");
+    return ids;
+  }
+
+ private:
+  std::string check_names(const RuleOrder& order) const {
+    const bool has_partner = Rule{.kind = order.kind}.has_partner();
+    std::vector<std::string> resources;
+    for (const pugi::xpath_node& found : configuration_.select_nodes(
+             "resources/*[not(self::template)] | resources/group/primitive"))
+      resources.emplace_back(found.node().attribute("id").value());
+    for (const std::string& name : order.names) {
+      if (std::ranges::count(order.names, name) > 1)
+        return text::in_quotes(name) + " is named twice";
+      std::string wrong = has_partner || name == order.names.front()
+                              ? unless_known("guest or resource", name, resources)
+                              : unless_known("node", name, s_.schedule().status.node_names());
+      if (!wrong.empty()) return wrong;
+    }
+    return {};
+  }
+
+  // Of two resources, the one that gives way has the lower rank.
+  std::tuple<bool, long, bool> rank_of(const std::string& id) const {
+    const auto r = s_.find(id);
+    if (!r) return {true, 0, false};
+    const std::string priority =
+        pacemaker::CibValues(configuration_, s_.primitive(*r)).meta("priority");
+    return {false, std::strtol(priority.c_str(), nullptr, 10),
+            s_.resources[*r].is_any_guest() && !s_.resources[*r].can_migrate};
+  }
+
+  std::vector<Rule> rules_of(const RuleOrder& order) const {
+    std::vector<std::string> names = order.names;
+    Rule rule{.kind = order.kind, .is_mandatory = order.is_mandatory, .resource = names.front()};
+    if (!rule.has_partner()) {
+      rule.nodes = {names.begin() + 1, names.end()};
+      return {rule};
+    }
+    if (order.kind != RuleKind::after)
+      std::ranges::stable_sort(names, {}, [this](const std::string& id) { return rank_of(id); });
+    std::vector<Rule> rules;
+    for (std::size_t i = 0; i < (order.kind == RuleKind::after ? 1 : names.size() - 1); ++i) {
+      for (std::size_t k = order.kind == RuleKind::together ? names.size() - 1 : i + 1;
+           k < names.size(); ++k) {
+        rule.resource = names[i];
+        rule.partner = names[k];
+        rules.push_back(rule);
+      }
+    }
+    return rules;
+  }
+
+  std::string describe_clash(const Rule& added) const {
+    std::vector<Rule> rules = present_;
+    for (const pugi::xpath_node& clone :
+         configuration_.select_nodes("resources/clone | resources/master | resources/bundle")) {
+      std::erase_if(rules, [&](const Rule& rule) {
+        return rule.kind != RuleKind::after && rule.is_about(clone.node().attribute("id").value());
+      });
+    }
+    std::vector<std::string> texts;
+    for (const Rule& rule : clashes_with(added, rules, s_.schedule().status.node_names()))
+      texts.push_back(fmt::format("'{}' ({})", pacemaker::describe(rule), rule.id));
+    if (texts.empty()) return {};
+    return fmt::format("'{}' contradicts {}; nothing was changed", pacemaker::describe(added),
+                       fmt::join(texts, " and "));
+  }
+
+  const CibSnapshot& s_;
+  pugi::xml_node configuration_;
+  std::vector<Rule> present_;
+};
+
+}  // namespace
+
+Outcome add_rule(const RuleOrder& rule, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  operation.configure([&](const CibSnapshot& s) { return RuleEditor(s).add(rule); });
+  Outcome& outcome = operation.outcome;
+  if (!outcome.error.empty()) return outcome;
+  const CibSnapshot& s = operation.snapshot();
+  const bool is_done = !order.is_dry_run && !order.does_not_wait;
+  const placement::Places places =
+      (is_done ? s.schedule() : s.schedule_of(operation.plan().goal)).places_afterwards();
+  std::vector<std::string> texts;
+  for (const Rule& one : operation.plan().goal.edits.added_rules) {
+    texts.push_back(pacemaker::describe(one));
+    if (is_met(one, places) != false) continue;
+    outcome.warnings.push_back(fmt::format(
+        "'{}' is not met now, and counts at the next start, drain or failover", texts.back()));
+  }
+  if (!order.is_dry_run) outcome.summary = fmt::format("Added: {}.", fmt::join(texts, "; "));
+  return outcome;
+}
+
+Outcome remove_rules(const std::vector<std::string>& ids, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  if (!operation.read()) return operation.outcome;
+  std::vector<std::string> known;
+  std::vector<std::string> texts;
+  for (const Rule& rule : pacemaker::read_rules(operation.cib().child("configuration"))) {
+    known.push_back(rule.id);
+    if (std::ranges::count(ids, rule.id) > 0) texts.push_back(pacemaker::describe(rule));
+  }
+  for (const std::string& id : ids) {
+    if (std::string wrong = unless_known("rule", id, known); !wrong.empty())
+      return {.error = std::move(wrong)};
+  }
+  if (operation.configure([&](const CibSnapshot&) { return Edits{.removed_rules = ids}; }))
+    operation.outcome.summary = fmt::format("Removed: {}.", fmt::join(texts, "; "));
+  return operation.outcome;
+}
+
+Outcome remove_rule(const RuleOrder& rule, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  if (!operation.read()) return operation.outcome;
+  const auto ids = RuleEditor(operation.snapshot()).ids_of(rule);
+  return ids ? remove_rules(*ids, order) : Outcome{.error = ids.error()};
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,21 @@
+// `xvm rule`.
+#pragma once
+
+#include "agent/operations/cluster_operation.hpp"
+
+namespace xvm::agent {
+
+struct RuleOrder {
+  placement::RuleKind kind = placement::RuleKind::apart;
+  std::vector<std::string> names{};  // a resource, and then resources or nodes
+  bool is_mandatory = false;
+};
+
+// It replaces one that says the same, and an earlier choice of nodes.
+Outcome add_rule(const RuleOrder& rule, const OperationOrder& order);
+
+// By their ids, or by the words with which one was added.
+Outcome remove_rules(const std::vector<std::string>& ids, const OperationOrder& order);
+Outcome remove_rule(const RuleOrder& rule, const OperationOrder& order);
+
+}  // namespace xvm::agent

@@ -1,0 +1,50 @@
+#include "agent/operations/rule_operations.hpp"
+
+#include "agent/operations/testing/operated_cluster.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using placement::RuleKind;
+using testing::HasSubstr;
+
+using RuleOperation = OperatedCluster;
+
+TEST_F(RuleOperation, ThatIsAWishGuidesAFailoverAndKeepsNoGuestDown) {
+  cluster.add_third_node();
+  cluster.add_guest("db", "n2");
+  cluster.add_guest("toy", "n3");
+  EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).error, "");
+  EXPECT_FALSE(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).has_changed);
+  cluster.run("./happen -S --node-fail n1");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n3");
+  cluster.run("./happen -S --node-fail n3");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
+}
+
+TEST_F(RuleOperation, NeedsConsentForARebootAndRefusesAContradiction) {
+  cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
+  const RuleOrder only{RuleKind::only, {"web-rs", "n2"}, true};
+  EXPECT_THAT(add_rule(only, order).error, HasSubstr("would reboot web-rs"));
+  order.consent.reboot = true;
+  EXPECT_THAT(to_text(add_rule(only, order)), HasSubstr("web-rs: running on n2"));
+  EXPECT_THAT(add_rule({RuleKind::prefer, {"web-rs", "n1"}}, order).error,
+              HasSubstr("contradicts 'web-rs must run only on n2'"));
+  EXPECT_EQ(remove_rule(only, order).summary, "Removed: web-rs must run only on n2.");
+  EXPECT_THAT(to_text(add_rule({RuleKind::prefer, {"web-rs", "n1"}}, order)), HasSubstr("not met"));
+}
+
+TEST_F(RuleOperation, KnowsTheSetsOfOtherToolsAndTheNearestName) {
+  cluster.add_guest("db", "n2");
+  cluster.add("", R"(<rsc_colocation id="spread" score="-INFINITY"><resource_set id="s">
+    <resource_ref id="db"/><resource_ref id="web-rs"/></resource_set></rsc_colocation>)");
+  EXPECT_THAT(add_rule({RuleKind::together, {"db", "web-rs"}}, order).error, HasSubstr("(spread)"));
+  EXPECT_THAT(add_rule({RuleKind::apart, {"db", "web-rs"}}, order).error, HasSubstr("stronger"));
+  EXPECT_THAT(add_rule({RuleKind::after, {"db", "web-r"}}, order).error, HasSubstr("mean web-rs?"));
+  EXPECT_THAT(remove_rules({"sprea"}, order).error, HasSubstr("mean spread?"));
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,103 @@
+#include "agent/placement/capacity_keeper.hpp"
+
+#include "agent/control/watch_list.hpp"
+#include "agent/crm/placement_edits.hpp"
+#include "agent/crm/rules.hpp"
+#include "agent/definitions/libvirt_files.hpp"
+#include "agent/pacemaker/own_name.hpp"
+#include "agent/placement/node_memory.hpp"
+#include "model/jobs/controller.hpp"
+#include "model/jobs/reservation.hpp"
+#include "model/jobs/upkeep.hpp"
+
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+std::vector<jobs::Resource> guests_with_wishes(const CibSnapshot& s) {
+  std::set<jobs::Resource> guests;
+  for (const placement::Rule& rule : pacemaker::read_rules(s.cib().child("configuration"))) {
+    if (rule.is_mandatory || rule.kind >= placement::RuleKind::after) continue;
+    for (const std::string& id : {rule.resource, rule.partner}) {
+      if (const auto r = s.find(id); r && s.guests().contains(id)) guests.insert(*r);
+    }
+  }
+  return {guests.begin(), guests.end()};
+}
+
+class CapacityKeeper {
+ public:
+  CapacityKeeper(std::string state_folder, const Tell& tell)
+      : state_folder_(std::move(state_folder)), tell_(tell) {}
+
+  void look() {
+    if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
+    NodeValues now = memory_attribute(crm_).read();
+    if (!now.status || self_.empty()) return;
+    // Pacemaker forgets private attributes when its daemons restart.
+    if (const NodeValue own{self_, report()}; std::ranges::count(now.all, own) == 0)
+      (void)memory_attribute(crm_).write(own.value);
+    std::ranges::sort(now.all, {}, &NodeValue::node);
+    const auto written = configuration_written();
+    if (now.all == reports_ && written == written_) return;
+    if (leads(now.all) && !update_utilization(crm_, now.all, tell_)) return;
+    reports_ = std::move(now.all);
+    written_ = written;
+  }
+
+ private:
+  std::string report() {
+    const std::string marks = change_mark_of("/run/libvirt/qemu") +
+                              change_mark_of("/etc/libvirt/qemu") +
+                              change_mark_of(WatchList(state_folder_).path());
+    if (std::exchange(marks_, marks) != marks) domains_ = read_domain_memory(state_folder_);
+    placement::NodeMemory memory = read_host_memory();
+    memory.domains = domains_;
+    return to_attribute(memory);
+  }
+
+  bool leads(const std::vector<NodeValue>& reports) const {
+    ServicePresence presence(crm_);
+    presence.read({}, 1);
+    const auto first = std::ranges::find_if(reports, [&](const NodeValue& one) {
+      return presence.of(one.node) == jobs::Service::running;
+    });
+    return first == reports.end() || first->node == self_;
+  }
+
+  const std::string state_folder_;
+  const Tell& tell_;
+  const CrmClient crm_{.bound_ms = 30'000};
+  std::string self_;
+  std::string marks_;
+  std::vector<placement::DomainMemory> domains_;
+  std::vector<NodeValue> reports_;
+  std::filesystem::file_time_type written_;
+};
+
+}  // namespace
+
+bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& reports,
+                        const Tell& tell) {
+  const CommandRun answer = crm.cib().query();
+  if (!answer.succeeded()) return false;
+  // The scheduler is costly.
+  if (answer.output.find(placement::overcommit_option) == std::string::npos) return true;
+  const CibSnapshot s(crm, answer.output);
+  if (!s.error().empty() || !s.is_quorate || !is_quiet(s) || !takes_change(s)) return false;
+  const placement::Edits edits = update_capacity(
+      pacemaker::read_capacity(s.cib().child("configuration")), memory_facts(s, reports));
+  jobs::Configuration next = with_harmless(s, edits);
+  if (next.edits != edits)
+    tell("the capacity is not updated, because Pacemaker would move or stop a guest for it");
+  if (next == s.configuration) next = with_start_despite_rules(s, guests_with_wishes(s));
+  return s.error().empty() && change_cib(crm, [&] { return s.change_to(next); }).empty();
+}
+
+void keep_capacity(const std::string& state_folder, const Tell& tell) {
+  CapacityKeeper keeper(state_folder, tell);
+  for (;; std::this_thread::sleep_for(std::chrono::seconds(5))) keeper.look();
+}
+
+}  // namespace xvm::agent

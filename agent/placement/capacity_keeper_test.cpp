@@ -1,0 +1,87 @@
+// Capacity on Pacemaker's own scheduler.
+#include "agent/placement/capacity_keeper.hpp"
+
+#include "agent/placement/node_memory.hpp"
+#include "agent/placement/placement_text.hpp"
+#include "agent/service/testing/file_cluster.hpp"
+#include "agent/store/testing/real_folder.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+// Each guest has 400 MiB.
+class KeptCapacity : public RealFolder {
+ protected:
+  KeptCapacity() {
+    cluster.add_guest("toy", "n2");
+    cluster.add(R"(<primitive id="fence" class="stonith" type="fence_dummy"/>)", "");
+    cluster.run(
+        "./crm_attribute -n xvm-memory-overcommit -v 1 && ./crm_attribute -n stonith-enabled -v "
+        "true");
+  }
+  void update() {
+    std::vector<NodeValue> reports;
+    for (const auto& [node, limit] : limits) {
+      placement::NodeMemory memory{8'000, limit};
+      for (const char* guest : {"web-rs", "toy"}) {
+        if (cluster.node_of(guest) == node)
+          memory.domains.push_back({"", "", guest, placement::memory_name, 400});
+      }
+      reports.push_back({node, to_attribute(memory)});
+    }
+    EXPECT_TRUE(update_utilization(cluster.programs().crm, reports,
+                                   [](const std::string& line) { ADD_FAILURE() << line; }));
+    cluster.run("./happen -S");
+  }
+  void lose(const std::string& node) const { cluster.run("./happen -S --node-fail " + node); }
+
+  FileCluster cluster{path_};
+  std::map<std::string, std::int64_t> limits{{"n1", 600}, {"n2", 600}};
+};
+
+TEST_F(KeptCapacity, LetsTheHigherPriorityRunAsPredicted) {
+  cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
+  update();
+  EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.run("cat cib")),
+              testing::ElementsAre("if n1 fails, there is no room for toy",
+                                   "if n2 fails, there is no room for toy"));
+  lose("n1");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
+  EXPECT_EQ(cluster.node_of("toy"), "");
+  limits["n2"] = 800;
+  update();
+  EXPECT_EQ(cluster.node_of("toy"), "n2");
+}
+
+TEST_F(KeptCapacity, StopsNoHealthyGuestForOneOfTheSamePriority) {
+  update();
+  EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.run("cat cib")),
+              testing::ElementsAre("if n1 fails, there is no room for web-rs",
+                                   "if n2 fails, there is no room for toy"));
+}
+
+TEST_F(KeptCapacity, StopsNothingForAShrunkenNodeOrForUtilizationThatWasIgnored) {
+  cluster.run("./crm_resource -r toy --utilization -p disks -v 2");
+  limits["n2"] = 100;
+  update();
+  cluster.run("./crm_resource -r toy --utilization -p cpu -v 2 && ./happen -S");
+  EXPECT_THAT(cluster.configuration(), testing::HasSubstr("placement-strategy"));
+  EXPECT_EQ(cluster.node_of("toy"), "n2");
+}
+
+TEST_F(KeptCapacity, StartsAGuestThatOnlyAWishKeepsDown) {
+  cluster.add_third_node();
+  cluster.add("", R"(<rsc_colocation id="c" rsc="toy" with-rsc="web-rs" score="-20"/>)");
+  limits = {{"n1", 800}, {"n2", 600}, {"n3", 100}};
+  update();
+  lose("n2");
+  EXPECT_EQ(cluster.node_of("toy"), "");
+  update();
+  cluster.run("./crm_resource -r toy --clear && ./happen -S");
+  EXPECT_EQ(cluster.node_of("toy"), "n1");
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,24 @@
+// A node's memory and its QEMU domains, as the kernel and libvirt's files tell. Each node's service
+// publishes them in a private node attribute.
+#pragma once
+
+#include "agent/jobs/cib_snapshot.hpp"
+#include "model/placement/capacity.hpp"
+
+namespace xvm::agent {
+
+// `root` comes before all paths.
+placement::NodeMemory read_host_memory(const std::string& root = {});
+// Each with the larger of its present memory and that of its next boot.
+std::vector<placement::DomainMemory> read_domain_memory(const std::string& state_folder,
+                                                        const std::string& root = {});
+
+// Of domain XML; nothing of any other text.
+placement::Amounts memory_need_of(const std::string& definition, const std::string& root = {});
+
+PrivateAttribute memory_attribute(const CrmClient& crm);
+std::string to_attribute(const placement::NodeMemory& memory);
+
+placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<NodeValue>& reports);
+
+}  // namespace xvm::agent

@@ -1,0 +1,149 @@
+#include "agent/report/bug_report.hpp"
+
+#include "agent/config/config_file.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/pacemaker/own_name.hpp"
+#include "agent/process/background_call.hpp"
+#include "agent/report/redaction.hpp"
+#include "agent/service/cluster_peers.hpp"
+#include "agent/service/host_programs.hpp"
+#include "agent/status/known_resources.hpp"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+
+#include <filesystem>
+
+namespace xvm::agent {
+namespace {
+
+using ReportFiles = std::map<std::string, std::string>;  // by name
+
+constexpr std::array node_parts{"versions.txt", "configuration.xml", "corosync.conf", "status.txt",
+                                "ha-xvm.log",   "cluster.log",       "libvirt.log"};
+
+std::string output_of(const std::string& program, std::vector<std::string> words) {
+  const CommandRun run = run_command({.program = program,
+                                      .words = std::move(words),
+                                      .timeout_ms = 45'000,
+                                      .kept_bytes = 4'000'000});
+  return run.output + run.errors + (run.end == CommandEnd::exited ? "" : run.note + "\n");
+}
+
+std::string journal_of(std::vector<std::string> matches) {
+  matches.insert(matches.end(), {"--lines=5000", "--output=short-iso-precise", "--no-pager"});
+  return output_of("/usr/bin/journalctl", std::move(matches));
+}
+
+std::string raw_configuration() {
+  CommandRun answer = CrmClient{}.within(10'000).cib().query("configuration");
+  return answer.succeeded() ? std::move(answer.output)
+                            : output_of("/bin/cat", {"/var/lib/pacemaker/cib/cib.xml"});
+}
+
+std::string raw_part(const std::string& name) {
+  const std::string xvm = HostPrograms().xvm;
+  if (name == "versions.txt") {
+    return output_of(xvm, {"--version"}) + output_of("/bin/uname", {"-a"}) +
+           read_text_file("/etc/os-release").text + output_of("/usr/sbin/corosync", {"-v"}) +
+           output_of("/usr/bin/virsh", {"version", "--daemon"});
+  }
+  if (name == "corosync.conf") return read_text_file("/etc/corosync/corosync.conf").text;
+  if (name == "status.txt") return output_of(xvm, {"status"});
+  if (name == "ha-xvm.log")
+    return journal_of({"_SYSTEMD_UNIT=ha-xvm.service", "+", "SYSLOG_IDENTIFIER=ha-xvm"});
+  if (name == "cluster.log")
+    return journal_of({"--unit=pacemaker", "--unit=corosync", "--unit=sbd"});
+  // At the level of debugging, libvirt logs what it is sent.
+  if (name == "libvirt.log")
+    return journal_of({"--unit=libvirtd", "--unit=virt*d.service", "--priority=warning"});
+  return "this version of ha-xvm has no such part";
+}
+
+// `uri` empty: this node.
+Checked<ReportFiles> files_of_node(const std::string& uri) {
+  LibvirtConnection::Opened there;
+  if (!uri.empty()) there = LibvirtConnection({uri}).open();
+  if (!uri.empty() && !there.lease) return Problem{.text = there.error.message};
+  ReportFiles files;
+  for (const char* name : node_parts) {
+    const ServiceReply reply = uri.empty() ? part_of_report(name)
+                                           : call_service(there.lease.get(), report_topic, name,
+                                                          {.answer = std::chrono::seconds(60)});
+    if (!reply && files.empty()) return reply.error();
+    files[name] = reply ? *reply : reply.error().text;
+  }
+  return files;
+}
+
+ReportFiles collect_report(std::vector<std::string>& missing) {
+  const auto until = std::chrono::steady_clock::now() + std::chrono::minutes(2);
+  ClusterPeers peers = find_peers(default_state_folder);
+  if (peers.self.empty()) peers.self = pacemaker::own_name({}, 2'000);
+  if (peers.self.empty()) peers.self = "this-node";
+  for (const std::string& node : configured_nodes()) peers.uris.try_emplace(node);
+  peers.uris[peers.self].clear();
+  std::map<std::string, std::future<Checked<ReportFiles>>> asked;
+  for (const auto& [node, uri] : peers.uris) {
+    if (uri.empty() && node != peers.self) {
+      missing.push_back(node + ": no guest has a peer_uri that leads there");
+      continue;
+    }
+    asked[node] = in_background(std::bind_front(files_of_node, uri));
+  }
+  Redaction redaction;
+  (void)redaction.of_configuration(raw_configuration());
+  ReportFiles files;
+  for (const std::string command : {"check", "history", "rule", "capacity"})
+    files[command + ".txt"] = redaction.of_text(output_of(HostPrograms().xvm, {command}));
+  for (auto& [node, answer] : asked) {
+    const auto parts = answer_by(answer, until).value_or(Problem{.text = "timed out"});
+    if (!parts) missing.push_back(node + ": " + parts.error().text);
+    for (const auto& [name, text] : parts.value_or({}))
+      files[fmt::format("{}.{}", node, name)] = text;
+  }
+  if (!missing.empty())
+    files["missing.txt"] = redaction.of_text(fmt::format("{}", fmt::join(missing, "\n")));
+  return files;
+}
+
+// Returns why it failed.
+std::string pack_report(const ReportFiles& files, const std::string& path) {
+  std::string directory = path + ".XXXXXX";
+  if (::mkdtemp(directory.data()) == nullptr) return failed_status("create", directory, errno).text;
+  const std::string inner = directory + "/xvm-report";
+  std::string error = make_folder(inner).text;
+  for (const auto& [name, text] : files) {
+    if (error.empty()) error = open_folder(inner).folder.replace(name, text).text;
+  }
+  if (error.empty()) {
+    error = run_command({.program = "/bin/tar",
+                         .words = {"-czf", path, "-C", directory, "xvm-report"},
+                         .timeout_ms = 60'000})
+                .note;
+  }
+  std::error_code ignored;
+  std::filesystem::remove_all(directory, ignored);
+  return error;
+}
+
+}  // namespace
+
+ServiceReply part_of_report(const std::string& name) {
+  Redaction redaction;
+  const std::string configuration = redaction.of_configuration(raw_configuration());
+  return name == "configuration.xml" ? configuration : redaction.of_text(raw_part(name));
+}
+
+Checked<std::vector<std::string>, std::string> write_report(const std::string& path) {
+  if (!Descriptor(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)).valid())
+    return failed_status("create", path, errno).text;
+  silence_libvirt();
+  std::vector<std::string> missing;
+  std::string error = pack_report(collect_report(missing), std::filesystem::absolute(path));
+  if (error.empty()) return missing;
+  (void)::unlink(path.c_str());
+  return error;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,19 @@
+// Collects a bug report. Each node redacts its own parts, so no secret crosses the network. Keys,
+// libvirt's secrets and firmware state are never read. May leave threads behind.
+#pragma once
+
+#include "agent/service/service_call.hpp"
+
+#include <vector>
+
+namespace xvm::agent {
+
+inline constexpr const char* report_topic = "report";
+
+// Of this node, by its file name.
+ServiceReply part_of_report(const std::string& name);
+
+// A gzipped tar file, which must not exist yet. Returns what is missing in it.
+Checked<std::vector<std::string>, std::string> write_report(const std::string& path);
+
+}  // namespace xvm::agent

@@ -1,0 +1,16 @@
+// R28: what the service may commit by itself to keep the capacity current. Both give the present
+// configuration where there is nothing to do.
+#pragma once
+
+#include "model/jobs/snapshot.hpp"
+
+namespace xvm::jobs {
+
+// They disturb no guest, unless that lets a waiting one of a higher priority start.
+Configuration with_harmless(const Snapshot& s, const placement::Edits& edits);
+
+// To Pacemaker, a "should" rule forbids a node as long as another one is online, even if that one
+// is full. A pin lets one of these guests start all the same, and its stickiness keeps it there.
+Configuration with_start_despite_rules(const Snapshot& s, const std::vector<Resource>& guests);
+
+}  // namespace xvm::jobs

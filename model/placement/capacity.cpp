@@ -1,0 +1,174 @@
+#include "model/placement/capacity.hpp"
+
+#include <algorithm>
+
+namespace xvm::placement {
+namespace {
+
+bool is_ours(const std::string& name) {
+  return name == memory_name || name.starts_with(huge_pages_prefix);
+}
+
+std::int64_t usable_memory(const NodeMemory& node, const CapacitySettings& settings) {
+  const std::int64_t usual =
+      std::min(node.total / 4, std::max<std::int64_t>(1024, node.total / 20));
+  return std::max<std::int64_t>(
+      1, std::min(node.limit, node.total - settings.reserve.value_or(usual)));
+}
+
+void update_needs(Capacity& next, const MemoryFacts& facts) {
+  std::map<std::string, Amounts> known = facts.defined;
+  for (const auto& [name, node] : facts.reports) {
+    for (const DomainMemory& domain : node.domains) {
+      std::int64_t& need = known[domain.resource][domain.pool];
+      need = std::max(need, domain.amount);
+    }
+  }
+  for (auto& [resource, needs] : next.needs) {
+    if (next.guests.contains(resource) && !known.contains(resource)) continue;
+    std::erase_if(needs, [](const auto& one) { return is_ours(one.first); });
+    if (next.guests.contains(resource)) needs.merge(known[resource]);
+  }
+}
+
+Amounts room_on(const NodeMemory& node, const Capacity& capacity,
+                const CapacitySettings& settings) {
+  Amounts room = node.huge_pages;
+  room[memory_name] = static_cast<std::int64_t>(static_cast<double>(usable_memory(node, settings)) *
+                                                settings.overcommit);
+  for (const DomainMemory& domain : node.domains) {
+    if (!capacity.guests.contains(domain.resource)) room[domain.pool] -= domain.amount;
+  }
+  return room;
+}
+
+// Pacemaker has ignored these until our strategy came. VirtualDomain sets its three unasked.
+std::set<std::string> ignored_attributes(const Capacity& capacity) {
+  std::set<std::string> names{"cpu", "host_memory", "hv_memory"};
+  for (const auto& [owner, amounts] : capacity.strategy.empty() ? capacity.needs : capacity.nodes) {
+    for (const auto& [name, amount] : amounts) names.insert(name);
+  }
+  for (const auto& [node, amounts] : capacity.nodes) {
+    for (const auto& [name, amount] : amounts) {
+      if (amount != unlimited) names.erase(name);
+    }
+  }
+  std::erase_if(names, is_ours);
+  return names;
+}
+
+void add_differences(Section section, const std::map<std::string, Amounts>& before,
+                     const std::map<std::string, Amounts>& after, Edits& edits) {
+  for (const auto& [owner, amounts] : after) {
+    const Amounts& old = before.at(owner);
+    for (const auto& [name, amount] : old) {
+      if (!amounts.contains(name)) edits.attributes.push_back({section, owner, name});
+    }
+    for (const auto& [name, amount] : amounts) {
+      if (!old.contains(name) || old.at(name) != amount)
+        edits.attributes.push_back({section, owner, name, std::to_string(amount)});
+    }
+  }
+}
+
+Edits differences(const Capacity& before, const Capacity& after) {
+  Edits edits;
+  add_differences(Section::need, before.needs, after.needs, edits);
+  add_differences(Section::capacity, before.nodes, after.nodes, edits);
+  if (after.strategy != before.strategy)
+    edits.attributes.push_back({Section::option, "", strategy_option, after.strategy});
+  return edits;
+}
+
+}  // namespace
+
+std::int64_t amount_in(const Amounts& amounts, const std::string& name) {
+  const auto found = amounts.find(name);
+  return found == amounts.end() ? 0 : found->second;
+}
+
+Amounts used_on(const std::string& node, const Capacity& capacity, const Places& places) {
+  Amounts used;
+  for (const auto& [resource, nodes] : places) {
+    if (!nodes.contains(node) || !capacity.needs.contains(resource)) continue;
+    for (const auto& [name, amount] : capacity.needs.at(resource)) used[name] += amount;
+  }
+  return used;
+}
+
+Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
+  if (!present.settings) return {};
+  Capacity next = present;
+  update_needs(next, facts);
+  std::set<std::string> pools{memory_name};
+  for (const auto& [resource, needs] : next.needs) {
+    for (const auto& [name, amount] : needs) {
+      if (is_ours(name)) pools.insert(name);
+    }
+  }
+  std::set<std::string> ignored;
+  if (present.strategy.empty() || present.is_strategy_ours) ignored = ignored_attributes(present);
+  for (auto& [node, amounts] : next.nodes) {
+    for (const std::string& name : ignored) amounts.try_emplace(name, unlimited);
+    const auto report = facts.reports.find(node);
+    const Amounts used = used_on(node, next, facts.places);
+    for (const std::string& pool : pools) {
+      // A node that does not report keeps what it had.
+      std::int64_t& amount = amounts.try_emplace(pool, unlimited).first->second;
+      if (report != facts.reports.end())
+        amount = amount_in(room_on(report->second, next, *present.settings), pool);
+      amount = std::min(unlimited, std::max(amount, amount_in(used, pool)));
+    }
+  }
+  if (next.strategy.empty()) next.strategy = "utilization";
+  return differences(present, next);
+}
+
+Edits remove_capacity(const Capacity& present) {
+  Capacity next = present;
+  if (present.is_strategy_ours) next.strategy.clear();
+  for (auto* all : {&next.needs, &next.nodes}) {
+    for (auto& [owner, amounts] : *all) {
+      std::erase_if(amounts, [&](const auto& one) {
+        return is_ours(one.first) || (next.strategy.empty() && one.second == unlimited);
+      });
+    }
+  }
+  Edits edits = differences(present, next);
+  for (const char* option : {overcommit_option, reserve_option})
+    edits.attributes.push_back({Section::option, "", option});
+  return edits;
+}
+
+Overcommitment overcommitment_of(const Capacity& present, const MemoryFacts& facts) {
+  Overcommitment most;
+  for (const auto& [name, node] : facts.reports) {
+    std::int64_t used = 0;
+    for (const DomainMemory& domain : node.domains) {
+      if (domain.pool == memory_name) used += domain.amount;
+    }
+    const std::int64_t usable = usable_memory(node, present.settings.value_or(CapacitySettings{}));
+    const double factor = static_cast<double>(used) / static_cast<double>(usable);
+    if (factor > most.factor) most = {name, factor};
+  }
+  return most;
+}
+
+std::map<std::string, std::int64_t> nodes_without_room(const std::string& resource,
+                                                       const std::set<std::string>& nodes,
+                                                       const Capacity& capacity,
+                                                       const Places& places) {
+  std::map<std::string, std::int64_t> full;
+  if (!capacity.needs.contains(resource)) return full;
+  for (const auto& [node, amounts] : capacity.nodes) {
+    if (!nodes.contains(node)) continue;
+    const Amounts used = used_on(node, capacity, places);
+    for (const auto& [pool, need] : capacity.needs.at(resource)) {
+      const std::int64_t left = amount_in(amounts, pool) - amount_in(used, pool);
+      if (is_ours(pool) && need > left) full[node] = std::max<std::int64_t>(left, 0);
+    }
+  }
+  return full;
+}
+
+}  // namespace xvm::placement

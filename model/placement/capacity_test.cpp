@@ -1,0 +1,65 @@
+#include "model/placement/capacity.hpp"
+
+#include <gtest/gtest.h>
+
+namespace xvm::placement {
+namespace {
+
+class NodeCapacity : public testing::Test {
+ protected:
+  std::string written(const std::string& owner, const std::string& name = memory_name) const {
+    for (const Attribute& a : update_capacity(capacity, facts).attributes) {
+      if (a.owner == owner && a.name == name) return a.value;
+    }
+    return "nothing";
+  }
+
+  Capacity capacity{.settings = CapacitySettings{},
+                    .nodes = {{"n1", {}}, {"n2", {}}},
+                    .needs = {{"db", {}}},
+                    .guests = {"db"}};
+  MemoryFacts facts{
+      .reports = {{"n1", {.total = 9'024, .domains = {{"", "", "db", memory_name, 3'000}}}}},
+      .places = {{"db", {"n1"}}}};
+  NodeMemory& n1 = facts.reports["n1"];
+};
+
+TEST_F(NodeCapacity, IsWhatTheHostAndUnprotectedGuestsLeave) {
+  EXPECT_EQ(written("db"), "3000");
+  EXPECT_EQ(written("n1"), "8000");
+  n1.domains.push_back({.pool = memory_name, .amount = 500});
+  EXPECT_EQ(written("n1"), "7500");
+  capacity.settings = {.overcommit = 2, .reserve = 24};
+  EXPECT_EQ(written("n1"), "17500");
+}
+
+TEST_F(NodeCapacity, IsNeverLessThanItsGuestsNeedNorZeroForLackOfAReport) {
+  n1.limit = 2'000;
+  EXPECT_EQ(written("n1"), "3000");
+  EXPECT_EQ(overcommitment_of(capacity, facts).factor, 1.5);
+  EXPECT_EQ(written("n2"), std::to_string(unlimited));
+  capacity.nodes["n2"][memory_name] = 100;
+  EXPECT_EQ(written("n2"), "nothing");
+}
+
+TEST_F(NodeCapacity, CountsHugePagesApartAndWithoutOvercommitment) {
+  const std::string pool = n1.domains[0].pool = "xvm-hugepages-2048";
+  n1.huge_pages[pool] = 4'096;
+  capacity.settings = {.overcommit = 2};
+  capacity.needs["db"][memory_name] = 3'000;
+  EXPECT_EQ(written("db"), "");
+  EXPECT_EQ(written("db", pool), "3000");
+  EXPECT_EQ(written("n1", pool), "4096");
+}
+
+TEST_F(NodeCapacity, LeavesAnAdministratorsUtilizationAndStrategy) {
+  capacity.nodes["n1"]["cpu"] = 8;
+  EXPECT_EQ(written("n2", "cpu"), "nothing");
+  EXPECT_EQ(written("n2", "hv_memory"), std::to_string(unlimited));
+  capacity.strategy = "balanced";
+  EXPECT_EQ(written("n2", "hv_memory"), "nothing");
+  EXPECT_EQ(written("", strategy_option), "nothing");
+}
+
+}  // namespace
+}  // namespace xvm::placement

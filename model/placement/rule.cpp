@@ -1,0 +1,96 @@
+#include "model/placement/rule.hpp"
+
+#include <algorithm>
+#include <set>
+#include <string_view>
+
+namespace xvm::placement {
+namespace {
+
+using Names = std::set<std::string_view>;
+using Rules = std::vector<const Rule*>;
+
+// With itself. An order leads only to what starts earlier.
+template <class Counts>
+Names reached_from(std::string_view resource, const Rules& rules, const Counts& counts) {
+  Names reached{resource};
+  for (std::size_t before = 0; before != reached.size();) {
+    before = reached.size();
+    for (const Rule* rule : rules) {
+      if (!rule->has_partner() || !counts(*rule)) continue;
+      if (reached.contains(rule->resource)) reached.insert(rule->partner);
+      if (rule->kind != RuleKind::after && reached.contains(rule->partner))
+        reached.insert(rule->resource);
+    }
+  }
+  return reached;
+}
+
+bool lists(const Rule& rule, std::string_view node) {
+  return std::ranges::count(rule.nodes, node) > 0;
+}
+
+Names allowed_nodes(std::string_view resource, const Rules& rules, Names nodes) {
+  const Names company = reached_from(resource, rules, [](const Rule& rule) {
+    return rule.kind == RuleKind::together && rule.is_mandatory;
+  });
+  for (const Rule* rule : rules) {
+    if (!rule->is_mandatory || !company.contains(rule->resource)) continue;
+    std::erase_if(nodes, [&](std::string_view node) {
+      return rule->kind == (lists(*rule, node) ? RuleKind::avoid : RuleKind::only);
+    });
+  }
+  return nodes;
+}
+
+bool can_be_met(const Rule& rule, const Rules& rules, const Names& nodes) {
+  const auto leads_back_by = [&](RuleKind kind) {
+    return reached_from(rule.partner, rules, [&](const Rule& one) { return one.kind == kind; })
+        .contains(rule.resource);
+  };
+  if (rule.kind == RuleKind::after) return !leads_back_by(RuleKind::after);
+  const Names own = allowed_nodes(rule.resource, rules, nodes);
+  switch (rule.kind) {
+    case RuleKind::apart:
+      return !leads_back_by(RuleKind::together) &&
+             (own.size() != 1 || own != allowed_nodes(rule.partner, rules, nodes));
+    case RuleKind::together: return !allowed_nodes(rule.partner, rules, own).empty();
+    case RuleKind::prefer:
+    case RuleKind::only:
+      return std::ranges::any_of(own, [&](std::string_view node) { return lists(rule, node); });
+    default: return !own.empty();
+  }
+}
+
+}  // namespace
+
+bool Rule::says_the_same(const Rule& other) const {
+  if (kind != other.kind || !std::ranges::is_permutation(nodes, other.nodes)) return false;
+  return (resource == other.resource && partner == other.partner) ||
+         (kind < RuleKind::after && resource == other.partner && partner == other.resource);
+}
+
+std::vector<Rule> clashes_with(const Rule& added, const std::vector<Rule>& present,
+                               const std::vector<std::string>& nodes) {
+  const Names all(nodes.begin(), nodes.end());
+  Rules before;
+  for (const Rule& rule : present) before.push_back(&rule);
+  Rules rules = before;
+  rules.push_back(&added);
+  // One that could not be met before is not the fault of this one.
+  const auto found = std::ranges::find_if(rules, [&](const Rule* rule) {
+    return !can_be_met(*rule, rules, all) && (rule == &added || can_be_met(*rule, before, all));
+  });
+  if (found == rules.end()) return {};
+  const Rule* const broken = *found;
+  std::vector<Rule> clashing;
+  for (const Rule* rule : before) {
+    std::erase(rules, rule);
+    if (rule != broken && !can_be_met(*broken, rules, all)) continue;
+    rules.push_back(rule);
+    clashing.push_back(*rule);
+  }
+  return clashing;
+}
+
+}  // namespace xvm::placement

@@ -1,0 +1,45 @@
+// A constraint in the words of `xvm rule`. Pacemaker's scheduler alone applies it.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace xvm::placement {
+
+enum class RuleKind : std::uint8_t {
+  apart,
+  together,
+  after,
+  prefer,
+  only,
+  avoid,
+  other,  // by a node attribute, a date, a role or a ticket
+};
+
+struct Rule {
+  std::string id{};  // a constraint with resource sets is several rules of one id
+  RuleKind kind = RuleKind::other;
+  bool is_mandatory = false;
+  std::string resource{};
+  std::string partner{};  // Pacemaker places that one first
+  std::vector<std::string> nodes{};
+
+  bool has_partner() const { return kind <= RuleKind::after; }
+  bool is_about(const std::string& one) const { return resource == one || partner == one; }
+  // Whatever their strength.
+  bool says_the_same(const Rule& other) const;
+  friend bool operator==(const Rule&, const Rule&) = default;
+};
+
+// The score of a rule that is not mandatory is below a guest's stickiness. So Pacemaker heeds it
+// when it has to place the guest, and never moves, reboots or stops one for it.
+inline constexpr int partner_score = 20;
+inline constexpr int node_score = 10;
+
+// Those of `present` that `added` contradicts, and no more than it takes. Empty: there are none.
+// No rule may name a clone, which is on several nodes.
+std::vector<Rule> clashes_with(const Rule& added, const std::vector<Rule>& present,
+                               const std::vector<std::string>& nodes);
+
+}  // namespace xvm::placement
