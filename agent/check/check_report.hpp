@@ -64,6 +64,7 @@ struct CheckReport {
   bool has_asked_services = false;           // otherwise permissions are known on `asked_on` alone
   std::string rehearsed{};                   // when the oldest result was found; wall time as text
   std::vector<std::string> not_rehearsed{};  // resources, as they are defined now
+  std::string fencing{};                     // "on", "off" or "no-device"; empty: not known
 };
 
 }  // namespace xvm::agent
@@ -105,5 +106,6 @@ struct xvm::json::Shape<xvm::agent::CheckReport> {
       Field{"asked_on"sv, &T::asked_on},   Field{"nodes"sv, &T::nodes},
       Field{"guests"sv, &T::guests},       Field{"unprotected"sv, &T::unprotected},
       Field{"findings"sv, &T::findings},   Field{"asked_services"sv, &T::has_asked_services},
-      Field{"rehearsed"sv, &T::rehearsed}, Field{"not_rehearsed"sv, &T::not_rehearsed}};
+      Field{"rehearsed"sv, &T::rehearsed}, Field{"not_rehearsed"sv, &T::not_rehearsed},
+      Field{"fencing"sv, &T::fencing}};
 };

@@ -59,6 +59,10 @@ std::string cure_of_path(const UnmetNeed& unmet, const CureContext& c, std::stri
     return c.home.virsh(fmt::format("change-media {} {} --eject --force --live --config",
                                     text::shell_word(c.guest), text::shell_word(need.target)));
   }
+  if (need.name.ends_with("/virtiofsd")) {
+    text += ": install virtiofsd there";
+    return {};
+  }
   const bool is_device = need.name.starts_with("/dev/");
   if ((need.is_written || need.element == "filesystem") && !is_device) {
     text += ": mount the shared storage that holds it";

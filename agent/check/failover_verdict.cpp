@@ -208,7 +208,8 @@ CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::stri
   for (const ObservedGuest& guest : cluster.guests) weigh_by_place(guest, findings);
   for (const auto& [name, node] : cluster.nodes) add_overcommitment(cluster, name, findings);
   CheckReport report{.asked_on = cluster.asked_on,
-                     .has_asked_services = cluster.has_asked_services};
+                     .has_asked_services = cluster.has_asked_services,
+                     .fencing = cluster.fencing};
   for (const auto& [name, node] : cluster.nodes) report.nodes.push_back(name);
   for (const ObservedGuest& guest : cluster.guests) {
     if (!is_shown(guest.resource)) continue;

@@ -46,6 +46,7 @@ struct ObservedCluster {
   bool has_asked_services = false;
   std::map<std::string, std::uint64_t> rehearsed_s{};  // by resource; 0: never
   bool has_capacity = false;
+  std::string fencing{};  // see CheckReport
 };
 
 // What `review` finds keeps no guest from migrating, as a fault of quorum or fencing.

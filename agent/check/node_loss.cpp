@@ -10,12 +10,12 @@
 #include "agent/crm/guest_hold.hpp"
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/lost_node.hpp"
-#include "agent/crm/placement_edits.hpp"
+
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
 #include "agent/pacemaker/sbd_devices.hpp"
-#include "agent/placement/placement_text.hpp"
+#include "agent/placement/free_room.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/settings/recommended_settings.hpp"
 
@@ -69,8 +69,11 @@ class LossReview {
       : answers_(answers), cluster_(cluster) {
     (void)cib_.load_string(answers.cib.c_str());
     configuration_ = cib_.child("cib").child("configuration");
-    capacity_ = pacemaker::read_capacity(configuration_);
-    cluster.has_capacity = capacity_.settings.has_value();
+    room_ = FreeRoom(configuration_);
+    cluster.has_capacity = room_.is_counted();
+    cluster.fencing = !pacemaker::is_fencing_enabled(configuration_) ? "off"
+                      : pacemaker::can_fence(configuration_)         ? "on"
+                                                                     : "no-device";
     health_bans_ = pacemaker::health_bans_in(configuration_);
     for (const pugi::xpath_node& found : configuration_.select_nodes("resources//primitive")) {
       primitives_[found.node().attribute("id").value()] = found.node();
@@ -173,14 +176,18 @@ class LossReview {
           omitted.try_emplace(name, Severity::warning);
       }
     }
+    std::vector<std::string> allowed;
+    for (const auto& [name, node] : nodes_) {
+      if (!listed(guest, name).empty()) allowed.push_back(shell_word(name));
+    }
     for (const auto& [name, severity] : omitted) {
       cluster_.findings.push_back(
           {severity, guest.resource, "",
            fmt::format("its nodelist omits {0}, which was not checked, but Pacemaker may run it "
                        "there: ban {0}, or add it to the list, which restarts the guest",
                        name),
-           fmt::format("crm_resource --resource {} --ban --node {}", shell_word(guest.resource),
-                       shell_word(name))});
+           fmt::format("xvm rule add only {} {} --must", shell_word(guest.resource),
+                       fmt::join(allowed, " "))});
     }
   }
 
@@ -253,8 +260,7 @@ class LossReview {
       if (!bans) continue;
       const std::string id = location.attribute("id").value();
       return Exclusion{fmt::format("constraint {} keeps it from that node", id),
-                       "cibadmin --delete --xml-text " +
-                           shell_word(fmt::format("<rsc_location id=\"{}\"/>", id))};
+                       id.starts_with("xvm-job-") ? "" : "xvm rule remove " + shell_word(id)};
     }
     return std::nullopt;
   }
@@ -296,6 +302,8 @@ class LossReview {
     }
     bool is_simulated = false;
     for (auto& [failed, loss] : losses_) {
+      if (std::string& chosen = loss.place[guest.resource]; chosen.empty() && !is_held)
+        chosen = room_.node_despite_rules(guest.resource, answers_.losses.at(failed));
       const std::string place = listed(guest, loss.place[guest.resource]);
       if (listed(guest, failed) != guest.home && place != guest.home)
         guest.makes_way_after.push_back(listed(guest, failed));
@@ -330,8 +338,7 @@ class LossReview {
 
   bool lacks_room(const ObservedGuest& guest, const std::string& failed) {
     const Schedule& loss = answers_.losses.at(failed);
-    const std::string lack =
-        lack_of_room(guest.resource, capacity_, loss.status, loss.places_afterwards());
+    const std::string lack = room_.lack(guest.resource, loss.status, loss.places_afterwards());
     if (lack.empty()) return false;
     cluster_.findings.push_back(
         {Severity::error, guest.resource, "",
@@ -416,7 +423,7 @@ class LossReview {
   pugi::xml_document cib_;
   std::map<std::string, CrmNode> nodes_;  // each as it is while another one fails
   pugi::xml_node configuration_;
-  placement::Capacity capacity_;
+  FreeRoom room_{pugi::xml_node()};
   std::multimap<std::string, std::string> health_bans_;
   std::map<std::string, pugi::xml_node> primitives_;
   std::map<std::string, SimulatedLoss> losses_;

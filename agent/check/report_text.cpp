@@ -88,7 +88,8 @@ std::string summary_of(const CheckReport& report, std::size_t hidden, std::strin
   };
   std::string summary =
       std::ssize(report.guests) == count(Recovery::disabled)
-          ? "No enabled guest is protected."
+          ? (report.guests.empty() ? "No enabled guest is protected."
+                                   : "Only stopped guests were checked.")
           : fmt::format("{} of {} enabled guests would recover from the failure of any one node.",
                         count(Recovery::yes),
                         std::ssize(report.guests) - count(Recovery::disabled));

@@ -1,5 +1,7 @@
 #include "agent/crm/rules.hpp"
 
+#include <algorithm>
+#include <cstdlib>
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 
@@ -11,13 +13,9 @@ namespace {
 using placement::Rule;
 using placement::RuleKind;
 
-constexpr long long infinite_score = 1'000'000;
+constexpr long infinite_score = 1'000'000;
 
-long long score_in(pugi::xml_node element) {
-  const std::string_view text = attribute_of(element, "score");
-  if (!text.ends_with("INFINITY")) return element.attribute("score").as_llong();
-  return text.starts_with('-') ? -infinite_score : infinite_score;
-}
+long score_in(pugi::xml_node element) { return parse_score(element.attribute("score").value()); }
 
 std::vector<std::string> ids_at(pugi::xml_node element, const char* path) {
   std::vector<std::string> ids;
@@ -41,10 +39,10 @@ std::vector<std::string> compared_nodes(pugi::xml_node rule, std::string_view op
 
 void read_location(pugi::xml_node constraint, std::vector<Rule>& all) {
   const pugi::xml_node expression = constraint.child("rule");
-  const long long score = score_in(expression ? expression : constraint);
+  const long score = score_in(expression ? expression : constraint);
   Rule rule{.id = constraint.attribute("id").value(),
             .kind = score < 0 ? RuleKind::avoid : RuleKind::prefer,
-            .is_mandatory = std::llabs(score) >= infinite_score,
+            .is_mandatory = std::abs(score) >= infinite_score,
             .nodes = expression ? compared_nodes(expression, "eq") : ids_at(constraint, "@node")};
   if (rule.nodes.empty() && score < 0) {
     rule.nodes = compared_nodes(expression, "ne");
@@ -66,9 +64,9 @@ void read_location(pugi::xml_node constraint, std::vector<Rule>& all) {
 void read_pairs(pugi::xml_node constraint, std::vector<Rule>& all) {
   const bool is_order = std::string_view(constraint.name()) == "rsc_order";
   const auto add = [&](pugi::xml_node scored, const std::string& one, const std::string& partner) {
-    const long long score = score_in(scored);
+    const long score = score_in(scored);
     Rule rule{constraint.attribute("id").value(), score < 0 ? RuleKind::apart : RuleKind::together,
-              std::llabs(score) >= infinite_score, one, partner};
+              std::abs(score) >= infinite_score, one, partner};
     if (is_order) {
       const bool is_of_starts = !constraint.select_node(
           "@kind[.='Serialize'] | @first-action[.='stop'] | @then-action[.='stop']");
@@ -97,6 +95,11 @@ void read_pairs(pugi::xml_node constraint, std::vector<Rule>& all) {
 }
 
 }  // namespace
+
+long parse_score(const std::string& text) {
+  if (text.ends_with("INFINITY")) return text.starts_with('-') ? -infinite_score : infinite_score;
+  return std::clamp(std::strtol(text.c_str(), nullptr, 10), -infinite_score, infinite_score);
+}
 
 std::vector<Rule> read_rules(pugi::xml_node configuration) {
   std::vector<Rule> all;

@@ -8,6 +8,8 @@
 
 namespace xvm::agent::pacemaker {
 
+long parse_score(const std::string& text);
+
 // Without those of jobs.
 std::vector<placement::Rule> read_rules(pugi::xml_node configuration);
 

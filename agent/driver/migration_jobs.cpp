@@ -52,10 +52,9 @@ Called watch_copy(const std::shared_ptr<Hypervisor>& h, const Tools& t, const Mi
   const DomainKey key = t.resource->key;
   const MigrationTime time = time_for(*h, t);
   if (!time.fits) {
-    return {
-        CallOutcome::refused,
-        fmt::format("transferring the memory once takes {} ms at {} MiB/s, but only {} ms remain",
-                    time.pass_ms, m.bandwidth_mib_s, time.limit_ms)};
+    return {CallOutcome::refused,
+            fmt::format("transferring the memory once takes {} s at {} MiB/s, but only {} s remain",
+                        (time.pass_ms + 999) / 1'000, m.bandwidth_mib_s, time.limit_ms / 1'000)};
   }
   WatchedMigration migration{.migrate = [h, key, order] { return h->migrate(key, order); },
                              .look = [h, key] { return h->progress(key); },

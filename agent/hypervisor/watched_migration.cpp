@@ -29,7 +29,10 @@ std::string text_of(const MigrationProgress& progress) {
       fmt::format("{}% of {} MiB transferred, {} MiB remaining", (total - left) * 100 / total,
                   progress.total_bytes / mib, progress.remaining_bytes / mib);
   if (progress.iteration != 0) text += fmt::format(", iteration {}", progress.iteration);
-  if (progress.bytes_per_s != 0) text += fmt::format(", {} MiB/s", progress.bytes_per_s / mib);
+  if (progress.bytes_per_s != 0) {
+    text += progress.bytes_per_s < mib ? fmt::format(", {} KiB/s", progress.bytes_per_s / 1024)
+                                       : fmt::format(", {} MiB/s", progress.bytes_per_s / mib);
+  }
   if (const std::uint64_t s = seconds_left(progress).value_or(0); s >= 10) {
     text +=
         s < 120 ? fmt::format(", about {} s left", s) : fmt::format(", about {} min left", s / 60);
@@ -37,7 +40,11 @@ std::string text_of(const MigrationProgress& progress) {
   if (progress.slowed_percent != 0) {
     text += fmt::format(", vCPUs throttled by {}%", progress.slowed_percent);
   }
-  if (progress.pause_ms != 0) text += fmt::format(", expected downtime {} ms", progress.pause_ms);
+  if (progress.pause_ms != 0) {
+    text += progress.pause_ms < 10'000
+                ? fmt::format(", expected downtime {} ms", progress.pause_ms)
+                : fmt::format(", expected downtime {} s", progress.pause_ms / 1'000);
+  }
   return text;
 }
 

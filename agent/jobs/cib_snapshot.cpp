@@ -10,6 +10,7 @@
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/crm/restart_mark.hpp"
+#include "agent/crm/rules.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_constraints.hpp"
@@ -56,6 +57,12 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
   for (const auto& [id, name] : pacemaker::health_bans_in(all)) {
     if (const auto r = find(id))
       configuration.resources[*r].health_bans |= jobs::only(node_called(name));
+  }
+  for (const placement::Rule& rule : pacemaker::read_rules(all)) {
+    if (rule.is_mandatory || !rule.is_own_colocation()) continue;
+    for (const std::string& id : {rule.resource, rule.partner}) {
+      if (const auto r = find(id)) resources[*r].has_optional_rule = guests_.contains(id);
+    }
   }
   read_status();
   plan = plan_of(schedule_);
@@ -117,6 +124,7 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
   const pacemaker::CibValues values(cib().child("configuration"), primitive);
   const Config config = pacemaker::take_parameters(guests_[id].values).settings.config;
   state.kind = ResourceKind::guest;
+  state.priority = pacemaker::parse_score(values.meta("priority"));
   // The resources inside a guest node depend on it without any constraint.
   state.takes_jobs = is_qemu(config.uri.empty() ? default_uri() : config.uri) &&
                      has_plain_parameters(values, primitive) &&

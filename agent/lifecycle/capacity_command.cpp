@@ -1,11 +1,14 @@
 #include "agent/lifecycle/capacity_command.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/definition_command.hpp"
+#include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
-#include "agent/placement/placement_text.hpp"
 #include "agent/status/guest_places.hpp"
 #include "agent/status/known_resources.hpp"
+#include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -16,6 +19,10 @@ namespace {
 
 using CapacityEdits = Checked<placement::Edits, std::string>;
 using DefinedNeeds = std::map<std::string, placement::Amounts>;
+
+constexpr const char* default_strategy =
+    "with placement-strategy=default Pacemaker ignores capacity; to remove that: crm_attribute "
+    "--name placement-strategy --delete";
 
 DefinedNeeds defined_needs(const ResourceNames& guests) {
   DefinedNeeds all;
@@ -42,13 +49,8 @@ placement::MemoryFacts facts_for(const CibSnapshot& s, const CrmClient& crm, Def
 
 CapacityEdits edits_to_switch_on(placement::Capacity capacity, const placement::MemoryFacts& facts,
                                  const CapacityOrder& wanted) {
-  if (capacity.strategy == "default") {
-    return std::string(
-        "with placement-strategy=default Pacemaker ignores capacity; remove that first: "
-        "crm_attribute --name placement-strategy --delete");
-  }
-  if (facts.reports.empty())
-    return std::string("no node reports its memory: that needs QEMU and the service ha-xvm");
+  if (capacity.strategy == "default") return std::string(default_strategy);
+  if (!is_qemu(default_uri())) return std::string("capacity is counted only for QEMU");
   auto settings = capacity.settings.value_or(placement::CapacitySettings{});
   settings.overcommit = wanted.overcommit.value_or(settings.overcommit);
   if (wanted.reserve_mib) settings.reserve = wanted.reserve_mib;
@@ -67,24 +69,54 @@ CapacityEdits edits_to_switch_on(placement::Capacity capacity, const placement::
   return edits;
 }
 
-void configure_in_place(ClusterOperation& operation, const CrmClient& crm,
+// `s` has the nodes and the guests' places, `after` the amounts.
+std::vector<std::string> capacity_warnings(const CrmClient& crm, const CibSnapshot& s,
+                                           const Schedule& after) {
+  std::vector<std::string> warnings = warnings_of_node_loss(crm, after);
+  pugi::xml_document document;
+  (void)pacemaker::load_cib(document, after.cib);
+  const placement::Capacity capacity =
+      pacemaker::read_capacity(pacemaker::configuration_of(document));
+  if (!capacity.settings) return warnings;
+  if (capacity.strategy == "default") warnings.emplace_back(default_strategy);
+  const placement::MemoryFacts facts = facts_for(s, crm, {});
+  for (const auto& [node, mib] : shortfalls(capacity, facts))
+    warnings.push_back(fmt::format("the guests on {} need {} MiB more than it has", node, mib));
+  for (const CrmNode& node : after.status.nodes) {
+    const auto is_hosted = [&](const std::string& guest) {
+      return after.status.can_run(guest, node);
+    };
+    if (node.is_member() && !facts.reports.contains(node.name) &&
+        std::ranges::any_of(capacity.guests, is_hosted))
+      warnings.push_back(node.name +
+                         " does not report its memory: upgrade or start the service ha-xvm there");
+  }
+  return warnings;
+}
+
+// Once capacity is on, more room may let a guest start, and others make way for it.
+std::string objection_to_switching_on(const CibSnapshot& s, const jobs::Plan& plan) {
+  for (jobs::Resource r = 0; r < plan.size() && !s.has_capacity; ++r) {
+    if (plan[r].stops_on == 0 || s.plan[r].stops_on != 0) continue;
+    return fmt::format(
+        "Pacemaker would {} {} for the new capacity; nothing was changed. See crm_simulate "
+        "--live-check --show-utilization",
+        plan[r].starts_on == 0 ? "stop" : "move", s.id_of(r));
+  }
+  return {};
+}
+
+void configure_capacity(ClusterOperation& operation, const CrmClient& crm,
                         const ClusterOperation::Editor& editor) {
-  std::string goal;
-  operation.configure(editor, [&]() -> std::string {
+  Schedule goal;
+  const bool is_done = operation.configure(editor, [&] {
     const CibSnapshot& s = operation.snapshot();
-    const jobs::Plan plan = s.forecast(operation.plan().goal);
-    goal = s.schedule_of(operation.plan().goal).cib;
-    for (jobs::Resource r = 0; r < plan.size(); ++r) {
-      if (plan[r].stops_on == 0 || s.plan[r].stops_on != 0) continue;
-      return fmt::format(
-          "Pacemaker would {} {} for the new capacity; nothing was changed. See crm_simulate "
-          "--live-check --show-utilization",
-          plan[r].starts_on == 0 ? "stop" : "move", s.id_of(r));
-    }
-    return {};
+    goal = s.schedule_of(operation.plan().goal);
+    return objection_to_switching_on(s, s.forecast(operation.plan().goal));
   });
-  if (operation.outcome.error.empty())
-    operation.outcome.warnings = warnings_of_node_loss(crm, goal);
+  if (!operation.outcome.error.empty()) return;
+  const CibSnapshot& s = operation.snapshot();
+  operation.outcome.warnings = capacity_warnings(crm, s, is_done ? s.schedule() : goal);
 }
 
 }  // namespace
@@ -92,10 +124,13 @@ void configure_in_place(ClusterOperation& operation, const CrmClient& crm,
 Outcome switch_capacity_on(const CapacityOrder& wanted, const OperationOrder& order) {
   ClusterOperation operation(order);
   if (!operation.read()) return operation.outcome;
-  ResourceNames off = operation.guests();
-  std::erase_if(off, [&](const std::string& guest) { return !operation.node_of(guest).empty(); });
-  const DefinedNeeds defined = defined_needs(off);
-  configure_in_place(operation, order.crm, [&](const CibSnapshot& s) {
+  ResourceNames unreported = operation.guests();
+  for (const auto& [name, node] : facts_for(operation.snapshot(), order.crm, {}).reports) {
+    for (const placement::DomainMemory& domain : node.domains)
+      std::erase(unreported, domain.resource);
+  }
+  const DefinedNeeds defined = defined_needs(unreported);
+  configure_capacity(operation, order.crm, [&](const CibSnapshot& s) {
     return edits_to_switch_on(capacity_in(s), facts_for(s, order.crm, defined), wanted);
   });
   if (operation.outcome.error.empty() && !order.is_dry_run)
@@ -115,10 +150,18 @@ Outcome update_needs(const ResourceNames& guests, const OperationOrder& order) {
   if (options.output.find(placement::overcommit_option) == std::string::npos) return {};
   ClusterOperation operation(order);
   const DefinedNeeds defined = defined_needs(guests);
-  configure_in_place(operation, order.crm, [&](const CibSnapshot& s) {
+  configure_capacity(operation, order.crm, [&](const CibSnapshot& s) {
     return update_capacity(capacity_in(s), facts_for(s, order.crm, defined));
   });
   return operation.outcome;
+}
+
+void update_need_and_warn(const std::string& guest) {
+  const Outcome outcome = update_needs({guest}, {.timeout_s = 60});
+  print(to_text(outcome));
+  if (!outcome.error.empty())
+    print("warning: run xvm capacity on, because the capacity is not updated: " + outcome.error +
+          "\n");
 }
 
 Checked<CapacityReport, std::string> report_capacity(const CrmClient& crm) {
@@ -131,13 +174,8 @@ Checked<CapacityReport, std::string> report_capacity(const CrmClient& crm) {
   const auto settings = capacity.settings.value_or(placement::CapacitySettings{});
   CapacityReport report{.is_on = s.has_capacity,
                         .overcommit = fmt::format("{}", settings.overcommit),
-                        .warnings = warnings_of_node_loss(crm, answer.output)};
-  placement::Places places = s.schedule().places_afterwards();
-  for (const CrmResource& r : status.resources) {
-    if (!r.disabled && places[r.id].empty() &&
-        !lack_of_room(r.id, capacity, status, places).empty())
-      report.waiting.push_back(r.id);
-  }
+                        .waiting = FreeRoom(s.cib().child("configuration")).waiting(s.schedule()),
+                        .warnings = capacity_warnings(crm, s, s.schedule())};
   if (!report.is_on) {
     capacity.settings = settings;
     pugi::xml_document copy;
@@ -150,8 +188,10 @@ Checked<CapacityReport, std::string> report_capacity(const CrmClient& crm) {
     for (const auto& [pool, mib] : amounts) {
       if (!pool.starts_with("xvm-")) continue;
       report.nodes.push_back({node, status.is_member(node), pool,
-                              mib == placement::unlimited ? std::nullopt : std::optional(mib),
-                              placement::amount_in(used, pool)});
+                              mib == placement::unlimited
+                                  ? std::nullopt
+                                  : std::optional(static_cast<std::uint64_t>(mib)),
+                              static_cast<std::uint64_t>(placement::amount_in(used, pool))});
     }
   }
   return report;

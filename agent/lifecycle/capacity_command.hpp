@@ -18,12 +18,15 @@ Outcome switch_capacity_off(const OperationOrder& order);
 // while capacity is off.
 Outcome update_needs(const ResourceNames& guests, const OperationOrder& order);
 
+// ... and prints its warnings.
+void update_need_and_warn(const std::string& guest);
+
 struct NodeCapacity {
   std::string node{};
   bool is_online = false;
-  std::string pool{};                          // a utilization attribute
-  std::optional<std::int64_t> capacity_mib{};  // none: not known
-  std::int64_t used_mib = 0;
+  std::string pool{};                           // a utilization attribute
+  std::optional<std::uint64_t> capacity_mib{};  // none: not known
+  std::uint64_t used_mib = 0;
 };
 
 struct CapacityReport {

@@ -123,10 +123,7 @@ class EditCommand {
   int tell(const DefinitionEnd& end) const {
     if (!end.is_done) return complain(end.message);
     print(end.message + "\n");
-    if (wishes_.is_dry_run) return all_is_well;
-    const Outcome outcome = update_needs({resource_}, {.timeout_s = 60});
-    print(to_text(outcome));
-    if (!outcome.error.empty()) print("warning: the capacity is not set: " + outcome.error + "\n");
+    if (!wishes_.is_dry_run) update_need_and_warn(resource_);
     return all_is_well;
   }
 

@@ -285,6 +285,7 @@ class ProtectCommand {
       print(fmt::format("{}: {}protected{} ({} on {})\n", name, is_dry_run_ ? "would be " : "", as,
                         state, guest.node));
       for (const std::string& note : guest.notes) print("  " + note + "\n");
+      if (is_dry_run_) tell_lacks(guest);
       if (guest.stickiness.empty()) continue;
       print(fmt::format("  resource-stickiness={} keeps it there despite a location preference\n",
                         guest.stickiness));
@@ -318,6 +319,35 @@ class ProtectCommand {
     std::fflush(stdout);
   }
 
+  // As xvm set does for a new priority.
+  void align_rules() const {
+    if (!wishes_.priority || facts_.cib.find(placement::own_rule_prefix) == std::string::npos)
+      return;
+    const std::string setting = fmt::format("priority={}", *wishes_.priority);
+    for (const GuestToProtect& guest : plan_.guests) {
+      if (guest.is_new || !guest.obstacle.empty()) continue;
+      if (!change_settings(guest.resource, {setting}, {.timeout_s = 60}).error.empty())
+        complain(fmt::format("its rules do not follow the new priority yet: xvm set {} {}",
+                             guest.resource, setting));
+    }
+  }
+
+  // A real run ends with xvm check, which finds this too.
+  void tell_lacks(const GuestToProtect& guest) const {
+    const NodeInventory& home = facts_.inventory.at(guest.node);
+    for (const ListedGuest& one : home.guests) {
+      if (one.key.uuid != guest.key.uuid || is_toolstack(home.uri)) continue;
+      for (const auto& [node, there] : facts_.inventory) {
+        if (!there.trouble.empty()) continue;
+        const auto lacks = bounded(10'000, [uri = there.uri, xml = one.definition] {
+          return lacks_here(uri, {xml}).value_or(std::vector<std::string>());
+        });
+        for (const std::string& lack : lacks.value_or(std::vector<std::string>()))
+          print(fmt::format("  warning: on {}: {}\n", node, text::one_line(lack)));
+      }
+    }
+  }
+
   int conclude() {
     std::fflush(stdout);
     std::vector<std::string> check{"/proc/self/exe", "check"};
@@ -337,6 +367,7 @@ class ProtectCommand {
                            *nodes.begin(), resource));
     }
     tell_capacity();
+    align_rules();
     const int code = run_in_foreground(check);
     if (code == all_is_well) return unclaimed.empty() ? all_is_well : somebody_should_look;
     return code == somebody_should_look ? code : refused_or_failed;

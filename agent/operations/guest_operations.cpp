@@ -2,7 +2,7 @@
 
 #include "agent/operations/plan_text.hpp"
 #include "agent/pacemaker/other_agents.hpp"
-#include "agent/placement/placement_text.hpp"
+#include "agent/placement/free_room.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -90,10 +90,13 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
     for (const std::string& resource : guests) clear_failures(operation, now, resource);
   }
   if (waits) operation.settle(guests);
-  if (const CibSnapshot& s = operation.snapshot();
-      s.has_capacity && operation.outcome.error.empty()) {
-    operation.outcome.warnings = warnings_of_node_loss(
-        order.crm, waits ? s.text() : s.schedule_of(operation.plan().goal).cib);
+  if (operation.outcome.error.empty() && operation.snapshot().has_capacity) {
+    const CibSnapshot& s = operation.snapshot();
+    const Schedule& after = waits ? s.schedule() : s.schedule_of(operation.plan().goal);
+    operation.outcome.warnings = warnings_of_node_loss(order.crm, after);
+    for (const std::string& guest : FreeRoom(s.cib().child("configuration")).waiting(after)) {
+      if (!waits) operation.outcome.warnings.push_back(guest + " has to wait for room");
+    }
   }
   if (!waits) return operation.outcome;
   for (const std::string& resource : guests) report_running(operation, resource);
@@ -130,8 +133,9 @@ Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
 Outcome restart_guest(const std::string& resource, const std::string& target,
                       const OperationOrder& order) {
   ClusterOperation operation(order);
-  const bool waits = operation.apply({.command = Command::restart, .is_forced = order.is_forced},
-                                     {resource}, target);
+  const bool waits = operation.apply(
+      {.command = Command::restart, .consent = order.consent, .is_forced = order.is_forced},
+      {resource}, target);
   const bool has_job = operation.submission() == jobs::Submission::queued;
   if (has_job && (waits || follows_anyway(operation, order))) {
     operation.settle({resource});

@@ -1,8 +1,11 @@
 #include "agent/operations/guest_settings.hpp"
 
+#include "agent/control/node_names.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/operations/plan_text.hpp"
+#include "agent/operations/rule_operations.hpp"
+#include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "model/settings/recommended_settings.hpp"
 
@@ -135,6 +138,14 @@ std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jo
   pacemaker::write_edits(after, edits);
   const std::vector<KnownSetting> known = known_settings();
   for (const Attribute& a : edits.attributes) {
+    if (a.name == "nodelist") {
+      for (const std::string& node :
+           pacemaker::take_parameters({{"domain", "guest"}, {a.name, a.value}})
+               .settings.config.nodelist) {
+        const std::vector<std::string> nodes = s.schedule().status.node_names();
+        if (name_in_cluster(node, nodes).empty()) return unless_known("node", node, nodes);
+      }
+    }
     if (!a.value.empty() && configured_value(after, a) != a.value)
       return a.name + " comes from a template, a shared set or a hold; nothing was changed";
     const bool restarts = std::ranges::find(known, a.name, &KnownSetting::key)->restarts &&
@@ -171,15 +182,21 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
     return guest ? objection_to(*edits, operation.snapshot(), *guest, order.consent)
                  : refusal_of(node::TaskEnd::no_resource, resource, "");
   };
-  const bool is_done = operation.configure([&](const CibSnapshot&) { return *edits; }, review);
+  const bool sets_priority =
+      std::ranges::count(edits->attributes, "priority", &Attribute::name) > 0;
+  const auto editor = [&](const CibSnapshot& s) {
+    placement::Edits all = *edits;
+    if (sets_priority) align_rules_with_priorities(s, all);
+    return all;
+  };
+  const bool is_done = operation.configure(editor, review);
   Outcome& outcome = operation.outcome;
   if (is_done) {
     outcome.summary =
         fmt::format("{} {}: {}", resource, outcome.has_changed ? "now has" : "already has",
                     fmt::join(assignments, " "));
   }
-  if (outcome.error.empty() && !operation.snapshot().has_capacity &&
-      std::ranges::count(edits->attributes, "priority", &Attribute::name) > 0)
+  if (outcome.error.empty() && !operation.snapshot().has_capacity && sets_priority)
     outcome.warnings.emplace_back(priority_without_capacity);
   return outcome;
 }

@@ -1,5 +1,7 @@
 #include "agent/operations/plan_text.hpp"
 
+#include "agent/placement/free_room.hpp"
+#include "model/jobs/placement.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -46,6 +48,33 @@ std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
   return refusal_of(plan.refusal, guest, s.name_of(change.node));
 }
 
+// Pacemaker would let two guests swap their nodes, and overfill both while they are copied.
+std::string full_target(const CibSnapshot& s, const jobs::Change& change,
+                        const jobs::PlannedChange& plan) {
+  if (!s.has_capacity || plan.refusal != node::TaskEnd::done ||
+      plan.submission == jobs::Submission::later)
+    return {};
+  std::map<std::string, std::string> targets;
+  if (change.command == jobs::Command::migrate)
+    targets[s.id_of(change.guests.front())] = s.name_of(change.node);
+  if (!change.edits.added_rules.empty()) {
+    for (const ScheduledAction& a : s.schedule_of(plan.goal).actions) {
+      if (a.migrates()) targets[a.subject] = a.to;
+    }
+  }
+  if (targets.empty()) return {};
+  const FreeRoom room(s.cib().child("configuration"));
+  const placement::Places places =
+      s.schedule_of(after_migrations(s.configuration)).places_afterwards();
+  for (const auto& [guest, node] : targets) {
+    if (const std::string lack = room.lack_on({node}, guest, places); !lack.empty())
+      return fmt::format(
+          "there is no room for {}: {}. Move or stop another guest first; see xvm capacity", guest,
+          lack);
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Change& change,
@@ -54,6 +83,9 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
   std::vector<PlannedAction> all;
   for (const ScheduledAction& a : s.schedule_of(plan.goal).actions) {
     if (!a.is_of_resource || a.is_blocked) continue;
+    // A fence device works wherever it is placed.
+    const CrmResource* seen = s.schedule().status.resource(a.subject);
+    if (a.action == "move" && seen != nullptr && seen->agent.starts_with("stonith:")) continue;
     PlannedAction& one = all.emplace_back(PlannedAction{a.subject, a.action, a.to});
     if (change.command == jobs::Command::restart && a.action == "stop") one.action = "restart";
     const auto r = s.find(a.subject);
@@ -68,10 +100,17 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
 
 std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
                        const jobs::PlannedChange& plan) {
+  if (std::string full = full_target(s, change, plan); !full.empty()) return full;
   if (!plan.is_refused()) return {};
   const bool migrates = change.command == jobs::Command::migrate;
   if (plan.refusal != node::TaskEnd::done)
     return (migrates ? "cannot migrate: " : "") + obstacle_of(s, change, plan);
+  if (change.command == jobs::Command::restart) {
+    return fmt::format(
+        "a guest that waits for room would take the place of {}, which would stay off; nothing was "
+        "changed. Stop the one that waits (xvm capacity), or add --allow-stop",
+        s.id_of(change.guests.front()));
+  }
   if (!migrates) return missing_consent(s, plan);
   return fmt::format("cannot migrate {} to {}: because {}, {}", s.id_of(change.guests.front()),
                      s.name_of(change.node),

@@ -1,6 +1,5 @@
 #include "agent/operations/rule_operations.hpp"
 
-#include "agent/crm/cib_values.hpp"
 #include "agent/crm/rules.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/placement/placement_text.hpp"
@@ -17,7 +16,10 @@ using placement::Rule;
 using placement::RuleKind;
 using RuleEdits = Checked<Edits, std::string>;
 
-constexpr std::string_view own_rule_prefix = "xvm-rule-";
+std::string id_for(const Rule& rule) {
+  return fmt::format("{}{}-{}{}{}", placement::own_rule_prefix, rule.resource,
+                     xvm::to_text(rule.kind), rule.has_partner() ? "-" : "", rule.partner);
+}
 
 class RuleEditor {
  public:
@@ -30,8 +32,7 @@ class RuleEditor {
     if (std::string wrong = check_names(order); !wrong.empty()) return wrong;
     Edits edits;
     for (Rule& rule : rules_of(order)) {
-      rule.id = fmt::format("{}{}-{}{}{}", own_rule_prefix, rule.resource, to_text(rule.kind),
-                            rule.has_partner() ? "-" : "", rule.partner);
+      rule.id = id_for(rule);
       for (const Rule& old : present_) {
         const bool is_whole = std::ranges::count(present_, old.id, &Rule::id) == 1;
         if (old.id != rule.id && !(old.says_the_same(rule) && is_whole)) continue;
@@ -86,14 +87,10 @@ class RuleEditor {
     return {};
   }
 
-  // Of two resources, the one that gives way has the lower rank.
-  std::tuple<bool, long, bool> rank_of(const std::string& id) const {
-    const auto r = s_.find(id);
-    if (!r) return {true, 0, false};
-    const std::string priority =
-        pacemaker::CibValues(configuration_, s_.primitive(*r)).meta("priority");
-    return {false, std::strtol(priority.c_str(), nullptr, 10),
-            s_.resources[*r].is_any_guest() && !s_.resources[*r].can_migrate};
+  // Of two guests, the one that gives way has the lower rank.
+  std::pair<long, bool> rank_of(const std::string& id) const {
+    const jobs::ResourceState& guest = s_.resources[s_.find(id).value_or(0)];
+    return {guest.priority, !guest.can_migrate};
   }
 
   std::vector<Rule> rules_of(const RuleOrder& order) const {
@@ -103,7 +100,9 @@ class RuleEditor {
       rule.nodes = {names.begin() + 1, names.end()};
       return {rule};
     }
-    if (order.kind != RuleKind::after)
+    // Only the administrator knows whether another resource needs the guest, or the guest needs it.
+    const auto is_guest = [this](const std::string& id) { return s_.guests().contains(id); };
+    if (order.kind != RuleKind::after && std::ranges::all_of(names, is_guest))
       std::ranges::stable_sort(names, {}, [this](const std::string& id) { return rank_of(id); });
     std::vector<Rule> rules;
     for (std::size_t i = 0; i < (order.kind == RuleKind::after ? 1 : names.size() - 1); ++i) {
@@ -139,6 +138,25 @@ class RuleEditor {
 };
 
 }  // namespace
+
+void align_rules_with_priorities(const CibSnapshot& s, Edits& edits) {
+  const auto priority_of = [&](const std::string& guest) {
+    for (const placement::Attribute& a : edits.attributes) {
+      if (a.owner == guest && a.name == "priority") return pacemaker::parse_score(a.value);
+    }
+    return s.resources[s.find(guest).value_or(0)].priority;
+  };
+  for (Rule& rule : pacemaker::read_rules(s.cib().child("configuration"))) {
+    if (!rule.is_own_colocation() || !s.guests().contains(rule.resource) ||
+        !s.guests().contains(rule.partner) ||
+        priority_of(rule.resource) <= priority_of(rule.partner))
+      continue;
+    edits.removed_rules.push_back(rule.id);
+    std::swap(rule.resource, rule.partner);
+    rule.id = id_for(rule);
+    edits.added_rules.push_back(std::move(rule));
+  }
+}
 
 Outcome add_rule(const RuleOrder& rule, const OperationOrder& order) {
   ClusterOperation operation(order);

@@ -11,6 +11,10 @@ struct RuleOrder {
   bool is_mandatory = false;
 };
 
+// Pacemaker places a rule's partner first, whatever its priority. So this turns those of our rules
+// around whose partner would have the lower one after these edits.
+void align_rules_with_priorities(const CibSnapshot& s, placement::Edits& edits);
+
 // It replaces one that says the same, and an earlier choice of nodes.
 Outcome add_rule(const RuleOrder& rule, const OperationOrder& order);
 

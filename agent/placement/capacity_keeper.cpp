@@ -2,7 +2,7 @@
 
 #include "agent/control/watch_list.hpp"
 #include "agent/crm/placement_edits.hpp"
-#include "agent/crm/rules.hpp"
+
 #include "agent/definitions/libvirt_files.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/placement/node_memory.hpp"
@@ -14,17 +14,6 @@
 
 namespace xvm::agent {
 namespace {
-
-std::vector<jobs::Resource> guests_with_wishes(const CibSnapshot& s) {
-  std::set<jobs::Resource> guests;
-  for (const placement::Rule& rule : pacemaker::read_rules(s.cib().child("configuration"))) {
-    if (rule.is_mandatory || rule.kind >= placement::RuleKind::after) continue;
-    for (const std::string& id : {rule.resource, rule.partner}) {
-      if (const auto r = s.find(id); r && s.guests().contains(id)) guests.insert(*r);
-    }
-  }
-  return {guests.begin(), guests.end()};
-}
 
 class CapacityKeeper {
  public:
@@ -83,16 +72,22 @@ bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& repo
   const CommandRun answer = crm.cib().query();
   if (!answer.succeeded()) return false;
   // The scheduler is costly.
-  if (answer.output.find(placement::overcommit_option) == std::string::npos) return true;
+  if (answer.output.find(placement::overcommit_option) == std::string::npos &&
+      answer.output.find(placement::own_rule_prefix) == std::string::npos)
+    return true;
   const CibSnapshot s(crm, answer.output);
-  if (!s.error().empty() || !s.is_quorate || !is_quiet(s) || !takes_change(s)) return false;
-  const placement::Edits edits = update_capacity(
-      pacemaker::read_capacity(s.cib().child("configuration")), memory_facts(s, reports));
+  if (!s.error().empty() || !s.is_quorate || s.is_busy() || !takes_change(s)) return false;
+  // A guest that a job restarts must find its room again.
+  const placement::Edits edits =
+      is_quiet(s) ? update_capacity(pacemaker::read_capacity(s.cib().child("configuration")),
+                                    memory_facts(s, reports))
+                  : placement::Edits{};
   jobs::Configuration next = with_harmless(s, edits);
   if (next.edits != edits)
-    tell("the capacity is not updated, because Pacemaker would move or stop a guest for it");
-  if (next == s.configuration) next = with_start_despite_rules(s, guests_with_wishes(s));
-  return s.error().empty() && change_cib(crm, [&] { return s.change_to(next); }).empty();
+    tell("the capacity is not updated, because Pacemaker would reboot or stop a guest for it");
+  if (next == s.configuration) next = with_start_despite_rules(s);
+  return s.error().empty() && change_cib(crm, [&] { return s.change_to(next); }).empty() &&
+         is_quiet(s);
 }
 
 void keep_capacity(const std::string& state_folder, const Tell& tell) {

@@ -1,8 +1,8 @@
 // Capacity on Pacemaker's own scheduler.
 #include "agent/placement/capacity_keeper.hpp"
 
+#include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
-#include "agent/placement/placement_text.hpp"
 #include "agent/service/testing/file_cluster.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
@@ -44,7 +44,7 @@ class KeptCapacity : public RealFolder {
 TEST_F(KeptCapacity, LetsTheHigherPriorityRunAsPredicted) {
   cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
   update();
-  EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.run("cat cib")),
+  EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.programs().crm.read()),
               testing::ElementsAre("if n1 fails, there is no room for toy",
                                    "if n2 fails, there is no room for toy"));
   lose("n1");
@@ -57,7 +57,7 @@ TEST_F(KeptCapacity, LetsTheHigherPriorityRunAsPredicted) {
 
 TEST_F(KeptCapacity, StopsNoHealthyGuestForOneOfTheSamePriority) {
   update();
-  EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.run("cat cib")),
+  EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.programs().crm.read()),
               testing::ElementsAre("if n1 fails, there is no room for web-rs",
                                    "if n2 fails, there is no room for toy"));
 }
@@ -73,7 +73,7 @@ TEST_F(KeptCapacity, StopsNothingForAShrunkenNodeOrForUtilizationThatWasIgnored)
 
 TEST_F(KeptCapacity, StartsAGuestThatOnlyAWishKeepsDown) {
   cluster.add_third_node();
-  cluster.add("", R"(<rsc_colocation id="c" rsc="toy" with-rsc="web-rs" score="-20"/>)");
+  cluster.add("", R"(<rsc_colocation id="xvm-rule-c" rsc="toy" with-rsc="web-rs" score="-20"/>)");
   limits = {{"n1", 800}, {"n2", 600}, {"n3", 100}};
   update();
   lose("n2");

@@ -17,8 +17,8 @@ namespace {
 
 // A pool of huge pages is a domain without a name.
 struct MemoryReport {
-  std::int64_t total = 0;
-  std::int64_t limit = 0;
+  std::uint32_t total = 0;
+  std::uint32_t limit = 0;
   std::vector<placement::DomainMemory> huge_pages{};
   std::vector<placement::DomainMemory> domains{};
 };
@@ -43,6 +43,10 @@ struct xvm::json::Shape<xvm::agent::MemoryReport> {
 
 namespace xvm::agent {
 namespace {
+
+std::uint32_t as_reported(std::int64_t mib) {
+  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(mib, 0, placement::unlimited));
+}
 
 std::int64_t kib_in_meminfo(const std::string& root, std::string_view name) {
   std::ifstream lines(root + "/proc/meminfo");
@@ -98,7 +102,7 @@ std::vector<placement::DomainMemory> read_domain_memory(const std::string& state
     const std::string uuid = domain.child_value("uuid");
     const WatchedGuest guest = WatchList(state_folder).find(uuid).value_or(WatchedGuest{});
     for (const auto& [pool, amount] : needs)
-      all.push_back({uuid, domain.child_value("name"), guest.resource, pool, amount});
+      all.push_back({uuid, domain.child_value("name"), guest.resource, pool, as_reported(amount)});
   }
   std::ranges::stable_sort(all, {}, &placement::DomainMemory::uuid);
   return all;
@@ -110,9 +114,9 @@ PrivateAttribute memory_attribute(const CrmClient& crm) {
 }
 
 std::string to_attribute(const placement::NodeMemory& memory) {
-  MemoryReport report{memory.total, memory.limit, {}, memory.domains};
+  MemoryReport report{as_reported(memory.total), as_reported(memory.limit), {}, memory.domains};
   for (const auto& [pool, amount] : memory.huge_pages)
-    report.huge_pages.push_back({.pool = pool, .amount = amount});
+    report.huge_pages.push_back({.pool = pool, .amount = as_reported(amount)});
   return in_one_line(json::dump(report));
 }
 
@@ -125,7 +129,7 @@ placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<Node
   }
   for (const NodeValue& one : reports) {
     auto report = json::parse<MemoryReport>(one.value);
-    if (!report || report->total <= 0) continue;
+    if (!report || report->total == 0) continue;
     placement::NodeMemory& node = facts.reports[one.node];
     node = {report->total, report->limit, {}, std::move(report->domains)};
     for (const auto& pool : report->huge_pages) node.huge_pages[pool.pool] = pool.amount;

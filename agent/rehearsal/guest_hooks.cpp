@@ -1,5 +1,6 @@
 #include "agent/rehearsal/guest_hooks.hpp"
 
+#include <sstream>
 #include "agent/config/text_file.hpp"
 #include "agent/store/definition_files.hpp"
 
@@ -21,6 +22,18 @@ bool has_word(const std::string& text, const std::string& word) {
     if (!goes_on(at - 1) && !goes_on(at + word.size())) return true;
   }
   return false;
+}
+
+std::string without_comments(const std::string& script) {
+  std::string code;
+  std::istringstream lines(script);
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t mark = line.find_first_of("#'\"");
+    const bool is_comment = mark != std::string::npos && line[mark] == '#' &&
+                            (mark == 0 || line[mark - 1] == ' ' || line[mark - 1] == '\t');
+    code += (is_comment ? line.substr(0, mark) : line) + "\n";
+  }
+  return code;
 }
 
 }  // namespace
@@ -46,7 +59,7 @@ HookFiles::HookFiles(const std::string& directory) {
 MatchingHooks HookFiles::with(const std::vector<std::string>& words) const {
   MatchingHooks found;
   for (const auto& [name, file] : files_) {
-    const auto is_in_it = [&text = file.first](const std::string& word) {
+    const auto is_in_it = [text = without_comments(file.first)](const std::string& word) {
       return !word.empty() && has_word(text, word);
     };
     if (std::ranges::any_of(words, is_in_it))

@@ -8,6 +8,8 @@
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/host_programs.hpp"
 #include "agent/status/known_resources.hpp"
+#include "agent/store/atomic_file.hpp"
+#include "agent/store/local_folder.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

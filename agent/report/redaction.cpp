@@ -13,10 +13,16 @@ constexpr std::string_view hidden = "(hidden)";
 
 // Where the first word that suggests one ends.
 std::size_t end_of_secret_name(std::string text) {
-  constexpr std::array words{"passw",   "passphrase", "_pass",         "pwd",   "secret",
-                             "token",   "credential", "_key",          "-key",  "apikey",
-                             "authkey", "community",  "authorization", "cookie"};
+  constexpr std::array words{"passw",   "passphrase", "_pass",         "pwd",    "secret",
+                             "token",   "credential", "_key",          "-key",   "apikey",
+                             "authkey", "community",  "authorization", "cookie", "hexadecimal_kg"};
   for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  // Corosync's token is no secret, and tells why a node was lost.
+  const std::size_t begin = std::min(text.find_first_not_of(" \t"), text.size());
+  const bool is_timeout = text.compare(begin, 5, "token") == 0 &&
+                          text.find_last_not_of("0123456789 ") == text.find(':') &&
+                          text.size() - text.find(':') < 9;
+  if (is_timeout || text.find("[totem ]") != std::string::npos) return std::string::npos;
   std::size_t first = std::string::npos;
   for (const char* word : words) first = std::min(first, text.find(word));
   if (first == std::string::npos) return first;

@@ -48,6 +48,7 @@ struct ClusterSight {
   std::string job{};                 // its state; empty: it has none
   std::set<std::string> draining{};  // nodes
   bool lacks_quorum = false;
+  std::optional<bool> is_quorate{};
   std::vector<std::string> failed_fencings{};                  // nodes that are still unclean
   std::map<std::string, std::vector<ReportedFault>> faults{};  // by member
 };

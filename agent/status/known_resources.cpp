@@ -9,7 +9,6 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
-#include "agent/crm/placement_edits.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
@@ -17,6 +16,7 @@
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
+#include "agent/placement/free_room.hpp"
 #include "agent/placement/placement_text.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/status/cluster_sight.hpp"
@@ -364,9 +364,12 @@ bool is_enabled_in_pacemaker(const std::string& resource) {
 
 std::string lack_of_room(const std::string& resource) {
   const auto cib = cib_snapshot();
-  const placement::Capacity capacity = pacemaker::read_capacity(cib->configuration());
-  if (!capacity.settings) return {};
-  return lack_of_room(resource, capacity, cib->status(), cib->status().places());
+  return FreeRoom(cib->configuration()).lack(resource, cib->status(), cib->status().places());
+}
+
+bool is_in_maintenance_mode() {
+  return pacemaker::is_true(
+      pacemaker::cluster_option(cib_snapshot()->configuration(), "maintenance-mode"));
 }
 
 std::vector<std::string> reasons_for_place(const std::string& resource) {

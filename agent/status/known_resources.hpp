@@ -36,9 +36,11 @@ std::vector<std::string> parameter_mistakes(const std::string& resource);
 // By the configuration that Pacemaker saved last, if it does not answer.
 bool is_enabled_in_pacemaker(const std::string& resource);
 
-// See agent/placement/placement_text.hpp. Empty where Pacemaker does not have that guest.
+// See agent/placement. Empty where Pacemaker does not have that guest.
 std::string lack_of_room(const std::string& resource);
 std::vector<std::string> reasons_for_place(const std::string& resource);
+
+bool is_in_maintenance_mode();  // the whole cluster
 
 bool migrates_under_pacemaker(const std::string& resource);
 

@@ -45,7 +45,8 @@ std::string present_state(const Situation& s, const History& history, std::strin
                               : "nothing");
   }
   return headline_of(s) + labelled("placement:", reasons_for_place) + labelled("history:", events) +
-         labelled("to do now:", tasks) + labelled("not asked:", silent);
+         labelled(s.remarks.empty() ? "to do now:" : "problems:", tasks) +
+         labelled("not asked:", silent);
 }
 
 }  // namespace xvm::agent

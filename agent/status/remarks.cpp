@@ -300,7 +300,11 @@ void remark_on_hold(const Situation& s, Remarks& found) {
 // Whatever leaves it down, unprotected, or with fewer nodes.
 void remark_on_protection(const Situation& s, Remarks& found) {
   if (s.cluster != "Pacemaker") return;
-  if (s.order == Order::unmanaged && !s.is_held && !s.is_blocked) {
+  if (s.is_in_maintenance_mode) {
+    found.emplace_back(
+        "the cluster is in maintenance mode, so nothing restarts it: crm_attribute --name "
+        "maintenance-mode --delete ends that");
+  } else if (s.order == Order::unmanaged && !s.is_held && !s.is_blocked) {
     found.push_back(fmt::format(
         "it is unmanaged or in maintenance, so nothing restarts it: xvm maintenance {} off ends "
         "that, unless it is set for its node or the cluster",

@@ -101,6 +101,11 @@ struct Situation {
   std::string job{};                            // the same
   bool lacks_quorum = false;
   std::string lack_of_room{};  // of a guest that is down
+  std::optional<bool> is_quorate{};
+  bool is_in_maintenance_mode = false;  // the whole cluster
+  // As in its line of the table; only with_table_words() fills them.
+  std::string state{};
+  std::vector<std::string> problems{};
 };
 
 }  // namespace xvm::agent
@@ -183,5 +188,9 @@ struct xvm::json::Shape<xvm::agent::Situation> {
                                      Field{"delaying_stop"sv, &T::delaying_stop},
                                      Field{"job"sv, &T::job},
                                      Field{"lacks_quorum"sv, &T::lacks_quorum},
-                                     Field{"lack_of_room"sv, &T::lack_of_room}};
+                                     Field{"lack_of_room"sv, &T::lack_of_room},
+                                     Field{"quorate"sv, &T::is_quorate},
+                                     Field{"maintenance_mode"sv, &T::is_in_maintenance_mode},
+                                     Field{"state"sv, &T::state},
+                                     Field{"problems"sv, &T::problems}};
 };

@@ -277,7 +277,10 @@ std::string explain(const Situation& s, std::optional<Method> method, std::strin
   if (chosen == all.end()) chosen = all.begin();
   std::string text = s.resource + ": " + in_full(*chosen, s, now, with_steps);
   all.erase(chosen);
-  std::erase_if(all, [&](const KeptDecision& k) { return is_of_another_node(k.decision, s); });
+  std::erase_if(all, [&](const KeptDecision& k) {
+    return is_of_another_node(k.decision, s) ||
+           (!with_steps && k.decision.reason == Reason::nothing_to_do);
+  });
   constexpr std::size_t usually_shown = 6;
   if (!with_steps) all.resize(std::min(all.size(), usually_shown));
   if (!all.empty()) text += "  other recent actions:\n";

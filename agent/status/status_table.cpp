@@ -226,6 +226,15 @@ std::string guest_summary(const std::vector<GuestLine>& lines, const TableStyle&
 
 }  // namespace
 
+std::vector<Situation> with_table_words(std::vector<Situation> all) {
+  for (Situation& s : all) {
+    const GuestLine line = line_of_guest(s);
+    s.state = line.state.substr(0, line.state.find(','));
+    for (const std::string& problem : line.problems) s.problems.push_back(without_numbers(problem));
+  }
+  return all;
+}
+
 std::string status_table(const std::vector<Situation>& all, const TableStyle& style) {
   if (all.empty()) return "0 guests\n";
   std::vector<GuestLine> lines;

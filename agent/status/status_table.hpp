@@ -17,6 +17,9 @@ struct TableStyle {
   bool has_colour = false;
 };
 
+// For JSON, so that other programs count as the table does.
+std::vector<Situation> with_table_words(std::vector<Situation> all);
+
 // Control characters in names and messages are escaped.
 std::string status_table(const std::vector<Situation>& all, const TableStyle& style);
 

@@ -428,6 +428,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (cluster) s.delaying_stop = cluster->delaying_stop;
   if (cluster) s.job = cluster->job;
   s.lacks_quorum = cluster && cluster->lacks_quorum;
+  if (cluster) s.is_quorate = cluster->is_quorate;
   s.is_blocked = cluster && cluster->is_blocked;
   s.is_held = cluster && cluster->is_held;
   s.is_dependency = cluster && cluster->is_dependency;
@@ -466,6 +467,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   if (s.cluster == "Pacemaker" && s.order == Order::serve &&
       std::ranges::none_of(s.nodes, [](const NodeSituation& n) { return n.online == true; }))
     s.lack_of_room = lack_of_room(r.name);
+  s.is_in_maintenance_mode =
+      s.cluster == "Pacemaker" && s.order == Order::unmanaged && is_in_maintenance_mode();
   s.remarks = remarks_on(s);
   if (s.remarks.empty() && s.cluster.empty() && s.claim.claim.state != ClaimState::held &&
       is_enabled_in_pacemaker(r.name)) {

@@ -175,6 +175,16 @@ class ChangePlanner {
     p_.submission = submit_shutdown(
         s_, p_.next, {r}, {.goal = Goal::restart, .target = node_, .is_forced = change_.is_forced});
     if (is_left_to_pacemaker() && is_to_stay_off(r)) refuse(TaskEnd::disabled, r);
+    if (s_.has_capacity && !change_.consent.stop && loses_room(r)) p_.without_consent = {{r, true}};
+  }
+
+  // While it is off, a guest that has waited takes its place, and need not give it back.
+  bool loses_room(Resource guest) const {
+    const Plan plan = s_.forecast(p_.goal);
+    return std::ranges::any_of(our_guests(), [&](Resource r) {
+      return plan[r].stops_on == 0 && plan[r].starts_on != 0 && !s_.plan[r].exists() &&
+             s_.resources[r].priority >= s_.resources[guest].priority;
+    });
   }
 
   void migrate(Resource r) {
@@ -236,7 +246,9 @@ class ChangePlanner {
   void prepare_configuration() {
     Plan plan = configure();
     if (plan.empty() || p_.is_refused()) return;
-    if (!std::ranges::all_of(change_.edits.added_rules, &placement::Rule::is_mandatory)) {
+    // A rule that is only turned around for a new priority moves nobody.
+    if (change_.edits.attributes.empty() &&
+        !std::ranges::all_of(change_.edits.added_rules, &placement::Rule::is_mandatory)) {
       Configuration insisting = p_.goal;
       insisting.edits.outweighs_stickiness = true;
       plan = s_.forecast(insisting);
@@ -293,6 +305,8 @@ class ChangePlanner {
       const auto chosen = static_cast<Node>(std::countr_zero(plan[r].starts_on));
       if (!has(s_.resources[r].nodes, node_)) continue;
       refuse_unwritable_source(r);
+      if (s_.has_capacity && plan[r].stops_on != 0 && plan[r].starts_on == 0 && find_room(r))
+        plan = s_.forecast(p_.goal);
       if (!s_.is_worse_for(r, chosen)) continue;
       const Node target = healthy_target(s_, p_.goal, r);
       if (target == no_node) {
@@ -303,6 +317,20 @@ class ChangePlanner {
       plan = s_.forecast(p_.goal);
     }
     return plan;
+  }
+
+  // A job also tries a node that only a "should" rule speaks against (upkeep.hpp).
+  bool find_room(Resource guest) {
+    if (!s_.resources[guest].has_optional_rule || !s_.resources[guest].can_migrate) return false;
+    for (const Node target : targets_for_drain(s_, guest)) {
+      Configuration told = p_.goal;
+      told.resources[guest].job = {Goal::evacuate, JobState::moving, node_, target};
+      if (target == node_ || s_.is_worse_for(guest, target) || fit_of(s_, told, guest) != Fit::yes)
+        continue;
+      p_.goal = told;
+      return true;
+    }
+    return false;
   }
 
   // Pacemaker does not wait for such a guest. What we hold for it stays held.

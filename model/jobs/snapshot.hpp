@@ -112,6 +112,8 @@ struct ResourceState {
   bool stays_on_failure = true;  // of a migration
   bool allows_unhealthy_nodes = false;
   std::vector<node::FaultSet> faults{};  // by node; may be empty
+  long priority = 0;
+  bool has_optional_rule = false;  // of xvm rule: it should run with another, or apart
 
   // By an administrator's will, or because it is blocked.
   constexpr bool is_left_alone() const { return !is_managed && !is_set_by_us(hold); }

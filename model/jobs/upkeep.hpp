@@ -6,11 +6,11 @@
 
 namespace xvm::jobs {
 
-// They disturb no guest, unless that lets a waiting one of a higher priority start.
+// They shut no guest down, unless that lets a waiting one of a higher priority start.
 Configuration with_harmless(const Snapshot& s, const placement::Edits& edits);
 
 // To Pacemaker, a "should" rule forbids a node as long as another one is online, even if that one
-// is full. A pin lets one of these guests start all the same, and its stickiness keeps it there.
-Configuration with_start_despite_rules(const Snapshot& s, const std::vector<Resource>& guests);
+// is full. A pin lets one such guest start all the same, and its stickiness keeps it there.
+Configuration with_start_despite_rules(const Snapshot& s);
 
 }  // namespace xvm::jobs

@@ -21,7 +21,7 @@ void update_needs(Capacity& next, const MemoryFacts& facts) {
   for (const auto& [name, node] : facts.reports) {
     for (const DomainMemory& domain : node.domains) {
       std::int64_t& need = known[domain.resource][domain.pool];
-      need = std::max(need, domain.amount);
+      need = std::max<std::int64_t>(need, domain.amount);
     }
   }
   for (auto& [resource, needs] : next.needs) {
@@ -152,6 +152,18 @@ Overcommitment overcommitment_of(const Capacity& present, const MemoryFacts& fac
     if (factor > most.factor) most = {name, factor};
   }
   return most;
+}
+
+std::map<std::string, std::int64_t> shortfalls(const Capacity& present, const MemoryFacts& facts) {
+  std::map<std::string, std::int64_t> missing;
+  for (const auto& [name, node] : facts.reports) {
+    const Amounts room = room_on(node, present, present.settings.value_or(CapacitySettings{}));
+    for (const auto& [pool, used] : used_on(name, present, facts.places)) {
+      if (is_ours(pool) && used > amount_in(room, pool))
+        missing[name] += used - amount_in(room, pool);
+    }
+  }
+  return missing;
 }
 
 std::map<std::string, std::int64_t> nodes_without_room(const std::string& resource,

@@ -26,7 +26,7 @@ struct DomainMemory {
   std::string name{};
   std::string resource{};  // empty: it is not protected
   std::string pool{};      // a utilization attribute
-  std::int64_t amount = 0;
+  std::uint32_t amount = 0;
 };
 
 struct NodeMemory {
@@ -51,9 +51,6 @@ struct Capacity {
   std::set<std::string> guests{};          // those resources that are ours
 };
 
-// By resource, the nodes where it is active.
-using Places = std::map<std::string, std::set<std::string>>;
-
 struct MemoryFacts {
   std::map<std::string, NodeMemory> reports{};
   std::map<std::string, Amounts> defined{};  // by resource: the need of its next boot, where known
@@ -70,6 +67,9 @@ struct Overcommitment {
 };
 // Of the fullest node.
 Overcommitment overcommitment_of(const Capacity& present, const MemoryFacts& facts);
+
+// By node, how much more its guests need than it has. Pacemaker is not told of that.
+std::map<std::string, std::int64_t> shortfalls(const Capacity& present, const MemoryFacts& facts);
 
 std::int64_t amount_in(const Amounts& amounts, const std::string& name);
 Amounts used_on(const std::string& node, const Capacity& capacity, const Places& places);

@@ -70,6 +70,15 @@ bool Rule::says_the_same(const Rule& other) const {
          (kind < RuleKind::after && resource == other.partner && partner == other.resource);
 }
 
+bool forbids(const Rule& rule, const std::string& node, const Places& places) {
+  if (!rule.is_mandatory) return false;
+  if (!rule.has_partner())
+    return rule.kind == (lists(rule, node) ? RuleKind::avoid : RuleKind::only);
+  const auto partner = places.find(rule.partner);
+  if (partner == places.end()) return false;
+  return rule.kind == (partner->second.contains(node) ? RuleKind::apart : RuleKind::together);
+}
+
 std::vector<Rule> clashes_with(const Rule& added, const std::vector<Rule>& present,
                                const std::vector<std::string>& nodes) {
   const Names all(nodes.begin(), nodes.end());

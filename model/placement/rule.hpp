@@ -2,6 +2,8 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -17,6 +19,8 @@ enum class RuleKind : std::uint8_t {
   other,  // by a node attribute, a date, a role or a ticket
 };
 
+inline constexpr const char* own_rule_prefix = "xvm-rule-";
+
 struct Rule {
   std::string id{};  // a constraint with resource sets is several rules of one id
   RuleKind kind = RuleKind::other;
@@ -26,6 +30,9 @@ struct Rule {
   std::vector<std::string> nodes{};
 
   bool has_partner() const { return kind <= RuleKind::after; }
+  bool is_own_colocation() const {
+    return kind < RuleKind::after && id.starts_with(own_rule_prefix);
+  }
   bool is_about(const std::string& one) const { return resource == one || partner == one; }
   // Whatever their strength.
   bool says_the_same(const Rule& other) const;
@@ -36,6 +43,12 @@ struct Rule {
 // when it has to place the guest, and never moves, reboots or stops one for it.
 inline constexpr int partner_score = 20;
 inline constexpr int node_score = 10;
+
+// By resource, the nodes where it is active.
+using Places = std::map<std::string, std::set<std::string>>;
+
+// It is mandatory, and keeps its resource from that node while the others stay where they are.
+bool forbids(const Rule& rule, const std::string& node, const Places& places);
 
 // Those of `present` that `added` contradicts, and no more than it takes. Empty: there are none.
 // No rule may name a clone, which is on several nodes.

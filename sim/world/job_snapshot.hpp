@@ -107,7 +107,8 @@ class JobSnapshot : public jobs::Snapshot {
          .is_migrating = is_migrating(p, side_, d),
          .is_unprobed = is_unprobed(p, side_, d),
          .can_migrate = r.config.allow_migrate && policy.failover != FailoverType::normal,
-         .stays_on_failure = node::stays_on_failure(policy.failover, policy.on_migrate_fail)});
+         .stays_on_failure = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
+         .priority = r.config.priority});
     for (const NodeId n : pacemaker::members(p, side_)) {
       if (const node::FaultSet faults = faults_of(w_, n); faults != 0) {
         resources.back().faults.resize(w_.node_count);

@@ -1,6 +1,7 @@
 #include "agent/cli/commands/definition.hpp"
 
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/lifecycle/capacity_command.hpp"
 #include "agent/lifecycle/definition_command.hpp"
 #include "agent/status/guest_places.hpp"
 #include "agent/terminal/terminal.hpp"
@@ -19,6 +20,7 @@ int print_or_replace_definition(Options& o, DefinitionOrder order) {
   if (!end.is_done) return complain(end.message);
   if (end.definition.empty()) {
     print(end.message + "\n");
+    if (!order.file.empty() || order.uses_edit) update_need_and_warn(o.resource);
     return all_is_well;
   }
   (::isatty(STDOUT_FILENO) != 0 ? print : print_exactly)(end.definition);

@@ -105,7 +105,7 @@ TableStyle style_of_output() {
 void print_situations(const StatusRequest& request, const std::vector<Situation>& all) {
   const bool is_overview = request.resources.empty() && ::isatty(STDOUT_FILENO) != 0;
   if (request.as_json) {
-    print_json(all);
+    print_json(with_table_words(all));
     return;
   }
   if (request.is_brief || (is_overview && !request.has_details)) {

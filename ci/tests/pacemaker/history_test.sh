@@ -109,7 +109,7 @@ names_a_fencing_that_fails() {
   sleep 5
   fencings=$(events n2 | grep -c 'was fenced')
   lab kill n1
-  within 180 says 'to do now: +Pacemaker starts it nowhere until n1 is fenced' n2 xvm explain web
+  within 180 says 'problems: +Pacemaker starts it nowhere until n1 is fenced' n2 xvm explain web
   within 120 says 'the last attempt to fence n1 failed' n2 xvm check
   sleep 30
   [[ $(events n2 | grep -c 'was fenced') == "$fencings" ]]
