@@ -7,6 +7,8 @@ foreach(kind deb rpm)
     VERBATIM USES_TERMINAL)
 endforeach()
 
+add_test(NAME cockpit.page COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/tests/page_test.js)
+
 xvm_lab_test(lab.cockpit TIMEOUT_S 1800
   COMMAND cockpit/tests/cockpit_test.sh
   INPUTS ${xvm_cluster} cockpit/package cockpit/page cockpit/tests LICENSE)

@@ -11,10 +11,12 @@ Requires: cockpit-bridge >= 287
 Requires: cockpit-system >= 287
 Requires: sunwscxvm >= %{version}
 Recommends: cockpit-ws
+Suggests: cockpit-machines
 
 %description
-Shows nodes, guests, the failover check and the history. Migrates, starts and
-stops guests, and drains nodes. It does all of this by running xvm(8).
+Shows nodes, guests, the failover check and the history. Protects, migrates,
+starts and stops guests, changes their rules and settings, and drains nodes.
+It does all of this by running xvm(8).
 
 %install
 cp -r "%{xvm_root}/." "%{buildroot}"

@@ -1,16 +1,14 @@
 // The operations that this page has begun: their progress, then how they ended.
 import { h, repaint } from './dom.js';
-import { namesOf, wordsOf } from './operations.js';
 import { actionText, outcomeLines } from './outcome_view.js';
 import { button } from './widgets.js';
-import { xvm } from './xvm.js';
 
 /**
  * @typedef {import('./cluster_state.js').Guest} Guest
  *
  * @typedef {object} Run
  * @property {number} id
- * @property {import('./operations.js').Order} order
+ * @property {import('./order.js').Order} order
  * @property {Outcome['planned']} planned
  * @property {import('./xvm.js').Answer<Outcome> | null} end
  */
@@ -78,7 +76,7 @@ export class Activity {
     const kept = this.#runs.filter(({ end }) => !end || verdictOf(end).tone !== 'success');
     this.#runs = [run, ...kept];
     repaint();
-    run.end = await xvm(wordsOf(order), namesOf(order));
+    run.end = await order.carryOut();
     this.#ended();
     repaint();
   }
@@ -94,8 +92,7 @@ export class Activity {
    * @param {Guest[]} guests
    */
   #runView(run, guests) {
-    const { id, end, order: { operation, target } } = run;
-    const title = `${operation.verb} ${operation.subject}${target && ` to ${target}`}`;
+    const { id, end, order: { title } } = run;
     if (!end) {
       return h('div', { key: `${id}`, class: 'alert info' },
         h('strong', { class: 'waiting' }, title), progressOf(run, guests));
@@ -110,6 +107,7 @@ export class Activity {
     return h('div', { key: `${id}`, class: `alert ${tone}` },
       button('Dismiss', dismiss, { kind: 'link' }),
       h('strong', {}, `${title}: ${word}`),
-      h('ul', {}, lines.map((line) => line && h('li', {}, line))));
+      h('ul', {}, lines.map((line) => line && h('li', {}, line))),
+      data?.text && h('pre', {}, data.text));
   }
 }

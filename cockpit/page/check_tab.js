@@ -1,11 +1,11 @@
-// The table and the findings of xvm check. It is costly, so it is only repeated on request.
+// The table and the findings of xvm check.
 import { h, repaint } from './dom.js';
 import { passes } from './filter.js';
 import { Poll } from './poll.js';
 import {
-  button, card, cell, checkbox, empty, failureOf, label, nameCell, table, waiting,
+  button, card, cell, checkbox, empty, failureOf, guestCell, label, table, waiting,
 } from './widgets.js';
-import { counted, someOf, timeText } from './wording.js';
+import { counted, fateText, someOf, timeText } from './wording.js';
 import { xvm } from './xvm.js';
 
 /** @typedef {import('./widgets.js').Tone} Tone */
@@ -27,14 +27,6 @@ const severities = new Map([
   ['note', 'info'],
 ]);
 
-/** @param {GuestOutlook} guest */
-function fateOf({ recovers, recovers_on: node }) {
-  if (recovers === 'yes') return `restarts on ${node}`;
-  if (recovers === 'no') return 'does not recover';
-  if (recovers === 'stopped') return 'is not running';
-  return recovers === 'disabled' ? 'is disabled' : recovers;
-}
-
 /**
  * @param {GuestOutlook} guest
  * @param {string[]} nodes
@@ -48,9 +40,9 @@ function outlookRow(guest, nodes) {
   });
   const { migrates_live: live } = guest;
   return h('tr', { key: guest.resource },
-    nameCell(guest.resource, guest.guest),
+    guestCell(guest.resource, guest.guest),
     cells,
-    cell(guest.recovers === 'no' ? label('danger', fateOf(guest)) : fateOf(guest)),
+    cell(guest.recovers === 'no' ? label('danger', fateText(guest)) : fateText(guest)),
     cell(live === null ? (guest.runs_on ? 'unknown' : '–') : live ? 'yes' : 'no'));
 }
 
@@ -150,7 +142,7 @@ export class CheckTab {
   #outlooks({ guests, nodes }) {
     const rank = (/** @type {GuestOutlook} */ guest) => ['unknown', 'no'].indexOf(guest.recovers);
     const rows = guests
-      .filter((guest) => passes(guest.resource, guest.guest, guest.runs_on, fateOf(guest)))
+      .filter((guest) => passes(guest.resource, guest.guest, guest.runs_on, fateText(guest)))
       .sort((a, b) => rank(b) - rank(a))
       .map((guest) => outlookRow(guest, nodes));
     return guests.length > 0 && card({ id: 'outlooks', title: 'Guests' },

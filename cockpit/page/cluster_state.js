@@ -1,5 +1,5 @@
-// A line for each guest and node from the JSON of xvm status, which has facts but no summary. The
-// words are those of its table (agent/status/status_table.cpp).
+// A line for each guest and node from the JSON of xvm status. A guest's state and problems are
+// xvm's own, so that the counts agree. They are derived here only for an xvm that has no such keys.
 import { byName } from './wording.js';
 
 /**
@@ -14,12 +14,20 @@ import { byName } from './wording.js';
  *
  * @typedef {object} ClusterNode
  * @property {string} name
- * @property {NodeSituation} seen
- * @property {number} guests
+ * @property {string} state
+ * @property {import('./widgets.js').Tone} tone
+ * @property {string[]} tags "standby", where the state says something graver
+ * @property {number | null} guests null: it does not tell
+ * @property {string} version
+ * @property {string[]} faults
+ * @property {NodeCapacity[]} memory
+ * @property {boolean} isMember
+ * @property {boolean} canDrain
+ * @property {boolean} canUndrain
  */
 
 /** @param {NodeSituation} node */
-export const isUnreachable = (node) => node.asked && node.guest.activity === 'unknown';
+const isUnreachable = (node) => node.asked && node.guest.activity === 'unknown';
 
 /**
  * Without a connection, the cluster's word counts.
@@ -58,6 +66,21 @@ function stateOf(situation) {
   return order === 'disabled' ? 'disabled' : 'stopped';
 }
 
+/** @param {NodeSituation} node */
+const faultsOf = ({ faults = [] }) => faults.filter((one) => !one.resource).map(({ text }) => text);
+
+/**
+ * Without what is shown at a node.
+ * @param {Situation} situation
+ */
+function problemsOf({ nodes, errors, remarks }) {
+  /** @type {(node: NodeSituation, remark: string) => boolean} */
+  const isAbout = (node, remark) => remark.startsWith(`${node.node}: `) &&
+    [...faultsOf(node), isUnreachable(node) && node.trouble]
+      .some((text) => text && remark.endsWith(text));
+  return [...errors, ...remarks.filter((remark) => !nodes.some((node) => isAbout(node, remark)))];
+}
+
 /**
  * @param {Situation} situation
  * @param {string} state
@@ -78,12 +101,8 @@ function toneOf({ copy, action, order }, state, hasProblems) {
  * @returns {Guest}
  */
 function guestOf(situation) {
-  const { resource, nodes, errors, remarks, order, held, pending } = situation;
-  const state = stateOf(situation);
-  // A silent node is named once, among the nodes.
-  const silences = nodes.filter(isUnreachable).map(({ node, member, trouble }) =>
-    `${node}: ${member === false ? 'offline or fenced; ' : ''}${trouble}`);
-  const problems = [...errors, ...remarks.filter((remark) => !silences.includes(remark))];
+  const { resource, nodes, order, held, pending = [] } = situation;
+  const { state = stateOf(situation), problems = problemsOf(situation) } = situation;
   const tags = pending.length > 0 ? ['edit pending'] : [];
   if (order !== 'serve' && state !== 'disabled') tags.push(held ? 'held' : order);
   const tone = toneOf(situation, state, problems.length > 0);
@@ -103,16 +122,71 @@ export function guestsOf(situations) {
 }
 
 /** @param {Guest[]} guests */
-export function nodesOf(guests) {
-  /** @type {Map<string, ClusterNode>} */
-  const nodes = new Map();
-  for (const guest of guests) {
-    for (const seen of guest.situation.nodes) {
-      const node = nodes.get(seen.node) ?? { name: seen.node, seen, guests: 0 };
-      if (isUnreachable(seen)) node.seen = seen;
-      if (guest.nodes.includes(seen.node)) node.guests += 1;
-      nodes.set(seen.node, node);
-    }
+export function summaryOf(guests) {
+  /** @type {Map<string, number>} */
+  const states = new Map();
+  for (const { state } of guests) states.set(state, (states.get(state) ?? 0) + 1);
+  const troubled = guests.filter(({ problems }) => problems.length > 0).length;
+  const attention = `; ${troubled} ${troubled === 1 ? 'needs' : 'need'} attention`;
+  const counts = [...states].sort().map(([state, count]) => `${count} ${state}`);
+  return counts.join(', ') + (troubled > 0 ? attention : '');
+}
+
+/**
+ * @param {Partial<NodeSituation>} seen
+ * @param {boolean} isSilent
+ * @param {boolean} hasFaults
+ * @returns {[ClusterNode['tone'], string]}
+ */
+function conditionOf(seen, isSilent, hasFaults) {
+  if (seen.unclean) return ['danger', seen.failed_fencing ? 'fencing failed' : 'not fenced yet'];
+  if (seen.member === false) return ['danger', 'offline'];
+  if (seen.pending) return ['warning', 'pending'];
+  if (isSilent) return ['warning', 'not answering'];
+  if (hasFaults) return ['warning', 'unhealthy'];
+  if (seen.standby || seen.draining) return ['info', seen.standby ? 'standby' : 'draining'];
+  return seen.member ? ['success', 'online'] : ['idle', 'unknown'];
+}
+
+/**
+ * @param {string} name
+ * @param {NodeSituation[]} views one for each guest, which meets only some of the node's faults
+ * @param {NodeCapacity[]} memory
+ * @returns {ClusterNode}
+ */
+function nodeOf(name, views, memory) {
+  const silent = views.find(isUnreachable);
+  /** @type {Partial<NodeSituation>} */
+  const seen = silent ?? views[0] ?? { member: memory[0].online };
+  const faults = [...new Set(views.flatMap(faultsOf))];
+  const [tone, state] = conditionOf(seen, Boolean(silent), faults.length > 0);
+  const isLost = seen.member === false || seen.unclean === true;
+  if (silent && !silent.faults?.some(({ fault }) => fault === 'hypervisor')) {
+    faults.unshift(silent.trouble);
   }
-  return [...nodes.values()].sort((a, b) => byName(a.name, b.name));
+  if (seen.pending) faults.unshift('Corosync runs, but Pacemaker has not joined.');
+  const guests = silent ? null : views.filter(stateOn).length;
+  const modes = [seen.draining ? 'draining' : '', seen.standby ? 'standby' : ''].filter(Boolean);
+  return {
+    name, state, tone, guests, faults,
+    tags: modes.filter((mode) => mode !== state),
+    version: seen.version ?? '',
+    memory: isLost ? [] : memory,
+    isMember: seen.member === true && !isLost,
+    canDrain: !isLost && !seen.pending && (!seen.standby || Boolean(guests)),
+    canUndrain: modes.length > 0,
+  };
+}
+
+/**
+ * @param {Guest[]} guests
+ * @param {NodeCapacity[]} memory it also names the nodes of a cluster without guests
+ */
+export function nodesOf(guests, memory = []) {
+  const views = guests.flatMap(({ situation }) => situation.nodes);
+  const names = new Set((views.length > 0 ? views : memory).map(({ node }) => node));
+  return [...names].sort(byName).map((name) => {
+    const isOwn = (/** @type {{node: string}} */ { node }) => node === name;
+    return nodeOf(name, views.filter(isOwn), memory.filter(isOwn));
+  });
 }

@@ -48,6 +48,8 @@ function setAttributes(element, attributes) {
     if (value === false || value === undefined) element.removeAttribute(name);
     else element.setAttribute(name, value === true ? '' : String(value));
   }
+  // After a click, the attribute no longer decides what a checkbox shows.
+  if (element instanceof HTMLInputElement) element.checked = attributes.checked === true;
 }
 
 /** @type {WeakMap<Node, string>} */

@@ -19,5 +19,7 @@ function input(event) {
   repaint();
 }
 
-export const filterField = () =>
-  h('input', { type: 'search', placeholder: 'Filter', 'aria-label': 'Filter', on: { input } });
+/** @param {boolean} isUsed otherwise it is hidden, and keeps its words */
+export const filterField = (isUsed) => h('input', {
+  type: 'search', placeholder: 'Filter', 'aria-label': 'Filter', hidden: !isUsed, on: { input },
+});

@@ -33,6 +33,7 @@ export function actionText({ action, node }) {
  * @param {LeavePlan | null} leaving says more about the guests of a node than the dry run
  */
 export function planView(dryRun, leaving) {
+  if (dryRun?.text) return h('pre', {}, dryRun.text);
   const isSmooth = (/** @type {LeavingGuest} */ { how, lacks, warning }) =>
     Number(how === 'moves' && lacks.length === 0 && !warning);
   const guests = [...(leaving?.guests ?? [])].sort((a, b) => isSmooth(a) - isSmooth(b));

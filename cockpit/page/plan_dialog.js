@@ -1,26 +1,24 @@
 // Shows the plan of an operation, and asks before it is carried out.
 import { h, repaint } from './dom.js';
-import { namesOf, wordsOf } from './operations.js';
+import { Order, PLAN_TIMEOUT_MS } from './order.js';
+import { orderForm } from './order_form.js';
 import { planView } from './outcome_view.js';
-import { button, checkbox, notice, select, waiting } from './widgets.js';
+import { button, empty, notice, waiting } from './widgets.js';
 import { xvm } from './xvm.js';
 
-/**
- * @typedef {import('./operations.js').Order} Order
- * @typedef {{dryRun: Outcome | null, leaving: LeavePlan | null, error: string}} Plan
- */
+/** @typedef {{dryRun: Outcome | null, leaving: LeavePlan | null, error: string}} Plan */
 
-const TIMEOUT_MS = 300_000;
+const TYPING_PAUSE_MS = 600;
 
 /**
  * @param {Order} order
  * @returns {Promise<Plan>}
  */
 async function planOf(order) {
-  const { command, subject } = order.operation;
+  const { words: [command], operation: { subject } } = order;
   const [dryRun, leaving] = await Promise.all([
-    xvm([...wordsOf(order), '--dry-run'], namesOf(order), TIMEOUT_MS),
-    command === 'drain' ? xvm(['plan', `--leave=${subject}`], [], TIMEOUT_MS) : null,
+    order.dryRun(),
+    command === 'drain' ? xvm(['plan', `--leave=${subject}`], [], PLAN_TIMEOUT_MS) : null,
   ]);
   const error = dryRun.error || (leaving?.error ?? '');
   return { dryRun: dryRun.data, leaving: leaving?.data ?? null, error };
@@ -40,14 +38,18 @@ export class PlanDialog {
 
   /** @param {import('./operations.js').Operation} operation */
   open(operation) {
-    this.#choose({ operation, target: operation.targets?.[0]?.[0] ?? '', options: new Set() });
+    this.#choose(new Order(operation));
   }
 
-  /** @param {Order | null} order null closes the dialog */
-  async #choose(order) {
+  /**
+   * @param {Order | null} order null closes the dialog
+   * @param {boolean} isTyping
+   */
+  async #choose(order, isTyping = false) {
     [this.#order, this.#plan] = [order, null];
     repaint();
-    if (!order) return;
+    if (isTyping) await new Promise((resolve) => setTimeout(resolve, TYPING_PAUSE_MS));
+    if (!order?.isComplete || this.#order !== order) return;
     const plan = await planOf(order);
     // Only the plan of the current choice may be shown, and confirmed.
     if (this.#order === order) this.#plan = plan;
@@ -69,52 +71,44 @@ export class PlanDialog {
       this.#order ? this.#content(this.#order, this.#plan) : []);
   }
 
-  /** @param {Order} order */
-  #choices(order) {
-    const { targets, options = [] } = order.operation;
-    /** @param {string} option */
-    const toggle = (option) => {
-      const chosen = new Set(order.options);
-      if (!chosen.delete(option)) chosen.add(option);
-      this.#choose({ ...order, options: chosen });
-    };
-    return h('div', { class: 'choices' },
-      targets && select('Destination', targets, order.target, (target) =>
-        this.#choose({ ...order, target })),
-      options.map(([option, text]) =>
-        checkbox(`${text} (${option})`, order.options.has(option), () => toggle(option))));
-  }
-
   /**
    * @param {Order} order
    * @param {Plan | null} plan
    */
   #content(order, plan) {
-    const { verb, subject, about, isDisruptive } = order.operation;
+    const { verb, about, caution = '' } = order.operation;
     const confirm = () => {
       this.#choose(null);
       this.#carryOut(order, plan?.dryRun?.planned ?? []);
     };
-    const kind = isDisruptive || order.options.has('--allow-stop') ? 'disruptive' : 'primary';
+    const kind = order.isDisruptive ? 'disruptive' : 'primary';
+    const meanwhile = order.isComplete ? waiting('Planning…') : empty('Fill this in for a plan.');
     return [
-      h('h2', { id: 'question' }, `${verb} ${subject}?`),
+      h('h2', { id: 'question' }, `${order.title}?`),
       h('p', {}, about),
-      this.#choices(order),
-      h('div', { class: 'plan' }, plan ? this.#planParts(plan) : waiting('Planning…')),
+      notice('warning', caution),
+      orderForm(order, plan?.error ?? '', (next, isTyping) => this.#choose(next, isTyping)),
+      h('div', { class: 'plan' }, plan ? this.#planParts(order, plan) : meanwhile),
       h('footer', {},
         button(verb, confirm, { kind, isOff: !plan || plan.error !== '' }),
         button('Cancel', () => this.#choose(null), { kind: 'link' })),
     ];
   }
 
-  /** @param {Plan} plan */
-  #planParts({ dryRun, leaving, error }) {
+  /**
+   * @param {Order} order
+   * @param {Plan} plan
+   */
+  #planParts({ options }, { dryRun, leaving, error }) {
+    // Pacemaker's forecast misses the reboot after a change of some parameters.
+    const nothing = options.includes('--allow-reboot')
+      ? 'No resource moves, but a guest may be rebooted.' : 'No resource starts, stops or moves.';
     const problems = (dryRun?.resources ?? []).filter(({ problem }) => problem);
     return [
       notice('danger', error),
       ...problems.map(({ resource, problem }) => notice('warning', `${resource}: ${problem}`)),
       ...(dryRun?.warnings ?? []).map((warning) => notice('warning', warning)),
-      planView(dryRun, leaving) || (!error && h('p', {}, 'No resource starts, stops or moves.')),
+      planView(dryRun, leaving) || (!error && h('p', {}, nothing)),
     ];
   }
 }

@@ -1,5 +1,7 @@
 import { repaint } from './dom.js';
 
+const LEAST_PAUSE_MS = 5_000;
+
 /**
  * The last answer to a question that is repeated: one call at a time, and none while hidden.
  * @template T
@@ -12,52 +14,69 @@ export class Poll {
   error = '';
   isStale = false;
   isBusy = false;
+  isUnsupported = false;
+  /** The cluster has changed since the last call began. */
+  isOutdated = true;
 
   #ask;
   #pauseMs = 0;
   #endedMs = -Infinity;
   #tookMs = 0;
   #isExpired = true;
+  #changes = 0;
   #timer = 0;
+  #reschedule = () => this.#schedule();
 
   /** @param {() => Promise<import('./xvm.js').Answer<T>>} ask */
   constructor(ask) {
     this.#ask = ask;
-    cockpit.addEventListener('visibilitychange', () => this.#schedule());
   }
 
-  /** @param {number} pauseMs between two calls; 0: nobody looks; Infinity: only after expire() */
+  /** @param {number} pauseMs between two calls; 0: nobody looks; Infinity: only when outdated */
   pace(pauseMs) {
     if (pauseMs === this.#pauseMs) return;
+    if (this.#pauseMs === 0) cockpit.addEventListener('visibilitychange', this.#reschedule);
+    if (pauseMs === 0) cockpit.removeEventListener('visibilitychange', this.#reschedule);
     this.#pauseMs = pauseMs;
     this.#schedule();
   }
 
-  /** The answer is outdated, even the one that is on its way. */
+  /** The answer is outdated, even the one that is on its way. Asks again soon. */
+  outdate() {
+    this.isOutdated = true;
+    this.#changes += 1;
+    this.#schedule();
+  }
+
+  /** The same, but at once. */
   expire() {
     this.#isExpired = true;
-    this.#schedule();
+    this.outdate();
   }
 
   #schedule() {
     clearTimeout(this.#timer);
     if (this.isBusy || cockpit.hidden || this.#pauseMs === 0) return;
+    const pauseMs = this.isOutdated ? Math.min(LEAST_PAUSE_MS, this.#pauseMs) : this.#pauseMs;
     // A cluster that is slow to answer is left alone at least half of the time.
-    const dueMs = this.#endedMs + Math.max(this.#pauseMs, this.#tookMs);
+    const dueMs = this.#endedMs + Math.max(pauseMs, this.#tookMs);
     const waitMs = this.#isExpired ? 0 : dueMs - performance.now();
     if (waitMs < Infinity) this.#timer = setTimeout(() => this.#call(), waitMs);
   }
 
   async #call() {
     const begunMs = performance.now();
+    const changes = this.#changes;
     this.#isExpired = false;
     this.isBusy = true;
     repaint();
-    const { data, error } = await this.#ask();
+    const { data, error, isUnsupported = false } = await this.#ask();
     this.#endedMs = performance.now();
     this.#tookMs = this.#endedMs - begunMs;
     this.isBusy = false;
     this.error = error;
+    this.isUnsupported = isUnsupported;
+    this.isOutdated = changes !== this.#changes;
     this.isStale = data === null && this.data !== null;
     if (data !== null) [this.data, this.timeMs] = [data, Date.now()];
     this.#schedule();

@@ -90,6 +90,20 @@ export const cell = (...content) => h('td', {}, ...content);
 export const nameCell = (name, alias = '') =>
   h('th', { scope: 'row' }, name, alias !== name && alias && h('small', {}, alias));
 
+/**
+ * The same, with a link to the guest's page.
+ * @param {string} resource
+ * @param {string} alias
+ */
+export const guestCell = (resource, alias = '') =>
+  h('th', { scope: 'row' },
+    h('a', { href: `#/guest/${encodeURIComponent(resource)}` }, resource),
+    alias !== resource && alias && h('small', {}, alias));
+
+/** @param {{tone: Tone, state: string, tags: string[]}} guest */
+export const stateLabels = ({ tone, state, tags }) =>
+  h('div', { class: 'labels' }, label(tone, state), tags.map((tag) => label('idle', tag)));
+
 /** @param {import('./poll.js').Poll<unknown>} poll */
 export function failureOf({ error, isStale, timeMs }) {
   return notice('danger', isStale ? `${error} (Shown: the state of ${timeText(timeMs)}.)` : error);

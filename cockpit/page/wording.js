@@ -1,4 +1,4 @@
-// Times, numbers and lists as text.
+// Times, numbers, lists and xvm's enumerations as text.
 
 const clock = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 
@@ -14,6 +14,24 @@ export function durationText(ms) {
   const hours = Math.floor(s / 3600);
   if (hours < 48) return `${hours} h ${Math.floor(s / 60) % 60} min`;
   return `${Math.floor(hours / 24)} d ${hours % 24} h`;
+}
+
+/** @param {number} mib */
+export const sizeText = (mib) => (mib < 1024 ? `${mib} MiB` : `${+(mib / 1024).toFixed(1)} GiB`);
+
+/**
+ * Rounded down: only a guest that was never down has 100%.
+ * @param {Availability} availability
+ */
+export const availabilityText = ({ ppm, estimated }) =>
+  `${estimated ? '≈ ' : ''}${(Math.floor(ppm / 10) / 1000).toFixed(3)}%`;
+
+/** @param {GuestOutlook} guest */
+export function fateText({ recovers, recovers_on: node }) {
+  if (recovers === 'yes') return `restarts on ${node}`;
+  if (recovers === 'no') return 'does not recover';
+  if (recovers === 'stopped') return 'is not running';
+  return recovers === 'disabled' ? 'is disabled' : recovers;
 }
 
 /**

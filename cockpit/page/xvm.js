@@ -1,11 +1,17 @@
-// Runs xvm as root, and turns its end into JSON, one line of error, or both.
+// Runs xvm as root, and turns its end into JSON or text, one line of error, or both.
 
 /**
  * @template T
- * @typedef {{data: T | null, error: string}} Answer
+ * @typedef {object} Answer
+ * @property {T | null} data
+ * @property {string} error
+ * @property {boolean} [needsAttention]
+ * @property {boolean} [isUnsupported] this xvm does not know the command line
  */
 
+const WRONG_USAGE = 2;
 const NEEDS_ATTENTION = 3;
+export const QUESTION_TIMEOUT_MS = 60_000;
 
 const problems = new Map([
   ['access-denied', 'This page needs administrative access. Turn it on at the top of the window.'],
@@ -37,25 +43,51 @@ function parse(text) {
  * @param {string[]} words the command and its options
  * @param {string[]} names of guests and nodes, which must not be taken for options
  * @param {number} [timeoutMs] only for commands that change nothing
- * @returns {Promise<Answer<any>>}
  */
-export async function xvm(words, names = [], timeoutMs) {
+async function run(words, names, timeoutMs) {
   // Only where it is needed: the history does not record what follows "--".
   const divider = names.some((name) => name.startsWith('-')) ? ['--'] : [];
-  const argv = ['xvm', ...words, '--json', ...divider, ...names];
+  const argv = ['xvm', ...words, ...divider, ...names];
   const process = cockpit.spawn(argv, { superuser: 'require', err: 'message' });
   const timer = timeoutMs && setTimeout(() => process.close('timeout'), timeoutMs);
   let output = '';
-  let error = '';
+  /** @type {CockpitFailure | null} */
+  let failure = null;
   try {
     await process.stream((text) => void (output += text));
   } catch (thrown) {
-    const failure = /** @type {CockpitFailure} */ (thrown);
-    if (failure.exit_status !== NEEDS_ATTENTION) error = lineOf(failure);
+    failure = /** @type {CockpitFailure} */ (thrown);
   }
   clearTimeout(timer);
+  const needsAttention = failure?.exit_status === NEEDS_ATTENTION;
+  return {
+    output,
+    complaints: (needsAttention && failure?.message.match(/^xvm: .*/gm)) || [],
+    error: failure && !needsAttention ? lineOf(failure) : '',
+    needsAttention,
+    isUnsupported: failure?.exit_status === WRONG_USAGE,
+  };
+}
+
+/** @type {(words: string[], names: string[], timeoutMs?: number) => Promise<Answer<string>>} */
+export async function xvmText(words, names, timeoutMs) {
+  const { output, complaints, ...end } = await run(words, names, timeoutMs);
+  return { ...end, data: end.error && !output ? null : [...complaints, output].join('\n') };
+}
+
+/** @type {(words: string[], names?: string[], timeoutMs?: number) => Promise<Answer<any>>} */
+export async function xvm(words, names = [], timeoutMs) {
+  const { output, error, isUnsupported } = await run([...words, '--json'], names, timeoutMs);
   const data = parse(output);
-  if (data?.error) error = `xvm: ${data.error}`;
-  if (data === null) error ||= `xvm ${words[0]} printed no valid JSON.`;
-  return { data, error };
+  if (data !== null) return { data, error: data.error ? `xvm: ${data.error}` : error };
+  return { data, error: error || `xvm ${words[0]} printed no valid JSON.`, isUnsupported };
+}
+
+/**
+ * For commands that only show. Some refuse with the JSON of an operation, which is no answer.
+ * @type {(words: string[], names?: string[]) => Promise<Answer<any>>}
+ */
+export async function ask(words, names) {
+  const answer = await xvm(words, names, QUESTION_TIMEOUT_MS);
+  return answer.data?.error ? { ...answer, data: null } : answer;
 }

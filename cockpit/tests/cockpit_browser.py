@@ -124,8 +124,11 @@ class Browser:
     def select(self, selector: str, value: str) -> None:
         Select(self.visible(selector)).select_by_value(value)
 
+    def replace(self, selector: str, text: str) -> None:
+        self.type(selector, Keys.CONTROL + "a" + Keys.NULL + Keys.DELETE + text)
+
     def filter(self, words: str) -> None:
-        self.type("[type=search]", Keys.CONTROL + "a" + Keys.NULL + Keys.DELETE + words)
+        self.replace("[type=search]", words)
 
     def picture(self, name: str) -> None:
         self.pictures.mkdir(parents=True, exist_ok=True)

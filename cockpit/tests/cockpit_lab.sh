@@ -11,9 +11,9 @@ cockpit_up() {
   local package
   package=$(cockpit/package/pack.sh deb "$VERSION" "$XVM_LAB/cockpit")
   # On the node only: here they would open a port.
-  ci/node fetch n1 cockpit-bridge cockpit-system cockpit-ws sudo
+  ci/node fetch n1 cockpit-bridge cockpit-machines cockpit-system cockpit-ws sudo
   on n1 env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install \
-    cockpit-ws sudo "$package" >"$BASE/apt" 2>&1 || { cat "$BASE/apt" && exit 1; }
+    cockpit-machines cockpit-ws sudo "$package" >"$BASE/apt" 2>&1 || { cat "$BASE/apt" && exit 1; }
   COCKPIT_URL=https://$(ci/node addr n1):9090
   COCKPIT_PASSWORD=$(openssl rand -hex 12)
   export COCKPIT_URL COCKPIT_PASSWORD

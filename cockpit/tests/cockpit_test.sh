@@ -1,6 +1,6 @@
 #!/bin/bash
 # cockpit_test.sh [FOLDER]: the package cockpit-ha-xvm in Debian's Cockpit on a node, in Chromium:
-# first with the real cluster, then with 500 made-up guests. Screenshots are kept in FOLDER.
+# with the real cluster, with 500 made-up guests, and through a failover. Screenshots go to FOLDER.
 # Exit codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -35,5 +35,6 @@ check 'the .rpm has the same page' rpm_has_the_page
 check 'a guest whose name is HTML is protected' protect_markup
 browse real_cluster.py "$pictures" || FAILURES=$((FAILURES + 1))
 browse made_up_cluster.py "$pictures" || FAILURES=$((FAILURES + 1))
+browse failover.py "$pictures" || FAILURES=$((FAILURES + 1))
 check 'the package is removed without a trace' leaves_nothing
 exit $((FAILURES > 0))

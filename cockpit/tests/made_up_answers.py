@@ -22,7 +22,8 @@ def place(situation: Json, *nodes: str, activity: str = "running") -> None:
 
 
 def situations(real: Json) -> list[Json]:
-    """Copies of a real one, so that they have its keys and its size."""
+    """Copies of a real one, so that they have its size, but without the keys that 1.1.0 lacks."""
+    real = {key: real[key] for key in real.keys() - {"state", "problems", "quorate"}}
     seen = max(real["nodes"], key=lambda node: len(node["decisions"]))
     made = []
     for resource in RESOURCES:

@@ -6,6 +6,8 @@ import shlex
 import sys
 import time
 
+from selenium.webdriver.common.keys import Keys
+
 import made_up_answers as made_up
 from cockpit_browser import Browser, logged_in, on_node, run_stories, same, until
 from made_up_answers import MARKUP, NODES, RESOURCES, outcome, place
@@ -40,6 +42,7 @@ def install_stand_in() -> None:
     FOLDER.mkdir(exist_ok=True)
     (FOLDER / "calls").write_text("")
     answer("status", made_up.situations(real))
+    answer("check", made_up.check_report(), exit_code=3)
     program = pathlib.Path(__file__).resolve().with_name("stand_in_xvm.py")
     command = shlex.join(["/usr/bin/python3", str(program), str(FOLDER)])
     (FOLDER / "xvm").write_text(f'#!/bin/sh\nexec {command} "$@"\n')
@@ -69,12 +72,54 @@ def a_poll_keeps_the_focus_even_if_its_row_moves(browser: Browser) -> None:
 
 
 def an_unchanged_answer_changes_no_element(browser: Browser) -> None:
+    browser.shows("#survival", "499 of 500")
+    checks = len(calls("check"))
     browser.ask("void new MutationObserver(() => { window.hasChanged = true; }).observe("
                 "document.body, {subtree: true, childList: true, attributes: true,"
                 " characterData: true})")
     before = len(calls("status"))
     until("two polls", lambda: len(calls("status")) > before + 1)
     same(browser.ask("window.hasChanged"), None)
+    same(len(calls("check")), checks)
+
+
+def an_older_xvm_is_no_error(browser: Browser) -> None:
+    same(browser.texts("#quorum strong, #fencing strong"), ["Unknown"] * 2)
+    same(browser.texts("#nodes header"), ["Nodes"])
+    answer("explain", f"{MARKUP}\n  to do now: {MARKUP}\n\n{MARKUP}")
+    answer("history", made_up.history() | {"events": []})
+    browser.press(RESOURCES[-1])
+    browser.shows("#explanation", f"To do now {MARKUP}")
+    for card in "#rules", "#settings":
+        browser.shows(card, "needs a newer ha-xvm")
+    same(calls("explain"), [["explain", "--", RESOURCES[-1]]])
+    same(browser.texts("[role=alert]"), [])
+    browser.expect_only_text()
+    browser.press("Guests")
+
+
+def a_shutdown_that_hangs_is_forced_with_the_keyboard(browser: Browser) -> None:
+    for name in "stop-plan", "stop":
+        answer(name, outcome())
+    held = hold("stop")
+    browser.press("Stop vm1")
+    browser.confirm("Stop")
+    browser.type("[aria-label='More for vm1']", Keys.ENTER + 3 * Keys.DOWN + Keys.ENTER)
+    browser.confirm("Force off")
+    until("--force", lambda: calls("stop")[-1] == ["stop", "--force", "--json", "vm1"])
+    same(browser.ask("document.activeElement.ariaLabel"), "More for vm1")
+    held.unlink()
+    until("both", lambda: len(browser.texts("#activity .success")) == 2)
+
+
+def a_verdict_does_not_outlive_a_change(browser: Browser) -> None:
+    browser.shows("#survival", "499 of 500")
+    held = hold("check")
+    answer("status", made_up.situations(real | {"lacks_quorum": True})[1:])
+    browser.shows("#quorum.danger", "No quorum")
+    same(browser.texts("#survival strong"), ["Checking…"])
+    held.unlink()
+    browser.shows("#survival", "499 of 500")
 
 
 def rare_states_are_named(browser: Browser) -> None:
@@ -169,7 +214,7 @@ def a_drain_needs_consent_and_shows_its_progress(browser: Browser) -> None:
         {"resource": guest["resource"], "action": "migrate", "node": "n2"}
         for guest in plan["guests"]]))
     held = hold("drain")
-    browser.confirm("Reboot guests that cannot migrate (--allow-reboot)")
+    browser.confirm("Accept that guests are rebooted (--allow-reboot)")
     browser.confirm("Drain")
     browser.shows("#activity", "0 of 125 guests")
     guests = made_up.situations(real)
@@ -189,7 +234,8 @@ def a_drain_needs_consent_and_shows_its_progress(browser: Browser) -> None:
 
 
 def the_check_puts_the_worst_first(browser: Browser) -> None:
-    answer("check", made_up.check_report(), exit_code=3)
+    browser.shows("#survival", "499 of 500")
+    before = len(calls("check"))
     browser.press("Failover check")
     browser.shows("#verdict", "499 of 500 enabled guests")
     browser.shows("#verdict", "Not rehearsed: vm7.")
@@ -199,10 +245,10 @@ def the_check_puts_the_worst_first(browser: Browser) -> None:
          "vm300 runs cannot start – of-a-later-version does not recover unknown")
     browser.choose_style("Dark")
     browser.picture("many-check")
-    for count, name in enumerate(["Rehearse", "Check again"], start=2):
+    for count, name in enumerate(["Rehearse", "Check again"], start=before + 1):
         browser.press(name)
         until(name, lambda: len(calls("check")) == count)
-    same([words[1] for words in calls("check")], ["--json", "--rehearse", "--json"])
+    same([words[1] for words in calls("check")[before:]], ["--rehearse", "--json"])
 
 
 def the_history_shows_short_outages(browser: Browser) -> None:
@@ -234,6 +280,12 @@ def it_fits_a_phone(browser: Browser) -> None:
     browser.picture("phone")
 
 
+def the_first_guest_can_be_protected(browser: Browser) -> None:
+    answer("status", "", exit_code=1, errors="xvm: no resource is known on this node\n")
+    browser.shows("#guests", "Protect No guest is protected.")
+    same(browser.texts("[role=alert]"), [])
+
+
 if __name__ == "__main__":
     install_stand_in()
     try:
@@ -242,6 +294,9 @@ if __name__ == "__main__":
                 five_hundred_guests_are_filtered,
                 a_poll_keeps_the_focus_even_if_its_row_moves,
                 an_unchanged_answer_changes_no_element,
+                an_older_xvm_is_no_error,
+                a_shutdown_that_hangs_is_forced_with_the_keyboard,
+                a_verdict_does_not_outlive_a_change,
                 rare_states_are_named,
                 errors_take_one_line_and_pass,
                 polls_do_not_overlap,
@@ -251,6 +306,7 @@ if __name__ == "__main__":
                 the_check_puts_the_worst_first,
                 the_history_shows_short_outages,
                 it_fits_a_phone,
+                the_first_guest_can_be_protected,
             ]))
     finally:
         on_node("rm", STAND_IN)

@@ -14,6 +14,9 @@ interface CockpitProcess extends PromiseLike<string> {
 declare const cockpit: {
   readonly hidden: boolean;
   readonly location: { path: string[] };
+  readonly manifests: Record<string, object | undefined>; // the installed pages
+  jump(path: string): void;
   spawn(argv: string[], options: { superuser: 'require'; err: 'message' }): CockpitProcess;
   addEventListener(type: 'visibilitychange' | 'locationchanged', listener: () => void): void;
+  removeEventListener(type: 'visibilitychange', listener: () => void): void;
 };

@@ -1,4 +1,5 @@
 // What the page reads of xvm's JSON. Enumerations are strings, since later versions add words.
+// Optional keys are missing in earlier versions.
 
 // xvm status: agent/status/situation.hpp
 interface NodeSituation {
@@ -11,13 +12,19 @@ interface NodeSituation {
   version: string;
   standby: boolean;
   draining?: boolean;
+  unclean?: boolean;
+  pending?: boolean;
+  failed_fencing?: boolean;
+  faults?: { fault: string; text: string; resource?: string }[];
   banned: boolean;
   lacks: string[];
 }
 
 interface Situation {
   resource: string;
+  group: string;
   domain: string;
+  asked_on: string;
   cluster: string;
   nodes: NodeSituation[];
   claim: { trouble: string; claim: { state: string; owner: string | null; resume_owed: boolean } };
@@ -27,7 +34,44 @@ interface Situation {
   copy: string;
   action: string;
   held: boolean;
-  pending: string[];
+  blocked?: boolean;
+  pending?: string[];
+  state?: string;
+  problems?: string[];
+  quorate?: boolean | null;
+  maintenance_mode?: boolean;
+  lacks_quorum?: boolean;
+}
+
+// xvm capacity: agent/lifecycle/capacity_command.hpp
+interface NodeCapacity {
+  node: string;
+  online: boolean;
+  pool: string;
+  capacity_mib: number | null;
+  used_mib: number;
+}
+
+interface CapacityReport {
+  on: boolean;
+  overcommit: string | number;
+  nodes: NodeCapacity[];
+}
+
+// xvm rule: agent/cli/commands/rule.cpp
+interface Rule {
+  id: string;
+  resources: string[];
+  met: boolean | null;
+  text: string;
+}
+
+// xvm set: agent/operations/guest_settings.hpp
+interface GuestSetting {
+  name: string;
+  value: string;
+  default: boolean;
+  meaning: string;
 }
 
 // xvm check: agent/check/check_report.hpp
@@ -54,6 +98,8 @@ interface CheckReport {
   nodes: string[];
   guests: GuestOutlook[];
   findings: CheckFinding[];
+  unprotected?: { guest: string; node: string }[];
+  fencing?: string;
   asked_services?: boolean;
   rehearsed?: string;
   not_rehearsed?: string[];
@@ -75,13 +121,14 @@ interface LeavePlan {
   guests: LeavingGuest[];
 }
 
-// xvm migrate, start, stop, drain and undrain: agent/operations/outcome.hpp
+// The commands that change something: agent/operations/outcome.hpp
 interface Outcome {
   planned: { resource: string; action: string; node: string; in_transition?: boolean }[];
   resources: { resource: string; state: string; node: string; problem: string }[];
   warnings: string[];
   summary: string;
   needs_attention: boolean;
+  text?: string; // no key of xvm: the output of a command without --json
 }
 
 // xvm history

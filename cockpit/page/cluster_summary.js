@@ -1,0 +1,40 @@
+// The top of the overview: quorum, fencing, and whether the cluster survives the loss of a node.
+import { h } from './dom.js';
+import { fencingVerdict, quorumVerdict, survivalVerdict } from './verdicts.js';
+
+/** @typedef {import('./verdicts.js').Verdict} Verdict */
+
+/**
+ * @param {string} id
+ * @param {string} title
+ * @param {Verdict} verdict
+ * @param {string} [link] to the failover check
+ */
+const tile = (id, title, [tone, word, detail], link) =>
+  h('section', { id, class: `card verdict ${tone}`, 'aria-label': title },
+    h('div', { class: 'note' }, title, link && h('a', { href: '#/check' }, link)),
+    h('strong', {}, word),
+    h('small', {}, detail));
+
+/** @param {import('./cluster.js').Cluster} cluster */
+export function clusterSummary({ status, check, nodes }) {
+  const report = check.isStale ? null : check.data;
+  const isBlind = status.isStale;
+  /** @type {Verdict} */
+  const unknown = ['idle', 'Unknown', ''];
+  /** @type {Verdict} */
+  const checking = ['idle', 'Checking…', ''];
+  const fencing = fencingVerdict(report, nodes);
+  // The answer from before a node has failed must not stay on the screen.
+  /** @type {Verdict} */
+  const survival = check.isOutdated ? checking
+    : report && !check.error ? survivalVerdict(report)
+    : ['idle', 'Unknown', check.error];
+  const hasFindings = report?.findings.some((f) => !['note', 'advice'].includes(f.severity));
+  return h('div', { key: 'summary', id: 'summary' },
+    tile('quorum', 'Quorum', isBlind ? unknown : quorumVerdict(status.data ?? [], nodes)),
+    tile('fencing', 'Fencing',
+      isBlind ? unknown : fencing[0] === 'idle' && check.isOutdated ? checking : fencing),
+    tile('survival', 'If one node fails', isBlind ? unknown : survival,
+      hasFindings ? 'View findings' : 'Details'));
+}
