@@ -265,7 +265,8 @@ class LossReview {
     return std::nullopt;
   }
 
-  Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node) {
+  Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node,
+                          const Schedule& loss) {
     for (auto [ban, end] = health_bans_.equal_range(guest.resource); ban != end; ++ban) {
       if (ban->second == node) return {"that node has a fault, and comes last: see xvm status"};
     }
@@ -276,6 +277,9 @@ class LossReview {
       return {fmt::format("the node's attribute {} is {}", health.node().attribute("name").value(),
                           health.node().attribute("value").value())};
     }
+    std::string why = room_.rule_against(guest.resource, node, loss);
+    if (why.empty()) why = room_.lack_on({node}, guest.resource, loss.places_afterwards());
+    if (!why.empty()) return {"Pacemaker would not place it there: " + why};
     return {
         fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
                     "crm_simulate --live-check --show-scores --node-fail {}",
@@ -313,17 +317,20 @@ class LossReview {
       }
       if (listed(guest, failed) != guest.home) {
         if (is_held || !loss.place[guest.resource].empty()) continue;
-        cluster_.findings.push_back({Severity::error, guest.resource, "",
-                                     fmt::format("Pacemaker would stop it if {0} fails: see "
-                                                 "crm_simulate --live-check --run --node-fail {0}",
-                                                 failed)});
+        const std::string rule =
+            room_.rule_against(guest.resource, guest.home, answers_.losses.at(failed));
+        cluster_.findings.push_back(
+            {Severity::error, guest.resource, "",
+             fmt::format("Pacemaker would stop it if {} fails: {}", failed,
+                         rule.empty() ? "see crm_simulate --live-check --run --node-fail " + failed
+                                      : rule)});
         continue;
       }
       is_simulated = true;
       for (const std::string& node : loss.banned[guest.resource]) {
         const std::string own = listed(guest, node);
         if (!own.empty() && own != place && !guest.excluded.contains(own)) {
-          guest.excluded[own] = reason_of_ban(guest, node);
+          guest.excluded[own] = reason_of_ban(guest, node, answers_.losses.at(failed));
         }
       }
       std::stable_partition(guest.nodes.begin(), guest.nodes.end(),

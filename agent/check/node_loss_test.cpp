@@ -127,8 +127,8 @@ TEST(NodeLoss, KnowsThatPacemakerIgnoresTheNodeList) {
                  cluster);
     return judge_failovers(cluster);
   };
-  const auto advises_ban =
-      testing::Contains(testing::Field(&CheckFinding::cure, testing::EndsWith("--ban --node n3")));
+  const auto advises_ban = testing::Contains(
+      testing::Field(&CheckFinding::cure, testing::StartsWith("xvm rule add only web ")));
   EXPECT_EQ(report("n1", "n3", {}).guests.at(0).recovers, Recovery::unknown);
   EXPECT_EQ(report("n1", "n2", {}).guests.at(0).recovers, Recovery::yes);
   EXPECT_THAT(report("n1", "n2", {}).findings, advises_ban);

@@ -69,6 +69,9 @@ std::vector<Subcommand> add_all_commands(CLI::App& app) {
 
 int complain_of_command(const CLI::App& app, const std::string& word,
                         const std::vector<std::string>& commands) {
+  if (word == "rename" || word == "clone" || word == "delete")
+    return misused(
+        fmt::format("there is no such command; the manual has a recipe to {} a guest", word));
   std::vector<std::string_view> names(commands.begin(), commands.end());
   for (const CLI::App* command : app.all_subcommands()) {
     if (!is_listed(command->get_name())) std::erase(names, command->get_name());

@@ -27,6 +27,7 @@ xvm_test(agent_operations_test PARTS 4
     migration_outlook_test.cpp
     node_operations_test.cpp
     rule_operations_test.cpp
+    short_memory_test.cpp
     switch_over_test.cpp
   LINKS xvm_agent_operations)
 

@@ -204,7 +204,9 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
       if (operation.has_job_under_way(resource))
         order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
     }
-    if (!operation.follow(guests, [&] { return !operation.is_busy_with(guests); }))
+    // The hold during a probe is no news.
+    if (!operation.follow(is_on ? guests : ResourceNames{},
+                          [&] { return !operation.is_busy_with(guests); }))
       return operation.outcome;
   }
   const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;

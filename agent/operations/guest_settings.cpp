@@ -1,5 +1,6 @@
 #include "agent/operations/guest_settings.hpp"
 
+#include <unistd.h>
 #include "agent/control/node_names.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/placement_edits.hpp"
@@ -83,7 +84,10 @@ std::string_view allowed_instead(ValueType type, const std::string& value) {
     case ValueType::duration: return seconds ? "" : "a time such as 600s or 1h";
     case ValueType::timeout:
       return seconds >= 20U && seconds <= 86'400U ? "" : "a time from 20s to 24h";
-    case ValueType::truth: return value == "true" || value == "false" ? "" : "true, false";
+    case ValueType::truth:
+      return std::set<std::string>{"true", "false", "yes", "no", "on", "off"}.contains(value)
+                 ? ""
+                 : "true, false";
     case ValueType::parameter: break;
   }
   return "";
@@ -94,7 +98,13 @@ std::string fault_of_value(const KnownSetting& setting, const std::string& value
   if (value.empty()) return setting.name == "domain" ? "domain cannot be empty" : "";
   if (setting.section == Section::parameter) {
     const std::vector<std::string> mistakes = pacemaker::mistakes_in({{setting.name, value}});
-    return mistakes.empty() ? "" : mistakes.front();
+    if (!mistakes.empty()) return mistakes.front();
+    const std::string program = value.substr(0, value.find(' '));
+    if (setting.name == "plugin_probe" && program.starts_with('/') &&
+        ::access(program.c_str(), X_OK) != 0)
+      return fmt::format("plugin_probe: {} is not executable here; install it on every node first",
+                         text::in_quotes(program));
+    return {};
   }
   const std::string_view allowed = allowed_instead(setting.type, value);
   if (allowed.empty()) return {};
@@ -136,6 +146,14 @@ std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jo
   pugi::xml_document copy;
   const pugi::xml_node after = copy.append_copy(before);
   pacemaker::write_edits(after, edits);
+  // Some values are wrong only beside another.
+  const auto mistakes_of = [&](pugi::xml_node configuration) {
+    return pacemaker::mistakes_in(configured_guests(configuration)[s.id_of(guest)].values);
+  };
+  const std::vector<std::string> earlier = mistakes_of(before);
+  for (const std::string& mistake : mistakes_of(after)) {
+    if (std::ranges::count(earlier, mistake) == 0) return mistake;
+  }
   const std::vector<KnownSetting> known = known_settings();
   for (const Attribute& a : edits.attributes) {
     if (a.name == "nodelist") {
@@ -162,7 +180,15 @@ std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jo
 
 }  // namespace
 
-std::vector<GuestSetting> read_settings(pugi::xml_node configuration, const std::string& resource) {
+Checked<std::vector<GuestSetting>, std::string> read_settings(const CrmClient& crm,
+                                                              const std::string& resource) {
+  const CommandRun answer = crm.cib().query("configuration");
+  pugi::xml_document document;
+  if (!answer.succeeded() || !document.load_string(answer.output.c_str()))
+    return "Pacemaker does not answer on this node: " + answer.note;
+  const pugi::xml_node configuration = document.child("configuration");
+  if (!configured_guests(configuration).contains(resource))
+    return "Pacemaker has no resource " + resource;
   std::vector<GuestSetting> all;
   for (const KnownSetting& one : known_settings()) {
     const std::string value = configured_value(configuration, {one.section, resource, one.key()});

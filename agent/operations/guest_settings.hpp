@@ -15,7 +15,8 @@ struct GuestSetting {
   std::string meaning{};
 };
 
-std::vector<GuestSetting> read_settings(pugi::xml_node configuration, const std::string& resource);
+Checked<std::vector<GuestSetting>, std::string> read_settings(const CrmClient& crm,
+                                                              const std::string& resource);
 
 // `assignments`: NAME=VALUE. An empty value stands for the default, or what `xvm protect` sets.
 Outcome change_settings(const std::string& resource, const std::vector<std::string>& assignments,

@@ -1,5 +1,6 @@
 #include "agent/operations/rule_operations.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/rules.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/placement/placement_text.hpp"
@@ -138,6 +139,24 @@ class RuleEditor {
 };
 
 }  // namespace
+
+Checked<std::vector<ListedRule>, std::string> find_rules(const CrmClient& crm,
+                                                         const ResourceNames& guests) {
+  const Schedule now = crm.read();
+  pugi::xml_document cib;
+  if (!now.trouble.empty() || !pacemaker::load_cib(cib, now.cib)) return now.trouble;
+  const placement::Places places = now.status.places();
+  std::vector<ListedRule> all;
+  for (const Rule& rule : pacemaker::read_rules(pacemaker::configuration_of(cib))) {
+    const auto is_named = [&](const std::string& guest) { return rule.is_about(guest); };
+    if (!guests.empty() && std::ranges::none_of(guests, is_named)) continue;
+    std::vector<std::string> resources{rule.resource, rule.partner};
+    std::erase(resources, "");
+    all.push_back({rule.id, rule.kind, rule.is_mandatory, resources, rule.nodes,
+                   is_met(rule, places), pacemaker::describe(rule)});
+  }
+  return all;
+}
 
 void align_rules_with_priorities(const CibSnapshot& s, Edits& edits) {
   const auto priority_of = [&](const std::string& guest) {

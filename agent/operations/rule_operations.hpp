@@ -5,6 +5,20 @@
 
 namespace xvm::agent {
 
+struct ListedRule {
+  std::string id{};
+  placement::RuleKind kind{};
+  bool is_mandatory = false;
+  std::vector<std::string> resources{};
+  std::vector<std::string> nodes{};
+  std::optional<bool> is_met{};
+  std::string text{};
+};
+
+// Those about one of these guests; without any, all.
+Checked<std::vector<ListedRule>, std::string> find_rules(const CrmClient& crm,
+                                                         const ResourceNames& guests);
+
 struct RuleOrder {
   placement::RuleKind kind = placement::RuleKind::apart;
   std::vector<std::string> names{};  // a resource, and then resources or nodes
@@ -23,3 +37,15 @@ Outcome remove_rules(const std::vector<std::string>& ids, const OperationOrder& 
 Outcome remove_rule(const RuleOrder& rule, const OperationOrder& order);
 
 }  // namespace xvm::agent
+
+template <>
+struct xvm::json::Shape<xvm::agent::ListedRule> {
+  using T = agent::ListedRule;
+  static constexpr std::tuple fields{Field{"id"sv, &T::id},
+                                     Field{"kind"sv, &T::kind},
+                                     Field{"must"sv, &T::is_mandatory},
+                                     Field{"resources"sv, &T::resources},
+                                     Field{"nodes"sv, &T::nodes},
+                                     Field{"met"sv, &T::is_met},
+                                     Field{"text"sv, &T::text}};
+};

@@ -85,7 +85,7 @@ bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& repo
   jobs::Configuration next = with_harmless(s, edits);
   if (next.edits != edits)
     tell("the capacity is not updated, because Pacemaker would reboot or stop a guest for it");
-  if (next == s.configuration) next = with_start_despite_rules(s);
+  if (next == s.configuration) next = with_start_despite_rules(s, next);
   return s.error().empty() && change_cib(crm, [&] { return s.change_to(next); }).empty() &&
          is_quiet(s);
 }

@@ -67,6 +67,15 @@ std::vector<std::string> FreeRoom::waiting(const Schedule& schedule) const {
   return down;
 }
 
+std::string FreeRoom::rule_against(const std::string& resource, const std::string& node,
+                                   const Schedule& schedule) const {
+  for (const placement::Rule& rule : rules_) {
+    if (rule.resource == resource && forbids(rule, node, schedule.places_afterwards()))
+      return pacemaker::describe(rule);
+  }
+  return {};
+}
+
 std::string FreeRoom::node_despite_rules(const std::string& resource,
                                          const Schedule& schedule) const {
   Places places = schedule.places_afterwards();

@@ -24,6 +24,10 @@ class FreeRoom {
   // The resources that the schedule leaves off for that reason.
   std::vector<std::string> waiting(const Schedule& schedule) const;
 
+  // "replica must run apart from db". Empty: no rule keeps it from that node after the schedule.
+  std::string rule_against(const std::string& resource, const std::string& node,
+                           const Schedule& schedule) const;
+
   // Where the service starts a guest that only a "should" rule keeps down. Empty: nowhere.
   std::string node_despite_rules(const std::string& resource, const Schedule& schedule) const;
 

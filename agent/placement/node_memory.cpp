@@ -74,7 +74,11 @@ placement::NodeMemory read_host_memory(const std::string& root) {
 }
 
 placement::Amounts memory_need_of(const std::string& definition, const std::string& root) {
-  const auto facts = read_definition(definition);
+  // A guest can take back what its balloon holds, and one without that driver never gives it up.
+  pugi::xml_document document;
+  (void)document.load_string(definition.c_str());
+  document.child("domain").remove_child("currentMemory");
+  const auto facts = read_definition(pacemaker::to_raw_xml(document));
   if (!facts || facts->memory_kib == 0) return {};
   std::string pool = placement::memory_name;
   for (const HostNeed& need : needs_of(definition)) {

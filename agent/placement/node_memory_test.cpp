@@ -34,7 +34,9 @@ TEST_F(MemoryOfNode, CountsAGuestByItsNextBootIfThatIsLarger) {
   add_file("/run/libvirt/qemu/a.xml",
            "<domstatus><domain><name>a</name><memory>2048</memory></domain></domstatus>");
   EXPECT_EQ(read_domain_memory(path_, path_).at(0).amount, 2);
-  add_file("/etc/libvirt/qemu/a.xml", "<domain><name>a</name><memory>4096</memory></domain>");
+  add_file(
+      "/etc/libvirt/qemu/a.xml",
+      "<domain><name>a</name><memory>4096</memory><currentMemory>1024</currentMemory></domain>");
   EXPECT_EQ(read_domain_memory(path_, path_).at(0).amount, 4);
 }
 

@@ -24,6 +24,11 @@ TEST(Redaction, HidesTheSecretsOfTheConfigurationInLogsToo) {
             "ipmitool -P (hidden) failed; ping-db -p (hidden)\n");
 }
 
+TEST(Redaction, KeepsTheTokenOfCorosync) {
+  const std::string kept = "  token: 3000\n[TOTEM ] Token has not been received in 2250 ms\n";
+  EXPECT_EQ(Redaction().of_text(kept + "token: planted"), kept + "token:(hidden)\n");
+}
+
 TEST(Redaction, HidesWhatLooksLikeASecret) {
   for (const char* text : {"<graphics passwd='planted'/>", "mount -o user=a,Password=planted",
                            "iscsi://user:pl@nted:planted@host/lun", "login --password planted",

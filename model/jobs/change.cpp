@@ -3,6 +3,7 @@
 #include "model/jobs/controller.hpp"
 #include "model/jobs/placement.hpp"
 #include "model/jobs/reservation.hpp"
+#include "model/jobs/upkeep.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -144,7 +145,7 @@ class ChangePlanner {
       guest.set_role(TargetRole::started);
       if (s_.resources[r].nodes == 0 && s_.is_member(home)) guest.pin_to(home);
     }
-    p_.goal = p_.next;
+    p_.goal = p_.next = with_start_despite_rules(s_, p_.next);
     if (s_.has_capacity) ask_consent(s_.forecast(p_.goal));
   }
 

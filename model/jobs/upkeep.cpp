@@ -30,25 +30,26 @@ Configuration with_harmless(const Snapshot& s, const placement::Edits& edits) {
   return shuts_down_guest(s, s.forecast(next)) ? s.configuration : next;
 }
 
-Configuration with_start_despite_rules(const Snapshot& s) {
+Configuration with_start_despite_rules(const Snapshot& s, Configuration given) {
   for (Resource r = 0; r < s.resources.size(); ++r) {
     if (!s.resources[r].has_optional_rule) continue;
-    const ResourceSettings& guest = s.configuration.resources[r];
-    if (s.resources[r].nodes != 0 || guest.role != TargetRole::started || guest.job.exists())
+    const ResourceSettings& guest = given.resources[r];
+    if (s.resources[r].nodes != 0 || guest.role != TargetRole::started || guest.job.exists() ||
+        s.forecast(given)[r].exists())
       continue;
     std::map<std::pair<bool, std::ptrdiff_t>, Configuration> by_harm;
     for (std::size_t i = 0; i < s.nodes.size(); ++i) {
       const auto n = static_cast<Node>(i);
-      Configuration next = s.configuration;
+      Configuration next = given;
       if (!s.is_open(n) || !next.resources[r].pin_to(n)) continue;
       const Plan plan = s.forecast(next);
       if (plan[r].starts_on != only(n) || shuts_down_guest(s, plan)) continue;
       by_harm.try_emplace({s.faults_on(r, n) != 0, std::ranges::count_if(plan, &Effect::exists)},
                           std::move(next));
     }
-    if (!by_harm.empty()) return by_harm.begin()->second;
+    if (!by_harm.empty()) given = by_harm.begin()->second;
   }
-  return s.configuration;
+  return given;
 }
 
 }  // namespace xvm::jobs

@@ -214,6 +214,7 @@ std::optional<Excuse> excuse_for(NoRecovery why) {
     case NoRecovery::starts_failed_about:
     case NoRecovery::no_member:
     case NoRecovery::banned:
+    case NoRecovery::no_room:
     case NoRecovery::affinity_forbids: return Excuse::no_eligible_node;
     case NoRecovery::not_fenced: return Excuse::fencing_failed;
     case NoRecovery::no_quorum: return Excuse::no_quorum;

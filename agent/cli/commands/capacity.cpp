@@ -13,9 +13,26 @@ namespace {
 struct CapacityRequest {
   OperationRequest operation{};
   std::string mode{};
-  double overcommit = 0;  // 0: not given
-  std::optional<std::int64_t> reserve_mib{};
+  std::string overcommit{};
+  std::string reserve{};
 };
+
+// With a decimal point or comma.
+std::optional<double> factor_in(std::string text) {
+  std::ranges::replace(text, ',', '.');
+  char* end = nullptr;
+  const double factor = std::strtod(text.c_str(), &end);
+  return *end == '\0' && factor >= 1 && factor <= 100 ? std::optional(factor) : std::nullopt;
+}
+
+std::optional<std::int64_t> mib_in(const std::string& text) {
+  char* end = nullptr;
+  const std::int64_t number = std::strtoll(text.c_str(), &end, 10);
+  if (end == text.c_str() || number < 0 || number > 10'000'000) return std::nullopt;
+  const std::string_view unit = end;
+  if (unit == "G" || unit == "GiB") return number * 1024;
+  return unit.empty() || unit == "M" || unit == "MiB" ? std::optional(number) : std::nullopt;
+}
 
 void print_capacity(const CapacityReport& report) {
   std::size_t width = 4;
@@ -38,8 +55,11 @@ void print_capacity(const CapacityReport& report) {
 
 int run_capacity(CapacityRequest& request) {
   OperationRequest& operation = request.operation;
-  CapacityOrder wanted{.reserve_mib = request.reserve_mib};
-  if (request.overcommit != 0) wanted.overcommit = request.overcommit;
+  const CapacityOrder wanted{factor_in(request.overcommit), mib_in(request.reserve)};
+  if (!request.overcommit.empty() && !wanted.overcommit)
+    return misused("--overcommit takes a factor from 1 to 100, such as 1.5");
+  if (!request.reserve.empty() && !wanted.reserve_mib)
+    return misused("--reserve takes an amount such as 2048, 2048M or 2G");
   if (request.mode != "on" && (wanted.overcommit || wanted.reserve_mib))
     return misused("--overcommit and --reserve belong to xvm capacity on");
   ResourceNames none;
@@ -67,11 +87,11 @@ Subcommand add_capacity_command(CLI::App& app) {
       ->type_name("on|off");
   command
       ->add_option("--overcommit", request->overcommit, "Guests may have so many times the memory")
-      ->check(CLI::Range(1.0, 100.0))
+
       ->type_name("FACTOR");
   command
-      ->add_option("--reserve", request->reserve_mib, "For each host (default: 5%, at least 1024)")
-      ->check(CLI::Range(std::int64_t{0}, std::int64_t{100'000'000}))
+      ->add_option("--reserve", request->reserve, "For each host (default: 5%, at least 1024)")
+
       ->type_name("MIB");
   add_consent_options(*command, request->operation.order.consent);
   add_operation_options(*command, request->operation);

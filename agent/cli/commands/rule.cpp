@@ -2,42 +2,16 @@
 
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/crm/cib_edit.hpp"
-#include "agent/crm/rules.hpp"
+
 #include "agent/operations/plan_text.hpp"
 #include "agent/operations/rule_operations.hpp"
-#include "agent/placement/placement_text.hpp"
+
 #include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
 namespace xvm::agent {
 
-struct ListedRule {
-  std::string id{};
-  placement::RuleKind kind{};
-  bool is_mandatory = false;
-  std::vector<std::string> resources{};
-  std::vector<std::string> nodes{};
-  std::optional<bool> is_met{};
-  std::string text{};
-};
-
-}  // namespace xvm::agent
-
-template <>
-struct xvm::json::Shape<xvm::agent::ListedRule> {
-  using T = agent::ListedRule;
-  static constexpr std::tuple fields{Field{"id"sv, &T::id},
-                                     Field{"kind"sv, &T::kind},
-                                     Field{"must"sv, &T::is_mandatory},
-                                     Field{"resources"sv, &T::resources},
-                                     Field{"nodes"sv, &T::nodes},
-                                     Field{"met"sv, &T::is_met},
-                                     Field{"text"sv, &T::text}};
-};
-
-namespace xvm::agent {
 namespace {
 
 struct RuleRequest {
@@ -50,25 +24,11 @@ struct RuleRequest {
 int list_rules(OperationRequest& request, ResourceNames guests) {
   if (const std::string wrong = prepare_operation(request, guests); !wrong.empty())
     return complain(wrong);
-  const Schedule now = request.order.crm.read();
-  pugi::xml_document cib;
-  if (!now.trouble.empty() || !pacemaker::load_cib(cib, now.cib)) return complain(now.trouble);
-  const placement::Places places = now.status.places();
-  std::vector<ListedRule> all;
+  const auto found = find_rules(request.order.crm, guests);
+  if (!found) return complain(found.error());
+  const std::vector<ListedRule>& all = *found;
   std::size_t width = 2;
-  for (const placement::Rule& rule : pacemaker::read_rules(pacemaker::configuration_of(cib))) {
-    const auto is_named = [&](const std::string& guest) { return rule.is_about(guest); };
-    if (!guests.empty() && std::ranges::none_of(guests, is_named)) continue;
-    all.push_back({rule.id,
-                   rule.kind,
-                   rule.is_mandatory,
-                   {rule.resource, rule.partner},
-                   rule.nodes,
-                   is_met(rule, places),
-                   pacemaker::describe(rule)});
-    std::erase(all.back().resources, "");
-    width = std::max(width, rule.id.size());
-  }
+  for (const ListedRule& one : all) width = std::max(width, one.id.size());
   if (request.as_json) {
     print_json(all);
     return all_is_well;
@@ -102,6 +62,13 @@ int run_rule(RuleRequest& request) {
   if (!kind || !unknown.empty()) return report(operation, remove_rules(words, operation.order));
   RuleOrder rule{*kind, {words.begin() + 1, words.end()}, request.is_mandatory};
   const bool has_partner = placement::Rule{.kind = *kind}.has_partner();
+  // As in a nodelist.
+  for (std::size_t i = 1; i < rule.names.size(); ++i) {
+    const std::size_t comma = rule.names[i].find(',');
+    if (comma == std::string::npos) continue;
+    if (comma + 1 < rule.names[i].size()) rule.names.push_back(rule.names[i].substr(comma + 1));
+    rule.names[i].resize(comma);
+  }
   const bool has_one_node = kind == placement::RuleKind::prefer;
   if (rule.names.size() < 2 || (has_one_node && rule.names.size() > 2)) {
     return misused(fmt::format("{} takes GUEST {}", words.front(),

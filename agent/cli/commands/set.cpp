@@ -11,19 +11,13 @@ namespace xvm::agent {
 namespace {
 
 int show_settings(const OperationRequest& request, const std::string& resource) {
-  const CommandRun answer = request.order.crm.cib().query("configuration");
-  pugi::xml_document document;
-  if (!answer.succeeded() || !document.load_string(answer.output.c_str()))
-    return complain("Pacemaker does not answer on this node: " + answer.note);
-  const pugi::xml_node configuration = document.child("configuration");
-  if (!configured_guests(configuration).contains(resource))
-    return complain("Pacemaker has no resource " + resource);
-  const std::vector<GuestSetting> all = read_settings(configuration, resource);
+  const auto all = read_settings(request.order.crm, resource);
+  if (!all) return complain(all.error());
   if (request.as_json) {
-    print_json(all);
+    print_json(*all);
     return all_is_well;
   }
-  for (const GuestSetting& one : all) {
+  for (const GuestSetting& one : *all) {
     print(fmt::format("{:<32} {:<9} {}\n", one.name + "=" + text::one_line(one.value),
                       one.is_default ? "(default)" : "", one.meaning));
   }

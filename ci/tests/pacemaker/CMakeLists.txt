@@ -53,7 +53,7 @@ xvm_lab_test(pacemaker.refused_stop.debian13 TIMEOUT_S 2400
   COMMAND ci/tests/pacemaker/refused_stop_test.sh --system debian13
   INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(placement 2400 ci/tests/pacemaker/typical_steps.sh ci/tests/manual.sh
-  docs/manual/placement.md docs/manual/recipes.md)
+  docs/manual/placement.md docs/manual/recipes.md docs/manual/health.md)
 xvm_pacemaker_script_test(rehearsal 1200)
 xvm_pacemaker_script_test(sick_hosts 2400 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(storage_wait 900)
