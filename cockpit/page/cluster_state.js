@@ -162,9 +162,11 @@ function nodeOf(name, views, memory) {
   const [tone, state] = conditionOf(seen, Boolean(silent), faults.length > 0);
   const isLost = seen.member === false || seen.unclean === true;
   if (silent && !silent.faults?.some(({ fault }) => fault === 'hypervisor')) {
-    faults.unshift(silent.trouble);
+    faults.unshift(silent.trouble.replace(/libvirt \d+\/\d+: /, ''));
   }
   if (seen.pending) faults.unshift('Corosync runs, but Pacemaker has not joined.');
+  // A dead node is silent some time before the cluster gives it up.
+  const answers = !silent || !views.every(isUnreachable);
   const guests = silent ? null : views.filter(stateOn).length;
   const modes = [seen.draining ? 'draining' : '', seen.standby ? 'standby' : ''].filter(Boolean);
   return {
@@ -173,7 +175,7 @@ function nodeOf(name, views, memory) {
     version: seen.version ?? '',
     memory: isLost ? [] : memory,
     isMember: seen.member === true && !isLost,
-    canDrain: !isLost && !seen.pending && (!seen.standby || Boolean(guests)),
+    canDrain: answers && !isLost && !seen.pending && (!seen.standby || Boolean(guests)),
     canUndrain: modes.length > 0,
   };
 }

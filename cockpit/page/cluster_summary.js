@@ -25,16 +25,17 @@ export function clusterSummary({ status, check, nodes }) {
   /** @type {Verdict} */
   const checking = ['idle', 'Checking…', ''];
   const fencing = fencingVerdict(report, nodes);
-  // The answer from before a node has failed must not stay on the screen.
   /** @type {Verdict} */
-  const survival = check.isOutdated ? checking
-    : report && !check.error ? survivalVerdict(report)
-    : ['idle', 'Unknown', check.error];
+  let survival = ['idle', 'Unknown', check.error];
+  if (report && !check.error) survival = survivalVerdict(report);
+  // The answer from before a node has failed must not pass for the present one.
+  if (check.isOutdated) survival = ['idle', 'Checking…', survival[2] && `Before: ${survival[2]}`];
+  const which = nodes.some(({ tone }) => tone === 'danger') ? 'another' : 'one';
   const hasFindings = report?.findings.some((f) => !['note', 'advice'].includes(f.severity));
   return h('div', { key: 'summary', id: 'summary' },
     tile('quorum', 'Quorum', isBlind ? unknown : quorumVerdict(status.data ?? [], nodes)),
     tile('fencing', 'Fencing',
       isBlind ? unknown : fencing[0] === 'idle' && check.isOutdated ? checking : fencing),
-    tile('survival', 'If one node fails', isBlind ? unknown : survival,
+    tile('survival', `If ${which} node fails`, isBlind ? unknown : survival,
       hasFindings ? 'View findings' : 'Details'));
 }

@@ -85,7 +85,7 @@ export class GuestPage {
    * @param {string} text
    * @param {Guest} guest
    */
-  #explanationView(text, { situation: { copy } }) {
+  #explanationView(text, { nodes, situation: { copy } }) {
     const { headline, sections, rest } = explanationOf(text);
     const { data: report, isOutdated, isStale } = this.#cluster.check;
     const outlook = report?.guests.find(({ resource }) => resource === this.resource);
@@ -93,7 +93,7 @@ export class GuestPage {
     const entries = [
       { title: 'now', lines: [headline, copy] },
       ...sections.filter(({ title }) => title !== 'history'),
-      { title: 'if a node fails', lines: [fate] },
+      ...(nodes.length > 0 ? [{ title: 'if a node fails', lines: [fate] }] : []),
     ];
     return [
       h('dl', {}, entries.flatMap(({ title, lines }) =>

@@ -33,7 +33,8 @@ def a_fault_shows_once_at_its_node(browser: Browser) -> None:
 def a_dead_node_flags_only_its_own_guests(browser: Browser) -> None:
     lab("fencing", "n2", "fails")
     lab("kill", "n2")
-    browser.shows("#nodes li", "n2 not ")
+    browser.shows("#guests header", "2 unknown")
+    same(browser.texts("[aria-label='Drain n2']"), [])
     browser.picture("failover-silent")
     browser.shows("#fencing.danger", "Recovery waits until n2 is fenced")
     browser.shows("#quorum", "1 of 2 nodes online")
@@ -53,7 +54,7 @@ def the_outcome_is_the_predicted_one(browser: Browser) -> None:
     same(browser.texts("[aria-label='Drain n2']"), [])
     browser.shows("#guests header", "1 needs attention")
     agrees_with_xvm(browser)
-    browser.shows("#survival", "0 of 3 enabled guests")
+    browser.shows("#survival.danger", "0 of 3 enabled guests")
     browser.picture("failover-done")
     browser.press("mail")
     browser.shows("#explanation", "it waits for room")

@@ -72,7 +72,7 @@ def a_poll_keeps_the_focus_even_if_its_row_moves(browser: Browser) -> None:
 
 
 def an_unchanged_answer_changes_no_element(browser: Browser) -> None:
-    browser.shows("#survival", "499 of 500")
+    browser.shows("#survival.danger", "499 of 500")
     checks = len(calls("check"))
     browser.ask("void new MutationObserver(() => { window.hasChanged = true; }).observe("
                 "document.body, {subtree: true, childList: true, attributes: true,"
@@ -113,13 +113,13 @@ def a_shutdown_that_hangs_is_forced_with_the_keyboard(browser: Browser) -> None:
 
 
 def a_verdict_does_not_outlive_a_change(browser: Browser) -> None:
-    browser.shows("#survival", "499 of 500")
+    browser.shows("#survival.danger", "499 of 500")
     held = hold("check")
     answer("status", made_up.situations(real | {"lacks_quorum": True})[1:])
     browser.shows("#quorum.danger", "No quorum")
     same(browser.texts("#survival strong"), ["Checking…"])
     held.unlink()
-    browser.shows("#survival", "499 of 500")
+    browser.shows("#survival.danger", "499 of 500")
 
 
 def rare_states_are_named(browser: Browser) -> None:
@@ -234,7 +234,7 @@ def a_drain_needs_consent_and_shows_its_progress(browser: Browser) -> None:
 
 
 def the_check_puts_the_worst_first(browser: Browser) -> None:
-    browser.shows("#survival", "499 of 500")
+    browser.shows("#survival.danger", "499 of 500")
     before = len(calls("check"))
     browser.press("Failover check")
     browser.shows("#verdict", "499 of 500 enabled guests")

@@ -54,10 +54,10 @@ test('a node has each of its faults once, and none that is of one guest', () => 
     [['online'], ['unhealthy', 'disk full', 'no uplink']]);
 });
 
-test('only a node that is in the cluster can be drained', () => {
+test('only a node that is in the cluster and answers can be drained', () => {
   for (const [seen, ...expected] of [
     [{}, 'online', true],
-    [{ ...dead, member: true }, 'not answering', true],
+    [{ ...dead, member: true }, 'not answering', false],
     [{ standby: true }, 'standby', false],
     [{ pending: true }, 'pending', false],
     [dead, 'offline', false],

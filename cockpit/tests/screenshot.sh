@@ -7,6 +7,5 @@ cd "$(dirname "$(readlink -f "$0")")/../.."
 cockpit_up cockpit-screenshot db,mail,web,wiki
 
 on n1 xvm stop wiki
-on "$(home_of mail)" virsh suspend mail
 browse manual_picture.py docs/manual
 (($(stat -c %s docs/manual/cockpit.png) < 150000)) || { echo 'the picture is too large' && exit 1; }
