@@ -181,7 +181,8 @@ LeavePlan describe_leaving(const std::string& node, std::vector<Options> resourc
     return seen != nullptr && seen->managed && !seen->nodes.empty() && !seen->is_on(node) &&
            goal->action_on(o.resource) == nullptr;
   });
-  const std::vector<Situation> all = survey(resources, timeout_ms);
+  const std::vector<Situation> all =
+      survey(resources, timeout_ms, crm_mon_path, goal == nullptr ? CrmStatus{} : goal->status);
   const auto names_it = [&](const Situation& s) {
     return std::ranges::count(s.nodes, node, &NodeSituation::node) > 0;
   };

@@ -92,7 +92,13 @@ bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& repo
 
 void keep_capacity(const std::string& state_folder, const Tell& tell) {
   CapacityKeeper keeper(state_folder, tell);
-  for (;; std::this_thread::sleep_for(std::chrono::seconds(5))) keeper.look();
+  for (;;) {
+    const auto began = std::chrono::steady_clock::now();
+    keeper.look();
+    // In a large and busy cluster, a look takes the scheduler many seconds.
+    std::this_thread::sleep_for(std::chrono::seconds(5) +
+                                2 * (std::chrono::steady_clock::now() - began));
+  }
 }
 
 }  // namespace xvm::agent

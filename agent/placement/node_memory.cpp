@@ -138,7 +138,7 @@ placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<Node
     node = {report->total, report->limit, {}, std::move(report->domains)};
     for (const auto& pool : report->huge_pages) node.huge_pages[pool.pool] = pool.amount;
     for (placement::DomainMemory& domain : node.domains) {
-      if (domain.resource.empty()) domain.resource = by_domain[domain.uuid];
+      if (!s.guests().contains(domain.resource)) domain.resource = by_domain[domain.uuid];
       if (domain.resource.empty()) domain.resource = by_domain[domain.name];
     }
   }

@@ -119,7 +119,8 @@ const CrmStatus& CrmMon::status() {
       presence.read({}, 1);
       return std::pair(presence, health_attribute(crm).read());
     });
-    status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
+    if (status_.nodes.empty())
+      status_ = ask_with_all_fail_counts(bound_ms_, program_).status.value_or(CrmStatus{});
     marks_ = marks.get().value_or(Marks{});
     if (std::ranges::count(status_.nodes, true, &CrmNode::unclean) > 0) {
       auto fencings = in_background([crm] { return crm.failed_fencings(); });

@@ -58,8 +58,8 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource);
 // It is asked when the first resource wants to know.
 class CrmMon {
  public:
-  explicit CrmMon(std::uint32_t bound_ms, std::string program = crm_mon_path)
-      : bound_ms_(bound_ms), program_(std::move(program)) {}
+  explicit CrmMon(std::uint32_t bound_ms, std::string program = crm_mon_path, CrmStatus known = {})
+      : bound_ms_(bound_ms), program_(std::move(program)), status_(std::move(known)) {}
   const CrmStatus& status();  // without nodes: no cluster answers
   ClusterSight sight_of(const Resource& resource);
 

@@ -75,6 +75,11 @@ class CibSnapshot {
     return names;
   }
 
+  const FreeRoom& room() {
+    std::call_once(counted_, [this] { room_ = FreeRoom(configuration()); });
+    return room_;
+  }
+
   const CrmStatus& status() { return status_.status(); }
   std::string constraints() const {
     return pacemaker::to_raw_xml(configuration().child("constraints"));
@@ -86,6 +91,8 @@ class CibSnapshot {
   ConfiguredGuests guests_;
   std::chrono::steady_clock::time_point taken_;
   CrmMon status_{lookup_timeout_ms};
+  std::once_flag counted_;
+  FreeRoom room_{pugi::xml_node()};
   std::once_flag named_;
   std::string own_name_;
 };
@@ -364,7 +371,8 @@ bool is_enabled_in_pacemaker(const std::string& resource) {
 
 std::string lack_of_room(const std::string& resource) {
   const auto cib = cib_snapshot();
-  return FreeRoom(cib->configuration()).lack(resource, cib->status(), cib->status().places());
+  if (!cib->room().is_counted()) return {};
+  return cib->room().lack(resource, cib->status(), cib->status().places());
 }
 
 bool is_in_maintenance_mode() {

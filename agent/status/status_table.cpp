@@ -73,6 +73,9 @@ bool may_run_unseen(const Situation& s) {
   if (is_read && claim.state == ClaimState::released) return false;
   const bool is_held = is_read && claim.state == ClaimState::held && !claim.resume_owed;
   return std::ranges::any_of(s.nodes, [&](const NodeSituation& n) {
+    // Pacemaker has fenced that node, and would start the guest.
+    if (s.is_quorate == true && n.member == false && !n.is_unclean && !s.lack_of_room.empty())
+      return false;
     return is_unreachable(n) && (!is_held || claim.owner == n.node);
   });
 }

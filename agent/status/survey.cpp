@@ -484,7 +484,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
 }  // namespace
 
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
-                              const std::string& crm_mon_program) {
+                              const std::string& crm_mon_program, const CrmStatus& known) {
   const std::string no_answer =
       fmt::format("no answer in {:.3g} s", static_cast<double>(patience_ms) / 1000);
   const SharedConnections one_for_each_node;
@@ -495,7 +495,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
   constexpr std::size_t very_many = 50;
   // The cluster's commands are processes: they end before this one gives up.
   const auto bound_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(patience_ms - 300, 200));
-  const auto crm_mon = std::make_shared<CrmMon>(bound_ms, crm_mon_program);
+  const auto crm_mon = std::make_shared<CrmMon>(bound_ms, crm_mon_program, known);
   const RecordCache records;
   std::vector<Asked> asked(resources.size());
   const bool is_pacemaker =

@@ -17,7 +17,9 @@
 
 namespace xvm::agent {
 
+// `known`: a status that the caller has just read, which spares the runs of crm_mon.
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
-                              const std::string& crm_mon = crm_mon_path);
+                              const std::string& crm_mon = crm_mon_path,
+                              const CrmStatus& known = {});
 
 }  // namespace xvm::agent

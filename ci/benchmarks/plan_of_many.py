@@ -3,6 +3,7 @@
 the time during which their crm_simulate runs. Pacemaker's own tools read the CIB from a file."""
 
 import hashlib
+import json
 import os
 import statistics
 import subprocess
@@ -14,13 +15,16 @@ GUESTS = 500
 NODES = 16
 LIMIT = 1.5
 COMMANDS = ("drain n1", "stop vm1", "start vm0", "rule add apart vm3 vm19", "set vm3 priority=10")
-# It is n1, and nothing of this machine's libvirt, cluster or network is within its reach.
+# It is n1, and nothing of this machine's libvirt, cluster or network is within its reach. So the
+# times include no answers of hypervisors, or of Pacemaker's daemon for node attributes.
 ISOLATED = ["unshare", "--map-root-user", "--mount", "--net", "sh", "-ec", """
     mount -t tmpfs none /run
     mount -t tmpfs none /var/lib
     mkdir -p /var/lib/pacemaker/cib
     printf '#!/bin/sh\necho n1\n' | install /dev/stdin /run/crm_node
     mount --bind /run/crm_node /usr/sbin/crm_node
+    mount --bind /bin/true /usr/sbin/attrd_updater
+    cp -a "${CIB_file%/*}/state" /var/lib/ha-xvm
     exec "$@"
     """, "sh"]
 
@@ -46,7 +50,7 @@ def node_state(node: int) -> str:
     for i in range(GUESTS):
         operation, code = ("start", 0) if i > 0 and i % NODES + 1 == node else ("monitor", 7)
         key = f"{i}:1:{code}:11111111-2222-4333-8444-555555555555"
-        digest = hashlib.md5(f'<parameters domain="vm{i}"/>'.encode()).hexdigest()
+        digest = hashlib.md5(f' <parameters domain="vm{i}"/>\n'.encode()).hexdigest()
         history += (
             f'<lrm_resource id="vm{i}" class="ocf" provider="ha-xvm" type="guest">'
             f'<lrm_rsc_op id="vm{i}_last_0" operation_key="vm{i}_{operation}_0" '
@@ -76,6 +80,16 @@ def cib() -> str:
             f'<status>{"".join(node_state(n) for n in numbers)}</status></cib>')
 
 
+def write_cluster(folder: Path) -> None:
+    """With what each guest's first probe has left on this node."""
+    (folder / "cib").write_text(cib())
+    names = " ".join(f"n{n + 1}" for n in range(NODES))
+    for i in range(GUESTS):
+        (folder / f"state/vm{i}").mkdir(0o700, parents=True)
+        (folder / f"state/vm{i}/nodes").write_text(
+            json.dumps({"record": "nodes", "format": 1, "names": names}) + "\n")
+
+
 def measure(xvm: str, command: str, folder: Path) -> tuple[float, float, int]:
     """Its seconds, those in which at least one crm_simulate ran, and how many ran."""
     run = subprocess.run(
@@ -103,7 +117,7 @@ def main() -> int:
     worst = 0.0
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        (folder / "cib").write_text(cib())
+        write_cluster(folder)
         for command in COMMANDS:
             runs = [measure(sys.argv[1], command, folder) for _ in range(int(sys.argv[2]))]
             ratio = statistics.median(whole / scheduling for whole, scheduling, _ in runs)

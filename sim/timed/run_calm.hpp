@@ -69,7 +69,7 @@ void Course<W>::strike(std::size_t f) {
 // What no command of an administrator to the cluster manager puts right.
 constexpr bool is_beyond_commands(NoRecovery why) {
   return why == NoRecovery::affinity_forbids || why == NoRecovery::name_taken ||
-         why == NoRecovery::definition_lost;
+         why == NoRecovery::definition_lost || why == NoRecovery::no_room;
 }
 
 template <class W>

@@ -65,6 +65,14 @@ class JobSnapshot : public jobs::Snapshot {
       if (d.dependent < w.domain_count) dependencies.push_back(d);
     });
     has_capacity = p.cluster.placement != pacemaker::PlacementStrategy::by_count;
+    for (unsigned d = 0; d < w.domain_count && has_capacity; ++d) {
+      const pacemaker::ResourceConfig& config = p.resources[d].config;
+      for (unsigned i = 0; i < config.colocation_count; ++i) {
+        const pacemaker::Colocation& rule = config.colocations[i];
+        if (std::abs(rule.score) < pacemaker::infinity)
+          resources[d].has_optional_rule = resources[index(rule.with)].has_optional_rule = true;
+      }
+    }
     is_quorate = may_act(w, side_);
     if (p.cluster.migration_limit != 0) migration_limit = p.cluster.migration_limit;
     auto planned = p;
