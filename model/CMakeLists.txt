@@ -32,6 +32,7 @@ xvm_room(model
     jobs/submission.cpp
     jobs/upkeep.cpp
     placement/capacity.cpp
+    placement/fallback.cpp
     placement/rule.cpp
     methods/settling.cpp
     methods/examination.cpp

@@ -3,6 +3,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/rules.hpp"
+#include "model/placement/fallback.hpp"
 
 #include <fmt/format.h>
 
@@ -52,6 +53,14 @@ void write_capacity(pugi::xml_node nodes, const placement::Attribute& a) {
            a.name, a.value);
 }
 
+void write_fallback(pugi::xml_node constraints, const placement::Attribute& a) {
+  const std::string id = placement::fallback_prefix + a.owner;
+  pugi::xml_node location = constraints.find_child_by_attribute("id", id.c_str());
+  if (!location) location = constraints.append_child("rsc_location");
+  with_attributes(location, {{"id", id}, {"rsc", a.owner}, {"node", a.value}, {"score", "1"}});
+  if (a.value.empty()) constraints.remove_child(location);
+}
+
 placement::Amounts utilization_at(pugi::xml_node configuration, pugi::xml_node owner) {
   placement::Amounts amounts;
   for (const auto& [name, value] :
@@ -83,6 +92,7 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
       case Section::meta: set_meta(resources[a.owner], a.name, a.value); break;
       case Section::timeout: write_timeout(resources[a.owner], a); break;
       case Section::capacity: write_capacity(configuration.child("nodes"), a); break;
+      case Section::fallback: write_fallback(constraints, a); break;
       case Section::option: write_option(configuration, a);
     }
   }
@@ -109,6 +119,10 @@ placement::Capacity read_capacity(pugi::xml_node configuration) {
     capacity.needs[id] = utilization_at(configuration, found.node());
     if (is_our_guest(configuration, found.node())) capacity.guests.insert(id);
     if (attribute_of(found.node(), "type") == "remote") capacity.nodes.try_emplace(id);
+  }
+  for (const pugi::xml_node one : configuration.child("constraints").children("rsc_location")) {
+    if (attribute_of(one, "id").starts_with(placement::fallback_prefix))
+      capacity.fallbacks[one.attribute("rsc").value()] = one.attribute("node").value();
   }
   return capacity;
 }

@@ -5,6 +5,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/move_constraint.hpp"
+#include "model/placement/fallback.hpp"
 
 #include <fmt/format.h>
 
@@ -106,7 +107,9 @@ std::vector<Rule> read_rules(pugi::xml_node configuration) {
   std::vector<Rule> all;
   for (const pugi::xml_node one : configuration.child("constraints").children()) {
     const std::string_view kind = one.name();
-    if (attribute_of(one, "id").starts_with("xvm-job-")) continue;
+    if (attribute_of(one, "id").starts_with("xvm-job-") ||
+        attribute_of(one, "id").starts_with(placement::fallback_prefix))
+      continue;
     if (attribute_of(one, "id").starts_with("cli-prefer-") && is_ours(owner_of_constraint(one)))
       continue;
     kind == "rsc_order" || kind == "rsc_colocation" ? read_pairs(one, all)

@@ -10,7 +10,7 @@ namespace xvm::agent::pacemaker {
 
 long parse_score(const std::string& text);
 
-// Without those that ha-xvm sets for the time of a job or a move.
+// Without those that ha-xvm sets and removes by itself.
 std::vector<placement::Rule> read_rules(pugi::xml_node configuration);
 
 void write_rule(pugi::xml_node constraints, const placement::Rule& rule, bool outweighs_stickiness);

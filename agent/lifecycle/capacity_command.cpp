@@ -55,10 +55,14 @@ CapacityEdits edits_to_switch_on(placement::Capacity capacity, const placement::
   settings.overcommit = wanted.overcommit.value_or(settings.overcommit);
   if (wanted.reserve_mib) settings.reserve = wanted.reserve_mib;
   capacity.settings = settings;
+  for (const auto& [name, node] : facts.reports) {
+    if (settings.reserve >= node.total)
+      return fmt::format("that reserve leaves nothing of the {} MiB of {}", node.total, name);
+  }
   if (const auto most = overcommitment_of(capacity, facts); most.factor > settings.overcommit) {
     return fmt::format(
-        "the guests on {0} have {1} times its usable memory; if that is on purpose, run xvm "
-        "capacity on --overcommit {1}, or with more to leave room for a failover",
+        "the guests on {0} have {1} times its usable memory; if that is on purpose, give xvm "
+        "capacity on the option --overcommit {1}, or more to leave room for a failover",
         most.node, std::ceil(most.factor * 10) / 10);
   }
   placement::Edits edits = update_capacity(capacity, facts);
@@ -80,8 +84,11 @@ std::vector<std::string> capacity_warnings(const CrmClient& crm, const CibSnapsh
   if (!capacity.settings) return warnings;
   if (capacity.strategy == "default") warnings.emplace_back(default_strategy);
   const placement::MemoryFacts facts = facts_for(s, crm, {});
-  for (const auto& [node, mib] : shortfalls(capacity, facts))
-    warnings.push_back(fmt::format("the guests on {} need {} MiB more than it has", node, mib));
+  for (const auto& [node, pools] : shortfalls(capacity, facts)) {
+    for (const auto& [pool, mib] : pools)
+      warnings.insert(warnings.begin(),
+                      fmt::format("the guests on {} need {} MiB more than it has", node, mib));
+  }
   for (const CrmNode& node : after.status.nodes) {
     const auto is_hosted = [&](const std::string& guest) {
       return after.status.can_run(guest, node);
@@ -133,6 +140,11 @@ Outcome switch_capacity_on(const CapacityOrder& wanted, const OperationOrder& or
   configure_capacity(operation, order.crm, [&](const CibSnapshot& s) {
     return edits_to_switch_on(capacity_in(s), facts_for(s, order.crm, defined), wanted);
   });
+  for (const placement::Attribute& a : operation.plan().goal.edits.attributes) {
+    if (order.is_dry_run && a.section == placement::Section::capacity &&
+        a.name == placement::memory_name)
+      order.tell(fmt::format("{} would hold {} MiB", a.owner, a.value));
+  }
   if (operation.outcome.error.empty() && !order.is_dry_run)
     operation.outcome.summary = "Capacity is on: no node gets more guests than its memory holds.";
   return operation.outcome;
@@ -145,19 +157,22 @@ Outcome switch_capacity_off(const OperationOrder& order) {
   return operation.outcome;
 }
 
-Outcome update_needs(const ResourceNames& guests, const OperationOrder& order) {
+Outcome update_needs(const ResourceNames& guests, const OperationOrder& order,
+                     const std::string& draft) {
   const CommandRun options = order.crm.within(5'000).cib().query("crm_config");
   if (options.output.find(placement::overcommit_option) == std::string::npos) return {};
   ClusterOperation operation(order);
-  const DefinedNeeds defined = defined_needs(guests);
+  const DefinedNeeds defined =
+      draft.empty() ? defined_needs(guests) : DefinedNeeds{{guests.front(), memory_need_of(draft)}};
   configure_capacity(operation, order.crm, [&](const CibSnapshot& s) {
     return update_capacity(capacity_in(s), facts_for(s, order.crm, defined));
   });
   return operation.outcome;
 }
 
-void update_need_and_warn(const std::string& guest) {
-  const Outcome outcome = update_needs({guest}, {.timeout_s = 60});
+void update_need_and_warn(const std::string& guest, const std::string& draft) {
+  const Outcome outcome =
+      update_needs({guest}, {.timeout_s = 60, .is_dry_run = !draft.empty()}, draft);
   print(to_text(outcome));
   if (!outcome.error.empty())
     print("warning: run xvm capacity on, because the capacity is not updated: " + outcome.error +
@@ -183,6 +198,12 @@ Checked<CapacityReport, std::string> report_capacity(const CrmClient& crm) {
     pacemaker::write_edits(configuration, update_capacity(capacity, facts_for(s, crm, {})));
     capacity = pacemaker::read_capacity(configuration);
   }
+  for (const auto& [node, pools] : shortfalls(capacity, facts_for(s, crm, {}))) {
+    placement::Amounts used = used_on(node, capacity, status.places());
+    for (const auto& [pool, mib] : pools)
+      capacity.nodes[node][pool] = std::max<std::int64_t>(0, used[pool] - mib);
+  }
+  if (settings.reserve) report.reserve_mib = static_cast<std::uint64_t>(*settings.reserve);
   for (const auto& [node, amounts] : capacity.nodes) {
     const placement::Amounts used = used_on(node, capacity, status.places());
     for (const auto& [pool, mib] : amounts) {

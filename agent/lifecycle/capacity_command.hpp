@@ -15,11 +15,12 @@ Outcome switch_capacity_on(const CapacityOrder& wanted, const OperationOrder& or
 Outcome switch_capacity_off(const OperationOrder& order);
 
 // After a change of their definitions, which the service sees only while they run. Does nothing
-// while capacity is off.
-Outcome update_needs(const ResourceNames& guests, const OperationOrder& order);
+// while capacity is off. `draft`: of a dry run, the domain XML that its one guest would get.
+Outcome update_needs(const ResourceNames& guests, const OperationOrder& order,
+                     const std::string& draft = {});
 
 // ... and prints its warnings.
-void update_need_and_warn(const std::string& guest);
+void update_need_and_warn(const std::string& guest, const std::string& draft = {});
 
 struct NodeCapacity {
   std::string node{};
@@ -35,6 +36,7 @@ struct CapacityReport {
   std::vector<NodeCapacity> nodes{};  // while it is off: as they would be
   std::vector<std::string> waiting{};
   std::vector<std::string> warnings{};
+  std::optional<std::uint64_t> reserve_mib{};  // none: the default
 };
 Checked<CapacityReport, std::string> report_capacity(const CrmClient& crm);
 
@@ -51,6 +53,7 @@ template <>
 struct xvm::json::Shape<xvm::agent::CapacityReport> {
   using T = agent::CapacityReport;
   static constexpr std::tuple fields{
-      Field{"on"sv, &T::is_on}, Field{"overcommit"sv, &T::overcommit}, Field{"nodes"sv, &T::nodes},
-      Field{"waiting"sv, &T::waiting}, Field{"warnings"sv, &T::warnings}};
+      Field{"on"sv, &T::is_on},          Field{"overcommit"sv, &T::overcommit},
+      Field{"nodes"sv, &T::nodes},       Field{"waiting"sv, &T::waiting},
+      Field{"warnings"sv, &T::warnings}, Field{"reserve_mib"sv, &T::reserve_mib}};
 };

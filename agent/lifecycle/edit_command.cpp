@@ -1,5 +1,6 @@
 #include "agent/lifecycle/edit_command.hpp"
 
+#include "agent/config/text_file.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/lifecycle/capacity_command.hpp"
 #include "agent/lifecycle/definition_command.hpp"
@@ -106,6 +107,7 @@ class EditCommand {
   }
 
   DefinitionEnd apply(DefinitionOrder order) {
+    if (wishes_.is_dry_run) tried_ = read_text_file(order.file).text;
     const std::string violation = wishes_.forces ? "" : schema_violation(order.file);
     if (violation.empty()) return obey(std::move(order));
     // Some definitions that libvirt itself has written do not match its schema.
@@ -123,7 +125,7 @@ class EditCommand {
   int tell(const DefinitionEnd& end) const {
     if (!end.is_done) return complain(end.message);
     print(end.message + "\n");
-    if (!wishes_.is_dry_run) update_need_and_warn(resource_);
+    if (!wishes_.is_dry_run || !tried_.empty()) update_need_and_warn(resource_, tried_);
     return all_is_well;
   }
 
@@ -186,6 +188,7 @@ class EditCommand {
 
   const EditWishes& wishes_;
   std::string resource_;
+  std::string tried_;  // the XML of a dry run
 };
 
 }  // namespace

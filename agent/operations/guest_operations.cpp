@@ -1,8 +1,10 @@
 #include "agent/operations/guest_operations.hpp"
 
+#include "agent/crm/placement_edits.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/placement/free_room.hpp"
+#include "agent/placement/node_memory.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -55,6 +57,27 @@ void probe_again(ClusterOperation& operation, const std::string& resource, const
     if (operation.run(begin_task(Task::refresh), resource).run.end == node::TaskEnd::done) return;
   }
   (void)crm.refresh(resource);
+}
+
+// Pacemaker has been told that its node holds it, so that the edit would not stop it.
+std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
+                              const OperationOrder& order) {
+  const CibSnapshot& s = operation.snapshot();
+  if (!s.has_capacity || order.consent.stop) return {};
+  const std::string node = operation.node_of(resource);
+  placement::Capacity capacity = pacemaker::read_capacity(s.cib().child("configuration"));
+  placement::MemoryFacts facts = memory_facts(s, memory_attribute(order.crm).read().all);
+  placement::Amounts missing = shortfalls(capacity, facts)[node];
+  for (const placement::DomainMemory& one : facts.reports[node].domains) {
+    if (one.resource != resource || missing[one.pool] == 0 ||
+        capacity.needs[resource][one.pool] <= one.booted_with)
+      continue;
+    return fmt::format(
+        "with its new memory, {} would overfill {} by {} MiB; nothing was changed. Migrate it or "
+        "another guest first, or add --allow-stop",
+        resource, node, missing[one.pool]);
+  }
+  return {};
 }
 
 // Whoever stops all guests is about to cut the power. Returns those that Pacemaker stops too.
@@ -135,7 +158,8 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
   ClusterOperation operation(order);
   const bool waits = operation.apply(
       {.command = Command::restart, .consent = order.consent, .is_forced = order.is_forced},
-      {resource}, target);
+      {resource}, target,
+      [&] { return target.empty() ? refusal_of_growth(operation, resource, order) : ""; });
   const bool has_job = operation.submission() == jobs::Submission::queued;
   if (has_job && (waits || follows_anyway(operation, order))) {
     operation.settle({resource});

@@ -4,10 +4,13 @@
 #include "agent/control/node_names.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/crm/rules.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/operations/rule_operations.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/placement/free_room.hpp"
+#include "agent/placement/node_memory.hpp"
 #include "model/settings/recommended_settings.hpp"
 
 #include <fmt/format.h>
@@ -156,6 +159,12 @@ std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jo
   }
   const std::vector<KnownSetting> known = known_settings();
   for (const Attribute& a : edits.attributes) {
+    for (const auto& [id, other] : s.guests()) {
+      const auto domain = other.values.find("domain");
+      if (a.name == "domain" && id != a.owner && domain != other.values.end() &&
+          domain->second == a.value)
+        return fmt::format("{} is the guest of resource {}", text::in_quotes(a.value), id);
+    }
     if (a.name == "nodelist") {
       for (const std::string& node :
            pacemaker::take_parameters({{"domain", "guest"}, {a.name, a.value}})
@@ -212,18 +221,38 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
       std::ranges::count(edits->attributes, "priority", &Attribute::name) > 0;
   const auto editor = [&](const CibSnapshot& s) {
     placement::Edits all = *edits;
-    if (sets_priority) align_rules_with_priorities(s, all);
+    if (!sets_priority) return all;
+    align_rules_with_priorities(s, all);
+    if (!s.has_capacity) return all;
+    // The service would do so a moment later, and the warnings have to know.
+    placement::MemoryFacts facts = memory_facts(s, memory_attribute(order.crm).read().all);
+    facts.priorities[resource] = pacemaker::parse_score(
+        std::ranges::find(all.attributes, "priority", &Attribute::name)->value);
+    for (Attribute& a :
+         update_capacity(pacemaker::read_capacity(s.cib().child("configuration")), facts)
+             .attributes) {
+      if (a.section == Section::fallback) all.attributes.push_back(std::move(a));
+    }
     return all;
   };
   const bool is_done = operation.configure(editor, review);
   Outcome& outcome = operation.outcome;
   if (is_done) {
+    std::vector<std::string> values = assignments;
+    for (std::string& one : values) one += one.ends_with('=') ? "(default)" : "";
     outcome.summary =
         fmt::format("{} {}: {}", resource, outcome.has_changed ? "now has" : "already has",
-                    fmt::join(assignments, " "));
+                    fmt::join(values, " "));
   }
-  if (outcome.error.empty() && !operation.snapshot().has_capacity && sets_priority)
-    outcome.warnings.emplace_back(priority_without_capacity);
+  if (!outcome.error.empty() || !sets_priority) return outcome;
+  const CibSnapshot& s = operation.snapshot();
+  outcome.warnings = warnings_of_node_loss(
+      order.crm, is_done ? s.schedule() : s.schedule_of(operation.plan().goal));
+  for (const placement::Rule& rule : operation.plan().goal.edits.added_rules) {
+    outcome.warnings.push_back(fmt::format("{} now gives way: {} ({})", rule.resource,
+                                           pacemaker::describe(rule), rule.id));
+  }
+  if (!s.has_capacity) outcome.warnings.emplace_back(priority_without_capacity);
   return outcome;
 }
 

@@ -4,6 +4,7 @@
 #include "agent/crm/resource_history.hpp"
 #include "agent/operations/guest_operations.hpp"
 #include "agent/pacemaker/other_agents.hpp"
+#include "agent/placement/free_room.hpp"
 #include "model/jobs/drain.hpp"
 #include "model/node/task_choice.hpp"
 
@@ -303,6 +304,9 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   if (!guests_stay && !order.is_dry_run) {
     if (std::string absence = await_member(node, order); !absence.empty())
       return {.error = std::move(absence)};
+    if (!operation.read()) return operation.outcome;
+    if (operation.is_busy_with(unless_shutting_down(operation)))
+      order.tell("waiting for other work in the cluster to end");
     if (!operation.follow({},
                           [&] { return !operation.is_busy_with(unless_shutting_down(operation)); }))
       return operation.outcome;
@@ -322,6 +326,19 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
       operation.outcome.warnings.push_back(fmt::format("{} does not return to {}, where {}",
                                                        resource, node,
                                                        s.faults_of(r, s.node_called(node))));
+      continue;
+    }
+    if (const CibSnapshot& s = operation.snapshot(); s.has_capacity && s.resources[r].can_migrate) {
+      const std::string lack =
+          FreeRoom(s.cib().child("configuration"))
+              .lack_on({node}, resource, s.schedule_of(operation.plan().goal).places_afterwards());
+      operation.outcome.warnings.push_back(fmt::format(
+          "{} stays on {}: {}", resource, operation.node_of(resource),
+          lack.empty()
+              ? fmt::format(
+                    "a rule or another guest is in its way; see xvm migrate {} {} --dry-run",
+                    resource, node)
+              : lack));
       continue;
     }
     operation.outcome.warnings.push_back(

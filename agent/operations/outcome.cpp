@@ -15,7 +15,8 @@ std::string to_text(const Outcome& outcome) {
     if (std::ranges::count(outcome.resources, a.resource, &ResourceOutcome::resource) > 0) continue;
     const char* where = a.action == "migrate" || a.action == "move" ? " to " : " on ";
     add(fmt::format("Pacemaker {} {} {}{}{}", outcome.has_changed ? "was told to" : "would",
-                    a.action, a.resource, a.node.empty() ? "" : where + a.node,
+                    a.action == "reload" ? "apply the parameters of" : a.action, a.resource,
+                    a.node.empty() ? "" : where + a.node,
                     a.is_in_transition ? ", in a transition: recoveries wait for that" : ""));
   }
   for (const ResourceOutcome& r : outcome.resources) {

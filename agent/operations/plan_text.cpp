@@ -12,9 +12,13 @@ namespace {
 std::string missing_consent(const CibSnapshot& s, const jobs::PlannedChange& plan) {
   std::vector<std::string> effects;
   node::Consent missing;
+  const std::vector<std::string> waiting =
+      FreeRoom(s.cib().child("configuration")).waiting(s.schedule_of(plan.goal));
   for (const jobs::GuestShutdown& one : plan.without_consent) {
     (one.stays_off ? missing.stop : missing.reboot) = true;
     effects.push_back(fmt::format("{} {}", one.stays_off ? "stop" : "reboot", s.id_of(one.guest)));
+    if (std::ranges::count(waiting, s.id_of(one.guest)) > 0)
+      effects.back() += " for lack of memory";
   }
   return fmt::format("Pacemaker would {}; nothing was changed. To accept that, add{}{}",
                      fmt::join(effects, ", "), missing.reboot ? " --allow-reboot" : "",
@@ -48,7 +52,8 @@ std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
   return refusal_of(plan.refusal, guest, s.name_of(change.node));
 }
 
-// Pacemaker would let two guests swap their nodes, and overfill both while they are copied.
+// Pacemaker would let two guests swap their nodes, and overfill both while they are copied. Nor
+// does a migration always wait for the shutdown that makes room for it.
 std::string full_target(const CibSnapshot& s, const jobs::Change& change,
                         const jobs::PlannedChange& plan) {
   if (!s.has_capacity || plan.refusal != node::TaskEnd::done ||
@@ -57,19 +62,21 @@ std::string full_target(const CibSnapshot& s, const jobs::Change& change,
   std::map<std::string, std::string> targets;
   if (change.command == jobs::Command::migrate)
     targets[s.id_of(change.guests.front())] = s.name_of(change.node);
-  if (!change.edits.added_rules.empty()) {
+  if (!change.edits.added_rules.empty() || change.command == jobs::Command::start) {
     for (const ScheduledAction& a : s.schedule_of(plan.goal).actions) {
-      if (a.migrates()) targets[a.subject] = a.to;
+      if (a.migrates() && s.schedule().action_on(a.subject) == nullptr) targets[a.subject] = a.to;
     }
   }
   if (targets.empty()) return {};
   const FreeRoom room(s.cib().child("configuration"));
   const placement::Places places =
       s.schedule_of(after_migrations(s.configuration)).places_afterwards();
+
   for (const auto& [guest, node] : targets) {
     if (const std::string lack = room.lack_on({node}, guest, places); !lack.empty())
       return fmt::format(
-          "there is no room for {}: {}. Move or stop another guest first; see xvm capacity", guest,
+          "there is no room for {}{}: {}. Move or stop another guest first; see xvm capacity",
+          guest, change.command == jobs::Command::migrate ? "" : ", which would have to migrate",
           lack);
   }
   return {};
@@ -101,6 +108,15 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
 std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
                        const jobs::PlannedChange& plan) {
   if (std::string full = full_target(s, change, plan); !full.empty()) return full;
+  if (change.command == jobs::Command::migrate && plan.refusal == node::TaskEnd::done &&
+      plan.submission != jobs::Submission::later &&
+      s.destination_of(change.guests.front(), s.forecast(plan.goal)) != jobs::only(change.node)) {
+    const std::string rule = FreeRoom(s.cib().child("configuration"))
+                                 .rule_against(s.id_of(change.guests.front()),
+                                               s.name_of(change.node), s.schedule_of(plan.goal));
+    if (!rule.empty())
+      return fmt::format("cannot migrate: a constraint says that {}; see xvm rule", rule);
+  }
   if (!plan.is_refused()) return {};
   const bool migrates = change.command == jobs::Command::migrate;
   if (plan.refusal != node::TaskEnd::done)
@@ -143,7 +159,9 @@ std::string unless_known(std::string_view kind, const std::string& name,
   constexpr std::size_t most_listed = 8;
   if (std::ranges::count(known, name) > 0) return {};
   const std::vector<std::string_view> words(known.begin(), known.end());
-  const std::string_view near = text::nearest(name, words);
+  const auto longer = std::ranges::find_if(
+      words, [&](std::string_view word) { return name.size() > 2 && word.starts_with(name); });
+  const std::string_view near = longer != words.end() ? *longer : text::nearest(name, words);
   std::string wrong = fmt::format("there is no {} {}", kind, text::in_quotes(name));
   if (!near.empty()) return fmt::format("{}; did you mean {}?", wrong, near);
   if (known.empty() || known.size() > most_listed) return wrong;

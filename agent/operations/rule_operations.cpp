@@ -3,6 +3,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/rules.hpp"
 #include "agent/operations/plan_text.hpp"
+#include "agent/placement/free_room.hpp"
 #include "agent/placement/placement_text.hpp"
 
 #include <fmt/format.h>
@@ -31,6 +32,12 @@ class RuleEditor {
 
   RuleEdits add(const RuleOrder& order) {
     if (std::string wrong = check_names(order); !wrong.empty()) return wrong;
+    // No forecast shows the reboot that may follow when it is managed again.
+    for (const std::string& name : order.names) {
+      const auto r = s_.find(name);
+      if (order.is_mandatory && r && !s_.resources[*r].is_managed && s_.resources[*r].nodes != 0)
+        return refusal_of(node::TaskEnd::unmanaged, name, "");
+    }
     Edits edits;
     for (Rule& rule : rules_of(order)) {
       rule.id = id_for(rule);
@@ -192,8 +199,14 @@ Outcome add_rule(const RuleOrder& rule, const OperationOrder& order) {
     if (is_met(one, places) != false) continue;
     outcome.warnings.push_back(fmt::format(
         "'{}' is not met now, and counts at the next start, drain or failover", texts.back()));
+    const std::string lack =
+        FreeRoom(s.cib().child("configuration"))
+            .lack_on({one.nodes.begin(), one.nodes.end()}, one.resource, places);
+    if (!lack.empty()) outcome.warnings.back() += ": " + lack;
   }
-  if (!order.is_dry_run) outcome.summary = fmt::format("Added: {}.", fmt::join(texts, "; "));
+  outcome.summary = fmt::format(
+      "{} {}.",
+      order.is_dry_run ? outcome.summary + " It would add:" : "Added:", fmt::join(texts, "; "));
   return outcome;
 }
 

@@ -28,6 +28,9 @@ TEST_F(RuleOperation, NeedsConsentForARebootAndRefusesAContradiction) {
   cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
   const RuleOrder only{RuleKind::only, {"web-rs", "n2"}, true};
   EXPECT_THAT(add_rule(only, order).error, HasSubstr("would reboot web-rs"));
+  cluster.set_managed("false");
+  EXPECT_THAT(add_rule(only, order).error, HasSubstr("unmanaged"));
+  cluster.set_managed("true");
   order.consent.reboot = true;
   EXPECT_THAT(to_text(add_rule(only, order)), HasSubstr("web-rs: running on n2"));
   EXPECT_THAT(add_rule({RuleKind::prefer, {"web-rs", "n1"}}, order).error,

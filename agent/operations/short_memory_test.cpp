@@ -54,6 +54,14 @@ TEST_F(ShortMemory, GivesNoWaitingGuestTheRoomOfAnotherUnasked) {
               testing::HasSubstr("would take the place of web-rs"));
 }
 
+TEST_F(ShortMemory, ReturnsNoGuestToANodeThatAWaitingOneFills) {
+  cluster.run(R"(./crm_resource -r web-rs --meta -p priority -v 1
+    ./crm_resource -r web-rs --meta -p xvm-drained-from -v n1
+    ./crm_attribute -N n1 -n standby -v on && ./happen -S)");
+  EXPECT_THAT(dry_run(jobs::Command::undrain, {}, "n1").planned,
+              testing::ElementsAre(PlannedAction{"db", "start", "n1"}));
+}
+
 TEST_F(ShortMemory, DrainsAndStartsDespiteAWish) {
   cluster.add_third_node();
   set_room("n2", 800);

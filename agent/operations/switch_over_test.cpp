@@ -122,7 +122,7 @@ TEST_F(SwitchByPacemaker, KeepsThePreferenceOfAGuestThatWouldGoBack) {
   cluster.prefer("n1", "1000");
   const SwitchEnd end = switch_over(order);
   EXPECT_EQ(end.exit_code, 0);
-  EXPECT_THAT(end.output, HasSubstr("crm_resource --clear --resource web-rs"));
+  EXPECT_THAT(end.output, HasSubstr("xvm rule remove cli-prefer-web-rs"));
   EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n2" score="INFINITY")"));
 }
 

@@ -45,7 +45,7 @@ TEST_F(KeptCapacity, LetsTheHigherPriorityRunAsPredicted) {
   cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
   update();
   EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.programs().crm.read()),
-              testing::ElementsAre("if n1 fails, there is no room for toy",
+              testing::ElementsAre("if n1 fails, there is no room for toy (shut down on n2)",
                                    "if n2 fails, there is no room for toy"));
   lose("n1");
   EXPECT_EQ(cluster.node_of("web-rs"), "n2");
@@ -53,6 +53,19 @@ TEST_F(KeptCapacity, LetsTheHigherPriorityRunAsPredicted) {
   limits["n2"] = 800;
   update();
   EXPECT_EQ(cluster.node_of("toy"), "n2");
+}
+
+TEST_F(KeptCapacity, DisturbsNoGuestForAHigherPriorityThatHasRoomElsewhere) {
+  cluster.add_third_node();
+  limits["n3"] = 400;
+  cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
+  update();
+  EXPECT_EQ(cluster.node_of("web-rs"), "n1");
+  lose("n1");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n3");
+  EXPECT_EQ(cluster.node_of("toy"), "n2");
+  update();
+  EXPECT_THAT(cluster.configuration(), testing::Not(testing::HasSubstr("xvm-room-for")));
 }
 
 TEST_F(KeptCapacity, StopsNoHealthyGuestForOneOfTheSamePriority) {

@@ -124,6 +124,11 @@ std::vector<std::string> warnings_of_node_loss(const CrmClient& crm, const Sched
     std::vector<std::string> down = room.waiting(loss);
     std::erase_if(down, [&](const std::string& id) { return std::ranges::count(already, id) > 0; });
     if (down.empty()) continue;
+    for (std::string& id : down) {
+      const auto home = places.find(id);
+      if (home != places.end() && !home->second.empty() && !home->second.contains(node))
+        id += fmt::format(" (shut down on {})", *home->second.begin());
+    }
     warnings.push_back(
         fmt::format("if {} fails, there is no room for {}", node, fmt::join(down, ", ")));
   }

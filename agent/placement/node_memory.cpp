@@ -3,6 +3,8 @@
 #include "agent/config/config_file.hpp"
 #include "agent/control/watch_list.hpp"
 #include "agent/crm/cib_edit.hpp"
+#include "agent/crm/cib_values.hpp"
+#include "agent/crm/rules.hpp"
 #include "agent/hypervisor/host_needs.hpp"
 #include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/rehearsal/host_limits.hpp"
@@ -29,9 +31,12 @@ struct MemoryReport {
 template <>
 struct xvm::json::Shape<xvm::placement::DomainMemory> {
   using T = placement::DomainMemory;
-  static constexpr std::tuple fields{LaterField{"uuid"sv, &T::uuid}, LaterField{"name"sv, &T::name},
+  static constexpr std::tuple fields{LaterField{"uuid"sv, &T::uuid},
+                                     LaterField{"name"sv, &T::name},
                                      LaterField{"resource"sv, &T::resource},
-                                     Field{"pool"sv, &T::pool}, Field{"mib"sv, &T::amount}};
+                                     Field{"pool"sv, &T::pool},
+                                     Field{"mib"sv, &T::amount},
+                                     LaterField{"booted_with"sv, &T::booted_with}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::MemoryReport> {
@@ -46,6 +51,25 @@ namespace {
 
 std::uint32_t as_reported(std::int64_t mib) {
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(mib, 0, placement::unlimited));
+}
+
+// What model/placement/fallback.hpp goes by.
+void add_choices(const CibSnapshot& s, placement::MemoryFacts& facts) {
+  const pugi::xml_node configuration = s.cib().child("configuration");
+  // There, a preference would also be a permission.
+  const std::string symmetry = pacemaker::cluster_option(configuration, "symmetric-cluster");
+  if (!symmetry.empty() && !pacemaker::is_true(symmetry)) return;
+  facts.rules = pacemaker::read_rules(configuration);
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
+    if (s.resources[r].kind != jobs::ResourceKind::guest) continue;
+    facts.priorities[s.id_of(r)] = s.resources[r].priority;
+    const pacemaker::CibValues values(configuration, s.primitive(r));
+    if (pacemaker::parse_score(values.meta("resource-stickiness")) > placement::partner_score)
+      facts.sticky_guests.insert(s.id_of(r));
+  }
+  for (const auto& [name, report] : facts.reports) {
+    if (s.is_open(s.node_called(name))) facts.open_nodes.insert(name);
+  }
 }
 
 std::int64_t kib_in_meminfo(const std::string& root, std::string_view name) {
@@ -101,12 +125,14 @@ std::vector<placement::DomainMemory> read_domain_memory(const std::string& state
     const pugi::xml_node domain = status.child("domstatus").child("domain");
     if (is_stand_in(domain.child_value("name"))) continue;
     placement::Amounts needs = memory_need_of(pacemaker::to_raw_xml(domain), root);
+    placement::Amounts booted_with = needs;
     for (const auto& [pool, amount] : memory_need_of(read_text_file(defined / file).text, root))
       needs[pool] = std::max(needs[pool], amount);
     const std::string uuid = domain.child_value("uuid");
     const WatchedGuest guest = WatchList(state_folder).find(uuid).value_or(WatchedGuest{});
     for (const auto& [pool, amount] : needs)
-      all.push_back({uuid, domain.child_value("name"), guest.resource, pool, as_reported(amount)});
+      all.push_back({uuid, domain.child_value("name"), guest.resource, pool, as_reported(amount),
+                     as_reported(booted_with[pool])});
   }
   std::ranges::stable_sort(all, {}, &placement::DomainMemory::uuid);
   return all;
@@ -142,6 +168,7 @@ placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<Node
       if (domain.resource.empty()) domain.resource = by_domain[domain.name];
     }
   }
+  add_choices(s, facts);
   return facts;
 }
 

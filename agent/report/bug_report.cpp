@@ -22,7 +22,7 @@ namespace {
 using ReportFiles = std::map<std::string, std::string>;  // by name
 
 constexpr std::array node_parts{"versions.txt", "configuration.xml", "corosync.conf", "status.txt",
-                                "ha-xvm.log",   "cluster.log",       "libvirt.log"};
+                                "ha-xvm.log",   "cluster.log",       "libvirt.log",   "qemu.log"};
 
 std::string output_of(const std::string& program, std::vector<std::string> words) {
   const CommandRun run = run_command({.program = program,
@@ -59,6 +59,12 @@ std::string raw_part(const std::string& name) {
   // At the level of debugging, libvirt logs what it is sent.
   if (name == "libvirt.log")
     return journal_of({"--unit=libvirtd", "--unit=virt*d.service", "--priority=warning"});
+  // Only lines with a time: the others are QEMU's command line, which can hold secrets.
+  if (name == "qemu.log")
+    return output_of(
+        "/bin/sh",
+        {"-c",
+         "cd /var/log/libvirt/qemu && grep -aH '^20' -- *.log | sort -t: -k2 | tail -n 1000"});
   return "this version of ha-xvm has no such part";
 }
 

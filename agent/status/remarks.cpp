@@ -330,11 +330,10 @@ void remark_on_protection(const Situation& s, Remarks& found) {
     return;
   }
   if (is_down && !s.lack_of_room.empty()) {
-    found.insert(
-        found.begin(),
-        fmt::format("it waits for room: {}. Stop another guest, or raise its priority with "
-                    "xvm set {} priority=N",
-                    s.lack_of_room, s.resource));
+    found.insert(found.begin(), fmt::format("it waits for room: {}. Bring a node back, stop "
+                                            "another guest, or raise its priority with "
+                                            "xvm set {} priority=N",
+                                            s.lack_of_room, s.resource));
     return;
   }
   const auto only_says_offline = [&](const NodeSituation& n) {

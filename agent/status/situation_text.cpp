@@ -209,6 +209,8 @@ std::string headline_of(const Situation& s) {
     if (seen == Seen::incomplete) state = s.action == "starting" ? "starting" : "migrating";
     where += fmt::format("{}{} on {}", where.empty() ? "" : ", ", state, n.node);
   }
+  if (where.empty() && s.claim.claim.state == ClaimState::released && !s.lack_of_room.empty())
+    where = "is off, and waits for room";
   if (where.empty()) where = is_known ? "is off" : "not seen running; some nodes do not answer";
   if (s.action == "stopping" && !s.job.empty()) where += "; stopping";
   if (s.order == Order::disabled) where += "; disabled";

@@ -180,7 +180,7 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   for (const Situation& s : all) {
     is_clustered = is_clustered || !s.cluster.empty();
     for (const NodeSituation& n : s.nodes) {
-      nodes.try_emplace(n.node, NodeSituation{.node = n.node, .version = n.version});
+      nodes.try_emplace(n.node, n);
       if (n.is_draining) draining.insert(text::one_line(n.node));
       if (n.is_in_standby) standby.insert(text::one_line(n.node));
       if (is_unreachable(n)) unreachable.try_emplace(n.node, remark_on_silence(n));

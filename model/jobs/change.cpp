@@ -372,11 +372,23 @@ class ChangePlanner {
     }
   }
 
+  // A guest that has waited for room starts as soon as the standby ends, before any other returns.
+  bool displaces_others(const Configuration& pinned) const {
+    const Plan without = s_.forecast(p_.next);
+    const Plan with = s_.forecast(pinned);
+    return std::ranges::any_of(our_guests(), [&](Resource r) {
+      if (pinned.resources[r] != p_.next.resources[r]) return with[r].starts_on != only(node_);
+      return s_.resources[r].nodes == 0 && without[r].starts_on != 0 &&
+             with[r].starts_on != without[r].starts_on;
+    });
+  }
+
   // Adds them to the goal, unless some guest would be rebooted for it.
   bool try_return(const std::vector<Resource>& guests) {
     Configuration pinned = p_.goal;
     for (const Resource r : guests) pinned.resources[r].pin_to(node_);
     if (!added_shutdowns(s_.forecast(p_.next), s_.forecast(pinned)).empty()) return false;
+    if (s_.has_capacity && displaces_others(pinned)) return false;
     p_.goal = pinned;
     return true;
   }

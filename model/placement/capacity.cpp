@@ -1,6 +1,7 @@
 #include "model/placement/capacity.hpp"
 
 #include <algorithm>
+#include "model/placement/fallback.hpp"
 
 namespace xvm::placement {
 namespace {
@@ -75,6 +76,13 @@ Edits differences(const Capacity& before, const Capacity& after) {
   Edits edits;
   add_differences(Section::need, before.needs, after.needs, edits);
   add_differences(Section::capacity, before.nodes, after.nodes, edits);
+  for (const auto& [guest, node] : before.fallbacks) {
+    if (!after.fallbacks.contains(guest)) edits.attributes.push_back({Section::fallback, guest});
+  }
+  for (const auto& [guest, node] : after.fallbacks) {
+    if (!before.fallbacks.contains(guest) || before.fallbacks.at(guest) != node)
+      edits.attributes.push_back({Section::fallback, guest, "", node});
+  }
   if (after.strategy != before.strategy)
     edits.attributes.push_back({Section::option, "", strategy_option, after.strategy});
   return edits;
@@ -121,12 +129,14 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
     }
   }
   if (next.strategy.empty()) next.strategy = "utilization";
+  next.fallbacks = choose_fallbacks(next, facts);
   return differences(present, next);
 }
 
 Edits remove_capacity(const Capacity& present) {
   Capacity next = present;
   if (present.is_strategy_ours) next.strategy.clear();
+  next.fallbacks.clear();
   for (auto* all : {&next.needs, &next.nodes}) {
     for (auto& [owner, amounts] : *all) {
       std::erase_if(amounts, [&](const auto& one) {
@@ -154,13 +164,13 @@ Overcommitment overcommitment_of(const Capacity& present, const MemoryFacts& fac
   return most;
 }
 
-std::map<std::string, std::int64_t> shortfalls(const Capacity& present, const MemoryFacts& facts) {
-  std::map<std::string, std::int64_t> missing;
+std::map<std::string, Amounts> shortfalls(const Capacity& present, const MemoryFacts& facts) {
+  std::map<std::string, Amounts> missing;
   for (const auto& [name, node] : facts.reports) {
     const Amounts room = room_on(node, present, present.settings.value_or(CapacitySettings{}));
     for (const auto& [pool, used] : used_on(name, present, facts.places)) {
       if (is_ours(pool) && used > amount_in(room, pool))
-        missing[name] += used - amount_in(room, pool);
+        missing[name][pool] = used - amount_in(room, pool);
     }
   }
   return missing;

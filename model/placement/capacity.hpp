@@ -27,6 +27,7 @@ struct DomainMemory {
   std::string resource{};  // empty: it is not protected
   std::string pool{};      // a utilization attribute
   std::uint32_t amount = 0;
+  std::uint32_t booted_with = 0;  // less than that while an edit is pending
 };
 
 struct NodeMemory {
@@ -47,14 +48,19 @@ struct Capacity {
   std::string strategy{};
   bool is_strategy_ours = false;
   std::map<std::string, Amounts> nodes{};
-  std::map<std::string, Amounts> needs{};  // by resource
-  std::set<std::string> guests{};          // those resources that are ours
+  std::map<std::string, Amounts> needs{};          // by resource
+  std::set<std::string> guests{};                  // those resources that are ours
+  std::map<std::string, std::string> fallbacks{};  // by guest, see fallback.hpp
 };
 
 struct MemoryFacts {
   std::map<std::string, NodeMemory> reports{};
   std::map<std::string, Amounts> defined{};  // by resource: the need of its next boot, where known
   Places places{};
+  std::map<std::string, long> priorities{};  // by guest
+  std::set<std::string> sticky_guests{};
+  std::set<std::string> open_nodes{};
+  std::vector<Rule> rules{};
 };
 
 // No node gets less than its guests need now: bookkeeping stops none of them.
@@ -69,7 +75,7 @@ struct Overcommitment {
 Overcommitment overcommitment_of(const Capacity& present, const MemoryFacts& facts);
 
 // By node, how much more its guests need than it has. Pacemaker is not told of that.
-std::map<std::string, std::int64_t> shortfalls(const Capacity& present, const MemoryFacts& facts);
+std::map<std::string, Amounts> shortfalls(const Capacity& present, const MemoryFacts& facts);
 
 std::int64_t amount_in(const Amounts& amounts, const std::string& name);
 Amounts used_on(const std::string& node, const Capacity& capacity, const Places& places);

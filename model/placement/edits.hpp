@@ -12,6 +12,7 @@ enum class Section : std::uint8_t {
   need,      // a resource's utilization
   capacity,  // a node's
   option,    // of the cluster
+  fallback,  // of a guest; its value is a node (fallback.hpp)
 };
 
 struct Attribute {

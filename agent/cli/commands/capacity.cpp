@@ -48,6 +48,8 @@ void print_capacity(const CapacityReport& report) {
   print(report.is_on
             ? fmt::format("Capacity is on, with an overcommit factor of {}.\n", report.overcommit)
             : "Capacity is off, so a failover can overfill a node: xvm capacity on\n");
+  if (report.reserve_mib)
+    print(fmt::format("Each host keeps {} MiB for itself.\n", *report.reserve_mib));
   if (!report.waiting.empty())
     print(fmt::format("Waiting for room: {}\n", fmt::join(report.waiting, ", ")));
   for (const std::string& warning : report.warnings) print("warning: " + warning + "\n");

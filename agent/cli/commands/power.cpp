@@ -68,7 +68,7 @@ Subcommand add_restart_command(CLI::App& app) {
   add_resource_option(*command, request->locations);
   add_force_option(*command, request->order);
   command->add_flag("--allow-stop", request->order.consent.stop,
-                    "Even if a waiting guest takes its room");
+                    "Even if its node then lacks room for it");
   add_operation_options(*command, *request);
   return {command, [request] {
             ResourceNames names{request->locations.resource};

@@ -28,7 +28,10 @@ types() {
 all_are_kept() { for guest in db app web; do within 20 has_same_boot "$guest"; done; }
 used_on() { on n2 xvm capacity | awk -v node="$1" '$1 == node { print $3 }' || true; }
 
-joins() { on "$1" systemctl start pacemaker && sleep 10 && on "$1" crm_mon -1 | grep "Online:.*$1"; }
+joins() {
+  on "$1" systemctl start pacemaker && sleep 10 &&
+    on "$1" crm_mon -1 | grep -E "Online:.*$1|Node $1: standby"
+}
 
 rules_are_set() {
   remember
@@ -86,6 +89,12 @@ wish_keeps_no_guest_down() {
   prints 'app: running on n1' rule add apart app legacy
   on n1 xvm rule remove apart app legacy
 }
+# n2 is too full for web, but Pacemaker counts replica only after it.
+priority_takes_free_room_first() {
+  prints 'if n1 fails, there is no room for app$' set web priority=5
+  prints 'web +runs .* restarts on n3' check
+  on n1 xvm set web priority=
+}
 guest_grows() {
   remember
   on n1 xvm set replica priority=5
@@ -94,6 +103,13 @@ guest_grows() {
     on n1 xvm edit legacy --file - | grep 'if n1 fails, there is no room for .*legacy'
   is_released
   prints '^n3 +288 +288' capacity
+  on n1 xvm definition web | sed -E 's/(<memory [^>]*>)[0-9]+/\1102400/' >"$BASE/larger"
+  on n1 xvm definition web >"$BASE/usual"
+  on n1 xvm edit web --file - --dry-run <"$BASE/larger" | grep 'on n1 need 4 MiB more'
+  on n1 xvm edit web --file - <"$BASE/larger"
+  within 60 prints 'web would overfill n1 by 4 MiB' restart web --dry-run
+  on n1 xvm edit web --file - <"$BASE/usual"
+  within 60 prints '^n1 +288 +288' capacity
   prints 'would stop legacy' drain n1 --dry-run
   all_are_kept
 }
@@ -189,7 +205,7 @@ node_is_added() {
 }
 all_are_released() {
   types recipes.md#Uninstall
-  fails has_mark 'xvm-memory|placement-strategy|provider="ha-xvm"'
+  fails has_mark 'xvm-memory|xvm-room|placement-strategy|provider="ha-xvm"'
   for node in n1 n2 n3; do
     within 60 fails on "$node" grep -rl 'ha-xvm:.*web' /etc/libvirt/secrets
     on "$node" dpkg --purge sunwscxvm
@@ -202,6 +218,7 @@ check 'settings and maintenance reboot nothing' settings_are_changed
 check 'less memory stops nothing, and commands warn' memory_becomes_short
 check 'an unprotected guest takes room, and stops nothing' unprotected_guest_takes_room
 check 'a "should" rule keeps no guest from the only node with room' wish_keeps_no_guest_down
+check 'a higher priority stops no guest while a node has room' priority_takes_free_room_first
 check 'an edit of memory counts at once, and stops nothing' guest_grows
 check 'the loss of a node has the predicted outcome' node_is_lost_as_predicted
 check 'a report has all nodes, and no planted secret' report_has_no_secrets
