@@ -126,8 +126,18 @@ TEST_F(SwitchByPacemaker, KeepsThePreferenceOfAGuestThatWouldGoBack) {
   EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n2" score="INFINITY")"));
 }
 
-TEST_F(SwitchByPacemaker, SaysThatTheGuestIsNotThere) {
+TEST_F(SwitchByPacemaker, NamesTheRuleThatForbidsTheTarget) {
   cluster.prefer("n2", "-INFINITY");
+  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs must not run on n2"));
+}
+
+// xvm cannot tell which node that means.
+constexpr const char* ban_by_node_id = R"(<rsc_location id="ban" rsc="web-rs">
+  <rule id="r" score="-INFINITY"><expression id="e" attribute="#id" operation="eq" value="2"/>
+  </rule></rsc_location>)";
+
+TEST_F(SwitchByPacemaker, SaysThatTheGuestIsNotThere) {
+  cluster.add("", ban_by_node_id);
   EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is on n1, not on n2: a constraint"));
   EXPECT_FALSE(has_constraint());
   left_by_move(Result::failed, Reason::migration_failed, "libvirt 38/7: no route to host");
@@ -137,7 +147,7 @@ TEST_F(SwitchByPacemaker, SaysThatTheGuestIsNotThere) {
 }
 
 TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
-  cluster.prefer("n2", "-INFINITY");
+  cluster.add("", ban_by_node_id);
   left_by_move(Result::failed, Reason::migration_failed,
                "libvirt 78/10: Operation abgebrochen: vom Client abgebrochen");
   EXPECT_EQ(switch_over(order).error,

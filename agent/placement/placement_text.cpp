@@ -32,6 +32,9 @@ std::vector<std::string> reasons_for_place(const std::string& resource,
   const placement::Places places = status.places();
   const std::vector<std::string> names = status.with_groups(resource);
   for (const placement::Rule& rule : pacemaker::read_rules(configuration)) {
+    if (rule.kind == RuleKind::after && rule.is_mandatory && rule.resource == resource &&
+        status.resource(rule.partner) != nullptr && !places.contains(rule.partner))
+      reasons.push_back(pacemaker::describe(rule) + ", which is off");
     if (rule.kind == RuleKind::after ||
         std::ranges::none_of(names, [&](const std::string& id) { return rule.is_about(id); }))
       continue;
