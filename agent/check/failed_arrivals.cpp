@@ -84,10 +84,12 @@ void apply_failed_arrivals(const RehearsalScope& scope, const NodeTrials& trials
   // By resource and node.
   std::map<std::string, std::map<std::string, const HistoryRecord*>> failures;
   std::map<std::string, std::uint64_t> edited_ms;
+  std::map<std::uint64_t, std::vector<std::string>> edits;  // by when they were typed
   for (const HistoryRecord& r : history) {
     if (r.type == EventType::edited) edited_ms[r.resource] = r.at_ms;
-    if (!r.words.empty() && r.words.front() == "edit") {
-      for (const std::string& word : r.words) edited_ms[word] = r.at_ms;
+    if (!r.words.empty() && r.words.front() == "edit") edits[r.at_ms] = r.words;
+    if (r.type == EventType::command_succeeded) {
+      for (const std::string& word : edits[r.since_ms]) edited_ms[word] = r.at_ms;
     }
     const bool migrates = r.type == EventType::migrated || r.type == EventType::migration_failed;
     const std::string& node = migrates ? r.subject : r.node;

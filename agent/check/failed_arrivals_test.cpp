@@ -31,18 +31,23 @@ TEST(FailedArrival, CountsUntilARealOneOrARehearsalOfItsCauseHasSucceeded) {
 
 TEST(FailedArrival, IsOnlyANoteOnceTheCheckFindsTheFileThatWasMissing) {
   InquiredGuest web{.guest = {.resource = "web", .home = "n1", .nodes = {"n1", "n2"}}};
+  std::vector<HistoryRecord> history{
+      {.type = EventType::start_failed,
+       .node = "n2",
+       .resource = "web",
+       .text = "Could not open '/srv/web.img': No such file or directory",
+       .reason = "not-executing"},
+      {.type = EventType::command, .at_ms = 1, .words = {"edit", "web"}},
+      {.type = EventType::command_failed, .at_ms = 2, .since_ms = 1}};
   const auto severity = [&] {
     ObservedCluster cluster;
-    apply_failed_arrivals({{&web}}, {},
-                          {{.type = EventType::start_failed,
-                            .node = "n2",
-                            .resource = "web",
-                            .text = "Could not open '/srv/web.img': No such file or directory",
-                            .reason = "not-executing"}},
-                          cluster);
+    apply_failed_arrivals({{&web}}, {}, history, cluster);
     return cluster.findings.at(0).severity;
   };
   EXPECT_EQ(severity(), Severity::unknown);
+  history.back().type = EventType::command_succeeded;
+  EXPECT_EQ(severity(), Severity::note);
+  history.resize(1);
   web.needs.push_back({.name = "/srv/web.img"});
   EXPECT_EQ(severity(), Severity::note);
 }
