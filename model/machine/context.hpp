@@ -170,7 +170,7 @@ struct Context {
   bool source_ran_on = false;   // settling: it was seen executing, so that its copy is stale
   bool just_copied = false;     // settling: the copy that this method made has ended well, just now
   bool resumed_first = false;   // ... and was resumed before its claim
-  bool suspended = false;       // hand-over: somebody paused the guest, and so it moves and stays
+  bool suspended = false;       // stop, hand-over: it was found paused, and migrates as it is
   bool waits_for_disk = false;  // probe: an I/O error has paused it
   bool outpaced = false;        // migration: the guest outpaced the first copy
   bool post_copy = false;       // ... and this is the second one

@@ -51,6 +51,14 @@ TEST_F(RefusedStop, FailsOnceTheClusterToleratesThat) {
   EXPECT_EQ(after({here, StopRefused{CallOutcome::refused}, read, here}), shuts_down);
 }
 
+TEST_F(RefusedStop, IsConsideredAgainIfAnotherNodeResumesTheCopy) {
+  read.newest.owner = peer;
+  const Observed paused{self, {.activity = Activity::paused, .pause = PauseReason::user}};
+  EXPECT_EQ(after({paused}), shuts_down);
+  const ClaimRead ours{StoreOutcome::ok, {3, ClaimState::held, self, NodeId::none, false}};
+  EXPECT_EQ(after({paused, Exported{self, ExportOutcome::intact}, here, ours, here}), asks);
+}
+
 TEST_F(RefusedStop, AsksASilentClusterTwice) {
   const StopRefused silence{CallOutcome::unknown};
   EXPECT_EQ(after({here, silence, read, here}), asks);

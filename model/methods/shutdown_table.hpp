@@ -40,6 +40,14 @@ struct ShutdownTable : TableOf<ShutdownTable> {
   static bool can_listen(const Context& c, const Observed& e) {
     return !is_seen_inactive(c, e) && !is_beyond_grace(c, e);
   }
+  // The stop has judged a paused copy, and might have refused to stop a guest that runs.
+  static bool was_resumed(const Context& c, const Observed& e) {
+    return c.setting.may_refuse && c.suspended && is_seen_executing(c, e);
+  }
+  static bool listens_as_judged(const Context& c, const Observed& e) {
+    return can_listen(c, e) && !was_resumed(c, e);
+  }
+  static void call_off(Context& c, Outbox&) { c.shutdown_begun = false; }
   static bool is_not_seen_inactive(const Context& c, const Observed& e) {
     return !is_seen_inactive(c, e);
   }
@@ -73,7 +81,9 @@ struct ShutdownTable : TableOf<ShutdownTable> {
     // Section 6: a crashed domain is restartable, not shut down: no graceful phase for the dead.
     Row<Looking,    Observed,     Destroying, Do<note_seen, arm<Timer::immediate>, destroy>, When<is_beyond_grace>>,
     // Section 5: "70% of the Stop_timeout will be allocated to a graceful shutdown".
-    Row<Looking,    Observed,     Graceful,   Do<note_seen, arm<Timer::graceful>, arm<Timer::repeat>, watch, send>, When<can_listen>>,
+    Row<Looking,    Observed,     Graceful,   Do<note_seen, arm<Timer::graceful>, arm<Timer::repeat>, watch, send>, When<listens_as_judged>>,
+    // R23: another node has just finished its migration; the caller judges again.
+    Row<Looking,    Observed,     Done,       Do<note_seen, call_off, give<Return::overtaken>>, When<was_resumed>>,
     // R11: the request is repeated; one sent right after boot is lost for good.
     Row<Graceful,   ShutdownSent, Stay,       Do<note_sent>, When<may_be_heard>>,
     Row<Graceful,   ShutdownSent, Destroying, Do<note_sent, unwatch, disarm, arm<Timer::immediate>, destroy>, When<is_refused_asleep>>,

@@ -70,7 +70,8 @@ struct StopTable : TableOf<StopTable> {
     const StopVerdict verdict = judge_stop(view);
     // At the target only a new error tells ON_IO_ERROR that the pause is not an administrator's.
     const bool stays_paused = view.suspended || (view.waits_for_disk && !c.setting.retries_io);
-    c.suspended = stays_paused && verdict.move == StopMove::migrate;
+    const bool may_be_resumed = verdict.move == StopMove::bring_down && view.may_refuse;
+    c.suspended = stays_paused && (verdict.move == StopMove::migrate || may_be_resumed);
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
     c.subject = verdict.node;
