@@ -10,6 +10,7 @@ namespace {
 
 constexpr std::int64_t check_every_s = 60;
 constexpr std::int64_t first_retry_s = 60;
+constexpr std::int64_t first_adoption_s = 30;
 constexpr std::int64_t longest_pause_s = 900;
 constexpr std::int64_t longest_wait_for_migration_s = 20;
 
@@ -105,7 +106,8 @@ bool adoption_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   const bool is_ours_alone = v.is_here && !v.is_elsewhere && v.is_managed && !v.is_blocked;
   if (!(is_stuck || (v.local.was_found() && is_ours_alone)) || now_s < m.adopt_s) return false;
   // One that cannot succeed may use up its timeout, while the other guests wait.
-  m.adopt_pause_s = std::clamp<std::int64_t>(2 * m.adopt_pause_s, 30, longest_pause_s);
+  m.adopt_pause_s =
+      std::clamp<std::int64_t>(2 * m.adopt_pause_s, first_adoption_s, longest_pause_s);
   m.adopt_s = now_s + m.adopt_pause_s;
   return true;
 }
@@ -115,7 +117,10 @@ bool adoption_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
 bool sweep_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   // Pacemaker stops no leftover copy of a held guest, and the hold does not end beside one.
   const bool hold_lasts = is_ours(v.hold) && v.is_failed;
-  if (!v.is_elsewhere || (v.is_here && !hold_lasts) || v.is_blocked) return false;
+  // What cannot be adopted may be a condemned copy, which the monitor takes for a paused guest.
+  const bool is_unadopted = v.is_here && v.local.was_found() && m.adopt_pause_s > first_adoption_s;
+  const bool is_away = v.is_elsewhere && (!v.is_here || hold_lasts);
+  if (!(is_away || is_unadopted) || v.is_blocked) return false;
   if (m.sweeps >= (v.local.was_here ? 3 : 1) && now_s < m.sweep_s) return false;
   m.sweeps = std::min(m.sweeps + 1, 3);
   m.sweep_s = now_s + 3'600;
@@ -139,6 +144,8 @@ void LocalHistory::note(Method method, Result result, Reason reason) {
   }
   if (method == Method::start || method == Method::take_over || method == Method::stop)
     is_ill = has_failed = false;
+  // Whatever is seen here after a stop has come in another way, and needs an adoption.
+  if (method == Method::stop && went_well) was_seen = was_started = has_arrived = false;
   if (method == Method::take_over) has_arrived = went_well;
   if (method != Method::start) return;
   was_started = went_well;

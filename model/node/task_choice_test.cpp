@@ -28,6 +28,27 @@ struct TaskChoice : testing::Test {
   std::int64_t now_s = 0;
 };
 
+TEST(GuestThatCannotBeAdopted, IsReconciled) {
+  const GuestView found{.place = Place::member, .is_here = true, .local = {.was_seen = true}};
+  GuestMemory memory;
+  EXPECT_EQ(next_task(found, memory, 100), Task::adopt);
+  EXPECT_EQ(next_task(found, memory, 110), Task::none);
+  EXPECT_EQ(next_task(found, memory, 130), Task::adopt);
+  EXPECT_EQ(next_task(found, memory, 140), Task::reconcile);
+}
+
+TEST(LocalHistory, FindsAGuestThatIsBackAfterItsStop) {
+  for (const Method arrival : {Method::start, Method::take_over}) {
+    LocalHistory history;
+    for (const Method method : {arrival, Method::probe, Method::stop}) {
+      history.note(method, Result::success, Reason::none);
+      EXPECT_FALSE(history.was_found());
+    }
+    history.note(Method::probe, Result::degraded, Reason::healthy_paused);
+    EXPECT_TRUE(history.was_found());
+  }
+}
+
 TEST_F(TaskChoice, GuestThatWasNeverHereIsSweptOnceAnHour) {
   runs_elsewhere();
   EXPECT_THAT(times_of(Task::reconcile, 3'700), ElementsAre(0, 3'600));
@@ -190,7 +211,8 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::allow_start: return v.is_managed && !v.is_pending && v.local.failure_may_pass;
     case Task::write_utilization: return v.is_calm && !v.is_pending && v.local.has_utilization_note;
     case Task::reconcile:
-      return v.is_calm && v.is_elsewhere && !v.is_here && !v.is_pending && !v.is_blocked;
+      return v.is_calm && (v.is_here ? v.local.was_found() : v.is_elsewhere) && !v.is_pending &&
+             !v.is_blocked;
   }
   return false;
 }
