@@ -100,10 +100,17 @@ std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::D
   return set_node_attribute(cib, node, "xvm-drain", drain.exists() ? text : "");
 }
 
+constexpr const char* path_of_health_bans = "constraints/*[starts-with(@id, 'xvm-job-unhealthy-')]";
+
+bool lift_health_bans(pugi::xml_node configuration) {
+  const pugi::xpath_node_set bans = configuration.select_nodes(path_of_health_bans);
+  for (const pugi::xpath_node& ban : bans) ban.parent().remove_child(ban.node());
+  return !bans.empty();
+}
+
 std::multimap<std::string, std::string> health_bans_in(pugi::xml_node configuration) {
   std::multimap<std::string, std::string> bans;
-  for (const pugi::xpath_node& found :
-       configuration.select_nodes("constraints/*[starts-with(@id, 'xvm-job-unhealthy-')]"))
+  for (const pugi::xpath_node& found : configuration.select_nodes(path_of_health_bans))
     bans.emplace(found.node().attribute("rsc").value(), found.node().attribute("node").value());
   return bans;
 }

@@ -38,5 +38,7 @@ std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::D
 
 // The constraints of model/jobs/health_bans.hpp: their nodes, by resource.
 std::multimap<std::string, std::string> health_bans_in(pugi::xml_node configuration);
+// For a forecast. Returns whether there were any.
+bool lift_health_bans(pugi::xml_node configuration);
 
 }  // namespace xvm::agent::pacemaker

@@ -37,7 +37,7 @@ std::string failed_action(pugi::xml_node cib, const std::string& resource) {
                            "/lrm_rsc_op[contains(@id, '_last_failure_')][@rc-code!='0']"
                            "[@operation!='stop']";
   const pugi::xml_node failure = cib.select_node(path.c_str()).node();
-  if (!failure) return "Pacemaker wanted to restart it, although none of its actions had failed";
+  if (!failure) return {};
   const std::string_view reason = failure.attribute("exit-reason").value();
   return fmt::format("Pacemaker wanted to recover it from a failed {} on {}{}",
                      failure.attribute("operation").value(), node_of_history(failure.parent()),

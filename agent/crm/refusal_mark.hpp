@@ -16,7 +16,7 @@ pugi::xml_node pending_stop(pugi::xml_node cib, const std::string& resource,
                             const std::string& node);
 // By crm_resource --fail, since the last other action.
 bool was_failed_by_hand(pugi::xml_node history);
-// For people: why Pacemaker stops it.
+// For people: why Pacemaker stops it. Empty: none has failed.
 std::string failed_action(pugi::xml_node cib, const std::string& resource);
 
 // Returns the stop operation, which write_refusal() takes. That returns why it failed.

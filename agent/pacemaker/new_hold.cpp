@@ -4,6 +4,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/guest_hold.hpp"
 #include "agent/crm/hold_graph.hpp"
+#include "agent/crm/job_mark.hpp"
 #include "agent/crm/migration_targets.hpp"
 #include "agent/crm/move_constraint.hpp"
 #include "agent/crm/resource_history.hpp"
@@ -59,6 +60,7 @@ class HoldAttempts {
     pugi::xml_document document;
     const pugi::xml_node cib = document.append_copy(present);
     erase_failures(cib, hold_.resource, home);
+    if (hold_.cause == node::HoldCause::refused_stop) lift_health_bans(cib.child("configuration"));
     set_hold_in_place(find_primitive(cib, hold_.resource), node::Hold::retry);
     const Schedule refreshed = crm_.schedule(to_raw_xml(cib), ScheduleDetail::probes);
     if (!refreshed.trouble.empty()) return {refreshed.trouble};
@@ -83,7 +85,8 @@ class HoldAttempts {
          .is_drained =
              facts_of({.id = hold_.resource, .nodes = {home}}, refreshed.status, cib).is_drained(),
          .has_untried_target = !pin_.empty(),
-         .is_source = !hold_.failed_target.empty() && hold_.failed_target != home});
+         .is_source = !hold_.failed_target.empty() && hold_.failed_target != home,
+         .has_failures = !failed_action(present, hold_.resource).empty()});
     if (verdict != node::HoldVerdict::hold_and_pin) pin_.clear();
     if (is_hold(verdict)) return {};
     if (verdict == node::HoldVerdict::probe_target) {

@@ -5,6 +5,7 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/guest_hold.hpp"
 #include "agent/crm/hold_graph.hpp"
+#include "agent/crm/job_mark.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/held_guest.hpp"
@@ -28,25 +29,29 @@ bool needs_restart(pugi::xml_node cib, const AgentCall& call) {
   });
 }
 
+node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
+  const ScheduledAction* action = schedule.action_on(resource);
+  if (action == nullptr) return node::Fate::stays;
+  return action->migrates() ? node::Fate::migrates : node::Fate::shuts_down;
+}
+
 Schedule forecast_without_failures(const CrmClient& crm, pugi::xml_node cib,
                                    const RunningStop& stop) {
   pugi::xml_document copy;
   const pugi::xml_node clean = copy.append_copy(cib);
   erase_failures(clean, stop.call.resource, stop.node, stop.silent);
   lift_hold_in_place(find_primitive(clean, stop.call.resource));
-  return crm.schedule(to_raw_xml(clean));
+  Schedule next = crm.schedule(to_raw_xml(clean));
+  if (fate_in(next, stop.call.resource) == node::Fate::shuts_down &&
+      lift_health_bans(clean.child("configuration")))
+    next = crm.schedule(to_raw_xml(clean));
+  return next;
 }
 
 bool is_held_with_other(pugi::xml_node cib, const std::string& resource) {
   const Dependencies found = read_dependencies(cib.child("configuration"));
   return node::follows_held_guest(found.all, found.position_of(resource),
                                   [&](std::size_t r) { return hold_of(found.primitives.at(r)); });
-}
-
-node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
-  const ScheduledAction* action = schedule.action_on(resource);
-  if (action == nullptr) return node::Fate::stays;
-  return action->migrates() ? node::Fate::migrates : node::Fate::shuts_down;
 }
 
 bool is_blocked_in(const Schedule& schedule, const RunningStop& stop) {
@@ -96,6 +101,8 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                         : "Pacemaker has no record of this stop, so it cannot be refused"};
   }
   std::string cause = failed_action(cib, resource);
+  if (cause.empty())
+    cause = "Pacemaker wanted to restart it, although none of its actions had failed";
   const pugi::xml_node operation = block_in_place(primitive, stop.call.timeout_ms.value_or(0));
   with_attributes(record, {{"op-status", "0"}, {"rc-code", "1"}, {"call-id", "1000000000"}});
   const Schedule failed = crm.schedule(to_raw_xml(cib));

@@ -177,14 +177,33 @@ class TaskExecutor {
     pacemaker::lift_hold_in_place(pacemaker::find_primitive(copy, order_.resource));
     const Schedule next = order_.crm.schedule(pacemaker::to_raw_xml(copy), ScheduleDetail::scores);
     const ScheduledAction* action = next.action_on(order_.resource);
-    if (action == nullptr) return {.ok = next.trouble.empty()};
+    if (!next.trouble.empty()) return {.ok = false};
+    if (action == nullptr) return would_move_without_pins(copy);
+    const auto shuts_down_other = [this](const ScheduledAction& a) {
+      const CrmResource* other = status_.resource(a.subject);
+      return a.shuts_down() && other != nullptr && other->is_guest() && other->managed;
+    };
     if (purpose == node::HoldPurpose::retry)
       alternatives_ = pacemaker::migration_targets(order_.crm, copy, next, order_.resource);
     if (alternatives_ == std::vector{action->to}) alternatives_.clear();
     return {.moves = true,
             .stops = action->to.empty(),
+            .shuts_down_other = std::ranges::any_of(next.actions, shuts_down_other),
             .alternatives =
                 static_cast<std::uint8_t>(std::min<std::size_t>(alternatives_.size(), 255))};
+  }
+
+  // Those of the other guests last only for seconds.
+  node::Reply would_move_without_pins(pugi::xml_node copy) const {
+    bool had_pins = false;
+    for (const CrmResource& other : status_.resources) {
+      const pugi::xml_node location = move_constraint_of(copy, other.id);
+      if (other.managed && owner_of_constraint(location) == node::Constraint::temporary)
+        had_pins |= location.parent().remove_child(location);
+    }
+    if (!had_pins) return {};
+    const Schedule next = order_.crm.schedule(pacemaker::to_raw_xml(copy));
+    return {.ok = next.trouble.empty(), .moves = next.action_on(order_.resource) != nullptr};
   }
 
   node::Reply would_go_back() const {

@@ -87,7 +87,7 @@ Scores own_scores(const Machine& m, const Assignment& a, ResourceId r) {
     const NodeId n = node_at(i);
     Score score = resource.config.location[i];
     if (resource.preferred == n || resource.job_target == n) score = add_scores(score, infinity);
-    if ((resource.bans | resource.job_bans).contains(n)) score = -infinity;
+    if ((resource.bans | resource.job_bans | resource.health_bans).contains(n)) score = -infinity;
     if (!resource.managed) {
       if (s.active.contains(n)) score = add_scores(score, infinity);
     } else if (s.active == NodeSet::of(n)) {

@@ -104,8 +104,9 @@ struct Resource {
   bool address_managed = true;
   // Location constraints of infinite score that crm_resource --clear does not remove.
   NodeSet job_bans = {};
+  NodeSet health_bans = {};
   NodeId job_target = NodeId::none;
-  std::uint8_t even = 0;
+  std::array<std::uint8_t, 3> even{};
   friend constexpr bool operator==(const Resource&, const Resource&) = default;
 };
 

@@ -149,9 +149,9 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
   }
   if (r.cost == HoldCost::keeps_down) {
     if (is_stranded(r.reason)) return HoldVerdict::hold;
-    // Once: the pin shows that it has had this chance. A refusal comes after that.
+    // Once: the pin shows that it has had this chance. So does the failure before a refusal.
     if (r.has_untried_target && r.constraint == Constraint::none &&
-        r.cause != HoldCause::refused_stop) {
+        (r.cause != HoldCause::refused_stop || !r.has_failures)) {
       return HoldVerdict::hold_and_pin;
     }
   }

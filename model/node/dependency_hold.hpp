@@ -148,6 +148,7 @@ struct HoldRequest {
   bool is_drained = true;           // see ResourceStatus
   bool has_untried_target = false;  // it could migrate to a node that has not just failed
   bool is_source = false;           // its migrate_to has failed
+  bool has_failures = true;         // in Pacemaker's history
 };
 
 enum class HoldVerdict : std::uint8_t {

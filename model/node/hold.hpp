@@ -99,8 +99,9 @@ enum class HoldPurpose : std::uint8_t {
 // What Pacemaker would do with the guest without the hold.
 enum class Outlook : std::uint8_t {
   stays,
-  moves,  // also if nobody can tell
-  stops,  // its node is drained, and no other one can take it
+  moves,     // also if nobody can tell
+  stops,     // its node is drained, and no other one can take it
+  disturbs,  // each attempt to move it reboots another guest, and several have failed
 };
 
 struct HoldView {

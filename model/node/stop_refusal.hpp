@@ -2,7 +2,8 @@
 // migration that it has lost track of. The stop of a healthy guest therefore asks the scheduler
 // whether it would still shut the guest down without those failures, and fails if not. Before that
 // it holds the guest and sets on-fail=block, or its node would be fenced. The service then erases
-// the failures, and takes on-fail back.
+// the failures, and takes on-fail back. The bans of a sick node count among those failures: they
+// lag behind a change, and nothing is rebooted for them (R27).
 //
 //   refuses_stop({.without_failures = Fate::stays}) == true
 #pragma once

@@ -78,6 +78,7 @@ Request after_forecast(TaskRun& r, const Reply& forecast) {
   const ResourceStatus& s = r.status;
   Outlook outlook = forecast.moves ? Outlook::moves : Outlook::stays;
   if (forecast.stops && s.is_drained) outlook = Outlook::stops;
+  if (forecast.shuts_down_other && r.setting.attempt > 2) outlook = Outlook::disturbs;
   const Request next = move_hold(r, outlook, Seen::unknown);
   const bool may_divert = next == Request::release_hold && r.purpose == HoldPurpose::retry &&
                           s.is_drained && s.constraint == Constraint::none && r.alternative == 0;

@@ -109,6 +109,7 @@ struct Reply {
   ResourceStatus status{};
   bool moves = false;  // the answer of a forecast; of an abort: the guest has arrived already
   bool stops = false;  // ... and no node would take it
+  bool shuts_down_other = false;  // ... a guest that is not held
   // The nodes that could, unless that is only the forecast one. They are tried by name, since
   // Pacemaker's choice shifts as other guests move, and from the last, since it prefers the first.
   std::uint8_t alternatives = 0;

@@ -106,6 +106,15 @@ TEST(RetryOfADrain, GoesRoundTheOtherNodes) {
   }
 }
 
+TEST(RetryOfAMigration, RebootsAnotherGuestTwiceAtMost) {
+  for (std::uint8_t attempt = 1; attempt <= 4; ++attempt) {
+    TaskRun run = begin_task(Task::retry_migration, {.attempt = attempt});
+    step_task(run, {.status = {.hold = Hold::retry}});
+    step_task(run, {.moves = true, .shuts_down_other = true});
+    EXPECT_EQ(run.request, attempt <= 2 ? Request::release_hold : Request::none);
+  }
+}
+
 TEST(Restart, StartsTheGuestOnlyOnceItIsOff) {
   const Reply stopping{.status = {.is_disabled = true, .is_restarting = true}};
   Reply off = stopping;

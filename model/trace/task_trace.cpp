@@ -35,6 +35,7 @@ struct Shape<node::Reply> {
                                      LaterField{"status"sv, &T::status},
                                      LaterField{"moves"sv, &T::moves},
                                      LaterField{"stops"sv, &T::stops},
+                                     LaterField{"shuts_down_other"sv, &T::shuts_down_other},
                                      LaterField{"alternatives"sv, &T::alternatives},
                                      Field{"seen"sv, &T::seen}};
 };

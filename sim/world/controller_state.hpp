@@ -78,7 +78,6 @@ struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
   TaskProcess command{};  // xvm migrate, its --cancel, or xvm restart
   jobs::Job job{};
-  NodeSet health_bans{};
   node::Hold hold = node::Hold::none;                    // of ours; Pacemaker only knows is-managed
   node::Constraint constraint = node::Constraint::none;  // of ours
   bool is_restarting = false;                            // its target-role is ours

@@ -136,6 +136,30 @@ pacemaker::Plan plan_if_managed(const W& w, unsigned side, unsigned domain) {
 }
 
 template <PacemakerWorld W>
+bool would_move_without_pins(const W& w, unsigned side, unsigned domain) {
+  auto p = without_hold(w, side, domain);
+  bool had_pins = false;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (!w.pacemaker.resources[d].managed || constraint_of(w, d) != node::Constraint::temporary)
+      continue;
+    p.resources[d].preferred = NodeId::none;
+    had_pins = true;
+  }
+  return had_pins && has_action(plan_for(p, side, resource_at(domain)));
+}
+
+template <PacemakerWorld W>
+bool release_shuts_down_other(const W& w, unsigned side, unsigned domain) {
+  auto p = without_hold(w, side, domain);
+  pacemaker::plan_all(p, side);
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const pacemaker::Plan& plan = p.plans[side][d];
+    if (w.pacemaker.resources[d].managed && !plan.stops.empty() && !plan.live) return true;
+  }
+  return false;
+}
+
+template <PacemakerWorld W>
 NodeSet alternatives_to(NodeId chosen, const W& w, unsigned side, unsigned domain) {
   const NodeSet nodes = migration_targets(without_hold(w, side, domain), side, domain);
   return chosen != NodeId::none && nodes == NodeSet::of(chosen) ? NodeSet{} : nodes;

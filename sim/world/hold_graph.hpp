@@ -193,6 +193,14 @@ class HoldGraph {
   std::array<node::Dependency, most_of_a_guest * W::domain_capacity> dependencies_{};
 };
 
+// Returns whether there were any.
+template <class State>
+bool lift_health_bans(State& p) {
+  bool had_bans = false;
+  for (auto& r : p.resources) had_bans |= !std::exchange(r.health_bans, {}).empty();
+  return had_bans;
+}
+
 // As if that guest's hold had ended.
 template <PacemakerWorld W>
 auto without_hold(const W& w, unsigned side, unsigned domain) {

@@ -50,6 +50,8 @@ void note_guest_stop(const W& w, unsigned first, NodeId there, Deeds& deeds) {
       p.resources[first].config.needs_storage && !p.storage.started.contains(there);
   const bool was_sent_before_hold = !p.resources[first].managed;
   if (has_lost_storage || was_sent_before_hold || w.controls[first].was_released_by_hand) return;
+  // The majority has ended the hold, which a real minority would not hear of.
+  if (side != pacemaker::no_side && !p.parts[side].quorate && p.parts[1 - side].quorate) return;
   // No hold takes a guest whose own migration has just failed, and a person has disabled this one.
   if (w.domains[first].newest.unsettled() && !p.resources[first].enabled) return;
   if (!is_healthy_on(w.domains[first], there) || side == pacemaker::no_side ||

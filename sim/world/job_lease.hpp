@@ -16,7 +16,8 @@ bool has_jobs(const W& w) {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       const auto& control = w.controls[d];
       if (control.job.exists() || control.nodes[n].job.lease != jobs::Lease::none ||
-          control.nodes[n].job.reconnection.is_at_work() || !control.health_bans.empty())
+          control.nodes[n].job.reconnection.is_at_work() ||
+          !w.pacemaker.resources[d].health_bans.empty())
         return true;
     }
   }

@@ -24,11 +24,12 @@ void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& nex
     r.preferred = NodeId{settings.preferred};
     if (settings.has_new_move(s.configuration.resources[d])) r.bans = r.bans.without(r.preferred);
     r.job_target = job.points_to_target() ? NodeId{job.target} : NodeId::none;
-    r.job_bans = {};
+    r.job_bans = r.health_bans = {};
     for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
+      if (jobs::has(settings.effective_health_bans(), static_cast<jobs::Node>(n)))
+        r.health_bans = r.health_bans.with(n);
       const bool is_source = n == NodeId{job.source};
       if ((is_source ? job.points_to_target() : job.confines_to_source()) ||
-          jobs::has(settings.effective_health_bans(), static_cast<jobs::Node>(n)) ||
           s.is_banned_by_drain(next, d, static_cast<jobs::Node>(n))) {
         r.job_bans = r.job_bans.with(n);
       }
@@ -93,7 +94,7 @@ class JobSnapshot : public jobs::Snapshot {
     configuration.resources.push_back({w_.controls[d].job, r.enabled ? TargetRole::started : off,
                                        constraint_of(w_, d), static_cast<jobs::Node>(r.preferred),
                                        !r.enabled && off == TargetRole::stopped});
-    configuration.resources.back().health_bans = w_.controls[d].health_bans.bits();
+    configuration.resources.back().health_bans = w_.pacemaker.resources[d].health_bans.bits();
     resources.push_back(
         {.nodes = status.active.bits(),
          .is_managed = r.managed && !status.blocked,

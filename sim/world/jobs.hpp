@@ -53,7 +53,7 @@ bool may_lead(const W& w, NodeId n) {
         local.reconnection.is_at_work() ||
         (control.job.exists() && leads(NodeId{control.job.source})))
       return true;
-    for (const NodeId sick : control.health_bans) {
+    for (const NodeId sick : w.pacemaker.resources[d].health_bans) {
       if (leads(sick)) return true;
     }
   }
@@ -124,11 +124,6 @@ void commit_jobs(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration
     const jobs::ResourceSettings& settings = next.resources[d];
     auto& control = w.controls[d];
     control.job = settings.job;
-    control.health_bans = {};
-    for (const NodeId n : NodeSet::first(w.node_count)) {
-      if (jobs::has(settings.effective_health_bans(), static_cast<jobs::Node>(n)))
-        control.health_bans = control.health_bans.with(n);
-    }
     control.is_restarting = settings.role == jobs::TargetRole::restarting;
     control.constraint =
         is_ours(settings.constraint) ? settings.constraint : node::Constraint::none;

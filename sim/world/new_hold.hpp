@@ -26,6 +26,7 @@ template <PacemakerWorld W>
 JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
   auto p = w.pacemaker;
   erase_failures(p, hold.domain, NodeSet::of(hold.home));
+  if (hold.cause == node::HoldCause::refused_stop) lift_health_bans(p);
   HoldGraph<W> holds(w, side);
   holds.guest(hold.domain).hold = node::Hold::retry;
   holds.read_status(p);
@@ -40,7 +41,11 @@ JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
       .constraint = constraint_of(w, hold.domain),
       .is_drained =
           p.nodes[index(hold.home)].standby || p.resources[hold.domain].bans.contains(hold.home),
-      .is_source = hold.failed_target != NodeId::none && hold.failed_target != hold.home};
+      .is_source = hold.failed_target != NodeId::none && hold.failed_target != hold.home,
+      .has_failures = std::ranges::any_of(w.pacemaker.cells[hold.domain], [](const auto& cell) {
+        return cell.failures != 0 || cell.migrate_to.result == pacemaker::Result::failed ||
+               cell.migrate_from.result == pacemaker::Result::failed;
+      })};
   node::lift_holds(holds.graph(), hold.domain);
   holds.write_holds(p);
   NodeSet targets = migration_targets(p, side, hold.domain);

@@ -125,8 +125,10 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const bool has_no_node =
       is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
   const auto has_retried = [](const GuestOnNode& guest) { return guest.memory.attempts >= 3; };
-  const bool may_wait = has_no_node || (has_slow_network &&
-                                        std::ranges::any_of(w.controls[domain].nodes, has_retried));
+  // A hold under the service's watch is a lesser harm than another guest's reboot at each retry.
+  const bool may_wait =
+      has_no_node || (std::ranges::any_of(w.controls[domain].nodes, has_retried) &&
+                      (has_slow_network || release_shuts_down_other(w, 0, domain)));
   const bool stays_off = w.domains[domain].policy.on_poweroff == OnPoweroff::stay &&
                          pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).failed.empty();
   bool is_paused = false;

@@ -55,7 +55,8 @@ node::Fate fate_in(State p, unsigned domain, NodeId n, NodeSet others = {}) {
   erase_failures(p, domain, others.with(n));
   const pacemaker::Plan plan = plan_for(p, p.nodes[index(n)].side, resource_at(domain));
   if (plan.live) return node::Fate::migrates;
-  return (plan.stops | plan.stops_implied).contains(n) ? node::Fate::shuts_down : node::Fate::stays;
+  if (!(plan.stops | plan.stops_implied).contains(n)) return node::Fate::stays;
+  return lift_health_bans(p) ? fate_in(p, domain, n, others) : node::Fate::shuts_down;
 }
 
 // What we do to keep one guest running is no cause to stop another.

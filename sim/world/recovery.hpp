@@ -348,8 +348,7 @@ NoRecovery why_offline(const W& w, unsigned domain) {
     if (!pacemaker::is_online(p, n) || node.standby || node.shuts_down) continue;
     member = true;
     // A ban for a node's health must give way.
-    if ((resource.bans | resource.job_bans.without(w.controls[domain].health_bans)).contains(n))
-      continue;
+    if ((resource.bans | resource.job_bans).contains(n)) continue;
     free = true;
     if (!colocations_allow(w, domain, n)) continue;
     allowed = true;

@@ -96,10 +96,12 @@ struct TaskRequest {
 
   Reply forecast_managed() const {
     const pacemaker::Plan plan = plan_if_managed(w, side(), domain);
+    if (!has_action(plan)) return node::Reply{.moves = would_move_without_pins(w, side(), domain)};
     const bool retries = task.run.purpose == node::HoldPurpose::retry;
     const NodeSet others = retries ? alternatives_to(plan.chosen, w, side(), domain) : NodeSet{};
-    return node::Reply{.moves = has_action(plan),
-                       .stops = has_action(plan) && plan.chosen == NodeId::none,
+    return node::Reply{.moves = true,
+                       .stops = plan.chosen == NodeId::none,
+                       .shuts_down_other = retries && release_shuts_down_other(w, side(), domain),
                        .alternatives = static_cast<std::uint8_t>(others.size())};
   }
   Reply pin_one_of(NodeSet nodes, unsigned number) const {

@@ -51,7 +51,23 @@ copy_gives_way() {
   has_same_boot app
   has_same_boot web
 }
+ban_reboots_no_guest() {
+  local guest
+  returns n2
+  on n1 xvm stop --force replica
+  on n1 xvm stop --force legacy
+  parameter db migrate_bandwidth 1000
+  on n2 mount --bind -o ro /var/lib/ha-xvm /var/lib/ha-xvm
+  within 60 has_mark unhealthy-n2-for-web
+  # shellcheck disable=SC2016 # for the shell of that node
+  on n1 sh -ec 'cibadmin --query >/tmp/cib.xml
+    for node in n1 n3; do CIB_file=/tmp/cib.xml crm_standby --node $node --update on; done
+    CIB_file=/tmp/cib.xml cibadmin --query --scope nodes | cibadmin --modify --scope nodes --xml-pipe'
+  for guest in db app web; do is_kept_on "$guest" n2; done
+  is_released
+}
 check 'a guest fails over past a sick node that it prefers' sick_node_is_passed_over
 check 'the ban ends with the fault, or with the service' ban_gives_way
 check 'a copy gives way to the failover of a guest that must stay apart' copy_gives_way
+check 'guests migrate to a sick node when all others go to standby at once' ban_reboots_no_guest
 exit $((FAILURES > 0))
