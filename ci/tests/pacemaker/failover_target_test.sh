@@ -64,7 +64,8 @@ ban_reboots_no_guest() {
     for node in n1 n3; do CIB_file=/tmp/cib.xml crm_standby --node $node --update on; done
     CIB_file=/tmp/cib.xml cibadmin --query --scope nodes | cibadmin --modify --scope nodes --xml-pipe'
   for guest in db app web; do is_kept_on "$guest" n2; done
-  is_released
+  within 120 fails has_mark
+  within 60 has_address
 }
 check 'a guest fails over past a sick node that it prefers' sick_node_is_passed_over
 check 'the ban ends with the fault, or with the service' ban_gives_way
