@@ -224,7 +224,10 @@ NodeId authoritative_node(const Census& c, const Version& v) {
     // Other disks on a former home may be an old file's, and must not supersede a running guest's.
     const NodeId former = first_of(changed & v.clear);
     const bool may_run_on = v.home != NodeId::none && found_on(c, v.home).seen == Seen::unknown;
-    return may_run_on && has_other_disks(v, found_on(c, former).mark) ? NodeId::none : former;
+    // Without connections that guest is never seen, and its next save would drop an edit
+    // unreported.
+    const bool must_yield = c.is_unconnected || has_other_disks(v, found_on(c, former).mark);
+    return may_run_on && must_yield ? NodeId::none : former;
   }
   if (misses_directory(c) || !(c.claim.named() & nodes_where(c, Seen::unknown)).empty()) {
     return NodeId::none;

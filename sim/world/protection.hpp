@@ -116,6 +116,11 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const jobs::Job& job = w.controls[domain].job;
   const bool is_of_blocked_drain = job.goal == jobs::Goal::evacuate &&
                                    w.jobs[job.source].drain.stage == jobs::DrainStage::blocked;
+  // The job of a guest that has arrived is not removed while any migration is planned.
+  const bool has_arrived = job.state == jobs::JobState::moving && r.executing == 1;
+  for (unsigned d = 0; d < w.domain_count && has_arrived; ++d) {
+    if (d != domain && has_postponed_action(w, d)) return Lapse::none;
+  }
   if (job.exists() && !is_of_blocked_drain && !is_unfenced) return Lapse::job;
   if (w.controls[domain].is_restarting) return Lapse::restarting;
   if (!is_enabled(w, domain)) return Lapse::none;
