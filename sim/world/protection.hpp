@@ -116,6 +116,11 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const jobs::Job& job = w.controls[domain].job;
   const bool is_of_blocked_drain = job.goal == jobs::Goal::evacuate &&
                                    w.jobs[job.source].drain.stage == jobs::DrainStage::blocked;
+  // The job of a guest that has arrived is not removed while any migration is planned.
+  const bool has_arrived = job.state == jobs::JobState::moving && r.executing == 1;
+  for (unsigned d = 0; d < w.domain_count && has_arrived; ++d) {
+    if (d != domain && has_postponed_action(w, d)) return Lapse::none;
+  }
   if (job.exists() && !is_of_blocked_drain && !is_unfenced) return Lapse::job;
   if (w.controls[domain].is_restarting) return Lapse::restarting;
   if (!is_enabled(w, domain)) return Lapse::none;
@@ -125,8 +130,10 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const bool has_no_node =
       is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
   const auto has_retried = [](const GuestOnNode& guest) { return guest.memory.attempts >= 3; };
-  const bool may_wait = has_no_node || (has_slow_network &&
-                                        std::ranges::any_of(w.controls[domain].nodes, has_retried));
+  // A hold under the service's watch is a lesser harm than another guest's reboot at each retry.
+  const bool may_wait =
+      has_no_node || (std::ranges::any_of(w.controls[domain].nodes, has_retried) &&
+                      (has_slow_network || release_shuts_down_other(w, 0, domain)));
   const bool stays_off = w.domains[domain].policy.on_poweroff == OnPoweroff::stay &&
                          pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).failed.empty();
   bool is_paused = false;
