@@ -1,9 +1,11 @@
 """The long tests as CMake declares them (cmake/long_tests.cmake), read through CTest."""
 import dataclasses
+import functools
 import json
 import pathlib
 import subprocess
 import sys
+import tempfile
 from typing import Any
 
 CHECKOUT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -22,9 +24,13 @@ class LongTest:
     skip_code: int | None
 
 
+@functools.cache
 def ctest_entries(build: pathlib.Path) -> list[dict[str, Any]]:
-    listing = subprocess.run(["ctest", "--test-dir", str(build), "--show-only=json-v1"],
-                             capture_output=True, text=True, check=False)
+    # Even a listing overwrites CTest's log in the directory that it is given.
+    with tempfile.TemporaryDirectory() as outside:
+        pathlib.Path(outside, "CTestTestfile.cmake").write_text(f"subdirs([[{build}]])\n", "utf-8")
+        listing = subprocess.run(["ctest", "--test-dir", outside, "--show-only=json-v1"],
+                                 capture_output=True, text=True, check=False)
     if listing.returncode != 0:
         sys.exit(f"ci/test: ctest cannot list the tests of {build}: {listing.stderr.strip()}")
     entries = json.loads(listing.stdout)["tests"]
@@ -49,16 +55,17 @@ def long_test(entry: dict[str, Any], build: pathlib.Path) -> LongTest:
     )
 
 
-def declared_tests(release: pathlib.Path, sanitized: pathlib.Path) -> list[LongTest]:
-    """Ends the program if a test would run neither here nor, under the sanitizers, in ci/test."""
-    tests = []
-    short: dict[pathlib.Path, set[str]] = {release: set(), sanitized: set()}
-    for build, names in short.items():
-        for entry in ctest_entries(build):
-            if "long" in entry.get("LABELS", []):
-                tests.append(long_test(entry, build))
-            else:
-                names.add(entry["name"])
-    if nowhere := sorted(short[release] - short[sanitized]):
-        sys.exit(f"ci/test: no run includes {', '.join(nowhere)}: declare it with xvm_long_test")
-    return tests
+def is_long(entry: dict[str, Any]) -> bool:
+    return "long" in entry.get("LABELS", [])
+
+
+def declared_tests(build: pathlib.Path) -> list[LongTest]:
+    return [long_test(entry, build) for entry in ctest_entries(build) if is_long(entry)]
+
+
+def tests_without_a_run(release: pathlib.Path, sanitized: pathlib.Path) -> list[str]:
+    """Those that would run neither here nor, under the sanitizers, in ci/test."""
+    def short(build: pathlib.Path) -> set[str]:
+        return {entry["name"] for entry in ctest_entries(build) if not is_long(entry)}
+
+    return sorted(short(release) - short(sanitized))

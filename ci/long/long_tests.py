@@ -13,7 +13,8 @@ import time
 
 import recorded_passes
 import results
-from declaration import CHECKOUT, LongTest, declared_tests
+from build_state import is_configured, why_not_built
+from declaration import CHECKOUT, LongTest, declared_tests, tests_without_a_run
 from execution import can_isolate
 from inputs import PACKAGES
 from schedule import run_tests
@@ -21,6 +22,7 @@ from status import Status, print_table, status_of
 
 RELEASE = CHECKOUT / "build" / "release"
 SANITIZED = CHECKOUT / "build" / "asan"
+HOW_TO_BUILD = "ci/test --long --build builds what is needed, and tells which results still count."
 
 
 def seconds(text: str) -> float:
@@ -41,14 +43,16 @@ def read_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="ci/test --long", usage="see ci/test --help",
                                      add_help=False, allow_abbrev=False)
     parser.add_argument("--long", action="store_true")
-    parser.add_argument("--status", action="store_true")
+    without_tests = parser.add_mutually_exclusive_group()
+    without_tests.add_argument("--status", action="store_true")
+    without_tests.add_argument("--build", action="store_true")
     parser.add_argument("--again", action="store_true")
     parser.add_argument("--record", action="store_true")
     parser.add_argument("--for", dest="limit_s", type=seconds, default=math.inf)
     parser.add_argument("--only", type=pattern, default="")
     options = parser.parse_args()
-    if options.status and (options.again or options.limit_s != math.inf):
-        parser.error("--status runs no test: omit --again and --for")
+    if (options.status or options.build) and (options.again or options.limit_s != math.inf):
+        parser.error("--status and --build run no test: omit --again and --for")
     return options
 
 
@@ -67,13 +71,13 @@ def target_of(file: pathlib.Path, build: pathlib.Path) -> str:
     return file.suffix[1:] if file.suffix in PACKAGES else str(file.relative_to(build))
 
 
-def build_inputs(tests: list[LongTest], with_packages: bool, deadline: float) -> None:
+def build_inputs(tests: list[LongTest], deadline: float) -> None:
     for build in (RELEASE, SANITIZED):
         targets = {
             target_of(file, build)
             for test in tests
             for file in test.inputs
-            if file.is_relative_to(build) and (with_packages or file.suffix not in PACKAGES)
+            if file.is_relative_to(build)
         }
         if targets:
             print(f"Bringing {len(targets)} programs of the preset {build.name} up to date ...",
@@ -84,37 +88,64 @@ def build_inputs(tests: list[LongTest], with_packages: bool, deadline: float) ->
 
 def conclude(statuses: list[Status], records: bool) -> None:
     if records:
-        recorded_passes.update({one.test.name: one.passed for one in statuses})
+        recorded_passes.update(
+            {one.test.name: one.passed for one in statuses if one.state != "not built"})
     print_table(statuses)
+
+
+def selected_tests(only: re.Pattern[str]) -> list[LongTest]:
+    tests = [test for build in (RELEASE, SANITIZED) for test in declared_tests(build)
+             if only.search(test.name)]
+    if not tests:
+        print(f"ci/test: no long test matches '{only.pattern}': --status without --only lists them",
+              file=sys.stderr)
+        sys.exit(2)
+    return tests
+
+
+def query(options: argparse.Namespace) -> int:
+    if missing := [build.name for build in (RELEASE, SANITIZED) if not is_configured(build)]:
+        print(f"not built: CMake has not declared the tests of build/{missing[0]} yet.")
+        print(HOW_TO_BUILD)
+        return 1
+    recorded = recorded_passes.read()
+    statuses = [status_of(test, recorded.get(test.name), why_not_built(test))
+                for test in selected_tests(options.only)]
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for a pipe into head
+    conclude(statuses, options.record)
+    if any(one.state == "not built" for one in statuses):
+        print(HOW_TO_BUILD)
+    return 0 if all(one.state == "passed" for one in statuses) else 1
+
+
+def build_tests(only: re.Pattern[str], deadline: float) -> list[LongTest]:
+    prepare(["cmake", "--preset", "release", "-DXVM_UNIT_TESTS=OFF"], deadline)
+    prepare(["cmake", "--preset", "asan"], deadline)
+    if nowhere := tests_without_a_run(RELEASE, SANITIZED):
+        sys.exit(f"ci/test: no run includes {', '.join(nowhere)}: declare it with xvm_long_test")
+    tests = selected_tests(only)
+    build_inputs(tests, deadline)
+    return tests
 
 
 def main() -> int:
     options = read_options()
+    if options.build:
+        prepare(["ci/install"], math.inf)
+        build_tests(options.only, math.inf)
+    if options.status or options.build:
+        return query(options)
     deadline = time.monotonic() + options.limit_s
     results.DIRECTORY.mkdir(parents=True, exist_ok=True)
     lock = (results.DIRECTORY / "lock").open("w")
-    if not options.status:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            sys.exit("ci/test: long tests are already running on this machine: see --long --status")
-    prepare(["ci/install", *([] if options.status else ["--lab", "--xen"])], math.inf)
-    prepare(["cmake", "--preset", "release", "-DXVM_UNIT_TESTS=OFF"], deadline)
-    prepare(["cmake", "--preset", "asan"], deadline)
-    tests = [test for test in declared_tests(RELEASE, SANITIZED) if options.only.search(test.name)]
-    if not tests:
-        print(f"ci/test: no long test matches '{options.only.pattern}': --status without --only "
-              "lists them", file=sys.stderr)
-        return 2
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit("ci/test: long tests are already running on this machine: see --long --status")
+    prepare(["ci/install", "--lab", "--xen"], math.inf)
+    tests = build_tests(options.only, deadline)
     recorded = recorded_passes.read()
-    # A test that has never run is outstanding, whatever its programs are.
-    known = [test for test in tests if test.name in recorded or results.runs_of(test.name)]
-    build_inputs(known if options.status else tests, not options.status, deadline)
     statuses = [status_of(test, recorded.get(test.name)) for test in tests]
-    if options.status:
-        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for a pipe into head
-        conclude(statuses, options.record)
-        return 0 if all(one.state == "passed" for one in statuses) else 1
     if not can_isolate():
         print("Without root, tests run in the checkout: do not edit or build it meanwhile.")
     due = [one for one in statuses if options.again or one.state != "passed"]

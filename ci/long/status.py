@@ -15,7 +15,7 @@ ALSO_FAILED = "but it failed on the same inputs"
 @dataclasses.dataclass(frozen=True)
 class Status:
     test: LongTest
-    state: str  # passed, failed or outstanding
+    state: str  # passed, failed, outstanding or not built
     note: str
     expected_s: float
     is_measured: bool
@@ -56,9 +56,19 @@ def judge(runs: list[Run], digests: Digests,
     return "outstanding", "changed since its recorded pass" if recorded else "never run", None
 
 
-def status_of(test: LongTest, recorded: RecordedPass | None) -> Status:
+def last_result(runs: list[Run], recorded: RecordedPass | None) -> str:
+    if runs:
+        last = runs[-1]
+        return f"last run {last.outcome}" + ("" if last.outcome == "passed" else f": {last.log}")
+    return f"passed on {recorded.date}" if recorded else "never run"
+
+
+def status_of(test: LongTest, recorded: RecordedPass | None, why_not_built: str = "") -> Status:
     runs = runs_of(test.name)
-    state, note, passed = judge(runs, digests_of(test) if runs or recorded else {}, recorded)
+    if why_not_built:
+        state, note, passed = "not built", f"{why_not_built}; {last_result(runs, recorded)}", None
+    else:
+        state, note, passed = judge(runs, digests_of(test) if runs or recorded else {}, recorded)
     passes = [float(recorded.seconds)] if recorded else []
     passes += [run.seconds for run in runs if run.outcome == "passed"]
     longest_s = max([test.timeout_s / 5, *(run.seconds for run in runs)])
@@ -82,13 +92,15 @@ def time_left_s(statuses: list[Status]) -> float:
 
 def print_table(statuses: list[Status]) -> None:
     width = max(len(one.test.name) for one in statuses)
-    states = ("passed", "outstanding", "failed")
+    states = ("passed", "not built", "outstanding", "failed")
     print(f"{'STATE':12} {'TEST':{width}} {'TAKES':>11}")
     for one in sorted(statuses, key=lambda one: (states.index(one.state), one.test.name)):
         time = ("" if one.is_measured else "~") + duration(one.expected_s)
         print(f"{one.state:12} {one.test.name:{width}} {time:>11}  {one.note}".rstrip())
     count = {state: sum(one.state == state for one in statuses) for state in states}
     print("\n{passed} passed, {failed} failed, {outstanding} outstanding".format(**count), end="")
+    if count["not built"]:
+        print(f", {count['not built']} not built", end="")
     if count["passed"] < len(statuses):
         print(f"; about {duration(time_left_s(statuses))} left on {PROCESSORS} CPUs", end="")
     print("" if all(one.is_measured for one in statuses) else " (~: a guess until it has passed)")

@@ -21,6 +21,7 @@ cmake_minimum_required(VERSION 3.25)
 project(tiny NONE)
 enable_testing()
 include($checkout/cmake/long_tests.cmake)
+file(GLOB as_in_the_project CONFIGURE_DEPENDS lab/*)
 if(NOT XVM_SANITIZE)
   add_custom_command(OUTPUT bin/program DEPENDS source
     COMMAND grep -v comment \${PROJECT_SOURCE_DIR}/source >bin/program)
@@ -37,7 +38,7 @@ for name in first second third; do
   printf '#!/bin/sh\necho %s >>"$BASE/ran"\n. "$BASE/%s"\n' "$name" "$name" >"lab/${name}_test.sh"
   echo true >"$BASE/$name"
 done
-printf '#!/bin/sh\n' >ci/install
+printf '#!/bin/sh\ntouch installed\n' >ci/install
 chmod +x lab/*_test.sh ci/install
 echo one | tee source lab/part.sh >undeclared
 # shellcheck disable=SC2016 # Markdown
@@ -56,13 +57,49 @@ long() {
 said() { grep -qE -- "$1" "$BASE/said"; }
 ran() { [[ $(xargs <"$BASE/ran") == "$1" ]]; }
 
+files() { find "$BASE" -mindepth 2 -printf '%p %s %T@\n' | sort; }
+
+# query EXIT_CODE: fails if any file of the checkout, its builds or the results has changed.
+query() {
+  local before
+  before=$(files)
+  long "$1" --status
+  diff <(echo "$before") <(files)
+  ran ''
+}
+
+a_query_builds_nothing() {
+  query 1
+  said '^not built: .*build/release'
+  cmake --preset release
+  cmake --preset asan
+  query 1
+  said '^not built +first .*build/release/bin/program is missing; never run$'
+  said '^0 passed, 0 failed, 2 outstanding, 1 not built'
+}
+
+an_old_build_proves_nothing() {
+  long 0 --status --record
+  echo '# another comment' >>source
+  query 1
+  said '^not built +first .*is out of date; last run passed$'
+  said '^passed +second'
+  long 1 --status --record
+  grep ^first ci/tools/long-passed
+  rm ci/tools/long-passed
+  echo '# edited' >>CMakeLists.txt
+  query 1
+  said "^not built +second .*CMake's files have changed"
+  long 0 --build
+  ran ''
+}
+
 each_runs_once() {
-  long 1 --status
+  long 1 --build
   said '^0 passed, 0 failed, 3 outstanding; about 60 s left'
   long 0
   ran 'first second third'
-  long 0 --status
-  ran ''
+  query 0
 }
 
 only_content_counts() {
@@ -77,7 +114,7 @@ only_content_counts() {
 what_changed_is_repeated() {
   echo two >>source
   echo '# edited' >>lab/third_test.sh
-  long 1 --status
+  long 1 --build
   said '^outstanding +first .*changed: build/release/bin/program$'
   said '^passed +second'
   said '^outstanding +third .*changed: lab/third_test.sh$'
@@ -102,7 +139,7 @@ recorded_passes_count_elsewhere() {
   long 0 --status --record
   local -x XDG_STATE_HOME=$BASE/another-machine
   rm -r build
-  long 0 --status
+  long 0 --build
   said '^passed +first .*recorded on [0-9-]+$'
   said '^passed +second .*but it failed on the same inputs'
   echo '# edited elsewhere' >>lab/third_test.sh
@@ -139,11 +176,13 @@ only_inputs_are_seen() {
 
 a_test_without_a_run_is_refused() {
   echo 'add_test(NAME forgotten COMMAND true)' >more.cmake
-  long 1 --status
+  long 1 --build
   said 'no run includes forgotten'
 }
 
+check 'a query installs, builds and changes nothing' a_query_builds_nothing
 check 'each test runs once' each_runs_once
+check 'a query tells an old build, and keeps its recorded passes' an_old_build_proves_nothing
 check 'prose, comments in sources and other files do not count' only_content_counts
 check "a program, a test's own script and the manual's commands do" what_changed_is_repeated
 check 'failures come first, then what has waited longest' failures_and_the_oldest_come_first
