@@ -248,17 +248,4 @@ constexpr TargetNodesAnswer target_nodes(const S& s, GroupId g) {
   return {};
 }
 
-// Where a method of the group's resource runs now, probes included.
-template <class S>
-constexpr NodeSet method_nodes(const S& s, GroupId g) {
-  NodeSet nodes;
-  for (unsigned n = 0; n < S::node_capacity; ++n) {
-    const Cell& cell = s.cells[index(g)][n];
-    if (cell.running != Method::none || cell.probing || cell.command_running) {
-      nodes = nodes.with(NodeId{static_cast<std::uint8_t>(n)});
-    }
-  }
-  return nodes;
-}
-
 }  // namespace xvm::fakes::rgm

@@ -1,6 +1,6 @@
 // Every rule of conduct can be broken: without this the walks of walk_test.cpp prove nothing.
 
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 
 #include "model/machine/testing/samples.hpp"
 

@@ -4,7 +4,7 @@
 
 #include "model/machine/step.hpp"
 #include "model/machine/testing/samples.hpp"
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 
 #include <gtest/gtest.h>
 

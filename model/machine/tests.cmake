@@ -3,8 +3,8 @@ set(machine ${PROJECT_SOURCE_DIR}/model/machine)
 
 xvm_room(model_adversary
   SOURCES
-    ${machine}/walk.cpp
-    ${machine}/conduct.cpp
+    ${machine}/testing/walk.cpp
+    ${machine}/testing/conduct.cpp
   LINKS xvm_model_samples)
 
 xvm_test(model_adversary_test OPTIMISED

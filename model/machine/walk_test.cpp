@@ -1,4 +1,4 @@
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "model/machine/testing/narration.hpp"
 #include "model/tables/catalogue.hpp"
 

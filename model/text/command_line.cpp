@@ -118,7 +118,6 @@ int App::exit(const ParseError& e) const {
 }
 
 std::string App::help() const { return inside_->app->help(); }
-std::string App::help_on_all() const { return inside_->app->help("", ::CLI::AppFormatMode::All); }
 const std::string& App::get_name() const { return inside_->app->get_name(); }
 std::string App::get_description() const { return inside_->app->get_description(); }
 std::string App::get_group() const { return inside_->app->get_group(); }
@@ -134,12 +133,6 @@ std::vector<App*> App::get_subcommands() const {
   std::vector<App*> called = all_subcommands();
   std::erase_if(called, [](const App* command) { return command->inside_->app->count() == 0; });
   return called;
-}
-App* App::get_subcommand(const std::string& name) const {
-  for (App* command : all_subcommands()) {
-    if (command->get_name() == name) return command;
-  }
-  throw std::out_of_range("no subcommand " + name);
 }
 std::vector<std::string> App::long_names() const {
   std::vector<std::string> names;

@@ -93,7 +93,6 @@ class App {
   int exit(const ParseError& e) const;            // says what is to be said, and with which code
 
   std::string help() const;
-  std::string help_on_all() const;  // subcommands too
   const std::string& get_name() const;
   std::string get_description() const;
   std::string get_group() const;
@@ -101,7 +100,6 @@ class App {
   std::size_t count(const std::string& option) const;
   std::vector<App*> get_subcommands() const;  // those that were called
   std::vector<App*> all_subcommands() const;
-  App* get_subcommand(const std::string& name) const;
   std::vector<std::string> long_names() const;  // of all options: "timeout"
 
  private:

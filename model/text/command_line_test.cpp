@@ -80,7 +80,6 @@ TEST(ACommand, IsKnownByItsNameAndDoesWhatItIsFor) {
   ASSERT_EQ(app.get_subcommands().size(), 1u);
   EXPECT_EQ(app.get_subcommands().front()->get_name(), "stay");
   EXPECT_EQ(app.all_subcommands().size(), 2u);
-  EXPECT_THROW(app.get_subcommand("fly"), std::out_of_range);
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 #include "sim/flaws/planted_bugs.hpp"
 
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "sim/replay/shrink.hpp"
 #include "sim/scenario/parse.hpp"
 
@@ -188,7 +188,7 @@ in front of the same tables, and with none planted the same seeds give the same 
 | seeds | random runs of a cluster on a virtual clock |
 | a scenario | one written story, which the shipped machine passes |
 | search | every course of a small cluster within bounds ([verification](verification.md)) |
-| walks | one method alone, told whatever the ports allow, held against the rules of conduct (`model/machine/walk.hpp`) |
+| walks | one method alone, told whatever the ports allow, held against the rules of conduct (`model/machine/testing/walk.hpp`) |
 | properties | schedules of at least 500 steps that RapidCheck draws (`proptests/cluster_test.cpp`) |
 
 | bug | a machine that ... | rule | seeds find | a scenario finds | a search finds | walks find | properties find |

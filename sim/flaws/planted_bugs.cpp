@@ -1,5 +1,5 @@
 #include "sim/flaws/planted_bugs.hpp"
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "sim/explore/exploration.hpp"
 #include "sim/program/simulator.hpp"
 #include "sim/replay/shrink.hpp"

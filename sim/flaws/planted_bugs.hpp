@@ -55,7 +55,7 @@ struct Bounds {
 };
 Catch catch_by_search(const Bounds& bounds, std::string_view trips);
 
-// The walks of model/machine/walk.hpp from 0 to `last`.
+// The walks of model/machine/testing/walk.hpp from 0 to `last`.
 Catch catch_by_walks(std::uint64_t last, std::string_view trips);
 
 // --- planted bugs --------------------------------------------------------------------------------

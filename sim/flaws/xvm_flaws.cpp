@@ -9,7 +9,7 @@
 //   xvm-flaws --plant design-2008 report scenarios/migration/finish-reply-lost.scn -o double.html
 //
 // Exit: as xvm-sim; check: 0 every claim holds, 1 one does not, 2 usage.
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "sim/flaws/planted_bugs.hpp"
 #include "sim/program/simulator.hpp"
 

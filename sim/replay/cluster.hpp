@@ -220,7 +220,6 @@ class Diary final : public EventWatch {
   std::string name(unsigned domain) const { return scenario_.domains[domain].name; }
   std::string name(NodeId n) const { return scenario_.nodes[index(n)]; }
   std::string phrase(Work work, unsigned domain) const;
-  std::string claim_words(unsigned domain) const;
 
   const Scenario& scenario_;
   Cluster& cluster_;

@@ -124,11 +124,7 @@ struct CapacityOf {
   }
 };
 
-constexpr bool is_possible(ClusterSize size) {
-  return size.nodes >= 1 && size.domains >= 1 && CapacityOf<World1664>::fits(size);
-}
-
-// The size must be a possible one.
+// The size must fit World1664.
 template <class F>
 auto with_capacity(ClusterSize size, F&& use) {
   if (CapacityOf<World33>::fits(size)) return use(CapacityOf<World33>{});

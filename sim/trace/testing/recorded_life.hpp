@@ -6,7 +6,7 @@
 #pragma once
 
 #include "model/machine/step.hpp"
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "model/trace/trace.hpp"
 #include "sim/trace/retrace.hpp"
 

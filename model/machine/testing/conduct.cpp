@@ -1,4 +1,4 @@
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 
 #include "model/methods/settling.hpp"
 #include "model/methods/start_judgement.hpp"
