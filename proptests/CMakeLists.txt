@@ -31,7 +31,7 @@ get_target_property(simulator xvm-sim LINK_LIBRARIES)
 xvm_test(planted_property_test OPTIMISED SOURCES planted_bugs_test.cpp ${commands}
   LINKS xvm_flaws xvm_sim_planted_bugs xvm_schedule ${simulator} rapidcheck)
 
-# The twin in Promela reaches the same states as the simulated world (docs/twin.md).
+# The twin in Promela reaches the same states as the simulated world (docs/developers/twin.md).
 xvm_program(twin-states SOURCES twin/testing/twin_states.cpp LINKS xvm_sim_explore)
 xvm_long_test(twin.reaches_the_same_states TIMEOUT_S 600
   COMMAND proptests/twin/compare_states.sh $<TARGET_FILE:twin-states>

@@ -47,7 +47,7 @@ std::vector<Advised> advice() {
     if (!name.ends_with(".cpp") || name.find("_test") != std::string::npos) continue;
     all.push_back({literals_of(content(entry.path())), name});
   }
-  for (const char* folder : {"docs", "docs/manual"}) {
+  for (const char* folder : {"docs", "docs/manual", "docs/developers"}) {
     for (const auto& entry : fs::directory_iterator(root / folder)) {
       if (entry.path().extension() != ".md") continue;
       all.push_back({content(entry.path()), entry.path().filename()});

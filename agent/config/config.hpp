@@ -58,7 +58,7 @@ struct Affinity {
   friend bool operator==(const Affinity&, const Affinity&) = default;
 };
 
-// How a guest is moved (architecture, section 6).
+// How a guest is moved (docs/developers/migration.md).
 struct MigrationSettings {
   std::uint32_t bandwidth_mib_s = 0;  // 0..1048576; 0: not limited
   std::uint32_t downtime_ms = 0;      // 0..600000: longest pause at the end; 0: hypervisor's own

@@ -1,4 +1,4 @@
-// B, what a method may use (architecture, R11): Start_timeout or Stop_timeout, the latter times
+// B, what a method may use (R11): Start_timeout or Stop_timeout, the latter times
 // 0.80 through SUNW.gds, asked of the cluster by every start and stop. What the command line gives
 // is not asked. A cluster that does not answer costs 2 s; then what it told last counts, and
 // without that GDS's own default (300 s, 80 % of it to a stop): a budget that is too long would end

@@ -125,7 +125,7 @@ class Recorder {
   virtual void answered(const Event&, std::string_view) {}
   // A call did not answer within bound_ms; the machine is told "unknown".
   virtual void gave_up(std::string_view what, std::int64_t bound_ms) = 0;
-  // It answered after all: logged, never fed in (architecture, section 1).
+  // It answered after all: logged, never fed in (docs/developers/methods.md).
   virtual void late(std::int64_t at_us, std::string_view what, const Answer& answer) = 0;
 };
 

@@ -1,4 +1,4 @@
-// What this node remembers of a resource between method calls (architecture, section 4):
+// What this node remembers of a resource between method calls (docs/developers/ownership.md):
 // model/records' LocalState in agent/store's LocalFolder. Any thread; each change is one locked
 // replacement of the state file.
 //

@@ -32,9 +32,9 @@
 namespace xvm::agent {
 
 // The hypervisors of a resource's nodes: the own one and, by PEER_URI, every other. After a call
-// that did not answer the object is withdrawn and a new connection is used (architecture, section
-// 1); its thread is left behind. Used by the loop only; the objects it hands out are shared with
-// workers.
+// that did not answer the object is withdrawn and a new connection is used
+// (docs/developers/methods.md); its thread is left behind. Used by the loop only; the objects it
+// hands out are shared with workers.
 //
 //   auto h = hypervisors.at(node);      // shared: the worker keeps its copy
 //   hypervisors.withdraw(node);         // the next at() makes a new one

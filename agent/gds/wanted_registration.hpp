@@ -49,7 +49,7 @@ struct RegisterOrder {
   bool online = false;   // register and update: bring it online at the end
   bool disable = false;  // unregister: stop the guest first
   bool pre_evict = true;
-  // Seconds. The stop's budget is what a stop may use (architecture, R11), whatever GDS takes of
+  // Seconds. The stop's budget is what a stop may use (R11), whatever GDS takes of
   // it.
   std::int64_t stop_budget_s = 600;             // 60..86400
   std::int64_t start_timeout_s = 300;           // 60..86400

@@ -58,7 +58,7 @@ enum class ManagedSave : std::uint8_t { refuse, resume };
 enum class PostCopy : std::uint8_t { no, begin, resume };  // resume: one whose connection broke
 
 // One peer-to-peer migration: PERSIST_DEST | UNDEFINE_SOURCE, and PAUSED unless it is a post-copy
-// (architecture, section 6). Options of value 0 are left to the hypervisor.
+// (docs/developers/migration.md). Options of value 0 are left to the hypervisor.
 struct MigrationOrder {
   std::string target_uri{};  // as the source's daemon reaches the target's: qemu+tls://node2/system
   std::string
@@ -102,7 +102,7 @@ struct ListedSnapshots {
   std::string detail{};
 };
 
-// What a migration target must offer (section 6, step 1); asked of the source.
+// What a migration target must offer (migration, step 1); asked of the source.
 struct TargetNeeds {
   DomainKey key;
   DefinitionFacts definition;            // of the running domain

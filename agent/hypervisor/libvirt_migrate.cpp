@@ -12,10 +12,10 @@
 
 namespace xvm::agent {
 
-// What LibvirtHypervisor finds wrong with its node as the target of a migration (architecture,
-// section 6, step 1): whose the guest is there. What the node lacks is libvirt's to say, whose
-// refusal costs nothing, except on Xen: libvirt 9.0 leaks the source's job when a target refuses a
-// migration before any data, and every later change of the domain fails.
+// What LibvirtHypervisor finds wrong with its node as the target of a migration
+// (docs/developers/migration.md, step 1): whose the guest is there. What the node lacks is
+// libvirt's to say, whose refusal costs nothing, except on Xen: libvirt 9.0 leaks the source's job
+// when a target refuses a migration before any data, and every later change of the domain fails.
 
 namespace {
 
@@ -159,7 +159,7 @@ class Parameters {
   int room_ = 0;
 };
 
-// Architecture, section 6: the commit is ours, so the copy must wait for it, paused.
+// R7: the commit is ours, so the copy must wait for it, paused.
 // No ABORT_ON_ERROR: libvirt would refuse a guest that its disk has paused. QEMU takes the failed
 // request along, and repeats it when the guest is resumed.
 unsigned flags_of(const MigrationOrder& order, bool is_xen) {

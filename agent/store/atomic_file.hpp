@@ -1,8 +1,8 @@
 // Files that are either old or new, never half: a synced temporary is renamed over the old file, or
-// linked to a name that must not exist yet, and then the folder is synced (architecture, section
-// 4). All files have mode 0600; symbolic links are never followed. A Folder is used by one thread
-// at a time. Every call blocks for as long as the file system does (a dead NFS server: for ever),
-// so the driver runs them on a worker. Nothing is retried.
+// linked to a name that must not exist yet, and then the folder is synced
+// (docs/developers/ownership.md). All files have mode 0600; symbolic links are never followed. A
+// Folder is used by one thread at a time. Every call blocks for as long as the file system does (a
+// dead NFS server: for ever), so the driver runs them on a worker. Nothing is retried.
 //
 //   OpenedFolder opened = open_folder("/global/xvm/web-rs");
 //   if (!opened.status) return report(opened.status.text);

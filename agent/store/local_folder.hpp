@@ -1,4 +1,4 @@
-// What one resource keeps on this node (architecture, section 4), by default in
+// What one resource keeps on this node (docs/developers/ownership.md), by default in
 // /var/lib/ha-xvm/<resource>: one state file (last seen claim, emulator, debts, stamps, calls), a
 // copy of the export for when ADMIN is away, quarantined definitions. Any number of threads and
 // processes: changes of the state are made under a lock that dies with its holder. Calls block as

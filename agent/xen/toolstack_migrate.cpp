@@ -241,9 +241,10 @@ Called ToolstackHypervisor::receive(const DomainKey& key, std::uint64_t bytes, i
 }
 
 // How ToolstackHypervisor moves a domain, such that "source absent and undefined" stays the proof
-// of a complete copy (architecture, section 6): the target defines it first; the copy stays paused
-// there; and the source's definition is removed as the very last act, after the source's domain has
-// gone and the paused copy was seen. Whatever fails before leaves the source's definition alone.
+// of a complete copy (docs/developers/migration.md): the target defines it first; the copy stays
+// paused there; and the source's definition is removed as the very last act, after the source's
+// domain has gone and the paused copy was seen. Whatever fails before leaves the source's
+// definition alone.
 
 namespace {
 

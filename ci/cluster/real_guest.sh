@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # ci/cluster/real_guest.sh: the guest 'shop', a Debian that virt-install creates, with its network
-# and the client of its database (docs/lab.md, "A real guest").
+# and the client of its database (docs/developers/lab.md, "A real guest").
 
 REAL_GUEST=shop
 REAL_GUEST_MIB=256

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # ci/cluster/typical.sh: the resources of 'ci/lab up --typical': guests that depend on their storage
-# and on each other, and are slow to move or to stop (docs/lab.md, "The typical cluster").
+# and on each other, and are slow to move or to stop (docs/developers/lab.md, "The typical
+# cluster").
 
 TYPICAL_GUESTS=(db app web replica legacy)
 declare -A TYPICAL_NODE=([db]=n1 [app]=n1 [web]=n1 [replica]=n2 [legacy]=n3)

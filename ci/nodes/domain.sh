@@ -43,7 +43,7 @@ domain_xml() {
 }
 
 # QEMU 7.2 tracks all writes of an emulated guest only if its memory is no multiple of 256 KiB
-# (docs/lab.md), and libvirt rounds to MiB.
+# (docs/developers/lab.md), and libvirt rounds to MiB.
 odd_memory() {
   local size=$(($1 * 1024 + 8))k
   printf "<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>"

@@ -1,7 +1,7 @@
 #!/bin/bash
-# ci/nodes/node_test.sh: does ci/node do what docs/lab.md says, on real daemons, and does it leave
-# nothing behind? Works in a folder of its own, so other labs are not disturbed.
-# Exit codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
+# ci/nodes/node_test.sh: does ci/node do what docs/developers/lab.md says, on real daemons, and does
+# it leave nothing behind? Works in a folder of its own, so other labs are not disturbed. Exit
+# codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
 set -euo pipefail
 
 ROOM=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

@@ -1,4 +1,4 @@
-# The table "storage x event" (docs/storage-lab.md): one test for each row.
+# The table "storage x event" (docs/developers/storage-lab.md): one test for each row.
 foreach(row nfs4 drbd nfs3 iscsi ceph sbd gds)
   set(inputs ${xvm_cluster} ci/storage fakes/drbd)
   if(row STREQUAL gds)

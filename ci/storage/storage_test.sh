@@ -1,7 +1,7 @@
 #!/bin/bash
 # ci/storage/storage_test.sh [--package DEB] [--alone] [--lab NAME] [--list] [ROW[:EVENT]...]
 #
-# The table "storage x event" of docs/storage-lab.md; default: all of it. In each cell no
+# The table "storage x event" of docs/developers/storage-lab.md; default: all of it. In each cell no
 # acknowledged write may be lost, and our guest must run in the end without an administrator. A
 # guest of VirtualDomain meets the same event on the same host, and is reported but not judged.
 #

@@ -116,7 +116,7 @@ struct Memory {
 };
 
 // True when a copy with memory `a` executed what a copy with memory `b` knows nothing of: if `b`
-// executes now, it writes an older memory over a newer disk (architecture, section 7, S1b). Ask
+// executes now, it writes an older memory over a newer disk (docs/developers/rules.md, S1b). Ask
 // this at the moment when `b` begins to execute, with the memory it had before.
 constexpr bool ran_past(Memory a, Memory b) {
   return a.incarnation != b.incarnation ? a.incarnation > b.incarnation : a.executed > b.executed;

@@ -1,4 +1,5 @@
-// One version of a guest's definition, as far as decisions need it (architecture, section 4).
+// One version of a guest's definition, as far as decisions need it
+// (docs/developers/definitions.md).
 #pragma once
 
 #include "model/vocabulary/claim.hpp"

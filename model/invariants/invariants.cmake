@@ -1,4 +1,4 @@
-# What must hold in every state and between two states (architecture, section 7).
+# What must hold in every state and between two states (docs/developers/rules.md).
 set(invariants ${PROJECT_SOURCE_DIR}/model/invariants)
 
 xvm_room(model_invariants

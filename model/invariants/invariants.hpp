@@ -1,4 +1,4 @@
-// What must hold in every state of a cluster, and between two states (architecture, section 7).
+// What must hold in every state of a cluster, and between two states (docs/developers/rules.md).
 #pragma once
 
 #include "model/ports/cluster.hpp"
@@ -14,13 +14,13 @@ namespace xvm {
 
 // --- state invariants ----------------------------------------------------------------------------
 
-// What must hold in every single state of a cluster (architecture, section 7). Each predicate names
-// the first node that breaks it.
+// What must hold in every single state of a cluster (docs/developers/rules.md). Each predicate
+// names the first node that breaks it.
 //
 //   if (const Broken broken = find_violation(view)) stop_and_report(broken);
 
 // The bounded list of what can be wrong, one word for each, shared by reports, tests and planted
-// bugs (architecture, section 7).
+// bugs (docs/developers/rules.md).
 //
 //   const Broken broken = find_violation(view);
 //   if (broken) std::cerr << to_text(broken.violation);
@@ -90,7 +90,7 @@ struct Broken {
 
 // A plain snapshot of a whole cluster as far as one domain is concerned: what really is, not what
 // anybody believes. The simulator, the explorer and the labs fill it; the predicates
-// below judge it (architecture, section 7).
+// below judge it (docs/developers/rules.md).
 //
 //   ClusterView view{.node_count = 2, .claim = held(Claim{}, NodeId{0})};
 //   view.at(NodeId{0}).guest = {.kind = Copy::executing, .memory = {.incarnation = 1, .executed =
@@ -207,9 +207,9 @@ Broken affinity_broken(std::span<const ClusterView> views, const AffinityRule& r
 
 // --- step invariants -----------------------------------------------------------------------------
 
-// What must hold between two states of a cluster, given what happened in between (architecture,
-// section 7). These catch what no single state shows: a stop that says "stopped" without having
-// looked, an act of an old epoch, a claim that was rewritten.
+// What must hold between two states of a cluster, given what happened in between
+// (docs/developers/rules.md). These catch what no single state shows: a stop that says "stopped"
+// without having looked, an act of an old epoch, a claim that was rewritten.
 //
 //   ActDone done{.act = {Verb::destroy, peer}, .actor = self, .epoch_of_actor = 7};
 //   if (const Broken broken = find_violation(before, done, after)) stop_and_report(broken);

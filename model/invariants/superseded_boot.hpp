@@ -1,4 +1,4 @@
-// S10: a guest never boots from a superseded definition or disk (architecture, section 7).
+// S10: a guest never boots from a superseded definition or disk (docs/developers/rules.md).
 //
 //   if (judge_boot(view) == BootFinding::superseded) ...     // Violation::superseded_boot
 //

@@ -1,6 +1,7 @@
 // A job is a migration or a shutdown that the service of the guest's node does outside Pacemaker's
-// transitions. Pacemaker is told afterwards, and its actions find nothing left to do (architecture,
-// "Jobs"). Jobs and drains are stored in the CIB, so that any node can finish them.
+// transitions. Pacemaker is told afterwards, and its actions find nothing left to do
+// (docs/developers/jobs.md). Jobs and drains are stored in the CIB, so that any node can finish
+// them.
 #pragma once
 
 #include "model/node/permission.hpp"

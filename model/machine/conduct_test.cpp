@@ -222,7 +222,7 @@ TEST_F(ASwitch, WhoseCopyIsNotAbortedInTimeIsCaught) {
   EXPECT_EQ(step(Expired{Timer::migration_limit}), r11_copy_is_aborted);
 }
 
-// Section 6, steps 3 and 4.
+// Migration, steps 3 and 4.
 struct ASettling : Watched {
   ASettling() {
     watched_.frames[1] = {Table::settling, 1};

@@ -1,6 +1,6 @@
 // The guest panics while its memory flows. A crashed domain migrates like any other and then reads
 // "running" on the target: the copy is aborted, and what arrives all the same is not committed
-// (R10; architecture, section 6). A scenario found that it was.
+// (R10; docs/developers/migration.md). A scenario found that it was.
 
 #include "model/machine/step.hpp"
 #include "model/machine/testing/samples.hpp"

@@ -1,6 +1,7 @@
 // A migration failed, the guest runs on at home, and what came of it on the other node could not be
 // cleared at that time: the claim still names that node. The next start here finds the guest
-// executing and pays (architecture, section 6, step 4; R4, R9). A scenario found that nobody did.
+// executing and pays (docs/developers/migration.md, step 4; R4, R9). A scenario found that nobody
+// did.
 
 #include "model/machine/step.hpp"
 #include "model/machine/testing/samples.hpp"

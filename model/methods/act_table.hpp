@@ -49,7 +49,7 @@ struct ActTable : TableOf<ActTable> {
     // R1: a stop does not hang on a dead administrative file system; nobody else acts blind.
     Row<Rereading, ClaimRead, Acting,    Do<issue>,                   When<acts_blind>>,
     Row<Rereading, ClaimRead, Done,      Do<give<Return::blind>>,     When<must_not_act_blind>>,
-    // Section 1 of the architecture: the call is bounded; its outcome may be unknown.
+    // R11, R14: the call is bounded; its outcome may be unknown.
     Row<Acting,    Acted,     Done,      Do<give_outcome>>
   >;
   // clang-format on

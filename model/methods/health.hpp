@@ -1,5 +1,5 @@
 // What a probe says of an observation, and why (2008 design, section 6: acceptable and restartable
-// run states; architecture, section 3; R2, R13).
+// run states; docs/developers/methods.md; R2, R13).
 //
 //   judge_health(setting, {.activity = Activity::crashed}) -> {finish, unhealthy, guest_crashed}
 #pragma once

@@ -32,7 +32,7 @@ std::vector<Claim> claims_that_read(std::size_t word) {
 }
 
 // 2008 design, section 6: acceptable are running, blocked, paused and in shutdown; restartable are
-// shut off and crashed. Architecture section 3 adds idle, no state and pmsuspended.
+// shut off and crashed. We add idle, no state and pmsuspended.
 Table health_table() {
   return Table({column<Activity>("activity"),
                 column<PauseReason>("pause"),
@@ -56,7 +56,7 @@ Table health_table() {
     paused     crashed *        *       *      *     *       *      *        -> finish unhealthy guest-crashed          ; preserved after a crash
     STILL      *       *        *       *      other *       *      *        -> finish unhealthy claimed-elsewhere      ; it serves nobody here; SUNW.gds takes a START for good when its probe is
     !inactive  *       *        *       *      *     *       *      yes      -> finish failed method-running           ; SUNW.gds takes a START for good when its probe is; what runs is not restarted
-    !inactive  *       *        *       *      other *       *      *        -> finish degraded claimed-elsewhere       ; R13 and section 7: the next probe must report an overlap
+    !inactive  *       *        *       *      other *       *      *        -> finish degraded claimed-elsewhere       ; R13: the next probe must report an overlap
     inactive   *       *        *       *      *     *       first  *        -> look-again                              ; facts, Xen: 1-2 s without a domain while it reboots
     inactive   *       crashed  *       *      *     *       *      *        -> finish unhealthy guest-crashed          ; section 6: crashed is restartable
     inactive   *       shutdown yes     *      UNSETTLED stay *     *        -> finish not-running shut-off             ; R12: a killed start has left it, and the guest may run elsewhere

@@ -1,5 +1,5 @@
 // Two-phase migration from source to target, the commit being ours (2008 design, sections 3 and 5;
-// R6, R7, R8, R17; architecture, section 6).
+// R6, R7, R8, R17; docs/developers/migration.md).
 //
 //   callers set source and target and call; they get on_target, on_source, nowhere, unsettled,
 //   refused (nothing was begun) or overtaken

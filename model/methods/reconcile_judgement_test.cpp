@@ -101,7 +101,7 @@ Table reconcile_table() {
 
     ; Ours.
     executing self        *     *      *        *       no       *     *   -> export-it none self           ; R8: whenever reconcile sees a changed definition
-    executing self        *     *      executes *       *        *     *   -> finish overlap OTHER          ; section 7: reported, never decided
+    executing self        *     *      executes *       *        *     *   -> finish overlap OTHER          ; R13: reported, never decided
     executing self        *     *      copy     *       *        no    *   -> destroy-copy swept OTHER      ; R13: pays debts; R4: the owner executes
     executing self        *     *      copy     *       *        yes   *   -> finish debts-left OTHER
     OFF       self        *     *      *        *       *        no    yes -> release none self             ; R1, R13: pays debts
@@ -111,13 +111,13 @@ Table reconcile_table() {
     *         self        *     *      *        *       *        *     *   -> finish nothing-to-do -        ; R13: it never starts a domain
 
     ; Not ours.
-    executing *           *     yes    *        *       *        *     *   -> finish overlap OWNER          ; section 7: reported, never decided
+    executing *           *     yes    *        *       *        *     *   -> finish overlap OWNER          ; R13: reported, never decided
     executing *           *     no     *        *       *        *     *   -> finish claimed-elsewhere OWNER
     absent    *           *     *      *        *       *        *     *   -> finish nothing-to-do -
     *         *           *     *      *        *       *        yes   *   -> finish debts-left self        ; one try for each run
     defined   *           *     *      *        *       *        no    *   -> retire swept self             ; R9: a node that rejoins sweeps what it does not hold
     *         *           *     yes    *        *       *        no    *   -> destroy-copy swept self       ; R4: only while the holder is observed executing
-    *         doomed-self *     *      *        *       *        no    *   -> destroy-copy swept self       ; section 6, row 2: the condemned copy is destroyed
+    *         doomed-self *     *      *        *       *        no    *   -> destroy-copy swept self       ; R6: the condemned copy is destroyed
     *         *           *     *      *        *       *        no    *   -> finish claimed-elsewhere OWNER ; R4: no proof, no destroy
   )");
 }

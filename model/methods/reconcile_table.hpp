@@ -125,7 +125,7 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     Row<Surveying,    Judged,      Releasing,    Do<link_released>, When<M::release>>,
     Row<Releasing,    ClaimLinked, ReadingClaim, Do<try_again>>,
 
-    // Section 7 of the architecture: overlaps must be reported.
+    // R13: overlaps must be reported.
     Row<Surveying,    Judged,      Done,         Do<report, finish_for_reason<Result::degraded>>, When<M::finish, is_overlap>>,
     Row<Surveying,    Judged,      Done,         Do<finish_for_reason<Result::failed>>, When<M::finish, is_unfinished>>,
     Row<Surveying,    Judged,      Done,         Do<settle_debts, finish_for_reason<Result::success>>, When<M::finish, is_clean>>

@@ -120,7 +120,7 @@ Enforcement enforce(const EnforcementView& v) {
   }
   if (v.owner == Seen::executing || v.owner == Seen::dead) {
     if (other_gone) return Enforcement::pay;
-    // It executes, nothing is owed to it: the other copy must not hold the method up (section 6).
+    // It executes, nothing is owed to it: the other copy must not hold the method up.
     const bool can_clear = is_active(v.other) && !v.tried && !v.out_of_time;
     return can_clear ? Enforcement::clear_other : Enforcement::pay_with_debt;
   }

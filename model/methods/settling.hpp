@@ -1,5 +1,5 @@
-// The settling table (architecture, section 6; R6): after every migration attempt both sides are
-// observed, and what was seen decides who owns the domain, whatever the call returned.
+// The settling table (docs/developers/migration.md; R6): after every migration attempt both sides
+// are observed, and what was seen decides who owns the domain, whatever the call returned.
 //
 //   settle({.source = Seen::absent, .target = Seen::paused, .source_is_member = true})
 //       == Settlement::target_owns
@@ -15,8 +15,9 @@
 
 namespace xvm {
 
-// Is this node fit to receive the domain? One clear reason per refusal (architecture, section 6,
-// step 1; 2008 design, section 5: "determine the target host and validate it").
+// Is this node fit to receive the domain? One clear reason per refusal
+// (docs/developers/migration.md, step 1; 2008 design, section 5: "determine the target host and
+// validate it").
 //
 //   first_fault(TargetReport{}.with(TargetFault::memory_short)) == TargetFault::memory_short
 
@@ -47,8 +48,8 @@ struct SettlingView {
 Settlement settle(const SettlingView& view);
 
 // The second half of settling. The claim names an owner; now make that true: the other copy gone
-// and proven gone, the owner's copy resumed and seen executing (architecture, section 6, step 3;
-// R4, R7).
+// and proven gone, the owner's copy resumed and seen executing (docs/developers/migration.md, step
+// 3; R4, R7).
 //
 //   enforce({.owner = Seen::paused, .other_gone = true}) == Enforcement::resume_owner
 enum class Enforcement : std::uint8_t {

@@ -1,6 +1,6 @@
-// Who owns the domain after a migration attempt, and making it so (R4, R6, R7; architecture,
-// section 6). Entered with a claim that is moving, or held with a resume owed; whoever runs it, on
-// whatever node, does the same.
+// Who owns the domain after a migration attempt, and making it so (R4, R6, R7;
+// docs/developers/migration.md). Entered with a claim that is moving, or held with a resume owed;
+// whoever runs it, on whatever node, does the same.
 //
 //   callers call with an unsettled claim; they get on_target, on_source, nowhere, unsettled or
 //   overtaken

@@ -11,10 +11,10 @@ namespace xvm {
 
 namespace {
 
-// Architecture, section 6, step 1: "member, answers, not active or job-busy there, name/UUID free
-// or ours, memory, storage, bridges, version" (not the lock manager: docs/architecture.md, 12 n);
-// R14 for the abandoned call, R8 for the local state. Heaviest first: a node that does not answer
-// is not reported as "storage missing".
+// Migration, step 1: "member, answers, not active or job-busy there, name/UUID
+// free or ours, memory, storage, bridges, version" (not the lock manager); R14 for the abandoned
+// call, R8 for the local state. Heaviest first: a node that does not answer is not reported as
+// "storage missing".
 constexpr TargetFault by_weight[] = {
     TargetFault::not_a_member,   TargetFault::no_answer,    TargetFault::abandoned_call,
     TargetFault::domain_active,  TargetFault::job_busy,     TargetFault::name_taken,
@@ -74,7 +74,7 @@ Table settling_table() {
     let QUIET  = unknown/absent/defined
     source          s_member target     t_member over stale
 
-    ; On purpose beyond section 6: a node that is no member and yet shows an active copy has not been
+    ; On purpose beyond R6: a node that is no member and yet shows an active copy has not been
     ; fenced yet. Nothing is decided past it, not even when the target executes: fencing ends the doubt.
     ACTIVE          no       *          *        no  *    -> wait
     ACTIVE          no       *          *        yes *    -> keep-moving

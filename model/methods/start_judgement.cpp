@@ -91,7 +91,7 @@ StartVerdict take_claim(const StartView& v) {
   return {StartMove::take, Reason::none, v.setting.self};
 }
 
-// Section 6, step 4: what a migration that failed left on its other end is a debt of this node,
+// Migration, step 4: what a migration that failed left on its other end is a debt of this node,
 // which executes the domain under its own claim (R4). One try: no start fails because of it.
 Verdict clear_leftover(const StartView& v) {
   const NodeId other = v.claim.other;
@@ -149,7 +149,7 @@ StartVerdict judge_start(const StartView& v) {
   if (const Verdict verdict = demand_proof(v, others)) return *verdict;
   const NodeSet active = v.survey.active() & others & members_of(v.setting, v.facts);
   if (here == Seen::executing) {
-    // Two copies: nobody's start may choose; the administrator is told (section 7, overlaps).
+    // Two copies: nobody's start may choose; the administrator is told.
     // R19: a claim that was lost no longer tells which copy a migration has left.
     for (NodeId n : active) {
       const bool is_left = v.setting.engine == Engine::pacemaker && is_left_behind(v.survey.at(n));

@@ -77,7 +77,7 @@ TEST(Survey, IgnoresAnAnswerFromNobody) {
 
 namespace {
 
-// What the table speaks of, made from the raw view in the words of the architecture.
+// What the table speaks of, made from the raw view in the words of the rules.
 struct Situation {
   Combination words;
   NodeId silent = NodeId::none;    // the first node whose proof is missing (R3)
@@ -179,17 +179,17 @@ Table start_table() {
     method    here      claim        silent copies denied doomed movable left debt saved blind linked
     *         unknown   *            *      *      *      *      *       *    *    *     *     *      -> refuse self-unknown self           ; R2: unknown triggers nothing
     *         *         unsettled    *      *      *      *      *       *    *    *     *     *      -> settle none -                      ; R5, R6: settled before anything else
-    *         executing self         *      *      *      *      *       *    yes  *     *     *      -> clear none DEBT                    ; section 6, step 4: the debt of a failed migration
+    *         executing self         *      *      *      *      *       *    yes  *     *     *      -> clear none DEBT                    ; migration, step 4: the debt of a failed migration
     *         executing self         *      *      *      *      *       yes  *    *     *     *      -> retire none LEFTOVER               ; R9: what an adopting start finds shut off elsewhere
     *         executing self         *      *      *      *      *       *    *    *     *     *      -> done already-running self          ; section 4: tolerate a running guest, NO-OP start
     take-over paused    self         *      *      *      *      *       *    *    *     *     *      -> done paused-tolerated self
-    take-over !executing *            *      *      *      *      *       *    *    *     *     *      -> refuse nothing-arrived self        ; section 8: take-over never boots
+    take-over !executing *            *      *      *      *      *       *    *    *     *     *      -> refuse nothing-arrived self        ; take-over never boots
     ; A member that must answer and does not, or a node that is no member and answers with a copy.
     *         *         *            yes    *      *      *      *       *    *    *     *     *      -> refuse peer-not-proven SILENT      ; R3: a refusal names the peer and the reason
 
     ; Executing here, and the claim does not give it to us.
-    *         executing *            no     !0     *      *      *       *    *    *     *     *      -> refuse overlap COPY                ; section 7: no start may choose between two copies
-    *         executing doomed-self  no     0      *      *      *       *    *    *     *     *      -> bring-down none self               ; section 6, row 2: old memory over a newer disk
+    *         executing *            no     !0     *      *      *       *    *    *     *     *      -> refuse overlap COPY                ; R4: no start may choose between two copies
+    *         executing doomed-self  no     0      *      *      *       *    *    *     *     *      -> bring-down none self               ; R6: old memory over a newer disk
     *         executing *            no     0      *      *      *       *    *    *     *     *      -> take none self                     ; section 4: a manually started guest; R9: adopted
 
     ; Memory that somebody saved, and no claim that went on since.

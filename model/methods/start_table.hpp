@@ -197,7 +197,7 @@ struct StartTable : TableOf<StartTable> {
     return is_not_defined_here(c) && is_saved(c, e);
   }
   static bool need_not_persist(const Context& c, const Exported& e) { return !must_persist(c, e); }
-  // "Such a flag is consumed by the next epoch" (architecture, section 4). But while the other node
+  // The next claim consumes the flag of a migration. But while the other node
   // may have a copy the claim is what names it: the next start, or reconcile, clears it. So it does
   // while a migration is not settled, whose copy may be on its way.
   static bool must_consume(const Context& c) {
@@ -261,7 +261,7 @@ struct StartTable : TableOf<StartTable> {
     Row<BringingDown,     Returned,    ReadingClaim,     Do<look_again>, When<is_not_failed>>,
     Row<BringingDown,     Returned,    Done,             Do<finish<Result::failed, Reason::still_active>>, When<R::failed>>,
 
-    // Section 6, step 4: the debt of a migration that failed, while this node is seen executing (R4). A
+    // Migration, step 4: the debt of a migration that failed, while this node is seen executing (R4). A
     // job that runs may be that migration after all (R14).
     Row<Surveying,        Judged,      Calming,          Do<note_clearing, await_idle_here>, When<M::clear>>,
     Row<Calming,          JobIdle,     Confirming,       Do<observe_here>, When<is_job_idle>>,

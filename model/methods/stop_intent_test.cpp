@@ -16,7 +16,7 @@ Table intent_table() {
                R"(
     let SOMEBODY = peer/stranger
     engine    readable on_off     rg_state        targets target   giveover status_ok plugin_ok members
-    pacemaker *        *          *               *       *        *        *         *         * -> evacuate ; section 8: Pacemaker tells a stop nothing
+    pacemaker *        *          *               *       *        *        *         *         * -> evacuate ; Pacemaker tells a stop nothing
     *         no       *          *               *       *        *        *         *         * -> evacuate ; 7.3: any input unreadable
     *         *        unreadable *               *       *        *        *         *         * -> evacuate ; 7.3: any input unreadable
     *         *        DISABLED   *               *       *        *        *         *         * -> disable  ; 7.3: DISABLED, any

@@ -63,7 +63,7 @@ Table stop_table() {
     *          OURS      yes   no      *     *        *   *      *        *    *       *         -> settle none -                 ; R6, R12: a repeated stop continues the migration
 
     OFF        AWAY      yes   *       no    *        yes no     yes      *    *       *         -> bring-down none OWNER         ; R15: disabled means off everywhere
-    OFF        OURS      *     *       *     *        *   *      *        *    *       *         -> finish unsettled self         ; section 6: proven inactive here; the definition is evidence
+    OFF        OURS      *     *       *     *        *   *      *        *    *       *         -> finish unsettled self         ; R6: proven inactive here; the definition is evidence
     defined    *         *     *       *     *        *   *      *        *    *       *         -> clean none self               ; section 5 of the 2008 design: "will be deleted from the node"
     absent     self      no    *       *     *        no  *      *        *    *       *         -> finish stopped self           ; R19: the claim may be of a lost series
     absent     self      *     *       *     *        *   *      *        *    *       *         -> release stopped self          ; section 4: released
@@ -80,7 +80,7 @@ Table stop_table() {
   )");
 }
 
-// Section 8: the hand-over has no fall-back to a shutdown.
+// The hand-over has no fall-back to a shutdown.
 Table hand_over_table() {
   return Table(columns(), R"(
     let OFF    = absent/defined
@@ -91,10 +91,10 @@ Table hand_over_table() {
     *          OURS      yes   no      *     *        *   *      *        *    *       *         -> settle none -                 ; R6, R12
     OFF        away      *     *       *     *        *   *      *        *    *       *         -> finish migrated-away OWNER    ; R12: called again after a good one
     OFF        OPEN      *     *       *     *        *   *      *        *    *       *         -> fail unsettled TARGET         ; it may run at the target
-    OFF        *         *     *       *     *        *   *      *        *    *       *         -> fail nowhere TARGET           ; section 6: on neither side
+    OFF        *         *     *       *     *        *   *      *        *    *       *         -> fail nowhere TARGET           ; R6: on neither side
     *          !OPEN     yes   *       no    yes      *   *      *        *    *       *         -> migrate none TARGET
     *          *         no    *       *     yes      *   *      *        *    *       *         -> ask-elsewhere none TARGET    ; R16: is the shutdown that follows for nothing?
-    *          *         *     *       *     *        *   *      *        *    *       *         -> fail migration-failed TARGET  ; section 6: error for a Pacemaker hand-over
+    *          *         *     *       *     *        *   *      *        *    *       *         -> fail migration-failed TARGET  ; R6: error for a Pacemaker hand-over
   )");
 }
 

@@ -39,7 +39,7 @@ constexpr StopRule stop_rules[] = {
        if (said.move != StopMove::migrate || v.setting.method != Method::stop) return true;
        return is_switch(v) && said.node == v.facts.target;
      }},
-    {"under Pacemaker a stop never migrates (section 8)",
+    {"under Pacemaker a stop never migrates",
      [](const StopView& v, const StopVerdict& said) {
        return said.move != StopMove::migrate || v.setting.method == Method::hand_over ||
               v.setting.engine == Engine::gds;
@@ -132,7 +132,7 @@ constexpr StopRule stop_rules[] = {
      [](const StopView& v, const StopVerdict& said) {
        return said.move != StopMove::ask_elsewhere || v.elsewhere == Elsewhere::not_asked;
      }},
-    {"a hand-over never shuts down, undefines or releases anything (section 8)",
+    {"a hand-over never shuts down, undefines or releases anything",
      [](const StopView& v, const StopVerdict& said) {
        return v.setting.method != Method::hand_over ||
               (said.move != StopMove::bring_down && said.move != StopMove::clean &&
@@ -173,8 +173,8 @@ TEST(JudgeStop, KeepsEverySafetyRuleInEveryCombination) {
   }
 }
 
-// Architecture, section 6, step 3: the commit is "resume T, observe T executing, swap to held(T)";
-// R5.
+// Migration, step 3: the commit is "resume T, observe T executing, swap to
+// held(T)"; R5.
 TEST(JudgeStop, LetsNoHandOverSucceedWhileTheTargetsCopyStillWaitsForItsResume) {
   const Setting setting{.method = Method::hand_over,
                         .engine = Engine::pacemaker,

@@ -241,7 +241,7 @@ struct StopTable : TableOf<StopTable> {
   // A transient domain left nothing: what is not there can be neither undefined nor owed.
   static bool is_absent(const Context& c) { return c.survey.at(c.subject) == Seen::absent; }
   static bool is_defined(const Context& c) { return !is_absent(c); }
-  // R8 and section 6: only with an export read back intact, and never while a migration of ours is
+  // R7, R8: only with an export read back intact, and never while a migration of ours is
   // unsettled: the definition on the source is evidence. Another node may still read a claim that
   // the store has lost.
   static bool may_undefine(const Context& c) {
@@ -296,7 +296,7 @@ struct StopTable : TableOf<StopTable> {
     Row<Migrating,    Returned,    Done,         Do<finish<Result::failed, Reason::stayed_put>>, When<stays>>,
     // ON_MIGRATE_FAIL=stay: the claim stays moving; the next stop or reconcile settles it (R12).
     Row<Migrating,    Returned,    Done,         Do<finish<Result::failed, Reason::unsettled>>, When<stays_unsettled>>,
-    // Architecture, section 8: a hand-over never falls back to a shutdown.
+    // R16, R21: a hand-over never falls back to a shutdown.
     Row<Migrating,    Returned,    Done,         Do<finish<Result::success, Reason::migrated_away>>, When<is_hand_over, R::on_target>>,
     Row<Migrating,    Returned,    Done,         Do<finish<Result::failed, Reason::nowhere>>, When<is_hand_over, R::nowhere>>,
     Row<Migrating,    Returned,    Done,         Do<finish<Result::failed, Reason::migration_failed>>, When<is_hand_over, came_to_nothing>>,

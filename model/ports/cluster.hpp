@@ -82,7 +82,7 @@ struct StopRefused {
 // --- admin store ---------------------------------------------------------------------------------
 
 // What the machines ask of the administrative file system (2008 design, section 7) and of the
-// node-local state folder, as plain data (architecture, section 4).
+// node-local state folder, as plain data (docs/developers/ownership.md).
 //
 //   ReadClaim{}       -> ClaimRead{StoreOutcome, Claim}
 //   LinkClaim{next}   -> ClaimLinked{LinkOutcome, next}

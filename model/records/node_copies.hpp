@@ -1,4 +1,4 @@
-// Which record counts where each node keeps a copy of its own (architecture, section 4).
+// Which record counts where each node keeps a copy of its own (docs/developers/ownership.md).
 #pragma once
 
 #include <cstdint>

@@ -143,8 +143,8 @@ namespace xvm::records {
 
 // --- local state ---------------------------------------------------------------------------------
 
-// What one node remembers about one resource between method calls (architecture, section 4): the
-// newest claim it read, its last export, the emulator as second witness, debts, since when the
+// What one node remembers about one resource between method calls (docs/developers/ownership.md):
+// the newest claim it read, its last export, the emulator as second witness, debts, since when the
 // hypervisor is silent, calls whose end is not known.
 //
 //   Checked<LocalState> state = parse_record<LocalState>(text);

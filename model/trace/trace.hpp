@@ -24,8 +24,9 @@ namespace xvm::trace {
 
 // --- entry ---------------------------------------------------------------------------------------
 
-// One line of the trace that production, simulator, explorer and labs write (architecture, section
-// 10). Everything else (columns, timelines, diagrams) is a converter of these lines.
+// One line of the trace that production, simulator, explorer and labs write
+// (docs/developers/views.md). Everything else (columns, timelines, diagrams) is a converter of
+// these lines.
 //
 //   Entry e{.at_us = 1500, .sequence = 3, .node = "n1", .domain = "web", .resource = "web-rs",
 //           .method = Method::start, .payload = Step{event, actions, "Begun", "Surveying"}};

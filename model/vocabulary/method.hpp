@@ -27,7 +27,7 @@ enum class Timer : std::uint8_t {
 
 enum class Method : std::uint8_t { validate, start, stop, probe, hand_over, take_over, reconcile };
 
-// The cluster manager that calls us (architecture, section 8).
+// The cluster manager that calls us (docs/developers/methods.md).
 enum class Engine : std::uint8_t { gds, pacemaker };
 
 // FAILOVER of the configuration file (2008 design, sections 3 and 8).
@@ -186,7 +186,7 @@ enum class Reason : std::uint8_t {
 
 // --- exit code -----------------------------------------------------------------------------------
 
-// A method's end as the exit code that an OCF resource agent gives (architecture, section 13): 0
+// A method's end as the exit code that an OCF resource agent gives (docs/developers/methods.md): 0
 // OCF_SUCCESS, 1 OCF_ERR_GENERIC, 7 OCF_NOT_RUNNING. Production and the simulated cluster share it.
 //
 //   ocf_exit_code(Result::not_running, 0) == 7

@@ -11,7 +11,7 @@ struct Line {
   Seen seen;
 };
 
-// 2008 design, section 6, and architecture, section 3: "executing: active and not paused".
+// 2008 design, section 6, and docs/developers/methods.md: "executing: active and not paused".
 constexpr Line lines[] = {
     {Activity::unknown, false, Seen::unknown},  // no answer is no "absent"
     {Activity::unknown, true, Seen::unknown},

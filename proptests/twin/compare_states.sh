@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares the states that Spin finds in the twin with those that the explorer reaches in the
-# simulated world (docs/twin.md):
+# simulated world (docs/developers/twin.md):
 #
 #   proptests/twin/compare_states.sh build/release/bin/twin-states
 set -euo pipefail

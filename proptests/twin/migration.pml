@@ -1,10 +1,10 @@
 /* The independent twin of one bounded configuration: two nodes, one domain that executes on node 0,
  * one switch of it to node 1, and one node that loses its power at any moment.
  *
- * Written by hand from what the design says (docs/architecture.md, sections 4 to 6, the pages of
+ * Written by hand from what the design says (docs/developers/migration.md, the pages of
  * docs/machines, the 2008 design, sections 4 and 5), not made from the code. The states that it can
  * reach, as far as proptests/twin/testing/projection.hpp tells them apart, are those of the simulated world
- * (docs/twin.md). Every state is printed when it is visited: see the never claim at the end.
+ * (docs/developers/twin.md). Every state is printed when it is visited, by the never claim.
  *
  * -DPLAIN_MIGRATION, -DNO_OP_BELIEVED and -DREFUSES_RUNNING_GUEST plant a bug each: those of
  * sim/flaws of the same names. What it breaks is printed, too.
@@ -63,7 +63,7 @@ byte copying = over;
 #define failed  4
 byte order[2];
 
-/* For the invariants alone (section 7): whose memory is as new as any that executed. */
+/* For the invariants alone: whose memory is as new as any that executed. */
 bool newest[2] = { true, false };
 #define S1b 1
 #define S4  2
@@ -91,7 +91,7 @@ inline boot(n) {
   d_step { if :: up[n] -> copy[n] = executing; newest[n] = true; newest[1 - n] = false :: else fi }
 }
 
-/* --- libvirt: what takes place while the source's daemon drives the copy (section 6, step 2) ---- */
+/* --- libvirt: what takes place while the source's daemon drives the copy (migration, step 2) --- */
 
 active proctype Libvirt() {
   do
@@ -115,7 +115,7 @@ active proctype Libvirt() {
   od
 }
 
-/* --- settling (section 6, steps 3 and 4) ------------------------------------------------------- */
+/* --- settling (migration, steps 3 and 4) ------------------------------------------------------- */
 
 /* Who settles knows the members that there were when its method began, or its copy ended. */
 #define fenced(n, s) (!known[n] && !active(s))

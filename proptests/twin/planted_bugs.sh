@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Plants the same bugs in the twin and in front of the shipped machine (docs/twin.md): each must
-# break one invariant, the same one on both sides; with none planted the twin breaks nothing.
+# Plants the same bugs in the twin and in front of the shipped machine (docs/developers/twin.md):
+# each must break one invariant, the same one on both sides; with none planted the twin breaks
+# nothing.
 #
 #   proptests/twin/planted_bugs.sh build/release/bin/xvm-flaws
 set -euo pipefail

@@ -86,7 +86,7 @@ std::vector<Column> run_campaigns(const CoverageOptions& options, std::string& p
 //   fmt::print("{}", matrix_text(columns));
 //   for (const std::string& complaint : complaints(columns)) ...
 
-// Why each method can end, as docs/architecture.md, section 13, tells people: each of these endings
+// Why each method can end, as docs/developers/methods.md tells people: each of these endings
 // must be seen in some campaign.
 //
 //   for (const EndingsOf& of : expected_endings()) ...

@@ -39,6 +39,7 @@ bool shows_the_guest(const Scene& s, NodeId n) {
   const History& h = s.history;
   if (n != h.host || !s.answering.contains(n) || s.dump(n) != h.current) return false;
   const bool is_anothers = s.claim.state == ClaimState::held && s.claim.owner != n;
+  // A migration may have left a paused copy on a node that the claim does not name.
   if (fakes::active(s.cell(n)) && is_anothers) return fakes::executing(s.cell(n));
   return fakes::executing(s.cell(n)) || reachable_knowledge(s).as_of >= h.arrived;
 }
@@ -63,6 +64,8 @@ BootView view_of_boot(const History& h, const NodeDefinitions& node) {
   // Without records, the disks that a choice gave up look like those of a run that followed it.
   const bool has_last_writes = h.has_lost_records && h.host == NodeId::none &&
                                h.written[xml.image] > h.written[h.current.image];
+  // The storage cannot show writes that an administrator gave up by a choice, even if a second
+  // choice took that back. Two copies on one image are a fork: their changes have no order.
   return {.image_left = h.left[xml.image],
           .edit = xml.edit,
           .due_edit = h.due_edit,
@@ -94,6 +97,7 @@ void judge_agents_boot(const Scene& s, NodeId n, BootDeeds& deeds) {
     deeds.domain = s.domain;
     deeds.node = n;
   }
+  // The newer history still exists where this node could not see it.
   if (finding == BootFinding::unreachable) note_fork(h, h.current);
   make_current(s, s.on(n).live);
   arrive(h, n);
@@ -210,6 +214,7 @@ void note_change(const Scene& s, Xml xml) {
   }
   // Only a person makes a transient guest, also on a node that the claim still names.
   const bool is_manual = s.started_manually.contains(s.self) || !s.cell(s.self).defined;
+  // No save had found this run, so nobody can order its change.
   if (is_manual && !is_known) note_fork(h, h.current);
   make_current(s, xml);
   h.is_news = true;

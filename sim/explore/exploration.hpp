@@ -1,5 +1,5 @@
 // A search over a simulated cluster, whatever its size and cluster manager: what it begins with,
-// which faults may strike, and what came of it (docs/verification.md).
+// which faults may strike, and what came of it (docs/developers/verification.md).
 //
 //   Exploration e{.formation = alike({.nodes = 3, .domains = 1}), .any_faults = 1};
 //   e.faults.fill(1);                              // every single fault

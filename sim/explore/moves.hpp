@@ -21,7 +21,8 @@ namespace xvm::sim::explore {
 //
 //   haste_of(world, choice) == Haste::at_once
 //
-// These are assumptions (docs/verification.md): what they leave out the seeded runs visit.
+// These are assumptions (docs/developers/verification.md): what they leave out the seeded runs
+// visit.
 enum class Haste : std::uint8_t {
   first,     // before whatever else happens at once
   at_once,   // before any time passes

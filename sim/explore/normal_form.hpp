@@ -4,8 +4,8 @@
 //
 //   put_in_normal_form(world);
 //
-// Soundness rests on who reads what (docs/verification.md, "Reductions"); a test compares with a
-// search that goes without.
+// Soundness rests on who reads what (docs/developers/simulator.md, "Reductions"); a test
+// compares with a search that goes without.
 #pragma once
 
 #include "sim/explore/search.hpp"
@@ -360,7 +360,7 @@ void put_in_normal_form(W& w) {
 // into parts; each different part is kept once and has a number, each different pair of numbers as
 // well, and so on until two numbers are left: the key. Most states differ from others in one or two
 // parts, so that hardly anything new is kept for them (tree compression; facts and figures in
-// docs/verification.md).
+// docs/developers/simulator.md).
 //
 //   Folder folder(parts, most_bytes);
 //   const std::uint32_t number = folder.part(bytes);

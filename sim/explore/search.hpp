@@ -1,6 +1,6 @@
 // Visits every state that a model can reach, breadth first and exactly: a state is a 64-bit key
 // that the model can turn back into all it stands for. Each state remembers from which one it came,
-// so that the first violation is found with a shortest path (docs/verification.md).
+// so that the first violation is found with a shortest path (docs/developers/simulator.md).
 //
 //   Search search(model, {.memory_bytes = 2u << 30});
 //   const Outcome outcome = search.run([](const Tally& now) { print(now); });

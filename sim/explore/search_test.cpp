@@ -13,7 +13,7 @@ struct Counted {
   std::uint32_t depth;
 };
 
-// Spin and TLC come to the same numbers (docs/verification.md).
+// Spin and TLC come to the same numbers (docs/developers/simulator.md).
 constexpr Counted counted[] = {
     {{2, 1, 1}, 84, 196, 12},
     {{2, 1, 2}, 148, 418, 14},

@@ -58,5 +58,5 @@ endif()
 xvm_test(planted_bugs_test OPTIMISED SANITIZED_FILTER By/*scenario_*:By/*seeds_*:By/*walks_*
   SOURCES planted_bugs_test.cpp ${commands}
   LINKS xvm_sim_planted_bugs ${simulator}
-  INPUTS scenarios docs/counterexamples.md)
+  INPUTS scenarios docs/developers/counterexamples.md)
 target_compile_definitions(planted_bugs_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -171,7 +171,7 @@ This page is printed by `xvm-flaws page` and held to its output by a test: nothi
 The agent that this project started from is described in [a design of 2008](design-2008.md). Built as it stands there, it loses data. Below are its failures as
 a simulated cluster shows them: the same cluster, the same faults and the same scenario files that the shipped machine passes, with the missing rules planted as
 flaws (`xvm-flaws --plant design-2008`). The columns say what the guest does on each node after the event: `runs`, `paused`, `half` of a migration, `crashed`,
-`-` nothing. Claims stand for the flags of 2008. An invariant that breaks ends the story; [architecture, section 7](architecture.md#7-invariants), lists them.
+`-` nothing. Claims stand for the flags of 2008. An invariant that breaks ends the story; [the rules](rules.md#invariants) list them.
 The last three stories are of machines that lack a single rule.
 )";
 
@@ -222,7 +222,7 @@ std::string story_text(const Story& story, const std::string& scenarios) {
   const Told shipped = told_by({}, file);
   return fmt::format(
       "\n## {}\n\n{}\n\n```\n{}```\n\nThe shipped machine, with the same file "
-      "([{}](../scenarios/{})): {}.\n",
+      "([{}](../../scenarios/{})): {}.\n",
       story.title, story.text, wrong.text, story.file, story.file,
       shipped.kind.empty() ? "all is as expected, and in the end " + shipped.where
                            : "FAILED, " + shipped.kind);
@@ -249,7 +249,7 @@ std::string bug_row(const PlantedBug& bug) {
   const std::string scenario =
       f.scenario.file.empty()
           ? std::string()
-          : fmt::format("{}: [{}](../scenarios/{})", f.scenario.trips,
+          : fmt::format("{}: [{}](../../scenarios/{})", f.scenario.trips,
                         f.scenario.file.substr(f.scenario.file.find('/') + 1), f.scenario.file);
   return fmt::format("| `{}` | {} | {} | {} | {} | {} | {} | {} |\n", bug.name, bug.mistake,
                      bug.rule, f.seeds.trips, scenario, f.search.trips, rule_of_walks(bug),

@@ -1,6 +1,6 @@
 // The one table of planted bugs: what each does wrong, which rule forbids it, which engines claim
 // to find it and by which invariant. CI proves every claim (planted_bugs_test.cpp);
-// docs/counterexamples.md is printed from it.
+// docs/developers/counterexamples.md is printed from it.
 //
 //   for (const PlantedBug& bug : planted_bugs()) fmt::print("{}: {}\n", bug.name, bug.mistake);
 #pragma once
@@ -138,9 +138,9 @@ Catch search_for(const PlantedBug& bug, const Bounds& bounds);
 
 // --- counterexamples -----------------------------------------------------------------------------
 
-// Docs/counterexamples.md: how the literal 2008 design goes wrong, as short stories with the
-// timelines of a simulated cluster, and the table of all planted bugs. Plants flaws, and removes
-// them again.
+// docs/developers/counterexamples.md: how the literal 2008 design goes wrong, as short stories with
+// the timelines of a simulated cluster, and the table of all planted bugs. Plants flaws, and
+// removes them again.
 //
 //   fmt::print("{}", counterexamples_page("scenarios"));
 

@@ -86,10 +86,10 @@ TEST(PlantedBugs, AreGoneWhenTheirScenarioIsOver) {
 }
 
 TEST(Counterexamples, AreWhatTheProgramPrints) {
-  std::ifstream file(source + "/docs/counterexamples.md", std::ios::binary);
+  std::ifstream file(source + "/docs/developers/counterexamples.md", std::ios::binary);
   const std::string page{std::istreambuf_iterator<char>(file), {}};
   EXPECT_TRUE(page == counterexamples_page(scenarios))
-      << "renew it with: xvm-flaws page -o docs/counterexamples.md";
+      << "renew it with: xvm-flaws page -o docs/developers/counterexamples.md";
 }
 
 }  // namespace

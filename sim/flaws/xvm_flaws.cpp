@@ -209,7 +209,8 @@ void add_flaws_commands(CLI::App& app, int& exit_code) {
                told_by(bug.flaws, words->folder + "/" + std::string(bug.finds.scenario.file)).text);
   });
 
-  CLI::App* page = folder_of(app.add_subcommand("page", "Write docs/counterexamples.md"));
+  CLI::App* page =
+      folder_of(app.add_subcommand("page", "Write docs/developers/counterexamples.md"));
   page->add_option("-o,--output", words->output, "a file [- is standard output]");
   page->callback([words, &exit_code] {
     exit_code = write_whole(words->output, counterexamples_page(words->folder)) ? 0 : 2;

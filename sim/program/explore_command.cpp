@@ -231,7 +231,7 @@ int search(const ExploreWords& words) {
              static_cast<double>(found.tally.bytes) / states, found.tally.seconds);
   if (found.strays > 0) {
     fmt::print(
-        "in {} states a stray copy waits beside the guest (docs/verification.md, section 5)\n",
+        "in {} states a stray copy waits beside the guest (docs/developers/verification.md)\n",
         found.strays);
   }
   switch (found.outcome) {

@@ -256,7 +256,8 @@ class Replay {
 
 void add_replay(CLI::App& app, int& exit_code) {
   auto options = std::make_shared<ReplayOptions>();
-  CLI::App* replay = app.add_subcommand("replay", "Perform scenarios (docs/scenarios.md)");
+  CLI::App* replay =
+      app.add_subcommand("replay", "Perform scenarios (docs/developers/scenarios.md)");
   replay
       ->add_option("FILE", options->paths,
                    "scenarios, folders with *.scn, or traces (NDJSON) of control_xvm")

@@ -1,5 +1,5 @@
 // Performs the statements of a scenario on a cluster, in their order, and judges what comes of it:
-// expectations, invariants after every event, and at the end L1 (docs/scenarios.md).
+// expectations, invariants after every event, and at the end L1 (docs/developers/scenarios.md).
 //
 //   Diary diary(scenario, cluster);
 //   const Ending ending = Player(scenario, cluster, diary).play();

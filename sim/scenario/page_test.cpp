@@ -1,5 +1,5 @@
-// docs/scenarios.md cannot fall behind the language: every row of the tables of words is a row of
-// the page, word by word, and its example can be read.
+// docs/developers/scenarios.md cannot fall behind the language: every row of the tables of words is
+// a row of the page, word by word, and its example can be read.
 #include "sim/scenario/parse.hpp"
 
 #include <fmt/format.h>
@@ -13,15 +13,16 @@ namespace {
 
 const std::string& page() {
   static const std::string text = [] {
-    std::ifstream file(XVM_SOURCE_DIR "/docs/scenarios.md");
+    std::ifstream file(XVM_SOURCE_DIR "/docs/developers/scenarios.md");
     return std::string{std::istreambuf_iterator<char>(file), {}};
   }();
   return text;
 }
 
 void expect_row(const std::string& row) {
-  EXPECT_NE(page().find("\n" + row + "\n"), std::string::npos) << "docs/scenarios.md lacks\n"
-                                                               << row;
+  EXPECT_NE(page().find("\n" + row + "\n"), std::string::npos)
+      << "docs/developers/scenarios.md lacks\n"
+      << row;
 }
 
 std::string under_text(Under under) {

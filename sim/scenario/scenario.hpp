@@ -1,5 +1,6 @@
 // A scenario as a value: the cluster, the statements in their order, and the timeline that is
-// expected. Names are positions in `nodes` and `domains`; docs/scenarios.md is the reference.
+// expected. Names are positions in `nodes` and `domains`; docs/developers/scenarios.md is the
+// reference.
 //
 //   Parsed parsed = parse(text);                  // sim/scenario/parse.hpp
 //   parsed.scenario.statements[0].trigger.us;
@@ -26,7 +27,7 @@ namespace xvm::sim {
 
 // The keys of a scenario's header and the options of its domains, groups and cluster, one row each:
 // its name, what may stand behind it, what it means. As words.hpp, the one source of parser,
-// printer, errors and docs/scenarios.md.
+// printer, errors and docs/developers/scenarios.md.
 //
 //   const OptionRow* row = find_option("stop-timeout", Place::domain);
 

@@ -1,5 +1,5 @@
 // The vocabulary of the scenario language: what can be done to a cluster and what can be true of
-// it, one row for each. docs/scenarios.md is held to these rows.
+// it, one row for each. docs/developers/scenarios.md is held to these rows.
 //
 //   for (const DeedRow& row : deed_rows()) fmt::print("{}: {}\n", row.shape, row.says);
 //

@@ -151,7 +151,7 @@ struct RunResult {
   std::uint64_t events = 0;
   std::uint64_t hash = 0;
   std::uint64_t overtaken_acts = 0;
-  std::uint64_t excused_overlaps = 0;  // made by hand or by a false fencing (section 7)
+  std::uint64_t excused_overlaps = 0;  // made by hand or by a false fencing
   std::int64_t simulated_us = 0;
   std::array<std::uint32_t, fault_kinds> struck{};
   std::array<std::uint32_t, enum_count<Method>> ended{};         // methods, by kind

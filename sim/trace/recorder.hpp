@@ -1,4 +1,4 @@
-// Turns a simulated run into the trace that production writes too (architecture, section 10): calls
+// Turns a simulated run into the trace that production writes too (docs/developers/views.md): calls
 // and steps of the real machines, and between them facts of the world. It must outlive the run or
 // be taken off it (Course::watch(nullptr)).
 //
@@ -155,7 +155,7 @@ Sighting sight(const W& w) {
 }
 
 // The facts of a simulated run, that is what happens in the world and not in a machine, as entries
-// of the trace. docs/views.md lists their names and fields.
+// of the trace. docs/developers/views.md lists their names and fields.
 //
 //   for (const Fact& f : facts_between(before, after, names)) ...   // in the order of the list
 //   below facts_of(now, names);                                            // everything, as at the

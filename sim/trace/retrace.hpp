@@ -1,4 +1,4 @@
-// Feeds a whole trace through the tables (architecture, section 10): each recorded step must be one
+// Feeds a whole trace through the tables (docs/developers/views.md): each recorded step must be one
 // that the model makes, with the recorded actions and states. Several processes may have written
 // one file, line by line in any mixture. Whatever the bytes are, it ends, never throws for them,
 // and says at most one line about each line of the file (and the event with both outcomes below a

@@ -71,7 +71,7 @@ std::string table_of(const std::string& place) {
   return slash == std::string::npos ? chain : chain.substr(slash + 1);
 }
 
-// The cluster manager's word for a method to the method that it runs (architecture, section 8).
+// The cluster manager's word for a method to the method that it runs (docs/developers/methods.md).
 std::string method_called(const std::string& word) {
   if (word == "boot") return "reconcile";
   return word == "monitor_check" ? "validate" : word;

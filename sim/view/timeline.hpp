@@ -105,7 +105,7 @@ struct Timeline {
 };
 
 // Makes the timeline of a trace, whoever wrote it. A trace with facts of the world (the
-// simulator's, architecture section 10) shows what was; one of control_xvm shows what its methods
+// simulator's, docs/developers/views.md) shows what was; one of control_xvm shows what its methods
 // observed.
 //
 //   const Timeline t = timeline_of(std::move(entries));

@@ -10,7 +10,7 @@ namespace xvm::sim::view {
 // --- columns -------------------------------------------------------------------------------------
 
 // A timeline as text in fixed columns, a line for each happening, for terminals and golden files.
-// docs/views.md documents the columns; column_legend() says the same in the output.
+// docs/developers/views.md documents the columns; column_legend() says the same in the output.
 //
 //   std::cout << columns_of(timeline, {.key_only = true});
 

@@ -1,5 +1,5 @@
 // Administrators who type virsh behind the cluster manager's back, and what the judge must know of
-// it: overlaps that they made count apart, and only those (architecture, section 7). They also put
+// it: overlaps that they made count apart, and only those (docs/developers/rules.md). They also put
 // right in the end what they did.
 //
 //   act_by_hand(world, 0, NodeId{1}, fakes::Ask::start);          // virsh start web, on node 1
@@ -65,7 +65,7 @@ void note_hand(D& d, NodeId n, fakes::Ask ask, const ByHand& before, bool was_de
   const bool cleans = ask == Ask::destroy && before.excuses();
   if (was_defined && (cleans || ask == Ask::managed_save_remove)) hand.defined = true;
   if (ask != Ask::undefine) return;
-  // Section 6: a source that is absent and undefined is the evidence that its copy is complete.
+  // R7: a source that is absent and undefined is the evidence that its copy is complete.
   if (has_journey(d) || is_at_migration(d, n) || d.newest.unsettled()) d.forged = d.excused = true;
   if (!d.exported && !is_kept_somewhere(d)) d.destroyed = true;
 }

@@ -97,7 +97,7 @@ void note_left_behind(W& w, NodeId n, Deeds& deeds) {
     auto& place = d.places[index(n)];
     place.stray |= is_paused_copy(classify(fakes::observe(place.cell)));
     const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
-    // Without quorum nobody can tell Pacemaker (architecture, section 12).
+    // Without quorum nobody can tell Pacemaker (docs/developers/limits.md).
     if (!is_known && had_quorum && is_in_our_care(w, domain, n) && is_ahead_on(w, domain, n))
       note_harm(deeds, domain, {Violation::dependency_stopped, n});
     if (fakes::executing(place.cell) && !is_known) place.by_hand.started = d.excused = true;
@@ -269,7 +269,7 @@ void crash_host(W& w, NodeId n, Scratch& s) {
   w.no_corosync = w.no_corosync.without(n);  // it starts with the host
 }
 
-// stonith_admin --confirm of a node that goes on: what comes of it counts apart (section 7).
+// stonith_admin --confirm of a node that goes on: what comes of it counts apart.
 template <PacemakerWorld W>
 void note_confirmation(W& w, NodeId n) {
   if (!is_lost_unclean(w, n) || !w.hosts[index(n)].up) return;

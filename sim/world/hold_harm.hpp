@@ -49,6 +49,7 @@ void note_guest_stop(const W& w, unsigned first, NodeId there, Deeds& deeds) {
   const bool has_lost_storage =
       p.resources[first].config.needs_storage && !p.storage.started.contains(there);
   const bool was_sent_before_hold = !p.resources[first].managed;
+  // No hold can recall a stop that is sent, or overrule a person who manages the guest again.
   if (has_lost_storage || was_sent_before_hold || w.controls[first].was_released_by_hand) return;
   // No hold takes a guest whose own migration has just failed, and a person has disabled this one.
   if (w.domains[first].newest.unsettled() && !p.resources[first].enabled) return;

@@ -1,5 +1,5 @@
 // Looks at a world as the invariants of model/invariants do, before and after each choice, and
-// names the first that is broken (architecture, section 7).
+// names the first that is broken (docs/developers/rules.md).
 //
 //   Judge<World33> judge(world);
 //   judge.look(world);  apply(world, choice, scratch);
@@ -91,7 +91,7 @@ constexpr Copy copy_of(const fakes::DomainCell& cell) {
   }
 }
 
-// A stray, a copy whose claim a fault took away, and section 6, step 4: a silent peer's paused copy
+// A stray, a copy whose claim a fault took away, and one that is owed: a silent peer's paused copy
 // is paid with a debt, so that it may wait beside the owner's copy although the claim says no more
 // of it. It is excused while it waits, no longer.
 template <class D>
@@ -172,7 +172,7 @@ class Judge {
   }
 
   std::uint64_t overtaken_acts() const { return overtaken_; }
-  // Overlaps that administrators or false confirmations of fencing made (section 7).
+  // Overlaps that administrators or false confirmations of fencing made.
   std::uint64_t excused_overlaps() const { return excused_overlaps_; }
 
  private:
@@ -241,8 +241,8 @@ constexpr std::string_view name_of(const Verdict& v) {
 }
 
 // What must hold when nothing goes on any more: one definition (S2), no resource online without its
-// domain (S8), strong affinities (S9); and the names of what may stand in the way (architecture,
-// section 7). Nothing is allocated.
+// domain (S8), strong affinities (S9); and the names of what may stand in the way
+// (docs/developers/rules.md). Nothing is allocated.
 //
 //   RestJudge<World33> rest(world);
 //   if (const Verdict v = rest.check(world)) ...      // world must be at rest
@@ -268,7 +268,7 @@ Leftover leftover_of(const W& w, unsigned domain, NodeId n) {
   for (const auto& place : d.places) {
     if (place.notes.undefine_owed.contains(n)) return Leftover::owed;
   }
-  // A copy that waits, with its definition, for the owner's next start (section 6, step 4).
+  // A copy that waits, with its definition, for the owner's next start (migration, step 4).
   if (d.newest.other == n && fakes::active(d.places[index(n)].cell)) return Leftover::owed;
   if (d.places[index(n)].unswept) return Leftover::unswept;
   if (d.contested) return Leftover::contested;

@@ -165,7 +165,8 @@ void set_cell(D& d, NodeId n, const fakes::DomainCell& next) {
 }
 
 // A definition, or a node's own copy of it, on any disk. What a frozen daemon is going to undefine
-// is as good as gone, and so is that of a source whose target has finished the migration.
+// is as good as gone, and so is that of a source whose target has finished the migration: libvirt
+// then undefines it whatever the agent does, so S3 does not blame the agent.
 template <class D>
 bool is_kept_somewhere(const D& d) {
   const bool has_arrived = d.journey.migration.finish == fakes::Message::done;

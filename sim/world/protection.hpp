@@ -43,7 +43,7 @@ bool is_paused_by_us(const W& w, unsigned domain) {
 }
 
 // A migration's claim is all that tells its copy from a guest that a person has paused
-// (architecture, section 12). This follows one guest, and excuses it until it executes alone.
+// (docs/developers/limits.md). This follows one guest, and excuses it until it executes alone.
 class LostMigrationClaim {
  public:
   template <class D>
@@ -127,6 +127,7 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   const auto has_retried = [](const GuestOnNode& guest) { return guest.memory.attempts >= 3; };
   const bool may_wait = has_no_node || (has_slow_network &&
                                         std::ranges::any_of(w.controls[domain].nodes, has_retried));
+  // A held guest that a person has paused, or that may stay off, is as it was told to be.
   const bool stays_off = w.domains[domain].policy.on_poweroff == OnPoweroff::stay &&
                          pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).failed.empty();
   bool is_paused = false;

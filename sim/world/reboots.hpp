@@ -164,6 +164,8 @@ void note_fencing(const W& w, NodeId n, Deeds& deeds) {
     if (!is_healthy_on(w.domains[domain], n)) continue;
     RebootCause cause = w.controls[domain].fencing;
     if (cause == RebootCause::none) cause = RebootCause::node_shut_down;
+    // Not to fence after a failed stop would take a permanent on-fail=block, and make fencing
+    // depend on our service.
     if (!node.has_left) cause = has_failed_stop ? RebootCause::failed_stop : RebootCause::node_lost;
     note_reboot(deeds, domain, n, cause);
   }

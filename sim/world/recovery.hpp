@@ -1,5 +1,5 @@
 // L1, where a domain ends once the faults are over: it executes on exactly one node, or a reason
-// that an administrator would accept is named (architecture, section 7). Nothing is allocated.
+// that an administrator would accept is named (docs/developers/rules.md). Nothing is allocated.
 //
 //   const Recovery r = recovery_of(world, 0);
 //   r.executing == 1 || r.why != NoRecovery::none     // else L1 is broken

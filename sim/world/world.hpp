@@ -1,6 +1,6 @@
 // A whole cluster as one trivially copyable value: hosts, hypervisors, guests, definitions, running
 // methods with their open requests, the administrative file system, the network and the cluster
-// manager (architecture, section 9). A copy is a snapshot.
+// manager (docs/developers/simulator.md). A copy is a snapshot.
 //
 //   World33 world = form<World33>({}, scratch);      // sim/world/cluster.hpp
 //   list_domain(world, 0, list);                     // sim/world/choices.hpp
@@ -195,7 +195,7 @@ struct Late {
 // What administrators did behind the cluster's back to a domain on a node, as far as the judge, or
 // whoever puts it right again, must know.
 struct ByHand {
-  bool started = false;        // started, resumed or migrated: its overlaps count apart (section 7)
+  bool started = false;        // started, resumed or migrated: its overlaps count apart
   bool suspended = false;      // virsh suspend
   bool defined = false;        // a definition that the agent did not ask for
   bool presumed_dead = false;  // its node was declared dead while it went on: counts apart as well

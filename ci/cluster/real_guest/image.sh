@@ -35,6 +35,7 @@ make_what_is_missing() {
 }
 
 for tool in debootstrap mkfs.ext4; do
-  command -v "$tool" >/dev/null || { warn "missing: $tool (see docs/dependencies.md)" && exit 3; }
+  command -v "$tool" >/dev/null ||
+    { warn "missing: $tool (see docs/developers/dependencies.md)" && exit 3; }
 done
 with_cache make_what_is_missing

@@ -1,7 +1,7 @@
 // The manual (docs/manual) cannot fall behind the code: it names every reason, every fault of a
 // migration target and every finding of validate, each in a row of the table that explains it
-// (xvm-parameters writes the parameters). Links lead somewhere. docs/design-2008.md names files and
-// tests that exist.
+// (xvm-parameters writes the parameters). Links lead somewhere. docs/developers/design-2008.md
+// names files and tests that exist.
 #include "model/ports/hypervisor.hpp"
 #include "model/ports/inspection.hpp"
 #include "model/vocabulary/method.hpp"
@@ -121,7 +121,7 @@ std::vector<std::string> named_in_cell(const std::string& page, int cell) {
 
 // The page without its last chapter, whose cells are prose.
 std::string design_rows() {
-  const std::string page = read_page(XVM_SOURCE_DIR "/docs/design-2008.md");
+  const std::string page = read_page(XVM_SOURCE_DIR "/docs/developers/design-2008.md");
   return page.substr(0, page.find("## Deviations"));
 }
 
@@ -259,7 +259,7 @@ std::vector<std::string> undefined_words(const std::filesystem::path& path) {
 
 TEST(EveryPage, HasLinksThatLeadSomewhere) {
   std::vector<std::filesystem::path> pages{XVM_SOURCE_DIR "/README.md"};
-  for (const char* folder : {"docs", "docs/manual", "docs/machines"}) {
+  for (const char* folder : {"docs", "docs/manual", "docs/machines", "docs/developers"}) {
     for (const auto& page : pages_in(folder)) pages.push_back(page);
   }
   EXPECT_GT(pages.size(), 20U);

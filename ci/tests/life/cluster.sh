@@ -1,7 +1,8 @@
 #!/bin/bash
 # cluster.sh LAB PROGRAMS TIMELINE: the life of a guest in a cluster of three real nodes,
-# told and checked: Corosync, Pacemaker, libvirt and QEMU (docs/lab.md). ci/demo starts it. TIMELINE
-# is the HTML page that it leaves. Exit codes: 0 every check was good, 1 not, 3 not possible here.
+# told and checked: Corosync, Pacemaker, libvirt and QEMU (docs/developers/lab.md). ci/demo starts
+# it. TIMELINE is the HTML page that it leaves. Exit codes: 0 every check was good, 1 not, 3 not
+# possible here.
 # shellcheck disable=SC2034,SC2317 # the names are read by the parts; all is called in the last line
 set -euo pipefail
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # ci/tests/life/happenings.sh: what was done to the cluster from outside, as facts of a trace
-# (docs/views.md), so that the timeline shows it beside what the agent did.
+# (docs/developers/views.md), so that the timeline shows it beside what the agent did.
 
 HAPPENINGS=''
 HAPPENED=0

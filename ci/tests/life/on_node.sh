@@ -3,7 +3,7 @@
 # QEMU guests. The observations use virsh, /proc, the console's log and libvirt's own files; none of
 # them asks control_xvm.
 
-PLACE='a real node: libvirtd and QEMU in their own namespaces (docs/lab.md)'
+PLACE='a real node: libvirtd and QEMU in their own namespaces (docs/developers/lab.md)'
 PROMPT='A#'
 COUNTED='emulator processes'
 BOOT='boot id on the console'

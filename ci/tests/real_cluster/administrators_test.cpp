@@ -1,5 +1,5 @@
 // What administrators do behind the agent's back with virsh, and what the agent answers
-// (docs/lab.md has the table of these answers).
+// (docs/developers/lab-tests.md has the table of these answers).
 #include "ci/tests/real_cluster/real_cluster.hpp"
 
 #include <gmock/gmock.h>
@@ -182,7 +182,7 @@ TEST_F(Administrator, WhoMigratesTheGuestAwayUnderTheMonitorHasItPulledBack) {
   EXPECT_EQ(c.boot_id("A"), boot);
 }
 
-// Nobody can tell a peer's lock manager, and libvirt does not compare them (architecture, 12 n).
+// Nobody can tell a peer's lock manager, and libvirt does not compare them.
 class LockManagerOf : public ::testing::TestWithParam<const char*> {
  protected:
   void SetUp() override {

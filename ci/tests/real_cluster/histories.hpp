@@ -1,6 +1,6 @@
 // Did ever more than one copy of the guest execute? The guest prints its boot id and a counter on
-// the console of the node that runs it (docs/lab.md). A thread of its own looks at the files from
-// watch() to stop().
+// the console of the node that runs it (docs/developers/lab.md). A thread of its own looks at the
+// files from watch() to stop().
 //
 //   Histories h;  h.watch({{"A", console_of_a}, {"B", console_of_b}});
 //   ...;          EXPECT_EQ(h.complaint(), "");

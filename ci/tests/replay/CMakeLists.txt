@@ -1,5 +1,5 @@
-# Scenarios on real nodes (docs/lab.md, "Scenarios"): the agent that tells what it does, and the
-# performer.
+# Scenarios on real nodes (docs/developers/lab-tests.md): the agent that tells what it does,
+# and the performer.
 find_package(pugixml REQUIRED)
 xvm_room(lab_stage SOURCES staged_jobs.cpp
   LINKS xvm_agent_gds xvm_sim_scenario xvm_sim_world)

@@ -157,7 +157,8 @@ class Configuration {
   }
 
  private:
-  // The default is what the recorded sequences were made with (docs/scenarios.md, batch-limit).
+  // The default is what the recorded sequences were made with (docs/developers/scenarios.md,
+  // batch-limit).
   std::string options() const {
     std::string all;
     std::string batch = "1";

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A report in headless Chromium, in both colour schemes (docs/views.md).
+# A report in headless Chromium, in both colour schemes (docs/developers/views.md).
 #
 #   ci/tests/report/chromium_test.sh XVM-SIM XVM-PLANTED-RUN FOLDER  screenshots are kept in FOLDER
 #

@@ -42,7 +42,7 @@ using Rule = Complaints (*)(const SourceFile&);
 // "path:line: what"
 std::string complaint(const SourceFile& file, std::size_t line, const std::string& what);
 
-// Which room may include which (architecture, section 2). Tests and contract suites of agent/ may
+// Which room may include which (docs/architecture.md). Tests and contract suites of agent/ may
 // also include fakes/. Every quoted include is written from the root of the checkout.
 // agent/control includes neither agent/gds nor agent/pacemaker, nor do these include each other.
 Complaints check_includes(const SourceFile& file);

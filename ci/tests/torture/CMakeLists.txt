@@ -1,5 +1,5 @@
-# Random faults on a real cluster (docs/lab.md, "Torture"). Whether its witness would notice what
-# must not happen is tested always, the cluster itself with the long tests.
+# Random faults on a real cluster (docs/developers/lab-tests.md). Whether its witness would
+# notice what must not happen is tested always, the cluster itself with the long tests.
 add_test(NAME lab.torture.witness COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/history_test.py)
 add_test(NAME lab.torture.reports COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/reports_test.py)
 
@@ -10,7 +10,8 @@ xvm_lab_test(lab.torture.sick_hosts TIMEOUT_S 3600 ALONE
   COMMAND ci/lab --lab sick-hosts-test torture --sick-hosts
   INPUTS ${xvm_cluster} ci/tests/torture bin/xvm-sim tests/lab_replay)
 
-# The same faults for our guest and one of VirtualDomain (docs/lab.md, "Beside VirtualDomain").
+# The same faults for our guest and one of VirtualDomain (docs/developers/lab-tests.md, "Beside
+# VirtualDomain").
 add_test(NAME lab.compare.verdict COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/verdict_test.py)
 add_test(NAME lab.compare.harms COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/harms_test.py)
 add_test(NAME lab.compare.order COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/round_order_test.py)

@@ -1,5 +1,5 @@
 """plan.py: the faults of a torture, drawn from a seed alone, as deeds of the scenario
-language (docs/scenarios.md). What is drawn depends on nothing that is seen of the cluster, so the
+language. What is drawn depends on nothing that is seen of the cluster, so the
 same seed gives the same plan. What came of it is written as a scenario that is a storm, which
 'ci/lab torture --plan' and 'xvm-sim replay' perform again.
 
@@ -12,7 +12,7 @@ import re
 import typical
 
 STEPS = 18  # of a storm: about a minute
-PACE = 10  # a scenario's time passes so much faster on real nodes (docs/lab.md)
+PACE = 10  # a scenario's time passes so much faster on real nodes (docs/developers/lab-tests.md)
 Steps = list[tuple[float, str]]
 
 MOVES = {"pacemaker": "move {guest} to {node}", "gds": "switch {guest} to {node}"}

@@ -1,5 +1,5 @@
 """witness.py: looks at the real cluster all the time, from outside, and holds it against
-the invariants (docs/architecture.md, section 7). It asks neither the agent nor libvirt.
+the invariants (docs/developers/rules.md). It asks neither the agent nor libvirt.
 
   S1, S1b  the consoles of a guest are one history (history.py)
   S3       its export is in ADMIN, or a node has its definition

@@ -101,7 +101,7 @@ std::vector<std::string> measured_rows() {
 std::vector<std::string> sentences() {
   static const std::set<std::string> of_files{"3.9", "4.10", "5.13", "6.7"};
   std::vector<std::string> found;
-  const std::string design = text_of(source / "docs/design-2008.md");
+  const std::string design = text_of(source / "docs/developers/design-2008.md");
   for (const std::string& number : first_cells(design.substr(0, design.find("## 7 to 12 Files")))) {
     const bool behaviour = number[0] >= '1' && number[0] <= '6' && number[0] != '2';
     if (behaviour && !of_files.contains(number)) found.push_back(number);

@@ -114,7 +114,7 @@ bool Conduct::has_left(NodeId source) const {
   return is_member(source) && known(source) == Seen::absent && !died_.contains(source);
 }
 
-// Section 6, step 4: of two copies one goes, and then the other one runs on.
+// Migration, step 4: of two copies one goes, and then the other one runs on.
 void Conduct::check_settling(const Claim& believed, const Act& act) {
   using enum ConductRule;
   if (act.verb == Verb::resume) {
@@ -187,7 +187,7 @@ void Conduct::check_destroy(const Claim& believed, NodeId node, const Machine& a
   // R15: what the last stop here migrated away is taken down when the resource is disabled.
   const bool follows = setting_.method == Method::stop && setting_.engine == Engine::gds &&
                        believed.migrated_away_from(setting_.self) && believed.owner == node;
-  // R13, section 6: the paused copy of a failed migration, while its owner executes here.
+  // R13: the paused copy of a failed migration, while its owner executes here.
   const Seen copy = known(node);
   const bool pays = setting_.method == Method::reconcile || setting_.method == Method::start ||
                     setting_.method == Method::take_over;
@@ -247,7 +247,7 @@ void Conduct::check_link(const Machine& before, const LinkClaim& link) {
   }
 }
 
-// Section 6, step 3: only a source that is absent and undefined proves that nothing ran past a copy
+// Migration, step 3: only a source that is absent and undefined proves that nothing ran past a copy
 // that waits; a copy that executes is the guest.
 void Conduct::check_commit(const Claim& believed, const LinkClaim& link) {
   const NodeId source = believed.owner;

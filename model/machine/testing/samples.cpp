@@ -308,7 +308,7 @@ Life stop_by_destroying() {
   return life;
 }
 
-// Copy, commit, resume: section 6 of the architecture, undisturbed.
+// Copy, commit, resume: a migration, undisturbed.
 std::vector<Event> migration() {
   const Claim mine = held_here();
   const Claim away = moving(mine, self, peer);

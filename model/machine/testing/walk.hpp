@@ -21,7 +21,7 @@ namespace xvm {
 // --- conduct -------------------------------------------------------------------------------------
 
 // Test support. Watches one method from outside, event by event and action by action, and names the
-// rule of the architecture that a step broke. It knows only what the machine was told, so it holds
+// rule that a step broke. It knows only what the machine was told, so it holds
 // in any world, lying hypervisors included.
 //
 //   Conduct conduct(setting);
@@ -41,12 +41,12 @@ enum class ConductRule : std::uint8_t {
   r4_peer_destroy_is_named,  // R4: a copy elsewhere is destroyed only if the claim names it to go
   r4_links_next_epoch,       // R4: what is linked succeeds exactly the claim that was believed
   r8_undefine_is_saved,      // R8: a definition is undefined only after it was saved
-  s6_evidence_is_kept,       // section 6: no undefine while a migration of that node is unsettled
+  s6_evidence_is_kept,       // R7: no undefine while a migration of that node is unsettled
   r10_migration_is_allowed,  // R10, R3: what migrates was asked for, sound and executing
   r13_probe_only_looks,      // R13: a probe changes nothing
   r13_janitor_never_starts,  // R13: reconcile creates, migrates and shuts down nothing
   validate_only_inspects,    // section 3 of the 2008 design
-  s8_hand_over_never_stops,  // section 8: a hand-over has no fallback to shutdown
+  s8_hand_over_never_stops,  // a hand-over has no fallback to shutdown
   s5_target_is_fit,          // section 5, R14: migrates only to a node that was found fit
   r4_running_copy_stays,     // R4: settling destroys no copy that is the only one to execute
   r6_settles_when_idle,      // R6: a migration is settled only when its job is over
@@ -75,12 +75,12 @@ struct EnumText<ConductRule> {
                                    "R4: a peer's copy destroyed that the claim does not name"sv,
                                    "R4: linked epoch is not the next one"sv,
                                    "R8: undefine of an unsaved definition"sv,
-                                   "section 6: undefine destroys the evidence of a migration"sv,
+                                   "R7: undefine destroys the evidence of a migration"sv,
                                    "R10: migration that was not allowed"sv,
                                    "R13: probe does more than look"sv,
                                    "R13: reconcile starts or stops a domain"sv,
                                    "validate does more than inspect"sv,
-                                   "section 8: hand-over shuts its own domain down"sv,
+                                   "R16: hand-over shuts its own domain down"sv,
                                    "section 5: migration to a node that was not found fit"sv,
                                    "R4: destroyed the only copy that executes"sv,
                                    "R6: settled while the migration may still run"sv,

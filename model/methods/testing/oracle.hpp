@@ -25,7 +25,7 @@
 namespace xvm::oracle {
 
 // A written oracle: rows of words, the first row that matches wins. The table is the specification
-// that a reader checks against the architecture; a test walks every combination of the inputs and
+// that a reader checks against the rules; a test walks every combination of the inputs and
 // compares the decision with it. Rows that are never needed are an error too.
 //
 //   Table table({column<Seen>("here"), yes_no("tried")}, R"(
@@ -288,7 +288,7 @@ inline std::vector<Claim> every_claim() {
   return claims;
 }
 
-// Written once more, from architecture section 4: a migration that nobody has finished.
+// Written once more, from docs/developers/ownership.md: a migration that nobody has finished.
 inline bool unfinished(const Claim& c) {
   return c.state == ClaimState::moving || (c.state == ClaimState::held && c.resume_owed);
 }

@@ -47,7 +47,7 @@ const run = {
   })),
 };
 
-// What architecture, section 7 says of each invariant, in one sentence.
+// What each invariant says, in one sentence.
 const invariants = {
   'S1-two-execute': 'At most one node executes a domain: two copies would write to the same disk.',
   'S1b-stale-executes':
