@@ -1,4 +1,4 @@
-// docs/manual/probes.md says what a probe returns and why. Each row is held against the
+// docs/manual/open-ha-cluster.md says what a probe returns and why. Each row is held against the
 // decisions for everything that a hypervisor can say, and against the exit code.
 #include "agent/control/method_call.hpp"
 #include "model/methods/health.hpp"
@@ -33,7 +33,7 @@ Row cells_of(const std::string& line) {
 
 // The rows below a heading, without the title row and the one of dashes.
 std::vector<Row> table_below(const std::string& heading) {
-  std::ifstream page(XVM_SOURCE_DIR "/docs/manual/probes.md");
+  std::ifstream page(XVM_SOURCE_DIR "/docs/manual/open-ha-cluster.md");
   std::vector<Row> rows;
   bool inside = false;
   for (std::string line; std::getline(page, line);) {

@@ -35,4 +35,3 @@ target_link_libraries(xvm_agent_log PRIVATE spdlog::spdlog_header_only)
 xvm_test(agent_log_test
   SOURCES log_sentences_test.cpp method_recorder_test.cpp reason_words_test.cpp
   LINKS xvm_agent_log)
-target_compile_definitions(agent_log_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")

@@ -9,7 +9,7 @@ namespace xvm::agent {
 
 namespace {
 
-// In the order of Reason; docs/manual/messages.md has the same words.
+// In the order of Reason; xvm-parameters writes them into docs/manual/messages.md.
 constexpr std::array reason_words{
     ReasonWords{"no reason given", "nothing"},
     ReasonWords{"the guest was started on this node", "nothing"},

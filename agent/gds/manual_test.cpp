@@ -1,6 +1,5 @@
-// What the manual tells an administrator of Open HA Cluster to type (registering.md and the first
-// page, open-ha-cluster.md), typed into a fake cluster: node1 and node2 are A and B there, and the
-// places are the test's own.
+// What the guide for Open HA Cluster tells an administrator to type, typed into a fake cluster:
+// node1 and node2 are A and B there, and the places are the test's own.
 #include "agent/gds/testing/registration.hpp"
 
 #include <fmt/format.h>
@@ -13,13 +12,14 @@ namespace {
 
 using testing::HasSubstr;
 
-std::string page(const std::string& name = "registering.md") {
-  std::ifstream file(XVM_SOURCE_DIR "/docs/manual/" + name);
+std::string page() {
+  std::ifstream file(XVM_SOURCE_DIR "/docs/manual/open-ha-cluster.md");
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
 // The first block of commands below a heading.
-std::string block_below(const std::string& heading, const std::string& text = page()) {
+std::string block_below(const std::string& heading) {
+  const std::string text = page();
   const auto at = text.find("\n" + heading);
   EXPECT_NE(at, std::string::npos) << heading;
   const auto begin = text.find("\n```\n", at) + 5;
@@ -71,11 +71,10 @@ TEST_F(Manual, RegistersUpdatesAndUnregistersByXvmRegister) {
 
 TEST_F(Manual, HasAFirstPageThatBringsAGuestOnlineAndMovesIt) {
   t.good("clresourcetype register ORCL.gds");
-  const std::string first = page("open-ha-cluster.md");
-  t.good(here(block_below("## Register a guest", first)));
-  t.good(here(block_below("On one node:", first)));
+  t.good(here(block_below("## Register a guest")));
+  t.good(here(block_below("On one node:")));
   EXPECT_EQ(group_property("RG_STATE"), "ONLINE\n");
-  std::istringstream move(here(block_below("## Migrate it", first)));
+  std::istringstream move(here(block_below("## Migrate it")));
   std::string line;
   std::getline(move, line);
   t.good(line);
@@ -107,7 +106,7 @@ TEST_F(Manual, NamesEveryOption) {
   for (std::sregex_iterator at(help.begin(), help.end(), option), end; at != end; ++at) {
     if (at->str() == "--help" || at->str() == "--control" || at->str() == "--etc" ||
         at->str() == "--cluster-commands" || at->str() == "--version") {
-      continue;  // places: as in files.md
+      continue;  // left to the man page
     }
     EXPECT_THAT(text, HasSubstr("`" + at->str()));
   }

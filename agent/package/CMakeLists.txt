@@ -35,7 +35,7 @@ install(FILES xvm_config DESTINATION ${root}/util)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE DESTINATION ${root})
 set(docs ${PROJECT_SOURCE_DIR}/docs)
 install(FILES ${PROJECT_SOURCE_DIR}/CHANGELOG.md DESTINATION usr/share/doc/sunwscxvm)
-install(FILES debian/copyright ${docs}/operations.md ${docs}/hosts.md ${docs}/performance.md
+install(FILES debian/copyright ${docs}/operations.md ${docs}/performance.md
   ${docs}/coming-from-virtualdomain.md DESTINATION usr/share/doc/sunwscxvm)
 install(DIRECTORY ${docs}/manual DESTINATION usr/share/doc/sunwscxvm)
 # Examples for Prometheus and Grafana.

@@ -105,7 +105,7 @@ void remark_on_quorum(const Situation& s, Remarks& found) {
   if (s.order != Order::serve) return;
   found.push_back(fmt::format(
       "the cluster has no quorum, so Pacemaker starts and recovers nothing: bring the other nodes "
-      "back. If they are off for good, see {}/health.md, After a blackout",
+      "back. If they are off for good, see {}/pacemaker.md, After a blackout",
       manual_folder));
 }
 
@@ -236,7 +236,7 @@ void remark_on_methods(const Situation& s, Remarks& found) {
   if (s.is_blocked && !s.is_held) {
     found.push_back(
         fmt::format("Pacemaker has blocked it after a failure, and does not recover it "
-                    "(to unblock it, see {}/pacemaker-tasks.md, A blocked guest)",
+                    "(to unblock it, see {}/pacemaker.md, A blocked guest)",
                     manual_folder));
   }
   for (const NodeSituation& n : s.nodes) {

@@ -239,7 +239,7 @@ TEST_F(RemarksTest, AreNoneForAFailedMigrationThatLeftTheGuestRunning) {
 
 TEST_F(RemarksTest, SayHowToUnblock) {
   s.is_blocked = true;
-  EXPECT_THAT(remarks_on(s), says("pacemaker-tasks.md, A blocked guest"));
+  EXPECT_THAT(remarks_on(s), says("pacemaker.md, A blocked guest"));
 }
 
 TEST_F(RemarksTest, AreNoneForTheProbeOfANodeThatNeverHadTheGuest) {

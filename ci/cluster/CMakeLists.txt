@@ -14,6 +14,6 @@ xvm_lab_test(lab.drain.pacemaker.debian13 TIMEOUT_S 1800
 
 xvm_lab_test(lab.manual TIMEOUT_S 1800
   COMMAND ci/cluster/manual_test.sh
-  INPUTS ${xvm_cluster} docs/manual/pacemaker-tasks.md docs/manual/files.md)
+  INPUTS ${xvm_cluster} docs/manual/pacemaker.md docs/manual/files.md)
 
 add_test(NAME lab.writes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/writes_test.py)

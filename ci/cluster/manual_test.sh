@@ -68,28 +68,28 @@ check 'a guest is protected' lab shell n1 xvm protect web --peer-uri 'qemu+tcp:/
 check '... and runs' eventually has_booted web
 check '... and is valid' lab shell n1 crm_resource --resource web --validate
 check '... and all is well' eventually lab shell n1 xvm status web
-check 'looking' type_below 'pacemaker-tasks.md#Checking status' "$(place web)"
+check 'looking' type_below 'pacemaker.md#See what runs where' "$(place web)"
 check 'a trace' type_below 'files.md#Tracing' "$(place web)"
 
-check 'stop, start and restart' type_below 'pacemaker-tasks.md#Starting and stopping'
-check 'power maintenance' type_below 'pacemaker-tasks.md#Starting and stopping' n1 2
+check 'stop, start and restart' type_below 'pacemaker.md#Start, stop and restart'
+check 'power maintenance' type_below 'pacemaker.md#Power the whole cluster down'
 eventually has_booted web
 
 boot=$(boot_of web)
-check 'xvm switch' type_below 'pacemaker-tasks.md#Moving and evacuating'
+check 'xvm switch' type_below 'pacemaker.md#Migrate a guest'
 check '... moves it' runs_on web n2
 check '... the same by hand' lab shell n1 sh -ec 'crm_resource --resource web --move --node n3
   crm_resource --wait; crm_resource --resource web --clear'
 check '... moves it, too' runs_on web n3
 lab shell n1 /opt/SUNWscxvm/bin/xvm switch web --to n2
-check 'n2 is evacuated' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 2
+check 'n2 is evacuated' type_below 'pacemaker.md#Reboot or patch a node'
 check '... its guest is elsewhere' runs_on_not web n2
 check '... alive' is_the_same_boot web "$boot"
-check '... and n2 is back in service' type_below 'pacemaker-tasks.md#Moving and evacuating' n1 3
+check '... and n2 is back in service' type_below 'pacemaker.md#Reboot or patch a node' n1 2
 
-check 'Pacemaker keeps its hands off' type_below 'pacemaker-tasks.md#Unmanaging a guest'
+check 'Pacemaker keeps its hands off' type_below 'pacemaker.md#Put a guest into maintenance'
 check '... and says so' pacemaker_says 'web.*(unmanaged|maintenance)'
-check '... and comes back' type_below 'pacemaker-tasks.md#Unmanaging a guest' "$(place web)" 2
+check '... and comes back' type_below 'pacemaker.md#Put a guest into maintenance' "$(place web)" 2
 check '... to the same boot' is_the_same_boot web "$boot"
 
 migrate_to=$(lab shell n1 cibadmin --query --xpath "//primitive[@id='web']//op[@name='migrate_to']")
@@ -103,7 +103,7 @@ check 'a migration fails' eventually pacemaker_says 'web.*(unmanaged|blocked)'
 check '... the guest runs on' is_the_same_boot web "$boot"
 lab shell n1 crm_resource --resource web --clear
 node daemon "$target" start
-check '... it is unblocked' type_below 'pacemaker-tasks.md#A blocked guest'
+check '... it is unblocked' type_below 'pacemaker.md#A blocked guest'
 check '... and afterwards' is_the_same_boot web "$boot"
 check '... and Pacemaker looks after it' pacemaker_says "web.*Started $home"
 

@@ -72,7 +72,7 @@ stays_pacemaker() {
   sleep 5
   is_the_same_at "$HOME_NODE"
 }
-# As the manual says: holds.md, a guest that cannot leave.
+# As the manual says: migration.md, Holds.
 leaves_pacemaker() {
   xvm n1 drain "$HOME_NODE"
   fails is_the_same_at "$HOME_NODE"

@@ -3,12 +3,13 @@
 
 MANUAL=$(dirname "${BASH_SOURCE[0]}")/../../docs/manual
 
-# manual PAGE#HEADING [N]: the commands below that heading; only the Nth block of them.
+# manual PAGE#HEADING [N]: the commands below that heading; only the Nth block of them. A block
+# that is marked as text is output.
 manual() {
-  awk -v heading="## ${1#*#}" -v wanted="${2:-0}" '
-    /^#/ && !inside { below = $0 == heading }
-    below && /^```/ { inside = !inside; count += inside; next }
-    below && inside && (wanted == 0 || count == wanted)' "$MANUAL/${1%%#*}"
+  awk -v heading="${1#*#}" -v wanted="${2:-0}" '
+    /^#/ && !inside { sub(/^#+ /, ""); below = $0 == heading }
+    /^```/ { inside = !inside; typed = below && inside && $0 != "```text"; count += typed; next }
+    typed && (wanted == 0 || count == wanted)' "$MANUAL/${1%%#*}"
 }
 
 # told_by PAGE: each line of its blocks of commands, and each `command` in its sentences: what

@@ -1,5 +1,5 @@
 // Which guest a resource means. A guest is its UUID, and the newest claim ties a resource to one.
-// Names, files and what a node remembers only lead to it (docs/manual/identity.md).
+// Names, files and what a node remembers only lead to it (docs/manual/disks.md).
 //
 //   Naming n = identify(evidence);
 //   while (n.question != Question::none) { add the answer to evidence; n = identify(evidence); }

@@ -1,4 +1,4 @@
-// The rules of docs/manual/identity.md, in every combination of evidence about two guests.
+// The rules of docs/manual/disks.md, in every combination of evidence about two guests.
 #include "model/identity/naming.hpp"
 
 #include <gtest/gtest.h>

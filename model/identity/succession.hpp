@@ -1,4 +1,4 @@
-// When a resource may change its guest, and a guest its resource (docs/manual/identity.md).
+// When a resource may change its guest, and a guest its resource (docs/manual/disks.md).
 #pragma once
 
 #include "model/vocabulary/claim.hpp"

@@ -1,4 +1,4 @@
-# Hosts that boot, shut down and are upgraded under their guests (docs/hosts.md).
+# Hosts that boot, shut down and are upgraded under their guests (docs/manual/hosts.md).
 xvm_lab_test(lab.hosts TIMEOUT_S 3600 COMMAND ci/tests/hosts/order_test.sh
   INPUTS ${xvm_cluster} ci/tests/hosts)
 

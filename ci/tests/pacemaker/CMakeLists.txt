@@ -40,7 +40,7 @@ foreach(release d19b69ff d7e03576 aeb35f6)
   xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 3600
     COMMAND ci/tests/pacemaker/rolling_upgrade_test.sh ${release} INPUTS ${xvm_cluster})
 endforeach()
-xvm_pacemaker_script_test(everyday 4200 docs/hosts.md ci/install)
+xvm_pacemaker_script_test(everyday 4200 docs/manual/hosts.md ci/install)
 xvm_pacemaker_script_test(heartbeat 900)
 xvm_pacemaker_script_test(held_guest 1800)
 xvm_pacemaker_script_test(history 1200)
@@ -53,7 +53,7 @@ xvm_lab_test(pacemaker.refused_stop.debian13 TIMEOUT_S 2400
   COMMAND ci/tests/pacemaker/refused_stop_test.sh --system debian13
   INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(placement 2400 ci/tests/pacemaker/typical_steps.sh ci/tests/manual.sh
-  docs/manual/placement.md docs/manual/recipes.md)
+  docs/manual/pacemaker.md)
 xvm_pacemaker_script_test(rehearsal 1200)
 xvm_pacemaker_script_test(sick_hosts 2400 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(storage_wait 900)

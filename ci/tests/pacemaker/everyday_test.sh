@@ -286,7 +286,7 @@ waits_and_is_watched() {
 patches() {
   local before
   before=$(boots)
-  awk '/^```yaml/ { on = 1; next } /^```/ { on = 0 } on' docs/hosts.md >"$BASE/play.yml"
+  awk '/^```yaml/ { on = 1; next } /^```/ { on = 0 } on' docs/manual/hosts.md >"$BASE/play.yml"
   printf '[cluster]\nn1\nn2\nn3\n' >"$BASE/hosts"
   cat >"$BASE/ssh" <<X
 #!/bin/bash

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Each kind of guest through each kind of planned work, once under ha-xvm and once under
-# VirtualDomain, on two real nodes. Prints the table of docs/manual/migration.md, and fails
+# VirtualDomain, on two real nodes. Prints a table of the results, and fails
 # where our guest has lost its memory. Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by their names' parts
 set -euo pipefail

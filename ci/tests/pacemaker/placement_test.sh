@@ -29,7 +29,7 @@ rules_are_set() {
   remember
   prints 'replica must run apart from db' rule
   on n1 xvm rule remove replica-apart-from-db app-after-db
-  types placement.md#Rules
+  types pacemaker.md#Rules
   on n1 xvm rule add apart replica db --must
   prints 'contradicts .replica must run apart' rule add together db replica
   prints 'would reboot legacy' rule add only legacy n1 --must
@@ -41,7 +41,7 @@ rules_are_set() {
   all_are_kept
 }
 settings_are_changed() {
-  types placement.md#Settings
+  types pacemaker.md#Settings
   prints 'stop-timeout=15min' set web
   prints 'add --allow-reboot' set web nodelist=n1,n2
   on n1 xvm maintenance --all on
@@ -56,7 +56,7 @@ memory_becomes_short() {
   on n1 xvm capacity off
   prints 'on purpose' capacity on --reserve $((total - 100))
   on n1 xvm capacity on --reserve $((total - $(used_on n1)))
-  types placement.md#Capacity
+  types pacemaker.md#Capacity
   on n1 xvm set replica priority=5
   on n1 xvm set legacy priority=-5
   on n1 xvm definition legacy | sed -E "s/(<memory [^>]*>)[0-9]+/\1$(($(used_on n1) * 1024))/" |
@@ -83,7 +83,7 @@ report_has_no_secrets() {
   on n2 logger --tag ha-xvm "<graphics passwd='planted-2'/>"
   on n1 sh -c 'mkdir -p /etc/pki/ha-xvm && echo planted-3 | tee /etc/pki/ha-xvm/ca.pem \
     /var/lib/ha-xvm/web/replaced.tpm'
-  types 'recipes.md#Report a bug'
+  types 'pacemaker.md#Report a bug'
   on n1 tar -xzOf /root/report.tar.gz >"$BASE/report"
   grep -q 'a tool has printed (hidden)' "$BASE/report"
   fails grep planted "$BASE/report"
@@ -92,22 +92,22 @@ report_has_no_secrets() {
 guest_comes_and_goes() {
   XVM_LAB=$FOLDER ci/node fetch n1 virtinst
   on n1 apt-get -qq -y --no-install-recommends install virtinst >/dev/null
-  types 'recipes.md#Clone a guest'
-  types 'recipes.md#Rename a guest'
+  types 'pacemaker.md#Clone a guest'
+  types 'pacemaker.md#Rename a guest'
   prints 'shop .guest shop.: runs' status shop
-  types 'recipes.md#Delete a guest'
+  types 'pacemaker.md#Delete a guest'
   fails prints 'shop|web2' status
 }
 fencing_is_tested() {
   remember
-  types 'recipes.md#Test fencing' 1
+  types 'pacemaker.md#Test fencing' 1
   grep n3 "$FOLDER/cluster/fencing.log"
   lab heal n3
-  types 'recipes.md#Test fencing' 2
+  types 'pacemaker.md#Test fencing' 2
   all_are_kept
 }
 all_are_released() {
-  types recipes.md#Uninstall
+  types pacemaker.md#Uninstall
   fails has_mark 'xvm-memory|placement-strategy|provider="ha-xvm"'
   all_are_kept
 }

@@ -1,17 +1,22 @@
 // xvm-parameters writes what people read about the settings of a guest from the two tables that
 // check them (agent/config/config.cpp, agent/pacemaker/parameters.cpp), or tells which file is
-// stale: the manual, two manual pages, and the configuration file to copy from.
+// stale: the manual, two manual pages, and the configuration file to copy from. It also writes the
+// manual's table of reasons.
 //
 //   xvm-parameters --write FOLDER   0: written                     2: wrong use or cannot write
 //   xvm-parameters --check FOLDER   0: current   1: a stale file   2: wrong use
 #include "agent/config/config.hpp"
+#include "agent/driver/reason_words.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "model/vocabulary/enum_text.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <filesystem>
 #include <fstream>
 #include <iostream>
+#include <set>
 #include <sstream>
 #include <stdexcept>
 #include <string>
@@ -72,15 +77,17 @@ std::string parameters_of_the_manual() {
   return out;
 }
 
-std::string keys_of_the_manual() {
-  std::string out;
-  for (const Key& key : config_keys()) {
-    if (!key.group.empty())
-      out += fmt::format("{}The {} keys:\n\n", out.empty() ? "" : "\n", key.group);
-    out +=
-        entry_of_the_manual(key.name, fmt::format("{} {}", key.meaning, allowed_and_default(key)));
+// --- docs/manual/messages.md ---------------------------------------------------------------------
+
+std::string reasons_of_the_manual() {
+  std::set<std::string> rows;
+  for (std::size_t i = 0; i < xvm::enum_count<xvm::Reason>; ++i) {
+    const auto reason = static_cast<xvm::Reason>(i);
+    const xvm::agent::ReasonWords& words = xvm::agent::words_of(reason);
+    rows.insert(fmt::format("| `{}` | {} | {} |\n", xvm::to_text(reason), words.means,
+                            words.remedy_under(/*pacemaker=*/true)));
   }
-  return out;
+  return fmt::format("\n| reason | means | do |\n|---|---|---|\n{}\n", fmt::join(rows, ""));
 }
 
 // --- manual pages --------------------------------------------------------------------------------
@@ -154,7 +161,7 @@ struct Part {
 std::vector<Part> parts() {
   const std::string man = "agent/package/man/";
   return {{"docs/manual/parameters.md", "<!-- parameters", "<!-- end", parameters_of_the_manual()},
-          {"docs/manual/parameters.md", "<!-- keys", "<!-- end", keys_of_the_manual()},
+          {"docs/manual/messages.md", "<!-- reasons", "<!-- end", reasons_of_the_manual()},
           {man + "ocf_ha-xvm_guest.7", ".SH PARAMETERS", ".SH ACTIONS", parameters_of_the_page()},
           {man + "xvm_config.5", ".\\\" keys", ".SH EXAMPLE", keys_of_the_page()},
           {"agent/package/xvm_config", "# with its default", "", "\n" + keys_to_fill_in()}};
