@@ -26,9 +26,9 @@ constexpr std::array reason_words{
         "check that ADMIN is not full, read-only or root-squashed; then start the resource again"},
     ReasonWords{"the named node did not confirm that the guest is off, or left with it",
                 "start libvirtd there and check PEER_URI, or fence it"},
-    ReasonWords{
-        "the named node has the guest, and the cluster reports it online there or did not answer",
-        "clrg status; stop the wrong instance", "crm_resource --refresh; stop the wrong instance"},
+    ReasonWords{"the named node has the guest, and the cluster confirms that or did not answer",
+                "clrg status; stop the wrong instance",
+                "crm_resource --refresh; stop the wrong instance"},
     ReasonWords{"the local hypervisor is unresponsive", "restart libvirtd; guests keep running"},
     ReasonWords{"no reachable node defines the guest, and no definition is stored",
                 "define it with virsh define, or see repairs, a lost definition"},
