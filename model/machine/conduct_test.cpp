@@ -1,6 +1,6 @@
 // Every rule of conduct can be broken: without this the walks of walk_test.cpp prove nothing.
 
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 
 #include "model/machine/testing/samples.hpp"
 
@@ -222,7 +222,7 @@ TEST_F(ASwitch, WhoseCopyIsNotAbortedInTimeIsCaught) {
   EXPECT_EQ(step(Expired{Timer::migration_limit}), r11_copy_is_aborted);
 }
 
-// Section 6, steps 3 and 4.
+// Migration, steps 3 and 4.
 struct ASettling : Watched {
   ASettling() {
     watched_.frames[1] = {Table::settling, 1};

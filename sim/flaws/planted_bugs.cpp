@@ -1,5 +1,5 @@
 #include "sim/flaws/planted_bugs.hpp"
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "sim/explore/exploration.hpp"
 #include "sim/program/simulator.hpp"
 #include "sim/replay/shrink.hpp"
@@ -283,11 +283,11 @@ constexpr std::array bugs{
     bug(F::undefines_while_moving, "R8",
         "tidies the source up while the claim is moving from there",
         {.scenario = {"S1b-stale-executes", "rules/evidence-is-not-undefined.scn"},
-         .walks = {"section 6: undefine"}}),
+         .walks = {"R7: undefine"}}),
     bug(F::moving_claim_ignored, "R12", "stops without settling the migration it was killed in",
         {.scenario = {"expect stop of web on n1 ended success migrated-away",
                       "migration/answer-of-the-paid-claim-lost.scn"},
-         .walks = {"section 8: hand-over"}}),
+         .walks = {"R16: hand-over"}}),
     bug(F::target_left_running, "R15",
         "leaves the guest running where its last stop had migrated it, though disabled",
         {.scenario = {"expect web runs nowhere",

@@ -9,7 +9,7 @@
 //   xvm-flaws --plant design-2008 report scenarios/migration/finish-reply-lost.scn -o double.html
 //
 // Exit: as xvm-sim; check: 0 every claim holds, 1 one does not, 2 usage.
-#include "model/machine/walk.hpp"
+#include "model/machine/testing/walk.hpp"
 #include "sim/flaws/planted_bugs.hpp"
 #include "sim/program/simulator.hpp"
 
@@ -209,7 +209,8 @@ void add_flaws_commands(CLI::App& app, int& exit_code) {
                told_by(bug.flaws, words->folder + "/" + std::string(bug.finds.scenario.file)).text);
   });
 
-  CLI::App* page = folder_of(app.add_subcommand("page", "Write docs/counterexamples.md"));
+  CLI::App* page =
+      folder_of(app.add_subcommand("page", "Write docs/developers/counterexamples.md"));
   page->add_option("-o,--output", words->output, "a file [- is standard output]");
   page->callback([words, &exit_code] {
     exit_code = write_whole(words->output, counterexamples_page(words->folder)) ? 0 : 2;

@@ -124,11 +124,7 @@ struct CapacityOf {
   }
 };
 
-constexpr bool is_possible(ClusterSize size) {
-  return size.nodes >= 1 && size.domains >= 1 && CapacityOf<World1664>::fits(size);
-}
-
-// The size must be a possible one.
+// The size must fit World1664.
 template <class F>
 auto with_capacity(ClusterSize size, F&& use) {
   if (CapacityOf<World33>::fits(size)) return use(CapacityOf<World33>{});
@@ -155,7 +151,7 @@ struct RunResult {
   std::uint64_t events = 0;
   std::uint64_t hash = 0;
   std::uint64_t overtaken_acts = 0;
-  std::uint64_t excused_overlaps = 0;  // made by hand or by a false fencing (section 7)
+  std::uint64_t excused_overlaps = 0;  // made by hand or by a false fencing
   std::int64_t simulated_us = 0;
   std::array<std::uint32_t, fault_kinds> struck{};
   std::array<std::uint32_t, enum_count<Method>> ended{};         // methods, by kind

@@ -37,7 +37,7 @@ rules_are_set() {
   remember
   prints 'replica must run apart from db' rule
   on n1 xvm rule remove replica-apart-from-db app-after-db
-  types placement.md#Rules
+  types pacemaker.md#Rules
   on n1 xvm rule add apart replica db --must
   prints 'contradicts .replica must run apart' rule add together db replica
   prints 'would reboot legacy' rule add only legacy n1 --must
@@ -49,7 +49,7 @@ rules_are_set() {
   all_are_kept
 }
 settings_are_changed() {
-  types placement.md#Settings
+  types pacemaker.md#Settings
   prints 'stop-timeout=15min' set web
   prints 'add --allow-reboot' set web nodelist=n1,n2
   on n1 xvm maintenance --all on
@@ -65,7 +65,7 @@ memory_becomes_short() {
   prints 'from 1 to 100' capacity on --overcommit nan
   prints 'on purpose' capacity on --reserve $((total - 100))
   on n1 xvm capacity on --reserve $((total - $(used_on n1)))
-  types placement.md#Capacity
+  types pacemaker.md#Capacity
   all_are_kept
 }
 unprotected_guest_takes_room() {
@@ -132,7 +132,7 @@ report_has_no_secrets() {
   on n2 logger --tag ha-xvm "<graphics passwd='planted-2'/>"
   on n1 sh -c 'mkdir -p /etc/pki/ha-xvm && echo planted-3 | tee /etc/pki/ha-xvm/ca.pem \
     /var/lib/ha-xvm/web/replaced.tpm'
-  types 'recipes.md#Report a bug'
+  types 'pacemaker.md#Report a bug'
   on n1 tar -xzOf /root/report.tar.gz >"$BASE/report"
   grep -q 'a tool has printed (hidden)' "$BASE/report"
   fails grep planted "$BASE/report"
@@ -141,20 +141,20 @@ report_has_no_secrets() {
 guest_comes_and_goes() {
   ci/node fetch n1 virtinst
   on n1 apt-get -qq -y --no-install-recommends install virtinst >/dev/null
-  types 'recipes.md#Clone a guest'
-  types 'recipes.md#Rename a guest'
+  types 'pacemaker.md#Clone a guest'
+  types 'pacemaker.md#Rename a guest'
   prints 'shop .guest shop.: runs' status shop
-  types 'recipes.md#Delete a guest'
+  types 'pacemaker.md#Delete a guest'
   fails prints 'shop|web2' status
 }
 fencing_is_tested() {
   remember
-  types 'recipes.md#Test fencing' 1
+  types 'pacemaker.md#Test fencing' 1
   grep n3 "$FOLDER/cluster/fencing.log"
   lab heal n3
   # It boots before Corosync has missed it, hears of its own fencing, and stops Pacemaker.
   within 180 joins n3
-  types 'recipes.md#Test fencing' 2
+  types 'pacemaker.md#Test fencing' 2
   all_are_kept
 }
 # set_members FILE NODES: as pcs or crm would.
@@ -166,7 +166,7 @@ set_members() {
 }
 is_removed() { on n1 crm_node --remove n3 --force && sleep 3 && ! on n1 crm_node --list | grep n3; }
 node_is_removed() {
-  types 'recipes.md#Remove a node'
+  types 'pacemaker.md#Remove a node'
   on n3 systemctl stop pacemaker corosync ha-xvm
   on n1 cat /etc/corosync/corosync.conf >"$BASE/three"
   sed -z 's/  node {\n    name: n3[^}]*}\n//; s/votequorum/&\n  two_node: 1/' "$BASE/three" \
@@ -183,7 +183,7 @@ one_node_returns_from_a_blackout() {
   lab kill n2
   ci/node power-on n1
   within 180 on n1 sh -c 'xvm status | grep "no quorum"'
-  types 'health.md#After a blackout'
+  types 'pacemaker.md#After a blackout'
   within 300 runs_on db n1
   lab heal n2
   within 300 runs_on replica n2
@@ -199,12 +199,12 @@ node_is_added() {
   within 180 joins n3
   within 90 prints '^n3 +[0-9]{4,} ' capacity
   is_idle
-  types 'recipes.md#Add a node'
+  types 'pacemaker.md#Add a node'
   on n1 xvm migrate app n3
   all_are_kept
 }
 all_are_released() {
-  types recipes.md#Uninstall
+  types pacemaker.md#Uninstall
   fails has_mark 'xvm-memory|xvm-room|placement-strategy|provider="ha-xvm"'
   for node in n1 n2 n3; do
     within 60 fails on "$node" grep -rl 'ha-xvm:.*web' /etc/libvirt/secrets
