@@ -250,6 +250,9 @@ void take_definition(Ruling& r, const Census& c, NodeId from) {
   r.source = Source::hypervisor;
   r.from = from;
   r.snapshots = v.snapshots_away ? Snapshots::both : Snapshots::found;
+  // An edit that was adopted without the notice is not superseded, but reported.
+  if (has_noticed_text(c, from) && newest(c).number.amendment >= Number::new_definition)
+    v.mark = mark;
   change_to(v, mark);
   v.phase = is_certain ? Phase::stopped : Phase::interrupted;
   v.snapshots_away = true;
