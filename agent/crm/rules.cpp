@@ -1,13 +1,14 @@
 #include "agent/crm/rules.hpp"
 
-#include <algorithm>
-#include <cstdlib>
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/move_constraint.hpp"
 #include "model/placement/fallback.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
 
 namespace xvm::agent::pacemaker {
 namespace {

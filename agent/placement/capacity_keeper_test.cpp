@@ -68,6 +68,25 @@ TEST_F(KeptCapacity, DisturbsNoGuestForAHigherPriorityThatHasRoomElsewhere) {
   EXPECT_THAT(cluster.configuration(), testing::Not(testing::HasSubstr("xvm-room-for")));
 }
 
+TEST_F(KeptCapacity, KeepsTheRoomOfAGuestInMaintenance) {
+  cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
+  update();
+  cluster.run("./crm_resource -r toy --meta -p maintenance -v true && ./happen -S");
+  const auto warnings = [this] {
+    return warnings_of_node_loss(cluster.programs().crm, cluster.programs().crm.read());
+  };
+  const auto waits = testing::Contains("if n1 fails, there is no room for web-rs");
+  EXPECT_THAT(warnings(), testing::Not(waits)) << "Pacemaker alone overfills n2";
+  update();
+  EXPECT_THAT(warnings(), waits);
+  lose("n1");
+  EXPECT_EQ(cluster.node_of("web-rs"), "");
+  cluster.run("./crm_resource -r toy --meta -d maintenance && ./happen -S");
+  update();
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
+  EXPECT_THAT(cluster.configuration(), testing::Not(testing::HasSubstr("movable")));
+}
+
 TEST_F(KeptCapacity, StopsNoHealthyGuestForOneOfTheSamePriority) {
   update();
   EXPECT_THAT(warnings_of_node_loss(cluster.programs().crm, cluster.programs().crm.read()),

@@ -53,20 +53,21 @@ std::uint32_t as_reported(std::int64_t mib) {
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(mib, 0, placement::unlimited));
 }
 
-// What model/placement/fallback.hpp goes by.
+// What decides who makes way for whom.
 void add_choices(const CibSnapshot& s, placement::MemoryFacts& facts) {
   const pugi::xml_node configuration = s.cib().child("configuration");
-  // There, a preference would also be a permission.
-  const std::string symmetry = pacemaker::cluster_option(configuration, "symmetric-cluster");
-  if (!symmetry.empty() && !pacemaker::is_true(symmetry)) return;
   facts.rules = pacemaker::read_rules(configuration);
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
     if (s.resources[r].kind != jobs::ResourceKind::guest) continue;
     facts.priorities[s.id_of(r)] = s.resources[r].priority;
+    if (!s.resources[r].is_managed) facts.unmanaged_guests.insert(s.id_of(r));
     const pacemaker::CibValues values(configuration, s.primitive(r));
     if (pacemaker::parse_score(values.meta("resource-stickiness")) > placement::partner_score)
       facts.sticky_guests.insert(s.id_of(r));
   }
+  // In an opt-in cluster, a preference would also be a permission.
+  const std::string symmetry = pacemaker::cluster_option(configuration, "symmetric-cluster");
+  if (!symmetry.empty() && !pacemaker::is_true(symmetry)) return;
   for (const auto& [name, report] : facts.reports) {
     if (s.is_open(s.node_called(name))) facts.open_nodes.insert(name);
   }

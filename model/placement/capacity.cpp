@@ -1,7 +1,8 @@
 #include "model/placement/capacity.hpp"
 
-#include <algorithm>
 #include "model/placement/fallback.hpp"
+
+#include <algorithm>
 
 namespace xvm::placement {
 namespace {
@@ -58,6 +59,40 @@ std::set<std::string> ignored_attributes(const Capacity& capacity) {
   return names;
 }
 
+constexpr const char* movable_prefix = "movable-";
+
+Capacity without_movable_pools(Capacity capacity) {
+  const std::string prefix = std::string(movable_prefix) + "xvm-";
+  for (auto* all : {&capacity.needs, &capacity.nodes}) {
+    for (auto& [owner, amounts] : *all)
+      std::erase_if(amounts, [&](const auto& one) { return one.first.starts_with(prefix); });
+  }
+  return capacity;
+}
+
+// Pacemaker gives the room of an unmanaged guest to a higher priority, and then cannot stop it.
+// So the other guests also have to fit into a second pool, which lacks that room.
+void add_movable_pools(Capacity& next, const std::set<std::string>& pools,
+                       const MemoryFacts& facts) {
+  Places fixed = facts.places;
+  std::erase_if(fixed,
+                [&](const auto& one) { return !facts.unmanaged_guests.contains(one.first); });
+  const auto is_outranked = [&](const auto& one) {
+    return std::ranges::any_of(facts.priorities, [&](const auto& other) {
+      return !fixed.contains(other.first) && other.second > facts.priorities.at(one.first);
+    });
+  };
+  if (std::ranges::none_of(fixed, is_outranked)) return;
+  for (const std::string& pool : pools) {
+    for (auto& [node, amounts] : next.nodes)
+      amounts[movable_prefix + pool] = amounts[pool] - amount_in(used_on(node, next, fixed), pool);
+    for (auto& [resource, needs] : next.needs) {
+      if (needs.contains(pool) && !fixed.contains(resource))
+        needs[movable_prefix + pool] = needs[pool];
+    }
+  }
+}
+
 void add_differences(Section section, const std::map<std::string, Amounts>& before,
                      const std::map<std::string, Amounts>& after, Edits& edits) {
   for (const auto& [owner, amounts] : after) {
@@ -106,7 +141,7 @@ Amounts used_on(const std::string& node, const Capacity& capacity, const Places&
 
 Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
   if (!present.settings) return {};
-  Capacity next = present;
+  Capacity next = without_movable_pools(present);
   update_needs(next, facts);
   std::set<std::string> pools{memory_name};
   for (const auto& [resource, needs] : next.needs) {
@@ -115,7 +150,7 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
     }
   }
   std::set<std::string> ignored;
-  if (present.strategy.empty() || present.is_strategy_ours) ignored = ignored_attributes(present);
+  if (present.strategy.empty() || present.is_strategy_ours) ignored = ignored_attributes(next);
   for (auto& [node, amounts] : next.nodes) {
     for (const std::string& name : ignored) amounts.try_emplace(name, unlimited);
     const auto report = facts.reports.find(node);
@@ -130,11 +165,12 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
   }
   if (next.strategy.empty()) next.strategy = "utilization";
   next.fallbacks = choose_fallbacks(next, facts);
+  add_movable_pools(next, pools, facts);
   return differences(present, next);
 }
 
 Edits remove_capacity(const Capacity& present) {
-  Capacity next = present;
+  Capacity next = without_movable_pools(present);
   if (present.is_strategy_ours) next.strategy.clear();
   next.fallbacks.clear();
   for (auto* all : {&next.needs, &next.nodes}) {

@@ -58,6 +58,7 @@ struct MemoryFacts {
   std::map<std::string, Amounts> defined{};  // by resource: the need of its next boot, where known
   Places places{};
   std::map<std::string, long> priorities{};  // by guest
+  std::set<std::string> unmanaged_guests{};
   std::set<std::string> sticky_guests{};
   std::set<std::string> open_nodes{};
   std::vector<Rule> rules{};
