@@ -103,6 +103,10 @@ void note_transition_loop(W& w, Deeds& deeds) {
     if (needed < w.domain_count && is_ours(hold_of(w, needed))) held = needed;
   });
   if (!held || !w.pacemaker.parts[0].quorate) loop = {};
+  // Beside a second copy that a person has started, the guest cannot be settled in that time. Only
+  // a hold of its dependents would end the loop, and a node that stops would leave them behind.
+  const auto stops = [](const pacemaker::Node& node) { return node.shuts_down; };
+  if (held && w.domains[*held].excused && std::ranges::any_of(w.pacemaker.nodes, stops)) loop = {};
   if (loop.since_s != 0) loop.total_s += w.now_s - std::exchange(loop.since_s, w.now_s);
   if (loop.total_s > longest_loop_s) note_harm(deeds, *held, {Violation::transition_loop});
 }

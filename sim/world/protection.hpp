@@ -113,6 +113,7 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   bool is_unfenced = false;
   for (const NodeId n : NodeSet::first(w.node_count)) is_unfenced |= waits_for_fencing_at(w, n);
   if (hold == node::Hold::none && (is_blocked || is_unfenced)) return Lapse::none;
+  if (hold == node::Hold::dependency && is_blocked) return Lapse::none;
   const jobs::Job& job = w.controls[domain].job;
   const bool is_of_blocked_drain = job.goal == jobs::Goal::evacuate &&
                                    w.jobs[job.source].drain.stage == jobs::DrainStage::blocked;
