@@ -536,7 +536,7 @@ TEST_F(JobsTest, RefusesAMigrationThatCannotEndInTime) {
   EXPECT_CALL(*here, migrate).Times(0);
   const Answer answer = ProductionJobs(tools()).job_for(StartMigration{n1, n2, true}).call();
   EXPECT_EQ(answer.event, Event(Migrated{CallOutcome::refused}));
-  EXPECT_THAT(answer.detail, HasSubstr("takes 100000 ms at 10 MiB/s"));
+  EXPECT_THAT(answer.detail, HasSubstr("takes 100 s at 10 MiB/s"));
 }
 
 TEST_F(JobsTest, RefusesAMigrationToWhereNobodyCanLook) {

@@ -1,6 +1,5 @@
 #include "agent/operations/guest_settings.hpp"
 
-#include <unistd.h>
 #include "agent/control/node_names.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/placement_edits.hpp"
@@ -14,6 +13,7 @@
 #include "model/settings/recommended_settings.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <charconv>

@@ -7,6 +7,7 @@
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/migration_targets.hpp"
 #include "agent/crm/move_constraint.hpp"
+#include "agent/crm/refusal_mark.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/history/history_log.hpp"
 #include "agent/pacemaker/held_guest.hpp"

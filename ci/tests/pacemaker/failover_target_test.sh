@@ -62,7 +62,8 @@ ban_reboots_no_guest() {
   # shellcheck disable=SC2016 # for the shell of that node
   on n1 sh -ec 'cibadmin --query >/tmp/cib.xml
     for node in n1 n3; do CIB_file=/tmp/cib.xml crm_standby --node $node --update on; done
-    CIB_file=/tmp/cib.xml cibadmin --query --scope nodes | cibadmin --modify --scope nodes --xml-pipe'
+    CIB_file=/tmp/cib.xml cibadmin --query --scope nodes |
+      cibadmin --modify --scope nodes --xml-pipe'
   for guest in db app web; do is_kept_on "$guest" n2; done
   within 120 fails has_mark
   within 60 has_address
