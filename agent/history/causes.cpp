@@ -82,8 +82,6 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
   for (const HistoryRecord& r : records) {
     if (const auto on = switch_of(r.type))
       switches_[{*on, r.resource.empty() ? r.node : r.resource}][r.at_ms] = r.type == *on;
-    if (r.type == EventType::started || r.type == EventType::migrated)
-      arrivals_.emplace(r.since_ms, &r);
     // The service may outlive a restart of Pacemaker, and then notes no join.
     if (r.type == EventType::started) switches_[{EventType::shutdown, r.node}][r.at_ms] = false;
     if (r.type == EventType::migrated) switches_[{EventType::shutdown, r.subject}][r.at_ms] = false;
@@ -149,15 +147,6 @@ Cause Causes::of(const HistoryRecord& action) {
   }
   if (holds(EventType::standby, node, action)) return {node + " was in standby"};
   if (holds(EventType::shutdown, node, action)) return {"Pacemaker was stopping on " + node};
-  // Pacemaker does not tell why. But a guest that needs the room follows at once.
-  for (auto next = arrivals_.lower_bound(action.at_ms);
-       action.type == EventType::stopped && next != arrivals_.upper_bound(action.at_ms + 3'000);
-       ++next) {
-    const HistoryRecord& r = *next->second;
-    if (r.resource == action.resource) break;
-    if ((r.type == EventType::started ? r.node : r.subject) == node)
-      return {r.resource + " took its place"};
-  }
   return {};
 }
 
