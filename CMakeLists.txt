@@ -1,6 +1,6 @@
 # ha-xvm: a high-availability resource agent for KVM and Xen virtual machines.
 cmake_minimum_required(VERSION 3.25)
-project(ha-xvm VERSION 1.1.0 LANGUAGES CXX)
+project(ha-xvm VERSION 1.2.0 LANGUAGES CXX)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -33,6 +33,7 @@ xvm_room(model
     jobs/upkeep.cpp
     placement/capacity.cpp
     placement/fallback.cpp
+    placement/overfill.cpp
     placement/rule.cpp
     methods/settling.cpp
     methods/examination.cpp
@@ -78,7 +79,8 @@ xvm_test(model_tables_test
 
 xvm_test(model_definitions_test SOURCES definitions/ruling_test.cpp LINKS xvm_model)
 
-xvm_test(model_placement_test SOURCES placement/capacity_test.cpp placement/rule_test.cpp
+xvm_test(model_placement_test
+  SOURCES placement/capacity_test.cpp placement/overfill_test.cpp placement/rule_test.cpp
   LINKS xvm_model)
 
 xvm_test(model_jobs_test SOURCES jobs/job_table_test.cpp jobs/lease_test.cpp LINKS xvm_model)

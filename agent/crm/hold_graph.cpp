@@ -5,7 +5,9 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/guest_hold.hpp"
 #include "agent/crm/move_constraint.hpp"
+#include "agent/crm/placement_edits.hpp"
 #include "agent/crm/resource_history.hpp"
+#include "model/placement/overfill.hpp"
 
 #include <fmt/format.h>
 
@@ -125,7 +127,14 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
 std::string HoldGraph::forecast_hold(const CrmClient& crm) {
   write_holds();
   const Schedule next = crm.schedule(to_raw_xml(next_cib()));
-  for (node::ClusterResource& r : resources_) r.runs_if_held = r.nodes != 0;
+  std::uint64_t overfilled = 0;
+  for (const std::string& node : overfilled_nodes(read_capacity(configuration_of(next_)),
+                                                  status_.places(), next.places_afterwards()))
+    overfilled |= bit_of(node);
+  for (node::ClusterResource& r : resources_) {
+    r.runs_if_held = r.nodes != 0;
+    r.is_overfilled_if_held = (r.nodes & overfilled) != 0;
+  }
   for (const ScheduledAction& a : next.actions) {
     node::ClusterResource* r = find(a.subject);
     if (r == nullptr || !a.is_of_resource || a.is_blocked) continue;
@@ -146,6 +155,9 @@ std::string HoldGraph::explain(const node::HoldObstacle& obstacle) const {
     case node::HoldCost::blocks:
       return fmt::format("a hold would keep Pacemaker from starting, stopping or recovering {}",
                          id);
+    case node::HoldCost::overfills:
+      return fmt::format(
+          "{} has to make room for another guest, or its node would run out of memory", id);
     case node::HoldCost::blocks_leave:
       return fmt::format("a hold would leave {} active on a node where Pacemaker is stopping", id);
     case node::HoldCost::is_ignored:

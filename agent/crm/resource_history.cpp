@@ -89,6 +89,12 @@ bool has_traces(pugi::xml_node cib, const CrmStatus& status, const CrmResource& 
                      "@interval!='0' and @rc-code='7')");
 }
 
+bool has_failed_migration(pugi::xml_node cib, const std::string& resource) {
+  const std::string path = path_of_histories(resource) +
+                           "/lrm_rsc_op[starts-with(@operation, 'migrate_')][@rc-code!='0']";
+  return !cib.select_node(path.c_str()).node().empty();
+}
+
 std::vector<PendingAction> pending_actions(pugi::xml_node cib, const CrmStatus& status) {
   std::vector<PendingAction> all;
   for (const pugi::xpath_node& found :

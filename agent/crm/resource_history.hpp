@@ -24,6 +24,9 @@ node::GuestFacts facts_of(const CrmResource& guest, const CrmStatus& status,
 
 // See node::ResourceStatus.
 bool is_busy(pugi::xml_node cib, const Schedule& schedule, const std::string& resource);
+
+// Or one that has never ended.
+bool has_failed_migration(pugi::xml_node cib, const std::string& resource);
 bool has_traces(pugi::xml_node cib, const CrmStatus& status, const CrmResource& guest);
 
 struct PendingAction {

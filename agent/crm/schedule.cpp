@@ -44,8 +44,11 @@ std::string Schedule::describe_actions() const {
 }
 
 const ScheduledAction* Schedule::action_on(std::string_view resource) const {
-  const auto found = std::ranges::find_if(
-      actions, [&](const ScheduledAction& a) { return a.is_of_resource && a.subject == resource; });
+  const auto found = std::ranges::find_if(actions, [&](const ScheduledAction& a) {
+    const std::string_view instance = a.subject;
+    return a.is_of_resource &&
+           (instance == resource || instance.substr(0, instance.find(':')) == resource);
+  });
   return found == actions.end() ? nullptr : &*found;
 }
 

@@ -45,6 +45,7 @@ struct Schedule {
   // The actions that can be done, by resource or node.
   std::map<std::string, std::string> runnable() const;
   std::string describe_actions() const;  // "restart app, start web"
+  // Of a cloned resource, that of its first instance which has one.
   const ScheduledAction* action_on(std::string_view resource) const;
   // By resource, where it runs after the actions.
   std::map<std::string, std::set<std::string>> places_afterwards() const;

@@ -117,5 +117,19 @@ TEST_F(ChangePlan, ForecastsTheConstraintsOfAMigrationInATransition) {
   }
 }
 
+TEST_F(ChangePlan, IsUnderWayWhileTheStopOfACloneIsOnlyPlanned) {
+  const FileCluster cluster(path_);
+  cluster.add(R"(<clone id="all"><primitive id="fs" class="ocf" provider="pacemaker" type="Dummy"/>
+              </clone>)",
+              "");
+  cluster.put_in_standby("n2");
+  ClusterOperation operation({.crm = cluster.programs().crm});
+  ASSERT_TRUE(operation.read());
+  EXPECT_TRUE(operation.is_busy_with({"fs"}));
+  cluster.run("./happen -S");
+  ASSERT_TRUE(operation.read());
+  EXPECT_FALSE(operation.is_busy_with({"fs"}));
+}
+
 }  // namespace
 }  // namespace xvm::agent

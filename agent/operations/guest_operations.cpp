@@ -5,6 +5,7 @@
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
+#include "model/placement/overfill.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -59,25 +60,19 @@ void probe_again(ClusterOperation& operation, const std::string& resource, const
   (void)crm.refresh(resource);
 }
 
-// Pacemaker has been told that its node holds it, so that the edit would not stop it.
 std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
                               const OperationOrder& order) {
   const CibSnapshot& s = operation.snapshot();
   if (!s.has_capacity || order.consent.stop) return {};
   const std::string node = operation.node_of(resource);
-  placement::Capacity capacity = pacemaker::read_capacity(s.cib().child("configuration"));
-  placement::MemoryFacts facts = memory_facts(s, memory_attribute(order.crm).read().all);
-  placement::Amounts missing = shortfalls(capacity, facts)[node];
-  for (const placement::DomainMemory& one : facts.reports[node].domains) {
-    if (one.resource != resource || missing[one.pool] == 0 ||
-        capacity.needs[resource][one.pool] <= one.booted_with)
-      continue;
-    return fmt::format(
-        "with its new memory, {} would overfill {} by {} MiB; nothing was changed. Migrate it or "
-        "another guest first, or add --allow-stop",
-        resource, node, missing[one.pool]);
-  }
-  return {};
+  const std::int64_t missing =
+      overfill_by_restart(resource, node, pacemaker::read_capacity(s.cib().child("configuration")),
+                          memory_facts(s, memory_attribute(order.crm).read().all));
+  if (missing == 0) return {};
+  return fmt::format(
+      "with its new memory, {} would overfill {} by {} MiB; nothing was changed. Migrate it or "
+      "another guest first, or add --allow-stop",
+      resource, node, missing);
 }
 
 // Whoever stops all guests is about to cut the power. Returns those that Pacemaker stops too.

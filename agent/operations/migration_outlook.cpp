@@ -182,7 +182,7 @@ LeavePlan describe_leaving(const std::string& node, std::vector<Options> resourc
            goal->action_on(o.resource) == nullptr;
   });
   const std::vector<Situation> all =
-      survey(resources, timeout_ms, crm_mon_path, goal == nullptr ? CrmStatus{} : goal->status);
+      survey(resources, timeout_ms, crm_mon_path, goal == nullptr ? Schedule{} : *goal);
   const auto names_it = [&](const Situation& s) {
     return std::ranges::count(s.nodes, node, &NodeSituation::node) > 0;
   };

@@ -10,6 +10,7 @@ xvm_room(agent_pacemaker
     cleanup_order.cpp
     configured_guests.cpp
     corosync_review.cpp
+    departure.cpp
     pacemaker.cpp
     cluster_plan.cpp
     guest_attribute.cpp

@@ -16,6 +16,7 @@
 #include "agent/pacemaker/agent_call.hpp"
 #include "agent/pacemaker/arrival.hpp"
 #include "agent/pacemaker/cib_review.hpp"
+#include "agent/pacemaker/departure.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/held_guest.hpp"
@@ -289,7 +290,7 @@ void await_job(AgentCall& call, Method method, const LocalFolder& folder, const 
   const std::int64_t before_ms = time.left_ms();
   JobLease(folder).await_and_end(method == Method::hand_over ? call.migrate_target : "",
                                  budget_ms(call));
-  call.waited_ms = before_ms - time.left_ms();
+  call.waited_ms += before_ms - time.left_ms();
 }
 
 Ending run_method(AgentCall call, Method method, const Carrier& carrier, const CallTime& time) {
@@ -379,12 +380,19 @@ void hold_if_migration_failed(const AgentCall& call, Method method, const Ending
   if (!news.empty()) warn(news);
 }
 
-Ending run_migrate_to(const AgentCall& call, const Carrier& carrier, const CallTime& time) {
+Ending run_migrate_to(AgentCall call, const Carrier& carrier, const CallTime& time) {
   const auto crm = [&time] { return CrmClient{}.within(time.bound_ms(8'000)); };
   auto before = std::async(std::launch::async, &CrmClient::circumstances, crm());
+  const Settings settings = take_parameters(call.values).settings;
+  const bool has_job = JobLease({settings.state_folder, call.resource}).kind() != jobs::Lease::none;
+  const std::int64_t left_ms = time.left_ms();
+  if (!has_job && !await_room(crm(), call.resource, call.migrate_target, left_ms))
+    return {err_generic,
+            call.migrate_target + " has no room for the guest until another one has left"};
+  call.waited_ms = left_ms - time.left_ms();
   Ending end = run_method(call, Method::hand_over, carrier, time);
   if (end.code != success || !may_plan_anew(before.get(), crm().circumstances())) return end;
-  const Config config = take_parameters(call.values).settings.config;
+  const Config& config = settings.config;
   const std::string news =
       secure_arrival(crm(), call.resource, call.migrate_target,
                      node::stays_on_failure(config.failover, config.on_migrate_fail));

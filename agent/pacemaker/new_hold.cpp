@@ -7,10 +7,11 @@
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/migration_targets.hpp"
 #include "agent/crm/move_constraint.hpp"
-#include "agent/crm/refusal_mark.hpp"
+#include "agent/crm/placement_edits.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/history/history_log.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "model/placement/overfill.hpp"
 
 #include <chrono>
 #include <thread>
@@ -34,8 +35,9 @@ class HoldAttempts {
     if (before == node::Hold::foreign) return {};
     const pugi::xml_node configuration = configuration_of(document);
     has_dependencies_ = read_dependencies(configuration).involve(hold_.resource);
-    const bool is_alone =
-        !has_dependencies_ && !configuration.child("constraints").child("rsc_colocation");
+    const bool is_alone = !has_dependencies_ &&
+                          !configuration.child("constraints").child("rsc_colocation") &&
+                          !can_be_overfilled(read_capacity(configuration));
     if (is_alone && before != node::Hold::dependency) {
       return {is_ours(before) ? "" : add_hold(crm_.cib(), primitive, hold_for(hold_.cause))};
     }
@@ -87,7 +89,7 @@ class HoldAttempts {
              facts_of({.id = hold_.resource, .nodes = {home}}, refreshed.status, cib).is_drained(),
          .has_untried_target = !pin_.empty(),
          .is_source = !hold_.failed_target.empty() && hold_.failed_target != home,
-         .has_failures = !failed_action(present, hold_.resource).empty()});
+         .has_failed_migration = has_failed_migration(present, hold_.resource)});
     if (verdict != node::HoldVerdict::hold_and_pin) pin_.clear();
     if (is_hold(verdict)) return {};
     if (verdict == node::HoldVerdict::probe_target) {

@@ -91,6 +91,7 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                                       host_goes_down(stop.systemctl) ||
                                       pacemaker_stops(stop.systemctl),
                         .stays = node::stays_on_failure(config.failover, config.on_migrate_fail),
+                        .has_failed_migration = has_failed_migration(cib, resource),
                         .was_failed_by_hand = was_failed_by_hand(record.parent()),
                         .needs_restart = needs_restart(cib, stop.call),
                         .is_recorded = !record.empty(),

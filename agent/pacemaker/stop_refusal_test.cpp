@@ -131,6 +131,8 @@ TEST_F(RefusedStop, IsOneOfAGuestThatCanLeaveByMigration) {
   constraints = ban;
   EXPECT_EQ(refuse(), CallOutcome::ok);
   stop.call.values["on_migrate_fail"] = "shutdown";
+  EXPECT_EQ(refuse(), CallOutcome::ok) << "no migration has failed";
+  here = pending + recorded("last_failure_0", "migrate_to", 7, 1);
   EXPECT_EQ(refuse(), CallOutcome::refused);
 }
 

@@ -1,6 +1,7 @@
 // Capacity on Pacemaker's own scheduler.
 #include "agent/placement/capacity_keeper.hpp"
 
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
 #include "agent/service/testing/file_cluster.hpp"
@@ -113,6 +114,22 @@ TEST_F(KeptCapacity, StartsAGuestThatOnlyAWishKeepsDown) {
   update();
   cluster.run("./crm_resource -r toy --clear && ./happen -S");
   EXPECT_EQ(cluster.node_of("toy"), "n1");
+}
+
+TEST_F(KeptCapacity, AllowsNoHoldOfAGuestThatMakesWay) {
+  cluster.add_third_node();
+  limits["n3"] = 600;
+  cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
+  cluster.prefer("n3", "-INFINITY");
+  update();
+  const auto hold = [this] {
+    return pacemaker::take_hold(cluster.programs().crm, {"toy", node::HoldCause::failed_migration});
+  };
+  cluster.run("cp cib whole && ./happen --node-fail n1");
+  EXPECT_THAT(hold().error, testing::HasSubstr("toy has to make room"));
+  cluster.run("cp whole cib");
+  cluster.put_in_standby("n2");
+  EXPECT_EQ(hold().error, "");
 }
 
 }  // namespace

@@ -112,7 +112,11 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource) {
 const CrmStatus& CrmMon::status() {
   std::call_once(asked_, [this] {
     const CrmClient crm{std::filesystem::path(program_).parent_path(), bound_ms_};
-    auto marks = std::async(std::launch::async, read_marks, crm);
+    auto marks = std::async(std::launch::async, [&]() -> std::optional<Marks> {
+      pugi::xml_document known;
+      if (!known.load_string(known_cib_.c_str())) return read_marks(crm);
+      return marks_in(known.child("cib").child("configuration"));
+    });
     const auto until = std::chrono::steady_clock::now() + std::chrono::milliseconds(bound_ms_);
     auto services = in_background([crm] {
       ServicePresence presence(crm);

@@ -58,8 +58,11 @@ ClusterSight sight_of(const CrmStatus& status, const Resource& resource);
 // It is asked when the first resource wants to know.
 class CrmMon {
  public:
-  explicit CrmMon(std::uint32_t bound_ms, std::string program = crm_mon_path, CrmStatus known = {})
-      : bound_ms_(bound_ms), program_(std::move(program)), status_(std::move(known)) {}
+  explicit CrmMon(std::uint32_t bound_ms, std::string program = crm_mon_path, Schedule known = {})
+      : bound_ms_(bound_ms),
+        program_(std::move(program)),
+        status_(std::move(known.status)),
+        known_cib_(std::move(known.cib)) {}
   const CrmStatus& status();  // without nodes: no cluster answers
   ClusterSight sight_of(const Resource& resource);
 
@@ -68,6 +71,7 @@ class CrmMon {
   std::string program_;
   std::once_flag asked_;
   CrmStatus status_;
+  std::string known_cib_;
   Marks marks_;
   ClusterHealth health_;
   std::set<std::string> without_service_;

@@ -259,7 +259,8 @@ void ask(Questions& questions, Asked& asked, const Options& o, NodeSights& sight
         read_export(folder, sight);
         if (in_cluster) read_decisions_of(sight_of, name, until, sight);
         const auto is_gone = [](const std::string&) { return false; };
-        sight.owner = other_owner(admin, {.resource = name, .uuid = key.uuid}, is_gone);
+        if (!key.uuid.empty())
+          sight.owner = other_owner(admin, {.resource = name, .uuid = key.uuid}, is_gone);
         return sight;
       });
   // Pacemaker is asked once for all; the Resource Group Manager for each, and each may wait.
@@ -484,7 +485,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
 }  // namespace
 
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
-                              const std::string& crm_mon_program, const CrmStatus& known) {
+                              const std::string& crm_mon_program, const Schedule& known) {
   const std::string no_answer =
       fmt::format("no answer in {:.3g} s", static_cast<double>(patience_ms) / 1000);
   const SharedConnections one_for_each_node;

@@ -7,6 +7,7 @@
 
 #include "agent/control/options.hpp"
 #include "agent/crm/crm_mon.hpp"
+#include "agent/crm/schedule.hpp"
 #include "agent/status/questions.hpp"
 #include "agent/status/remarks.hpp"
 #include "agent/status/situation.hpp"
@@ -20,6 +21,6 @@ namespace xvm::agent {
 // `known`: a status that the caller has just read, which spares the runs of crm_mon.
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
                               const std::string& crm_mon = crm_mon_path,
-                              const CrmStatus& known = {});
+                              const Schedule& known = {});
 
 }  // namespace xvm::agent

@@ -61,6 +61,16 @@ struct Pass {
     }
     return true;
   }
+  // With a placement strategy, a start waits for the stops on its node. The real scheduler orders
+  // migrations like that too, unless they form a loop.
+  bool is_load_stopped(NodeId n) const {
+    if (m.v.cluster->placement == PlacementStrategy::by_count) return true;
+    for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
+      const Plan& other = plan(resource_at(i));
+      if (!other.live && (other.stops | other.stops_fired).contains(n)) return false;
+    }
+    return true;
+  }
 
   void migration(ResourceId r, Plan& p) {
     if (p.migrate_from == Progress::wanted && p.migrate_to == Progress::done && room() &&
@@ -100,7 +110,7 @@ struct Pass {
       return;
     }
     const bool safe = being_fenced(part()).empty() || m.v.config(r).kind == ResourceClass::stonith;
-    if (p.blocked || !safe || !is_probed(p) || !room()) return;
+    if (p.blocked || !safe || !is_probed(p) || !is_load_stopped(p.node) || !room()) return;
     p.start = Progress::fired;
     fire(r, p.node, Op::start);
   }

@@ -117,7 +117,10 @@ HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest) {
     if (cost > worst.cost) worst = {cost, resource};
   };
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    note(cost_of_holding(graph.resources[i]), i);
+    const ClusterResource& r = graph.resources[i];
+    note(cost_of_holding(r), i);
+    if (r.is_guest && r.relation != Relation::none && r.is_overfilled_if_held && r.stops_on != 0)
+      note(HoldCost::overfills, i);
   }
   for (const Dependency& d : graph.dependencies) {
     const ClusterResource& dependent = graph.resources[d.dependent];
@@ -141,6 +144,7 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
   if (r.cost >= HoldCost::blocks_leave) return no_hold;
   // The stop would have to kill a guest that libvirt cannot reach, or one that is in transit.
   const bool would_be_killed = r.reason == Reason::self_unknown || r.reason == Reason::unsettled;
+  if (r.cost == HoldCost::overfills && !would_be_killed) return no_hold;
   // Otherwise the hold ends within seconds.
   const bool must_leave = r.planned != Planned::nothing && (r.is_drained || !is_ours(r.constraint));
   if (r.cost == HoldCost::none || !must_leave || would_be_killed ||
@@ -149,9 +153,9 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
   }
   if (r.cost == HoldCost::keeps_down) {
     if (is_stranded(r.reason)) return HoldVerdict::hold;
-    // Once: the pin shows that it has had this chance. So does the failure before a refusal.
+    // Once: the pin shows that it has had this chance. So does a failed migration.
     if (r.has_untried_target && r.constraint == Constraint::none &&
-        (r.cause != HoldCause::refused_stop || !r.has_failures)) {
+        (r.cause != HoldCause::refused_stop || !r.has_failed_migration)) {
       return HoldVerdict::hold_and_pin;
     }
   }

@@ -67,6 +67,7 @@ struct ClusterResource {
   // With the hold that is about to be taken.
   bool runs_if_held = true;
   bool stops_if_held = false;
+  bool is_overfilled_if_held = false;  // its node, by a resource that arrives there
 
   Relation relation = Relation::none;  // set by find_relations()
 };
@@ -114,6 +115,7 @@ enum class HoldCost : std::uint8_t {
   none,
   keeps_down,    // the guest's address, or another guest, cannot run beside the hold
   blocks,        // Pacemaker has to start, stop or recover a resource that would be held
+  overfills,     // Pacemaker would give the memory of a held guest to another one
   blocks_leave,  // Pacemaker would leave such a resource behind on a node where it stops
   is_ignored,    // Pacemaker would stop what the guest needs all the same
 };
@@ -145,10 +147,10 @@ struct HoldRequest {
   HoldCost cost = HoldCost::none;
   Planned planned = Planned::migrate;
   Constraint constraint = Constraint::none;
-  bool is_drained = true;           // see ResourceStatus
-  bool has_untried_target = false;  // it could migrate to a node that has not just failed
-  bool is_source = false;           // its migrate_to has failed
-  bool has_failures = true;         // in Pacemaker's history
+  bool is_drained = true;            // see ResourceStatus
+  bool has_untried_target = false;   // it could migrate to a node that has not just failed
+  bool is_source = false;            // its migrate_to has failed
+  bool has_failed_migration = true;  // in Pacemaker's history
 };
 
 enum class HoldVerdict : std::uint8_t {

@@ -20,8 +20,9 @@ struct StopOrder {
   Fate without_failures = Fate::shuts_down;
   bool is_requested = false;  // the guest is disabled or deleted
   bool is_quorate = true;
-  bool node_stops = false;  // Pacemaker or the host: a held guest would be left behind
-  bool stays = true;        // see stays_on_failure()
+  bool node_stops = false;           // Pacemaker or the host: a held guest would be left behind
+  bool stays = true;                 // see stays_on_failure()
+  bool has_failed_migration = true;  // nothing else permits the reboot of one that does not stay
   bool was_failed_by_hand = false;
   bool needs_restart = false;  // for a changed parameter
   // As pending. Otherwise on-fail could be restored before Pacemaker hears of the failure.
@@ -37,7 +38,7 @@ constexpr bool refuses_stop(const StopOrder& o) {
   const bool risks_fencing = !o.is_recorded || !o.can_block;
   if (is_wanted || risks_fencing || !o.is_quorate || o.node_stops) return false;
   return o.is_held_with_other || o.without_failures == Fate::stays ||
-         (o.without_failures == Fate::migrates && o.stays);
+         (o.without_failures == Fate::migrates && (o.stays || !o.has_failed_migration));
 }
 
 struct RefusalView {

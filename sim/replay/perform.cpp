@@ -84,6 +84,9 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
       for (const AffinityOption& a : o.affinities) f.pacemaker.after.push_back(a.to);
       return;
     case memory: f.pacemaker.memory = o.number; return;
+    case priority:
+      f.pacemaker.priority = static_cast<std::uint8_t>(std::min<unsigned>(o.number, 255));
+      return;
     case order_kind: f.pacemaker.has_optional_orders = o.number == 1; return;
     case filesystem: f.pacemaker.needs_storage = o.number == 1; return;
     case address: f.pacemaker.has_address = o.number == 1; return;

@@ -43,6 +43,7 @@ enum class OptionWord : std::uint8_t {
   affinity,
   after,
   memory,
+  priority,
   order_kind,
   filesystem,
   address,

@@ -302,6 +302,7 @@ constexpr std::array options{
     OptionRow{affinity, "affinity", Place::domain, affinities, "", "others, as RG_affinities spells them: `+web`, `-web`, `+++web`"},
     OptionRow{after, "after", Place::domain, domains, "", "starts after these and stops before them (Pacemaker: `rsc_order`)"},
     OptionRow{memory, "memory", Place::domain, count, "", "Pacemaker: utilization, of the capacity `node-memory`"},
+    OptionRow{priority, "priority", Place::domain, count, "", "Pacemaker: the higher one gets the room"},
     OptionRow{order_kind, "order-kind", Place::domain, choice, "mandatory|optional", "Pacemaker: of `after`; `xvm protect --after` writes `optional`"},
     OptionRow{filesystem, "filesystem", Place::domain, choice, "no|yes", "Pacemaker: it is ordered after the cluster's cloned Filesystem, and colocated with it"},
     OptionRow{address, "address", Place::domain, choice, "no|yes", "Pacemaker: an IPaddr2 is ordered after it, and colocated with it"},

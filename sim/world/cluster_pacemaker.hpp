@@ -331,7 +331,8 @@ bool take_hold(W& w, const NewHold& hold, Scratch& s) {
   auto& control = w.controls[hold.domain];
   const auto is_colocated = [](const auto& r) { return r.config.colocation_count != 0; };
   const bool is_alone = !has_dependencies(w, hold.domain) &&
-                        std::ranges::none_of(w.pacemaker.resources, is_colocated);
+                        std::ranges::none_of(w.pacemaker.resources, is_colocated) &&
+                        w.pacemaker.cluster.placement == pacemaker::PlacementStrategy::by_count;
   if (!w.has_service || is_alone) {
     if (w.has_service && before != node::Hold::none) return true;
     if (w.has_service) control.hold = hold_for(hold.cause);

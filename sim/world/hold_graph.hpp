@@ -119,6 +119,9 @@ class HoldGraph {
       r.runs_if_held = starts || (r.nodes != 0 && stops.empty());
       r.stops_if_held = !(stops & pacemaker::members(p, side_)).empty() && !is_live;
     });
+    const NodeSet overfilled = overfilled_by_plan(p);
+    for (unsigned d = 0; d < count_; ++d)
+      guest(d).is_overfilled_if_held = (guest(d).nodes & overfilled.bits()) != 0;
   }
 
   bool has_changed() const {
@@ -156,6 +159,25 @@ class HoldGraph {
     r.node_will_stop = !(nodes & leaving).empty();
     for (const NodeId n : nodes)
       r.node_stops |= is_member(n) && w_.pacemaker.nodes[index(n)].shuts_down;
+  }
+
+  NodeSet overfilled_by_plan(const State& p) const {
+    NodeSet nodes;
+    if (p.cluster.placement == pacemaker::PlacementStrategy::by_count) return nodes;
+    for (const NodeId n : pacemaker::members(p, side_)) {
+      unsigned used = 0;
+      bool has_arrival = false;
+      for (unsigned d = 0; d < count_; ++d) {
+        const pacemaker::Plan& plan = p.plans[side_][d];
+        const bool is_here = (resources_[d].nodes & NodeSet::of(n).bits()) != 0;
+        const bool starts =
+            has_action(plan) && plan.start != pacemaker::Progress::none && plan.node == n;
+        has_arrival |= starts && !is_here;
+        if (starts || (is_here && !plan.stops.contains(n))) used += p.resources[d].config.memory;
+      }
+      if (has_arrival && used > p.nodes[index(n)].memory) nodes = nodes.with(n);
+    }
+    return nodes;
   }
 
   static void forget_instances_left_behind(State& p) {

@@ -42,10 +42,7 @@ JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
       .is_drained =
           p.nodes[index(hold.home)].standby || p.resources[hold.domain].bans.contains(hold.home),
       .is_source = hold.failed_target != NodeId::none && hold.failed_target != hold.home,
-      .has_failures = std::ranges::any_of(w.pacemaker.cells[hold.domain], [](const auto& cell) {
-        return cell.failures != 0 || cell.migrate_to.result == pacemaker::Result::failed ||
-               cell.migrate_from.result == pacemaker::Result::failed;
-      })};
+      .has_failed_migration = has_failed_migration(w.pacemaker, hold.domain)};
   node::lift_holds(holds.graph(), hold.domain);
   holds.write_holds(p);
   NodeSet targets = migration_targets(p, side, hold.domain);

@@ -82,6 +82,14 @@ bool has_pending_action(const State& p, unsigned side, unsigned domain) {
 }
 
 template <class State>
+bool has_failed_migration(const State& p, unsigned domain) {
+  return std::ranges::any_of(p.cells[domain], [](const pacemaker::Cell& cell) {
+    return cell.migrate_to.result == pacemaker::Result::failed ||
+           cell.migrate_from.result == pacemaker::Result::failed;
+  });
+}
+
+template <class State>
 bool has_traces(const State& p, unsigned side, unsigned domain) {
   const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
   return !status.failed.empty() || status.active.size() > 1 ||

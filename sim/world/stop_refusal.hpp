@@ -41,6 +41,7 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
        .is_quorate = may_act(at.w, side),
        .node_stops = pacemaker_stops(at.w, at.node),
        .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
+       .has_failed_migration = has_failed_migration(p, at.domain),
        .is_held_with_other =
            node::follows_held_guest(holds.graph().dependencies, at.domain,
                                     [&](std::size_t r) { return holds.guest(r).hold; })});

@@ -258,8 +258,9 @@ class Configuration {
                        R"(<op id="{0}-monitor" name="monitor" interval="6s" timeout="60s"/>)"
                        "</operations></primitive>",
                        d.name, parameters(d),
-                       value(d.name, "allow-migrate", migrates ? "true" : "false"), needs,
-                       operations);
+                       value(d.name, "allow-migrate", migrates ? "true" : "false") +
+                           value(d.name, "priority", fmt::format("{}", number(d, priority, 0))),
+                       needs, operations);
   }
 
   // A node list is an order of location scores that any stickiness outweighs.
