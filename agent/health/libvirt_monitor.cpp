@@ -67,6 +67,10 @@ class LibvirtMonitor::Rounds {
     const std::scoped_lock lock(mutex_);
     uuids_ = std::move(uuids);
     std::erase_if(frozen_since_s_, [this](const auto& one) { return !uuids_.contains(one.first); });
+    // While this process or its host stood still, nobody has asked.
+    const std::int64_t gap_s = uptime_s() - std::exchange(looked_s_, uptime_s());
+    if (gap_s >= 2 * round_every_s)
+      answered_s_ = std::min(looked_s_, answered_s_ + gap_s - round_every_s);
     LibvirtHealth health;
     if (uptime_s() - answered_s_ >= node::unresponsive_after_s + round_every_s)
       health.error = error_.empty() ? "it hangs" : error_;
@@ -152,6 +156,7 @@ class LibvirtMonitor::Rounds {
   std::set<std::string> uuids_;
   std::map<std::string, std::int64_t> frozen_since_s_;
   std::int64_t answered_s_ = uptime_s();
+  std::int64_t looked_s_ = uptime_s();
   std::string error_;
 };
 

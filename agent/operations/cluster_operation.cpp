@@ -220,10 +220,18 @@ void ClusterOperation::settle(const ResourceNames& resources) {
   if (has_acted) (void)follow(resources, is_idle);
 }
 
+// Begun anew now and then, as by the service: a task refreshes only once, and a monitor that
+// Pacemaker had already sent can fail after that.
 TaskResult ClusterOperation::run(node::TaskRun task, const std::string& resource,
                                  const std::string& node) {
-  return run_task(task,
-                  {.resource = resource, .crm = order_.crm, .deadline = deadline_, .node = node});
+  for (;;) {
+    const Deadline until = std::min(deadline_, in_seconds(15));
+    TaskResult result =
+        run_task(task, {.resource = resource, .crm = order_.crm, .deadline = until, .node = node});
+    const bool is_over =
+        result.run.end == node::TaskEnd::done || result.run.stage == node::Stage::beginning;
+    if (is_over || !has_passed(until) || has_passed(deadline_)) return result;
+  }
 }
 
 node::ResourceStatus ClusterOperation::status_of(const std::string& resource) const {

@@ -131,5 +131,15 @@ TEST_F(ChangePlan, IsUnderWayWhileTheStopOfACloneIsOnlyPlanned) {
   EXPECT_FALSE(operation.is_busy_with({"fs"}));
 }
 
+TEST_F(ChangePlan, EndsAHoldWhoseFailureHasOutlastedTheRefresh) {
+  const FileCluster cluster(path_);
+  ASSERT_EQ(pacemaker::take_hold(cluster.programs().crm, {"web-rs"}).error, "");
+  cluster.fail();
+  cluster.command("crm_resource", "mkdir once || ./cibadmin -R --scope status --xml-file well");
+  ClusterOperation operation({.crm = cluster.programs().crm, .timeout_s = 100});
+  operation.settle({"web-rs"});
+  EXPECT_EQ(operation.status_of("web-rs").hold, node::Hold::none);
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -4,8 +4,11 @@
 BUILD=${XVM_BUILD:-$(dirname "$CI")/build/release}
 
 # package_pack: sets PACKAGE. What the target 'deb' made is taken while no program is newer.
+# XVM_PACKAGE names another package.
 package_pack() {
   local work=$LAB/package log=$LAB/package.log packed programs
+  PACKAGE=${XVM_PACKAGE:-}
+  [[ -z $PACKAGE ]] || return 0
   packed=("$BUILD"/SUNWscxvm_*.deb)
   PACKAGE=${packed[0]}
   programs=("$BUILD"/bin/{control_xvm,guest,ppkssh,xvm,xvm_toolstack,xvm_register})

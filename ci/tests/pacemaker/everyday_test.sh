@@ -246,6 +246,8 @@ drains_while_the_service_is_late() {
   same "$code" 0
   on n1 xvm history --json --since "$((SECONDS - began))s" | grep -c migration-failed
   same "$(place web) $(place db) $(boots)" "n2 n2 $before"
+  sleep 3
+  fails on n1 journalctl --quiet --unit ha-xvm --since -15s --grep 'libvirt does not answer'
   on n1 xvm undrain n1
   is_well
 }

@@ -1,30 +1,19 @@
 #!/bin/bash
 # rolling_upgrade_test.sh COMMIT [cluster|folder]: a guest that the release of that commit started
 # migrates between it and this build, stays where it is when a migration fails in the half-upgraded
-# cluster, and fails over. The old package is built once, from the history.
+# cluster, and fails over.
 # Exit codes as ci/lab: 3 where no cluster can be made, or the history lacks the commit.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 RELEASE=${1:?the commit of a release} RECORDS=${2:-cluster}
-OLD=$PWD/ci/cache/release-$RELEASE.deb
+OLD=$(ci/tests/pacemaker/released_package.sh "$RELEASE")
 lab() { ci/lab --lab "upgrade-$RELEASE" "$@"; }
 on() { lab shell "$@"; }
 BASE=$(mktemp -d)
 POLL_S=1
 # shellcheck source=ci/nodes/checks.sh
 . ci/nodes/checks.sh
-
-build_old() {
-  mkdir -p "$BASE/old" "${OLD%/*}"
-  git archive "$RELEASE" | tar -x -C "$BASE/old" ||
-    { echo "not possible here: the history has no commit $RELEASE" && exit 3; }
-  cmake -S "$BASE/old" --preset release -DCMAKE_CXX_FLAGS_RELWITHDEBINFO='-O0 -DNDEBUG -w' \
-    -DXVM_UNIT_TESTS=OFF -DXVM_BENCHMARKS=OFF -DXVM_LAB_BUILD=ON >/dev/null
-  cmake --build "$BASE/old/build/release" --target deb >/dev/null
-  mv "$BASE/old/build/release"/*.deb "$OLD"
-}
-[[ -e $OLD ]] || build_old
 
 down_at_the_end lab down
 lab up --nodes 2 --guests '' --records "$RECORDS" || exit
