@@ -372,7 +372,9 @@ class ProtectWriter {
     if (plan_.encrypts && guest.migrates) {
       // On a single connection, GnuTLS can crash QEMU when it renews the key (QEMU issue 1937).
       recommended.guest.parameters.push_back({"migrate_tls", "true"});
-      recommended.guest.parameters.push_back({"migrate_parallel", "2"});
+      // One core encrypts each. For a small guest, more handshakes gain nothing.
+      recommended.guest.parameters.push_back(
+          {"migrate_parallel", guest.memory_mib < 2048 ? "2" : "8"});
     }
     for (pacemaker::PlannedOperation& operation : recommended.guest.operations) {
       if (operation.name == "migrate_to")

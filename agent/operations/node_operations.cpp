@@ -240,7 +240,8 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     operation.outcome.warnings.push_back("without " + node +
                                          " the cluster loses quorum, and may stop all guests");
   LeavePlan plan;
-  const auto review = [&] {
+  const auto review = [&]() -> std::string {
+    if (!drain.can_describe()) return "cannot predict what happens to that resource";
     if (plan.node.empty() || plan.planned != operation.outcome.planned) {
       if (!plan.node.empty()) order.tell("the cluster has changed: planning again");
       plan = drain.describe(operation.snapshot().schedule_of(operation.plan().goal));

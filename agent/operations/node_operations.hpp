@@ -15,6 +15,7 @@ struct DrainOrder {
   std::string node{};
   node::Consent consent{};
   bool costs_quorum = false;  // a reboot of the node
+  std::function<bool()> can_describe = [] { return true; };
   DescribeDrain describe = [](const Schedule&) { return LeavePlan{}; };
   std::function<bool(const std::string& resource, const std::string& node)> can_boot =
       [](const std::string&, const std::string&) { return false; };

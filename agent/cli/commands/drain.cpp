@@ -18,6 +18,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <future>
 
 namespace xvm::agent {
 namespace {
@@ -67,18 +68,21 @@ Outcome drain(DrainRequest& request) {
   ResourceNames none;
   if (std::string wrong = prepare_operation(request.operation, none); !wrong.empty())
     return {.error = std::move(wrong)};
-  const auto wanted = wanted_resources(request.operation.locations, {});
-  if (!wanted || wanted->has_unusable)
-    return {.error = "cannot predict what happens to that resource"};
+  // Beside the first run of the scheduler.
+  const auto wanted =
+      std::async(std::launch::async, [&] {
+        return wanted_resources(request.operation.locations, {}).value_or(WantedResources{});
+      }).share();
   const auto prepared = [&](const std::string& resource) {
-    const auto options = std::ranges::find(wanted->usable, resource, &Options::resource);
-    return options == wanted->usable.end() ? std::nullopt
-                                           : std::optional(prepare_resource(*options));
+    const auto options = std::ranges::find(wanted.get().usable, resource, &Options::resource);
+    return options == wanted.get().usable.end() ? std::nullopt
+                                                : std::optional(prepare_resource(*options));
   };
   DrainOrder order{.node = request.node, .consent = request.consent};
   order.costs_quorum = quorum_may_need(ask_quorum(5'000), request.node);
+  order.can_describe = [&] { return !wanted.get().has_unusable; };
   order.describe = [&](const Schedule& goal) {
-    LeavePlan plan = describe_leaving(request.node, wanted->usable, &goal, 10'000);
+    LeavePlan plan = describe_leaving(request.node, wanted.get().usable, &goal, 10'000);
     if (!request.operation.as_json) print_drain_plan(request, plan);
     return plan;
   };
