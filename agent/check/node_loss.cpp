@@ -310,7 +310,7 @@ class LossReview {
         chosen = room_.node_despite_rules(guest.resource, answers_.losses.at(failed));
       const std::string place = listed(guest, loss.place[guest.resource]);
       if (listed(guest, failed) != guest.home && place != guest.home)
-        guest.makes_way_after.push_back(listed(guest, failed));
+        note_making_way(guest, failed);
       if (place.empty() && !is_held && lacks_room(guest, failed)) {
         is_simulated |= listed(guest, failed) == guest.home;
         continue;
@@ -341,6 +341,19 @@ class LossReview {
     cluster_.findings.push_back(
         {Severity::unknown, guest.resource, "",
          "crm_simulate did not tell what happens if " + guest.home + " fails"});
+  }
+
+  void note_making_way(ObservedGuest& guest, const std::string& failed) {
+    guest.makes_way_after.push_back(listed(guest, failed));
+    const ScheduledAction* action = answers_.losses.at(failed).action_on(guest.resource);
+    if (action == nullptr || action->action != "move" || action->is_blocked ||
+        waits_to_leave(guest))
+      return;
+    cluster_.findings.push_back(
+        {Severity::warning, guest.resource, "",
+         fmt::format("if {} fails, it is shut down on {} and boots on {}, for another guest's "
+                     "sake; see xvm capacity and xvm rule",
+                     failed, action->from, action->to)});
   }
 
   bool lacks_room(const ObservedGuest& guest, const std::string& failed) {

@@ -164,5 +164,22 @@ TEST(NodeLoss, ASimulationThatFailedIsUnknown) {
   EXPECT_EQ(judge_failovers(cluster).guests.at(0).recovers, Recovery::unknown);
 }
 
+TEST(NodeLoss, WarnsOfTheRebootOfAGuestOnAnotherNode) {
+  const auto warns_of = [](const char* action) {
+    ObservedCluster cluster{
+        .guests = {{.resource = "web", .home = "n1", .nodes = {"n1", "n2", "n3"}}}};
+    const ScheduledAction away{.subject = "web", .action = action, .to = "n3", .from = "n1"};
+    apply_losses({.cib = "<cib><configuration><resources><primitive id='web'/></resources>"
+                         "</configuration></cib>",
+                  .losses = {{"n2", Schedule{.actions = {away}}}}},
+                 cluster);
+    return std::ranges::any_of(cluster.findings, [](const CheckFinding& found) {
+      return found.text.starts_with("if n2 fails, it is shut down on n1 and boots on n3");
+    });
+  };
+  EXPECT_TRUE(warns_of("move"));
+  EXPECT_FALSE(warns_of("migrate"));
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -7,6 +7,7 @@
 #include "agent/crm/move_constraint.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/resource_history.hpp"
+#include "agent/crm/rules.hpp"
 #include "model/placement/overfill.hpp"
 
 #include <fmt/format.h>
@@ -121,20 +122,40 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
     r->stops_on |= bit_of(a.from);
     r->would_run = !a.to.empty();
   }
+  find_displaced(next);
   return next.trouble;
+}
+
+void HoldGraph::find_displaced(const Schedule& next) {
+  const placement::Capacity capacity = read_capacity(configuration_of(next_));
+  if (!can_be_overfilled(capacity)) return;
+  placement::MemoryFacts facts{.places = status_.places()};
+  for (const ScheduledAction& a : next.actions) {
+    if (!capacity.guests.contains(a.subject) || !positions_.contains(a.subject)) continue;
+    const CibValues values(configuration_of(next_),
+                           dependencies_.primitives[position_of(a.subject)]);
+    facts.priorities[a.subject] = parse_score(values.meta("priority"));
+  }
+  for (const std::string& guest : displaced_guests(capacity, facts, next.places_afterwards()))
+    resource(guest).is_overfilled_if_held = true;
+}
+
+void HoldGraph::reserve_room(const std::string& guest, const std::string& home) {
+  placement::MemoryFacts facts{.places = status_.places()};
+  facts.places[guest] = {home};
+  for (const CrmResource& seen : status_.resources) {
+    const node::ClusterResource* r = find(seen.id);
+    if (r != nullptr && r->is_guest && (!seen.managed || r->hold != node::Hold::none))
+      facts.unmanaged_guests.insert(seen.id);
+  }
+  write_edits(configuration_of(next_),
+              reserve_unmanaged(read_capacity(configuration_of(next_)), facts));
 }
 
 std::string HoldGraph::forecast_hold(const CrmClient& crm) {
   write_holds();
   const Schedule next = crm.schedule(to_raw_xml(next_cib()));
-  std::uint64_t overfilled = 0;
-  for (const std::string& node : overfilled_nodes(read_capacity(configuration_of(next_)),
-                                                  status_.places(), next.places_afterwards()))
-    overfilled |= bit_of(node);
-  for (node::ClusterResource& r : resources_) {
-    r.runs_if_held = r.nodes != 0;
-    r.is_overfilled_if_held = (r.nodes & overfilled) != 0;
-  }
+  for (node::ClusterResource& r : resources_) r.runs_if_held = r.nodes != 0;
   for (const ScheduledAction& a : next.actions) {
     node::ClusterResource* r = find(a.subject);
     if (r == nullptr || !a.is_of_resource || a.is_blocked) continue;

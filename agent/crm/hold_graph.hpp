@@ -41,6 +41,8 @@ class HoldGraph {
   bool are_outdated() const;
   std::map<std::string, std::string> explain_reboots();
 
+  // With a new hold: no other guest gets the memory of those that are held.
+  void reserve_room(const std::string& guest, const std::string& home);
   // A copy of the CIB, for further changes that are committed with the holds.
   pugi::xml_node next_cib() const { return next_.child("cib"); }
   // In one change, unless the configuration or the members have changed. Returns why it failed.
@@ -52,6 +54,7 @@ class HoldGraph {
   std::uint64_t bit_of(const std::string& node) const;
   node::Planned planned_by(const ScheduledAction& action) const;
   void read_status(const Schedule& schedule, const std::string& leaving);
+  void find_displaced(const Schedule& next);
   void write_holds();
   void forget_instances_left_behind();
 

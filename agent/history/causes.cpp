@@ -112,6 +112,10 @@ const HistoryRecord* Causes::command_for(const HistoryRecord& action) {
   while (command != commands_.begin()) {
     --command;
     if (typed_at(*command) + 2 * longest_command_ms < action.at_ms) break;
+    // An undrain that was killed has no known end, but brings back only what a drain has moved.
+    const bool is_open_undrain = command->record->words.front() == "undrain" &&
+                                 command->until_ms == typed_at(*command) + longest_command_ms;
+    if (is_open_undrain && drained_from_[action.resource] != action.subject) continue;
     if (command->until_ms >= action.since_ms && asks_for(*command->record, action) &&
         command->explained.emplace(action.resource, action.type).second) {
       return command->record;
@@ -135,6 +139,7 @@ Cause Causes::of(const HistoryRecord& action) {
       action.type == EventType::stopped && holds(EventType::disabled, action.resource, action);
   if (const HistoryRecord* command = command_for(action)) {
     const std::string& verb = command->words.front();
+    if (verb == "drain") drained_from_[action.resource] = action.node;
     const bool stays_off = verb == "stop" || verb == "shutdown";
     // Somebody else has stopped a guest that was only to move.
     if (stays_off || verb == "restart" || !is_disabled) return {typed_command(*command), stays_off};

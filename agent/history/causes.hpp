@@ -42,6 +42,7 @@ class Causes {
   bool holds(EventType on, const std::string& subject, const HistoryRecord& action) const;
 
   std::vector<Command> commands_;
+  std::map<std::string, std::string> drained_from_;  // by resource
   // By the type that switches it on, and the node or resource: when it went on or off.
   std::map<std::pair<EventType, std::string>, std::map<std::uint64_t, bool>> switches_;
 };

@@ -246,5 +246,16 @@ TEST_F(Story, NamesTheWatchdogAndNotWhatItDid) {
                                   "restarted on n1: its watchdog had fired; down for about 3.0 s"));
 }
 
+TEST_F(Story, BlamesAKilledUndrainOnlyForTheReturnOfADrainedGuest) {
+  type({"drain", "n1"}, 90, command_succeeded, 110);
+  web(migrated, 100, "n1").subject = "n2";
+  of_node(command, 200, "n2").words = {"undrain", "n1"};
+  web(migrated, 210, "n2").subject = "n1";
+  EXPECT_THAT(told().back(), HasSubstr("undrain"));
+  of_node(command, 300, "n2").words = {"undrain", "n3"};
+  web(migrated, 900, "n1").subject = "n3";
+  EXPECT_THAT(told().back(), Not(HasSubstr("undrain")));
+}
+
 }  // namespace
 }  // namespace xvm::agent

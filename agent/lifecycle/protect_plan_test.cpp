@@ -157,12 +157,15 @@ TEST_F(Protection, DoesNotLetPacemakerMigrateWhatCannot) {
   EXPECT_FALSE(first().migrates);
 }
 
-TEST_F(Protection, GivesALargeGuestTheTimeToMigrate) {
+TEST_F(Protection, GivesALargeGuestTheTimeAndTheConnectionsToMigrate) {
   define("n1", "web");
   define("n1", "db").definition =
       "<domain type='kvm'><name>db</name><uuid>7d1f0c52-3b0e-4a52-9c41-5d2f6a8e9b10</uuid><memory "
       "unit='GiB'>64</memory></domain>";
+  for (auto& [name, node] : facts.inventory) node.has_migration_certificates = true;
   const std::string cib = next().configuration;
+  EXPECT_EQ(count_in_cib(cib, "//*[@id='web']//*[@name='migrate_parallel'][@value='2']"), 1);
+  EXPECT_EQ(count_in_cib(cib, "//*[@id='db']//*[@name='migrate_parallel'][@value='8']"), 1);
   EXPECT_EQ(count_in_cib(cib, "//*[@id='web']//op[@name='migrate_to'][@timeout='600s']"), 1);
   EXPECT_EQ(count_in_cib(cib, "//*[@id='db']//op[@name='migrate_to'][@timeout='2400s']"), 1);
 }

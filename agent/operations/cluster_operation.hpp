@@ -57,6 +57,8 @@ class ClusterOperation {
              const Review& review = {});
   // The same for edits. The guests that have to move for them migrate first, by jobs.
   bool configure(const Editor& editor, const Review& review = {});
+  // For the changes that are applied from now on.
+  void set_editor(Editor editor) { editor_ = std::move(editor); }
   // Of the last apply().
   jobs::Submission submission() const { return plan_.submission; }
   const ResourceNames& planned_guests() const { return planned_guests_; }

@@ -229,7 +229,14 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
       return operation.outcome;
   }
   const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;
-  if (!operation.apply({.command = command}, guests)) return operation.outcome;
+  operation.set_editor([&](const CibSnapshot& s) {
+    placement::MemoryFacts facts = memory_facts(s, {});
+    for (const std::string& guest : guests) facts.unmanaged_guests.erase(guest);
+    if (is_on) facts.unmanaged_guests.insert(guests.begin(), guests.end());
+    return reserve_unmanaged(pacemaker::read_capacity(s.cib().child("configuration")), facts);
+  });
+  if (!operation.apply({.command = command, .consent = order.consent}, guests))
+    return operation.outcome;
   operation.settle(guests);
   for (const std::string& resource : guests) {
     const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));

@@ -18,10 +18,6 @@ placement::DepartureMove look_at_target(const CrmClient& crm, placement::Departu
   if (!can_be_overfilled(capacity)) return placement::DepartureMove::migrate;
   const CrmStatus status = crm.status().value_or(CrmStatus{});
   departure.places = status.places();
-  // After a failed migration, Pacemaker lists a guest on its target too.
-  for (const CrmResource& other : status.resources) {
-    if (other.failed && other.nodes.size() > 1) departure.places.erase(other.id);
-  }
   for (const auto& [resource, operation, target] : pending_actions(document.child("cib"), status)) {
     if (operation == "migrate_to") departure.places[resource].insert(target);
     if (operation == "stop") departure.stopping.insert(resource);

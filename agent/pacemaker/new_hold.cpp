@@ -114,6 +114,7 @@ class HoldAttempts {
     if (owner_of_constraint(tried) == node::Constraint::temporary)
       tried.parent().remove_child(tried);
     if (!pin_.empty()) add_pin_in_place(holds.next_cib(), hold_.resource, pin_);
+    holds.reserve_room(hold_.resource, home_in(present.status));
     return holds.write(crm_);
   }
 

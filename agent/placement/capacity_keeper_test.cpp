@@ -132,5 +132,15 @@ TEST_F(KeptCapacity, AllowsNoHoldOfAGuestThatMakesWay) {
   EXPECT_EQ(hold().error, "");
 }
 
+TEST_F(KeptCapacity, GivesAWaitingGuestNoRoomOfOneThatIsHeldAndRefreshed) {
+  update();
+  cluster.put_in_standby("n2");
+  cluster.run("./happen -S");
+  const CrmClient crm = cluster.programs().crm;
+  ASSERT_EQ(pacemaker::take_hold(crm, {"web-rs"}).error, "");
+  ASSERT_EQ(crm.forget_history("web-rs", "n1").note, "");
+  EXPECT_EQ(crm.read().describe_actions(), "");
+}
+
 }  // namespace
 }  // namespace xvm::agent

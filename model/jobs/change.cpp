@@ -221,6 +221,14 @@ class ChangePlanner {
       p_.next.resources[r].is_unmanaged &= is_on && !change_.is_forced;
     }
     p_.goal = p_.next;
+    // The edits keep or free the room of these guests. The service frees it, once none is held.
+    p_.goal.edits = change_.edits;
+    if (is_on) p_.next = p_.goal;
+    if (is_on || change_.edits.attributes.empty()) return;
+    for (const Resource r : p_.guests) {
+      if (is_ours(s_.resources[r].hold)) forecast_release(r, 0);
+    }
+    ask_consent(s_.forecast(p_.goal));
   }
 
   // Returns the plan; none while the change has to wait.

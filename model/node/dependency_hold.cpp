@@ -119,8 +119,7 @@ HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest) {
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
     const ClusterResource& r = graph.resources[i];
     note(cost_of_holding(r), i);
-    if (r.is_guest && r.relation != Relation::none && r.is_overfilled_if_held && r.stops_on != 0)
-      note(HoldCost::overfills, i);
+    if (r.relation != Relation::none && r.is_overfilled_if_held) note(HoldCost::overfills, i);
   }
   for (const Dependency& d : graph.dependencies) {
     const ClusterResource& dependent = graph.resources[d.dependent];
@@ -217,7 +216,7 @@ bool gives_way(DependencyGraph graph, std::size_t guest) {
   // That node may be gone before the change takes effect, and would then be fenced.
   if (obstacle.cost == HoldCost::blocks_leave)
     return !graph.resources[obstacle.resource].node_stops;
-  return has_target || obstacle.cost == HoldCost::blocks;
+  return has_target || obstacle.cost == HoldCost::blocks || obstacle.cost == HoldCost::overfills;
 }
 
 void revise_holds(DependencyGraph graph) {

@@ -1,6 +1,7 @@
 #include "model/placement/capacity.hpp"
 
 #include "model/placement/fallback.hpp"
+#include "model/placement/overfill.hpp"
 
 #include <algorithm>
 
@@ -59,6 +60,16 @@ std::set<std::string> ignored_attributes(const Capacity& capacity) {
   return names;
 }
 
+std::set<std::string> pools_of(const Capacity& capacity) {
+  std::set<std::string> pools{memory_name};
+  for (const auto& [resource, needs] : capacity.needs) {
+    for (const auto& [name, amount] : needs) {
+      if (is_ours(name)) pools.insert(name);
+    }
+  }
+  return pools;
+}
+
 constexpr const char* movable_prefix = "movable-";
 
 Capacity without_movable_pools(Capacity capacity) {
@@ -71,21 +82,19 @@ Capacity without_movable_pools(Capacity capacity) {
 }
 
 // Pacemaker gives the room of an unmanaged guest to a higher priority, and then cannot stop it.
-// So the other guests also have to fit into a second pool, which lacks that room.
-void add_movable_pools(Capacity& next, const std::set<std::string>& pools,
-                       const MemoryFacts& facts) {
+// After a failed migration or a refresh, it gives that room to anybody. So the other guests also
+// have to fit into a second pool, which lacks that room.
+void add_movable_pools(Capacity& next, const MemoryFacts& facts) {
   Places fixed = facts.places;
   std::erase_if(fixed,
                 [&](const auto& one) { return !facts.unmanaged_guests.contains(one.first); });
-  const auto is_outranked = [&](const auto& one) {
-    return std::ranges::any_of(facts.priorities, [&](const auto& other) {
-      return !fixed.contains(other.first) && other.second > facts.priorities.at(one.first);
-    });
-  };
-  if (std::ranges::none_of(fixed, is_outranked)) return;
-  for (const std::string& pool : pools) {
-    for (auto& [node, amounts] : next.nodes)
-      amounts[movable_prefix + pool] = amounts[pool] - amount_in(used_on(node, next, fixed), pool);
+  if (fixed.empty() || !can_be_overfilled(next)) return;
+  for (const std::string& pool : pools_of(next)) {
+    for (auto& [node, amounts] : next.nodes) {
+      const std::int64_t used = amount_in(used_on(node, next, facts.places), pool);
+      amounts[movable_prefix + pool] =
+          std::max(amount_in(amounts, pool), used) - amount_in(used_on(node, next, fixed), pool);
+    }
     for (auto& [resource, needs] : next.needs) {
       if (needs.contains(pool) && !fixed.contains(resource))
         needs[movable_prefix + pool] = needs[pool];
@@ -143,12 +152,7 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
   if (!present.settings) return {};
   Capacity next = without_movable_pools(present);
   update_needs(next, facts);
-  std::set<std::string> pools{memory_name};
-  for (const auto& [resource, needs] : next.needs) {
-    for (const auto& [name, amount] : needs) {
-      if (is_ours(name)) pools.insert(name);
-    }
-  }
+  const std::set<std::string> pools = pools_of(next);
   std::set<std::string> ignored;
   if (present.strategy.empty() || present.is_strategy_ours) ignored = ignored_attributes(next);
   for (auto& [node, amounts] : next.nodes) {
@@ -165,7 +169,13 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
   }
   if (next.strategy.empty()) next.strategy = "utilization";
   next.fallbacks = choose_fallbacks(next, facts);
-  add_movable_pools(next, pools, facts);
+  add_movable_pools(next, facts);
+  return differences(present, next);
+}
+
+Edits reserve_unmanaged(const Capacity& present, const MemoryFacts& facts) {
+  Capacity next = without_movable_pools(present);
+  add_movable_pools(next, facts);
   return differences(present, next);
 }
 

@@ -66,6 +66,8 @@ struct MemoryFacts {
 
 // No node gets less than its guests need now: bookkeeping stops none of them.
 Edits update_capacity(const Capacity& present, const MemoryFacts& facts);
+// Only what keeps the room of unmanaged guests. It needs no other facts than those and the places.
+Edits reserve_unmanaged(const Capacity& present, const MemoryFacts& facts);
 Edits remove_capacity(const Capacity& present);
 
 struct Overcommitment {

@@ -11,6 +11,14 @@ bool fits(const std::string& resource, const std::string& node, const Capacity& 
   return nodes_without_room(resource, {node}, capacity, places).empty();
 }
 
+std::set<std::string> only_in(const Places& one, const Places& other, const std::string& guest) {
+  std::set<std::string> nodes = one.contains(guest) ? one.at(guest) : std::set<std::string>();
+  std::erase_if(nodes, [&](const std::string& node) {
+    return other.contains(guest) && other.at(guest).contains(node);
+  });
+  return nodes;
+}
+
 }  // namespace
 
 bool can_be_overfilled(const Capacity& capacity) {
@@ -26,17 +34,23 @@ bool can_be_overfilled(const Capacity& capacity) {
   });
 }
 
-std::set<std::string> overfilled_nodes(const Capacity& capacity, const Places& before,
+std::set<std::string> displaced_guests(const Capacity& capacity, const MemoryFacts& before,
                                        const Places& after) {
-  std::set<std::string> overfilled;
-  if (!can_be_overfilled(capacity)) return overfilled;
-  for (const auto& [resource, nodes] : after) {
-    for (const std::string& node : nodes) {
-      const bool arrives = !before.contains(resource) || !before.at(resource).contains(node);
-      if (arrives && !fits(resource, node, capacity, after)) overfilled.insert(node);
+  std::multimap<std::string, long> arrivals;  // by node, their priorities
+  for (const auto& [guest, priority] : before.priorities) {
+    for (const std::string& node : only_in(after, before.places, guest))
+      arrivals.emplace(node, priority);
+  }
+  std::set<std::string> displaced;
+  for (const auto& [guest, priority] : before.priorities) {
+    for (const std::string& node : only_in(before.places, after, guest)) {
+      for (auto [other, end] = arrivals.equal_range(node); other != end; ++other) {
+        if (other->second > priority && !fits(guest, node, capacity, after))
+          displaced.insert(guest);
+      }
     }
   }
-  return overfilled;
+  return displaced;
 }
 
 std::int64_t overfill_by_restart(const std::string& guest, const std::string& node,

@@ -9,8 +9,8 @@ namespace xvm::placement {
 // Pacemaker goes by the capacities, and some node could not hold all guests.
 bool can_be_overfilled(const Capacity& capacity);
 
-// Those where a resource arrives that does not fit.
-std::set<std::string> overfilled_nodes(const Capacity& capacity, const Places& before,
+// Those that leave a node where a higher priority arrives, and would no longer fit there.
+std::set<std::string> displaced_guests(const Capacity& capacity, const MemoryFacts& before,
                                        const Places& after);
 
 // By how many MiB a restart with a pending edit would exceed the node's memory. Pacemaker has been

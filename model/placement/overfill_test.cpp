@@ -12,15 +12,20 @@ class Overfill : public testing::Test {
                     .nodes = {{"n1", {{memory_name, 300}}}, {"n2", {{memory_name, 300}}}},
                     .needs = {{"db", {{memory_name, 200}}}, {"web", {{memory_name, 200}}}}};
   const Places apart{{"db", {"n1"}}, {"web", {"n2"}}};
-  const Places together{{"db", {"n2"}}, {"web", {"n2"}}};
 };
 
-TEST_F(Overfill, NeedsAnArrivalAndAStrategyThatCountsMemory) {
-  EXPECT_EQ(overfilled_nodes(capacity, apart, together), std::set<std::string>{"n2"});
-  EXPECT_TRUE(overfilled_nodes(capacity, together, apart).empty());
-  EXPECT_TRUE(overfilled_nodes(capacity, together, together).empty());
+TEST_F(Overfill, NeedsAStrategyThatCountsMemory) {
+  EXPECT_TRUE(can_be_overfilled(capacity));
   capacity.strategy = "default";
-  EXPECT_TRUE(overfilled_nodes(capacity, apart, together).empty());
+  EXPECT_FALSE(can_be_overfilled(capacity));
+}
+
+TEST_F(Overfill, DisplacesAGuestOnlyForAHigherPriorityThatDoesNotFitBesideIt) {
+  const Places swapped{{"db", {"n2"}}, {"web", {"n1"}}};
+  const MemoryFacts facts{.places = apart, .priorities = {{"db", 1}, {"web", 0}}};
+  EXPECT_EQ(displaced_guests(capacity, facts, swapped), std::set<std::string>{"web"});
+  capacity.nodes["n2"][memory_name] = 400;
+  EXPECT_TRUE(displaced_guests(capacity, facts, swapped).empty());
 }
 
 TEST_F(Overfill, LetsAMigrationWaitOnlyForAStopThatMakesRoom) {

@@ -111,6 +111,10 @@ class HoldGraph {
                                                .node_is_in_standby = p.nodes[index(n)].standby}));
       }
     });
+    for (unsigned d = 0; d < count_; ++d) {
+      for (const NodeId n : p.plans[side_][d].stops)
+        guest(d).is_overfilled_if_held |= is_displaced(p, d, n);
+    }
   }
 
   void forecast_hold(State p) {
@@ -119,9 +123,6 @@ class HoldGraph {
       r.runs_if_held = starts || (r.nodes != 0 && stops.empty());
       r.stops_if_held = !(stops & pacemaker::members(p, side_)).empty() && !is_live;
     });
-    const NodeSet overfilled = overfilled_by_plan(p);
-    for (unsigned d = 0; d < count_; ++d)
-      guest(d).is_overfilled_if_held = (guest(d).nodes & overfilled.bits()) != 0;
   }
 
   bool has_changed() const {
@@ -161,23 +162,21 @@ class HoldGraph {
       r.node_stops |= is_member(n) && w_.pacemaker.nodes[index(n)].shuts_down;
   }
 
-  NodeSet overfilled_by_plan(const State& p) const {
-    NodeSet nodes;
-    if (p.cluster.placement == pacemaker::PlacementStrategy::by_count) return nodes;
-    for (const NodeId n : pacemaker::members(p, side_)) {
-      unsigned used = 0;
-      bool has_arrival = false;
-      for (unsigned d = 0; d < count_; ++d) {
-        const pacemaker::Plan& plan = p.plans[side_][d];
-        const bool is_here = (resources_[d].nodes & NodeSet::of(n).bits()) != 0;
-        const bool starts =
-            has_action(plan) && plan.start != pacemaker::Progress::none && plan.node == n;
-        has_arrival |= starts && !is_here;
-        if (starts || (is_here && !plan.stops.contains(n))) used += p.resources[d].config.memory;
-      }
-      if (has_arrival && used > p.nodes[index(n)].memory) nodes = nodes.with(n);
+  // As displaced_guests() in model/placement/overfill.hpp, which allocates.
+  bool is_displaced(const State& p, unsigned domain, NodeId n) const {
+    if (p.cluster.placement == pacemaker::PlacementStrategy::by_count) return false;
+    unsigned used = 0;
+    bool is_outranked = false;
+    for (unsigned d = 0; d < count_; ++d) {
+      const pacemaker::Plan& plan = p.plans[side_][d];
+      const pacemaker::ResourceConfig& config = p.resources[d].config;
+      const bool is_here = (resources_[d].nodes & NodeSet::of(n).bits()) != 0;
+      const bool starts =
+          has_action(plan) && plan.start != pacemaker::Progress::none && plan.node == n;
+      is_outranked |= starts && !is_here && config.priority > p.resources[domain].config.priority;
+      if (d == domain || starts || (is_here && !plan.stops.contains(n))) used += config.memory;
     }
-    return nodes;
+    return is_outranked && used > p.nodes[index(n)].memory;
   }
 
   static void forget_instances_left_behind(State& p) {

@@ -24,6 +24,7 @@ Subcommand add_maintenance_command(CLI::App& app) {
   command->add_option("MODE", *mode, "Whether it is in maintenance")
       ->check(CLI::IsMember({"on", "off"}))
       ->type_name("on|off");
+  add_consent_options(*command, request->order.consent);
   add_operation_options(*command, *request);
   return {
       command, [request, mode, is_for_all] {

@@ -64,7 +64,50 @@ migration_fails() {
   fails_over
   on n1 xvm history large | grep 'has to make room'
 }
+has_mark() { on n1 cibadmin --query --scope configuration | grep -E "$1"; }
+# small waits for the room of large, which Pacemaker does not see on n2 after the failure.
+hold_keeps_its_room() {
+  local process
+  lab heal n3
+  within 180 on n1 xvm migrate large n3 --dry-run
+  lab migrations n3 refused
+  on n1 xvm rule add only small n2 --must
+  on n1 xvm start small --no-wait
+  process=$(on n2 cat /run/libvirt/qemu/large.pid)
+  on n1 crm_resource --resource large --move --node n3
+  within 60 has_mark xvm-retry
+  sleep 20
+  on n1 crm_resource --resource large --clear
+  within 120 fails has_mark 'xvm-retry|movable'
+  [[ $(on n2 cat /run/libvirt/qemu/large.pid) == "$process" ]]
+  was_never_overfilled
+}
+maintenance_keeps_its_room() {
+  on n1 xvm maintenance large on
+  has_mark movable
+  on n1 xvm rule add only large n2 --must
+  on n1 xvm set small priority=20
+  grep 'would stop large' <(on n1 xvm maintenance large off 2>&1)
+  runs_on large n2
+  on n1 xvm maintenance large off --allow-stop
+  within 120 runs_on small n2
+  was_never_overfilled
+}
+# Pacemaker would rather move the other one, once the first is held.
+one_of_two_makes_way() {
+  add tiny n2 128 20
+  on n1 xvm rule remove only small n2
+  on n1 xvm set important priority=30
+  on n1 xvm stop large
+  on n1 xvm rule add only important n1 n2 --must
+  lab kill n1
+  within 240 runs_on important n2
+  fails on n2 grep 'important.*small.*tiny' /run/guests
+}
 check 'three guests fill three nodes' is_set_up
 check 'guests that swap nodes overfill neither' guests_swap
 check 'a guest that cannot migrate away is not held in the way' migration_fails
+check 'a guest that waits does not get the room of a held one' hold_keeps_its_room
+check '... nor that of one in maintenance, whose end needs consent' maintenance_keeps_its_room
+check 'of two guests that cannot migrate away, one is rebooted' one_of_two_makes_way
 exit $((FAILURES > 0))
