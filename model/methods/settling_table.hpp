@@ -89,13 +89,19 @@ struct SettlingTable : TableOf<SettlingTable> {
                               c.setting.engine == Engine::pacemaker && c.claim.owner == c.source &&
                               c.survey.at(c.source) == Seen::absent &&
                               c.survey.at(c.target) == Seen::paused;
+    // S1: Pacemaker has stopped there, so a start takes that node for dead unless it answers at
+    // once.
+    const bool has_left = c.setting.engine == Engine::pacemaker &&
+                          !members_of(c.setting, c.facts).contains(c.claim.owner) &&
+                          is_paused_copy(c.survey.at(c.claim.owner)) &&
+                          c.survey.at(c.claim.other) != Seen::executing;
     c.move = static_cast<std::uint8_t>(
         enforce({.owner = c.survey.at(c.claim.owner),
                  .owner_fenced = is_fenced(c, c.claim.owner),
                  .other = c.survey.at(c.claim.other),
                  .other_fenced = is_fenced(c, c.claim.other),
                  .tried = c.tried,
-                 .out_of_time = is_over<Timer::settle_limit>(c) || is_overtaken,
+                 .out_of_time = is_over<Timer::settle_limit>(c) || is_overtaken || has_left,
                  .stays_paused = c.suspended}));
     c.next = Next::judged;
   }

@@ -83,9 +83,9 @@ hold_keeps_its_room() {
   was_never_overfilled
 }
 maintenance_keeps_its_room() {
+  on n1 xvm rule add only large n2 --must
   on n1 xvm maintenance large on
   has_mark movable
-  on n1 xvm rule add only large n2 --must
   on n1 xvm set small priority=20
   grep 'would stop large' <(on n1 xvm maintenance large off 2>&1)
   runs_on large n2
