@@ -18,7 +18,10 @@ upgrade() {
   on "$1" xvm --version | grep -vF 1.1.0
 }
 all_are_kept() { for guest in db app web; do within 30 has_same_boot "$guest"; done; }
-says() { grep -E "$1" <(on n1 xvm "${@:2}"); }
+says() { # PATTERN WORD...
+  on n1 xvm "${@:2}" | tee "$BASE/said" || true
+  grep -qE "$1" "$BASE/said"
+}
 # The time and the subject of each: their wording may change.
 events() { on n1 xvm history | awk '/^[0-9]+-[0-9]+-/ { print $1, $2, $3 }' | sort; }
 
@@ -37,7 +40,7 @@ old_release_holds_a_guest() {
 new_release_ends_the_hold() {
   has_mark xvm-retry
   upgrade n1
-  says 'migration failed' status app
+  within 90 says 'held there by ha-xvm' status app
   migrations accepted n3
   is_kept_on app n3
   on n1 crm_resource --resource app --clear
