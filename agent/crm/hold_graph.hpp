@@ -41,6 +41,8 @@ class HoldGraph {
   bool are_outdated() const;
   std::map<std::string, std::string> explain_reboots();
 
+  // Marks the guests that make way for a higher priority in that forecast.
+  void find_displaced(const Schedule& next);
   // With a new hold: no other guest gets the memory of those that are held.
   void reserve_room(const std::string& guest, const std::string& home);
   // A copy of the CIB, for further changes that are committed with the holds.
@@ -54,7 +56,6 @@ class HoldGraph {
   std::uint64_t bit_of(const std::string& node) const;
   node::Planned planned_by(const ScheduledAction& action) const;
   void read_status(const Schedule& schedule, const std::string& leaving);
-  void find_displaced(const Schedule& next);
   void write_holds();
   void forget_instances_left_behind();
 

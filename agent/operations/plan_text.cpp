@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+
 namespace xvm::agent {
 namespace {
 
@@ -82,6 +85,30 @@ std::string full_target(const CibSnapshot& s, const jobs::Change& change,
   return {};
 }
 
+// No hold can keep a guest whose memory another one is about to get (R28).
+std::string risk_of_making_room(const CibSnapshot& s, const jobs::Change& change,
+                                const jobs::PlannedChange& plan) {
+  using enum jobs::Command;
+  constexpr std::array asking{start, end_maintenance, configure, prepare_configuration, drain};
+  if (!s.has_capacity || change.consent.reboot || plan.submission == jobs::Submission::later ||
+      std::ranges::count(asking, change.command) == 0)
+    return {};
+  const Schedule& next = s.schedule_of(plan.goal);
+  for (const ScheduledAction& a : next.actions) {
+    const auto r = s.find(a.subject);
+    if (!r || !a.migrates() || s.plan[*r].exists() || plan.next.resources[*r].job.exists() ||
+        std::ranges::count(next.actions, a.from, &ScheduledAction::to) == 0)
+      continue;
+    const FreeRoom room(s.cib().child("configuration"));
+    if (room.lack_on({a.from}, a.subject, next.places_afterwards()).empty()) continue;
+    return fmt::format(
+        "{0} has to make room on {1}, and would be rebooted if its migration failed; nothing was "
+        "changed. Move it first with xvm migrate {0} {2}, or add --allow-reboot",
+        a.subject, a.from, a.to);
+  }
+  return {};
+}
+
 }  // namespace
 
 std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Change& change,
@@ -117,7 +144,7 @@ std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
     if (!rule.empty())
       return fmt::format("cannot migrate: a constraint says that {}; see xvm rule", rule);
   }
-  if (!plan.is_refused()) return {};
+  if (!plan.is_refused()) return risk_of_making_room(s, change, plan);
   const bool migrates = change.command == jobs::Command::migrate;
   if (plan.refusal != node::TaskEnd::done)
     return (migrates ? "cannot migrate: " : "") + obstacle_of(s, change, plan);

@@ -59,6 +59,17 @@ bool is_blocked_in(const Schedule& schedule, const RunningStop& stop) {
   return guest != nullptr && guest->blocked && schedule.status.is_member(stop.node);
 }
 
+// Pacemaker logs no reason for such a stop.
+void record_if_displaced(pugi::xml_node cib, const Schedule& next, const RunningStop& stop,
+                         const std::string& state_folder) {
+  const std::string& resource = stop.call.resource;
+  HoldGraph holds(cib, next);
+  holds.find_displaced(next);
+  if (!holds.resource(resource).is_overfilled_if_held) return;
+  record_not_held(state_folder, resource, stop.node,
+                  holds.explain({node::HoldCost::overfills, holds.position_of(resource)}));
+}
+
 }  // namespace
 
 bool may_refuse_stop(const CrmStatus& status, const std::string& resource) {
@@ -97,6 +108,7 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                         .is_recorded = !record.empty(),
                         .is_held_with_other = is_held_with_other(cib, resource)};
   if (!node::refuses_stop(order)) {
+    if (!order.is_requested) record_if_displaced(cib, next, stop, settings.state_folder);
     return {.note = order.is_recorded
                         ? "the stop is not only due to the guest's own failed actions"
                         : "Pacemaker has no record of this stop, so it cannot be refused"};

@@ -1,6 +1,7 @@
 // Capacity on Pacemaker's own scheduler.
 #include "agent/placement/capacity_keeper.hpp"
 
+#include "agent/crm/placement_edits.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
@@ -140,6 +141,19 @@ TEST_F(KeptCapacity, GivesAWaitingGuestNoRoomOfOneThatIsHeldAndRefreshed) {
   ASSERT_EQ(pacemaker::take_hold(crm, {"web-rs"}).error, "");
   ASSERT_EQ(crm.forget_history("web-rs", "n1").note, "");
   EXPECT_EQ(crm.read().describe_actions(), "");
+}
+
+TEST_F(KeptCapacity, KeepsTheRoomOfARefreshedGuestWhenAnotherIsHeld) {
+  update();
+  const CrmClient crm = cluster.programs().crm;
+  ASSERT_EQ(pacemaker::take_hold(crm, {"web-rs"}).error, "");
+  ASSERT_EQ(crm.forget_history("web-rs", "n1").note, "");
+  ASSERT_EQ(pacemaker::take_hold(crm, {"toy"}).error, "");
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(crm.cib().query().output.c_str()));
+  auto nodes = pacemaker::read_capacity(cib.child("cib").child("configuration")).nodes;
+  EXPECT_EQ(nodes["n1"]["movable-xvm-memory"], 200);
+  EXPECT_EQ(nodes["n2"]["movable-xvm-memory"], 200);
 }
 
 }  // namespace

@@ -102,6 +102,32 @@ void add_movable_pools(Capacity& next, const MemoryFacts& facts) {
   }
 }
 
+// During a refresh, nothing but the pools tells where an unmanaged guest runs.
+bool reserves_for_unplaced_guest(const Capacity& capacity, const MemoryFacts& facts) {
+  const auto is_movable = [](const auto& one) { return one.first.starts_with(movable_prefix); };
+  const auto has_pool = [&](const auto& one) {
+    return std::ranges::any_of(one.second, is_movable);
+  };
+  return std::ranges::any_of(capacity.nodes, has_pool) &&
+         std::ranges::any_of(capacity.needs, [&](const auto& guest) {
+           return facts.unmanaged_guests.contains(guest.first) &&
+                  !facts.places.contains(guest.first) && !has_pool(guest);
+         });
+}
+
+Capacity with_smaller_movable_pools(Capacity next, const MemoryFacts& facts) {
+  for (const std::string& pool : pools_of(next)) {
+    for (auto& [guest, needs] : next.needs) {
+      if (!facts.unmanaged_guests.contains(guest) || !facts.places.contains(guest)) continue;
+      const auto need = needs.extract(movable_prefix + pool);
+      for (auto& [node, amounts] : next.nodes) {
+        if (need && facts.places.at(guest).contains(node)) amounts[need.key()] -= need.mapped();
+      }
+    }
+  }
+  return next;
+}
+
 void add_differences(Section section, const std::map<std::string, Amounts>& before,
                      const std::map<std::string, Amounts>& after, Edits& edits) {
   for (const auto& [owner, amounts] : after) {
@@ -174,6 +200,8 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
 }
 
 Edits reserve_unmanaged(const Capacity& present, const MemoryFacts& facts) {
+  if (reserves_for_unplaced_guest(present, facts))
+    return differences(present, with_smaller_movable_pools(present, facts));
   Capacity next = without_movable_pools(present);
   add_movable_pools(next, facts);
   return differences(present, next);

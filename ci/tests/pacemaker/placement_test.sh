@@ -122,6 +122,7 @@ node_is_lost_as_predicted() {
   while read -r guest node; do within 300 runs_on "$guest" "$node"; done <"$BASE/predicted"
   fails console legacy
   prints 'it waits for room' status legacy
+  prints 'has to make room' history legacy
   lab heal n1
   within 300 runs_on legacy n1
   on n2 xvm capacity on --reserve 1G
