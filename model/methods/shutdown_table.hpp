@@ -48,6 +48,11 @@ struct ShutdownTable : TableOf<ShutdownTable> {
     return can_listen(c, e) && !was_resumed(c, e);
   }
   static void call_off(Context& c, Outbox&) { c.shutdown_begun = false; }
+  // R23: a copy in transit was asked nothing, and its migration may yet make it the guest.
+  static void call_off_in_transit(Context& c, Outbox& out) {
+    const bool is_in_transit = c.survey.at(c.setting.self) == Seen::incomplete;
+    if (c.setting.may_refuse && is_in_transit && is_not_over<Timer::graceful>(c)) call_off(c, out);
+  }
   static bool is_not_seen_inactive(const Context& c, const Observed& e) {
     return !is_seen_inactive(c, e);
   }
@@ -94,7 +99,7 @@ struct ShutdownTable : TableOf<ShutdownTable> {
     // Section 5: "after which 25% ... will be allocated to an immediate shutdown of the domain" (S6).
     Row<Graceful,   Expired,      Destroying, Do<unwatch, disarm, note_grace, arm<Timer::immediate>, destroy>, When<is<Timer::graceful>>>,
     // R4: somebody else owns the domain now; the caller looks again.
-    Row<Destroying, Returned,     Done,       Do<disarm, give<Return::overtaken>>, When<Return::overtaken>>,
+    Row<Destroying, Returned,     Done,       Do<disarm, call_off_in_transit, give<Return::overtaken>>, When<Return::overtaken>>,
     // R1: stopped only after positive proof, whatever the destroy said.
     Row<Destroying, Returned,     Proving,    Do<observe_subject>, When<is_not_overtaken>>,
     Row<Proving,    Observed,     Done,       Do<note_seen, disarm, give<Return::stopped>>, When<is_seen_inactive>>,

@@ -39,8 +39,9 @@ bool add_dependents(DependencyGraph graph, const ClusterResource& guest) {
     const ClusterResource& needed = graph.resources[d.needed];
     if (r.relation != Relation::none || needed.relation == Relation::none) continue;
     // A needed guest cannot leave its node either. Other guests on the same storage can.
-    const bool stays_beside =
-        needed.is_guest && d.tie == Tie::colocation && (r.nodes & needed.nodes) != 0;
+    const bool cannot_start = needed.is_migrating && !may_be_active(r);
+    const bool stays_beside = needed.is_guest && d.tie == Tie::colocation &&
+                              ((r.nodes & needed.nodes) != 0 || cannot_start);
     const bool follows =
         needed.relation == Relation::dependent && is_held_as_dependent(r, d.tie, guest);
     if (r.is_disabled || !(stays_beside || follows)) continue;

@@ -158,6 +158,9 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   if (v.purpose == HoldPurpose::rescue && v.place == Place::member) return HoldMove::done;
   // A change in a minority could later replace the majority's configuration.
   if (!v.is_quorate) return HoldMove::wait;
+  // Pacemaker itself waits for those probes before it starts anything.
+  if (v.purpose == HoldPurpose::rescue && v.place == Place::nowhere && v.has_refreshed)
+    return HoldMove::release;
   if (v.is_busy && v.place != Place::lost) return HoldMove::wait;
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
   const bool is_down = v.purpose == HoldPurpose::recover || v.there == Seen::dead ||
@@ -172,6 +175,8 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   if (v.place == Place::member && v.has_traces) return HoldMove::refresh;
   if (v.hold == Hold::foreign) return HoldMove::done;
   if (v.place == Place::left) return judge_left(v);
+  // It may run on the target of a migration, of which only the source's history has told.
+  if (v.place == Place::nowhere && !v.has_refreshed) return HoldMove::refresh;
   if (v.place != Place::member || v.outlook == Outlook::stays) return HoldMove::release;
   if (v.purpose == HoldPurpose::let_move) return HoldMove::release;
   if (v.hold == Hold::stay) return HoldMove::done;

@@ -67,7 +67,8 @@ TEST(EveryHold, OfOursEndsWhenTheGuestOrItsNodeIsGone) {
   for (const HoldView& v : every_hold_view()) {
     const bool is_gone = v.place == Place::lost || (v.place == Place::nowhere && !v.is_busy);
     if (!is_ours(v.hold) || !v.is_quorate || !is_gone) continue;
-    EXPECT_EQ(judge_hold(v), HoldMove::release);
+    const bool may_run_unseen = v.place == Place::nowhere && !v.has_refreshed;
+    EXPECT_EQ(judge_hold(v), may_run_unseen ? HoldMove::refresh : HoldMove::release);
   }
 }
 

@@ -51,8 +51,8 @@ void note_guest_stop(const W& w, unsigned first, NodeId there, Deeds& deeds) {
   const bool was_sent_before_hold = !p.resources[first].managed;
   // No hold can recall a stop that is sent, or overrule a person who manages the guest again.
   if (has_lost_storage || was_sent_before_hold || w.controls[first].was_released_by_hand) return;
-  // The majority has ended the hold, which a real minority would not hear of.
-  if (side != pacemaker::no_side && !p.parts[side].quorate && p.parts[1 - side].quorate) return;
+  // Without quorum no hold can be extended, and a real minority would not hear of its end.
+  if (side != pacemaker::no_side && !p.parts[side].quorate) return;
   // No hold takes a guest whose own migration has just failed, and a person has disabled this one.
   if (w.domains[first].newest.unsettled() && !p.resources[first].enabled) return;
   if (!is_healthy_on(w.domains[first], there) || side == pacemaker::no_side ||
@@ -103,10 +103,16 @@ void note_transition_loop(W& w, Deeds& deeds) {
     if (needed < w.domain_count && is_ours(hold_of(w, needed))) held = needed;
   });
   if (!held || !w.pacemaker.parts[0].quorate) loop = {};
-  // Beside a second copy that a person has started, the guest cannot be settled in that time. Only
-  // a hold of its dependents would end the loop, and a node that stops would leave them behind.
+  // Beside a second copy that a person has started, or that libvirt cannot end, the guest cannot be
+  // settled in that time. Only a hold of its dependents would end the loop, and a node that stops
+  // would leave them behind.
   const auto stops = [](const pacemaker::Node& node) { return node.shuts_down; };
-  if (held && w.domains[*held].excused && std::ranges::any_of(w.pacemaker.nodes, stops)) loop = {};
+  if (held && (!w.stopping.empty() || std::ranges::any_of(w.pacemaker.nodes, stops))) {
+    const NodeId other = w.domains[*held].newest.other;
+    const bool lacks_libvirt =
+        other != NodeId::none && w.hosts[index(other)].daemon != fakes::Daemon::up;
+    if (w.domains[*held].excused || lacks_libvirt) loop = {};
+  }
   if (loop.since_s != 0) loop.total_s += w.now_s - std::exchange(loop.since_s, w.now_s);
   if (loop.total_s > longest_loop_s) note_harm(deeds, *held, {Violation::transition_loop});
 }
