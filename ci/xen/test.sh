@@ -10,6 +10,7 @@ lab_test() {
   local program kind started=$SECONDS parts=" ${XVM_XEN_PARTS:-pvh pv validate} "
   [[ $parts =~ ^\ +((pvh|pv|validate)\ +)+$ ]] ||
     refuse "XVM_XEN_PARTS='$XVM_XEN_PARTS': use one or more of pvh, pv and validate"
+  [[ $parts == *pv* ]] || TEST_PROGRAMS=() # validate only runs the package
   for program in "${TEST_PROGRAMS[@]}"; do
     [[ -x $BUILD/tests/$program ]] || impossible "missing: $BUILD/tests/$program: build it first"
   done
