@@ -120,8 +120,17 @@ TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
   look();
   EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
   cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
+  cluster.run("./cibadmin --query --scope status >well");  // a refresh does not bring n1 back
   look();
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
+TEST_F(Service, KeepsTheHoldOfAGuestThatOnlyARefreshFinds) {
+  this_node_is("n2");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
+  cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
+  look();
+  EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
 }
 
 TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
