@@ -9,7 +9,8 @@
 // - A migration waits for fencing, and becomes a restart while an earlier one dangles.
 // - After a failed migration a resource counts as being on the target. (An unmanaged one gets no
 //   monitor there, unlike the real one.)
-// - stop_unexpected does not apply to a partial migration, and does not rule out a new one.
+// - stop_unexpected does not apply to a partial migration, and does not rule out a new one. The
+//   monitor on the expected node waits for the stops on the others.
 // - The history of a migration counts also on a node that has left.
 // - An unmanaged resource that a monitor has found absent is placed nowhere.
 // - A failed stop bans the resource from its node, which those that are colocated with it notice.

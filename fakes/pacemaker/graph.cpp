@@ -90,6 +90,7 @@ struct Pass {
         p.start == Progress::done || (p.start == Progress::none && !stopping(p).contains(p.node));
     const bool awaits_probe = probing(p).contains(p.node);
     if (p.monitor != Progress::wanted || !up || awaits_probe || !room()) return;
+    if (is_open(p.pseudo_start) && m.v.resource(r).managed) return;
     p.monitor = Progress::fired;
     fire(r, p.node, Op::monitor);
   }

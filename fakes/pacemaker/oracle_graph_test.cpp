@@ -14,15 +14,17 @@ using Names = std::set<std::string>;
 // `run` names the actions that begin if the given one never ends. All others wait for that one.
 template <class Run>
 Transition transition_by(Run run) {
-  Transition t{.actions = run("nothing"), .waits = {}};
+  Transition t{.actions = run("nothing"), .waits = {}, .monitors = {}};
   for (const std::string& first : t.actions) {
     const auto names = [&](const char* part) { return first.find(part) != std::string::npos; };
-    if (names(" fs ") || names("-ip ")) continue;
+    if (names("monitor ")) t.monitors.insert(first);
+    if (names("monitor ") || names(" fs ") || names("-ip ")) continue;
     const Names begun = run(first);
     for (const std::string& then : t.actions) {
       if (!begun.contains(then)) t.waits.insert(then + " after " + first);
     }
   }
+  for (const std::string& monitor : t.monitors) t.actions.erase(monitor);
   return t;
 }
 
@@ -33,7 +35,7 @@ void end_action(Machine& m, const Action& action, const std::string& endless, Na
   if (const auto* l = std::get_if<Launch>(&action)) {
     const std::string name =
         std::string(to_text(l->op)) + " " + name_of(l->resource) + " " + name_of(l->node);
-    if (l->op != Op::monitor) begun.insert(name);
+    begun.insert(name);
     m.v.cell(l->resource, l->node).running = Op::none;
     if (name != endless) settle_step(m, 0, l->resource, l->node, l->op, true);
   } else if (const auto* fence = std::get_if<Fence>(&action)) {
@@ -85,8 +87,8 @@ std::string action_name(pugi::xml_node action) {
   if (op == "stonith") return "fence " + node;
   const std::string resource = action.child("primitive").attribute("id").value();
   const std::string_view key = action.attribute("operation_key").value();
-  if (resource.empty() || !key.ends_with("_0")) return {};
-  return (op == "monitor" ? "probe" : op) + " " + resource + " " + node;
+  if (resource.empty() || op == "cancel") return {};
+  return (key.ends_with("_monitor_0") ? "probe" : op) + " " + resource + " " + node;
 }
 
 std::vector<Synapse> read_graph(const std::string& file) {
@@ -132,6 +134,15 @@ Transition real_transition(const OracleState& s, const std::string& folder) {
       transition_by([&](const std::string& endless) { return run_synapses(graph, endless); });
   if (!is_valid) t.actions.insert("invalid");
   return t;
+}
+
+Names comparable_waits(const Transition& t, const Transition& other) {
+  Names waits = t.waits;
+  for (const std::string& monitor : t.monitors) {
+    if (other.monitors.contains(monitor)) continue;
+    std::erase_if(waits, [&](const std::string& wait) { return wait.starts_with(monitor); });
+  }
+  return waits;
 }
 
 }  // namespace xvm::fakes::pacemaker

@@ -222,7 +222,8 @@ void compare_typical_cases(bool with_optional_orders) {
                      real = real_transition(drawn.s, folder.path());
     if (real.actions.contains("invalid")) ++counts["invalid"];
     std::string found = difference(model.actions, real.actions);
-    if (found.empty()) found = difference(model.waits, real.waits);
+    if (found.empty())
+      found = difference(comparable_waits(model, real), comparable_waits(real, model));
     if (found.empty()) continue;
     folder.keep = true;
     ++counts["different"];
