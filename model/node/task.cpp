@@ -265,6 +265,11 @@ Request after_failure(TaskRun& r) {
     case Request::revise_holds:
     case Request::pin_here:
     case Request::pin_alternative: return Request::read_status;
+    // A guest that is down does not wait for it for ever. Its claim prevents a second copy.
+    case Request::refresh:
+      if (r.purpose != HoldPurpose::rescue || !r.setting.has_lasted) break;
+      r.has_refreshed = true;
+      return Request::read_status;
     default: break;
   }
   r.verifies = false;

@@ -33,6 +33,17 @@ TEST(HoldReview, RefreshesOnceAndThenReleases) {
   EXPECT_FALSE(run.leaves_hold());
 }
 
+TEST(HoldReview, ARefreshThatKeepsFailingKeepsNoGuestDown) {
+  const Reply down{.status = {.hold = Hold::retry, .place = Place::nowhere}};
+  using enum Request;
+  TaskRun run = begin_task(Task::rescue);
+  EXPECT_THAT(requests_of(run, {down, {.ok = false}, {}, down}),
+              ElementsAre(read_status, refresh, pause, read_status, refresh));
+  run = begin_task(Task::rescue, {.has_lasted = true});
+  EXPECT_THAT(requests_of(run, {down, {.ok = false}, down}),
+              ElementsAre(read_status, refresh, read_status, release_hold));
+}
+
 TEST(HoldReview, HoldsTheDependentsBeforeItRefreshes) {
   const Reply failed{.status = {.hold = Hold::retry, .has_traces = true}};
   Reply outdated = failed;
