@@ -115,13 +115,18 @@ bool reserves_for_unplaced_guest(const Capacity& capacity, const MemoryFacts& fa
          });
 }
 
-Capacity with_smaller_movable_pools(Capacity next, const MemoryFacts& facts) {
+// Takes or returns the room of each guest whose place is known, and keeps that of the others.
+Capacity with_adjusted_movable_pools(Capacity next, const MemoryFacts& facts) {
   for (const std::string& pool : pools_of(next)) {
+    const std::string movable = movable_prefix + pool;
     for (auto& [guest, needs] : next.needs) {
-      if (!facts.unmanaged_guests.contains(guest) || !facts.places.contains(guest)) continue;
-      const auto need = needs.extract(movable_prefix + pool);
+      if (!facts.places.contains(guest) || !needs.contains(pool)) continue;
+      const std::int64_t before = amount_in(needs, movable);
+      needs[movable] = needs[pool];
+      if (facts.unmanaged_guests.contains(guest)) needs.erase(movable);
       for (auto& [node, amounts] : next.nodes) {
-        if (need && facts.places.at(guest).contains(node)) amounts[need.key()] -= need.mapped();
+        if (facts.places.at(guest).contains(node))
+          amounts[movable] += amount_in(needs, movable) - before;
       }
     }
   }
@@ -201,7 +206,7 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
 
 Edits reserve_unmanaged(const Capacity& present, const MemoryFacts& facts) {
   if (reserves_for_unplaced_guest(present, facts))
-    return differences(present, with_smaller_movable_pools(present, facts));
+    return differences(present, with_adjusted_movable_pools(present, facts));
   Capacity next = without_movable_pools(present);
   add_movable_pools(next, facts);
   return differences(present, next);

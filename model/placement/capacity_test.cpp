@@ -61,5 +61,18 @@ TEST_F(NodeCapacity, LeavesAnAdministratorsUtilizationAndStrategy) {
   EXPECT_EQ(written("", strategy_option), "nothing");
 }
 
+TEST_F(NodeCapacity, OfAGuestThatIsManagedAgainIsFreedWhileAnotherIsRefreshed) {
+  const std::string movable = std::string("movable-") + memory_name;
+  capacity.needs = {{"db", {{memory_name, 3'000}}}, {"web", {{memory_name, 1'000}}}};
+  capacity.nodes = {{"n1", {{memory_name, 8'000}, {movable, 4'000}}}};
+  facts.unmanaged_guests = {"web"};
+  std::map<std::string, std::string> changed;
+  for (const Attribute& a : reserve_unmanaged(capacity, facts).attributes) {
+    EXPECT_EQ(a.name, movable);
+    changed[a.owner] = a.value;
+  }
+  EXPECT_EQ(changed, (decltype(changed){{"db", "3000"}, {"n1", "7000"}}));
+}
+
 }  // namespace
 }  // namespace xvm::placement
