@@ -349,10 +349,15 @@ std::string try_release(const Options& common, const CrmClient& crm, Deadline de
                          ? ": Pacemaker manages it again, because it stops on this node"
                          : ": it stays unmanaged: " + end.trouble));
   }
-  const auto held = std::ranges::find_if(marks->dependencies, is_here);
-  if (held == marks->dependencies.end()) return left;
+  if (!marks->has_dependency_holds()) return left;
+  // What a held guest needs may have started here since the last revision.
   (void)run(Task::revise_holds, "");
-  return *held + " is still held with a guest";
+  const Marks revised = read_marks(crm).value_or(*marks);
+  for (const Marks* one : {&*marks, &revised}) {
+    const auto held = std::ranges::find_if(one->dependencies, is_here);
+    if (held != one->dependencies.end()) return *held + " is still held with a guest";
+  }
+  return left;
 }
 
 }  // namespace

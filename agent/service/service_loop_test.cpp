@@ -141,6 +141,15 @@ TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
+TEST_F(Service, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode) {
+  this_node_is("n2");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
+  cluster.add_guest("db", "n2");
+  cluster.add("", R"(<rsc_order id="order" first="db" then="web-rs"/>)");
+  release_holds(common, programs, 180, tell);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
 TEST_F(Service, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
   this_node_is("n1");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");

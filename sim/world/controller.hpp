@@ -268,9 +268,13 @@ void signal_pacemaker(W& w, NodeId n, Scratch& s) {
   if (has_dependency_holds(w) && side != pacemaker::no_side && w.now_s < w.revision_s[index(n)]) {
     HoldGraph<W> holds(w, side);
     holds.read_status(w.pacemaker, NodeSet::of(n));
-    if (std::ranges::any_of(holds.graph().resources, [](const node::ClusterResource& r) {
-          return r.hold == node::Hold::dependency && r.node_will_stop;
-        })) {
+    const auto has_one_here = [](HoldGraph<W> all) {
+      return std::ranges::any_of(all.graph().resources, [](const node::ClusterResource& r) {
+        return r.hold == node::Hold::dependency && r.node_will_stop;
+      });
+    };
+    if (has_one_here(holds) ||
+        (w.pacemaker.parts[side].quorate && has_one_here(revised_holds(w, n)))) {
       w.controls[0].nodes[index(n)].task =
           process_for(w, begin_task(node::Task::revise_holds), n, 0);
       return;
