@@ -101,7 +101,10 @@ ProbeVerdict judge_seen(const Setting& setting, const Observation& here, ProbeLo
 
 ProbeVerdict judge_witnessed(const Setting& setting, Witness witness) {
   switch (witness) {
-    case Witness::gone: return finish(Result::unhealthy, Reason::emulator_gone);
+    // Pacemaker's probe expects no guest. A failure would count against the next one here.
+    case Witness::gone:
+      return finish(setting.is_initial ? Result::not_running : Result::unhealthy,
+                    Reason::emulator_gone);
     case Witness::alive: return finish(Result::degraded, Reason::emulator_alive);
     case Witness::unknown: break;
   }

@@ -120,7 +120,9 @@ bool sweep_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   // What cannot be adopted may be a condemned copy, which the monitor takes for a paused guest.
   const bool is_unadopted = v.is_here && v.local.was_found() && m.adopt_pause_s > first_adoption_s;
   const bool is_away = v.is_elsewhere && (!v.is_here || hold_lasts);
-  if (!(is_away || is_unadopted) || v.is_blocked) return false;
+  // So may any paused one: the monitor goes by a claim that may be from before a fencing.
+  const bool is_paused = v.is_here && v.local.is_paused;
+  if (!(is_away || is_unadopted || is_paused) || v.is_blocked) return false;
   if (m.sweeps >= (v.local.was_here ? 3 : 1) && now_s < m.sweep_s) return false;
   m.sweeps = std::min(m.sweeps + 1, 3);
   m.sweep_s = now_s + 3'600;
@@ -135,6 +137,7 @@ void LocalHistory::note(Method method, Result result, Reason reason) {
   was_here |= method == Method::start || method == Method::take_over || method == Method::stop;
   if (method == Method::probe) {
     was_seen = went_well;
+    is_paused = reason == Reason::healthy_paused;
     is_ill = result == Result::unhealthy || result == Result::plugin;
     has_failed = is_ill && reason != Reason::unknown_too_long && reason != Reason::unsettled &&
                  reason != Reason::claimed_elsewhere;
@@ -143,7 +146,7 @@ void LocalHistory::note(Method method, Result result, Reason reason) {
                      reason == Reason::managed_save;
   }
   if (method == Method::start || method == Method::take_over || method == Method::stop)
-    is_ill = has_failed = false;
+    is_ill = has_failed = is_paused = false;
   // Whatever is seen here after a stop has come in another way, and needs an adoption.
   if (method == Method::stop && went_well) was_seen = was_started = has_arrived = false;
   if (method == Method::take_over) has_arrived = went_well;

@@ -29,7 +29,8 @@ struct LocalHistory {
   bool is_known = false;        // some method has ended here
   bool was_here = false;        // so its definition may have stayed behind
   bool was_seen = false;        // by the last monitor
-  bool is_ill = false;          // ... which found it failed
+  bool is_paused = false;       // ... which found it paused
+  bool is_ill = false;          // ... or failed
   bool has_failed = false;      // ... and not only unreachable, or in the middle of a migration
   bool was_taken_away = false;  // ... or gone: a person has migrated or saved it
   bool is_sending = false;      // migrate_to runs here now

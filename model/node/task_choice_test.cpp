@@ -49,6 +49,13 @@ TEST(LocalHistory, FindsAGuestThatIsBackAfterItsStop) {
   }
 }
 
+TEST_F(TaskChoice, ClaimOfAPausedGuestIsReadAgain) {
+  runs_here();
+  EXPECT_THAT(times_of(Task::reconcile, 100), IsEmpty());
+  view.local.note(Method::probe, Result::degraded, Reason::healthy_paused);
+  EXPECT_THAT(times_of(Task::reconcile, 0), ElementsAre(0));
+}
+
 TEST_F(TaskChoice, GuestThatWasNeverHereIsSweptOnceAnHour) {
   runs_elsewhere();
   EXPECT_THAT(times_of(Task::reconcile, 3'700), ElementsAre(0, 3'600));
@@ -211,8 +218,8 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::allow_start: return v.is_managed && !v.is_pending && v.local.failure_may_pass;
     case Task::write_utilization: return v.is_calm && !v.is_pending && v.local.has_utilization_note;
     case Task::reconcile:
-      return v.is_calm && (v.is_here ? v.local.was_found() : v.is_elsewhere) && !v.is_pending &&
-             !v.is_blocked;
+      return v.is_calm && (v.is_here ? v.local.was_found() || v.local.is_paused : v.is_elsewhere) &&
+             !v.is_pending && !v.is_blocked;
   }
   return false;
 }
