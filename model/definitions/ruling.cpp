@@ -329,6 +329,17 @@ NodeId contradicting_node(const Census& c, const Version& v) {
   return NodeId::none;
 }
 
+// A start that saves a leftover refills the stores, and would erase what refuses its boot.
+void keep_contradiction(Version& v, const Census& c) {
+  const bool is_before_boot =
+      c.occasion == Occasion::save && c.claim.held_by(c.self) && !has_active_domain(c);
+  if (!is_before_boot || v.phase != Phase::running || v.home == NodeId::none ||
+      contradicting_node(c, v) != v.home)
+    return;
+  v.phase = Phase::changing;
+  ++v.number.amendment;
+}
+
 // Of a version that was made of whatever was found: the node that may know better.
 NodeId better_informed_node(const Census& c, const Version& v) {
   const auto differs = [&](NodeId n) {
@@ -452,6 +463,7 @@ Ruling rule(const Census& c) {
   const bool may_be_arriving =
       is_active(seen) && known.is_at_home() && c.occasion == Occasion::watch && !has_gap(c);
   if (!follows && !may_be_arriving) keep_doubt(r.current, c);
+  keep_contradiction(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);
   // A running domain that is defined with other disks loses its writes at the next boot.

@@ -652,6 +652,22 @@ TEST_F(ARuling, HeedsUnknownDisksOfAPausedCopyThatWasSavedWithoutAnyVersion) {
   EXPECT_EQ(rule(c).holder, n3);
 }
 
+TEST_F(ARuling, KeepsAContradictionWhenAStartRefillsTheStores) {
+  runs_on(n3);
+  keep_on_nodes();
+  silence(n3);
+  c.kept[1].version = {{50, Number::new_definition}, edited, n3,
+                       Phase::interrupted,           true,   NodeSet::of(n3)};
+  EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
+  c.occasion = Occasion::save;
+  c.kept[0].version = c.kept[1].version = rule(c).current;
+  c.occasion = Occasion::boot;
+  EXPECT_EQ(rule(c).veto, Reason::change_unconfirmed);
+  has(n3, Seen::defined, edited);
+  EXPECT_EQ(rule(c).veto, Reason::none);
+  EXPECT_EQ(rule(c).current.mark, edited);
+}
+
 TEST_F(ARuling, FailsOverAGuestThatWasTakenOverWhilePaused) {
   stored() = {{1, Number::new_definition}, overlay, n2, Phase::running};
   keep_on_nodes();
