@@ -160,6 +160,11 @@ TEST(Health, AsksASecondWitnessWhenTheHypervisorIsSilentAndThenWaitsForTheGrace)
   });
 }
 
+TEST(Health, AnEmulatorThatIsGoneIsNoFailureOfPacemakersProbe) {
+  EXPECT_EQ(judge_witness({.self = self, .is_initial = true}, Witness::gone).result,
+            Result::not_running);
+}
+
 Column every_status() {
   Column statuses{"status", {}};
   statuses.words = {"0", "1..100", "101..200", "201", "202..255"};

@@ -70,6 +70,8 @@ struct StopView {
   bool may_refuse = false;      // by its setting, and it has tries left
 };
 
+inline constexpr std::uint8_t most_refusals = 2;
+
 StopVerdict judge_stop(const StopView& view);
 
 // A probe may find what a failed migration left. Without the claim, it would take that copy for a

@@ -49,7 +49,6 @@ struct StopTable : TableOf<StopTable> {
     if (c.elsewhere.called_off) return Elsewhere::called_off;
     return c.elsewhere.homes.empty() ? Elsewhere::nobody : Elsewhere::somebody;
   }
-  static constexpr std::uint8_t most_refusals = 2;
   static NodeSet listed_elsewhere(const Context& c) { return c.facts.online & c.setting.nodes; }
   static StopView view_of(const Context& c, const Observation& seen = {}) {
     return {.setting = c.setting,

@@ -97,6 +97,9 @@ struct Applier {
   void lose() const {
     Call& lost = call();
     lost.stage = Stage::lost;
+    if constexpr (PacemakerWorld<W>) {
+      if (lost.asked == Asked::refusal) note_lost_refusal(at());
+    }
   }
   void turn() const {
     const auto next = fakes::advance(crossing(w, d()), static_cast<fakes::Turn>(c.detail));

@@ -4,6 +4,7 @@
 //   refuse_stop(at, call, scratch);        // call.asked == Asked::refusal
 #pragma once
 
+#include "model/methods/stop_judgement.hpp"
 #include "sim/world/cluster_pacemaker.hpp"
 
 namespace xvm::sim {
@@ -76,6 +77,14 @@ void refuse_stop(const At<W>& at, Call& call, Scratch& s) {
     control.was_blocking = std::exchange(on_fail, on_fail_of_refusal()) != pacemaker::OnFail::fence;
   }
   tell(at.w, pacemaker::Reconfigured{}, s);
+}
+
+// After its last try, a stop cannot know that on-fail=block is set. To fail could fence its node.
+template <PacemakerWorld W>
+void note_lost_refusal(const At<W>& at) {
+  RebootCause& cause = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
+  const bool is_last = at.run().machine.context.refusals + 1 == most_refusals;
+  if (is_last && cause == RebootCause::unexplained) cause = RebootCause::hold_unsafe;
 }
 
 template <PacemakerWorld W>
