@@ -11,7 +11,10 @@ for seed in 12016742 12036766 12100610 12117522 12140974 12146808 12156642 12157
 done
 report=$(cd ../.. && "$1" run --setup protect --seeds 1..5000) || { echo "$report" && exit 1; }
 echo "$report"
-grep -q '^refusals killed between their writes' <<<"$report" ||
+# Among all faults, this one comes only once in 10,000 seeds.
+kills=$(cd ../.. && "$1" run --setup protect --fault agent-kill --seeds 1..600) ||
+  { echo "$kills" && exit 1; }
+grep -q '^refusals killed between their writes' <<<"$kills" ||
   { echo 'no seed has killed a refusal between its writes' && exit 1; }
 awk '
   NR == FNR { if (!/^#/) allowed[$1 " " $2] = $3; next }
