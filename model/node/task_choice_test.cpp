@@ -51,6 +51,7 @@ TEST(LocalHistory, FindsAGuestThatIsBackAfterItsStop) {
 
 TEST_F(TaskChoice, ClaimOfAPausedGuestIsReadAgain) {
   runs_here();
+  view.local.note(Method::start, Result::success, Reason::started);
   EXPECT_THAT(times_of(Task::reconcile, 100), IsEmpty());
   view.local.note(Method::probe, Result::degraded, Reason::healthy_paused);
   EXPECT_THAT(times_of(Task::reconcile, 0), ElementsAre(0));
