@@ -120,7 +120,7 @@ bool sweep_is_due(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   // What cannot be adopted may be a condemned copy, which the monitor takes for a paused guest.
   const bool is_unadopted = v.is_here && v.local.was_found() && m.adopt_pause_s > first_adoption_s;
   const bool is_away = v.is_elsewhere && (!v.is_here || hold_lasts);
-  // So may any paused one: the monitor goes by a claim that may be from before a fencing.
+  // A paused one may be a stale copy: the monitor's claim may be from before a fencing.
   const bool is_paused = v.is_here && v.local.is_paused;
   if (!(is_away || is_unadopted || is_paused) || v.is_blocked) return false;
   if (m.sweeps >= (v.local.was_here ? 3 : 1) && now_s < m.sweep_s) return false;
