@@ -126,8 +126,8 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
     const std::string by_hand =
         fmt::format("if the command left it on {0}: {1} --use-stored; otherwise: {1} --use FILE",
                     list_of_disks(disks_written_by(definition)), command);
-    return {r.veto, fmt::format("{0} failed during xvm change, so the guest's disks are not known. "
-                                "Bring {0} back, or decide: {1}",
+    return {r.veto, fmt::format("{0} failed during xvm change or lost its records, so the guest's "
+                                "disks are not known. Bring {0} back, or decide: {1}",
                                 p.name_of(r.holder), advice.empty() ? by_hand : advice)};
   }
   if (!doubts) {

@@ -104,7 +104,7 @@ constexpr std::array reason_words{
     ReasonWords{"split brain: two nodes run the guest", "act at once: see repairs, split brain"},
     ReasonWords{"a newer definition exists, and this node cannot fetch it",
                 "bring back the node that has it, or choose one with xvm definition"},
-    ReasonWords{"a node failed during xvm change, so the guest's current disks are unknown",
+    ReasonWords{"a node failed during xvm change or lost its records: the disks are unknown",
                 "bring that node back, or choose with xvm definition"},
     ReasonWords{"another image may hold the guest's last writes",
                 "choose the image with xvm definition"},

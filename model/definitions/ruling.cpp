@@ -329,11 +329,10 @@ NodeId contradicting_node(const Census& c, const Version& v) {
   return NodeId::none;
 }
 
-// A start that saves a leftover refills the stores, and would erase what refuses its boot.
+// Every save refills the stores, and would erase what refuses the next boot.
 void keep_contradiction(Version& v, const Census& c) {
-  const bool is_before_boot =
-      c.occasion == Occasion::save && c.claim.held_by(c.self) && !has_active_domain(c);
-  if (!is_before_boot || v.phase != Phase::running || v.home == NodeId::none ||
+  if (c.occasion == Occasion::boot || v.phase != Phase::running || v.home == NodeId::none ||
+      is_active(found_on(c, v.home).seen) || !nodes_where(c, Seen::executing).empty() ||
       contradicting_node(c, v) != v.home)
     return;
   v.phase = Phase::changing;

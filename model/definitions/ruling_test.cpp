@@ -652,17 +652,19 @@ TEST_F(ARuling, HeedsUnknownDisksOfAPausedCopyThatWasSavedWithoutAnyVersion) {
   EXPECT_EQ(rule(c).holder, n3);
 }
 
-TEST_F(ARuling, KeepsAContradictionWhenAStartRefillsTheStores) {
+TEST_F(ARuling, KeepsAContradictionWhenASaveRefillsTheStores) {
   runs_on(n3);
   keep_on_nodes();
   silence(n3);
   c.kept[1].version = {{50, Number::new_definition}, edited, n3,
                        Phase::interrupted,           true,   NodeSet::of(n3)};
   EXPECT_EQ(rule(c).veto, Reason::definition_outdated);
-  c.occasion = Occasion::save;
-  c.kept[0].version = c.kept[1].version = rule(c).current;
-  c.occasion = Occasion::boot;
-  EXPECT_EQ(rule(c).veto, Reason::change_unconfirmed);
+  Census before = c;
+  for (const Occasion occasion : {Occasion::save, Occasion::watch, Occasion::undefine}) {
+    before.occasion = occasion;
+    c.kept[0].version = c.kept[1].version = rule(before).current;
+    EXPECT_EQ(rule(c).veto, Reason::change_unconfirmed);
+  }
   has(n3, Seen::defined, edited);
   EXPECT_EQ(rule(c).veto, Reason::none);
   EXPECT_EQ(rule(c).current.mark, edited);
