@@ -77,6 +77,17 @@ HoldCost cost_of_holding(const ClusterResource& r) {
   return (has_work || must_stop) && !r.is_unprobed ? HoldCost::blocks : HoldCost::none;
 }
 
+// Nothing starts on a node in standby, and so no guest that must run beside a held one there.
+bool keeps_guest_down(DependencyGraph graph) {
+  return std::ranges::any_of(graph.dependencies, [&](const Dependency& d) {
+    const ClusterResource& r = graph.resources[d.dependent];
+    const ClusterResource& needed = graph.resources[d.needed];
+    const bool would_start = r.planned == Planned::other && r.stops_on == 0 && !r.is_unprobed;
+    return r.is_guest && would_start && d.tie == Tie::colocation && needed.is_guest &&
+           needed.relation != Relation::none && (needed.nodes & graph.standby_members) != 0;
+  });
+}
+
 void extend_hold(DependencyGraph graph, std::size_t guest) {
   find_relations(graph, guest);
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
@@ -217,6 +228,8 @@ bool gives_way(DependencyGraph graph, std::size_t guest) {
   // That node may be gone before the change takes effect, and would then be fenced.
   if (obstacle.cost == HoldCost::blocks_leave)
     return !graph.resources[obstacle.resource].node_stops;
+  // Any other hold is judged anew after its next retry.
+  if (g.hold == Hold::stay && keeps_guest_down(graph)) return true;
   return has_target || obstacle.cost == HoldCost::blocks || obstacle.cost == HoldCost::overfills;
 }
 

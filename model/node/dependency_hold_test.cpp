@@ -176,5 +176,17 @@ TEST(NewHold, IsNeverTakenWhereStorageWouldBeStoppedOrLeftBehind) {
   }
 }
 
+TEST_F(HeldWithDependencies, EndsACancellationThatKeepsAnotherGuestDown) {
+  dependencies.back().tie = Tie::colocation;
+  r[db].hold = Hold::stay;
+  const DependencyGraph in_standby{r, dependencies, 1};
+  EXPECT_FALSE(gives_way(in_standby, db));
+  r[app] = {.is_guest = true, .planned = Planned::other};
+  EXPECT_TRUE(gives_way(in_standby, db));
+  EXPECT_FALSE(gives_way({r, dependencies}, db));
+  r[app].is_unprobed = true;
+  EXPECT_FALSE(gives_way(in_standby, db));
+}
+
 }  // namespace
 }  // namespace xvm::node
