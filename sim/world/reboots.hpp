@@ -19,12 +19,15 @@ bool is_well_on(const D& d, NodeId n) {
          !hangs_in_kernel(d, n);
 }
 
+constexpr bool is_condemned_on(const Claim& claim, NodeId n) {
+  return claim.state == ClaimState::condemned && claim.involves(n);
+}
+
 // Not one that people started or moved behind the cluster's back, nor a copy that is stale.
 template <class D>
 bool is_healthy_on(const D& d, NodeId n) {
   const auto executes = [](const auto& place) { return fakes::executing(place.cell); };
-  const bool is_condemned = d.newest.state == ClaimState::condemned && d.newest.involves(n);
-  return is_well_on(d, n) && !d.excused && !is_condemned &&
+  return is_well_on(d, n) && !d.excused && !is_condemned_on(d.newest, n) &&
          std::ranges::count_if(d.places, executes) == 1;
 }
 
@@ -147,8 +150,11 @@ template <PacemakerWorld W>
 void note_stop_call(W& w, unsigned domain, NodeId n, const Call& call, Deeds& deeds) {
   GuestOnNode& here = w.controls[domain].nodes[index(n)];
   if (!ends_guest(call) || call.node != n || std::exchange(here.stop.has_begun, true)) return;
+  const auto& known = w.domains[domain].places[index(n)].runs[0].machine.context;
+  // The claim may have been lost since the stop read it.
+  if (is_condemned_on(known.claim, n) && w.domains[domain].newest.epoch < known.claim.epoch) return;
   // It may have come back to life since the stop found it paused, or crashed.
-  const Seen seen = w.domains[domain].places[index(n)].runs[0].machine.context.survey.at(n);
+  const Seen seen = known.survey.at(n);
   const bool seemed_ill = seen != Seen::executing && seen != Seen::unknown;
   if (is_healthy_on(w.domains[domain], n)) {
     note_reboot(deeds, domain, n, seemed_ill ? RebootCause::guest_failed : here.stop.cause);
