@@ -13,6 +13,7 @@
 #include "agent/service/joined_nodes.hpp"
 #include "agent/service/task_executor.hpp"
 #include "agent/service/unfinished_commands.hpp"
+#include "model/node/leave.hpp"
 
 #include <fmt/format.h>
 
@@ -326,8 +327,11 @@ std::string try_release(const Options& common, const CrmClient& crm, Deadline de
   if (!marks || !answer.status) return "Pacemaker does not tell which guests are held";
   const auto guests = remembered_guests(common.state_folder, marks->state_folders);
   const std::string self = guests.empty() ? pacemaker::own_name({}, 5'000) : guests.front().node;
-  const auto is_here = [&](const std::string& resource) {
-    return std::ranges::count(answer.status->active_on(resource), self) > 0;
+  const auto with_place = [&](const std::string& resource, node::HeldResource held) {
+    const auto nodes = answer.status->active_on(resource);
+    held.is_here = std::ranges::count(nodes, self) > 0;
+    held.is_nowhere = nodes.empty();
+    return held;
   };
   const auto run = [&](Task task, const std::string& resource) {
     return run_task(begin_task(task), {.resource = resource,
@@ -338,24 +342,24 @@ std::string try_release(const Options& common, const CrmClient& crm, Deadline de
   };
   std::string left;
   for (const auto& [resource, hold] : marks->holds) {
-    // In the middle of its refresh, Pacemaker has it on no node.
-    if (answer.status->active_on(resource).empty()) {
-      (void)run(Task::rescue, resource);
-      left = resource + " is still being probed";
-    }
-    if (!is_here(resource)) continue;
-    const TaskResult end = run(Task::release_hold, resource);
+    const node::HeldResource guest = with_place(resource, {.hold = hold});
+    if (delays_leave(guest)) left = resource + " is still being probed";
+    const Task task = task_before_leave(guest);
+    if (task == Task::none) continue;
+    const TaskResult end = run(task, resource);
+    if (task != Task::release_hold) continue;
     tell(resource + (end.trouble.empty()
                          ? ": Pacemaker manages it again, because it stops on this node"
                          : ": it stays unmanaged: " + end.trouble));
   }
   if (!marks->has_dependency_holds()) return left;
-  // What a held guest needs may have started here since the last revision.
   (void)run(Task::revise_holds, "");
   const Marks revised = read_marks(crm).value_or(*marks);
-  for (const Marks* one : {&*marks, &revised}) {
-    const auto held = std::ranges::find_if(one->dependencies, is_here);
-    if (held != one->dependencies.end()) return *held + " is still held with a guest";
+  std::map<std::string, node::HeldResource> all;
+  for (const std::string& id : marks->dependencies) all[id].hold = node::Hold::dependency;
+  for (const std::string& id : revised.dependencies) all[id].is_held_after_revision = true;
+  for (const auto& [id, held] : all) {
+    if (delays_leave(with_place(id, held))) return id + " is still held with a guest";
   }
   return left;
 }

@@ -6,6 +6,7 @@
 //   apply_to_controller(world, choice, scratch);        // is_of_controller(choice.kind)
 #pragma once
 
+#include "model/node/leave.hpp"
 #include "sim/world/evacuation.hpp"
 #include "sim/world/jobs.hpp"
 #include "sim/world/task_requests.hpp"
@@ -255,9 +256,11 @@ void stop_pacemaker(W& w, NodeId n) {
   w.revision_s[index(n)] = w.now_s + release_timeout_s;
   for (unsigned domain = 0; domain < w.domain_count; ++domain) {
     const std::optional<node::GuestView> view = guest_view(w, domain, n);
-    if (!view || !view->is_here || !is_ours(view->hold)) continue;
+    if (!view) continue;
+    const node::Task task = node::task_before_leave({.hold = view->hold, .is_here = view->is_here});
+    if (task == node::Task::none) continue;
     w.controls[domain].nodes[index(n)].task =
-        process_for(w, begin_task(node::Task::release_hold), n, release_timeout_s);
+        process_for(w, begin_task(task), n, release_timeout_s);
   }
 }
 
@@ -268,13 +271,13 @@ void signal_pacemaker(W& w, NodeId n, Scratch& s) {
   if (has_dependency_holds(w) && side != pacemaker::no_side && w.now_s < w.revision_s[index(n)]) {
     HoldGraph<W> holds(w, side);
     holds.read_status(w.pacemaker, NodeSet::of(n));
-    const auto has_one_here = [](HoldGraph<W> all) {
-      return std::ranges::any_of(all.graph().resources, [](const node::ClusterResource& r) {
-        return r.hold == node::Hold::dependency && r.node_will_stop;
-      });
+    HoldGraph<W> revised = w.pacemaker.parts[side].quorate ? revised_holds(w, n) : holds;
+    const auto lets_leave = [](const auto& before, const auto& after) {
+      return !node::delays_leave({.hold = before.hold,
+                                  .is_held_after_revision = after.hold == node::Hold::dependency,
+                                  .is_here = before.node_will_stop});
     };
-    if (has_one_here(holds) ||
-        (w.pacemaker.parts[side].quorate && has_one_here(revised_holds(w, n)))) {
+    if (!std::ranges::equal(holds.graph().resources, revised.graph().resources, lets_leave)) {
       w.controls[0].nodes[index(n)].task =
           process_for(w, begin_task(node::Task::revise_holds), n, 0);
       return;

@@ -1,0 +1,22 @@
+#include "model/node/leave.hpp"
+
+#include <gtest/gtest.h>
+
+namespace xvm::node {
+namespace {
+
+TEST(ALeavingNode, ReleasesOnlyOurHoldsOfItsOwnGuests) {
+  EXPECT_EQ(task_before_leave({.hold = Hold::stay, .is_here = true}), Task::release_hold);
+  EXPECT_EQ(task_before_leave({.hold = Hold::stay}), Task::none);
+  EXPECT_EQ(task_before_leave({.hold = Hold::foreign, .is_here = true}), Task::none);
+}
+
+TEST(ALeavingNode, WaitsForWhatItMightLeaveBehind) {
+  EXPECT_TRUE(delays_leave({.hold = Hold::retry, .is_nowhere = true}));
+  EXPECT_TRUE(delays_leave({.hold = Hold::dependency, .is_here = true}));
+  EXPECT_TRUE(delays_leave({.is_held_after_revision = true, .is_here = true}));
+  EXPECT_FALSE(delays_leave({.hold = Hold::dependency, .is_nowhere = true}));
+}
+
+}  // namespace
+}  // namespace xvm::node
