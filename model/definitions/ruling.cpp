@@ -140,7 +140,9 @@ bool is_the_guest(const Census& c, const Version& v) {
   const bool is_leftover = is_superseded(c.kept[index(c.node)].version, here.mark);
   if (!executes) return has_left_home && is_new(v, here.mark) && !is_leftover;
   const bool is_target = c.claim.is_moving() && c.claim.other == c.node;
-  return has_left_home || is_target || !is_superseded(v, here.mark);
+  // A commit on the home may have brought this definition back, and was never saved.
+  const bool is_as_at_home = v.is_at_home() && found_on(c, v.home).mark == here.mark;
+  return has_left_home || is_target || is_as_at_home || !is_superseded(v, here.mark);
 }
 
 // Where the guest may run on, if this copy is only a second one. A claim or a change settles that.

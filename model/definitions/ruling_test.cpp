@@ -697,5 +697,17 @@ TEST(ARelative, MayBeNewerOnlyIfWrittenAfterTheDiskAndTheConfirmation) {
   EXPECT_TRUE(may_be_newer({Kinship::copy, 1, 8}, 5));
 }
 
+TEST_F(ARuling, FollowsAnEarlierDefinitionThatItsHomeHasReturnedTo) {
+  runs_on(n1);
+  c.occasion = Occasion::save;
+  c.node = n3;
+  has(n3, Seen::executing, base);
+  has(n1, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).current.home, n1);
+  has(n1, Seen::defined, base);
+  EXPECT_EQ(rule(c).current.home, n3);
+  EXPECT_EQ(rule(c).current.mark, base);
+}
+
 }  // namespace
 }  // namespace xvm::definitions
