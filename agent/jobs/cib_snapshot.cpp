@@ -90,7 +90,7 @@ void CibSnapshot::read_nodes() {
     nodes.push_back(
         {n.is_member(), n.shutdown, n.maintenance, jobs::Service::absent,
          n.is_member() ? planned_reservation(schedule_, n.name) : jobs::Reservation::none,
-         n.standby && !is_in_standby});
+         n.standby && !is_in_standby, n.unclean.value_or(false)});
   }
 }
 

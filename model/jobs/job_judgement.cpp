@@ -253,6 +253,11 @@ class Judgement {
 
   Verdict probing() const {
     if (local_.is_working || may_copy_unwatched()) return Unwanted{};
+    // A refresh misses a lost node, which may return unfenced and with its old history.
+    if (job_.target != no_node && s_.nodes[job_.target].is_unclean) {
+      local_.memory.has_refreshed = false;
+      return waits;
+    }
     if (!local_.memory.has_refreshed) return NotBegun{};
     // A node is probed only when its stop has ended.
     const bool may_be_hidden = state_.is_unprobed || (state_.is_stopping && state_.nodes == 0);

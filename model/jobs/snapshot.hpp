@@ -140,6 +140,7 @@ struct NodeState {
   Service service = Service::running;
   Reservation reservation = Reservation::none;
   bool has_other_standby = false;  // until its reboot, by a rule, or after a failure
+  bool is_unclean = false;
 };
 
 struct Snapshot {
