@@ -40,6 +40,12 @@ constexpr bool is_chore(Task task) {
   return task == Task::reconcile || task == Task::write_utilization;
 }
 
+Options options_of(const KnownGuest& guest, Options options) {
+  options.resource = guest.resource;
+  options.state_folder = guest.state_folder;
+  return options;
+}
+
 class GuestLoop {
  public:
   GuestLoop(const Options& common, const HostPrograms& programs, const GuestAccess& access,
@@ -130,7 +136,7 @@ class GuestLoop {
     }
     const JoinedNodes joined(status_);
     std::vector<KnownGuest> guests = remembered();
-    for (const KnownGuest& guest : guests) joined.remember(options_of(guest));
+    for (const KnownGuest& guest : guests) joined.remember(options_of(guest, common_));
     add_marked(guests);
     quiet_ = guests.empty() && !marks_.has_dependency_holds() ? ask_every : 0;
     if (status_.nodes.empty() || guests.empty()) return;
@@ -172,12 +178,6 @@ class GuestLoop {
     asked_s_ = uptime_s();
   }
 
-  Options options_of(const KnownGuest& guest) const {
-    Options o = common_;
-    o.resource = guest.resource;
-    o.state_folder = guest.state_folder;
-    return o;
-  }
   static LocalFolder folder_of(const KnownGuest& guest) {
     return {guest.state_folder, guest.resource};
   }
@@ -229,13 +229,16 @@ class GuestLoop {
          .node = guest.node,
          .state_folder = common_.state_folder,
          .observe =
-             [&](const std::string& node) { return access_.observe(options_of(guest), node); },
+             [&](const std::string& node) {
+               return access_.observe(options_of(guest, common_), node);
+             },
          .perform =
              [&](node::Request request) {
                if (request != node::Request::abort_migration)
                  return node::Reply{.ok = perform(task, guest)};
                tell_(guest.resource + ": cancelling its migration, which delays a recovery");
-               return access_.abort_migration(options_of(guest), in_seconds(timeout_s(task)));
+               return access_.abort_migration(options_of(guest, common_),
+                                              in_seconds(timeout_s(task)));
              },
          .trace_file = trace_file_of(guest)});
   }
@@ -319,7 +322,7 @@ class GuestLoop {
 
 // Returns what is still to be done; empty: nothing.
 std::string try_release(const Options& common, const CrmClient& crm, Deadline deadline,
-                        const Tell& tell) {
+                        const GuestAccess& access, const Tell& tell) {
   const std::optional<Marks> marks = read_marks(crm);
   if (marks && marks->holds.empty() && marks->dependencies.empty()) return {};
   const CrmMonAnswer answer = crm.ask_status();
@@ -334,11 +337,17 @@ std::string try_release(const Options& common, const CrmClient& crm, Deadline de
     return held;
   };
   const auto run = [&](Task task, const std::string& resource) {
+    const auto observe = [&](const std::string& node) {
+      const auto guest = std::ranges::find(guests, resource, &KnownGuest::resource);
+      return guest == guests.end() ? Seen::unknown
+                                   : access.observe(options_of(*guest, common), node);
+    };
     return run_task(begin_task(task), {.resource = resource,
                                        .crm = crm,
                                        .deadline = deadline,
                                        .leaving = self,
-                                       .state_folder = common.state_folder});
+                                       .state_folder = common.state_folder,
+                                       .observe = observe});
   };
   std::string left;
   for (const auto& [resource, hold] : marks->holds) {
@@ -385,10 +394,10 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
 }
 
 void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
-                   const Tell& tell) {
+                   const GuestAccess& access, const Tell& tell) {
   const Deadline deadline = in_seconds(timeout_s);
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
-    const std::string left = try_release(common, programs.crm, deadline, tell);
+    const std::string left = try_release(common, programs.crm, deadline, access, tell);
     if (left.empty()) return;
     if (std::chrono::steady_clock::now() < deadline) continue;
     tell(left + "; what is unmanaged stays active when Pacemaker stops here: see xvm status");

@@ -32,6 +32,6 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
 // Before Pacemaker is told to stop (`xvm leave --holds`): it would leave the guests behind that the
 // agent holds on this node, and the resources that it holds here for any guest.
 void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
-                   const Tell& tell);
+                   const GuestAccess& access, const Tell& tell);
 
 }  // namespace xvm::agent

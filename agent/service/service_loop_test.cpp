@@ -49,14 +49,13 @@ class Service : public CommandFolder {
         .resource = "web-rs", .node = node, .method = Method::start, .result = Result::success};
     put("state/web-rs/decision." + node + ".start", *records::print_record(start), 0600);
   }
-  void look() const {
-    run_service(common, programs, 1, {.observe = [](auto&&...) { return Seen::unknown; }}, tell);
-  }
+  void look() const { run_service(common, programs, 1, access, tell); }
 
   FileCluster cluster{path_};
   HostPrograms programs = cluster.programs();
   LocalFolder folder{at("state"), "web-rs"};
   Options common;
+  GuestAccess access{.observe = [](auto&&...) { return Seen::unknown; }};
   Tell tell = [](const std::string&) {};
 };
 
@@ -137,7 +136,7 @@ TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
   this_node_is("n1");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.put_in_standby("n1");
-  release_holds(common, programs, 180, tell);
+  release_holds(common, programs, 180, access, tell);
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
@@ -146,7 +145,7 @@ TEST_F(Service, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode) {
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.add_guest("db", "n2");
   cluster.add("", R"(<rsc_order id="order" first="db" then="web-rs"/>)");
-  release_holds(common, programs, 180, tell);
+  release_holds(common, programs, 180, access, tell);
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
@@ -155,11 +154,11 @@ TEST_F(Service, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.command("cibadmin", "exit 124");
   std::string told;
-  release_holds(common, programs, 0, [&](const std::string& line) { told = line; });
+  release_holds(common, programs, 0, access, [&](const std::string& line) { told = line; });
   EXPECT_THAT(told, HasSubstr("does not tell which guests are held"));
   cluster.command("cibadmin",
                   R"(mkdir once && exit 124; CIB_file=cib exec /usr/sbin/cibadmin "$@")");
-  release_holds(common, programs, 180, tell);
+  release_holds(common, programs, 180, access, tell);
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 

@@ -38,7 +38,7 @@ class TaskExecutor {
       case read_status: return read(run.stage == node::Stage::beginning ? order_.node : "");
       case forecast_managed: return would_move_if_managed(run.purpose);
       case forecast_unconstrained: return would_go_back();
-      case observe_home: return {.seen = observe_copies()};
+      case observe_home: return observe_copies();
       case await_idle: return {.ok = await_cluster()};
       case take_hold:
         return reply_to(
@@ -53,7 +53,7 @@ class TaskExecutor {
         if (run.request == release_hold) holds_->resource(resource).hold = node::Hold::none;
         return commit_holds();
       case refresh: return reply_to(crm.refresh(resource).note);
-      case forget_node: return reply_to(quick_.forget_history(resource, home()).note);
+      case forget_node: return forget_left_node();
       case add_constraint:
         constrained_at_ = wall_time_text();
         return reply_to(add_move_constraint(quick_.cib(), cib(), resource, order_.node));
@@ -101,15 +101,24 @@ class TaskExecutor {
     const CrmResource* guest = status_.resource(order_.resource);
     return guest == nullptr || guest->nodes.empty() ? "" : guest->nodes.front();
   }
-  Seen observe_copies() const {
-    const CrmResource* guest = status_.resource(order_.resource);
-    if (guest == nullptr || !order_.observe) return Seen::unknown;
-    std::optional<Seen> all;
-    for (const std::string& node : guest->nodes) {
-      const Seen there = order_.observe(node);
-      all = node::seen_of_both(all.value_or(there), there);
+  node::Place place_of(const std::string& node) const {
+    CrmResource copy;
+    copy.nodes = {node};
+    return pacemaker::facts_of(copy, status_).place();
+  }
+  node::Reply observe_copies() const {
+    if (!order_.observe) return {};
+    node::Copies copies;
+    for (const std::string& node : status_.active_on(order_.resource))
+      copies.add(place_of(node), order_.observe(node));
+    return {.seen = copies.seen(), .stale = copies.stale()};
+  }
+  node::Reply forget_left_node() {
+    for (const std::string& node : status_.active_on(order_.resource)) {
+      if (place_of(node) == node::Place::left)
+        return reply_to(quick_.forget_history(order_.resource, node).note);
     }
-    return all.value_or(Seen::unknown);
+    return {};
   }
 
   node::Reply reply_to(std::string failure) {

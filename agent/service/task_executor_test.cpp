@@ -142,5 +142,20 @@ TEST_F(Tasks, MigratesInSpiteOfAnEarlierMoveAndBan) {
   EXPECT_THAT(cluster.run("./crm_mon -1"), HasSubstr("Started n2"));
 }
 
+TEST_F(Tasks, ForgetsASourceThatHasLeftOnceTheGuestRunsOnAMember) {
+  hold();
+  cluster.run("./happen -i web-rs_start_0@n2=0");
+  stop_pacemaker_on_n1();
+  cluster.run("./cibadmin --query --scope status >well");
+  EXPECT_EQ(crm.status().value_or(CrmStatus{}).active_on("web-rs").size(), 2U);
+  const auto observe = [](const std::string& node) {
+    return node == "n2" ? Seen::executing : Seen::unknown;
+  };
+  const TaskOrder order{
+      .resource = "web-rs", .crm = crm, .deadline = in_seconds(60), .observe = observe};
+  EXPECT_FALSE(run_task(begin_task(Task::retry_migration), order).run.leaves_hold());
+  EXPECT_THAT(crm.status().value_or(CrmStatus{}).active_on("web-rs"), testing::ElementsAre("n2"));
+}
+
 }  // namespace
 }  // namespace xvm::agent

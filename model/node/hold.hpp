@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 namespace xvm::node {
 
@@ -104,6 +105,9 @@ enum class Outlook : std::uint8_t {
   disturbs,  // each attempt to move it reboots another guest, and several have failed
 };
 
+// Where Pacemaker wrongly has a guest that executes on another member.
+enum class StaleHistory : std::uint8_t { none, on_left_node, on_member };
+
 struct HoldView {
   Hold hold = Hold::none;
   HoldPurpose purpose = HoldPurpose::check;
@@ -118,6 +122,7 @@ struct HoldView {
   bool has_lasted = false;     // long enough for a reconcile to settle a migration
   bool is_multiple_active = false;
   bool has_refreshed = false;  // this task
+  StaleHistory stale = StaleHistory::none;
 };
 
 enum class HoldMove : std::uint8_t {
@@ -138,6 +143,29 @@ constexpr Seen seen_of_both(Seen a, Seen b) {
   const bool is_idle = lesser == Seen::paused || proves_inactive(lesser);
   return is_idle && greater > Seen::paused ? greater : Seen::unknown;
 }
+
+// What libvirt shows on the nodes where Pacemaker takes the guest for active.
+class Copies {
+ public:
+  constexpr void add(Place place, Seen seen) {
+    all_ = seen_of_both(all_.value_or(seen), seen);
+    executes_on_member_ |= place == Place::member && seen == Seen::executing;
+    is_left_behind_ |= place == Place::left && is_active(seen);
+    // A node that has left in order counts as dead, and its host is often down.
+    if (place == Place::left) stale_ = std::max(stale_, StaleHistory::on_left_node);
+    if (place == Place::member && proves_inactive(seen)) stale_ = StaleHistory::on_member;
+  }
+  constexpr Seen seen() const { return all_.value_or(Seen::unknown); }
+  constexpr StaleHistory stale() const {
+    return executes_on_member_ && !is_left_behind_ ? stale_ : StaleHistory::none;
+  }
+
+ private:
+  std::optional<Seen> all_;
+  StaleHistory stale_ = StaleHistory::none;
+  bool executes_on_member_ = false;
+  bool is_left_behind_ = false;
+};
 
 // A copy that fails its probe and does not execute: the claim of its migration was lost. Of two
 // paused ones, a person may have paused the guest.
@@ -162,6 +190,8 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   if (v.purpose == HoldPurpose::rescue && v.place == Place::nowhere && v.has_refreshed)
     return HoldMove::release;
   if (v.is_busy && v.place != Place::lost) return HoldMove::wait;
+  // No refresh reaches the source of a migration once that has left.
+  if (v.stale == StaleHistory::on_left_node) return HoldMove::forget_node;
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
   const bool is_down = v.purpose == HoldPurpose::recover || v.there == Seen::dead ||
                        proves_inactive(v.there) || is_stranded(v);

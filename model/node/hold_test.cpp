@@ -144,5 +144,21 @@ TEST(TwoCopies, AreDownOnlyIfOneHasCrashedAndTheOtherCannotBeTheGuest) {
   EXPECT_EQ(seen_of_both(Seen::absent, Seen::paused), Seen::unknown);
 }
 
+StaleHistory stale_beside(Seen on_member, Place place, Seen there) {
+  Copies copies;
+  copies.add(Place::member, on_member);
+  copies.add(place, there);
+  return copies.stale();
+}
+
+TEST(CopiesOfAHeldGuest, ShowAStaleHistoryOnlyBesideOneThatExecutes) {
+  EXPECT_EQ(stale_beside(Seen::executing, Place::left, Seen::unknown), StaleHistory::on_left_node);
+  EXPECT_EQ(stale_beside(Seen::executing, Place::member, Seen::absent), StaleHistory::on_member);
+  EXPECT_EQ(stale_beside(Seen::paused, Place::left, Seen::unknown), StaleHistory::none);
+  EXPECT_EQ(stale_beside(Seen::executing, Place::left, Seen::executing), StaleHistory::none);
+  EXPECT_EQ(stale_beside(Seen::executing, Place::lost, Seen::absent), StaleHistory::none);
+  EXPECT_EQ(stale_beside(Seen::executing, Place::member, Seen::unknown), StaleHistory::none);
+}
+
 }  // namespace
 }  // namespace xvm::node

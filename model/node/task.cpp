@@ -46,7 +46,8 @@ Request end_of_hold(TaskRun& r) {
                 r.task == Task::cancel_migration && lets_move ? TaskEnd::too_late : TaskEnd::done);
 }
 
-Request move_hold(TaskRun& r, Outlook outlook, Seen there) {
+Request move_hold(TaskRun& r, Outlook outlook, Seen there,
+                  StaleHistory stale = StaleHistory::none) {
   const ResourceStatus& s = r.status;
   switch (judge_hold({.hold = s.hold,
                       .purpose = r.purpose,
@@ -60,11 +61,13 @@ Request move_hold(TaskRun& r, Outlook outlook, Seen there) {
                       .is_overdue = r.setting.is_overdue,
                       .has_lasted = r.setting.has_lasted,
                       .is_multiple_active = s.is_multiple_active,
-                      .has_refreshed = r.has_refreshed})) {
+                      .has_refreshed = r.has_refreshed,
+                      .stale = stale})) {
     case HoldMove::done: break;
     case HoldMove::wait: return await_cluster(r);
-    // Each one aborts Pacemaker's transition.
+    // Each one aborts Pacemaker's transition. But on a node that stops, no other task follows.
     case HoldMove::refresh:
+      if (r.task == Task::release_hold && stale == StaleHistory::on_member) return Request::refresh;
       return r.has_refreshed ? pause_as(r, TaskEnd::not_probed) : Request::refresh;
     case HoldMove::forget_node: return Request::forget_node;
     case HoldMove::make_stay: return Request::keep_hold;
@@ -281,7 +284,7 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::pause: r.has_revised = false; return Request::read_status;
     case Request::read_status: r.status = reply.status; return after_status(r);
     case Request::forecast_managed: return after_forecast(r, reply);
-    case Request::observe_home: return move_hold(r, Outlook::moves, reply.seen);
+    case Request::observe_home: return move_hold(r, Outlook::moves, reply.seen, reply.stale);
     case Request::forecast_unconstrained: return move_constraint(r, reply.moves);
     case Request::add_constraint:
       if (r.stage == Stage::restart) return Request::read_status;

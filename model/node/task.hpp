@@ -114,6 +114,7 @@ struct Reply {
   // Pacemaker's choice shifts as other guests move, and from the last, since it prefers the first.
   std::uint8_t alternatives = 0;
   Seen seen = Seen::unknown;
+  StaleHistory stale = StaleHistory::none;
 
   friend constexpr bool operator==(const Reply&, const Reply&) = default;
 };

@@ -37,7 +37,8 @@ struct Shape<node::Reply> {
                                      LaterField{"stops"sv, &T::stops},
                                      LaterField{"shuts_down_other"sv, &T::shuts_down_other},
                                      LaterField{"alternatives"sv, &T::alternatives},
-                                     Field{"seen"sv, &T::seen}};
+                                     Field{"seen"sv, &T::seen},
+                                     LaterField{"stale"sv, &T::stale}};
 };
 template <>
 struct Shape<node::TaskSetting> {

@@ -88,10 +88,10 @@ struct TaskRequest {
     return done;
   }
   Reply observe_home() const {
-    Seen seen = active().empty() ? Seen::unknown : seen_on(*active().begin());
-    for (const NodeId n : active()) seen = node::seen_of_both(seen, seen_on(n));
-    task.met_silence = seen == Seen::unknown;
-    return node::Reply{.seen = seen};
+    node::Copies copies;
+    for (const NodeId n : active()) copies.add(place_of(w, side(), NodeSet::of(n)), seen_on(n));
+    task.met_silence = copies.seen() == Seen::unknown;
+    return node::Reply{.seen = copies.seen(), .stale = copies.stale()};
   }
 
   Reply forecast_managed() const {

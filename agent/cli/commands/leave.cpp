@@ -2,6 +2,7 @@
 
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/history/history_log.hpp"
+#include "agent/operations/guest_access.hpp"
 #include "agent/operations/node_operations.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/node_shutdown.hpp"
@@ -27,7 +28,7 @@ void prepare_shutdown(const LeaveRequest& request) {
         self, {.timeout_s = jobs::drain_before_shutdown_s, .tell = tell_journal});
     if (!error.empty()) tell_journal("Pacemaker moves the remaining guests itself: " + error);
   }
-  release_holds(request.locations, {}, request.timeout_s, tell_journal);
+  release_holds(request.locations, {}, request.timeout_s, libvirt_access(), tell_journal);
 }
 
 void end_service(const LeaveRequest& request) {
