@@ -34,6 +34,10 @@ bool is_in_our_care(const W& w, unsigned domain, NodeId n) {
 template <PacemakerWorld W>
 void note_storage_stop(const W& w, NodeId n, Deeds& deeds) {
   for (unsigned d = 0; d < w.domain_count; ++d) {
+    // A new DC does not know of the stop that has ended Pacemaker's own migration. That is so with
+    // any agent (docs/developers/limits.md).
+    const GuestOnNode& here = w.controls[d].nodes[index(n)];
+    if (here.job.arrival == Arrival::by_pacemaker && here.stop.has_begun) continue;
     if (w.pacemaker.resources[d].config.needs_storage && is_in_our_care(w, d, n)) {
       note_harm(deeds, d, {Violation::dependency_stopped, n});
     }
@@ -63,6 +67,8 @@ void note_guest_stop(const W& w, unsigned first, NodeId there, Deeds& deeds) {
     if (d.needed != first || d.tie != node::Tie::order) return;
     const auto later = static_cast<unsigned>(d.dependent);
     for (const NodeId n : pacemaker::members(p, side)) {
+      // Its own stop was sent before the hold, and is shutting it down.
+      if (w.controls[later].nodes[index(n)].stop.has_begun) continue;
       if (is_set_by_us(hold_of(w, later)) && is_healthy_on(w.domains[later], n))
         note_harm(deeds, later, {Violation::dependency_stopped, n});
     }

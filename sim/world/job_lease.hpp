@@ -32,7 +32,7 @@ bool works_on_job(const W& w, unsigned domain, NodeId n) {
 // A job has brought the guest there, and no action of Pacemaker has found it yet.
 template <PacemakerWorld W>
 bool is_ahead_on(const W& w, unsigned domain, NodeId n) {
-  return w.controls[domain].nodes[index(n)].job.has_arrived;
+  return w.controls[domain].nodes[index(n)].job.arrival != Arrival::none;
 }
 
 template <PacemakerWorld W>

@@ -8,14 +8,17 @@
 namespace xvm::sim {
 
 // Of one guest on one node.
+// Who has copied the guest to the target of a job.
+enum class Arrival : std::uint8_t { none, by_job, by_pacemaker };
+
 struct JobOnNode {
   jobs::JobMemory memory{};
   jobs::ReconnectionMemory reconnection{};
   jobs::ResourceSettings decided{};  // and not committed yet
   jobs::Lease lease = jobs::Lease::none;
-  NodeId target = NodeId::none;  // of the lease
-  bool settles = false;          // the job's method
-  bool has_arrived = false;      // see is_ahead_on()
+  NodeId target = NodeId::none;     // of the lease
+  bool settles = false;             // the job's method
+  Arrival arrival = Arrival::none;  // see is_ahead_on()
 
   constexpr void end_lease() {
     lease = jobs::Lease::none;

@@ -288,10 +288,14 @@ void follow_jobs(W& w, Scratch& s) {
     for (const NodeId n : NodeSet::first(w.node_count)) {
       const At<W> at{w, d, n, 0};
       const jobs::Job& job = w.controls[d].job;
-      bool& has_arrived = w.controls[d].nodes[index(n)].job.has_arrived;
-      has_arrived = (has_arrived || (job.may_have_arrived() && NodeId{job.target} == n)) &&
-                    fakes::active(at.place().cell) &&
-                    w.pacemaker.cells[d][index(n)].role != pacemaker::Role::started;
+      Arrival& arrival = w.controls[d].nodes[index(n)].job.arrival;
+      if (!fakes::active(at.place().cell) ||
+          w.pacemaker.cells[d][index(n)].role == pacemaker::Role::started) {
+        arrival = Arrival::none;
+      } else if (arrival == Arrival::none && job.may_have_arrived() && NodeId{job.target} == n) {
+        const bool is_sent = at.d().places[job.source].runs[0].method == pacemaker::Op::migrate_to;
+        arrival = is_sent ? Arrival::by_pacemaker : Arrival::by_job;
+      }
       const pacemaker::Op op = at.place().queue.method;
       if (op != pacemaker::Op::none && !action_waits(action_view(w, d, n, op))) refuse_lock(at, s);
     }
