@@ -234,10 +234,12 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                 fmt::format("{0} arrived on {1}, but was moved again and {2}; see xvm history {0}",
                             name, order.target, where)};
   }
+  // A node whose libvirt hangs cannot tell the others of its failure.
   if (why.empty()) {
     return {.error = fmt::format(
-                "{0} {1}, not on {2}: a constraint, a fail count or the node's capacity prevents "
-                "that; see crm_simulate --live-check --show-scores",
+                "{0} {1}, not on {2}: see xvm explain {0} on its node. If no migration has failed, "
+                "a constraint, a fail count or the node's capacity prevents that; see crm_simulate "
+                "--live-check --show-scores",
                 name, where, order.target)};
   }
   if (now->size() == 1 && !was_rebooted) {
