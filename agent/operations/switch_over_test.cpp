@@ -138,7 +138,7 @@ constexpr const char* ban_by_node_id = R"(<rsc_location id="ban" rsc="web-rs">
 
 TEST_F(SwitchByPacemaker, SaysThatTheGuestIsNotThere) {
   cluster.add("", ban_by_node_id);
-  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is on n1, not on n2: a constraint"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs is on n1, not on n2: see xvm explain"));
   EXPECT_FALSE(has_constraint());
   left_by_move(Result::failed, Reason::migration_failed, "libvirt 38/7: no route to host");
   EXPECT_THAT(
