@@ -8,6 +8,7 @@
 #include "agent/crm/move_constraint.hpp"
 #include "agent/crm/probe_history.hpp"
 #include "agent/crm/refusal_mark.hpp"
+#include "agent/crm/resource_history.hpp"
 #include "agent/crm/restart_mark.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/service/guest_status.hpp"
