@@ -7,10 +7,10 @@
 
 namespace xvm::sim {
 
-// Of one guest on one node.
 // Who has copied the guest to the target of a job.
 enum class Arrival : std::uint8_t { none, by_job, by_pacemaker };
 
+// Of one guest on one node.
 struct JobOnNode {
   jobs::JobMemory memory{};
   jobs::ReconnectionMemory reconnection{};
