@@ -289,7 +289,10 @@ bool shows_another_run(const Census& c, const Version& v) {
 // The signs go when a definition is removed or a store is refilled, so the version keeps them.
 void keep_doubt(Version& v, const Census& c) {
   const bool is_undoubted = is_clean(v) || (v.is_at_home() && v.number.amendment == 0);
-  if (!is_undoubted || !nodes_where(c, Seen::executing).empty() || !shows_another_run(c, v)) return;
+  // A guest that runs saves its own version. But it may be lost before it has replaced an old one
+  // with which another node refills a store.
+  const bool is_replaced = !nodes_where(c, Seen::executing).empty() && !(is_clean(v) && has_gap(c));
+  if (!is_undoubted || is_replaced || !shows_another_run(c, v)) return;
   if (is_clean(v)) v.phase = Phase::interrupted;
   ++v.number.amendment;
 }
