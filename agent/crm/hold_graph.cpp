@@ -64,6 +64,12 @@ void HoldGraph::read_status(const Schedule& schedule, const std::string& leaving
     r->is_pinned =
         owner_of_constraint(move_constraint_of(cib, seen.id)) == node::Constraint::temporary;
   }
+  for (const PendingAction& action : pending_actions(cib, status_)) {
+    node::ClusterResource* r = find(action.resource);
+    const CrmNode* target = status_.node(action.migrate_target);
+    if (r != nullptr && target != nullptr && action.operation == "migrate_to")
+      r->target_stops = target->shutdown;
+  }
   for (const std::string& instance : schedule.probed) {
     if (node::ClusterResource* r = find(instance)) r->is_unprobed = true;
   }

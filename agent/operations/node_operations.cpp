@@ -276,23 +276,22 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
 }
 
 std::string drain_before_shutdown(const std::string& node, const OperationOrder& order) {
-  // Pacemaker's stop must not wait for a cluster that has not formed.
-  const auto status = order.crm.status();
-  if (!status || !status->is_member(node)) return {};
+  if (!order.crm.status()) return {};
   ClusterOperation operation(order);
-  // Pacemaker would leave a guest behind that it does not know of, and is told only with quorum.
-  const auto may_give_up = [&] {
-    const CibSnapshot& s = operation.snapshot();
-    return !s.is_quorate && !s.expects_guest(s.node_called(node));
+  const auto can_drain = [&] {
+    return operation.snapshot().is_quorate && operation.cluster().is_member(node);
   };
-  if (status->is_quorate != true) {
-    (void)operation.follow({}, [&] { return operation.snapshot().is_quorate || may_give_up(); });
-    if (!operation.snapshot().is_quorate) return operation.outcome.error;
-  }
+  const auto may_stop = [&](const jobs::Drain& drain) {
+    const CibSnapshot& s = operation.snapshot();
+    return !delays_shutdown(drain, s.expects_guest(s.node_called(node)), s.is_quorate);
+  };
+  // Pacemaker's stop must not wait for a cluster that has not formed.
+  if (!operation.follow({}, [&] { return can_drain() || may_stop({}); }) || !can_drain())
+    return operation.outcome.error;
   const bool drains = operation.apply({.command = jobs::Command::leave}, {}, node) &&
                       operation.submission() == jobs::Submission::queued;
-  const auto is_over = [&] { return !operation.drain_of(node).is_under_way() || may_give_up(); };
-  if (drains) (void)operation.follow({}, is_over);
+  (void)operation.follow(
+      {}, [&] { return may_stop(drains ? operation.drain_of(node) : jobs::Drain{}); });
   return operation.outcome.error;
 }
 

@@ -49,6 +49,15 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
+TEST_F(NodeOperation, KeepsAJoiningNodeFromStoppingOnlyIfAJobMayHaveBroughtAGuest) {
+  cluster.run(R"(sed -i '/<node_state id="2"/s/join="member"/join="pending"/' cib)");
+  order.timeout_s = 0;
+  order.is_dry_run = true;  // or the command would take the job over
+  EXPECT_EQ(drain_before_shutdown("n2", order), "");
+  cluster.run("./crm_resource -r web-rs --meta -p xvm-job -v 'migrate migrating n1 n2'");
+  EXPECT_THAT(drain_before_shutdown("n2", order), HasSubstr("still busy"));
+}
+
 TEST_F(NodeOperation, CallsNoNodeSafeThatWasUndrainedMeanwhile) {
   cluster.run("mv cibadmin alone");
   cluster.command("cibadmin", R"(./alone "$@" && sed -i '/name="standby"/d' cib)");

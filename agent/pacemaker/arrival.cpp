@@ -15,7 +15,7 @@ bool may_plan_anew(const std::string& before, const std::string& after) {
 }
 
 std::string secure_arrival(const CrmClient& crm, const std::string& resource,
-                           const std::string& target, bool stays) {
+                           const std::string& source, const std::string& target, bool stays) {
   pugi::xml_document read;
   (void)read.load_string(crm.cib().query().output.c_str());
   const pugi::xml_node cib = read.child("cib");
@@ -26,12 +26,15 @@ std::string secure_arrival(const CrmClient& crm, const std::string& resource,
   const Schedule next = crm.schedule(to_raw_xml(cib));
   const ScheduledAction* action = next.action_on(resource);
   const CrmResource* guest = next.status.resource(resource);
-  const CrmNode* there = next.status.node(target);
+  const auto stops = [&next](const std::string& name) {
+    const CrmNode* found = next.status.node(name);
+    return found != nullptr && found->shutdown;
+  };
   const node::ArrivalMove move = node::judge_arrival(
       {.keeps_target = action != nullptr && action->action != "move" && action->to == target,
        .is_disabled = guest != nullptr && guest->disabled,
        .stays = stays,
-       .node_stops = there != nullptr && there->shutdown});
+       .node_stops = stops(source) || stops(target)});
   const bool holds = move == node::ArrivalMove::hold;
   if (move == node::ArrivalMove::none || (!holds && has_constraint)) return {};
   const std::string trouble = holds ? take_hold(crm, {.resource = resource, .home = target}).error

@@ -3,7 +3,8 @@
 //
 //   const std::string before = crm.circumstances();
 //   ...  // migrate_to
-//   if (may_plan_anew(before, crm.circumstances())) log(secure_arrival(crm, "web", "n2", true));
+//   if (may_plan_anew(before, crm.circumstances()))
+//     log(secure_arrival(crm, "web", "n1", "n2", true));
 #pragma once
 
 #include "agent/crm/client.hpp"
@@ -17,6 +18,6 @@ bool may_plan_anew(const std::string& before, const std::string& after);
 
 // `stays`: see node::stays_on_failure(). Returns a line for the log, or nothing.
 std::string secure_arrival(const CrmClient& crm, const std::string& resource,
-                           const std::string& target, bool stays);
+                           const std::string& source, const std::string& target, bool stays);
 
 }  // namespace xvm::agent::pacemaker

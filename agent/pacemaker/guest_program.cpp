@@ -394,7 +394,7 @@ Ending run_migrate_to(AgentCall call, const Carrier& carrier, const CallTime& ti
   if (end.code != success || !may_plan_anew(before.get(), crm().circumstances())) return end;
   const Config& config = settings.config;
   const std::string news =
-      secure_arrival(crm(), call.resource, call.migrate_target,
+      secure_arrival(crm(), call.resource, call.migrate_source, call.migrate_target,
                      node::stays_on_failure(config.failover, config.on_migrate_fail));
   if (!news.empty()) warn(news);
   return end;

@@ -73,7 +73,7 @@ class HoldAttempts {
     std::string error = holds.forecast_release(crm_);
     if (error.empty()) error = holds.forecast_hold(crm_);
     if (!error.empty()) return {error};
-    const node::HoldObstacle obstacle = find_obstacle(holds.graph(), guest);
+    const node::HoldObstacle obstacle = find_obstacle_to_new_hold(holds.graph(), guest);
     const node::Constraint constraint =
         owner_of_constraint(move_constraint_of(cib, hold_.resource));
     // Only the holds of guests with dependencies are revised, which tries the pin.

@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <future>
 #include <mutex>
 #include <thread>
@@ -321,13 +322,16 @@ class GuestLoop {
 };
 
 // Returns what is still to be done; empty: nothing.
-std::string try_release(const Options& common, const CrmClient& crm, Deadline deadline,
+std::string try_release(const Options& common, const CrmClient& crm, node::LeaveTimeout& timeout,
                         const GuestAccess& access, const Tell& tell) {
   const std::optional<Marks> marks = read_marks(crm);
   if (marks && marks->holds.empty() && marks->dependencies.empty()) return {};
   const CrmMonAnswer answer = crm.ask_status();
   if (answer.no_cluster) return {};
   if (!marks || !answer.status) return "Pacemaker does not tell which guests are held";
+  if (std::ranges::any_of(answer.status->resources, &CrmResource::is_pending))
+    timeout.note_pending_action(uptime_s());
+  const Deadline deadline = in_seconds(timeout.task_s(uptime_s()));
   const auto guests = remembered_guests(common.state_folder, marks->state_folders);
   const std::string self = guests.empty() ? pacemaker::own_name({}, 5'000) : guests.front().node;
   const auto with_place = [&](const std::string& resource, node::HeldResource held) {
@@ -336,30 +340,32 @@ std::string try_release(const Options& common, const CrmClient& crm, Deadline de
     held.is_nowhere = nodes.empty();
     return held;
   };
+  const auto observe = [&](const std::string& resource, const std::string& node) {
+    const auto guest = std::ranges::find(guests, resource, &KnownGuest::resource);
+    return guest == guests.end() ? Seen::unknown : access.observe(options_of(*guest, common), node);
+  };
   const auto run = [&](Task task, const std::string& resource) {
-    const auto observe = [&](const std::string& node) {
-      const auto guest = std::ranges::find(guests, resource, &KnownGuest::resource);
-      return guest == guests.end() ? Seen::unknown
-                                   : access.observe(options_of(*guest, common), node);
-    };
     return run_task(begin_task(task), {.resource = resource,
                                        .crm = crm,
                                        .deadline = deadline,
                                        .leaving = self,
                                        .state_folder = common.state_folder,
-                                       .observe = observe});
+                                       .observe = std::bind_front(observe, resource)});
   };
+  // Each question to libvirt may take seconds, so the guests that Pacemaker lists here come first.
+  const bool has_listed_guest = std::ranges::any_of(
+      marks->holds, [&](const auto& held) { return with_place(held.first, {}).is_here; });
   std::string left;
   for (const auto& [resource, hold] : marks->holds) {
-    const node::HeldResource guest = with_place(resource, {.hold = hold});
-    if (delays_leave(guest)) left = resource + " is still being probed";
+    const bool may_ask = !has_listed_guest && timeout.left_s(uptime_s()) > 0;
+    const node::HeldResource guest = with_place(
+        resource, {.hold = hold, .here = may_ask ? observe(resource, self) : Seen::unknown});
+    if (!delays_leave(guest)) continue;
     const Task task = task_before_leave(guest);
-    if (task == Task::none) continue;
-    const TaskResult end = run(task, resource);
-    if (task != Task::release_hold) continue;
-    tell(resource + (end.trouble.empty()
-                         ? ": Pacemaker manages it again, because it stops on this node"
-                         : ": it stays unmanaged: " + end.trouble));
+    const TaskResult end = task == Task::none ? TaskResult{} : run(task, resource);
+    left = resource + " may still be held" + (end.trouble.empty() ? "" : ": " + end.trouble);
+    if (task == Task::release_hold && end.trouble.empty() && !end.run.leaves_hold())
+      tell(resource + ": Pacemaker manages it again, because it stops on this node");
   }
   if (!marks->has_dependency_holds()) return left;
   (void)run(Task::revise_holds, "");
@@ -395,11 +401,11 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
 
 void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
                    const GuestAccess& access, const Tell& tell) {
-  const Deadline deadline = in_seconds(timeout_s);
+  node::LeaveTimeout timeout{uptime_s(), timeout_s};
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
-    const std::string left = try_release(common, programs.crm, deadline, access, tell);
+    const std::string left = try_release(common, programs.crm, timeout, access, tell);
     if (left.empty()) return;
-    if (std::chrono::steady_clock::now() < deadline) continue;
+    if (timeout.left_s(uptime_s()) > 0) continue;
     tell(left + "; what is unmanaged stays active when Pacemaker stops here: see xvm status");
     return;
   }

@@ -140,6 +140,16 @@ TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
+TEST_F(Service, ReleasesAGuestThatOnlyLibvirtShowsOnItsStoppingNode) {
+  this_node_is("n2");
+  EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
+  release_holds(common, programs, 180, access, tell);
+  EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
+  access.observe = [](auto&&...) { return Seen::executing; };
+  release_holds(common, programs, 180, access, tell);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
+}
+
 TEST_F(Service, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");

@@ -37,7 +37,9 @@ bool needs_lease(const Job& job, const LocalJob& local) {
 }
 
 // Anything else can wait for the end of Pacemaker's migrations.
-bool is_urgent(const JobEvent& event, const Job& job) {
+bool is_urgent(const JobEvent& event, const Job& job, node::Hold hold) {
+  // A planned migration may wait for that hold, whose tasks wait for the job.
+  if (is_ours(hold) && job.excludes_tasks()) return true;
   return std::holds_alternative<Diverged>(event) || job.is_forced ||
          job.state == JobState::probing ||
          (std::holds_alternative<Abandoned>(event) && job.shuts_down());
@@ -59,7 +61,7 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
     return {step.work == Work::abort || step.work == Work::destroy ? step.work : Work::none,
             local.is_working || !s.resources[r].is_pending, step.objection};
   }
-  if (event && (may_change || is_urgent(*event, job))) {
+  if (event && (may_change || is_urgent(*event, job, s.resources[r].hold))) {
     next.resources[r] = step.settings;
     if (step.reserves_target) next.nodes[step.settings.job.target].is_reserved = true;
   }

@@ -104,6 +104,8 @@ class DrainStep {
       const ResourceState& guest = s_.resources[r];
       const bool arrives = has(s_.plan[r].starts_on, node_) || (is_here(r) && guest.is_pending);
       if (guest.takes_jobs && (arrives || (guest.is_unprobed && guest.nodes == 0))) return true;
+      // It may be held on its arrival, which must come before this node's holds are ended.
+      if (guest.takes_jobs && guest.sent_to == node_ && drain_.node_stops()) return true;
     }
     return false;
   }

@@ -8,6 +8,12 @@ namespace xvm::jobs {
 
 void step_drains(const Snapshot& s, const Host& host, Configuration& next);
 
+// Whether `xvm leave` goes on waiting. Pacemaker would leave a guest behind that it does not know
+// of, and a drain may end early or never begin, as on a node that is joining a new DC.
+constexpr bool delays_shutdown(const Drain& drain, bool expects_guest, bool is_quorate) {
+  return expects_guest || (is_quorate && drain.is_under_way());
+}
+
 bool has_failed_to_leave(const Snapshot& s, Resource guest);
 // All of those, each after the guests that it needs: their reboot may take it along.
 std::vector<Resource> refused_guests(const Snapshot& s);

@@ -64,6 +64,7 @@ struct Job {
   constexpr bool may_have_arrived() const {
     return state == JobState::migrating || state == JobState::moving || state == JobState::probing;
   }
+  constexpr bool may_have_arrived_on(Node n) const { return target == n && may_have_arrived(); }
   // The service's other tasks go by Pacemaker's status, which may be behind in these states.
   constexpr bool excludes_tasks() const {
     return state == JobState::migrating || state == JobState::probing ||

@@ -8,7 +8,7 @@ namespace {
 bool has_unknown_guest(const Snapshot& s, Node n) {
   for (Resource r = 0; r < s.resources.size(); ++r) {
     const Job& job = s.configuration.resources[r].job;
-    if (job.target != n || !job.may_have_arrived()) continue;
+    if (!job.may_have_arrived_on(n)) continue;
     // Pacemaker probes a guest before it stops what that needs. A new DC does not wait for a stop.
     const ResourceState& guest = s.resources[r];
     const bool is_known = has(guest.nodes, n) || (job.state == JobState::probing &&

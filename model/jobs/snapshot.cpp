@@ -22,7 +22,7 @@ bool Snapshot::is_draining(Node n) const {
 
 bool Snapshot::expects_guest(Node n) const {
   return std::ranges::any_of(configuration.resources, [n](const ResourceSettings& guest) {
-    return guest.job.target == n && guest.job.may_have_arrived();
+    return guest.job.may_have_arrived_on(n);
   });
 }
 
@@ -30,7 +30,7 @@ bool Snapshot::is_banned_by_drain(const Configuration& next, Resource r, Node n)
   const Job& job = next.resources[r].job;
   const bool may_be_there = has(resources[r].nodes | plan[r].starts_on, n) ||
                             (resources[r].is_unprobed && resources[r].nodes == 0) ||
-                            (job.may_have_arrived() && job.target == n);
+                            job.may_have_arrived_on(n);
   return next.nodes[n].drain.bans_node() && resources[r].is_any_guest() && !may_be_there;
 }
 

@@ -13,6 +13,8 @@ bool is_held_as_dependent(const ClusterResource& r, Tie tie, const ClusterResour
   const bool cannot_start = guest.is_migrating || guest.is_unprobed;
   const bool would_be_left_behind = r.node_stops || r.node_will_stop;
   if (tie == Tie::optional_order) return guest.is_migrating && !would_be_left_behind;
+  // Pacemaker also lists the guest on the node that it has just left.
+  if (cannot_start && r.node_stops && !r.was_held) return false;
   // A hold hides the failure of one that is blocked, and its end would only bring that back.
   const bool may_be_blocked = r.stays_unmanaged && (guest.has_refused || r.hold != Hold::foreign);
   if (!may_be_active(r)) return cannot_start || may_be_blocked;
@@ -94,6 +96,7 @@ void extend_hold(DependencyGraph graph, std::size_t guest) {
     ClusterResource& r = graph.resources[i];
     if (r.relation == Relation::none || is_ours(r.hold) || r.hold == Hold::foreign) continue;
     if (r.is_guest && r.place == Place::left && r.hold == Hold::none) continue;  // it is fenced
+    if (r.target_stops) continue;  // it would be left behind there
     r.hold = Hold::dependency;
     // Pacemaker does not finish the migration of a held guest: it needs a refresh of its own.
     if (r.is_guest && r.is_migrating && r.place == Place::member && !r.is_failed &&
@@ -148,6 +151,21 @@ HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest) {
     if (has_gone_ahead) note(HoldCost::keeps_down, d.needed);
   }
   return worst;
+}
+
+HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest) {
+  ClusterResource& g = graph.resources[guest];
+  const ClusterResource settled = g;
+  g.is_settled = false;
+  g.is_migrating = true;
+  find_relations(graph, guest);
+  g = settled;
+  const auto left_behind = std::ranges::find_if(graph.resources, [](const ClusterResource& r) {
+    return r.relation != Relation::none && r.node_stops && r.hold == Hold::none &&
+           !r.stays_unmanaged;
+  });
+  if (left_behind == graph.resources.end()) return find_obstacle(graph, guest);
+  return {HoldCost::blocks_leave, static_cast<std::size_t>(left_behind - graph.resources.begin())};
 }
 
 HoldVerdict judge_new_hold(const HoldRequest& r) {
@@ -238,6 +256,7 @@ void revise_holds(DependencyGraph graph) {
     if (gives_way(graph, i)) graph.resources[i].hold = Hold::none;
   }
   for (ClusterResource& r : graph.resources) {
+    r.was_held = is_set_by_us(r.hold);
     if (r.hold != Hold::dependency || unmanaged_guest_on(graph, r)) continue;
     // Only judge_left() releases such a guest without a fencing.
     r.hold = r.is_guest && r.place == Place::left ? Hold::retry : Hold::none;

@@ -54,6 +54,7 @@ struct ClusterResource {
   bool node_stops = false;      // Pacemaker, on one of its nodes
   bool node_will_stop = false;  // ... and has not been told yet
   bool is_migrating = false;    // Pacemaker is not done with its migration, or sees two copies
+  bool target_stops = false;    // Pacemaker, on the target of a migrate_to that runs
   bool is_settled = false;      // a held guest that was probed, and of which no failure is left
   bool is_pinned = false;
   bool has_refused = false;  // a stop
@@ -70,6 +71,7 @@ struct ClusterResource {
   bool is_overfilled_if_held = false;  // its node, by a resource that arrives there
 
   Relation relation = Relation::none;  // set by find_relations()
+  bool was_held = false;               // before revise_holds()
 };
 
 enum class Tie : std::uint8_t {
@@ -127,6 +129,9 @@ struct HoldObstacle {
 
 // Of a settled guest.
 HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest);
+
+// After forecast_holds(). Until the guest is settled, a hold extends further.
+HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest);
 
 enum class HoldCause : std::uint8_t {
   failed_migration,

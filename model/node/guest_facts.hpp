@@ -60,6 +60,7 @@ constexpr std::optional<GuestView> guest_view(const GuestFacts& g, const StatusF
                    .members = s.member_count,
                    .is_here = (g.active & s.self) != 0,
                    .is_elsewhere = (g.active & ~s.self) != 0,
+                   .is_on_left_node = (g.active & ~g.members & ~g.unclean) != 0,
                    .is_managed = g.is_managed && !g.is_blocked,
                    .is_blocked = g.is_blocked,
                    .is_pending = s.is_pending,

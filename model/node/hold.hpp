@@ -69,8 +69,9 @@ constexpr bool may_plan_anew(const TransitionView& v) { return v.has_changed || 
 struct Arrival {
   bool keeps_target = true;  // as forecast with a pin; not if it was banned meanwhile, for example
   bool is_disabled = false;
-  bool stays = true;        // see stays_on_failure()
-  bool node_stops = false;  // the target
+  bool stays = true;  // see stays_on_failure()
+  // The target, or the source: only its history tells Pacemaker where the guest has gone.
+  bool node_stops = false;
 };
 
 enum class ArrivalMove : std::uint8_t { none, pin, hold };
@@ -105,8 +106,13 @@ enum class Outlook : std::uint8_t {
   disturbs,  // each attempt to move it reboots another guest, and several have failed
 };
 
-// Where Pacemaker wrongly has a guest that executes on another member.
-enum class StaleHistory : std::uint8_t { none, on_left_node, on_member };
+// Where Pacemaker wrongly has a guest that it also has on another member.
+enum class StaleHistory : std::uint8_t {
+  none,
+  on_left_node,
+  on_member,
+  on_all_members,  // it is down there, and a node that has left does not answer
+};
 
 struct HoldView {
   Hold hold = Hold::none;
@@ -149,22 +155,35 @@ class Copies {
  public:
   constexpr void add(Place place, Seen seen) {
     all_ = seen_of_both(all_.value_or(seen), seen);
-    executes_on_member_ |= place == Place::member && seen == Seen::executing;
-    is_left_behind_ |= place == Place::left && is_active(seen);
-    // A node that has left in order counts as dead, and its host is often down.
-    if (place == Place::left) stale_ = std::max(stale_, StaleHistory::on_left_node);
-    if (place == Place::member && proves_inactive(seen)) stale_ = StaleHistory::on_member;
+    if (place == Place::left) {
+      left_ = std::max(left_, proves_inactive(seen) ? Left::inactive
+                              : is_active(seen)     ? Left::active
+                                                    : Left::silent);
+    }
+    if (place != Place::member) return;
+    members_ = seen_of_both(members_.value_or(seen), seen);
+    executes_on_member_ |= seen == Seen::executing;
+    is_inactive_on_member_ |= proves_inactive(seen);
   }
   constexpr Seen seen() const { return all_.value_or(Seen::unknown); }
   constexpr StaleHistory stale() const {
-    return executes_on_member_ && !is_left_behind_ ? stale_ : StaleHistory::none;
+    if (!members_ || left_ == Left::active) return StaleHistory::none;
+    if (executes_on_member_ && is_inactive_on_member_) return StaleHistory::on_member;
+    if (left_ == Left::none) return StaleHistory::none;
+    // The host of a node that has left in order is often down.
+    if (left_ == Left::inactive || executes_on_member_) return StaleHistory::on_left_node;
+    const bool may_live = members_ == Seen::unknown || members_ == Seen::paused;
+    return may_live ? StaleHistory::none : StaleHistory::on_all_members;
   }
 
  private:
+  enum class Left : std::uint8_t { none, inactive, silent, active };
+
   std::optional<Seen> all_;
-  StaleHistory stale_ = StaleHistory::none;
+  std::optional<Seen> members_;
+  Left left_ = Left::none;
   bool executes_on_member_ = false;
-  bool is_left_behind_ = false;
+  bool is_inactive_on_member_ = false;
 };
 
 // A copy that fails its probe and does not execute: the claim of its migration was lost. Of two
@@ -194,7 +213,8 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   if (v.stale == StaleHistory::on_left_node) return HoldMove::forget_node;
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
   const bool is_down = v.purpose == HoldPurpose::recover || v.there == Seen::dead ||
-                       proves_inactive(v.there) || is_stranded(v);
+                       proves_inactive(v.there) || is_stranded(v) ||
+                       (v.stale == StaleHistory::on_all_members && v.is_overdue);
   // Until the refresh, monitors keep failing on the target of a failed migration. Their fail count
   // would ban a guest that is being restarted from that node.
   const bool may_stop =

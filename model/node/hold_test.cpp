@@ -151,13 +151,26 @@ StaleHistory stale_beside(Seen on_member, Place place, Seen there) {
   return copies.stale();
 }
 
-TEST(CopiesOfAHeldGuest, ShowAStaleHistoryOnlyBesideOneThatExecutes) {
+TEST(CopiesOfAHeldGuest, ShowAStaleHistoryBesideOneThatExecutes) {
   EXPECT_EQ(stale_beside(Seen::executing, Place::left, Seen::unknown), StaleHistory::on_left_node);
   EXPECT_EQ(stale_beside(Seen::executing, Place::member, Seen::absent), StaleHistory::on_member);
   EXPECT_EQ(stale_beside(Seen::paused, Place::left, Seen::unknown), StaleHistory::none);
   EXPECT_EQ(stale_beside(Seen::executing, Place::left, Seen::executing), StaleHistory::none);
   EXPECT_EQ(stale_beside(Seen::executing, Place::lost, Seen::absent), StaleHistory::none);
   EXPECT_EQ(stale_beside(Seen::executing, Place::member, Seen::unknown), StaleHistory::none);
+}
+
+TEST(ACrashedGuest, WaitsForItsSourceOnlyWhileThatMayRunIt) {
+  const auto move = [](Seen on_source, bool is_overdue) {
+    return judge_hold({.hold = Hold::retry,
+                       .has_traces = true,
+                       .is_overdue = is_overdue,
+                       .stale = stale_beside(Seen::dead, Place::left, on_source)});
+  };
+  EXPECT_EQ(move(Seen::absent, false), HoldMove::forget_node);
+  EXPECT_EQ(move(Seen::unknown, false), HoldMove::refresh);
+  EXPECT_EQ(move(Seen::unknown, true), HoldMove::release);
+  EXPECT_EQ(move(Seen::executing, true), HoldMove::refresh);
 }
 
 }  // namespace

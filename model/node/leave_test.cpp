@@ -18,5 +18,14 @@ TEST(ALeavingNode, WaitsForWhatItMightLeaveBehind) {
   EXPECT_FALSE(delays_leave({.hold = Hold::dependency, .is_nowhere = true}));
 }
 
+TEST(ALeavingNode, WaitsLongerForAPendingActionButNotForEver) {
+  LeaveTimeout timeout{.began_s = 1'000, .timeout_s = 120};
+  EXPECT_EQ(timeout.left_s(1'100), 20);
+  timeout.note_pending_action(1'100);
+  EXPECT_EQ(timeout.left_s(1'100), 120);
+  timeout.note_pending_action(1'720);
+  EXPECT_EQ(timeout.left_s(1'720), 0);
+}
+
 }  // namespace
 }  // namespace xvm::node

@@ -184,8 +184,8 @@ bool revision_is_due(bool has_dependency_holds, std::int64_t& next_s, std::int64
 Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (m.nodes != v.nodes) m.sweeps = 0;
   m.nodes = v.nodes;
-  if (v.place != Place::left) m.left_s = 0;
-  if (v.place == Place::left && m.left_s == 0) m.left_s = now_s;
+  if (!v.is_on_left_node) m.left_s = 0;
+  if (v.is_on_left_node && m.left_s == 0) m.left_s = now_s;
   if (!is_ours(v.hold)) m.held_s = 0;
   if (is_ours(v.hold) && m.held_s == 0) m.held_s = now_s;
   if (v.job_is_ahead) return Task::none;

@@ -52,6 +52,7 @@ struct GuestView {
   std::size_t members = 0;  // of the cluster
   bool is_here = false;
   bool is_elsewhere = false;
+  bool is_on_left_node = false;  // perhaps on a member, too
   bool is_managed = true;
   bool is_blocked = false;
   bool is_pending = false;

@@ -128,6 +128,7 @@ TEST_F(TaskChoice, HoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
   EXPECT_THAT(times_of(Task::check_hold, 1'000), IsEmpty());
   for (const Place place : {Place::lost, Place::nowhere, Place::left}) {
     view.place = place;
+    view.is_on_left_node = place == Place::left;
     EXPECT_THAT(times_of(Task::rescue, 0), ElementsAre(0));
   }
   EXPECT_FALSE(memory.task_setting(now_s + 359).is_overdue);

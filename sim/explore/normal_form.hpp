@@ -287,6 +287,7 @@ void forget_times(W&) {}
 template <PacemakerWorld W>
 void forget_times(W& w) {
   w.revision_s = {};
+  w.leaves = {};
   for (unsigned d = 0; d < w.domain_count; ++d) {
     forget_reading(w.controls[d].command);
     for (unsigned n = 0; n < w.node_count; ++n) {

@@ -406,7 +406,8 @@ void secure_arrival(const At<W>& at, Scratch& s) {
       node::judge_arrival({.keeps_target = plan.live && plan.chosen == cell.target,
                            .is_disabled = !p.resources[at.domain].enabled,
                            .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
-                           .node_stops = p.nodes[index(cell.target)].shuts_down})) {
+                           .node_stops = p.nodes[index(cell.target)].shuts_down ||
+                                         p.nodes[index(at.node)].shuts_down})) {
     case node::ArrivalMove::pin: return pin(at.w, at.domain, cell.target, s);
     case node::ArrivalMove::hold:
       take_hold(at.w, {.domain = at.domain, .host = at.node, .home = cell.target}, s);

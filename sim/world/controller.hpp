@@ -248,27 +248,49 @@ void end_service(W& w, NodeId n) {
   }
 }
 
+// Returns whether a held guest delays the leave.
+template <PacemakerWorld W>
+bool begin_tasks_before_leave(W& w, NodeId n) {
+  bool is_delayed = false;
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    const std::optional<node::GuestView> view = guest_view(w, domain, n);
+    if (!view) continue;
+    const auto& cell = w.domains[domain].places[index(n)].cell;
+    const node::HeldResource guest{
+        .hold = view->hold,
+        .is_here = view->is_here,
+        .is_nowhere = view->place == node::Place::nowhere,
+        .here = can_type(w, n) ? classify(fakes::observe(cell)) : Seen::unknown};
+    is_delayed |= is_ours(guest.hold) && delays_leave(guest);
+    const node::Task task = task_before_leave(guest);
+    if (task == node::Task::none) continue;
+    w.controls[domain].nodes[index(n)].task =
+        process_for(w, begin_task(task), n, w.leaves[index(n)].task_s(w.now_s));
+  }
+  return is_delayed;
+}
+
 // `xvm leave --holds` comes first.
 template <PacemakerWorld W>
 void stop_pacemaker(W& w, NodeId n) {
   end_service(w, n);
   w.stopping = w.stopping.with(n);
-  w.revision_s[index(n)] = w.now_s + release_timeout_s;
-  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
-    const std::optional<node::GuestView> view = guest_view(w, domain, n);
-    if (!view) continue;
-    const node::Task task = node::task_before_leave({.hold = view->hold, .is_here = view->is_here});
-    if (task == node::Task::none) continue;
-    w.controls[domain].nodes[index(n)].task =
-        process_for(w, begin_task(task), n, release_timeout_s);
-  }
+  w.leaves[index(n)] = {w.now_s, release_timeout_s};
+  begin_tasks_before_leave(w, n);
 }
 
-// ... and revises the holds until none has a dependency on this node, or its time is up.
+// ... and goes on until nothing is held on this node, or its time is up.
 template <PacemakerWorld W>
 void signal_pacemaker(W& w, NodeId n, Scratch& s) {
   const unsigned side = w.pacemaker.nodes[index(n)].side;
-  if (has_dependency_holds(w) && side != pacemaker::no_side && w.now_s < w.revision_s[index(n)]) {
+  node::LeaveTimeout& timeout = w.leaves[index(n)];
+  for (unsigned domain = 0; domain < w.domain_count; ++domain) {
+    const std::optional<node::GuestView> view = guest_view(w, domain, n);
+    if (view && view->is_pending) timeout.note_pending_action(w.now_s);
+  }
+  const bool has_time = timeout.left_s(w.now_s) > 0;
+  if (has_time && begin_tasks_before_leave(w, n)) return;
+  if (has_time && has_dependency_holds(w) && side != pacemaker::no_side) {
     HoldGraph<W> holds(w, side);
     holds.read_status(w.pacemaker, NodeSet::of(n));
     HoldGraph<W> revised = w.pacemaker.parts[side].quorate ? revised_holds(w, n) : holds;
@@ -365,9 +387,11 @@ template <RgmWorld W>
 void prepare_controller(W&, const Choice&, Deeds&) {}
 template <PacemakerWorld W>
 void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
-  if (c.kind != Kind::begin && c.kind != Kind::land) return;
+  if (c.kind != Kind::begin && c.kind != Kind::land && c.kind != Kind::lose) return;
   const auto& run = w.domains[c.domain].places[index(c.node)].runs[c.probe];
   GuestOnNode& guest = w.controls[c.domain].nodes[index(c.node)];
+  // A stop is judged by its first request, also if that is lost: it cannot be refused afterwards.
+  if (c.kind == Kind::lose && !(w.has_service && run.method == pacemaker::Op::stop)) return;
   if (is_of_service(run.method)) {
     if (c.kind == Kind::land) note_service_call(w, c.domain, run.calls[c.slot], deeds);
   } else if (is_of_job(run.method)) {

@@ -82,6 +82,9 @@ class HoldGraph {
       g.is_failed = !status.failed.empty() && g.place == node::Place::member;
       g.is_disabled = !p.resources[d].enabled;
       g.is_migrating = is_migrating(p, side_, d) || status.active.size() > 1;
+      g.target_stops = has_history(p, side_, d, [&p](const pacemaker::Cell& cell) {
+        return cell.running == pacemaker::Op::migrate_to && p.nodes[index(cell.target)].shuts_down;
+      });
       g.is_settled = is_ours(g.hold) && g.place == node::Place::member && !g.is_unprobed &&
                      !has_pending_action(p, side_, d) && !has_traces(p, side_, d);
       g.has_refused = w_.controls[d].has_refused;

@@ -97,14 +97,23 @@ std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
   return urgency;
 }
 
+template <PacemakerWorld W>
+bool leave_waits(const W& w, NodeId n) {
+  const unsigned side = w.pacemaker.nodes[index(n)].side;
+  const bool expects_guest = std::ranges::any_of(w.controls, [n](const auto& control) {
+    return control.job.may_have_arrived_on(static_cast<jobs::Node>(n));
+  });
+  return delays_shutdown(w.jobs[index(n)].drain, expects_guest,
+                         side != pacemaker::no_side && may_act(w, side));
+}
+
 // Calls push(kind, node, slot, detail).
 template <PacemakerWorld W, class Push>
 void list_jobs(const W& w, Push& push) {
   if (!has_jobs(w)) return;
   for (const NodeId n : NodeSet::first(w.node_count)) {
     const auto& local = w.jobs[index(n)];
-    if (local.leaves && awake(w, n))
-      push(Kind::leave_ends, n, 0U, local.drain.is_under_way() ? 1U : 0U);
+    if (local.leaves && awake(w, n)) push(Kind::leave_ends, n, 0U, leave_waits(w, n) ? 1U : 0U);
     if (!runs_job_controller(w, n)) continue;
     if (local.has_decided) {
       push(Kind::job_commit, n, 0U, 0U);
@@ -250,8 +259,8 @@ inline jobs::Change change_of(const Choice& c) {
 // What has to wait, or needs a task, the other commands of a seed cover.
 template <PacemakerWorld W>
 void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
-  JobSnapshot<W> snapshot(w, console);
   jobs::Change change = change_of(c);
+  JobSnapshot<W> snapshot(w, change.command == jobs::Command::leave ? c.node : console);
   const jobs::Node n = change.node;
   if (change.command == jobs::Command::leave) w.jobs[n].leaves = true;
   if (change.command == jobs::Command::undrain)

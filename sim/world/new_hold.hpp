@@ -36,7 +36,7 @@ JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
   node::HoldRequest request{
       .cause = hold.cause,
       .reason = hold.reason,
-      .cost = find_obstacle(holds.graph(), hold.domain).cost,
+      .cost = find_obstacle_to_new_hold(holds.graph(), hold.domain).cost,
       .planned = holds.guest(hold.domain).planned,
       .constraint = constraint_of(w, hold.domain),
       .is_drained =

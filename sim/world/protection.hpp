@@ -149,7 +149,9 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (is_set_by_us(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
     return Lapse::held;
   }
-  if (is_ours(w.controls[domain].constraint) && !has_postponed_action(w, domain))
+  // The pin of a guest that has left a node stays until that drain ends.
+  if (is_ours(w.controls[domain].constraint) && !(job.exists() && is_of_blocked_drain) &&
+      !has_postponed_action(w, domain))
     return Lapse::constrained;
   if (r.executing == 0) {
     const bool is_given_up =

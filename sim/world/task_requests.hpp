@@ -153,7 +153,9 @@ struct TaskRequest {
     tell(w, pacemaker::Reconfigured{}, s);
   }
   void release_hold() const {
-    const bool is_left = place_of(w, side(), active()) == node::Place::left;
+    const bool is_left =
+        place_of(w, side(), active().without(pacemaker::members(w.pacemaker, side()))) ==
+        node::Place::left;
     const RebootCause cause = task.met_silence ? RebootCause::node_lost : RebootCause::unexplained;
     control().fencing = is_left ? cause : RebootCause::none;
     if (has_dependency_holds(w)) return commit_holds(w, revised_holds(w, task.host, domain), s);

@@ -20,6 +20,7 @@
 #include "fakes/rgm/event.hpp"
 #include "fakes/rgm/state.hpp"
 #include "model/machine/context.hpp"
+#include "model/node/leave.hpp"
 #include "model/vocabulary/method.hpp"
 #include "sim/definitions/state.hpp"
 #include "sim/world/call.hpp"
@@ -108,8 +109,8 @@ struct PacemakerEngine {
   std::array<ControlOf<Nodes>, Domains> controls{};
   std::array<EvacuationOnNode, Nodes> evacuations{};
   std::array<JobsOnNode<Nodes>, Nodes> jobs{};
-  // See node::revision_is_due(). While Pacemaker is about to stop: the end of `xvm leave --holds`.
-  std::array<std::int64_t, Nodes> revision_s{};
+  std::array<std::int64_t, Nodes> revision_s{};  // see node::revision_is_due()
+  std::array<node::LeaveTimeout, Nodes> leaves{};
   TransitionLoop transition_loop{};
 
   friend constexpr bool operator==(const PacemakerEngine&, const PacemakerEngine&) = default;
