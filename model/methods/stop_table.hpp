@@ -110,6 +110,8 @@ struct StopTable : TableOf<StopTable> {
     out.push(RefuseStop{(listed_elsewhere(c) & silent).without(left_on)});
   }
   static void spend_refusals(Context& c, Outbox&) { c.refusals = most_refusals; }
+  // The guest may have arrived since it was seen running on the source.
+  static void renew_refusals(Context& c, Outbox&) { c.refusals = 0; }
   static void note_refusal(Context& c, Outbox&, const StopRefused& e) {
     c.refusals = e.outcome == CallOutcome::unknown ? c.refusals + 1 : most_refusals;
   }
@@ -283,7 +285,7 @@ struct StopTable : TableOf<StopTable> {
     Row<Witnessing,   Witnessed,   ShuttingDown, Do<shut_down_here>, When<must_be_ended>>,
     // R12: a stop that was killed in a migration finds the claim moving and continues.
     Row<Observing,    Judged,      Settling,     Do<call<Table::settling>>, When<M::settle>>,
-    Row<Settling,     Returned,    ReadingClaim, Do<look_again>, When<is_not_unsettled>>,
+    Row<Settling,     Returned,    ReadingClaim, Do<renew_refusals, look_again>, When<is_not_unsettled>>,
     Row<Settling,     Returned,    ReadingClaim, Do<spend_settle, look_again>, When<is_unsettled>>,
 
     // Section 5: "should perform a migration or live migration if the failover type has requested this".
