@@ -355,26 +355,30 @@ std::string try_release(const Options& common, const CrmClient& crm, node::Leave
   // Each question to libvirt may take seconds, so the guests that Pacemaker lists here come first.
   const bool has_listed_guest = std::ranges::any_of(
       marks->holds, [&](const auto& held) { return with_place(held.first, {}).is_here; });
+  auto holds = marks->holds;
+  for (const std::string& id : marks->dependencies) holds.emplace(id, node::Hold::dependency);
   std::string left;
-  for (const auto& [resource, hold] : marks->holds) {
-    const bool may_ask = !has_listed_guest && timeout.left_s(uptime_s()) > 0;
-    const node::HeldResource guest = with_place(
-        resource, {.hold = hold, .here = may_ask ? observe(resource, self) : Seen::unknown});
+  for (const auto& [resource, hold] : holds) {
+    const bool is_last_try = timeout.is_last_try(uptime_s());
+    const bool may_ask = (is_last_try || !has_listed_guest) && timeout.left_s(uptime_s()) > 0;
+    const node::HeldResource guest =
+        with_place(resource, {.hold = hold,
+                              .here = may_ask ? observe(resource, self) : Seen::unknown,
+                              .is_last_try = is_last_try});
     if (!delays_leave(guest)) continue;
     const Task task = task_before_leave(guest);
     const TaskResult end = task == Task::none ? TaskResult{} : run(task, resource);
     left = resource + " may still be held" + (end.trouble.empty() ? "" : ": " + end.trouble);
-    if (task == Task::release_hold && end.trouble.empty() && !end.run.leaves_hold())
+    const bool releases = task == Task::release_hold || task == Task::force_release;
+    if (releases && end.trouble.empty() && !end.run.leaves_hold())
       tell(resource + ": Pacemaker manages it again, because it stops on this node");
   }
   if (!marks->has_dependency_holds()) return left;
   (void)run(Task::revise_holds, "");
   const Marks revised = read_marks(crm).value_or(*marks);
-  std::map<std::string, node::HeldResource> all;
-  for (const std::string& id : marks->dependencies) all[id].hold = node::Hold::dependency;
-  for (const std::string& id : revised.dependencies) all[id].is_held_after_revision = true;
-  for (const auto& [id, held] : all) {
-    if (delays_leave(with_place(id, held))) return id + " is still held with a guest";
+  for (const std::string& id : revised.dependencies) {
+    if (delays_leave(with_place(id, {.is_held_after_revision = true})))
+      return id + " is still held with a guest";
   }
   return left;
 }

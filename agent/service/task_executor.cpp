@@ -51,7 +51,7 @@ class TaskExecutor {
         // The refresh has left one, and a parameter may have been changed to cure the migration.
         (void)pacemaker::remove_duplicate_probes(quick_.cib());
         if (!holds_) return change_hold(node::Hold::none);
-        if (run.request == release_hold) holds_->resource(resource).hold = node::Hold::none;
+        if (run.request == release_hold) end_hold(holds_->graph(), holds_->position_of(resource));
         return commit_holds();
       case refresh: return reply_to(crm.refresh(resource).note);
       case forget_node: return forget_left_node();

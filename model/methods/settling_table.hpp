@@ -61,7 +61,7 @@ struct SettlingTable : TableOf<SettlingTable> {
   }
   static void judge(Context& c, Outbox&) {
     if (!c.survey.complete()) return;
-    const NodeSet members = members_of(c.setting, c.facts);
+    const NodeSet members = nodes_in_reach(c.setting, c.facts, c.survey);
     // S1b: should it be gone at a later look, somebody took it elsewhere, and not to this copy.
     if (c.survey.at(c.source) == Seen::executing) c.source_ran_on = true;
     c.move =

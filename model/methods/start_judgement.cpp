@@ -22,7 +22,8 @@ Verdict demand_proof(const StartView& v, NodeSet others) {
     if (v.survey.at(n) == Seen::unknown) return refuse(Reason::peer_not_proven, n);
   }
   // No member, yet it answers that it has a copy: its fencing has still to happen.
-  for (NodeId n : v.survey.active() & others.without(members)) {
+  for (NodeId n :
+       v.survey.active() & others.without(nodes_in_reach(v.setting, v.facts, v.survey))) {
     return refuse(Reason::peer_not_proven, n);
   }
   return std::nullopt;
@@ -126,6 +127,14 @@ NodeSet members_of(const Setting& setting, const Facts& facts) {
   return facts.readable ? facts.members & setting.nodes : setting.nodes;
 }
 
+NodeSet nodes_in_reach(const Setting& setting, const Facts& facts, const Survey& survey) {
+  NodeSet nodes = members_of(setting, facts);
+  for (NodeId n : setting.nodes.without(nodes)) {
+    if (setting.engine == Engine::pacemaker && survey.at(n) == Seen::dead) nodes = nodes.with(n);
+  }
+  return nodes;
+}
+
 bool leaves_nothing(const Survey& survey, NodeSet nodes) {
   for (NodeId n : nodes) {
     if (is_active(survey.at(n)) || survey.at(n) == Seen::defined) return false;
@@ -147,7 +156,7 @@ StartVerdict judge_start(const StartView& v) {
                  : refuse(Reason::nothing_arrived, self);
   }
   if (const Verdict verdict = demand_proof(v, others)) return *verdict;
-  const NodeSet active = v.survey.active() & others & members_of(v.setting, v.facts);
+  const NodeSet active = v.survey.active() & others & nodes_in_reach(v.setting, v.facts, v.survey);
   if (here == Seen::executing) {
     // Two copies: nobody's start may choose; the administrator is told.
     // R19: a claim that was lost no longer tells which copy a migration has left.

@@ -93,6 +93,10 @@ struct StartView {
   bool is_invalid = false;  // validate refuses the domain
 };
 
+// Where a method may deal with a copy, instead of waiting for a fencing. Pacemaker does not fence a
+// node that has left in order, so nothing else would remove a copy that has crashed there.
+NodeSet nodes_in_reach(const Setting& setting, const Facts& facts, const Survey& survey);
+
 StartVerdict judge_start(const StartView& view);
 
 // Neither a copy nor a definition was seen on these nodes: what was owed there is paid. A node that

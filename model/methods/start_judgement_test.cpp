@@ -285,6 +285,22 @@ TEST(JudgeStart, CountsNoNodeOutsideTheNodeListAsAMember) {
   EXPECT_EQ(members_of(setting, {.readable = true, .members = three.with(stranger)}), three);
 }
 
+TEST(JudgeStart, RemovesOnlyACrashedCopyFromANodeThatHasLeftPacemaker) {
+  const auto move_beside = [](Activity activity, Engine engine) {
+    Setting setting{.self = self, .nodes = NodeSet::of(self).with(peer)};
+    setting.engine = engine;
+    Survey survey;
+    survey.ask(setting.nodes);
+    survey.note(self, {.activity = Activity::inactive});
+    survey.note(peer, {.activity = activity});
+    const Facts facts{.readable = true, .members = NodeSet::of(self)};
+    return judge_start({setting, facts, Claim{}, survey, true, {}}).move;
+  };
+  EXPECT_EQ(move_beside(Activity::crashed, Engine::pacemaker), StartMove::condemn);
+  EXPECT_EQ(move_beside(Activity::paused, Engine::pacemaker), StartMove::refuse);
+  EXPECT_EQ(move_beside(Activity::crashed, Engine::gds), StartMove::refuse);
+}
+
 }  // namespace
 
 }  // namespace xvm::oracle

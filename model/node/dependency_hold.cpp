@@ -207,6 +207,18 @@ void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause) {
   extend_hold(graph, guest);
 }
 
+void end_hold(DependencyGraph graph, std::size_t guest) {
+  ClusterResource& g = graph.resources[guest];
+  if (is_ours(g.hold)) g.hold = Hold::none;
+  for (std::size_t i = 0; i < graph.resources.size() && g.hold == Hold::dependency; ++i) {
+    ClusterResource& other = graph.resources[i];
+    // Pacemaker would fence a node that has left.
+    if (!is_ours(other.hold) || other.place == Place::left || other.is_migrating) continue;
+    find_relations(graph, i);
+    if (g.relation != Relation::none) other.hold = Hold::none;
+  }
+}
+
 void lift_holds(DependencyGraph graph, std::size_t guest) {
   for (ClusterResource& r : graph.resources) r = {.hold = r.hold, .is_unprobed = true};
   find_relations(graph, guest);

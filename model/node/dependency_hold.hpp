@@ -178,6 +178,9 @@ void forecast_holds(DependencyGraph graph, std::size_t guest);
 // go in the same change: it would count as one that is still to be tried.
 void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause);
 
+// Ends that guest's own hold. If it is only held with other guests, ends their holds.
+void end_hold(DependencyGraph graph, std::size_t guest);
+
 // For a forecast of what becomes of that guest: releases it, the guests that could keep it in its
 // place, and all dependencies. Reads nothing but the holds.
 void lift_holds(DependencyGraph graph, std::size_t guest);

@@ -124,7 +124,7 @@ struct HoldView {
   bool is_disabled = false;
   Outlook outlook = Outlook::stays;
   Seen there = Seen::unknown;  // on its node; asked if that has left, or the probe keeps failing
-  bool is_overdue = false;     // that node left longer ago than its guests need to shut down
+  bool is_overdue = false;     // that node has been silent for longer than a host's shutdown takes
   bool has_lasted = false;     // long enough for a reconcile to settle a migration
   bool is_multiple_active = false;
   bool has_refreshed = false;  // this task
@@ -150,15 +150,18 @@ constexpr Seen seen_of_both(Seen a, Seen b) {
   return is_idle && greater > Seen::paused ? greater : Seen::unknown;
 }
 
+// A crashed copy that libvirt preserves never runs again, and the next start removes it.
+constexpr bool has_ended(Seen seen) { return proves_inactive(seen) || seen == Seen::dead; }
+
 // What libvirt shows on the nodes where Pacemaker takes the guest for active.
 class Copies {
  public:
   constexpr void add(Place place, Seen seen) {
     all_ = seen_of_both(all_.value_or(seen), seen);
     if (place == Place::left) {
-      left_ = std::max(left_, proves_inactive(seen) ? Left::inactive
-                              : is_active(seen)     ? Left::active
-                                                    : Left::silent);
+      left_ = std::max(left_, has_ended(seen)   ? Left::inactive
+                              : is_active(seen) ? Left::active
+                                                : Left::silent);
     }
     if (place != Place::member) return;
     members_ = seen_of_both(members_.value_or(seen), seen);
@@ -195,7 +198,7 @@ constexpr bool is_stranded(const HoldView& v) {
 
 // Pacemaker fences an offline node that it believes to have a managed resource.
 constexpr HoldMove judge_left(const HoldView& v) {
-  if (proves_inactive(v.there)) return HoldMove::forget_node;
+  if (has_ended(v.there)) return HoldMove::forget_node;
   return v.there == Seen::unknown && v.is_overdue ? HoldMove::release : HoldMove::done;
 }
 
@@ -212,8 +215,7 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   // No refresh reaches the source of a migration once that has left.
   if (v.stale == StaleHistory::on_left_node) return HoldMove::forget_node;
   // Pacemaker restarts nothing that is held, and no refresh mends a guest that has crashed.
-  const bool is_down = v.purpose == HoldPurpose::recover || v.there == Seen::dead ||
-                       proves_inactive(v.there) || is_stranded(v) ||
+  const bool is_down = v.purpose == HoldPurpose::recover || has_ended(v.there) || is_stranded(v) ||
                        (v.stale == StaleHistory::on_all_members && v.is_overdue);
   // Until the refresh, monitors keep failing on the target of a failed migration. Their fail count
   // would ban a guest that is being restarted from that node.

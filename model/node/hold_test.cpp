@@ -77,7 +77,8 @@ TEST(EveryHold, GetsNoNodeFencedThatAnswersOrMayStillBeShuttingDown) {
     if (v.place != Place::left) continue;
     const HoldMove move = judge_hold(v);
     EXPECT_FALSE(move == HoldMove::release && (v.there != Seen::unknown || !v.is_overdue));
-    EXPECT_FALSE(move == HoldMove::forget_node && !proves_inactive(v.there));
+    EXPECT_FALSE(move == HoldMove::forget_node && !proves_inactive(v.there) &&
+                 v.there != Seen::dead);
   }
 }
 
@@ -171,6 +172,11 @@ TEST(ACrashedGuest, WaitsForItsSourceOnlyWhileThatMayRunIt) {
   EXPECT_EQ(move(Seen::unknown, false), HoldMove::refresh);
   EXPECT_EQ(move(Seen::unknown, true), HoldMove::release);
   EXPECT_EQ(move(Seen::executing, true), HoldMove::refresh);
+}
+
+TEST(GuestLeftBehind, IsRecoveredWithoutAFencingWhenItCrashes) {
+  EXPECT_EQ(judge_hold({.hold = Hold::stay, .place = Place::left, .there = Seen::dead}),
+            HoldMove::forget_node);
 }
 
 }  // namespace

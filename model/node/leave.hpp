@@ -19,19 +19,24 @@ struct HeldResource {
   bool is_nowhere = false;  // as in the middle of its refresh
   // By libvirt. Until the end of that refresh, Pacemaker may list it only on another node.
   Seen here = Seen::unknown;
+  bool is_last_try = false;  // see LeaveTimeout
+
+  constexpr bool is_active_here() const { return is_here || here == Seen::executing; }
 };
 
 constexpr Task task_before_leave(const HeldResource& r) {
+  // That may reboot what depends on it. But left behind, the guest would have no monitor.
+  if (r.is_last_try && is_set_by_us(r.hold) && r.here == Seen::executing)
+    return Task::force_release;
   if (is_ours(r.hold) && r.is_nowhere) return Task::rescue;
-  const bool is_here = r.is_here || r.here == Seen::executing;
-  return is_ours(r.hold) && is_here ? Task::release_hold : Task::none;
+  return is_ours(r.hold) && r.is_active_here() ? Task::release_hold : Task::none;
 }
 
 // Whether the command looks again, until its timeout.
 constexpr bool delays_leave(const HeldResource& r) {
   const bool is_dependency = r.hold == Hold::dependency || r.is_held_after_revision;
   const bool may_arrive = is_ours(r.hold) && is_paused_copy(r.here);
-  return (is_dependency && r.is_here) || may_arrive || task_before_leave(r) != Task::none;
+  return (is_dependency && r.is_active_here()) || may_arrive || task_before_leave(r) != Task::none;
 }
 
 // The probes that end a hold wait for Pacemaker's transition, which the end of another hold may
@@ -51,9 +56,11 @@ struct LeaveTimeout {
   constexpr std::int64_t left_s(std::int64_t now_s) const {
     return std::max<std::int64_t>(0, began_s + waited_s + timeout_s - now_s);
   }
-  // Until the next look.
+  constexpr std::int64_t last_try_s() const { return timeout_s / 4; }
+  constexpr bool is_last_try(std::int64_t now_s) const { return left_s(now_s) <= last_try_s(); }
+  // Until the next look. In the last try no task waits, so that each guest gets its turn.
   constexpr std::int64_t task_s(std::int64_t now_s) const {
-    return std::min<std::int64_t>(30, left_s(now_s));
+    return std::clamp<std::int64_t>(left_s(now_s) - last_try_s(), 0, 30);
   }
   friend constexpr bool operator==(const LeaveTimeout&, const LeaveTimeout&) = default;
 };

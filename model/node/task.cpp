@@ -123,6 +123,15 @@ Request review_hold(TaskRun& r) {
   return move_hold(r, Outlook::moves, Seen::unknown);
 }
 
+// Without waiting for Pacemaker's probes. A node that has left would be fenced if it is listed.
+Request force_release(TaskRun& r) {
+  const ResourceStatus& s = r.status;
+  if (!is_set_by_us(s.hold)) return end_as(r, TaskEnd::done);
+  const bool may_fence = s.place == Place::left || s.is_multiple_active;
+  if (std::exchange(r.verifies, false) || !s.is_quorate || may_fence) return await_cluster(r);
+  return Request::release_hold;
+}
+
 Request convert_hold(TaskRun& r) {
   if (!r.status.is_quorate) return end_as(r, TaskEnd::no_quorum);
   if (r.status.hold != Hold::foreign) return end_as(r, TaskEnd::done);
@@ -248,6 +257,7 @@ Request after_status(TaskRun& r) {
   if (r.stage == Stage::constraint) return review_constraint(r);
   if (r.stage == Stage::restart) return continue_restart(r);
   if (r.stage == Stage::aborted) return clear_cancelled(r);
+  if (r.task == Task::force_release) return force_release(r);
   if (r.task == Task::convert_hold) return convert_hold(r);
   if (r.task == Task::clear_refusal) return clear_refusal(r);
   if (!r.status.exists) return end_as(r, TaskEnd::no_resource);
@@ -284,7 +294,9 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::pause: r.has_revised = false; return Request::read_status;
     case Request::read_status: r.status = reply.status; return after_status(r);
     case Request::forecast_managed: return after_forecast(r, reply);
-    case Request::observe_home: return move_hold(r, Outlook::moves, reply.seen, reply.stale);
+    case Request::observe_home:
+      r.has_seen_guest = r.status.place == Place::left && is_active(reply.seen);
+      return move_hold(r, Outlook::moves, reply.seen, reply.stale);
     case Request::forecast_unconstrained: return move_constraint(r, reply.moves);
     case Request::add_constraint:
       if (r.stage == Stage::restart) return Request::read_status;
@@ -328,6 +340,7 @@ Request first_request(TaskRun& r) {
     case Task::none: break;
     case Task::clear_refusal:
     case Task::convert_hold:
+    case Task::force_release:
     case Task::revise_holds:
     case Task::retry_start:
     case Task::restart:

@@ -40,6 +40,7 @@ enum class Task : std::uint8_t {
   revise_holds,
   // Of a command. Until its probe the guest seems stopped, so what follows it is held first.
   refresh,
+  force_release,  // release_hold has run out of time (leave.hpp)
 };
 
 enum class Request : std::uint8_t {
@@ -157,8 +158,9 @@ struct TaskRun {
   ResourceStatus status{};       // as it was read last
   std::uint8_t alternative = 0;  // which of Reply::alternatives is tried, from 1
   bool has_refreshed = false;
-  bool has_revised = false;  // since the last pause
-  bool verifies = false;     // this reading follows a write at once
+  bool has_seen_guest = false;  // on a node that has left
+  bool has_revised = false;     // since the last pause
+  bool verifies = false;        // this reading follows a write at once
 
   constexpr HoldCause hold_cause() const {
     return task == Task::cancel_migration ? HoldCause::cancellation : HoldCause::interruption;

@@ -161,6 +161,8 @@ void GuestMemory::note_end(const TaskRun& run, std::int64_t now_s) {
   const bool is_done = run.end == TaskEnd::done;
   if (run.task == Task::reconcile && !is_done) sweep_s = now_s + 60;
   if (run.task == Task::clear_refusal && !is_done) refusal_s = now_s + 2 * look_every_s;
+  // One lost answer, as when libvirtd restarts, must not get a node fenced that left long ago.
+  if (run.has_seen_guest) left_s = now_s;
   if (run.task != Task::check_hold) return;
   // Its refresh changes the circumstances, and other tasks must get their turn.
   if (!is_done) {

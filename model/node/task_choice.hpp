@@ -108,7 +108,7 @@ struct GuestMemory {
   std::uint64_t nodes = 0;
   int sweeps = 0;  // since it came to these nodes
   std::int64_t sweep_s = 0;
-  std::int64_t left_s = 0;  // since when it is on a node that left; 0: it is not
+  std::int64_t left_s = 0;  // since when it is on a node that left, and unseen; 0: it is on none
   std::int64_t held_s = 0;  // the same for our hold
 
   void note_end(const TaskRun& run, std::int64_t now_s);

@@ -135,6 +135,20 @@ TEST_F(TaskChoice, HoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
   EXPECT_TRUE(memory.task_setting(now_s + 360).is_overdue);
 }
 
+TEST_F(TaskChoice, NodeThatLeftIsOverdueOnlyAfterALongSilence) {
+  memory.left_s = 1;
+  const auto observe = [this](Seen seen, std::int64_t at_s) {
+    TaskRun run = begin_task(Task::rescue, memory.task_setting(at_s));
+    step_task(run, {.status = {.hold = Hold::stay, .place = Place::left}});
+    step_task(run, {.seen = seen});
+    memory.note_end(run, at_s);
+    return run.request;
+  };
+  EXPECT_EQ(observe(Seen::executing, 1'000), Request::none);
+  EXPECT_EQ(observe(Seen::unknown, 1'359), Request::none);
+  EXPECT_EQ(observe(Seen::unknown, 1'360), Request::release_hold);
+}
+
 TEST_F(TaskChoice, HoldIsReviewedAtOnceWhenANodeIsLost) {
   runs_here();
   view.hold = Hold::retry;
@@ -201,6 +215,7 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::refresh:
     case Task::restart:
     case Task::release_hold:
+    case Task::force_release:
     case Task::revise_holds:
     case Task::recover:
     case Task::clear_refusal:

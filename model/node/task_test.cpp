@@ -165,5 +165,17 @@ TEST(EveryTask, EndsSoonAfterItsTimeoutWhateverItIsTold) {
   }
 }
 
+TEST(ForcedRelease, WaitsForNoProbeButGetsNoNodeFenced) {
+  const auto next = [](const ResourceStatus& status) {
+    TaskRun run = begin_task(Task::force_release);
+    return requests_of(run, {{.status = status}}).back();
+  };
+  EXPECT_EQ(next({.hold = Hold::dependency, .place = Place::nowhere, .is_busy = true}),
+            Request::release_hold);
+  EXPECT_EQ(next({.hold = Hold::foreign}), Request::none);
+  EXPECT_EQ(next({.hold = Hold::retry, .place = Place::left}), Request::pause);
+  EXPECT_EQ(next({.hold = Hold::retry, .is_quorate = false}), Request::pause);
+}
+
 }  // namespace
 }  // namespace xvm::node

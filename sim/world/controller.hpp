@@ -260,9 +260,13 @@ bool begin_tasks_before_leave(W& w, NodeId n) {
         .hold = view->hold,
         .is_here = view->is_here,
         .is_nowhere = view->place == node::Place::nowhere,
-        .here = can_type(w, n) ? classify(fakes::observe(cell)) : Seen::unknown};
-    is_delayed |= is_ours(guest.hold) && delays_leave(guest);
-    const node::Task task = task_before_leave(guest);
+        .here = can_type(w, n) ? classify(fakes::observe(cell)) : Seen::unknown,
+        .is_last_try = w.leaves[index(n)].is_last_try(w.now_s)};
+    node::Task task = task_before_leave(guest);
+    const bool is_unlisted = guest.hold == node::Hold::dependency && !guest.is_here;
+    if (task == node::Task::none && is_unlisted && delays_leave(guest))
+      task = node::Task::revise_holds;
+    is_delayed |= (is_ours(guest.hold) || task != node::Task::none) && delays_leave(guest);
     if (task == node::Task::none) continue;
     w.controls[domain].nodes[index(n)].task =
         process_for(w, begin_task(task), n, w.leaves[index(n)].task_s(w.now_s));

@@ -244,7 +244,7 @@ HoldGraph<W> revised_holds(const W& w, NodeId host, std::optional<unsigned> rele
   HoldGraph<W> holds(w, w.pacemaker.nodes[index(host)].side);
   holds.read_status(w.pacemaker, w.stopping & NodeSet::of(host));
   holds.forecast_release(w.pacemaker);
-  if (released) holds.guest(*released).hold = node::Hold::none;
+  if (released) node::end_hold(holds.graph(), *released);
   node::revise_holds(holds.graph());
   return holds;
 }

@@ -143,7 +143,7 @@ struct TaskRequest {
     const bool is_outdated =
         task.is_outdated || (task.run.status.is_disabled && resource().enabled);
     if (is_of_hold ? is_outdated : task.has_old_status) return;
-    if (is_of_hold ? !is_ours(hold_of(w, domain)) : !is_ours(control().constraint)) {
+    if (is_of_hold ? !is_set_by_us(hold_of(w, domain)) : !is_ours(control().constraint)) {
       return note_harm(s.deeds, domain, {Violation::setting_overridden, task.host});
     }
     if (request == Request::remove_constraint) return change_constraint(NodeId::none);

@@ -113,7 +113,7 @@ left_behind() {
   sleep 25
   configured .xvm-stay
   is_alive_on "$HERE"
-  on "$HERE" virsh destroy web
+  on "$HERE" virsh "$1" web
   within 120 runs_on "$AWAY"
   fails grep -i "$HERE" <(on "$AWAY" stonith_admin --history "$HERE")
   rejoin
@@ -130,6 +130,7 @@ check 'migrations are slow' slow_down
 check 'a switch that is killed ends alive, and its constraint goes' killed_switch
 check 'a cancel that is killed leaves the guest alive and, later, managed' killed_cancel
 check 'a held guest migrates when Pacemaker is stopped on its node' stopped_service
-check 'one that Pacemaker left behind boots elsewhere once it is off, unfenced' left_behind
+check 'one that Pacemaker left behind boots elsewhere once it is off, unfenced' left_behind destroy
+check 'also once it has crashed' left_behind inject-nmi
 check 'one whose node dies fails over' dead_node
 exit $((FAILURES > 0))
