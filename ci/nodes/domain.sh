@@ -77,7 +77,7 @@ domain_text() {
   if [[ $type == tcg ]]; then
     type=qemu accel="<tcg><tb-cache unit='MiB'>32</tb-cache></tcg>"
     # Tests edit the memory of the smaller ones, which these options would overrule.
-    ((memory < 512)) || options=$(odd_memory "$memory")
+    [[ $memory -lt 512 && -z ${XVM_LAB_SLOW_COPIES:-} ]] || options=$(odd_memory "$memory")
   fi
   cat <<X
 <domain type='$type'>

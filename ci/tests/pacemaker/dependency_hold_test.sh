@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 LAB=${XVM_TEST_LAB:-dependency-hold-$$}
+export XVM_LAB_SLOW_COPIES=yes
 # shellcheck source=ci/tests/pacemaker/typical_steps.sh
 . ci/tests/pacemaker/typical_steps.sh
 

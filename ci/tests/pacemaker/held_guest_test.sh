@@ -6,6 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 LAB=${XVM_TEST_LAB:-held-guest}
+export XVM_LAB_SLOW_COPIES=yes
 lab() { ci/lab --lab "$LAB" "$@"; }
 on() { lab shell "$@"; }
 BASE=$(mktemp -d)
