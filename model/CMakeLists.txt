@@ -49,6 +49,7 @@ xvm_room(model
     machine/step.cpp
     node/dependency_hold.cpp
     node/evacuation.cpp
+    node/left_behind.cpp
     node/permission.cpp
     node/task.cpp
     node/task_choice.cpp

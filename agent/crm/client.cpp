@@ -207,12 +207,6 @@ CommandRun CrmClient::clean_up(const std::string& resource, const std::string& n
   return run_crm_tool(*this, "crm_resource", {"--cleanup", "--resource", resource, "--node", node});
 }
 
-CommandRun CrmClient::forget_history(const std::string& resource, const std::string& node) const {
-  return cib().run(
-      {"--delete", "--xpath",
-       fmt::format("//node_state[@uname='{}']//lrm_resource[@id='{}']", node, resource)});
-}
-
 CommandRun CrmClient::clear_fail_count(const std::string& resource, const std::string& node) const {
   std::string name;
   for (const char c : resource) name += c == '.' ? std::string("[.]") : std::string(1, c);

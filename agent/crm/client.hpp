@@ -73,8 +73,6 @@ struct CrmClient {
   CommandRun refresh_on(const std::string& resource, const std::string& node) const;
   // The same, if the resource has failed there.
   CommandRun clean_up(const std::string& resource, const std::string& node) const;
-  // Of a node that is offline.
-  CommandRun forget_history(const std::string& resource, const std::string& node) const;
   // Only the fail count: without its records of a migration Pacemaker would restart a guest.
   CommandRun clear_fail_count(const std::string& resource, const std::string& node) const;
   // That of crm_standby --lifetime reboot.

@@ -18,6 +18,7 @@ class DependencyReader {
       for (const pugi::xml_node member : group.node().children("primitive")) {
         const Members next = named(member, "id");
         add(next, before, Kind::colocation);
+        add(next, before, Kind::order);
         before = next;
       }
     }

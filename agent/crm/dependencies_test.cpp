@@ -35,7 +35,7 @@ TEST(Dependencies, NameThePrimitivesOfClonesTagsTemplatesAndGroups) {
             "b with a; ");
   EXPECT_EQ(dependencies_with("<rsc_order first='g' then='a'/>",
                               "<group id='g'><primitive id='x'/><primitive id='y'/></group>"),
-            "y with x; a after x; a after y; ");
+            "y with x; y after x; a after x; a after y; ");
 }
 
 TEST(Dependencies, AreAwaitedWhereNoInstanceOfACloneIsStarted) {

@@ -8,6 +8,7 @@
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/crm/rules.hpp"
+#include "model/node/left_behind.hpp"
 #include "model/placement/overfill.hpp"
 
 #include <fmt/format.h>
@@ -15,6 +16,16 @@
 #include <algorithm>
 
 namespace xvm::agent::pacemaker {
+namespace {
+
+bool is_forgettable(pugi::xml_node configuration, pugi::xml_node primitive) {
+  if (!primitive.select_node("ancestor::clone")) return false;
+  const CibValues values(configuration, primitive);
+  return node::may_forget_instance(
+      {is_true(values.meta("promotable")), is_true(values.meta("globally-unique"))});
+}
+
+}  // namespace
 
 void lift_hold_in_place(pugi::xml_node primitive) {
   if (!is_set_by_us(hold_of(primitive))) return;
@@ -36,7 +47,9 @@ HoldGraph::HoldGraph(pugi::xml_node cib, const Schedule& schedule, const std::st
   for (const pugi::xml_node primitive : dependencies_.primitives) {
     positions_.emplace(attribute_of(primitive, "id"), resources_.size());
     holds_read_.push_back(hold_of(primitive));
-    resources_.push_back({.hold = holds_read_.back(), .has_refused = has_refused(primitive)});
+    resources_.push_back({.hold = holds_read_.back(),
+                          .has_refused = has_refused(primitive),
+                          .is_forgettable = is_forgettable(configuration_of(next_), primitive)});
   }
   read_status(schedule, leaving);
 }
@@ -113,12 +126,18 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
   for (const pugi::xml_node one : dependencies_.primitives)
     set_hold_in_place(one, node::Hold::none);
   forget_instances_left_behind();
-  const Schedule next = crm.schedule(to_raw_xml(next_cib()));
+  // The hold of a guest that was left behind ends when it is off.
+  pugi::xml_document document;
+  const pugi::xml_node released = document.append_copy(next_cib());
+  for (std::size_t i = 0; i < resources_.size(); ++i) {
+    if (is_left_behind(resources_[i])) record_stops_on_left_nodes(released, status_, id_at(i));
+  }
+  const Schedule next = crm.schedule(to_raw_xml(released));
   for (node::ClusterResource& r : resources_) r.stays_unmanaged = true;
   for (const CrmResource& seen : next.status.resources) {
     if (node::ClusterResource* r = find(seen.id)) {
       r->stays_unmanaged &= !seen.managed;
-      r->would_run = r->nodes != 0;
+      r->would_run = r->nodes != 0 && r->place != node::Place::left;
     }
   }
   for (const ScheduledAction& a : next.actions) {
@@ -216,22 +235,8 @@ void HoldGraph::write_holds() {
 
 void HoldGraph::forget_instances_left_behind() {
   for (std::size_t i = 0; i < resources_.size(); ++i) {
-    const pugi::xml_node primitive = dependencies_.primitives[i];
-    if (holds_read_[i] != node::Hold::dependency || !primitive.select_node("ancestor::clone"))
-      continue;
-    const CibValues values(configuration_of(next_), primitive);
-    const node::CloneKind kind{is_true(values.meta("promotable")),
-                               is_true(values.meta("globally-unique"))};
-    if (!may_forget_instance(kind)) continue;
-    for (const auto& history : next_cib().select_nodes(path_of_histories(id_at(i)).c_str())) {
-      const CrmNode* node = status_.node(node_of_history(history.node()));
-      // Its Corosync may still run.
-      const bool has_left = !history.node()
-                                 .select_nodes("ancestor::node_state[@crmd='offline' or @crmd='0']")
-                                 .empty();
-      if (node != nullptr && node->unclean == false && has_left)
-        history.node().parent().remove_child(history.node());
-    }
+    if (holds_read_[i] == node::Hold::dependency && resources_[i].is_forgettable)
+      record_stops_on_left_nodes(next_cib(), status_, id_at(i));
   }
 }
 

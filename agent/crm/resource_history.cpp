@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <ctime>
 
 namespace xvm::agent::pacemaker {
 namespace {
@@ -35,6 +36,24 @@ void finish_migrations(pugi::xml_node cib) {
     if (!cib.select_node(arrived.c_str())) continue;
     with_attributes(found.node(), {{"operation", "stop"}, {"operation_key", resource + "_stop_0"}});
   }
+}
+
+void replace_history(pugi::xml_node history, bool runs) {
+  const std::string resource = history.attribute("id").value();
+  // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
+  // anew.
+  const std::string operation = runs ? "monitor" : "stop";
+  const std::string interval = runs ? "1000" : "0";
+  history.remove_children();
+  with_attributes(history.append_child("lrm_rsc_op"),
+                  {{"id", resource + "_last_0"},
+                   {"operation_key", fmt::format("{}_{}_{}", resource, operation, interval)},
+                   {"operation", operation},
+                   {"call-id", "1"},
+                   {"rc-code", "0"},
+                   {"op-status", "0"},
+                   {"interval", interval},
+                   {"transition-key", "1:1:0:00000000-0000-0000-0000-000000000000"}});
 }
 
 }  // namespace
@@ -139,6 +158,25 @@ std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& s
   return resources;
 }
 
+void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,
+                                const std::string& resource) {
+  for (const pugi::xpath_node& found : cib.select_nodes(path_of_histories(resource).c_str())) {
+    const pugi::xml_node history = found.node();
+    const CrmNode* node = status.node(node_of_history(history));
+    const bool has_left =
+        !history.select_nodes("ancestor::node_state[@crmd='offline' or @crmd='0']").empty();
+    const auto is_active_there = [&](const CrmResource& r) {
+      return r.id.substr(0, r.id.find(':')) == resource && r.is_on(node->name);
+    };
+    if (node == nullptr || !has_left || node->unclean != false ||
+        std::ranges::none_of(status.resources, is_active_there))
+      continue;
+    replace_history(history, false);
+    // Pacemaker compares it with the records of a migration on other nodes.
+    history.first_child().append_attribute("last-rc-change") = std::time(nullptr);
+  }
+}
+
 void erase_failures(pugi::xml_node cib, const std::string& resource, const std::string& home,
                     const std::vector<std::string>& silent) {
   const std::string histories = path_of_histories(resource);
@@ -147,23 +185,10 @@ void erase_failures(pugi::xml_node cib, const std::string& resource, const std::
                              "(contains(@id, '_last_failure_') and @rc-code!='0')]";
   const bool trusts_probes = cib.select_node(doubts.c_str()).node().empty();
   for (const pugi::xpath_node& found : cib.select_nodes(histories.c_str())) {
-    pugi::xml_node history = found.node();
+    const pugi::xml_node history = found.node();
     const std::string node = node_of_history(history);
     const bool runs = node == home || (trusts_probes && std::ranges::count(silent, node) > 0);
-    // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
-    // anew.
-    const std::string operation = runs ? "monitor" : "stop";
-    const std::string interval = runs ? "1000" : "0";
-    history.remove_children();
-    with_attributes(history.append_child("lrm_rsc_op"),
-                    {{"id", resource + "_last_0"},
-                     {"operation_key", fmt::format("{}_{}_{}", resource, operation, interval)},
-                     {"operation", operation},
-                     {"call-id", "1"},
-                     {"rc-code", "0"},
-                     {"op-status", "0"},
-                     {"interval", interval},
-                     {"transition-key", "1:1:0:00000000-0000-0000-0000-000000000000"}});
+    replace_history(history, runs);
   }
   finish_migrations(cib);
   const std::string counts = fmt::format(

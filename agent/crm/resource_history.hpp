@@ -1,4 +1,4 @@
-// What the status section of a CIB records of a resource's actions, and where that puts it. Pure.
+// What the status section of a CIB records of a resource's actions, and where that puts it.
 //
 //   if (!is_busy(cib, schedule, "web") && has_traces(cib, schedule.status, "web")) refresh();
 #pragma once
@@ -46,6 +46,11 @@ std::set<std::string> recorded_guests(pugi::xml_node cib, const std::set<std::st
 
 // Those whose migrate_to on a member has not been followed by a stop.
 std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& status);
+
+// Where it is active and Pacemaker has exited. To erase that history would not do: while Corosync
+// runs there, every start of the resource would wait for a probe on that node.
+void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,
+                                const std::string& resource);
 
 // For a forecast: afterwards Pacemaker only knows that the guest runs at `home`. A `silent` node's
 // copy stays if a probe has found it: after a failure or a migration, Pacemaker merely expects the

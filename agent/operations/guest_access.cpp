@@ -51,10 +51,15 @@ std::string abort_libvirt_job(const Options& resource, const std::string& node) 
                  [](Hypervisor& h, const DomainKey& key) { return h.abort_job(key); });
 }
 
+std::string send_guest_shutdown(const Options& resource, const std::string& node) {
+  return call_on(resource, node,
+                 [](Hypervisor& h, const DomainKey& key) { return h.send_shutdown(key); });
+}
+
 }  // namespace
 
 GuestAccess libvirt_access() {
-  return {observe_guest, abort_migration, destroy_guest, abort_libvirt_job};
+  return {observe_guest, abort_migration, destroy_guest, abort_libvirt_job, send_guest_shutdown};
 }
 
 }  // namespace xvm::agent

@@ -139,7 +139,7 @@ TEST_F(KeptCapacity, GivesAWaitingGuestNoRoomOfOneThatIsHeldAndRefreshed) {
   cluster.run("./happen -S");
   const CrmClient crm = cluster.programs().crm;
   ASSERT_EQ(pacemaker::take_hold(crm, {"web-rs"}).error, "");
-  ASSERT_EQ(crm.forget_history("web-rs", "n1").note, "");
+  cluster.run(R"(./cibadmin -D --xpath '//node_state[@id="1"]//lrm_resource[@id="web-rs"]')");
   EXPECT_EQ(crm.read().describe_actions(), "");
 }
 
@@ -147,7 +147,7 @@ TEST_F(KeptCapacity, KeepsTheRoomOfARefreshedGuestWhenAnotherIsHeld) {
   update();
   const CrmClient crm = cluster.programs().crm;
   ASSERT_EQ(pacemaker::take_hold(crm, {"web-rs"}).error, "");
-  ASSERT_EQ(crm.forget_history("web-rs", "n1").note, "");
+  cluster.run(R"(./cibadmin -D --xpath '//node_state[@id="1"]//lrm_resource[@id="web-rs"]')");
   ASSERT_EQ(pacemaker::take_hold(crm, {"toy"}).error, "");
   pugi::xml_document cib;
   ASSERT_TRUE(cib.load_string(crm.cib().query().output.c_str()));

@@ -204,5 +204,57 @@ TEST_F(DependencyHold, SendsNoGuestWhereAnotherWouldHaveToMakeWay) {
   EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2"));
 }
 
+// web-rs is left behind on n1, and app, which is ordered after it, is down.
+class GuestLeftBehind : public DependencyHold {
+ protected:
+  void leave_it_behind() const {
+    cluster.add("<primitive id='fence' class='stonith' type='fence_any'/>" + primitive("app"),
+                "<rsc_location id='at' rsc='fence' node='n2' score='INFINITY'/>"
+                "<rsc_location id='app-at' rsc='app' node='n2' score='INFINITY'/>"
+                "<rsc_order id='later' first='web-rs' then='app'/>");
+    EXPECT_EQ(pacemaker::take_hold(crm, {"web-rs", node::HoldCause::cancellation}).error, "");
+    cluster.run("./happen -i app_stop_0@n2=0");
+    cluster.run(R"(sed -i '/"fencing"/s/false/true/; /node_state id="1"/{s/"online"/"offline"/;)"
+                R"(s/"member"/"down"/g}' cib)");
+  }
+  void stop_corosync() const {
+    cluster.run(R"(sed -i '/node_state id="1"/s/in_ccm="true"/in_ccm="false"/' cib)");
+  }
+  // Returns where it was asked to shut down.
+  std::string rescue(Seen seen) const {
+    std::string nodes;
+    const TaskOrder order{.resource = "web-rs",
+                          .crm = crm,
+                          .deadline = in_seconds(120),
+                          .state_folder = path_,
+                          .observe = [seen](const std::string&) { return seen; },
+                          .send_shutdown =
+                              [&nodes](const std::string& node) {
+                                nodes += node;
+                                return std::string();
+                              }};
+    EXPECT_EQ(run_task(begin_task(node::Task::rescue), order).trouble, "");
+    return nodes;
+  }
+};
+
+TEST_F(GuestLeftBehind, IsShutDownAndBootsElsewhereWhileCorosyncRunsOnItsNode) {
+  add_storage();
+  leave_it_behind();
+  EXPECT_EQ(rescue(Seen::executing), "n1");
+  EXPECT_EQ(rescue(Seen::defined), "");
+  cluster.run("./happen -S");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
+  EXPECT_EQ(cluster.node_of("app"), "n2");
+}
+
+TEST_F(GuestLeftBehind, IsNotShutDownWhileItsFileSystemCannotFollow) {
+  cluster.add(primitive("fs"), needs("web-rs", "fs"));
+  leave_it_behind();
+  EXPECT_EQ(rescue(Seen::executing), "");
+  stop_corosync();
+  EXPECT_EQ(rescue(Seen::executing), "n1");
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -6,6 +6,7 @@
 #include "agent/driver/reason_words.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
 #include "agent/pacemaker/held_guest.hpp"
+#include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/service/former_claim_sets.hpp"
@@ -233,6 +234,7 @@ class GuestLoop {
              [&](const std::string& node) {
                return access_.observe(options_of(guest, common_), node);
              },
+         .send_shutdown = [&](const std::string& node) { return send_shutdown(guest, node); },
          .perform =
              [&](node::Request request) {
                if (request != node::Request::abort_migration)
@@ -242,6 +244,15 @@ class GuestLoop {
                                               in_seconds(timeout_s(task)));
              },
          .trace_file = trace_file_of(guest)});
+  }
+
+  std::string send_shutdown(const KnownGuest& guest, const std::string& node) {
+    const std::string why = "Pacemaker has exited there, which keeps another resource from running";
+    if (tell_once(guest, fmt::format("{0}: shutting it down on {1}: {2}. If it ignores the "
+                                     "request, start Pacemaker on {1}",
+                                     guest.resource, node, why)))
+      pacemaker::record_not_held(common_.state_folder, guest.resource, node, why);
+    return access_.send_shutdown(options_of(guest, common_), node);
   }
 
   void report(const KnownGuest& guest, const TaskResult& end) {
@@ -265,9 +276,12 @@ class GuestLoop {
     }
   }
 
-  void tell_once(const KnownGuest& guest, const std::string& text) {
+  // Returns whether it was news.
+  bool tell_once(const KnownGuest& guest, const std::string& text) {
     const std::scoped_lock lock(telling_);
-    if (std::exchange(told_[guest.resource], text) != text) tell_(text);
+    const bool is_news = std::exchange(told_[guest.resource], text) != text;
+    if (is_news) tell_(text);
+    return is_news;
   }
 
   bool perform(Task task, const KnownGuest& guest) {

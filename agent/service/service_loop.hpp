@@ -23,6 +23,7 @@ struct GuestAccess {
   std::function<std::string(const Options& resource, const std::string& node)> destroy{};
   // Needs no claim, but misses a migration that has not reached libvirt yet.
   std::function<std::string(const Options& resource, const std::string& node)> abort_job{};
+  std::function<std::string(const Options& resource, const std::string& node)> send_shutdown{};
 };
 
 // Looks every few seconds; `rounds` 0: until it is ended.

@@ -13,6 +13,7 @@
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/store/wall_time.hpp"
+#include "model/node/left_behind.hpp"
 
 #include <fmt/format.h>
 
@@ -40,6 +41,7 @@ class TaskExecutor {
       case forecast_managed: return would_move_if_managed(run.purpose);
       case forecast_unconstrained: return would_go_back();
       case observe_home: return observe_copies();
+      case send_shutdown: return shut_down_copies();
       case await_idle: return {.ok = await_cluster()};
       case take_hold:
         return reply_to(
@@ -114,10 +116,23 @@ class TaskExecutor {
       copies.add(place_of(node), order_.observe(node));
     return {.seen = copies.seen(), .stale = copies.stale()};
   }
+  node::Reply shut_down_copies() {
+    if (!order_.send_shutdown) return {};
+    std::string errors;
+    for (const std::string& node : status_.active_on(order_.resource))
+      errors += order_.send_shutdown(node);
+    return reply_to(std::move(errors));
+  }
   node::Reply forget_left_node() {
+    pacemaker::record_stops_on_left_nodes(cib(), status_, order_.resource);
     for (const std::string& node : status_.active_on(order_.resource)) {
-      if (place_of(node) == node::Place::left)
-        return reply_to(quick_.forget_history(order_.resource, node).note);
+      if (place_of(node) != node::Place::left) continue;
+      // A node that has joined since has a new history.
+      const std::string path = fmt::format(
+          "/cib/status/node_state[@uname='{}'][not(@join='member')]//lrm_resource[@id='{}']", node,
+          order_.resource);
+      const std::string history = pacemaker::to_raw_xml(cib().select_node(path.c_str()).node());
+      return reply_to(quick_.cib().run({"--replace", "--xpath", path, "--xml-text", history}).note);
     }
     return {};
   }
@@ -155,9 +170,13 @@ class TaskExecutor {
     holds_.reset();
     if (!marks.has_dependency_holds()) return {.status = s};
     holds_ = std::make_unique<pacemaker::HoldGraph>(cib(), schedule, order_.leaving);
-    if (std::string error = holds_->forecast_release(order_.crm); !error.empty())
-      return reply_to(std::move(error));
+    std::string error = holds_->forecast_release(order_.crm);
+    if (error.empty() && nodes_left_behind(holds_->graph()) != 0)
+      error = holds_->forecast_hold(order_.crm);
+    if (!error.empty()) return reply_to(std::move(error));
     s.holds_are_outdated = holds_->are_outdated();
+    s.must_shut_down = s.exists && s.place == node::Place::left &&
+                       must_shut_down(holds_->graph(), holds_->position_of(order_.resource));
     return {.status = s};
   }
 

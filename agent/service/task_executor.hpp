@@ -29,6 +29,8 @@ struct TaskOrder {
   std::string state_folder = default_state_folder;  // for the history
   // Asks the hypervisor of a node that left the cluster. Not set: nobody does.
   std::function<Seen(const std::string& node)> observe{};
+  // The same. Returns why it failed.
+  std::function<std::string(const std::string& node)> send_shutdown{};
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and
   // write_utilization.
   std::function<node::Reply(node::Request)> perform{};

@@ -108,6 +108,8 @@ TEST_F(Tasks, GetsNoNodeFencedWherePacemakerWasStopped) {
   EXPECT_TRUE(stays_held(Seen::executing));
   EXPECT_FALSE(stays_held(Seen::defined));
   EXPECT_THAT(cluster.run("./crm_simulate -x cib -R"), Not(HasSubstr("Fence")));
+  cluster.run("./happen -S");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
 }
 
 TEST_F(Tasks, TakesOverTheHoldOfAnEarlierVersion) {

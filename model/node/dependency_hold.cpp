@@ -1,5 +1,7 @@
 #include "model/node/dependency_hold.hpp"
 
+#include "model/node/left_behind.hpp"
+
 #include <bit>
 
 namespace xvm::node {
@@ -274,6 +276,7 @@ void revise_holds(DependencyGraph graph) {
     r.hold = r.is_guest && r.place == Place::left ? Hold::retry : Hold::none;
   }
   extend_holds(graph);
+  revise_holds_left_behind(graph);
 }
 
 bool may_forget_instance(CloneKind clone) { return !clone.is_promotable && !clone.is_unique; }

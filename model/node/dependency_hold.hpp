@@ -57,7 +57,8 @@ struct ClusterResource {
   bool target_stops = false;    // Pacemaker, on the target of a migrate_to that runs
   bool is_settled = false;      // a held guest that was probed, and of which no failure is left
   bool is_pinned = false;
-  bool has_refused = false;  // a stop
+  bool has_refused = false;     // a stop
+  bool is_forgettable = false;  // see may_forget_instance()
 
   // If we held nothing.
   Planned planned = Planned::nothing;
@@ -65,7 +66,7 @@ struct ClusterResource {
   bool would_run = false;
   bool stays_unmanaged = false;
 
-  // With the hold that is about to be taken.
+  // With the holds as they are, or with the one that is about to be taken.
   bool runs_if_held = true;
   bool stops_if_held = false;
   bool is_overfilled_if_held = false;  // its node, by a resource that arrives there
@@ -75,9 +76,9 @@ struct ClusterResource {
 };
 
 enum class Tie : std::uint8_t {
-  order,
+  order,           // a mandatory one, or neighbours in a group
   optional_order,  // after a guest: it only staggers their starts
-  colocation,      // a mandatory one, or neighbours in a group
+  colocation,      // a mandatory one, or those neighbours
 };
 
 // By positions in `resources`.

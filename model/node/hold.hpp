@@ -129,15 +129,17 @@ struct HoldView {
   bool is_multiple_active = false;
   bool has_refreshed = false;  // this task
   StaleHistory stale = StaleHistory::none;
+  bool must_shut_down = false;  // see left_behind.hpp
 };
 
 enum class HoldMove : std::uint8_t {
   done,         // nothing more is to be done now
   wait,         // look again soon
   refresh,      // Pacemaker is to probe the guest anew
-  forget_node,  // remove the guest's history on the node that left
+  forget_node,  // record the guest as stopped on the node that left
   make_stay,    // Hold::retry becomes Hold::stay
   release,
+  shut_down,  // on the node that left
 };
 
 // Of a guest that is active on two nodes. A paused copy is what a migration left, if the other one
@@ -199,6 +201,8 @@ constexpr bool is_stranded(const HoldView& v) {
 // Pacemaker fences an offline node that it believes to have a managed resource.
 constexpr HoldMove judge_left(const HoldView& v) {
   if (has_ended(v.there)) return HoldMove::forget_node;
+  // It is never destroyed: to kill it would be worse than what it keeps down.
+  if (v.must_shut_down && v.there == Seen::executing) return HoldMove::shut_down;
   return v.there == Seen::unknown && v.is_overdue ? HoldMove::release : HoldMove::done;
 }
 

@@ -62,7 +62,8 @@ Request move_hold(TaskRun& r, Outlook outlook, Seen there,
                       .has_lasted = r.setting.has_lasted,
                       .is_multiple_active = s.is_multiple_active,
                       .has_refreshed = r.has_refreshed,
-                      .stale = stale})) {
+                      .stale = stale,
+                      .must_shut_down = s.must_shut_down && !s.holds_are_outdated})) {
     case HoldMove::done: break;
     case HoldMove::wait: return await_cluster(r);
     // Each one aborts Pacemaker's transition. But on a node that stops, no other task follows.
@@ -71,6 +72,7 @@ Request move_hold(TaskRun& r, Outlook outlook, Seen there,
       return r.has_refreshed ? pause_as(r, TaskEnd::not_probed) : Request::refresh;
     case HoldMove::forget_node: return Request::forget_node;
     case HoldMove::make_stay: return Request::keep_hold;
+    case HoldMove::shut_down: return Request::send_shutdown;
     case HoldMove::release: return Request::release_hold;
   }
   return end_of_hold(r);
@@ -326,6 +328,7 @@ Request after_success(TaskRun& r, const Reply& reply) {
     case Request::restore_on_fail:
     case Request::keep_constraint:
     case Request::remove_constraint: return verify(r);
+    case Request::send_shutdown:
     case Request::clear_fail_count:
     case Request::adopt:
     case Request::reconcile:

@@ -52,13 +52,14 @@ enum class Request : std::uint8_t {
   observe_home,            // the hypervisors where Pacemaker takes it for active
   await_idle,
   abort_migration,
+  send_shutdown,  // to a guest on a node that has left; nobody waits for its effect
   adopt,
   reconcile,
   write_utilization,
   // From here on they change the CIB.
   take_hold,
   refresh,
-  forget_node,  // the guest's history on the offline node
+  forget_node,  // record the guest as stopped on the node that left
   clear_fail_count,
   add_constraint,
   clear_constraint,  // whoever set it, if it names the migration's target
@@ -101,6 +102,7 @@ struct ResourceStatus {
   bool target_takes_guests = true;
   bool has_dependencies = false;    // it is held, and needs a resource or is needed by one
   bool holds_are_outdated = false;  // revise_holds() would change any
+  bool must_shut_down = false;      // see left_behind.hpp
 
   friend constexpr bool operator==(const ResourceStatus&, const ResourceStatus&) = default;
 };

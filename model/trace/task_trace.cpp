@@ -26,7 +26,8 @@ struct Shape<node::ResourceStatus> {
                                      LaterField{"target_is_member"sv, &T::target_is_member},
                                      LaterField{"target_takes_guests"sv, &T::target_takes_guests},
                                      LaterField{"dependencies"sv, &T::has_dependencies},
-                                     LaterField{"holds_outdated"sv, &T::holds_are_outdated}};
+                                     LaterField{"holds_outdated"sv, &T::holds_are_outdated},
+                                     LaterField{"must_shut_down"sv, &T::must_shut_down}};
 };
 template <>
 struct Shape<node::Reply> {

@@ -117,7 +117,7 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
   const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(domain));
   const pacemaker::Plan plan = pacemaker::plan_for(p, side, resource_at(domain));
   const NodeId target = task.run.stage == node::Stage::beginning ? task.target : resource.preferred;
-  return node::resource_status(
+  node::ResourceStatus s = node::resource_status(
       guest_facts(w, side, domain, status),
       {.target = jobs::only(static_cast<jobs::Node>(target)),
        .is_quorate = may_act(w, side),
@@ -128,6 +128,9 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
        .has_traces = has_traces(p, side, domain),
        .has_unfinished_stop = has_unfinished_stop(w, domain),
        .holds_are_outdated = has_dependency_holds(w) && revised_holds(w, task.host).has_changed()});
+  s.must_shut_down = s.place == node::Place::left && has_dependency_holds(w) &&
+                     node::must_shut_down(present_holds(w, task.host).graph(), domain);
+  return s;
 }
 
 template <PacemakerWorld W>

@@ -7,7 +7,7 @@
 //   holds.forecast_release(world.pacemaker);
 #pragma once
 
-#include "model/node/dependency_hold.hpp"
+#include "model/node/left_behind.hpp"
 #include "sim/world/resource_history.hpp"
 
 namespace xvm::sim {
@@ -24,7 +24,10 @@ void list_dependencies(const W& w, const Use& use) {
       const pacemaker::Colocation& x = c.colocations[k];
       if (x.score >= pacemaker::infinity) use({d, pacemaker::index(x.with), node::Tie::colocation});
     }
-    if (c.has_address) use({count + d, d, node::Tie::colocation});
+    if (c.has_address) {
+      use({count + d, d, node::Tie::colocation});
+      use({count + d, d, node::Tie::order});
+    }
     if (c.needs_storage) use({d, 2 * count, node::Tie::colocation});
   }
 }
@@ -91,6 +94,7 @@ class HoldGraph {
       g.is_pinned = constraint_of(w_, d) == node::Constraint::temporary;
     }
     place(storage(), p.storage.started, leaving);
+    storage().is_forgettable = node::may_forget_instance({});
   }
 
   void forecast_release(State p) {
@@ -207,7 +211,7 @@ class HoldGraph {
   }
 
   static constexpr std::size_t most_of_a_guest =
-      pacemaker::max_orders + pacemaker::max_colocations + 2;
+      pacemaker::max_orders + pacemaker::max_colocations + 3;
 
   const W& w_;
   unsigned side_;
@@ -238,12 +242,20 @@ auto without_hold(const W& w, unsigned side, unsigned domain) {
   return p;
 }
 
-// As the service on `host` would revise them, after the release of that guest.
+// As the service on `host` reads them.
 template <PacemakerWorld W>
-HoldGraph<W> revised_holds(const W& w, NodeId host, std::optional<unsigned> released = {}) {
+HoldGraph<W> present_holds(const W& w, NodeId host) {
   HoldGraph<W> holds(w, w.pacemaker.nodes[index(host)].side);
   holds.read_status(w.pacemaker, w.stopping & NodeSet::of(host));
   holds.forecast_release(w.pacemaker);
+  if (node::nodes_left_behind(holds.graph()) != 0) holds.forecast_hold(w.pacemaker);
+  return holds;
+}
+
+// As it would revise them, after the release of that guest.
+template <PacemakerWorld W>
+HoldGraph<W> revised_holds(const W& w, NodeId host, std::optional<unsigned> released = {}) {
+  HoldGraph<W> holds = present_holds(w, host);
   if (released) node::end_hold(holds.graph(), *released);
   node::revise_holds(holds.graph());
   return holds;

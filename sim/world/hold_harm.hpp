@@ -44,6 +44,21 @@ void note_storage_stop(const W& w, NodeId n, Deeds& deeds) {
   }
 }
 
+// S13: a guest is shut down under one on these nodes that we hold.
+template <PacemakerWorld W>
+void note_dependents_of_stop(const W& w, unsigned first, NodeSet nodes, Deeds& deeds) {
+  list_dependencies(w, [&](node::Dependency d) {
+    if (d.needed != first || d.tie != node::Tie::order || d.dependent >= w.domain_count) return;
+    const auto later = static_cast<unsigned>(d.dependent);
+    for (const NodeId n : nodes) {
+      // Its own stop was sent before the hold, and is shutting it down.
+      if (w.controls[later].nodes[index(n)].stop.has_begun) continue;
+      if (is_set_by_us(hold_of(w, later)) && is_healthy_on(w.domains[later], n))
+        note_harm(deeds, later, {Violation::dependency_stopped, n});
+    }
+  });
+}
+
 // S13: Pacemaker sends a stop to a guest that others are ordered after. It may recover one that it
 // takes for failed.
 template <PacemakerWorld W>
@@ -63,16 +78,7 @@ void note_guest_stop(const W& w, unsigned first, NodeId there, Deeds& deeds) {
       !pacemaker::status_of(p, side, resource_at(first)).failed.empty()) {
     return;
   }
-  list_dependencies(w, [&](node::Dependency d) {
-    if (d.needed != first || d.tie != node::Tie::order) return;
-    const auto later = static_cast<unsigned>(d.dependent);
-    for (const NodeId n : pacemaker::members(p, side)) {
-      // Its own stop was sent before the hold, and is shutting it down.
-      if (w.controls[later].nodes[index(n)].stop.has_begun) continue;
-      if (is_set_by_us(hold_of(w, later)) && is_healthy_on(w.domains[later], n))
-        note_harm(deeds, later, {Violation::dependency_stopped, n});
-    }
-  });
+  note_dependents_of_stop(w, first, pacemaker::members(p, side), deeds);
 }
 
 // S14: a node has left in order, and the storage that we held there gets it fenced. S11: a stop

@@ -6,6 +6,7 @@
 
 #include "sim/world/by_hand.hpp"
 #include "sim/world/controller_view.hpp"
+#include "sim/world/hold_harm.hpp"
 
 namespace xvm::sim {
 
@@ -59,6 +60,7 @@ struct TaskRequest {
         if (resource().preferred == task.target) change_constraint(NodeId::none);
         return done;
       case Request::abort_migration: return abort_migration();
+      case Request::send_shutdown: return send_shutdown();
       case Request::adopt: return may_adopt() ? begin(pacemaker::Op::adopt) : failed;
       case Request::reconcile: return begin(pacemaker::Op::reconcile);
       default: break;
@@ -170,6 +172,16 @@ struct TaskRequest {
       ask_node(w, d(), task.source, fakes::Ask::abort_job);
     }
     return {};
+  }
+
+  Reply send_shutdown() const {
+    for (const NodeId n : active()) {
+      if (place_of(w, side(), NodeSet::of(n)) != node::Place::left) continue;
+      if (!reaches(n)) return failed;
+      note_dependents_of_stop(w, domain, NodeSet::first(w.node_count), s.deeds);
+      ask_node(w, d(), n, fakes::Ask::send_shutdown);
+    }
+    return done;
   }
 
   bool may_adopt() const {

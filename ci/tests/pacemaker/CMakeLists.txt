@@ -57,6 +57,7 @@ xvm_lab_test(pacemaker.refused_stop.debian13 TIMEOUT_S 2400
   INPUTS ${xvm_cluster} ci/debian13 ci/install)
 xvm_pacemaker_script_test(making_room 1200)
 xvm_pacemaker_script_test(typical_room 1800 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(left_behind 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(slow_leave 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(placement 2400 ci/tests/pacemaker/typical_steps.sh ci/tests/manual.sh
   docs/manual/pacemaker.md)

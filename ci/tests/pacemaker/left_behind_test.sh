@@ -1,0 +1,73 @@
+#!/bin/bash
+# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails later.
+# The others are shut down cleanly and in order, so that it can boot. Exit codes as ci/lab.
+# shellcheck disable=SC2317 # called by check
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+LAB=${XVM_TEST_LAB:-left-behind-$$}
+export XVM_LAB_SLOW_COPIES=yes
+# shellcheck source=ci/tests/pacemaker/typical_steps.sh
+. ci/tests/pacemaker/typical_steps.sh
+
+is_online() { on n3 crm_mon -1 | grep "Online: .*$1"; }
+was_shut_down() {
+  grep -a "$(<"$BASE/$1")" "$FOLDER/nodes/n1/log/$1.console" | grep -a 'power button'
+  lab witness "$1"
+}
+leave_behind() {
+  remember
+  parameter db migrate_bandwidth 1
+  on n1 crm_resource --resource db --ban --node n1
+  within 120 is_copied db n1
+  on n1 xvm migrate db --cancel
+  within 90 rests
+  has_mark xvm-stay
+  on n1 systemctl kill --kill-who=main pacemaker
+  within 120 fails is_online n1
+}
+order_after_db() {
+  on n1 cibadmin --modify --allow-create --scope constraints \
+    --xml-text "<rsc_order id='$1-after-db' first='db' then='$1' kind='Mandatory'/>"
+}
+
+all_run_on() {
+  order_after_db app
+  leave_behind
+  sleep 30
+  is_kept_on db n1 && is_kept_on app n1 && is_unharmed
+}
+later_guest_fails() {
+  on n1 virsh destroy app
+  within 240 was_rebooted db
+  within 120 was_rebooted app
+  was_shut_down db
+  on n3 xvm history db | grep 'could not be kept on n1: Pacemaker has exited'
+  is_unharmed
+}
+node_returns() {
+  local guest
+  on n3 xvm migrate app n2
+  on n3 xvm migrate app n3
+  on n1 systemctl start pacemaker
+  within 120 is_online n1
+  on n1 crm_resource --resource db --clear
+  parameter db migrate_bandwidth 1000
+  for guest in db app web; do on n1 xvm migrate "$guest" n1; done
+  is_released
+}
+guest_with_address_fails() {
+  local guest
+  order_after_db web
+  leave_behind
+  on n1 systemctl stop corosync
+  on n1 virsh destroy web
+  for guest in db app web; do within 400 was_rebooted "$guest"; done
+  within 120 has_address
+  was_shut_down app
+  was_shut_down db
+}
+check 'guests that are left behind run on' all_run_on
+check 'if the later one fails, both boot elsewhere, while Corosync runs there' later_guest_fails
+check 'guests migrate beside that node, and back to it once it has returned' node_returns
+check 'an address gets the node fenced only after its guests are off' guest_with_address_fails
+exit $((FAILURES > 0))

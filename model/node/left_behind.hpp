@@ -1,0 +1,28 @@
+// R24 for held guests on a node where Pacemaker has exited. Pacemaker starts nothing that needs
+// such a guest, and the end of its hold would get the node fenced. So they run on until they keep
+// another resource down. Then the service shuts them down, in the order in which Pacemaker
+// would have.
+//
+//   if (must_shut_down(graph, guest)) ...        // after both forecasts
+#pragma once
+
+#include "model/node/dependency_hold.hpp"
+
+#include <cstddef>
+#include <cstdint>
+
+namespace xvm::node {
+
+bool is_left_behind(const ClusterResource& r);
+
+// Where such guests are. With any, the functions below need a forecast of the present holds.
+std::uint64_t nodes_left_behind(DependencyGraph graph);
+
+// Whether it is that guest's turn.
+bool must_shut_down(DependencyGraph graph, std::size_t guest);
+
+// The last step of revise_holds(). Keeps holding what would get their nodes fenced, and releases
+// what Pacemaker has to stop before them.
+void revise_holds_left_behind(DependencyGraph graph);
+
+}  // namespace xvm::node
