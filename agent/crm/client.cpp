@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <future>
 #include <map>
 #include <sstream>
 #include <utility>
@@ -196,7 +197,25 @@ bool CrmClient::await_idle() const {
 }
 
 CommandRun CrmClient::refresh(const std::string& resource) const {
-  return run_crm_tool(*this, "crm_resource", {"--refresh", "--resource", resource, "--force"});
+  const std::vector<std::string> words{"--refresh", "--resource", resource, "--force"};
+  const std::vector<CrmNode> nodes = status().value_or(CrmStatus{}).nodes;
+  if (std::ranges::none_of(nodes, [](const CrmNode& n) { return n.pending == true; }) ||
+      std::ranges::none_of(nodes, &CrmNode::is_member))
+    return run_crm_tool(*this, "crm_resource", words);
+  // The tool would wait for the reply of a node where only Corosync runs.
+  std::vector<std::future<CommandRun>> runs;
+  for (const CrmNode& node : nodes) {
+    if (!node.is_member()) continue;
+    std::vector<std::string> there = words;
+    there.insert(there.end(), {"--node", node.name});
+    runs.push_back(std::async(std::launch::async, run_crm_tool, *this, "crm_resource", there, -1));
+  }
+  CommandRun last;
+  for (auto& run : runs) {
+    last = run.get();
+    if (!last.succeeded()) break;
+  }
+  return last;
 }
 
 CommandRun CrmClient::refresh_on(const std::string& resource, const std::string& node) const {

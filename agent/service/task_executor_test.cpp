@@ -159,5 +159,11 @@ TEST_F(Tasks, ForgetsASourceThatHasLeftOnceTheGuestRunsOnAMember) {
   EXPECT_THAT(crm.status().value_or(CrmStatus{}).active_on("web-rs"), testing::ElementsAre("n2"));
 }
 
+TEST_F(Tasks, AsksNoNodeForARefreshWhereOnlyCorosyncRuns) {
+  stop_pacemaker_on_n1();
+  EXPECT_EQ(crm.refresh("web-rs").note, "");
+  EXPECT_EQ(cluster.said(), "--refresh --resource web-rs --force --node n2\n");
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -44,10 +44,23 @@ later_guest_fails() {
   on n3 xvm history db | grep 'could not be kept on n1: Pacemaker has exited'
   is_unharmed
 }
-node_returns() {
-  local guest
+is_managed() { fails grep "$1.*unmanaged" <(on n3 crm_mon -1r); }
+beside_pending_node() {
+  on n3 xvm restart app
   on n3 xvm migrate app n2
   on n3 xvm migrate app n3
+  remember
+  migrations refused n2
+  on n3 crm_resource --resource app --ban --node n3
+  within 60 fails is_managed app
+  on n3 crm_resource --resource app --clear
+  within 50 is_managed app
+  migrations accepted n2
+  is_kept_on app n3
+  fails on n3 journalctl --unit ha-xvm --grep 'crm_resource timed out'
+}
+node_returns() {
+  local guest
   on n1 systemctl start pacemaker
   within 120 is_online n1
   on n1 crm_resource --resource db --clear
@@ -68,6 +81,7 @@ guest_with_address_fails() {
 }
 check 'guests that are left behind run on' all_run_on
 check 'if the later one fails, both boot elsewhere, while Corosync runs there' later_guest_fails
-check 'guests migrate beside that node, and back to it once it has returned' node_returns
+check 'jobs and holds do not wait for that node' beside_pending_node
+check 'guests migrate back once it has returned' node_returns
 check 'an address gets the node fenced only after its guests are off' guest_with_address_fails
 exit $((FAILURES > 0))
