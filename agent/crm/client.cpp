@@ -33,6 +33,17 @@ CommandRun run_on_attribute(const CrmClient& crm, const std::string& resource, A
   return run_crm_tool(crm, "crm_resource", std::move(words));
 }
 
+// No refresh reaches a source that has left. With its half of the migration alone, Pacemaker 2.1.5
+// would restart the guest. If this fails, the guest refuses that stop.
+void forget_finished_migrations(const CrmClient& crm, const std::string& resource) {
+  const std::string path = fmt::format(
+      "/cib/status/node_state[not(@join='member')]//lrm_resource[@id='{}']/"
+      "lrm_rsc_op[starts-with(@operation, 'migrate_')]"
+      "[@call-id < ../*[@operation='stop'][@op-status='0'][@rc-code='0']/@call-id]",
+      resource);
+  (void)crm.cib().run({"--delete-all", "--force", "--xpath", path});
+}
+
 std::string ask_fence_history(const CrmClient& crm) {
   return run_command({.program = crm.directory + "/stonith_admin",
                       .words = {"--history", "*", "--verbose", "--output-as=xml"},
@@ -199,6 +210,7 @@ bool CrmClient::await_idle() const {
 CommandRun CrmClient::refresh(const std::string& resource) const {
   const std::vector<std::string> words{"--refresh", "--resource", resource, "--force"};
   const std::vector<CrmNode> nodes = status().value_or(CrmStatus{}).nodes;
+  if (!std::ranges::all_of(nodes, &CrmNode::is_member)) forget_finished_migrations(*this, resource);
   if (std::ranges::none_of(nodes, [](const CrmNode& n) { return n.pending == true; }) ||
       std::ranges::none_of(nodes, &CrmNode::is_member))
     return run_crm_tool(*this, "crm_resource", words);

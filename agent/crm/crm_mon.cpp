@@ -104,6 +104,9 @@ CrmMonAnswer run_crm_mon(std::uint32_t bound_ms, const std::string& program,
   return {.note = run.note};
 }
 
+// A node where only Corosync runs is listed as online too, and stays pending.
+bool runs_pacemaker(const CrmNode& n) { return n.online == true && n.pending != true; }
+
 std::set<std::string> hosts_among(const std::vector<CrmNode>& nodes,
                                   bool (*counts)(const CrmNode&)) {
   std::set<std::string> names;
@@ -165,12 +168,10 @@ std::size_t CrmStatus::member_count() const {
   return static_cast<std::size_t>(std::ranges::count_if(nodes, &CrmNode::is_member));
 }
 
-std::set<std::string> CrmStatus::online_hosts() const {
-  return hosts_among(nodes, [](const CrmNode& n) { return n.online == true; });
-}
+std::set<std::string> CrmStatus::online_hosts() const { return hosts_among(nodes, runs_pacemaker); }
 
 std::set<std::string> CrmStatus::offline_hosts() const {
-  return hosts_among(nodes, [](const CrmNode& n) { return n.online != true; });
+  return hosts_among(nodes, [](const CrmNode& n) { return !runs_pacemaker(n); });
 }
 
 std::set<std::string> CrmStatus::standby_hosts() const {

@@ -75,8 +75,10 @@ class ProtectCommand {
     if (config_.uri.starts_with("qemu"))
       order.migration_certificates = certificates::migration_certificates();
     if (!wishes_.admin.empty()) order.paths.push_back(config_.admin);
-    for (const std::string& node : facts_.now.status.online_hosts()) {
-      order.uris[node] = node == self_ ? config_.uri : uri_for_node(config_.peer_uri, node);
+    // Also pending nodes: a guest may run there.
+    for (const CrmNode& n : facts_.now.status.nodes) {
+      if (n.online != true || !n.can_be_hypervisor) continue;
+      order.uris[n.name] = n.name == self_ ? config_.uri : uri_for_node(config_.peer_uri, n.name);
     }
     facts_.inventory = take_inventory(order);
     const std::string& own_trouble = facts_.inventory.at(self_).trouble;

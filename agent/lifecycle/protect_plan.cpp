@@ -75,8 +75,12 @@ class ProtectPlanner {
           "that cluster option";
     }
     for (const std::string& node : facts_.now.status.offline_hosts()) {
-      plan_.notes.push_back(fmt::format(
-          "{} is offline and was not checked; it gets the definitions when it returns", node));
+      plan_.notes.push_back(
+          node +
+          (facts_.now.status.node(node)->pending == true
+               ? " is pending: a new guest that is off cannot start until Pacemaker runs there, or "
+                 "Corosync is stopped there"
+               : " is offline and was not checked; it gets the definitions when it returns"));
     }
   }
 
@@ -101,7 +105,8 @@ class ProtectPlanner {
           node.trouble.empty()
               ? fmt::format("{} has no {}", name, node.missing_paths.front())
               : fmt::format("cannot reach libvirt on {} at {}: {}", name, node.uri, node.trouble);
-      if (facts_.now.status.standby_hosts().contains(name) || runs_no_guests(name)) {
+      if (facts_.now.status.standby_hosts().contains(name) ||
+          facts_.now.status.offline_hosts().contains(name) || runs_no_guests(name)) {
         plan_.notes.push_back(fault + "; it cannot take over guests");
       } else if (plan_.refusal.empty()) {
         const bool lacks_agent =

@@ -66,7 +66,15 @@ std::string complete_releases(LivePacemaker& cluster, int patience_s) {
   using std::chrono::steady_clock;
   steady_clock::time_point next_refresh;
   const auto plan = [&](const std::string& cib, const Schedule& now) -> NextCib {
-    ReleaseStep step = next_release_step(cib, now.status.online_hosts());
+    std::set<std::string> nodes = now.status.online_hosts();
+    // A pending node that still has the guest would stop it as an orphan when it joins.
+    for (const std::string& resource : releases_in_progress(cib)) {
+      for (const std::string& name : now.status.active_on(resource)) {
+        const CrmNode* node = now.status.node(name);
+        if (node != nullptr && node->pending == true) nodes.insert(name);
+      }
+    }
+    ReleaseStep step = next_release_step(cib, nodes);
     if (step.to_refresh.empty() || steady_clock::now() < next_refresh)
       return {.configuration = step.configuration, .waits_for = step.waits_for};
     const std::string why = cluster.look_again(step.to_refresh);

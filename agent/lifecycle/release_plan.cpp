@@ -7,6 +7,7 @@
 #include "agent/crm/first_looks.hpp"
 #include "agent/crm/guest_hold.hpp"
 #include "agent/crm/job_mark.hpp"
+#include "agent/crm/release_mark.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/lifecycle/constraint_removal.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
@@ -23,20 +24,6 @@ namespace {
 
 using pacemaker::attribute_of;
 using pacemaker::set_attribute;
-
-// Ids, each followed by that of a resource.
-constexpr std::string_view release_mark = "ha-xvm-release.";
-constexpr std::string_view dependent_mark = "ha-xvm-release-waits.";
-constexpr std::string_view probe_ban = "ha-xvm-release-probes.";
-
-std::string marked_id(std::string_view mark, std::string_view resource) {
-  return fmt::format("{}{}", mark, resource);
-}
-
-pugi::xml_node mark_in(pugi::xml_node primitive, std::string_view mark) {
-  return primitive.find_child_by_attribute("meta_attributes", "id",
-                                           marked_id(mark, attribute_of(primitive, "id")).c_str());
-}
 
 // A set of its own outranks what the administrator has set, and leaves that as it is.
 void unmanage(pugi::xml_node primitive, std::string_view mark) {

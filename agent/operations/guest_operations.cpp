@@ -1,6 +1,8 @@
 #include "agent/operations/guest_operations.hpp"
 
+#include "agent/crm/marked_attribute.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/crm/release_mark.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/placement/free_room.hpp"
@@ -215,6 +217,16 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
   if (!named.empty() && !operation.status_of(named).exists)
     return {.error = "Pacemaker has no resource " + named};
   const ResourceNames guests = named.empty() ? operation.guests() : ResourceNames{named};
+  for (const std::string& resource : guests) {
+    // The release would go on, and Pacemaker would start the guest after each of its refreshes.
+    const pugi::xml_node primitive =
+        pacemaker::find_primitive(operation.snapshot().cib(), resource);
+    if (!is_on && (mark_in(primitive, release_mark) || mark_in(primitive, dependent_mark))) {
+      return {.error = resource +
+                       " is unmanaged until an xvm release has finished; xvm release --resume "
+                       "tells what that waits for"};
+    }
+  }
   if (!order.is_dry_run) {
     for (const std::string& resource : guests) {
       // Nobody has monitored it, so it may have been stopped or moved.

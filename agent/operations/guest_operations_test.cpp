@@ -65,5 +65,15 @@ TEST_F(GuestOperation, LeavesNothingOfARestartOrOfMaintenance) {
   EXPECT_EQ(cluster.configuration(), before);
 }
 
+TEST_F(GuestOperation, DoesNotEndTheMaintenanceOfAnUnfinishedRelease) {
+  cluster.add(
+      "<primitive id='web-rs'><meta_attributes id='ha-xvm-release.web-rs'>"
+      "<nvpair id='on' name='maintenance' value='true'/></meta_attributes></primitive>",
+      "");
+  const std::string before = cluster.configuration();
+  EXPECT_THAT(set_maintenance("web-rs", false, order).error, HasSubstr("xvm release --resume"));
+  EXPECT_EQ(cluster.configuration(), before);
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -49,8 +49,9 @@ bool UnfinishedCommands::has_orphaned_take_over(pugi::xml_node configuration) {
 
 void UnfinishedCommands::clean_up() {
   std::string said;
-  const int code = run_and_tell_output(programs_.xvm, {"release", "--resume"}, 120'000,
-                                       [&](const std::string& line) { said += line; });
+  const int code = run_and_tell_output(
+      programs_.xvm, {"release", "--resume"}, 120'000,
+      [&](const std::string& line) { said += (said.empty() ? "" : "\n") + line; });
   if (std::exchange(told_, said) != said && !said.empty()) tell_(said);
   failures_ = code == 0 ? 0 : failures_ + 1;
   quiet_ = std::min(failures_, idle_looks);

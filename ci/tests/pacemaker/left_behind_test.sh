@@ -59,6 +59,23 @@ beside_pending_node() {
   is_kept_on app n3
   fails on n3 journalctl --unit ha-xvm --grep 'crm_resource timed out'
 }
+# web has last migrated from that node.
+maintenance_and_release() {
+  remember
+  on n3 xvm maintenance web on
+  on n3 xvm maintenance web off
+  within 90 is_managed web
+  on n3 xvm release app --to VirtualDomain
+  on n3 xvm take-over --from VirtualDomain
+  on n3 xvm release replica
+  on n3 timeout 120 crm_resource --wait
+  is_managed web
+  is_managed app
+  within 20 has_same_boot web
+  within 20 has_same_boot app
+  within 20 runs_on replica n2
+  is_unharmed
+}
 node_returns() {
   local guest
   on n1 systemctl start pacemaker
@@ -82,6 +99,7 @@ guest_with_address_fails() {
 check 'guests that are left behind run on' all_run_on
 check 'if the later one fails, both boot elsewhere, while Corosync runs there' later_guest_fails
 check 'jobs and holds do not wait for that node' beside_pending_node
+check 'nor do maintenance, release and take-over' maintenance_and_release
 check 'guests migrate back once it has returned' node_returns
 check 'an address gets the node fenced only after its guests are off' guest_with_address_fails
 exit $((FAILURES > 0))
