@@ -163,14 +163,15 @@ void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,
   for (const pugi::xpath_node& found : cib.select_nodes(path_of_histories(resource).c_str())) {
     const pugi::xml_node history = found.node();
     const CrmNode* node = status.node(node_of_history(history));
+    if (node == nullptr || node->unclean != false) continue;
+    // Not a pending node whose controller is joining.
     const bool has_left =
+        node->online == false ||
         !history.select_nodes("ancestor::node_state[@crmd='offline' or @crmd='0']").empty();
     const auto is_active_there = [&](const CrmResource& r) {
       return r.id.substr(0, r.id.find(':')) == resource && r.is_on(node->name);
     };
-    if (node == nullptr || !has_left || node->unclean != false ||
-        std::ranges::none_of(status.resources, is_active_there))
-      continue;
+    if (!has_left || std::ranges::none_of(status.resources, is_active_there)) continue;
     replace_history(history, false);
     // Pacemaker compares it with the records of a migration on other nodes.
     history.first_child().append_attribute("last-rc-change") = std::time(nullptr);

@@ -256,5 +256,12 @@ TEST_F(GuestLeftBehind, IsNotShutDownWhileItsFileSystemCannotFollow) {
   EXPECT_EQ(rescue(Seen::executing), "n1");
 }
 
+TEST_F(GuestLeftBehind, IsNotShutDownOnANodeThatIsJoining) {
+  leave_it_behind();
+  cluster.run(
+      R"(sed -i '/node_state id="1"/{s/"offline"/"online"/;s/join="down"/join="pending"/}' cib)");
+  EXPECT_EQ(rescue(Seen::executing), "");
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -1,6 +1,7 @@
 #!/bin/bash
-# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails later.
-# The others are shut down cleanly and in order, so that it can boot. Exit codes as ci/lab.
+# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails. The
+# others are shut down cleanly so that it can boot, and nothing waits for a node where only Corosync
+# runs. Exit codes as ci/lab.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
