@@ -263,5 +263,18 @@ TEST_F(GuestLeftBehind, IsNotShutDownOnANodeThatIsJoining) {
   EXPECT_EQ(rescue(Seen::executing), "");
 }
 
+TEST_F(GuestLeftBehind, DoesNotBecomeOverdueWhileCorosyncRunsOnItsNode) {
+  const auto becomes_overdue = [this] {
+    const auto view = view_of({"web-rs", "n2"}, crm.status().value_or(CrmStatus{}), marks());
+    node::GuestMemory memory;
+    EXPECT_EQ(next_task(view.value_or(node::GuestView{}), memory, 1), node::Task::rescue);
+    return memory.task_setting(1'000).is_overdue;
+  };
+  leave_it_behind();
+  EXPECT_FALSE(becomes_overdue());
+  stop_corosync();
+  EXPECT_TRUE(becomes_overdue());
+}
+
 }  // namespace
 }  // namespace xvm::agent
