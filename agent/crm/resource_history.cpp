@@ -173,6 +173,8 @@ void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,
     };
     if (!has_left || std::ranges::none_of(status.resources, is_active_there)) continue;
     replace_history(history, false);
+    // An old patch format cannot remove attributes from the record that was there.
+    set_attribute(history.first_child(), "id", resource + "_stop_0");
     // Pacemaker compares it with the records of a migration on other nodes.
     history.first_child().append_attribute("last-rc-change") = std::time(nullptr);
   }

@@ -213,6 +213,7 @@ class GuestLeftBehind : public DependencyHold {
                 "<rsc_location id='app-at' rsc='app' node='n2' score='INFINITY'/>"
                 "<rsc_order id='later' first='web-rs' then='app'/>");
     EXPECT_EQ(pacemaker::take_hold(crm, {"web-rs", node::HoldCause::cancellation}).error, "");
+    cluster.command("crm_resource", "true");  // its refresh would bring n1 back
     cluster.run("./happen -i app_stop_0@n2=0");
     cluster.run(R"(sed -i '/"fencing"/s/false/true/; /node_state id="1"/{s/"online"/"offline"/;)"
                 R"(s/"member"/"down"/g}' cib)");

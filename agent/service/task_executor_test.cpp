@@ -106,6 +106,7 @@ TEST_F(Tasks, GetsNoNodeFencedWherePacemakerWasStopped) {
   stop_pacemaker_on_n1();
   EXPECT_TRUE(stays_held());
   EXPECT_TRUE(stays_held(Seen::executing));
+  cluster.command("crm_resource", "true");  // its refresh would bring n1 back
   EXPECT_FALSE(stays_held(Seen::defined));
   EXPECT_THAT(cluster.run("./crm_simulate -x cib -R"), Not(HasSubstr("Fence")));
   cluster.run("./happen -S");

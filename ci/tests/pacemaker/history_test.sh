@@ -71,7 +71,8 @@ print([e for e in events if e["type"] == "failed-over"][-1]["downtime_ms"])')
     tee "$BASE/figure"
   ((told_ms - (back_ms - lost_ms) <= 2000 && (back_ms - lost_ms) - told_ms <= 2000))
   on n2 xvm explain web | tee "$BASE/explained"
-  head -n 2 "$BASE/explained" | paste -s | grep "runs on $(place).*failed over from n1"
+  sed -n '1p; /history:/p' "$BASE/explained" | paste -s |
+    grep "runs on $(place).*failed over from n1"
   within 10 agree n2 n3
   tells n3 'typed xvm migrate web n1 on n1'
 }
