@@ -102,6 +102,8 @@ TEST_F(Tasks, KeepsAGuestThatWouldMoveAfterACancellationUntilItsNodeIsGone) {
 }
 
 TEST_F(Tasks, GetsNoNodeFencedWherePacemakerWasStopped) {
+  cluster.add("<primitive id='fence' class='stonith' type='fence_any'/>",
+              "<rsc_location id='at' rsc='fence' node='n2' score='INFINITY'/>");
   hold();
   stop_pacemaker_on_n1();
   EXPECT_TRUE(stays_held());
