@@ -63,6 +63,12 @@ std::string path_of_histories(const std::string& resource) {
   return fmt::format("status/node_state/lrm/*/lrm_resource[@id='{}']", resource);
 }
 
+std::string path_of_history_on_left_node(const std::string& resource, const std::string& node) {
+  return fmt::format(
+      "/cib/status/node_state[@uname='{}'][not(@join='member')]//lrm_resource[@id='{}']", node,
+      resource);
+}
+
 std::string node_of_history(pugi::xml_node history) {
   return history.parent().parent().parent().attribute("uname").value();
 }

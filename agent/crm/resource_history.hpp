@@ -16,6 +16,8 @@ namespace xvm::agent::pacemaker {
 
 // Of its <lrm_resource> on each node, from <cib>.
 std::string path_of_histories(const std::string& resource);
+// It matches nothing once that node has joined again, with a new history.
+std::string path_of_history_on_left_node(const std::string& resource, const std::string& node);
 std::string node_of_history(pugi::xml_node history);
 
 // Without what we keep in the configuration. Bit 0 is `first`. Without a `cib`, no node is banned.

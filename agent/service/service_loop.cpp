@@ -234,7 +234,8 @@ class GuestLoop {
              [&](const std::string& node) {
                return access_.observe(options_of(guest, common_), node);
              },
-         .send_shutdown = [&](const std::string& node) { return send_shutdown(guest, node); },
+         .send_shutdown = std::bind_front(access_.send_shutdown, options_of(guest, common_)),
+         .announce_shutdown = [&](const std::string& node) { announce_shutdown(guest, node); },
          .perform =
              [&](node::Request request) {
                if (request != node::Request::abort_migration)
@@ -246,13 +247,12 @@ class GuestLoop {
          .trace_file = trace_file_of(guest)});
   }
 
-  std::string send_shutdown(const KnownGuest& guest, const std::string& node) {
+  void announce_shutdown(const KnownGuest& guest, const std::string& node) {
     const std::string why = "Pacemaker has exited there, which keeps another resource from running";
     if (tell_once(guest, fmt::format("{0}: shutting it down on {1}: {2}. If it ignores the "
                                      "request, start Pacemaker on {1}",
                                      guest.resource, node, why)))
       pacemaker::record_not_held(common_.state_folder, guest.resource, node, why);
-    return access_.send_shutdown(options_of(guest, common_), node);
   }
 
   void report(const KnownGuest& guest, const TaskResult& end) {

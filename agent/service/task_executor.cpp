@@ -119,18 +119,17 @@ class TaskExecutor {
   node::Reply shut_down_copies() {
     if (!order_.send_shutdown) return {};
     std::string errors;
-    for (const std::string& node : status_.active_on(order_.resource))
+    for (const std::string& node : status_.active_on(order_.resource)) {
+      if (order_.announce_shutdown) order_.announce_shutdown(node);
       errors += order_.send_shutdown(node);
+    }
     return reply_to(std::move(errors));
   }
   node::Reply forget_left_node() {
     pacemaker::record_stops_on_left_nodes(cib(), status_, order_.resource);
     for (const std::string& node : status_.active_on(order_.resource)) {
       if (place_of(node) != node::Place::left) continue;
-      // A node that has joined since has a new history.
-      const std::string path = fmt::format(
-          "/cib/status/node_state[@uname='{}'][not(@join='member')]//lrm_resource[@id='{}']", node,
-          order_.resource);
+      const std::string path = pacemaker::path_of_history_on_left_node(order_.resource, node);
       const std::string history = pacemaker::to_raw_xml(cib().select_node(path.c_str()).node());
       return reply_to(quick_.cib().run({"--replace", "--xpath", path, "--xml-text", history}).note);
     }

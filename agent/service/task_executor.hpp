@@ -31,6 +31,7 @@ struct TaskOrder {
   std::function<Seen(const std::string& node)> observe{};
   // The same. Returns why it failed.
   std::function<std::string(const std::string& node)> send_shutdown{};
+  std::function<void(const std::string& node)> announce_shutdown{};
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and
   // write_utilization.
   std::function<node::Reply(node::Request)> perform{};
