@@ -132,8 +132,13 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
   for (std::size_t i = 0; i < resources_.size(); ++i) {
     if (is_left_behind(resources_[i])) record_stops_on_left_nodes(released, status_, id_at(i));
   }
-  const Schedule next = crm.schedule(to_raw_xml(released));
-  for (node::ClusterResource& r : resources_) r.stays_unmanaged = true;
+  const bool needs_scores = nodes_left_behind(graph()) != 0;
+  const Schedule next = crm.schedule(
+      to_raw_xml(released), needs_scores ? ScheduleDetail::scores : ScheduleDetail::actions);
+  for (std::size_t i = 0; i < resources_.size(); ++i) {
+    resources_[i].stays_unmanaged = true;
+    if (is_left_behind(resources_[i])) targets_[i] = next.nodes_open_to(id_at(i));
+  }
   for (const CrmResource& seen : next.status.resources) {
     if (node::ClusterResource* r = find(seen.id)) {
       r->stays_unmanaged &= !seen.managed;

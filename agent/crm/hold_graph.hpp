@@ -40,6 +40,8 @@ class HoldGraph {
   // release to be shut down, with the reason.
   bool are_outdated() const;
   std::map<std::string, std::string> explain_reboots();
+  // Where a guest that was left behind may start once it is off.
+  const std::vector<std::string>& targets_of(std::size_t guest) const { return targets_.at(guest); }
 
   // Marks the guests that make way for a higher priority in that forecast.
   void find_displaced(const Schedule& next);
@@ -66,6 +68,7 @@ class HoldGraph {
   std::map<std::string, std::size_t> positions_;
   std::vector<node::ClusterResource> resources_;
   std::vector<node::Hold> holds_read_;
+  std::map<std::size_t, std::vector<std::string>> targets_;
 };
 
 }  // namespace xvm::agent::pacemaker

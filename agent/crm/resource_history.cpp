@@ -91,6 +91,7 @@ node::GuestFacts facts_of(const CrmResource& guest, const CrmStatus& status, pug
     if (guest.is_on(n.name)) g.active |= bit;
     if (n.is_member()) g.members |= bit;
     if (n.unclean == true) g.unclean |= bit;
+    if (n.online == true && !n.is_member()) g.pending |= bit;
     if (n.standby) g.in_standby |= bit;
     if (n.maintenance) g.in_maintenance |= bit;
     if (n.shutdown) g.stopping |= bit;

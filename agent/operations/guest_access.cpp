@@ -5,6 +5,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/operations/migration_cancel.hpp"
+#include "agent/operations/migration_outlook.hpp"
 #include "agent/status/known_resources.hpp"
 #include "agent/status/survey.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -56,10 +57,19 @@ std::string send_guest_shutdown(const Options& resource, const std::string& node
                  [](Hypervisor& h, const DomainKey& key) { return h.send_shutdown(key); });
 }
 
+node::RebootCheck check_guest_reboot(Options resource, const LeftGuest& guest) {
+  const Seen there = observe_guest(resource, guest.node);
+  if (!is_active(there) || !complete(resource).empty()) return {there};
+  const Prepared p = prepare_for_reading(resource);
+  const auto could_boot = std::bind_front(could_boot_on, std::cref(p), guest.node);
+  return {there, p.errors.empty() && std::ranges::any_of(guest.targets, could_boot)};
+}
+
 }  // namespace
 
 GuestAccess libvirt_access() {
-  return {observe_guest, abort_migration, destroy_guest, abort_libvirt_job, send_guest_shutdown};
+  return {observe_guest,     abort_migration,     destroy_guest,
+          abort_libvirt_job, send_guest_shutdown, check_guest_reboot};
 }
 
 }  // namespace xvm::agent

@@ -60,6 +60,7 @@ MigrationOutlook outlook_of(const Prepared& p, Hypervisor* source, Hypervisor* t
   if (needs.outcome != CallOutcome::ok) return {{Passage::unknown, needs.detail}};
   const std::string target_uri = Hypervisors(r, nullptr).uri_of(node_called(to, r.nodes));
   outlook.lacks = lacks_of(*target, target_uri, source->dump_definition(key), needs.needs);
+  outlook.is_target_checked = true;
   if (outlook.verdict.passage > Passage::paused) return outlook;
   const TargetAnswer checked = target->check_target(needs.needs);
   if (first_fault(checked.report))
@@ -127,6 +128,18 @@ std::string obstacle_on_target(const Prepared& p, const std::string& target) {
     return lacks_of(*nodes.at(to), nodes.uri_of(to), source->dump_definition(key), needs.needs);
   };
   return bounded(10'000, ask).value_or("");
+}
+
+bool could_boot_on(const Prepared& p, const std::string& from, const std::string& to) {
+  const NodeId source = node_called(from, p.resource->nodes);
+  const NodeId target = node_called(to, p.resource->nodes);
+  if (source == NodeId::none || target == NodeId::none) return false;
+  const auto ask = [p, source, target, to] {
+    Hypervisors nodes(*p.resource, make_hypervisor);
+    const MigrationOutlook o = outlook_of(p, nodes.at(source).get(), nodes.at(target).get(), to);
+    return o.is_target_checked && o.lacks.empty();
+  };
+  return bounded(5'000, ask).value_or(false);
 }
 
 void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,

@@ -19,6 +19,7 @@ struct MigrationOutlook {
   MigrationVerdict verdict{};
   std::vector<GuestJob> jobs{};
   std::string lacks{};  // why the target could not even boot it
+  bool is_target_checked = false;
 };
 
 // For a guest that the cluster manager would migrate. `stays`: after a migration that fails.
@@ -27,6 +28,9 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook, bool st
 // Why the guest could neither migrate to that node nor boot there; empty: nothing is known against
 // it.
 std::string obstacle_on_target(const Prepared& prepared, const std::string& target);
+
+// Of a guest that runs on `from`. False if nobody can tell.
+bool could_boot_on(const Prepared& prepared, const std::string& from, const std::string& to);
 
 void foresee_migrations(LeavePlan& plan, const std::vector<Options>& resources,
                         std::int64_t patience_ms);

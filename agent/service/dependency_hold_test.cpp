@@ -224,16 +224,22 @@ class GuestLeftBehind : public DependencyHold {
   // Returns where it was asked to shut down.
   std::string rescue(Seen seen) const {
     std::string nodes;
-    const TaskOrder order{.resource = "web-rs",
-                          .crm = crm,
-                          .deadline = in_seconds(120),
-                          .state_folder = path_,
-                          .observe = [seen](const std::string&) { return seen; },
-                          .send_shutdown =
-                              [&nodes](const std::string& node) {
-                                nodes += node;
-                                return std::string();
-                              }};
+    const TaskOrder order{
+        .resource = "web-rs",
+        .crm = crm,
+        .deadline = in_seconds(120),
+        .state_folder = path_,
+        .observe = [seen](const std::string&) { return seen; },
+        .send_shutdown =
+            [&nodes](const std::string& node) {
+              nodes += node;
+              return std::string();
+            },
+        .check_reboot =
+            [seen](const LeftGuest& guest) {
+              EXPECT_EQ(guest.node, "n1");
+              return node::RebootCheck{seen, std::ranges::count(guest.targets, "n2") > 0};
+            }};
     EXPECT_EQ(run_task(begin_task(node::Task::rescue), order).trouble, "");
     return nodes;
   }

@@ -91,7 +91,7 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
   g.has_refused = marks.refusals.contains(guest.resource);
   g.has_dependencies = marks.with_dependencies.contains(guest.resource);
   const std::set<std::string> nodes(seen->nodes.begin(), seen->nodes.end());
-  auto view = node::guest_view(
+  return node::guest_view(
       g, {.self = jobs::only(0),
           .placement = std::hash<std::string>{}(fmt::format("{}", fmt::join(nodes, " "))),
           .member_count = status.member_count(),
@@ -101,12 +101,6 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
           .others_wait = guest.history.is_sending && others_wait(*seen, status),
           .job = marks.job_of(guest.resource),
           .local = guest.history});
-  if (!view) return view;
-  // A node is not gone while its Corosync answers. Pacemaker would not fence it, so the end of the
-  // hold would only leave the guest unwatched.
-  view->is_on_left_node &= std::ranges::any_of(
-      status.nodes, [&](const CrmNode& n) { return n.online != true && seen->is_on(n.name); });
-  return view;
 }
 
 node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedule,

@@ -173,6 +173,11 @@ class TaskExecutor {
     if (error.empty() && nodes_left_behind(holds_->graph()) != 0)
       error = holds_->forecast_hold(order_.crm);
     if (!error.empty()) return reply_to(std::move(error));
+    check_reboots(holds_->graph(), [this](std::size_t guest) {
+      if (!order_.check_reboot) return node::RebootCheck{};
+      const std::string id = holds_->id_at(guest);
+      return order_.check_reboot({id, status_.active_on(id).front(), holds_->targets_of(guest)});
+    });
     s.holds_are_outdated = holds_->are_outdated();
     s.must_shut_down = s.exists && s.place == node::Place::left &&
                        must_shut_down(holds_->graph(), holds_->position_of(order_.resource));

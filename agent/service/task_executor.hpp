@@ -6,11 +6,13 @@
 
 #include "agent/crm/client.hpp"
 #include "agent/store/local_folder.hpp"
+#include "model/node/left_behind.hpp"
 #include "model/node/task.hpp"
 
 #include <chrono>
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace xvm::agent {
 
@@ -18,6 +20,13 @@ using Deadline = std::chrono::steady_clock::time_point;
 
 Deadline in_seconds(std::int64_t s);
 std::int64_t uptime_s();  // above 0
+
+struct LeftGuest {
+  std::string resource{};
+  std::string node{};
+  std::vector<std::string> targets{};
+};
+using RebootChecker = std::function<node::RebootCheck(const LeftGuest&)>;
 
 struct TaskOrder {
   std::string resource{};
@@ -32,6 +41,7 @@ struct TaskOrder {
   // The same. Returns why it failed.
   std::function<std::string(const std::string& node)> send_shutdown{};
   std::function<void(const std::string& node)> announce_shutdown{};
+  RebootChecker check_reboot{};  // also of other guests
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and
   // write_utilization.
   std::function<node::Reply(node::Request)> perform{};

@@ -16,6 +16,8 @@ struct GuestFacts {
   jobs::Nodes active = 0;
   jobs::Nodes members = 0;
   jobs::Nodes unclean = 0;
+  // Only Corosync runs there. Pacemaker would not fence it, so no hold on it may become overdue.
+  jobs::Nodes pending = 0;
   jobs::Nodes in_standby = 0;
   jobs::Nodes in_maintenance = 0;
   jobs::Nodes stopping = 0;  // Pacemaker
@@ -60,7 +62,7 @@ constexpr std::optional<GuestView> guest_view(const GuestFacts& g, const StatusF
                    .members = s.member_count,
                    .is_here = (g.active & s.self) != 0,
                    .is_elsewhere = (g.active & ~s.self) != 0,
-                   .is_on_left_node = (g.active & ~g.members & ~g.unclean) != 0,
+                   .is_on_left_node = (g.active & ~g.members & ~g.unclean & ~g.pending) != 0,
                    .is_managed = g.is_managed && !g.is_blocked,
                    .is_blocked = g.is_blocked,
                    .is_pending = s.is_pending,

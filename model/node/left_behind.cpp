@@ -38,18 +38,46 @@ bool serves_guest_in_the_way(DependencyGraph graph, const ClusterResource& r) {
   return false;
 }
 
-// Otherwise a healthy guest would stay down, or lose its address, in place of the failed one.
-bool all_would_run_again(DependencyGraph graph, std::uint64_t nodes) {
+// Gives Relation::dependent to all that is ordered after that guest.
+void find_later_resources(DependencyGraph graph, std::size_t guest) {
+  for (ClusterResource& r : graph.resources) r.relation = Relation::none;
+  graph.resources[guest].relation = Relation::needed;
+  const auto leads_further = [&](const Dependency& d) {
+    return d.tie == Tie::order && graph.resources[d.needed].relation != Relation::none &&
+           graph.resources[d.dependent].relation == Relation::none;
+  };
+  while (std::ranges::any_of(graph.dependencies, leads_further)) {
+    for (const Dependency& d : graph.dependencies) {
+      if (leads_further(d)) graph.resources[d.dependent].relation = Relation::dependent;
+    }
+  }
+}
+
+bool later_resources_can_restart(DependencyGraph graph, std::size_t guest) {
+  find_later_resources(graph, guest);
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
     const ClusterResource& r = graph.resources[i];
-    if (r.would_run || r.is_disabled) continue;
-    if (may_be_in_the_way(graph, i) || (would_fence(r, nodes) && serves_guest_in_the_way(graph, r)))
-      return false;
+    if (r.relation != Relation::dependent || r.nodes == 0) continue;
+    const bool is_unmanaged = r.hold == Hold::foreign || r.stays_unmanaged || r.has_refused;
+    const bool can_stop = is_left_behind(r) ? may_be_in_the_way(graph, i) : !is_unmanaged;
+    if (!can_stop || !(r.would_run || r.is_disabled || r.is_failed)) return false;
   }
   return true;
 }
 
-bool must_make_way(DependencyGraph graph) {
+// Otherwise a healthy guest would stay down, or lose its address, in place of the failed one.
+bool all_would_run_again(DependencyGraph graph, std::uint64_t nodes) {
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    const ClusterResource& r = graph.resources[i];
+    const bool would_stop = may_be_in_the_way(graph, i);
+    if (would_stop && !later_resources_can_restart(graph, i)) return false;
+    if (r.would_run || r.is_disabled) continue;
+    if (would_stop || (would_fence(r, nodes) && serves_guest_in_the_way(graph, r))) return false;
+  }
+  return true;
+}
+
+bool shutdown_would_help(DependencyGraph graph) {
   const std::uint64_t nodes = nodes_left_behind(graph);
   // Such a hold keeps its own dependents down for a few seconds.
   const auto is_unsettled = [](const ClusterResource& r) {
@@ -68,19 +96,11 @@ bool must_make_way(DependencyGraph graph) {
   });
 }
 
-// Gives Relation::dependent to all that is ordered after that guest.
-void find_later_resources(DependencyGraph graph, std::size_t guest) {
-  for (ClusterResource& r : graph.resources) r.relation = Relation::none;
-  graph.resources[guest].relation = Relation::needed;
-  const auto leads_further = [&](const Dependency& d) {
-    return d.tie == Tie::order && graph.resources[d.needed].relation != Relation::none &&
-           graph.resources[d.dependent].relation == Relation::none;
-  };
-  while (std::ranges::any_of(graph.dependencies, leads_further)) {
-    for (const Dependency& d : graph.dependencies) {
-      if (leads_further(d)) graph.resources[d.dependent].relation = Relation::dependent;
-    }
+bool must_make_way(DependencyGraph graph) {
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    if (may_be_in_the_way(graph, i) && !graph.resources[i].can_reboot_elsewhere) return false;
   }
+  return shutdown_would_help(graph);
 }
 
 bool must_stop_first(const ClusterResource& r) {
@@ -101,6 +121,10 @@ std::uint64_t nodes_left_behind(DependencyGraph graph) {
     if (is_left_behind(r)) nodes |= r.nodes;
   }
   return nodes;
+}
+
+bool is_in_the_way(DependencyGraph graph, std::size_t guest) {
+  return may_be_in_the_way(graph, guest) && shutdown_would_help(graph);
 }
 
 bool must_shut_down(DependencyGraph graph, std::size_t guest) {

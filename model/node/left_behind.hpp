@@ -3,7 +3,8 @@
 // another resource down. Then the service shuts them down, in the order in which Pacemaker
 // would have.
 //
-//   if (must_shut_down(graph, guest)) ...        // after both forecasts
+//   check_reboots(graph, ask_libvirt);        // after both forecasts
+//   if (must_shut_down(graph, guest)) ...
 #pragma once
 
 #include "model/node/dependency_hold.hpp"
@@ -17,6 +18,26 @@ bool is_left_behind(const ClusterResource& r);
 
 // Where such guests are. With any, the functions below need a forecast of the present holds.
 std::uint64_t nodes_left_behind(DependencyGraph graph);
+
+// Whether the forecasts call for that guest's shutdown, now or after others.
+bool is_in_the_way(DependencyGraph graph, std::size_t guest);
+
+// What only libvirt knows of such a guest.
+struct RebootCheck {
+  Seen there = Seen::unknown;
+  bool has_target = false;  // a node where Pacemaker may start it has its disks and networks
+};
+
+// Calls check(guest) where the answer matters. Without it, nothing is shut down (R16).
+template <class Check>
+void check_reboots(DependencyGraph graph, const Check& check) {
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    if (!is_in_the_way(graph, i)) continue;
+    const RebootCheck c = check(i);
+    if (!has_ended(c.there) && (c.there != Seen::executing || !c.has_target)) return;
+    graph.resources[i].can_reboot_elsewhere = true;
+  }
+}
 
 // Whether it is that guest's turn.
 bool must_shut_down(DependencyGraph graph, std::size_t guest);

@@ -11,12 +11,19 @@ namespace {
 struct LeftBehind : testing::Test {
   enum : std::uint8_t { db, web, ip, app, report };
 
-  DependencyGraph revised() {
+  void SetUp() override {
     for (ClusterResource& one : r) one.would_run = true;
+  }
+  DependencyGraph revised(RebootCheck of_db = {Seen::executing, true}) {
+    check_reboots({r, dependencies}, [of_db](std::size_t guest) {
+      return guest == db ? of_db : RebootCheck{Seen::executing, true};
+    });
     revise_holds({r, dependencies});
     return {r, dependencies};
   }
-  void stop(std::size_t guest) { r[guest] = {.is_guest = true, .runs_if_held = false}; }
+  void stop(std::size_t guest) {
+    r[guest] = {.is_guest = true, .would_run = true, .runs_if_held = false};
+  }
 
   std::array<ClusterResource, 5> r{
       {{.hold = Hold::retry, .is_guest = true, .nodes = 1, .place = Place::left},
@@ -43,14 +50,28 @@ TEST_F(LeftBehind, IsShutDownAfterWhatIsOrderedAfterIt) {
   EXPECT_TRUE(must_shut_down(revised(), db));
 }
 
-TEST_F(LeftBehind, IsNotShutDownUnderAGuestThatAnAdministratorHasUnmanaged) {
+TEST_F(LeftBehind, NothingStopsIfALaterGuestCannotBeStopped) {
+  r[web] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
+  const auto before = r;
+  for (const auto why : {&ClusterResource::stays_unmanaged, &ClusterResource::has_refused}) {
+    r = before;
+    r[report].*why = true;
+    EXPECT_FALSE(must_shut_down(revised(), db));
+    EXPECT_EQ(r[app].hold, Hold::dependency);
+  }
+}
+
+TEST_F(LeftBehind, NothingStopsUnlessItCanShutDownAndBootElsewhere) {
   stop(report);
-  r[app].hold = Hold::foreign;
-  EXPECT_FALSE(must_shut_down(revised(), db));
+  for (const RebootCheck check : {RebootCheck{Seen::executing, false}, {Seen::paused, true}, {}}) {
+    EXPECT_FALSE(must_shut_down(revised(check), web));
+    EXPECT_EQ(r[app].hold, Hold::dependency);
+  }
+  EXPECT_TRUE(must_shut_down(revised({Seen::defined}), web));
 }
 
 TEST_F(LeftBehind, IsNotFencedForTheAddressOfAnotherGuest) {
-  r[web] = {.is_guest = true, .nodes = 2, .place = Place::member};
+  r[web] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
   EXPECT_TRUE(must_shut_down(revised(), db));
   EXPECT_EQ(r[ip].hold, Hold::dependency);
   stop(db);
@@ -64,9 +85,10 @@ TEST_F(LeftBehind, IsNotShutDownForTheProbesOfAnotherHold) {
   EXPECT_FALSE(must_shut_down(revised(), web));
 }
 
-TEST_F(LeftBehind, IsNotShutDownUnlessItAndItsAddressWouldRunAgain) {
+TEST_F(LeftBehind, IsNotShutDownUnlessAllThatStopsWouldRunAgain) {
   stop(report);
-  for (const std::size_t stuck : {web, ip}) {
+  for (const std::size_t stuck : {web, ip, app}) {
+    SetUp();
     const DependencyGraph graph = revised();
     r[stuck].would_run = false;
     EXPECT_FALSE(must_shut_down(graph, web));

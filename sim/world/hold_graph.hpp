@@ -8,6 +8,7 @@
 #pragma once
 
 #include "model/node/left_behind.hpp"
+#include "sim/world/nodes.hpp"
 #include "sim/world/resource_history.hpp"
 
 namespace xvm::sim {
@@ -248,7 +249,17 @@ HoldGraph<W> present_holds(const W& w, NodeId host) {
   HoldGraph<W> holds(w, w.pacemaker.nodes[index(host)].side);
   holds.read_status(w.pacemaker, w.stopping & NodeSet::of(host));
   holds.forecast_release(w.pacemaker);
-  if (node::nodes_left_behind(holds.graph()) != 0) holds.forecast_hold(w.pacemaker);
+  if (node::nodes_left_behind(holds.graph()) == 0) return holds;
+  holds.forecast_hold(w.pacemaker);
+  node::check_reboots(holds.graph(), [&](std::size_t d) {
+    node::RebootCheck check;
+    for (const NodeId n : w.domains[d].node_list) {
+      if ((holds.guest(d).nodes & NodeSet::of(n).bits()) != 0)
+        check.there = seen_from(w, d, host, n);
+      check.has_target |= !w.pacemaker.nodes[index(n)].standby && has_what_it_needs(w, d, n);
+    }
+    return check;
+  });
   return holds;
 }
 

@@ -383,9 +383,7 @@ node::Care care_of(const At<W>& at) {
 // Who is silent may well boot it. But where this node has lost ADMIN, who reaches it must be seen.
 template <class W>
 bool could_boot(const At<W>& at, const Call& call, NodeId n) {
-  const bool is_full = at.d().obstacle == fakes::Obstacle::no_memory;
-  if (!is_member(at.w, n) || daemon_of(at.w, n) == fakes::Daemon::down || is_full) return false;
-  if (at.d().places[index(n)].hindrance == Reason::mirror_behind) return false;
+  if (!has_what_it_needs(at.w, at.domain, n)) return false;
   if (call.detail == 0) return true;
   const Service admin = admin_service(at.w, n);
   const bool answers = at.w.hosts[index(n)].answers() && talk(at.w, at.node, n);

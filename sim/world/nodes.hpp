@@ -43,6 +43,27 @@ bool is_member(const W& w, NodeId n) {
   return w.pacemaker.nodes[index(n)].side != pacemaker::no_side;
 }
 
+// With that domain's peer_uri.
+template <class W>
+bool reaches_libvirt(const W& w, std::size_t domain, NodeId from, NodeId n) {
+  return awake(w, n) && w.hosts[index(n)].answers() && talk(w, from, n) &&
+         (n == from || !w.domains[domain].policy.is_unconnected);
+}
+
+template <class W>
+Seen seen_from(const W& w, std::size_t domain, NodeId from, NodeId n) {
+  if (!reaches_libvirt(w, domain, from, n)) return Seen::unknown;
+  return classify(fakes::observe(w.domains[domain].places[index(n)].cell));
+}
+
+template <class W>
+bool has_what_it_needs(const W& w, std::size_t domain, NodeId n) {
+  const auto& d = w.domains[domain];
+  return is_member(w, n) && w.hosts[index(n)].daemon != fakes::Daemon::down &&
+         d.obstacle != fakes::Obstacle::no_memory &&
+         d.places[index(n)].hindrance != Reason::mirror_behind;
+}
+
 // A member of whose guests the others would know: they hear it, or are going to fence it. One that
 // was fenced and joined on the other side of a partition is dead for them.
 template <RgmWorld W>

@@ -77,13 +77,8 @@ struct TaskRequest {
   NodeSet active() const {
     return pacemaker::status_of(w.pacemaker, side(), resource_at(domain)).active;
   }
-  bool reaches(NodeId n) const {
-    return can_type(w, n) && talk(w, task.host, n) &&
-           (n == task.host || !d().policy.is_unconnected);
-  }
-  Seen seen_on(NodeId n) const {
-    return reaches(n) ? classify(fakes::observe(d().places[index(n)].cell)) : Seen::unknown;
-  }
+  bool reaches(NodeId n) const { return reaches_libvirt(w, domain, task.host, n); }
+  Seen seen_on(NodeId n) const { return seen_from(w, domain, task.host, n); }
 
   Reply erase(pacemaker::Erasure what) const {
     tell(w, pacemaker::Erase{what, resource_at(domain), task.host}, s);

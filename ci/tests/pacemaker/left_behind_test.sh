@@ -37,8 +37,26 @@ all_run_on() {
   sleep 30
   is_kept_on db n1 && is_kept_on app n1 && is_unharmed
 }
-later_guest_fails() {
+set_mode_of_db() {
+  # shellcheck disable=SC2016 # for the shell on the node
+  on n1 sh -c '(sleep 2; echo "mode $1"; sleep 1) >"$(virsh ttyconsole db)"' sh "$1"
+}
+make_disk() { on "$1" truncate -s 1M /srv/local.img; }
+has_local_disk() {
+  make_disk n1
+  on n1 virsh attach-disk db /srv/local.img vdx --cache none
   on n1 virsh destroy app
+  sleep 60
+  is_kept_on db n1
+}
+later_guest_fails() {
+  set_mode_of_db ignore
+  make_disk n2
+  make_disk n3
+  within 90 grep -a 'power button, mode=ignore' "$FOLDER/nodes/n1/log/db.console"
+  sleep 120
+  is_kept_on db n1
+  set_mode_of_db normal
   within 240 was_rebooted db
   within 120 was_rebooted app
   was_shut_down db
@@ -98,7 +116,8 @@ guest_with_address_fails() {
   was_shut_down db
 }
 check 'guests that are left behind run on' all_run_on
-check 'if the later one fails, both boot elsewhere, while Corosync runs there' later_guest_fails
+check 'also if the later one fails, while no other node could boot the first' has_local_disk
+check 'then both boot elsewhere, after a slow shutdown, while Corosync runs there' later_guest_fails
 check 'jobs and holds do not wait for that node' beside_pending_node
 check 'nor do maintenance, release and take-over' maintenance_and_release
 check 'guests migrate back once it has returned' node_returns
