@@ -137,7 +137,7 @@ std::string HoldGraph::forecast_release(const CrmClient& crm) {
       to_raw_xml(released), needs_scores ? ScheduleDetail::scores : ScheduleDetail::actions);
   for (std::size_t i = 0; i < resources_.size(); ++i) {
     resources_[i].stays_unmanaged = true;
-    if (is_left_behind(resources_[i])) targets_[i] = next.nodes_open_to(id_at(i));
+    if (needs_scores) targets_[i] = next.nodes_open_to(id_at(i));
   }
   for (const CrmResource& seen : next.status.resources) {
     if (node::ClusterResource* r = find(seen.id)) {

@@ -40,7 +40,7 @@ class HoldGraph {
   // release to be shut down, with the reason.
   bool are_outdated() const;
   std::map<std::string, std::string> explain_reboots();
-  // Where a guest that was left behind may start once it is off.
+  // Where a guest may start once those that were left behind are off.
   const std::vector<std::string>& targets_of(std::size_t guest) const { return targets_.at(guest); }
 
   // Marks the guests that make way for a higher priority in that forecast.

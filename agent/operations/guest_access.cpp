@@ -57,7 +57,8 @@ std::string send_guest_shutdown(const Options& resource, const std::string& node
                  [](Hypervisor& h, const DomainKey& key) { return h.send_shutdown(key); });
 }
 
-node::RebootCheck check_guest_reboot(Options resource, const LeftGuest& guest) {
+node::RebootCheck check_guest_reboot(Options resource, const GuestToReboot& guest) {
+  if (std::ranges::count(guest.targets, guest.node) > 0) return {.has_target = true};
   const Seen there = observe_guest(resource, guest.node);
   if (!is_active(there) || !complete(resource).empty()) return {there};
   const Prepared p = prepare_for_reading(resource);

@@ -236,7 +236,7 @@ class GuestLeftBehind : public DependencyHold {
               return std::string();
             },
         .check_reboot =
-            [seen](const LeftGuest& guest) {
+            [seen](const GuestToReboot& guest) {
               EXPECT_EQ(guest.node, "n1");
               return node::RebootCheck{seen, std::ranges::count(guest.targets, "n2") > 0};
             }};

@@ -164,7 +164,7 @@ class GuestLoop {
 
   // With a copy of the folders, for a task on another thread.
   RebootChecker reboot_checker() const {
-    return [this, folders = marks_.state_folders](const LeftGuest& guest) {
+    return [this, folders = marks_.state_folders](const GuestToReboot& guest) {
       const auto own = folders.find(guest.resource);
       const KnownGuest known{
           guest.resource, {}, own == folders.end() ? common_.state_folder : own->second};

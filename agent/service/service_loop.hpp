@@ -24,7 +24,8 @@ struct GuestAccess {
   // Needs no claim, but misses a migration that has not reached libvirt yet.
   std::function<std::string(const Options& resource, const std::string& node)> abort_job{};
   std::function<std::string(const Options& resource, const std::string& node)> send_shutdown{};
-  std::function<node::RebootCheck(const Options& resource, const LeftGuest& guest)> check_reboot{};
+  std::function<node::RebootCheck(const Options& resource, const GuestToReboot& guest)>
+      check_reboot{};
 };
 
 // Looks every few seconds; `rounds` 0: until it is ended.

@@ -21,12 +21,12 @@ using Deadline = std::chrono::steady_clock::time_point;
 Deadline in_seconds(std::int64_t s);
 std::int64_t uptime_s();  // above 0
 
-struct LeftGuest {
+struct GuestToReboot {
   std::string resource{};
   std::string node{};
   std::vector<std::string> targets{};
 };
-using RebootChecker = std::function<node::RebootCheck(const LeftGuest&)>;
+using RebootChecker = std::function<node::RebootCheck(const GuestToReboot&)>;
 
 struct TaskOrder {
   std::string resource{};

@@ -71,7 +71,7 @@ struct ClusterResource {
   bool stops_if_held = false;
   bool is_overfilled_if_held = false;  // its node, by a resource that arrives there
 
-  bool can_reboot_elsewhere = false;   // set by check_reboots(), of a guest that was left behind
+  bool can_reboot = false;             // set by check_reboots()
   Relation relation = Relation::none;  // set by find_relations()
   bool was_held = false;               // before revise_holds()
 };

@@ -96,9 +96,25 @@ bool shutdown_would_help(DependencyGraph graph) {
   });
 }
 
+bool follows_guest_in_the_way(DependencyGraph graph, const ClusterResource& r) {
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    if (!may_be_in_the_way(graph, i)) continue;
+    find_later_resources(graph, i);
+    if (r.relation == Relation::dependent) return true;
+  }
+  return false;
+}
+
+bool would_be_rebooted(DependencyGraph graph, std::size_t guest) {
+  const ClusterResource& g = graph.resources[guest];
+  if (is_left_behind(g)) return may_be_in_the_way(graph, guest);
+  return g.is_guest && g.place == Place::member && !g.is_failed && !g.is_disabled &&
+         follows_guest_in_the_way(graph, g);
+}
+
 bool must_make_way(DependencyGraph graph) {
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    if (may_be_in_the_way(graph, i) && !graph.resources[i].can_reboot_elsewhere) return false;
+    if (would_be_rebooted(graph, i) && !graph.resources[i].can_reboot) return false;
   }
   return shutdown_would_help(graph);
 }
@@ -123,8 +139,8 @@ std::uint64_t nodes_left_behind(DependencyGraph graph) {
   return nodes;
 }
 
-bool is_in_the_way(DependencyGraph graph, std::size_t guest) {
-  return may_be_in_the_way(graph, guest) && shutdown_would_help(graph);
+bool needs_reboot_check(DependencyGraph graph, std::size_t guest) {
+  return would_be_rebooted(graph, guest) && shutdown_would_help(graph);
 }
 
 bool must_shut_down(DependencyGraph graph, std::size_t guest) {
@@ -139,13 +155,9 @@ void revise_holds_left_behind(DependencyGraph graph) {
     if (r.was_held && would_fence(r, nodes)) r.hold = Hold::dependency;
   }
   if (!must_make_way(graph)) return;
-  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    if (!may_be_in_the_way(graph, i)) continue;
-    find_later_resources(graph, i);
-    for (ClusterResource& r : graph.resources) {
-      const bool can_stop = is_set_by_us(r.hold) && (r.nodes & nodes) == 0 && !r.has_refused;
-      if (r.relation == Relation::dependent && can_stop) r.hold = Hold::none;
-    }
+  for (ClusterResource& r : graph.resources) {
+    const bool can_stop = is_set_by_us(r.hold) && (r.nodes & nodes) == 0 && !r.has_refused;
+    if (can_stop && follows_guest_in_the_way(graph, r)) r.hold = Hold::none;
   }
 }
 

@@ -19,8 +19,8 @@ bool is_left_behind(const ClusterResource& r);
 // Where such guests are. With any, the functions below need a forecast of the present holds.
 std::uint64_t nodes_left_behind(DependencyGraph graph);
 
-// Whether the forecasts call for that guest's shutdown, now or after others.
-bool is_in_the_way(DependencyGraph graph, std::size_t guest);
+// Whether the forecasts call for the reboot of that guest, or of one that it is ordered after.
+bool needs_reboot_check(DependencyGraph graph, std::size_t guest);
 
 // What only libvirt knows of such a guest.
 struct RebootCheck {
@@ -32,10 +32,12 @@ struct RebootCheck {
 template <class Check>
 void check_reboots(DependencyGraph graph, const Check& check) {
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    if (!is_in_the_way(graph, i)) continue;
+    if (!needs_reboot_check(graph, i)) continue;
     const RebootCheck c = check(i);
-    if (!has_ended(c.there) && (c.there != Seen::executing || !c.has_target)) return;
-    graph.resources[i].can_reboot_elsewhere = true;
+    ClusterResource& r = graph.resources[i];
+    const bool can_stop = c.there == Seen::executing || !is_left_behind(r);
+    r.can_reboot = has_ended(c.there) || (can_stop && c.has_target);
+    if (!r.can_reboot) return;
   }
 }
 

@@ -70,6 +70,16 @@ TEST_F(LeftBehind, NothingStopsUnlessItCanShutDownAndBootElsewhere) {
   EXPECT_TRUE(must_shut_down(revised({Seen::defined}), web));
 }
 
+TEST_F(LeftBehind, NothingStopsUnlessTheLaterGuestsCouldBootAgain) {
+  stop(report);
+  const DependencyGraph graph{r, dependencies};
+  check_reboots(graph, [](std::size_t guest) {
+    return RebootCheck{Seen::executing, guest != app};
+  });
+  revise_holds(graph);
+  EXPECT_EQ(r[app].hold, Hold::dependency);
+}
+
 TEST_F(LeftBehind, IsNotFencedForTheAddressOfAnotherGuest) {
   r[web] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
   EXPECT_TRUE(must_shut_down(revised(), db));

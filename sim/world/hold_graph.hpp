@@ -254,9 +254,10 @@ HoldGraph<W> present_holds(const W& w, NodeId host) {
   node::check_reboots(holds.graph(), [&](std::size_t d) {
     node::RebootCheck check;
     for (const NodeId n : w.domains[d].node_list) {
-      if ((holds.guest(d).nodes & NodeSet::of(n).bits()) != 0)
-        check.there = seen_from(w, d, host, n);
-      check.has_target |= !w.pacemaker.nodes[index(n)].standby && has_what_it_needs(w, d, n);
+      const bool is_there = (holds.guest(d).nodes & NodeSet::of(n).bits()) != 0;
+      if (is_there) check.there = seen_from(w, d, host, n);
+      check.has_target |= !w.pacemaker.nodes[index(n)].standby &&
+                          (is_there ? is_member(w, n) : has_what_it_needs(w, d, n));
     }
     return check;
   });
