@@ -289,17 +289,18 @@ kill_release_and_protect() {
   done
   ((n > 4))
 }
+# If the guest's node saves the edit first, the command makes only one change. Then it tries again.
 kill_edit() {
-  local n=0 was_killed=true
-  while "$was_killed"; do
-    ((++n))
-    on n1 xvm definition db | sed "/<title>/d; s|</name>|&<title>$n</title>|" >"$SHARED/db.new"
-    killed "$n" n1 edit db --file "$SHARED/db.new" || was_killed=false
+  local n=1 round was_killed
+  for ((round = 1; round < 20; ++round)); do
+    on n1 xvm definition db | sed "/<title>/d; s|</name>|&<title>$round</title>|" >"$SHARED/db.new"
+    killed "$n" n1 edit db --file "$SHARED/db.new" && was_killed=true || was_killed=false
     xvm n1 edit db --file "$SHARED/db.new"
-    has_title db n2 "$n"
-    has_title db n3 "$n"
+    has_title db n2 "$round"
+    has_title db n3 "$round"
+    if "$was_killed"; then ((++n)); elif ((n > 2)); then return; fi
   done
-  ((n > 2))
+  false
 }
 survives_kills() {
   untouched kill_release_and_protect
