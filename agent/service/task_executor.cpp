@@ -174,9 +174,10 @@ class TaskExecutor {
       error = holds_->forecast_hold(order_.crm);
     if (!error.empty()) return reply_to(std::move(error));
     check_reboots(holds_->graph(), [this](std::size_t guest) {
-      if (!order_.check_reboot) return node::RebootCheck{};
       const std::string id = holds_->id_at(guest);
-      return order_.check_reboot({id, status_.active_on(id).front(), holds_->targets_of(guest)});
+      const auto nodes = status_.active_on(id);  // none for a unique clone
+      if (!order_.check_reboot || nodes.empty()) return node::RebootCheck{};
+      return order_.check_reboot({id, nodes.front(), holds_->targets_of(guest)});
     });
     s.holds_are_outdated = holds_->are_outdated();
     s.must_shut_down = s.exists && s.place == node::Place::left &&
