@@ -266,6 +266,14 @@ void remark_on_hold(const Situation& s, Remarks& found) {
   const auto home = std::ranges::find_if(s.nodes, is_active_here);
   const bool blocks_drain = s.job == to_text(jobs::JobState::failed) && home != s.nodes.end();
   if (!s.is_held && !blocks_drain) return;
+  if (s.is_held && home != s.nodes.end() && (home->member == false || home->is_pending) &&
+      !home->is_unclean) {
+    found.push_back(fmt::format(
+        "Pacemaker has exited on {0} and left it there, so what needs it cannot start: run "
+        "systemctl start pacemaker on {0}",
+        home->node));
+    return;
+  }
   if (s.is_dependency) {
     found.emplace_back(
         "an order or a colocation ties it to a held guest, so it stays where it is until that "

@@ -57,6 +57,15 @@ TEST_F(RemarksTest, AdviseAConfirmationOnlyAfterAFailedFencing) {
   EXPECT_THAT(remarks_on(s), says("no quorum"));
 }
 
+TEST_F(RemarksTest, SayWhereToStartPacemakerForAGuestThatWasLeftBehind) {
+  s.cluster = "Pacemaker";
+  s.is_held = true;
+  s.nodes[0].member = false;
+  EXPECT_THAT(remarks_on(s), says("systemctl start pacemaker on n1"));
+  s.nodes[0].member = s.nodes[0].is_pending = true;
+  EXPECT_THAT(remarks_on(s), says("systemctl start pacemaker on n1"));
+}
+
 TEST_F(RemarksTest, NameTheStopThatARecoveryWaitsFor) {
   const std::string agent = "ocf:ha-xvm:guest";
   CrmStatus status{.nodes = {{.name = "n1", .online = true}, {.name = "n2", .online = true}},
