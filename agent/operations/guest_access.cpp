@@ -57,20 +57,17 @@ std::string send_guest_shutdown(const Options& resource, const std::string& node
                  [](Hypervisor& h, const DomainKey& key) { return h.send_shutdown(key); });
 }
 
-node::RebootCheck check_guest_reboot(Options resource, const GuestToReboot& guest) {
-  if (std::ranges::count(guest.targets, guest.node) > 0) return {.has_target = true};
-  const Seen there = observe_guest(resource, guest.node);
-  if (!is_active(there) || !complete(resource).empty()) return {there};
+bool could_boot_guest(Options resource, const std::string& from, const std::string& to) {
+  if (!complete(resource).empty()) return false;
   const Prepared p = prepare_for_reading(resource);
-  const auto could_boot = std::bind_front(could_boot_on, std::cref(p), guest.node);
-  return {there, p.errors.empty() && std::ranges::any_of(guest.targets, could_boot)};
+  return p.errors.empty() && could_boot_on(p, from, to);
 }
 
 }  // namespace
 
 GuestAccess libvirt_access() {
   return {observe_guest,     abort_migration,     destroy_guest,
-          abort_libvirt_job, send_guest_shutdown, check_guest_reboot};
+          abort_libvirt_job, send_guest_shutdown, could_boot_guest};
 }
 
 }  // namespace xvm::agent

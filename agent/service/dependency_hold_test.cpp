@@ -235,11 +235,8 @@ class GuestLeftBehind : public DependencyHold {
               nodes += node;
               return std::string();
             },
-        .check_reboot =
-            [seen](const GuestToReboot& guest) {
-              EXPECT_EQ(guest.node, "n1");
-              return node::RebootCheck{seen, std::ranges::count(guest.targets, "n2") > 0};
-            }};
+        .could_boot = [](const std::string& from,
+                         const std::string& to) { return from == "n1" && to == "n2"; }};
     EXPECT_EQ(run_task(begin_task(node::Task::rescue), order).trouble, "");
     return nodes;
   }

@@ -162,21 +162,9 @@ class GuestLoop {
     }
   }
 
-  // With a copy of the folders, for a task on another thread.
-  RebootChecker reboot_checker() const {
-    return [this, folders = marks_.state_folders](const GuestToReboot& guest) {
-      const auto own = folders.find(guest.resource);
-      const KnownGuest known{
-          guest.resource, {}, own == folders.end() ? common_.state_folder : own->second};
-      return access_.check_reboot(options_of(known, common_), guest);
-    };
-  }
-
   void revise_holds() {
     if (!node::revision_is_due(marks_.has_dependency_holds(), revision_s_, uptime_s())) return;
-    const TaskOrder order{.crm = programs_.crm,
-                          .state_folder = common_.state_folder,
-                          .check_reboot = reboot_checker()};
+    const TaskOrder order{.crm = programs_.crm, .state_folder = common_.state_folder};
     if (run_task(begin_task(Task::revise_holds), order).run.has_revised) ask();
   }
 
@@ -227,15 +215,14 @@ class GuestLoop {
     if (task == Task::none) return;
     if (is_chore(task)) ++chores_;
     auto end = std::async(std::launch::async, &GuestLoop::run, this, guest, task,
-                          memory.task_setting(uptime_s()), reboot_checker());
+                          memory.task_setting(uptime_s()));
     (void)end.wait_for(longest_turn);
     running_.emplace(guest.resource, RunningTask{guest, task, std::move(end)});
     collect();
   }
 
   // On a thread of its own.
-  TaskResult run(const KnownGuest& guest, Task task, node::TaskSetting setting,
-                 RebootChecker check_reboot) {
+  TaskResult run(const KnownGuest& guest, Task task, node::TaskSetting setting) {
     return run_task(
         begin_task(task, setting),
         {.resource = guest.resource,
@@ -249,7 +236,7 @@ class GuestLoop {
              },
          .send_shutdown = std::bind_front(access_.send_shutdown, options_of(guest, common_)),
          .announce_shutdown = [&](const std::string& node) { announce_shutdown(guest, node); },
-         .check_reboot = std::move(check_reboot),
+         .could_boot = std::bind_front(access_.could_boot, options_of(guest, common_)),
          .perform =
              [&](node::Request request) {
                if (request != node::Request::abort_migration)

@@ -24,8 +24,8 @@ struct GuestAccess {
   // Needs no claim, but misses a migration that has not reached libvirt yet.
   std::function<std::string(const Options& resource, const std::string& node)> abort_job{};
   std::function<std::string(const Options& resource, const std::string& node)> send_shutdown{};
-  std::function<node::RebootCheck(const Options& resource, const GuestToReboot& guest)>
-      check_reboot{};
+  std::function<bool(const Options& resource, const std::string& from, const std::string& to)>
+      could_boot{};
 };
 
 // Looks every few seconds; `rounds` 0: until it is ended.

@@ -173,15 +173,15 @@ class TaskExecutor {
     if (error.empty() && nodes_left_behind(holds_->graph()) != 0)
       error = holds_->forecast_hold(order_.crm);
     if (!error.empty()) return reply_to(std::move(error));
-    check_reboots(holds_->graph(), [this](std::size_t guest) {
-      const std::string id = holds_->id_at(guest);
-      const auto nodes = status_.active_on(id);  // none for a unique clone
-      if (!order_.check_reboot || nodes.empty()) return node::RebootCheck{};
-      return order_.check_reboot({id, nodes.front(), holds_->targets_of(guest)});
-    });
     s.holds_are_outdated = holds_->are_outdated();
-    s.must_shut_down = s.exists && s.place == node::Place::left &&
-                       must_shut_down(holds_->graph(), holds_->position_of(order_.resource));
+    if (!s.exists || s.place != node::Place::left) return {.status = s};
+    const std::size_t guest = holds_->position_of(order_.resource);
+    s.must_shut_down = must_shut_down(holds_->graph(), guest, [&] {
+      const auto nodes = status_.active_on(order_.resource);  // none for a unique clone
+      return order_.could_boot && !nodes.empty() &&
+             std::ranges::any_of(holds_->targets_of(guest),
+                                 std::bind_front(order_.could_boot, nodes.front()));
+    });
     return {.status = s};
   }
 

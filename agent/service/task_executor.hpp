@@ -6,7 +6,6 @@
 
 #include "agent/crm/client.hpp"
 #include "agent/store/local_folder.hpp"
-#include "model/node/left_behind.hpp"
 #include "model/node/task.hpp"
 
 #include <chrono>
@@ -21,13 +20,6 @@ using Deadline = std::chrono::steady_clock::time_point;
 Deadline in_seconds(std::int64_t s);
 std::int64_t uptime_s();  // above 0
 
-struct GuestToReboot {
-  std::string resource{};
-  std::string node{};
-  std::vector<std::string> targets{};
-};
-using RebootChecker = std::function<node::RebootCheck(const GuestToReboot&)>;
-
 struct TaskOrder {
   std::string resource{};
   CrmClient crm{};
@@ -41,7 +33,8 @@ struct TaskOrder {
   // The same. Returns why it failed.
   std::function<std::string(const std::string& node)> send_shutdown{};
   std::function<void(const std::string& node)> announce_shutdown{};
-  RebootChecker check_reboot{};  // also of other guests
+  // Whether libvirt on `to` has the disks and networks of the guest on `from`.
+  std::function<bool(const std::string& from, const std::string& to)> could_boot{};
   // The requests that need more than Pacemaker: abort_migration, adopt, reconcile and
   // write_utilization.
   std::function<node::Reply(node::Request)> perform{};

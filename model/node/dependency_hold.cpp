@@ -25,8 +25,8 @@ bool is_held_as_dependent(const ClusterResource& r, Tie tie, const ClusterResour
   if (tie == Tie::colocation && (is_neighbour || r.is_guest)) return true;
   if (r.is_failed) return cannot_start;
   if (is_neighbour || r.is_unprobed) return true;
-  // It takes an unsettled guest for stopped or restarting.
-  return !guest.is_settled && !would_be_left_behind;
+  // It takes an unsettled guest for stopped or restarting, and so one that it leaves behind.
+  return (!guest.is_settled || guest.node_stops) && !would_be_left_behind;
 }
 
 // Storage is held even where it seems to be stopped, as during a refresh or an election. A guest

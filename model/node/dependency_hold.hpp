@@ -71,7 +71,6 @@ struct ClusterResource {
   bool stops_if_held = false;
   bool is_overfilled_if_held = false;  // its node, by a resource that arrives there
 
-  bool can_reboot = false;             // set by check_reboots()
   Relation relation = Relation::none;  // set by find_relations()
   bool was_held = false;               // before revise_holds()
 };

@@ -38,43 +38,59 @@ bool serves_guest_in_the_way(DependencyGraph graph, const ClusterResource& r) {
   return false;
 }
 
-// Gives Relation::dependent to all that is ordered after that guest.
-void find_later_resources(DependencyGraph graph, std::size_t guest) {
+// Of those that need a guest, directly or not. An address on its node does not count.
+enum class Dependents : std::uint8_t { none, stopped, active };
+
+// Also gives them Relation::dependent.
+Dependents dependents_of(DependencyGraph graph, std::size_t guest) {
   for (ClusterResource& r : graph.resources) r.relation = Relation::none;
   graph.resources[guest].relation = Relation::needed;
   const auto leads_further = [&](const Dependency& d) {
-    return d.tie == Tie::order && graph.resources[d.needed].relation != Relation::none &&
-           graph.resources[d.dependent].relation == Relation::none;
+    const ClusterResource& r = graph.resources[d.dependent];
+    // Without an order, a guest that has gone ahead runs on during the reboot.
+    if (d.tie == Tie::colocation && r.is_guest && r.place == Place::member) return false;
+    return d.tie != Tie::optional_order && graph.resources[d.needed].relation != Relation::none &&
+           r.relation == Relation::none;
   };
-  while (std::ranges::any_of(graph.dependencies, leads_further)) {
-    for (const Dependency& d : graph.dependencies) {
-      if (leads_further(d)) graph.resources[d.dependent].relation = Relation::dependent;
-    }
+  Dependents found = Dependents::none;
+  for (;;) {
+    const auto next = std::ranges::find_if(graph.dependencies, leads_further);
+    if (next == graph.dependencies.end()) return found;
+    ClusterResource& r = graph.resources[next->dependent];
+    r.relation = Relation::dependent;
+    if (would_fence(r, graph.resources[guest].nodes)) continue;
+    if (r.nodes != 0 || r.is_unprobed) found = Dependents::active;
+    if (r.would_run) found = std::max(found, Dependents::stopped);
   }
 }
 
-bool later_resources_can_restart(DependencyGraph graph, std::size_t guest) {
-  find_later_resources(graph, guest);
-  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    const ClusterResource& r = graph.resources[i];
-    if (r.relation != Relation::dependent || r.nodes == 0) continue;
-    const bool is_unmanaged = r.hold == Hold::foreign || r.stays_unmanaged || r.has_refused;
-    const bool can_stop = is_left_behind(r) ? may_be_in_the_way(graph, i) : !is_unmanaged;
-    if (!can_stop || !(r.would_run || r.is_disabled || r.is_failed)) return false;
-  }
-  return true;
+bool depends_on(DependencyGraph graph, std::size_t guest, std::size_t other) {
+  return dependents_of(graph, other) == Dependents::active &&
+         graph.resources[guest].relation == Relation::dependent;
+}
+
+// It has no address, and needs nothing but storage that already runs everywhere.
+bool boots_by_itself(DependencyGraph graph, std::size_t guest) {
+  return std::ranges::all_of(graph.dependencies, [&](const Dependency& d) {
+    if (d.tie == Tie::optional_order) return true;
+    if (d.needed == guest) return graph.resources[d.dependent].nodes == 0;
+    const ClusterResource& needed = graph.resources[d.needed];
+    return d.dependent != guest || (needed.is_forgettable && needed.planned != Planned::other);
+  });
 }
 
 // Otherwise a healthy guest would stay down, or lose its address, in place of the failed one.
-bool all_would_run_again(DependencyGraph graph, std::uint64_t nodes) {
-  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    const ClusterResource& r = graph.resources[i];
-    const bool would_stop = may_be_in_the_way(graph, i);
-    if (would_stop && !later_resources_can_restart(graph, i)) return false;
-    if (r.would_run || r.is_disabled) continue;
-    if (would_stop || (would_fence(r, nodes) && serves_guest_in_the_way(graph, r))) return false;
-  }
-  return true;
+bool would_run_again(DependencyGraph graph, std::size_t guest) {
+  const ClusterResource& g = graph.resources[guest];
+  find_relations(graph, guest);
+  return std::ranges::all_of(graph.resources, [&](const ClusterResource& r) {
+    const bool would_stop = &r == &g || (r.relation != Relation::none && would_fence(r, g.nodes));
+    return !would_stop || r.would_run || r.is_disabled;
+  });
+}
+
+bool can_shut_down(DependencyGraph graph, std::size_t guest) {
+  return dependents_of(graph, guest) != Dependents::active && would_run_again(graph, guest);
 }
 
 bool shutdown_would_help(DependencyGraph graph) {
@@ -83,9 +99,7 @@ bool shutdown_would_help(DependencyGraph graph) {
   const auto is_unsettled = [](const ClusterResource& r) {
     return is_ours(r.hold) && (r.place == Place::left ? r.is_unprobed : !r.is_settled);
   };
-  if (nodes == 0 || std::ranges::any_of(graph.resources, is_unsettled) ||
-      !all_would_run_again(graph, nodes))
-    return false;
+  if (std::ranges::any_of(graph.resources, is_unsettled)) return false;
   return std::ranges::any_of(graph.resources, [&](const ClusterResource& r) {
     if (!r.would_run || r.is_unprobed) return false;
     // The address of a guest that has booted elsewhere, for example.
@@ -94,35 +108,6 @@ bool shutdown_would_help(DependencyGraph graph) {
     const bool stays_failed = r.is_failed && r.stops_on != 0 && !r.stops_if_held;
     return !r.runs_if_held || stays_failed || cannot_follow;
   });
-}
-
-bool follows_guest_in_the_way(DependencyGraph graph, const ClusterResource& r) {
-  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    if (!may_be_in_the_way(graph, i)) continue;
-    find_later_resources(graph, i);
-    if (r.relation == Relation::dependent) return true;
-  }
-  return false;
-}
-
-bool would_be_rebooted(DependencyGraph graph, std::size_t guest) {
-  const ClusterResource& g = graph.resources[guest];
-  if (is_left_behind(g)) return may_be_in_the_way(graph, guest);
-  return g.is_guest && g.place == Place::member && !g.is_failed && !g.is_disabled &&
-         follows_guest_in_the_way(graph, g);
-}
-
-bool must_make_way(DependencyGraph graph) {
-  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
-    if (would_be_rebooted(graph, i) && !graph.resources[i].can_reboot) return false;
-  }
-  return shutdown_would_help(graph);
-}
-
-bool must_stop_first(const ClusterResource& r) {
-  if (r.relation != Relation::dependent || r.nodes == 0) return false;
-  // Under an asymmetrical order, Pacemaker lets a managed resource run on.
-  return (r.is_guest && r.hold != Hold::none) || !r.runs_if_held;
 }
 
 }  // namespace
@@ -139,25 +124,22 @@ std::uint64_t nodes_left_behind(DependencyGraph graph) {
   return nodes;
 }
 
-bool needs_reboot_check(DependencyGraph graph, std::size_t guest) {
-  return would_be_rebooted(graph, guest) && shutdown_would_help(graph);
-}
-
-bool must_shut_down(DependencyGraph graph, std::size_t guest) {
-  if (!may_be_in_the_way(graph, guest) || !must_make_way(graph)) return false;
-  find_later_resources(graph, guest);
-  return std::ranges::none_of(graph.resources, must_stop_first);
+bool needs_reboot(DependencyGraph graph, std::size_t guest) {
+  if (!may_be_in_the_way(graph, guest) || !can_shut_down(graph, guest)) return false;
+  const bool helps_by_itself = dependents_of(graph, guest) == Dependents::stopped;
+  // The forecast takes all of them for off.
+  for (std::size_t other = 0; other < graph.resources.size(); ++other) {
+    if (other == guest || !may_be_in_the_way(graph, other)) continue;
+    if (!boots_by_itself(graph, guest) || depends_on(graph, guest, other)) return false;
+    if (!helps_by_itself && !can_shut_down(graph, other)) return false;
+  }
+  return shutdown_would_help(graph);
 }
 
 void revise_holds_left_behind(DependencyGraph graph) {
   const std::uint64_t nodes = nodes_left_behind(graph);
   for (ClusterResource& r : graph.resources) {
     if (r.was_held && would_fence(r, nodes)) r.hold = Hold::dependency;
-  }
-  if (!must_make_way(graph)) return;
-  for (ClusterResource& r : graph.resources) {
-    const bool can_stop = is_set_by_us(r.hold) && (r.nodes & nodes) == 0 && !r.has_refused;
-    if (can_stop && follows_guest_in_the_way(graph, r)) r.hold = Hold::none;
   }
 }
 

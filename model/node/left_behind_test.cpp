@@ -14,12 +14,12 @@ struct LeftBehind : testing::Test {
   void SetUp() override {
     for (ClusterResource& one : r) one.would_run = true;
   }
-  DependencyGraph revised(RebootCheck of_db = {Seen::executing, true}) {
-    check_reboots({r, dependencies}, [of_db](std::size_t guest) {
-      return guest == db ? of_db : RebootCheck{Seen::executing, true};
-    });
+  bool shuts_down(std::size_t guest, bool has_target = true) {
     revise_holds({r, dependencies});
-    return {r, dependencies};
+    return must_shut_down({r, dependencies}, guest, [has_target] { return has_target; });
+  }
+  void boot_elsewhere(std::size_t guest) {
+    r[guest] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
   }
   void stop(std::size_t guest) {
     r[guest] = {.is_guest = true, .would_run = true, .runs_if_held = false};
@@ -36,82 +36,95 @@ struct LeftBehind : testing::Test {
 };
 
 TEST_F(LeftBehind, RunsOnWhileNothingIsDown) {
-  EXPECT_FALSE(must_shut_down(revised(), web));
-  EXPECT_EQ(r[app].hold, Hold::dependency);
+  boot_elsewhere(db);
+  EXPECT_FALSE(shuts_down(web));
 }
 
-TEST_F(LeftBehind, IsShutDownAfterWhatIsOrderedAfterIt) {
+TEST_F(LeftBehind, NoRunningDependentIsStoppedForAFailedOne) {
   stop(report);
-  EXPECT_TRUE(must_shut_down(revised(), web));
-  EXPECT_EQ(r[app].hold, Hold::none);
-  r[app].runs_if_held = false;
-  EXPECT_FALSE(must_shut_down(revised(), db));
+  EXPECT_FALSE(shuts_down(db));
+  EXPECT_EQ(r[app].hold, Hold::dependency);
   stop(app);
-  EXPECT_TRUE(must_shut_down(revised(), db));
+  EXPECT_TRUE(shuts_down(db));
+  r[app].is_unprobed = true;
+  EXPECT_FALSE(shuts_down(db));
 }
 
-TEST_F(LeftBehind, NothingStopsIfALaterGuestCannotBeStopped) {
-  r[web] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
-  const auto before = r;
-  for (const auto why : {&ClusterResource::stays_unmanaged, &ClusterResource::has_refused}) {
-    r = before;
-    r[report].*why = true;
-    EXPECT_FALSE(must_shut_down(revised(), db));
-    EXPECT_EQ(r[app].hold, Hold::dependency);
-  }
-}
-
-TEST_F(LeftBehind, NothingStopsUnlessItCanShutDownAndBootElsewhere) {
+TEST_F(LeftBehind, IsNotShutDownWithoutANodeThatHasItsDisks) {
   stop(report);
-  for (const RebootCheck check : {RebootCheck{Seen::executing, false}, {Seen::paused, true}, {}}) {
-    EXPECT_FALSE(must_shut_down(revised(check), web));
-    EXPECT_EQ(r[app].hold, Hold::dependency);
-  }
-  EXPECT_TRUE(must_shut_down(revised({Seen::defined}), web));
+  stop(app);
+  EXPECT_FALSE(shuts_down(db, false));
 }
 
-TEST_F(LeftBehind, NothingStopsUnlessTheLaterGuestsCouldBootAgain) {
+TEST_F(LeftBehind, IsNotShutDownWhileItsAddressWouldWaitForAnotherGuest) {
   stop(report);
-  const DependencyGraph graph{r, dependencies};
-  check_reboots(graph, [](std::size_t guest) {
-    return RebootCheck{Seen::executing, guest != app};
-  });
-  revise_holds(graph);
-  EXPECT_EQ(r[app].hold, Hold::dependency);
+  stop(app);
+  dependencies.back() = {report, web, Tie::order};
+  EXPECT_FALSE(shuts_down(web));
+  boot_elsewhere(db);
+  EXPECT_TRUE(shuts_down(web));
+}
+
+TEST_F(LeftBehind, IsNotShutDownWhileItNeedsAnotherSuchGuest) {
+  stop(report);
+  dependencies = {{{web, db, Tie::order}, {report, web, Tie::order}, {report, db, Tie::order}}};
+  EXPECT_FALSE(shuts_down(web));
+  EXPECT_FALSE(shuts_down(db));
+}
+
+TEST_F(LeftBehind, IsNotShutDownWhileItsStorageNeedsAnotherSuchGuest) {
+  stop(report);
+  r[ip].is_forgettable = true;
+  dependencies = {{{web, ip, Tie::order}, {report, web, Tie::order}, {ip, db, Tie::order}}};
+  EXPECT_FALSE(shuts_down(web));
+  dependencies.back() = {app, db, Tie::order};
+  EXPECT_TRUE(shuts_down(web));
+}
+
+TEST_F(LeftBehind, IsNotShutDownInVainBesideOneThatHasToStay) {
+  stop(report);
+  dependencies.front() = {ip, db, Tie::colocation};
+  EXPECT_FALSE(shuts_down(web));
+  stop(app);
+  EXPECT_TRUE(shuts_down(web));
 }
 
 TEST_F(LeftBehind, IsNotFencedForTheAddressOfAnotherGuest) {
-  r[web] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
-  EXPECT_TRUE(must_shut_down(revised(), db));
+  boot_elsewhere(web);
+  dependencies.fill(dependencies.front());
+  EXPECT_TRUE(shuts_down(db));
   EXPECT_EQ(r[ip].hold, Hold::dependency);
   stop(db);
-  revised();
+  revise_holds({r, dependencies});
   EXPECT_EQ(r[ip].hold, Hold::none);
 }
 
 TEST_F(LeftBehind, IsNotShutDownForTheProbesOfAnotherHold) {
   stop(report);
+  boot_elsewhere(db);
   r[app].hold = Hold::retry;
-  EXPECT_FALSE(must_shut_down(revised(), web));
+  EXPECT_FALSE(shuts_down(web));
 }
 
-TEST_F(LeftBehind, IsNotShutDownUnlessAllThatStopsWouldRunAgain) {
+TEST_F(LeftBehind, IsNotShutDownUnlessItAndItsAddressWouldRunAgain) {
   stop(report);
-  for (const std::size_t stuck : {web, ip, app}) {
-    SetUp();
-    const DependencyGraph graph = revised();
+  boot_elsewhere(db);
+  for (const std::size_t stuck : {web, ip}) {
     r[stuck].would_run = false;
-    EXPECT_FALSE(must_shut_down(graph, web));
+    EXPECT_FALSE(shuts_down(web));
+    r[stuck].would_run = true;
+    EXPECT_TRUE(shuts_down(web));
   }
 }
 
 TEST_F(LeftBehind, IsNotShutDownIfItOnlyNeedsStorageThatRunsEverywhere) {
   stop(report);
+  boot_elsewhere(db);
   dependencies.front() = {web, ip, Tie::colocation};
   r[ip].is_forgettable = true;
-  EXPECT_FALSE(must_shut_down(revised(), web));
+  EXPECT_FALSE(shuts_down(web));
   r[ip].planned = Planned::other;
-  EXPECT_TRUE(must_shut_down(revised(), web));
+  EXPECT_TRUE(shuts_down(web));
 }
 
 }  // namespace

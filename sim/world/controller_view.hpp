@@ -129,7 +129,7 @@ node::ResourceStatus resource_status(const W& w, unsigned domain, const TaskProc
        .has_unfinished_stop = has_unfinished_stop(w, domain),
        .holds_are_outdated = has_dependency_holds(w) && revised_holds(w, task.host).has_changed()});
   s.must_shut_down = s.place == node::Place::left && has_dependency_holds(w) &&
-                     node::must_shut_down(present_holds(w, task.host).graph(), domain);
+                     must_shut_down(w, task.host, domain);
   return s;
 }
 

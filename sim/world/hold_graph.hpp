@@ -249,19 +249,20 @@ HoldGraph<W> present_holds(const W& w, NodeId host) {
   HoldGraph<W> holds(w, w.pacemaker.nodes[index(host)].side);
   holds.read_status(w.pacemaker, w.stopping & NodeSet::of(host));
   holds.forecast_release(w.pacemaker);
-  if (node::nodes_left_behind(holds.graph()) == 0) return holds;
-  holds.forecast_hold(w.pacemaker);
-  node::check_reboots(holds.graph(), [&](std::size_t d) {
-    node::RebootCheck check;
-    for (const NodeId n : w.domains[d].node_list) {
-      const bool is_there = (holds.guest(d).nodes & NodeSet::of(n).bits()) != 0;
-      if (is_there) check.there = seen_from(w, d, host, n);
-      check.has_target |= !w.pacemaker.nodes[index(n)].standby &&
-                          (is_there ? is_member(w, n) : has_what_it_needs(w, d, n));
-    }
-    return check;
-  });
+  if (node::nodes_left_behind(holds.graph()) != 0) holds.forecast_hold(w.pacemaker);
   return holds;
+}
+
+template <PacemakerWorld W>
+bool must_shut_down(const W& w, NodeId host, unsigned domain) {
+  return node::must_shut_down(present_holds(w, host).graph(), domain, [&] {
+    for (const NodeId n : w.domains[domain].node_list) {
+      if (is_member(w, n) && !w.pacemaker.nodes[index(n)].standby &&
+          has_what_it_needs(w, domain, n))
+        return true;
+    }
+    return false;
+  });
 }
 
 // As it would revise them, after the release of that guest.

@@ -1,6 +1,6 @@
 #!/bin/bash
-# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails. The
-# others are shut down cleanly so that it can boot, and nothing waits for a node where only Corosync
+# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails. Another
+# is shut down cleanly if that risks no third, and nothing waits for a node where only Corosync
 # runs. Exit codes as ci/lab.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -35,6 +35,7 @@ all_run_on() {
   order_after_db app
   leave_behind
   sleep 30
+  grep 'start pacemaker on n1' <(on n3 xvm status)
   is_kept_on db n1 && is_kept_on app n1 && is_unharmed
 }
 set_mode_of_db() {
@@ -105,14 +106,18 @@ node_returns() {
   is_released
 }
 guest_with_address_fails() {
-  local guest
   order_after_db web
   leave_behind
   on n1 systemctl stop corosync
   on n1 virsh destroy web
+  sleep 60
+  is_kept_on db n1 && is_kept_on app n1
+}
+last_dependent_stops() {
+  local guest
+  on n1 virsh shutdown app
   for guest in db app web; do within 400 was_rebooted "$guest"; done
   within 120 has_address
-  was_shut_down app
   was_shut_down db
 }
 check 'guests that are left behind run on' all_run_on
@@ -121,5 +126,6 @@ check 'then both boot elsewhere, after a slow shutdown, while Corosync runs ther
 check 'jobs and holds do not wait for that node' beside_pending_node
 check 'nor do maintenance, release and take-over' maintenance_and_release
 check 'guests migrate back once it has returned' node_returns
-check 'an address gets the node fenced only after its guests are off' guest_with_address_fails
+check 'no running dependent is stopped for a failed one' guest_with_address_fails
+check 'an address gets the node fenced only after its guests are off' last_dependent_stops
 exit $((FAILURES > 0))
