@@ -1,7 +1,7 @@
 #!/bin/bash
-# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails. Another
-# is shut down cleanly if that risks no third, and nothing waits for a node where only Corosync
-# runs. Exit codes as ci/lab.
+# left_behind: Pacemaker exits under held guests of the typical cluster, and one of them fails.
+# Another is shut down cleanly if that risks no third, and nothing waits for a node where only
+# Corosync runs. Exit codes as ci/lab.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
