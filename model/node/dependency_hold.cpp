@@ -24,7 +24,8 @@ bool is_held_as_dependent(const ClusterResource& r, Tie tie, const ClusterResour
   const bool is_neighbour = (r.nodes & guest.nodes) != 0;
   if (tie == Tie::colocation && (is_neighbour || r.is_guest)) return true;
   if (r.is_failed) return cannot_start;
-  if (is_neighbour || r.is_unprobed) return true;
+  // Until both are probed, they may be neighbours.
+  if (is_neighbour || r.is_unprobed || guest.is_unprobed) return true;
   // It takes an unsettled guest for stopped or restarting, and so one that it leaves behind.
   return (!guest.is_settled || guest.node_stops) && !would_be_left_behind;
 }
@@ -46,8 +47,10 @@ bool add_dependents(DependencyGraph graph, const ClusterResource& guest) {
     const bool cannot_start = needed.is_migrating && !may_be_active(r);
     const bool stays_beside = needed.is_guest && d.tie == Tie::colocation &&
                               ((r.nodes & needed.nodes) != 0 || cannot_start);
+    // Pacemaker stops what needs a guest that it leaves behind, for whoever's sake that is held.
     const bool follows =
-        needed.relation == Relation::dependent && is_held_as_dependent(r, d.tie, guest);
+        (needed.relation == Relation::dependent && is_held_as_dependent(r, d.tie, guest)) ||
+        (needed.is_guest && needed.node_stops && is_held_as_dependent(r, d.tie, needed));
     if (r.is_disabled || !(stays_beside || follows)) continue;
     r.relation = Relation::dependent;
     has_added = true;

@@ -49,6 +49,13 @@ TEST_F(HeldWithDependencies, HoldsALaterGuestOnAnotherNodeOnlyUntilItIsSettled) 
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, db, ip));
 }
 
+// Only `xvm leave` knows that its node will stop. The other nodes would undo its release.
+TEST_F(HeldWithDependencies, HoldsALaterGuestOnALeavingNodeUntilTheProbe) {
+  r[db] = {.hold = Hold::retry, .is_guest = true, .is_unprobed = true};
+  r[app].node_will_stop = true;
+  EXPECT_THAT(held_after_revision(), testing::Contains(app));
+}
+
 TEST_F(HeldWithDependencies, HoldsForAnOptionalOrderOnlyWhatFollowsAMigration) {
   dependencies.back().tie = Tie::optional_order;
   r[db].is_settled = false;

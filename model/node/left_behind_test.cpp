@@ -89,6 +89,15 @@ TEST_F(LeftBehind, IsNotShutDownInVainBesideOneThatHasToStay) {
   EXPECT_TRUE(shuts_down(web));
 }
 
+TEST_F(LeftBehind, IsShutDownIfPacemakerCannotStopAFailedResourceBesideIt) {
+  boot_elsewhere(db);
+  r[report].is_failed = true;
+  r[report].stops_on = r[report].nodes;
+  EXPECT_TRUE(shuts_down(web));
+  r[report].stops_if_held = true;
+  EXPECT_FALSE(shuts_down(web));
+}
+
 TEST_F(LeftBehind, IsNotFencedForTheAddressOfAnotherGuest) {
   boot_elsewhere(web);
   dependencies.fill(dependencies.front());
