@@ -13,7 +13,7 @@ LEAST_IDLE_CPUS = 0.5  # to start a test beside others
 
 
 class IdleTime:
-    """Of the whole machine, so that a compiler or somebody else's lab counts too."""
+    """Of the whole machine, so that a compiler or somebody else's lab counts, unless niced."""
 
     def __init__(self) -> None:
         self.samples: collections.deque[tuple[float, int, int]] = collections.deque()
@@ -23,7 +23,7 @@ class IdleTime:
 
     def has_room(self) -> bool:
         ticks = [int(n) for n in pathlib.Path("/proc/stat").read_text("ascii").split()[1:9]]
-        now, idle, total = time.monotonic(), ticks[3] + ticks[4], sum(ticks)
+        now, idle, total = time.monotonic(), ticks[1] + ticks[3] + ticks[4], sum(ticks)
         self.samples.append((now, idle, total))
         while len(self.samples) > 1 and now - self.samples[1][0] >= IDLE_WINDOW_S:
             self.samples.popleft()
