@@ -58,8 +58,14 @@ class Browser:
         self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
             "width": width, "height": height, "deviceScaleFactor": 1, "mobile": False})
 
-    def log_in(self) -> None:
+    def loads_login_page(self) -> bool:
+        """Chromium may give up a request when another lab adds a network interface."""
         self.driver.get(os.environ["COCKPIT_URL"] + "/ha-xvm")
+        time.sleep(2)
+        return bool(self.driver.find_element(By.ID, "login-user-input").is_displayed())
+
+    def log_in(self) -> None:
+        until("the login page", self.loads_login_page)
         self.type("#login-user-input", "alice")
         self.type("#login-password-input", os.environ["COCKPIT_PASSWORD"] + Keys.ENTER)
         self.enter_page()
