@@ -5,6 +5,7 @@
 # Exit codes: 0 good, 1 a story failed, 2 wrong use, 3 no cluster is possible here.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
+export XVM_LAB_SLOW_COPIES=yes # these guests write during every copy
 # shellcheck source=ci/tests/disks/stories.sh
 . ci/tests/disks/stories.sh
 
