@@ -142,7 +142,8 @@ def main() -> int:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         sys.exit("ci/test: long tests are already running on this machine: see --long --status")
-    prepare(["ci/install", "--lab", "--xen"], math.inf)
+    # Nodes are made from this machine's files, so no test may install a package beside another.
+    prepare(["ci/install", "--lab", "--xen", "--ansible"], math.inf)
     tests = build_tests(options.only, deadline)
     recorded = recorded_passes.read()
     statuses = [status_of(test, recorded.get(test.name)) for test in tests]
