@@ -22,6 +22,11 @@ xvm_program(xvm-sim SOURCES
   LINKS xvm_sim_explore xvm_sim_record xvm_sim_replay xvm_sim_retrace xvm_sim_timed
         xvm_sim_view xvm_command_line)
 target_compile_definitions(xvm-sim PRIVATE XVM_VERSION="${PROJECT_VERSION}")
+# The linker keeps the first copy of each template function. That of a library which is compiled
+# with -Og would slow the seeds down.
+if(XVM_OPTIMISED)
+  target_sources(xvm-sim PRIVATE $<TARGET_OBJECTS:xvm_sim_timed>)
+endif()
 # xvm-flaws takes all objects of this program but its main.
 set_source_files_properties(program/xvm_sim.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 

@@ -111,7 +111,7 @@ template <RgmWorld W, class Push>
 void list_controller(const W&, unsigned, Push&&) {}
 template <PacemakerWorld W, class Push>
 void list_controller(const W& w, unsigned domain, Push&& push) {
-  KnownStatus known;
+  SideStatus known;
   for (const NodeId n : NodeSet::first(w.node_count)) {
     if (w.waits_for_events) list_monitor(w, domain, n, push);
     if (!w.has_service) continue;

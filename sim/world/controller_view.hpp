@@ -7,6 +7,7 @@
 #include "sim/world/cluster_pacemaker.hpp"
 #include "sim/world/stop_refusal.hpp"
 
+#include <bit>
 #include <optional>
 
 namespace xvm::sim {
@@ -73,39 +74,44 @@ node::GuestFacts guest_facts(const W& w, unsigned side, unsigned domain,
   return g;
 }
 
-// Of one guest in one state of the world, for each side that was asked.
-using KnownStatus = std::array<std::optional<pacemaker::Status>, pacemaker::sides>;
+// What all nodes of one side read of a guest.
+struct SideStatus {
+  unsigned side = pacemaker::no_side;
+  node::GuestFacts facts{};
+  bool is_pending = false;
+};
 
-// Nothing: this node takes no part in the cluster, or has never heard of the guest.
+// Nothing: this node takes no part in the cluster, or has never heard of the guest. `known` is of
+// this guest in this state of the world, and spares the next node of that side the same reading.
 template <PacemakerWorld W>
 std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self,
-                                          KnownStatus& known) {
+                                          SideStatus& known) {
   const auto& p = w.pacemaker;
   const unsigned side = p.nodes[index(self)].side;
   node::LocalHistory history = w.controls[domain].nodes[index(self)].history;
   const bool is_known = history.is_known || w.controls[domain].has_refused;
   if (!is_known || !in_touch(w, self) || !pacemaker::is_online(p, self, side)) return {};
-  std::optional<pacemaker::Status>& of_side = known[side];
-  if (!of_side) of_side = pacemaker::status_of(p, side, resource_at(domain));
-  const pacemaker::Status& status = *of_side;
+  if (known.side != side) {
+    known = {side, guest_facts(w, side, domain, pacemaker::status_of(p, side, resource_at(domain))),
+             is_pending(w, side, domain)};
+  }
   const pacemaker::Cell& cell = p.cells[domain][index(self)];
   history.is_sending = cell.running == pacemaker::Op::migrate_to;
   return node::guest_view(
-      guest_facts(w, side, domain, status),
-      {.self = NodeSet::of(self).bits(),
-       .placement = status.active.bits(),
-       .member_count = static_cast<std::size_t>(pacemaker::members(p, side).size()),
-       .is_pending = is_pending(w, side, domain),
-       .has_failed_here = cell.start_failed || cell.fail_count != 0,
-       .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
-       .others_wait = history.is_sending && others_wait(w, side, domain),
-       .job = w.controls[domain].job,
-       .local = history});
+      known.facts, {.self = NodeSet::of(self).bits(),
+                    .placement = known.facts.active,
+                    .member_count = static_cast<std::size_t>(std::popcount(known.facts.members)),
+                    .is_pending = known.is_pending,
+                    .has_failed_here = cell.start_failed || cell.fail_count != 0,
+                    .is_banned_here = is_banned_by_failures(cell, p.resources[domain].config),
+                    .others_wait = history.is_sending && others_wait(w, side, domain),
+                    .job = w.controls[domain].job,
+                    .local = history});
 }
 
 template <PacemakerWorld W>
 std::optional<node::GuestView> guest_view(const W& w, unsigned domain, NodeId self) {
-  KnownStatus known;
+  SideStatus known;
   return guest_view(w, domain, self, known);
 }
 
