@@ -394,7 +394,10 @@ class ChangePlanner {
   // Adds them to the goal, unless some guest would be rebooted for it.
   bool try_return(const std::vector<Resource>& guests) {
     Configuration pinned = p_.goal;
-    for (const Resource r : guests) pinned.resources[r].pin_to(node_);
+    for (const Resource r : guests) {
+      // The return replaces the job with which an unfinished drain keeps the guest away.
+      if (pinned.resources[r].pin_to(node_) && !is_under_way(s_, r)) pinned.resources[r].job = {};
+    }
     if (!added_shutdowns(s_.forecast(p_.next), s_.forecast(pinned)).empty()) return false;
     if (s_.has_capacity && displaces_others(pinned)) return false;
     p_.goal = pinned;
