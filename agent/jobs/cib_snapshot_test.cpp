@@ -133,6 +133,22 @@ TEST_F(JobsInCib, StopAnotherAgentsResourceBeforeTheGuestThatItFollows) {
   EXPECT_EQ(next.resources[1], jobs::ResourceSettings{});
 }
 
+TEST_F(JobsInCib, LeaveAShutdownToPacemakerIfALaterResourceHasStartedSince) {
+  submit_shutdown(read(), next, {0}, {.goal = jobs::Goal::stop});
+  commit();
+  add_guest("app", R"(<rsc_order id="o" first="web-rs" then="app"/>)");
+  look();
+  EXPECT_EQ(job().state, JobState::stopping);
+}
+
+TEST_F(JobsInCib, ShutAGuestDownBesideOneThatIsOrderedOnlyAfterItsStart) {
+  add_guest("app", R"(<rsc_order id="o" first="web-rs" then="app" symmetrical="false"/>)");
+  submit_shutdown(read(), next, {0}, {.goal = jobs::Goal::stop});
+  commit();
+  look();
+  EXPECT_EQ(look(), Work::shut_down);
+}
+
 TEST_F(JobsInCib, LeaveAMigrationToPacemakerIfANodeIsOlderOrHasNoService) {
   for (const jobs::Service service : {jobs::Service::older, jobs::Service::absent}) {
     read().nodes[1].service = service;

@@ -422,6 +422,8 @@ bool is_in_transition(const Snapshot& s, const PlannedChange& plan, const Plan& 
     return false;
   if (!s.resources[guest].takes_jobs) return true;
   const Job& job = plan.next.resources[guest].job;
+  if (job.shuts_down() && job.state == JobState::queued)
+    return stops_after_other(s, plan.next, guest);
   if (job.exists()) return job.state == JobState::deferred || job.state == JobState::stopping;
   const Node source = s.node_of(guest);
   return !s.rests_on(guest, source) || !plan.next.nodes[source].drain.exists() ||

@@ -266,10 +266,11 @@ class Judgement {
 
   // --- shutdowns ---------------------------------------------------------------------------------
 
+  // The jobs of this decision count: a drain queues them in the same one that judges them.
   bool is_going_down(Resource other) const {
     const ResourceState& state = s_.resources[other];
-    return s_.configuration.resources[other].job.shuts_down() && state.nodes != 0 &&
-           state.is_managed;
+    return (step_.next.resources[other].job.shuts_down() || state.is_stopping) &&
+           state.nodes != 0 && state.is_managed;
   }
 
   // In a circle of orders and colocations, nobody waits.
@@ -291,7 +292,9 @@ class Judgement {
 
   Verdict queued_shutdown() const {
     if (is_being_found() || (rests() && awaits_dependent())) return waits;
-    return rests() && state_.takes_jobs && is_source() ? Verdict(CanShutDown{}) : CannotShutDown{};
+    const bool can_begin =
+        rests() && state_.takes_jobs && is_source() && !stops_after_other(s_, step_.next, r_);
+    return can_begin ? Verdict(CanShutDown{}) : CannotShutDown{};
   }
 
   Verdict shutting_down() const {

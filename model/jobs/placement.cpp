@@ -67,6 +67,20 @@ bool moves_with_other(const Snapshot& s, const Plan& plan, Resource guest) {
   return false;
 }
 
+bool stops_after_other(const Snapshot& s, const Configuration& next, Resource guest) {
+  return std::ranges::any_of(s.dependencies, [&](const node::Dependency& d) {
+    const ResourceState& later = s.resources[d.dependent];
+    if (d.needed != guest || d.tie != node::Tie::order || later.nodes == 0 || !later.is_managed ||
+        later.is_stopping || next.resources[d.dependent].job.shuts_down())
+      return false;
+    // An order need not be symmetrical.
+    Configuration stopped = next;
+    stopped.resources[guest].set_role(TargetRole::stopped);
+    const Effect effect = s.forecast(stopped)[d.dependent];
+    return effect.stops_on != 0 && effect.starts_on == 0;
+  });
+}
+
 Fit fit_of(const Snapshot& s, Configuration next, Resource guest) {
   tell_move(next.resources[guest]);
   const Node target = next.resources[guest].job.target;

@@ -21,6 +21,10 @@ bool stops_needed_on(const Snapshot& s, const Plan& plan, Resource guest, Node n
 // With a file system or another guest. No job shuts it down for that: Pacemaker does.
 bool moves_with_other(const Snapshot& s, const Plan& plan, Resource guest);
 
+// A resource that must stop before the guest has no job to do so, as when Pacemaker was moving it
+// or has started it since. Only Pacemaker can then keep the order.
+bool stops_after_other(const Snapshot& s, const Configuration& next, Resource guest);
+
 enum class Fit : std::uint8_t {
   yes,
   by_pacemaker,  // it migrates, but something else has to start or move first

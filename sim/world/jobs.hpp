@@ -196,7 +196,15 @@ bool is_told_before_work(const W& w, const jobs::Snapshot& snapshot, unsigned d,
   const bool was_tried = w.controls[d].nodes[job.source].job.memory != jobs::JobMemory{};
   const bool is_claimed = w.domains[d].places[job.source].notes.last_seen.held_by(source);
   // The scheduler may need to move something else first.
-  const bool could_begin = job.state != JobState::queued || job.shuts_down();
+  bool could_begin = job.state != JobState::queued || job.shuts_down();
+  // ... or to stop a later guest first, which has no job for that.
+  list_dependencies(w, [&](node::Dependency later) {
+    if (later.needed != d || later.tie != node::Tie::order || later.dependent >= w.domain_count)
+      return;
+    could_begin &= next.state != JobState::stopping || job.state != JobState::queued ||
+                   snapshot.resources[later.dependent].nodes == 0 ||
+                   w.controls[later.dependent].job.shuts_down();
+  });
   return could_begin && !was_tried && is_claimed && is_healthy_on(w.domains[d], source);
 }
 
