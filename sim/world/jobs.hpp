@@ -181,30 +181,34 @@ void do_job_work(const At<W>& at, jobs::Work work, Scratch& s) {
   }
 }
 
+// Only Pacemaker can stop that guest before this one.
+inline bool has_later_guest_without_job(const jobs::Snapshot& snapshot,
+                                        const jobs::Configuration& next, unsigned domain) {
+  return std::ranges::any_of(snapshot.dependencies, [&](const node::Dependency& d) {
+    const jobs::ResourceState& later = snapshot.resources[d.dependent];
+    return d.needed == domain && d.tie == node::Tie::order && later.nodes != 0 &&
+           !later.is_stopping && !next.resources[d.dependent].job.shuts_down();
+  });
+}
+
 // L4: a recovery waits for Pacemaker's transition, so that must not be given a copy or a shutdown
 // that the service could have done.
 template <PacemakerWorld W>
 bool is_told_before_work(const W& w, const jobs::Snapshot& snapshot, unsigned d,
-                         const jobs::Job& next) {
+                         const jobs::Configuration& next) {
   using jobs::JobState;
   const jobs::Job& job = w.controls[d].job;
+  const JobState state = next.resources[d].job.state;
   const NodeId source{job.source};
-  const bool is_told = next.state != job.state &&
-                       (next.state == JobState::moving || next.state == JobState::stopping);
+  const bool is_told =
+      state != job.state && (state == JobState::moving || state == JobState::stopping);
   if (!is_told || !w.no_service.empty() || !snapshot.rests_on(d, job.source)) return false;
   if (works_on_job(w, d, source)) return true;
   const bool was_tried = w.controls[d].nodes[job.source].job.memory != jobs::JobMemory{};
   const bool is_claimed = w.domains[d].places[job.source].notes.last_seen.held_by(source);
   // The scheduler may need to move something else first.
-  bool could_begin = job.state != JobState::queued || job.shuts_down();
-  // ... or to stop a later guest first, which has no job for that.
-  list_dependencies(w, [&](node::Dependency later) {
-    if (later.needed != d || later.tie != node::Tie::order || later.dependent >= w.domain_count)
-      return;
-    could_begin &= next.state != JobState::stopping || job.state != JobState::queued ||
-                   snapshot.resources[later.dependent].nodes == 0 ||
-                   w.controls[later.dependent].job.shuts_down();
-  });
+  const bool could_begin = job.state != JobState::queued ||
+                           (job.shuts_down() && !has_later_guest_without_job(snapshot, next, d));
   return could_begin && !was_tried && is_claimed && is_healthy_on(w.domains[d], source);
 }
 
@@ -221,7 +225,7 @@ void look_at_jobs(W& w, const Choice& c, Scratch& s) {
   own.has_decided = decision.next != snapshot.configuration;
   if (own.has_decided) std::ranges::copy(decision.next.nodes, own.decided.begin());
   for (unsigned d = 0; d < w.domain_count; ++d) {
-    if (is_told_before_work(w, snapshot, d, decision.next.resources[d].job))
+    if (is_told_before_work(w, snapshot, d, decision.next))
       note_harm(s.deeds, d, {Violation::told_before_work, n});
     JobOnNode& local = w.controls[d].nodes[index(n)].job;
     local.memory = host.jobs[d].memory;
