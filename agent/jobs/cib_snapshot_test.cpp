@@ -133,6 +133,16 @@ TEST_F(JobsInCib, StopAnotherAgentsResourceBeforeTheGuestThatItFollows) {
   EXPECT_EQ(next.resources[1], jobs::ResourceSettings{});
 }
 
+TEST_F(JobsInCib, AwaitTheShutdownOfALaterGuestThatIsBeingRefreshed) {
+  add_guest("app", R"(<rsc_order id="o" first="web-rs" then="app"/>)");
+  submit_shutdown(read(), next, {0}, {.goal = jobs::Goal::stop});
+  commit();
+  cluster.run(R"(./cibadmin --delete-all --force --xpath '//lrm_resource[@id="app"]')");
+  look();
+  EXPECT_EQ(snapshot->resources[1].nodes, 0U);
+  EXPECT_EQ(job().state, JobState::queued);
+}
+
 TEST_F(JobsInCib, LeaveAShutdownToPacemakerIfALaterResourceHasStartedSince) {
   submit_shutdown(read(), next, {0}, {.goal = jobs::Goal::stop});
   commit();

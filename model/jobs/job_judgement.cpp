@@ -269,8 +269,11 @@ class Judgement {
   // The jobs of this decision count: a drain queues them in the same one that judges them.
   bool is_going_down(Resource other) const {
     const ResourceState& state = s_.resources[other];
-    return (step_.next.resources[other].job.shuts_down() || state.is_stopping) &&
-           state.nodes != 0 && state.is_managed;
+    const Job& job = step_.next.resources[other].job;
+    // In the middle of a refresh, Pacemaker lists it nowhere.
+    const bool has_work = job.shuts_down() && job.state != JobState::stopping;
+    const bool is_told = (job.shuts_down() || state.is_stopping) && state.nodes != 0;
+    return (has_work || is_told) && state.is_managed;
   }
 
   // In a circle of orders and colocations, nobody waits.
