@@ -267,20 +267,19 @@ class Judgement {
   // --- shutdowns ---------------------------------------------------------------------------------
 
   // The jobs of this decision count: a drain queues them in the same one that judges them.
-  bool is_going_down(Resource other) const {
+  bool may_be_going_down(Resource other) const {
     const ResourceState& state = s_.resources[other];
-    const Job& job = step_.next.resources[other].job;
+    if (!state.is_managed) return false;
     // In the middle of a refresh, Pacemaker lists it nowhere.
-    const bool has_work = job.shuts_down() && job.state != JobState::stopping;
-    const bool is_told = (job.shuts_down() || state.is_stopping) && state.nodes != 0;
-    return (has_work || is_told) && state.is_managed;
+    if (state.nodes == 0) return state.is_unprobed;
+    return state.is_stopping || step_.next.resources[other].job.shuts_down();
   }
 
   // In a circle of orders and colocations, nobody waits.
   bool awaits_dependent() const {
     const std::vector<bool> needed = s_.needed_by(r_);
     for (Resource other = 0; other < needed.size(); ++other) {
-      if (!needed[other] && is_going_down(other) && s_.needed_by(other)[r_]) return true;
+      if (!needed[other] && may_be_going_down(other) && s_.needed_by(other)[r_]) return true;
     }
     return false;
   }
@@ -288,7 +287,7 @@ class Judgement {
   bool awaits_needed() const {
     const std::vector<bool> needed = s_.needed_by(r_);
     for (Resource other = 0; other < needed.size(); ++other) {
-      if (needed[other] && is_going_down(other)) return true;
+      if (needed[other] && may_be_going_down(other)) return true;
     }
     return false;
   }
