@@ -213,7 +213,9 @@ void ClusterOperation::settle(const ResourceNames& resources) {
   bool has_acted = false;
   for (const std::string& resource : resources) {
     const node::ResourceStatus s = status_of(resource);
-    if (is_ours(s.constraint)) (void)run(begin_task(node::Task::review_constraint), resource);
+    // A restart keeps its pin, and without a service only this command can finish the restart.
+    if (is_ours(s.constraint) && !s.is_restarting)
+      (void)run(begin_task(node::Task::review_constraint), resource);
     if (is_set_by_us(s.hold)) (void)run(begin_task(node::Task::check_hold), resource);
     has_acted = has_acted || is_ours(s.constraint) || is_set_by_us(s.hold);
   }
@@ -281,6 +283,8 @@ ResourceOutcome ClusterOperation::state_of(const std::string& resource) const {
   const jobs::Job job = job_of(resource);
   if (state == "running" && has_job_under_way(resource) && job.state != jobs::JobState::queued)
     state = job.shuts_down() ? "stopping" : "migrating";
+  // While Pacemaker takes over a migrated guest, its status may show it on no node.
+  if (state == "stopped" && job.may_have_arrived()) state = "migrating";
   return {resource, state, seen->nodes.size() == 1 ? seen->nodes.front() : ""};
 }
 

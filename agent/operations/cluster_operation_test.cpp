@@ -131,6 +131,17 @@ TEST_F(ChangePlan, IsUnderWayWhileTheStopOfACloneIsOnlyPlanned) {
   EXPECT_FALSE(operation.is_busy_with({"fs"}));
 }
 
+TEST_F(ChangePlan, DoesNotCallAGuestStoppedWhosePlaceAJobLetsPacemakerProbe) {
+  const FileCluster cluster(path_);
+  cluster.run("./crm_resource -r web-rs --meta -p xvm-job -v 'migrate probing n1 n2'");
+  cluster.run("sed -i '/<lrm_resource id=\"web-rs\"/,/<.lrm_resource>/d' cib");
+  ClusterOperation operation({.crm = cluster.programs().crm, .is_dry_run = true});
+  ASSERT_TRUE(operation.read());
+  ASSERT_EQ(operation.node_of("web-rs"), "");
+  operation.report("web-rs");
+  EXPECT_EQ(operation.outcome.resources.front().state, "migrating");
+}
+
 TEST_F(ChangePlan, EndsAHoldWhoseFailureHasOutlastedTheRefresh) {
   const FileCluster cluster(path_);
   ASSERT_EQ(pacemaker::take_hold(cluster.programs().crm, {"web-rs"}).error, "");

@@ -78,14 +78,16 @@ bool has_failed_to_leave(const ClusterOperation& operation, const std::string& r
   return r && jobs::has_failed_to_leave(operation.snapshot(), *r);
 }
 
-void reboot_refused_guests(ClusterOperation& operation, const DrainOrder& drain,
+// False: there was none to reboot.
+bool reboot_refused_guests(ClusterOperation& operation, const DrainOrder& drain,
                            const OperationOrder& order) {
   ResourceNames refused;
   for (const jobs::Resource r : refused_guests(operation.snapshot()))
     refused.push_back(operation.snapshot().id_of(r));
+  bool has_tried = false;
   for (const std::string& resource : refused) {
     // The last reboot took minutes, in which somebody may have cancelled the drain.
-    if (!operation.read()) return;
+    if (!operation.read()) break;
     const CibSnapshot& s = operation.snapshot();
     const auto r = s.find(resource);
     const auto can_boot = [&](jobs::Node n) { return drain.can_boot(resource, s.name_of(n)); };
@@ -96,7 +98,9 @@ void reboot_refused_guests(ClusterOperation& operation, const DrainOrder& drain,
     order.tell(fmt::format("{}: cannot migrate; rebooting it on {}", resource, home));
     const std::string error = restart_guest(resource, home, order).error;
     operation.outcome.warnings.push_back(error.empty() ? resource + " was rebooted" : error);
+    has_tried = true;
   }
+  return has_tried;
 }
 
 // After a start by another agent it was. Ours may have found the guest running.
@@ -107,6 +111,14 @@ bool was_rebooted(const ClusterOperation& operation, const DrainOrder& drain,
   return pacemaker::last_operation(operation.cib(), resource, operation.node_of(resource)) ==
              "start" &&
          (!seen->is_guest() || drain.has_booted(resource));
+}
+
+void warn_if_rebooted(ClusterOperation& operation, const DrainOrder& drain,
+                      const std::string& resource) {
+  const std::string warning = resource + " was rebooted";
+  if (std::ranges::count(operation.outcome.warnings, warning) == 0 &&
+      was_rebooted(operation, drain, resource))
+    operation.outcome.warnings.push_back(warning);
 }
 
 void report_drain(ClusterOperation& operation, const DrainOrder& drain, const LeavePlan& plan,
@@ -120,10 +132,13 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain, const Le
     } else {
       operation.report(guest.resource);
     }
-    const std::string warning = guest.resource + " was rebooted";
-    if (std::ranges::count(operation.outcome.warnings, warning) == 0 &&
-        was_rebooted(operation, drain, guest.resource))
-      operation.outcome.warnings.push_back(warning);
+    warn_if_rebooted(operation, drain, guest.resource);
+  }
+  // If a node refuses a guest, what runs beside that guest goes elsewhere than planned too.
+  for (PlannedAction& a : operation.outcome.planned) {
+    const CrmResource* seen = operation.cluster().resource(a.resource);
+    if (!a.node.empty() && seen != nullptr && seen->nodes.size() == 1 && !seen->is_on(node))
+      a.node = seen->nodes.front();
   }
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;
@@ -267,9 +282,14 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   if (operation.follow(guests, is_idle)) operation.settle(guests);
   if (operation.drain_of(node).exists() || !resources_on(operation.cluster(), node).empty()) {
     retry_held_guests(operation, node, guests);
-    if (operation.outcome.error.empty()) reboot_refused_guests(operation, drain, order);
+    const bool has_rebooted =
+        operation.outcome.error.empty() && reboot_refused_guests(operation, drain, order);
     if (operation.outcome.error.empty() && operation.follow(guests, is_idle))
       operation.settle(guests);
+    // The guests that are ordered after it restart too, also on nodes that the plan leaves alone.
+    if (has_rebooted) {
+      for (const std::string& guest : guests) warn_if_rebooted(operation, drain, guest);
+    }
   }
   report_drain(operation, drain, plan, guests);
   return operation.outcome;

@@ -113,6 +113,35 @@ TEST_F(NodeOperation, TellsOfOurGuestsRebootOnlyIfTheAgentHasBootedIt) {
   EXPECT_THAT(drain_node(drain, order).warnings, testing::ElementsAre("web-rs was rebooted"));
 }
 
+TEST_F(NodeOperation, TellsWhereAnAddressHasGoneRatherThanWhereItWasPlanned) {
+  cluster.add_third_node();
+  cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
+              R"(<rsc_location id="ip-home" rsc="ip" node="n1" score="100"/>
+                 <rsc_location id="ip-next" rsc="ip" node="n3" score="50"/>)");
+  cluster.command("cibadmin", R"(CIB_file=cib /usr/sbin/cibadmin "$@" || exit
+[ "$1" = --query ] || { sed -i '/id="ip-next"/s/"n3"/"n2"/' cib && ./happen -S; })");
+  EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)), HasSubstr("move ip to n2"));
+}
+
+// No service runs here, so the command has to end the hold and the restart itself.
+TEST_F(NodeOperation, NamesTheLaterGuestsOfOneThatItHadToReboot) {
+  // Without a feature set, crm_diff makes patches of an old format, which cannot end app's hold.
+  cluster.run(R"(sed -i 's/<cib /&crm_feature_set="3.0.14" /' cib)");
+  cluster.add_guest("app", "n2");
+  cluster.add("", R"(<rsc_order id="after" first="web-rs" then="app"/>)");
+  refuse_migrations_but_to("none");
+  order.consent.reboot = true;
+  order.tell = [&](const std::string& line) {
+    if (line.find("rebooting it") != std::string::npos) cluster.run("cp succeed happen");
+  };
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  drain.can_boot = [](const std::string&, const std::string&) { return true; };
+  drain.has_booted = [](const std::string&) { return true; };
+  drain.consent.reboot = true;
+  EXPECT_THAT(drain_node(drain, order).warnings,
+              testing::ElementsAre("web-rs was rebooted", "app was rebooted"));
+}
+
 TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
   cluster.put_in_standby("n1");
   cluster.run("./happen -S");
