@@ -72,8 +72,8 @@ finds_a_wrong_outlet() {
   says 3 'n1 cannot be fenced: .*uses up the fencing timeout' --rehearse
   on n1 crm_resource --resource fencing --delete-parameter delay
   on n1 crm_resource --resource fencing --ban --node n2
-  says 3 'fix: cibadmin --delete .*cli-ban-fencing-on-n2'
-  on n1 crm_resource --resource fencing --clear
+  says 3 'fix: xvm rule remove cli-ban-fencing-on-n2'
+  on n1 xvm rule remove cli-ban-fencing-on-n2
   within 60 says 0 Rehearsed --rehearse
 }
 finds_what_fencing_would_not_use() {
@@ -162,7 +162,7 @@ finds_missing_certificates() {
 }
 finds_limits() {
   on n2 systemctl set-property --runtime machine.slice MemoryMax=60M
-  says 3 'MiB of memory are left'
+  says 3 'web on n2: machine.slice has [0-9]+ MiB left'
   on n2 systemctl set-property --runtime machine.slice MemoryMax=infinity
   on n1 crm_resource --resource web --set-parameter migrate_bandwidth --parameter-value 1
   on n1 cibadmin --modify --xml-text '<op id="web-migrate_to" timeout="120s"/>'
