@@ -1,8 +1,8 @@
 #include "agent/placement/capacity_keeper.hpp"
 
 #include "agent/control/watch_list.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/placement_edits.hpp"
-
 #include "agent/definitions/libvirt_files.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/placement/node_memory.hpp"
@@ -70,21 +70,26 @@ class CapacityKeeper {
 bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& reports,
                         const Tell& tell) {
   const CommandRun answer = crm.cib().query();
-  if (!answer.succeeded()) return false;
+  pugi::xml_document cib;
+  if (!answer.succeeded() || !pacemaker::load_cib(cib, answer.output)) return false;
+  const placement::Capacity capacity = pacemaker::read_capacity(pacemaker::configuration_of(cib));
   // The scheduler is costly.
-  if (answer.output.find(placement::overcommit_option) == std::string::npos &&
+  if (!capacity.settings && !is_half_removed(capacity) &&
       answer.output.find(placement::own_rule_prefix) == std::string::npos)
     return true;
   const CibSnapshot s(crm, answer.output);
   if (!s.error().empty() || !s.is_quorate || s.is_busy() || !takes_change(s)) return false;
   // A guest that a job restarts must find its room again.
   const placement::Edits edits =
-      is_quiet(s) ? update_capacity(pacemaker::read_capacity(s.cib().child("configuration")),
-                                    memory_facts(s, reports))
-                  : placement::Edits{};
+      is_quiet(s) ? update_capacity(capacity, memory_facts(s, reports)) : placement::Edits{};
   jobs::Configuration next = with_harmless(s, edits);
-  if (next.edits != edits)
+  if (next.edits != edits) {
     tell("the capacity is not updated, because Pacemaker would reboot or stop a guest for it");
+  } else if (is_half_removed(capacity) && is_quiet(s)) {
+    tell(
+        "switching capacity off, because the cluster property xvm-memory-overcommit was removed; "
+        "xvm capacity on undoes that");
+  }
   if (next == s.configuration) next = with_start_despite_rules(s, next);
   return s.error().empty() && change_cib(crm, [&] { return s.change_to(next); }).empty() &&
          is_quiet(s);

@@ -70,6 +70,27 @@ TEST_F(KeptCapacity, DisturbsNoGuestForAHigherPriorityThatHasRoomElsewhere) {
   EXPECT_THAT(cluster.configuration(), testing::Not(testing::HasSubstr("xvm-room-for")));
 }
 
+TEST_F(KeptCapacity, StartsTheGuestsAgainAfterAToolHasRemovedPartOfIt) {
+  update();
+  const auto remove = [&](const std::string& path) {
+    cluster.run("./cibadmin --delete-all --force --xpath '" + path + "' && ./happen -S");
+  };
+  remove("//nodes//utilization");
+  EXPECT_EQ(cluster.node_of("toy"), "");
+  update();
+  EXPECT_NE(cluster.node_of("toy"), "");
+
+  remove(R"(//nodes//utilization | //nvpair[@name="xvm-memory-overcommit"])");
+  EXPECT_EQ(cluster.node_of("toy"), "");
+  std::string told;
+  EXPECT_TRUE(update_utilization(cluster.programs().crm, {},
+                                 [&](const std::string& line) { told += line; }));
+  cluster.run("./happen -S");
+  EXPECT_NE(cluster.node_of("toy"), "");
+  EXPECT_THAT(told, testing::HasSubstr("xvm capacity on"));
+  EXPECT_THAT(cluster.configuration(), testing::Not(testing::HasSubstr("xvm-")));
+}
+
 TEST_F(KeptCapacity, KeepsTheRoomOfAGuestInMaintenance) {
   cluster.run("./crm_resource -r web-rs --meta -p priority -v 10");
   update();

@@ -179,8 +179,16 @@ Amounts used_on(const std::string& node, const Capacity& capacity, const Places&
   return used;
 }
 
+bool is_half_removed(const Capacity& present) {
+  const auto has_our_need = [](const auto& resource) {
+    return std::ranges::any_of(resource.second, [](const auto& one) { return is_ours(one.first); });
+  };
+  return !present.settings &&
+         (present.is_strategy_ours || std::ranges::any_of(present.needs, has_our_need));
+}
+
 Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
-  if (!present.settings) return {};
+  if (!present.settings) return is_half_removed(present) ? remove_capacity(present) : Edits{};
   Capacity next = without_movable_pools(present);
   update_needs(next, facts);
   const std::set<std::string> pools = pools_of(next);

@@ -64,7 +64,12 @@ struct MemoryFacts {
   std::vector<Rule> rules{};
 };
 
-// No node gets less than its guests need now: bookkeeping stops none of them.
+// A tool has removed the option but not the rest. If it has also removed the nodes' amounts,
+// Pacemaker runs no guest.
+bool is_half_removed(const Capacity& present);
+
+// No node gets less than its guests need now: bookkeeping stops none of them. What is half removed
+// is removed altogether, because that tool would stop the guests again if it were restored.
 Edits update_capacity(const Capacity& present, const MemoryFacts& facts);
 // Only what keeps the room of unmanaged guests. It needs no other facts than those and the places.
 Edits reserve_unmanaged(const Capacity& present, const MemoryFacts& facts);

@@ -279,7 +279,8 @@ class Round:
         for section in cib.findall("configuration/crm_config") + cib.findall("*/nodes/node"):
             for group in list(section):
                 for pair in list(group):
-                    if pair.get("name") not in KNOWN_PROPERTIES:
+                    is_ours = pair.get("id", "").startswith("xvm-")  # capacity's strategy
+                    if pair.get("name") not in KNOWN_PROPERTIES or is_ours:
                         group.remove(pair)
                 if len(group) == 0 and not keeps_sets:
                     section.remove(group)
