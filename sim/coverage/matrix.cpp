@@ -76,7 +76,7 @@ constexpr std::string_view debt =
 constexpr std::string_view unwritable =
     "ADMIN unwritable since the guest came here, and it is gone a moment later: walk_test";
 constexpr std::string_view resumed =
-    "a copy resumed by hand, and a claim lost or refused at that moment: walk_test";
+    "a copy resumed by hand, and a claim refused at that moment: walk_test";
 constexpr std::string_view no_xen = "simulated guests reboot without a gap: reboot_gap_test";
 constexpr std::string_view sound = "simulated configurations are sound: findings_test";
 
@@ -107,13 +107,11 @@ constexpr std::array list{
                 "the second witness always answers for the emulator of its own node: health_test"},
     Unreachable{"settling.Holding: JobAborted -> stays",
                 "the answer to an abort would have to outlast two looks at both sides"},
-    Unreachable{"settling.Calming: JobIdle [is busy and out of time] -> Done",
-                "a copy would have to begin late, and outlast its abort: walk_test"},
     Unreachable{"start.Settling: Returned [is unpaid elsewhere] -> Done",
                 "ADMIN read-only, and a claim with something owed elsewhere: unpaid_claim_test"},
-    Unreachable{"no: settling.Swapping: ClaimLinked [link is won] -> Enforcing", resumed},
-    Unreachable{"settling.Swapping: ClaimLinked [link is doubtful] -> Done", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is failed] -> Done", resumed},
+    Unreachable{"shutdown.Looking: Observed [was resumed] -> Done",
+                "a stale claim, and another node's resume between two looks: refused_stop_test"},
     Unreachable{"validate ends: invalid-domain", sound},
     Unreachable{"validate ends: invalid-admin", sound},
     Unreachable{"validate ends: invalid-policy", sound}};
