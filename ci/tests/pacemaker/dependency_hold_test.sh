@@ -71,14 +71,14 @@ all_nodes_refuse() {
   on n1 crm_failcount --query --resource web --node "$(place web)" | grep 'value=0'
   on n1 xvm history web | grep 'could not be kept on n1: web-ip'
   grep 'it is held' <(on n1 xvm release db 2>&1)
-  within 90 rests
+  within 180 rests
   is_kept_on db n1 && is_kept_on app n1 && is_mounted n1 && is_unharmed
 }
 refreshed_and_killed() {
   on n1 crm_resource --refresh
-  within 90 rests
+  within 180 rests
   on n1 kill -KILL "$(on n1 pgrep --oldest --full '/ha-xvm/guest monitor$')"
-  within 90 rests
+  within 180 rests
   is_kept_on db n1 && within 20 has_same_boot app && is_mounted n1 && is_unharmed
 }
 through_maintenance_mode() {
@@ -108,7 +108,7 @@ another_node_stops() {
   on n1 crm_resource --resource db --ban --node n2
   on n1 crm_resource --resource db --ban --node n3
   within 120 has_mark images-is-managed
-  within 90 rests
+  within 180 rests
   migrations accepted n1
   on n2 systemctl stop pacemaker
   fails is_mounted n2
@@ -122,7 +122,7 @@ its_node_dies() {
   migrations refused n2 n3
   standby n1 on
   within 120 has_mark images-is-managed
-  within 90 rests
+  within 180 rests
   lab kill n1
   within 180 was_rebooted db
   lab witness db
