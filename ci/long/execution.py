@@ -31,7 +31,7 @@ class Execution:
         self.is_isolated = can_isolate() and "in-checkout" not in test.labels
         self.forced_outcome = ""
         # A setting of the lab would change the test, but not the digests. Labs are made in
-        # XDG_RUNTIME_DIR, so their names need not differ between tests.
+        # XDG_RUNTIME_DIR, so their names need not differ between tests, except those of Xen.
         inherited = {name: value for name, value in os.environ.items() if name[:4] != "XVM_"}
         self.environment = inherited | test.environment | {"XDG_RUNTIME_DIR": str(scratch)}
         scratch.mkdir()
