@@ -28,7 +28,7 @@ xvm_test(agent_jobs_test
 find_package(spdlog REQUIRED)
 xvm_room(agent_log
   SOURCES log.cpp log_sentences.cpp method_recorder.cpp reason_words.cpp
-  LINKS xvm_trace xvm_text fmt::fmt)
+  LINKS xvm_agent_hypervisor xvm_trace xvm_text fmt::fmt)
 # Compiled in: no other room sees it, and a node needs no library of it.
 target_link_libraries(xvm_agent_log PRIVATE spdlog::spdlog_header_only)
 

@@ -163,10 +163,10 @@ class TakeOver {
       has_written_ |= next.refusal.empty() && !next.configuration.empty();
       return next;
     };
-    int attempts = 0;
+    int writes_tried = 0;
     return cluster_.change(plan, [&] {
       cluster_.rest();
-      return ++attempts < writes;
+      return ++writes_tried < writes;
     });
   }
 
