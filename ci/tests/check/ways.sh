@@ -360,10 +360,12 @@ way_fixed_port_is_free() {
   is_harmless
 }
 
-# The service ha-xvm would remove the definition at its next sweep.
+# The service ha-xvm would remove the definition at its next sweep. A sweep that has begun is a
+# process of its own, which goes on while the service is stopped.
 leave_on_n2() {
   afterwards n2 'systemctl kill --signal CONT --kill-whom main ha-xvm'
   n2 'systemctl kill --signal STOP --kill-whom main ha-xvm'
+  within 120 fails on n2 pgrep --full " reconcile $GUEST"
   define_on n2 '' "$1"
 }
 only_misses_the_service() {
