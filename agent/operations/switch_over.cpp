@@ -127,17 +127,26 @@ std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
   return guest != nullptr ? guest->nodes : std::vector<std::string>{};
 }
 
-// Of all nodes. Without a shared folder each is asked for its own.
+// Of all nodes. Without a shared folder each is asked for its own, side by side: one that has died
+// during the move must not cost the answers of the others.
 std::vector<KeptDecision> all_decisions(const Prepared& p) {
-  const Resource& r = *p.resource;
-  if (!is_in_cluster(r.config.admin)) return read_decisions(r.config.admin + "/" + r.name);
-  std::vector<KeptDecision> all;
-  Hypervisors nodes(r, make_hypervisor);
-  for (const NodeId n : r.node_set()) {
-    const auto there = nodes.at(n);
-    if (!there) continue;
-    for (KeptDecision& kept : decisions_of(*there, r.name)) all.push_back(std::move(kept));
+  using Decisions = std::vector<KeptDecision>;
+  std::vector<std::future<Decisions>> asked;
+  if (is_in_cluster(p.resource->config.admin)) {
+    for (const NodeId n : p.resource->node_set()) {
+      asked.push_back(in_background([r = p.resource, n] {
+        const auto there = Hypervisors(*r, make_hypervisor).at(n);
+        return there ? decisions_of(*there, r->name) : Decisions{};
+      }));
+    }
+  } else {
+    asked.push_back(in_background(
+        [r = p.resource] { return read_decisions(r->config.admin + "/" + r->name); }));
   }
+  const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(admin_patience_ms);
+  Decisions all;
+  for (auto& question : asked)
+    std::ranges::move(answer_by(question, end).value_or(Decisions{}), std::back_inserter(all));
   return all;
 }
 
@@ -149,9 +158,8 @@ struct Failure {
 };
 
 Failure failure_since(const Prepared& p, const std::string& began) {
-  const auto decisions = bounded(admin_patience_ms, [p] { return all_decisions(p); });
   Failure failure;
-  for (const KeptDecision& kept : decisions.value_or(std::vector<KeptDecision>{})) {
+  for (const KeptDecision& kept : all_decisions(p)) {
     const Decision& d = kept.decision;
     const bool moves = d.method == Method::hand_over || d.method == Method::take_over ||
                        d.method == Method::start || d.method == Method::stop;

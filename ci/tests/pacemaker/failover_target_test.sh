@@ -69,8 +69,27 @@ ban_reboots_no_guest() {
   within 120 fails has_mark
   within 60 has_address
 }
+failover_is_no_migration() {
+  local command code=0
+  on n2 umount --lazy /var/lib/ha-xvm
+  standby n1 off
+  standby n3 off
+  within 120 is_mounted n1
+  within 120 is_mounted n3
+  parameter db migrate_bandwidth 1
+  on n1 xvm migrate db n1 >"$BASE/said" 2>&1 &
+  command=$!
+  within 120 is_copied db n2
+  prefer db n1
+  lab kill n2
+  wait "$command" || code=$?
+  cat "$BASE/said"
+  grep 'db is on n1, but it was rebooted' "$BASE/said"
+  ((code == 3))
+}
 check 'a guest fails over past a sick node that it prefers' sick_node_is_passed_over
 check 'the ban ends with the fault, or with the service' ban_gives_way
 check 'a copy gives way to the failover of a guest that must stay apart' copy_gives_way
 check 'guests migrate to a sick node when all others go to standby at once' ban_reboots_no_guest
+check 'xvm migrate tells of the reboot if its source dies' failover_is_no_migration
 exit $((FAILURES > 0))
