@@ -4,6 +4,7 @@ xvm_room(agent_check
   SOURCES
     certificate_expiry.cpp
     cluster_inquiry.cpp
+    cluster_storage.cpp
     cures.cpp
     disk_sharing.cpp
     failed_arrivals.cpp
@@ -27,6 +28,7 @@ xvm_room(agent_check
 xvm_test(agent_check_test
   SOURCES
     certificate_expiry_test.cpp
+    cluster_storage_test.cpp
     cures_test.cpp
     failed_arrivals_test.cpp
     failover_verdict_test.cpp

@@ -1,6 +1,7 @@
 #include "agent/check/cluster_inquiry.hpp"
 
 #include "agent/check/certificate_expiry.hpp"
+#include "agent/check/cluster_storage.hpp"
 #include "agent/check/failed_arrivals.hpp"
 #include "agent/check/host_findings.hpp"
 #include "agent/check/needed_resources.hpp"
@@ -71,6 +72,7 @@ class ClusterInquiry {
     ask_about_migrations();
     if (is_pacemaker_) {
       apply_losses(pacemaker, cluster_);
+      add_all(find_missing_storage_rules(pacemaker.cib, *guests_));
       spare_other_agents(pacemaker.cib);
       apply_limits(scope.guests, limits_, floating_addresses(pacemaker.cib), cluster_);
       apply_trials(scope, trials_, cluster_);

@@ -1,5 +1,6 @@
 #include "agent/check/guest_inquiry.hpp"
 
+#include "agent/check/cluster_storage.hpp"
 #include "agent/check/unnoticed_failures.hpp"
 #include "agent/control/inspection_jobs.hpp"
 #include "agent/definitions/backing_chain.hpp"
@@ -380,6 +381,8 @@ class GuestInquiry {
                             .target = disk.image.disk});
       }
     }
+    a_.paths = paths_in_use(a_.needs, written);
+    std::ranges::move(paths_in_use(a_.live_needs, {}), std::back_inserter(a_.paths));
     for (StorageAdvice& advice : advise_on_storage({.definition = a_.definition,
                                  .written = written,
                                  .on_io_error = r_.config.on_io_error,

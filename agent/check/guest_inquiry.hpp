@@ -33,6 +33,7 @@ struct InquiredGuest {
   std::vector<HostNeed> needs{};
   std::vector<HostNeed> live_needs{};      // of what was hot-plugged: only a migration has them
   std::vector<std::string> open_images{};  // that the running guest writes to
+  std::vector<std::string> paths{};        // see paths_in_use()
   std::vector<std::string> directories{};  // that the agent writes to
   std::vector<std::string> servers{};      // that have no alternative
   std::optional<StandIn> stand_in{};

@@ -12,13 +12,13 @@
 
 namespace xvm::agent {
 
-using Dependencies = std::map<std::string, std::vector<std::string>>;  // by resource
-using NodeTrials = std::map<std::string, std::vector<Trial>>;          // by node
+using NeededResources = std::map<std::string, std::vector<std::string>>;  // by resource
+using NodeTrials = std::map<std::string, std::vector<Trial>>;             // by node
 
 struct RehearsalScope {
   std::vector<const InquiredGuest*> guests{};
   std::set<std::string> nodes{};  // that answer
-  Dependencies dependencies{};
+  NeededResources dependencies{};
   bool has_fencing = false;
 };
 

@@ -8,6 +8,7 @@ xvm_room(agent_lifecycle
     foreground_program.cpp
     forget_command.cpp
     guest_inventory.cpp
+    guests_on_node.cpp
     idle_change.cpp
     live_pacemaker.cpp
     managed_guests.cpp
@@ -26,6 +27,7 @@ xvm_room(agent_lifecycle
 
 xvm_test(agent_lifecycle_test
   SOURCES
+    guests_on_node_test.cpp
     live_pacemaker_test.cpp
     protect_plan_test.cpp
     record_place_test.cpp

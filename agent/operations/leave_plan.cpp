@@ -132,7 +132,7 @@ LeavePlan plan_leaving(const std::string& node, const std::vector<Situation>& al
 }
 
 std::string to_text(const LeavePlan& plan) {
-  if (plan.guests.empty()) return fmt::format("no guest runs on {}\n", plan.node);
+  if (plan.guests.empty()) return fmt::format("no protected guest runs on {}\n", plan.node);
   std::size_t width = 0;
   for (const LeavingGuest& g : plan.guests) width = std::max(width, g.resource.size());
   std::string text;

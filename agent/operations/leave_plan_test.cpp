@@ -103,7 +103,7 @@ TEST(LeavePlan, GoesByTheNodeListWithoutPacemaker) {
 
 TEST(LeavePlan, SaysThatAnEmptyNodeIsEmpty) {
   EXPECT_EQ(plan_by_pacemaker({running_on("web", "n1")}).substr(0, 4), "web ");
-  EXPECT_EQ(plan_by_pacemaker({running_on("idle", "n1")}), "no guest runs on n2\n");
+  EXPECT_EQ(plan_by_pacemaker({running_on("idle", "n1")}), "no protected guest runs on n2\n");
 }
 
 }  // namespace

@@ -37,6 +37,30 @@ std::string refusal_of_plan(const DrainOrder& drain, const LeavePlan& plan) {
       fmt::join(rebooted, ", "));
 }
 
+// No option gives up a guest that is known to run: it would not be shut down, but killed.
+std::string refusal_of_lost_storage(const ClusterOperation& operation, const DrainOrder& drain,
+                                    const DrainedGuest& guest) {
+  if (guest.loses_storage.empty()) return {};
+  if (guest.name.empty()) {
+    if (drain.consent.stop) return {};
+    return fmt::format(
+        "cannot ask libvirt on {} whether an unprotected guest needs the resource {}, which "
+        "Pacemaker would stop; nothing was changed. Run the command on that node, repair libvirt "
+        "there, or add --allow-stop",
+        drain.node, guest.loses_storage);
+  }
+  // A job takes it away before the standby.
+  if (operation.submission() != jobs::Submission::by_pacemaker &&
+      operation.snapshot().guests().contains(guest.resource))
+    return {};
+  return fmt::format("Pacemaker would stop the resource {} under guest {}; nothing was changed. {}",
+                     guest.loses_storage, guest.name,
+                     guest.resource.empty()
+                         ? "Shut that guest down, protect it, or end its maintenance"
+                         : fmt::format("First: xvm rule add after {} {} --must", guest.resource,
+                                       guest.loses_storage));
+}
+
 ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
   ResourceNames names;
   for (const CrmResource& resource : cluster.resources) {
@@ -255,19 +279,33 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     operation.outcome.warnings.push_back("without " + node +
                                          " the cluster loses quorum, and may stop all guests");
   LeavePlan plan;
+  std::vector<DrainedGuest> running;
   const auto review = [&]() -> std::string {
     if (!drain.can_describe()) return "cannot predict what happens to that resource";
     if (plan.node.empty() || plan.planned != operation.outcome.planned) {
       if (!plan.node.empty()) order.tell("the cluster has changed: planning again");
-      plan = drain.describe(operation.snapshot().schedule_of(operation.plan().goal));
+      const Schedule& goal = operation.snapshot().schedule_of(operation.plan().goal);
+      plan = drain.describe(goal);
       plan.planned = operation.outcome.planned;
+      running = drain.running_guests(goal);
+    }
+    for (const DrainedGuest& guest : running) {
+      std::string why = refusal_of_lost_storage(operation, drain, guest);
+      // Where the rules show the same, the plan's own refusal says more.
+      if (!why.empty() && !operation.plan().stopped_under) return why;
     }
     return refusal_of_plan(drain, plan);
   };
   const bool waits = operation.apply({.command = jobs::Command::drain, .consent = drain.consent},
                                      {}, node, review);
   const ResourceNames guests = unless_shutting_down(operation);
-  if (!operation.outcome.error.empty() || order.is_dry_run) return operation.outcome;
+  if (!operation.outcome.error.empty()) return operation.outcome;
+  for (const DrainedGuest& guest : running) {
+    if (guest.name.empty() || !guest.resource.empty()) continue;
+    operation.outcome.warnings.push_back(
+        fmt::format("guest {} stays on {}: Pacemaker does not manage it", guest.name, node));
+  }
+  if (order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
   for (const LeavingGuest& guest : plan.guests) {
     if (guest.how != Leaving::stays && is_ours(operation.status_of(guest.resource).hold))

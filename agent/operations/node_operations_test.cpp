@@ -49,6 +49,32 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
+TEST_F(NodeOperation, StopsNoStorageUnderAGuest) {
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  DrainedGuest guest{"build", "", "storage"};
+  drain.running_guests = [&](const Schedule&) { return std::vector{guest}; };
+  drain.consent = {true, true};
+  const std::string before = cluster.configuration();
+  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("resource storage under guest build"));
+  guest.resource = "vd";
+  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("xvm rule add after vd storage --must"));
+  EXPECT_EQ(cluster.configuration(), before);
+  guest = {"build"};
+  EXPECT_THAT(to_text(drain_node(drain, order)), HasSubstr("guest build stays on n1"));
+}
+
+TEST_F(NodeOperation, NeedsConsentToStopStorageWhereLibvirtDoesNotAnswer) {
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  drain.running_guests = [](const Schedule&) {
+    return std::vector<DrainedGuest>{{.loses_storage = "storage"}};
+  };
+  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("cannot ask libvirt on n1"));
+  drain.consent.stop = true;
+  const Outcome outcome = drain_node(drain, order);
+  EXPECT_THAT(outcome.summary, HasSubstr(": safe to reboot"));
+  EXPECT_THAT(outcome.warnings, testing::IsEmpty());
+}
+
 TEST_F(NodeOperation, KeepsAJoiningNodeFromStoppingOnlyIfAJobMayHaveBroughtAGuest) {
   cluster.run(R"(sed -i '/<node_state id="2"/s/join="member"/join="pending"/' cib)");
   order.timeout_s = 0;
