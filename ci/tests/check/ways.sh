@@ -124,8 +124,9 @@ way_pool_not_refreshed() {
 }
 encrypted_guest() { # [ATTRIBUTE]
   secret n1 "$@"
-  n1 "printf word | virsh -q secret-set-value $(uuid secret) --plain --file /dev/stdin
-    qemu-img create -q -f qcow2 --object secret,id=s,data=word \
+  n1 "printf word | virsh -q secret-set-value $(uuid secret) --plain --file /dev/stdin"
+  # qemu-img gives up if the timing of its key derivation reads as no CPU time.
+  within 30 n1 "qemu-img create -q -f qcow2 --object secret,id=s,data=word \
       -o encrypt.format=luks,encrypt.key-secret=s,encrypt.iter-time=1 /srv/vm/$GUEST.qcow2 1M"
   start_guest "$(disk "<source file='/srv/vm/$GUEST.qcow2'><encryption format='luks'>
     <secret type='passphrase' uuid='$(uuid secret)'/></encryption></source>")"

@@ -117,7 +117,8 @@ is_forgotten() {
   fails xvm n1 forget shop
   on n3 crm_resource --resource shop --meta --set-parameter target-role --parameter-value Stopped
   settled
-  on n3 cibadmin --delete --xml-text '<primitive id="shop"/>'
+  # Unlike cibadmin, it also removes a ban that the service may have set by now.
+  on n3 pcs resource delete shop
   settled
   for name in n1 n2; do [[ -n $(stored_copies "$name") ]]; done
   xvm n1 forget shop
