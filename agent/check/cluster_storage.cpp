@@ -188,7 +188,9 @@ std::string storage_stopped_under(const std::string& resource, const std::string
     if (std::ranges::none_of(goal.actions, stops_it) || (paths && !storage.provides_any(*paths)))
       continue;
     const Dependencies dependencies = read_dependencies(configuration);
-    if (!is_tied(dependencies, dependencies.position_of(resource), dependencies.position_of(id),
+    const ScheduledAction* leaving = goal.action_on(resource);
+    if (leaving == nullptr || leaving->is_blocked ||
+        !is_tied(dependencies, dependencies.position_of(resource), dependencies.position_of(id),
                  node::Tie::order))
       return name_in_rules(storage.primitive);
   }

@@ -105,7 +105,7 @@ TEST(ClusterStorage, ProvidesWhatItsParametersName) {
 }
 
 TEST(ClusterStorage, IsStoppedOnlyWhereThePlanSaysSo) {
-  const Schedule goal{
+  Schedule goal{
       .actions = {{.subject = "disks:1", .action = "stop", .from = "n2"}},
       .cib = cib_with_storage(cloned_images() + web_primitive, order_of("storage", "web"))};
   using Paths = std::vector<std::string>;
@@ -113,7 +113,11 @@ TEST(ClusterStorage, IsStoppedOnlyWhereThePlanSaysSo) {
   EXPECT_EQ(storage_stopped_under("", "n2", goal, Paths{"/boot/a"}), "");
   EXPECT_EQ(storage_stopped_under("", "n2", goal, std::nullopt), "storage");
   EXPECT_EQ(storage_stopped_under("", "n1", goal, std::nullopt), "");
+  EXPECT_EQ(storage_stopped_under("web", "n2", goal, std::nullopt), "storage");
+  goal.actions.push_back({.subject = "web", .action = "migrate", .to = "n1", .from = "n2"});
   EXPECT_EQ(storage_stopped_under("web", "n2", goal, std::nullopt), "");
+  goal.cib = cib_with_storage(cloned_images() + web_primitive);
+  EXPECT_EQ(storage_stopped_under("web", "n2", goal, std::nullopt), "storage");
 }
 
 using PathsInUse = RealFolder;

@@ -37,10 +37,12 @@ std::string_view reason_of(jobs::Objection objection) {
 
 }  // namespace
 
-JobRunner::JobRunner(HostPrograms programs, GuestAccess access, Tell tell)
+JobRunner::JobRunner(HostPrograms programs, GuestAccess access, Tell tell,
+                     FindStorageLosses find_losses)
     : programs_(std::move(programs)),
       access_(std::move(access)),
       tell_(std::move(tell)),
+      find_losses_(std::move(find_losses)),
       presence_(programs_.crm) {}
 
 std::string JobRunner::read() {
@@ -53,6 +55,14 @@ std::string JobRunner::read() {
   auto next = std::make_unique<CibSnapshot>(programs_.crm.within(30'000), answer.output);
   if (!next->error().empty()) return next->error();
   snapshot_ = std::move(next);
+  if (find_losses_) {
+    snapshot_->kills_guest = [this](const jobs::Configuration& goal, node::Consent consent) {
+      const std::string objection =
+          objection_to(find_losses_(snapshot_->schedule(), snapshot_->schedule_of(goal)), consent);
+      if (!objection.empty()) tell_once("the drain waits: " + objection);
+      return !objection.empty();
+    };
+  }
   note_sources(snapshot_->cib().child("configuration"));
   return {};
 }

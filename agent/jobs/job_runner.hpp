@@ -4,6 +4,7 @@
 
 #include "agent/control/job_lease.hpp"
 #include "agent/jobs/cib_snapshot.hpp"
+#include "agent/jobs/storage_loss.hpp"
 #include "agent/service/service_loop.hpp"
 #include "model/jobs/controller.hpp"
 
@@ -17,7 +18,8 @@ namespace xvm::agent {
 
 class JobRunner {
  public:
-  JobRunner(HostPrograms programs, GuestAccess access, Tell tell);
+  JobRunner(HostPrograms programs, GuestAccess access, Tell tell,
+            FindStorageLosses find_losses = {});
 
   // Returns why it could not.
   std::string read();
@@ -57,6 +59,7 @@ class JobRunner {
   HostPrograms programs_;
   GuestAccess access_;
   Tell tell_;
+  FindStorageLosses find_losses_;
   std::string self_;  // empty: a command
   ServicePresence presence_;
   ClusterHealth health_;

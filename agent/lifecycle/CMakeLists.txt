@@ -8,7 +8,7 @@ xvm_room(agent_lifecycle
     foreground_program.cpp
     forget_command.cpp
     guest_inventory.cpp
-    guests_on_node.cpp
+    guests_on_storage.cpp
     idle_change.cpp
     live_pacemaker.cpp
     managed_guests.cpp
@@ -23,11 +23,11 @@ xvm_room(agent_lifecycle
     take_over_checks.cpp
     template_command.cpp
     virtual_domain_file.cpp
-  LINKS xvm_agent_certificates xvm_agent_operations)
+  LINKS xvm_agent_check xvm_agent_operations)
 
 xvm_test(agent_lifecycle_test
   SOURCES
-    guests_on_node_test.cpp
+    guests_on_storage_test.cpp
     live_pacemaker_test.cpp
     protect_plan_test.cpp
     record_place_test.cpp

@@ -29,7 +29,7 @@ std::string state_word(const CrmResource& resource) {
 ClusterOperation::ClusterOperation(OperationOrder order)
     : order_(std::move(order)),
       deadline_(in_seconds(order_.timeout_s)),
-      runner_({order_.crm}, libvirt_access(), order_.tell) {}
+      runner_({order_.crm}, libvirt_access(), order_.tell, order_.find_storage_losses) {}
 
 std::string ClusterOperation::try_read() {
   std::string error = runner_.read();
@@ -79,8 +79,16 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
   for (const jobs::Resource r : plan_.guests) planned_guests_.push_back(s.id_of(r));
   outcome.planned = planned_actions(s, change, plan_);
   if (!s.error().empty()) return "Pacemaker does not tell what it would do: " + s.error();
-  const std::string objection = review ? review() : "";
-  return objection.empty() ? refusal_of(s, change, plan_) : objection;
+  std::string objection = review ? review() : "";
+  if (objection.empty()) objection = refusal_of(s, change, plan_);
+  if (!objection.empty() || change.is_for_power_off()) return objection;
+  objection = objection_to(storage_losses(plan_.goal), change.consent);
+  return objection.empty() ? "" : objection + ". Nothing was changed";
+}
+
+std::vector<StorageLoss> ClusterOperation::storage_losses(const jobs::Configuration& goal) const {
+  if (!order_.find_storage_losses) return {};
+  return order_.find_storage_losses(snapshot().schedule(), snapshot().schedule_of(goal));
 }
 
 bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& guests,

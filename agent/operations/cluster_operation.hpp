@@ -38,6 +38,7 @@ struct OperationOrder {
   std::function<std::string(const std::string& resource)> diagnose = [](const std::string&) {
     return std::string();
   };
+  FindStorageLosses find_storage_losses{};
 };
 
 class ClusterOperation {
@@ -64,6 +65,9 @@ class ClusterOperation {
   const ResourceNames& planned_guests() const { return planned_guests_; }
   // Only until the next reading.
   const jobs::PlannedChange& plan() const { return plan_; }
+
+  // If the cluster, as it was read last, had that configuration.
+  std::vector<StorageLoss> storage_losses(const jobs::Configuration& goal) const;
 
   // Until `is_over`. False: the time is up.
   bool follow(const ResourceNames& resources, const std::function<bool()>& is_over);

@@ -131,6 +131,20 @@ LeavePlan plan_leaving(const std::string& node, const std::vector<Situation>& al
   return plan;
 }
 
+void add_storage_losses(const std::vector<StorageLoss>& losses, LeavePlan& plan) {
+  for (const StorageLoss& loss : losses) {
+    if (loss.guest.empty()) continue;
+    const std::string& name = loss.resource.empty() ? loss.guest : loss.resource;
+    std::erase_if(plan.guests, [&](const LeavingGuest& g) { return g.resource == loss.resource; });
+    plan.guests.push_back({.resource = name,
+                           .guest = loss.guest,
+                           .how = Leaving::ends,
+                           .from = loss.node,
+                           .because = fmt::format("Pacemaker stops {} under it", loss.storage),
+                           .warning = "that kills it without a shutdown, so xvm drain refuses"});
+  }
+}
+
 std::string to_text(const LeavePlan& plan) {
   if (plan.guests.empty()) return fmt::format("no protected guest runs on {}\n", plan.node);
   std::size_t width = 0;

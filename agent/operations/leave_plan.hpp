@@ -7,6 +7,7 @@
 #pragma once
 
 #include "agent/crm/schedule.hpp"
+#include "agent/jobs/storage_loss.hpp"
 #include "agent/operations/outcome.hpp"
 #include "agent/status/situation.hpp"
 
@@ -46,6 +47,9 @@ struct LeavePlan {
 // `goal`: the forecast for the drain. Null: Open HA Cluster, or nobody.
 LeavePlan plan_leaving(const std::string& node, const std::vector<Situation>& all,
                        const Schedule* goal);
+
+// What a reboot of the node does to those guests. One without a resource is listed by its name.
+void add_storage_losses(const std::vector<StorageLoss>& losses, LeavePlan& plan);
 
 std::string to_text(const LeavePlan& plan);
 

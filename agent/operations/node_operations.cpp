@@ -37,30 +37,6 @@ std::string refusal_of_plan(const DrainOrder& drain, const LeavePlan& plan) {
       fmt::join(rebooted, ", "));
 }
 
-// No option gives up a guest that is known to run: it would not be shut down, but killed.
-std::string refusal_of_lost_storage(const ClusterOperation& operation, const DrainOrder& drain,
-                                    const DrainedGuest& guest) {
-  if (guest.loses_storage.empty()) return {};
-  if (guest.name.empty()) {
-    if (drain.consent.stop) return {};
-    return fmt::format(
-        "cannot ask libvirt on {} whether an unprotected guest needs the resource {}, which "
-        "Pacemaker would stop; nothing was changed. Run the command on that node, repair libvirt "
-        "there, or add --allow-stop",
-        drain.node, guest.loses_storage);
-  }
-  // A job takes it away before the standby.
-  if (operation.submission() != jobs::Submission::by_pacemaker &&
-      operation.snapshot().guests().contains(guest.resource))
-    return {};
-  return fmt::format("Pacemaker would stop the resource {} under guest {}; nothing was changed. {}",
-                     guest.loses_storage, guest.name,
-                     guest.resource.empty()
-                         ? "Shut that guest down, protect it, or end its maintenance"
-                         : fmt::format("First: xvm rule add after {} {} --must", guest.resource,
-                                       guest.loses_storage));
-}
-
 ResourceNames resources_on(const CrmStatus& cluster, const std::string& node) {
   ResourceNames names;
   for (const CrmResource& resource : cluster.resources) {
@@ -143,6 +119,23 @@ void warn_if_rebooted(ClusterOperation& operation, const DrainOrder& drain,
   if (std::ranges::count(operation.outcome.warnings, warning) == 0 &&
       was_rebooted(operation, drain, resource))
     operation.outcome.warnings.push_back(warning);
+}
+
+void warn_of_unprotected(ClusterOperation& operation, const DrainOrder& drain) {
+  for (const std::string& guest : drain.unprotected(operation.snapshot().schedule())) {
+    operation.outcome.warnings.push_back(
+        fmt::format("guest {} is not protected, and stays on {}", guest, drain.node));
+  }
+}
+
+// That may be why the drain has not set the standby.
+void warn_of_storage_loss(ClusterOperation& operation, const DrainOrder& drain) {
+  if (!operation.drain_of(drain.node).exists()) return;
+  jobs::Configuration standby = operation.snapshot().configuration;
+  standby.nodes[operation.snapshot().node_called(drain.node)].is_in_standby = true;
+  if (std::string why = objection_to(operation.storage_losses(standby), drain.consent);
+      !why.empty())
+    operation.outcome.warnings.push_back(std::move(why));
 }
 
 void report_drain(ClusterOperation& operation, const DrainOrder& drain, const LeavePlan& plan,
@@ -257,11 +250,14 @@ std::string end_of_standby(const CrmStatus& before, const std::string& node) {
 
 }  // namespace
 
-std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan) {
+std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan,
+                       const FindStorageLosses& find_losses) {
   ClusterOperation operation({.timeout_s = 60, .is_dry_run = true});
   (void)operation.apply({.command = jobs::Command::drain, .consent = {true, true}}, {}, node, [&] {
-    plan = describe(operation.snapshot().schedule_of(operation.plan().goal));
+    const Schedule& goal = operation.snapshot().schedule_of(operation.plan().goal);
+    plan = describe(goal);
     plan.planned = operation.outcome.planned;
+    if (find_losses) add_storage_losses(find_losses(operation.snapshot().schedule(), goal), plan);
     return std::string();
   });
   // A reboot of the node has these effects, even where a drain would refuse.
@@ -279,20 +275,12 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     operation.outcome.warnings.push_back("without " + node +
                                          " the cluster loses quorum, and may stop all guests");
   LeavePlan plan;
-  std::vector<DrainedGuest> running;
   const auto review = [&]() -> std::string {
     if (!drain.can_describe()) return "cannot predict what happens to that resource";
     if (plan.node.empty() || plan.planned != operation.outcome.planned) {
       if (!plan.node.empty()) order.tell("the cluster has changed: planning again");
-      const Schedule& goal = operation.snapshot().schedule_of(operation.plan().goal);
-      plan = drain.describe(goal);
+      plan = drain.describe(operation.snapshot().schedule_of(operation.plan().goal));
       plan.planned = operation.outcome.planned;
-      running = drain.running_guests(goal);
-    }
-    for (const DrainedGuest& guest : running) {
-      std::string why = refusal_of_lost_storage(operation, drain, guest);
-      // Where the rules show the same, the plan's own refusal says more.
-      if (!why.empty() && !operation.plan().stopped_under) return why;
     }
     return refusal_of_plan(drain, plan);
   };
@@ -300,11 +288,7 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
                                      {}, node, review);
   const ResourceNames guests = unless_shutting_down(operation);
   if (!operation.outcome.error.empty()) return operation.outcome;
-  for (const DrainedGuest& guest : running) {
-    if (guest.name.empty() || !guest.resource.empty()) continue;
-    operation.outcome.warnings.push_back(
-        fmt::format("guest {} stays on {}: Pacemaker does not manage it", guest.name, node));
-  }
+  if (!waits) warn_of_unprotected(operation, drain);
   if (order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
   for (const LeavingGuest& guest : plan.guests) {
@@ -329,6 +313,8 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
       for (const std::string& guest : guests) warn_if_rebooted(operation, drain, guest);
     }
   }
+  warn_of_unprotected(operation, drain);
+  warn_of_storage_loss(operation, drain);
   report_drain(operation, drain, plan, guests);
   return operation.outcome;
 }

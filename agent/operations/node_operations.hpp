@@ -11,23 +11,18 @@ namespace xvm::agent {
 // Adds what the hypervisors say to the forecast for a drain.
 using DescribeDrain = std::function<LeavePlan(const Schedule& goal)>;
 
-// As the node's libvirt shows it.
-struct DrainedGuest {
-  std::string name{};           // empty: there may be one, since libvirt does not answer
-  std::string resource{};       // empty: it has none or an unmanaged one, and stays
-  std::string loses_storage{};  // a resource that the standby would stop without waiting for it
-};
-
 struct DrainOrder {
   std::string node{};
   node::Consent consent{};
   bool costs_quorum = false;  // a reboot of the node
   std::function<bool()> can_describe = [] { return true; };
   DescribeDrain describe = [](const Schedule&) { return LeavePlan{}; };
-  std::function<std::vector<DrainedGuest>(const Schedule& goal)> running_guests =
-      [](const Schedule&) { return std::vector<DrainedGuest>{}; };
   std::function<bool(const std::string& resource, const std::string& node)> can_boot =
       [](const std::string&, const std::string&) { return false; };
+  // The guests on the node that are no resource.
+  std::function<std::vector<std::string>(const Schedule& now)> unprotected = [](const Schedule&) {
+    return std::vector<std::string>{};
+  };
   // Whether the agent has booted the guest since the drain began.
   std::function<bool(const std::string& resource)> has_booted = [](const std::string&) {
     return false;
@@ -35,7 +30,8 @@ struct DrainOrder {
 };
 
 // Changes nothing. Returns why there is no plan.
-std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan);
+std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan,
+                       const FindStorageLosses& find_losses = {});
 
 Outcome drain_node(const DrainOrder& drain, const OperationOrder& order);
 // Before Pacemaker is stopped on that node, which is this one. Returns what went wrong.

@@ -1,5 +1,6 @@
 #include "agent/operations/node_operations.hpp"
 
+#include "agent/operations/guest_operations.hpp"
 #include "agent/operations/testing/operated_cluster.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 
@@ -50,29 +51,28 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
 }
 
 TEST_F(NodeOperation, StopsNoStorageUnderAGuest) {
+  order.find_storage_losses = [](const Schedule&, const Schedule&) {
+    return std::vector<StorageLoss>{{"n1", "storage", "build"}, {"n1", "storage", "www", "vd"}};
+  };
   DrainOrder drain = drain_of_n1(Leaving::moves);
-  DrainedGuest guest{"build", "", "storage"};
-  drain.running_guests = [&](const Schedule&) { return std::vector{guest}; };
   drain.consent = {true, true};
   const std::string before = cluster.configuration();
-  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("resource storage under guest build"));
-  guest.resource = "vd";
-  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("xvm rule add after vd storage --must"));
+  const std::string refusal = drain_node(drain, order).error;
+  EXPECT_THAT(refusal, HasSubstr("stop storage under build on n1"));
+  EXPECT_THAT(refusal, HasSubstr("Also at risk: www"));
+  EXPECT_EQ(stop_guests({"web-rs"}, order).error, refusal);
   EXPECT_EQ(cluster.configuration(), before);
-  guest = {"build"};
-  EXPECT_THAT(to_text(drain_node(drain, order)), HasSubstr("guest build stays on n1"));
+  EXPECT_EQ(stop_guests({}, order).error, "");
 }
 
 TEST_F(NodeOperation, NeedsConsentToStopStorageWhereLibvirtDoesNotAnswer) {
-  DrainOrder drain = drain_of_n1(Leaving::moves);
-  drain.running_guests = [](const Schedule&) {
-    return std::vector<DrainedGuest>{{.loses_storage = "storage"}};
+  order.find_storage_losses = [](const Schedule&, const Schedule&) {
+    return std::vector<StorageLoss>{{"n1", "storage"}};
   };
-  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("cannot ask libvirt on n1"));
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("libvirt cannot be asked"));
   drain.consent.stop = true;
-  const Outcome outcome = drain_node(drain, order);
-  EXPECT_THAT(outcome.summary, HasSubstr(": safe to reboot"));
-  EXPECT_THAT(outcome.warnings, testing::IsEmpty());
+  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr(": safe to reboot"));
 }
 
 TEST_F(NodeOperation, KeepsAJoiningNodeFromStoppingOnlyIfAJobMayHaveBroughtAGuest) {

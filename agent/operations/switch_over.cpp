@@ -357,14 +357,16 @@ bool is_by_pacemaker(const SwitchOrder& order) {
 OperationOrder operation_for(const SwitchOrder& order) {
   return {.crm = order.crm,
           .timeout_s = order.timeout_s,
-          .show_copy = [&order](const std::string&) { tell_progress_of(order); }};
+          .show_copy = [&order](const std::string&) { tell_progress_of(order); },
+          .find_storage_losses = order.find_storage_losses};
 }
 
 Outcome plan_migration(const SwitchOrder& order) {
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};
   if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
-  ClusterOperation operation({.crm = order.crm, .is_dry_run = true});
+  ClusterOperation operation(
+      {.crm = order.crm, .is_dry_run = true, .find_storage_losses = order.find_storage_losses});
   (void)submit_move(operation, order, p);
   return operation.outcome;
 }

@@ -27,6 +27,7 @@ struct SwitchOrder {
   bool allows_stop = false;
   // Hears why the guest is about to be rebooted.
   std::function<void(const std::string&)> warn{};
+  FindStorageLosses find_storage_losses{};
 };
 
 struct SwitchEnd {

@@ -38,6 +38,10 @@ struct Change {
   bool guests_stay = false;  // of an undrain
   placement::Edits edits{};
 
+  // A host or the whole cluster goes down, so a refusal would save no guest.
+  bool is_for_power_off() const {
+    return command == Command::leave || (command == Command::stop && guests.empty());
+  }
   bool needs_node() const { return command == Command::migrate || command >= Command::drain; }
 };
 

@@ -38,12 +38,15 @@ class DrainStep {
     const Plan plan = s_.forecast(standby);
     // While a clone starts or a node is probed, Pacemaker would reboot what can migrate later.
     if (s_.is_busy() && shuts_guest_down(plan)) return;
-    const bool may_go_on = drain_.node_stops() || !is_blocked(plan);
+    // A guest may have been started by hand since the drain began.
+    const bool blocks =
+        is_blocked(plan) || (!drain_.is_for_shutdown && s_.kills_guest(standby, drain_.consent));
+    const bool may_go_on = drain_.node_stops() || !blocks;
     if (may_go_on && drain_.stage != DrainStage::shutting_down && queue_shutdowns(plan)) {
       drain_.stage = DrainStage::shutting_down;
     } else if (drain_.is_for_shutdown) {
       drain_.stage = DrainStage::ready;
-    } else if (is_blocked(plan)) {
+    } else if (blocks) {
       drain_.stage = DrainStage::blocked;
     } else {
       end();

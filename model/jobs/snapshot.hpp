@@ -7,6 +7,7 @@
 #include "model/node/constraint.hpp"
 #include "model/node/dependency_hold.hpp"
 #include "model/node/health.hpp"
+#include "model/node/permission.hpp"
 #include "model/placement/edits.hpp"
 
 #include <cstddef>
@@ -152,6 +153,9 @@ struct Snapshot {
   // What the scheduler would do with that configuration. If it gives no answer, the caller drops
   // whatever was decided.
   std::function<Plan(const Configuration&)> forecast{};
+  // Whether it would stop storage under a guest in a way that no rule shows. Asks the hypervisors.
+  std::function<bool(const Configuration&, node::Consent)> kills_guest =
+      [](const Configuration&, node::Consent) { return false; };
   bool is_quorate = true;
   bool has_shutdown_lock = false;  // the guests of a node that stops are to wait for its return
   bool has_capacity = false;

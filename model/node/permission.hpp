@@ -55,6 +55,12 @@ constexpr bool may_drain(bool reboots_guest, bool stops_guest, Consent consent) 
   return stops_guest ? consent.stop : !reboots_guest || consent.reboot;
 }
 
+// The stop of its storage kills a guest, which no consent covers. Only the risk can be accepted, on
+// a node that does not say what runs there.
+constexpr bool may_stop_storage(bool is_guest_known, Consent consent) {
+  return !is_guest_known && consent.stop;
+}
+
 // A guest that Pacemaker would shut down because of `xvm migrate`.
 struct ShutdownForMove {
   bool is_moved = false;         // the command names it

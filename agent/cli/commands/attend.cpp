@@ -6,6 +6,7 @@
 #include "agent/health/health_monitor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_runner.hpp"
+#include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/guest_access.hpp"
 #include "agent/placement/capacity_keeper.hpp"
 #include "agent/rehearsal/node_examination.hpp"
@@ -44,7 +45,10 @@ constexpr int sweeps_after_rehearsal = 60;
 }
 
 void start_threads(const std::string& state_folder) {
-  std::thread([] { JobRunner({}, libvirt_access(), tell_journal).serve(); }).detach();
+  std::thread([] {
+    JobRunner({}, libvirt_access(), tell_journal, storage_loss_finder(default_state_folder))
+        .serve();
+  }).detach();
   std::thread(keep_node_published).detach();
   std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();
   std::thread([state_folder] { monitor_health(state_folder, tell_journal); }).detach();

@@ -1,25 +1,17 @@
 #include "agent/cli/commands/drain.hpp"
 
-#include "agent/check/cluster_storage.hpp"
 #include "agent/check/node_loss.hpp"
 #include "agent/check/service_inquiry.hpp"
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
-#include "agent/hypervisor/node_lacks.hpp"
-#include "agent/lifecycle/guests_on_node.hpp"
+#include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/migration_outlook.hpp"
 #include "agent/operations/node_operations.hpp"
 #include "agent/operations/switch_over.hpp"
-#include "agent/pacemaker/guest_nodes.hpp"
-#include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
-#include "agent/service/cluster_peers.hpp"
 #include "agent/status/situation_text.hpp"
-#include "agent/storage/disk_writers.hpp"
-#include "agent/storage/guest_storage.hpp"
 #include "agent/store/wall_time.hpp"
 #include "agent/terminal/terminal.hpp"
-#include "agent/xen/domain0_hypervisor.hpp"
 
 #include <fmt/format.h>
 
@@ -36,43 +28,6 @@ struct DrainRequest {
   node::Consent consent{};
   bool guests_stay = false;
 };
-
-// The default address serves where no protected guest has told another.
-std::string libvirt_uri_of(const std::string& node, const std::string& state_folder) {
-  const ClusterPeers peers = find_peers(state_folder);
-  if (const auto known = peers.uris.find(node); known != peers.uris.end()) return known->second;
-  const bool is_self = node == (peers.self.empty() ? pacemaker::own_name({}, 5'000) : peers.self);
-  return is_self ? default_uri() : uri_for_node(pacemaker::peer_address(default_uri()), node);
-}
-
-std::vector<DrainedGuest> guests_running_on(const std::string& node,
-                                            const std::string& state_folder, const Schedule& goal) {
-  using namespace std::chrono_literals;
-  using Guests = std::vector<DrainedGuest>;
-  const CrmNode* seen = goal.status.node(node);
-  if (seen == nullptr || !seen->is_member()) return {};
-  const auto ask = [node, goal,
-                    uri = libvirt_uri_of(node, state_folder)]() -> std::optional<Guests> {
-    if (uri.empty()) return std::nullopt;
-    const auto there = make_hypervisor(uri, uri != default_uri());
-    if (there->resolve("ha-xvm-drain").outcome == CallOutcome::unknown) return std::nullopt;
-    Guests guests;
-    for (const auto& [guest, resource] : with_resources(running_guests(uri), node, goal)) {
-      // Storage may hang, so a guest's paths are resolved only if they matter.
-      std::string storage = storage_stopped_under(resource, node, goal, std::nullopt);
-      if (!storage.empty()) {
-        storage = storage_stopped_under(resource, node, goal,
-                                        paths_in_use(needs_of(guest.live_xml, guest.live_xml),
-                                                     storage_of(guest.live_xml, *there).written));
-      }
-      guests.push_back({guest.name, resource, storage});
-    }
-    return guests;
-  };
-  const std::optional<Guests> guests = answer_within(20s, ask).value_or(std::nullopt);
-  if (guests) return *guests;
-  return {{.loses_storage = storage_stopped_under("", node, goal, std::nullopt)}};
-}
 
 // What the last rehearsal has found about leaving that node.
 std::vector<std::string> rehearsal_notes(const std::string& node, const std::string& state_folder) {
@@ -128,12 +83,12 @@ Outcome drain(DrainRequest& request) {
     if (!request.operation.as_json) print_drain_plan(request, plan);
     return plan;
   };
-  order.running_guests = [&](const Schedule& goal) {
-    return guests_running_on(request.node, request.operation.locations.state_folder, goal);
-  };
   order.can_boot = [&](const std::string& resource, const std::string& node) {
     const auto p = prepared(resource);
     return p && p->errors.empty() && obstacle_on_target(*p, node).empty();
+  };
+  order.unprotected = [&](const Schedule& now) {
+    return unprotected_guests_on(request.node, now, request.operation.locations.state_folder);
   };
   order.has_booted = [&, began = wall_time_text()](const std::string& resource) {
     const auto p = prepared(resource);

@@ -2,6 +2,7 @@
 
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/guest_operations.hpp"
 #include "agent/operations/migration_cancel.hpp"
 #include "agent/operations/switch_over.hpp"
@@ -46,6 +47,7 @@ int migrate_or_cancel(MigrateRequest& request) {
     complain("specify the destination node, or --cancel (see xvm migrate --help)");
     return wrong_usage;
   }
+  order.find_storage_losses = storage_loss_finder(order.common.state_folder);
   if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
   if (!request.as_json) order.tell = show_progress;
   order.warn = [](const std::string& failure) {

@@ -3,6 +3,7 @@
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/status/survey.hpp"
 #include "agent/terminal/terminal.hpp"
 
@@ -51,6 +52,7 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
     return without_numbers(
         fmt::format("{}", fmt::join(situation_of(locations, resource, 3'000).remarks, "; ")));
   };
+  request.order.find_storage_losses = storage_loss_finder(locations.state_folder);
   if (request.as_json) return {};
   request.order.tell = [](const std::string& line) {
     end_progress();

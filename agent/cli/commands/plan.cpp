@@ -2,6 +2,7 @@
 
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/migration_outlook.hpp"
 #include "agent/operations/node_operations.hpp"
 #include "agent/terminal/terminal.hpp"
@@ -31,7 +32,8 @@ int print_plan(const PlanRequest& request) {
     found = describe(nullptr);
   } else {
     error = plan_drain(
-        request.node, [&](const Schedule& goal) { return describe(&goal); }, found);
+        request.node, [&](const Schedule& goal) { return describe(&goal); }, found,
+        storage_loss_finder(request.locations.state_folder));
   }
   if (found.node.empty()) return complain(error);
   if (request.as_json) {

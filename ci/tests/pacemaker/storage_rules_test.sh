@@ -24,36 +24,67 @@ tied_guests_are_not_named() {
   grep '^replica ' "$BASE/said"
   fails grep 'needs the resource' "$BASE/said"
 }
+refuses() { answers 1 "$@" && grep 'stop storage under replica' "$BASE/said"; }
 drain_spares_released_guest() {
   on n2 xvm release replica
-  answers 1 xvm drain n2 --allow-stop
-  grep 'stop the resource storage under guest replica' "$BASE/said"
+  refuses xvm drain n2 --allow-stop
   fails on n1 xvm drain n2 >"$BASE/said" 2>&1
-  grep 'under guest replica' "$BASE/said"
+  grep 'under replica' "$BASE/said"
+  answers 3 xvm plan --leave n2
+  grep '^replica .*stops storage under it' "$BASE/said"
   on n2 systemctl stop 'libvirtd*'
   answers 1 xvm drain n2
-  grep 'cannot ask libvirt on n2' "$BASE/said"
+  grep 'libvirt cannot be asked' "$BASE/said"
   on n2 systemctl start --all 'libvirtd*'
   is_mounted n2
   is_kept_on replica n2
+}
+other_commands_spare_it() {
+  refuses xvm rule add only storage n1 n3 --must --allow-stop
+  on n2 xvm rule remove after legacy storage
+  on n2 xvm rule add after storage legacy --must
+  answers 1 xvm restart legacy
+  grep 'stop storage under' "$BASE/said"
+  answers 1 xvm stop legacy
+  on n2 xvm rule remove after storage legacy
+  on n2 xvm rule add after legacy storage --must
+  is_kept_on replica n2
+}
+drain_waits_for_late_guest() {
+  local drain code=0
+  parameter db migrate_downtime 15000
+  parameter db migrate_bandwidth 1
+  on n1 qemu-img create -q -f qcow2 /srv/cluster/images/late.qcow2 1M
+  on n3 xvm drain n1 >"$BASE/said" 2>&1 &
+  drain=$!
+  within 120 is_copied db n1
+  on n1 sh -ec "echo \"<domain type='qemu'><name>late</name><memory>32768</memory>
+    <os><type>hvm</type></os><devices><disk type='file'><driver type='qcow2'/><target dev='vda'/>
+    <source file='/srv/cluster/images/late.qcow2'/></disk></devices></domain>\" >/tmp/late.xml
+    virsh create --paused /tmp/late.xml
+    virsh migrate-setspeed db 1000"
+  wait "$drain" || code=$?
+  cat "$BASE/said"
+  ((code == 3))
+  grep 'stop storage under late on n1' "$BASE/said"
+  grep 'NOT safe to reboot' "$BASE/said"
+  is_mounted n1
+  on n1 virsh destroy late
+  parameter db migrate_bandwidth 1000
+  on n3 xvm drain n1
+  fails is_mounted n1
+  on n3 xvm undrain n1
 }
 protect_names_the_rules() {
   answers 3 xvm protect replica --peer-uri 'qemu+tcp://%n/system'
   grep 'warning: replica: .*needs the resource storage' "$BASE/said"
   sed -n 's/^ *fix: \(xvm rule .*\)/\1/p' "$BASE/said" >"$BASE/fix"
 }
-drain_spares_guest_in_maintenance() {
+drain_needs_the_rules() {
+  refuses xvm drain n2
   on n2 xvm maintenance replica on
-  answers 1 xvm drain n2
-  grep 'under guest replica' "$BASE/said"
+  refuses xvm drain n2
   on n2 xvm maintenance replica off
-  is_kept_on replica n2
-}
-drain_migrates_it_first() {
-  on n2 xvm drain n2
-  fails is_mounted n2
-  within 20 has_same_boot replica
-  on n2 xvm undrain n2
   is_kept_on replica n2
 }
 fix_adds_the_rules() {
@@ -84,14 +115,15 @@ drain_spares_guest_of_other_agent() {
   on n1 xvm drain "$node" --dry-run --allow-reboot --allow-stop
   on n1 xvm rule remove after replica storage
   answers 1 xvm drain "$node" --allow-reboot --allow-stop
-  grep 'xvm rule add after replica storage' "$BASE/said"
+  grep 'after replica storage --must' "$BASE/said"
   is_kept_on replica "$node"
 }
 check 'xvm check says nothing of guests that have their rules' tied_guests_are_not_named
 check 'a drain refuses to unmount the storage under a released guest' drain_spares_released_guest
+check 'so do a rule, a restart and a stop' other_commands_spare_it
+check 'a drain waits for a guest that was started meanwhile' drain_waits_for_late_guest
 check 'xvm protect names the rules that the guest has lost' protect_names_the_rules
-check 'a drain spares it in maintenance too' drain_spares_guest_in_maintenance
-check 'a drain migrates it before the standby' drain_migrates_it_first
+check 'a drain refuses without them, in maintenance too' drain_needs_the_rules
 check 'the fix adds the rules without a reboot' fix_adds_the_rules
 check 'with them it survives a standby' standby_waits_for_the_copy
 check 'a drain spares a guest of VirtualDomain that lacks the order' drain_spares_guest_of_other_agent

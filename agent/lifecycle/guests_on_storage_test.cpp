@@ -1,4 +1,4 @@
-#include "agent/lifecycle/guests_on_node.hpp"
+#include "agent/lifecycle/guests_on_storage.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -35,10 +35,8 @@ TEST(GuestsOnNode, BelongToResourcesOfAnyAgent) {
   EXPECT_EQ(matched_on_n1(other_agent, config_of_www), "www=web;build=;");
 }
 
-TEST(GuestsOnNode, HaveNoResourceThatIsUnmanaged) {
-  EXPECT_EQ(
-      matched_on_n1(other_agent, config_of_www, {.id = "web", .managed = false, .nodes = {"n1"}}),
-      "www=;build=;");
+TEST(GuestsOnNode, DoNotIncludeOneThatPacemakerHasElsewhere) {
+  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web", .nodes = {"n2"}}), "build=;");
 }
 
 TEST(GuestsOnNode, MayEachBeThatOfAResourceWhichCannotBeRead) {
