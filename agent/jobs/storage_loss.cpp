@@ -18,8 +18,8 @@ std::string words_of_loss(const StorageLoss& loss) {
       "Pacemaker would stop {} under {} on {}: {}", loss.storage, loss.guest, loss.node,
       loss.resource.empty()
           ? "shut that guest down, or protect it"
-          : fmt::format("{0} must be managed, and needs the rules \"after {0} {1} --must\" and "
-                        "\"together {0} {1} --must\" (xvm rule add)",
+          : fmt::format("add the rules \"after {0} {1} --must\" and \"together {0} {1} "
+                        "--must\" (xvm rule add), and end any maintenance of {0}",
                         loss.resource, loss.storage));
 }
 

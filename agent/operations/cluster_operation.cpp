@@ -83,7 +83,7 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
   if (objection.empty()) objection = refusal_of(s, change, plan_);
   if (!objection.empty() || change.is_for_power_off()) return objection;
   objection = objection_to(storage_losses(plan_.goal), change.consent);
-  return objection.empty() ? "" : objection + ". Nothing was changed";
+  return objection.empty() || outcome.has_changed ? objection : objection + ". Nothing was changed";
 }
 
 std::vector<StorageLoss> ClusterOperation::storage_losses(const jobs::Configuration& goal) const {

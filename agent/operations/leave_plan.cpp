@@ -136,12 +136,13 @@ void add_storage_losses(const std::vector<StorageLoss>& losses, LeavePlan& plan)
     if (loss.guest.empty()) continue;
     const std::string& name = loss.resource.empty() ? loss.guest : loss.resource;
     std::erase_if(plan.guests, [&](const LeavingGuest& g) { return g.resource == loss.resource; });
-    plan.guests.push_back({.resource = name,
-                           .guest = loss.guest,
-                           .how = Leaving::ends,
-                           .from = loss.node,
-                           .because = fmt::format("Pacemaker stops {} under it", loss.storage),
-                           .warning = "that kills it without a shutdown, so xvm drain refuses"});
+    plan.guests.push_back(
+        {.resource = name,
+         .guest = loss.guest,
+         .how = Leaving::ends,
+         .from = loss.node,
+         .because = fmt::format("Pacemaker stops {} under it", loss.storage),
+         .warning = "it would be killed rather than shut down, so xvm drain refuses"});
   }
 }
 

@@ -126,5 +126,5 @@ check 'xvm protect names the rules that the guest has lost' protect_names_the_ru
 check 'a drain refuses without them, in maintenance too' drain_needs_the_rules
 check 'the fix adds the rules without a reboot' fix_adds_the_rules
 check 'with them it survives a standby' standby_waits_for_the_copy
-check 'a drain spares a guest of VirtualDomain that lacks the order' drain_spares_guest_of_other_agent
+check 'a drain spares a VirtualDomain that lacks the order' drain_spares_guest_of_other_agent
 exit $((FAILURES > 0))
