@@ -106,6 +106,15 @@ TEST(LeavePlan, SaysThatAnEmptyNodeIsEmpty) {
   EXPECT_EQ(plan_by_pacemaker({running_on("idle", "n1")}), "no protected guest runs on n2\n");
 }
 
+TEST(StorageLossInPlan, ReplacesTheMoveAndNamesAGuestWithoutAResource) {
+  LeavePlan plan{"n1", {{.resource = "web-rs", .how = Leaving::moves, .from = "n1", .to = "n2"}}};
+  add_storage_losses({{"n1", "images", "web", "web-rs"}, {"n1", "images", "build"}}, plan);
+  ASSERT_EQ(plan.guests.size(), 2U);
+  EXPECT_EQ(plan.guests[0].how, Leaving::ends);
+  EXPECT_EQ(plan.guests[1].resource, "build");
+  EXPECT_FALSE(plan.is_well());
+}
+
 }  // namespace
 
 }  // namespace xvm::agent
