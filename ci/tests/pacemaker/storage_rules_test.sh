@@ -46,6 +46,7 @@ other_commands_spare_it() {
   answers 1 xvm restart legacy
   grep 'stop storage under' "$BASE/said"
   answers 1 xvm stop legacy
+  grep 'stop storage under' "$BASE/said"
   on n2 xvm rule remove after storage legacy
   on n2 xvm rule add after legacy storage --must
   is_kept_on replica n2
