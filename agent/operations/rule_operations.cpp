@@ -125,15 +125,13 @@ class RuleEditor {
   }
 
   std::string describe_clash(const Rule& added) const {
-    std::vector<Rule> rules = present_;
+    std::set<std::string> clones;
     for (const pugi::xpath_node& clone :
-         configuration_.select_nodes("resources/clone | resources/master | resources/bundle")) {
-      std::erase_if(rules, [&](const Rule& rule) {
-        return rule.kind != RuleKind::after && rule.is_about(clone.node().attribute("id").value());
-      });
-    }
+         configuration_.select_nodes("resources/clone | resources/master | resources/bundle"))
+      clones.emplace(clone.node().attribute("id").value());
     std::vector<std::string> texts;
-    for (const Rule& rule : clashes_with(added, rules, s_.schedule().status.node_names()))
+    for (const Rule& rule :
+         clashes_with(added, present_, s_.schedule().status.node_names(), clones))
       texts.push_back(fmt::format("'{}' ({})", pacemaker::describe(rule), rule.id));
     if (texts.empty()) return {};
     return fmt::format("'{}' contradicts {}; nothing was changed", pacemaker::describe(added),

@@ -62,6 +62,29 @@ bool can_be_met(const Rule& rule, const Rules& rules, const Names& nodes) {
   }
 }
 
+// A clone is on several nodes. Only for resources that run together is it in one place, so its
+// colocations with any others say nothing about `added`.
+Rules comparable_with(const Rule& added, const std::vector<Rule>& present,
+                      const std::set<std::string>& clones) {
+  const auto names_clone = [&](const Rule& rule) {
+    return clones.contains(rule.resource) || clones.contains(rule.partner);
+  };
+  Rules rules{&added};
+  for (const Rule& rule : present) rules.push_back(&rule);
+  const std::string& own = clones.contains(added.resource) ? added.partner : added.resource;
+  const Names company = reached_from(own, rules, [&](const Rule& rule) {
+    return rule.kind == RuleKind::together && !names_clone(rule);
+  });
+  std::erase_if(rules, [&](const Rule* rule) {
+    if (rule == &added) return true;
+    if (rule->kind == RuleKind::after || !names_clone(*rule)) return false;
+    if (clones.contains(own)) return !rule->is_about(own) || !rule->is_about(added.resource);
+    return !rule->has_partner() ||
+           !(company.contains(rule->resource) || company.contains(rule->partner));
+  });
+  return rules;
+}
+
 }  // namespace
 
 bool Rule::says_the_same(const Rule& other) const {
@@ -80,10 +103,10 @@ bool forbids(const Rule& rule, const std::string& node, const Places& places) {
 }
 
 std::vector<Rule> clashes_with(const Rule& added, const std::vector<Rule>& present,
-                               const std::vector<std::string>& nodes) {
+                               const std::vector<std::string>& nodes,
+                               const std::set<std::string>& clones) {
   const Names all(nodes.begin(), nodes.end());
-  Rules before;
-  for (const Rule& rule : present) before.push_back(&rule);
+  const Rules before = comparable_with(added, present, clones);
   Rules rules = before;
   rules.push_back(&added);
   // One that could not be met before is not the fault of this one.

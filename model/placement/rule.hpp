@@ -51,8 +51,8 @@ using Places = std::map<std::string, std::set<std::string>>;
 bool forbids(const Rule& rule, const std::string& node, const Places& places);
 
 // Those of `present` that `added` contradicts, and no more than it takes. Empty: there are none.
-// No rule may name a clone, which is on several nodes.
 std::vector<Rule> clashes_with(const Rule& added, const std::vector<Rule>& present,
-                               const std::vector<std::string>& nodes);
+                               const std::vector<std::string>& nodes,
+                               const std::set<std::string>& clones);
 
 }  // namespace xvm::placement

@@ -9,7 +9,8 @@ using enum RuleKind;
 
 std::string clashing_ids(const Rule& added, const std::vector<Rule>& present) {
   std::string ids;
-  for (const Rule& rule : clashes_with(added, present, {"n1", "n2", "n3"})) ids += rule.id;
+  for (const Rule& rule : clashes_with(added, present, {"n1", "n2", "n3"}, {"fs", "lock"}))
+    ids += rule.id;
   return ids;
 }
 
@@ -25,6 +26,21 @@ TEST(Rules, ClashThroughChainsAndNameNoOthers) {
   EXPECT_EQ(clashing_ids({"", only, true, "d", "", {"n1"}}, present), "1256");
   EXPECT_EQ(clashing_ids({"", only, true, "d", "", {"n1", "n2"}}, present), "");
   EXPECT_EQ(clashing_ids({"", after, true, "a", "d"}, present), "");
+}
+
+TEST(Rules, WithACloneClashOnlyAmongResourcesThatRunTogether) {
+  const std::vector<Rule> present{{"1", together, true, "a", "fs"},
+                                  {"2", together, true, "b", "fs"},
+                                  {"3", together, true, "c", "a"},
+                                  {"4", only, true, "b", "", {"n1"}},
+                                  {"5", together, true, "fs", "lock"}};
+  EXPECT_EQ(clashing_ids({"", apart, true, "fs", "a"}, present), "1");
+  EXPECT_EQ(clashing_ids({"", apart, true, "c", "fs"}, present), "13");
+  EXPECT_EQ(clashing_ids({"", apart, true, "lock", "fs"}, present), "5");
+  EXPECT_EQ(clashing_ids({"", apart, true, "a", "b"}, present), "");
+  EXPECT_EQ(clashing_ids({"", apart, true, "d", "fs"}, present), "");
+  EXPECT_EQ(clashing_ids({"", only, true, "a", "", {"n2"}}, present), "");
+  EXPECT_EQ(clashing_ids({"", prefer, false, "fs", "", {"n3"}}, present), "");
 }
 
 TEST(Rules, ThatClashAlreadyRefuseNoOther) {
