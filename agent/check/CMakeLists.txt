@@ -12,7 +12,6 @@ xvm_room(agent_check
     guest_inquiry.cpp
     host_findings.cpp
     migration_time.cpp
-    needed_resources.cpp
     node_attributes.cpp
     node_inquiry.cpp
     node_loss.cpp
@@ -34,7 +33,6 @@ xvm_test(agent_check_test
     failover_verdict_test.cpp
     host_findings_test.cpp
     migration_time_test.cpp
-    needed_resources_test.cpp
     node_loss_test.cpp
     rehearsal_plan_test.cpp
     unnoticed_failures_test.cpp

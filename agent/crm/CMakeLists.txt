@@ -17,6 +17,7 @@ xvm_room(agent_crm
     marked_attribute.cpp
     migration_targets.cpp
     move_constraint.cpp
+    needed_resources.cpp
     placement_edits.cpp
     probe_history.cpp
     refusal_mark.cpp
@@ -34,5 +35,6 @@ xvm_test(agent_crm_test
     first_looks_test.cpp
     guest_hold_test.cpp
     job_mark_test.cpp
+    needed_resources_test.cpp
     probe_history_test.cpp
   LINKS xvm_agent_pacemaker)

@@ -202,7 +202,8 @@ bool moves_by_reboot(const SwitchOrder& order) {
 
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
 // question.
-SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began) {
+SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began,
+                     bool is_reboot_planned) {
   auto now = places(order);
   if (!now && is_claimed_by(p, order.target)) now = {order.target};
   const auto [why, was_cancelled, was_rebooted, arrivals] = failure_since(p, began);
@@ -224,9 +225,9 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                             name, order.target)};
   }
   if (is_there) {
-    const char* otherwise = p.resource->config.failover == FailoverType::normal
-                                ? "it has failover=normal"
-                                : "no failed migration is on record; see xvm history";
+    const char* otherwise = is_reboot_planned ? "its orders, colocations or capacity required that"
+                                              : "no failed migration is on record; see xvm history";
+    if (p.resource->config.failover == FailoverType::normal) otherwise = "it has failover=normal";
     return {.exit_code = booted_anew,
             .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
                                   name, order.target, why.empty() ? otherwise : why)};
@@ -287,7 +288,8 @@ SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool 
   return end;
 }
 
-SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p) {
+SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p,
+                     bool is_reboot_planned) {
   const std::string& resource = order.common.resource;
   const std::string began = wall_time_text();
   operation.settle({resource});
@@ -304,11 +306,12 @@ SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, cons
                             resource, order.target)};
   }
   return with_constraint_note(
-      judge_move(order, p, began), resource,
+      judge_move(order, p, began, is_reboot_planned), resource,
       operation.status_of(resource).constraint == node::Constraint::foreign);
 }
 
-SwitchEnd migrate_in_transition(const SwitchOrder& order, const Prepared& p, Deadline deadline) {
+SwitchEnd migrate_in_transition(const SwitchOrder& order, const Prepared& p, Deadline deadline,
+                                bool is_reboot_planned) {
   const std::string& resource = order.common.resource;
   const TaskResult result = run_task(begin_task(node::Task::migrate),
                                      {.resource = resource,
@@ -321,8 +324,8 @@ SwitchEnd migrate_in_transition(const SwitchOrder& order, const Prepared& p, Dea
     return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
                                  order.timeout_s, result.trouble)};
   }
-  return with_constraint_note(judge_move(order, p, result.constrained_at), resource,
-                              result.run.leaves_constraint());
+  return with_constraint_note(judge_move(order, p, result.constrained_at, is_reboot_planned),
+                              resource, result.run.leaves_constraint());
 }
 
 SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
@@ -340,9 +343,12 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   const Deadline deadline = in_seconds(order.timeout_s);
   ClusterOperation operation(operation_for(order));
   if (!submit_move(operation, order, p)) return {.error = operation.outcome.error};
+  const bool reboots = std::ranges::any_of(operation.outcome.planned, [&](const PlannedAction& a) {
+    return a.resource == order.common.resource && a.action == "move";
+  });
   SwitchEnd end = operation.submission() == jobs::Submission::queued
-                      ? follow_job(operation, order, p)
-                      : migrate_in_transition(order, p, deadline);
+                      ? follow_job(operation, order, p, reboots)
+                      : migrate_in_transition(order, p, deadline, reboots);
   if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (end.error.empty()) end.planned = operation.outcome.planned;
   return end;

@@ -9,6 +9,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/crm/needed_resources.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/gds/resource_group_manager.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
@@ -80,6 +81,13 @@ class CibSnapshot {
     return room_;
   }
 
+  bool brings_storage_along(const std::string& resource) {
+    std::call_once(has_provided_, [this] { provided_ = provided_by_cluster(configuration()); });
+    const auto found = provided_.find(resource);
+    return found != provided_.end() &&
+           std::ranges::any_of(found->second, [](const auto& one) { return one.starts_with('/'); });
+  }
+
   const CrmStatus& status() { return status_.status(); }
   std::string constraints() const {
     return pacemaker::to_raw_xml(configuration().child("constraints"));
@@ -93,6 +101,8 @@ class CibSnapshot {
   CrmMon status_{lookup_timeout_ms};
   std::once_flag counted_;
   FreeRoom room_{pugi::xml_node()};
+  std::once_flag has_provided_;
+  NamesByResource provided_;
   std::once_flag named_;
   std::string own_name_;
 };
@@ -392,7 +402,8 @@ bool migrates_under_pacemaker(const std::string& resource) {
 
 bool may_get_storage_from_pacemaker(const std::string& resource) {
   const auto cib = cib_snapshot();
-  return pacemaker::follows_other_resources(cib->configuration(), resource);
+  return pacemaker::follows_other_resources(cib->configuration(), resource) ||
+         cib->brings_storage_along(resource);
 }
 
 }  // namespace xvm::agent

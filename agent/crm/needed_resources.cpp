@@ -1,9 +1,8 @@
-#include "agent/check/needed_resources.hpp"
+#include "agent/crm/needed_resources.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
-
-#include <pugixml.hpp>
 
 #include <algorithm>
 
@@ -42,13 +41,9 @@ void add_dependencies(pugi::xml_node, pugi::xml_node resource, std::vector<std::
 // follows it by a colocation and must start before it. `any_order`: also for one that must start
 // before it on any node.
 template <class Add>
-std::map<std::string, std::vector<std::string>> by_provider(const std::string& cib, const Add& add,
-                                                            bool any_order) {
-  pugi::xml_document document;
-  (void)document.load_string(cib.c_str());
-  const pugi::xml_node configuration = document.child("cib").child("configuration");
+NamesByResource by_provider(pugi::xml_node configuration, const Add& add, bool any_order) {
   const pugi::xml_node resources = configuration.child("resources");
-  std::map<std::string, std::vector<std::string>> provided;
+  NamesByResource provided;
   const auto share = [&](pugi::xml_node user, pugi::xml_node provider) {
     for (const pugi::xpath_node& id : user.select_nodes("descendant-or-self::primitive/@id")) {
       add(configuration, provider, provided[id.attribute().value()]);
@@ -86,12 +81,20 @@ std::map<std::string, std::vector<std::string>> by_provider(const std::string& c
 
 }  // namespace
 
-std::map<std::string, std::vector<std::string>> provided_by_cluster(const std::string& cib) {
-  return by_provider(cib, add_provisions, false);
+NamesByResource provided_by_cluster(pugi::xml_node configuration) {
+  return by_provider(configuration, add_provisions, false);
 }
 
-std::map<std::string, std::vector<std::string>> dependencies_in(const std::string& cib) {
-  return by_provider(cib, add_dependencies, true);
+NamesByResource provided_by_cluster(const std::string& cib) {
+  pugi::xml_document document;
+  (void)pacemaker::load_cib(document, cib);
+  return provided_by_cluster(pacemaker::configuration_of(document));
+}
+
+NamesByResource dependencies_in(const std::string& cib) {
+  pugi::xml_document document;
+  (void)pacemaker::load_cib(document, cib);
+  return by_provider(pacemaker::configuration_of(document), add_dependencies, true);
 }
 
 std::vector<std::string> floating_addresses(const std::string& cib) {

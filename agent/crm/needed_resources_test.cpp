@@ -1,4 +1,4 @@
-#include "agent/check/needed_resources.hpp"
+#include "agent/crm/needed_resources.hpp"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
