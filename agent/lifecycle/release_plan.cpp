@@ -302,7 +302,9 @@ NextCib with_release_begun(const std::string& cib, const Schedule& now,
   }
   if (begun.empty()) return {};
   const auto refusal_of = [](const Schedule& then) {
-    return then.trouble.empty() ? "Pacemaker would then " + then.describe_actions() : then.trouble;
+    if (!then.trouble.empty()) return then.trouble;
+    return "Pacemaker would then " + then.describe_actions() +
+           "; remove the rules that tie that to the guest (xvm rule), or disable it";
   };
   for (const bool is_refreshed : {false, true}) {
     for (;;) {

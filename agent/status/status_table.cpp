@@ -196,9 +196,10 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   for (const auto& [name, node] : nodes) sorted.push_back(node);
   std::string text = "ha-xvm versions: " + text::one_line(versions_text(sorted)) + "\n";
   if (!draining.empty())
-    text +=
-        fmt::format("Being drained: {} (xvm undrain ends it, unless Pacemaker is stopping there)\n",
-                    fmt::join(draining, ", "));
+    text += fmt::format(
+        "Being drained: {} (xvm drain tells what it waits for; xvm undrain ends it, unless "
+        "Pacemaker is stopping there)\n",
+        fmt::join(draining, ", "));
   if (!standby.empty())
     text += fmt::format("In standby: {} (xvm undrain ends it)\n", fmt::join(standby, ", "));
   if (!is_clustered) text += "No cluster manager answers on this node.\n";
