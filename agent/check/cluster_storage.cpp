@@ -8,8 +8,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
-#include <set>
 #include <sstream>
 
 namespace xvm::agent {
@@ -17,22 +15,7 @@ namespace {
 
 struct StorageResource {
   pugi::xml_node primitive{};
-  std::vector<std::filesystem::path> roots{};  // directories and devices
-  std::string mapper_prefix{};                 // of the names of a volume group in /dev/mapper
-
-  bool provides(const std::string& path) const {
-    if (!mapper_prefix.empty() && path.starts_with(mapper_prefix) &&
-        !path.substr(mapper_prefix.size()).starts_with('-'))
-      return true;
-    const auto normal = std::filesystem::path(path).lexically_normal();
-    return std::ranges::any_of(roots, [&](const std::filesystem::path& root) {
-      const std::filesystem::path below = normal.lexically_relative(root);
-      return !below.empty() && *below.begin() != "..";
-    });
-  }
-  bool provides_any(const std::vector<std::string>& paths) const {
-    return std::ranges::any_of(paths, [this](const std::string& path) { return provides(path); });
-  }
+  ProvidedPaths paths{};
 };
 
 // The device mapper joins the names of group and volume with a hyphen, and doubles their own.
@@ -43,11 +26,11 @@ std::string mapper_name(const std::string& name) {
 }
 
 // By the parameters of the agents in resource-agents.
-StorageResource storage_of_primitive(pugi::xml_node configuration, pugi::xml_node primitive) {
+ProvidedPaths paths_provided_by(pugi::xml_node configuration, pugi::xml_node primitive) {
   const pacemaker::CibValues values(configuration, primitive);
   const std::string_view type =
       pacemaker::agent_of(configuration, primitive).attribute("type").value();
-  StorageResource storage{primitive};
+  ProvidedPaths storage;
   const auto add = [&](const std::string& parent, const char* parameter) {
     if (const std::string value = values.parameter(parameter); !value.empty())
       storage.roots.push_back(std::filesystem::path(parent + value).lexically_normal());
@@ -82,8 +65,8 @@ StorageResource storage_of_primitive(pugi::xml_node configuration, pugi::xml_nod
 std::vector<StorageResource> storage_resources(pugi::xml_node configuration) {
   std::vector<StorageResource> all;
   for (const pugi::xpath_node& found : configuration.select_nodes("resources//primitive")) {
-    StorageResource storage = storage_of_primitive(configuration, found.node());
-    if (!storage.roots.empty() &&
+    StorageResource storage{found.node(), paths_provided_by(configuration, found.node())};
+    if (!storage.paths.roots.empty() &&
         pacemaker::CibValues(configuration, found.node()).meta("target-role") != "Stopped")
       all.push_back(std::move(storage));
   }
@@ -159,7 +142,7 @@ std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
   for (const InquiredGuest& one : guests) {
     std::set<std::string> named;
     for (const StorageResource& storage : resources) {
-      if (!storage.provides_any(one.paths)) continue;
+      if (!storage.paths.include_any(one.paths)) continue;
       const auto commands = missing_rules(dependencies, one.guest.resource, storage.primitive);
       const std::string name = name_in_rules(storage.primitive);
       if (commands.empty() || !named.insert(name).second) continue;
@@ -174,27 +157,39 @@ std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
   return findings;
 }
 
-std::string storage_stopped_under(const std::string& resource, const std::string& node,
-                                  const Schedule& goal,
-                                  const std::optional<std::vector<std::string>>& paths) {
+bool ProvidedPaths::include_any(const std::vector<std::string>& paths) const {
+  return std::ranges::any_of(paths, [this](const std::string& path) {
+    if (!mapper_prefix.empty() && path.starts_with(mapper_prefix) &&
+        !path.substr(mapper_prefix.size()).starts_with('-'))
+      return true;
+    const auto normal = std::filesystem::path(path).lexically_normal();
+    return std::ranges::any_of(roots, [&](const std::filesystem::path& root) {
+      const std::filesystem::path below = normal.lexically_relative(root);
+      return !below.empty() && *below.begin() != "..";
+    });
+  });
+}
+
+std::vector<StoppedStorage> storage_stopped_on(const std::string& node, const Schedule& goal) {
   pugi::xml_document document;
-  if (!pacemaker::load_cib(document, goal.cib)) return {};
+  std::vector<StoppedStorage> stopped;
+  if (!pacemaker::load_cib(document, goal.cib)) return stopped;
   const pugi::xml_node configuration = pacemaker::configuration_of(document);
+  const Dependencies dependencies = read_dependencies(configuration);
   for (const StorageResource& storage : storage_resources(configuration)) {
     const std::string_view id = storage.primitive.attribute("id").value();
     const auto stops_it = [&](const ScheduledAction& a) {
       return a.from == node && !a.is_blocked && a.subject.substr(0, a.subject.find(':')) == id;
     };
-    if (std::ranges::none_of(goal.actions, stops_it) || (paths && !storage.provides_any(*paths)))
-      continue;
-    const Dependencies dependencies = read_dependencies(configuration);
-    const ScheduledAction* leaving = goal.action_on(resource);
-    if (leaving == nullptr || leaving->is_blocked ||
-        !is_tied(dependencies, dependencies.position_of(resource), dependencies.position_of(id),
-                 node::Tie::order))
-      return name_in_rules(storage.primitive);
+    if (std::ranges::none_of(goal.actions, stops_it)) continue;
+    stopped.push_back({name_in_rules(storage.primitive), storage.paths});
+    for (const ScheduledAction& a : goal.actions) {
+      if (!a.is_blocked && is_tied(dependencies, dependencies.position_of(a.subject),
+                                   dependencies.position_of(id), node::Tie::order))
+        stopped.back().waits_for.insert(a.subject);
+    }
   }
-  return {};
+  return stopped;
 }
 
 }  // namespace xvm::agent

@@ -6,7 +6,8 @@
 #include "agent/check/guest_inquiry.hpp"
 #include "agent/crm/schedule.hpp"
 
-#include <optional>
+#include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -22,10 +23,19 @@ std::vector<std::string> paths_in_use(const std::vector<HostNeed>& needs,
 std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
                                                      const std::vector<InquiredGuest>& guests);
 
-// A resource that `goal` stops on `node` without waiting for the guest that is `resource`, if any.
-// It provides one of `paths`, or any path if they are not known. Empty: there is none.
-std::string storage_stopped_under(const std::string& resource, const std::string& node,
-                                  const Schedule& goal,
-                                  const std::optional<std::vector<std::string>>& paths);
+struct ProvidedPaths {
+  std::vector<std::filesystem::path> roots{};  // directories and devices
+  std::string mapper_prefix{};                 // of the names of a volume group in /dev/mapper
+
+  bool include_any(const std::vector<std::string>& paths) const;
+};
+
+struct StoppedStorage {
+  std::string name{};  // as a rule would name the resource
+  ProvidedPaths paths{};
+  std::set<std::string> waits_for{};  // the resources that Pacemaker stops or migrates before it
+};
+
+std::vector<StoppedStorage> storage_stopped_on(const std::string& node, const Schedule& goal);
 
 }  // namespace xvm::agent

@@ -108,16 +108,18 @@ TEST(ClusterStorage, IsStoppedOnlyWhereThePlanSaysSo) {
   Schedule goal{
       .actions = {{.subject = "disks:1", .action = "stop", .from = "n2"}},
       .cib = cib_with_storage(cloned_images() + web_primitive, order_of("storage", "web"))};
-  using Paths = std::vector<std::string>;
-  EXPECT_EQ(storage_stopped_under("", "n2", goal, Paths{"/boot/a", "/srv/vm/a"}), "storage");
-  EXPECT_EQ(storage_stopped_under("", "n2", goal, Paths{"/boot/a"}), "");
-  EXPECT_EQ(storage_stopped_under("", "n2", goal, std::nullopt), "storage");
-  EXPECT_EQ(storage_stopped_under("", "n1", goal, std::nullopt), "");
-  EXPECT_EQ(storage_stopped_under("web", "n2", goal, std::nullopt), "storage");
+  using Names = std::set<std::string>;
+  EXPECT_TRUE(storage_stopped_on("n1", goal).empty());
+  const std::vector<StoppedStorage> stopped = storage_stopped_on("n2", goal);
+  ASSERT_EQ(stopped.size(), 1U);
+  EXPECT_EQ(stopped[0].name, "storage");
+  EXPECT_TRUE(stopped[0].paths.include_any({"/boot/a", "/srv/vm/a"}));
+  EXPECT_FALSE(stopped[0].paths.include_any({"/boot/a"}));
+  EXPECT_EQ(stopped[0].waits_for, Names{});
   goal.actions.push_back({.subject = "web", .action = "migrate", .to = "n1", .from = "n2"});
-  EXPECT_EQ(storage_stopped_under("web", "n2", goal, std::nullopt), "");
+  EXPECT_EQ(storage_stopped_on("n2", goal).at(0).waits_for, Names{"web"});
   goal.cib = cib_with_storage(cloned_images() + web_primitive);
-  EXPECT_EQ(storage_stopped_under("web", "n2", goal, std::nullopt), "storage");
+  EXPECT_EQ(storage_stopped_on("n2", goal).at(0).waits_for, Names{});
 }
 
 using PathsInUse = RealFolder;

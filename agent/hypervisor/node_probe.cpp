@@ -140,6 +140,7 @@ const std::vector<ProbedDomain>& NodeProbe::domains() {
   virDomainPtr* list = nullptr;
   const int count = virConnectListAllDomains(node_, &list, 0);
   if (count < 0) take_error();
+  has_incomplete_listing_ |= count < 0;
   for (int i = 0; i < count; ++i) {
     const DomainHandle domain(list[i]);
     if (is_stand_in(virDomainGetName(domain.get()))) continue;
@@ -189,7 +190,8 @@ std::vector<RunningGuest> NodeProbe::running() {
     if (!listed.is_active) continue;
     const DomainHandle domain(virDomainLookupByUUIDString(node_, listed.uuid.c_str()));
     const CText xml(domain ? virDomainGetXMLDesc(domain.get(), 0) : nullptr);
-    if (!xml) take_error();
+    if (!xml && take_error().says_no_domain()) continue;
+    has_incomplete_listing_ |= !xml;
     guests.push_back({listed.name, listed.uuid, xml ? xml.get() : ""});
   }
   return guests;

@@ -82,6 +82,8 @@ class NodeProbe {
   There has(const std::string& path);
   const std::vector<ProbedDomain>& domains();
   std::vector<RunningGuest> running();
+  // A call for those two has failed, so that they may lack a guest or its XML.
+  bool has_incomplete_listing() const { return has_incomplete_listing_; }
   // A network or pool that is active now, and will not be after the node reboots.
   bool lacks_autostart(HostNeed::Kind kind, const std::string& name);
   HostMemory memory();
@@ -123,6 +125,7 @@ class NodeProbe {
   std::optional<std::string> capabilities_;
   std::optional<EmulatorUser> emulator_user_;
   std::optional<std::vector<ProbedDomain>> domains_;
+  bool has_incomplete_listing_ = false;
   std::optional<std::multimap<std::string, HostNeed>> in_use_;  // by domain name
 };
 

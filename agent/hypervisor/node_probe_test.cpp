@@ -37,6 +37,15 @@ TEST_F(NodeProbeOnTheTestDriver, WhatTheDriverCannotTellIsUnknown) {
             Shortfall::unknown);
 }
 
+TEST_F(NodeProbeOnTheTestDriver, TellsAFailedListingFromAnEmptyOne) {
+  NodeProbe answering(lease.get(), "");
+  EXPECT_FALSE(answering.running().empty());
+  EXPECT_FALSE(answering.has_incomplete_listing());
+  NodeProbe failing(nullptr, "");
+  EXPECT_TRUE(failing.running().empty());
+  EXPECT_TRUE(failing.has_incomplete_listing());
+}
+
 TEST(NodeProbe, FindsTheHostInAUri) {
   EXPECT_EQ(host_of_uri("qemu+ssh://root@n2:22/system"), "n2");
   EXPECT_EQ(host_of_uri("qemu://[::1]:7/system"), "::1");

@@ -113,6 +113,22 @@ TEST_F(JobsInCib, BlockADrainThatWouldStopAGuestUnasked) {
   EXPECT_FALSE(snapshot->is_busy());
 }
 
+TEST_F(JobsInCib, DelayTheStandbyWhileItWouldStopStorageUnderAGuest) {
+  read();
+  next.nodes[1].drain.stage = jobs::DrainStage::migrating;
+  commit();
+  read().kills_guest = [](const jobs::Configuration& goal, node::Consent) {
+    return goal.nodes[1].is_in_standby;
+  };
+  host.self = 1;
+  next = decide(*snapshot, host).next;
+  EXPECT_EQ(next.nodes[1].drain.stage, jobs::DrainStage::blocked);
+  EXPECT_FALSE(next.nodes[1].is_in_standby);
+  commit();
+  look();
+  EXPECT_TRUE(next.nodes[1].is_in_standby);
+}
+
 TEST_F(JobsInCib, StopAnotherAgentsResourceBeforeTheGuestThatItFollows) {
   cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
               R"(<rsc_order id="o" first="web-rs" then="ip"/>)"

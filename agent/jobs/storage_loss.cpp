@@ -7,34 +7,51 @@
 namespace xvm::agent {
 namespace {
 
-std::string words_of_loss(const StorageLoss& loss) {
-  if (loss.guest.empty()) {
+std::string cure_for(const StorageLoss& loss) {
+  switch (loss.cause) {
+    case LossCause::lacks_rules:
+      return fmt::format(
+          R"(add the rules "after {0} {1} --must" and "together {0} {1} --must" (xvm rule add), )"
+          "and end any maintenance of {0}",
+          loss.resource, loss.storage);
+    case LossCause::started_by_hand:
+      return fmt::format("Pacemaker does not know that {} runs there; shut that guest down",
+                         loss.resource);
+    case LossCause::unidentified:
+      return fmt::format(
+          "a resource there has a guest that cannot be identified from here; run the command on "
+          "{}, or shut down its unprotected guests",
+          loss.node);
+    default: return "shut that guest down, or protect it";
+  }
+}
+
+std::string words_of_loss(const StorageLoss& loss, bool takes_consent) {
+  if (loss.cause == LossCause::not_listed) {
     return fmt::format(
         "Pacemaker would stop {0} on {1}, where libvirt cannot be asked whether a guest needs it: "
-        "repair libvirt or run the command there, or risk such a guest with --allow-stop",
-        loss.storage, loss.node);
+        "repair libvirt or run the command there{2}",
+        loss.storage, loss.node, takes_consent ? ", or risk such a guest with --allow-stop" : "");
   }
-  return fmt::format(
-      "Pacemaker would stop {} under {} on {}: {}", loss.storage, loss.guest, loss.node,
-      loss.resource.empty()
-          ? "shut that guest down, or protect it"
-          : fmt::format("add the rules \"after {0} {1} --must\" and \"together {0} {1} "
-                        "--must\" (xvm rule add), and end any maintenance of {0}",
-                        loss.resource, loss.storage));
+  return fmt::format("Pacemaker would stop {} under {} on {}: {}", loss.storage, loss.guest,
+                     loss.node, cure_for(loss));
 }
 
 }  // namespace
 
-std::string objection_to(const std::vector<StorageLoss>& losses, node::Consent consent) {
+std::string objection_to(const std::vector<StorageLoss>& losses,
+                         std::optional<node::Consent> consent) {
   std::vector<const StorageLoss*> refused;
   for (const StorageLoss& loss : losses) {
-    if (!node::may_stop_storage(!loss.guest.empty(), consent)) refused.push_back(&loss);
+    if (!node::may_stop_storage(loss.cause != LossCause::not_listed,
+                                consent.value_or(node::Consent{})))
+      refused.push_back(&loss);
   }
   if (refused.empty()) return {};
   std::vector<std::string> others;
   for (const StorageLoss* loss : std::span(refused).subspan(1))
     others.push_back(loss->guest.empty() ? "any guest on " + loss->node : loss->guest);
-  return words_of_loss(*refused.front()) +
+  return words_of_loss(*refused.front(), consent.has_value()) +
          (others.empty() ? "" : fmt::format(". Also at risk: {}", fmt::join(others, ", ")));
 }
 

@@ -5,16 +5,28 @@
 #include "agent/crm/schedule.hpp"
 #include "model/node/permission.hpp"
 
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace xvm::agent {
 
+// Why Pacemaker would not wait for the guest.
+enum class LossCause : std::uint8_t {
+  not_listed,  // the node's libvirt does not tell whether there is a guest
+  unprotected,
+  lacks_rules,      // or is in maintenance
+  started_by_hand,  // its resource is stopped, or on another node
+  unidentified,     // it is unprotected, or that of a resource whose guest is not known here
+};
+
 struct StorageLoss {
+  LossCause cause = LossCause::not_listed;
   std::string node{};
-  std::string storage{};   // the resource
-  std::string guest{};     // empty: there may be one, since the node's libvirt does not answer
+  std::string storage{};  // the resource
+  std::string guest{};
   std::string resource{};  // of that guest, if it has one
 };
 
@@ -22,7 +34,9 @@ struct StorageLoss {
 using FindStorageLosses =
     std::function<std::vector<StorageLoss>(const Schedule& now, const Schedule& goal)>;
 
-// Why those must not happen, and what to do. Empty: they may.
-std::string objection_to(const std::vector<StorageLoss>& losses, node::Consent consent);
+// Why those must not happen, and what to do. Empty: they may. No consent: the command has no
+// options for it.
+std::string objection_to(const std::vector<StorageLoss>& losses,
+                         std::optional<node::Consent> consent);
 
 }  // namespace xvm::agent

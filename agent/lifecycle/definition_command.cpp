@@ -193,7 +193,7 @@ class DefinitionCommand {
     std::vector<std::future<std::vector<RunningGuest>>> asked;
     asked.reserve(order_.uris.size());
     for (const std::string& uri : order_.uris) {
-      asked.push_back(in_background([uri] { return running_guests(uri); }));
+      asked.push_back(in_background([uri] { return running_guests(uri).guests; }));
     }
     const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(5);
     for (auto& question : asked) {

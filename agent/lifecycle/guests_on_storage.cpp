@@ -1,18 +1,19 @@
 #include "agent/lifecycle/guests_on_storage.hpp"
 
-#include "agent/check/cluster_storage.hpp"
+#include "agent/crm/cib_edit.hpp"
+#include "agent/crm/resource_history.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/managed_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/service/cluster_peers.hpp"
+#include "agent/service/guest_status.hpp"
 #include "agent/storage/disk_writers.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 
 #include <algorithm>
-#include <map>
 #include <set>
 
 namespace xvm::agent {
@@ -23,26 +24,42 @@ constexpr std::chrono::seconds listing_timeout{15};
 using StorageLosses = std::vector<StorageLoss>;
 
 std::optional<StorageLosses> losses_on(const std::string& node, const std::string& uri,
-                                       const Schedule& goal) {
-  if (uri.empty()) return std::nullopt;
+                                       const Schedule& now,
+                                       const std::vector<StoppedStorage>& stopped) {
+  GuestListing listing = running_guests(uri);
+  if (!listing.is_complete) return std::nullopt;
   const auto there = make_hypervisor(uri, uri != default_uri());
-  if (there->resolve("ha-xvm-storage").outcome == CallOutcome::unknown) return std::nullopt;
-  StorageLosses losses;
-  for (const auto& [guest, resource] : with_resources(running_guests(uri), node, goal)) {
-    // Storage may hang, so a guest's paths are resolved only if they matter.
-    if (storage_stopped_under(resource, node, goal, std::nullopt).empty()) continue;
-    const std::vector<std::string> paths = paths_in_use(needs_of(guest.live_xml, guest.live_xml),
-                                                        storage_of(guest.live_xml, *there).written);
-    if (std::string storage = storage_stopped_under(resource, node, goal, paths); !storage.empty())
-      losses.push_back({node, std::move(storage), guest.name, resource});
+  bool is_complete = true;
+  const auto paths_of = [&](const RunningGuest& guest) {
+    const GuestStorage storage = storage_of(guest.live_xml, *there);
+    is_complete &=
+        storage.unresolved.empty() || there->resolve(guest.name).outcome != CallOutcome::unknown;
+    return paths_in_use(needs_of(guest.live_xml, guest.live_xml), storage.written);
+  };
+  StorageLosses losses =
+      losses_among(with_resources(std::move(listing.guests), node, now), stopped, paths_of);
+  return is_complete ? std::optional(std::move(losses)) : std::nullopt;
+}
+
+// Pacemaker's status may not show where their guests are.
+std::set<std::string> resources_in_transit(const Schedule& cluster) {
+  pugi::xml_document cib;
+  (void)pacemaker::load_cib(cib, cluster.cib);
+  const Marks marks = marks_in(pacemaker::configuration_of(cib));
+  std::set<std::string> resources = cluster.probed;
+  for (const auto& action : pacemaker::pending_actions(cib.child("cib"), cluster.status))
+    resources.insert(action.resource);
+  for (const CrmResource& r : cluster.status.resources) {
+    if (r.is_pending() || marks.job_of(r.id).exists() || marks.holds.contains(r.id))
+      resources.insert(r.id);
   }
-  return losses;
+  return resources;
 }
 
 }  // namespace
 
-std::vector<GuestOnNode> with_resources(std::vector<RunningGuest> running, const std::string& node,
-                                        const Schedule& cluster) {
+NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& node,
+                          const Schedule& cluster) {
   std::erase_if(running, [](const RunningGuest& guest) { return guest.name == "Domain-0"; });
   std::vector<ManagedGuest> managed = guests_in_cib(cluster.cib);
   const auto resource_of = [&](const RunningGuest& guest) {
@@ -56,16 +73,55 @@ std::vector<GuestOnNode> with_resources(std::vector<RunningGuest> running, const
     const CrmResource* seen = cluster.status.resource(one.resource);
     return seen != nullptr && seen->is_on(node);
   };
-  const bool has_unknown = std::ranges::any_of(managed, [&](const ManagedGuest& one) {
-    return one.key.uuid.empty() && one.key.name.empty() && is_here(one);
-  });
-  std::vector<GuestOnNode> guests;
+  NodeGuests there{node};
+  for (const ManagedGuest& one : managed) {
+    if (one.key.uuid.empty() && one.key.name.empty() && is_here(one))
+      there.unidentified.push_back(one.resource);
+  }
+  const std::set<std::string> in_transit = resources_in_transit(cluster);
   for (RunningGuest& guest : running) {
     const auto found = resource_of(guest);
-    if (found == managed.end() ? !has_unknown : is_here(*found))
-      guests.push_back({std::move(guest), found == managed.end() ? "" : found->resource});
+    if (found == managed.end()) {
+      there.guests.push_back({std::move(guest)});
+    } else if (is_here(*found) || !in_transit.contains(found->resource)) {
+      there.guests.push_back({std::move(guest), found->resource, !is_here(*found)});
+    }
   }
-  return guests;
+  return there;
+}
+
+StorageLosses losses_among(
+    const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
+    const std::function<std::vector<std::string>(const RunningGuest&)>& paths_of) {
+  StorageLosses losses;
+  std::vector<std::string> unmatched = there.unidentified;
+  for (const GuestOnNode& one : there.guests) {
+    std::optional<std::vector<std::string>> paths;
+    const auto lost_as = [&](const std::string& resource) {
+      return std::ranges::find_if(stopped, [&](const StoppedStorage& storage) {
+        if (!one.is_started_by_hand && storage.waits_for.contains(resource)) return false;
+        if (!paths) paths = paths_of(one.guest);
+        return storage.paths.include_any(*paths);
+      });
+    };
+    const auto lost = lost_as(one.resource);
+    if (lost == stopped.end()) continue;
+    StorageLoss loss{LossCause::unprotected, there.node, lost->name, one.guest.name, one.resource};
+    if (!one.resource.empty()) {
+      loss.cause = one.is_started_by_hand ? LossCause::started_by_hand : LossCause::lacks_rules;
+    } else if (!there.unidentified.empty()) {
+      // Each of those resources accounts for one guest on the storage that waits for it.
+      const auto own = std::ranges::find_if(
+          unmatched, [&](const std::string& r) { return lost_as(r) == stopped.end(); });
+      if (own != unmatched.end()) {
+        unmatched.erase(own);
+        continue;
+      }
+      loss.cause = LossCause::unidentified;
+    }
+    losses.push_back(std::move(loss));
+  }
+  return losses;
 }
 
 std::string libvirt_uri_of(const std::string& node, const std::string& state_folder) {
@@ -80,8 +136,9 @@ std::vector<std::string> unprotected_guests_on(const std::string& node, const Sc
   if (!cluster.status.is_member(node)) return {};
   const auto ask = [node, cluster, uri = libvirt_uri_of(node, state_folder)] {
     std::vector<std::string> names;
-    for (const auto& [guest, resource] : with_resources(running_guests(uri), node, cluster)) {
-      if (resource.empty()) names.push_back(guest.name);
+    const NodeGuests there = with_resources(running_guests(uri).guests, node, cluster);
+    for (const GuestOnNode& one : there.guests) {
+      if (one.resource.empty() && there.unidentified.empty()) names.push_back(one.guest.name);
     }
     return names;
   };
@@ -90,7 +147,6 @@ std::vector<std::string> unprotected_guests_on(const std::string& node, const Sc
 
 FindStorageLosses storage_loss_finder(const std::string& state_folder) {
   return [state_folder](const Schedule& now, const Schedule& goal) {
-    std::map<std::string, std::future<std::optional<StorageLosses>>> asked;
     std::set<std::string> nodes;
     for (const ScheduledAction& a : goal.actions) {
       const auto is_same = [&](const ScheduledAction& other) {
@@ -99,20 +155,21 @@ FindStorageLosses storage_loss_finder(const std::string& state_folder) {
       if (goal.status.is_member(a.from) && std::ranges::none_of(now.actions, is_same))
         nodes.insert(a.from);
     }
+    std::vector<std::pair<StorageLoss, std::future<std::optional<StorageLosses>>>> asked;
     for (const std::string& node : nodes) {
-      if (storage_stopped_under("", node, goal, std::nullopt).empty()) continue;
-      asked[node] = in_background([node, goal, uri = libvirt_uri_of(node, state_folder)] {
-        return losses_on(node, uri, goal);
-      });
+      const std::vector<StoppedStorage> stopped = storage_stopped_on(node, goal);
+      if (stopped.empty()) continue;
+      asked.emplace_back(
+          StorageLoss{LossCause::not_listed, node, stopped.front().name},
+          in_background([node, now, stopped, uri = libvirt_uri_of(node, state_folder)] {
+            return losses_on(node, uri, now, stopped);
+          }));
     }
     const auto end = std::chrono::steady_clock::now() + listing_timeout;
     StorageLosses all;
-    for (auto& [node, question] : asked) {
-      if (const auto losses = answer_by(question, end).value_or(std::nullopt)) {
-        std::ranges::copy(*losses, std::back_inserter(all));
-      } else {
-        all.push_back({node, storage_stopped_under("", node, goal, std::nullopt)});
-      }
+    for (auto& [unanswered, question] : asked) {
+      const auto losses = answer_by(question, end).value_or(std::nullopt);
+      std::ranges::copy(losses.value_or(StorageLosses{unanswered}), std::back_inserter(all));
     }
     return all;
   };

@@ -2,6 +2,7 @@
 // is asked for 15 seconds at most. Threads may be left behind: end the process by _exit.
 #pragma once
 
+#include "agent/check/cluster_storage.hpp"
 #include "agent/hypervisor/node_probe.hpp"
 #include "agent/jobs/storage_loss.hpp"
 
@@ -12,19 +13,30 @@ namespace xvm::agent {
 
 struct GuestOnNode {
   RunningGuest guest{};
-  std::string resource{};  // of any agent; empty: it has none
+  std::string resource{};  // of any agent; empty: none is known
+  bool is_started_by_hand = false;
 };
 
-// Leaves out a guest that Pacemaker has elsewhere, as during its migration. Also one without a
-// resource, if a resource on `node` has a guest that cannot be identified: it may be that one.
-// Blocks like identified_guests(), unless the CIB names all guests.
-std::vector<GuestOnNode> with_resources(std::vector<RunningGuest> running, const std::string& node,
-                                        const Schedule& cluster);
+struct NodeGuests {
+  std::string node{};
+  std::vector<GuestOnNode> guests{};
+  std::vector<std::string> unidentified{};  // resources there, whose guests are not known
+};
+
+// Leaves out a guest that Pacemaker has elsewhere because of a migration, a hold or a probe that is
+// due. Blocks like identified_guests(), unless the CIB names all guests.
+NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& node,
+                          const Schedule& cluster);
+
+// Storage may hang, so `paths_of` is asked only about guests for which some storage does not wait.
+std::vector<StorageLoss> losses_among(
+    const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
+    const std::function<std::vector<std::string>(const RunningGuest&)>& paths_of);
 
 // The default address serves where no protected guest has told another. Empty: peer_uri is none.
 std::string libvirt_uri_of(const std::string& node, const std::string& state_folder);
 
-// Their names; none if the node does not answer.
+// Their names; none if the node does not answer, or has a resource that cannot be identified.
 std::vector<std::string> unprotected_guests_on(const std::string& node, const Schedule& cluster,
                                                const std::string& state_folder);
 

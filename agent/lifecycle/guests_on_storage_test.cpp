@@ -1,27 +1,33 @@
 #include "agent/lifecycle/guests_on_storage.hpp"
 
 #include <fmt/format.h>
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 namespace xvm::agent {
 namespace {
 
-// The guests of n1 as "guest=resource", in a cluster with the one resource `web`.
+// The guests of n1 as "guest=resource", in a cluster with the one resource `web`. "!" marks one
+// that was started by hand, and "?" a resource whose guest is not known.
 std::string matched_on_n1(const std::string& agent, const std::string& parameter,
-                          const CrmResource& web = {.id = "web", .nodes = {"n1"}}) {
+                          const CrmResource& web = {.id = "web", .nodes = {"n1"}},
+                          const std::set<std::string>& probed = {}, const std::string& meta = "") {
   Schedule cluster{
+      .probed = probed,
       .cib = fmt::format("<cib><configuration><resources><primitive id='web' class='ocf' {}>"
                          "<instance_attributes><nvpair {}/></instance_attributes>"
+                         "<meta_attributes>{}</meta_attributes>"
                          "</primitive></resources></configuration></cib>",
-                         agent, parameter)};
+                         agent, parameter, meta)};
   cluster.status.resources.push_back(web);
+  const NodeGuests there = with_resources({{"Domain-0", "00000000-0000-0000-0000-000000000000"},
+                                           {"www", "11111111-2222-3333-4444-555555555555"},
+                                           {"build", "66666666-2222-3333-4444-555555555555"}},
+                                          "n1", cluster);
   std::string text;
-  for (const GuestOnNode& one :
-       with_resources({{"Domain-0", "00000000-0000-0000-0000-000000000000"},
-                       {"www", "11111111-2222-3333-4444-555555555555"},
-                       {"build", "66666666-2222-3333-4444-555555555555"}},
-                      "n1", cluster))
-    text += fmt::format("{}={};", one.guest.name, one.resource);
+  for (const GuestOnNode& one : there.guests)
+    text +=
+        fmt::format("{}={}{};", one.guest.name, one.resource, one.is_started_by_hand ? "!" : "");
+  for (const std::string& resource : there.unidentified) text += resource + "?";
   return text;
 }
 
@@ -35,14 +41,51 @@ TEST(GuestsOnNode, BelongToResourcesOfAnyAgent) {
   EXPECT_EQ(matched_on_n1(other_agent, config_of_www), "www=web;build=;");
 }
 
-TEST(GuestsOnNode, DoNotIncludeOneThatPacemakerHasElsewhere) {
-  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web", .nodes = {"n2"}}), "build=;");
+TEST(GuestsOnNode, WereStartedByHandIfPacemakerHasThemElsewhereOrStopped) {
+  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web", .nodes = {"n2"}}),
+            "www=web!;build=;");
+  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web"}), "www=web!;build=;");
+}
+
+TEST(GuestsOnNode, DoNotIncludeOneThatPacemakerIsAboutToFind) {
+  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web"}, {"web"}), "build=;");
+  EXPECT_EQ(matched_on_n1("provider='ha-xvm' type='guest'", "name='domain' value='www'",
+                          {.id = "web", .nodes = {"n2"}}, {},
+                          "<nvpair id='web.xvm-stay' name='is-managed' value='Off'/>"),
+            "build=;");
 }
 
 TEST(GuestsOnNode, MayEachBeThatOfAResourceWhichCannotBeRead) {
   const std::string unreadable = "name='config' value='/nowhere/a.xml'";
-  EXPECT_EQ(matched_on_n1(other_agent, unreadable), "");
+  EXPECT_EQ(matched_on_n1(other_agent, unreadable), "www=;build=;web?");
   EXPECT_EQ(matched_on_n1(other_agent, unreadable, {.id = "web", .nodes = {"n2"}}), "www=;build=;");
+}
+
+// The storage /srv waits for the resources `tied` and `other`. A guest's disk is its XML here.
+std::vector<LossCause> causes_among(const std::vector<GuestOnNode>& guests,
+                                    const std::vector<std::string>& unidentified = {}) {
+  std::vector<LossCause> causes;
+  for (const StorageLoss& loss :
+       losses_among({"n1", guests, unidentified}, {{"fs", {.roots = {"/srv"}}, {"tied", "other"}}},
+                    [](const RunningGuest& guest) { return std::vector{guest.live_xml}; }))
+    causes.push_back(loss.cause);
+  return causes;
+}
+
+TEST(StorageLosses, HitEachGuestThatTheStorageDoesNotWaitFor) {
+  const RunningGuest shared{"a", "", "/srv/a"};
+  EXPECT_THAT(causes_among({{shared, "tied"}, {{"b", "", "/local/b"}}}), testing::IsEmpty());
+  EXPECT_THAT(causes_among({{shared}, {shared, "loose"}, {shared, "tied", true}}),
+              testing::ElementsAre(LossCause::unprotected, LossCause::lacks_rules,
+                                   LossCause::started_by_hand));
+}
+
+TEST(StorageLosses, SpareOneGuestForEachUnidentifiedResourceWithItsRules) {
+  const GuestOnNode shared{{"a", "", "/srv/a"}};
+  EXPECT_THAT(causes_among({{{"b", "", "/local/b"}}, shared}, {"tied"}), testing::IsEmpty());
+  EXPECT_THAT(causes_among({shared, shared}, {"tied", "other"}), testing::IsEmpty());
+  EXPECT_THAT(causes_among({shared, shared}, {"loose", "tied"}),
+              testing::ElementsAre(LossCause::unidentified));
 }
 
 }  // namespace

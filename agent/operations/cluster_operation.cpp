@@ -82,7 +82,9 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
   std::string objection = review ? review() : "";
   if (objection.empty()) objection = refusal_of(s, change, plan_);
   if (!objection.empty() || change.is_for_power_off()) return objection;
-  objection = objection_to(storage_losses(plan_.goal), change.consent);
+  const bool takes_consent = change.command != jobs::Command::stop;
+  objection = objection_to(storage_losses(plan_.goal),
+                           takes_consent ? std::optional(change.consent) : std::nullopt);
   return objection.empty() || outcome.has_changed ? objection : objection + ". Nothing was changed";
 }
 

@@ -108,7 +108,9 @@ TEST(LeavePlan, SaysThatAnEmptyNodeIsEmpty) {
 
 TEST(StorageLossInPlan, ReplacesTheMoveAndNamesAGuestWithoutAResource) {
   LeavePlan plan{"n1", {{.resource = "web-rs", .how = Leaving::moves, .from = "n1", .to = "n2"}}};
-  add_storage_losses({{"n1", "images", "web", "web-rs"}, {"n1", "images", "build"}}, plan);
+  add_storage_losses({{LossCause::lacks_rules, "n1", "images", "web", "web-rs"},
+                      {LossCause::unprotected, "n1", "images", "build"}},
+                     plan);
   ASSERT_EQ(plan.guests.size(), 2U);
   EXPECT_EQ(plan.guests[0].how, Leaving::ends);
   EXPECT_EQ(plan.guests[1].resource, "build");

@@ -52,7 +52,8 @@ TEST_F(NodeOperation, BringsBackWhatADrainSentAway) {
 
 TEST_F(NodeOperation, StopsNoStorageUnderAGuest) {
   order.find_storage_losses = [](const Schedule&, const Schedule&) {
-    return std::vector<StorageLoss>{{"n1", "storage", "build"}, {"n1", "storage", "www", "vd"}};
+    return std::vector<StorageLoss>{{LossCause::unprotected, "n1", "storage", "build"},
+                                    {LossCause::lacks_rules, "n1", "storage", "www", "vd"}};
   };
   DrainOrder drain = drain_of_n1(Leaving::moves);
   drain.consent = {true, true};
@@ -67,10 +68,11 @@ TEST_F(NodeOperation, StopsNoStorageUnderAGuest) {
 
 TEST_F(NodeOperation, NeedsConsentToStopStorageWhereLibvirtDoesNotAnswer) {
   order.find_storage_losses = [](const Schedule&, const Schedule&) {
-    return std::vector<StorageLoss>{{"n1", "storage"}};
+    return std::vector<StorageLoss>{{LossCause::not_listed, "n1", "storage"}};
   };
   DrainOrder drain = drain_of_n1(Leaving::moves);
-  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("libvirt cannot be asked"));
+  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("such a guest with --allow-stop"));
+  EXPECT_THAT(stop_guests({"web-rs"}, order).error, HasSubstr("command there. Nothing was"));
   drain.consent.stop = true;
   EXPECT_THAT(drain_node(drain, order).summary, HasSubstr(": safe to reboot"));
 }

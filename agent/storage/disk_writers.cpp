@@ -47,11 +47,14 @@ std::vector<std::string> exclusive_disks(const std::string& definition) {
   return names;
 }
 
-std::vector<RunningGuest> running_guests(const std::string& uri) {
-  if (uri.empty() || is_toolstack(uri)) return {};
+GuestListing running_guests(const std::string& uri) {
+  if (uri.empty()) return {};
+  if (is_toolstack(uri)) return {.is_complete = true};
   const LibvirtConnection::Opened opened = LibvirtConnection({uri}).open();
   if (!opened.lease) return {};
-  return NodeProbe(opened.lease.get(), host_of_uri(uri)).running();
+  NodeProbe probe(opened.lease.get(), host_of_uri(uri));
+  std::vector<RunningGuest> guests = probe.running();
+  return {std::move(guests), !probe.has_incomplete_listing()};
 }
 
 }  // namespace xvm::agent

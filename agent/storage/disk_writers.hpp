@@ -11,8 +11,13 @@ namespace xvm::agent {
 // The disks that it writes to and that are not marked <shareable/>, by path, volume or URL. Pure.
 std::vector<std::string> exclusive_disks(const std::string& definition);
 
-// All of that libvirt's, whoever manages them. None: it does not answer, or is Xen's toolstack.
-// Blocks as long as the daemon does.
-std::vector<RunningGuest> running_guests(const std::string& uri);
+struct GuestListing {
+  std::vector<RunningGuest> guests{};
+  bool is_complete = false;
+};
+
+// All of that libvirt's, whoever manages them. Xen's toolstack has none. Blocks as long as the
+// daemon does.
+GuestListing running_guests(const std::string& uri);
 
 }  // namespace xvm::agent

@@ -45,9 +45,8 @@ constexpr int sweeps_after_rehearsal = 60;
 }
 
 void start_threads(const std::string& state_folder) {
-  std::thread([] {
-    JobRunner({}, libvirt_access(), tell_journal, storage_loss_finder(default_state_folder))
-        .serve();
+  std::thread([state_folder] {
+    JobRunner({}, libvirt_access(), tell_journal, storage_loss_finder(state_folder)).serve();
   }).detach();
   std::thread(keep_node_published).detach();
   std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();

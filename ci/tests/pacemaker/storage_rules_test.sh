@@ -25,6 +25,52 @@ tied_guests_are_not_named() {
   fails grep 'needs the resource' "$BASE/said"
 }
 refuses() { answers 1 "$@" && grep 'stop storage under replica' "$BASE/said"; }
+opposite_rule_is_refused() {
+  answers 1 xvm rule add apart storage web --must
+  grep 'contradicts.*web-with-storage' "$BASE/said"
+}
+drain_spares_guest_started_by_hand() {
+  on n1 virsh dumpxml --inactive app >"$FOLDER/cluster/app.xml"
+  on n2 xvm stop app
+  on n2 virsh create --paused "$FOLDER/cluster/app.xml"
+  answers 1 xvm drain n2 --allow-stop
+  grep 'under app on n2: Pacemaker does not know' "$BASE/said"
+  on n2 virsh destroy app
+  on n2 xvm start app
+}
+# define_empty_guest NODE NAME DIRECTORY
+define_empty_guest() {
+  on "$1" qemu-img create -q -f qcow2 "$3/$2.qcow2" 1M
+  on "$1" sh -ec "echo \"<domain type='qemu'><name>$2</name><memory>32768</memory>
+    <os><type>hvm</type></os><devices><disk type='file'><driver type='qcow2'/><target dev='vda'/>
+    <source file='$3/$2.qcow2'/></disk></devices></domain>\" >/tmp/$2.xml
+    virsh define /tmp/$2.xml"
+}
+guest_moves_with_its_own_storage() {
+  mkdir -p "$FOLDER/cluster/own"
+  on n1 cibadmin --create --scope resources --xml-text "<primitive id='own' class='ocf'
+    provider='heartbeat' type='Filesystem'><instance_attributes id='own-parameters'>
+    <nvpair id='own-device' name='device' value='$FOLDER/cluster/own'/>
+    <nvpair id='own-directory' name='directory' value='/srv/cluster/own'/>
+    <nvpair id='own-fstype' name='fstype' value='none'/>
+    <nvpair id='own-options' name='options' value='bind'/></instance_attributes></primitive>"
+  on n1 xvm rule add only own n1 --must
+  on n1 timeout 120 crm_resource --wait
+  define_empty_guest n1 solo /srv/cluster/own
+  on n1 virsh start solo
+  on n1 xvm protect solo --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
+  on n1 xvm set solo stop_grace=1
+  on n1 xvm rule add after solo own --must
+  on n1 xvm rule add together own solo --must
+  on n1 xvm rule remove only own n1
+  answers 1 xvm migrate solo n3
+  grep -e --allow-reboot "$BASE/said"
+  answers 3 xvm migrate solo n3 --allow-reboot
+  grep 'rebooted instead of migrated: its orders' "$BASE/said"
+  on n3 virsh domstate solo | grep running
+  fails on n1 mountpoint -q /srv/cluster/own
+  on n1 xvm stop solo
+}
 drain_spares_released_guest() {
   on n2 xvm release replica
   refuses xvm drain n2 --allow-stop
@@ -55,15 +101,11 @@ drain_waits_for_late_guest() {
   local drain code=0
   parameter db migrate_downtime 15000
   parameter db migrate_bandwidth 1
-  on n1 qemu-img create -q -f qcow2 /srv/cluster/images/late.qcow2 1M
+  define_empty_guest n1 late /srv/cluster/images
   on n3 xvm drain n1 >"$BASE/said" 2>&1 &
   drain=$!
   within 120 is_copied db n1
-  on n1 sh -ec "echo \"<domain type='qemu'><name>late</name><memory>32768</memory>
-    <os><type>hvm</type></os><devices><disk type='file'><driver type='qcow2'/><target dev='vda'/>
-    <source file='/srv/cluster/images/late.qcow2'/></disk></devices></domain>\" >/tmp/late.xml
-    virsh create --paused /tmp/late.xml
-    virsh migrate-setspeed db 1000"
+  on n1 sh -ec 'virsh start --paused late; virsh migrate-setspeed db 1000'
   wait "$drain" || code=$?
   cat "$BASE/said"
   ((code == 3))
@@ -120,6 +162,9 @@ drain_spares_guest_of_other_agent() {
   is_kept_on replica "$node"
 }
 check 'xvm check says nothing of guests that have their rules' tied_guests_are_not_named
+check 'a rule against the colocation with the storage is refused' opposite_rule_is_refused
+check 'a drain spares a protected guest that was started by hand' drain_spares_guest_started_by_hand
+check 'a guest moves with its own file system' guest_moves_with_its_own_storage
 check 'a drain refuses to unmount the storage under a released guest' drain_spares_released_guest
 check 'so do a rule, a restart and a stop' other_commands_spare_it
 check 'a drain waits for a guest that was started meanwhile' drain_waits_for_late_guest
