@@ -15,8 +15,10 @@ std::string cure_for(const StorageLoss& loss) {
           "and end any maintenance of {0}",
           loss.resource, loss.storage);
     case LossCause::started_by_hand:
-      return fmt::format("Pacemaker does not know that {} runs there; shut that guest down",
-                         loss.resource);
+      return fmt::format(
+          "Pacemaker does not know that {0} runs there; shut that guest down, or see xvm status "
+          "{0}",
+          loss.resource);
     case LossCause::unidentified:
       return fmt::format(
           "a resource there has a guest that cannot be identified from here; run the command on "

@@ -157,6 +157,10 @@ HandEnd export_here(const Options& o) {
 // What the cluster manager has to be told, when it does not know yet that the guest is here.
 std::string next_step(const Situation& s, const NodeSituation& own) {
   if (own.online != false) return {};
+  // After a refresh, Pacemaker would shut it down.
+  if (s.cluster == "Pacemaker" && s.order == Order::disabled)
+    return fmt::format("  its resource is disabled; to keep it running: xvm start {}\n",
+                       s.resource);
   const std::string command =
       s.cluster == "Pacemaker"
           ? fmt::format("crm_resource --refresh --resource {} --node {}", s.resource, own.node)
