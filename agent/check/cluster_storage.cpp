@@ -146,6 +146,16 @@ std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
       const auto commands = missing_rules(dependencies, one.guest.resource, storage.primitive);
       const std::string name = name_in_rules(storage.primitive);
       if (commands.empty() || !named.insert(name).second) continue;
+      if (is_tied(dependencies, dependencies.position_of(storage.primitive.attribute("id").value()),
+                  dependencies.position_of(one.guest.resource), node::Tie::order)) {
+        findings.push_back(
+            {Severity::error, one.guest.resource, "",
+             fmt::format("it needs the resource {0}, but {0} is ordered after it, so "
+                         "neither starts again once it has stopped: reverse that "
+                         "order (see xvm rule), or their places in the group",
+                         name)});
+        continue;
+      }
       findings.push_back(
           {Severity::warning, one.guest.resource, "",
            fmt::format("Pacemaker does not know that it needs the resource {}, and may stop that "

@@ -19,7 +19,7 @@ std::vector<std::string> paths_in_use(const std::vector<HostNeed>& needs,
                                       std::vector<std::string> disks);
 
 // A warning for each guest that lacks the order or the colocation with a resource that provides one
-// of its paths.
+// of its paths. An error if that order is the wrong way round.
 std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
                                                      const std::vector<InquiredGuest>& guests);
 

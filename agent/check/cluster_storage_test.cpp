@@ -60,11 +60,19 @@ TEST(ClusterStorage, MayBeTiedByAGroupOrFollowItsGuest) {
   const std::string address = "<primitive id='address' type='IPaddr2'/>";
   EXPECT_EQ(fix_for_web("<group id='g'>" + mounted_images() + address + web_primitive + "</group>"),
             "");
-  EXPECT_EQ(fix_for_web("<group id='g'>" + (web_primitive + mounted_images()) + "</group>"),
-            "xvm rule add after web disks --must");
   EXPECT_EQ(fix_for_web(mounted_images() + web_primitive,
                         order_of("disks", "web") + colocation_of("disks", "web")),
             "");
+}
+
+TEST(ClusterStorage, MustNotStartAfterItsGuest) {
+  for (const std::string& cib :
+       {cib_with_storage("<group id='g'>" + (web_primitive + mounted_images()) + "</group>"),
+        cib_with_storage(cloned_images() + web_primitive, order_of("web", "storage"))}) {
+    EXPECT_THAT(
+        find_missing_storage_rules(cib, {{.guest = {.resource = "web"}, .paths = {"/srv/vm/a"}}}),
+        testing::ElementsAre(testing::Field(&CheckFinding::severity, Severity::error)));
+  }
 }
 
 TEST(ClusterStorage, IsNotTiedThroughAnotherGuest) {

@@ -143,6 +143,39 @@ class RuleEditor {
   std::vector<Rule> present_;
 };
 
+// Whether the guest would lose files or devices if that resource stopped where the guest runs.
+bool runs_on_storage(const std::string& guest, const std::string& resource, const CibSnapshot& s,
+                     const FindStorageLosses& find_losses) {
+  const CrmResource* seen = s.schedule().status.resource(guest);
+  if (!find_losses || !s.guests().contains(guest) || seen == nullptr || seen->nodes.empty())
+    return false;
+  Schedule now = s.schedule();
+  now.actions.clear();
+  Schedule stopped = now;
+  for (const CrmResource& r : now.status.resources) {
+    if (r.id == resource || std::ranges::count(r.groups, resource) > 0)
+      stopped.actions.push_back({.subject = r.id, .action = "stop", .from = seen->nodes.front()});
+  }
+  return std::ranges::count(find_losses(now, stopped), guest, &StorageLoss::resource) > 0;
+}
+
+// Such a rule may change nothing today, but the guest could not start again.
+std::string objection_for_storage(const std::vector<Rule>& added, const CibSnapshot& s,
+                                  const FindStorageLosses& find_losses) {
+  for (const Rule& rule : added) {
+    if (rule.kind != RuleKind::after && rule.kind != RuleKind::apart) continue;
+    std::string guest = rule.partner;
+    std::string storage = rule.resource;
+    if (rule.kind == RuleKind::apart && s.guests().contains(storage)) std::swap(guest, storage);
+    if (s.guests().contains(storage) || !runs_on_storage(guest, storage, s, find_losses)) continue;
+    return fmt::format(
+        "{0} has files or devices on {1}, so '{2}' would keep it from starting; nothing was "
+        "changed. It needs 'after {0} {1} --must' and 'together {0} {1} --must'",
+        guest, storage, pacemaker::describe(rule));
+  }
+  return {};
+}
+
 }  // namespace
 
 Checked<std::vector<ListedRule>, std::string> find_rules(const CrmClient& crm,
@@ -184,7 +217,12 @@ void align_rules_with_priorities(const CibSnapshot& s, Edits& edits) {
 
 Outcome add_rule(const RuleOrder& rule, const OperationOrder& order) {
   ClusterOperation operation(order);
-  operation.configure([&](const CibSnapshot& s) { return RuleEditor(s).add(rule); });
+  operation.configure([&](const CibSnapshot& s) { return RuleEditor(s).add(rule); },
+                      [&] {
+                        return objection_for_storage(operation.plan().goal.edits.added_rules,
+                                                     operation.snapshot(),
+                                                     order.find_storage_losses);
+                      });
   Outcome& outcome = operation.outcome;
   if (!outcome.error.empty()) return outcome;
   const CibSnapshot& s = operation.snapshot();

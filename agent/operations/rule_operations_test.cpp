@@ -39,6 +39,22 @@ TEST_F(RuleOperation, NeedsConsentForARebootAndRefusesAContradiction) {
   EXPECT_THAT(to_text(add_rule({RuleKind::prefer, {"web-rs", "n1"}}, order)), HasSubstr("not met"));
 }
 
+TEST_F(RuleOperation, NeverSetsStorageAgainstAGuestOnIt) {
+  cluster.add(R"(<primitive id="fs" class="ocf" provider="pacemaker" type="Dummy"/>)", "");
+  order.find_storage_losses = [](const Schedule&, const Schedule& goal) {
+    const ScheduledAction* stop = goal.action_on("fs");
+    if (stop == nullptr || stop->action != "stop") return std::vector<StorageLoss>{};
+    return std::vector<StorageLoss>{{LossCause::lacks_rules, stop->from, "fs", "web", "web-rs"}};
+  };
+  const std::string before = cluster.configuration();
+  for (const RuleOrder& rule : {RuleOrder{RuleKind::after, {"fs", "web-rs"}, true},
+                                RuleOrder{RuleKind::apart, {"fs", "web-rs"}, true},
+                                RuleOrder{RuleKind::apart, {"web-rs", "fs"}}})
+    EXPECT_THAT(add_rule(rule, order).error, HasSubstr("web-rs has files or devices on fs"));
+  EXPECT_EQ(cluster.configuration(), before);
+  EXPECT_EQ(add_rule({RuleKind::after, {"web-rs", "fs"}, true}, order).error, "");
+}
+
 TEST_F(RuleOperation, KnowsTheSetsOfOtherToolsAndTheNearestName) {
   cluster.add_guest("db", "n2");
   cluster.add("", R"(<rsc_colocation id="spread" score="-INFINITY"><resource_set id="s">

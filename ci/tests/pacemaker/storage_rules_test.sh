@@ -30,13 +30,17 @@ opposite_rule_is_refused() {
   grep 'contradicts.*web-with-storage' "$BASE/said"
 }
 drain_spares_guest_started_by_hand() {
+  local id
   on n1 virsh dumpxml --inactive app >"$FOLDER/cluster/app.xml"
   on n2 xvm stop app
-  on n2 virsh create --paused "$FOLDER/cluster/app.xml"
+  on n2 virsh create "$FOLDER/cluster/app.xml"
   answers 1 xvm drain n2 --allow-stop
   grep 'under app on n2: Pacemaker does not know' "$BASE/said"
-  on n2 virsh destroy app
+  answers 0 xvm adopt app
+  grep 'to keep it running: xvm start app' "$BASE/said"
+  id=$(on n2 virsh domid app)
   on n2 xvm start app
+  [[ $(on n2 virsh domid app) == "$id" ]]
 }
 # define_empty_guest NODE NAME DIRECTORY
 define_empty_guest() {
@@ -88,7 +92,12 @@ drain_spares_released_guest() {
 other_commands_spare_it() {
   refuses xvm rule add only storage n1 n3 --must --allow-stop
   on n2 xvm rule remove after legacy storage
-  on n2 xvm rule add after storage legacy --must
+  answers 1 xvm rule add after storage legacy --must
+  grep 'legacy has files or devices on storage' "$BASE/said"
+  on n2 cibadmin --create --scope constraints \
+    --xml-text "<rsc_order id='reversed' first='legacy' then='storage'/>"
+  answers 3 xvm check legacy
+  grep 'error: legacy: .*storage is ordered after it' "$BASE/said"
   answers 1 xvm restart legacy
   grep 'stop storage under' "$BASE/said"
   answers 1 xvm stop legacy
