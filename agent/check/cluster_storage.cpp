@@ -146,8 +146,7 @@ std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
       const auto commands = missing_rules(dependencies, one.guest.resource, storage.primitive);
       const std::string name = name_in_rules(storage.primitive);
       if (commands.empty() || !named.insert(name).second) continue;
-      if (is_tied(dependencies, dependencies.position_of(storage.primitive.attribute("id").value()),
-                  dependencies.position_of(one.guest.resource), node::Tie::order)) {
+      if (std::ranges::count(dependencies.with_later(one.guest.resource), storage.primitive) > 0) {
         findings.push_back(
             {Severity::error, one.guest.resource, "",
              fmt::format("it needs the resource {0}, but {0} is ordered after it, so "
@@ -193,10 +192,16 @@ std::vector<StoppedStorage> storage_stopped_on(const std::string& node, const Sc
     };
     if (std::ranges::none_of(goal.actions, stops_it)) continue;
     stopped.push_back({name_in_rules(storage.primitive), storage.paths});
-    for (const ScheduledAction& a : goal.actions) {
-      if (!a.is_blocked && is_tied(dependencies, dependencies.position_of(a.subject),
-                                   dependencies.position_of(id), node::Tie::order))
-        stopped.back().waits_for.insert(a.subject);
+    for (const pugi::xml_node later : dependencies.with_later(id)) {
+      const std::string user = later.attribute("id").value();
+      if (!is_tied(dependencies, dependencies.position_of(user), dependencies.position_of(id),
+                   node::Tie::order))
+        continue;
+      stopped.back().ordered_after.insert(user);
+      const auto acts = [&](const ScheduledAction& a) {
+        return a.subject == user && !a.is_blocked;
+      };
+      if (std::ranges::any_of(goal.actions, acts)) stopped.back().waits_for.insert(user);
     }
   }
   return stopped;

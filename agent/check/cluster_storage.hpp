@@ -34,6 +34,7 @@ struct StoppedStorage {
   std::string name{};  // as a rule would name the resource
   ProvidedPaths paths{};
   std::set<std::string> waits_for{};  // the resources that Pacemaker stops or migrates before it
+  std::set<std::string> ordered_after{};  // those too that are not active there, as far as it knows
 };
 
 std::vector<StoppedStorage> storage_stopped_on(const std::string& node, const Schedule& goal);

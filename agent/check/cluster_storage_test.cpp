@@ -68,7 +68,9 @@ TEST(ClusterStorage, MayBeTiedByAGroupOrFollowItsGuest) {
 TEST(ClusterStorage, MustNotStartAfterItsGuest) {
   for (const std::string& cib :
        {cib_with_storage("<group id='g'>" + (web_primitive + mounted_images()) + "</group>"),
-        cib_with_storage(cloned_images() + web_primitive, order_of("web", "storage"))}) {
+        cib_with_storage(cloned_images() + web_primitive, order_of("web", "storage")),
+        cib_with_storage(cloned_images() + web_primitive + "<primitive id='db' provider='ha-xvm'/>",
+                         order_of("web", "db") + order_of("db", "storage"))}) {
     EXPECT_THAT(
         find_missing_storage_rules(cib, {{.guest = {.resource = "web"}, .paths = {"/srv/vm/a"}}}),
         testing::ElementsAre(testing::Field(&CheckFinding::severity, Severity::error)));
@@ -124,6 +126,7 @@ TEST(ClusterStorage, IsStoppedOnlyWhereThePlanSaysSo) {
   EXPECT_TRUE(stopped[0].paths.include_any({"/boot/a", "/srv/vm/a"}));
   EXPECT_FALSE(stopped[0].paths.include_any({"/boot/a"}));
   EXPECT_EQ(stopped[0].waits_for, Names{});
+  EXPECT_EQ(stopped[0].ordered_after, Names{"web"});
   goal.actions.push_back({.subject = "web", .action = "migrate", .to = "n1", .from = "n2"});
   EXPECT_EQ(storage_stopped_on("n2", goal).at(0).waits_for, Names{"web"});
   goal.cib = cib_with_storage(cloned_images() + web_primitive);

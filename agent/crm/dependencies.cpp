@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 namespace xvm::agent {
 namespace {
@@ -128,6 +129,26 @@ class DependencyReader {
   std::map<std::string_view, Members> members_;  // by whatever a constraint may name
 };
 
+std::vector<pugi::xml_node> along_orders(const Dependencies& dependencies,
+                                         std::string_view resource, bool is_backwards) {
+  std::vector<std::size_t> open;
+  for (const pugi::xml_node own : dependencies.primitives_of(resource))
+    open.push_back(dependencies.position_of(own.attribute("id").value()));
+  std::set<std::size_t> seen;
+  std::vector<pugi::xml_node> reached;
+  while (!open.empty()) {
+    const std::size_t at = open.back();
+    open.pop_back();
+    if (!seen.insert(at).second) continue;
+    reached.push_back(dependencies.primitives[at]);
+    for (const node::Dependency& d : dependencies.all) {
+      if (d.tie == node::Tie::order && (is_backwards ? d.dependent : d.needed) == at)
+        open.push_back(is_backwards ? d.needed : d.dependent);
+    }
+  }
+  return reached;
+}
+
 }  // namespace
 
 std::size_t Dependencies::position_of(std::string_view resource) const {
@@ -137,6 +158,24 @@ std::size_t Dependencies::position_of(std::string_view resource) const {
 
 bool Dependencies::involve(std::string_view resource) const {
   return node::has_dependencies(all, position_of(resource));
+}
+
+std::vector<pugi::xml_node> Dependencies::primitives_of(std::string_view resource) const {
+  std::vector<pugi::xml_node> members;
+  for (const pugi::xml_node primitive : primitives) {
+    for (pugi::xml_node outer = primitive; outer.attribute("id"); outer = outer.parent()) {
+      if (resource == outer.attribute("id").value()) members.push_back(primitive);
+    }
+  }
+  return members;
+}
+
+std::vector<pugi::xml_node> Dependencies::with_earlier(std::string_view resource) const {
+  return along_orders(*this, resource, true);
+}
+
+std::vector<pugi::xml_node> Dependencies::with_later(std::string_view resource) const {
+  return along_orders(*this, resource, false);
 }
 
 bool Dependencies::awaits_clone(std::string_view resource, std::string_view node,

@@ -23,6 +23,11 @@ struct Dependencies {
   std::size_t position_of(std::string_view resource) const;
   // It needs a resource, or one needs it.
   bool involve(std::string_view resource) const;
+  // Of a primitive, group or clone.
+  std::vector<pugi::xml_node> primitives_of(std::string_view resource) const;
+  // Those, and all that start before or after them through any chain of orders.
+  std::vector<pugi::xml_node> with_earlier(std::string_view resource) const;
+  std::vector<pugi::xml_node> with_later(std::string_view resource) const;
   // It needs a clone that is not started on that node, as in standby or just after a boot.
   bool awaits_clone(std::string_view resource, std::string_view node,
                     const CrmStatus& status) const;

@@ -3,6 +3,7 @@
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/dependencies.hpp"
 
 #include <algorithm>
 
@@ -95,6 +96,17 @@ NamesByResource dependencies_in(const std::string& cib) {
   pugi::xml_document document;
   (void)pacemaker::load_cib(document, cib);
   return by_provider(pacemaker::configuration_of(document), add_dependencies, true);
+}
+
+bool follows_unknown_resource(pugi::xml_node configuration, const std::string& resource) {
+  const auto is_unknown = [&](pugi::xml_node earlier) {
+    std::vector<std::string> needed;
+    std::vector<std::string> provided;
+    add_dependencies(configuration, earlier, needed);
+    add_provisions(configuration, earlier, provided);
+    return !needed.empty() && provided.empty();
+  };
+  return std::ranges::any_of(read_dependencies(configuration).with_earlier(resource), is_unknown);
 }
 
 std::vector<std::string> floating_addresses(const std::string& cib) {

@@ -27,6 +27,23 @@ TEST(NeededResources, OnlyAResourceThatMovesWithTheGuestProvidesForIt) {
   EXPECT_THAT(provided["db"], ElementsAre("/b"));
 }
 
+TEST(NeededResources, MayBringAnythingUnlessTheyAreStorageAddressesOrClones) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<configuration><resources>
+    <group id="plain"><primitive id="fs" class="ocf" type="Filesystem"/>
+      <primitive id="ip" class="ocf" type="IPaddr2"/>
+      <primitive id="web" class="ocf" provider="ha-xvm"/>
+      <primitive id="proxy" class="systemd"/></group>
+    <group id="bridged"><primitive id="br" class="ocf" type="iface-bridge"/>
+      <primitive id="disk" class="ocf" type="Filesystem"/>
+      <primitive id="db" class="ocf" provider="ha-xvm"/></group>
+    <clone id="locks"><primitive id="dlm" class="ocf" type="controld"/></clone>
+    </resources><constraints><rsc_order first="locks" then="plain"/></constraints>
+    </configuration>)"));
+  EXPECT_FALSE(follows_unknown_resource(cib.first_child(), "web"));
+  EXPECT_TRUE(follows_unknown_resource(cib.first_child(), "db"));
+}
+
 TEST(NeededResources, AreOfAnyClassAndMayRunElsewhere) {
   auto needed = dependencies_in(R"(<cib><configuration><resources><primitive id="web"/>
     <primitive id="proxy" class="systemd"/><primitive id="nice" class="ocf"/>

@@ -225,12 +225,15 @@ TEST_F(OnTheTestDriver, StorageAndBridgesThatAreThereAreNoFault) {
 }
 
 TEST(NodeLacks, AreNamed) {
-  const auto lacks = lacks_here("test:///default", {.definition = R"(<domain type='test'>
+  const GuestTexts guest{.definition = R"(<domain type='test'>
     <name>web</name><devices>
       <disk type='file'><source file='/nonexistent/disk.img'/></disk>
       <disk type='file'><source file='/nonexistent/tools.iso' startupPolicy='optional'/></disk>
       <interface type='network'><source network='no-network'/></interface>
-    </devices></domain>)"});
+    </devices></domain>)"};
+  EXPECT_THAT(lacks_here("test:///default", guest, true),
+              testing::Optional(testing::ElementsAre("no active network no-network")));
+  const auto lacks = lacks_here("test:///default", guest);
   ASSERT_TRUE(lacks);
   EXPECT_THAT(*lacks,
               testing::ElementsAre("no /nonexistent/disk.img", "no active network no-network"));

@@ -19,6 +19,12 @@ namespace {
 
 bool is_program(const std::string& path) { return ::access(path.c_str(), X_OK) == 0; }
 
+bool is_storage_or_address(HostNeed::Kind kind) {
+  using enum HostNeed::Kind;
+  return kind == image || kind == file || kind == directory || kind == pool ||
+         kind == listen_address;
+}
+
 }  // namespace
 
 bool is_domain0(const std::string& root) {
@@ -94,8 +100,8 @@ std::vector<Lack> missing_resources(virConnectPtr node, const DefinitionFacts& n
   return found;
 }
 
-std::optional<std::vector<std::string>> lacks_here(const std::string& uri,
-                                                   const GuestTexts& guest) {
+std::optional<std::vector<std::string>> lacks_here(const std::string& uri, const GuestTexts& guest,
+                                                   bool storage_follows) {
   const DefinitionReading facts = read_definition(guest.definition);
   if (!facts) return std::nullopt;
   LibvirtConnection link({uri});
@@ -103,12 +109,15 @@ std::optional<std::vector<std::string>> lacks_here(const std::string& uri,
   if (!opened.lease) return std::nullopt;
   NodeProbe probe(opened.lease.get(), host_of_uri(uri));
   std::vector<std::string> found;
+  bool has_all = true;
   for (UnmetNeed& unmet : probe.unmet(needs_of(guest.definition, guest.live), facts->uuid)) {
     if (unmet.how == Shortfall::unknown || unmet.need.weight != HostNeed::Weight::required)
       continue;
-    found.push_back(std::move(unmet.text));
+    has_all = false;
+    if (!storage_follows || !is_storage_or_address(unmet.need.kind))
+      found.push_back(std::move(unmet.text));
   }
-  if (!found.empty()) return found;
+  if (!has_all) return found;
   const Called read = LibvirtHypervisor(LibvirtAddress{uri}).check_definition(guest.definition);
   if (read.outcome == CallOutcome::refused) found.push_back(read.detail);
   return found;

@@ -54,7 +54,9 @@ struct GuestTexts {
   std::string live{};  // of the running guest, with its backing chains; may be empty
 };
 
-// Of the node whose libvirt is at `uri`; nothing: it does not answer.
-std::optional<std::vector<std::string>> lacks_here(const std::string& uri, const GuestTexts& guest);
+// Of the node whose libvirt is at `uri`; nothing: it does not answer. `storage_follows`: other
+// resources will bring files, devices, pools and addresses there, so those do not count.
+std::optional<std::vector<std::string>> lacks_here(const std::string& uri, const GuestTexts& guest,
+                                                   bool storage_follows = false);
 
 }  // namespace xvm::agent

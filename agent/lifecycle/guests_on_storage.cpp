@@ -23,22 +23,18 @@ constexpr std::chrono::seconds listing_timeout{15};
 
 using StorageLosses = std::vector<StorageLoss>;
 
-std::optional<StorageLosses> losses_on(const std::string& node, const std::string& uri,
-                                       const Schedule& now,
-                                       const std::vector<StoppedStorage>& stopped) {
+StorageLosses losses_on(const std::string& node, const std::string& uri, const Schedule& now,
+                        const std::vector<StoppedStorage>& stopped) {
   GuestListing listing = running_guests(uri);
-  if (!listing.is_complete) return std::nullopt;
+  NodeGuests guests = with_resources(std::move(listing.guests), node, now);
+  guests.is_complete = listing.is_complete;
   const auto there = make_hypervisor(uri, uri != default_uri());
-  bool is_complete = true;
-  const auto paths_of = [&](const RunningGuest& guest) {
+  return losses_among(guests, stopped, [&](const RunningGuest& guest) {
     const GuestStorage storage = storage_of(guest.live_xml, *there);
-    is_complete &=
-        storage.unresolved.empty() || there->resolve(guest.name).outcome != CallOutcome::unknown;
-    return paths_in_use(needs_of(guest.live_xml, guest.live_xml), storage.written);
-  };
-  StorageLosses losses =
-      losses_among(with_resources(std::move(listing.guests), node, now), stopped, paths_of);
-  return is_complete ? std::optional(std::move(losses)) : std::nullopt;
+    return GuestPaths{
+        paths_in_use(needs_of(guest.live_xml, guest.live_xml), storage.written),
+        storage.unresolved.empty() || there->resolve(guest.name).outcome != CallOutcome::unknown};
+  });
 }
 
 // Pacemaker's status may not show where their guests are.
@@ -83,32 +79,39 @@ NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& 
     const auto found = resource_of(guest);
     if (found == managed.end()) {
       there.guests.push_back({std::move(guest)});
-    } else if (is_here(*found) || !in_transit.contains(found->resource)) {
-      there.guests.push_back({std::move(guest), found->resource, !is_here(*found)});
+      continue;
     }
+    KnownPlace place = KnownPlace::here;
+    if (!is_here(*found))
+      place = in_transit.contains(found->resource) ? KnownPlace::in_transit : KnownPlace::elsewhere;
+    there.guests.push_back({std::move(guest), found->resource, place});
   }
   return there;
 }
 
-StorageLosses losses_among(
-    const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
-    const std::function<std::vector<std::string>(const RunningGuest&)>& paths_of) {
+StorageLosses losses_among(const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
+                           const std::function<GuestPaths(const RunningGuest&)>& paths_of) {
   StorageLosses losses;
+  bool is_complete = there.is_complete;
   std::vector<std::string> unmatched = there.unidentified;
   for (const GuestOnNode& one : there.guests) {
-    std::optional<std::vector<std::string>> paths;
+    std::optional<GuestPaths> paths;
     const auto lost_as = [&](const std::string& resource) {
       return std::ranges::find_if(stopped, [&](const StoppedStorage& storage) {
-        if (!one.is_started_by_hand && storage.waits_for.contains(resource)) return false;
+        if (one.place == KnownPlace::here && storage.waits_for.contains(resource)) return false;
+        if (one.place == KnownPlace::in_transit && storage.ordered_after.contains(resource))
+          return false;
         if (!paths) paths = paths_of(one.guest);
-        return storage.paths.include_any(*paths);
+        is_complete &= paths->is_complete;
+        return storage.paths.include_any(paths->known);
       });
     };
     const auto lost = lost_as(one.resource);
     if (lost == stopped.end()) continue;
     StorageLoss loss{LossCause::unprotected, there.node, lost->name, one.guest.name, one.resource};
     if (!one.resource.empty()) {
-      loss.cause = one.is_started_by_hand ? LossCause::started_by_hand : LossCause::lacks_rules;
+      loss.cause =
+          one.place == KnownPlace::elsewhere ? LossCause::started_by_hand : LossCause::lacks_rules;
     } else if (!there.unidentified.empty()) {
       // Each of those resources accounts for one guest on the storage that waits for it.
       const auto own = std::ranges::find_if(
@@ -121,6 +124,7 @@ StorageLosses losses_among(
     }
     losses.push_back(std::move(loss));
   }
+  if (!is_complete) losses.push_back({LossCause::not_listed, there.node, stopped.front().name});
   return losses;
 }
 
@@ -155,7 +159,7 @@ FindStorageLosses storage_loss_finder(const std::string& state_folder) {
       if (goal.status.is_member(a.from) && std::ranges::none_of(now.actions, is_same))
         nodes.insert(a.from);
     }
-    std::vector<std::pair<StorageLoss, std::future<std::optional<StorageLosses>>>> asked;
+    std::vector<std::pair<StorageLoss, std::future<StorageLosses>>> asked;
     for (const std::string& node : nodes) {
       const std::vector<StoppedStorage> stopped = storage_stopped_on(node, goal);
       if (stopped.empty()) continue;
@@ -168,8 +172,8 @@ FindStorageLosses storage_loss_finder(const std::string& state_folder) {
     const auto end = std::chrono::steady_clock::now() + listing_timeout;
     StorageLosses all;
     for (auto& [unanswered, question] : asked) {
-      const auto losses = answer_by(question, end).value_or(std::nullopt);
-      std::ranges::copy(losses.value_or(StorageLosses{unanswered}), std::back_inserter(all));
+      std::ranges::copy(answer_by(question, end).value_or(StorageLosses{unanswered}),
+                        std::back_inserter(all));
     }
     return all;
   };

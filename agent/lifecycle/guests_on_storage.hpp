@@ -6,32 +6,46 @@
 #include "agent/hypervisor/node_probe.hpp"
 #include "agent/jobs/storage_loss.hpp"
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
 namespace xvm::agent {
 
+// Where Pacemaker has the resource of a guest that runs on a node.
+enum class KnownPlace : std::uint8_t {
+  here,
+  elsewhere,   // or nowhere: it was started by hand
+  in_transit,  // elsewhere, but a migration, a hold or a probe that is due may explain that
+};
+
 struct GuestOnNode {
   RunningGuest guest{};
   std::string resource{};  // of any agent; empty: none is known
-  bool is_started_by_hand = false;
+  KnownPlace place = KnownPlace::here;
 };
 
 struct NodeGuests {
   std::string node{};
   std::vector<GuestOnNode> guests{};
   std::vector<std::string> unidentified{};  // resources there, whose guests are not known
+  bool is_complete = true;
 };
 
-// Leaves out a guest that Pacemaker has elsewhere because of a migration, a hold or a probe that is
-// due. Blocks like identified_guests(), unless the CIB names all guests.
+// Blocks like identified_guests(), unless the CIB names all guests.
 NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& node,
                           const Schedule& cluster);
 
+struct GuestPaths {
+  std::vector<std::string> known{};
+  bool is_complete = true;
+};
+
 // Storage may hang, so `paths_of` is asked only about guests for which some storage does not wait.
+// If an answer is incomplete, LossCause::not_listed follows the losses that are known.
 std::vector<StorageLoss> losses_among(
     const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
-    const std::function<std::vector<std::string>(const RunningGuest&)>& paths_of);
+    const std::function<GuestPaths(const RunningGuest&)>& paths_of);
 
 // The default address serves where no protected guest has told another. Empty: peer_uri is none.
 std::string libvirt_uri_of(const std::string& node, const std::string& state_folder);

@@ -7,7 +7,7 @@ namespace xvm::agent {
 namespace {
 
 // The guests of n1 as "guest=resource", in a cluster with the one resource `web`. "!" marks one
-// that was started by hand, and "?" a resource whose guest is not known.
+// that was started by hand, "~" one in transit, and "?" a resource whose guest is not known.
 std::string matched_on_n1(const std::string& agent, const std::string& parameter,
                           const CrmResource& web = {.id = "web", .nodes = {"n1"}},
                           const std::set<std::string>& probed = {}, const std::string& meta = "") {
@@ -24,9 +24,11 @@ std::string matched_on_n1(const std::string& agent, const std::string& parameter
                                            {"build", "66666666-2222-3333-4444-555555555555"}},
                                           "n1", cluster);
   std::string text;
-  for (const GuestOnNode& one : there.guests)
-    text +=
-        fmt::format("{}={}{};", one.guest.name, one.resource, one.is_started_by_hand ? "!" : "");
+  for (const GuestOnNode& one : there.guests) {
+    text += fmt::format("{}={}{}{};", one.guest.name, one.resource,
+                        one.place == KnownPlace::elsewhere ? "!" : "",
+                        one.place == KnownPlace::in_transit ? "~" : "");
+  }
   for (const std::string& resource : there.unidentified) text += resource + "?";
   return text;
 }
@@ -47,12 +49,12 @@ TEST(GuestsOnNode, WereStartedByHandIfPacemakerHasThemElsewhereOrStopped) {
   EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web"}), "www=web!;build=;");
 }
 
-TEST(GuestsOnNode, DoNotIncludeOneThatPacemakerIsAboutToFind) {
-  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web"}, {"web"}), "build=;");
+TEST(GuestsOnNode, AreInTransitIfPacemakerIsAboutToFindThem) {
+  EXPECT_EQ(matched_on_n1(other_agent, config_of_www, {.id = "web"}, {"web"}), "www=web~;build=;");
   EXPECT_EQ(matched_on_n1("provider='ha-xvm' type='guest'", "name='domain' value='www'",
                           {.id = "web", .nodes = {"n2"}}, {},
                           "<nvpair id='web.xvm-stay' name='is-managed' value='Off'/>"),
-            "build=;");
+            "www=web~;build=;");
 }
 
 TEST(GuestsOnNode, MayEachBeThatOfAResourceWhichCannotBeRead) {
@@ -61,13 +63,17 @@ TEST(GuestsOnNode, MayEachBeThatOfAResourceWhichCannotBeRead) {
   EXPECT_EQ(matched_on_n1(other_agent, unreadable, {.id = "web", .nodes = {"n2"}}), "www=;build=;");
 }
 
-// The storage /srv waits for the resources `tied` and `other`. A guest's disk is its XML here.
+// The storage /srv waits for the resources `tied` and `other`; `away` has the order too. A guest's
+// disk is its XML here, and a guest without one is not described.
 std::vector<LossCause> causes_among(const std::vector<GuestOnNode>& guests,
-                                    const std::vector<std::string>& unidentified = {}) {
+                                    const std::vector<std::string>& unidentified = {},
+                                    bool is_complete = true) {
+  const StoppedStorage fs{"fs", {.roots = {"/srv"}}, {"tied", "other"}, {"tied", "other", "away"}};
+  const auto paths_of = [](const RunningGuest& guest) {
+    return GuestPaths{{guest.live_xml}, !guest.live_xml.empty()};
+  };
   std::vector<LossCause> causes;
-  for (const StorageLoss& loss :
-       losses_among({"n1", guests, unidentified}, {{"fs", {.roots = {"/srv"}}, {"tied", "other"}}},
-                    [](const RunningGuest& guest) { return std::vector{guest.live_xml}; }))
+  for (const auto& loss : losses_among({"n1", guests, unidentified, is_complete}, {fs}, paths_of))
     causes.push_back(loss.cause);
   return causes;
 }
@@ -75,9 +81,24 @@ std::vector<LossCause> causes_among(const std::vector<GuestOnNode>& guests,
 TEST(StorageLosses, HitEachGuestThatTheStorageDoesNotWaitFor) {
   const RunningGuest shared{"a", "", "/srv/a"};
   EXPECT_THAT(causes_among({{shared, "tied"}, {{"b", "", "/local/b"}}}), testing::IsEmpty());
-  EXPECT_THAT(causes_among({{shared}, {shared, "loose"}, {shared, "tied", true}}),
+  EXPECT_THAT(causes_among({{shared}, {shared, "loose"}, {shared, "tied", KnownPlace::elsewhere}}),
               testing::ElementsAre(LossCause::unprotected, LossCause::lacks_rules,
                                    LossCause::started_by_hand));
+}
+
+TEST(StorageLosses, HitAGuestInTransitThatLacksTheOrder) {
+  const RunningGuest shared{"a", "", "/srv/a"};
+  EXPECT_THAT(causes_among({{shared, "away", KnownPlace::in_transit}}), testing::IsEmpty());
+  EXPECT_THAT(causes_among({{shared, "loose", KnownPlace::in_transit}}),
+              testing::ElementsAre(LossCause::lacks_rules));
+}
+
+// --allow-stop overrides only the last.
+TEST(StorageLosses, ThatAreKnownOutlastAFailedCall) {
+  const GuestOnNode shared{{"a", "", "/srv/a"}};
+  const auto both = testing::ElementsAre(LossCause::unprotected, LossCause::not_listed);
+  EXPECT_THAT(causes_among({shared}, {}, false), both);
+  EXPECT_THAT(causes_among({{{"b", "", ""}}, shared}), both);
 }
 
 TEST(StorageLosses, SpareOneGuestForEachUnidentifiedResourceWithItsRules) {

@@ -304,7 +304,7 @@ NextCib with_release_begun(const std::string& cib, const Schedule& now,
   const auto refusal_of = [](const Schedule& then) {
     if (!then.trouble.empty()) return then.trouble;
     return "Pacemaker would then " + then.describe_actions() +
-           "; remove the rules that tie that to the guest (xvm rule), or disable it";
+           "; first remove the constraints that cause this (xvm rule lists them)";
   };
   for (const bool is_refreshed : {false, true}) {
     for (;;) {

@@ -25,11 +25,15 @@ namespace {
 
 // Why the target could not even boot the guest. `needs` includes what was hot-plugged.
 std::string lacks_of(Hypervisor& target, const std::string& target_uri, const Dumped& guest,
-                     const TargetNeeds& needs) {
+                     TargetNeeds needs, bool storage_follows = false) {
   const auto lacks = is_toolstack(target_uri)
                          ? std::nullopt
-                         : lacks_here(target_uri, {guest.definition, guest.live});
+                         : lacks_here(target_uri, {guest.definition, guest.live}, storage_follows);
   if (lacks && !lacks->empty()) return fmt::format("{}", fmt::join(*lacks, "; "));
+  if (storage_follows) {
+    needs.definition.paths.clear();
+    needs.definition.volumes.clear();
+  }
   const HomeAnswer home = target.could_boot(needs, {});
   return home.could_boot ? "" : home.detail;
 }
@@ -103,12 +107,12 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook, bool st
 
 std::string obstacle_on_target(const Prepared& p, const std::string& target) {
   const Resource& r = *p.resource;
-  // Other resources may bring the storage along, and a guest that never migrates needs no peer.
-  if (r.config.failover == FailoverType::normal || r.config.peer_uri == no_peer_uri ||
-      may_get_storage_from_pacemaker(r.name)) {
-    return {};
-  }
-  const auto ask = [p, target, migrates = migrates_under_pacemaker(r.name)]() -> std::string {
+  // A guest that never migrates needs no peer.
+  if (r.config.failover == FailoverType::normal || r.config.peer_uri == no_peer_uri) return {};
+  const bool storage_follows = may_get_storage_from_pacemaker(r.name);
+  if (storage_follows && may_get_anything_from_pacemaker(r.name)) return {};
+  const bool migrates = !storage_follows && migrates_under_pacemaker(r.name);
+  const auto ask = [p, target, migrates, storage_follows]() -> std::string {
     const Resource& resource = *p.resource;
     const NewestClaimFile newest =
         AdminFolder(resource.config.admin, resource.name).read_newest_claim();
@@ -125,7 +129,8 @@ std::string obstacle_on_target(const Prepared& p, const std::string& target) {
     const DomainKey key{record->uuid, {}};
     const NeedsAnswer needs = source->describe_needs(key);
     if (needs.outcome != CallOutcome::ok) return {};
-    return lacks_of(*nodes.at(to), nodes.uri_of(to), source->dump_definition(key), needs.needs);
+    return lacks_of(*nodes.at(to), nodes.uri_of(to), source->dump_definition(key), needs.needs,
+                    storage_follows);
   };
   return bounded(10'000, ask).value_or("");
 }

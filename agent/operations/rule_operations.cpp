@@ -1,6 +1,7 @@
 #include "agent/operations/rule_operations.hpp"
 
 #include "agent/crm/cib_edit.hpp"
+#include "agent/crm/dependencies.hpp"
 #include "agent/crm/rules.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/placement/free_room.hpp"
@@ -143,35 +144,55 @@ class RuleEditor {
   std::vector<Rule> present_;
 };
 
-// Whether the guest would lose files or devices if that resource stopped where the guest runs.
-bool runs_on_storage(const std::string& guest, const std::string& resource, const CibSnapshot& s,
-                     const FindStorageLosses& find_losses) {
-  const CrmResource* seen = s.schedule().status.resource(guest);
-  if (!find_losses || !s.guests().contains(guest) || seen == nullptr || seen->nodes.empty())
-    return false;
+// One of `users` that would lose files or devices if `resources` stopped where it runs.
+std::optional<StorageLoss> find_guest_on(const std::vector<pugi::xml_node>& resources,
+                                         const std::vector<pugi::xml_node>& users,
+                                         const CibSnapshot& s,
+                                         const FindStorageLosses& find_losses) {
   Schedule now = s.schedule();
   now.actions.clear();
-  Schedule stopped = now;
-  for (const CrmResource& r : now.status.resources) {
-    if (r.id == resource || std::ranges::count(r.groups, resource) > 0)
-      stopped.actions.push_back({.subject = r.id, .action = "stop", .from = seen->nodes.front()});
+  std::set<std::string> guests;
+  std::set<std::string> nodes;
+  for (const pugi::xml_node user : users) {
+    const CrmResource* seen = now.status.resource(user.attribute("id").value());
+    if (seen == nullptr || !seen->is_guest()) continue;
+    guests.insert(seen->id);
+    nodes.insert(seen->nodes.begin(), seen->nodes.end());
   }
-  return std::ranges::count(find_losses(now, stopped), guest, &StorageLoss::resource) > 0;
+  Schedule stopped = now;
+  for (const pugi::xml_node resource : resources) {
+    const std::string id = resource.attribute("id").value();
+    if (s.guests().contains(id)) continue;
+    for (const std::string& node : nodes)
+      stopped.actions.push_back({.subject = id, .action = "stop", .from = node});
+  }
+  if (!find_losses || stopped.actions.empty()) return std::nullopt;
+  for (StorageLoss& loss : find_losses(now, stopped)) {
+    if (guests.contains(loss.resource)) return std::move(loss);
+  }
+  return std::nullopt;
 }
 
 // Such a rule may change nothing today, but the guest could not start again.
 std::string objection_for_storage(const std::vector<Rule>& added, const CibSnapshot& s,
                                   const FindStorageLosses& find_losses) {
+  const Dependencies known = read_dependencies(s.cib().child("configuration"));
   for (const Rule& rule : added) {
-    if (rule.kind != RuleKind::after && rule.kind != RuleKind::apart) continue;
-    std::string guest = rule.partner;
-    std::string storage = rule.resource;
-    if (rule.kind == RuleKind::apart && s.guests().contains(storage)) std::swap(guest, storage);
-    if (s.guests().contains(storage) || !runs_on_storage(guest, storage, s, find_losses)) continue;
+    std::optional<StorageLoss> loss;
+    if (rule.kind == RuleKind::after) {
+      loss = find_guest_on(known.with_later(rule.resource), known.with_earlier(rule.partner), s,
+                           find_losses);
+    } else if (rule.kind == RuleKind::apart) {
+      const auto one = known.primitives_of(rule.resource);
+      const auto other = known.primitives_of(rule.partner);
+      loss = find_guest_on(one, other, s, find_losses);
+      if (!loss) loss = find_guest_on(other, one, s, find_losses);
+    }
+    if (!loss) continue;
     return fmt::format(
         "{0} has files or devices on {1}, so '{2}' would keep it from starting; nothing was "
         "changed. It needs 'after {0} {1} --must' and 'together {0} {1} --must'",
-        guest, storage, pacemaker::describe(rule));
+        loss->resource, loss->storage, pacemaker::describe(rule));
   }
   return {};
 }

@@ -52,6 +52,15 @@ TEST_F(RuleOperation, NeverSetsStorageAgainstAGuestOnIt) {
                                 RuleOrder{RuleKind::apart, {"web-rs", "fs"}}})
     EXPECT_THAT(add_rule(rule, order).error, HasSubstr("web-rs has files or devices on fs"));
   EXPECT_EQ(cluster.configuration(), before);
+  cluster.add_guest("db", "n2");
+  const RuleOrder halves[] = {{RuleKind::after, {"fs", "db"}, true},
+                              {RuleKind::after, {"db", "web-rs"}, true}};
+  for (const int first : {0, 1}) {
+    EXPECT_EQ(add_rule(halves[first], order).error, "");
+    EXPECT_THAT(add_rule(halves[1 - first], order).error,
+                HasSubstr("web-rs has files or devices on fs"));
+    EXPECT_EQ(remove_rule(halves[first], order).error, "");
+  }
   EXPECT_EQ(add_rule({RuleKind::after, {"web-rs", "fs"}, true}, order).error, "");
 }
 

@@ -406,4 +406,8 @@ bool may_get_storage_from_pacemaker(const std::string& resource) {
          cib->brings_storage_along(resource);
 }
 
+bool may_get_anything_from_pacemaker(const std::string& resource) {
+  return follows_unknown_resource(cib_snapshot()->configuration(), resource);
+}
+
 }  // namespace xvm::agent

@@ -46,5 +46,7 @@ bool migrates_under_pacemaker(const std::string& resource);
 
 // Whether its disks may appear on a node only when the guest is about to start there.
 bool may_get_storage_from_pacemaker(const std::string& resource);
+// The same of its bridges, devices and all else.
+bool may_get_anything_from_pacemaker(const std::string& resource);
 
 }  // namespace xvm::agent

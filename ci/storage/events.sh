@@ -57,8 +57,6 @@ repair() {
   ! under_gds || { settle n1 && return; }
   within "$PATIENCE_S" are_members || return
   [[ $ROW != drbd ]] || within "$PATIENCE_S" mirrors_are_whole || return
-  # VirtualDomain leaves a guest paused that an I/O error has paused.
-  for node in n1 n2; do on "$node" virsh -q resume "$THEIRS" >/dev/null 2>&1 || true; done
   on n1 crm_resource --quiet --cleanup && settle n1
 }
 
@@ -70,10 +68,20 @@ move() { # GUEST NODE
   on "$2" crm_resource --quiet --resource "$1" --clear
 }
 
+# VirtualDomain leaves a guest paused that an I/O error has paused, and the guest pauses again if it
+# is resumed before its host has the storage back.
+writes_when_resumed() {
+  local node
+  has_written "$@" && return
+  for node in n1 n2; do on "$node" virsh -q resume "$THEIRS" >/dev/null 2>&1 || true; done
+  return 1
+}
+
 # Sets HOME_NODE, where all guests write, and OTHER_NODE.
 gather() {
   local guest
-  for guest in "${GUESTS[@]}"; do within "$PATIENCE_S" has_written "$guest" "$(date +%s)"; done
+  within "$PATIENCE_S" has_written "$OURS" "$(date +%s)"
+  [[ ${#GUESTS[@]} == 1 ]] || within "$PATIENCE_S" writes_when_resumed "$THEIRS" "$(date +%s)"
   HOME_NODE=$(home_of "$OURS") OTHER_NODE=n1
   [[ $HOME_NODE != n1 ]] || OTHER_NODE=n2
   for guest in "${GUESTS[@]}"; do

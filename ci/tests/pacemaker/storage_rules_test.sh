@@ -42,12 +42,12 @@ drain_spares_guest_started_by_hand() {
   on n2 xvm start app
   [[ $(on n2 virsh domid app) == "$id" ]]
 }
-# define_empty_guest NODE NAME DIRECTORY
+# define_empty_guest NODE NAME DIRECTORY [DEVICE]
 define_empty_guest() {
   on "$1" qemu-img create -q -f qcow2 "$3/$2.qcow2" 1M
   on "$1" sh -ec "echo \"<domain type='qemu'><name>$2</name><memory>32768</memory>
     <os><type>hvm</type></os><devices><disk type='file'><driver type='qcow2'/><target dev='vda'/>
-    <source file='$3/$2.qcow2'/></disk></devices></domain>\" >/tmp/$2.xml
+    <source file='$3/$2.qcow2'/></disk>${4:-}</devices></domain>\" >/tmp/$2.xml
     virsh define /tmp/$2.xml"
 }
 guest_moves_with_its_own_storage() {
@@ -60,19 +60,37 @@ guest_moves_with_its_own_storage() {
     <nvpair id='own-options' name='options' value='bind'/></instance_attributes></primitive>"
   on n1 xvm rule add only own n1 --must
   on n1 timeout 120 crm_resource --wait
-  define_empty_guest n1 solo /srv/cluster/own
+  on n1 ip link add inner type bridge
+  define_empty_guest n1 solo /srv/cluster/own \
+    "<interface type='bridge'><source bridge='inner'/></interface>"
   on n1 virsh start solo
   on n1 xvm protect solo --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
   on n1 xvm set solo stop_grace=1
   on n1 xvm rule add after solo own --must
   on n1 xvm rule add together own solo --must
   on n1 xvm rule remove only own n1
+  answers 1 xvm migrate solo n3 --allow-reboot
+  grep 'to n3: no bridge inner; it stays' "$BASE/said"
+  on n3 ip link add inner type bridge
   answers 1 xvm migrate solo n3
   grep -e --allow-reboot "$BASE/said"
   answers 3 xvm migrate solo n3 --allow-reboot
   grep 'rebooted instead of migrated: its orders' "$BASE/said"
   on n3 virsh domstate solo | grep running
   fails on n1 mountpoint -q /srv/cluster/own
+}
+guest_moves_in_a_group() {
+  on n1 xvm stop solo
+  on n1 xvm rule remove after solo own
+  on n1 xvm rule remove together own solo
+  on n1 crm --force configure group pair own solo
+  on n1 xvm start solo
+  local to=n1
+  ! on n1 mountpoint -q /srv/cluster/own || to=n3
+  on n1 xvm status solo >"$BASE/said" || :
+  fails grep /srv/cluster/own "$BASE/said"
+  answers 3 xvm migrate solo "$to" --allow-reboot
+  on "$to" virsh domstate solo | grep running
   on n1 xvm stop solo
 }
 drain_spares_released_guest() {
@@ -174,6 +192,7 @@ check 'xvm check says nothing of guests that have their rules' tied_guests_are_n
 check 'a rule against the colocation with the storage is refused' opposite_rule_is_refused
 check 'a drain spares a protected guest that was started by hand' drain_spares_guest_started_by_hand
 check 'a guest moves with its own file system' guest_moves_with_its_own_storage
+check 'so it does in a group' guest_moves_in_a_group
 check 'a drain refuses to unmount the storage under a released guest' drain_spares_released_guest
 check 'so do a rule, a restart and a stop' other_commands_spare_it
 check 'a drain waits for a guest that was started meanwhile' drain_waits_for_late_guest
