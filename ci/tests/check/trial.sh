@@ -66,7 +66,14 @@ add_guest() {
     </constraints></configuration>"
 }
 PARAMETERS=()
-failures() { on n1 crm_mon -1 | grep -F "$GUEST"; }
+# The service may have cleared a failure already, and the journals go with the lab.
+failures() {
+  local node
+  on n1 crm_mon -1 | grep -F "$GUEST"
+  for node in n1 n2; do
+    on "$node" journalctl --no-pager --identifier ha-xvm --grep "$GUEST" --lines 15 || true
+  done
+}
 await_home() {
   settled
   is "$GUEST" n1 running || { failures && return 1; }
