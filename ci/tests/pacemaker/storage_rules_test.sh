@@ -88,10 +88,29 @@ guest_moves_in_a_group() {
   local to=n1
   ! on n1 mountpoint -q /srv/cluster/own || to=n3
   on n1 xvm status solo >"$BASE/said" || :
+  grep '^solo .* runs on' "$BASE/said"
   fails grep /srv/cluster/own "$BASE/said"
   answers 3 xvm migrate solo "$to" --allow-reboot
   on "$to" virsh domstate solo | grep running
   on n1 xvm stop solo
+}
+guest_that_never_migrates_is_kept() {
+  local id
+  on n1 ip link add lonely type bridge
+  define_empty_guest n1 fixed /srv/cluster/images \
+    "<interface type='bridge'><source bridge='lonely'/></interface>"
+  on n1 virsh start fixed
+  on n1 xvm protect fixed --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
+  on n1 xvm set fixed stop_grace=1
+  on n1 xvm rule add after fixed storage --must
+  on n1 xvm rule add together fixed storage --must
+  on n1 crm_resource --resource fixed --meta --set-parameter allow-migrate --parameter-value false
+  on n1 timeout 120 crm_resource --wait
+  id=$(on n1 virsh domid fixed)
+  answers 1 xvm migrate fixed n3 --allow-reboot
+  grep 'to n3: no bridge lonely; it stays' "$BASE/said"
+  [[ $(on n1 virsh domid fixed) == "$id" ]]
+  on n1 xvm stop fixed
 }
 drain_spares_released_guest() {
   on n2 xvm release replica
@@ -193,6 +212,8 @@ check 'a rule against the colocation with the storage is refused' opposite_rule_
 check 'a drain spares a protected guest that was started by hand' drain_spares_guest_started_by_hand
 check 'a guest moves with its own file system' guest_moves_with_its_own_storage
 check 'so it does in a group' guest_moves_in_a_group
+check 'a guest that never migrates is not sent to a node without its bridge' \
+  guest_that_never_migrates_is_kept
 check 'a drain refuses to unmount the storage under a released guest' drain_spares_released_guest
 check 'so do a rule, a restart and a stop' other_commands_spare_it
 check 'a drain waits for a guest that was started meanwhile' drain_waits_for_late_guest
