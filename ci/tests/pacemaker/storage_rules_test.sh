@@ -59,6 +59,7 @@ guest_moves_with_its_own_storage() {
     <nvpair id='own-fstype' name='fstype' value='none'/>
     <nvpair id='own-options' name='options' value='bind'/></instance_attributes></primitive>"
   on n1 xvm rule add only own n1 --must
+  within 120 on n1 mountpoint -q /srv/cluster/own # or the mount would hide the new disk
   on n1 timeout 120 crm_resource --wait
   on n1 ip link add inner type bridge
   define_empty_guest n1 solo /srv/cluster/own \
