@@ -10,16 +10,27 @@ namespace {
 using Names = std::set<std::string_view>;
 using Rules = std::vector<const Rule*>;
 
-// With itself. An order leads only to what starts earlier.
+struct Cluster {
+  Names nodes;
+  Names clones;
+};
+
+// With itself. An order leads only to what starts earlier. A colocation leads to a clone but not
+// through it: two guests that run with a clone may each have an instance of their own.
 template <class Counts>
-Names reached_from(std::string_view resource, const Rules& rules, const Counts& counts) {
+Names reached_from(std::string_view resource, const Rules& rules, const Names& clones,
+                   const Counts& counts) {
   Names reached{resource};
+  const auto leads_on = [&](std::string_view from, const Rule& rule) {
+    return reached.contains(from) &&
+           (rule.kind == RuleKind::after || from == resource || !clones.contains(from));
+  };
   for (std::size_t before = 0; before != reached.size();) {
     before = reached.size();
     for (const Rule* rule : rules) {
       if (!rule->has_partner() || !counts(*rule)) continue;
-      if (reached.contains(rule->resource)) reached.insert(rule->partner);
-      if (rule->kind != RuleKind::after && reached.contains(rule->partner))
+      if (leads_on(rule->resource, *rule)) reached.insert(rule->partner);
+      if (rule->kind != RuleKind::after && leads_on(rule->partner, *rule))
         reached.insert(rule->resource);
     }
   }
@@ -30,10 +41,13 @@ bool lists(const Rule& rule, std::string_view node) {
   return std::ranges::count(rule.nodes, node) > 0;
 }
 
-Names allowed_nodes(std::string_view resource, const Rules& rules, Names nodes) {
-  const Names company = reached_from(resource, rules, [](const Rule& rule) {
-    return rule.kind == RuleKind::together && rule.is_mandatory;
+Names allowed_nodes(std::string_view resource, const Rules& rules, const Cluster& cluster) {
+  // A clone also runs where its guests may not.
+  const Names company = reached_from(resource, rules, cluster.clones, [&](const Rule& rule) {
+    return rule.kind == RuleKind::together && rule.is_mandatory &&
+           !cluster.clones.contains(resource);
   });
+  Names nodes = cluster.nodes;
   for (const Rule* rule : rules) {
     if (!rule->is_mandatory || !company.contains(rule->resource)) continue;
     std::erase_if(nodes, [&](std::string_view node) {
@@ -43,46 +57,24 @@ Names allowed_nodes(std::string_view resource, const Rules& rules, Names nodes) 
   return nodes;
 }
 
-bool can_be_met(const Rule& rule, const Rules& rules, const Names& nodes) {
+bool can_be_met(const Rule& rule, const Rules& rules, const Cluster& cluster) {
   const auto leads_back_by = [&](RuleKind kind) {
-    return reached_from(rule.partner, rules, [&](const Rule& one) { return one.kind == kind; })
-        .contains(rule.resource);
+    const auto counts = [&](const Rule& one) { return one.kind == kind; };
+    return reached_from(rule.partner, rules, cluster.clones, counts).contains(rule.resource);
   };
   if (rule.kind == RuleKind::after) return !leads_back_by(RuleKind::after);
-  const Names own = allowed_nodes(rule.resource, rules, nodes);
+  const Names own = allowed_nodes(rule.resource, rules, cluster);
   switch (rule.kind) {
     case RuleKind::apart:
       return !leads_back_by(RuleKind::together) &&
-             (own.size() != 1 || own != allowed_nodes(rule.partner, rules, nodes));
-    case RuleKind::together: return !allowed_nodes(rule.partner, rules, own).empty();
+             (own.size() != 1 || own != allowed_nodes(rule.partner, rules, cluster));
+    case RuleKind::together:
+      return !allowed_nodes(rule.partner, rules, {own, cluster.clones}).empty();
     case RuleKind::prefer:
     case RuleKind::only:
       return std::ranges::any_of(own, [&](std::string_view node) { return lists(rule, node); });
     default: return !own.empty();
   }
-}
-
-// A clone is on several nodes. Only for resources that run together is it in one place, so its
-// colocations with any others say nothing about `added`.
-Rules comparable_with(const Rule& added, const std::vector<Rule>& present,
-                      const std::set<std::string>& clones) {
-  const auto names_clone = [&](const Rule& rule) {
-    return clones.contains(rule.resource) || clones.contains(rule.partner);
-  };
-  Rules rules{&added};
-  for (const Rule& rule : present) rules.push_back(&rule);
-  const std::string& own = clones.contains(added.resource) ? added.partner : added.resource;
-  const Names company = reached_from(own, rules, [&](const Rule& rule) {
-    return rule.kind == RuleKind::together && !names_clone(rule);
-  });
-  std::erase_if(rules, [&](const Rule* rule) {
-    if (rule == &added) return true;
-    if (rule->kind == RuleKind::after || !names_clone(*rule)) return false;
-    if (clones.contains(own)) return !rule->is_about(own) || !rule->is_about(added.resource);
-    return !rule->has_partner() ||
-           !(company.contains(rule->resource) || company.contains(rule->partner));
-  });
-  return rules;
 }
 
 }  // namespace
@@ -105,8 +97,12 @@ bool forbids(const Rule& rule, const std::string& node, const Places& places) {
 std::vector<Rule> clashes_with(const Rule& added, const std::vector<Rule>& present,
                                const std::vector<std::string>& nodes,
                                const std::set<std::string>& clones) {
-  const Names all(nodes.begin(), nodes.end());
-  const Rules before = comparable_with(added, present, clones);
+  const Cluster all{{nodes.begin(), nodes.end()}, {clones.begin(), clones.end()}};
+  Rules before;
+  for (const Rule& rule : present) {
+    // A clone's location constraint may be about one of its roles only.
+    if (rule.has_partner() || !clones.contains(rule.resource)) before.push_back(&rule);
+  }
   Rules rules = before;
   rules.push_back(&added);
   // One that could not be met before is not the fault of this one.

@@ -41,6 +41,35 @@ TEST(Rules, WithACloneClashOnlyAmongResourcesThatRunTogether) {
   EXPECT_EQ(clashing_ids({"", apart, true, "d", "fs"}, present), "");
   EXPECT_EQ(clashing_ids({"", only, true, "a", "", {"n2"}}, present), "");
   EXPECT_EQ(clashing_ids({"", prefer, false, "fs", "", {"n3"}}, present), "");
+  EXPECT_EQ(clashing_ids({"", together, true, "a", "d"},
+                         {{"1", together, true, "a", "fs"}, {"2", apart, true, "d", "fs"}}),
+            "12");
+  EXPECT_EQ(clashing_ids({"", together, true, "b", "fs"},
+                         {{"1", together, true, "a", "fs"}, {"2", apart, true, "a", "b"}}),
+            "");
+}
+
+TEST(Rules, ThatTieGuestsToOneCloneChangeNoVerdictAboutThem) {
+  std::vector<Rule> all;
+  for (const bool must : {false, true}) {
+    for (const std::string one : {"a", "b", "c"}) {
+      for (const RuleKind kind : {prefer, only, avoid}) {
+        for (const char* node : {"n1", "n2"}) all.push_back({"", kind, must, one, "", {node}});
+      }
+      for (const RuleKind kind : {apart, together, after}) {
+        for (const std::string other : {"a", "b", "c"}) {
+          if (other != one) all.push_back({"", kind, must, one, other});
+        }
+      }
+    }
+  }
+  for (Rule present : all) {
+    present.id = "1";
+    std::vector<Rule> tied{present};
+    for (const char* guest : {"a", "b", "c"}) tied.push_back({"2", together, true, guest, "fs"});
+    for (const Rule& added : all)
+      ASSERT_EQ(clashing_ids(added, tied), clashing_ids(added, {present}));
+  }
 }
 
 TEST(Rules, ThatClashAlreadyRefuseNoOther) {
