@@ -44,7 +44,8 @@ foreach(release d19b69ff d7e03576 aeb35f6)
 endforeach()
 xvm_pacemaker_script_test(typical_upgrade 3600 ci/tests/pacemaker/typical_steps.sh
   ci/tests/pacemaker/released_package.sh)
-xvm_pacemaker_script_test(everyday 4200 docs/manual/hosts.md ci/install)
+xvm_pacemaker_script_test(everyday 4200 ci/tests/pacemaker/typical_steps.sh docs/manual/hosts.md
+  ci/install)
 xvm_pacemaker_script_test(heartbeat 900)
 xvm_pacemaker_script_test(held_guest 1800)
 xvm_pacemaker_script_test(history 1200)

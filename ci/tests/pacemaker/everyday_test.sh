@@ -6,17 +6,13 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 LAB=${XVM_TEST_LAB:-everyday}
-lab() { ci/lab --lab "$LAB" "$@"; }
-on() { lab shell "$@"; }
-BASE=$(mktemp -d)
-POLL_S=1
-# shellcheck source=ci/nodes/checks.sh
-. ci/nodes/checks.sh
-
+export XVM_LAB_SLOW_COPIES=yes # on a busy machine, every copy takes several passes
 command -v ansible-playbook >/dev/null || ci/install --ansible
-down_at_the_end lab down
-lab up --typical "$@" || exit
+# shellcheck source=ci/tests/pacemaker/typical_steps.sh
+. ci/tests/pacemaker/typical_steps.sh
+POLL_S=1
 
+# These checks look right after a command, while the console on the node before is still fresh.
 place() { lab status | awk -v guest="$1" '$0 ~ " " guest " running" { printf "%s", $1 }'; }
 boot() { lab status | sed -nE "s/.* $1 running \(boot ([0-9a-f]{8}),.*/\1/p"; }
 has_booted() { [[ -n $(boot "$1") ]]; }
@@ -45,27 +41,18 @@ on_migrations() {
     on "$1" sh -c 'mkdir -p /etc/libvirt/hooks; cd /etc/libvirt/hooks; cat >qemu; chmod +x qemu'
   on "$1" systemctl restart libvirtd
 }
-refuse_migrations() { for node in "$@"; do lab migrations "$node" refused; done; }
-accept_migrations() { for node in "$@"; do lab migrations "$node" accepted; done; }
 
 boots_of() { for guest in "$@"; do within 120 has_booted "$guest" && boot "$guest"; done; }
-has_storage() { on "$1" mountpoint /srv/cluster/images; }
-has_address() { on "$1" ip -brief address | grep -F .100/; }
-in_logs() { cat "$(lab folder)"/nodes/*/cluster-log/pacemaker.log | grep -aE "$@"; }
 # crm_resource --wait does not end while a hold blocks an action.
 is_at_rest() {
-  local transitions
-  transitions=$(in_logs -c 'Calculated transition')
-  sleep 10
-  on n1 crmadmin --status "$(on n1 crmadmin --quiet --dc_lookup)" | grep S_IDLE &&
-    [[ $(in_logs -c 'Calculated transition') == "$transitions" ]]
+  rests && on n1 crmadmin --status "$(on n1 crmadmin --quiet --dc_lookup)" | grep S_IDLE
 }
 
 # keeps_what_guests_need COMMAND...: it drains n1, and no other node takes a guest.
 keeps_what_guests_need() {
   local before web began=$SECONDS
   before=$(boots_of db app replica legacy) web=$(boots_of web)
-  refuse_migrations n2 n3
+  migrations refused n2 n3
   "$@"
   if [[ $1 == ends ]]; then fails is_held; else within 60 is_held; fi
   within 120 is_at_rest
@@ -73,12 +60,12 @@ keeps_what_guests_need() {
   # web must not be kept without its address. If that takes a reboot, the history says so.
   [[ $(boots_of web) == "$web" ]] ||
     on n1 xvm history web --since "$((SECONDS - began))s" | grep 'could not be kept'
-  within 60 has_address "$(place web)"
-  has_storage n1
-  accept_migrations n2 n3
+  within 60 has_address
+  is_mounted n1
+  migrations accepted n2 n3
   ends 0 'safe to reboot' n1 drain n1
-  within 60 fails has_storage n1
-  within 60 has_address "$(place web)"
+  within 60 fails is_mounted n1
+  within 60 has_address
   on n1 xvm undrain n1
   gather_on n1
   same "$(boots_of db app replica legacy)" "$before"
@@ -94,7 +81,7 @@ reboots_only_when_allowed() {
   ends 1 'n3 is in standby' n1 migrate web n3
   ends 1 'in standby' n1 migrate web n3 --dry-run
   on n1 xvm undrain n3 --stay
-  has_storage n3
+  is_mounted n3
   lab witness legacy
   is_well
 }
@@ -115,7 +102,7 @@ stops_the_slow_guests() {
   ends 0 'replica: stopped' n1 stop replica
   ends 0 'legacy: stopped' n1 stop legacy
 }
-did_no_harm() { fails in_logs 'sending signal.*qemu-system|will be fenced: .* failed there'; }
+did_no_harm() { fails logged 'sending signal.*qemu-system|will be fenced: .* failed there'; }
 
 stops_and_starts() {
   ends 0 'would stop web' n2 stop web --dry-run
@@ -210,7 +197,7 @@ stays_after_a_refusal() {
   local before
   gather_on n1
   before=$(boots)
-  refuse_migrations n3
+  migrations refused n3
   ends 1 'web keeps running on n1' n2 migrate web n3
   is_well
   on n2 crm_resource --resource web --move --node n3
@@ -256,9 +243,9 @@ tries_all_nodes_again() {
   local before open
   before=$(boots)
   for open in n3 n2; do
-    refuse_migrations n2 n3
+    migrations refused n2 n3
     ends 3 'NOT safe to reboot' n1 drain n1
-    accept_migrations "$open"
+    migrations accepted "$open"
     on n1 systemctl stop ha-xvm
     ends 0 'safe to reboot' n1 drain n1
     on n1 systemctl start ha-xvm
