@@ -50,6 +50,15 @@ define_empty_guest() {
     <source file='$3/$2.qcow2'/></disk>${4:-}</devices></domain>\" >/tmp/$2.xml
     virsh define /tmp/$2.xml"
 }
+# It runs on n1, on a bridge that no other node has.
+protect_bridged_guest() { # GUEST FOLDER BRIDGE STORAGE
+  on n1 ip link add "$3" type bridge
+  define_empty_guest n1 "$1" "$2" "<interface type='bridge'><source bridge='$3'/></interface>"
+  on n1 virsh start "$1"
+  on n1 xvm protect "$1" --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
+  on n1 xvm set "$1" stop_grace=1
+  on n1 xvm rule add after "$1" "$4" --must
+}
 guest_moves_with_its_own_storage() {
   mkdir -p "$FOLDER/cluster/own"
   on n1 cibadmin --create --scope resources --xml-text "<primitive id='own' class='ocf'
@@ -61,13 +70,7 @@ guest_moves_with_its_own_storage() {
   on n1 xvm rule add only own n1 --must
   within 120 on n1 mountpoint -q /srv/cluster/own # or the mount would hide the new disk
   on n1 timeout 120 crm_resource --wait
-  on n1 ip link add inner type bridge
-  define_empty_guest n1 solo /srv/cluster/own \
-    "<interface type='bridge'><source bridge='inner'/></interface>"
-  on n1 virsh start solo
-  on n1 xvm protect solo --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
-  on n1 xvm set solo stop_grace=1
-  on n1 xvm rule add after solo own --must
+  protect_bridged_guest solo /srv/cluster/own inner own
   on n1 xvm rule add together own solo --must
   on n1 xvm rule remove only own n1
   answers 1 xvm migrate solo n3 --allow-reboot
@@ -97,13 +100,7 @@ guest_moves_in_a_group() {
 }
 guest_that_never_migrates_is_kept() {
   local id
-  on n1 ip link add lonely type bridge
-  define_empty_guest n1 fixed /srv/cluster/images \
-    "<interface type='bridge'><source bridge='lonely'/></interface>"
-  on n1 virsh start fixed
-  on n1 xvm protect fixed --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
-  on n1 xvm set fixed stop_grace=1
-  on n1 xvm rule add after fixed storage --must
+  protect_bridged_guest fixed /srv/cluster/images lonely storage
   on n1 xvm rule add together fixed storage --must
   on n1 crm_resource --resource fixed --meta --set-parameter allow-migrate --parameter-value false
   on n1 timeout 120 crm_resource --wait
