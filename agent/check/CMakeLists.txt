@@ -21,6 +21,7 @@ xvm_room(agent_check
     second_writers.cpp
     service_inquiry.cpp
     storage_round.cpp
+    symbolic_links.cpp
     unnoticed_failures.cpp
   LINKS xvm_agent_certificates xvm_agent_rehearsal xvm_agent_status GnuTLS::GnuTLS)
 
@@ -38,4 +39,5 @@ xvm_test(agent_check_test
     unnoticed_failures_test.cpp
     report_text_test.cpp
     second_writers_test.cpp
+    symbolic_links_test.cpp
   LINKS xvm_agent_check)

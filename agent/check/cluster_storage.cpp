@@ -1,5 +1,6 @@
 #include "agent/check/cluster_storage.hpp"
 
+#include "agent/check/symbolic_links.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/dependencies.hpp"
@@ -123,8 +124,7 @@ std::vector<std::string> paths_in_use(const std::vector<HostNeed>& needs,
   }
   std::set<std::string> paths;
   for (std::string& path : disks) {
-    std::error_code unresolved;
-    paths.insert(std::filesystem::weakly_canonical(path, unresolved));
+    paths.insert(with_links_resolved(path));
     paths.insert(std::move(path));
   }
   return {paths.begin(), paths.end()};

@@ -79,6 +79,12 @@ struct Resolved {
   std::string detail;
 };
 
+struct ActiveDomains {
+  CallOutcome outcome = CallOutcome::unknown;
+  std::vector<DomainKey> keys{};
+  std::string detail{};
+};
+
 // The definition as libvirt would store it (also of an active domain), secrets included, and what
 // runs now (empty when the domain is off). Definitions may hold passwords: mode 0600.
 struct Dumped {
@@ -197,6 +203,8 @@ class Hypervisor {
   }
 
   virtual Resolved resolve(const std::string& name) = 0;
+  // Without Domain-0. Only Xen's toolstack answers; libvirt is asked through NodeProbe.
+  virtual ActiveDomains list_active() { return {}; }
   virtual Dumped dump_definition(const DomainKey& key) = 0;
   virtual ListedSnapshots list_snapshots(const DomainKey&) { return {CallOutcome::ok}; }
   // Adds the metadata that the domain lacks. This and the next may have done a part when they fail,

@@ -31,9 +31,16 @@ std::string cure_for(const StorageLoss& loss) {
 std::string words_of_loss(const StorageLoss& loss, bool takes_consent) {
   if (loss.cause == LossCause::not_listed) {
     return fmt::format(
-        "Pacemaker would stop {0} on {1}, where libvirt cannot be asked whether a guest needs it: "
-        "repair libvirt or run the command there{2}",
+        "Pacemaker would stop {0} on {1}, where the hypervisor cannot be asked whether a guest "
+        "needs it: repair the hypervisor or run the command there{2}",
         loss.storage, loss.node, takes_consent ? ", or risk such a guest with --allow-stop" : "");
+  }
+  if (loss.cause == LossCause::unknown_disks) {
+    return fmt::format(
+        "Pacemaker would stop {0} on {1}, and it is unknown whether {2} has files there, because "
+        "of a symbolic link on {1} or because Xen does not tell: run the command on {1}, or shut "
+        "that guest down{3}",
+        loss.storage, loss.node, loss.guest, takes_consent ? ", or risk it with --allow-stop" : "");
   }
   return fmt::format("Pacemaker would stop {} under {} on {}: {}", loss.storage, loss.guest,
                      loss.node, cure_for(loss));
@@ -45,8 +52,7 @@ std::string objection_to(const std::vector<StorageLoss>& losses,
                          std::optional<node::Consent> consent) {
   std::vector<const StorageLoss*> refused;
   for (const StorageLoss& loss : losses) {
-    if (!node::may_stop_storage(loss.cause != LossCause::not_listed,
-                                consent.value_or(node::Consent{})))
+    if (!node::may_stop_storage(loss.is_certain(), consent.value_or(node::Consent{})))
       refused.push_back(&loss);
   }
   if (refused.empty()) return {};

@@ -15,7 +15,8 @@ namespace xvm::agent {
 
 // Why Pacemaker would not wait for the guest.
 enum class LossCause : std::uint8_t {
-  not_listed,  // the node's libvirt does not tell whether there is a guest
+  not_listed,     // the node's hypervisor does not tell whether there is a guest
+  unknown_disks,  // there is one, but not whether its files are on the storage
   unprotected,
   lacks_rules,      // or is in maintenance
   started_by_hand,  // its resource is stopped, or on another node
@@ -28,6 +29,10 @@ struct StorageLoss {
   std::string storage{};  // the resource
   std::string guest{};
   std::string resource{};  // of that guest, if it has one
+
+  bool is_certain() const {
+    return cause != LossCause::not_listed && cause != LossCause::unknown_disks;
+  }
 };
 
 // Those that `goal` adds to what Pacemaker is doing anyway. Not set: nobody looks.

@@ -34,7 +34,10 @@ xvm_test(agent_lifecycle_test
     release_plan_test.cpp
     take_over_checks_test.cpp
     take_over_test.cpp
-  LINKS xvm_agent_lifecycle)
+  LINKS xvm_agent_lifecycle xvm_fakes_toolstack)
+target_compile_definitions(agent_lifecycle_test PRIVATE
+  FAKE_XEN="$<TARGET_FILE:fake-xen>" XVM_TOOLSTACK="$<TARGET_FILE:xvm_toolstack>")
+add_dependencies(agent_lifecycle_test fake-xen xvm_toolstack)
 
 xvm_test(agent_definition_commands_test SOURCES definition_command_test.cpp forget_command_test.cpp
   LINKS xvm_agent_lifecycle xvm_mock_hypervisor)

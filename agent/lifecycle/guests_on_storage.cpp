@@ -1,7 +1,9 @@
 #include "agent/lifecycle/guests_on_storage.hpp"
 
+#include "agent/check/symbolic_links.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/resource_history.hpp"
+#include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/managed_guests.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
@@ -9,7 +11,6 @@
 #include "agent/process/background_call.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/guest_status.hpp"
-#include "agent/storage/disk_writers.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 
@@ -25,15 +26,27 @@ using StorageLosses = std::vector<StorageLoss>;
 
 StorageLosses losses_on(const std::string& node, const std::string& uri, const Schedule& now,
                         const std::vector<StoppedStorage>& stopped) {
-  GuestListing listing = running_guests(uri);
+  const auto there = make_hypervisor(uri, uri != default_uri());
+  GuestListing listing = all_guests(uri, *there);
   NodeGuests guests = with_resources(std::move(listing.guests), node, now);
   guests.is_complete = listing.is_complete;
-  const auto there = make_hypervisor(uri, uri != default_uri());
-  return losses_among(guests, stopped, [&](const RunningGuest& guest) {
-    const GuestStorage storage = storage_of(guest.live_xml, *there);
-    return GuestPaths{
-        paths_in_use(needs_of(guest.live_xml, guest.live_xml), storage.written),
-        storage.unresolved.empty() || there->resolve(guest.name).outcome != CallOutcome::unknown};
+  LibvirtConnection libvirt({uri});
+  const auto resolves_alike = [&](const std::vector<std::string>& paths) {
+    if (host_of_uri(uri).empty()) return There::yes;
+    const ConnectionLease lease = is_qemu(uri) ? libvirt.open().lease : ConnectionLease();
+    return lease ? resolves_as_here(lease.get(), paths) : There::cannot_tell;
+  };
+  return losses_among(guests, stopped, [&](const GuestOnNode& one) {
+    const std::string& definition = one.guest.live_xml;
+    const GuestStorage storage = storage_of(definition, *there);
+    GuestPaths paths{paths_in_use(needs_of(definition, definition), storage.needed),
+                     storage.unresolved.empty() ||
+                         there->resolve(one.guest.name).outcome != CallOutcome::unknown};
+    // The paths of a resource's guest are meant to be the same on all nodes.
+    const There alike = resolves_alike(paths.known);
+    paths.may_lead_elsewhere = (is_xen(uri) && definition.empty()) || alike == There::no ||
+                               (alike == There::cannot_tell && one.resource.empty());
+    return paths;
   });
 }
 
@@ -53,6 +66,20 @@ std::set<std::string> resources_in_transit(const Schedule& cluster) {
 }
 
 }  // namespace
+
+GuestListing all_guests(const std::string& uri, Hypervisor& there) {
+  GuestListing listing = running_guests(uri);
+  const std::shared_ptr<Hypervisor> beside_libvirt = there.without_daemon();
+  Hypervisor* toolstack = is_toolstack(uri) ? &there : beside_libvirt.get();
+  if (toolstack == nullptr) return listing;
+  const ActiveDomains active = toolstack->list_active();
+  if (!beside_libvirt) listing.is_complete = active.outcome == CallOutcome::ok;
+  for (const DomainKey& key : active.keys) {
+    if (std::ranges::count(listing.guests, key.uuid, &RunningGuest::uuid) == 0)
+      listing.guests.push_back({key.name, key.uuid, toolstack->dump_definition(key).definition});
+  }
+  return listing;
+}
 
 NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& node,
                           const Schedule& cluster) {
@@ -90,21 +117,24 @@ NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& 
 }
 
 StorageLosses losses_among(const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
-                           const std::function<GuestPaths(const RunningGuest&)>& paths_of) {
+                           const std::function<GuestPaths(const GuestOnNode&)>& paths_of) {
   StorageLosses losses;
   bool is_complete = there.is_complete;
   std::vector<std::string> unmatched = there.unidentified;
   for (const GuestOnNode& one : there.guests) {
     std::optional<GuestPaths> paths;
     const auto lost_as = [&](const std::string& resource) {
-      return std::ranges::find_if(stopped, [&](const StoppedStorage& storage) {
-        if (one.place == KnownPlace::here && storage.waits_for.contains(resource)) return false;
-        if (one.place == KnownPlace::in_transit && storage.ordered_after.contains(resource))
-          return false;
-        if (!paths) paths = paths_of(one.guest);
+      auto doubtful = stopped.end();
+      for (auto storage = stopped.begin(); storage != stopped.end(); ++storage) {
+        if (one.place == KnownPlace::here && storage->waits_for.contains(resource)) continue;
+        if (one.place == KnownPlace::in_transit && storage->ordered_after.contains(resource))
+          continue;
+        if (!paths) paths = paths_of(one);
         is_complete &= paths->is_complete;
-        return storage.paths.include_any(paths->known);
-      });
+        if (storage->paths.include_any(paths->known)) return storage;
+        if (paths->may_lead_elsewhere) doubtful = storage;
+      }
+      return doubtful;
     };
     const auto lost = lost_as(one.resource);
     if (lost == stopped.end()) continue;
@@ -122,6 +152,7 @@ StorageLosses losses_among(const NodeGuests& there, const std::vector<StoppedSto
       }
       loss.cause = LossCause::unidentified;
     }
+    if (!lost->paths.include_any(paths->known)) loss.cause = LossCause::unknown_disks;
     losses.push_back(std::move(loss));
   }
   if (!is_complete) losses.push_back({LossCause::not_listed, there.node, stopped.front().name});
@@ -140,7 +171,8 @@ std::vector<std::string> unprotected_guests_on(const std::string& node, const Sc
   if (!cluster.status.is_member(node)) return {};
   const auto ask = [node, cluster, uri = libvirt_uri_of(node, state_folder)] {
     std::vector<std::string> names;
-    const NodeGuests there = with_resources(running_guests(uri).guests, node, cluster);
+    const NodeGuests there = with_resources(
+        all_guests(uri, *make_hypervisor(uri, uri != default_uri())).guests, node, cluster);
     for (const GuestOnNode& one : there.guests) {
       if (one.resource.empty() && there.unidentified.empty()) names.push_back(one.guest.name);
     }

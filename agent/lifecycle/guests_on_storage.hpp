@@ -5,6 +5,7 @@
 #include "agent/check/cluster_storage.hpp"
 #include "agent/hypervisor/node_probe.hpp"
 #include "agent/jobs/storage_loss.hpp"
+#include "agent/storage/disk_writers.hpp"
 
 #include <cstdint>
 #include <string>
@@ -32,6 +33,10 @@ struct NodeGuests {
   bool is_complete = true;
 };
 
+// Those of libvirt, and those of xl or xm if `uri` is theirs or this node is a Domain-0. The latter
+// have their xl configuration as `live_xml`, or nothing if ha-xvm did not start them.
+GuestListing all_guests(const std::string& uri, Hypervisor& there);
+
 // Blocks like identified_guests(), unless the CIB names all guests.
 NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& node,
                           const Schedule& cluster);
@@ -39,13 +44,14 @@ NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& 
 struct GuestPaths {
   std::vector<std::string> known{};
   bool is_complete = true;
+  bool may_lead_elsewhere = false;  // or the guest has no definition to read them from
 };
 
 // Storage may hang, so `paths_of` is asked only about guests for which some storage does not wait.
-// If an answer is incomplete, LossCause::not_listed follows the losses that are known.
+// If an answer is incomplete, LossCause::not_listed follows the other losses.
 std::vector<StorageLoss> losses_among(
     const NodeGuests& there, const std::vector<StoppedStorage>& stopped,
-    const std::function<GuestPaths(const RunningGuest&)>& paths_of);
+    const std::function<GuestPaths(const GuestOnNode&)>& paths_of);
 
 // The default address serves where no protected guest has told another. Empty: peer_uri is none.
 std::string libvirt_uri_of(const std::string& node, const std::string& state_folder);

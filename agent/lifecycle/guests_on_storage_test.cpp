@@ -1,5 +1,8 @@
 #include "agent/lifecycle/guests_on_storage.hpp"
 
+#include "agent/storage/guest_storage.hpp"
+#include "agent/xen/testing/fake_xen.hpp"
+
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
@@ -63,14 +66,36 @@ TEST(GuestsOnNode, MayEachBeThatOfAResourceWhichCannotBeRead) {
   EXPECT_EQ(matched_on_n1(other_agent, unreadable, {.id = "web", .nodes = {"n2"}}), "www=;build=;");
 }
 
+TEST(GuestsOnNode, IncludeThoseOfXl) {
+  const FakeXen xen;
+  const std::string uri = xen.peer_uri("n1", "n2");
+  const auto n2 = xen.peer_of("n1", "n2");
+  const DomainKey key{"11111111-2222-4333-8444-555555555555", "web"};
+  const std::string definition = definition_of_web("disk=['file:/srv/web.img,xvda,w']");
+  ASSERT_EQ(n2->define(key, definition).outcome, CallOutcome::ok);
+  ASSERT_EQ(n2->act(Verb::create, key).outcome, CallOutcome::ok);
+  std::ofstream(xen.at("n2") + "/build.cfg") << "name='build'\nmemory=64\n";
+  xen.type("n2", {"create", xen.at("n2") + "/build.cfg"});
+  const GuestListing listing = all_guests(uri, *n2);
+  EXPECT_TRUE(listing.is_complete);
+  ASSERT_EQ(listing.guests.size(), 2U);
+  EXPECT_THAT(storage_of(listing.guests[0].live_xml, *n2).needed,
+              testing::Contains("/srv/web.img"));
+  EXPECT_EQ(listing.guests[1].name, "build");
+  EXPECT_EQ(listing.guests[1].live_xml, "");
+  std::filesystem::remove(xen.at("n2") + "/xl");
+  EXPECT_FALSE(all_guests(uri, *n2).is_complete);
+}
+
 // The storage /srv waits for the resources `tied` and `other`; `away` has the order too. A guest's
 // disk is its XML here, and a guest without one is not described.
 std::vector<LossCause> causes_among(const std::vector<GuestOnNode>& guests,
                                     const std::vector<std::string>& unidentified = {},
                                     bool is_complete = true) {
   const StoppedStorage fs{"fs", {.roots = {"/srv"}}, {"tied", "other"}, {"tied", "other", "away"}};
-  const auto paths_of = [](const RunningGuest& guest) {
-    return GuestPaths{{guest.live_xml}, !guest.live_xml.empty()};
+  const auto paths_of = [](const GuestOnNode& one) {
+    const std::string& disk = one.guest.live_xml;
+    return GuestPaths{{disk}, !disk.empty(), disk.ends_with("link")};
   };
   std::vector<LossCause> causes;
   for (const auto& loss : losses_among({"n1", guests, unidentified, is_complete}, {fs}, paths_of))
@@ -99,6 +124,14 @@ TEST(StorageLosses, ThatAreKnownOutlastAFailedCall) {
   const auto both = testing::ElementsAre(LossCause::unprotected, LossCause::not_listed);
   EXPECT_THAT(causes_among({shared}, {}, false), both);
   EXPECT_THAT(causes_among({{{"b", "", ""}}, shared}), both);
+}
+
+TEST(StorageLosses, AreInDoubtIfAPathMayLeadToTheStorage) {
+  const RunningGuest linked{"a", "", "/local/link"};
+  EXPECT_THAT(causes_among({{linked, "tied"}}), testing::IsEmpty());
+  EXPECT_THAT(causes_among({{linked}, {linked, "loose"}, {{"b", "", "/srv/link"}}}),
+              testing::ElementsAre(LossCause::unknown_disks, LossCause::unknown_disks,
+                                   LossCause::unprotected));
 }
 
 TEST(StorageLosses, SpareOneGuestForEachUnidentifiedResourceWithItsRules) {

@@ -133,7 +133,7 @@ LeavePlan plan_leaving(const std::string& node, const std::vector<Situation>& al
 
 void add_storage_losses(const std::vector<StorageLoss>& losses, LeavePlan& plan) {
   for (const StorageLoss& loss : losses) {
-    if (loss.guest.empty()) continue;
+    if (!loss.is_certain()) continue;
     const std::string& name = loss.resource.empty() ? loss.guest : loss.resource;
     std::erase_if(plan.guests, [&](const LeavingGuest& g) { return g.resource == loss.resource; });
     plan.guests.push_back(

@@ -77,6 +77,16 @@ TEST_F(NodeOperation, NeedsConsentToStopStorageWhereLibvirtDoesNotAnswer) {
   EXPECT_THAT(drain_node(drain, order).summary, HasSubstr(": safe to reboot"));
 }
 
+TEST_F(NodeOperation, NeedsConsentToStopStorageThatAGuestMayUse) {
+  order.find_storage_losses = [](const Schedule&, const Schedule&) {
+    return std::vector<StorageLoss>{{LossCause::unknown_disks, "n1", "storage", "build"}};
+  };
+  DrainOrder drain = drain_of_n1(Leaving::moves);
+  EXPECT_THAT(drain_node(drain, order).error, HasSubstr("unknown whether build has files"));
+  drain.consent.stop = true;
+  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr(": safe to reboot"));
+}
+
 TEST_F(NodeOperation, KeepsAJoiningNodeFromStoppingOnlyIfAJobMayHaveBroughtAGuest) {
   cluster.run(R"(sed -i '/<node_state id="2"/s/join="member"/join="pending"/' cib)");
   order.timeout_s = 0;

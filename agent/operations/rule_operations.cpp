@@ -168,7 +168,7 @@ std::optional<StorageLoss> find_guest_on(const std::vector<pugi::xml_node>& reso
   }
   if (!find_losses || stopped.actions.empty()) return std::nullopt;
   for (StorageLoss& loss : find_losses(now, stopped)) {
-    if (guests.contains(loss.resource)) return std::move(loss);
+    if (loss.is_certain() && guests.contains(loss.resource)) return std::move(loss);
   }
   return std::nullopt;
 }

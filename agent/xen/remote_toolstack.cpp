@@ -192,6 +192,12 @@ Resolved RemoteToolstack::resolve(const std::string& name) {
   return read_or(reply.answer, Resolved{}, "resolve");
 }
 
+ActiveDomains RemoteToolstack::list_active() {
+  const Reply reply = ask({.call = "list", .key = {}});
+  if (reply.outcome != CallOutcome::ok) return {CallOutcome::unknown, {}, reply.detail};
+  return read_or(reply.answer, ActiveDomains{}, "list");
+}
+
 Dumped RemoteToolstack::dump_definition(const DomainKey& key) {
   const Reply reply = ask({.call = "dump", .key = key});
   if (reply.outcome != CallOutcome::ok) return {CallOutcome::unknown, {}, {}, reply.detail};

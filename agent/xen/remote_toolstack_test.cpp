@@ -46,6 +46,16 @@ TEST_F(OnAPeer, EveryQuestionIsAnsweredAsOnTheNodeItself) {
   EXPECT_EQ(peer->abort_job(web).outcome, CallOutcome::refused);
 }
 
+TEST_F(OnAPeer, TheActiveGuestsAreListed) {
+  EXPECT_EQ(peer->list_active().outcome, CallOutcome::ok);
+  EXPECT_THAT(peer->list_active().keys, testing::IsEmpty());
+  start();
+  EXPECT_THAT(peer->list_active().keys,
+              testing::ElementsAre(testing::Field(&DomainKey::uuid, web.uuid)));
+  const auto older = peer_with("echo \"xvm_toolstack: 'list' is no call\" >&2; exit 2");
+  EXPECT_EQ(older->list_active().outcome, CallOutcome::unknown);
+}
+
 TEST_F(OnAPeer, MigrationFactsTellThatAPvGuestIsCopiedSuspended) {
   start();
   EXPECT_FALSE(peer->migration_facts(web).copies_suspended);

@@ -66,6 +66,12 @@ struct Shape<Resolved> {
                                      Field{"detail"sv, &Resolved::detail}};
 };
 template <>
+struct Shape<ActiveDomains> {
+  static constexpr std::tuple fields{Field{"outcome"sv, &ActiveDomains::outcome},
+                                     Field{"keys"sv, &ActiveDomains::keys},
+                                     Field{"detail"sv, &ActiveDomains::detail}};
+};
+template <>
 struct Shape<TargetNeeds> {
   static constexpr std::tuple fields{
       Field{"key"sv, &TargetNeeds::key}, Field{"definition"sv, &TargetNeeds::definition},
@@ -183,6 +189,7 @@ Checked<Value, std::string> from_line(std::string_view line) {
 XVM_LINES_OF(Called)
 XVM_LINES_OF(Looked)
 XVM_LINES_OF(Resolved)
+XVM_LINES_OF(ActiveDomains)
 XVM_LINES_OF(Dumped)
 XVM_LINES_OF(TargetNeeds)
 XVM_LINES_OF(NeedsAnswer)
@@ -298,6 +305,7 @@ const std::map<std::string, Service>& calls() {
       {"needs", answering(&Node::describe_needs)},
       {"policy", answering(&Node::inspect_policy)},
       {"resolve", [](Node& node, const Given& g) { return answer_with(node.resolve(g.key.name)); }},
+      {"list", [](Node& node, const Given&) { return answer_with(node.list_active()); }},
       {"kept", [](Node& node, const Given& g) { return answer_with(node.kept_text(g.key.uuid)); }},
       {"forget",
        [](Node& node, const Given& g) { return answer_with(node.forget_text(g.key.uuid)); }},
@@ -322,7 +330,7 @@ Served serve(const ServeOrder& order, int input) {
     if (!is_plain_word(word))
       return wrong(fmt::format("'{}' contains unsupported characters", word));
   }
-  if (order.call != "resolve" && !is_uuid_text(order.words[0])) {
+  if (order.call != "resolve" && order.call != "list" && !is_uuid_text(order.words[0])) {
     return wrong(fmt::format("invalid UUID '{}'", order.words[0]));
   }
   ToolstackHypervisor node({.paths = order.paths});

@@ -5,7 +5,7 @@
 //   if (answer) puts(answer->c_str());
 //
 //   call      further word                         standard input
-//   observe, abort, idle, dump, needs, policy, resolve (the name twice)
+//   observe, abort, idle, dump, needs, policy, resolve (the name twice), list (any two words)
 //   define                                         the definition
 //   shutdown  either, power-button, guest-agent
 //   act       create, resume, destroy, undefine
@@ -30,8 +30,8 @@ namespace xvm::agent {
 //   std::string line = to_line(Called{CallOutcome::ok, ""});    // {"detail":"","outcome":"ok"}
 //   Checked<Called, std::string> back = from_line<Called>(line);
 
-// Of Called, Looked, Resolved, Dumped, TargetNeeds, NeedsAnswer, TargetAnswer, PolicyAnswer,
-// KeptText and MigrationOrder.
+// Of Called, Looked, Resolved, ActiveDomains, Dumped, TargetNeeds, NeedsAnswer, TargetAnswer,
+// PolicyAnswer, KeptText and MigrationOrder.
 template <class Value>
 std::string to_line(const Value& value);
 

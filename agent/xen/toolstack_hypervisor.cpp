@@ -168,6 +168,16 @@ Resolved ToolstackHypervisor::resolve(const std::string& name) {
   return {CallOutcome::refused, {}, fmt::format("domain '{}' not found", name)};
 }
 
+ActiveDomains ToolstackHypervisor::list_active() {
+  const Listing all = tools_.list();
+  if (!all.error.empty()) return {CallOutcome::unknown, {}, all.error};
+  ActiveDomains active{CallOutcome::ok};
+  for (const ListedDomain& domain : all.domains) {
+    if (!domain.is_domain0()) active.keys.push_back({domain.uuid, domain.plain_name()});
+  }
+  return active;
+}
+
 StoredFile ToolstackHypervisor::definition_of(const DomainKey& key, const Standing& now) const {
   if (!now.file.is_missing() || !now.domain) return now.file;
   if (!domain_file_.empty()) {

@@ -107,6 +107,7 @@ class ToolstackHypervisor final : public Hypervisor {
   Called abort_job(const DomainKey& key) override;
   Called job_idle(const DomainKey& key) override;
   Resolved resolve(const std::string& name) override;
+  ActiveDomains list_active() override;
   Dumped dump_definition(const DomainKey& key) override;
   NeedsAnswer describe_needs(const DomainKey& key) override;
   TargetAnswer check_target(const TargetNeeds& needs) override;

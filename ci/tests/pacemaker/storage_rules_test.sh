@@ -50,6 +50,27 @@ define_empty_guest() {
     <source file='$3/$2.qcow2'/></disk>${4:-}</devices></domain>\" >/tmp/$2.xml
     virsh define /tmp/$2.xml"
 }
+# The command is typed on n2, whose links lead elsewhere.
+guest_behind_a_link_is_spared() {
+  local node link
+  for node in n1 n2; do
+    on "$node" sh -ec 'mkdir /run/local; ln -s local /run/everywhere; ln -s local /run/differs'
+  done
+  on n1 sh -ec 'ln -sfn /srv/cluster/images /run/differs; ln -s /srv/cluster/images /run/lone'
+  define_empty_guest n1 linked /run/everywhere
+  on n1 virsh start --paused linked
+  answers 0 xvm drain n1 --dry-run --allow-reboot
+  grep 'linked is not protected' "$BASE/said"
+  on n1 sh -ec 'virsh destroy linked; virsh undefine linked; rm /run/local/linked.qcow2'
+  for link in lone differs; do
+    define_empty_guest n1 linked "/run/$link"
+    on n1 virsh start --paused linked
+    answers 1 xvm rule add only storage n2 n3 --must --allow-reboot
+    grep 'unknown whether linked has files' "$BASE/said"
+    is_mounted n1
+    on n1 sh -ec 'virsh destroy linked; virsh undefine linked'
+  done
+}
 # It runs on n1, on a bridge that no other node has.
 protect_bridged_guest() { # GUEST FOLDER BRIDGE STORAGE
   on n1 ip link add "$3" type bridge
@@ -119,7 +140,7 @@ drain_spares_released_guest() {
   grep '^replica .*stops storage under it' "$BASE/said"
   on n2 systemctl stop 'libvirtd*'
   answers 1 xvm drain n2
-  grep 'libvirt cannot be asked' "$BASE/said"
+  grep 'hypervisor cannot be asked' "$BASE/said"
   on n2 systemctl start --all 'libvirtd*'
   is_mounted n2
   is_kept_on replica n2
@@ -208,6 +229,7 @@ drain_spares_guest_of_other_agent() {
 check 'xvm check says nothing of guests that have their rules' tied_guests_are_not_named
 check 'a rule against the colocation with the storage is refused' opposite_rule_is_refused
 check 'a drain spares a protected guest that was started by hand' drain_spares_guest_started_by_hand
+check 'a rule spares a guest whose link to the storage is on one node' guest_behind_a_link_is_spared
 check 'a guest moves with its own file system' guest_moves_with_its_own_storage
 check 'so it does in a group' guest_moves_in_a_group
 check 'a guest that never migrates is not sent to a node without its bridge' \
