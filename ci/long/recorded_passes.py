@@ -41,4 +41,7 @@ def update(passes: dict[str, RecordedPass | None]) -> None:
     """None removes a test's line."""
     lines = [f"{name:42} {one.inputs} {one.date} {one.seconds:5} {one.failures}"
              for name, one in sorted((read() | passes).items()) if one]
-    FILE.write_text("\n".join([HEADER, *lines, ""]), "utf-8")
+    # Written in place, the file is left empty by a signal, and hours of tests are forgotten.
+    new = FILE.with_suffix(".new")
+    new.write_text("\n".join([HEADER, *lines, ""]), "utf-8")
+    new.replace(FILE)
