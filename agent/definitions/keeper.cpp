@@ -73,6 +73,7 @@ class Keeping {
   Saved store(const Ruling& r, Method method) {
     if (!r.current.exists()) return {.seen = look().seen, .trouble = t_.trouble};
     StoredVersion stored{r.current, content_of(r)};
+    if (r.drops_edit) keep_dropped_edit();
     if (r.restores_snapshots) restore_snapshots(r, stored);
     const Delivered d = deliver(p_, t_.census, stored, r.is_change, std::move(lock_));
     if (!d.where.is_in_directory) t_.add_trouble(d.trouble);
@@ -81,6 +82,7 @@ class Keeping {
             .follows_guest = is_active(look().seen) && r.from == node_,
             .is_change = r.is_change,
             .is_current = has_current(r),
+            .drops_edit = r.drops_edit,
             .stays_defined = r.stays_defined,
             .seen = look().seen,
             .trouble = t_.trouble};
@@ -127,6 +129,14 @@ class Keeping {
  private:
   bool has_current(const Ruling& r) const {
     return t_.census.found[index(node_)].mark == r.current.mark;
+  }
+
+  // Defining it here could undo a snapshot that was taken since, so an administrator decides.
+  void keep_dropped_edit() {
+    const NodeId home = t_.newest.version.home;
+    const std::string& edit = t_.newest.content.definition;
+    (void)quarantine(p_, home, edit);
+    t_.add_trouble(keep_edit(p_, p_.at(home) ? home : node_, edit).text);
   }
 
   bool takes_snapshots_from(const Ruling& r, NodeId n) const {
@@ -304,6 +314,16 @@ Saved save_definition(const DefinitionPlaces& p, Occasion occasion, NodeId node)
   Saved saved = k.save(Method::probe);
   if (saved.is_change) k.export_live(saved);
   return saved;
+}
+
+void keep_edit_of_leaving_guest(const DefinitionPlaces& p) {
+  const StoredVersion own = p.own().read().stored;
+  if (!own.version.is_at_home() || own.version.home != p.self) return;
+  const Dumped dump = p.at(p.self)->dump_definition(p.key);
+  if (dump.outcome != CallOutcome::ok || dump.definition == own.content.definition) return;
+  (void)quarantine(p, p.self, dump.definition);
+  // It applies after all if the migration fails.
+  (void)keep_edit(p, p.self, dump.definition, true);
 }
 
 bool is_save_due(const DefinitionPlaces& p, Occasion occasion) {

@@ -17,6 +17,7 @@ struct Saved {
   bool not_for_boot = false;
   bool is_change = false;
   bool is_current = false;  // the domain's definition is the guest's
+  bool drops_edit = false;  // as in Ruling
   bool stays_defined = false;
   Seen seen = Seen::unknown;
   std::string trouble{};
@@ -43,6 +44,10 @@ Called clear_for_migration(const DefinitionPlaces& places, NodeId source);
 
 // `occasion`: save or watch.
 Saved save_definition(const DefinitionPlaces& places, definitions::Occasion occasion, NodeId node);
+
+// While the guest stands still for a migration, no version is saved and libvirt is about to remove
+// its definition here. So an edit is kept as an unapplied one.
+void keep_edit_of_leaving_guest(const DefinitionPlaces& places);
 
 // Whether a save of the guest that runs here would do anything. Asks no other node, nor ADMIN.
 bool is_save_due(const DefinitionPlaces& places, definitions::Occasion occasion);

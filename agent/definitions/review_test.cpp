@@ -1,6 +1,7 @@
 #include "agent/definitions/review.hpp"
 
 #include "agent/definitions/testing/three_nodes.hpp"
+#include "agent/definitions/unapplied_edits.hpp"
 
 namespace xvm::agent {
 namespace {
@@ -46,6 +47,34 @@ TEST_P(Review, TellsOfAnEditBeforeAndAfterItIsRemoved) {
   EXPECT_THAT(said(n3), testing::HasSubstr("created on n2 has not been applied"));
   undefine(n2, n2);
   EXPECT_THAT(said(n3), testing::HasSubstr("created on n2 has not been applied"));
+}
+
+TEST_P(Review, TellsOfAnEditThatAMigrationLeftBehind) {
+  const std::string edit = xml_with(image("base"), "<title>edited</title>");
+  for (const bool was_saved : {true, false}) {
+    start_first(n1);
+    on(n1).xml = was_saved ? edit : xml_with(image("base"), "<title>while paused</title>");
+    const std::string expected = on(n1).xml;
+    if (was_saved) watch(n1);
+    if (!was_saved) keep_edit_of_leaving_guest(from(n1));
+    on(n1).xml.clear();
+    on(n1).runs = false;
+    on(n2).xml = base;
+    on(n2).runs = true;
+    EXPECT_EQ(watch(n2).drops_edit, was_saved);
+    EXPECT_THAT(said(n3), testing::HasSubstr("created on n1 has not been applied"));
+    EXPECT_EQ(read_edits(from(n3)).at(0).definition, expected);
+    stop(n2);
+  }
+}
+
+TEST_P(Review, SaysNothingOfAnEditDuringAMigrationThatFailed) {
+  start_first(n1);
+  on(n1).xml = xml_with(image("base"), "<title>edited</title>");
+  keep_edit_of_leaving_guest(from(n1));
+  watch(n1);
+  change(n1, overlay);
+  EXPECT_THAT(said(n2), testing::Not(testing::HasSubstr("has not been applied")));
 }
 
 TEST_P(Review, SaysNothingOfAnEditThatWasAdoptedWhileANodeWasDown) {

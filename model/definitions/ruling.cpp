@@ -179,6 +179,9 @@ void follow_guest(Ruling& r, const Census& c) {
   // A migration may be about to begin, which the metadata would make libvirt refuse.
   r.restores_snapshots = is_away && c.occasion == Occasion::save;
   v.snapshots_away = (is_away && !r.restores_snapshots) || c.occasion == Occasion::migrate;
+  // A migration takes along the definition that the guest had when it began.
+  r.drops_edit =
+      v.is_at_home() && v.home != c.node && v.home != NodeId::none && v.supersedes_text(mark);
   // An edit that was adopted while the guest seemed to be off is not superseded, but reported.
   const bool is_adopted = !v.is_at_home() || v.number.amendment >= Number::new_definition;
   if (is_adopted && v.supersedes_text(mark) && mark.disks == v.mark.disks) v.mark = mark;

@@ -100,7 +100,8 @@ struct Ruling {
   NodeId holder = NodeId::none;     // who has the answer to the veto
   bool inspects_storage = false;    // before the boot (storage_doubt.hpp)
   bool persists_as_found = false;   // a define on `node` takes the running domain's own text
-  bool stays_defined = false;       // on `node`: the undefine is refused, and owed
+  bool drops_edit = false;  // the stored text was made on its home after the guest began to leave
+  bool stays_defined = false;  // on `node`: the undefine is refused, and owed
 };
 
 const Version& newest(const Census& census);
