@@ -78,7 +78,8 @@ xvm_test(model_tables_test
     tables/enumeration_test.cpp
   LINKS xvm_model_catalogue xvm_model_samples)
 
-xvm_test(model_definitions_test SOURCES definitions/ruling_test.cpp LINKS xvm_model)
+xvm_test(model_definitions_test
+  SOURCES definitions/ruling_test.cpp definitions/watching_test.cpp LINKS xvm_model)
 
 xvm_test(model_placement_test
   SOURCES placement/capacity_test.cpp placement/overfill_test.cpp placement/rule_test.cpp

@@ -15,6 +15,7 @@ xvm_room(agent_control
     method_budget.cpp
     method_lock.cpp
     method_call.cpp
+    newcomer.cpp
     node_names.cpp
     options.cpp
     plugin_wait.cpp
@@ -43,6 +44,7 @@ xvm_test(agent_control_test
     libvirt_file_test.cpp
     method_call_test.cpp
     method_lock_test.cpp
+    newcomer_test.cpp
     options_test.cpp
     plugin_wait_test.cpp
     probe_table_test.cpp

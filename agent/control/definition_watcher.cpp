@@ -2,6 +2,7 @@
 
 #include "agent/control/firmware_watcher.hpp"
 #include "agent/control/last_decision.hpp"
+#include "agent/control/newcomer.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/control/storage_health.hpp"
 #include "agent/control/watch_list.hpp"
@@ -9,6 +10,8 @@
 #include "agent/definitions/keeper.hpp"
 #include "agent/definitions/libvirt_files.hpp"
 #include "agent/history/history_log.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
+#include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
 
@@ -24,19 +27,9 @@ namespace {
 
 using namespace std::chrono_literals;
 
-// The methods keep the configuration up to date; a watcher outlives many of its changes.
-std::optional<Prepared> prepare_watched(const std::string& state_base, const std::string& uuid) {
+std::optional<Prepared> prepare_listed(const std::string& state_base, const std::string& uuid) {
   const auto guest = WatchList(state_base).find(uuid);
-  if (!guest) return std::nullopt;
-  Options o;
-  o.resource = o.group = guest->resource;
-  o.config = fmt::format("{}/{}/{}", state_base, guest->resource, kept_configuration);
-  o.state_folder = state_base;
-  o.node = guest->node;
-  Prepared p = prepare_resource(o);
-  if (!p.errors.empty()) return std::nullopt;
-  p.resource->key = {uuid, guest->name};
-  return p;
+  return guest ? prepare_watched(state_base, uuid, *guest) : std::nullopt;
 }
 
 DefinitionPlaces places_of_watched(const Prepared& p) {
@@ -65,19 +58,29 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     }).detach();
   }
 
-  // A guest is known by the name in its definition, which need not be that in the list.
-  void look_soon_at(const std::set<std::string>& names) {
-    const std::vector<std::string> uuids = WatchList(state_base_).uuids();
-    std::vector<std::string> due;
-    {
+  // Whether a guest is listed or not: the cluster manager may not know that it is here.
+  void follow(const FileNews& news) {
+    if (!news.has_gaps && news.domains.empty() && news.entries.empty()) return;
+    std::set<std::string> names = news.domains;
+    std::set<std::string> due = news.entries;
+    const std::vector<std::string> listed = WatchList(state_base_).uuids();
+    std::erase_if(due,
+                  [&](const auto& entry) { return !std::ranges::binary_search(listed, entry); });
+    if (news.has_gaps) {
+      names.merge(names_of_active_domains());
+      due.insert(listed.begin(), listed.end());
+    }
+    for (const std::string& name : names) {
+      std::optional<ActiveDomain> domain = read_active_domain(name);
       const std::scoped_lock lock(mutex_);
-      std::erase_if(guests_, [&](const auto& known) {
-        return known.second.threads == 0 && !std::ranges::binary_search(uuids, known.first);
-      });
-      for (const std::string& uuid : uuids) {
-        const std::string& name = guests_[uuid].name;
-        if (name.empty() || names.contains(name)) due.push_back(uuid);
+      for (auto& [uuid, guest] : guests_) {
+        if (!guest.domain || guest.domain->name != name) continue;
+        guest.domain.reset();
+        due.insert(uuid);
       }
+      if (!domain || is_stand_in(name) || !records::uuid_fault("", domain->uuid).empty()) continue;
+      due.insert(domain->uuid);
+      guests_[domain->uuid].domain = domain;
     }
     for (const std::string& uuid : due) look_soon(uuid);
   }
@@ -88,7 +91,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
 
  private:
   struct Guest {
-    std::string name;
+    std::optional<ActiveDomain> domain;
     bool is_due = false;
     int threads = 0;
   };
@@ -97,8 +100,28 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     const std::scoped_lock lock(mutex_);
     Guest& guest = guests_[uuid];
     if (std::exchange(guest.is_due, false)) return true;
-    --guest.threads;
+    if (--guest.threads == 0 && !guest.domain) guests_.erase(uuid);
     return false;
+  }
+
+  std::optional<ActiveDomain> active_domain(const std::string& uuid) {
+    const std::scoped_lock lock(mutex_);
+    const auto guest = guests_.find(uuid);
+    return guest == guests_.end() ? std::nullopt : guest->second.domain;
+  }
+
+  // No method follows a manual stop or migration. The pause is for the last change of its firmware
+  // state, and for Xen, which reboots a guest as a new domain.
+  void unlist_soon(const DefinitionPlaces& places) {
+    std::thread([self = shared_from_this(), places] {
+      std::this_thread::sleep_for(3s);
+      const std::string& uuid = places.key.uuid;
+      const Seen seen = classify(places.at(places.self)->observe(places.key).seen);
+      if (!proves_inactive(seen) || self->active_domain(uuid)) return;
+      WatchList(self->state_base_).remove(uuid);
+      // It may have come back just now.
+      if (self->active_domain(uuid)) self->look_soon(uuid);
+    }).detach();
   }
 
   void watch_firmware(const std::string& uuid, const std::string& resource,
@@ -109,7 +132,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     if (guest.paths.empty()) return;
     guest.paths.push_back(fmt::format("{}/{}/{}", state_base_, resource, kept_configuration));
     guest.places = [base = state_base_, uuid] {
-      const auto prepared = prepare_watched(base, uuid);
+      const auto prepared = prepare_listed(base, uuid);
       return prepared ? std::optional(places_of_watched(*prepared)) : std::nullopt;
     };
     guest.warn = [self = shared_from_this(), resource](const std::string& errors) {
@@ -119,17 +142,30 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
   }
 
   void look(const std::string& uuid) {
-    const auto prepared = prepare_watched(state_base_, uuid);
+    const std::optional<ActiveDomain> domain = active_domain(uuid);
+    const bool is_listed = WatchList(state_base_).find(uuid).has_value();
+    if (!is_listed &&
+        !(domain && list_newcomer(state_base_, *domain, *make_hypervisor(default_uri(), false))))
+      return;
+    const auto prepared = prepare_listed(state_base_, uuid);
     if (!prepared) return;
     const DefinitionPlaces places = places_of_watched(*prepared);
+    if (!domain) unlist_soon(places);
     const auto stored = [&places] { return places.own().read().stored.content.definition; };
     // A save may wait for the very storage that hangs.
     const std::string before = stored();
     storage.note(uuid, *prepared->resource, before);
+    watch_firmware(uuid, places.resource, before);
+    if (domain && domain->seen == Seen::incomplete) keep_edit_of_leaving_guest(places);
     bool is_changed = false;
     if (is_save_due(places, definitions::Occasion::watch)) {
       const Saved saved = save_definition(places, definitions::Occasion::watch, places.self);
       is_changed = saved.is_change;
+      if (saved.drops_edit) {
+        log.warning(places.resource +
+                    ": it has arrived without an edit that was made during the migration; see "
+                    "xvm status");
+      }
       if (saved.is_change && saved.trouble.empty()) {
         log.info(places.resource + ": saved the changed definition");
       } else if (saved.is_change) {
@@ -139,7 +175,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     }
     const std::string definition = stored();
     storage.note(uuid, *prepared->resource, definition);
-    watch_firmware(uuid, places.resource, definition);
+    if (definition != before) watch_firmware(uuid, places.resource, definition);
     const auto facts = read_any_definition(definition);
     if (facts && is_changed && !before.empty() && definition != before) {
       HistoryLog::of(state_base_)
@@ -148,8 +184,6 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
                    .resource = places.resource,
                    .guest = facts->name});
     }
-    const std::scoped_lock lock(mutex_);
-    guests_[uuid].name = facts ? facts->name : "";
   }
 
   std::string state_base_;
@@ -176,10 +210,11 @@ bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth rea
     return false;
   }
   // A method adds its guest and then tries the lock, so the list is read again without it.
-  while (!list.uuids().empty()) {
+  const auto has_work = [&] { return !list.uuids().empty() || awaits_guests(state_base); };
+  while (has_work()) {
     const NodeLock lock = list.take_lock(200);
     if (!lock.held()) return true;
-    for (FileNews news{.has_gaps = true}; !list.uuids().empty(); news = files.await(1s)) {
+    for (FileNews news{.has_gaps = true}; has_work(); news = files.await(1s)) {
       const std::vector<std::string> uuids = list.uuids();
       watcher->storage.look(uuids, watcher->log);
       watcher->firmware.keep_only(uuids);
@@ -187,10 +222,7 @@ bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth rea
         ::execl(program.c_str(), "xvm", "watch", "--state-folder", state_base.c_str(), nullptr);
         return true;
       }
-      for (const std::string& uuid : uuids) {
-        if (news.has_gaps || news.entries.contains(uuid)) watcher->look_soon(uuid);
-      }
-      if (!news.domains.empty()) watcher->look_soon_at(news.domains);
+      watcher->follow(news);
     }
     watcher->storage.end();
   }

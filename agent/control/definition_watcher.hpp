@@ -1,5 +1,5 @@
-// `xvm watch`: saves the definition of a guest on the watch list as soon as libvirt has rewritten
-// one of its files. One process for all guests of a node.
+// `xvm watch`: saves the definition of a protected guest that is active here as soon as libvirt has
+// rewritten one of its files. One process for all guests of a node.
 #pragma once
 
 #include "agent/storage/evacuation.hpp"
@@ -8,8 +8,8 @@
 
 namespace xvm::agent {
 
-// Returns when the list is empty, or at once if another watcher runs. False: it cannot watch, and
-// the log says why. Leaves threads behind: end the process by _exit.
+// Returns when no guest is listed or awaited, or at once if another watcher runs. False: it cannot
+// watch, and the log says why. Leaves threads behind: end the process by _exit.
 bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth read_health);
 
 }  // namespace xvm::agent

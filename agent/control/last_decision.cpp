@@ -100,16 +100,6 @@ std::optional<Decision> read_decision(const Folder& folder, const std::string& n
   return decision ? std::optional(*decision) : std::nullopt;
 }
 
-// The configuration with what the cluster manager told beside it.
-std::string configuration_of(const Prepared& p) {
-  Config config = p.resource->config;
-  config.rs = p.resource->name;
-  config.rg = p.resource->group;
-  config.nodelist = p.resource->nodes;
-  config.uri = p.resource->uri;
-  return to_file_text(config);
-}
-
 // Where no service copies it to the other nodes, ADMIN has it for them.
 void add_to_history(const Options& o, const Prepared& p, const Decision& d, const CallTime& time,
                     const std::optional<Move>& move) {
@@ -148,7 +138,7 @@ void write(const Options& o, const Prepared& p, Decision d, const CallTime& time
   d.ended = wall_time_text();
   const OpenedFolder own = open_folder(p.state->folder().path());
   if (!own.status) return;
-  const std::string configuration = configuration_of(p);
+  const std::string configuration = to_file_text(settings_to_keep(p));
   if (own.folder.read(kept_configuration).text != configuration) {
     (void)own.folder.replace(kept_configuration, configuration);
   }
@@ -191,6 +181,15 @@ std::string time_of(const std::string& path) {
 }
 
 }  // namespace
+
+Config settings_to_keep(const Prepared& p) {
+  Config config = p.resource->config;
+  config.rs = p.resource->name;
+  config.rg = p.resource->group;
+  config.nodelist = p.resource->nodes;
+  config.uri = p.resource->uri;
+  return config;
+}
 
 void tell_because(std::vector<std::string>& story, const std::string& because) {
   if (!because.empty()) story.push_back(fmt::format("{}{}", because_mark, because));

@@ -84,6 +84,9 @@ std::vector<KeptDecision> decisions_of(Hypervisor& there, const std::string& res
 // Name of the file with the configuration that the last method here had.
 inline constexpr auto kept_configuration = "configuration";
 
+// What that file holds: the configuration, with what the cluster manager told beside it.
+Config settings_to_keep(const Prepared& prepared);
+
 }  // namespace xvm::agent
 
 template <>

@@ -12,6 +12,7 @@
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_budget.hpp"
 #include "agent/control/method_lock.hpp"
+#include "agent/control/newcomer.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/control/record_upkeep.hpp"
 #include "agent/control/resource_setup.hpp"
@@ -258,8 +259,8 @@ void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
   if ((arrives && is_well) || (may_have_run && proves_inactive(here)))
     save_firmware_state(p, maker_for(p), time, log);
   if (is_active(here) && is_well && !leaves) remember_emulator(p);
-  if (leaves ? is_well : o.method == Method::probe && proves_inactive(here))
-    return unwatch_guest(p);
+  if (leaves && is_well) return unwatch_guest(p);
+  if (o.first_look) (void)await_guest(p);
   const bool is_monitored = o.method == Method::probe && !o.first_look;
   if (!is_well || !(arrives || (is_monitored && is_active(here)))) return;
   const std::string trouble = watch_guest(p);
@@ -267,6 +268,21 @@ void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
     log.warning("definition changes will be detected only by the monitor: " + trouble);
   }
   if (is_monitored) save_changes(p, maker_for(p), time, log);
+}
+
+// The guest executes on the target before any method runs there.
+void prepare_target(const Options& o, const Prepared& p, const CallTime& time, Log& log) {
+  const Resource& r = *p.resource;
+  const NodeId target = node_called(o.migrate_target, r.nodes);
+  // A migrate_to that follows a job finds the guest gone.
+  if (target == NodeId::none || !WatchList(p.state->folder().base()).find(r.key.uuid)) return;
+  const auto there = Hypervisors(r, maker_for(p)).at(target);
+  if (!there) return;
+  const auto end = bounded(time.bound_ms(3'000), [p, there, name = r.node_name(target)] {
+    return send_settings(p, name, *there);
+  });
+  if (end && end->outcome != CallOutcome::ok)
+    log.info(fmt::format("cannot send the settings to {}: {}", o.migrate_target, end->detail));
 }
 
 bool take_lock(MethodLock& lock, const Options& o, const Prepared& p, const CallTime& time,
@@ -408,6 +424,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
     if (o.method == Method::probe && o.first_look) {
       p.state->folder().create();
       note_first_look(p.state->folder());
+      (void)await_guest(p);
     }
     leave_refusal(o, p, refusal, time, found.silence);
     tell_refusal(o, p, refusal, time);
@@ -431,6 +448,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       return result;
     }
   }
+  if (o.method == Method::hand_over) prepare_target(o, p, time, *log);
   note_budget(*log, p, budget);
   TraceFile trace(debug ? trace_path(o, *p.state) : o.trace, o);
   MethodRecorder recorder(

@@ -1,11 +1,15 @@
 #include "agent/control/watch_list.hpp"
 
+#include "agent/control/last_decision.hpp"
+#include "agent/control/succession.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/records/record_text.hpp"
 
 #include <fcntl.h>
+#include <sys/wait.h>
 
 #include <filesystem>
+#include <thread>
 
 template <>
 struct xvm::json::Shape<xvm::agent::WatchedGuest> {
@@ -71,13 +75,33 @@ NodeLock WatchList::take_lock(int patience_ms) const {
   return NodeLock::take(path_ + "/watcher.lock", patience_ms);
 }
 
-std::string watch_guest(const Prepared& p) {
-  const Resource& r = *p.resource;
-  if (!can_be_watched(r.uri)) return {};
-  const std::string base = std::filesystem::absolute(p.state->folder().base());
+std::optional<Prepared> prepare_watched(const std::string& state_base, const std::string& uuid,
+                                        const WatchedGuest& guest) {
+  Options o;
+  o.resource = o.group = guest.resource;
+  o.config = LocalFolder(state_base, guest.resource).path() + "/" + kept_configuration;
+  o.state_folder = state_base;
+  o.node = guest.node;
+  Prepared p = prepare_resource(o);
+  if (!p.errors.empty() || !can_be_watched(p.resource->uri)) return std::nullopt;
+  p.resource->key = {uuid, guest.name};
+  return p;
+}
+
+bool awaits_guests(const std::string& state_base) {
+  std::error_code unreadable;
+  for (std::filesystem::directory_iterator at(state_base, unreadable), end;
+       !unreadable && at != end; at.increment(unreadable)) {
+    const std::string name = at->path().filename();
+    if (check_plain_name(name) && !time_of_first_look({state_base, name}).empty()) return true;
+  }
+  return false;
+}
+
+std::string start_watcher(const std::string& state_base) {
+  const std::string base = std::filesystem::absolute(state_base);
   const WatchList list(base);
-  const FileStatus added = list.add(r.key.uuid, {r.name, r.node_name(r.self), r.key.name});
-  if (!added) return added.text;
+  if (const FileStatus made = make_folder(list.path()); !made) return made.text;
   if (const FileStatus free = list.take_lock(0).status(); !free) {
     return free.fault == FileFault::silent ? "" : free.text;
   }
@@ -87,7 +111,23 @@ std::string watch_guest(const Prepared& p) {
   const ChildProcess watcher =
       ChildProcess::start(program, {"xvm", "watch", "--state-folder", base}, own_environment(),
                           {nothing.get(), nothing.get()});
-  return watcher.error() == 0 ? "" : failed_status("start", program, watcher.error()).text;
+  if (watcher.error() != 0) return failed_status("start", program, watcher.error()).text;
+  // The service outlives its watchers.
+  std::thread([pid = watcher.pid()] { ::waitpid(pid, nullptr, 0); }).detach();
+  return {};
+}
+
+std::string watch_guest(const Prepared& p) {
+  const Resource& r = *p.resource;
+  if (!can_be_watched(r.uri)) return {};
+  const std::string& base = p.state->folder().base();
+  const FileStatus added =
+      WatchList(base).add(r.key.uuid, {r.name, r.node_name(r.self), r.key.name});
+  return added ? start_watcher(base) : added.text;
+}
+
+std::string await_guest(const Prepared& p) {
+  return can_be_watched(p.resource->uri) ? start_watcher(p.state->folder().base()) : "";
 }
 
 void unwatch_guest(const Prepared& p) {

@@ -1,5 +1,7 @@
 #include "agent/definitions/libvirt_files.hpp"
 
+#include "agent/definitions/firmware_file.hpp"
+
 #include <fmt/format.h>
 #include <poll.h>
 #include <sys/inotify.h>
@@ -10,6 +12,8 @@
 #include <ctime>
 #include <filesystem>
 #include <fstream>
+#include <pugixml.hpp>
+#include <sstream>
 
 namespace xvm::agent {
 namespace {
@@ -30,7 +34,53 @@ bool is_paused_for_migration(const std::string& status_file) {
   return false;
 }
 
+bool was_booted(int emulator, const std::string& root) {
+  std::ifstream words(fmt::format("{}/proc/{}/cmdline", root, emulator));
+  bool has_words = false;
+  for (std::string word; std::getline(words, word, '\0'); has_words = true) {
+    if (word == "-incoming") return false;
+  }
+  return has_words;
+}
+
+Seen seen_in(pugi::xml_node status) {
+  const std::string_view reason = status.attribute("reason").value();
+  if (std::string_view(status.attribute("state").value()) == "running") return Seen::executing;
+  const bool is_half =
+      reason == "migration" || reason == "starting up" || reason.starts_with("post-copy");
+  return is_half ? Seen::incomplete : Seen::paused;
+}
+
 }  // namespace
+
+std::optional<ActiveDomain> read_active_domain(const std::string& name, const std::string& root) {
+  for (const char* directory : running_domains) {
+    pugi::xml_document file;
+    if (!file.load_file(fmt::format("{}{}/{}.xml", root, directory, name).c_str())) continue;
+    const pugi::xml_node status = file.child("domstatus");
+    const pugi::xml_node domain = status.child("domain");
+    if (!domain) continue;
+    std::ostringstream definition;
+    domain.print(definition);
+    const bool is_xen = std::string_view(domain.attribute("type").value()) == "xen";
+    return ActiveDomain{name, domain.child_value("uuid"), seen_in(status),
+                        !is_xen && was_booted(status.attribute("pid").as_int(), root),
+                        !firmware_files(definition.str()).empty()};
+  }
+  return std::nullopt;
+}
+
+std::set<std::string> names_of_active_domains(const std::string& root) {
+  std::set<std::string> names;
+  for (const char* directory : running_domains) {
+    std::error_code missing;
+    for (std::filesystem::directory_iterator at(root + directory, missing), end;
+         !missing && at != end; at.increment(missing)) {
+      if (at->path().extension() == ".xml") names.insert(at->path().stem());
+    }
+  }
+  return names;
+}
 
 std::string state_of_libvirts_files(const std::string& name, const std::string& root) {
   std::string state;

@@ -7,9 +7,11 @@
 #pragma once
 
 #include "agent/store/atomic_file.hpp"
+#include "model/vocabulary/observation.hpp"
 
 #include <chrono>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -48,6 +50,18 @@ class LibvirtFiles {
   Descriptor queue_;
   std::map<int, Directory> directories_;
 };
+
+// What libvirt's status file says of a domain. It is there while libvirtd is down, too.
+struct ActiveDomain {
+  std::string name{};
+  std::string uuid{};
+  Seen seen = Seen::unknown;     // executing, paused or incomplete
+  bool was_booted_here = false;  // false also where that is not known
+  bool has_firmware_state = false;
+};
+std::optional<ActiveDomain> read_active_domain(const std::string& name,
+                                               const std::string& root = {});
+std::set<std::string> names_of_active_domains(const std::string& root = {});
 
 // Differs whenever one of those files has changed. Empty: libvirt runs no such domain here.
 std::string state_of_libvirts_files(const std::string& name, const std::string& root = {});

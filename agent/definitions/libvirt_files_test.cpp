@@ -46,6 +46,27 @@ TEST_F(Files, AreSilentUntilASwitchOverHasEnded) {
   EXPECT_THAT(news_of("state='paused' reason='snapshot'"), testing::ElementsAre("web"));
 }
 
+TEST_F(Files, TellHowADomainCameToRunHere) {
+  std::filesystem::create_directories(path_ + "/run/libvirt/qemu");
+  std::filesystem::create_directories(path_ + "/proc/7");
+  const auto read = [this](const std::string& state, const std::string& word) {
+    put("proc/7/cmdline", std::string("qemu") + '\0' + word + '\0');
+    rewrite("run/libvirt/qemu/web.1.xml",
+            "<domstatus " + state +
+                " pid='7'><domain type='kvm'><uuid>u</uuid><os><nvram>"
+                "/vars</nvram></os></domain></domstatus>");
+    return read_active_domain("web.1", path_).value_or(ActiveDomain{});
+  };
+  EXPECT_EQ(read("state='paused' reason='migration'", "-incoming").seen, Seen::incomplete);
+  EXPECT_EQ(read("state='paused' reason='user'", "-incoming").seen, Seen::paused);
+  EXPECT_FALSE(read("state='running' reason='unpaused'", "-incoming").was_booted_here);
+  const ActiveDomain booted = read("state='running' reason='unpaused'", "-S");
+  EXPECT_TRUE(booted.was_booted_here && booted.has_firmware_state);
+  EXPECT_EQ(booted.uuid, "u");
+  EXPECT_THAT(names_of_active_domains(path_), testing::ElementsAre("web.1"));
+  EXPECT_FALSE(read_active_domain("db", path_));
+}
+
 TEST_F(Files, HaveAnotherStateAfterAChange) {
   std::filesystem::create_directories(path_ + "/etc/libvirt/qemu");
   std::filesystem::create_directories(path_ + "/run/libvirt/qemu");

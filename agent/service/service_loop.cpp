@@ -1,5 +1,6 @@
 #include "agent/service/service_loop.hpp"
 
+#include "agent/control/watch_list.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/probe_history.hpp"
@@ -24,6 +25,7 @@
 #include <functional>
 #include <future>
 #include <mutex>
+#include <set>
 #include <thread>
 
 namespace xvm::agent {
@@ -62,6 +64,7 @@ class GuestLoop {
 
   void look() {
     collect();
+    keep_watchers();
     const auto needs_attention = &node::LocalHistory::needs_attention;
     if (--quiet_ <= 0 || is_urgent() ||
         std::ranges::any_of(remembered(), needs_attention, &KnownGuest::history)) {
@@ -72,6 +75,7 @@ class GuestLoop {
   // Between two looks: a held guest has no cluster to restart it.
   void glance() {
     collect();
+    keep_watchers();
     if (is_urgent() && !has_only_jobs()) ask_and_act();
   }
 
@@ -98,6 +102,15 @@ class GuestLoop {
       memories_[one->first].note_end(end.run, uptime_s());
       report(running.guest, end);
       one = running_.erase(one);
+    }
+  }
+
+  // A node without guests has no monitor that would replace a watcher.
+  void keep_watchers() const {
+    std::set<std::string> bases{common_.state_folder};
+    for (const auto& [resource, base] : marks_.state_folders) bases.insert(base);
+    for (const std::string& base : bases) {
+      if (awaits_guests(base)) (void)start_watcher(base);
     }
   }
 

@@ -23,6 +23,7 @@ function(xvm_pacemaker_script_test name timeout_s)
     COMMAND ci/tests/pacemaker/${name}_test.sh INPUTS ${xvm_cluster} ${ARGN})
 endfunction()
 
+xvm_pacemaker_script_test(arrival 1200)
 xvm_pacemaker_script_test(as_people_type 1800 ci/tests/pacemaker/situations.sh)
 xvm_pacemaker_script_test(classic_pair 1200)
 xvm_pacemaker_script_test(dependency_hold 2400 ci/tests/pacemaker/typical_steps.sh)
