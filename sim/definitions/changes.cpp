@@ -118,7 +118,11 @@ void befall(const Scene& s, Kind kind, std::uint8_t detail) {
       node.is_announced = false;
       if (runs_the_guest(s) && s.writes_shared) s.history.is_unconfirmed = false;
       return watch_definition(s);
-    case Kind::change_saved: node.wakes_watcher = false; return watch_definition(s);
+    case Kind::change_saved:
+      node.wakes_watcher = false;
+      // A chance to save the change, whether the agent takes it or not.
+      if (fakes::executing(s.cell(s.self))) note_look(s, s.self);
+      return wake_watcher(s);
     case Kind::kill_watcher: node.has_watcher = false; return;
     case Kind::start_watcher: node.has_watcher = true; return;
     case Kind::state_lost:

@@ -23,6 +23,7 @@ struct Scene {
   bool is_excused = false;  // people have a hand in where it runs (sim/world/by_hand.hpp)
   NodeSet up{};
   NodeSet started_manually{};
+  NodeSet ahead{};  // a job has brought the guest there, and Pacemaker does not know yet
   std::array<const fakes::DomainCell*, max_nodes> cells{};
   // Of the node that acts, if one does.
   NodeId self = NodeId::none;
@@ -49,6 +50,8 @@ Defined define_version(const Scene& s, Method method, NodeId n, CallOutcome will
 bool save_before_undefine(const Scene& s, NodeId n);
 void save_before_migration(const Scene& s, NodeId source, NodeId target);
 void watch_definition(const Scene& s);
+// libvirt has rewritten a file of the guest.
+void wake_watcher(const Scene& s);
 
 // --- people and faults (changes.cpp) -------------------------------------------------------------
 

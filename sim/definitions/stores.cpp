@@ -2,6 +2,7 @@
 
 #include "model/definitions/ruling.hpp"
 #include "model/definitions/storage_doubt.hpp"
+#include "model/definitions/watching.hpp"
 #include "sim/definitions/history.hpp"
 
 namespace xvm::sim {
@@ -243,6 +244,12 @@ void watch_definition(const Scene& s) {
   // No notice is owed for what has reached all nodes since.
   if (s.node_list.without(s.answering).empty()) s.on(s.self).has_news = false;
   store(s, c, rule(c));
+}
+
+void wake_watcher(const Scene& s) {
+  const definitions::NewcomerView view{.seen = seen_on(s, s.self),
+                                       .was_booted_here = s.started_manually.contains(s.self)};
+  if (begins_watching(view)) watch_definition(s);
 }
 
 Xml newest_stored(const Scene& s) {

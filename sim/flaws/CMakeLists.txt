@@ -17,7 +17,7 @@ set(behind_flaws
   model/node/task.cpp=begin_task,step_task
   model/node/task_choice.cpp=next_task
   fakes/node/migration.cpp=advance
-  sim/definitions/stores.cpp=save_before_undefine
+  sim/definitions/stores.cpp=save_before_undefine,wake_watcher
   sim/world/stop_refusal.cpp=on_fail_of_refusal)
 set(sound "")
 foreach(pair ${behind_flaws})

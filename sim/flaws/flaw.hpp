@@ -78,6 +78,7 @@ enum class Flaw : std::uint8_t {
   no_save_before_undefine,
   edit_not_reported,
   unclean_end_vetoes,
+  watch_waits_for_pacemaker,
   // the node controller
   stop_never_refused,
   refusal_never_cleared,

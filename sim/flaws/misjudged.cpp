@@ -168,6 +168,12 @@ bool save_before_undefine(const Scene& s, NodeId n) {
   return planted(Flaw::undefines_unsaved) || sound_save_before_undefine(s, n);
 }
 
+void sound_wake_watcher(const Scene& s);
+
+void wake_watcher(const Scene& s) {
+  if (!planted(Flaw::watch_waits_for_pacemaker) || !s.ahead.contains(s.self)) sound_wake_watcher(s);
+}
+
 }  // namespace xvm::sim
 
 namespace xvm::fakes {

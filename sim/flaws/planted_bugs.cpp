@@ -406,6 +406,10 @@ constexpr std::array bugs{
          .scenario = {s10, "disks/an-edit-on-another-node-is-reported.scn"}}),
     bug(F::unclean_end_vetoes, "R18", "refuses every boot after an unclean end",
         {.seeds = {.trips = "L1-needless-veto"}}),
+    bug(F::watch_waits_for_pacemaker, "R18",
+        "saves no change of a migrated guest until Pacemaker has been told",
+        {.seeds = {.trips = s10, .setup = Setup::jobs, .last = 300},
+         .scenario = {s10, "disks/a-pivot-before-pacemaker-knows-is-saved.scn"}}),
     // --- the node controller ---------------------------------------------------------------------
     bug(F::stop_never_refused, "R23", "reboots a healthy guest whose monitor was killed",
         {.seeds = protected_seeds(s11),

@@ -252,6 +252,8 @@ class Course {
   bool strikes_now();
   bool is_busy(std::uint8_t domain) const;
   void strike(std::size_t f);
+  void aim_at_arrival(std::uint8_t domain);
+  void strike_arrival();
   void note_end();
   void end_storm();
   void repair();
@@ -280,6 +282,13 @@ class Course {
   std::size_t next_fault_ = 0;  // the first of the earliest
   std::uint64_t pending_ = 0;   // faults that wait for something to disturb, a bit for each kind
   std::uint64_t busy_ = 0;      // domains of which a method runs or a migration is under way
+  std::uint64_t ahead_ = 0;     // domains that execute where Pacemaker does not know them yet
+  struct Aim {
+    Fault fault = Fault::disk_change;
+    std::uint8_t domain = 0;
+    NodeId node = NodeId::none;
+    std::int64_t due_us = AgendaList<1>::never;
+  } aim_{};
   Domains domains_{};
   std::array<std::int64_t, W::domain_capacity> domain_due_us_{};  // of each list's first
   AgendaList<cluster_choices<W::node_capacity>> cluster_{};

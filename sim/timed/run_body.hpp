@@ -222,6 +222,7 @@ void Course<W>::note_agenda(std::uint8_t domain) {
   domain_due_us_[domain] = domains_[domain].due_us();
   const std::uint64_t bit = std::uint64_t{1} << domain;
   busy_ = is_busy(domain) ? busy_ | bit : busy_ & ~bit;
+  aim_at_arrival(domain);
 }
 
 template <class W>
@@ -329,6 +330,11 @@ bool Course<W>::advance(std::int64_t end_us) {
       due = domain_due_us_[d];
       who = d;
     }
+  }
+  if (aim_.due_us <= std::min({due, end_us, fault_due_us_[next_fault_]})) {
+    now_us_ = std::max(now_us_, aim_.due_us);
+    strike_arrival();
+    return !result_.verdict;
   }
   if (const std::int64_t fault_us = fault_due_us_[next_fault_]; fault_us <= due) {
     if (fault_us > end_us) return false;

@@ -66,6 +66,46 @@ void Course<W>::strike(std::size_t f) {
   happen(choice);
 }
 
+// Faults at random times hardly ever meet the seconds between a guest's arrival and the telling of
+// Pacemaker. So in a run that has them, every other arrival is followed by a change of the guest's
+// disks, and that by the loss of its node.
+template <class W>
+void Course<W>::aim_at_arrival(std::uint8_t domain) {
+  if constexpr (PacemakerWorld<W>) {
+    if (fault_due_us_[static_cast<std::size_t>(Fault::disk_change)] == AgendaList<1>::never) return;
+    const NodeId target{world_.controls[domain].job.target};
+    const bool is_ahead = index(target) < world_.node_count &&
+                          is_ahead_on(world_, domain, target) &&
+                          !has_journey(world_.domains[domain]) &&
+                          fakes::executing(world_.domains[domain].places[index(target)].cell);
+    const std::uint64_t bit = std::uint64_t{1} << domain;
+    const bool has_arrived = is_ahead && (ahead_ & bit) == 0;
+    ahead_ = is_ahead ? ahead_ | bit : ahead_ & ~bit;
+    if (has_arrived && storm_.coin()) aim_ = {Fault::disk_change, domain, target, now_us_ + ms};
+  }
+}
+
+template <class W>
+void Course<W>::strike_arrival() {
+  constexpr std::int64_t after_watcher_us = 350 * ms;
+  const Aim aim = std::exchange(aim_, {});
+  const auto f = static_cast<std::size_t>(aim.fault);
+  if (fault_due_us_[f] == AgendaList<1>::never) return;
+  list_faults(world_, aim.fault, fault_list_);
+  const bool is_change = aim.fault == Fault::disk_change;
+  std::optional<Choice> choice;
+  for (std::size_t i = 0, found = 0; i < fault_list_.size(); ++i) {
+    const Choice& c = fault_list_[i];
+    const bool hits = c.node == aim.node && (!is_change || c.domain == aim.domain);
+    if (hits && storm_.below(++found) == 0) choice = c;
+  }
+  if (!choice) return;
+  --world_.faults_left[f];
+  ++result_.struck[f];
+  happen(*choice);
+  if (is_change) aim_ = {Fault::host_crash, aim.domain, aim.node, now_us_ + after_watcher_us};
+}
+
 // What no command of an administrator to the cluster manager puts right.
 constexpr bool is_beyond_commands(NoRecovery why) {
   return why == NoRecovery::affinity_forbids || why == NoRecovery::name_taken ||

@@ -5,6 +5,7 @@
 
 #include "sim/definitions/scene.hpp"
 #include "sim/world/choice.hpp"
+#include "sim/world/job_lease.hpp"
 #include "sim/world/nodes.hpp"
 
 namespace xvm::sim {
@@ -25,6 +26,9 @@ Scene scene_of(W& w, unsigned domain) {
     s.cells[n] = &d.places[n].cell;
     if (w.hosts[n].up) s.up = s.up.with(node_at(n));
     if (d.places[n].by_hand.started) s.started_manually = s.started_manually.with(node_at(n));
+    if constexpr (PacemakerWorld<W>) {
+      if (is_ahead_on(w, domain, node_at(n))) s.ahead = s.ahead.with(node_at(n));
+    }
   }
   return s;
 }
