@@ -14,6 +14,8 @@
 #include "agent/pacemaker/cib_review.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
+#include "agent/pacemaker/fencing_review.hpp"
+#include "agent/pacemaker/remote_access.hpp"
 #include "agent/pacemaker/sbd_devices.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/process/command_run.hpp"
@@ -53,16 +55,6 @@ SimulatedLoss read_loss(const Schedule& schedule, const std::string& failed) {
   return loss;
 }
 
-bool lists_host(std::string hosts, const std::string& node) {
-  std::ranges::replace_if(
-      hosts, [](char c) { return c == ',' || c == ';'; }, ' ');
-  std::istringstream entries(hosts);
-  for (std::string entry; entries >> entry;) {
-    if (same_node(entry.substr(0, entry.find_first_of(":=")), node)) return true;
-  }
-  return false;
-}
-
 class LossReview {
  public:
   LossReview(const PacemakerAnswers& answers, ObservedCluster& cluster)
@@ -96,6 +88,7 @@ class LossReview {
         add("", d);
       review_quorum();
     });
+    review_remote_nodes();
     for (ObservedGuest& guest : cluster_.guests) {
       if (!primitives_.contains(guest.resource)) continue;
       for (const auto& d : pacemaker::review_guest(configuration_, primitives_[guest.resource])) {
@@ -129,6 +122,15 @@ class LossReview {
                               : d.is_grave        ? Severity::warning
                                                   : Severity::advice;
     cluster_.findings.push_back({severity, resource, "", d.text, d.cure});
+  }
+
+  void review_remote_nodes() {
+    std::set<std::string> hosts;
+    for (const ObservedGuest& guest : cluster_.guests)
+      hosts.insert(guest.nodes.begin(), guest.nodes.end());
+    for (const std::string& host : hosts) {
+      if (const auto d = pacemaker::review_remote_access(configuration_, host)) add("", *d);
+    }
   }
 
   void review_standby(ObservedGuest& guest) {
@@ -397,17 +399,8 @@ class LossReview {
         Severity::error, guest.resource, "",
         fmt::format("no fence device lists {} in pcmk_host_list or pcmk_host_map", guest.home)};
     for (const auto& [id, primitive] : primitives_) {
-      const pugi::xml_attribute outline = primitive.attribute("template");
-      const pugi::xml_node kind =
-          outline ? pacemaker::with_id(configuration_, outline.value()) : primitive;
-      if (std::string_view(kind.attribute("class").value()) != "stonith") continue;
-      const CibValues device(configuration_, primitive);
-      const std::string hosts =
-          device.parameter("pcmk_host_list") + " " + device.parameter("pcmk_host_map");
-      const std::string how = device.parameter("pcmk_host_check");
-      const bool is_static = how.empty() ? hosts != " " : how == "static-list";
-      if (is_static && !lists_host(hosts, loss->first)) continue;
-      const std::string role = device.meta("target-role");
+      if (!pacemaker::is_fence_device_for(configuration_, primitive, loss->first)) continue;
+      const std::string role = CibValues(configuration_, primitive).meta("target-role");
       if (role == "Stopped" || role == "stopped") {
         found.text =
             fmt::format("{} cannot be fenced: fence device {} is disabled", guest.home, id);

@@ -98,6 +98,10 @@ pugi::xml_node CibValues::resource_template() const {
   return *id == '\0' ? pugi::xml_node() : by_id(configuration_, "template", id);
 }
 
+pugi::xml_node CibValues::agent() const {
+  return primitive_.attribute("template") ? resource_template() : primitive_;
+}
+
 std::map<std::string, std::string> CibValues::parameters() const {
   return inherited(configuration_, primitive_, "instance_attributes");
 }

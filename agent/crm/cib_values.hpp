@@ -30,7 +30,7 @@ bool is_true(std::string_view value);
 // An option of crm_config; empty: not set.
 std::string cluster_option(pugi::xml_node configuration, std::string_view name);
 
-// Whether the cluster can reset a node.
+// Whether the cluster has any means of fencing.
 bool can_fence(pugi::xml_node configuration);
 // sbd runs, which alone fences nothing.
 bool has_sbd(pugi::xml_node configuration);
@@ -56,6 +56,8 @@ class CibValues {
   CibValues(pugi::xml_node configuration, pugi::xml_node primitive)
       : configuration_(configuration), primitive_(primitive) {}
 
+  // What has its class, provider and type: the primitive, or its template.
+  pugi::xml_node agent() const;
   std::map<std::string, std::string> parameters() const;
   // Of the primitive or a group around it; those of a template first.
   std::vector<AttributeSet> parameter_sets(pugi::xml_node owner) const;

@@ -28,6 +28,14 @@ class DependencyReader {
     for (const pugi::xml_node pair : constraints.children("rsc_colocation")) read_colocation(pair);
   }
 
+  // By its attribute or in its sets.
+  std::vector<std::size_t> subjects_of(pugi::xml_node constraint) {
+    Members all = named(constraint, "rsc");
+    for (const pugi::xml_node set : constraint.children("resource_set"))
+      std::ranges::copy(members_of(resolved(set)), std::back_inserter(all));
+    return all;
+  }
+
   Dependencies found;
 
  private:
@@ -36,6 +44,10 @@ class DependencyReader {
 
   static std::string_view text(pugi::xml_node element, const char* name) {
     return element.attribute(name).value();
+  }
+  pugi::xml_node resolved(pugi::xml_node set) const {
+    if (!set.attribute("id-ref")) return set;
+    return pacemaker::with_id(configuration_.child("constraints"), text(set, "id-ref"));
   }
   static bool is_infinite(pugi::xml_attribute score) {
     const std::string_view value = score.value();
@@ -88,8 +100,7 @@ class DependencyReader {
   void read_sets(pugi::xml_node constraint, Kind kind) {
     Members set_before;
     for (pugi::xml_node set : constraint.children("resource_set")) {
-      if (set.attribute("id-ref"))
-        set = pacemaker::with_id(constraint.parent(), text(set, "id-ref"));
+      set = resolved(set);
       const bool stops = is_stop(text(set, "action"));
       const bool is_sequential = pacemaker::is_true(set.attribute("sequential").as_string("true"));
       const auto counts = [&](pugi::xml_node scored) {
@@ -192,6 +203,24 @@ bool Dependencies::awaits_clone(std::string_view resource, std::string_view node
 
 Dependencies read_dependencies(pugi::xml_node configuration) {
   return DependencyReader(configuration).found;
+}
+
+std::set<std::string> resources_without_ticket(pugi::xml_node cib) {
+  const pugi::xml_node constraints = cib.child("configuration").child("constraints");
+  if (!constraints.child("rsc_ticket")) return {};
+  DependencyReader reader(cib.child("configuration"));
+  std::set<std::string> ids;
+  for (const pugi::xml_node constraint : constraints.children("rsc_ticket")) {
+    const pugi::xml_node ticket = cib.child("status").child("tickets").find_child_by_attribute(
+        "id", constraint.attribute("ticket").value());
+    const bool is_granted =
+        pacemaker::is_true(ticket.attribute("granted").value()) && pacemaker::may_act(cib);
+    const bool freezes = std::string_view(constraint.attribute("loss-policy").value()) == "freeze";
+    if (is_granted ? !pacemaker::is_true(ticket.attribute("standby").value()) : freezes) continue;
+    for (const std::size_t position : reader.subjects_of(constraint))
+      ids.emplace(reader.found.primitives[position].attribute("id").value());
+  }
+  return ids;
 }
 
 }  // namespace xvm::agent

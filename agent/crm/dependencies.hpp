@@ -10,6 +10,8 @@
 
 #include <pugixml.hpp>
 
+#include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -34,5 +36,9 @@ struct Dependencies {
 };
 
 Dependencies read_dependencies(pugi::xml_node configuration);
+
+// The primitives that need a ticket (booth) which this site does not have. A site without quorum
+// cannot keep one. What loss-policy=freeze leaves running is not among them.
+std::set<std::string> resources_without_ticket(pugi::xml_node cib);
 
 }  // namespace xvm::agent

@@ -78,5 +78,30 @@ TEST(Dependencies, FollowSetsInPacemakersDirections) {
             "b with a; a with fs; b with fs; ");
 }
 
+std::set<std::string> without_ticket(const char* state, const char* policy = "stop",
+                                     bool is_quorate = true) {
+  pugi::xml_document cib;
+  EXPECT_TRUE(cib.load_string(
+      fmt::format(
+          "<cib have-quorum='{}'><configuration><resources><primitive id='free'/><primitive "
+          "id='a'/><group id='g'><primitive id='b'/></group></resources><constraints>"
+          "<rsc_ticket rsc='a' ticket='site' loss-policy='{}'/><rsc_ticket ticket='site'>"
+          "<resource_set><resource_ref id='g'/></resource_set></rsc_ticket></constraints>"
+          "</configuration><status><tickets><ticket_state {}/></tickets></status></cib>",
+          is_quorate, policy, state)
+          .c_str()));
+  return resources_without_ticket(cib.child("cib"));
+}
+
+TEST(Tickets, AreLostWhenRevokedInStandbyOrWithoutQuorum) {
+  const char* granted = "id='site' granted='true'";
+  EXPECT_THAT(without_ticket(granted), testing::IsEmpty());
+  EXPECT_THAT(without_ticket(granted, "stop", false), testing::ElementsAre("a", "b"));
+  for (const char* state : {"id='site' granted='false'", "id='other' granted='true'",
+                            "id='site' granted='true' standby='true'"})
+    EXPECT_THAT(without_ticket(state), testing::ElementsAre("a", "b")) << state;
+  EXPECT_THAT(without_ticket("id='site' granted='false'", "freeze"), testing::ElementsAre("b"));
+}
+
 }  // namespace
 }  // namespace xvm::agent

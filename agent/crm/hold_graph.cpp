@@ -77,6 +77,9 @@ void HoldGraph::read_status(const Schedule& schedule, const std::string& leaving
     r->is_pinned =
         owner_of_constraint(move_constraint_of(cib, seen.id)) == node::Constraint::temporary;
   }
+  for (const std::string& id : resources_without_ticket(cib)) {
+    if (node::ClusterResource* r = find(id)) r->is_disabled = true;
+  }
   for (const PendingAction& action : pending_actions(cib, status_)) {
     node::ClusterResource* r = find(action.resource);
     const CrmNode* target = status_.node(action.migrate_target);

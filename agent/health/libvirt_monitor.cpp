@@ -47,19 +47,16 @@ class LibvirtMonitor::Rounds {
   [[noreturn]] void run() {
     silence_libvirt();
     start_event_loop();
+    std::future<bool> looking;
     for (;; std::this_thread::sleep_for(std::chrono::seconds(round_every_s))) {
       if (!ping()) continue;
-      std::unique_lock lock(mutex_);
-      const std::set<std::string> uuids = uuids_;
-      lock.unlock();
-      std::erase_if(emulators_, [&](const auto& one) { return !uuids.contains(one.first); });
-      for (const std::string& uuid : uuids) {
-        const bool is_frozen = is_qemu(libvirt_.address().uri) && look_at(uuid);
-        const std::scoped_lock guard(mutex_);
-        if (!is_frozen) frozen_since_s_.erase(uuid);
-        if (is_frozen)
-          frozen_since_s_[uuid] = emulators_[uuid].answered_s + ask_emulator_every_s / 2;
-      }
+      // Each question about a domain waits for its lock, and the pings must go on.
+      if (looking.valid()) (void)answer_by(looking, std::chrono::steady_clock::now());
+      if (looking.valid()) continue;
+      looking = in_background([this, connection = own_] {
+        look_at_emulators(connection->get());
+        return true;
+      });
     }
   }
 
@@ -74,6 +71,8 @@ class LibvirtMonitor::Rounds {
     LibvirtHealth health;
     if (uptime_s() - answered_s_ >= node::unresponsive_after_s + round_every_s)
       health.error = error_.empty() ? "it hangs" : error_;
+    else if (!asked_uuid_.empty() && uptime_s() - asked_s_ >= node::longest_domain_lock_s)
+      health.error = "it keeps the domain " + asked_uuid_ + " locked";
     for (const auto& [uuid, since_s] : frozen_since_s_) health.frozen[uuid] = uptime_s() - since_s;
     return health;
   }
@@ -99,20 +98,24 @@ class LibvirtMonitor::Rounds {
   std::string connect() {
     LibvirtConnection::Opened opened = libvirt_.open();
     if (!opened.lease) return opened.error.message;
-    own_ = std::move(opened.lease);
-    own_.forget();
-    events_ = virConnectDomainEventRegisterAny(own_.get(), nullptr, VIR_DOMAIN_EVENT_ID_WATCHDOG,
+    opened.lease.forget();
+    own_ = std::make_shared<const ConnectionLease>(std::move(opened.lease));
+    events_ = virConnectDomainEventRegisterAny(own_->get(), nullptr, VIR_DOMAIN_EVENT_ID_WATCHDOG,
                                                VIR_DOMAIN_EVENT_CALLBACK(on_event), this, nullptr);
     return {};
   }
 
-  // This call takes the lock of every domain, so it hangs when a part of libvirt does.
+  // A domain that does not exist takes the driver's list, but no domain's lock. Counting them would
+  // wait for each lock in turn, and keep libvirt from adding any domain meanwhile.
   bool ping() {
     std::string error = own_ ? "" : connect();
-    if (own_ && virConnectNumOfDomains(own_.get()) < 0) {
-      error = take_error().message;
-      (void)virConnectDomainEventDeregisterAny(own_.get(), events_);
-      own_ = {};
+    constexpr std::array<unsigned char, VIR_UUID_BUFLEN> nobody{};
+    if (own_ && !DomainHandle(virDomainLookupByUUID(own_->get(), nobody.data()))) {
+      if (LibvirtError failure = take_error(); failure.code != VIR_ERR_NO_DOMAIN) {
+        error = std::move(failure.message);
+        (void)virConnectDomainEventDeregisterAny(own_->get(), events_);
+        own_ = {};
+      }
     }
     const std::scoped_lock lock(mutex_);
     error_ = std::move(error);
@@ -120,8 +123,24 @@ class LibvirtMonitor::Rounds {
     return static_cast<bool>(own_);
   }
 
+  void look_at_emulators(virConnectPtr connection) {
+    std::unique_lock lock(mutex_);
+    const std::set<std::string> uuids = uuids_;
+    std::erase_if(emulators_, [&](const auto& one) { return !uuids.contains(one.first); });
+    for (const std::string& uuid : uuids) {
+      asked_uuid_ = uuid;
+      asked_s_ = uptime_s();
+      lock.unlock();
+      const bool is_frozen = is_qemu(libvirt_.address().uri) && look_at(connection, uuid);
+      lock.lock();
+      if (!is_frozen) frozen_since_s_.erase(uuid);
+      if (is_frozen) frozen_since_s_[uuid] = emulators_[uuid].answered_s + ask_emulator_every_s / 2;
+    }
+    asked_uuid_.clear();
+  }
+
   // Returns whether it is frozen. One that writes a snapshot or a dump is only busy.
-  bool look_at(const std::string& uuid) {
+  bool look_at(virConnectPtr connection, const std::string& uuid) {
     AskedEmulator& emulator = emulators_[uuid];
     if (uptime_s() - emulator.answered_s < ask_emulator_every_s) return false;
     auto until = std::chrono::steady_clock::now();
@@ -138,7 +157,7 @@ class LibvirtMonitor::Rounds {
       emulator.answered_s = uptime_s();
       return false;
     }
-    const DomainHandle domain(virDomainLookupByUUIDString(own_.get(), uuid.c_str()));
+    const DomainHandle domain(virDomainLookupByUUIDString(connection, uuid.c_str()));
     virDomainControlInfo control{};
     return domain && virDomainGetControlInfo(domain.get(), &control, 0) == 0 &&
            control.state == VIR_DOMAIN_CONTROL_OCCUPIED &&
@@ -147,9 +166,9 @@ class LibvirtMonitor::Rounds {
 
   LibvirtConnection libvirt_;
   const OnWatchdog on_watchdog_;
-  ConnectionLease own_;
+  std::shared_ptr<const ConnectionLease> own_;
   int events_ = -1;
-  std::map<std::string, AskedEmulator> emulators_;
+  std::map<std::string, AskedEmulator> emulators_;  // for look_at_emulators(), of which one runs
   std::atomic<int> open_questions_ = 0;
 
   std::mutex mutex_;  // for what follows
@@ -158,6 +177,8 @@ class LibvirtMonitor::Rounds {
   std::int64_t answered_s_ = uptime_s();
   std::int64_t looked_s_ = uptime_s();
   std::string error_;
+  std::string asked_uuid_;  // libvirt has not answered about it yet
+  std::int64_t asked_s_ = 0;
 };
 
 LibvirtMonitor::LibvirtMonitor(const std::string& uri, OnWatchdog on_watchdog)

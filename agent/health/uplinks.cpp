@@ -2,10 +2,15 @@
 
 #include "agent/definitions/libvirt_files.hpp"
 
+#include <linux/ethtool.h>
 #include <linux/rtnetlink.h>
+#include <linux/sockios.h>
+#include <net/if.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <pugixml.hpp>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <filesystem>
@@ -35,18 +40,49 @@ bool has_entry(const std::filesystem::path& device, const char* name) {
   return std::filesystem::exists(device / name, missing);
 }
 
-// A bridge has a carrier as long as a guest is attached, and so has a bond without miimon. So the
-// devices below count too. The kernel allows no circle among them.
-Uplink uplink_of(const std::filesystem::path& device) {
-  const std::string name = device.filename();
-  if (has_entry(device, "tun_flags") || has_entry(device, "macvtap") || name.starts_with("vif"))
-    return Uplink::none;
-  std::set<Uplink> below;
+std::vector<std::filesystem::path> devices_below(const std::filesystem::path& device) {
+  std::vector<std::filesystem::path> below;
   for (const std::filesystem::path& entry : entries_in(device)) {
     const std::string link = entry.filename();
     if (link.starts_with("lower_"))
-      below.insert(uplink_of(device.parent_path() / link.substr(link.find('_') + 1)));
+      below.push_back(device.parent_path() / link.substr(link.find('_') + 1));
   }
+  return below;
+}
+
+// The ports of a bridge that always have a carrier, and lead nowhere: dummies, and the veths of
+// containers. A host without any adapter is a container itself. Its uplink is the bridge's oldest
+// veth, because its own network is set up first.
+std::set<std::filesystem::path> inner_ports(const std::vector<std::filesystem::path>& devices,
+                                            const LinkDriver& driver_of) {
+  const bool has_adapter = std::ranges::any_of(
+      devices, [](const std::filesystem::path& device) { return has_entry(device, "device"); });
+  std::set<std::filesystem::path> inner;
+  for (const std::filesystem::path& bridge : devices) {
+    if (!has_entry(bridge, "bridge")) continue;
+    std::map<int, std::filesystem::path> veths;  // by index
+    for (const std::filesystem::path& port : devices_below(bridge)) {
+      const std::string driver = driver_of(port.filename());
+      if (driver == "dummy" || driver == "veth") inner.insert(port);
+      int index = 0;
+      if (driver == "veth" && std::ifstream(port / "ifindex") >> index) veths[index] = port;
+    }
+    if (!has_adapter && !veths.empty()) inner.erase(veths.begin()->second);
+  }
+  return inner;
+}
+
+// A bridge has a carrier as long as a guest is attached, and so has a bond without miimon. So the
+// devices below count too. The kernel allows no circle among them.
+Uplink uplink_of(const std::filesystem::path& device,
+                 const std::set<std::filesystem::path>& inner) {
+  const std::string name = device.filename();
+  if (has_entry(device, "tun_flags") || has_entry(device, "macvtap") || name.starts_with("vif") ||
+      inner.contains(device))
+    return Uplink::none;
+  std::set<Uplink> below;
+  for (const std::filesystem::path& lower : devices_below(device))
+    below.insert(uplink_of(lower, inner));
   const bool is_stacked = !below.empty() || has_entry(device, "bridge");
   if (is_stacked && !below.contains(Uplink::up))
     return below.contains(Uplink::down) ? Uplink::down : Uplink::none;
@@ -56,13 +92,26 @@ Uplink uplink_of(const std::filesystem::path& device) {
 
 }  // namespace
 
-Uplinks read_uplinks(const Uplinks& before, const std::string& root) {
+// Sysfs names the drivers of adapters only.
+std::string driver_of_link(const std::string& name) {
+  const Descriptor kernel(::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE));
+  ethtool_drvinfo info{};
+  info.cmd = ETHTOOL_GDRVINFO;
+  ifreq request{};
+  name.copy(request.ifr_name, IFNAMSIZ - 1);
+  request.ifr_data = reinterpret_cast<char*>(&info);
+  return ::ioctl(kernel.get(), SIOCETHTOOL, &request) == 0 ? info.driver : "";
+}
+
+Uplinks read_uplinks(const Uplinks& before, const std::string& root, const LinkDriver& driver_of) {
+  const std::vector<std::filesystem::path> devices = entries_in(root + "/sys/class/net");
+  const std::set<std::filesystem::path> inner = inner_ports(devices, driver_of);
   Uplinks all;
-  for (const std::filesystem::path& device : entries_in(root + "/sys/class/net")) {
+  for (const std::filesystem::path& device : devices) {
     const bool is_bridge = has_entry(device, "bridge");
     if (!has_entry(device, "carrier") || (!is_bridge && has_entry(device, "master"))) continue;
     const std::string name = (is_bridge ? "bridge " : "interface ") + device.filename().string();
-    const Uplink now = uplink_of(device);
+    const Uplink now = uplink_of(device, inner);
     if (now != Uplink::none || before.contains(name))
       all[name] = now == Uplink::up ? now : Uplink::down;
   }

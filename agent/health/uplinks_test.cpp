@@ -20,13 +20,20 @@ class Links : public RealFolder {
     file("sys/class/net/" + name + "/carrier", carrier);
     for (const char* entry : more) file("sys/class/net/" + name + "/" + entry, "");
   }
+  void port(const std::string& name, const char* driver, int index) {
+    device(name, "1", {"master"});
+    file("sys/class/net/" + name + "/ifindex", std::to_string(index));
+    device("br0", "1", {"bridge", ("lower_" + name).c_str()});
+    drivers_[name] = driver;
+  }
   Uplink uplink(const std::string& name) {
-    all_ = read_uplinks(all_, path_);
+    all_ = read_uplinks(all_, path_, [this](const std::string& link) { return drivers_[link]; });
     return all_.contains(name) ? all_[name] : Uplink::none;
   }
 
  private:
   Uplinks all_;
+  std::map<std::string, std::string> drivers_;
 };
 
 TEST_F(Links, OfABridgeAreFollowedThroughAVlanAndABond) {
@@ -52,6 +59,29 @@ TEST_F(Links, AreMissedOnlyByABridgeThatHadOne) {
   device("eth0", "1", {});
   EXPECT_EQ(uplink("bridge br0"), Uplink::up);
   std::filesystem::remove(path_ + "/sys/class/net/br0/lower_eth0");
+  EXPECT_EQ(uplink("bridge br0"), Uplink::down);
+}
+
+TEST_F(Links, AreNotReplacedByContainersOrDummies) {
+  port("veth0", "veth", 2);
+  port("dummy0", "dummy", 3);
+  device("eth0", "1", {"device"});
+  EXPECT_EQ(uplink("bridge br0"), Uplink::none);
+  port("eth0", "igb", 4);
+  EXPECT_EQ(uplink("bridge br0"), Uplink::up);
+  device("eth0", "0", {});
+  EXPECT_EQ(uplink("bridge br0"), Uplink::down);
+  std::filesystem::remove(path_ + "/sys/class/net/br0/lower_eth0");
+  EXPECT_EQ(uplink("bridge br0"), Uplink::down);
+}
+
+TEST_F(Links, OfAHostWithoutAdaptersAreItsOldestVeths) {
+  port("own", "veth", 9);
+  port("container", "veth", 10);
+  device("container", "0", {});
+  EXPECT_EQ(uplink("bridge br0"), Uplink::up);
+  device("container", "1", {});
+  device("own", "0", {});
   EXPECT_EQ(uplink("bridge br0"), Uplink::down);
 }
 

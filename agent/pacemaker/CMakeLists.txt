@@ -11,6 +11,7 @@ xvm_room(agent_pacemaker
     configured_guests.cpp
     corosync_review.cpp
     departure.cpp
+    fencing_review.cpp
     pacemaker.cpp
     cluster_plan.cpp
     guest_attribute.cpp
@@ -23,6 +24,7 @@ xvm_room(agent_pacemaker
     own_name.cpp
     parameters.cpp
     placement_trial.cpp
+    remote_access.cpp
     stop_refusal.cpp
     take_over_plan.cpp
     utilization_note.cpp
@@ -44,12 +46,14 @@ xvm_test(agent_pacemaker_test PARTS 2
     cluster_plan_test.cpp
     coming_from_virtualdomain_test.cpp
     corosync_review_test.cpp
+    fencing_review_test.cpp
     guest_attribute_test.cpp
     guest_nodes_test.cpp
     manual_test.cpp
     other_agents_test.cpp
     parameters_test.cpp
     placement_trial_test.cpp
+    remote_access_test.cpp
     stop_refusal_test.cpp
     take_over_plan_test.cpp
     template_test.cpp

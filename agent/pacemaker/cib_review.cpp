@@ -6,6 +6,7 @@
 #include "agent/crm/guest_hold.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/corosync_review.hpp"
+#include "agent/pacemaker/fencing_review.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/process/command_run.hpp"
@@ -89,6 +90,8 @@ void review_fencing(pugi::xml_node configuration, Deviations& found) {
                      .text = "no fence device is configured: the guests of a failed node stay down "
                              "until its failure is confirmed manually",
                      .prevents_failover = true});
+  } else if (std::optional<Deviation> fabric = review_fabric_fencing(configuration)) {
+    found.push_back(std::move(*fabric));
   }
 }
 

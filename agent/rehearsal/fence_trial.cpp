@@ -62,11 +62,8 @@ std::string try_fence_device(const CrmClient& crm, pugi::xml_node configuration,
   const auto parameters = device_parameters(configuration, primitive);
   if (std::string why = fault_of_settings(configuration, parameters, node); !why.empty())
     return why;
-  const pugi::xml_attribute outline = primitive.attribute("template");
   const std::string type =
-      (outline ? pacemaker::with_id(configuration, outline.value()) : primitive)
-          .attribute("type")
-          .value();
+      pacemaker::CibValues(configuration, primitive).agent().attribute("type").value();
   const std::string program = crm.directory + "/" + type;
   const bool is_fence_agent = type.starts_with("fence_") && type.find('/') == std::string::npos;
   if (is_fence_agent && type != "fence_watchdog" && ::access(program.c_str(), X_OK) != 0)
@@ -104,7 +101,7 @@ std::string fault_of_plug(pugi::xml_node configuration, const std::string& host_
 
 }  // namespace
 
-std::vector<Trial> trials_of_levels(const FencingLevels& levels,
+std::vector<Trial> trials_of_levels(const pacemaker::FencingLevels& levels,
                                     const std::vector<Trial>& of_devices, const std::string& node) {
   std::vector<Trial> trials;
   for (const auto& [index, devices] : levels) {
@@ -196,34 +193,6 @@ std::string fault_of_settings(pugi::xml_node configuration,
   return fmt::format("its delay of {} s uses up the fencing timeout of {} s", delay_s, timeout_s);
 }
 
-// As the fencer does: the levels for the node's name, else those of a pattern or an attribute.
-FencingLevels fencing_levels(pugi::xml_node configuration, const std::string& node) {
-  const pugi::xml_node entry =
-      configuration.child("nodes").find_child_by_attribute("uname", node.c_str());
-  FencingLevels by_name;
-  FencingLevels others;
-  for (const pugi::xml_node level : configuration.child("fencing-topology").children()) {
-    const bool is_named = ::strcasecmp(level.attribute("target").value(), node.c_str()) == 0;
-    const bool has_attribute = !entry
-                                    .find_node([&](pugi::xml_node pair) {
-                                      return std::string_view(pair.name()) == "nvpair" &&
-                                             std::string_view(pair.attribute("name").value()) ==
-                                                 level.attribute("target-attribute").value() &&
-                                             std::string_view(pair.attribute("value").value()) ==
-                                                 level.attribute("target-value").value();
-                                    })
-                                    .empty();
-    if (!is_named && !has_attribute &&
-        !pacemaker::matches_pattern(level.attribute("target-pattern").value(), node))
-      continue;
-    std::istringstream devices(level.attribute("devices").value());
-    for (std::string device; std::getline(devices, device, ',');) {
-      (is_named ? by_name : others)[level.attribute("index").as_int()].push_back(device);
-    }
-  }
-  return by_name.empty() ? others : by_name;
-}
-
 std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node configuration,
                                      const std::string& node) {
   std::vector<Trial> trials;
@@ -231,7 +200,7 @@ std::vector<Trial> try_fence_devices(const CrmClient& crm, pugi::xml_node config
     trials.push_back(
         {TrialType::fencing, node, device, try_fence_device(crm, configuration, device, node)});
   }
-  const FencingLevels levels = fencing_levels(configuration, node);
+  const pacemaker::FencingLevels levels = pacemaker::fencing_levels(configuration, node);
   if (!levels.empty()) return trials_of_levels(levels, trials, node);
   if (trials.empty() && !pacemaker::fences_by_watchdog(configuration)) {
     trials.push_back({TrialType::fencing, node, "",

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/crm/client.hpp"
+#include "agent/pacemaker/fencing_review.hpp"
 #include "agent/rehearsal/trial.hpp"
 
 #include <pugixml.hpp>
@@ -28,10 +29,8 @@ std::string fault_of_settings(pugi::xml_node configuration,
                               std::map<std::string, std::string> parameters,
                               const std::string& node);
 
-using FencingLevels = std::map<int, std::vector<std::string>>;  // devices, by index
-FencingLevels fencing_levels(pugi::xml_node configuration, const std::string& node);
 // A level needs all of its devices, and a device outside the levels is not used.
-std::vector<Trial> trials_of_levels(const FencingLevels& levels,
+std::vector<Trial> trials_of_levels(const pacemaker::FencingLevels& levels,
                                     const std::vector<Trial>& of_devices, const std::string& node);
 
 // One trial for each level if the node has any. One without a device if none is listed for it.

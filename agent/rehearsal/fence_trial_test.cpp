@@ -47,6 +47,8 @@ TEST(FenceTrial, KnowsAnotherNodesPlugAndADelayThatIsTooLong) {
 }
 
 TEST(FenceTrial, GoesByTheLevelsOfTheNode) {
+  using pacemaker::fencing_levels;
+  using pacemaker::FencingLevels;
   pugi::xml_document cib;
   ASSERT_TRUE(cib.load_string(R"(<configuration><fencing-topology>
     <fencing-level target="n1" index="1" devices="ipmi"/>

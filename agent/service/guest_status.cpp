@@ -16,10 +16,12 @@
 namespace xvm::agent {
 namespace {
 
-bool others_wait(const CrmResource& guest, const CrmStatus& status) {
+bool others_wait(const CrmResource& guest, const CrmStatus& status, const Marks& marks) {
   return std::ranges::any_of(status.nodes, [](const CrmNode& n) { return n.unclean == true; }) ||
          std::ranges::any_of(status.resources, [&](const CrmResource& other) {
-           return &other != &guest && status.awaits_recovery(other);
+           return (&other != &guest && status.awaits_recovery(other)) ||
+                  (marks.without_ticket.contains(other.id) && other.managed &&
+                   !other.nodes.empty());
          });
 }
 
@@ -43,11 +45,18 @@ jobs::Job Marks::job_of(const std::string& resource) const {
 }
 
 std::optional<Marks> read_marks(const CrmClient& crm) {
-  const CommandRun read = crm.within(std::min(crm.bound_ms, 10'000U)).cib().query("configuration");
+  const CrmClient quick = crm.within(std::min(crm.bound_ms, 10'000U));
+  const CommandRun read = quick.cib().query("configuration");
   pugi::xml_document cib;
   if (!read.succeeded() || !cib.load_string(read.output.c_str()) || !cib.child("configuration"))
     return std::nullopt;
-  return marks_in(cib.child("configuration"));
+  Marks marks = marks_in(cib.child("configuration"));
+  // The status is large, and few clusters have tickets.
+  if (!cib.child("configuration").child("constraints").child("rsc_ticket")) return marks;
+  const CommandRun whole = quick.cib().query();
+  if (!whole.succeeded() || !cib.load_string(whole.output.c_str())) return std::nullopt;
+  marks.without_ticket = resources_without_ticket(cib.child("cib"));
+  return marks;
 }
 
 Marks marks_in(pugi::xml_node configuration) {
@@ -87,6 +96,7 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
   node::GuestFacts g = pacemaker::facts_of(*seen, status, {}, guest.node);
   if (marks.holds.contains(guest.resource)) g.hold = marks.holds.at(guest.resource);
   if (marks.constraints.contains(guest.resource)) g.constraint = node::Constraint::ours;
+  g.lacks_ticket = marks.without_ticket.contains(guest.resource);
   g.is_restarting = marks.restarts.contains(guest.resource);
   g.has_refused = marks.refusals.contains(guest.resource);
   g.has_dependencies = marks.with_dependencies.contains(guest.resource);
@@ -98,7 +108,7 @@ std::optional<node::GuestView> view_of(const KnownGuest& guest, const CrmStatus&
           .is_pending = seen->is_pending(),
           .has_failed_here = status.has_failed(guest.resource, guest.node),
           .is_banned_here = status.is_banned(guest.resource, guest.node),
-          .others_wait = guest.history.is_sending && others_wait(*seen, status),
+          .others_wait = guest.history.is_sending && others_wait(*seen, status, marks),
           .job = marks.job_of(guest.resource),
           .local = guest.history});
 }
@@ -114,6 +124,7 @@ node::ResourceStatus resource_status(pugi::xml_node cib, const Schedule& schedul
   node::GuestFacts g = pacemaker::facts_of(guest, status, cib, target);
   g.hold = pacemaker::hold_of(primitive);
   g.constraint = owner_of_constraint(constraint);
+  g.lacks_ticket = resources_without_ticket(cib).contains(resource);
   g.is_restarting = pacemaker::is_restarting(primitive);
   g.has_refused = pacemaker::has_refused(primitive);
   g.has_dependencies =

@@ -28,6 +28,7 @@ struct Marks {
   std::map<std::string, pacemaker::JobMark> job_marks{};
   std::map<std::string, jobs::Drain> drains{};  // by node
   bool ignores_quorum = false;                  // no-quorum-policy
+  std::set<std::string> without_ticket{};       // from the status, so only by read_marks()
 
   jobs::Job job_of(const std::string& resource) const;
   bool has_drain_under_way() const;

@@ -29,6 +29,7 @@ xvm_test(model_machine_test
     ${machine}/runner_test.cpp
     ${machine}/second_look_test.cpp
     ${machine}/snapshot_test.cpp
+    ${machine}/stale_copy_test.cpp
     ${machine}/start_pays_debts_test.cpp
     ${machine}/stop_drains_test.cpp
     ${machine}/manual_migration_test.cpp

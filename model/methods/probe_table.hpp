@@ -1,9 +1,10 @@
-// The probe (2008 design, section 6). It only ever resumes a guest after an I/O error (R13), needs
-// ADMIN for nothing else (R1), and takes unknown for unknown (R2).
+// The probe (2008 design, section 6). It only ever resumes a guest after an I/O error or destroys a
+// stale copy (R13), needs ADMIN for nothing else (R1), and takes unknown for unknown (R2).
 #pragma once
 
 #include "model/methods/examination.hpp"
 #include "model/methods/migration_judgement.hpp"
+#include "model/methods/stale_copy.hpp"
 #include "model/tables/row.hpp"
 
 namespace xvm {
@@ -20,6 +21,11 @@ struct ProbeTable : TableOf<ProbeTable> {
   struct Resuming : State {};
   struct Retrying : State {};  // the hypervisor repeats the request that failed
   struct Confirming : State {};
+  struct ReadingFacts : State {};    // does Pacemaker have the guest on another node?
+  struct FindingOwner : State {};    // ... and does the claim agree?
+  struct ObservingOwner : State {};  // ... and does it execute there?
+  struct Destroying : State {};
+  struct Proving : State {};
   struct Done : State {};
   using initial_state = Idle;
 
@@ -63,6 +69,24 @@ struct ProbeTable : TableOf<ProbeTable> {
     keep(c, judge_examined(c.setting, found, c.waits_for_disk, e));
   }
 
+  // Pacemaker would otherwise choose between two copies, and may keep the stale one.
+  static bool finds_copy(const Context& c, const Observed& e) {
+    return c.setting.is_initial && is_seen_executing(c, e);
+  }
+  static bool finds_no_copy(const Context& c, const Observed& e) { return !finds_copy(c, e); }
+  static void defer_verdict(Context& c, Outbox&) { c.next = Next::wait; }
+  static void follow_verdict(Context& c, Outbox&) { c.next = Next::judged; }
+  static bool is_listed_elsewhere(const Context&, const FactsRead& e) {
+    return !e.facts.online.empty();
+  }
+  static bool is_not_listed_elsewhere(const Context& c, const FactsRead& e) {
+    return !is_listed_elsewhere(c, e);
+  }
+  static bool is_disputed(const Context& c, const ClaimRead& e) {
+    return is_readable(c, e) && may_be_stale(c.setting, c.facts, e.newest);
+  }
+  static bool is_not_disputed(const Context& c, const ClaimRead& e) { return !is_disputed(c, e); }
+
   // A paused copy may be half of a migration, or another node's by now.
   static bool is_ours_alone(const Context& c, const ClaimRead& e) {
     return is_readable(c, e) && e.newest.held_by(c.setting.self) && !e.newest.unsettled();
@@ -74,13 +98,25 @@ struct ProbeTable : TableOf<ProbeTable> {
   static bool is_not_resumed(const Context& c) { return !is_resumed(c); }
 
   static constexpr auto resume = act_here<Verb::resume>;
+  static constexpr auto destroy = act_here<Verb::destroy>;
   using M = ProbeMove;
 
   // clang-format off
   using transition_table = Rows<
     // Section 6: "Check the guest domain state ... from Domain-0".
     Row<Idle,         Begin,          Observing,    Do<observe_here>>,
-    Row<Observing,    Observed,       Stay,         Do<note_seen, judge>>,
+    Row<Observing,    Observed,       Stay,         Do<note_seen, judge>, When<finds_no_copy>>,
+    // R4: a stale copy is destroyed before Pacemaker hears of it.
+    Row<Observing,      Observed,  ReadingFacts,   Do<note_seen, judge, defer_verdict, ask_facts>, When<finds_copy>>,
+    Row<ReadingFacts,   FactsRead, Observing,      Do<follow_verdict>, When<is_not_listed_elsewhere>>,
+    Row<ReadingFacts,   FactsRead, FindingOwner,   Do<note_facts, ask_claim>, When<is_listed_elsewhere>>,
+    Row<FindingOwner,   ClaimRead, Observing,      Do<follow_verdict>, When<is_not_disputed>>,
+    Row<FindingOwner,   ClaimRead, ObservingOwner, Do<note_claim, observe_owner>, When<is_disputed>>,
+    Row<ObservingOwner, Observed,  Observing,      Do<note_seen, follow_verdict>, When<is_not_seen_executing>>,
+    Row<ObservingOwner, Observed,  Destroying,     Do<note_seen, report_overlap, destroy>, When<is_seen_executing>>,
+    Row<Destroying,     Returned,  Proving,        Do<observe_here>>,
+    Row<Proving,        Observed,  Done,           Do<note_seen, finish<Result::not_running, Reason::swept>>, When<is_seen_inactive>>,
+    Row<Proving,        Observed,  Done,           Do<note_seen, finish<Result::unhealthy, Reason::overlap>>, When<is_not_seen_inactive>>,
     // Section 6: acceptable run states are healthy, "restartable" ones unhealthy.
     Row<Observing,    Judged,         Done,         Do<finish_as_judged>, When<M::finish>>,
     // Section 6, "shut off or crashed": a guest that reboots is neither, but on Xen no domain for

@@ -1,5 +1,7 @@
 #include "model/methods/reconcile_judgement.hpp"
 
+#include "model/methods/stale_copy.hpp"
+
 namespace xvm {
 namespace {
 
@@ -56,6 +58,9 @@ ReconcileVerdict judge_foreign(const ReconcileView& v, Seen here) {
       v.claim.state == ClaimState::held && v.survey.at(owner) == Seen::executing;
   const bool condemned_here = v.claim.state == ClaimState::condemned && owner == self;
   if (here == Seen::executing) {
+    if (owner_executes && !v.tried && may_be_stale(v.setting, v.facts, v.claim)) {
+      return {ReconcileMove::destroy_copy, Reason::overlap, self};
+    }
     return owner_executes ? finish(Reason::overlap, owner)
                           : finish(Reason::claimed_elsewhere, owner);
   }

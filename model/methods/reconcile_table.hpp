@@ -66,8 +66,8 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     return c.setting.doubts_claim && c.claim.state != ClaimState::condemned;
   }
   static bool does_not_confirm(const Context& c) { return !confirms(c); }
-  static void observe_owner(Context& c, Outbox& out) {
-    ask_about(c, out, NodeSet::of(c.claim.owner));
+  static void report_if_stale(Context& c, Outbox& out) {
+    if (c.reason == Reason::overlap) report_overlap(c, out);
   }
   static void spend_settle(Context& c, Outbox&) { c.settle_spent = true; }
   static void spend_export(Context& c, Outbox&) { c.export_spent = true; }
@@ -110,7 +110,7 @@ struct ReconcileTable : TableOf<ReconcileTable> {
     Row<Surveying,    Judged,      AwaitingIdle, Do<await_idle_owner>, When<M::destroy_copy, confirms>>,
     Row<AwaitingIdle, JobIdle,     Confirming,   Do<observe_owner>, When<is_job_idle>>,
     Row<AwaitingIdle, JobIdle,     ReadingClaim, Do<try_again>, When<is_job_not_idle>>,
-    Row<Confirming,   Observed,    Destroying,   Do<note_seen, destroy>, When<is_seen_executing>>,
+    Row<Confirming,   Observed,    Destroying,   Do<note_seen, report_if_stale, destroy>, When<is_seen_executing>>,
     Row<Confirming,   Observed,    ReadingClaim, Do<note_seen, try_again>, When<is_not_seen_executing>>,
     Row<Destroying,   Returned,    ReadingClaim, Do<try_again>>,
     // R9: a node that rejoins sweeps what it does not hold (2008 design, section 5: defined on one node only).

@@ -53,9 +53,6 @@ struct ShutdownTable : TableOf<ShutdownTable> {
     const bool is_in_transit = c.survey.at(c.setting.self) == Seen::incomplete;
     if (c.setting.may_refuse && is_in_transit && is_not_over<Timer::graceful>(c)) call_off(c, out);
   }
-  static bool is_not_seen_inactive(const Context& c, const Observed& e) {
-    return !is_seen_inactive(c, e);
-  }
   // A suspended guest hears nothing, and its hypervisor says so at once: waiting gains nothing.
   static bool is_refused_asleep(const Context& c, const ShutdownSent& e) {
     return e.outcome == CallOutcome::refused && c.survey.at(c.subject) == Seen::paused;

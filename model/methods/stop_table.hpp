@@ -6,6 +6,7 @@
 #pragma once
 
 #include "model/methods/migration_judgement.hpp"
+#include "model/methods/stale_copy.hpp"
 #include "model/methods/stop_judgement.hpp"
 #include "model/tables/row.hpp"
 
@@ -32,6 +33,8 @@ struct StopTable : TableOf<StopTable> {
   struct AskingElsewhere : State {};  // before a sound guest is shut down for planned work
   struct Surveying : State {};        // before a refusal: does the guest execute elsewhere too?
   struct Refusing : State {};
+  struct ObservingOwner : State {};  // before a shutdown: is the copy here stale?
+  struct Destroying : State {};
   struct Exporting : State {};
   struct ShuttingDown : State {};
   struct Draining : State {};  // R14: wait for every call issued for the domain there
@@ -233,6 +236,11 @@ struct StopTable : TableOf<StopTable> {
   static bool brings_down(const Context& c) {
     return c.move == static_cast<std::uint8_t>(StopMove::bring_down);
   }
+  static bool is_disputed(const Context& c) {
+    return c.survey.at(c.setting.self) == Seen::executing && c.admin_readable &&
+           may_be_stale(c.setting, c.facts, c.claim);
+  }
+  static bool is_not_disputed(const Context& c) { return !is_disputed(c); }
   static bool cleans(const Context& c) { return !brings_down(c); }
   static bool is_busy(const Context&, const JobIdle& e) {
     return e.outcome == CallOutcome::refused;
@@ -262,6 +270,7 @@ struct StopTable : TableOf<StopTable> {
   static bool is_owed_now(const Context& c, const ClaimLinked& e) { return !is_seen_again(c, e); }
 
   static constexpr auto undefine = act_on_subject<Verb::undefine>;
+  static constexpr auto destroy = act_here<Verb::destroy>;
   using M = StopMove;
   using R = Return;
   using End = StopEnd;
@@ -323,8 +332,14 @@ struct StopTable : TableOf<StopTable> {
     Row<Refusing,     StopRefused, Done,         Do<finish<Result::failed, Reason::stop_refused>>, When<is_refused>>,
     Row<Refusing,     StopRefused, ReadingClaim, Do<note_refusal, look_again>, When<is_not_refused>>,
 
+    // R4: a stale copy is not shut down, which would write its old caches to the guest's disks.
+    Row<Observing,      Judged,   ObservingOwner, Do<observe_owner>, When<M::bring_down, is_disputed>>,
+    Row<ObservingOwner, Observed, Destroying,     Do<note_seen, report_overlap, note_shutdown, destroy>, When<is_seen_executing>>,
+    Row<ObservingOwner, Observed, Exporting,      Do<note_seen, export_subject>, When<is_not_seen_executing>>,
+    Row<Destroying,     Returned, ReadingClaim,   Do<look_again>>,
+
     // R8: export before stop; without ADMIN a node-local copy is kept (R1).
-    Row<Observing,    Judged,      Exporting,    Do<export_subject>, When<M::bring_down>>,
+    Row<Observing,    Judged,      Exporting,    Do<export_subject>, When<M::bring_down, is_not_disputed>>,
     Row<Observing,    Judged,      Exporting,    Do<export_subject>, When<M::clean>>,
     // Section 5: "Adopt a phased shutdown of the guest domain"; evacuation and disable always do.
     Row<Exporting,    Exported,    ShuttingDown, Do<note_export, note_shutdown, call<Table::shutdown>>, When<brings_down>>,

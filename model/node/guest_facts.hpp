@@ -27,6 +27,7 @@ struct GuestFacts {
   bool is_blocked = false;
   bool is_failed = false;
   bool is_disabled = false;
+  bool lacks_ticket = false;
   Hold hold = Hold::none;
   Constraint constraint = Constraint::none;
   bool is_restarting = false;
@@ -68,6 +69,7 @@ constexpr std::optional<GuestView> guest_view(const GuestFacts& g, const StatusF
                    .is_pending = s.is_pending,
                    .is_failed = g.is_failed,
                    .is_disabled = g.is_disabled,
+                   .lacks_ticket = g.lacks_ticket,
                    .is_restarting = g.is_restarting,
                    .is_in_standby = (g.in_standby & s.self) != 0,
                    .has_failed_here = s.has_failed_here,
@@ -118,7 +120,8 @@ constexpr ResourceStatus resource_status(const GuestFacts& g, const ScheduleFact
           .target_is_member = (s.target & ~g.members) == 0,
           .target_takes_guests = (s.target & (g.in_standby | g.in_maintenance | g.stopping)) == 0,
           .has_dependencies = g.has_dependencies,
-          .holds_are_outdated = s.holds_are_outdated};
+          .holds_are_outdated = s.holds_are_outdated,
+          .lacks_ticket = g.lacks_ticket};
 }
 
 }  // namespace xvm::node

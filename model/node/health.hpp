@@ -53,5 +53,7 @@ enum class Uplink : std::uint8_t {
 inline constexpr std::int64_t better_for_s = 15;
 // After so long without an answer, libvirt counts as hung and an emulator as frozen.
 inline constexpr std::int64_t unresponsive_after_s = 20;
+// libvirt locks a domain while a hook runs, or a large QEMU exits. It serves the others meanwhile.
+inline constexpr std::int64_t longest_domain_lock_s = 600;
 
 }  // namespace xvm::node

@@ -130,6 +130,7 @@ struct HoldView {
   bool has_refreshed = false;  // this task
   StaleHistory stale = StaleHistory::none;
   bool must_shut_down = false;  // see left_behind.hpp
+  bool lacks_ticket = false;    // another site may start it
 };
 
 enum class HoldMove : std::uint8_t {
@@ -202,7 +203,8 @@ constexpr bool is_stranded(const HoldView& v) {
 constexpr HoldMove judge_left(const HoldView& v) {
   if (has_ended(v.there)) return HoldMove::forget_node;
   // It is never destroyed: to kill it would be worse than what it keeps down.
-  if (v.must_shut_down && v.there == Seen::executing) return HoldMove::shut_down;
+  if ((v.must_shut_down || v.lacks_ticket) && v.there == Seen::executing)
+    return HoldMove::shut_down;
   return v.there == Seen::unknown && v.is_overdue ? HoldMove::release : HoldMove::done;
 }
 
@@ -210,6 +212,9 @@ constexpr HoldMove judge_hold(const HoldView& v) {
   const bool cancels = v.purpose == HoldPurpose::cancel;
   if (!is_ours(v.hold) && !(v.hold == Hold::foreign && cancels)) return HoldMove::done;
   if (v.purpose == HoldPurpose::rescue && v.place == Place::member) return HoldMove::done;
+  // Pacemaker stops no unmanaged guest. To run at two sites is worse than any reboot, and than a
+  // change without quorum.
+  if (v.lacks_ticket && v.place == Place::member && is_ours(v.hold)) return HoldMove::release;
   // A change in a minority could later replace the majority's configuration.
   if (!v.is_quorate) return HoldMove::wait;
   // Pacemaker itself waits for those probes before it starts anything.

@@ -179,5 +179,20 @@ TEST(GuestLeftBehind, IsRecoveredWithoutAFencingWhenItCrashes) {
             HoldMove::forget_node);
 }
 
+TEST(EveryHold, EndsOnAMemberAtOnceWhenTheTicketIsLost) {
+  for (HoldView v : every_hold_view()) {
+    if (v.place != Place::member || v.purpose == HoldPurpose::rescue) continue;
+    v.lacks_ticket = true;
+    EXPECT_EQ(judge_hold(v) == HoldMove::release, is_ours(v.hold));
+  }
+}
+
+TEST(AHold, ShutsDownAGuestWithoutItsTicketOnANodeThatHasLeft) {
+  HoldView v{.hold = Hold::stay, .place = Place::left, .there = Seen::executing};
+  EXPECT_EQ(judge_hold(v), HoldMove::done);
+  v.lacks_ticket = true;
+  EXPECT_EQ(judge_hold(v), HoldMove::shut_down);
+}
+
 }  // namespace
 }  // namespace xvm::node

@@ -63,7 +63,8 @@ Request move_hold(TaskRun& r, Outlook outlook, Seen there,
                       .is_multiple_active = s.is_multiple_active,
                       .has_refreshed = r.has_refreshed,
                       .stale = stale,
-                      .must_shut_down = s.must_shut_down && !s.holds_are_outdated})) {
+                      .must_shut_down = s.must_shut_down && !s.holds_are_outdated,
+                      .lacks_ticket = s.lacks_ticket})) {
     case HoldMove::done: break;
     case HoldMove::wait: return await_cluster(r);
     // Each one aborts Pacemaker's transition. But on a node that stops, no other task follows.

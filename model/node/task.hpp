@@ -103,6 +103,7 @@ struct ResourceStatus {
   bool has_dependencies = false;    // it is held, and needs a resource or is needed by one
   bool holds_are_outdated = false;  // revise_holds() would change any
   bool must_shut_down = false;      // see left_behind.hpp
+  bool lacks_ticket = false;        // see HoldView
 
   friend constexpr bool operator==(const ResourceStatus&, const ResourceStatus&) = default;
 };

@@ -27,7 +27,8 @@ bool may_pass(Reason reason) {
 // After a failed migration Pacemaker lists the guest on the target too, also when its node died.
 std::uint64_t circumstances_of(const GuestView& v) {
   std::uint64_t all = v.nodes * 64 + v.members;
-  for (const bool is : {v.is_failed, v.is_disabled, v.is_in_standby, v.has_constraint}) {
+  for (const bool is :
+       {v.is_failed, v.is_disabled, v.lacks_ticket, v.is_in_standby, v.has_constraint}) {
     all = 2 * all + (is ? 1 : 0);
   }
   return all;

@@ -58,11 +58,12 @@ struct GuestView {
   bool is_pending = false;
   bool is_failed = false;
   bool is_disabled = false;
+  bool lacks_ticket = false;      // see HoldView
   bool is_restarting = false;     // it is disabled by our mark
   bool is_in_standby = false;     // this node
   bool has_failed_here = false;   // it has a fail count
   bool is_banned_here = false;    // ... that has reached the threshold
-  bool others_wait = false;       // another resource is to be recovered, or a node to be fenced
+  bool others_wait = false;       // for a recovery, a fencing, or the stop after a lost ticket
   bool node_cannot_stop = false;  // Pacemaker stops on its node, but has a blocked resource there
   Hold hold = Hold::none;
   bool has_constraint = false;

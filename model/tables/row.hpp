@@ -266,6 +266,12 @@ inline void observe_here(Context& c, Outbox& out) {
   ask_about(c, out, NodeSet::of(c.setting.self));
 }
 inline void observe_subject(Context& c, Outbox& out) { ask_about(c, out, NodeSet::of(c.subject)); }
+inline void observe_owner(Context& c, Outbox& out) {
+  ask_about(c, out, NodeSet::of(c.claim.owner));
+}
+inline void report_overlap(Context& c, Outbox& out) {
+  out.push(Report{Reason::overlap, c.claim.owner});
+}
 inline void note_seen(Context& c, Outbox&, const Observed& e) { c.survey.note(e.node, e.seen); }
 
 // Whom the claim names, and who may have been the source of a migration.
@@ -275,6 +281,9 @@ inline bool is_job_not_idle(const Context& c, const JobIdle& e) { return !is_job
 
 inline bool is_seen_inactive(const Context&, const Observed& e) {
   return proves_inactive(classify(e.seen));
+}
+inline bool is_not_seen_inactive(const Context& c, const Observed& e) {
+  return !is_seen_inactive(c, e);
 }
 inline bool is_seen_executing(const Context&, const Observed& e) {
   return classify(e.seen) == Seen::executing;

@@ -27,7 +27,8 @@ struct Shape<node::ResourceStatus> {
                                      LaterField{"target_takes_guests"sv, &T::target_takes_guests},
                                      LaterField{"dependencies"sv, &T::has_dependencies},
                                      LaterField{"holds_outdated"sv, &T::holds_are_outdated},
-                                     LaterField{"must_shut_down"sv, &T::must_shut_down}};
+                                     LaterField{"must_shut_down"sv, &T::must_shut_down},
+                                     LaterField{"lacks_ticket"sv, &T::lacks_ticket}};
 };
 template <>
 struct Shape<node::Reply> {

@@ -177,7 +177,8 @@ void Conduct::check_destroy(const Claim& believed, NodeId node, const Machine& a
   if (node == setting_.self) {
     const bool hand_over = setting_.method == Method::hand_over;
     if (hand_over) check(s8_hand_over_never_stops, runs(after, Table::settling));
-    const bool sweeps = setting_.method == Method::reconcile && !runs(after, Table::settling);
+    const bool sweeps = setting_.method == Method::probe ||
+                        (setting_.method == Method::reconcile && !runs(after, Table::settling));
     if (sweeps) check_sweep(believed);
     return;
   }
@@ -315,7 +316,10 @@ void Conduct::check_scope(const Action& action) {
                            setting_.on_io_error != OnIoError::leave;
       const bool looks =
           is_one_of<Observe, ReadClaim, AskWitness, RunPlugin, Examine, ArmTimer, Finish>(action);
-      check(r13_probe_only_looks, looks || resumes);
+      const bool sweeps =
+          setting_.is_initial && (is_one_of<ReadFacts, Report>(action) ||
+                                  action == Action{Act{Verb::destroy, setting_.self}});
+      check(r13_probe_only_looks, looks || resumes || sweeps);
       break;
     }
     case Method::validate: check(validate_only_inspects, is_one_of<Inspect, Finish>(action)); break;
