@@ -8,6 +8,7 @@
 #include "agent/hypervisor/host_ties.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
+#include "agent/pacemaker/fencing_review.hpp"
 #include "agent/pacemaker/meta_data.hpp"
 #include "agent/process/command_run.hpp"
 #include "model/methods/migration_judgement.hpp"
@@ -69,6 +70,9 @@ class ProtectPlanner {
           "the cluster has no fencing, so a network failure could start a guest twice and corrupt "
           "its disks. Configure fencing, or add --without-fencing on a test cluster";
     }
+    const auto fabric = pacemaker::review_fabric_fencing(configuration_);
+    if (fences && fabric && !wishes_.without_fencing)
+      plan_.refusal = fabric->text + ", or add --without-fencing on a test cluster";
     if (is_switched_off(configuration_, "enable-startup-probes")) {
       plan_.refusal =
           "with enable-startup-probes=false Pacemaker would not find the running guests; remove "

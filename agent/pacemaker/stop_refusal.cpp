@@ -96,7 +96,8 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   const Config& config = settings.config;
   const CrmNode* self = next.status.node(stop.node);
   node::StopOrder order{.without_failures = fate_in(next, resource),
-                        .is_requested = !may_refuse_stop(next.status, resource),
+                        .is_requested = !may_refuse_stop(next.status, resource) ||
+                                        resources_without_ticket(cib).contains(resource),
                         .is_quorate = may_act(cib),
                         .node_stops = self == nullptr || self->shutdown ||
                                       host_goes_down(stop.systemctl) ||

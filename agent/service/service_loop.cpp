@@ -249,7 +249,8 @@ class GuestLoop {
   }
 
   void announce_shutdown(const KnownGuest& guest, const std::string& node) {
-    const std::string why = "Pacemaker has exited there, which keeps another resource from running";
+    const std::string why =
+        "Pacemaker has exited there, and it lacks its ticket or keeps another resource down";
     if (tell_once(guest, fmt::format("{0}: shutting it down on {1}: {2}. If it ignores the "
                                      "request, start Pacemaker on {1}",
                                      guest.resource, node, why)))
