@@ -1,7 +1,7 @@
 #include "agent/check/service_inquiry.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/service/service_call.hpp"
+#include "agent/hypervisor/service_call.hpp"
 #include "model/text/json_parse.hpp"
 
 namespace xvm::agent {

@@ -15,7 +15,6 @@ xvm_room(agent_service
     known_guests.cpp
     node_shutdown.cpp
     peer_link.cpp
-    service_call.cpp
     service_loop.cpp
     take_over_lock.cpp
     task_executor.cpp

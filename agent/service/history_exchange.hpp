@@ -2,8 +2,8 @@
 #pragma once
 
 #include "agent/history/history_log.hpp"
+#include "agent/hypervisor/service_call.hpp"
 #include "agent/service/cluster_peers.hpp"
-#include "agent/service/service_call.hpp"
 
 #include <chrono>
 #include <functional>

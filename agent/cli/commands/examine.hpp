@@ -3,8 +3,8 @@
 #pragma once
 
 #include "agent/cli/subcommand.hpp"
+#include "agent/hypervisor/service_call.hpp"
 #include "agent/rehearsal/node_examination.hpp"
-#include "agent/service/service_call.hpp"
 
 namespace xvm::agent {
 

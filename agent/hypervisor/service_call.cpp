@@ -1,6 +1,7 @@
-#include "agent/service/service_call.hpp"
+#include "agent/hypervisor/service_call.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
+#include "agent/hypervisor/libvirt_hypervisor.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <fmt/format.h>
@@ -198,6 +199,14 @@ ServiceReply call_service(virConnectPtr node, const std::string& topic, const st
         "the service ha-xvm does not run there, or is of an older version; it starts with "
         "Pacemaker");
   }
+}
+
+ServiceReply LibvirtHypervisor::ask_service(const std::string& topic, const std::string& text,
+                                            std::uint32_t timeout_ms) {
+  const LibvirtConnection::Opened opened = connection_->open();
+  if (!opened.lease) return failed_call(opened.error.message);
+  const std::chrono::milliseconds timeout(timeout_ms);
+  return call_service(opened.lease.get(), topic, text, {timeout / 2, timeout});
 }
 
 void serve_calls(const std::string& own_uri, const CallHandler& handler) {
