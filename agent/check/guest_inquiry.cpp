@@ -46,6 +46,11 @@ class GuestInquiry {
       review_versions(taken, home);
       review_firmware(taken, home);
     }
+    for (const auto& [node, lack] : review_tpm_format(*places_, taken, a_.definition)) {
+      const bool may_boot = lack.refusal.empty();
+      add(may_boot ? Severity::warning : Severity::error, r_.node_name(node),
+          may_boot ? lack.warning : lack.refusal);
+    }
     review_silent_members();
     review_health();
     if (!a_.definition.empty()) describe(home == NodeId::none ? "" : taken.looks[index(home)].live);

@@ -126,6 +126,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     // A save may wait for the very storage that hangs.
     const std::string before = stored();
     storage.note(uuid, *prepared->resource, before);
+    watch_firmware(uuid, places.resource, before);
     bool is_changed = false;
     if (is_save_due(places, definitions::Occasion::watch)) {
       const Saved saved = save_definition(places, definitions::Occasion::watch, places.self);
@@ -139,7 +140,7 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     }
     const std::string definition = stored();
     storage.note(uuid, *prepared->resource, definition);
-    watch_firmware(uuid, places.resource, definition);
+    if (definition != before) watch_firmware(uuid, places.resource, definition);
     const auto facts = read_any_definition(definition);
     if (facts && is_changed && !before.empty() && definition != before) {
       HistoryLog::of(state_base_)

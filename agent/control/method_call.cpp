@@ -253,8 +253,7 @@ void follow_guest(const Options& o, const Prepared& p, const CallResult& result,
       result.finish.result == Result::success || result.finish.result == Result::degraded;
   const bool leaves = o.method == Method::stop || o.method == Method::hand_over;
   const bool arrives = o.method == Method::start || o.method == Method::take_over;
-  const bool may_have_run =
-      o.first_look || (o.method == Method::stop && result.finish.reason == Reason::stopped);
+  const bool may_have_run = o.first_look || o.method == Method::stop;
   if ((arrives && is_well) || (may_have_run && proves_inactive(here)))
     save_firmware_state(p, maker_for(p), time, log);
   if (is_active(here) && is_well && !leaves) remember_emulator(p);

@@ -220,7 +220,7 @@ Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
   }
   // Only define_current() can refuse a boot, or warn.
   if (r.standing != Standing::current || veto_of_boot(p, k.taken(), r).reason != Reason::none ||
-      restore_firmware(p, k.taken(), k.look().definition) != FirmwareLack{}) {
+      review_firmware_boot(p, k.taken(), k.look().definition) != FirmwareLack{}) {
     return {.outcome = ExportOutcome::intact, .not_for_boot = true};
   }
   if (const FileStatus kept = k.set_aside(r); !kept) return {.trouble = kept.text};

@@ -120,7 +120,7 @@ constexpr std::array reason_words{
                 "reconnect DRBD; until it is in sync the guest does not migrate"},
     ReasonWords{"no monitor had found the guest failed, so the stop was refused",
                 "nothing: the service ha-xvm clears the failure"},
-    ReasonWords{"this node cannot fetch the current state of the guest's TPM",
+    ReasonWords{"the guest's TPM state or UEFI variables are out of reach, or in doubt",
                 "bring back the node that has it, or see xvm status"},
 };
 static_assert(reason_words.size() == enum_count<Reason>);

@@ -24,6 +24,7 @@ xvm_room(agent_hypervisor
     pending_changes.cpp
     rbd_image.cpp
     selinux_booleans.cpp
+    service_call.cpp
     tcp_endpoints.cpp
     watch.cpp
     migration_slots.cpp

@@ -19,6 +19,7 @@
 #include "model/methods/migration_facts.hpp"
 #include "model/methods/migration_progress.hpp"
 #include "model/ports/hypervisor.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -261,6 +262,13 @@ class Hypervisor {
   }
   // ok also when there was none.
   virtual Called forget_text(const std::string& /*uuid*/) { return {CallOutcome::ok, {}}; }
+
+  // A request to the service ha-xvm on that node (service_call.hpp).
+  virtual Checked<std::string> ask_service(const std::string& /*topic*/,
+                                           const std::string& /*text*/,
+                                           std::uint32_t /*timeout_ms*/) {
+    return Problem{.text = "this hypervisor carries no requests"};
+  }
 
   // Whether it would define this; nothing is defined. Refused: its own sentence (the line of the
   // XML, the machine type). ok also where it can only tell by doing.

@@ -45,6 +45,8 @@ class LibvirtHypervisor final : public Hypervisor {
   std::string describe_backup(const DomainKey& key) override;
   std::string path_of(const PoolVolume& volume) override;
   bool can_read(const std::string& path) override;
+  Checked<std::string> ask_service(const std::string& topic, const std::string& text,
+                                   std::uint32_t timeout_ms) override;
   std::optional<std::uint64_t> completed_requests(const DomainKey& key,
                                                   const std::string& target) override;
   NeedsAnswer describe_needs(const DomainKey& key) override;

@@ -43,7 +43,7 @@ Sentence about(Reason reason, const std::string& node) {
               "start it there manually, or run virsh managedsave-remove"};
     case Reason::definition_outdated: return {"the definition here is outdated", "see xvm status"};
     case Reason::change_unconfirmed: return {"a disk change was interrupted", "see xvm status"};
-    case Reason::tpm_unavailable: return {"its TPM state is not available", "see xvm status"};
+    case Reason::tpm_unavailable: return {"its TPM or UEFI state is in doubt", "see xvm status"};
     case Reason::disk_in_doubt: return {"another image may be newer", "see xvm status"};
     case Reason::disk_locked: return {"a disk is still locked"};
     case Reason::storage_unavailable: return {"storage is unavailable"};

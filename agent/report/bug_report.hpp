@@ -2,7 +2,7 @@
 // libvirt's secrets and firmware state are never read. May leave threads behind.
 #pragma once
 
-#include "agent/service/service_call.hpp"
+#include "agent/hypervisor/service_call.hpp"
 
 #include <vector>
 
