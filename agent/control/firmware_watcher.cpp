@@ -27,6 +27,7 @@ void FirmwareWatcher::follow(const std::weak_ptr<Watched>& watched) {
   constexpr int retry_s = 15;
   constexpr int refresh_s = 300;
   Guest guest;
+  FirmwareSaver saver;
   std::string saved_marks;
   std::string told;
   for (int quiet_s = 0; const auto own = watched.lock();
@@ -39,7 +40,7 @@ void FirmwareWatcher::follow(const std::weak_ptr<Watched>& watched) {
     for (const std::string& path : guest.paths) marks += change_mark_of(path);
     if (std::exchange(saved_marks, marks) == marks && --quiet_s > 0) continue;
     const std::optional<DefinitionPlaces> places = guest.places();
-    const std::string errors = places ? save_firmware(*places) : "";
+    const std::string errors = places ? saver.save(*places) : "";
     quiet_s = places && errors.empty() ? refresh_s : retry_s;
     if (std::exchange(told, errors).empty() && !errors.empty()) guest.warn(errors);
   }

@@ -11,8 +11,12 @@ xvm_room(agent_definitions
     disk_images.cpp
     domain_file.cpp
     domain_look.cpp
+    firmware_census.cpp
     firmware_file.cpp
+    firmware_hand_over.cpp
+    firmware_inquiry.cpp
     firmware_keeper.cpp
+    firmware_removal.cpp
     firmware_store.cpp
     keeper.cpp
     libvirt_files.cpp
@@ -22,6 +26,7 @@ xvm_room(agent_definitions
     review.cpp
     storage_inspection.cpp
     stored_version.cpp
+    tpm_format.cpp
     unapplied_edits.cpp
     version_directory.cpp
     version_secret.cpp

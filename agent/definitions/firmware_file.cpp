@@ -42,6 +42,24 @@ void make_searchable(const std::filesystem::path& directory) {
   if (make_folder(directory)) (void)::chmod(directory.c_str(), 0711);
 }
 
+// libvirt may choose the firmware, and with it the name of the file, only at the start.
+FirmwareFile variables_of(pugi::xml_node domain) {
+  const char* const name = domain.child_value("name");
+  if (const pugi::xml_node varstore = domain.child("os").child("varstore")) {
+    const std::string usual = fmt::format("/var/lib/libvirt/qemu/varstore/{}.json", name);
+    return {definitions::FirmwarePart::varstore,
+            varstore.attribute("path").as_string(usual.c_str())};
+  }
+  const pugi::xml_node nvram = domain.child("os").child("nvram");
+  std::string path = nvram.child("source").attribute("file").as_string(nvram.child_value());
+  if (path.empty() && !nvram.child("source") &&
+      domain.select_node("os[@firmware='efi' or nvram or loader/@type='pflash']"
+                         "[not(loader/@stateless='yes')]")) {
+    path = fmt::format("/var/lib/libvirt/qemu/nvram/{}_VARS.fd", name);
+  }
+  return {definitions::FirmwarePart::nvram, std::move(path)};
+}
+
 }  // namespace
 
 std::uint64_t digest_of(std::string_view bytes) {
@@ -62,22 +80,14 @@ std::vector<FirmwareFile> firmware_files(const std::string& definition) {
   if (const auto tpm = domain.select_node("devices/tpm/backend[@type='emulator']").node()) {
     const bool is_old = std::string_view(tpm.attribute("version").value()) == "1.2";
     const pugi::xml_node source = tpm.child("source");
-    std::string path = source ? source.attribute("path").value()
-                              : fmt::format("/var/lib/libvirt/swtpm/{}/{}",
-                                            domain.child_value("uuid"), is_old ? "tpm1.2" : "tpm2");
+    std::string path =
+        source ? source.attribute("path").value()
+               : tpm_directory_of(domain.child_value("uuid")) + (is_old ? "/tpm1.2" : "/tpm2");
     if (std::string_view(source.attribute("type").value()) != "file")
       path += is_old ? "/tpm-00.permall" : "/tpm2-00.permall";
     files.push_back({definitions::FirmwarePart::tpm, std::move(path)});
   }
-  const pugi::xml_node nvram = domain.child("os").child("nvram");
-  std::string path = nvram.child("source").attribute("file").as_string(nvram.child_value());
-  // libvirt 9.0 chooses the firmware, and with it this name, only at the start.
-  if (path.empty() && !nvram.child("source") &&
-      domain.select_node("os[@firmware='efi' or nvram or loader/@type='pflash']"
-                         "[not(loader/@stateless='yes')]")) {
-    path = fmt::format("/var/lib/libvirt/qemu/nvram/{}_VARS.fd", domain.child_value("name"));
-  }
-  files.push_back({definitions::FirmwarePart::nvram, std::move(path)});
+  files.push_back(variables_of(domain));
   std::erase_if(files, [](const FirmwareFile& file) {
     return !file.path.starts_with('/') || file.path.starts_with("/dev/");
   });
@@ -99,7 +109,8 @@ FirmwareContent read_firmware_file(const FirmwareFile& file) {
     if (std::exchange(before, now.text) != now.text) continue;
     // swtpm replaces its file at each write.
     const bool is_replaced = path.extension() == ".permall";
-    return {{static_cast<std::uint64_t>(found.st_mtim.tv_sec) * 1'000, digest_of(now.text),
+    const auto changed_ms = found.st_ctim.tv_sec * 1'000 + found.st_ctim.tv_nsec / 1'000'000;
+    return {{static_cast<std::uint64_t>(changed_ms), digest_of(now.text),
              identity_of(is_replaced ? path.parent_path() : path)},
             std::move(now.text)};
   }

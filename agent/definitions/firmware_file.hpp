@@ -20,9 +20,14 @@ struct FirmwareFile {
 
   bool is_tpm() const { return part == definitions::FirmwarePart::tpm; }
   std::string_view name() const { return is_tpm() ? "TPM state" : "UEFI variables"; }
+  FirmwareFile below(const std::string& root) const { return {part, root + path}; }
 };
 
-// Of a domain XML. Pure.
+inline std::string tpm_directory_of(const std::string& uuid) {
+  return "/var/lib/libvirt/swtpm/" + uuid;
+}
+
+// Of a domain XML, the TPM first. Pure.
 std::vector<FirmwareFile> firmware_files(const std::string& definition);
 
 struct FirmwareContent {

@@ -1,7 +1,9 @@
 #include "agent/definitions/firmware_keeper.hpp"
 
-#include "agent/definitions/firmware_store.hpp"
+#include "agent/definitions/firmware_census.hpp"
 #include "agent/definitions/libvirt_files.hpp"
+#include "agent/definitions/tpm_format.hpp"
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/store/wall_time.hpp"
@@ -9,267 +11,324 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <fstream>
 
 namespace xvm::agent {
 namespace {
 
 using definitions::FirmwareBoot;
+using definitions::FirmwareVersion;
 using definitions::FirmwareView;
 
 std::vector<FirmwareFile> copied_files(const DefinitionPlaces& p, const std::string& definition) {
-  std::vector<FirmwareFile> files;
-  if (p.copies_firmware) files = firmware_files(definition);
-  for (FirmwareFile& file : files) file.path.insert(0, p.root);
-  return files;
+  return p.copies_firmware ? firmware_files(definition) : std::vector<FirmwareFile>();
 }
 
-NodeSet answering_nodes(const TakenCensus& t) {
-  NodeSet nodes;
-  for (const NodeId n : t.census.nodes) {
-    if (t.looks[index(n)].seen != Seen::unknown) nodes = nodes.with(n);
+// Without the daemon: its last word was that the guest runs, and the emulator is still there.
+bool executes_unattended(const DefinitionPlaces& p, const std::string& definition) {
+  const DomainKey key{p.key.uuid, read_any_definition(definition).value_or({}).name};
+  const std::string directory = p.root + "/run/libvirt/qemu";
+  std::ifstream status(fmt::format("{}/{}.xml", directory, key.name));
+  for (std::string line; std::getline(status, line);) {
+    if (line.starts_with("<domstatus"))
+      return line.starts_with("<domstatus state='running'") && find_emulator(key, directory);
   }
-  return nodes;
+  return false;
 }
 
-// Empty: there is none.
-std::string obstacle_to_copy(const DefinitionPlaces& p) {
-  if (p.is_unconnected) return "peer_uri is none";
-  if (p.may_send_secrets) return {};
-  return "peer_uri is not encrypted: use TLS (xvm certificates), or set copy_firmware_state=always";
+std::string save_file(const DefinitionPlaces& p, const FirmwareCensus& census, FirmwareView view) {
+  const std::uint64_t now_ms = unix_time_ms();
+  const FirmwareContent here = read_firmware_file(census.file().below(p.root));
+  if (!here.error.empty()) return here.error;
+  // Without what this node has saved before, any file would pass for the first.
+  const bool is_first = view.newest.stamp == 0 && (here.bytes.empty() || !view.executes);
+  if (is_first && !census.has_answered(p.self)) return "libvirt does not answer";
+  view.files[index(p.self)] = here.version;
+  const FirmwareVersion next = judge_firmware_save(view, now_ms);
+  if (next.stamp == 0) return census.has_answered(p.self) ? "" : "libvirt does not answer";
+  return census.deliver({next, next == view.newest ? census.newest().node : p.name_of(p.self)},
+                        here.bytes);
 }
 
-// What the nodes have of one file.
-class FirmwareCensus {
+// The firmware files of a guest that is off, for a boot on this node.
+class BootFiles {
  public:
-  FirmwareCensus(const DefinitionPlaces& p, FirmwareFile file, NodeSet nodes)
-      : p_(p), file_(std::move(file)), store_(p, file_.part) {
-    const auto began = std::chrono::steady_clock::now();
-    auto notice = in_background([store = store_] { return store.notice(); });
-    std::map<NodeId, std::future<std::optional<FirmwareRecord>>> asked;
-    for (const NodeId n : nodes)
-      asked[n] = in_background([store = store_, n] { return store.record_on(n); });
-    for (auto& [n, question] : asked) {
-      const auto timeout = n == p.self ? p.patience.needed : p.patience.peers;
-      if (auto record = answer_by(question, began + timeout).value_or(std::nullopt))
-        records_.emplace_back(n, std::move(*record));
+  struct Part {
+    FirmwareCensus census;
+    FirmwareContent here{};
+    FirmwareView view{};
+    std::string holder{};  // the node that has the newest content
+    FirmwareRecord fetched{};
+    std::string bytes{};  // of `fetched`
+  };
+
+  BootFiles(const DefinitionPlaces& p, const TakenCensus& t, const std::string& definition)
+      : p_(p), t_(t), request_{p.key.uuid, copied_files(p, definition)} {
+    for (const FirmwareFile& file : request_.files) parts.push_back(examine(file));
+  }
+
+  FirmwareLack prepare(bool writes) const {
+    FirmwareLack lack;
+    for (const Part& part : parts) add_lack(part, lack);
+    for (const Part& part : parts) {
+      if (!lack.refusal.empty() || !part.here.error.empty() ||
+          judge_firmware_boot(part.view) != FirmwareBoot::restore || part.here.bytes == part.bytes)
+        continue;
+      lack.needs_copy = !writes;
+      if (writes) replace(part, lack);
     }
-    std::ranges::sort(records_, std::greater(), [&](const auto& one) {
-      return std::pair(one.second.version.stamp, one.first == p.self);
-    });
-    newest_ = answer_by(notice, began + p.patience.delivery).value_or(FirmwareRecord{});
-    if (!records_.empty() && records_.front().second.version.stamp >= newest_.version.stamp)
-      newest_ = records_.front().second;
+    return lack;
   }
 
-  std::string save(bool is_home, bool executes) const {
-    // Without what this node has saved before, any file would pass for the first.
-    if (!has_answered(p_.self)) return "libvirt does not answer";
-    const std::uint64_t now_ms = unix_time_ms();
-    const FirmwareContent here = read_firmware_file(file_);
-    if (!here.error.empty()) return here.error;
-    const definitions::FirmwareVersion next = definitions::judge_firmware_save(
-        {file_.part, newest_.version, here.version, is_home, executes}, now_ms);
-    if (next.stamp == 0) return {};
-    return deliver({next, next == newest_.version ? newest_.node : p_.name_of(p_.self)},
-                   here.bytes);
-  }
-
-  void prepare_boot(const TakenCensus& t, bool writes, FirmwareLack& lack) const {
-    std::string& failure = file_.is_tpm() ? lack.refusal : lack.warning;
-    const FirmwareContent here = answer_within(p_.patience.peers, [file = file_] {
-                                   return read_firmware_file(file);
-                                 }).value_or(FirmwareContent{.error = file_.path + " hangs"});
-    if (!here.error.empty()) return add_clause(failure, here.error);
-    FirmwareView view{file_.part, newest_.version, here.version, t.newest.version.home == p_.self};
-    const bool is_unknown = newest_.version.stamp == 0 && here.bytes.empty();
-    const NodeId other = is_unknown ? node_with_file(t.newest.version) : NodeId::none;
-    view.may_be_elsewhere = other != NodeId::none;
-    if (judge_firmware_boot(view) == FirmwareBoot::as_it_is) return;
-    const auto [record, bytes] = fetch();
-    view.can_fetch_older = !bytes.empty();
-    view.can_fetch = !bytes.empty() && record.version.content == newest_.version.content;
-    if (writes && judge_firmware_boot(view) == FirmwareBoot::restore)
-      add_clause(failure, replace(here.bytes, bytes).text);
-    if (!view.can_fetch)
-      add_clause(failure, describe_lack(is_unknown ? p_.name_of(other) : newest_.node));
-  }
-
-  void review_copies(NodeId home, std::map<NodeId, FirmwareLack>& lacks) const {
-    constexpr std::uint64_t delivery_ms = 5'000;
-    const definitions::FirmwareVersion& newest = newest_.version;
-    const bool is_on_its_way = unix_time_ms() - newest.stamp < delivery_ms;
-    const std::string obstacle = obstacle_to_copy(p_);
-    const auto has_copy = [&](const auto& one) {
-      return one.first != home && !one.second.chunks.empty() &&
-             (one.second.version.content == newest.content || is_on_its_way);
-    };
-    if ((newest.stamp != 0 && newest.content == 0) || std::ranges::any_of(records_, has_copy))
-      return;
-    if (may_be_shared(file_)) return;
-    for (const auto& [n, record] : records_) {
-      if (n == home) continue;
-      add_clause(file_.is_tpm() ? lacks[n].refusal : lacks[n].warning,
-                 fmt::format("that node has no copy of its current {}{}", file_.name(),
-                             obstacle.empty() ? " yet" : ", because " + obstacle));
-    }
-  }
-
-  Checked<std::string> accept_loss() const {
-    auto [record, bytes] = fetch();
-    const auto saved_s = static_cast<std::time_t>(record.version.stamp / 1'000);
-    record = {{std::max(unix_time_ms(), newest_.version.stamp + 1), record.version.content},
-              p_.name_of(p_.self)};
-    if (std::string error = deliver(record, bytes);
-        store_.record_on(p_.self).value_or(FirmwareRecord{}).version != record.version) {
-      return Problem{.text = std::move(error)};
-    }
-    return bytes.empty() ? "a blank TPM, or with an old one that its node still has"
-                         : "its TPM as it was at " + wall_time_text(saved_s);
-  }
+  std::vector<Part> parts;
 
  private:
-  bool has_answered(NodeId node) const {
-    return std::ranges::any_of(records_, [&](const auto& one) { return one.first == node; });
+  Part examine(const FirmwareFile& file) {
+    Part part{FirmwareCensus(p_, file, answering_nodes(t_))};
+    const FirmwareVersion& newest = part.census.newest().version;
+    part.here = answer_within(p_.patience.peers, [own = file.below(p_.root)] {
+                  return read_firmware_file(own);
+                }).value_or(FirmwareContent{.error = file.path + " hangs"});
+    // A failover waits for no service: the guest has run until now.
+    if (newest.off_since != 0 && replies_.empty())
+      replies_ = ask_about_firmware(p_, answering_nodes(t_), request_, p_.patience.peers);
+    part.view =
+        part.census.view(p_.self, t_.newest.version.home,
+                         newest.off_since != 0 ? replies_ : FirmwareReplies(), parts.size());
+    if (part.view.file().content != part.here.version.content)
+      part.view.files[index(p_.self)] = part.here.version;
+    const bool is_unknown = newest.stamp == 0 && part.here.bytes.empty();
+    const NodeId other =
+        is_unknown ? part.census.other_node_with_file(p_.self, t_.newest.version) : NodeId::none;
+    part.view.may_be_elsewhere = other != NodeId::none;
+    part.holder = is_unknown ? p_.name_of(other) : part.census.newest().node;
+    if (judge_firmware_boot(part.view) == FirmwareBoot::as_it_is) return part;
+    std::tie(part.fetched, part.bytes) = part.census.fetch();
+    part.view.can_fetch_older = !part.bytes.empty();
+    part.view.can_fetch = !part.bytes.empty() && part.fetched.version.content == newest.content;
+    return part;
   }
 
-  // Where the guest may have run before it was protected, or under a release that copies nothing.
-  NodeId node_with_file(const definitions::Version& version) const {
-    const NodeId home = version.home;
-    if (home != NodeId::none && version.has_run() && !has_answered(home)) return home;
-    for (const auto& [n, record] : records_) {
-      const auto reads = [there = p_.at(n), path = file_.path] { return there->can_read(path); };
-      if (n != p_.self && answer_within(p_.patience.peers, reads).value_or(true)) return n;
-    }
-    return NodeId::none;
+  void add_lack(const Part& part, FirmwareLack& lack) const {
+    std::string& failure = part.census.file().is_tpm() ? lack.refusal : lack.warning;
+    if (!part.here.error.empty()) return add_clause(failure, part.here.error);
+    const FirmwareBoot verdict = judge_firmware_boot(part.view);
+    if (verdict == FirmwareBoot::undecided)
+      return add_clause(lack.refusal, part.census.describe_rival(part.view));
+    if (verdict != FirmwareBoot::as_it_is && !part.view.can_fetch)
+      add_clause(failure, describe_lack(part));
   }
 
-  // The newest that is whole.
-  std::pair<FirmwareRecord, std::string> fetch() const {
-    for (const auto& one : records_) {
-      if (one.second.chunks.empty()) continue;
-      std::string bytes = answer_within(p_.patience.delivery, [store = store_, one] {
-                            return store.content_on(one.first, one.second);
-                          }).value_or("");
-      if (!bytes.empty()) return {one.second, std::move(bytes)};
-    }
-    return {};
+  // What was here may have the last second of a run, or was put here while the guest ran.
+  void replace(const Part& part, FirmwareLack& lack) const {
+    const FirmwareFile& file = part.census.file();
+    const std::string name = fmt::format("replaced.{}", to_text(file.part));
+    const OpenedFolder own = p_.own().create();
+    const bool is_kept =
+        !part.here.bytes.empty() && own.status && own.folder.replace(name, part.here.bytes);
+    if (const FileStatus written = write_firmware_file(file.below(p_.root), part.bytes); !written)
+      return add_clause(file.is_tpm() ? lack.refusal : lack.warning, written.text);
+    if (part.here.bytes.empty()) return;
+    add_clause(
+        lack.warning,
+        fmt::format("replaced {} by the {} from {}{}", file.path, file.name(), part.fetched.node,
+                    is_kept ? fmt::format(", and kept it as {}/{}", own.folder.path(), name) : ""));
   }
 
-  // What was here may have the last second of a run, and is kept for people.
-  FileStatus replace(const std::string& before, const std::string& bytes) const {
-    if (before == bytes) return {};
-    if (const OpenedFolder own = p_.own().create(); own.status && !before.empty())
-      (void)own.folder.replace(fmt::format("replaced.{}", to_text(file_.part)), before);
-    return write_firmware_file(file_, bytes);
-  }
-
-  std::string describe_lack(const std::string& holder) const {
+  std::string describe_lack(const Part& part) const {
     const std::string obstacle = obstacle_to_copy(p_);
+    const FirmwareFile& file = part.census.file();
     const std::string lack =
-        fmt::format("{} cannot fetch its current {} from {}{}", p_.name_of(p_.self), file_.name(),
-                    holder, obstacle.empty() ? "" : ", because " + obstacle);
-    if (!file_.is_tpm()) return lack + ". It boots with older or default ones";
+        fmt::format("{} cannot fetch its current {} from {}{}", p_.name_of(p_.self), file.name(),
+                    part.holder, obstacle.empty() ? "" : ", because " + obstacle);
+    if (!file.is_tpm()) return lack + ". It boots with older or default ones";
     return fmt::format(
         "{}. Start it on {}; to boot with an older or blank TPM instead: xvm definition {} "
-        "--accept-tpm-loss",
-        lack, holder, shell_quoted(p_.resource));
-  }
-
-  // Whoever answers later is sent it all the same.
-  std::string deliver(const FirmwareRecord& record, const std::string& bytes) const {
-    const auto until = std::chrono::steady_clock::now() + p_.patience.delivery;
-    std::map<NodeId, std::future<std::string>> calls;
-    for (const NodeId n : p_.nodes.with(p_.self)) {
-      calls[n] = in_background(
-          [store = store_, n, record, bytes] { return store.keep_on(n, record, bytes); });
-    }
-    std::string errors;
-    for (auto& [n, call] : calls) {
-      const std::string error = answer_by(call, until).value_or("no response");
-      if (error.empty()) continue;
-      add_clause(errors,
-                 fmt::format("cannot copy its {} to {}: {}", file_.name(), p_.name_of(n), error));
-    }
-    if (errors.empty() && !p_.is_unconnected) return {};
-    (void)answer_within(p_.patience.delivery, [store = store_, record] {
-      store.keep_notice(record);
-      return true;
-    });
-    return errors;
+        "--accept-tpm-loss{}",
+        lack, part.holder, shell_quoted(p_.resource),
+        part.here.bytes.empty() ? "" : "; with a file that you have restored: --use-firmware");
   }
 
   const DefinitionPlaces& p_;
-  FirmwareFile file_;
-  FirmwareStore store_;
-  std::vector<std::pair<NodeId, FirmwareRecord>> records_;  // the newest first
-  FirmwareRecord newest_;
+  const TakenCensus& t_;
+  FirmwareRequest request_;
+  FirmwareReplies replies_;
 };
 
-FirmwareLack prepare_firmware(const DefinitionPlaces& p, const TakenCensus& t,
-                              const std::string& definition, bool writes) {
-  FirmwareLack lack;
-  for (const FirmwareFile& file : copied_files(p, definition))
-    FirmwareCensus(p, file, answering_nodes(t)).prepare_boot(t, writes, lack);
-  return lack;
+// Returns why this node's libvirt does not have it afterwards.
+std::string store_decision(const DefinitionPlaces& p, const FirmwareCensus& census,
+                           const FirmwareVersion& version, const std::string& bytes) {
+  const std::string errors = census.deliver({version, p.name_of(p.self)}, bytes);
+  if (census.store().record_on(p.self).value_or(FirmwareRecord{}).version == version) return {};
+  return errors.empty() ? "a newer version was saved meanwhile" : errors;
+}
+
+void review_copies(const DefinitionPlaces& p, const FirmwareCensus& census, NodeId home,
+                   std::map<NodeId, FirmwareLack>& lacks) {
+  constexpr std::uint64_t delivery_ms = 5'000;
+  const FirmwareVersion& newest = census.newest().version;
+  const FirmwareFile& file = census.file();
+  const bool is_on_its_way = unix_time_ms() - newest.stamp < delivery_ms;
+  const std::string obstacle = obstacle_to_copy(p);
+  const auto has_copy = [&](const auto& one) {
+    return one.first != home && !one.second.chunks.empty() &&
+           (one.second.version.content == newest.content || is_on_its_way);
+  };
+  if ((newest.stamp != 0 && newest.content == 0) || std::ranges::any_of(census.records(), has_copy))
+    return;
+  if (may_be_shared(file.below(p.root))) return;
+  for (const auto& [n, record] : census.records()) {
+    if (n == home) continue;
+    add_clause(file.is_tpm() ? lacks[n].refusal : lacks[n].warning,
+               fmt::format("that node has no copy of its current {}{}", file.name(),
+                           obstacle.empty() ? " yet" : ", because " + obstacle));
+  }
 }
 
 }  // namespace
 
-std::string save_firmware(const DefinitionPlaces& p) {
+// A daemon that hangs keeps the thread and the connection of each question, so it gets only one.
+Seen FirmwareSaver::observe(const DefinitionPlaces& p) {
+  using namespace std::chrono_literals;
+  if (question_.valid() && question_.wait_for(0s) != std::future_status::ready)
+    return Seen::unknown;
+  question_ = in_background([own = p.at(p.self), key = p.key] { return own->observe(key); });
+  const auto until = std::chrono::steady_clock::now() + p.patience.delivery;
+  return classify(answer_by(question_, until).value_or(Looked{}).seen);
+}
+
+std::string FirmwareSaver::save(DefinitionPlaces p, bool follows_method) {
   if (!p.copies_firmware) return {};
   StoredVersion stored = p.own().read().stored;
   if (stored.version.exists() && copied_files(p, stored.content.definition).empty()) return {};
-  const Seen seen = classify(p.at(p.self)->observe(p.key).seen);
+  const Seen seen = observe(p);
   // A migration may be writing the files, and more questions would prolong its downtime.
   if (seen == Seen::incomplete) return {};
+  if (seen == Seen::unknown) p.hypervisors[index(p.self)] = nullptr;
   // `xvm protect` may have been typed on another node.
   if (!stored.version.exists() && seen == Seen::defined)
     stored = take_census(p, definitions::Occasion::watch, p.self).newest;
+  const bool executes =
+      seen == Seen::executing ||
+      (seen == Seen::unknown && executes_unattended(p, stored.content.definition));
   std::string errors;
   for (const FirmwareFile& file : copied_files(p, stored.content.definition)) {
-    if (seen == Seen::unknown) return "libvirt does not answer";
-    if (seen != Seen::executing && change_mark_of(file.path).empty()) continue;
+    if (!executes && change_mark_of(file.below(p.root).path).empty()) continue;
     const FirmwareCensus census(p, file, p.nodes.with(p.self));
+    FirmwareView view = census.view(p.self, stored.version.home);
+    view.executes = executes;
     // What this node remembers of a guest that is not here may be from before it was fenced.
-    const NodeId home =
-        seen == Seen::executing
-            ? stored.version.home
-            : take_census(p, definitions::Occasion::watch, p.self).newest.version.home;
-    add_clause(errors, census.save(home == p.self, seen == Seen::executing));
+    if (seen != Seen::executing) {
+      const TakenCensus t = take_census(p, definitions::Occasion::watch, p.self, Scope::every_node);
+      view.home = t.newest.version.home;
+      view.is_off = follows_method && proves_inactive(seen) &&
+                    std::ranges::none_of(t.looks, [](const auto& l) { return is_active(l.seen); });
+    }
+    add_clause(errors, save_file(p, census, view));
   }
   return errors;
 }
 
+std::string save_firmware(const DefinitionPlaces& p) { return FirmwareSaver().save(p, true); }
+
 FirmwareLack restore_firmware(const DefinitionPlaces& p, const TakenCensus& t,
                               const std::string& definition) {
-  return prepare_firmware(p, t, definition, true);
+  return BootFiles(p, t, definition).prepare(true);
 }
 
 FirmwareLack review_firmware_boot(const DefinitionPlaces& p, const TakenCensus& t,
                                   const std::string& definition) {
-  return prepare_firmware(p, t, definition, false);
+  return BootFiles(p, t, definition).prepare(false);
 }
 
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& p,
                                                       const TakenCensus& t, NodeId home) {
   std::map<NodeId, FirmwareLack> lacks;
   for (const FirmwareFile& file : copied_files(p, t.looks[index(home)].definition))
-    FirmwareCensus(p, file, answering_nodes(t)).review_copies(home, lacks);
+    review_copies(p, FirmwareCensus(p, file, answering_nodes(t)), home, lacks);
+  return lacks;
+}
+
+std::map<NodeId, FirmwareLack> review_tpm_format(const DefinitionPlaces& p, const TakenCensus& t,
+                                                 const std::string& definition) {
+  const std::vector<FirmwareFile> files = firmware_files(definition);
+  const NodeId home = t.newest.version.home;
+  if (files.empty() || !files.front().is_tpm() || home == NodeId::none) return {};
+  const FirmwareReplies replies = ask_about_firmware(
+      p, answering_nodes(t), {p.key.uuid, {files.front()}, 0, true}, p.patience.peers);
+  FirmwareReply source;
+  if (replies.contains(home) && replies.at(home)) {
+    source = *replies.at(home);
+  } else {
+    const FirmwareCensus census(p, files.front(), answering_nodes(t));
+    source.tpm_format = tpm_format_of(census.fetch().second);
+  }
+  std::map<NodeId, FirmwareLack> lacks;
+  for (const auto& [n, reply] : replies) {
+    const std::uint32_t readable = reply ? reply->readable_format : 0;
+    if (n == home) continue;
+    if (readable != 0 && readable < source.tpm_format) {
+      lacks[n].refusal = describe_unreadable_tpm(source.tpm_format, readable);
+    } else if (!reply && source.tpm_format > 1) {
+      lacks[n].warning =
+          "its TPM has a profile, which needs swtpm and libtpms 0.10; cannot check them there: " +
+          reply.error().text;
+    } else if (readable != 0 && readable < source.readable_format && source.tpm_format == 0 &&
+               source.files.front().content != 0 && files.front().path.ends_with("2-00.permall")) {
+      lacks[n].warning = fmt::format(
+          "its TPM state is encrypted, and may have a profile that swtpm there cannot read: "
+          "upgrade swtpm and libtpms there to the versions of {}",
+          p.name_of(home));
+    }
+  }
   return lacks;
 }
 
 Checked<std::string> accept_tpm_loss(const DefinitionPlaces& p, const TakenCensus& t,
                                      const std::string& definition) {
-  if (review_firmware_boot(p, t, definition).refusal.empty())
-    return Problem{.text = "this node lacks no TPM state of it; nothing was changed"};
-  return FirmwareCensus(p, copied_files(p, definition).front(), answering_nodes(t)).accept_loss();
+  const BootFiles files(p, t, definition);
+  for (const BootFiles::Part& part : files.parts) {
+    const FirmwareBoot verdict = judge_firmware_boot(part.view);
+    if (verdict == FirmwareBoot::undecided)
+      return Problem{.text = part.census.describe_rival(part.view)};
+    if (verdict != FirmwareBoot::refuse) continue;
+    const FirmwareVersion& older = part.fetched.version;
+    const FirmwareVersion next{std::max(unix_time_ms(), part.view.newest.stamp + 1), older.content};
+    if (std::string error = store_decision(p, part.census, next, part.bytes); !error.empty())
+      return Problem{.text = std::move(error)};
+    if (part.bytes.empty())
+      return std::string("a blank TPM, or with an old one that its node still has");
+    const std::uint64_t saved_ms = std::max(older.stamp, older.off_since);
+    return "its TPM as it was at " + wall_time_text(static_cast<std::time_t>(saved_ms / 1'000));
+  }
+  return Problem{.text = "this node lacks no TPM state of it; nothing was changed"};
+}
+
+Checked<std::string> use_own_firmware(const DefinitionPlaces& p, const TakenCensus& t,
+                                      const std::string& definition) {
+  const BootFiles files(p, t, definition);
+  std::string paths;
+  for (const BootFiles::Part& part : files.parts) {
+    if (!part.here.error.empty()) return Problem{.text = part.here.error};
+    const FirmwareVersion next = judge_firmware_choice(part.view, unix_time_ms());
+    if (next.stamp == 0) continue;
+    if (std::string error = store_decision(p, part.census, next, part.here.bytes); !error.empty())
+      return Problem{.text = std::move(error)};
+    paths += (paths.empty() ? "" : " and ") + part.census.file().path;
+  }
+  if (!paths.empty()) return paths;
+  return Problem{.text =
+                     "no TPM state or UEFI variables were put on this node since the guest was "
+                     "stopped; nothing was changed"};
 }
 
 Called forget_firmware(Hypervisor& node, const DefinitionPlaces& p) {
-  const Called tpm = FirmwareStore(p, definitions::FirmwarePart::tpm).forget_on(node);
-  return tpm.outcome == CallOutcome::ok
-             ? FirmwareStore(p, definitions::FirmwarePart::nvram).forget_on(node)
-             : tpm;
+  using enum definitions::FirmwarePart;
+  for (const auto part : {tpm, nvram, varstore}) {
+    if (Called end = FirmwareStore(p, part).forget_on(node); end.outcome != CallOutcome::ok)
+      return end;
+  }
+  return {CallOutcome::ok, {}};
 }
 
 }  // namespace xvm::agent

@@ -11,12 +11,6 @@
 #include <set>
 
 template <>
-struct xvm::json::Shape<xvm::definitions::FirmwareVersion> {
-  using T = definitions::FirmwareVersion;
-  static constexpr std::tuple fields{Field{"stamp"sv, &T::stamp}, Field{"content"sv, &T::content},
-                                     Field{"origin"sv, &T::origin}};
-};
-template <>
 struct xvm::json::Shape<xvm::agent::FirmwareRecord> {
   using T = agent::FirmwareRecord;
   static constexpr std::tuple fields{Field{"state"sv, &T::version}, Field{"node"sv, &T::node},
@@ -33,11 +27,17 @@ namespace {
 
 constexpr std::size_t chunk_bytes = 65'536;  // what libvirt's protocol carries
 
+// The identities of files are odd, so an even origin holds `off_since`. A new key would make the
+// record unreadable for nodes that are not upgraded yet.
 FirmwareRecord firmware_record_in(const std::string& text) {
-  return records::parse_record<FirmwareRecord>(text + "\n").value_or({});
+  FirmwareRecord record = records::parse_record<FirmwareRecord>(text + "\n").value_or({});
+  definitions::FirmwareVersion& version = record.version;
+  if (version.origin % 2 == 0) version.off_since = std::exchange(version.origin, 0) / 2;
+  return record;
 }
 
-std::string line_of(const FirmwareRecord& record) {
+std::string line_of(FirmwareRecord record) {
+  if (record.version.off_since != 0) record.version.origin = record.version.off_since * 2;
   return in_one_line(*records::print_record(record));
 }
 

@@ -6,10 +6,19 @@
 
 #include "agent/definitions/firmware_file.hpp"
 #include "agent/definitions/places.hpp"
+#include "model/text/json.hpp"
 
 #include <optional>
 #include <string>
 #include <vector>
+
+template <>
+struct xvm::json::Shape<xvm::definitions::FirmwareVersion> {
+  using T = definitions::FirmwareVersion;
+  static constexpr bool is_part = true;
+  static constexpr std::tuple fields{Field{"stamp"sv, &T::stamp}, Field{"content"sv, &T::content},
+                                     Field{"origin"sv, &T::origin}};
+};
 
 namespace xvm::agent {
 

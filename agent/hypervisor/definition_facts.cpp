@@ -100,12 +100,14 @@ void read_os(const pugi::xml_node& os, DefinitionFacts& facts) {
   add_path(facts, text_of(os.child("loader")));
   const bool chooses_firmware = std::string_view(os.attribute("firmware").as_string()) == "efi";
   const pugi::xml_node nvram = os.child("nvram");
-  const std::string file = nvram.child("source").attribute("file").as_string();
+  const pugi::xml_node varstore = os.child("varstore");
+  const std::string file =
+      nvram.child("source").attribute("file").as_string(varstore.attribute("path").value());
   const std::string path = file.empty() ? text_of(nvram) : file;
   // libvirt's own folder is one of this node. Whoever gives another shares it, as that of the
   // disks.
   const bool is_own = path.empty() || path.starts_with("/var/lib/libvirt/");
-  facts.nvram = (nvram || chooses_firmware) && is_own;
+  facts.nvram = (nvram || varstore || chooses_firmware) && is_own;
 }
 
 }  // namespace

@@ -60,7 +60,8 @@ std::vector<NeedRule> boot_rules() {
       {NeedKind::image, "os/kernel | os/initrd | os/dtb | os/shim | os/acpi/table"},
       {NeedKind::image, "os/loader[starts-with(normalize-space(), '/')]"},
       {NeedKind::image, "os/nvram[@template]", "@template", "concat(text(), source/@file)"},
-      created_file("os/nvram/text() | os/nvram/source/@file"),
+      {NeedKind::image, "os/varstore[@template]", "@template", "@path"},
+      created_file("os/nvram/text() | os/nvram/source/@file | os/varstore/@path"),
       {NeedKind::image, "sysinfo/entry/@file | devices/*/rom/@file"},
       {NeedKind::file, "bootloader[starts-with(., '/')] | devices/emulator"},
       {NeedKind::file, "devices/tpm/backend[@type='emulator']", "'/usr/bin/swtpm'",
@@ -384,10 +385,11 @@ std::string make_of(const std::string& xml) {
   pugi::xml_document document;
   if (!document.load_buffer(xml.data(), xml.size())) return xml;
   const pugi::xml_node domain = document.child("domain");
-  for (const pugi::xpath_node& found : domain.select_nodes(
-           "name | uuid | genid | title | description | metadata | os/cmdline | os/nvram/text() | "
-           "devices/interface/mac | devices/*/log | devices/disk/serial | "
-           "devices/disk/source/@file | devices/disk/source/@dev")) {
+  for (const pugi::xpath_node& found :
+       domain.select_nodes("name | uuid | genid | title | description | metadata | os/cmdline | "
+                           "os/nvram/text() | os/varstore/@path | "
+                           "devices/interface/mac | devices/*/log | devices/disk/serial | "
+                           "devices/disk/source/@file | devices/disk/source/@dev")) {
     if (found.attribute()) {
       found.parent().remove_attribute(found.attribute());
     } else {

@@ -73,6 +73,8 @@ TEST(HostNeeds, AreFoundOutsideTheDevices) {
   EXPECT_EQ(
       needs_in_short("<os><kernel>\n /k\n</kernel><nvram template='/t'>/v/web.fd</nvram></os>"),
       "image /k; image /t /v/web.fd; directory /v /v/web.fd");
+  EXPECT_EQ(needs_in_short("<os><varstore template='/t' path='/v/web.json'/></os>"),
+            "image /t /v/web.json; directory /v /v/web.json");
   EXPECT_EQ(needs_in_short("<vcpu cpuset='2-3'/><numatune><memory nodeset='1'/></numatune>"),
             "cpus 2-3; numa-nodes 1");
   EXPECT_EQ(needs_in_short(

@@ -73,7 +73,7 @@ class DefinitionCommand {
     if (current_.empty()) {
       return refuse(t_.trouble.empty() ? "no definition is stored" : t_.trouble);
     }
-    if (order_.accepts_tpm_loss) return give_up_tpm();
+    if (order_.accepts_tpm_loss || order_.uses_firmware) return choose_firmware();
     if (!order_.uses_stored && order_.images.empty()) {
       const bool is_known = ruling_.veto == Reason::none;
       return {true, is_known ? "" : "a later definition may exist: see xvm status", current_};
@@ -92,14 +92,15 @@ class DefinitionCommand {
     return {false, fmt::format("{}: {}", p_.resource, why)};
   }
 
-  DefinitionEnd give_up_tpm() const {
+  DefinitionEnd choose_firmware() const {
     if (host_ != NodeId::none)
       return refuse(fmt::format("it is active on {}; nothing was changed", p_.name_of(host_)));
-    const Checked<std::string> tpm = accept_tpm_loss(p_, t_, current_);
-    if (!tpm) return refuse(tpm.error().text);
+    const Checked<std::string> chosen =
+        (order_.uses_firmware ? use_own_firmware : accept_tpm_loss)(p_, t_, current_);
+    if (!chosen) return refuse(chosen.error().text);
     return {true, fmt::format("{}: it will boot with {}. If the cluster has given up on it, start "
                               "it (xvm start, clrg online)",
-                              p_.resource, *tpm)};
+                              p_.resource, *chosen)};
   }
 
   DefinitionEnd use_file() {

@@ -14,6 +14,7 @@ struct DefinitionOrder {
   std::vector<std::string> images{};
   bool uses_stored = false;
   bool accepts_tpm_loss = false;
+  bool uses_firmware = false;
   bool shows_edit = false;
   bool uses_edit = false;
   bool discards_edit = false;

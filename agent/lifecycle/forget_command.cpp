@@ -4,12 +4,14 @@
 #include "agent/control/stored_guests.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/definitions/firmware_hand_over.hpp"
 #include "agent/definitions/firmware_keeper.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/hypervisor/job_wait.hpp"
 #include "agent/lifecycle/idle_change.hpp"
+#include "agent/lifecycle/node_cleanup.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
@@ -126,23 +128,56 @@ bool is_named_by_a_resource(const std::string& directory) {
   return !run.succeeded() || run.output.find(directory + "/") != std::string::npos;
 }
 
+struct KeptFirmware {
+  std::string node{};
+  FirmwareHandOver end{};
+};
+
+// The disks stay, and may be useless without the TPM. So one copy of the firmware stays too: on the
+// guest's last node if that answers.
+KeptFirmware keep_firmware(const DefinitionPlaces& p) {
+  const TakenCensus t = take_census(p, definitions::Occasion::boot, p.self, Scope::every_node);
+  const NodeId last = t.newest.version.home;
+  const bool answers = last != NodeId::none && t.looks[index(last)].seen != Seen::unknown;
+  const NodeId keeper = answers ? last : p.self;
+  KeptFirmware kept{p.name_of(keeper),
+                    hand_over_firmware(p, t, t.newest.content.definition, keeper, true)};
+  for (const FirmwareFile& file : kept.end.spare)
+    kept.end.notes.push_back(
+        fmt::format("left: its {} on {}: {}", file.name(), kept.node, file.path));
+  return kept;
+}
+
 // Each node's service then cleans up, also that of a node which is down now. The write needs a new
 // epoch: Pacemaker 2.1.5 gives none to a new property set, and so does not save it to the file that
 // the services watch.
 bool order_cleanup(LivePacemaker& cluster, const Situation& s, const DefinitionPlaces& p,
-                   const std::string& uri, bool has_heir) {
+                   const Resource& r, const KeptFirmware& firmware, bool has_heir) {
   pacemaker::CleanupOrder order{.resource = p.resource,
                                 .uuid = has_heir ? "" : p.key.uuid,
                                 .state_directory = p.state_base,
                                 .admin = p.has_directory() ? p.admin : "",
-                                .uri = uri};
+                                .uri = r.uri};
+  if (!firmware.end.spare.empty() && !p.is_unconnected) {
+    order.home = firmware.node;
+    order.home_uri = uri_for_node(r.config.peer_uri, order.home);
+    order_removal(order, firmware.end.spare);
+  }
   for (const NodeSituation& n : s.nodes) order.nodes.insert(n.node);
   const auto with_order = [&](const std::string& cib, const Schedule&) -> NextCib {
     pugi::xml_document document;
     if (!pacemaker::load_cib(document, cib)) return {.refusal = "cannot parse the CIB"};
     const pugi::xml_node configuration = pacemaker::configuration_of(document);
     const std::string before = pacemaker::to_raw_xml(configuration);
-    pacemaker::put_cleanup_order(configuration, order);
+    pacemaker::CleanupOrder next = order;
+    // A repeated command no longer knows what the first has left for a node that is down.
+    for (const pacemaker::CleanupOrder& given : pacemaker::cleanup_orders(configuration)) {
+      if (given.resource != order.resource || has_heir || !order.home.empty() || given.home.empty())
+        continue;
+      next = given;
+      next.nodes = order.nodes;
+    }
+    pacemaker::put_cleanup_order(configuration, next);
     if (pacemaker::to_raw_xml(configuration) == before) return {};
     return {.configuration = pacemaker::next_epoch(document)};
   };
@@ -308,7 +343,11 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   Hypervisors hypervisors(*p.resource, make_hypervisor);
   const DefinitionPlaces places =
       places_of(*p.resource, *p.state, hypervisors, p.resource->node_set());
-  const std::string stays = what_stays(s, places, heir);
+  const KeptFirmware firmware =
+      heir.empty() && !s.uuid.empty() ? keep_firmware(places) : KeptFirmware{};
+  if (firmware.end.has_copies && !firmware.end.refusal.empty()) return refuse(firmware.end.refusal);
+  std::string stays = what_stays(s, places, heir);
+  for (const std::string& note : firmware.end.notes) stays += "  " + note + "\n";
   if (const std::string why = remove_records(places, !heir.empty()); !why.empty()) {
     return refuse(why);
   }
@@ -317,8 +356,8 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
                                  o.resource, failures.empty() ? "" : "partly ");
   for (const std::string& line : failures) text += "  ! " + line + "\n";
   LivePacemaker cluster({});
-  const bool is_ordered =
-      s.cluster == "Pacemaker" && order_cleanup(cluster, s, places, p.resource->uri, !heir.empty());
+  const bool is_ordered = s.cluster == "Pacemaker" &&
+                          order_cleanup(cluster, s, places, *p.resource, firmware, !heir.empty());
   text += is_ordered ? about_pending_nodes(await_cleanup(cluster, s)) : about_unchecked_peers(s);
   return {failures.empty() ? all_is_well : somebody_should_look, text + stays};
 }

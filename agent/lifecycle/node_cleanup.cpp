@@ -2,6 +2,7 @@
 
 #include "agent/control/watch_list.hpp"
 #include "agent/definitions/disk_images.hpp"
+#include "agent/definitions/firmware_removal.hpp"
 #include "agent/definitions/version_secret.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/forget_command.hpp"
@@ -11,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace xvm::agent {
@@ -56,7 +58,33 @@ std::string remove_node_records(const pacemaker::CleanupOrder& order) {
   return {};
 }
 
+constexpr std::array spare_files{
+    std::pair{definitions::FirmwarePart::tpm, &pacemaker::CleanupOrder::tpm},
+    std::pair{definitions::FirmwarePart::nvram, &pacemaker::CleanupOrder::nvram},
+    std::pair{definitions::FirmwarePart::varstore, &pacemaker::CleanupOrder::varstore}};
+
+std::string remove_firmware_files(DefinitionPlaces p, const pacemaker::CleanupOrder& order) {
+  std::vector<FirmwareFile> files;
+  for (const auto& [part, path] : spare_files) {
+    if (!(order.*path).empty()) files.push_back({part, order.*path});
+  }
+  const auto names = records::NodeNames::of({p.name_of(p.self), order.home});
+  if (files.empty() || !names) return {};
+  constexpr NodeId keeper{1};
+  p.names = *names;
+  p.hypervisors[index(keeper)] = make_hypervisor(order.home_uri, true);
+  return bounded(20'000, [=] { return remove_spare_firmware(p, keeper, files); })
+      .value_or("timed out while removing its TPM state and UEFI variables");
+}
+
 }  // namespace
+
+void order_removal(pacemaker::CleanupOrder& order, const std::vector<FirmwareFile>& spare) {
+  for (const auto& [part, path] : spare_files) {
+    const auto file = std::ranges::find(spare, part, &FirmwareFile::part);
+    order.*path = file == spare.end() ? "" : file->path;
+  }
+}
 
 bool is_well_formed(const pacemaker::CleanupOrder& order) {
   return check_plain_name(order.resource) && order.state_directory.starts_with('/') &&
@@ -81,7 +109,9 @@ std::string clean_up_node(const pacemaker::CleanupOrder& order, const std::strin
     p.admin = admin_in_cluster(order.state_directory);
   }
   if (!order.uuid.empty()) WatchList(p.state_base).remove(order.uuid);
-  if (p.at(p.self) && !order.uuid.empty() && !order.home_uri.empty() && order.home != self) {
+  const bool is_elsewhere =
+      p.at(p.self) && !order.uuid.empty() && !order.home_uri.empty() && order.home != self;
+  if (is_elsewhere) {
     (void)bounded(15'000, [p, uri = order.home_uri] {
       undefine_leftover(p, uri);
       return true;
@@ -89,7 +119,8 @@ std::string clean_up_node(const pacemaker::CleanupOrder& order, const std::strin
   }
   (void)make_folder(p.state_base);
   const std::vector<std::string> failures = remove_stored(p, false);
-  return failures.empty() ? remove_node_records(order) : failures.front();
+  std::string failure = failures.empty() ? remove_node_records(order) : failures.front();
+  return failure.empty() && is_elsewhere ? remove_firmware_files(p, order) : failure;
 }
 
 }  // namespace xvm::agent

@@ -3,8 +3,12 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/census.hpp"
+#include "agent/definitions/firmware_census.hpp"
+#include "agent/definitions/firmware_hand_over.hpp"
+#include "agent/definitions/firmware_keeper.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/guest_inventory.hpp"
+#include "agent/lifecycle/node_cleanup.hpp"
 #include "agent/lifecycle/protect_plan.hpp"
 #include "agent/lifecycle/release_completion.hpp"
 #include "agent/lifecycle/release_plan.hpp"
@@ -58,13 +62,22 @@ class Departure {
     } else if (!guest.is_active) {
       if (std::string why = choose_home(); !why.empty()) return why;
     }
-    if (home_ == NodeId::none) return {};
-    guest.order.home = p_.name_of(home_);
-    guest.order.home_uri = uri_for_node(config_.peer_uri, guest.order.home);
-    return {};
+    if (home_ != NodeId::none) {
+      guest.order.home = p_.name_of(home_);
+      guest.order.home_uri = uri_for_node(config_.peer_uri, guest.order.home);
+    }
+    return wishes_.is_dry_run ? hand_over_firmware_files() : "";
   }
 
-  // Returns why it failed.
+  // Returns why it failed, like the next.
+  std::string hand_over_firmware_files() {
+    if (wishes_.to_virtual_domain) return spread_firmware_files();
+    FirmwareHandOver end = hand_over_firmware(p_, t_, definition_, home_, !wishes_.is_dry_run);
+    firmware_notes = std::move(end.notes);
+    if (!p_.is_unconnected) order_removal(guest.order, end.spare);
+    return end.refusal;
+  }
+
   std::string hand_over_definition() const {
     const bool restores = t_.newest.version.snapshots_away ||
                           (home_ != NodeId::none && t_.looks[index(home_)].seen == Seen::absent);
@@ -86,9 +99,35 @@ class Departure {
     return bounded(release_call_ms, hand_over).value_or("timed out while saving its definition");
   }
 
+  // The guest's node may have sent a change to one that had already cleaned up.
+  void forget_late_copies() const {
+    if (firmware_files(definition_).empty()) return;
+    (void)bounded(release_call_ms, [p = p_, nodes = answering_nodes(t_)] {
+      for (const NodeId n : nodes) (void)forget_firmware(*p.at(n), p);
+      return true;
+    });
+  }
+
   GuestToRelease guest;
+  std::vector<std::string> firmware_notes;
 
  private:
+  // VirtualDomain may start the guest on any node, so all of them keep their files.
+  std::string spread_firmware_files() {
+    if (firmware_files(definition_).empty()) return {};
+    firmware_notes = {
+        "VirtualDomain does not copy TPM state or UEFI variables: after a failover, the guest has "
+        "older or blank ones"};
+    std::string refusal;
+    bool has_any = guest.is_active;
+    for (const NodeId n : guest.is_active ? NodeSet() : answering_nodes(t_)) {
+      refusal = hand_over_firmware(p_, t_, definition_, n, !wishes_.is_dry_run).refusal;
+      has_any = has_any || refusal.empty();
+      if (!refusal.empty()) firmware_notes.push_back(refusal);
+    }
+    return has_any ? "" : refusal;
+  }
+
   std::string find_active_node(const Schedule& now) {
     for (const NodeId n : t_.census.nodes) {
       const Seen seen = t_.looks[index(n)].seen;
@@ -120,7 +159,6 @@ class Departure {
     return {};
   }
 
-  // Only the node where it ran last has its UEFI variables and TPM state in libvirt's files.
   std::string choose_home() {
     const NodeId last = t_.newest.version.home;
     const bool answers = last != NodeId::none && t_.looks[index(last)].seen != Seen::unknown;
@@ -202,13 +240,18 @@ class ReleaseCommand {
     if (!why.empty()) return complain(why + "; nothing was changed");
     if (!wishes_.is_dry_run) {
       std::erase_if(departures_, [this](const std::unique_ptr<Departure>& one) {
-        return refuses(one->guest.order.resource, one->hand_over_definition());
+        const std::string& resource = one->guest.order.resource;
+        return refuses(resource, one->hand_over_firmware_files()) ||
+               refuses(resource, one->hand_over_definition());
       });
       why = begin(true);
       if (!why.empty()) return complain(why);
     }
     report();
     const int code = wishes_.is_dry_run ? all_is_well : finish();
+    for (const auto& one : departures_) {
+      if (!wishes_.is_dry_run && code == all_is_well) one->forget_late_copies();
+    }
     if (wishes_.is_dry_run) print("Dry run: nothing was changed.\n");
     return has_refused_ ? refused_or_failed : code;
   }
@@ -292,6 +335,7 @@ class ReleaseCommand {
   }
 
   void report() const {
+    auto departure = departures_.begin();
     for (const GuestToRelease& guest : guests_) {
       const std::string& home = guest.order.home;
       const std::string place = guest.is_active ? "running on " + home
@@ -306,6 +350,7 @@ class ReleaseCommand {
                 : fmt::format("  it now boots from {}; update that file after a snapshot or edit\n",
                               guest.config));
       for (const std::string& note : guest.notes) print("  " + note + "\n");
+      for (const std::string& note : (*departure++)->firmware_notes) print("  " + note + "\n");
     }
     std::fflush(stdout);
   }

@@ -12,10 +12,15 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-constexpr std::array cleanup_fields{
-    std::pair{"uuid", &CleanupOrder::uuid},   std::pair{"state", &CleanupOrder::state_directory},
-    std::pair{"admin", &CleanupOrder::admin}, std::pair{"uri", &CleanupOrder::uri},
-    std::pair{"home", &CleanupOrder::home},   std::pair{"peer", &CleanupOrder::home_uri}};
+constexpr std::array cleanup_fields{std::pair{"uuid", &CleanupOrder::uuid},
+                                    std::pair{"state", &CleanupOrder::state_directory},
+                                    std::pair{"admin", &CleanupOrder::admin},
+                                    std::pair{"uri", &CleanupOrder::uri},
+                                    std::pair{"home", &CleanupOrder::home},
+                                    std::pair{"peer", &CleanupOrder::home_uri},
+                                    std::pair{"tpm", &CleanupOrder::tpm},
+                                    std::pair{"nvram", &CleanupOrder::nvram},
+                                    std::pair{"varstore", &CleanupOrder::varstore}};
 
 std::string cleanup_property(const char* field, const std::string& resource) {
   return fmt::format("ha-xvm-cleanup-{}.{}", field, resource);

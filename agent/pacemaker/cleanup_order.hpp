@@ -24,6 +24,10 @@ struct CleanupOrder {
   std::string home{};             // the node that has the released guest
   std::string home_uri{};         // as the other nodes reach it
   std::set<std::string> nodes{};  // that have not cleaned up yet
+  // libvirt's files that were found current on `home`, and that the other nodes remove.
+  std::string tpm{};
+  std::string nvram{};
+  std::string varstore{};
 
   friend bool operator==(const CleanupOrder&, const CleanupOrder&) = default;
 };

@@ -22,7 +22,8 @@ constexpr const char* copied_devices =
     "(@type='direct' and not(source/@mode='passthrough'))]]";
 // What is the guest's alone, or takes something from the host.
 constexpr const char* removed_parts =
-    "os/*[not(self::type or self::loader or self::nvram or self::firmware)] | os/nvram/node() | "
+    "os/*[not(self::type or self::loader or self::nvram or self::varstore or "
+    "self::firmware)] | os/varstore/@path | os/nvram/node() | "
     "os/nvram/@type | cpu/numa | cputune/cachetune | cputune/memorytune | "
     "memoryBacking/*[not(self::source or self::access)] | seclabel[@type='dynamic']/* | "
     "devices/*/*[self::boot or self::alias] | devices/*/target/node | "

@@ -83,8 +83,8 @@ std::string migrate_instance(const std::string& uri, const MigrationOrder& order
 }
 
 void remove_files_of_former(const std::set<std::string>& present) {
-  for (const char* directory :
-       {"/var/log/libvirt/qemu", "/var/log/swtpm/libvirt/qemu", "/var/lib/libvirt/qemu/nvram"}) {
+  for (const char* directory : {"/var/log/libvirt/qemu", "/var/log/swtpm/libvirt/qemu",
+                                "/var/lib/libvirt/qemu/nvram", "/var/lib/libvirt/qemu/varstore"}) {
     const OpenedFolder opened = open_followed_folder(directory);
     if (!opened.status) continue;
     for (const std::string& file : opened.folder.list().names) {

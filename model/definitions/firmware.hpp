@@ -1,56 +1,112 @@
 // Which copy of a guest's TPM state, or of its UEFI variables, is the current one (R26). libvirt
 // keeps each in a file of the node, and makes a blank one where that is missing: at a boot, and for
 // an incoming migration that may then fail. So a file is not trusted for being there or for being
-// recent, but for being the one from which the newest version was read.
+// recent, but for being the one from which the newest version was read. Once the guest is known to
+// be off, only people change these files, and what they have put there is never passed over.
 #pragma once
 
+#include "model/vocabulary/claim.hpp"
+
 #include <algorithm>
+#include <array>
 #include <cstdint>
 
 namespace xvm::definitions {
 
-enum class FirmwarePart : std::uint8_t { tpm, nvram };
+// UEFI variables are in one of the last two, whose formats differ.
+enum class FirmwarePart : std::uint8_t { tpm, nvram, varstore };
 
 struct FirmwareVersion {
-  std::uint64_t stamp = 0;    // as in Number; 0: there is none
-  std::uint64_t content = 0;  // a hash; 0: the guest has no such state yet
-  std::uint64_t origin = 0;   // identifies the file, on whichever node it is seen; 0: unknown
+  std::uint64_t stamp = 0;      // as in Number; 0: there is none
+  std::uint64_t content = 0;    // a hash; 0: the guest has no such state yet
+  std::uint64_t origin = 0;     // identifies the file, on whichever node it is seen; 0: unknown
+  std::uint64_t off_since = 0;  // instead of an origin: when the guest was found off, in ms
   friend constexpr bool operator==(const FirmwareVersion&, const FirmwareVersion&) = default;
 };
 
-// What one node knows.
+// What is known for a save or a boot on `node`.
 struct FirmwareView {
   FirmwarePart part = FirmwarePart::tpm;
   FirmwareVersion newest{};
-  FirmwareVersion file{};         // on this node; its stamp is when it was written
-  bool is_home = false;           // the guest ran here last, says its definition
-  bool executes = false;          // here
+  NodeId node = NodeId::none;
+  NodeId home = NodeId::none;  // where the guest ran last, says its definition
+  // Of the nodes that were asked. A stamp is when the file was put there or changed, whichever
+  // modification time it was given.
+  std::array<FirmwareVersion, max_nodes> files{};
+  bool executes = false;          // on `node`
+  bool is_off = false;            // proven on `node`, and active on no other
   bool can_fetch = false;         // the content of `newest`
   bool can_fetch_older = false;   // ... or another one
   bool may_be_elsewhere = false;  // another node has a file, or ran the guest and does not answer
+
+  constexpr const FirmwareVersion& file_on(NodeId n) const { return files[index(n)]; }
+  constexpr const FirmwareVersion& file() const { return file_on(node); }
 };
 
-// Nothing newer than this node's file is known.
-constexpr bool is_current_file(const FirmwareView& v) {
-  if (v.file.content == 0) return false;
-  if (v.file.origin != 0 && v.file.origin == v.newest.origin) return true;
-  // The guest ran here unwatched. A paused arrival leaves blank variables, but no blank TPM.
-  const bool is_later = v.part == FirmwarePart::tpm && v.file.stamp > v.newest.stamp;
-  return v.is_home && (v.newest.content == 0 || is_later);
+// As by a restore from a backup.
+constexpr bool is_changed_while_off(const FirmwareView& v, NodeId n) {
+  return v.newest.off_since != 0 && v.file_on(n).stamp > v.newest.off_since;
+}
+
+// Nothing newer than that node's file is known.
+constexpr bool is_current_file(const FirmwareView& v, NodeId n) {
+  if (n == NodeId::none || v.file_on(n).content == 0) return false;
+  const FirmwareVersion& file = v.file_on(n);
+  if (v.newest.off_since != 0)
+    return n == v.home && (file.content == v.newest.content || is_changed_while_off(v, n));
+  if (file.origin != 0 && file.origin == v.newest.origin) return true;
+  // The guest ran there unwatched. A paused arrival leaves blank variables, but no blank TPM.
+  const bool is_later = v.part == FirmwarePart::tpm && file.stamp > v.newest.stamp;
+  return n == v.home && (v.newest.content == 0 || is_later);
+}
+
+// That node's file is no leftover, and no version has its content.
+constexpr bool has_unsaved_file(const FirmwareView& v, NodeId n) {
+  const std::uint64_t content = v.file_on(n).content;
+  return content != 0 && content != v.newest.content &&
+         (is_current_file(v, n) || is_changed_while_off(v, n));
 }
 
 // The version that this node is to deliver; stamp 0: none.
 constexpr FirmwareVersion judge_firmware_save(const FirmwareView& v, std::uint64_t now_ms) {
-  const bool is_the_guest = v.executes && v.is_home;
+  const bool is_the_guest = v.executes && v.node == v.home;
   // libvirt may have deleted the file under the guest.
-  if (v.file.content == 0 && v.newest.stamp != 0) return {};
-  if (!is_the_guest && !is_current_file(v)) return {};
-  FirmwareVersion next = v.file;
-  next.stamp = v.newest.stamp;
+  if (v.file().content == 0 && v.newest.stamp != 0) return {};
+  if (!is_the_guest && !is_current_file(v, v.node)) return {};
+  FirmwareVersion next{v.newest.stamp, v.file().content, v.file().origin};
+  if (!is_the_guest && v.node == v.home && (v.is_off || v.newest.off_since != 0)) {
+    const bool is_known = v.newest.off_since != 0 && next.content == v.newest.content;
+    next.origin = 0;
+    next.off_since = is_known ? v.newest.off_since : now_ms;
+  }
   if (next.stamp != 0 && next == v.newest) return next;
   // What is read after a run must not outrank a later run on a node that does not answer now.
   next.stamp = std::max(is_the_guest && next.content != 0 ? now_ms : 0, v.newest.stamp + 1);
   return next;
+}
+
+// The version by which an administrator makes this node's file the guest's; stamp 0: none. A
+// leftover is only taken for want of anything better.
+constexpr FirmwareVersion judge_firmware_choice(const FirmwareView& v, std::uint64_t now_ms) {
+  if (v.file().content == 0 || v.file().content == v.newest.content) return {};
+  if (!has_unsaved_file(v, v.node) && v.can_fetch) return {};
+  return {std::max(now_ms, v.newest.stamp + 1), v.file().content, 0, now_ms};
+}
+
+// Whether a boot here would use the file of the guest's last run, or what people put in its place.
+constexpr bool has_current_content(const FirmwareView& v) {
+  return is_current_file(v, v.node) ||
+         (is_current_file(v, v.home) && v.file_on(v.home).content == v.file().content);
+}
+
+// A node whose unsaved file a boot would pass over or replace. Away from the guest's home that may
+// be a restored file as well as a blank one, so people decide.
+constexpr NodeId node_with_rival_file(const FirmwareView& v) {
+  for (const NodeId n : NodeSet::first(max_nodes)) {
+    const bool is_used = has_current_content(v) && v.file_on(n).content == v.file().content;
+    if (has_unsaved_file(v, n) && !is_used) return n;
+  }
+  return NodeId::none;
 }
 
 enum class FirmwareBoot : std::uint8_t {
@@ -58,6 +114,7 @@ enum class FirmwareBoot : std::uint8_t {
   restore,   // the newest content that can be fetched
   outdated,  // as it is, with a warning
   refuse,
+  undecided,  // refused as well: see node_with_rival_file()
 };
 
 // Most guests boot without their last UEFI variables. One that meets a blank or old TPM may drop
@@ -65,10 +122,19 @@ enum class FirmwareBoot : std::uint8_t {
 constexpr FirmwareBoot judge_firmware_boot(const FirmwareView& v) {
   const bool is_tpm = v.part == FirmwarePart::tpm;
   const FirmwareBoot lacks = is_tpm ? FirmwareBoot::refuse : FirmwareBoot::outdated;
-  if (v.newest.stamp == 0 && v.file.content == 0 && v.may_be_elsewhere) return lacks;
-  if (v.newest.content == 0 || v.file.content == v.newest.content || is_current_file(v))
+  if (node_with_rival_file(v) != NodeId::none) return FirmwareBoot::undecided;
+  if (v.newest.stamp == 0 && v.file().content == 0 && v.may_be_elsewhere) return lacks;
+  if (v.newest.content == 0 || v.file().content == v.newest.content || has_current_content(v))
     return FirmwareBoot::as_it_is;
   return v.can_fetch || (v.can_fetch_older && !is_tpm) ? FirmwareBoot::restore : lacks;
+}
+
+// After a release: whether a node's own file may go, given that of the node which keeps the guest.
+// Two files that look alike in every respect may be one.
+constexpr bool is_spare_file(const FirmwareVersion& own, const FirmwareVersion& kept) {
+  const bool is_same = (own.origin != 0 && own.origin == kept.origin) ||
+                       (own.stamp == kept.stamp && own.content == kept.content);
+  return kept.content != 0 && !is_same;
 }
 
 }  // namespace xvm::definitions

@@ -3,6 +3,7 @@
 #include "agent/check/node_attributes.hpp"
 #include "agent/cli/commands/examine.hpp"
 #include "agent/cli/commands/resource_options.hpp"
+#include "agent/definitions/firmware_inquiry.hpp"
 #include "agent/health/health_monitor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_runner.hpp"
@@ -16,6 +17,7 @@
 #include "agent/service/history_keeper.hpp"
 #include "agent/service/service_loop.hpp"
 #include "agent/terminal/terminal.hpp"
+#include "agent/xen/domain0_hypervisor.hpp"
 #include "model/text/json_parse.hpp"
 
 #include <atomic>
@@ -34,6 +36,8 @@ constexpr int sweeps_after_rehearsal = 60;
       default_uri(), [&](const std::string& topic, const std::string& text) -> ServiceReply {
         if (topic == history_topic) return answer_exchange(HistoryLog::of(state_folder), text);
         if (topic == report_topic) return part_of_report(text);
+        if (topic == firmware_topic)
+          return answer_about_firmware(make_hypervisor(default_uri(), false), text);
         if (topic != check_topic)
           return Problem{.text = "the service ha-xvm there is of an older version"};
         const auto question = json::parse<NodeQuestion>(text);

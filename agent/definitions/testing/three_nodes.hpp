@@ -92,6 +92,13 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
     return {CallOutcome::ok, {}};
   }
 
+  Checked<std::string> ask_service(const std::string&, const std::string& text,
+                                   std::uint32_t) override {
+    if (is_down || !service) return Problem{.text = "the service ha-xvm does not run there"};
+    return service(text);
+  }
+
+  std::function<Checked<std::string>(const std::string&)> service;
   bool is_down = false;
   bool runs = false;
   bool has_job = false;

@@ -1,0 +1,124 @@
+#!/bin/bash
+# What becomes of libvirt's files with a guest's TPM state and UEFI variables: while libvirtd is
+# away, after a restore, and when the guest leaves the cluster. The guest's firmware does nothing,
+# and the test changes the files itself. Exit codes as ci/lab: 3 where no cluster can be made.
+# shellcheck disable=SC2317,SC2016 # called by check; for the node's shell
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+LAB=${XVM_TEST_LAB:-firmware-$$}
+# shellcheck source=ci/tests/pacemaker/two_node_steps.sh
+. ci/tests/pacemaker/two_node_steps.sh
+
+VARIABLES=/var/lib/libvirt/qemu/nvram/app_VARS.fd
+TPM='/var/lib/libvirt/swtpm/*/tpm2/tpm2-00.permall'
+
+# Every instruction is hlt.
+for node in n1 n2; do
+  on "$node" sh -c 'head -c 65536 /dev/zero | tr "\0" "\364" >/usr/share/idle.fd'
+  on "$node" sh -c 'head -c 131072 /dev/zero >/usr/share/blank.fd'
+done
+cat >"$BASE/app.xml" <<XML
+<domain type='qemu'><name>app</name><uuid>5d0c1e7a-63b2-4c57-9f10-0a8e4b7d2c91</uuid>
+  <memory unit='MiB'>32</memory><features><acpi/></features>
+  <os><type machine='q35'>hvm</type><loader readonly='yes' type='pflash'>/usr/share/idle.fd</loader>
+    <nvram template='/usr/share/blank.fd'>$VARIABLES</nvram></os>
+  <devices><tpm model='tpm-crb'><backend type='emulator' version='2.0'/></tpm></devices>
+</domain>
+XML
+
+state() { on "$1" sh -c "cat $VARIABLES $TPM | sha256sum"; }
+write_word() { on "$1" sh -c "printf $2 | dd of=$VARIABLES conv=notrunc status=none"; }
+has_word() { on "$1" grep -q "^$2" "$VARIABLES"; }
+has_copy_of() {
+  on "$1" sh -c "for f in /etc/libvirt/secrets/*.base64; do base64 -d \$f | grep -q ^$2 && exit; done"
+}
+is_on() { on "$1" virsh domstate app | grep running; }
+# A new file with an old modification time.
+restore_word() {
+  on "$1" sh -c "(printf $2; cat /usr/share/blank.fd) | head -c 131072 >/tmp/backup &&
+    touch -d yesterday /tmp/backup && mv /tmp/backup $VARIABLES"
+}
+has_nothing() {
+  fails on "$1" sh -c "ls $VARIABLES || ls /var/lib/libvirt/swtpm/* ||
+    grep -lE 'ha-xvm-(tpm|nvram)' /etc/libvirt/secrets/*.xml"
+}
+protect_on() {
+  on "$1" virsh define /dev/stdin <"$BASE/app.xml"
+  on "$1" virsh start app
+  protect app
+  says 0 . n1 set app copy_firmware_state=always
+  rests
+}
+
+is_copied_without_libvirtd() {
+  protect_on n1
+  write_word n1 amber
+  within 60 has_copy_of n2 amber
+  ci/node daemon n1 freeze
+  write_word n1 beige
+  within 20 has_copy_of n2 beige
+  ci/node daemon n1 kill
+  write_word n1 coral
+  within 20 has_copy_of n2 coral
+  lab kill n1
+  within 180 is_on n2
+  has_word n2 coral
+  bring_back n1
+}
+uses_a_restored_file() {
+  says 0 . n1 stop app --force
+  restore_word n2 denim
+  says 0 . n1 start app
+  if is_on n1; then has_word n1 denim; else has_word n2 denim; fi
+}
+asks_about_another_nodes_file() {
+  is_on n2 || says 0 . n1 migrate app n2
+  says 0 . n1 stop app --force
+  restore_word n1 ebony
+  says '[13]' 'use-firmware' n2 start app
+  says 3 'run on n1: xvm definition app --use-firmware' n2 status app
+  has_word n1 ebony
+  says 0 "will boot with $VARIABLES" n1 definition app --use-firmware
+  says 0 . n1 start app
+  is_on n2 || says 0 . n1 migrate app n2
+  has_word n2 ebony
+}
+# A stand-in for a TPM that swtpm 0.10 has made, on nodes whose swtpm is older.
+names_an_unreadable_profile() {
+  if on n1 swtpm socket --tpm2 --print-profiles; then return; fi
+  on n2 sh -c "cp $TPM /tmp/tpm &&
+    printf '\\253\\066\\107\\043{\"StateFormatLevel\":7}' | tee $TPM >/dev/null"
+  says '[13]' 'cannot read the profile of its TPM' n1 check app
+  on n2 sh -c "tee $TPM </tmp/tpm >/dev/null"
+}
+is_released_to_another_node() {
+  write_word n2 fawn
+  says 0 . n1 stop app --force
+  local before
+  before=$(state n2)
+  says 0 'TPM state: copied to n1' n2 release app --node n1
+  [[ $(state n1) == "$before" ]]
+  has_nothing n2
+  on n1 virsh start app
+}
+is_forgotten_but_for_one_copy() {
+  protect app
+  says 0 . n1 set app copy_firmware_state=always
+  says 0 . n1 migrate app n2
+  on n1 test -e "$VARIABLES"
+  says 0 . n1 stop app --force
+  local before
+  before=$(state n2)
+  on n1 crm_resource --resource app --resource-type primitive --delete
+  rests
+  says 0 'left: its TPM state on n2' n1 forget app
+  [[ $(state n2) == "$before" ]]
+  has_nothing n1
+}
+check 'a change is copied while libvirtd hangs, and while it is down' is_copied_without_libvirtd
+check 'a file that was restored on its last node is used' uses_a_restored_file
+check 'one that was restored on another node needs a decision' asks_about_another_nodes_file
+check 'the check names a node that cannot read its TPM' names_an_unreadable_profile
+check 'a release moves both files to the node that keeps the guest' is_released_to_another_node
+check 'xvm forget leaves them on its last node only' is_forgotten_but_for_one_copy
+exit $((FAILURES > 0))
