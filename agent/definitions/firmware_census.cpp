@@ -67,6 +67,8 @@ definitions::FirmwareView FirmwareCensus::view(NodeId node, NodeId home,
     if (!reply || reply->files[position].content == 0) continue;
     view.files[index(n)] = reply->files[position];
     view.files[index(n)].stamp += static_cast<std::uint64_t>(writer - lead_of_clock(replies, n));
+    if (std::ranges::count(reply->leftovers, file_.part) > 0)
+      view.leftovers = view.leftovers.with(n);
   }
   return view;
 }

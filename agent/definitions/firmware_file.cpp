@@ -110,9 +110,14 @@ FirmwareContent read_firmware_file(const FirmwareFile& file) {
     // swtpm replaces its file at each write.
     const bool is_replaced = path.extension() == ".permall";
     const auto changed_ms = found.st_ctim.tv_sec * 1'000 + found.st_ctim.tv_nsec / 1'000'000;
-    return {{static_cast<std::uint64_t>(changed_ms), digest_of(now.text),
+    const std::uint64_t content = digest_of(now.text);
+    const std::uint64_t mark = digest_of(fmt::format(
+        "{} {}.{} {}", found.st_ino, found.st_mtim.tv_sec, found.st_mtim.tv_nsec, content));
+    return {{static_cast<std::uint64_t>(changed_ms), content,
              identity_of(is_replaced ? path.parent_path() : path)},
-            std::move(now.text)};
+            std::move(now.text),
+            {},
+            mark};
   }
   return {.error = file.path + " keeps changing"};
 }

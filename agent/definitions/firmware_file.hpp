@@ -34,6 +34,8 @@ struct FirmwareContent {
   definitions::FirmwareVersion version{};  // content 0: there is no file
   std::string bytes{};
   std::string error{};
+  std::uint64_t mark =
+      0;  // differs after a write or a replacement, but not for a new owner or label
 };
 FirmwareContent read_firmware_file(const FirmwareFile& file);
 

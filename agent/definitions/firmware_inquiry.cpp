@@ -24,7 +24,8 @@ struct xvm::json::Shape<xvm::agent::FirmwareReply> {
   static constexpr bool is_part = true;
   static constexpr std::tuple fields{Field{"files"sv, &T::files}, Field{"now_ms"sv, &T::now_ms},
                                      Field{"tpm_format"sv, &T::tpm_format},
-                                     Field{"readable_format"sv, &T::readable_format}};
+                                     Field{"readable_format"sv, &T::readable_format},
+                                     Field{"leftovers"sv, &T::leftovers}};
 };
 
 namespace xvm::agent {
@@ -53,6 +54,8 @@ Checked<FirmwareReply> obey_firmware_request(const DefinitionPlaces& p,
     FirmwareContent found = read_firmware_file(file.below(p.root));
     if (!found.error.empty()) return Problem{.text = std::move(found.error)};
     reply.files.push_back(found.version);
+    if (found.mark != 0 && FirmwareStore(p, file.part).is_leftover(found.mark))
+      reply.leftovers.push_back(file.part);
     if (file.is_tpm()) reply.tpm_format = tpm_format_of(found.bytes);
   }
   reply.now_ms = unix_time_ms();

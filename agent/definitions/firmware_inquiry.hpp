@@ -25,7 +25,8 @@ struct FirmwareReply {
   std::uint64_t now_ms = 0;                           // by the clock of their stamps
   std::uint32_t tpm_format = 0;                       // see tpm_format.hpp
   std::uint32_t readable_format = 0;
-  std::int64_t lead_ms = 0;  // of that clock over ours; not sent
+  std::vector<definitions::FirmwarePart> leftovers{};  // see FirmwareStore::is_leftover()
+  std::int64_t lead_ms = 0;                            // of that clock over ours; not sent
 };
 
 using FirmwareReplies = std::map<NodeId, Checked<FirmwareReply>>;

@@ -36,7 +36,8 @@ bool executes_unattended(const DefinitionPlaces& p, const std::string& definitio
   return false;
 }
 
-std::string save_file(const DefinitionPlaces& p, const FirmwareCensus& census, FirmwareView view) {
+std::string save_file(const DefinitionPlaces& p, const FirmwareCensus& census, FirmwareView view,
+                      bool has_left) {
   const std::uint64_t now_ms = unix_time_ms();
   const FirmwareContent here = read_firmware_file(census.file().below(p.root));
   if (!here.error.empty()) return here.error;
@@ -44,6 +45,7 @@ std::string save_file(const DefinitionPlaces& p, const FirmwareCensus& census, F
   const bool is_first = view.newest.stamp == 0 && (here.bytes.empty() || !view.executes);
   if (is_first && !census.has_answered(p.self)) return "libvirt does not answer";
   view.files[index(p.self)] = here.version;
+  if (has_left && !is_changed_while_off(view, p.self)) census.store().keep_leftover(here.mark);
   const FirmwareVersion next = judge_firmware_save(view, now_ms);
   if (next.stamp == 0) return census.has_answered(p.self) ? "" : "libvirt does not answer";
   return census.deliver({next, next == view.newest ? census.newest().node : p.name_of(p.self)},
@@ -211,6 +213,7 @@ std::string FirmwareSaver::save(DefinitionPlaces p, bool follows_method) {
   const bool executes =
       seen == Seen::executing ||
       (seen == Seen::unknown && executes_unattended(p, stored.content.definition));
+  const bool has_left = follows_method && proves_inactive(seen);
   std::string errors;
   for (const FirmwareFile& file : copied_files(p, stored.content.definition)) {
     if (!executes && change_mark_of(file.below(p.root).path).empty()) continue;
@@ -221,10 +224,10 @@ std::string FirmwareSaver::save(DefinitionPlaces p, bool follows_method) {
     if (seen != Seen::executing) {
       const TakenCensus t = take_census(p, definitions::Occasion::watch, p.self, Scope::every_node);
       view.home = t.newest.version.home;
-      view.is_off = follows_method && proves_inactive(seen) &&
+      view.is_off = has_left &&
                     std::ranges::none_of(t.looks, [](const auto& l) { return is_active(l.seen); });
     }
-    add_clause(errors, save_file(p, census, view));
+    add_clause(errors, save_file(p, census, view, has_left));
   }
   return errors;
 }

@@ -264,6 +264,20 @@ TEST_P(Firmware, TakesNoLeftoverForRestoredBecauseOfAClock) {
   EXPECT_EQ(start(n1).veto, Reason::none);
 }
 
+TEST_P(Firmware, TakesNoLeftoverForRestoredBecauseOfItsPermissions) {
+  write_and_save(n1, "old");
+  stop_and_save(n1);
+  start(n2);
+  write_and_save(n2, "new");
+  save_firmware(from(n1));
+  stop_and_save(n2);
+  std::this_thread::sleep_for(std::chrono::milliseconds(30));
+  std::filesystem::permissions(file_on(n1, tpm).path, std::filesystem::perms::owner_all);
+  EXPECT_EQ(review_firmware_boot(from(n2), census(n2), xml).refusal, "");
+  restore(n1, tpm, "old");
+  EXPECT_THAT(review_firmware_boot(from(n2), census(n2), xml).refusal, HasSubstr("on n1"));
+}
+
 TEST_P(Firmware, IsHandedToTheNodeThatKeepsTheGuestAndRemovedFromTheOthers) {
   write_and_save(n1, "key");
   write(n3, tpm, "leftover");

@@ -26,6 +26,7 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::size_t chunk_bytes = 65'536;  // what libvirt's protocol carries
+constexpr std::uint64_t leftover_chunk = 2;  // no digest is even
 
 // The identities of files are odd, so an even origin holds `off_since`. A new key would make the
 // record unreadable for nodes that are not upgraded yet.
@@ -101,6 +102,8 @@ std::string FirmwareStore::keep_on(NodeId node, FirmwareRecord record,
 
 // The record goes last: it names the chunks.
 Called FirmwareStore::forget_on(Hypervisor& node) const {
+  if (Called end = node.forget_text(uuid_of(leftover_chunk)); end.outcome != CallOutcome::ok)
+    return end;
   const KeptText kept = node.kept_text(uuid_of());
   if (kept.outcome == CallOutcome::unknown) return {kept.outcome, kept.detail};
   if (kept.outcome == CallOutcome::refused) return {CallOutcome::ok, {}};
@@ -110,6 +113,17 @@ Called FirmwareStore::forget_on(Hypervisor& node) const {
     if (Called end = node.forget_text(uuid_of(chunk)); end.outcome != CallOutcome::ok) return end;
   }
   return node.forget_text(uuid_of());
+}
+
+bool FirmwareStore::is_leftover(std::uint64_t mark) const {
+  return p_.at(p_.self) &&
+         p_.at(p_.self)->kept_text(uuid_of(leftover_chunk)).text == std::to_string(mark);
+}
+
+void FirmwareStore::keep_leftover(std::uint64_t mark) const {
+  if (is_leftover(mark)) return;
+  (void)p_.at(p_.self)->keep_text(uuid_of(leftover_chunk), name_ + ", the file left here",
+                                  std::to_string(mark));
 }
 
 FirmwareRecord FirmwareStore::notice() const {

@@ -41,6 +41,11 @@ class FirmwareStore {
   std::string keep_on(NodeId node, FirmwareRecord record, std::string_view content) const;
   Called forget_on(Hypervisor& node) const;
 
+  // The mark of the file that the guest has left on this node. A relabelling or a backup program
+  // changes the time of such a file, and must not pass for a restore.
+  bool is_leftover(std::uint64_t mark) const;
+  void keep_leftover(std::uint64_t mark) const;
+
   FirmwareRecord notice() const;
   void keep_notice(FirmwareRecord record) const;
 

@@ -33,6 +33,7 @@ struct FirmwareView {
   // Of the nodes that were asked. A stamp is when the file was put there or changed, whichever
   // modification time it was given.
   std::array<FirmwareVersion, max_nodes> files{};
+  NodeSet leftovers{};            // whose file is known to be as the guest has left it
   bool executes = false;          // on `node`
   bool is_off = false;            // proven on `node`, and active on no other
   bool can_fetch = false;         // the content of `newest`
@@ -45,7 +46,8 @@ struct FirmwareView {
 
 // As by a restore from a backup.
 constexpr bool is_changed_while_off(const FirmwareView& v, NodeId n) {
-  return v.newest.off_since != 0 && v.file_on(n).stamp > v.newest.off_since;
+  return v.newest.off_since != 0 && v.file_on(n).stamp > v.newest.off_since &&
+         !v.leftovers.contains(n);
 }
 
 // Nothing newer than that node's file is known.
