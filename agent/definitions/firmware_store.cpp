@@ -11,12 +11,6 @@
 #include <set>
 
 template <>
-struct xvm::json::Shape<xvm::definitions::FirmwareVersion> {
-  using T = definitions::FirmwareVersion;
-  static constexpr std::tuple fields{Field{"stamp"sv, &T::stamp}, Field{"content"sv, &T::content},
-                                     Field{"origin"sv, &T::origin}};
-};
-template <>
 struct xvm::json::Shape<xvm::agent::FirmwareRecord> {
   using T = agent::FirmwareRecord;
   static constexpr std::tuple fields{Field{"state"sv, &T::version}, Field{"node"sv, &T::node},
@@ -32,12 +26,19 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::size_t chunk_bytes = 65'536;  // what libvirt's protocol carries
+constexpr std::uint64_t leftover_chunk = 2;  // no digest is even
 
+// The identities of files are odd, so an even origin holds `off_since`. A new key would make the
+// record unreadable for nodes that are not upgraded yet.
 FirmwareRecord firmware_record_in(const std::string& text) {
-  return records::parse_record<FirmwareRecord>(text + "\n").value_or({});
+  FirmwareRecord record = records::parse_record<FirmwareRecord>(text + "\n").value_or({});
+  definitions::FirmwareVersion& version = record.version;
+  if (version.origin % 2 == 0) version.off_since = std::exchange(version.origin, 0) / 2;
+  return record;
 }
 
-std::string line_of(const FirmwareRecord& record) {
+std::string line_of(FirmwareRecord record) {
+  if (record.version.off_since != 0) record.version.origin = record.version.off_since * 2;
   return in_one_line(*records::print_record(record));
 }
 
@@ -101,6 +102,8 @@ std::string FirmwareStore::keep_on(NodeId node, FirmwareRecord record,
 
 // The record goes last: it names the chunks.
 Called FirmwareStore::forget_on(Hypervisor& node) const {
+  if (Called end = node.forget_text(uuid_of(leftover_chunk)); end.outcome != CallOutcome::ok)
+    return end;
   const KeptText kept = node.kept_text(uuid_of());
   if (kept.outcome == CallOutcome::unknown) return {kept.outcome, kept.detail};
   if (kept.outcome == CallOutcome::refused) return {CallOutcome::ok, {}};
@@ -110,6 +113,17 @@ Called FirmwareStore::forget_on(Hypervisor& node) const {
     if (Called end = node.forget_text(uuid_of(chunk)); end.outcome != CallOutcome::ok) return end;
   }
   return node.forget_text(uuid_of());
+}
+
+bool FirmwareStore::is_leftover(std::uint64_t mark) const {
+  return p_.at(p_.self) &&
+         p_.at(p_.self)->kept_text(uuid_of(leftover_chunk)).text == std::to_string(mark);
+}
+
+void FirmwareStore::keep_leftover(std::uint64_t mark) const {
+  if (is_leftover(mark)) return;
+  (void)p_.at(p_.self)->keep_text(uuid_of(leftover_chunk), name_ + ", the file left here",
+                                  std::to_string(mark));
 }
 
 FirmwareRecord FirmwareStore::notice() const {

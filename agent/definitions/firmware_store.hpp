@@ -6,10 +6,19 @@
 
 #include "agent/definitions/firmware_file.hpp"
 #include "agent/definitions/places.hpp"
+#include "model/text/json.hpp"
 
 #include <optional>
 #include <string>
 #include <vector>
+
+template <>
+struct xvm::json::Shape<xvm::definitions::FirmwareVersion> {
+  using T = definitions::FirmwareVersion;
+  static constexpr bool is_part = true;
+  static constexpr std::tuple fields{Field{"stamp"sv, &T::stamp}, Field{"content"sv, &T::content},
+                                     Field{"origin"sv, &T::origin}};
+};
 
 namespace xvm::agent {
 
@@ -31,6 +40,11 @@ class FirmwareStore {
   // Unless the node has a newer one. Returns why it failed.
   std::string keep_on(NodeId node, FirmwareRecord record, std::string_view content) const;
   Called forget_on(Hypervisor& node) const;
+
+  // The mark of the file that the guest has left on this node. A relabelling or a backup program
+  // changes the time of such a file, and must not pass for a restore.
+  bool is_leftover(std::uint64_t mark) const;
+  void keep_leftover(std::uint64_t mark) const;
 
   FirmwareRecord notice() const;
   void keep_notice(FirmwareRecord record) const;
