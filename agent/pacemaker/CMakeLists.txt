@@ -23,6 +23,7 @@ xvm_room(agent_pacemaker
     own_name.cpp
     parameters.cpp
     placement_trial.cpp
+    running_parameters.cpp
     stop_refusal.cpp
     take_over_plan.cpp
     utilization_note.cpp
@@ -50,6 +51,7 @@ xvm_test(agent_pacemaker_test PARTS 2
     other_agents_test.cpp
     parameters_test.cpp
     placement_trial_test.cpp
+    running_parameters_test.cpp
     stop_refusal_test.cpp
     take_over_plan_test.cpp
     template_test.cpp

@@ -121,8 +121,10 @@ constexpr std::array advice{
     ActionAdvice{"validate-all", 60, 0},  ActionAdvice{"meta-data", 5, 0},
 };
 
-// Parameters that other programs put beside those of the resource (crmsh's tracing).
-constexpr std::array strangers{"trace_ra"sv, "trace_file"sv, "trace_dir"sv, "crm_feature_set"sv};
+// Parameters that other programs put beside those of the resource: crmsh's tracing, and the mark of
+// agent/crm/probe_history.hpp.
+constexpr std::array strangers{"trace_ra"sv, "trace_file"sv, "trace_dir"sv, "crm_feature_set"sv,
+                               "xvm_reload"sv};
 
 const Key& key_of(const Parameter& p) {
   const auto keys = config_keys();

@@ -8,6 +8,7 @@
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/own_name.hpp"
+#include "agent/pacemaker/running_parameters.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/service/former_claim_sets.hpp"
 #include "agent/service/guest_status.hpp"
@@ -40,6 +41,10 @@ constexpr auto longest_turn = std::chrono::seconds(2);
 
 constexpr bool is_chore(Task task) {
   return task == Task::reconcile || task == Task::write_utilization;
+}
+
+std::filesystem::file_time_type last_news() {
+  return std::max(configuration_written(), pacemaker::RunningParameters{}.last_found());
 }
 
 Options options_of(const KnownGuest& guest, Options options) {
@@ -101,12 +106,12 @@ class GuestLoop {
     }
   }
 
-  bool is_urgent() const { return is_alert_ || configuration_written() != written_; }
+  bool is_urgent() const { return is_alert_ || last_news() != written_; }
 
   // A drain writes the configuration every few seconds, and asking for the status is costly.
   bool has_only_jobs() {
     if (is_alert_) return false;
-    written_ = configuration_written();
+    written_ = last_news();
     quiet_ = 0;
     const std::optional<Marks> marks = read_marks(programs_.crm);
     return marks && marks->has_drain_under_way() && marks->resources().empty() &&
@@ -130,7 +135,7 @@ class GuestLoop {
   }
 
   void ask_and_act() {
-    written_ = configuration_written();
+    written_ = last_news();
     ask();
     if (!status_.nodes.empty()) {
       is_alert_ = false;
@@ -156,9 +161,11 @@ class GuestLoop {
     const bool is_settled = status_.is_member(guests.front().node) && marks_.resources().empty() &&
                             !marks_.has_dependency_holds() && chores_ == 0 && !is_waiting_;
     quiet_ = is_settled ? ask_every : 0;
-    // After a refresh or under a new DC, a changed parameter would restart the guest.
-    if (is_settled && std::ranges::none_of(status_.resources, &CrmResource::is_pending)) {
-      (void)pacemaker::remove_duplicate_probes(programs_.crm.within(10'000).cib());
+    // After a probe, a changed parameter would restart the guest.
+    if (!marks_.has_drain_under_way() &&
+        pacemaker::advance_probe_records(programs_.crm.within(10'000))) {
+      quiet_ = 0;
+      is_alert_ |= std::ranges::none_of(status_.resources, &CrmResource::is_pending);
     }
   }
 
