@@ -1,24 +1,29 @@
-// Pacemaker records a probe that finds a guest running twice: as its last action, and as its last
-// failure. The second entry lacks the list of reloadable parameters, so the scheduler restarts the
-// guest when any parameter changes, and the agent has to refuse that stop. Without that entry it
-// reloads the agent. The entry returns with every election, and stops mattering at the guest's next
-// start or migration. From 2.1.7 on, removing it begins an election, so there it stays.
+// Keeps Pacemaker from restarting a guest that a probe has found, for a reloadable parameter
+// (model/node/probe_record.hpp). Any thread; each of Pacemaker's tools has the client's bound.
 //
-//   if (cluster_is_idle) remove_duplicate_probes(Cibadmin{});
+//   <op name="monitor" ...><instance_attributes id="web-monitor.xvm-reload"> xvm_reload=1
+//   <primitive id="web" ...><instance_attributes id="web.xvm-reload"> xvm_reload=1
 #pragma once
 
-#include "agent/crm/cibadmin.hpp"
+#include "agent/crm/client.hpp"
 
+#include <chrono>
 #include <optional>
 
 namespace xvm::agent::pacemaker {
 
-// For all guests of this agent. Removing one aborts Pacemaker's transition. False: the CIB did not
-// answer.
-bool remove_duplicate_probes(const Cibadmin& cibadmin);
+// Takes the next step for all guests. True: call again, once Pacemaker has answered it.
+bool advance_probe_records(const CrmClient& crm);
 
-// Whether a change of it would still restart the guest after that. Nothing: no answer.
-std::optional<bool> restarts_for_parameter(const Cibadmin& cibadmin, const std::string& resource,
+// Takes steps until that guest needs no more, or the time is up. Empty: all guests.
+void allow_reloads(const CrmClient& crm, std::chrono::seconds timeout,
+                   const std::string& resource = {});
+
+// For held guests, whose parameters may have changed since their probe. Also in a busy cluster.
+void prepare_end_of_hold(const CrmClient& crm);
+
+// Whether a change of it would still restart the guest after allow_reloads(). Nothing: no answer.
+std::optional<bool> restarts_for_parameter(const CrmClient& crm, const std::string& resource,
                                            const std::string& parameter);
 
 }  // namespace xvm::agent::pacemaker

@@ -20,7 +20,8 @@ ScheduledAction read_scheduled_action(pugi::xml_node element) {
                     .is_of_resource = static_cast<bool>(element.attribute("resource")),
                     .is_blocked = element.attribute("blocked").as_bool()};
   if (a.is_of_resource && a.action != "stop") a.to = first_of({"dest", "node", "source"});
-  if (a.is_of_resource && a.action != "start" && a.action != "promote") {
+  const bool stays = a.action == "promote" || a.action.starts_with("reload");
+  if (a.is_of_resource && a.action != "start" && !stays) {
     a.from = first_of({"source", "node"});
   }
   return a;

@@ -132,7 +132,8 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
                      schedule_.status.nodes.size() <= jobs::most_nodes;
   state.can_migrate =
       pacemaker::is_true(values.meta("allow-migrate")) && config.failover != FailoverType::normal;
-  state.allows_unhealthy_nodes = pacemaker::is_true(values.meta("allow-unhealthy-nodes"));
+  state.allows_unhealthy_nodes = pacemaker::is_true(values.meta("xvm-ignore-faults")) ||
+                                 pacemaker::is_true(values.meta("allow-unhealthy-nodes"));
   state.stays_on_failure = node::stays_on_failure(config.failover, config.on_migrate_fail);
 }
 

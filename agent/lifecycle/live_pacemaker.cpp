@@ -89,7 +89,7 @@ std::string LivePacemaker::look_again(const std::vector<std::string>& resources)
 bool LivePacemaker::rest() { return places_.crm.within(5'000).await_idle(); }
 
 void LivePacemaker::allow_reloads() {
-  if (rest()) (void)pacemaker::remove_duplicate_probes(places_.crm.within(10'000).cib());
+  pacemaker::allow_reloads(places_.crm.within(10'000), std::chrono::seconds(20));
 }
 
 std::string LivePacemaker::fault_of_this_node(const std::string& admin) {

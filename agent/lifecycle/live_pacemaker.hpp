@@ -37,7 +37,7 @@ class LivePacemaker final : public TakeOverCluster {
   pacemaker::Places await_claims(const pacemaker::Places& guests) override;
   std::string save(const std::string& configuration) override;
 
-  // For guests that Pacemaker found running (probe_history.hpp). `xvm check` reports a failure.
+  // For guests that Pacemaker found running (probe_history.hpp). The service does what is left.
   void allow_reloads();
 
   bool is_told_to_end() const;

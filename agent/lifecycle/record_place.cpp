@@ -37,7 +37,7 @@ HandEnd refuse_to_move(const std::string& why) { return {refused_or_failed, why 
 // there, and an older agent could not reload `admin`. Each node caches the meta-data until it
 // starts a guest or Pacemaker restarts; a migration does not refresh it. Empty: no restart.
 std::string why_restarted(const std::string& resource, const HostPrograms& programs) {
-  const auto restarts = pacemaker::restarts_for_parameter(programs.crm.cib(), resource, "admin");
+  const auto restarts = pacemaker::restarts_for_parameter(programs.crm, resource, "admin");
   if (!restarts) return "cannot tell whether Pacemaker would restart the guest";
   if (!*restarts) return {};
   return fmt::format(

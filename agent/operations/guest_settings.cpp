@@ -3,6 +3,8 @@
 #include "agent/control/node_names.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/crm/probe_history.hpp"
+#include "agent/crm/resource_history.hpp"
 #include "agent/crm/rules.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/operations/rule_operations.hpp"
@@ -48,7 +50,8 @@ std::vector<KnownSetting> known_settings() {
       {"resource-stickiness", count, "0", "How much it prefers to stay where it is"},
       {"migration-threshold", count, "INFINITY", "Failures until it leaves a node"},
       {"failure-timeout", duration, "0", "Time until a failure is forgotten"},
-      {"allow-unhealthy-nodes", truth, "false", "Whether the nodes' faults are only reported"}};
+      {"xvm-ignore-faults", truth, "false", "Whether the nodes' faults are only reported"},
+      {"allow-unhealthy-nodes", truth, "false", "The same, and node-health-strategy is ignored"}};
   for (const settings::Advice& advice : settings::guest_defaults) {
     const auto one = std::ranges::find(all, advice.name, &KnownSetting::name);
     if (one != all.end()) one->recommended = advice.value;
@@ -143,8 +146,8 @@ Checked<placement::Edits, std::string> edits_of(const std::string& resource,
 }
 
 // What no forecast shows.
-std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jobs::Resource guest,
-                         node::Consent consent) {
+std::string objection_to(const placement::Edits& edits, const CibSnapshot& s,
+                         jobs::Resource guest) {
   const pugi::xml_node before = s.cib().child("configuration");
   pugi::xml_document copy;
   const pugi::xml_node after = copy.append_copy(before);
@@ -157,7 +160,6 @@ std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jo
   for (const std::string& mistake : mistakes_of(after)) {
     if (std::ranges::count(earlier, mistake) == 0) return mistake;
   }
-  const std::vector<KnownSetting> known = known_settings();
   for (const Attribute& a : edits.attributes) {
     for (const auto& [id, other] : s.guests()) {
       const auto domain = other.values.find("domain");
@@ -175,16 +177,51 @@ std::string objection_to(const placement::Edits& edits, const CibSnapshot& s, jo
     }
     if (!a.value.empty() && configured_value(after, a) != a.value)
       return a.name + " comes from a template, a shared set or a hold; nothing was changed";
-    const bool restarts = std::ranges::find(known, a.name, &KnownSetting::key)->restarts &&
-                          configured_value(before, a) != a.value;
-    if (restarts && s.resources[guest].nodes != 0 && !consent.reboot) {
-      return fmt::format(
-          "Pacemaker reboots {} for a change of {}; nothing was changed. To accept that, add "
-          "--allow-reboot",
-          a.owner, a.name);
-    }
   }
   return {};
+}
+
+// The first setting whose change takes effect only by a reboot. Empty: there is none.
+std::string needs_reboot_for(const placement::Edits& edits, const CibSnapshot& s,
+                             jobs::Resource guest) {
+  if (s.resources[guest].nodes == 0) return {};
+  const std::vector<KnownSetting> known = known_settings();
+  for (const Attribute& a : edits.attributes) {
+    if (std::ranges::find(known, a.name, &KnownSetting::key)->restarts &&
+        configured_value(s.cib().child("configuration"), a) != a.value)
+      return a.name;
+  }
+  return {};
+}
+
+// A reboot is not put off: the next probe would hide that it is due.
+std::string objection_to_reboot(const std::string& resource, const std::string& setting,
+                                const std::vector<PlannedAction>& planned, node::Consent consent) {
+  if (!consent.reboot) {
+    return fmt::format(
+        "Pacemaker reboots {} for a change of {}; nothing was changed. To accept that, add "
+        "--allow-reboot",
+        resource, setting);
+  }
+  if (std::ranges::count(planned, resource, &PlannedAction::resource) > 0) return {};
+  return fmt::format(
+      "a change of {1} needs a reboot of {0}, which Pacemaker would not do now; nothing was "
+      "changed. End its maintenance or hold (see xvm status {0}), or run xvm stop {0} first",
+      resource, setting);
+}
+
+void verify_reboot(ClusterOperation& operation, const std::string& resource,
+                   const OperationOrder& order) {
+  for (ResourceOutcome& guest : operation.outcome.resources) {
+    if (guest.resource != resource || operation.status_of(resource).is_disabled) continue;
+    if (guest.state != "running") {
+      guest.problem = order.diagnose(resource);
+      if (guest.problem.empty()) guest.problem = "it has not booted; see xvm check " + resource;
+    } else if (pacemaker::last_operation(operation.cib(), resource, guest.node) == "monitor") {
+      guest.problem = "it may not have been rebooted; see xvm history " + resource;
+    }
+    operation.outcome.needs_attention |= !guest.problem.empty();
+  }
 }
 
 }  // namespace
@@ -211,11 +248,23 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
                         const OperationOrder& order) {
   const auto edits = edits_of(resource, assignments);
   if (!edits) return {.error = edits.error()};
+  if (!order.is_dry_run &&
+      std::ranges::count(edits->attributes, Section::parameter, &Attribute::section) > 0) {
+    pacemaker::allow_reloads(order.crm.within(10'000),
+                             std::chrono::seconds(std::min<std::int64_t>(order.timeout_s, 60)),
+                             resource);
+  }
   ClusterOperation operation(order);
+  bool reboots = false;
   const auto review = [&] {
-    const auto guest = operation.snapshot().find(resource);
-    return guest ? objection_to(*edits, operation.snapshot(), *guest, order.consent)
-                 : refusal_of(node::TaskEnd::no_resource, resource, "");
+    const CibSnapshot& s = operation.snapshot();
+    const auto guest = s.find(resource);
+    if (!guest) return refusal_of(node::TaskEnd::no_resource, resource, "");
+    std::string objection = objection_to(*edits, s, *guest);
+    const std::string setting = needs_reboot_for(*edits, s, *guest);
+    if (!objection.empty() || setting.empty()) return objection;
+    reboots = true;
+    return objection_to_reboot(resource, setting, operation.outcome.planned, order.consent);
   };
   const bool sets_priority =
       std::ranges::count(edits->attributes, "priority", &Attribute::name) > 0;
@@ -237,6 +286,7 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
   };
   const bool is_done = operation.configure(editor, review);
   Outcome& outcome = operation.outcome;
+  if (is_done && reboots) verify_reboot(operation, resource, order);
   if (is_done) {
     std::vector<std::string> values = assignments;
     for (std::string& one : values) one += one.ends_with('=') ? "(default)" : "";

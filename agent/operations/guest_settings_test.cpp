@@ -35,7 +35,32 @@ TEST_F(GuestSettings, StayAsTheyAreIfOneIsWrongOrWouldRebootTheGuestLater) {
     EXPECT_THAT(change_settings("web-rs", {"failure-timeout=1h", word}, order).error,
                 testing::HasSubstr(error));
   }
+  order.consent.reboot = true;
+  EXPECT_THAT(change_settings("web-rs", {"domain=new"}, order).error,
+              testing::HasSubstr("would not do now"));
   EXPECT_EQ(cluster.configuration(), before);
+}
+
+TEST_F(GuestSettings, RebootTheGuestAfterConsent) {
+  order.consent.reboot = true;
+  const Outcome outcome = change_settings("web-rs", {"domain=new"}, order);
+  EXPECT_THAT(outcome.planned, testing::ElementsAre(PlannedAction{"web-rs", "restart", "n1"}));
+  EXPECT_EQ(outcome.error, "");
+  EXPECT_FALSE(outcome.needs_attention);
+}
+
+TEST_F(GuestSettings, SilenceOurFaultsWithoutOverrulingAHealthAgent) {
+  cluster.run(
+      "./crm_attribute --name node-health-strategy --update migrate-on-red && "
+      "./crm_attribute --node n2 --name '#health-disk' --update red");
+  cluster.prefer("n2", "1000");
+  EXPECT_TRUE(change_settings("web-rs", {"xvm-ignore-faults=true"}, order).has_changed);
+  EXPECT_EQ(cluster.node_of("web-rs"), "n1");
+  ClusterOperation operation(order);
+  ASSERT_TRUE(operation.read());
+  EXPECT_TRUE(operation.snapshot().resources.front().allows_unhealthy_nodes);
+  cluster.run("./crm_resource -r web-rs --meta -p allow-unhealthy-nodes -v true && ./happen -S");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
 }
 
 }  // namespace

@@ -2,9 +2,13 @@
 // other.
 #include "agent/control/program.hpp"
 #include "agent/pacemaker/guest_program.hpp"
+#include "agent/pacemaker/running_parameters.hpp"
 
 int main(int argc, char** argv) {
   using namespace xvm::agent;
-  end_program("guest",
-              [&] { return pacemaker::run_guest(argc, argv, pacemaker::own_variables()); });
+  end_program("guest", [&] {
+    return pacemaker::RunningParameters{}.around(
+        argc == 2 ? argv[1] : "", pacemaker::own_variables(),
+        [&](const auto& environment) { return pacemaker::run_guest(argc, argv, environment); });
+  });
 }

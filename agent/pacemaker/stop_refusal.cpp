@@ -11,6 +11,7 @@
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/pacemaker/running_parameters.hpp"
 #include "model/node/stop_refusal.hpp"
 
 #include <fmt/format.h>
@@ -20,13 +21,10 @@
 namespace xvm::agent::pacemaker {
 namespace {
 
-// A stop gets the parameters with which the guest was started.
-bool needs_restart(pugi::xml_node cib, const AgentCall& call) {
-  ConfiguredGuest now = configured_guests(cib.child("configuration"))[call.resource];
-  std::map<std::string, std::string> before = call.values;
-  return !now.depends_on_rule && std::ranges::any_of(parameters(), [&](const Parameter& p) {
-    return !is_reloadable(p) && now.values[std::string(p.name)] != before[std::string(p.name)];
-  });
+// A stop has the parameters with which the guest runs.
+bool has_changed_identity(pugi::xml_node cib, const AgentCall& call) {
+  const ConfiguredGuest now = configured_guests(cib.child("configuration"))[call.resource];
+  return !now.depends_on_rule && needs_restart(call.values, now.values);
 }
 
 node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
@@ -104,7 +102,7 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                         .stays = node::stays_on_failure(config.failover, config.on_migrate_fail),
                         .has_failed_migration = has_failed_migration(cib, resource),
                         .was_failed_by_hand = was_failed_by_hand(record.parent()),
-                        .needs_restart = needs_restart(cib, stop.call),
+                        .needs_restart = has_changed_identity(cib, stop.call),
                         .is_recorded = !record.empty(),
                         .is_held_with_other = is_held_with_other(cib, resource)};
   if (!node::refuses_stop(order)) {

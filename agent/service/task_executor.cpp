@@ -50,8 +50,8 @@ class TaskExecutor {
       case keep_hold: return change_hold(node::Hold::stay);
       case release_hold:
       case revise_holds:
-        // The refresh has left one, and a parameter may have been changed to cure the migration.
-        (void)pacemaker::remove_duplicate_probes(quick_.cib());
+        // A parameter may have been changed since the refresh, to cure the migration.
+        pacemaker::prepare_end_of_hold(quick_);
         if (!holds_) return change_hold(node::Hold::none);
         if (run.request == release_hold) end_hold(holds_->graph(), holds_->position_of(resource));
         return commit_holds();

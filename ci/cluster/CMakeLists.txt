@@ -15,5 +15,8 @@ xvm_lab_test(lab.drain.pacemaker.debian13 TIMEOUT_S 1800
 xvm_lab_test(lab.manual TIMEOUT_S 1800
   COMMAND ci/cluster/manual_test.sh
   INPUTS ${xvm_cluster} docs/manual/pacemaker.md docs/manual/files.md)
+xvm_lab_test(lab.manual.debian13 TIMEOUT_S 2400
+  COMMAND ci/cluster/manual_test.sh --system debian13
+  INPUTS ${xvm_cluster} ci/debian13 ci/install docs/manual/pacemaker.md docs/manual/files.md)
 
 add_test(NAME lab.writes COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/writes_test.py)

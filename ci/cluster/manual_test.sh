@@ -1,6 +1,6 @@
 #!/bin/bash
-# ci/cluster/manual_test.sh: what the manual tells an administrator of Pacemaker to type,
-# typed into a cluster of three real nodes. Exit codes: 0 good, 1 a check failed,
+# ci/cluster/manual_test.sh [--system debian13]: what the manual tells an administrator of Pacemaker to
+# type, typed into a cluster of three real nodes. Exit codes: 0 good, 1 a check failed,
 # 3 not possible here (with the reason).
 set -euo pipefail
 
@@ -47,7 +47,7 @@ is_the_same_boot() {
 pacemaker_says() { lab shell n1 crm_mon -1 | tee /dev/stderr | grep -qE "$1"; }
 
 code=0
-lab up --guests db --agent VirtualDomain || code=$?
+lab up --guests db --agent VirtualDomain "$@" || code=$?
 case $code in
   0) ;;
   3) echo 'skipped: see the reason above' && exit 3 ;;

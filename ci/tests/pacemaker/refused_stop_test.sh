@@ -140,7 +140,6 @@ new_dc() {
   on n1 crm_resource --resource web --clear
 }
 elections() { on n1 journalctl --no-pager --quiet --grep 'S_(PENDING|ELECTION) ->' | wc -l; }
-# After a probe has found the guest, Pacemaker takes every parameter for one that needs a restart.
 changed_tuning() {
   local before
   on n1 crm_resource --resource web --refresh
@@ -153,6 +152,7 @@ changed_tuning() {
   within 180 fails has_mark
   settled
   [[ $(boot) == "$BOOT" ]]
+  fails has_refused
 }
 # A stop of that resource would remove its state file.
 with_a_file_system() {

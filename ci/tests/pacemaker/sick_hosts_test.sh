@@ -48,7 +48,7 @@ stays_if_all_are_cut_off() {
   is_kept_on n1
 }
 can_be_switched_off() {
-  on n1 crm_resource -r web --meta -p allow-unhealthy-nodes -v true
+  on n1 crm_resource -r web --meta -p xvm-ignore-faults -v true
   link n2 up
   sleep 30
   is_kept_on n1
@@ -56,7 +56,7 @@ can_be_switched_off() {
 leaves_a_dead_uplink() {
   on n1 cibadmin --create --scope constraints \
     --xml-text "<rsc_location id='likes' rsc='web' node='n1' score='INFINITY'/>"
-  on n1 crm_resource -r web --meta --delete-parameter allow-unhealthy-nodes
+  on n1 crm_resource -r web --meta --delete-parameter xvm-ignore-faults
   within 45 is_kept_on n2
   sleep 20
   is_kept_on n2
@@ -140,7 +140,7 @@ names_the_quorum() {
 }
 check 'a guest on a bridge is protected' set_up
 check 'it stays while all uplinks are down' stays_if_all_are_cut_off
-check 'and with allow-unhealthy-nodes' can_be_switched_off
+check 'and with xvm-ignore-faults' can_be_switched_off
 check 'otherwise it leaves even a node that it prefers, which is no target' leaves_a_dead_uplink
 check 'a read-only state directory and a stopped service are reported' reports_the_node
 check 'a frozen QEMU is reported, and counts as downtime' reports_a_frozen_qemu
