@@ -25,6 +25,7 @@ xvm_room(agent_pacemaker
     parameters.cpp
     placement_trial.cpp
     remote_access.cpp
+    running_parameters.cpp
     stop_refusal.cpp
     take_over_plan.cpp
     utilization_note.cpp
@@ -54,6 +55,7 @@ xvm_test(agent_pacemaker_test PARTS 2
     parameters_test.cpp
     placement_trial_test.cpp
     remote_access_test.cpp
+    running_parameters_test.cpp
     stop_refusal_test.cpp
     take_over_plan_test.cpp
     template_test.cpp
