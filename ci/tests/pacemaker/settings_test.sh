@@ -46,6 +46,7 @@ after_protect() {
 # Its plan has the follower stop unless the probe finds the guest, so the count begins afterwards.
 refresh() { on n1 crm_resource --refresh -r web && rests && RESTARTS=$(restarts); }
 after_refresh() {
+  remember web
   refresh
   says 0 'now has' n2 set web migrate_bandwidth=600
   is_undisturbed
@@ -53,11 +54,13 @@ after_refresh() {
   takes_tuning
 }
 after_election() {
+  remember web
   on n1 cibadmin --modify --scope status --xml-text '<status touched="by a test"/>'
   sleep 10
   takes_tuning
 }
 after_maintenance() {
+  remember web
   says 0 . n1 maintenance web on
   says 1 'would not do now' n1 set web nodelist=n1,n2 --allow-reboot
   says 0 'now has' n1 set web migrate_bandwidth=700
@@ -66,6 +69,7 @@ after_maintenance() {
   takes_tuning
 }
 after_restart_of_pacemaker() {
+  remember web
   maintenance true
   restart_pacemaker n1
   tune
@@ -74,6 +78,7 @@ after_restart_of_pacemaker() {
   takes_tuning
 }
 after_hold() {
+  remember web
   ci/node drop-port n2 49152-49215
   on n1 crm_resource -r web --move --node n2
   within 180 says '[03]' 'held|unmanaged' n1 status web
