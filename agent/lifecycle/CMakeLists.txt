@@ -14,6 +14,7 @@ xvm_room(agent_lifecycle
     managed_guests.cpp
     node_cleanup.cpp
     protect_command.cpp
+    protect_disks.cpp
     protect_plan.cpp
     record_place.cpp
     release_command.cpp

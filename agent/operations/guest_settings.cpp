@@ -9,7 +9,7 @@
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/parameters.hpp"
 #include "agent/placement/free_room.hpp"
-#include "agent/placement/node_memory.hpp"
+#include "agent/placement/priority_edits.hpp"
 #include "model/settings/recommended_settings.hpp"
 
 #include <fmt/format.h>
@@ -223,17 +223,7 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
     placement::Edits all = *edits;
     if (!sets_priority) return all;
     align_rules_with_priorities(s, all);
-    if (!s.has_capacity) return all;
-    // The service would do so a moment later, and the warnings have to know.
-    placement::MemoryFacts facts = memory_facts(s, memory_attribute(order.crm).read().all);
-    facts.priorities[resource] = pacemaker::parse_score(
-        std::ranges::find(all.attributes, "priority", &Attribute::name)->value);
-    for (Attribute& a :
-         update_capacity(pacemaker::read_capacity(s.cib().child("configuration")), facts)
-             .attributes) {
-      if (a.section == Section::fallback) all.attributes.push_back(std::move(a));
-    }
-    return all;
+    return with_effects_of_priority(s, order.crm, std::move(all));
   };
   const bool is_done = operation.configure(editor, review);
   Outcome& outcome = operation.outcome;
@@ -252,6 +242,8 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
     outcome.warnings.push_back(fmt::format("{} now gives way: {} ({})", rule.resource,
                                            pacemaker::describe(rule), rule.id));
   }
+  for (std::string& line : describe_derived_priorities(operation.plan().goal.edits))
+    outcome.warnings.push_back(std::move(line));
   if (!s.has_capacity) outcome.warnings.emplace_back(priority_without_capacity);
   return outcome;
 }

@@ -5,6 +5,7 @@ xvm_room(agent_pacemaker
     agent_call.cpp
     arrival.cpp
     barred_nodes.cpp
+    capacity_repair.cpp
     cib_archive.cpp
     cib_review.cpp
     cleanup_order.cpp
@@ -17,6 +18,7 @@ xvm_room(agent_pacemaker
     held_guest.cpp
     guest_nodes.cpp
     guest_program.cpp
+    memory_report.cpp
     meta_data.cpp
     new_hold.cpp
     other_agents.cpp

@@ -7,6 +7,7 @@
 #include "agent/crm/hold_graph.hpp"
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/resource_history.hpp"
+#include "agent/pacemaker/capacity_repair.hpp"
 #include "agent/pacemaker/configured_guests.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/new_hold.hpp"
@@ -90,7 +91,10 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
   const pugi::xml_node primitive = find_primitive(cib, resource);
   const pugi::xml_node record = pending_stop(cib, resource, stop.node);
   if (!primitive) return {};
-  const Schedule next = forecast_without_failures(crm, cib, stop);
+  Schedule next = forecast_without_failures(crm, cib, stop);
+  if (fate_in(next, resource) == node::Fate::shuts_down &&
+      repair_capacity(crm, cib, next.status.places()))
+    next = forecast_without_failures(crm, cib, stop);
   if (!next.trouble.empty()) return {CallOutcome::unknown, next.trouble};
   const Settings settings = take_parameters(stop.call.values).settings;
   const Config& config = settings.config;
