@@ -34,6 +34,7 @@ xvm_room(model
     placement/capacity.cpp
     placement/fallback.cpp
     placement/overfill.cpp
+    placement/priority.cpp
     placement/rule.cpp
     methods/settling.cpp
     methods/examination.cpp
@@ -81,7 +82,11 @@ xvm_test(model_tables_test
 xvm_test(model_definitions_test SOURCES definitions/ruling_test.cpp LINKS xvm_model)
 
 xvm_test(model_placement_test
-  SOURCES placement/capacity_test.cpp placement/overfill_test.cpp placement/rule_test.cpp
+  SOURCES
+    placement/capacity_test.cpp
+    placement/overfill_test.cpp
+    placement/priority_test.cpp
+    placement/rule_test.cpp
   LINKS xvm_model)
 
 xvm_test(model_jobs_test SOURCES jobs/job_table_test.cpp jobs/lease_test.cpp LINKS xvm_model)

@@ -9,6 +9,7 @@ xvm_room(agent_crm
     client.cpp
     crm_mon.cpp
     dependencies.cpp
+    derived_priority.cpp
     first_looks.cpp
     guest_hold.cpp
     hold_graph.cpp
@@ -25,6 +26,7 @@ xvm_room(agent_crm
     restart_mark.cpp
     rules.cpp
     schedule.cpp
+    transient_amounts.cpp
   LINKS xvm_agent_process xvm_model pugixml::pugixml fmt::fmt)
 xvm_test(agent_crm_test
   SOURCES

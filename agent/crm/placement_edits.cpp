@@ -2,6 +2,7 @@
 
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/derived_priority.hpp"
 #include "agent/crm/rules.hpp"
 #include "model/placement/fallback.hpp"
 
@@ -17,6 +18,8 @@ using placement::Section;
 
 // Tells our strategy from an administrator's.
 constexpr const char* strategy_id = "xvm-placement-strategy";
+// crmsh warns of any option in cib-bootstrap-options that Pacemaker does not know.
+constexpr const char* own_options_id = "ha-xvm-capacity";
 
 void write_timeout(pugi::xml_node primitive, const placement::Attribute& a) {
   pugi::xml_node all = primitive.child("operations");
@@ -38,8 +41,12 @@ void write_option(pugi::xml_node configuration, const placement::Attribute& a) {
                     {{"id", strategy_id}, {"name", a.name}, {"value", a.value}});
     return;
   }
-  set_pair(configuration.child("crm_config"), "cluster_property_set", bootstrap_options_id, a.name,
-           a.value);
+  pugi::xml_node all = configuration.child("crm_config");
+  pugi::xml_node usual = with_id(all, bootstrap_options_id);
+  usual.remove_child(usual.find_child_by_attribute("nvpair", "name", a.name.c_str()));
+  set_pair(all, "cluster_property_set", own_options_id, a.name, a.value);
+  if (const pugi::xml_node own = with_id(all, own_options_id); !own.first_child())
+    all.remove_child(own);
 }
 
 // A remote node has no entry until it gets an attribute.
@@ -61,6 +68,8 @@ void write_fallback(pugi::xml_node constraints, const placement::Attribute& a) {
   if (a.value.empty()) constraints.remove_child(location);
 }
 
+}  // namespace
+
 placement::Amounts utilization_at(pugi::xml_node configuration, pugi::xml_node owner) {
   placement::Amounts amounts;
   for (const auto& [name, value] :
@@ -68,8 +77,6 @@ placement::Amounts utilization_at(pugi::xml_node configuration, pugi::xml_node o
     amounts[name] = std::strtoll(value.c_str(), nullptr, 10);
   return amounts;
 }
-
-}  // namespace
 
 void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
   pugi::xml_node constraints = configuration.child("constraints");
@@ -80,7 +87,7 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
   if (edits.attributes.empty()) return;
   std::map<std::string_view, pugi::xml_node> resources;
   for (const pugi::xpath_node& found :
-       configuration.select_nodes("resources//primitive | resources/template"))
+       configuration.select_nodes("resources//primitive | resources/template | resources/group"))
     resources[attribute_of(found.node(), "id")] = found.node();
   for (const placement::Attribute& a : edits.attributes) {
     const auto set = [&](const char* sets) {
@@ -90,12 +97,25 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
       case Section::parameter: set("instance_attributes"); break;
       case Section::need: set("utilization"); break;
       case Section::meta: set_meta(resources[a.owner], a.name, a.value); break;
+      case Section::derived_priority:
+        write_derived_priority(resources[a.owner], a.name, a.value);
+        break;
       case Section::timeout: write_timeout(resources[a.owner], a); break;
       case Section::capacity: write_capacity(configuration.child("nodes"), a); break;
       case Section::fallback: write_fallback(constraints, a); break;
       case Section::option: write_option(configuration, a);
     }
   }
+}
+
+std::vector<placement::Attribute> misplaced_options(pugi::xml_node configuration) {
+  const pugi::xml_node usual = with_id(configuration.child("crm_config"), bootstrap_options_id);
+  std::vector<placement::Attribute> options;
+  for (const char* name : {placement::overcommit_option, placement::reserve_option}) {
+    if (usual.find_child_by_attribute("nvpair", "name", name))
+      options.push_back({Section::option, "", name, cluster_option(configuration, name)});
+  }
+  return options;
 }
 
 placement::Capacity read_capacity(pugi::xml_node configuration) {

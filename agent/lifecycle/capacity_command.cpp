@@ -6,6 +6,7 @@
 #include "agent/lifecycle/definition_command.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
+#include "agent/placement/priority_edits.hpp"
 #include "agent/status/guest_places.hpp"
 #include "agent/status/known_resources.hpp"
 #include "agent/terminal/terminal.hpp"
@@ -138,7 +139,9 @@ Outcome switch_capacity_on(const CapacityOrder& wanted, const OperationOrder& or
   }
   const DefinedNeeds defined = defined_needs(unreported);
   configure_capacity(operation, order.crm, [&](const CibSnapshot& s) {
-    return edits_to_switch_on(capacity_in(s), facts_for(s, order.crm, defined), wanted);
+    const CapacityEdits edits =
+        edits_to_switch_on(capacity_in(s), facts_for(s, order.crm, defined), wanted);
+    return edits ? CapacityEdits(with_derived_priorities(s, *edits)) : edits;
   });
   for (const placement::Attribute& a : operation.plan().goal.edits.attributes) {
     if (order.is_dry_run && a.section == placement::Section::capacity &&
@@ -152,7 +155,10 @@ Outcome switch_capacity_on(const CapacityOrder& wanted, const OperationOrder& or
 
 Outcome switch_capacity_off(const OperationOrder& order) {
   ClusterOperation operation(order);
-  if (operation.configure([](const CibSnapshot& s) { return remove_capacity(capacity_in(s)); }))
+  const auto editor = [](const CibSnapshot& s) {
+    return with_derived_priorities(s, remove_capacity(capacity_in(s)));
+  };
+  if (operation.configure(editor))
     operation.outcome.summary = "Capacity is off: a failover can overfill a node.";
   return operation.outcome;
 }

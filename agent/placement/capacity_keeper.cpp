@@ -2,10 +2,13 @@
 
 #include "agent/control/watch_list.hpp"
 #include "agent/crm/cib_edit.hpp"
+#include "agent/crm/derived_priority.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/crm/transient_amounts.hpp"
 #include "agent/definitions/libvirt_files.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/placement/node_memory.hpp"
+#include "agent/placement/priority_edits.hpp"
 #include "model/jobs/controller.hpp"
 #include "model/jobs/reservation.hpp"
 #include "model/jobs/upkeep.hpp"
@@ -73,15 +76,27 @@ bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& repo
   pugi::xml_document cib;
   if (!answer.succeeded() || !pacemaker::load_cib(cib, answer.output)) return false;
   const placement::Capacity capacity = pacemaker::read_capacity(pacemaker::configuration_of(cib));
+  const auto copy_amounts = [&] {
+    std::set<std::string> nodes;
+    for (const NodeValue& one : reports) nodes.insert(one.node);
+    return pacemaker::update_transient_amounts(crm, cib.child("cib"), nodes);
+  };
+  const auto has = [&](std::string_view mark) {
+    return answer.output.find(mark) != std::string::npos;
+  };
   // The scheduler is costly.
-  if (!capacity.settings && !is_half_removed(capacity) &&
-      answer.output.find(placement::own_rule_prefix) == std::string::npos)
-    return true;
+  if (!capacity.settings && !is_half_removed(capacity) && !has(placement::own_rule_prefix) &&
+      !has(pacemaker::derived_priority_mark))
+    return copy_amounts();
   const CibSnapshot s(crm, answer.output);
   if (!s.error().empty() || !s.is_quorate || s.is_busy() || !takes_change(s)) return false;
   // A guest that a job restarts must find its room again.
-  const placement::Edits edits =
+  placement::Edits edits =
       is_quiet(s) ? update_capacity(capacity, memory_facts(s, reports)) : placement::Edits{};
+  if (capacity.settings) {
+    std::ranges::move(pacemaker::misplaced_options(pacemaker::configuration_of(cib)),
+                      std::back_inserter(edits.attributes));
+  }
   jobs::Configuration next = with_harmless(s, edits);
   if (next.edits != edits) {
     tell("the capacity is not updated, because Pacemaker would reboot or stop a guest for it");
@@ -90,9 +105,13 @@ bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& repo
         "switching capacity off, because the cluster property xvm-memory-overcommit was removed; "
         "xvm capacity on undoes that");
   }
+  // By themselves, so that a priority which would stop a guest in vain holds up no amounts.
+  if (next == s.configuration && is_quiet(s))
+    next = with_harmless(s, with_derived_priorities(s, {}));
   if (next == s.configuration) next = with_start_despite_rules(s, next);
+  // After a change, the next look copies the new amounts.
   return s.error().empty() && change_cib(crm, [&] { return s.change_to(next); }).empty() &&
-         is_quiet(s);
+         is_quiet(s) && (next != s.configuration || copy_amounts());
 }
 
 void keep_capacity(const std::string& state_folder, const Tell& tell) {

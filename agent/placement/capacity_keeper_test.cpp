@@ -1,10 +1,14 @@
 // Capacity on Pacemaker's own scheduler.
 #include "agent/placement/capacity_keeper.hpp"
 
+#include "agent/crm/cib_edit.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/crm/transient_amounts.hpp"
+#include "agent/pacemaker/capacity_repair.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"
+#include "agent/placement/priority_edits.hpp"
 #include "agent/service/testing/file_cluster.hpp"
 #include "agent/store/testing/real_folder.hpp"
 
@@ -36,6 +40,9 @@ class KeptCapacity : public RealFolder {
     EXPECT_TRUE(update_utilization(cluster.programs().crm, reports,
                                    [](const std::string& line) { ADD_FAILURE() << line; }));
     cluster.run("./happen -S");
+  }
+  std::string priority_of(const std::string& id) const {
+    return cluster.run("./crm_resource -Q -r " + id + " --meta -g priority 2>/dev/null || :");
   }
   void lose(const std::string& node) const { cluster.run("./happen -S --node-fail " + node); }
 
@@ -175,6 +182,112 @@ TEST_F(KeptCapacity, KeepsTheRoomOfARefreshedGuestWhenAnotherIsHeld) {
   auto nodes = pacemaker::read_capacity(cib.child("cib").child("configuration")).nodes;
   EXPECT_EQ(nodes["n1"]["movable-xvm-memory"], 200);
   EXPECT_EQ(nodes["n2"]["movable-xvm-memory"], 200);
+}
+
+TEST_F(KeptCapacity, IsRepairedByAStopAndKeepsTheNodeAttributes) {
+  update();
+  const CrmClient crm = cluster.programs().crm;
+  const auto repairs = [&](const std::string& meanwhile) {
+    const Schedule now = crm.read();
+    pugi::xml_document cib;
+    EXPECT_TRUE(cib.load_string(now.cib.c_str()));
+    cluster.run(meanwhile);
+    return pacemaker::repair_capacity(crm, cib.child("cib"), now.status.places());
+  };
+  EXPECT_FALSE(repairs("./crm_attribute -N n1 -n rack -v old"));
+  cluster.run("./cibadmin --delete-all --force --xpath //nodes//utilization");
+  EXPECT_NE(crm.read().describe_actions(), "");
+  EXPECT_TRUE(repairs("./crm_attribute -N n1 -n rack -v new"));
+  EXPECT_EQ(crm.read().describe_actions(), "");
+  EXPECT_EQ(cluster.run("./crm_attribute -N n1 -n rack -G -q"), "new\n");
+}
+
+TEST_F(KeptCapacity, HasTransientCopiesFromPacemaker216On) {
+  update();
+  cluster.command("attrd_updater", R"(echo "$@" >>said)");
+  pugi::xml_document document;
+  ASSERT_TRUE(document.load_string(cluster.run("./cibadmin --query").c_str()));
+  const auto said_for = [&](const char* feature_set) {
+    pacemaker::set_attribute(document.child("cib"), "crm_feature_set", feature_set);
+    EXPECT_TRUE(
+        pacemaker::update_transient_amounts(cluster.programs().crm, document.child("cib"), {"n2"}));
+    return cluster.said();
+  };
+  EXPECT_EQ(said_for("3.9.0"), "");
+  EXPECT_EQ(said_for("3.19.0"), "--utilization --node n2 --name xvm-memory --update=600\n");
+}
+
+TEST_F(KeptCapacity, MovesTheOptionsOf120OutOfPacemakersOwnSet) {
+  cluster.run(R"(./cibadmin --delete-all --force --xpath '//nvpair[@name="xvm-memory-overcommit"]'
+    ./cibadmin -M -c -o crm_config -X '<crm_config><cluster_property_set id="cib-bootstrap-options">
+      <nvpair id="a" name="xvm-memory-overcommit" value="1.5"/>
+      <nvpair id="b" name="xvm-memory-reserve" value="7800"/></cluster_property_set></crm_config>')");
+  limits = {{"n1", 9'000}, {"n2", 9'000}};
+  update();
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(cluster.configuration().c_str()));
+  const auto settings =
+      pacemaker::read_capacity(cib.first_child()).settings.value_or(placement::CapacitySettings{});
+  EXPECT_EQ(settings.overcommit, 1.5);
+  EXPECT_EQ(settings.reserve, 7'800);
+  EXPECT_EQ(cib.select_nodes("//*[@id='ha-xvm-capacity']/nvpair").size(), 2);
+  EXPECT_FALSE(cib.select_node("//*[@id='cib-bootstrap-options']/*[starts-with(@name,'xvm')]"));
+}
+
+TEST_F(KeptCapacity, LetsAPriorityHoldInsideAGroup) {
+  cluster.run(R"(./crm_resource -r web-rs --meta -p priority -v 10
+    sed -i '/<primitive id="web-rs"/,/<.primitive>/{s|<primitive|<group id="shop">&|
+      s|</primitive>|&</group>|}' cib)");
+  update();
+  update();
+  lose("n1");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
+  EXPECT_EQ(cluster.node_of("toy"), "");
+}
+
+TEST_F(KeptCapacity, LetsAPriorityHoldForWhatTheGuestNeeds) {
+  cluster.add_guest("db", "n2");
+  cluster.add("", R"(<rsc_order id="o" first="web-rs" then="db"/>)");
+  cluster.run(R"(./crm_resource -r db --meta -p priority -v 10
+    ./crm_resource -r toy --meta -p priority -v 5; ./crm_resource -r web-rs --meta -p priority -v 2)");
+  update();
+  update();
+  lose("n1");
+  EXPECT_EQ(cluster.node_of("web-rs"), "n2");
+  EXPECT_EQ(cluster.node_of("db"), "n2");
+  EXPECT_EQ(cluster.node_of("toy"), "");
+}
+
+TEST_F(KeptCapacity, GivesANeededGuestBackThePriorityThatWasLastSet) {
+  const std::string untie = R"(./cibadmin --delete --xml-text '<rsc_order id="o"/>')";
+  const auto tie = [&] {
+    cluster.add("", R"(<rsc_order id="o" first="web-rs" then="toy"/>)");
+    update();
+    EXPECT_EQ(priority_of("web-rs"), "10\n");
+  };
+  update();
+  cluster.run("./crm_resource -r toy --meta -p priority -v 10");
+  tie();
+  cluster.run(untie);
+  update();
+  EXPECT_EQ(priority_of("web-rs"), "");
+  tie();
+  cluster.run("./crm_resource -r web-rs --meta -p priority -v 3");
+  update();
+  EXPECT_EQ(priority_of("web-rs"), "10\n");
+  cluster.run(untie);
+  update();
+  EXPECT_EQ(priority_of("web-rs"), "3\n");
+  tie();
+  const CrmClient crm = cluster.programs().crm;
+  const CibSnapshot s(crm, crm.cib().query().output);
+  jobs::Configuration next = s.configuration;
+  next.edits = with_effects_of_priority(
+      s, crm, {.attributes = {{placement::Section::meta, "web-rs", "priority", "10"}}});
+  ASSERT_EQ(change_cib(crm, [&] { return s.change_to(next); }), "");
+  cluster.run(untie);
+  update();
+  EXPECT_EQ(priority_of("web-rs"), "10\n");
 }
 
 }  // namespace

@@ -40,13 +40,13 @@ std::string FreeRoom::lack_on(std::set<std::string> nodes, const std::string& re
   for (const auto& [node, mib] : nodes_without_room(resource, nodes, capacity_, places))
     left.push_back(fmt::format("{} has {} MiB left", node, mib));
   if (left.empty()) return {};
-  std::string need;
+  std::vector<std::string> needs;
   for (const auto& [pool, mib] : capacity_.needs.at(resource)) {
-    if (pool == placement::memory_name) need = fmt::format("{} MiB", mib);
+    if (pool == placement::memory_name) needs.push_back(fmt::format("{} MiB", mib));
     if (pool.starts_with(placement::huge_pages_prefix))
-      need = fmt::format("{} MiB of huge pages", mib);
+      needs.push_back(fmt::format("{} MiB of huge pages", mib));
   }
-  return fmt::format("it needs {}, and {}", need, fmt::join(left, ", "));
+  return fmt::format("it needs {}, and {}", fmt::join(needs, " plus "), fmt::join(left, ", "));
 }
 
 std::string FreeRoom::lack(const std::string& resource, const CrmStatus& status,

@@ -5,53 +5,15 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/rules.hpp"
-#include "agent/hypervisor/host_needs.hpp"
 #include "agent/hypervisor/stand_in_name.hpp"
+#include "agent/placement/guest_memory.hpp"
 #include "agent/rehearsal/host_limits.hpp"
-#include "agent/store/cluster_record.hpp"
-#include "model/text/json_parse.hpp"
 
 #include <filesystem>
 #include <fstream>
 
 namespace xvm::agent {
 namespace {
-
-// A pool of huge pages is a domain without a name.
-struct MemoryReport {
-  std::uint32_t total = 0;
-  std::uint32_t limit = 0;
-  std::vector<placement::DomainMemory> huge_pages{};
-  std::vector<placement::DomainMemory> domains{};
-};
-
-}  // namespace
-}  // namespace xvm::agent
-
-template <>
-struct xvm::json::Shape<xvm::placement::DomainMemory> {
-  using T = placement::DomainMemory;
-  static constexpr std::tuple fields{LaterField{"uuid"sv, &T::uuid},
-                                     LaterField{"name"sv, &T::name},
-                                     LaterField{"resource"sv, &T::resource},
-                                     Field{"pool"sv, &T::pool},
-                                     Field{"mib"sv, &T::amount},
-                                     LaterField{"booted_with"sv, &T::booted_with}};
-};
-template <>
-struct xvm::json::Shape<xvm::agent::MemoryReport> {
-  using T = agent::MemoryReport;
-  static constexpr std::tuple fields{Field{"total"sv, &T::total}, Field{"limit"sv, &T::limit},
-                                     Field{"huge_pages"sv, &T::huge_pages},
-                                     Field{"domains"sv, &T::domains}};
-};
-
-namespace xvm::agent {
-namespace {
-
-std::uint32_t as_reported(std::int64_t mib) {
-  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(mib, 0, placement::unlimited));
-}
 
 // What decides who makes way for whom.
 void add_choices(const CibSnapshot& s, placement::MemoryFacts& facts) {
@@ -81,17 +43,34 @@ std::int64_t kib_in_meminfo(const std::string& root, std::string_view name) {
   return 0;
 }
 
+bool has_qemu_hook(const std::filesystem::path& hooks) {
+  return std::ranges::count(names_in(hooks), "qemu") > 0 ||
+         std::ranges::any_of(names_in(hooks / "qemu.d"),
+                             [](const std::string& name) { return name != "drbd-hook"; });
+}
+
 }  // namespace
 
 placement::NodeMemory read_host_memory(const std::string& root) {
   placement::NodeMemory memory{.total = kib_in_meminfo(root, "MemTotal:") / 1024};
   const std::filesystem::path pools = root + "/sys/kernel/mm/hugepages";
+  const bool has_hook = has_qemu_hook(root + "/etc/libvirt/hooks");
   for (const std::string& name : names_in(pools)) {
     const std::int64_t kib = std::strtoll(name.substr(name.find('-') + 1).c_str(), nullptr, 10);
-    std::int64_t pages = 0;
-    if (!(std::ifstream(pools / name / "nr_hugepages") >> pages) || pages == 0) continue;
-    memory.huge_pages[placement::huge_pages_prefix + std::to_string(kib)] = pages * kib / 1024;
-    memory.total -= pages * kib / 1024;
+    const auto mib_in = [&](const char* file) {
+      std::uint64_t pages = 0;
+      std::ifstream(pools / name / file) >> pages;
+      return static_cast<std::int64_t>(std::min<std::uint64_t>(pages, 1ULL << 40)) * kib / 1024;
+    };
+    const std::string pool = placement::huge_pages_prefix + std::to_string(kib);
+    const std::int64_t present = mib_in("nr_hugepages");
+    if (present > 0) memory.huge_pages[pool] = present;
+    memory.total -= present;
+    // A hook that makes the pages for each guest leaves none free.
+    const std::int64_t more = has_hook && mib_in("free_hugepages") == 0
+                                  ? placement::unlimited
+                                  : mib_in("nr_overcommit_hugepages") - mib_in("surplus_hugepages");
+    if (more > 0) memory.on_demand[pool] = more;
   }
   if (const auto bytes = machine_slice_limit(root + "/sys/fs/cgroup"))
     memory.limit = std::min(memory.limit, static_cast<std::int64_t>(*bytes / 1024 / 1024));
@@ -99,20 +78,9 @@ placement::NodeMemory read_host_memory(const std::string& root) {
 }
 
 placement::Amounts memory_need_of(const std::string& definition, const std::string& root) {
-  // A guest can take back what its balloon holds, and one without that driver never gives it up.
   pugi::xml_document document;
-  (void)document.load_string(definition.c_str());
-  document.child("domain").remove_child("currentMemory");
-  const auto facts = read_definition(pacemaker::to_raw_xml(document));
-  if (!facts || facts->memory_kib == 0) return {};
-  std::string pool = placement::memory_name;
-  for (const HostNeed& need : needs_of(definition)) {
-    if (need.kind != HostNeed::Kind::huge_pages || need.weight != HostNeed::Weight::required)
-      continue;
-    pool = placement::huge_pages_prefix +
-           (need.name.empty() ? std::to_string(kib_in_meminfo(root, "Hugepagesize:")) : need.name);
-  }
-  return {{pool, static_cast<std::int64_t>((facts->memory_kib + 1023) / 1024)}};
+  if (!document.load_string(definition.c_str())) return {};
+  return memory_of_domain(document.child("domain"), kib_in_meminfo(root, "Hugepagesize:"));
 }
 
 std::vector<placement::DomainMemory> read_domain_memory(const std::string& state_folder,
@@ -139,31 +107,15 @@ std::vector<placement::DomainMemory> read_domain_memory(const std::string& state
   return all;
 }
 
-PrivateAttribute memory_attribute(const CrmClient& crm) {
-  return PrivateAttribute("ha-xvm-memory",
-                          crm.directory / std::filesystem::path(attrd_updater).filename());
-}
-
-std::string to_attribute(const placement::NodeMemory& memory) {
-  MemoryReport report{as_reported(memory.total), as_reported(memory.limit), {}, memory.domains};
-  for (const auto& [pool, amount] : memory.huge_pages)
-    report.huge_pages.push_back({.pool = pool, .amount = as_reported(amount)});
-  return in_one_line(json::dump(report));
-}
-
 placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<NodeValue>& reports) {
-  placement::MemoryFacts facts{.places = s.schedule().status.places()};
+  placement::MemoryFacts facts{.reports = read_memory_reports(reports),
+                               .places = s.schedule().status.places()};
   // A guest that has just arrived is on no watch list yet.
   std::map<std::string, std::string> by_domain;
   for (const auto& [resource, guest] : s.guests()) {
     if (guest.values.contains("domain")) by_domain[guest.values.at("domain")] = resource;
   }
-  for (const NodeValue& one : reports) {
-    auto report = json::parse<MemoryReport>(one.value);
-    if (!report || report->total == 0) continue;
-    placement::NodeMemory& node = facts.reports[one.node];
-    node = {report->total, report->limit, {}, std::move(report->domains)};
-    for (const auto& pool : report->huge_pages) node.huge_pages[pool.pool] = pool.amount;
+  for (auto& [name, node] : facts.reports) {
     for (placement::DomainMemory& domain : node.domains) {
       if (!s.guests().contains(domain.resource)) domain.resource = by_domain[domain.uuid];
       if (domain.resource.empty()) domain.resource = by_domain[domain.name];

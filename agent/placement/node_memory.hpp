@@ -1,9 +1,8 @@
-// A node's memory and its QEMU domains, as the kernel and libvirt's files tell. Each node's service
-// publishes them in a private node attribute.
+// A node's memory and its QEMU domains, as the kernel and libvirt's files tell.
 #pragma once
 
 #include "agent/jobs/cib_snapshot.hpp"
-#include "model/placement/capacity.hpp"
+#include "agent/pacemaker/memory_report.hpp"
 
 namespace xvm::agent {
 
@@ -15,9 +14,6 @@ std::vector<placement::DomainMemory> read_domain_memory(const std::string& state
 
 // Of domain XML; nothing of any other text.
 placement::Amounts memory_need_of(const std::string& definition, const std::string& root = {});
-
-PrivateAttribute memory_attribute(const CrmClient& crm);
-std::string to_attribute(const placement::NodeMemory& memory);
 
 placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<NodeValue>& reports);
 

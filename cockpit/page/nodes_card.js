@@ -8,7 +8,9 @@ import { counted, sizeText } from './wording.js';
 
 /** @param {NodeCapacity} amounts */
 function memoryBar({ pool, used_mib: used, capacity_mib: capacity }) {
-  const title = pool === 'xvm-memory' ? 'Memory' : pool.replace('xvm-hugepages-', 'Huge pages, ');
+  const title = pool === 'xvm-memory' ? 'Memory'
+    : pool === 'xvm-all-memory' ? 'Memory with huge pages'
+    : pool.replace('xvm-hugepages-', 'Huge pages, ');
   const share = capacity ? Math.min(used / capacity, 1) : 0;
   const whole = capacity === null ? 'an unknown amount' : sizeText(capacity);
   const about = 'What the protected guests need, of what the node has for them';
@@ -40,7 +42,6 @@ function nodeTile(node, controls) {
  */
 export function nodesCard({ nodes, guests, capacity }, controls) {
   const { data: report, error, isUnsupported } = capacity;
-  // The first xvm protect switches it on.
   const isOff = report?.on === false && guests.length > 0;
   const note = error && !isUnsupported ? `Cannot read their memory: ${error}`
     : isOff ? 'Capacity is off, so a failover can overfill a node.'

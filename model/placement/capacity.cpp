@@ -4,12 +4,29 @@
 #include "model/placement/overfill.hpp"
 
 #include <algorithm>
+#include <cstring>
+#include <functional>
 
 namespace xvm::placement {
 namespace {
 
+constexpr const char* movable_prefix = "movable-";
+
 bool is_ours(const std::string& name) {
-  return name == memory_name || name.starts_with(huge_pages_prefix);
+  return name == memory_name || name == all_memory_name || name.starts_with(huge_pages_prefix);
+}
+
+// The same name, unless it is that of a movable pool.
+std::string without_movable_prefix(const std::string& name) {
+  return name.starts_with(movable_prefix) ? name.substr(std::strlen(movable_prefix)) : name;
+}
+
+std::set<std::string> needed_attributes(const Capacity& capacity) {
+  std::set<std::string> names;
+  for (const auto& [resource, needs] : capacity.needs) {
+    for (const auto& [name, amount] : needs) names.insert(name);
+  }
+  return names;
 }
 
 std::int64_t usable_memory(const NodeMemory& node, const CapacitySettings& settings) {
@@ -34,21 +51,49 @@ void update_needs(Capacity& next, const MemoryFacts& facts) {
   }
 }
 
+void update_all_memory(Capacity& next, const MemoryFacts& facts) {
+  const std::set<std::string> needed = needed_attributes(next);
+  const bool is_counted = std::ranges::any_of(facts.reports, [&](const auto& node) {
+    return std::ranges::any_of(node.second.on_demand,
+                               [&](const auto& pool) { return needed.contains(pool.first); });
+  });
+  for (auto& [resource, needs] : next.needs) {
+    needs.erase(all_memory_name);
+    std::int64_t all = 0;
+    for (const auto& [pool, need] : needs) all += is_ours(pool) ? need : 0;
+    if (is_counted && all > 0) needs[all_memory_name] = all;
+  }
+  if (is_counted) return;
+  for (auto& [node, amounts] : next.nodes) amounts.erase(all_memory_name);
+}
+
 Amounts room_on(const NodeMemory& node, const Capacity& capacity,
                 const CapacitySettings& settings) {
+  const auto overcommitted = [&](std::int64_t mib) {
+    return static_cast<std::int64_t>(static_cast<double>(mib) * settings.overcommit);
+  };
+  // The limit of machine.slice does not cover huge pages.
+  const std::int64_t convertible = usable_memory({.total = node.total}, settings);
   Amounts room = node.huge_pages;
-  room[memory_name] = static_cast<std::int64_t>(static_cast<double>(usable_memory(node, settings)) *
-                                                settings.overcommit);
+  room[memory_name] = overcommitted(usable_memory(node, settings));
+  room[all_memory_name] = overcommitted(convertible);
+  for (const auto& [pool, mib] : node.huge_pages) room[all_memory_name] += mib;
+  for (const auto& [pool, mib] : node.on_demand) room[pool] += std::min(mib, convertible);
   for (const DomainMemory& domain : node.domains) {
-    if (!capacity.guests.contains(domain.resource)) room[domain.pool] -= domain.amount;
+    if (capacity.guests.contains(domain.resource)) continue;
+    room[domain.pool] -= domain.amount;
+    room[all_memory_name] -= domain.amount;
   }
   return room;
 }
 
-// Pacemaker has ignored these until our strategy came. VirtualDomain sets its three unasked.
+// Those of which no node has a real amount, so that only our strategy would make Pacemaker stop a
+// resource for them. VirtualDomain sets its three unasked.
 std::set<std::string> ignored_attributes(const Capacity& capacity) {
-  std::set<std::string> names{"cpu", "host_memory", "hv_memory"};
-  for (const auto& [owner, amounts] : capacity.strategy.empty() ? capacity.needs : capacity.nodes) {
+  if (!capacity.strategy.empty() && !capacity.is_strategy_ours) return {};
+  std::set<std::string> names = needed_attributes(capacity);
+  names.insert({"cpu", "host_memory", "hv_memory"});
+  for (const auto& [node, amounts] : capacity.nodes) {
     for (const auto& [name, amount] : amounts) names.insert(name);
   }
   for (const auto& [node, amounts] : capacity.nodes) {
@@ -56,21 +101,16 @@ std::set<std::string> ignored_attributes(const Capacity& capacity) {
       if (amount != unlimited) names.erase(name);
     }
   }
-  std::erase_if(names, is_ours);
+  std::erase_if(names, [](const auto& name) { return is_ours(without_movable_prefix(name)); });
   return names;
 }
 
 std::set<std::string> pools_of(const Capacity& capacity) {
-  std::set<std::string> pools{memory_name};
-  for (const auto& [resource, needs] : capacity.needs) {
-    for (const auto& [name, amount] : needs) {
-      if (is_ours(name)) pools.insert(name);
-    }
-  }
+  std::set<std::string> pools = needed_attributes(capacity);
+  std::erase_if(pools, std::not_fn(is_ours));
+  pools.insert(memory_name);
   return pools;
 }
-
-constexpr const char* movable_prefix = "movable-";
 
 Capacity without_movable_pools(Capacity capacity) {
   const std::string prefix = std::string(movable_prefix) + "xvm-";
@@ -191,9 +231,9 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
   if (!present.settings) return is_half_removed(present) ? remove_capacity(present) : Edits{};
   Capacity next = without_movable_pools(present);
   update_needs(next, facts);
+  update_all_memory(next, facts);
   const std::set<std::string> pools = pools_of(next);
-  std::set<std::string> ignored;
-  if (present.strategy.empty() || present.is_strategy_ours) ignored = ignored_attributes(next);
+  const std::set<std::string> ignored = ignored_attributes(next);
   for (auto& [node, amounts] : next.nodes) {
     for (const std::string& name : ignored) amounts.try_emplace(name, unlimited);
     const auto report = facts.reports.find(node);
@@ -234,6 +274,49 @@ Edits remove_capacity(const Capacity& present) {
   Edits edits = differences(present, next);
   for (const char* option : {overcommit_option, reserve_option})
     edits.attributes.push_back({Section::option, "", option});
+  return edits;
+}
+
+Edits restore_amounts(const Capacity& present, const MemoryFacts& facts) {
+  if (present.strategy.empty() || present.strategy == "default") return {};
+  Capacity next = present;
+  const std::set<std::string> ignored = ignored_attributes(present);
+  const std::set<std::string> needed = needed_attributes(present);
+  for (auto& [node, amounts] : next.nodes) {
+    const auto report = facts.reports.find(node);
+    const bool is_known = report != facts.reports.end();
+    Amounts room =
+        is_known ? room_on(report->second, present, present.settings.value_or(CapacitySettings{}))
+                 : Amounts{};
+    Amounts used = used_on(node, present, facts.places);
+    for (const std::string& name : needed) {
+      if (ignored.contains(name)) amounts.try_emplace(name, unlimited);
+      const std::string pool = without_movable_prefix(name);
+      if (!is_ours(pool)) continue;
+      const std::int64_t whole = is_known ? std::max(room[pool], used[pool]) : unlimited;
+      const std::int64_t of_unmanaged = used[pool] - used[name];
+      std::int64_t& amount = amounts.try_emplace(name, whole - of_unmanaged).first->second;
+      if (amount < used[name]) amount = std::max(amount, room[pool] - of_unmanaged);
+    }
+  }
+  return differences(present, next);
+}
+
+Edits copy_amounts(const Capacity& present, const std::map<std::string, Amounts>& copies) {
+  const auto is_written_by_us = [](const auto& one) {
+    return is_ours(without_movable_prefix(one.first)) || one.second == unlimited;
+  };
+  const std::set<std::string> needed = needed_attributes(present);
+  std::map<std::string, Amounts> next = copies;
+  for (auto& [node, amounts] : next) {
+    std::erase_if(amounts, is_written_by_us);
+    if (!present.settings || !present.nodes.contains(node)) continue;
+    for (const auto& one : present.nodes.at(node)) {
+      if (is_written_by_us(one) && needed.contains(one.first)) amounts.insert(one);
+    }
+  }
+  Edits edits;
+  add_differences(Section::capacity, copies, next, edits);
   return edits;
 }
 

@@ -15,6 +15,8 @@ using Amounts = std::map<std::string, std::int64_t>;
 
 inline constexpr const char* memory_name = "xvm-memory";
 inline constexpr const char* huge_pages_prefix = "xvm-hugepages-";  // before their size in KiB
+// Only while some node makes huge pages on demand, which then compete with its ordinary memory.
+inline constexpr const char* all_memory_name = "xvm-all-memory";
 inline constexpr const char* overcommit_option = "xvm-memory-overcommit";
 inline constexpr const char* reserve_option = "xvm-memory-reserve";
 inline constexpr const char* strategy_option = "placement-strategy";
@@ -28,6 +30,7 @@ struct DomainMemory {
   std::string pool{};      // a utilization attribute
   std::uint32_t amount = 0;
   std::uint32_t booted_with = 0;  // less than that while an edit is pending
+  friend bool operator==(const DomainMemory&, const DomainMemory&) = default;
 };
 
 struct NodeMemory {
@@ -35,6 +38,7 @@ struct NodeMemory {
   std::int64_t limit = unlimited;  // of machine.slice
   Amounts huge_pages{};
   std::vector<DomainMemory> domains{};  // that are active
+  Amounts on_demand{};                  // the further huge pages that it may make of `total`
 };
 
 struct CapacitySettings {
@@ -64,8 +68,7 @@ struct MemoryFacts {
   std::vector<Rule> rules{};
 };
 
-// A tool has removed the option but not the rest. If it has also removed the nodes' amounts,
-// Pacemaker runs no guest.
+// A tool has removed the option but not the rest.
 bool is_half_removed(const Capacity& present);
 
 // No node gets less than its guests need now: bookkeeping stops none of them. What is half removed
@@ -74,6 +77,11 @@ Edits update_capacity(const Capacity& present, const MemoryFacts& facts);
 // Only what keeps the room of unmanaged guests. It needs no other facts than those and the places.
 Edits reserve_unmanaged(const Capacity& present, const MemoryFacts& facts);
 Edits remove_capacity(const Capacity& present);
+// Only the amounts that a node lacks, or that a tool has put back from a time when it had less. It
+// lowers none, and needs no other facts than the reports and the places.
+Edits restore_amounts(const Capacity& present, const MemoryFacts& facts);
+// What makes `copies`, by node, equal to those of our amounts that some resource needs.
+Edits copy_amounts(const Capacity& present, const std::map<std::string, Amounts>& copies);
 
 struct Overcommitment {
   std::string node{};

@@ -74,5 +74,59 @@ TEST_F(NodeCapacity, OfAGuestThatIsManagedAgainIsFreedWhileAnotherIsRefreshed) {
   EXPECT_EQ(changed, (decltype(changed){{"db", "3000"}, {"n1", "7000"}}));
 }
 
+TEST_F(NodeCapacity, HasHugePagesOnDemandThatCompeteWithOrdinaryMemory) {
+  const std::string pool = n1.domains[0].pool = "xvm-hugepages-2048";
+  facts.reports["n2"] = {.total = 5'024};
+  EXPECT_EQ(written("n2", pool), "0");
+  EXPECT_EQ(written("db", all_memory_name), "nothing");
+  facts.reports["n2"] = {.total = 5'024, .huge_pages = {{pool, 100}}, .on_demand = {{pool, 9'000}}};
+  EXPECT_EQ(written("n2", pool), "4100");
+  EXPECT_EQ(written("n2"), "4000");
+  EXPECT_EQ(written("n2", all_memory_name), "4100");
+  EXPECT_EQ(written("db", all_memory_name), "3000");
+}
+
+using Changes = std::map<std::string, std::string>;
+
+Changes changes_in(const Edits& edits) {
+  Changes all;
+  for (const Attribute& a : edits.attributes) all[a.owner + " " + a.name] = a.value;
+  return all;
+}
+
+TEST_F(NodeCapacity, IsRestoredWhereItIsMissingOrOutdated) {
+  capacity.strategy = "utilization";
+  capacity.is_strategy_ours = true;
+  capacity.needs["db"] = {{memory_name, 3'000}, {"disks", 2}};
+  const std::string no_limit = std::to_string(unlimited);
+  EXPECT_EQ(changes_in(restore_amounts(capacity, facts)), (Changes{{"n1 xvm-memory", "8000"},
+                                                                   {"n1 disks", no_limit},
+                                                                   {"n2 xvm-memory", no_limit},
+                                                                   {"n2 disks", no_limit}}));
+  capacity.nodes = {{"n1", {{memory_name, 3'000}, {"disks", 4}}}, {"n2", {{memory_name, 1}}}};
+  EXPECT_EQ(changes_in(restore_amounts(capacity, facts)), Changes{});
+  capacity.nodes["n1"][memory_name] = 2'000;
+  EXPECT_EQ(changes_in(restore_amounts(capacity, facts)), (Changes{{"n1 xvm-memory", "8000"}}));
+}
+
+TEST_F(NodeCapacity, IsRestoredWithoutTheMemoryOfAnUnmanagedGuest) {
+  capacity.strategy = "utilization";
+  capacity.nodes.erase("n2");
+  capacity.needs = {{"db", {{memory_name, 3'000}}},
+                    {"web", {{memory_name, 500}, {"movable-xvm-memory", 500}}}};
+  EXPECT_EQ(changes_in(restore_amounts(capacity, facts)),
+            (Changes{{"n1 xvm-memory", "8000"}, {"n1 movable-xvm-memory", "5000"}}));
+}
+
+TEST_F(NodeCapacity, IsCopiedWithoutTouchingAnAdministratorsAmounts) {
+  capacity.needs["db"] = {{memory_name, 1}, {"cpu", 1}, {"gpus", 1}};
+  capacity.nodes["n1"] = {{memory_name, 9}, {"cpu", unlimited}, {"gpus", 2}, {"x", unlimited}};
+  const std::map<std::string, Amounts> copies{{"n1", {{"movable-xvm-memory", 4}, {"cpu", 8}}}};
+  EXPECT_EQ(changes_in(copy_amounts(capacity, copies)),
+            (Changes{{"n1 xvm-memory", "9"}, {"n1 movable-xvm-memory", ""}}));
+  capacity.settings.reset();
+  EXPECT_EQ(changes_in(copy_amounts(capacity, copies)), (Changes{{"n1 movable-xvm-memory", ""}}));
+}
+
 }  // namespace
 }  // namespace xvm::placement

@@ -13,6 +13,8 @@ enum class Section : std::uint8_t {
   capacity,  // a node's
   option,    // of the cluster
   fallback,  // of a guest; its value is a node (fallback.hpp)
+  // Of a guest or a group (priority.hpp). Its name is the resource's own priority, if it has one.
+  derived_priority,
 };
 
 struct Attribute {

@@ -60,8 +60,7 @@ settings_are_changed() {
 memory_becomes_short() {
   local total
   total=$(awk '/^MemTotal/ { print int($2 / 1024) }' /proc/meminfo)
-  prints 'Capacity is on' capacity
-  on n1 xvm capacity off
+  prints 'Capacity is off' capacity
   prints 'from 1 to 100' capacity on --overcommit nan
   prints 'on purpose' capacity on --reserve $((total - 100))
   on n1 xvm capacity on --reserve $((total - $(used_on n1)))
