@@ -98,21 +98,21 @@ std::string name_in_rules(pugi::xml_node primitive) {
   return (clone ? clone : primitive).attribute("id").value();
 }
 
-std::vector<std::string> missing_rules(const Dependencies& dependencies, const std::string& guest,
-                                       pugi::xml_node storage) {
+std::vector<placement::Rule> missing_rules(const Dependencies& dependencies,
+                                           const std::string& guest, pugi::xml_node storage) {
   const std::size_t user = dependencies.position_of(guest);
   const std::size_t provider = dependencies.position_of(storage.attribute("id").value());
-  std::vector<std::string> commands;
-  if (user == dependencies.primitives.size()) return commands;
-  const auto add = [&](const char* kind) {
-    commands.push_back(fmt::format("xvm rule add {} {} {} --must", kind, text::shell_word(guest),
-                                   text::shell_word(name_in_rules(storage))));
+  std::vector<placement::Rule> rules;
+  if (user == dependencies.primitives.size()) return rules;
+  const auto add = [&](placement::RuleKind kind) {
+    rules.push_back(
+        {.kind = kind, .is_mandatory = true, .resource = guest, .partner = name_in_rules(storage)});
   };
-  if (!is_tied(dependencies, user, provider, node::Tie::order)) add("after");
+  if (!is_tied(dependencies, user, provider, node::Tie::order)) add(placement::RuleKind::after);
   if (!is_tied(dependencies, user, provider, node::Tie::colocation) &&
       !is_tied(dependencies, provider, user, node::Tie::colocation))
-    add("together");
-  return commands;
+    add(placement::RuleKind::together);
+  return rules;
 }
 
 }  // namespace
@@ -130,38 +130,61 @@ std::vector<std::string> paths_in_use(const std::vector<HostNeed>& needs,
   return {paths.begin(), paths.end()};
 }
 
+std::vector<UntiedStorage> find_untied_storage(pugi::xml_node configuration,
+                                               const PathsByGuest& guests) {
+  std::vector<UntiedStorage> untied;
+  const std::vector<StorageResource> resources = storage_resources(configuration);
+  if (resources.empty()) return untied;
+  const Dependencies dependencies = read_dependencies(configuration);
+  for (const auto& [guest, paths] : guests) {
+    std::set<std::string> named;
+    for (const StorageResource& storage : resources) {
+      if (!storage.paths.include_any(paths)) continue;
+      auto rules = missing_rules(dependencies, guest, storage.primitive);
+      const std::string name = name_in_rules(storage.primitive);
+      if (rules.empty() || !named.insert(name).second) continue;
+      untied.push_back({guest, name, storage.primitive.attribute("id").value(), std::move(rules),
+                        std::ranges::count(dependencies.with_later(guest), storage.primitive) > 0});
+    }
+  }
+  return untied;
+}
+
+bool is_active_on_one_node(pugi::xml_node configuration, const std::vector<std::string>& paths) {
+  return std::ranges::any_of(storage_resources(configuration), [&](const StorageResource& one) {
+    return one.paths.include_any(paths) &&
+           !one.primitive.select_node("ancestor::clone | ancestor::master");
+  });
+}
+
 std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
                                                      const std::vector<InquiredGuest>& guests) {
   pugi::xml_document document;
   std::vector<CheckFinding> findings;
   if (!pacemaker::load_cib(document, cib)) return findings;
-  const pugi::xml_node configuration = pacemaker::configuration_of(document);
-  const std::vector<StorageResource> resources = storage_resources(configuration);
-  if (resources.empty()) return findings;
-  const Dependencies dependencies = read_dependencies(configuration);
-  for (const InquiredGuest& one : guests) {
-    std::set<std::string> named;
-    for (const StorageResource& storage : resources) {
-      if (!storage.paths.include_any(one.paths)) continue;
-      const auto commands = missing_rules(dependencies, one.guest.resource, storage.primitive);
-      const std::string name = name_in_rules(storage.primitive);
-      if (commands.empty() || !named.insert(name).second) continue;
-      if (std::ranges::count(dependencies.with_later(one.guest.resource), storage.primitive) > 0) {
-        findings.push_back(
-            {Severity::error, one.guest.resource, "",
-             fmt::format("it needs the resource {0}, but {0} is ordered after it, so "
-                         "neither starts again once it has stopped: reverse that "
-                         "order (see xvm rule), or their places in the group",
-                         name)});
-        continue;
-      }
-      findings.push_back(
-          {Severity::warning, one.guest.resource, "",
-           fmt::format("Pacemaker does not know that it needs the resource {}, and may stop that "
-                       "under it, which kills the guest or gets its node fenced",
-                       name),
-           fmt::format("{}", fmt::join(commands, " && "))});
+  PathsByGuest paths;
+  for (const InquiredGuest& one : guests) paths[one.guest.resource] = one.paths;
+  for (const UntiedStorage& one :
+       find_untied_storage(pacemaker::configuration_of(document), paths)) {
+    if (one.is_ordered_after_guest) {
+      findings.push_back({Severity::error, one.guest, "",
+                          fmt::format("it needs the resource {0}, but {0} is ordered after it, so "
+                                      "neither starts again once it has stopped: reverse that "
+                                      "order (see xvm rule), or their places in the group",
+                                      one.name)});
+      continue;
     }
+    std::vector<std::string> commands;
+    for (const placement::Rule& rule : one.missing_rules) {
+      commands.push_back(fmt::format("xvm rule add {} {} {} --must", xvm::to_text(rule.kind),
+                                     text::shell_word(one.guest), text::shell_word(one.name)));
+    }
+    findings.push_back(
+        {Severity::warning, one.guest, "",
+         fmt::format("Pacemaker does not know that it needs the resource {}, and may stop that "
+                     "under it, which kills the guest or gets its node fenced",
+                     one.name),
+         fmt::format("{}", fmt::join(commands, " && "))});
   }
   return findings;
 }

@@ -5,8 +5,12 @@
 
 #include "agent/check/guest_inquiry.hpp"
 #include "agent/crm/schedule.hpp"
+#include "model/placement/rule.hpp"
+
+#include <pugixml.hpp>
 
 #include <filesystem>
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,8 +22,22 @@ namespace xvm::agent {
 std::vector<std::string> paths_in_use(const std::vector<HostNeed>& needs,
                                       std::vector<std::string> disks);
 
-// A warning for each guest that lacks the order or the colocation with a resource that provides one
-// of its paths. An error if that order is the wrong way round.
+// A resource that provides one of a guest's paths, while the order or the colocation is missing.
+struct UntiedStorage {
+  std::string guest{};
+  std::string name{};  // as a rule would name the resource
+  std::string primitive{};
+  std::vector<placement::Rule> missing_rules{};  // without ids
+  bool is_ordered_after_guest = false;
+};
+using PathsByGuest = std::map<std::string, std::vector<std::string>>;
+std::vector<UntiedStorage> find_untied_storage(pugi::xml_node configuration,
+                                               const PathsByGuest& guests);
+
+// A resource that is not cloned provides one of them.
+bool is_active_on_one_node(pugi::xml_node configuration, const std::vector<std::string>& paths);
+
+// A warning for each UntiedStorage. An error if its order is the wrong way round.
 std::vector<CheckFinding> find_missing_storage_rules(const std::string& cib,
                                                      const std::vector<InquiredGuest>& guests);
 

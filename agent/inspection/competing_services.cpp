@@ -118,7 +118,13 @@ DiskLock disk_lock(const std::string& uri, const std::string& root) {
   if (file.error && !file.missing) return {.trouble = why_not_read(file)};
   // libvirt's default is no lock manager.
   const std::string manager = setting_in(file.text, "lock_manager").value_or("nop");
-  if (manager == "lockd" || manager == "sanlock") return {};
+  if (manager == "sanlock") return {};
+  if (manager == "lockd") {
+    const TextFile own = read_text_file(root + name.substr(0, name.rfind('.')) + "-lockd.conf");
+    const auto is_set = [&](const char* key) { return setting_in(own.text, key).has_value(); };
+    return {.lacks_lockspace = (!own.error || own.missing) && !is_set("file_lockspace_dir") &&
+                               !is_set("lvm_lockspace_dir") && !is_set("scsi_lockspace_dir")};
+  }
   return {.missing = fmt::format("libvirt locks no disks (lock_manager in {} is '{}'): set it to "
                                  "\"lockd\" or \"sanlock\" on every node",
                                  name, manager)};

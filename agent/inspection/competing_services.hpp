@@ -39,6 +39,8 @@ std::string boot_service_link(const std::string& root, const std::string& servic
 struct DiskLock {
   std::string missing{};  // "libvirt locks no disks ...: set ..."; empty: it does
   std::string trouble{};  // why nobody can tell
+  // lockd without a lockspace locks a block device itself, which no other node sees.
+  bool lacks_lockspace = false;
 };
 
 // `root` stands before the paths of the node's files. Drivers that have no lock manager to

@@ -44,6 +44,13 @@ class CompetingService : public NodeTree {
   }
 };
 
+TEST_F(CompetingService, LockdCoversDevicesOnlyWithALockspace) {
+  put("/etc/libvirt/qemu-lockd.conf", "#file_lockspace_dir = \"/var/lib/libvirt/lockd/files\"\n");
+  EXPECT_TRUE(disk_lock("qemu:///system", input.root).lacks_lockspace);
+  put("/etc/libvirt/qemu-lockd.conf", "lvm_lockspace_dir = \"/shared/locks\"\n");
+  EXPECT_FALSE(disk_lock("qemu:///system", input.root).lacks_lockspace);
+}
+
 class XenService : public CompetingService {
  protected:
   XenService() {

@@ -38,11 +38,6 @@ std::vector<DomainKey> list_domains(const InventoryOrder& order, bool is_peer,
       node.missing_paths.push_back(path);
     }
   }
-  node.has_migration_certificates =
-      !order.migration_certificates.empty() &&
-      std::ranges::all_of(order.migration_certificates, [&](const std::string& path) {
-        return file_there(opened.lease.get(), path, !is_peer) == There::yes;
-      });
   return keys;
 }
 

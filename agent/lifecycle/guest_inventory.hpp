@@ -23,7 +23,6 @@ struct NodeInventory {
   std::string trouble{};  // why the node's guests are not known
   std::vector<std::string> missing_paths{};
   std::vector<ListedGuest> guests{};
-  bool has_migration_certificates = false;
 };
 using Inventory = std::map<std::string, NodeInventory>;  // by node
 
@@ -32,7 +31,6 @@ struct InventoryOrder {
   std::map<std::string, std::string> uris{};  // by node
   std::vector<std::string> paths{};           // that each node should have
   std::vector<std::string> names{};           // to look for where guests cannot be listed (xl, xm)
-  std::vector<std::string> migration_certificates{};
 };
 Inventory take_inventory(const InventoryOrder& order);
 

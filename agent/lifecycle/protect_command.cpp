@@ -1,6 +1,5 @@
 #include "agent/lifecycle/protect_command.hpp"
 
-#include "agent/certificates/pki_files.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/definitions/disk_images.hpp"
@@ -72,8 +71,6 @@ class ProtectCommand {
       return "this node is not online in the cluster";
     InventoryOrder order{
         .self = self_, .paths = {pacemaker::installed_agent}, .names = wishes_.guests};
-    if (config_.uri.starts_with("qemu"))
-      order.migration_certificates = certificates::migration_certificates();
     if (!wishes_.admin.empty()) order.paths.push_back(config_.admin);
     // Also pending nodes: a guest may run there.
     for (const CrmNode& n : facts_.now.status.nodes) {
@@ -81,6 +78,15 @@ class ProtectCommand {
       order.uris[n.name] = n.name == self_ ? config_.uri : uri_for_node(config_.peer_uri, n.name);
     }
     facts_.inventory = take_inventory(order);
+    facts_.disk_lock = disk_lock(config_.uri, "");
+    facts_.disks_of = [this](const std::string& node, const ListedGuest& guest) {
+      // Storage that hangs for one guest would do so for the others.
+      const auto found = storage_hangs_ ? std::nullopt
+                                        : find_disks(guest.definition,
+                                                     facts_.inventory.at(node).uri, node != self_);
+      storage_hangs_ = !found;
+      return found ? *found : disks_in(guest.definition);
+    };
     const std::string& own_trouble = facts_.inventory.at(self_).trouble;
     if (!own_trouble.empty()) return "cannot reach libvirt on this node: " + own_trouble;
     return cluster_.fault_of_this_node(wishes_.admin);
@@ -279,6 +285,7 @@ class ProtectCommand {
       const std::string as = guest.resource == name ? "" : " as resource " + guest.resource;
       if (!guest.is_new) {
         print(fmt::format("{}: already protected{}\n", name, as));
+        for (const std::string& note : guest.storage_notes) print("  " + note + "\n");
         continue;
       }
       const char* state = guest.seen == Seen::defined  ? "shut off"
@@ -287,6 +294,7 @@ class ProtectCommand {
       print(fmt::format("{}: {}protected{} ({} on {})\n", name, is_dry_run_ ? "would be " : "", as,
                         state, guest.node));
       for (const std::string& note : guest.notes) print("  " + note + "\n");
+      for (const std::string& note : guest.storage_notes) print("  " + note + "\n");
       if (is_dry_run_) tell_lacks(guest);
       if (guest.stickiness.empty()) continue;
       print(fmt::format("  resource-stickiness={} keeps it there despite a location preference\n",
@@ -304,26 +312,25 @@ class ProtectCommand {
     return has_refused;
   }
 
-  // Not in a cluster that has had guests without it.
   void tell_capacity() {
     ResourceNames added;
     for (const GuestToProtect& guest : plan_.guests) {
       if (guest.is_added()) added.push_back(guest.resource);
     }
-    const bool is_on = facts_.cib.find(placement::overcommit_option) != std::string::npos;
-    const bool sets_up = !is_on && facts_.managed.empty() && is_qemu(config_.uri);
-    const OperationOrder order{.timeout_s = 60};
-    const Outcome outcome = sets_up ? switch_capacity_on({}, order) : update_needs(added, order);
+    const Outcome outcome = update_needs(added, {.timeout_s = 60});
     print(to_text(outcome));
     if (!outcome.error.empty()) print("warning: the capacity is not set: " + outcome.error + "\n");
-    if (wishes_.priority && !is_on && !outcome.has_changed)
+    if (wishes_.priority && !has_mark(placement::overcommit_option))
       print(fmt::format("warning: {}\n", priority_without_capacity));
     std::fflush(stdout);
   }
 
-  // As xvm set does for a new priority.
-  void align_rules() const {
-    if (!wishes_.priority || facts_.cib.find(placement::own_rule_prefix) == std::string::npos)
+  bool has_mark(const char* mark) const { return facts_.cib.find(mark) != std::string::npos; }
+
+  // As xvm set does: rules are turned around, and groups and needed guests get it too.
+  void spread_priority() const {
+    if (!wishes_.priority ||
+        !(has_mark(placement::own_rule_prefix) || has_mark(placement::overcommit_option)))
       return;
     const std::string setting = fmt::format("priority={}", *wishes_.priority);
     for (const GuestToProtect& guest : plan_.guests) {
@@ -369,7 +376,7 @@ class ProtectCommand {
                            *nodes.begin(), resource));
     }
     tell_capacity();
-    align_rules();
+    spread_priority();
     const int code = run_in_foreground(check);
     if (code == all_is_well) return unclaimed.empty() ? all_is_well : somebody_should_look;
     return code == somebody_should_look ? code : refused_or_failed;
@@ -383,6 +390,7 @@ class ProtectCommand {
   ProtectFacts facts_;
   ProtectPlan plan_;
   bool is_changed_ = false;
+  bool storage_hangs_ = false;
 };
 
 }  // namespace

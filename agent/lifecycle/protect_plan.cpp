@@ -1,11 +1,14 @@
 #include "agent/lifecycle/protect_plan.hpp"
 
+#include "agent/check/cluster_storage.hpp"
 #include "agent/config/value_checks.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/first_looks.hpp"
+#include "agent/crm/rules.hpp"
 #include "agent/hypervisor/host_ties.hpp"
+#include "agent/operations/rule_operations.hpp"
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/cluster_plan.hpp"
 #include "agent/pacemaker/meta_data.hpp"
@@ -50,9 +53,6 @@ class ProtectPlanner {
     check_nodes();
     if (plan_.refusal.empty()) choose();
     if (std::ranges::any_of(plan_.guests, &GuestToProtect::is_added)) check_cluster();
-    plan_.encrypts = std::ranges::all_of(facts_.inventory, [](const auto& node) {
-      return node.second.has_migration_certificates || !node.second.trouble.empty();
-    });
     return std::move(plan_);
   }
 
@@ -193,6 +193,7 @@ class ProtectPlanner {
       guest.obstacle = locate(guest, instances);
     }
     if (guest.is_added()) guest.obstacle = rival_of(guest);
+    if (guest.obstacle.empty()) examine_disks(guest, instances);
     if (guest.is_added()) describe(guest, instances);
     const bool is_passed_over =
         wishes_.guests.empty() && managed != facts_.managed.end() && !managed->other_agent.empty();
@@ -250,6 +251,21 @@ class ProtectPlanner {
           m.resource, m.file, guest.node);
     }
     return {};
+  }
+
+  void examine_disks(GuestToProtect& guest, const Instances& instances) const {
+    // A guest of ours may have left an outdated definition on another node.
+    const auto own = std::ranges::find_if(instances, [&](const auto& one) {
+      return guest.is_new ? one.first == guest.node : is_active(classify(one.second->seen));
+    });
+    if (own == instances.end()) return;
+    const GuestDisks disks = facts_.disks_of(own->first, *own->second);
+    guest.paths = disks.paths;
+    if (!guest.is_new) return;
+    const std::string risk =
+        risk_of_second_writer(own->second->definition, disks, facts_.disk_lock, configuration_);
+    if (risk.empty() || wishes_.allows_unlocked_disks) return;
+    guest.obstacle = risk + ". To rely on the cluster alone, add --allow-unlocked-disks";
   }
 
   void describe(GuestToProtect& guest, const Instances& instances) {
@@ -318,8 +334,9 @@ class ProtectPlanner {
 
 class ProtectWriter {
  public:
-  ProtectWriter(const std::string& cib, const ProtectWishes& wishes, ProtectPlan& plan)
-      : present_(cib), wishes_(wishes), plan_(plan) {
+  ProtectWriter(const std::string& cib, const CrmStatus& status, const ProtectWishes& wishes,
+                ProtectPlan& plan)
+      : present_(cib), status_(status), wishes_(wishes), plan_(plan) {
     (void)pacemaker::load_cib(cib_, cib);
     configuration_ = pacemaker::configuration_of(cib_);
   }
@@ -329,6 +346,7 @@ class ProtectWriter {
     for (GuestToProtect& guest : plan_.guests) {
       if (guest.is_added()) add_guest(guest);
     }
+    tie_to_storage();
     for (const GuestToProtect& guest : plan_.guests) {
       if (!guest.obstacle.empty()) continue;
       if (wishes_.priority) set_priority(guest.resource, std::to_string(*wishes_.priority));
@@ -374,13 +392,6 @@ class ProtectWriter {
                                                                .admin = wishes_.admin,
                                                                .peer_uri = wishes_.peer_uri},
                                                               configuration_);
-    if (plan_.encrypts && guest.migrates) {
-      // On a single connection, GnuTLS can crash QEMU when it renews the key (QEMU issue 1937).
-      recommended.guest.parameters.push_back({"migrate_tls", "true"});
-      // One core encrypts each. For a small guest, more handshakes gain nothing.
-      recommended.guest.parameters.push_back(
-          {"migrate_parallel", guest.memory_mib < 2048 ? "2" : "8"});
-    }
     for (pacemaker::PlannedOperation& operation : recommended.guest.operations) {
       if (operation.name == "migrate_to")
         operation.timeout_s = settings::migrate_to_timeout_s(guest.memory_mib);
@@ -398,6 +409,45 @@ class ProtectWriter {
         guest.seen == Seen::defined ? std::set<std::string>() : std::set<std::string>{guest.node};
     if (is_switched_off(configuration_, "symmetric-cluster")) allow_everywhere(guest.resource);
     withdraw_cleanup(guest);
+  }
+
+  // Or Pacemaker would stop that storage under them.
+  void tie_to_storage() {
+    PathsByGuest paths;
+    for (GuestToProtect& guest : plan_.guests) {
+      guest.storage_notes.clear();
+      if (guest.obstacle.empty()) paths[guest.resource] = guest.paths;
+    }
+    for (UntiedStorage& storage : find_untied_storage(configuration_, paths)) {
+      GuestToProtect& guest =
+          *std::ranges::find(plan_.guests, storage.guest, &GuestToProtect::resource);
+      if (const std::string why = objection_to_rules(guest, storage); !why.empty()) {
+        guest.storage_notes.push_back(
+            fmt::format("it gets no rules for {}, {}", storage.name, why));
+        continue;
+      }
+      for (placement::Rule& rule : storage.missing_rules) {
+        // It replaces a weaker one, as with xvm rule add.
+        rule.id = id_for(rule);
+        pugi::xml_node constraints = configuration_.child("constraints");
+        constraints.remove_child(constraints.find_child_by_attribute("id", rule.id.c_str()));
+        pacemaker::write_rule(constraints, rule, false);
+        guest.storage_notes.push_back("new rule: " + pacemaker::describe(rule));
+      }
+    }
+  }
+
+  // They would stop or move the guest, or keep it from ever starting.
+  std::string objection_to_rules(const GuestToProtect& guest, const UntiedStorage& storage) const {
+    if (storage.is_ordered_after_guest) return "which is ordered after it";
+    pacemaker::Places places = added.contains(guest.resource) ? added : status_.places();
+    for (const std::string& node : places[guest.resource]) {
+      const bool is_there = std::ranges::any_of(status_.resources, [&](const CrmResource& r) {
+        return r.id.substr(0, r.id.find(':')) == storage.primitive && r.is_on(node);
+      });
+      if (!is_there) return "which is not active on " + node;
+    }
+    return {};
   }
 
   void add_options(const std::vector<pacemaker::NameValue>& options) {
@@ -485,6 +535,7 @@ class ProtectWriter {
   }
 
   const std::string& present_;
+  const CrmStatus& status_;
   const ProtectWishes& wishes_;
   ProtectPlan& plan_;
   pugi::xml_document cib_;
@@ -528,7 +579,7 @@ ProtectPlan plan_protection(const ProtectWishes& wishes, const ProtectFacts& fac
 NextCib with_protection(const std::string& cib, const Schedule& now, const ProtectWishes& wishes,
                         ProtectPlan& plan, const Forecaster& forecast) {
   for (;;) {
-    ProtectWriter writer(cib, wishes, plan);
+    ProtectWriter writer(cib, now.status, wishes, plan);
     NextCib next = writer.run();
     if (next.configuration.empty()) return next;
     const Schedule then = forecast_beyond_maintenance(

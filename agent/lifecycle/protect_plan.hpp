@@ -7,8 +7,10 @@
 #include "agent/lifecycle/guest_inventory.hpp"
 #include "agent/lifecycle/idle_change.hpp"
 #include "agent/lifecycle/managed_guests.hpp"
+#include "agent/lifecycle/protect_disks.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,20 +24,23 @@ struct ProtectWishes {
   std::string peer_uri{};
   std::string admin{};
   bool without_fencing = false;
+  bool allows_unlocked_disks = false;
 };
 
 struct GuestToProtect {
   DomainKey key{};
   std::string resource{};
   bool is_new = true;  // false: it has a resource of ours already
-  std::string node{};  // where it runs, or is defined
+  std::string node{};  // where it runs, or is defined; only of a new one
   Seen seen = Seen::unknown;
   bool migrates = true;
   std::uint64_t memory_mib = 0;
   std::vector<std::string> autostarts_on{};
-  std::string stickiness{};  // empty: the recommended one
+  std::string stickiness{};          // empty: the recommended one
+  std::vector<std::string> paths{};  // see paths_in_use()
   std::vector<std::string> notes{};
-  std::string obstacle{};  // why it is left as it is
+  std::vector<std::string> storage_notes{};  // of the last CIB that was made
+  std::string obstacle{};                    // why it is left as it is
 
   bool is_added() const { return is_new && obstacle.empty(); }
 };
@@ -45,7 +50,6 @@ struct ProtectPlan {
   std::vector<GuestToProtect> guests{};
   std::vector<std::string> notes{};
   std::vector<std::string> options{};  // that the cluster gets: "migration-limit=2"
-  bool encrypts = false;               // the memory of new guests while they migrate
 };
 
 struct ProtectFacts {
@@ -53,6 +57,10 @@ struct ProtectFacts {
   Schedule now{};
   Inventory inventory{};
   std::vector<ManagedGuest> managed{};
+  DiskLock disk_lock{};  // of this node
+  // Asked only about the chosen guests.
+  std::function<GuestDisks(const std::string& node, const ListedGuest&)> disks_of =
+      [](const std::string&, const ListedGuest& guest) { return disks_in(guest.definition); };
 };
 
 ProtectPlan plan_protection(const ProtectWishes& wishes, const ProtectFacts& facts);

@@ -71,15 +71,6 @@ TEST_F(Protection, LeavesOutAGuestThatPacemakerWouldMove) {
   EXPECT_EQ(count_in_cib(cib, "//primitive[@id='zoo']"), 1);
 }
 
-TEST_F(Protection, EncryptsMigrationsOnlyIfEveryNodeHasCertificates) {
-  const char* both = "//nvpair[@name='migrate_tls'] | //nvpair[@name='migrate_parallel']";
-  define("n2", "web");
-  for (auto& [name, node] : facts.inventory) node.has_migration_certificates = name != "n3";
-  EXPECT_EQ(count_in_cib(next().configuration, both), 0);
-  facts.inventory.at("n3").has_migration_certificates = true;
-  EXPECT_EQ(count_in_cib(next().configuration, both), 2);
-}
-
 TEST_F(Protection, OptsInWhereTheClusterIsAsymmetric) {
   cluster.options = "<nvpair id='opt-in' name='symmetric-cluster' value='false'/>";
   define("n2", "web");
@@ -157,15 +148,12 @@ TEST_F(Protection, DoesNotLetPacemakerMigrateWhatCannot) {
   EXPECT_FALSE(first().migrates);
 }
 
-TEST_F(Protection, GivesALargeGuestTheTimeAndTheConnectionsToMigrate) {
+TEST_F(Protection, GivesALargeGuestTheTimeToMigrate) {
   define("n1", "web");
   define("n1", "db").definition =
       "<domain type='kvm'><name>db</name><uuid>7d1f0c52-3b0e-4a52-9c41-5d2f6a8e9b10</uuid><memory "
       "unit='GiB'>64</memory></domain>";
-  for (auto& [name, node] : facts.inventory) node.has_migration_certificates = true;
   const std::string cib = next().configuration;
-  EXPECT_EQ(count_in_cib(cib, "//*[@id='web']//*[@name='migrate_parallel'][@value='2']"), 1);
-  EXPECT_EQ(count_in_cib(cib, "//*[@id='db']//*[@name='migrate_parallel'][@value='8']"), 1);
   EXPECT_EQ(count_in_cib(cib, "//*[@id='web']//op[@name='migrate_to'][@timeout='600s']"), 1);
   EXPECT_EQ(count_in_cib(cib, "//*[@id='db']//op[@name='migrate_to'][@timeout='2400s']"), 1);
 }
@@ -179,6 +167,119 @@ TEST_F(Protection, WithdrawsTheCleanupThatAnOfflineNodeStillOwes) {
   define("n1", "web");
   EXPECT_THAT(next().configuration,
               testing::AllOf(HasSubstr("\"web\""), testing::Not(HasSubstr("ha-xvm-cleanup"))));
+}
+
+std::string domain_with_disk(const std::string& source, const std::string& more = {}) {
+  return fmt::format(
+      "<domain type='kvm'><name>a</name><devices><disk><source {}/><target dev='vda'/>{}</disk>"
+      "</devices></domain>",
+      source, more);
+}
+
+class ProtectionOnStorage : public Protection {
+ protected:
+  // `around`: with {} for the primitive. Pacemaker has it active on those nodes.
+  void add_storage(const std::string& around, const std::set<std::string>& nodes,
+                   const char* type = "Filesystem", const char* name = "directory",
+                   const char* value = "/srv/vm") {
+    const std::string sets = fmt::format(
+        "<instance_attributes id='p'><nvpair id='v' name='{}' value='{}'/></instance_attributes>",
+        name, value);
+    cluster.resources =
+        fmt::format(fmt::runtime(around),
+                    fmt::format("<primitive id='fs' class='ocf' provider='heartbeat' type='{}'>"
+                                "<meta_attributes id='m'><nvpair id='s' name='resource-stickiness' "
+                                "value='1'/></meta_attributes></primitive>",
+                                type));
+    cluster.places = {{"fs", nodes}};
+    facts.cib = cluster.xml();
+    facts.cib.insert(facts.cib.find("<meta_attributes id=\"m\""), sets);
+    facts.now.status.resources = {{.id = "fs", .nodes = {nodes.begin(), nodes.end()}}};
+  }
+  // The history of the storage fits no parameters.
+  std::string next_cib() {
+    first();
+    const NextCib next = with_protection(facts.cib, facts.now, wishes, plan, [&](const auto& cib) {
+      return run_scheduler(pacemaker::as_probed(cib, cluster.places, {"n1", "n2", "n3"}));
+    });
+    EXPECT_EQ(next.refusal, "");
+    return next.configuration;
+  }
+  static std::size_t count_rules(const std::string& cib, const char* guest, const char* storage) {
+    return count_in_cib(
+        cib, fmt::format("//rsc_order[@then='{0}'][@first='{1}'][@kind='Mandatory'] | "
+                         "//rsc_colocation[@rsc='{0}'][@with-rsc='{1}'][@score='INFINITY']",
+                         guest, storage)
+                 .c_str());
+  }
+  const std::string on_storage = domain_with_disk("file='/srv/vm/a'");
+};
+
+TEST_F(ProtectionOnStorage, TiesEachGuestOnItToTheClone) {
+  add_storage("<clone id='storage'><group id='g'>{}</group></clone>", {"n1", "n2", "n3"});
+  define("n2", "web").definition = on_storage;
+  define("n1", "a b", Activity::inactive).definition = on_storage;
+  define("n1", "local").definition = domain_with_disk("file='/srv/vms/a'");
+  const std::string cib = next_cib();
+  EXPECT_EQ(count_rules(cib, "web", "storage"), 2);
+  EXPECT_EQ(count_rules(cib, "a_b", "storage"), 2);
+  EXPECT_EQ(count_in_cib(cib, "//constraints/*"), 4);
+}
+
+TEST_F(ProtectionOnStorage, TiesNoGuestThatWouldBeMovedForIt) {
+  add_storage("<group id='g'>{}</group>", {"n2"});
+  define("n1", "away").definition = on_storage;
+  define("n2", "web").definition = on_storage;
+  const std::string cib = next_cib();
+  EXPECT_EQ(count_rules(cib, "web", "fs"), 2);
+  EXPECT_EQ(count_in_cib(cib, "//primitive[@id='away']"), 1);
+  EXPECT_THAT(plan.guests.front().storage_notes,
+              testing::ElementsAre("it gets no rules for fs, which is not active on n1"));
+}
+
+TEST_F(ProtectionOnStorage, GivesAProtectedGuestTheRulesThatItLacks) {
+  cluster.constraints =
+      "<rsc_colocation id='xvm-rule-web-together-storage' rsc='web' with-rsc='storage' "
+      "score='20'/>";
+  add_storage(
+      "<clone id='storage'>{}</clone><primitive id='web' class='ocf' provider='ha-xvm' "
+      "type='guest'/>",
+      {"n1", "n2", "n3"});
+  cluster.places["web"] = {"n2"};
+  facts.now.status.resources.push_back({.id = "web", .nodes = {"n2"}});
+  facts.managed = {{.resource = "web", .key = {"uuid-of-web", "web"}}};
+  define("n2", "web").definition = on_storage;
+  facts.cib = next_cib();
+  EXPECT_EQ(count_rules(facts.cib, "web", "storage"), 2);
+  EXPECT_EQ(count_in_cib(facts.cib, "//constraints/*"), 2);
+  EXPECT_EQ(next_cib(), "");
+}
+
+TEST_F(ProtectionOnStorage, NeedsConsentWhereNothingBarsASecondWriter) {
+  ListedGuest& guest = define("n1", "web");
+  const auto asks = [&](const std::string& source, const std::string& more = {}) {
+    guest.definition = domain_with_disk(source, more);
+    return first().obstacle.ends_with("add --allow-unlocked-disks");
+  };
+  const std::string san = "dev='/dev/vg/a'";
+  const std::string ceph = "protocol='rbd' name='vms/a'";
+  facts.disk_lock = {.missing = "no lock manager"};
+  EXPECT_TRUE(asks(san));
+  EXPECT_FALSE(asks(san, "<shareable/>"));
+  EXPECT_FALSE(asks(ceph, "<readonly/>"));
+  EXPECT_FALSE(asks("file='/srv/a'"));
+  EXPECT_FALSE(asks("dev='/dev/drbd/by-res/a/0'"));
+  facts.disk_lock = {};
+  EXPECT_FALSE(asks(san));
+  EXPECT_TRUE(asks(ceph));
+  EXPECT_FALSE(asks(ceph, "</disk><lease/><disk>"));
+  facts.disk_lock = {.lacks_lockspace = true};
+  add_storage("{}", {"n1"}, "LVM-activate", "vgname", "vg");
+  EXPECT_FALSE(asks(san));
+  add_storage("<clone id='c'>{}</clone>", {"n1"}, "LVM-activate", "vgname", "vg");
+  EXPECT_TRUE(asks(san));
+  wishes.allows_unlocked_disks = true;
+  EXPECT_FALSE(asks(san));
 }
 
 }  // namespace

@@ -19,11 +19,6 @@ using placement::Rule;
 using placement::RuleKind;
 using RuleEdits = Checked<Edits, std::string>;
 
-std::string id_for(const Rule& rule) {
-  return fmt::format("{}{}-{}{}{}", placement::own_rule_prefix, rule.resource,
-                     xvm::to_text(rule.kind), rule.has_partner() ? "-" : "", rule.partner);
-}
-
 class RuleEditor {
  public:
   explicit RuleEditor(const CibSnapshot& s)
@@ -215,6 +210,11 @@ Checked<std::vector<ListedRule>, std::string> find_rules(const CrmClient& crm,
                    is_met(rule, places), pacemaker::describe(rule)});
   }
   return all;
+}
+
+std::string id_for(const Rule& rule) {
+  return fmt::format("{}{}-{}{}{}", placement::own_rule_prefix, rule.resource,
+                     xvm::to_text(rule.kind), rule.has_partner() ? "-" : "", rule.partner);
 }
 
 void align_rules_with_priorities(const CibSnapshot& s, Edits& edits) {

@@ -25,6 +25,9 @@ struct RuleOrder {
   bool is_mandatory = false;
 };
 
+// That of a rule which we add.
+std::string id_for(const placement::Rule& rule);
+
 // Pacemaker places a rule's partner first, whatever its priority. So this turns those of our rules
 // around whose partner would have the lower one after these edits.
 void align_rules_with_priorities(const CibSnapshot& s, placement::Edits& edits);

@@ -63,10 +63,5 @@ real_guest_install() {
 
 real_guest_join_typical() {
   real_guest_install "$TYPICAL_IMAGES" --panic isa
-  # xvm protect exits with 3 until the guest is tied to its storage, so the second call counts.
-  (protect_guests "$REAL_GUEST") 2>/dev/null || true
-  typical_step cibadmin --modify --scope constraints \
-    --xml-text "<constraints>$(depends_on "$REAL_GUEST" storage)</constraints>"
-  typical_step crm_resource --wait
   protect_guests "$REAL_GUEST"
 }

@@ -107,7 +107,9 @@ depends_on() { # RESOURCE OTHER
 typical_constraints() {
   local guest
   for guest in "${TYPICAL_GUESTS[@]}"; do
-    depends_on "$guest" storage
+    # An upgrade begins with a release whose xvm protect adds no rules.
+    in_node n1 cibadmin --query --xpath "//rsc_order[@first='storage'][@then='$guest']" \
+      &>/dev/null || depends_on "$guest" storage
     echo "<rsc_location id='first-start-$guest' rsc='$guest' node='${TYPICAL_NODE[$guest]}'" \
       "score='INFINITY'/>"
   done

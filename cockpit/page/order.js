@@ -1,6 +1,6 @@
 import { xvm, xvmText } from './xvm.js';
 
-const CONSENTS = ['--allow-reboot', '--allow-stop'];
+const CONSENTS = ['--allow-reboot', '--allow-stop', '--allow-unlocked-disks'];
 export const PLAN_TIMEOUT_MS = 300_000;
 
 /** An operation, and what was chosen for it. It never changes, so a plan belongs to one order. */

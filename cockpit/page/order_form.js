@@ -10,6 +10,7 @@ import { checkbox, select } from './widgets.js';
 const optionTexts = new Map([
   ['--allow-reboot', 'Accept that guests are rebooted'],
   ['--allow-stop', 'Accept that guests are stopped'],
+  ['--allow-unlocked-disks', 'Accept that only the cluster keeps a second writer from its disks'],
   ['--stay', 'Leave those guests where they are'],
 ]);
 

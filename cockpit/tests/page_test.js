@@ -124,6 +124,15 @@ test('a typed name is no option, and what protect complains of is kept', async (
   assert.deepEqual([data.text, data.needs_attention], ['xvm: not claimed yet\nprotected', true]);
 });
 
+test('protect offers the consent that it asks for', async () => {
+  const calls = xvmAnswers('', 1, 'xvm: cannot protect db: ... add --allow-unlocked-disks');
+  const order = new Order(operations.protect('db'));
+  const offered = order.offeredOptions((await order.dryRun()).error);
+  assert.deepEqual(offered, ['--allow-unlocked-disks']);
+  await order.withToggled(offered[0]).carryOut();
+  assert.deepEqual(calls[1], ['xvm', 'protect', '--allow-unlocked-disks', 'db']);
+});
+
 test('a refusal is no list of settings', async () => {
   xvmAnswers('{"error": "no such guest"}', 1);
   assert.deepEqual(await ask(['set'], ['web']), { data: null, error: 'xvm: no such guest' });

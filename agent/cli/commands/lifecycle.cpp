@@ -47,6 +47,8 @@ Subcommand add_protect(CLI::App& app) {
       ->type_name("DIR");
   words->add_flag("--without-fencing", wishes.without_fencing,
                   "Accept a cluster without fencing (for tests only)");
+  words->add_flag("--allow-unlocked-disks", wishes.allows_unlocked_disks,
+                  "Accept a SAN or network disk that no lock keeps from a second writer");
   words->add_flag("--dry-run", given->is_dry_run, dry_run_help);
   words->footer(
       "Examples:\n  xvm protect --all\n  xvm protect web --priority 10 --after db\n"

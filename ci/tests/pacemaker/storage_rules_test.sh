@@ -27,7 +27,7 @@ tied_guests_are_not_named() {
 refuses() { answers 1 "$@" && grep 'stop storage under replica' "$BASE/said"; }
 opposite_rule_is_refused() {
   answers 1 xvm rule add apart storage web --must
-  grep 'contradicts.*web-with-storage' "$BASE/said"
+  grep 'contradicts.*xvm-rule-web-together-storage' "$BASE/said"
 }
 drain_spares_guest_started_by_hand() {
   local id
@@ -72,13 +72,12 @@ guest_behind_a_link_is_spared() {
   done
 }
 # It runs on n1, on a bridge that no other node has.
-protect_bridged_guest() { # GUEST FOLDER BRIDGE STORAGE
+protect_bridged_guest() { # GUEST FOLDER BRIDGE
   on n1 ip link add "$3" type bridge
   define_empty_guest n1 "$1" "$2" "<interface type='bridge'><source bridge='$3'/></interface>"
   on n1 virsh start "$1"
   on n1 xvm protect "$1" --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
   on n1 xvm set "$1" stop_grace=1
-  on n1 xvm rule add after "$1" "$4" --must
 }
 guest_moves_with_its_own_storage() {
   mkdir -p "$FOLDER/cluster/own"
@@ -91,7 +90,7 @@ guest_moves_with_its_own_storage() {
   on n1 xvm rule add only own n1 --must
   within 120 on n1 mountpoint -q /srv/cluster/own # or the mount would hide the new disk
   on n1 timeout 120 crm_resource --wait
-  protect_bridged_guest solo /srv/cluster/own inner own
+  protect_bridged_guest solo /srv/cluster/own inner
   on n1 xvm rule add together own solo --must
   on n1 xvm rule remove only own n1
   answers 1 xvm migrate solo n3 --allow-reboot
@@ -121,8 +120,7 @@ guest_moves_in_a_group() {
 }
 guest_that_never_migrates_is_kept() {
   local id
-  protect_bridged_guest fixed /srv/cluster/images lonely storage
-  on n1 xvm rule add together fixed storage --must
+  protect_bridged_guest fixed /srv/cluster/images lonely
   on n1 crm_resource --resource fixed --meta --set-parameter allow-migrate --parameter-value false
   on n1 timeout 120 crm_resource --wait
   id=$(on n1 virsh domid fixed)
@@ -183,8 +181,11 @@ drain_waits_for_late_guest() {
   fails is_mounted n1
   on n3 xvm undrain n1
 }
-protect_names_the_rules() {
-  answers 3 xvm protect replica --peer-uri 'qemu+tcp://%n/system'
+check_names_the_rules() {
+  on n2 xvm protect replica --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
+  on n2 xvm rule remove after replica storage
+  on n2 xvm rule remove together replica storage
+  answers 3 xvm check replica
   grep 'warning: replica: .*needs the resource storage' "$BASE/said"
   sed -n 's/^ *fix: \(xvm rule .*\)/\1/p' "$BASE/said" >"$BASE/fix"
 }
@@ -237,7 +238,7 @@ check 'a guest that never migrates is not sent to a node without its bridge' \
 check 'a drain refuses to unmount the storage under a released guest' drain_spares_released_guest
 check 'so do a rule, a restart and a stop' other_commands_spare_it
 check 'a drain waits for a guest that was started meanwhile' drain_waits_for_late_guest
-check 'xvm protect names the rules that the guest has lost' protect_names_the_rules
+check 'xvm check names the rules that the guest has lost' check_names_the_rules
 check 'a drain refuses without them, in maintenance too' drain_needs_the_rules
 check 'the fix adds the rules without a reboot' fix_adds_the_rules
 check 'with them it survives a standby' standby_waits_for_the_copy
