@@ -16,6 +16,7 @@
 #include "agent/control/record_upkeep.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/shared_definition.hpp"
+#include "agent/control/shutdown_deadline.hpp"
 #include "agent/control/start_conditions.hpp"
 #include "agent/control/status_report.hpp"
 #include "agent/control/storage_health.hpp"
@@ -37,6 +38,7 @@
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "agent/xen/serve.hpp"
 #include "agent/xen/toolstack_hypervisor.hpp"
+#include "model/node/hold.hpp"
 #include "model/storage/admin_lease.hpp"
 #include "model/storage/hindrance.hpp"
 #include "model/text/foreign_text.hpp"
@@ -132,6 +134,8 @@ TimeSettings times_for(const Options& o, const MethodBudget& budget, const Setti
                      .migrates = ends && s.failover != FailoverType::normal,
                      .is_migrate_to = s.method == Method::hand_over};
   if (o.graceful_ms) times.graceful_ms = *o.graceful_ms;
+  if (const auto shutdown = s.method == Method::stop ? read_host_shutdown() : std::nullopt)
+    times.graceful_ms = std::min(times.graceful_ms, 1'000 * shutdown->grace_s(budget.ms / 1'000));
   return times;
 }
 
@@ -186,6 +190,14 @@ Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>&
     });
   };
   t.run_plugin = plugin_for(p, log, time);
+  t.host_shutdown = [] { return read_host_shutdown(); };
+  const Config& config = p.resource->config;
+  t.keeps_running = o.is_job || (o.method == Method::hand_over &&
+                                 node::stays_on_failure(config.failover, config.on_migrate_fail));
+  if (o.is_job) {
+    t.may_abort_backup = std::bind_front(&JobLease::may_abort, JobLease(p.state->folder()));
+    t.note_waiting = std::bind_front(&JobLease::note_waiting, JobLease(p.state->folder()));
+  }
   t.method = o.method;
   t.node_folder = o.state_folder;
   t.say = say;
@@ -201,6 +213,15 @@ void note_unknown(const Prepared& p, const Finish& finish) {
   const bool unknown =
       finish.reason == Reason::unknown_within_grace || finish.reason == Reason::unknown_too_long;
   p.state->stamp_unknown(unknown);
+}
+
+void note_power_cut(const Prepared& p, const std::string& why, Log& log) {
+  log.warning(fmt::format("the power of {} was cut: {}", p.resource->name, why));
+  HistoryLog::of(p.state->folder().base())
+      .append({.type = EventType::power_cut,
+               .node = p.resource->node_name(p.resource->self),
+               .resource = p.resource->name,
+               .text = why});
 }
 
 void note_decision(const Options& o, const Prepared& p, const CallResult& result,
@@ -447,11 +468,6 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   Tools tools = tools_for(o, p, log, examiner, time);
   tools.migrate_until = began + std::chrono::milliseconds(TimePlan(times).migration().abort_at_ms);
   tools.is_migrate_to = times.is_migrate_to;
-  if (o.configured_ms) {
-    TimeSettings configured = times;
-    configured.budget_ms = *o.configured_ms;
-    tools.configured_ms = TimePlan(configured).migration().abort_at_ms;
-  }
   if (Clock::now() - began > std::chrono::milliseconds(500)) records.reset();
   // The lock is kept in between: a stop must find this start, and end it.
   for (;;) {
@@ -473,6 +489,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   result.because = recorder.because(result.finish);
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;
+  result.power_cut = recorder.power_cut();
+  if (!result.power_cut.empty()) note_power_cut(p, result.power_cut, *log);
   if (follows_job(o, p, result) && !recorder.move()) {
     log->flush();
     return result;
