@@ -215,13 +215,19 @@ void note_unknown(const Prepared& p, const Finish& finish) {
   p.state->stamp_unknown(unknown);
 }
 
-void note_power_cut(const Prepared& p, const std::string& why, Log& log) {
+void note_power_cut(const Options& o, const Prepared& p, std::string why, Log& log,
+                    CallResult& result) {
+  if (why.empty()) return;
+  const bool is_requested = o.graceful_ms == 0;
+  if (is_requested) why = "it has force_stop=true or stop_grace=0";
+  if (!is_requested) result.power_cut = why;
   log.warning(fmt::format("the power of {} was cut: {}", p.resource->name, why));
   HistoryLog::of(p.state->folder().base())
       .append({.type = EventType::power_cut,
                .node = p.resource->node_name(p.resource->self),
                .resource = p.resource->name,
-               .text = why});
+               .text = why,
+               .reason = is_requested ? requested_power_cut : ""});
 }
 
 void note_decision(const Options& o, const Prepared& p, const CallResult& result,
@@ -489,8 +495,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   result.because = recorder.because(result.finish);
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;
-  result.power_cut = recorder.power_cut();
-  if (!result.power_cut.empty()) note_power_cut(p, result.power_cut, *log);
+  note_power_cut(o, p, recorder.power_cut(), *log, result);
   if (follows_job(o, p, result) && !recorder.move()) {
     log->flush();
     return result;
