@@ -6,9 +6,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdlib>
-#include <map>
 
 namespace xvm::agent {
 
@@ -48,25 +46,6 @@ void review_shutdown_time(pugi::xml_node configuration, ObservedCluster& cluster
     cluster.findings.push_back({Severity::note, "", "",
                                 "shutdown-lock=true: a host's reboot stops its guests instead of "
                                 "migrating them; run xvm drain first"});
-    return;
-  }
-  constexpr std::uint32_t default_escalation_s = 20 * 60;
-  constexpr std::uint32_t systemd_timeout_s = 30 * 60;
-  const std::uint32_t limit_s = std::min(
-      systemd_timeout_s, pacemaker::seconds_of(cluster_option(configuration, "shutdown-escalation"))
-                             .value_or(default_escalation_s));
-  std::map<std::string, std::uint64_t> memory_mib;
-  for (const ObservedGuest& guest : cluster.guests) {
-    if (!guest.home.empty() && guest.migrates_live != false)
-      memory_mib[guest.home] += guest.memory_kib / 1024;
-  }
-  for (const auto& [node, mib] : memory_mib) {
-    const std::uint64_t needed_s = mib / settings::assumed_bandwidth_mib_s;
-    if (needed_s <= limit_s) continue;
-    cluster.findings.push_back({Severity::note, "", node,
-                                fmt::format("its guests take {} s to migrate at 1 Gbit/s, but a "
-                                            "reboot waits only {} s: run xvm drain {} first",
-                                            needed_s, limit_s, node)});
   }
 }
 

@@ -12,7 +12,7 @@ namespace xvm::agent {
 void review_migration_time(const pacemaker::CibValues& values, ObservedGuest& guest,
                            std::vector<CheckFinding>& findings);
 
-// All guests of a node that is rebooted without a drain.
+// Whether a node that is rebooted without a drain migrates its guests at all.
 void review_shutdown_time(pugi::xml_node configuration, ObservedCluster& cluster);
 
 }  // namespace xvm::agent

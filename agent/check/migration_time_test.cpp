@@ -32,11 +32,8 @@ TEST(TimeToMigrate, OfALargeGuestIsComparedWithItsTimeout) {
   EXPECT_THAT(findings_on_time(1, 64), testing::MatchesRegex(".* 595 s .* 540 s: .* to 2400 s"));
 }
 
-TEST(TimeToMigrate, OfAllGuestsOfAHostIsComparedWithTheLimitsOfAReboot) {
-  const char* patient = "<nvpair name='shutdown-escalation' value='2h'/>";
-  EXPECT_THAT(findings_on_time(4, 40), testing::HasSubstr("a reboot waits only 1200 s"));
-  EXPECT_EQ(findings_on_time(4, 40, patient), "");
-  EXPECT_THAT(findings_on_time(5, 40, patient), testing::HasSubstr("only 1800 s"));
+TEST(TimeToMigrate, IsNoneAtARebootWithAShutdownLock) {
+  EXPECT_EQ(findings_on_time(5, 40), "");
   EXPECT_THAT(findings_on_time(1, 1, "<nvpair name='shutdown-lock' value='yes'/>"),
               testing::HasSubstr("stops its guests"));
 }

@@ -75,6 +75,7 @@ int run_with_history(const std::vector<std::string>& words, const std::function<
       code == all_is_well || (code == somebody_should_look && words.front() == "protect");
   log.append({.type = went_well ? EventType::command_succeeded : EventType::command_failed,
               .node = typed.node,
+              .text = code == somebody_should_look ? "ended with a warning" : "",
               .since_ms = typed.at_ms});
   return code;
 }

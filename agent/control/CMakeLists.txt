@@ -22,6 +22,7 @@ xvm_room(agent_control
     record_upkeep.cpp
     resource_setup.cpp
     shared_definition.cpp
+    shutdown_deadline.cpp
     start_conditions.cpp
     status_report.cpp
     storage_health.cpp
@@ -47,6 +48,7 @@ xvm_test(agent_control_test
     plugin_wait_test.cpp
     probe_table_test.cpp
     resource_setup_test.cpp
+    shutdown_deadline_test.cpp
     start_conditions_test.cpp
     storage_health_test.cpp
     waiting_probe_test.cpp

@@ -26,6 +26,7 @@ std::string JobLease::target() const {
 }
 
 std::string JobLease::begin(const std::string& target) const {
+  note_waiting(false);
   const OpenedFolder opened = open_folder(folder_.path());
   return (opened.status ? opened.folder.replace("job", target + "\n") : opened.status).text;
 }
@@ -56,6 +57,21 @@ jobs::Copy JobLease::copy(const std::string& self) const {
   return jobs::copy_of(
       {claim.epoch, claim.state, id_of(claim.owner), id_of(claim.other), claim.resume_owed}, here);
 }
+
+void JobLease::note_waiting(bool is_waiting) const {
+  (void)::unlink((path() + ".aborts").c_str());
+  if (is_waiting) {
+    const std::ofstream mark(path() + ".waits");
+  } else {
+    (void)::unlink((path() + ".waits").c_str());
+  }
+}
+
+bool JobLease::is_waiting() const { return ::access((path() + ".waits").c_str(), F_OK) == 0; }
+
+void JobLease::allow_abort() const { const std::ofstream mark(path() + ".aborts"); }
+
+bool JobLease::may_abort() const { return ::access((path() + ".aborts").c_str(), F_OK) == 0; }
 
 void JobLease::await_and_end(const std::string& migrate_target, std::int64_t timeout_ms) const {
   using namespace std::chrono;

@@ -23,6 +23,13 @@ class JobLease {
   bool is_working() const;
   jobs::Copy copy(const std::string& self) const;
 
+  // The method tells that it waits for a backup or block job, and the service that it may cancel
+  // that. Both end with the wait.
+  void note_waiting(bool is_waiting) const;
+  bool is_waiting() const;
+  void allow_abort() const;
+  bool may_abort() const;
+
   // Before an action of Pacemaker. `migrate_target`: empty unless that is a migrate_to.
   void await_and_end(const std::string& migrate_target, std::int64_t timeout_ms) const;
 

@@ -63,6 +63,7 @@ struct CallResult {
       because{};       // what others said to it (agent/driver/method_recorder.hpp); empty: nothing
   Observation here{};  // what this node's hypervisor said last
   Claim claim{};       // the newest that this node knew when the method began
+  std::string power_cut{};  // why a stop had to destroy a live guest; empty: it had not
 };
 
 // Puts something between the driver and the production jobs: tests kill the agent there.

@@ -57,7 +57,6 @@ struct Options {
   bool may_refuse = false;   // stop: see Setting
   bool has_no_name = false;  // validate: the resource is not made yet, `resource` is no name
   bool is_job = false;       // the service calls, ahead of Pacemaker
-  std::optional<std::int64_t> configured_ms = {};  // of a job: the operation's timeout in the CIB
   // Of a probe: fills in what the CIB says of the guest's job.
   std::function<void(jobs::MonitorView&)> ask_job{};
 };

@@ -42,7 +42,9 @@ JobMark read_job_mark(const std::string& text) {
   return {{.goal = *goal,
            .state = *state,
            .is_cancelled = has("cancelled"),
-           .is_forced = has("forced")},
+           .is_forced = has("forced"),
+           .is_waiting = has("waiting"),
+           .aborts_backup = has("abort-backup")},
           name(2),
           name(3)};
 }
@@ -55,8 +57,9 @@ void set_job(pugi::xml_node primitive, const JobMark& mark) {
   const jobs::Job& job = mark.job;
   const auto word = [](const std::string& node) { return node.empty() ? no_job_node : node; };
   const std::string text = fmt::format(
-      "{} {} {} {}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
-      word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "");
+      "{} {} {} {}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
+      word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "",
+      job.is_waiting ? " waiting" : "", job.aborts_backup ? " abort-backup" : "");
   set_meta(primitive, job_attribute, job.exists() ? text : "");
 }
 
@@ -84,19 +87,20 @@ std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration) {
     const auto has = [&](const char* flag) { return std::ranges::count(words, flag) > 0; };
     const auto stage = from_text<jobs::DrainStage>(words.empty() ? "" : words.front());
     if (!stage || *stage == jobs::DrainStage::none) continue;
-    all.emplace(
-        attribute_of(found.node().parent().parent(), "uname"),
-        jobs::Drain{
-            *stage, has("for-shutdown"), {has("allow-reboot"), has("allow-stop")}, has("awaited")});
+    all.emplace(attribute_of(found.node().parent().parent(), "uname"),
+                jobs::Drain{*stage,
+                            has("for-shutdown"),
+                            {has("allow-reboot"), has("allow-stop"), has("abort-backup")},
+                            has("awaited")});
   }
   return all;
 }
 
 std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain) {
-  const std::string text =
-      fmt::format("{}{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
-                  drain.consent.reboot ? " allow-reboot" : "",
-                  drain.consent.stop ? " allow-stop" : "", drain.is_awaited ? " awaited" : "");
+  const std::string text = fmt::format(
+      "{}{}{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
+      drain.consent.reboot ? " allow-reboot" : "", drain.consent.stop ? " allow-stop" : "",
+      drain.consent.abort_backup ? " abort-backup" : "", drain.is_awaited ? " awaited" : "");
   return set_node_attribute(cib, node, "xvm-drain", drain.exists() ? text : "");
 }
 

@@ -177,9 +177,28 @@ void MethodRecorder::begun(const Setting& setting) {
   write(0, trace::MethodCall{setting});
 }
 
+void PowerCut::feed(std::int64_t at_us, const Event& event, const Outbox& actions) {
+  const auto* observed = std::get_if<Observed>(&event);
+  if (observed != nullptr && index(observed->node) < max_nodes)
+    seen_[index(observed->node)] = observed->seen;
+  const auto is_request = [](const Action& a) { return std::holds_alternative<SendShutdown>(a); };
+  if (!asked_us_ && std::any_of(actions.begin(), actions.end(), is_request)) asked_us_ = at_us;
+  const auto* acted = std::get_if<Acted>(&event);
+  // Only a guest that may be alive is asked first. A refusal means that it has just shut down.
+  if (acted == nullptr || acted->verb != Verb::destroy || acted->outcome == CallOutcome::refused ||
+      !asked_us_ || !why_.empty() || index(acted->node) >= max_nodes)
+    return;
+  const Seen seen = classify(seen_[index(acted->node)]);
+  if (seen == Seen::dead || seen == Seen::incomplete) return;
+  why_ = seen == Seen::paused
+             ? "it was paused, and could not shut down"
+             : fmt::format("it had not shut down after {} s", (at_us - *asked_us_) / 1'000'000);
+}
+
 void MethodRecorder::stepped(std::int64_t at_us, const Machine& before, const Event& event,
                              Taken taken, const Outbox& actions, const Machine& after) {
   move_times_.feed(at_us, event, actions);
+  power_cut_.feed(at_us, event, actions);
   std::string follows;
   for (const Action& action : actions) {
     follows += fmt::format("{}{}", follows.empty() ? "" : ", ", text_of(action, names_));

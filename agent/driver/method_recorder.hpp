@@ -115,6 +115,20 @@ class MoveTimes {
   std::optional<std::int64_t> ended_us_;
 };
 
+// Whether a method has destroyed a guest that was alive, and why. A copy that has crashed, or that
+// a migration has left, loses nothing by that.
+class PowerCut {
+ public:
+  void feed(std::int64_t at_us, const Event& event, const Outbox& actions);
+  // Empty: it has not.
+  const std::string& why() const { return why_; }
+
+ private:
+  std::array<Observation, max_nodes> seen_{};
+  std::optional<std::int64_t> asked_us_;
+  std::string why_;
+};
+
 // What others said when they refused or gave no answer: libvirt's sentence, the file system's
 // error, who holds a lock. A verdict of the tables is a bounded word; this is why.
 //
@@ -188,6 +202,7 @@ class MethodRecorder final : public Recorder {
   // The others' own words behind this end; empty: there are none.
   std::string because(const Finish& finish) const { return refusals_.behind(finish); }
   std::optional<Move> move() const { return move_times_.move(); }
+  const std::string& power_cut() const { return power_cut_.why(); }
   // What this node's hypervisor said last.
   const Observation& seen_here() const { return seen_here_; }
 
@@ -205,6 +220,7 @@ class MethodRecorder final : public Recorder {
   MethodStory story_;
   Refusals refusals_;
   MoveTimes move_times_;
+  PowerCut power_cut_;
   std::map<std::string, std::string> last_details_;  // by call
 };
 

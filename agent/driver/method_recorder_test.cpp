@@ -55,6 +55,24 @@ TEST(MoveTimes, KnowNoPauseThatNobodySawBegin) {
   EXPECT_EQ(times.move(), (Move{.took_ms = 5}));
 }
 
+std::string power_cut_of(const Observation& last_seen, bool was_asked, CallOutcome destroy) {
+  PowerCut cut;
+  Outbox request;
+  if (was_asked) request.push(SendShutdown{n1});
+  cut.feed(1'000'000, Observed{n1, running}, request);
+  cut.feed(2'000'000, Observed{n1, last_seen}, {});
+  cut.feed(21'000'000, Acted{Verb::destroy, n1, destroy}, {});
+  return cut.why();
+}
+
+TEST(PowerCut, IsTheDestroyOfAGuestThatWasAskedInVain) {
+  EXPECT_EQ(power_cut_of(running, true, CallOutcome::ok), "it had not shut down after 20 s");
+  EXPECT_NE(power_cut_of(running, true, CallOutcome::unknown), "");
+  EXPECT_EQ(power_cut_of(running, true, CallOutcome::refused), "");
+  EXPECT_EQ(power_cut_of({Activity::crashed}, true, CallOutcome::ok), "");
+  EXPECT_EQ(power_cut_of(paused, false, CallOutcome::ok), "") << "what a migration has left";
+}
+
 std::string because(const Refusals& refusals, Reason reason, NodeId node = n1) {
   return refusals.behind({Result::failed, reason, node});
 }

@@ -46,10 +46,20 @@ MigrationTime time_for(Hypervisor& h, const Tools& t) {
   return migration_time(needs);
 }
 
+std::string objection_of_host(const Tools& t) {
+  const std::optional<node::HostShutdown> shutdown = t.host_shutdown();
+  if (!shutdown || !shutdown->gives_up_copies()) return {};
+  return fmt::format("{}, and the last {} s are needed to shut the guest down",
+                     shutdown->host_goes_down ? "the host shuts down" : "Pacemaker stops here",
+                     shutdown->left_s);
+}
+
 Called watch_copy(const std::shared_ptr<Hypervisor>& h, const Tools& t, const MigrationOrder& order,
                   const std::function<void()>& outpaced) {
   const MigrationSettings& m = t.resource->config.migration;
   const DomainKey key = t.resource->key;
+  if (std::string why = objection_of_host(t); !why.empty())
+    return {CallOutcome::refused, std::move(why)};
   const MigrationTime time = time_for(*h, t);
   if (!time.fits) {
     return {CallOutcome::refused,
@@ -60,7 +70,8 @@ Called watch_copy(const std::shared_ptr<Hypervisor>& h, const Tools& t, const Mi
                              .look = [h, key] { return h->progress(key); },
                              .abort = [h, key] { return h->abort_job(key); },
                              .say = t.say,
-                             .outpaced = outpaced};
+                             .outpaced = outpaced,
+                             .objection = [t] { return objection_of_host(t); }};
   if (order.post_copy == PostCopy::begin)
     migration.switch_over = [h, key] { return h->switch_to_post_copy(key); };
   if (order.downtime_ms == 0)
@@ -183,11 +194,15 @@ Job ProductionJobs::make(const StartMigration& a) {
   const bool own = a.source == tools_.resource->self;
   DefinitionPlaces places = places_for(a.source);
   places.hypervisors[index(a.target)] = target;
-  const Clearance clear{.jobs = {.whole_ms = tools_.configured_ms.value_or(tools_.until_abort_ms()),
+  const Clearance clear{.jobs = {.whole_ms = tools_.until_abort_ms(),
                                  .bandwidth_mib_s = order.bandwidth_mib_s,
                                  .left_ms = [t = tools_] { return t.until_abort_ms(); },
                                  .objection = [a, h, t = tools_] { return objection_to(a, *h, t); },
-                                 .say = tools_.say},
+                                 .say = tools_.say,
+                                 .keeps_running = tools_.keeps_running,
+                                 .has_consent = tools_.may_abort_backup,
+                                 .host_shutdown = tools_.host_shutdown,
+                                 .note_waiting = tools_.note_waiting},
                         .places = std::move(places),
                         .source = a.source,
                         .target = a.target};

@@ -17,6 +17,7 @@
 #include "agent/store/local_folder.hpp"
 #include "agent/store/wall_time.hpp"
 #include "model/machine/runner.hpp"
+#include "model/node/host_shutdown.hpp"
 
 #include <array>
 #include <atomic>
@@ -73,8 +74,11 @@ struct Tools {
   // When the machine's migration_limit runs out (R11).
   std::chrono::steady_clock::time_point migrate_until = {};
   bool is_migrate_to = false;
-  // A job's copy may outlast the timeout of migrate_to, but its wait for a backup may not.
-  std::optional<std::int64_t> configured_ms = {};
+  // These are for JobWait. The copy ends by the host's deadline too.
+  bool keeps_running = false;
+  std::function<bool()> may_abort_backup = [] { return false; };
+  std::function<void(bool)> note_waiting = [](bool) {};
+  std::function<std::optional<node::HostShutdown>()> host_shutdown = [] { return std::nullopt; };
   std::string node_folder = {};  // node-local, shared by all resources: migration slots
   Method method = Method::start;
   std::function<void(const std::string&)> say = [](const std::string&) {};  // a line for the log

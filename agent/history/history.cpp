@@ -91,7 +91,7 @@ class Chronicle {
     using enum EventType;
     if (r.type == command_failed) {
       if (const auto typed = commands_.extract({r.node, r.since_ms}))
-        events[typed.mapped()].cause += ", which did not succeed";
+        events[typed.mapped()].cause += ", which " + (r.text.empty() ? "did not succeed" : r.text);
     } else if (r.type == command) {
       commands_[{r.node, r.at_ms}] = events.size();
       add(r, command, typed_command(r));
@@ -284,6 +284,7 @@ class Chronicle {
           track.has_failed = track.is_estimate = false;
         }
         [[fallthrough]];
+      case power_cut:
       case stop_failed:
       case stop_refused:
       case edited: add(r, r.type, r.text); return;

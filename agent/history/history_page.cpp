@@ -16,6 +16,7 @@ const char* kind_in_page(EventType type) {
   using enum EventType;
   switch (type) {
     case start_failed:
+    case power_cut:
     case stop_failed:
     case migration_failed:
     case crashed:

@@ -21,6 +21,7 @@ enum class EventType : std::uint8_t {
   running,  // seen so; no event
   start_failed,
   stopped,
+  power_cut,  // by a stop, which has a record of its own; text: why
   stop_failed,
   stop_refused,
   not_held,
@@ -52,8 +53,11 @@ enum class EventType : std::uint8_t {
   quorum_regained,
   command,
   command_succeeded,  // this and the next end a command, and are no events
-  command_failed,
+  command_failed,     // text: how, if it has not simply failed
 };
+
+// The `reason` of a power cut that a command or a setting has asked for.
+inline constexpr const char* requested_power_cut = "requested";
 
 struct HistoryRecord {
   EventType type = EventType::running;

@@ -112,6 +112,13 @@ TEST_F(Story, IgnoresALateSightingOnTheSourceOfAMigration) {
   EXPECT_EQ(history().periods.back().node, "n2");
 }
 
+TEST_F(Story, TellsThatAStopHasCutThePower) {
+  web(power_cut, 100, "n1").text = "it had not shut down after 420 s";
+  web(stopped, 101, "n1");
+  EXPECT_THAT(told("web"), testing::Contains(HasSubstr("its power was cut on n1: it had not")));
+  EXPECT_THAT(told("web").back(), HasSubstr("stopped on n1"));
+}
+
 TEST_F(Story, TellsThatACommandWasRefused) {
   type({"migrate", "wbe", "n1"}, 100, command_failed, 101);
   EXPECT_THAT(told("").back(), HasSubstr("xvm migrate wbe n1 on n2, which did not succeed"));

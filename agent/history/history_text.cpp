@@ -24,6 +24,7 @@ std::string happening_of(const HistoryEvent& e) {
     case migration_cancelled: return "migration " + route + " was cancelled";
     case adopted: return "found running on " + e.to;
     case start_failed: return "could not start on " + e.to;
+    case power_cut: return "its power was cut on " + e.to;
     case stop_failed: return "could not stop on " + e.to;
     case stop_refused: return "was not stopped on " + e.to;
     case not_held: return "could not be kept on " + e.to;

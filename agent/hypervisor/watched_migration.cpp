@@ -116,6 +116,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   StallDetector detector(settings.stall);
   OutpaceDetector outpace(settings.limit_ms);
   std::int64_t said_at_ms = 0;
+  std::int64_t asked_at_ms = 0;
   std::int64_t prepared_ms = 0;
   bool began_copy = false;
   bool has_switched = false;
@@ -131,6 +132,11 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
     if (migration.outpaced && outpace.feed(progress, now_ms)) {
       why = "is not converging, switching to post-copy: " + agent::text_of(progress);
       migration.outpaced();
+    }
+    if (migration.objection && why.empty() && now_ms - asked_at_ms >= settings.ask_every_ms) {
+      asked_at_ms = now_ms;
+      if (const std::string objection = migration.objection(); !objection.empty())
+        why = fmt::format("aborted: {}: {}", objection, agent::text_of(progress));
     }
     if (migration.switch_over && !has_switched && why.empty() && progress.processed_bytes != 0) {
       const Called switched = migration.switch_over();

@@ -32,6 +32,8 @@ struct WatchedMigration {
   std::function<Called()> switch_over{};
   // Called once for each step of allowed_downtime_ms().
   std::function<Called(std::uint32_t pause_ms)> allow_pause{};
+  // Why it has to be given up, whatever its progress; empty: it may go on. Asked now and then.
+  std::function<std::string()> objection{};
 };
 
 struct WatchSettings {
@@ -40,6 +42,7 @@ struct WatchSettings {
   std::int64_t timeout_ms = 0;       // the same, with the target's preparation before it
   std::int64_t look_every_ms = 500;  // a migration that is over sooner is never looked at
   std::int64_t say_every_ms = 10'000;
+  std::int64_t ask_every_ms = 3'000;  // for an objection
 };
 
 // The migration's own outcome; why it was aborted, if it was, is in `detail`.

@@ -122,6 +122,17 @@ TEST(WatchedMigration, IsAbortedAtItsLimitAlthoughItMoves) {
   EXPECT_EQ(copy.aborts, 1);
 }
 
+TEST(WatchedMigration, IsAbortedForAnObjectionAlthoughItMoves) {
+  Copy copy;
+  copy.shrinks = true;
+  WatchedMigration functions = copy.functions();
+  functions.objection = [] { return "the host shuts down"; };
+  WatchSettings settings = quick;
+  settings.ask_every_ms = 10;
+  EXPECT_THAT(run_watched(functions, settings).detail, HasSubstr("aborted: the host shuts down"));
+  EXPECT_EQ(copy.aborts, 1);
+}
+
 TEST(WatchedMigration, GetsMoreDowntimeAsTheGuestIsSlowedDown) {
   for (const std::uint32_t percent : {40U, 70U, 99U}) {
     Copy copy;

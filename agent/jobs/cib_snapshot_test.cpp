@@ -95,6 +95,37 @@ TEST_F(JobsInCib, LetTheNodesOfAClusterThatStopsGoTogether) {
   EXPECT_EQ(next.nodes[1].drain.stage, jobs::DrainStage::ready);
 }
 
+TEST_F(JobsInCib, ShutAGuestDownWhoseCopyOutlastsItsHostsTime) {
+  host.is_stopping = true;
+  submit_drain(read(), next, 0, {.is_for_shutdown = true, .consent = {true, true}});
+  commit();
+  look();
+  ASSERT_EQ(look(), Work::migrate);
+  host.gives_up_copies = true;
+  EXPECT_EQ(look(), Work::abort);
+  host.jobs[0].is_working = false;
+  Work work = Work::none;
+  for (int looks = 0; looks < 6 && work == Work::none; ++looks) work = look();
+  EXPECT_EQ(work, Work::shut_down);
+}
+
+TEST_F(JobsInCib, AbortABackupOnlyOnceTheDrainHasConsent) {
+  submit_drain(read(), next, 0, {});
+  commit();
+  look();
+  ASSERT_EQ(look(), Work::migrate);
+  host.jobs[0].awaits_backup = true;
+  look();
+  EXPECT_TRUE(job().is_waiting);
+  EXPECT_FALSE(decide(read(), host).steps[0].aborts_backup);
+  submit_drain(read(), next, 0, {.consent = {.abort_backup = true}});
+  commit();
+  EXPECT_TRUE(decide(read(), host).steps[0].aborts_backup);
+  host.jobs[0].awaits_backup = false;
+  look();
+  EXPECT_FALSE(job().is_waiting);
+}
+
 TEST_F(JobsInCib, KeepGuestsAwayFromANodeThatIsDrained) {
   add_guest("db.1", R"(<rsc_location id="db-home" rsc="db.1" node="n2" score="9"/>)");
   submit_drain(read(), next, 0, {});

@@ -141,6 +141,8 @@ jobs::Host JobRunner::observe() {
   host.is_stopping = s.is_draining(host.self) &&
                      s.configuration.nodes[host.self].drain.node_stops() &&
                      pacemaker_stops(programs_);
+  host.gives_up_copies =
+      host.is_stopping && host_shutdown(programs_).value_or(node::HostShutdown{}).gives_up_copies();
   host.jobs.resize(s.resources.size());
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
     const std::string id = s.id_of(r);
@@ -159,6 +161,7 @@ jobs::Host JobRunner::observe() {
     // In this order: the claim of a method that has ended is final.
     host.jobs[r] = {lease.kind(), guest.method.valid() || is_aborting || lease.is_working(),
                     lease.copy(self_), guest.memory};
+    host.jobs[r].awaits_backup = host.jobs[r].is_working && lease.is_waiting();
   }
   return host;
 }
@@ -266,10 +269,12 @@ bool JobRunner::step() {
     if (!r) continue;
     if (decision.steps[*r].work == Work::abort && !guest.memory.has_aborted)
       tell_once(fmt::format("{}: aborting its migration: {}", resource,
-                            reason_of(decision.steps[*r].objection)));
+                            host.gives_up_copies ? "the rest of the time is for its shutdown"
+                                                 : reason_of(decision.steps[*r].objection)));
     guest.memory = host.jobs[*r].memory;
     execute(*r, decision.steps[*r].work);
     if (self_.empty() || guest.state_folder.empty()) continue;
+    if (decision.steps[*r].aborts_backup) lease_of(resource).allow_abort();
     decision.steps[*r].keeps_lease ? lease_of(resource).renew() : lease_of(resource).end();
   }
   std::erase_if(guests_, [&](const auto& entry) {

@@ -9,6 +9,7 @@ xvm_room(agent_lifecycle
     forget_command.cpp
     guest_inventory.cpp
     guests_on_storage.cpp
+    host_guests.cpp
     idle_change.cpp
     live_pacemaker.cpp
     managed_guests.cpp

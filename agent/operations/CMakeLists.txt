@@ -13,6 +13,7 @@ xvm_room(agent_operations
     node_operations.cpp
     outcome.cpp
     plan_text.cpp
+    power_cuts.cpp
     rule_operations.cpp
     switch_over.cpp
   LINKS xvm_agent_status xvm_agent_terminal)
@@ -26,6 +27,7 @@ xvm_test(agent_operations_test PARTS 4
     migration_cancel_test.cpp
     migration_outlook_test.cpp
     node_operations_test.cpp
+    power_cuts_test.cpp
     rule_operations_test.cpp
     short_memory_test.cpp
     switch_over_test.cpp

@@ -96,6 +96,10 @@ HandEnd run_method(Options o, Method method, std::int64_t budget_ms = 300'000) {
                                 : std::string(cure),
                             o.resource);
   }
+  if (end.code == all_is_well && !called.power_cut.empty()) {
+    end.code = somebody_should_look;
+    end.text += fmt::format("  its power was cut: {}\n", called.power_cut);
+  }
   return end;
 }
 

@@ -88,8 +88,7 @@ void apply_outlook(LeavingGuest& guest, const MigrationOutlook& outlook, bool st
       guest.paused = passage == Passage::paused;
       guest.because = why;
       if (!jobs.empty())
-        guest.warning =
-            fmt::format("it waits for {}; a job that takes too long is cancelled", jobs);
+        guest.warning = fmt::format("it waits for {}, unless --abort-backup is given", jobs);
       break;
     case Passage::unlikely:
     case Passage::impossible:

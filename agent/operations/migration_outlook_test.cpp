@@ -29,7 +29,7 @@ TEST(MigrationOutlook, ThreatensNoRebootOfAGuestThatStays) {
 TEST(MigrationOutlook, SaysWhatBecomesOfJobs) {
   EXPECT_EQ(plan_with({{Passage::running}, {GuestJob{}}}),
             "web  migrates to n2 while it runs\n"
-            "     ! it waits for a backup; a job that takes too long is cancelled\n");
+            "     ! it waits for a backup, unless --abort-backup is given\n");
   EXPECT_EQ(plan_with({{Passage::impossible, "why"}, {GuestJob{}}}),
             "web  is shut down, and boots on n2: why\n     ! that cancels a backup\n");
 }

@@ -53,6 +53,14 @@ ResourceNames unless_shutting_down(const ClusterOperation& operation) {
   return guests;
 }
 
+// Nor is a migration that already waits for a backup, which may take hours.
+ResourceNames unless_slow(const ClusterOperation& operation) {
+  ResourceNames guests = unless_shutting_down(operation);
+  std::erase_if(guests,
+                [&](const std::string& guest) { return operation.job_of(guest).is_waiting; });
+  return guests;
+}
+
 // As the service does, which may be absent or in a long pause.
 void retry_held_guests(ClusterOperation& operation, const std::string& node,
                        const ResourceNames& guests) {
@@ -269,7 +277,7 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   ClusterOperation operation(order);
   // Amid a migration or its failure, Pacemaker's forecast is a reboot.
   if (!order.is_dry_run && !order.does_not_wait && operation.read())
-    operation.settle(unless_shutting_down(operation));
+    operation.settle(unless_slow(operation));
   if (!operation.outcome.error.empty()) return operation.outcome;
   if (drain.costs_quorum)
     operation.outcome.warnings.push_back("without " + node +
@@ -349,10 +357,9 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
     if (std::string absence = await_member(node, order); !absence.empty())
       return {.error = std::move(absence)};
     if (!operation.read()) return operation.outcome;
-    if (operation.is_busy_with(unless_shutting_down(operation)))
+    if (operation.is_busy_with(unless_slow(operation)))
       order.tell("waiting for other work in the cluster to end");
-    if (!operation.follow({},
-                          [&] { return !operation.is_busy_with(unless_shutting_down(operation)); }))
+    if (!operation.follow({}, [&] { return !operation.is_busy_with(unless_slow(operation)); }))
       return operation.outcome;
   }
   if (!operation.read()) return operation.outcome;
@@ -391,7 +398,7 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
                     resource, operation.node_of(resource), node));
   }
   if (!waits) return operation.outcome;
-  operation.settle(unless_shutting_down(operation));
+  operation.settle(unless_slow(operation));
   if (operation.outcome.error.empty())
     (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
   for (const std::string& resource : away) {

@@ -31,7 +31,8 @@ struct Outcome {
   std::vector<ResourceOutcome> resources{};
   std::vector<std::string> warnings{};
   std::string summary{};
-  bool needs_attention = false;  // also when a resource has a problem
+  bool needs_attention = false;          // also when a resource has a problem
+  std::vector<std::string> power_cut{};  // the guests that were destroyed, and not shut down
 };
 
 // Without the error.
@@ -61,5 +62,6 @@ struct xvm::json::Shape<xvm::agent::Outcome> {
                                      Field{"resources"sv, &T::resources},
                                      Field{"warnings"sv, &T::warnings},
                                      Field{"summary"sv, &T::summary},
-                                     Field{"needs_attention"sv, &T::needs_attention}};
+                                     Field{"needs_attention"sv, &T::needs_attention},
+                                     Field{"power_cut"sv, &T::power_cut}};
 };

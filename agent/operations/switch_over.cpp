@@ -106,9 +106,9 @@ bool submit_move(ClusterOperation& operation, const SwitchOrder& order, const Pr
         "{0}",
         order.common.resource, order.target, obstacle.get());
   };
-  return operation.apply(
-      {.command = jobs::Command::migrate, .consent = {order.allows_reboot, order.allows_stop}},
-      {order.common.resource}, order.target, review);
+  return operation.apply({.command = jobs::Command::migrate,
+                          .consent = {order.allows_reboot, order.allows_stop, order.aborts_backup}},
+                         {order.common.resource}, order.target, review);
 }
 
 // Waits for the cluster's command, and tells meanwhile how far the copy is.

@@ -25,6 +25,7 @@ struct SwitchOrder {
   std::function<void(const std::string&)> tell{};
   bool allows_reboot = false;
   bool allows_stop = false;
+  bool aborts_backup = false;
   // Hears why the guest is about to be rebooted.
   std::function<void(const std::string&)> warn{};
   FindStorageLosses find_storage_losses{};

@@ -140,7 +140,6 @@ AgentCall read_call(std::string_view action, const std::vector<std::string>& env
     }
     if (name == "OCF_RESOURCE_INSTANCE") call.resource = value;
     if (name == "XVM_JOB") call.by_job = true;
-    if (name == "XVM_CONFIGURED_TIMEOUT") call.configured_ms = number(value);
     if (name == "OCF_CHECK_LEVEL") call.check_level = static_cast<int>(number(value).value_or(10));
     if (name == "OCF_EXIT_REASON_PREFIX" && !value.empty()) call.reason_prefix = value;
   }

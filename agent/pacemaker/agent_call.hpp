@@ -48,9 +48,8 @@ struct AgentCall {
   bool by_cluster = false;   // Pacemaker calls, or crm_resource for a person
   bool wants_trace = false;  // trace_ra, as crmsh sets it
   std::string reason_prefix = "ocf-exit-reason:";
-  bool by_job = false;                             // the service calls
-  std::optional<std::int64_t> configured_ms = {};  // of a job: the operation's timeout in the CIB
-  std::int64_t waited_ms = 0;                      // for a job, or for room
+  bool by_job = false;         // the service calls
+  std::int64_t waited_ms = 0;  // for a job, or for room
 
   // Pacemaker's probe is a monitor that is not repeated.
   bool is_first_look() const { return interval_ms == 0; }

@@ -144,7 +144,6 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
   o.is_job = call.by_job;
-  o.configured_ms = call.configured_ms;
   if (method == Method::probe && o.first_look && call.by_cluster) {
     o.ask_job = [resource = call.resource, self = call.node, time](jobs::MonitorView& view) {
       const JobMark mark = ask_job(resource, time.bound_ms(4'000)).value_or(JobMark{});

@@ -1,6 +1,7 @@
 #include "agent/service/host_programs.hpp"
 
 #include "agent/control/cluster.hpp"
+#include "agent/control/shutdown_deadline.hpp"
 #include "agent/pacemaker/held_guest.hpp"
 #include "agent/process/command_run.hpp"
 
@@ -23,6 +24,10 @@ bool host_goes_down(const HostPrograms& programs) { return host_goes_down(progra
 
 bool pacemaker_stops(const HostPrograms& programs) {
   return pacemaker::pacemaker_stops(programs.systemctl);
+}
+
+std::optional<node::HostShutdown> host_shutdown(const HostPrograms& programs) {
+  return read_host_shutdown(programs.systemctl, programs.crm);
 }
 
 int run_and_tell_output(const std::string& program, const std::vector<std::string>& words,

@@ -5,9 +5,11 @@
 #pragma once
 
 #include "agent/crm/client.hpp"
+#include "model/node/host_shutdown.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -27,6 +29,9 @@ bool host_goes_down(const HostPrograms& programs);
 
 // Whether Pacemaker stops at the moment, or is about to.
 bool pacemaker_stops(const HostPrograms& programs);
+
+// How much time is left for either. Nothing: neither stops, or systemd does not tell.
+std::optional<node::HostShutdown> host_shutdown(const HostPrograms& programs);
 
 // In the environment of what is run below: no person has typed that command.
 inline constexpr const char* run_by_xvm = "XVM_IS_CALLER";

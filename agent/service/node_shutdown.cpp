@@ -4,6 +4,7 @@
 #include "model/node/permission.hpp"
 
 #include <fmt/format.h>
+#include <algorithm>
 #include <chrono>
 #include <future>
 #include <map>
@@ -56,7 +57,9 @@ bool unblock(const KnownGuest& guest, const CrmStatus& status, bool was_retried,
       break;
     case node::BlockedMove::shut_down:
       tell(fmt::format("{}: still blocked: shutting it down", guest.resource));
-      if (!shut_down({guest.resource}, common, programs, stop_timeout_s, tell)) return true;
+      if (shut_down({guest.resource}, common, programs, stop_timeout_s, tell) ==
+          GuestsOff::not_proven)
+        return true;
   }
   forget_failures(guest, status, programs.crm.within(30'000), tell);
   return true;
@@ -65,42 +68,60 @@ bool unblock(const KnownGuest& guest, const CrmStatus& status, bool was_retried,
 }  // namespace
 
 void leave(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
-           const Tell& tell) {
+           const Tell& tell, const std::function<void()>& ask_all) {
   const Clock::time_point end = Clock::now() + std::chrono::seconds(timeout_s);
   std::optional<Marks> marks;
   std::map<std::string, Blocked> held;
+  std::optional<Clock::time_point> next_call;
+  // A guest misses a request that comes while it boots, so that is repeated.
+  const auto call_if_late = [&] {
+    const auto shutdown = host_shutdown(programs);
+    if (!shutdown || !shutdown->is_last_call() || (next_call && Clock::now() < *next_call)) return;
+    if (!next_call)
+      tell(fmt::format("the host goes down in {} s: asking all its guests to shut down",
+                       shutdown->left_s));
+    next_call = Clock::now() + act_every;
+    ask_all();
+  };
   while (Clock::now() < end && pacemaker_stops(programs)) {
+    call_if_late();
     if (!marks) marks = read_marks(programs.crm);
     const std::vector<KnownGuest> guests =
         remembered_guests(common.state_folder, marks.value_or(Marks{}).state_folders);
-    if (marks && guests.empty()) return;
+    if (marks && guests.empty() && !host_goes_down(programs)) return;
     auto status = programs.crm.status();
     for (const KnownGuest& guest : guests) {
       Blocked& h = held[guest.resource];
       if (!status || Clock::now() < h.next) continue;
       if (!unblock(guest, *status, h.was_retried, common, programs, tell)) continue;
       h = {.was_retried = true, .next = Clock::now() + act_every};
-      status = programs.crm.status();  // a shutdown takes minutes
+      // A shutdown takes minutes.
+      call_if_late();
+      status = programs.crm.status();
     }
     std::this_thread::sleep_for(look_every);
   }
 }
 
-bool shut_down(const std::vector<std::string>& resources, const Options& common,
-               const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell) {
+GuestsOff shut_down(const std::vector<std::string>& resources, const Options& common,
+                    const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell) {
   constexpr std::int64_t reserve_ms = 5'000;
-  std::vector<std::future<bool>> stops;
+  std::vector<std::future<GuestsOff>> stops;
   for (const std::string& resource : resources) {
     stops.push_back(std::async(std::launch::async, [&, resource] {
-      return run_and_tell_output(programs.xvm,
-                                 {"shutdown", resource, "--timeout", std::to_string(timeout_s),
-                                  "--state-folder", common.state_folder},
-                                 timeout_s * 1000 + reserve_ms, tell) == 0;
+      constexpr int power_was_cut = 3;
+      const int code =
+          run_and_tell_output(programs.xvm,
+                              {"shutdown", resource, "--timeout", std::to_string(timeout_s),
+                               "--state-folder", common.state_folder},
+                              timeout_s * 1000 + reserve_ms, tell);
+      if (code == power_was_cut) return GuestsOff::by_power_cut;
+      return code == 0 ? GuestsOff::cleanly : GuestsOff::not_proven;
     }));
   }
-  bool all_off = true;
-  for (std::future<bool>& stop : stops) all_off = stop.get() && all_off;
-  return all_off;
+  GuestsOff worst = GuestsOff::cleanly;
+  for (std::future<GuestsOff>& stop : stops) worst = std::max(worst, stop.get());
+  return worst;
 }
 
 }  // namespace xvm::agent

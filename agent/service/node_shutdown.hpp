@@ -12,6 +12,7 @@
 #include "agent/service/host_programs.hpp"
 
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -19,12 +20,16 @@ namespace xvm::agent {
 
 // Returns once Pacemaker has stopped, or goes on. A blocked guest may first move once more; if that
 // fails again it is shut down in its phases, and another node boots it. Where nobody can tell
-// whether it is off, Pacemaker waits: unknown is not stopped.
-void leave(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
-           const Tell& tell);
+// whether it is off, Pacemaker waits: unknown is not stopped. `ask_all` asks every guest of this
+// node to shut down (HostShutdown::is_last_call).
+void leave(
+    const Options& common, const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell,
+    const std::function<void()>& ask_all = [] {});
 
-// Shuts these guests down side by side, each in its phases. False: not all are proven off.
-bool shut_down(const std::vector<std::string>& resources, const Options& common,
-               const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell);
+enum class GuestsOff : std::uint8_t { cleanly, by_power_cut, not_proven };
+
+// Shuts these guests down side by side, each in its phases. Returns the worst end.
+GuestsOff shut_down(const std::vector<std::string>& resources, const Options& common,
+                    const HostPrograms& programs, std::int64_t timeout_s, const Tell& tell);
 
 }  // namespace xvm::agent

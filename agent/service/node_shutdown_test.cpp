@@ -123,9 +123,10 @@ TEST_F(HostShutdownTest, GuestsAreShutDownSideBySide) {
       script("xvm", "cd " + path_ +
                         "; touch begun-$2\n"
                         "until [ -e begun-a -a -e begun-b -a -e begun-c ]; do sleep 0.05; done\n"
-                        "[ $2 != bad ]");
-  EXPECT_TRUE(shut_down({"a", "b", "c"}, common, programs, 10, tell));
-  EXPECT_FALSE(shut_down({"a", "bad"}, common, programs, 10, tell));
+                        "[ $2 != deaf ] || exit 3; [ $2 != bad ]");
+  EXPECT_EQ(shut_down({"a", "b", "c"}, common, programs, 10, tell), GuestsOff::cleanly);
+  EXPECT_EQ(shut_down({"a", "deaf"}, common, programs, 10, tell), GuestsOff::by_power_cut);
+  EXPECT_EQ(shut_down({"deaf", "bad"}, common, programs, 10, tell), GuestsOff::not_proven);
 }
 
 }  // namespace

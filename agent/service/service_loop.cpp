@@ -338,14 +338,14 @@ class GuestLoop {
 
 // Returns what is still to be done; empty: nothing.
 std::string try_release(const Options& common, const CrmClient& crm, node::LeaveTimeout& timeout,
-                        const GuestAccess& access, const Tell& tell) {
+                        std::int64_t longest_s, const GuestAccess& access, const Tell& tell) {
   const std::optional<Marks> marks = read_marks(crm);
   if (marks && marks->holds.empty() && marks->dependencies.empty()) return {};
   const CrmMonAnswer answer = crm.ask_status();
   if (answer.no_cluster) return {};
   if (!marks || !answer.status) return "Pacemaker does not tell which guests are held";
   if (std::ranges::any_of(answer.status->resources, &CrmResource::is_pending))
-    timeout.note_pending_action(uptime_s());
+    timeout.note_pending_action(uptime_s(), longest_s);
   const Deadline deadline = in_seconds(timeout.task_s(uptime_s()));
   const auto guests = remembered_guests(common.state_folder, marks->state_folders);
   const std::string self = guests.empty() ? pacemaker::own_name({}, 5'000) : guests.front().node;
@@ -420,9 +420,10 @@ void run_service(const Options& common, const HostPrograms& programs, std::int64
 
 void release_holds(const Options& common, const HostPrograms& programs, std::int64_t timeout_s,
                    const GuestAccess& access, const Tell& tell) {
-  node::LeaveTimeout timeout{uptime_s(), timeout_s};
+  const std::int64_t longest_s = host_shutdown(programs).value_or(node::HostShutdown{}).holds_s();
+  node::LeaveTimeout timeout{uptime_s(), std::min(timeout_s, longest_s)};
   for (;; std::this_thread::sleep_for(std::chrono::milliseconds(200))) {
-    const std::string left = try_release(common, programs.crm, timeout, access, tell);
+    const std::string left = try_release(common, programs.crm, timeout, longest_s, access, tell);
     if (left.empty()) return;
     if (timeout.left_s(uptime_s()) > 0) continue;
     tell(left + "; what is unmanaged stays active when Pacemaker stops here: see xvm status");

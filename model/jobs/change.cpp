@@ -190,8 +190,14 @@ class ChangePlanner {
 
   void migrate(Resource r) {
     const ResourceState& guest = s_.resources[r];
-    p_.submission = submit_migration(s_, p_.next, r, node_);
-    if (s_.node_of(r) == node_) return;
+    const Job& submitted = p_.next.resources[r].job;
+    // The command is repeated with the consent that its job waits for.
+    const bool joins =
+        submitted.is_waiting && submitted.target == node_ && change_.consent.abort_backup;
+    p_.submission = joins ? Submission::queued : submit_migration(s_, p_.next, r, node_);
+    if (p_.submission == Submission::queued)
+      p_.next.resources[r].job.aborts_backup = change_.consent.abort_backup;
+    if (joins || s_.node_of(r) == node_) return;
     refuse_unmanaged();
     if (guest.hold == node::Hold::dependency) refuse(TaskEnd::unmanaged, r);
     refuse_closed_target(r);

@@ -45,6 +45,20 @@ bool is_urgent(const JobEvent& event, const Job& job, node::Hold hold) {
          (std::holds_alternative<Abandoned>(event) && job.shuts_down());
 }
 
+// The other nodes count the migrations to their targets by the CIB.
+void note_waiting_jobs(const Snapshot& s, const Host& host, Configuration& next) {
+  for (Resource r = 0; r < next.resources.size(); ++r) {
+    Job& job = next.resources[r].job;
+    if (leads(s, host, job))
+      job.is_waiting = job.state == JobState::migrating && host.jobs[r].awaits_backup;
+  }
+}
+
+bool has_consent_to_abort(const Configuration& c, const Job& job) {
+  const bool is_of_drain = job.goal == Goal::evacuate && job.source < c.nodes.size();
+  return job.aborts_backup || (is_of_drain && c.nodes[job.source].drain.consent.abort_backup);
+}
+
 LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource r,
                    bool may_change) {
   LocalJob& local = host.jobs[r];
@@ -67,7 +81,8 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
   }
   remember(local, step.work);
   local.is_working |= step.work == Work::migrate;
-  return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection};
+  return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection,
+          local.awaits_backup && has_consent_to_abort(s.configuration, job)};
 }
 
 }  // namespace
@@ -83,7 +98,10 @@ Decision decide(const Snapshot& s, Host& host) {
   for (Resource r = 0; r < count; ++r)
     forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
   const bool may_change = s.is_quorate && takes_change(s) && !end_reservations(s, decision.next);
-  if (may_change) step_drains(s, host, decision.next);
+  if (may_change) {
+    note_waiting_jobs(s, host, decision.next);
+    step_drains(s, host, decision.next);
+  }
   // Queued jobs come last, and take the slots that the others give up.
   const Configuration before = decision.next;
   for (const bool queued : {false, true}) {

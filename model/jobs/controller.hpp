@@ -49,6 +49,7 @@ struct LocalJob {
   Copy copy = Copy::at_source;
   JobMemory memory{};
   ReconnectionMemory reconnection{};
+  bool awaits_backup = false;  // its method, for a backup or block job
 };
 
 struct Host {
@@ -56,6 +57,7 @@ struct Host {
   bool is_stopping = false;  // systemd stops Pacemaker here
   std::int64_t now_s = 1;
   std::vector<LocalJob> jobs{};  // by resource
+  bool gives_up_copies = false;  // see node::HostShutdown
 };
 
 enum class Work : std::uint8_t {
@@ -85,6 +87,7 @@ struct LocalStep {
   Work work = Work::none;
   bool keeps_lease = false;  // afterwards
   Objection objection = Objection::cancelled;
+  bool aborts_backup = false;  // for which the method waits
 };
 
 struct Decision {

@@ -29,6 +29,7 @@ class DrainStep {
     if (drain_.is_for_shutdown && s_.has_shutdown_lock) drain_.stage = DrainStage::shutting_down;
     if (drain_.stage != DrainStage::shutting_down && queue_migrations())
       drain_.stage = DrainStage::migrating;
+    if (host.self == node_ && host.gives_up_copies) cancel_migrations();
     if (has_work()) {
       if (drain_.stage == DrainStage::blocked) drain_.stage = DrainStage::migrating;
       return;
@@ -95,6 +96,13 @@ class DrainStep {
       has_queued = true;
     }
     return has_queued;
+  }
+
+  // Their guests are then shut down, like those that no node accepts.
+  void cancel_migrations() {
+    for (Resource r = 0; r < count(); ++r) {
+      if (next_.resources[r].job.source == node_) cancel_migration(next_, r);
+    }
   }
 
   bool has_work() const {

@@ -50,6 +50,9 @@ struct Job {
   Node target = no_node;
   bool is_cancelled = false;
   bool is_forced = false;  // the guest is destroyed
+  // For a backup or block job. That may take hours, in which it takes no other migration's turn.
+  bool is_waiting = false;
+  bool aborts_backup = false;  // by consent; a drain has its own
 
   constexpr bool exists() const { return state != JobState::done; }
   constexpr bool shuts_down() const { return exists() && goal >= Goal::stop; }
@@ -91,9 +94,6 @@ enum class DrainStage : std::uint8_t {
   shutting_down,
   ready,  // Pacemaker may be stopped
 };
-
-// Then Pacemaker takes over what is left. systemd forces a reboot after 30 minutes.
-inline constexpr std::int64_t drain_before_shutdown_s = 900;
 
 struct Drain {
   DrainStage stage = DrainStage::none;

@@ -74,6 +74,7 @@ class Judgement {
     for (const ResourceSettings& other : step_.next.resources) {
       const Job& job = other.job;
       if (job.state != JobState::migrating || (job.source != n && job.target != n)) continue;
+      if (job.is_waiting) continue;
       load += job_.goal == Goal::evacuate && job.source == job_.source ? 1 : advance;
     }
     return load < advance * s_.migration_limit && !loses_reservation(s_, n);
@@ -81,7 +82,7 @@ class Judgement {
 
   bool may_begin_copy() const {
     const auto copies = [](const LocalJob& other) {
-      return other.is_working && other.lease != Lease::shutdown;
+      return other.is_working && other.lease != Lease::shutdown && !other.awaits_backup;
     };
     return std::ranges::count_if(step_.host.jobs, copies) < s_.migration_limit &&
            s_.nodes[job_.target].reservation != Reservation::starting;

@@ -79,12 +79,14 @@ MigrationVerdict judge_migration(const MigrationFacts& facts, FailoverType failo
 
 // The guest's state was judged when the stop began. What is unknown is left to the hypervisor: a
 // refusal costs the guest its memory.
-DrainStep judge_drain(const MigrationFacts& facts, DrainTime time) {
+DrainStep judge_drain(const MigrationFacts& facts, DrainTime time, JobFate fate) {
   if (verdict_on_ties(facts.ties).passage == Passage::impossible) return DrainStep::refuse;
   if (facts.seen.activity == Activity::pmsuspended) return DrainStep::refuse;
   if (facts.jobs.empty()) return DrainStep::copy;
   if (time.left_ms <= 0) return DrainStep::refuse;
-  return time.left_ms > time.copy_ms ? DrainStep::wait : DrainStep::cancel_jobs;
+  if (fate == JobFate::cancelled) return DrainStep::cancel_jobs;
+  if (time.left_ms > time.copy_ms) return DrainStep::wait;
+  return fate == JobFate::spared ? DrainStep::refuse : DrainStep::cancel_jobs;
 }
 
 std::int64_t copy_reserve_ms(std::int64_t whole_ms, std::uint64_t memory_mib,

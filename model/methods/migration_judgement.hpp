@@ -41,12 +41,21 @@ MigrationVerdict judge_migration(const MigrationFacts& facts, FailoverType failo
 
 enum class DrainStep : std::uint8_t { copy, wait, cancel_jobs, refuse };
 
+// What becomes of a backup or block job that is in the way of a migration.
+enum class JobFate : std::uint8_t { spared, cancelled_when_late, cancelled };
+
+// `keeps_running`: the guest, if the migration fails. Otherwise its shutdown would end the job too.
+constexpr JobFate fate_of_jobs(bool has_consent, bool keeps_running, bool node_stops) {
+  if (has_consent) return JobFate::cancelled;
+  return keeps_running && !node_stops ? JobFate::spared : JobFate::cancelled_when_late;
+}
+
 struct DrainTime {
   std::int64_t left_ms = 0;  // until the migration is given up
   std::int64_t copy_ms = 0;  // of that, what no job gets
 };
 
-DrainStep judge_drain(const MigrationFacts& facts, DrainTime time);
+DrainStep judge_drain(const MigrationFacts& facts, DrainTime time, JobFate fate = JobFate::spared);
 
 // What the copy keeps of `whole_ms`: a third, 30 s, or three passes over the memory, whichever is
 // most. A bandwidth of 0 (not limited) counts as gigabit Ethernet.

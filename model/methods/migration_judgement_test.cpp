@@ -60,7 +60,10 @@ TEST(MigrationJudgement, OnlyACertainObstacleKeepsTheHypervisorFromBeingAsked) {
 TEST(MigrationJudgement, AJobGetsAllButTheTimeOfTheCopy) {
   const MigrationFacts facts{.seen = samples::running, .jobs = {GuestJob{}}};
   EXPECT_EQ(judge_drain(facts, {31, 30}), DrainStep::wait);
-  EXPECT_EQ(judge_drain(facts, {30, 30}), DrainStep::cancel_jobs);
+  EXPECT_EQ(judge_drain(facts, {30, 30}), DrainStep::refuse);
+  EXPECT_EQ(judge_drain(facts, {31, 30}, JobFate::cancelled_when_late), DrainStep::wait);
+  EXPECT_EQ(judge_drain(facts, {30, 30}, JobFate::cancelled_when_late), DrainStep::cancel_jobs);
+  EXPECT_EQ(judge_drain(facts, {31, 30}, JobFate::cancelled), DrainStep::cancel_jobs);
   EXPECT_EQ(judge_drain(facts, {0, 30}), DrainStep::refuse);
   EXPECT_EQ(copy_reserve_ms(54'000, 128, 0), 30'000);
   EXPECT_EQ(copy_reserve_ms(270'000, 128, 0), 90'000);

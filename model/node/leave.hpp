@@ -43,14 +43,12 @@ constexpr bool delays_leave(const HeldResource& r) {
 // have filled with a long migration. Pacemaker could not stop meanwhile, so that time does not
 // count.
 struct LeaveTimeout {
-  // With jobs::drain_before_shutdown_s, below the 30 minutes after which systemd forces a reboot.
-  static constexpr std::int64_t longest_s = 720;
-
   std::int64_t began_s = 0;
   std::int64_t timeout_s = 0;
   std::int64_t waited_s = 0;
 
-  constexpr void note_pending_action(std::int64_t now_s) {
+  // `longest_s`: see HostShutdown::holds_s().
+  constexpr void note_pending_action(std::int64_t now_s, std::int64_t longest_s) {
     waited_s = std::max<std::int64_t>(0, std::min(now_s - began_s, longest_s - timeout_s));
   }
   constexpr std::int64_t left_s(std::int64_t now_s) const {

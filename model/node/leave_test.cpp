@@ -21,9 +21,9 @@ TEST(ALeavingNode, WaitsForWhatItMightLeaveBehind) {
 TEST(ALeavingNode, WaitsLongerForAPendingActionButNotForEver) {
   LeaveTimeout timeout{.began_s = 1'000, .timeout_s = 120};
   EXPECT_EQ(timeout.left_s(1'100), 20);
-  timeout.note_pending_action(1'100);
+  timeout.note_pending_action(1'100, 720);
   EXPECT_EQ(timeout.left_s(1'100), 120);
-  timeout.note_pending_action(1'720);
+  timeout.note_pending_action(1'720, 720);
   EXPECT_EQ(timeout.left_s(1'720), 0);
 }
 

@@ -48,6 +48,7 @@ constexpr bool may_resume(Care care) { return care == Care::managed || care == C
 struct Consent {
   bool reboot = false;
   bool stop = false;
+  bool abort_backup = false;  // or a block job, which a migration would otherwise wait for
   friend constexpr bool operator==(const Consent&, const Consent&) = default;
 };
 

@@ -3,6 +3,7 @@
 //   const std::int64_t at_us = controller_due_us(world, choice, latency, now_us);
 #pragma once
 
+#include "model/node/host_shutdown.hpp"
 #include "model/settings/recommended_settings.hpp"
 #include "sim/timed/options.hpp"
 #include "sim/world/controller.hpp"
@@ -79,7 +80,7 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
     case Kind::job_look:
       return now_us + job_look_after_us(static_cast<JobUrgency>(c.detail), latency);
     case Kind::leave_ends:
-      return now_us + (c.detail != 0 ? jobs::drain_before_shutdown_s * second : 500 * ms);
+      return now_us + (c.detail != 0 ? node::HostShutdown{}.drain_s() * second : 500 * ms);
     case Kind::storage_look: return now_us + latency.between(second, 4 * second);
     case Kind::restart_service: return now_us + 10 * second;  // RestartSec
     default: return now_us + latency.between(20 * ms, 200 * ms);

@@ -6,6 +6,7 @@
 //   apply_to_controller(world, choice, scratch);        // is_of_controller(choice.kind)
 #pragma once
 
+#include "model/node/host_shutdown.hpp"
 #include "model/node/leave.hpp"
 #include "sim/world/evacuation.hpp"
 #include "sim/world/jobs.hpp"
@@ -290,7 +291,8 @@ void signal_pacemaker(W& w, NodeId n, Scratch& s) {
   node::LeaveTimeout& timeout = w.leaves[index(n)];
   for (unsigned domain = 0; domain < w.domain_count; ++domain) {
     const std::optional<node::GuestView> view = guest_view(w, domain, n);
-    if (view && view->is_pending) timeout.note_pending_action(w.now_s);
+    if (view && view->is_pending)
+      timeout.note_pending_action(w.now_s, node::HostShutdown{}.holds_s());
   }
   const bool has_time = timeout.left_s(w.now_s) > 0;
   if (has_time && begin_tasks_before_leave(w, n)) return;

@@ -114,6 +114,7 @@ Subcommand add_drain_command(CLI::App& app) {
   command->add_flag("--allow-reboot", request->consent.reboot, "Reboot guests that cannot migrate");
   command->add_flag("--allow-stop", request->consent.stop,
                     "Stop guests that no other node can run");
+  add_abort_backup_option(*command, request->consent.abort_backup);
   add_operation_options(*command, request->operation);
   return {command, [request] { return report(request->operation, drain(*request)); }};
 }

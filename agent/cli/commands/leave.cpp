@@ -2,12 +2,17 @@
 
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/history/history_log.hpp"
+#include "agent/lifecycle/host_guests.hpp"
 #include "agent/operations/guest_access.hpp"
 #include "agent/operations/node_operations.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/node_shutdown.hpp"
 #include "agent/service/service_loop.hpp"
 #include "agent/terminal/terminal.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
 
 namespace xvm::agent {
 namespace {
@@ -23,16 +28,21 @@ void prepare_shutdown(const LeaveRequest& request) {
   const std::string self = find_peers(state_folder).self;
   if (!self.empty())
     HistoryLog::of(state_folder).append({.type = EventType::shutdown, .node = self});
-  if (!self.empty() && pacemaker_stops({})) {
-    const std::string error = drain_before_shutdown(
-        self, {.timeout_s = jobs::drain_before_shutdown_s, .tell = tell_journal});
+  const bool is_stopping = pacemaker_stops({});
+  if (!self.empty() && is_stopping) {
+    const node::HostShutdown shutdown = host_shutdown({}).value_or(node::HostShutdown{});
+    tell_journal(fmt::format("{} s are left for this node's guests, and {} s for migrations",
+                             shutdown.left_s, std::max<std::int64_t>(shutdown.copy_s(), 0)));
+    const std::string error =
+        drain_before_shutdown(self, {.timeout_s = shutdown.drain_s(), .tell = tell_journal});
     if (!error.empty()) tell_journal("Pacemaker moves the remaining guests itself: " + error);
   }
   release_holds(request.locations, {}, request.timeout_s, libvirt_access(), tell_journal);
+  if (is_stopping) stop_guests_before_storage(state_folder, tell_journal);
 }
 
 void end_service(const LeaveRequest& request) {
-  leave(request.locations, {}, request.timeout_s, tell_journal);
+  leave(request.locations, {}, request.timeout_s, tell_journal, ask_all_guests_to_shut_down);
   if (CrmClient{}.status()) ServicePresence(CrmClient{}).withdraw();
 }
 

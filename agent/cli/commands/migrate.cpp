@@ -5,6 +5,7 @@
 #include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/guest_operations.hpp"
 #include "agent/operations/migration_cancel.hpp"
+#include "agent/operations/power_cuts.hpp"
 #include "agent/operations/switch_over.hpp"
 #include "agent/terminal/terminal.hpp"
 
@@ -54,11 +55,19 @@ int migrate_or_cancel(MigrateRequest& request) {
     end_progress();
     complain(failure);
   };
+  const OperationRequest operation{.locations = order.common, .as_json = request.as_json};
   SwitchEnd end = request.cancels ? cancel(order) : switch_over(order);
-  if (request.as_json) return report({.as_json = true}, outcome_of(order, request, end));
+  Outcome outcome = outcome_of(order, request, end);
+  if (request.as_json) return report(operation, std::move(outcome));
+  const std::size_t told = outcome.warnings.size();
+  add_power_cuts(order.common.state_folder, operation.began_ms, outcome);
   end_progress();
   if (!request.cancels && end.exit_code == all_is_well && end.error.empty() && end.output.empty())
     end.output = order.common.resource + " is on " + order.target + "\n";
+  for (std::size_t i = told; i < outcome.warnings.size(); ++i) {
+    end.output += "warning: " + outcome.warnings[i] + "\n";
+    end.exit_code = somebody_should_look;
+  }
   std::fputs(text::many_lines(end.output).c_str(), stderr);
   return end.error.empty() ? end.exit_code : complain(end.error);
 }
@@ -84,6 +93,7 @@ Subcommand add_migrate_command(CLI::App& app) {
   command->add_flag("--allow-reboot", order.allows_reboot,
                     "If it cannot migrate, reboot the guest\non the destination");
   command->add_flag("--allow-stop", order.allows_stop, "Shut down guests that have to make way");
+  add_abort_backup_option(*command, order.aborts_backup);
   command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
       ->excludes("--cancel");
   add_json_option(*command, request->as_json);

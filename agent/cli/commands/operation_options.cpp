@@ -4,6 +4,7 @@
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/lifecycle/guests_on_storage.hpp"
+#include "agent/operations/power_cuts.hpp"
 #include "agent/status/survey.hpp"
 #include "agent/terminal/terminal.hpp"
 
@@ -37,6 +38,11 @@ void add_consent_options(CLI::App& command, node::Consent& consent) {
   command.add_flag("--allow-stop", consent.stop, "Accept that a guest is stopped for it");
 }
 
+void add_abort_backup_option(CLI::App& command, bool& aborts_backup) {
+  command.add_flag("--abort-backup", aborts_backup,
+                   "Abort a backup or block job instead of\nwaiting for it");
+}
+
 std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
   const Options& locations = request.locations;
   if (cluster_commands_present(locations.cluster_commands)) {
@@ -65,7 +71,8 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
   return {};
 }
 
-int report(const OperationRequest& request, const Outcome& outcome) {
+int report(const OperationRequest& request, Outcome outcome) {
+  add_power_cuts(request.locations.state_folder, request.began_ms, outcome);
   end_progress();
   if (request.as_json) {
     print_json(outcome);

@@ -27,9 +27,11 @@ int shut_guests_down(const ShutdownRequest& request) {
   }
   std::vector<std::string> names = request.resources;
   if (names.empty()) names = known_resources(request.locations.state_folder);
-  const bool are_off =
+  const GuestsOff off =
       shut_down(names, request.locations, programs, request.timeout_s, tell_journal);
-  return are_off ? all_is_well : refused_or_failed;
+  if (off == GuestsOff::not_proven) return refused_or_failed;
+  // systemd would take anything else for a failure of the unit.
+  return off == GuestsOff::cleanly || request.with_host ? all_is_well : somebody_should_look;
 }
 
 }  // namespace

@@ -76,7 +76,8 @@ reboots_only_when_allowed() {
   before=$(boot legacy)
   ends 1 --allow-reboot n1 drain n3
   same "$(place legacy) $(boot legacy)" "n3 $before"
-  ends 0 'safe to reboot' n1 drain n3 --allow-reboot
+  ends 3 'safe to reboot' n1 drain n3 --allow-reboot
+  grep 'the power of legacy was cut' "$BASE/said"
   within 120 is_rebooted legacy "$before"
   ends 1 'n3 is in standby' n1 migrate web n3
   ends 1 'in standby' n1 migrate web n3 --dry-run
@@ -86,11 +87,12 @@ reboots_only_when_allowed() {
   is_well
 }
 waits_for_a_long_copy() {
-  local before began=$SECONDS
+  local before code=0 began=$SECONDS
   before=$(boot replica)
   # Half of this is too short for its memory.
   on n1 cibadmin --modify --xml-text "<op id='replica-migrate_to-interval-0' timeout='330s'/>"
-  ends 0 'safe to reboot' n1 drain n2 --allow-reboot # legacy may be there
+  [[ $(place legacy) != n2 ]] || code=3 # its power is cut
+  ends "$code" 'safe to reboot' n1 drain n2 --allow-reboot
   ((SECONDS - began > 60))
   within 30 has_booted replica
   same "$(place db) $(place replica) $(boot replica)" "n1 n3 $before"
@@ -100,7 +102,7 @@ waits_for_a_long_copy() {
 # The checks that follow drain nodes dozens of times, and often leave only one.
 stops_the_slow_guests() {
   ends 0 'replica: stopped' n1 stop replica
-  ends 0 'legacy: stopped' n1 stop legacy
+  ends 3 'legacy: stopped' n1 stop legacy
 }
 did_no_harm() { fails logged 'sending signal.*qemu-system|will be fenced: .* failed there'; }
 

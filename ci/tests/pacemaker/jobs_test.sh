@@ -228,8 +228,8 @@ undrain_while_pacemaker_stops() {
   within 120 is_mounted n2
 }
 source_dies() {
-  on n1 xvm migrate legacy n2 --allow-reboot
-  on n1 xvm migrate legacy n3 --allow-reboot
+  on n1 xvm migrate legacy n2 --allow-reboot || (($? == 3))
+  on n1 xvm migrate legacy n3 --allow-reboot || (($? == 3))
   parameter legacy stop_grace 400
   on n1 xvm stop legacy --no-wait
   within 30 has_mark shutting-down

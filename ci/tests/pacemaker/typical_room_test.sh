@@ -21,7 +21,7 @@ was_never_overfilled() {
 is_set_up() {
   on n1 xvm set db priority=10
   on n1 xvm set replica priority=5
-  on n1 xvm migrate legacy n1 --allow-reboot
+  on n1 xvm migrate legacy n1 --allow-reboot || (($? == 3)) # its power is cut
   for guest in app web; do on n1 xvm migrate "$guest" n3; done
   is_released
   remember

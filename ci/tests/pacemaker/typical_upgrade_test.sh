@@ -57,7 +57,7 @@ new_node_is_drained() {
 # replica keeps db from n2.
 old_node_is_drained() {
   runs_on db n3
-  on n1 xvm drain n3 --allow-reboot
+  on n1 xvm drain n3 --allow-reboot || (($? == 3)) # if n3 tells that it has cut the power of legacy
   is_kept_on db n1
   upgrade n3
   on n3 xvm undrain n3 --stay

@@ -1,0 +1,62 @@
+// How a host that shuts down, or on which Pacemaker stops, divides the time until its deadline.
+// Guests migrate in the first half. The second half is for the clean shutdown of those that are
+// left: a reboot is a lesser harm than the kill that comes with the deadline.
+//
+//   HostShutdown{.elapsed_s = 600, .left_s = 1'200}.copy_s() == 300
+#pragma once
+
+#include "model/vocabulary/observation.hpp"
+
+#include <algorithm>
+#include <cstdint>
+
+namespace xvm::node {
+
+struct HostShutdown {
+  std::int64_t elapsed_s = 0;
+  std::int64_t left_s = 1'800;  // the default of systemd's reboot and of Pacemaker's unit
+  bool host_goes_down = false;  // otherwise only Pacemaker stops
+
+  constexpr std::int64_t whole_s() const { return elapsed_s + left_s; }
+
+  // Until every copy is given up, whoever runs it.
+  constexpr std::int64_t copy_s() const { return whole_s() / 2 - elapsed_s; }
+  constexpr bool gives_up_copies() const { return copy_s() <= 0; }
+
+  // Until Pacemaker is told to stop, even if the drain has not ended.
+  constexpr std::int64_t drain_s() const { return whole_s() * 3 / 4 - elapsed_s; }
+
+  // Pacemaker may be busy elsewhere, or stop guests one after the other. From here on they are all
+  // asked to shut down, in no order, and whoever manages them.
+  constexpr bool is_last_call() const { return host_goes_down && drain_s() <= 0; }
+
+  // For the end of the holds, which comes before Pacemaker can move or stop their guests.
+  constexpr std::int64_t holds_s() const { return std::max<std::int64_t>(left_s, 0) / 2; }
+
+  // For a guest that is asked to shut down now, unless its own timeout gives it less. The rest is
+  // for what stops after it. A deadline that has passed was evidently not enforced.
+  constexpr std::int64_t grace_s(std::int64_t own_s) const {
+    if (left_s <= 0) return own_s;
+    return std::min(own_s, left_s - std::min<std::int64_t>(left_s / 3, 300));
+  }
+};
+
+// A guest that Pacemaker would not wait for before it stops the storage. If the host stays up, one
+// that may have its disks elsewhere is left alone.
+constexpr bool stops_before_storage(bool is_surely_on_it, const HostShutdown& shutdown) {
+  return is_surely_on_it || shutdown.host_goes_down;
+}
+
+// What a guest has with the default timeout of a stop.
+inline constexpr std::int64_t default_grace_s = 420;
+
+enum class PowerMove : std::uint8_t { done, ask, cut };
+
+// The stop of such a guest. The storage's agent would kill it, or fail and get the node fenced.
+constexpr PowerMove judge_before_storage(Seen seen, bool has_time) {
+  if (proves_inactive(seen)) return PowerMove::done;
+  const bool may_listen = seen != Seen::paused && seen != Seen::dead;
+  return has_time && may_listen ? PowerMove::ask : PowerMove::cut;
+}
+
+}  // namespace xvm::node
