@@ -3,6 +3,7 @@
 #include "agent/certificates/authority_choice.hpp"
 #include "agent/certificates/host_network.hpp"
 #include "agent/certificates/pki_files.hpp"
+#include "agent/control/node_names.hpp"
 #include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <cstdlib>
 #include <future>
+#include <set>
 #include <stdexcept>
 
 namespace xvm::agent::certificates {
@@ -67,6 +69,16 @@ Request install_request(const SetupContext& context, const ChosenAuthorities& ch
   return request;
 }
 
+// --nodes may spell a name otherwise than the cluster.
+auto find_member(std::vector<NodeSubject>& members, const std::string& node) {
+  return std::ranges::find_if(members,
+                              [&](const NodeSubject& one) { return same_node(one.node, node); });
+}
+
+void add_member(std::vector<NodeSubject>& members, const std::string& node) {
+  if (find_member(members, node) == members.end()) members.push_back({node});
+}
+
 void report_installation(const SetupContext& context, const std::string& node, const Reply& reply) {
   const bool is_planned = context.options.dry_run;
   for (const std::string& change : reply.changes) {
@@ -89,6 +101,7 @@ class ClusterSetup {
     if (nodes_.empty()) throw std::runtime_error("found no node with libvirt that can be set up");
     const ChosenAuthorities chosen = choose_both_authorities(context_, inspections_);
     Request request = install_request(context_, chosen);
+    request.members = members(links);
     const bool needs_all_nodes = chosen.libvirt.is_new || request.new_ca;
     // A node that is unreachable may have the CA, or may be cut off by a new one.
     if (chosen.qemu.is_new && has_failed_) request.qemu = {};
@@ -104,6 +117,7 @@ class ClusterSetup {
     context_.say(describe_authority(chosen.libvirt));
     if (!context_.options.dry_run) install(request);
     report();
+    if (!chosen.libvirt.authority.is_stored) warn_of_other_lists(request.members);
     if (!context_.options.dry_run) test_connections();
     if (has_failed_) return refused_or_failed;
     return has_warned_ ? somebody_should_look : all_is_well;
@@ -116,13 +130,15 @@ class ClusterSetup {
   };
 
   void inspect(const NodeLink& link) {
-    Reply reply = link.ask({.action = "inspect"});
+    Reply reply = link.ask({.action = "inspect", .node = link.name});
     const std::time_t skew = static_cast<std::time_t>(reply.clock) - context_.clock();
     if (!reply.error.empty()) return fail(link.name, reply.error);
     if (!reply.has_libvirt) {
       if (link.is_target) context_.say(link.name + ": skipped, it has no libvirt daemon");
+      without_libvirt_.insert(link.name);
       return;
     }
+    if (link.is_target && !reply.subject.empty()) asked_.push_back({link.name, reply.subject});
     inspections_.push_back(std::move(reply));
     if (!link.is_target) return;
     const std::string clock_fault =
@@ -131,6 +147,42 @@ class ClusterSetup {
     if (std::abs(skew) > fatal_clock_skew_s) return fail(link.name, clock_fault);
     if (std::abs(skew) > notable_clock_skew_s) warn(link.name, clock_fault);
     nodes_.push_back({&link});
+  }
+
+  // Of a node that was not asked, the others may remember the subject.
+  std::vector<NodeSubject> members(const std::vector<NodeLink>& links) const {
+    std::vector<NodeSubject> all = asked_;
+    for (const NodeLink& link : links) {
+      if (link.is_target) add_member(all, link.name);
+    }
+    for (const std::string& node : context_.cluster_nodes) add_member(all, node);
+    std::erase_if(all,
+                  [this](const NodeSubject& one) { return without_libvirt_.contains(one.node); });
+    for (const Reply& found : inspections_) {
+      for (const NodeSubject& known : found.admitted) {
+        if (!context_.options.has_all_members) add_member(all, known.node);
+        const auto member = find_member(all, known.node);
+        if (member != all.end() && member->subject.empty()) member->subject = known.subject;
+      }
+    }
+    return all;
+  }
+
+  // Only a node's own run changes its list.
+  void warn_of_other_lists(const std::vector<NodeSubject>& members) {
+    for (const NodeSubject& member : members) {
+      const auto is_it = [&](const Target& node) { return node.link->name == member.node; };
+      const bool was_asked = std::ranges::count(asked_, member.node, &NodeSubject::node) > 0;
+      if (std::ranges::any_of(nodes_, is_it) && !was_asked) {
+        warn(member.node,
+             "its ha-xvm is too old to limit libvirt to the nodes' certificates; upgrade it and "
+             "repeat the command");
+      } else if (!was_asked && !has_failed_) {
+        warn(member.node,
+             "it was left out, so it may not admit the same certificates as the others; run xvm "
+             "certificates for all nodes");
+      }
+    }
   }
 
   // A change of CA takes three steps, so that the nodes accept each other at all times.
@@ -226,6 +278,8 @@ class ClusterSetup {
   const SetupContext& context_;
   std::vector<Target> nodes_;
   std::vector<Reply> inspections_;
+  std::vector<NodeSubject> asked_;
+  std::set<std::string> without_libvirt_;
   bool has_failed_ = false;
   bool has_warned_ = false;
 };
@@ -264,6 +318,7 @@ int write_bundles(const SetupContext& context, const NodeLink& local,
   Request bundle = install_request(context, chosen);
   bundle.drops_other_cas = bundle.new_ca;
   for (const std::string& node : nodes) bundle.peers.push_back({node});
+  for (const std::string& node : context.cluster_nodes) add_member(bundle.members, node);
   for (const std::string& node : nodes) {
     bundle.node = node;
     if (!bundle.dry_run) write_pki_file({path_of(node), json::dump(bundle) + "\n", 0600});
@@ -279,8 +334,10 @@ Request read_bundle(const std::string& path) {
   if (text.empty()) throw std::runtime_error(path + " is missing or empty");
   Request bundle;
   const auto is_named = [](const Peer& peer) { return is_host_word(peer.name); };
+  const auto is_member = [](const NodeSubject& one) { return is_host_word(one.node); };
   if (!parse_message(text, bundle) || bundle.action != "install" || !is_host_word(bundle.node) ||
-      !std::ranges::all_of(bundle.peers, is_named)) {
+      !std::ranges::all_of(bundle.peers, is_named) ||
+      !std::ranges::all_of(bundle.members, is_member)) {
     throw std::runtime_error(path + " is damaged or not a bundle; create one with --bundles");
   }
   return bundle;
@@ -291,6 +348,7 @@ int install_bundle(const SetupContext& context, const NodeLink& local, Request b
     context.say(bundle.node + ": skipped, it has no libvirt daemon");
     return all_is_well;
   }
+  for (const Peer& peer : bundle.peers) add_member(bundle.members, peer.name);
   bundle.dry_run = context.options.dry_run;
   bundle.renew |= context.options.renew;
   bundle.new_keys |= context.options.new_keys;

@@ -18,11 +18,12 @@ struct NodeLink {
 };
 
 struct SetupContext {
-  Request options{};       // days, dry_run, renew, new_keys, new_ca
+  Request options{};       // days, dry_run, renew, new_keys, new_ca, has_all_members
   std::string lent_key{};  // the content of --ca-key
   std::function<std::time_t()> clock{};
   std::function<void(const std::string&)> say{};
   std::function<void(const std::string&)> complain{};
+  std::vector<std::string> cluster_nodes{};  // also those that are not set up in this run
 };
 
 int set_up_nodes(const SetupContext& context, const std::vector<NodeLink>& nodes);

@@ -1,5 +1,6 @@
 #include "agent/certificates/cluster_setup.hpp"
 
+#include "agent/certificates/admitted_clients.hpp"
 #include "agent/certificates/testing/fake_host.hpp"
 
 #include <atomic>
@@ -127,6 +128,34 @@ TEST_F(CertificateSetup, AForeignCaIsKeptAndItsKeyIsNotStored) {
   EXPECT_TRUE(all_trust_each_other());
   EXPECT_EQ(n1.pki(), before);
   for (const auto& file : n3.pki()) EXPECT_NE(id_of_key(file.second), id_of_key(key)) << file.first;
+}
+
+bool admits(const FakeHost& host, const FakeHost& client, const std::string& daemon = "libvirtd") {
+  return read_admitted(host.get("/etc/libvirt/" + daemon + ".conf"))
+      .admits(client_subject(client.root, client.name));
+}
+
+TEST_F(CertificateSetup, AForeignCaAdmitsOnlyTheNodesAsTheyComeAndGo) {
+  n2.systemd.active = {"virtqemud.socket"};
+  const std::string key = use_foreign_ca();
+  EXPECT_EQ(n1.get("/etc/libvirt/libvirtd.conf"), "");
+  context.options.has_all_members = true;
+  ASSERT_EQ(run({n1.link(), n2.link()}), 0) << output;
+  EXPECT_TRUE(admits(n1, n2) && admits(n2, n1, "virtproxyd"));
+  EXPECT_FALSE(admits(n1, n3) || admits(n2, n3, "virtproxyd"));
+  context.lent_key = key;
+  ASSERT_EQ(run(), 0) << output;
+  EXPECT_TRUE(admits(n1, n3) && admits(n3, n1));
+  context.cluster_nodes = {"n1", "n2", "n3"};
+  EXPECT_EQ(run({n1.link(), n2.link()}), 3) << output;
+  EXPECT_TRUE(admits(n1, n3));
+  context.cluster_nodes.pop_back();
+  EXPECT_EQ(run({n1.link(), n2.link()}), 0) << output;
+  EXPECT_FALSE(admits(n1, n3));
+  n1.systemd.commands.clear();
+  context.options.renew = true;
+  EXPECT_EQ(run({n1.link(), n2.link()}), 0) << output;
+  EXPECT_THAT(n1.systemd.commands, testing::Each(testing::StartsWith("virt-admin")));
 }
 
 TEST_F(CertificateSetup, ForeignCertificatesThatExpireAreReported) {

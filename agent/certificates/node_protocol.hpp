@@ -28,6 +28,12 @@ struct Peer {
   std::uint16_t migration_port = 0;  // open for this test; 0: none
 };
 
+struct NodeSubject {
+  std::string node{};
+  std::string subject{};  // of its client certificate, as libvirt spells it; empty: not known
+  friend bool operator==(const NodeSubject&, const NodeSubject&) = default;
+};
+
 struct Request {
   std::string action{};  // inspect, install, listen or test
   std::string node{};    // as the cluster calls it
@@ -41,6 +47,8 @@ struct Request {
   bool trust_only = false;       // first step of a change of CA
   bool drops_other_cas = false;  // last step
   std::vector<Peer> peers{};
+  std::vector<NodeSubject> members{};  // whom libvirt must admit
+  bool has_all_members = false;        // so any other node has left the cluster
 };
 
 struct FoundAuthority {
@@ -59,6 +67,8 @@ struct Reply {
   std::uint64_t valid_until = 0;
   std::uint16_t migration_port = 0;
   std::vector<std::string> failures{};  // of a test: one for each peer, empty if it connected
+  std::string subject{};                // of its client certificate, or of the one that it will get
+  std::vector<NodeSubject> admitted{};
 };
 
 }  // namespace xvm::agent::certificates
@@ -80,6 +90,12 @@ struct Shape<agent::certificates::Peer> {
 };
 
 template <>
+struct Shape<agent::certificates::NodeSubject> {
+  using T = agent::certificates::NodeSubject;
+  static constexpr std::tuple fields{Field{"node", &T::node}, Field{"subject", &T::subject}};
+};
+
+template <>
 struct Shape<agent::certificates::Request> {
   using T = agent::certificates::Request;
   static constexpr std::tuple fields{Field{"action", &T::action},
@@ -93,7 +109,9 @@ struct Shape<agent::certificates::Request> {
                                      Field{"new_ca", &T::new_ca},
                                      Field{"trust_only", &T::trust_only},
                                      Field{"drops_other_cas", &T::drops_other_cas},
-                                     Field{"peers", &T::peers}};
+                                     Field{"peers", &T::peers},
+                                     LaterField{"members", &T::members},
+                                     LaterField{"has_all_members", &T::has_all_members}};
 };
 
 template <>
@@ -114,7 +132,9 @@ struct Shape<agent::certificates::Reply> {
                                      Field{"warnings", &T::warnings},
                                      Field{"valid_until", &T::valid_until},
                                      Field{"migration_port", &T::migration_port},
-                                     Field{"failures", &T::failures}};
+                                     Field{"failures", &T::failures},
+                                     LaterField{"subject", &T::subject},
+                                     LaterField{"admitted", &T::admitted}};
 };
 
 }  // namespace xvm::json

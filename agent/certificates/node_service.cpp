@@ -1,12 +1,15 @@
 #include "agent/certificates/node_service.hpp"
 
+#include "agent/certificates/admitted_clients.hpp"
 #include "agent/certificates/host_network.hpp"
 #include "agent/certificates/node_session.hpp"
 #include "agent/certificates/pki_files.hpp"
+#include "agent/hypervisor/libvirt_conf.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <csignal>
@@ -22,18 +25,23 @@ bool has_libvirt_daemon(const std::string& root) {
   });
 }
 
-Reply inspect_node(const NodeSystem& system) {
+Reply inspect_node(const NodeSystem& system, const std::string& node) {
   Reply reply{.has_libvirt = has_libvirt_daemon(system.root),
               .clock = static_cast<std::uint64_t>(system.clock()),
               .libvirt = find_authority(libvirt_layout(system.root))};
   if (const auto qemu = qemu_layout(system.root)) reply.qemu = find_authority(*qemu);
+  if (!reply.has_libvirt || node.empty()) return reply;
+  reply.subject = client_subject(system.root, node);
+  const std::string path = system.root + TlsSocket(system.daemons).configuration_path();
+  reply.admitted = read_admitted(read_pki_file(path)).nodes;
   return reply;
 }
 
 std::vector<std::string> hosts_to_certify(const NodeSystem& system, const std::string& node) {
   std::vector<std::string> hosts{node};
   std::vector<std::string> found = system.names_and_addresses();
-  found.push_back(libvirt_setting(system.root + "/etc/libvirt/qemu.conf", "migration_host"));
+  found.push_back(
+      setting_value(read_pki_file(system.root + "/etc/libvirt/qemu.conf"), "migration_host"));
   for (const std::string& host : found) {
     const bool is_new = std::ranges::count(hosts, host) == 0;
     if (is_new && is_host_word(host) && !host.starts_with("localhost")) hosts.push_back(host);
@@ -42,13 +50,12 @@ std::vector<std::string> hosts_to_certify(const NodeSystem& system, const std::s
 }
 
 // With other paths, the daemon would miss its files and fail to start once the socket is enabled.
-void require_default_paths(const std::string& root, const std::string& daemon) {
+void require_default_paths(const std::string& path, const std::string& daemon) {
   const PkiLayout usual = libvirt_layout("");
-  const std::string path = fmt::format("{}/etc/libvirt/{}.conf", root, daemon);
   for (const auto& [name, expected] : {std::pair{"ca_file", usual.trusted},
                                        std::pair{"cert_file", usual.pairs.front().certificate},
                                        std::pair{"key_file", usual.pairs.front().key}}) {
-    const std::string value = libvirt_setting(path, name);
+    const std::string value = setting_value(read_pki_file(path), name);
     if (value.empty() || value == expected) continue;
     throw std::runtime_error(
         fmt::format("{} sets {} to {}; remove the setting and restart {} to use {}, or manage the "
@@ -71,34 +78,64 @@ PkiPlan plan_node(const NodeSystem& system, const Request& request) {
     plan.valid_until = std::min(plan.valid_until, qemu.valid_until);
   } catch (const std::runtime_error& fault) {
     // Failover and plain migration work without QEMU's certificates.
-    plan.warnings.push_back(fmt::format("only for migrate_tls: {}", fault.what()));
+    plan.warnings.push_back(fmt::format("migrations cannot be encrypted: {}", fault.what()));
   }
   return plan;
 }
 
+// Our own CA signs for nodes only, so it needs no list. A list that exists is kept current anyway.
+AdmissionPlan plan_node_admission(const NodeSystem& system, const Request& request,
+                                  const std::string& configuration) {
+  const FoundAuthority found{find_authority(libvirt_layout(system.root)).trusted,
+                             request.libvirt.key};
+  const bool is_shared =
+      !request.libvirt.is_stored || (!request.new_ca && trusts_foreign_ca(found));
+  if (!is_shared && !read_admitted(configuration).patterns) return {configuration};
+  return plan_admission(configuration, request, client_subject(system.root, request.node));
+}
+
+void replace_configuration(const std::string& path, const std::string& text) {
+  struct stat old {};
+  const mode_t mode = ::stat(path.c_str(), &old) == 0 ? old.st_mode & 0777U : 0644;
+  write_pki_file({path, text, mode});
+}
+
 Reply install_on_node(const NodeSystem& system, const Request& request) {
   const TlsSocket socket(system.daemons);
-  require_default_paths(system.root, socket.daemon());
+  const std::string path = system.root + socket.configuration_path();
+  require_default_paths(path, socket.daemon());
   const PkiPlan plan = plan_node(system, request);
+  const std::string configuration = read_pki_file(path);
+  const AdmissionPlan admission = plan_node_admission(system, request, configuration);
+  const std::string restart = system.root + restart_marker;
+  const bool must_restart = admission.needs_restart || ::access(restart.c_str(), F_OK) == 0;
   Reply reply{.changes = plan.changes,
               .warnings = plan.warnings,
               .valid_until = static_cast<std::uint64_t>(plan.valid_until)};
-  if (!request.trust_only) {
-    for (std::string& change : socket.needed_changes()) reply.changes.push_back(std::move(change));
-  }
+  std::ranges::copy(admission.changes, std::back_inserter(reply.changes));
+  std::ranges::copy(admission.warnings, std::back_inserter(reply.warnings));
+  if (!request.trust_only)
+    std::ranges::move(socket.needed_changes(must_restart), std::back_inserter(reply.changes));
   if (request.dry_run) return reply;
 
+  // The list comes first, so that a daemon that starts meanwhile does not trust a CA without it.
+  if (admission.needs_restart) write_pki_file({restart, "", 0600});
+  if (admission.configuration != configuration)
+    replace_configuration(path, admission.configuration);
   // Tells the next run that the daemon may still use the old files.
   const std::string marker = system.root + "/etc/pki/ha-xvm/reload-pending";
   if (!plan.files.empty()) write_pki_file({marker, "", 0600});
   for (const PkiFile& file : plan.files) write_pki_file(file);
   const bool must_reload = ::access(marker.c_str(), F_OK) == 0;
+  if (must_restart) socket.read_configuration();
   if (request.trust_only) {
     socket.reload(must_reload);
   } else {
     socket.open(must_reload);
   }
   ::unlink(marker.c_str());
+  // The first step of a change of CA leaves a closed socket alone, and its daemon too.
+  if (!request.trust_only || socket.is_open()) ::unlink(restart.c_str());
   return reply;
 }
 
@@ -119,7 +156,7 @@ std::string lock_node(Descriptor& lock) {
 
 Reply answer_request(const NodeSystem& system, const Request& request) {
   try {
-    if (request.action == "inspect") return inspect_node(system);
+    if (request.action == "inspect") return inspect_node(system, request.node);
     if (request.action == "install") return install_on_node(system, request);
     if (request.action == "listen") return {.migration_port = system.listen_on_migration_port()};
     if (request.action == "test") return system.test_peers(request.node, request.peers);

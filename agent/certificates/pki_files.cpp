@@ -1,5 +1,7 @@
 #include "agent/certificates/pki_files.hpp"
 
+#include "agent/hypervisor/libvirt_conf.hpp"
+#include "agent/hypervisor/migration_stream.hpp"
 #include "agent/store/atomic_file.hpp"
 
 #include <fcntl.h>
@@ -11,7 +13,6 @@
 #include <array>
 #include <charconv>
 #include <filesystem>
-#include <sstream>
 #include <stdexcept>
 
 namespace xvm::agent::certificates {
@@ -41,6 +42,12 @@ void create_pki_directory(const std::filesystem::path& path) {
   const int error = ::mkdir(path.c_str(), mode) == 0 ? 0 : errno;
   ::umask(mask);
   if (error != 0 && error != EEXIST) require_file(failed_status("create", path.string(), error));
+}
+
+// QEMU can read its keys. Should it share libvirt's CA, libvirt must still tell them apart.
+std::string first_subject(const PkiLayout& layout, const std::string& node) {
+  return fmt::format("CN={},{}O=ha-xvm", node.substr(0, 64),
+                     layout.service == "QEMU" ? "OU=QEMU," : "");
 }
 
 class PkiPlanner {
@@ -156,7 +163,7 @@ class PkiPlanner {
 
     // tls_allowed_dn_list may name the old subject, and clients may use the old names.
     SigningRequest signing{key, old.subject, hosts_, pair.is_server, now_, until};
-    if (old.subject.empty()) signing.subject = "CN=" + request_.node.substr(0, 64) + ",O=ha-xvm";
+    if (old.subject.empty()) signing.subject = first_subject(layout_, request_.node);
     if (!pair.is_server) signing.hosts = {request_.node};
     for (const std::string& name : old.host_names) {
       if (is_ours && std::ranges::count(signing.hosts, name) == 0) signing.hosts.push_back(name);
@@ -254,15 +261,13 @@ PkiLayout libvirt_layout(const std::string& root) {
 }
 
 std::optional<PkiLayout> qemu_layout(const std::string& root) {
-  const std::string configuration = root + "/etc/libvirt/qemu.conf";
-  std::optional<uid_t> user = user_called(libvirt_setting(configuration, "user"));
+  const std::string configuration = read_pki_file(root + "/etc/libvirt/qemu.conf");
+  std::optional<uid_t> user = user_called(setting_value(configuration, "user"));
   for (const char* usual : {"libvirt-qemu", "qemu"}) {
     if (!user && root.empty()) user = user_called(usual);
   }
   if (!user) return std::nullopt;
-  std::string directory = libvirt_setting(configuration, "migrate_tls_x509_cert_dir");
-  if (directory.empty()) directory = libvirt_setting(configuration, "default_tls_x509_cert_dir");
-  directory = root + (directory.starts_with('/') ? directory : "/etc/pki/qemu") + "/";
+  const std::string directory = root + migration_tls_directory(configuration);
   return PkiLayout{"QEMU",
                    directory + "ca-cert.pem",
                    root + "/etc/pki/ha-xvm/qemu-ca.pem",
@@ -271,27 +276,12 @@ std::optional<PkiLayout> qemu_layout(const std::string& root) {
                    *user == 0 ? std::nullopt : user};
 }
 
-std::vector<std::string> migration_certificates() try {
-  const std::optional<PkiLayout> qemu = qemu_layout("");
-  if (!qemu) return {};
-  std::vector<std::string> paths{qemu->trusted};
-  for (const KeyPairFiles& pair : qemu->pairs) paths.push_back(pair.certificate);
-  return paths;
-} catch (const std::exception&) {
-  return {};
-}
-
-std::string libvirt_setting(const std::string& path, const std::string& name) {
-  std::istringstream lines(read_pki_file(path));
-  for (std::string line; std::getline(lines, line);) {
-    const std::size_t sign = line.find('=');
-    std::string key;
-    std::istringstream(line.substr(0, sign)) >> key;
-    const std::size_t open = line.find_first_of("\"'", sign);
-    if (key != name || open == std::string::npos) continue;
-    return line.substr(open + 1, line.find(line[open], open + 1) - open - 1);
-  }
-  return {};
+std::string client_subject(const std::string& root, const std::string& node) {
+  const PkiLayout layout = libvirt_layout(root);
+  const std::vector<Certificate> found =
+      read_certificates(read_pki_file(layout.pairs.back().certificate));
+  if (!found.empty() && !found.front().subject.empty()) return found.front().libvirt_subject;
+  return in_order_of_libvirt(first_subject(layout, node));
 }
 
 std::string read_pki_file(const std::string& path) {

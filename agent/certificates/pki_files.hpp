@@ -34,11 +34,12 @@ struct PkiLayout {
 PkiLayout libvirt_layout(const std::string& root);
 // Follows qemu.conf. None on a node without QEMU.
 std::optional<PkiLayout> qemu_layout(const std::string& root);
-// What an encrypted migration needs on both nodes. Empty: no QEMU, or qemu.conf is unreadable.
-std::vector<std::string> migration_certificates();
 
-// The value of a setting in one of libvirt's configuration files; empty if it is not set.
-std::string libvirt_setting(const std::string& path, const std::string& name);
+// Of the client certificate for libvirt, or of the one that `node` will get. As libvirt spells it.
+std::string client_subject(const std::string& root, const std::string& node);
+
+// While this file exists, libvirt's daemon may run with an older tls_allowed_dn_list.
+inline constexpr const char* restart_marker = "/etc/pki/ha-xvm/restart-pending";
 
 // Empty if the file does not exist.
 std::string read_pki_file(const std::string& path);

@@ -69,13 +69,16 @@ TlsSocket::TlsSocket(DaemonAccess access) : access_(std::move(access)) {
   }
 }
 
-std::vector<std::string> TlsSocket::needed_changes() const {
-  if (is_masked()) return {};
-  if (is_active(socket_)) {
-    return is_enabled() ? std::vector<std::string>{} : std::vector{"enable " + socket_};
-  }
-  if (!is_active(service_)) return {"enable " + socket_};
-  return {"enable " + socket_, fmt::format("restart {} (guests keep running)", daemon_)};
+std::vector<std::string> TlsSocket::needed_changes(bool has_new_configuration) const {
+  std::vector<std::string> changes;
+  if (!is_masked() && !(is_active(socket_) && is_enabled())) changes.push_back("enable " + socket_);
+  if (is_active(service_) && (has_new_configuration || !is_open()))
+    changes.push_back(fmt::format("restart {} (guests keep running)", daemon_));
+  return changes;
+}
+
+void TlsSocket::read_configuration() const {
+  if (is_active(service_) && is_open()) restart();
 }
 
 void TlsSocket::open(bool must_reload) const {
@@ -89,7 +92,7 @@ void TlsSocket::open(bool must_reload) const {
 }
 
 void TlsSocket::reload(bool must_reload) const {
-  if (!is_active(service_) || !(is_active(socket_) || is_masked())) return;
+  if (!is_active(service_) || !is_open()) return;
   const CommandRun run =
       access_.run({"virt-admin", "-c", daemon_ + ":///system", "server-update-tls", daemon_});
   if (!run.succeeded() && must_reload) restart();
@@ -98,17 +101,17 @@ void TlsSocket::reload(bool must_reload) const {
 // systemd starts a socket only while its service is stopped. With both jobs queued it does so
 // between the stop and the start, and the daemon comes back even if this process is killed.
 void TlsSocket::restart() const {
-  if (daemon_ == "libvirtd" && is_active(service_)) {
+  if (is_active(service_)) {
     if (const std::string guest = access_.busy_guest(); !guest.empty()) {
-      throw std::runtime_error(fmt::format(
-          "libvirtd must restart, which would cancel the migration or backup of guest {}; "
-          "repeat the command when that has finished",
-          guest));
+      throw std::runtime_error(
+          fmt::format("{} must restart, which would cancel the migration or backup of guest {}; "
+                      "repeat the command when that has finished",
+                      daemon_, guest));
     }
   }
   // An expired certificate makes the daemon fail until it reaches its start limit.
   access_.run({"systemctl", "reset-failed", daemon_ + "*"});
-  if (is_masked() || is_active(socket_)) return systemctl({"restart", service_});
+  if (is_open()) return systemctl({"restart", service_});
   // The daemon may be back before the second job is queued.
   for (int attempt = 0; attempt < 2; ++attempt) {
     if (access_.run({"systemctl", "restart", service_, socket_}).succeeded()) return;

@@ -24,8 +24,14 @@ class TlsSocket {
 
   const std::string& daemon() const { return daemon_; }
 
-  // What open() would change; empty if nothing.
-  std::vector<std::string> needed_changes() const;
+  std::string configuration_path() const { return "/etc/libvirt/" + daemon_ + ".conf"; }
+  bool is_open() const { return is_active(socket_) || is_masked(); }
+
+  // What open() and read_configuration() would change; empty if nothing.
+  std::vector<std::string> needed_changes(bool has_new_configuration = false) const;
+
+  // Restarts a daemon that accepts connections with its old configuration.
+  void read_configuration() const;
 
   // Enables and starts the socket, and makes a running daemon read its certificates.
   // `must_reload`: they have changed, so restart the daemon if it cannot reload them.

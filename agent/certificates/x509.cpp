@@ -92,7 +92,7 @@ std::string export_key(const KeyHandle& key) {
 // `get` fills a buffer and sets its size; empty if it fails.
 template <class Get>
 std::string bytes_from(const Get& get) {
-  std::array<unsigned char, 512> buffer{};
+  std::array<unsigned char, 2048> buffer{};
   std::size_t size = buffer.size();
   if (get(buffer.data(), &size) < 0) return {};
   return {reinterpret_cast<const char*>(buffer.data()), size};
@@ -101,6 +101,13 @@ std::string bytes_from(const Get& get) {
 std::string key_id_in(const CertificateHandle& certificate) {
   return bytes_from([&](unsigned char* into, std::size_t* size) {
     return gnutls_x509_crt_get_key_id(certificate.get(), 0, into, size);
+  });
+}
+
+// libvirt uses this older function of GnuTLS.
+std::string libvirt_subject_in(const CertificateHandle& certificate) {
+  return bytes_from([&](unsigned char* into, std::size_t* size) {
+    return gnutls_x509_crt_get_dn(certificate.get(), reinterpret_cast<char*>(into), size);
   });
 }
 
@@ -183,9 +190,16 @@ std::vector<Certificate> read_certificates(const std::string& pem) {
                    .valid_from = gnutls_x509_crt_get_activation_time(one.get()),
                    .valid_until = gnutls_x509_crt_get_expiration_time(one.get()),
                    .is_ca = gnutls_x509_crt_get_ca_status(one.get(), nullptr) > 0,
-                   .host_names = host_names_in(one)});
+                   .host_names = host_names_in(one),
+                   .libvirt_subject = libvirt_subject_in(one)});
   }
   return all;
+}
+
+std::string in_order_of_libvirt(const std::string& subject) {
+  const CertificateHandle certificate = empty_certificate();
+  require_gnutls(gnutls_x509_crt_set_dn(certificate.get(), subject.c_str(), nullptr));
+  return libvirt_subject_in(certificate);
 }
 
 std::string id_of_key(const std::string& pem) {

@@ -18,10 +18,14 @@ struct Certificate {
   std::time_t valid_until = 0;
   bool is_ca = false;
   std::vector<std::string> host_names{};  // the alternative names that are not addresses
+  std::string libvirt_subject{};          // as libvirt spells it, in the other order
 };
 
 // Empty if the text has none, or a damaged one.
 std::vector<Certificate> read_certificates(const std::string& pem);
+
+// Certificate::libvirt_subject of a certificate that is still to be issued.
+std::string in_order_of_libvirt(const std::string& subject);
 
 // Empty if the text has no private key, or an encrypted one.
 std::string id_of_key(const std::string& pem);

@@ -22,6 +22,7 @@ xvm_room(agent_check
     service_inquiry.cpp
     storage_round.cpp
     symbolic_links.cpp
+    tls_review.cpp
     unnoticed_failures.cpp
   LINKS xvm_agent_certificates xvm_agent_rehearsal xvm_agent_status GnuTLS::GnuTLS)
 
@@ -40,4 +41,5 @@ xvm_test(agent_check_test
     report_text_test.cpp
     second_writers_test.cpp
     symbolic_links_test.cpp
+    tls_review_test.cpp
   LINKS xvm_agent_check)

@@ -1,5 +1,6 @@
 #include "agent/check/cluster_inquiry.hpp"
 
+#include "agent/certificates/tls_examination.hpp"
 #include "agent/check/certificate_expiry.hpp"
 #include "agent/check/cluster_storage.hpp"
 #include "agent/check/failed_arrivals.hpp"
@@ -11,6 +12,7 @@
 #include "agent/check/second_writers.hpp"
 #include "agent/check/service_inquiry.hpp"
 #include "agent/check/storage_round.hpp"
+#include "agent/check/tls_review.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/crm/needed_resources.hpp"
 #include "agent/definitions/storage_inspection.hpp"
@@ -62,6 +64,7 @@ class ClusterInquiry {
             .value_or(PacemakerAnswers{"Pacemaker did not answer in time"});
     const RehearsalScope scope = scope_of_rehearsals(pacemaker.cib);
     ask_services(scope, wish);
+    review_tls();
     ask_nodes(pacemaker.cib);
     report_unasked_nodes();
     for (const InquiredGuest& answer : *guests_) {
@@ -301,6 +304,7 @@ class ClusterInquiry {
         services_[node].second = std::move((*facts).needs);
         trials_[node] = std::move((*facts).trials);
         limits_[node] = std::move((*facts).limits);
+        tls_[node] = std::move((*facts).tls);
       } else if (node != cluster_.asked_on || wish.is_wanted) {
         cluster_.findings.push_back(
             {Severity::unknown, "", node,
@@ -318,6 +322,22 @@ class ClusterInquiry {
     add_all(rehearse_storage(scope, {uris, question_for({}).uri, timeout_}, trials_));
   }
 
+  void review_tls() {
+    if (!tls_.contains(cluster_.asked_on)) {
+      auto own = in_background(certificates::examine_own_tls);
+      tls_[cluster_.asked_on] = answer_by(own, deadline()).value_or(TlsFacts{});
+    }
+    std::vector<std::string> peers;
+    for (const auto& [uri, node] : by_uri_) {
+      const bool connects = node.is_self || uses_tls_files(uri);
+      if (connects && std::ranges::count(peers, node.name) == 0) peers.push_back(node.name);
+    }
+    std::vector<std::string> members;
+    for (const CrmNode& node : is_pacemaker_ ? crm_mon_->status().nodes : std::vector<CrmNode>{})
+      members.push_back(node.name);
+    for (const auto& [node, facts] : tls_) add_all(review_admission(node, facts, peers, members));
+  }
+
   void ask_nodes(const std::string& cib) {
     struct Asked {
       std::string resource;
@@ -331,7 +351,7 @@ class ClusterInquiry {
     GuestSetting setting{is_pacemaker_ ? pacemaker::installed_agent : "", shared_directory()};
     for (const auto& [uri, node] : by_uri_) {
       if (silent_.contains(uri)) continue;
-      const auto inquiry = std::make_shared<NodeInquiry>(node);
+      const auto inquiry = std::make_shared<NodeInquiry>(node, tls_[node.name].migration_fault);
       inquiry->take_answers(services_[node.name].first.needs, services_[node.name].second);
       overviews.emplace_back(node.name, questions.ask(uri, [inquiry, all = guests_] {
         return inquiry->about_itself(*all);
@@ -472,6 +492,7 @@ class ClusterInquiry {
   std::map<std::string, std::pair<NodeQuestion, std::vector<UnmetNeed>>> services_;  // by node
   NodeTrials trials_;
   std::map<std::string, HostLimits> limits_;
+  std::map<std::string, TlsFacts> tls_;
   std::vector<RunningGuest> running_;
   ObservedCluster cluster_;
 };

@@ -6,7 +6,6 @@
 #include "agent/definitions/backing_chain.hpp"
 #include "agent/definitions/boot_veto.hpp"
 #include "agent/definitions/domain_file.hpp"
-#include "agent/definitions/firmware_file.hpp"
 #include "agent/definitions/firmware_keeper.hpp"
 #include "agent/driver/definition_jobs.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
@@ -201,13 +200,6 @@ class GuestInquiry {
       add(boots ? Severity::warning : Severity::error, r_.node_name(node),
           boots ? lack.warning : lack.refusal);
       a_.findings.back().is_only_of_failover = true;
-    }
-    if (std::ranges::any_of(firmware_files(a_.definition), &FirmwareFile::is_tpm) &&
-        r_.config.copy_firmware == CopyFirmware::encrypted && !r_.config.migration.tls &&
-        r_.config.failover != FailoverType::normal) {
-      add(Severity::warning, "",
-          "a live migration sends its TPM state unencrypted, with its memory: set "
-          "migrate_tls=true, or accept that with copy_firmware_state=always");
     }
   }
 

@@ -1,8 +1,9 @@
 #include "agent/check/node_inquiry.hpp"
 
-#include "agent/certificates/pki_files.hpp"
 #include "agent/check/certificate_expiry.hpp"
+#include "agent/check/tls_review.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/hypervisor/migration_stream.hpp"
 #include "agent/process/command_run.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "model/methods/migration_judgement.hpp"
@@ -77,8 +78,10 @@ bool lacks_our_service(NodeProbe& probe) {
 
 }  // namespace
 
-NodeInquiry::NodeInquiry(NodeAccess node)
-    : node_(std::move(node)), hypervisor_(make_hypervisor(node_.uri, !node_.is_self)) {
+NodeInquiry::NodeInquiry(NodeAccess node, std::string migration_fault)
+    : node_(std::move(node)),
+      migration_fault_(std::move(migration_fault)),
+      hypervisor_(make_hypervisor(node_.uri, !node_.is_self)) {
   if (is_toolstack(node_.uri)) return;
   lease_ = LibvirtConnection({node_.uri}).open().lease;
   if (lease_) probe_.emplace(lease_.get(), node_.is_self ? "" : host_of_uri(node_.uri));
@@ -172,19 +175,15 @@ void NodeInquiry::review_live_needs(const InquiredGuest& guest) {
   }
 }
 
-void NodeInquiry::review_encryption(const InquiredGuest& guest) {
-  if (!guest.config.migration.tls || !is_qemu(node_.uri)) return;
-  static const std::vector<std::string> paths = certificates::migration_certificates();
-  // With migrate_tls_x509_verify=0, QEMU needs no client certificate.
-  const auto missing = std::ranges::find_if(paths, [this](const std::string& path) {
-    return !path.ends_with("/client-cert.pem") && probe_->has(path) == There::no;
-  });
-  if (missing == paths.end()) return;
-  add(guest, Severity::warning,
-      fmt::format("no live migration: {} has no {}, which migrate_tls needs", node_.name, *missing),
-      "xvm certificates");
-  found_.back().bars_migration = true;
-  if (node_.name == guest.guest.home) found_.back().node.clear();  // whatever the target
+void NodeInquiry::review_certificates_of_qemu(const InquiredGuest& guest) {
+  const std::string missing = missing_migration_certificate(
+      [this](const std::string& path) { return probe_->has(path) == There::no; });
+  std::string lack =
+      migration_fault_.empty() ? "" : fmt::format("on {}, {}", node_.name, migration_fault_);
+  if (!missing.empty()) lack = fmt::format("{} has no {}", node_.name, missing);
+  unsigned long version = 0;
+  if (guest.config.migration.post_copy) (void)virConnectGetVersion(lease_.get(), &version);
+  std::ranges::move(review_encryption(guest, node_, lack, version), std::back_inserter(found_));
 }
 
 void NodeInquiry::review_agent(const InquiredGuest& guest, const GuestSetting& setting) {
@@ -306,7 +305,7 @@ std::vector<CheckFinding> NodeInquiry::about(const InquiredGuest& guest,
   if (probe_) {
     review_needs(guest, setting);
     review_live_needs(guest);
-    review_encryption(guest);
+    review_certificates_of_qemu(guest);
     review_agent(guest, setting);
     review_sharing(guest, setting);
     review_domains(guest);

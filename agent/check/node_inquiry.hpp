@@ -29,7 +29,7 @@ struct GuestSetting {
 
 class NodeInquiry {
  public:
-  explicit NodeInquiry(NodeAccess node);
+  NodeInquiry(NodeAccess node, std::string migration_fault);  // see TlsFacts
 
   void take_answers(const std::vector<HostNeed>& needs, const std::vector<UnmetNeed>& answers);
   NodeOverview about_itself(const std::vector<InquiredGuest>& guests);
@@ -39,13 +39,14 @@ class NodeInquiry {
   void add(const InquiredGuest& guest, Severity severity, std::string text, std::string cure = {});
   void review_needs(const InquiredGuest& guest, const GuestSetting& setting);
   void review_live_needs(const InquiredGuest& guest);
-  void review_encryption(const InquiredGuest& guest);
+  void review_certificates_of_qemu(const InquiredGuest& guest);
   void review_agent(const InquiredGuest& guest, const GuestSetting& setting);
   void review_sharing(const InquiredGuest& guest, const GuestSetting& setting);
   void review_domains(const InquiredGuest& guest);
   void review_storage_health(const InquiredGuest& guest);
 
   NodeAccess node_;
+  std::string migration_fault_;
   std::shared_ptr<Hypervisor> hypervisor_;
   ConnectionLease lease_;
   std::optional<NodeProbe> probe_;  // none: Xen's toolstack

@@ -31,7 +31,7 @@ void put_migration(std::string& out, const MigrationSettings& m) {
   put(out, "MIGRATE_COMPRESS", yes_or_no(m.compress));
   put(out, "MIGRATE_POST_COPY", yes_or_no(m.post_copy));
   put(out, "MIGRATE_RESUME_FIRST", yes_or_no(m.resume_first));
-  put(out, "MIGRATE_TLS", yes_or_no(m.tls));
+  if (m.tls) put(out, "MIGRATE_TLS", yes_or_no(*m.tls));
   put(out, "MIGRATE_STALL", std::to_string(m.stall_s));
   put(out, "MIGRATE_SLOTS", std::to_string(m.slots));
 }
@@ -81,6 +81,8 @@ std::string to_file_text(const Config& c) {
   // Nodes that are not upgraded read this text too, and refuse a key that they do not know.
   if (c.copy_firmware != Config{}.copy_firmware)
     put(out, "COPY_FIRMWARE_STATE", to_text(c.copy_firmware));
+  if (c.plugin_failures != Config{}.plugin_failures)
+    put(out, "PLUGIN_FAILURES", std::to_string(c.plugin_failures));
   put_migration(out, c.migration);
   return out;
 }
@@ -88,6 +90,7 @@ std::string to_file_text(const Config& c) {
 namespace {
 
 constexpr std::array yes_no{"yes"sv, "no"sv};
+constexpr std::array auto_yes_no{"auto"sv, "yes"sv, "no"sv};
 constexpr auto resource_name =
     "a letter or '_' followed by letters, digits, '_', '-' or '.'; at most 200 characters"sv;
 
@@ -104,6 +107,12 @@ std::string take_yes_no(std::string_view value, bool& out) {
   if (!truth) return fmt::format("invalid value {}", in_quotes(value));
   out = *truth;
   return "";
+}
+
+std::string take_tls(std::string_view value, Config& config) {
+  config.migration.tls = truth_of(value);
+  if (config.migration.tls || in_lower_case(value) == "auto") return "";
+  return fmt::format("invalid value {}", in_quotes(value));
 }
 
 // "migrate -live" is xm's spelling; virsh has two dashes, and the OCF agent needs a single word.
@@ -263,6 +272,13 @@ constexpr std::array keys{
         .meaning = "The timeout of PLUGIN_PROBE. A check that exceeds it is killed and counts as "
                    "exit status 50. Keep it more than 5 seconds below Probe_timeout, and run "
                    "xvm_register update after changing it."},
+    Key{.name = "PLUGIN_FAILURES",
+        .allowed = "1 to 100",
+        .take = [](std::string_view v,
+                   Config& c) { return check_number(v, 1, 100, c.plugin_failures); },
+        .default_value = "1",
+        .meaning = "How many times in a row PLUGIN_PROBE must fail before the cluster is told. "
+                   "Until then the guest only counts as degraded."},
     Key{.name = "ALLOW_201",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.allow_201); },
@@ -346,12 +362,13 @@ constexpr std::array keys{
                    "set, up to 5 s of downtime is allowed. A migration that does not "
                    "converge fails. QEMU only."},
     Key{.name = "MIGRATE_PARALLEL",
-        .allowed = "0 to 16 (connections; 0 means one)",
+        .allowed = "0 to 16 (connections; 0 means automatic)",
         .take = [](std::string_view v,
                    Config& c) { return check_number(v, 0, 16, c.migration.parallel); },
         .default_value = "0",
-        .meaning = "The number of parallel connections per migration, if both nodes support them. "
-                   "QEMU only."},
+        .meaning = "The number of parallel connections per migration. Automatic means one in "
+                   "clear, and with TLS 2, or 8 from 2 GiB of memory on. TLS uses at least 2 and "
+                   "QEMU before 9.0 at most 2, because other numbers can crash it. QEMU only."},
     Key{.name = "MIGRATE_COMPRESS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.compress); },
@@ -378,12 +395,14 @@ constexpr std::array keys{
                    "left the source. If not, it stays paused until the new owner is recorded, "
                    "which adds downtime."},
     Key{.name = "MIGRATE_TLS",
-        .allowed = "yes, no",
-        .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.tls); },
-        .words = yes_no,
-        .default_value = "no",
-        .meaning = "Whether to encrypt migration traffic with TLS. Requires certificates on every "
-                   "node. QEMU only."},
+        .allowed = "auto, yes, no",
+        .take = take_tls,
+        .words = auto_yes_no,
+        .default_value = "auto",
+        .meaning = "Whether to encrypt the guest's memory with TLS when it migrates. With auto, it "
+                   "is encrypted whenever both nodes have usable certificates for QEMU, which xvm "
+                   "certificates installs. If it is switched on, a migration fails without them. "
+                   "QEMU only."},
     Key{.name = "MIGRATE_STALL",
         .allowed = "0 to 86400 (seconds; 0 disables it)",
         .take = [](std::string_view v,

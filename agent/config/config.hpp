@@ -11,6 +11,7 @@
 #include "model/vocabulary/method.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -63,8 +64,8 @@ struct MigrationSettings {
   std::uint32_t bandwidth_mib_s = 0;  // 0..1048576; 0: not limited
   std::uint32_t downtime_ms = 0;      // 0..600000: longest pause at the end; 0: hypervisor's own
   bool auto_converge = true;          // slow a guest down that dirties memory too fast; QEMU only
-  std::uint32_t parallel = 0;         // 0..16 connections; 0: one; QEMU only
-  bool tls = false;                   // encrypt the memory stream; QEMU only
+  std::uint32_t parallel = 0;         // 0..16 connections; 0: as needed; QEMU only
+  std::optional<bool> tls{};          // encrypt the memory; none: if both nodes can; QEMU only
   std::uint32_t stall_s = 30;         // 0..86400: aborted after no progress for so long; 0: never
   std::uint32_t slots = 2;            // 1..64 guests that leave this node at the same time
   bool compress = false;              // QEMU only
@@ -110,6 +111,7 @@ struct Config {
   std::uint32_t probe_grace_s = 120;    // 0..86400; plugin failures right after a boot
   std::uint32_t unknown_grace_s = 300;  // 1..86400 (R2)
   std::uint32_t plugin_timeout_s = 20;  // 1..3600; GDS kills a probe after 30 s by default
+  std::uint32_t plugin_failures = 1;    // 1..100 in a row, before the cluster is told
   bool allow_201 = false;               // a plugin may ask for an immediate failover
   bool wait_for_events = false;         // a probe of a healthy guest ends when something happens
   bool wait_for_plugin = false;         // a start is over when the plugin says 0

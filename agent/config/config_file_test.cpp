@@ -83,6 +83,8 @@ TEST(ConfigFile, HasTheDefaultsThatTheManualNames) {
   EXPECT_EQ(c.unknown_grace_s, 300u);
   EXPECT_EQ(c.on_migrate_fail, OnMigrateFail::shutdown);
   EXPECT_EQ(c.on_poweroff, OnPoweroff::restart);
+  EXPECT_EQ(c.plugin_failures, 1u);
+  EXPECT_EQ(c.migration.tls, std::nullopt);
   EXPECT_FALSE(c.allow_201);
   EXPECT_FALSE(c.strict_peers);
 }
@@ -106,7 +108,7 @@ TEST(ConfigFile, TakesExportAndSpacesAroundTheEqualsSign) {
 
 TEST(ConfigFile, TakesEveryUsualSpellingOfYesAndNo) {
   for (const std::string yes : {"yes", "Yes", "TRUE", "on", "1"}) {
-    EXPECT_TRUE(config_of(minimal + "MIGRATE_TLS=" += yes).migration.tls) << yes;
+    EXPECT_EQ(config_of(minimal + "MIGRATE_TLS=" += yes).migration.tls, true) << yes;
   }
   for (const std::string no : {"no", "No", "false", "OFF", "0"}) {
     EXPECT_FALSE(config_of(minimal + "MIGRATE_AUTO_CONVERGE=" += no).migration.auto_converge) << no;
@@ -234,7 +236,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"PLUGIN_TIMEOUT=3601", "out of range; allowed: 1 to 3600"},
         Refusal{"MIGRATE_PARALLEL=17", "out of range; allowed: 0 to 16"},
         Refusal{"MIGRATE_SLOTS=0", "out of range; allowed: 1 to 64"},
-        Refusal{"MIGRATE_TLS=always", "invalid value 'always'; allowed: yes, no"},
+        Refusal{"MIGRATE_TLS=always", "invalid value 'always'; allowed: auto, yes, no"},
         Refusal{"STRICT_PEERS=2", "invalid value '2'; allowed: yes, no"}));
 
 TEST(ConfigFile, TakesTheLineEndsOfAnySystem) {

@@ -211,8 +211,8 @@ std::function<Answer(Subject)> admission_for(InspectionInput input) {
   };
 }
 
-std::function<Answer()> plugin_for(const Prepared& p, const std::shared_ptr<Log>& log,
-                                   const CallTime& time) {
+std::function<Answer()> plugin_for(const Prepared& p, const Setting& setting,
+                                   const std::shared_ptr<Log>& log, const CallTime& time) {
   PluginOrder order;
   order.command_line = p.resource->config.plugin_probe;
   order.timeout_ms = p.resource->config.plugin_timeout_s * 1000u;
@@ -221,12 +221,18 @@ std::function<Answer()> plugin_for(const Prepared& p, const std::shared_ptr<Log>
                                           .resource = p.resource->name,
                                           .group = p.resource->group,
                                           .node = p.resource->node_name(p.resource->self)});
-  return [order, log, time, state = p.state]() mutable -> Answer {
+  return [order, setting, log, time, state = p.state]() mutable -> Answer {
     order.timeout_ms = std::min(order.timeout_ms, longest_plugin_ms(order, time));
     PluginRun run = run_plugin(order);
     for (const std::string& line : run.output_lines) log->info("plugin: " + line);
-    const PluginReturned& end = run.returned;
-    state->remember_plugin(end.end == PluginEnd::exited && end.status == 0);
+    const PluginNote note = note_plugin(setting, run.returned);
+    if (note.failures > setting.plugin_failures) {
+      log->warning(
+          fmt::format("the health check has failed; that is {} of {} failures in a row "
+                      "that restart the guest",
+                      note.failures, setting.plugin_retries + 1));
+    }
+    state->remember_plugin(note);
     return {run.returned, std::move(run.note)};
   };
 }

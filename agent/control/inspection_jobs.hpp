@@ -68,7 +68,7 @@ std::function<Answer(Subject)> admission_for(InspectionInput input);
 
 // A plugin is killed in time for the probe to say so, should PLUGIN_TIMEOUT be longer than what is
 // left by then: nobody else would end it.
-std::function<Answer()> plugin_for(const Prepared& prepared, const std::shared_ptr<Log>& log,
-                                   const CallTime& time);
+std::function<Answer()> plugin_for(const Prepared& prepared, const Setting& setting,
+                                   const std::shared_ptr<Log>& log, const CallTime& time);
 
 }  // namespace xvm::agent

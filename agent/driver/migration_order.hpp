@@ -11,7 +11,7 @@ namespace xvm::agent {
 inline MigrationOrder migration_order(const Config& config, const std::string& target, bool live) {
   MigrationOrder order{.live = live,
                        .auto_converge = config.migration.auto_converge,
-                       .tls = config.migration.tls,
+                       .tls = {config.migration.tls, target},
                        .parallel = config.migration.parallel,
                        .bandwidth_mib_s = config.migration.bandwidth_mib_s,
                        .downtime_ms = config.migration.downtime_ms,

@@ -159,10 +159,12 @@ std::string NodeState::stamp_unknown(bool unknown) const {
   });
 }
 
-std::string NodeState::remember_plugin(bool ok) const {
+std::string NodeState::remember_plugin(const PluginNote& note) const {
   return change([&](records::LocalState& s) {
-    if (s.last_plugin_ok == ok) return false;
+    const std::optional<bool> ok = note.is_ok ? note.is_ok : s.last_plugin_ok;
+    if (s.last_plugin_ok == ok && s.plugin_failures == note.failures) return false;
     s.last_plugin_ok = ok;
+    s.plugin_failures = note.failures;
     return true;
   });
 }

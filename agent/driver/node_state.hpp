@@ -11,6 +11,7 @@
 
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/store/local_folder.hpp"
+#include "model/methods/health.hpp"
 
 #include <functional>
 #include <optional>
@@ -42,7 +43,7 @@ class NodeState {
   std::string remember_started(const std::optional<Emulator>& emulator) const;
   std::string remember_emulator(const Emulator& emulator) const;
   std::string stamp_unknown(bool unknown) const;  // the first time only; false forgets the stamp
-  std::string remember_plugin(bool ok) const;
+  std::string remember_plugin(const PluginNote& note) const;
   std::string add_debt(const records::OwedDebt& owed) const;
   std::string forget_debts(const std::vector<std::string>& but_those_of = {}) const;  // node names
   std::string begin_call(const std::string& call, const std::string& node) const;

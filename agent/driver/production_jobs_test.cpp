@@ -507,10 +507,11 @@ TEST_F(JobsTest, MigratesFromTheSourceByTheUrisOfTheTarget) {
 TEST_F(JobsTest, MigratesWithTheOptionsOfTheConfiguration) {
   resource->config.migration = {
       .downtime_ms = 300, .auto_converge = true, .parallel = 4, .tls = true};
-  EXPECT_CALL(*here, migrate(_, testing::AllOf(Field(&MigrationOrder::downtime_ms, 300U),
-                                               Field(&MigrationOrder::auto_converge, true),
-                                               Field(&MigrationOrder::parallel, 4U),
-                                               Field(&MigrationOrder::tls, true))))
+  EXPECT_CALL(*here,
+              migrate(_, testing::AllOf(Field(&MigrationOrder::downtime_ms, 300U),
+                                        Field(&MigrationOrder::auto_converge, true),
+                                        Field(&MigrationOrder::parallel, 4U),
+                                        Field(&MigrationOrder::tls, MigrationTls{true, "n2"}))))
       .WillOnce(Return(done));
   EXPECT_EQ(event_of(StartMigration{n1, n2, true}), Event(Migrated{CallOutcome::ok}));
   expect_that_the_watcher_goes();

@@ -12,6 +12,7 @@ xvm_room(agent_hypervisor
     host_needs.cpp
     host_ties.cpp
     job_wait.cpp
+    libvirt_conf.cpp
     libvirt_connection.cpp
     libvirt_hypervisor.cpp
     libvirt_migrate.cpp
@@ -27,6 +28,7 @@ xvm_room(agent_hypervisor
     tcp_endpoints.cpp
     watch.cpp
     migration_slots.cpp
+    migration_stream.cpp
     watched_migration.cpp
     xl_config.cpp
   LINKS xvm_model xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
@@ -47,6 +49,7 @@ xvm_test(agent_hypervisor_test
     libvirt_off_reason_test.cpp
     libvirt_sharing_test.cpp
     libvirt_snapshots_test.cpp
+    libvirt_conf_test.cpp
     libvirt_connection_test.cpp
     node_lacks_test.cpp
     node_probe_test.cpp
@@ -58,6 +61,7 @@ xvm_test(agent_hypervisor_test
     silent_daemon_test.cpp
     watch_test.cpp
     migration_slots_test.cpp
+    migration_stream_test.cpp
     watched_migration_test.cpp
     xl_config_test.cpp
   LINKS xvm_agent_hypervisor xvm_fakes xvm_mock_hypervisor)

@@ -57,6 +57,12 @@ enum class ManagedSave : std::uint8_t { refuse, resume };
 
 enum class PostCopy : std::uint8_t { no, begin, resume };  // resume: one whose connection broke
 
+struct MigrationTls {
+  std::optional<bool> is_used = false;  // none: if both nodes can
+  std::string target_name{};            // in the cluster, and so in its certificate
+  friend bool operator==(const MigrationTls&, const MigrationTls&) = default;
+};
+
 // One peer-to-peer migration: PERSIST_DEST | UNDEFINE_SOURCE, and PAUSED unless it is a post-copy
 // (docs/developers/migration.md). Options of value 0 are left to the hypervisor.
 struct MigrationOrder {
@@ -65,7 +71,7 @@ struct MigrationOrder {
       migrate_uri{};  // for the memory stream, e.g. tcp://10.0.0.2; empty: the target decides
   bool live = true;
   bool auto_converge = false;         // QEMU only, like all that follow
-  bool tls = false;                   // encrypts the memory stream
+  MigrationTls tls{};                 // of the memory stream
   std::uint32_t parallel = 0;         // connections
   std::uint32_t bandwidth_mib_s = 0;  // limit
   std::uint32_t downtime_ms = 0;      // longest pause that the hypervisor may choose

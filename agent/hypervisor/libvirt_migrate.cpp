@@ -1,12 +1,16 @@
 // The migration itself, and its post-copy.
 // Implements part of libvirt_hypervisor.hpp.
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
+#include "agent/hypervisor/migration_stream.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <cerrno>
 #include <chrono>
+#include <filesystem>
 #include <thread>
 #include <utility>
 
@@ -162,16 +166,16 @@ class Parameters {
 // R7: the commit is ours, so the copy must wait for it, paused.
 // No ABORT_ON_ERROR: libvirt would refuse a guest that its disk has paused. QEMU takes the failed
 // request along, and repeats it when the guest is resumed.
-unsigned flags_of(const MigrationOrder& order, bool is_xen) {
+unsigned flags_of(const MigrationOrder& order, const MigrationStream& stream, bool is_xen) {
   unsigned flags = VIR_MIGRATE_PEER2PEER | VIR_MIGRATE_PERSIST_DEST | VIR_MIGRATE_UNDEFINE_SOURCE;
   flags |= order.post_copy == PostCopy::no ? VIR_MIGRATE_PAUSED : VIR_MIGRATE_POSTCOPY;
   if (order.post_copy == PostCopy::resume) flags |= VIR_MIGRATE_POSTCOPY_RESUME;
   if (order.live) flags |= VIR_MIGRATE_LIVE;
   if (is_xen) return flags;  // libxl refuses flags that it does not know
   if (order.auto_converge) flags |= VIR_MIGRATE_AUTO_CONVERGE;
-  if (order.tls) flags |= VIR_MIGRATE_TLS;
-  if (order.compress) flags |= VIR_MIGRATE_COMPRESSED;
-  if (order.parallel != 0) flags |= VIR_MIGRATE_PARALLEL;
+  if (stream.is_encrypted) flags |= VIR_MIGRATE_TLS;
+  if (stream.is_compressed) flags |= VIR_MIGRATE_COMPRESSED;
+  if (stream.parallel != 0) flags |= VIR_MIGRATE_PARALLEL;
   return flags;
 }
 
@@ -229,42 +233,56 @@ int pause_of(virDomainPtr domain) {
   return state == VIR_DOMAIN_PAUSED ? reason : -1;
 }
 
-int move_domain(virDomainPtr domain, MigrationOrder order, bool is_xen) {
+int move_domain(virDomainPtr domain, MigrationOrder order, const MigrationStream& stream,
+                bool is_xen) {
   if (is_xen && is_xen_pv(domain)) order.live = false;
   Parameters parameters;
   parameters.text(VIR_MIGRATE_PARAM_URI, order.migrate_uri);
+  if (stream.is_encrypted)
+    parameters.text(VIR_MIGRATE_PARAM_TLS_DESTINATION, stream.certified_name);
   if (order.post_copy != PostCopy::no) {
     // A copy that ended before the switch would be set going by libvirt (R7): until then it crawls.
     parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH, 1);
     parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH_POSTCOPY, order.bandwidth_mib_s);
   } else if (!is_xen) {
-    if (order.compress)
-      parameters.text(VIR_MIGRATE_PARAM_COMPRESSION, order.parallel == 0 ? "xbzrle" : "zstd");
+    if (stream.is_compressed)
+      parameters.text(VIR_MIGRATE_PARAM_COMPRESSION, stream.parallel == 0 ? "xbzrle" : "zstd");
     parameters.large(VIR_MIGRATE_PARAM_BANDWIDTH, order.bandwidth_mib_s);
-    parameters.small(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, order.parallel);
+    parameters.small(VIR_MIGRATE_PARAM_PARALLEL_CONNECTIONS, stream.parallel);
   }
   return virDomainMigrateToURI3(domain, order.target_uri.c_str(), parameters.list(),
-                                parameters.count(), flags_of(order, is_xen));
+                                parameters.count(), flags_of(order, stream, is_xen));
 }
 
-// Either libvirt, or either QEMU, does not know what it was asked for. No memory has moved then.
-bool is_unknown_option() {
-  const int code = virGetLastErrorCode();
-  return code == VIR_ERR_INVALID_ARG || code == VIR_ERR_ARGUMENT_UNSUPPORTED ||
-         code == VIR_ERR_OPERATION_UNSUPPORTED;
-}
-
-// What only makes a copy faster is left out where a side does not know it.
-int move_as_both_can(virDomainPtr domain, MigrationOrder order, bool is_xen,
-                     std::vector<std::string>& remarks) {
-  while (move_domain(domain, order, is_xen) < 0) {
-    if (is_xen || !is_unknown_option() || (!order.compress && order.parallel == 0)) return -1;
-    remarks.push_back(fmt::format("without {}: {}",
-                                  order.compress ? "compression" : "parallel connections",
-                                  take_error().text()));
-    if (!std::exchange(order.compress, false)) order.parallel = 0;
+// Why one of the nodes cannot encrypt. A node that does not tell may be able to. The target is
+// asked beforehand because a migration that it refuses has already started an emulator there.
+std::string lack_of_certificates(LibvirtConnection& source, const MigrationOrder& order) {
+  LibvirtConnection target({order.target_uri, {.interval_s = 5, .count = 3}});
+  for (LibvirtConnection* node : {&source, &target}) {
+    const LibvirtConnection::Opened opened = node->open();
+    if (!opened.lease) continue;
+    const std::string missing = missing_migration_certificate([&](const std::string& path) {
+      return file_there(opened.lease.get(), path, node->address().is_local()) == There::no;
+    });
+    if (missing.empty()) continue;
+    return fmt::format("{} has no {}; run xvm certificates",
+                       node == &source ? "the source" : order.tls.target_name, missing);
   }
-  return 0;
+  return {};
+}
+
+// libvirt tells the version that is installed, but a guest keeps the program that started it.
+std::uint64_t version_of_emulator(virDomainPtr domain, const DomainKey& key,
+                                  const LibvirtAddress& node) {
+  if (const auto emulator = find_emulator(key, qemu_pid_folder(node.uri))) {
+    std::error_code unknown;
+    const std::string program =
+        std::filesystem::read_symlink(fmt::format("/proc/{}/exe", emulator->pid), unknown);
+    if (program.ends_with(" (deleted)")) return 0;
+  }
+  unsigned long version = 0;
+  if (virConnectGetVersion(virDomainGetConnect(domain), &version) < 0) take_error();
+  return version;
 }
 
 enum class Work : std::uint8_t { idle, busy, unsupported, unanswered };
@@ -306,17 +324,35 @@ Work ask_control(virDomainPtr domain, LibvirtError& error) {
 }  // namespace
 
 Called LibvirtHypervisor::migrate(const DomainKey& key, const MigrationOrder& order) {
-  const bool is_xen = connection_->address().is_xen();
-  std::vector<std::string> remarks;
+  const LibvirtAddress& address = connection_->address();
+  const bool is_xen = address.is_xen();
+  MigrationStream stream;
+  if (!is_xen) {
+    StreamFacts facts;
+    if (!order.tls.is_used.has_value()) facts.lack = lack_of_certificates(*connection_, order);
+    const Located located = locate(key);
+    if (!located.domain) return before_call(located);
+    facts.qemu_version = version_of_emulator(located.domain.get(), key, address);
+    facts.memory_mib = virDomainGetMaxMemory(located.domain.get()) / 1024;
+    stream = choose_stream(order, facts);
+  }
+  if (!stream.refusal.empty())
+    return {CallOutcome::refused, stream.refusal + "; set migrate_tls=auto to allow it in clear"};
   Called called = make(Change::migrate, key, [&](virDomainPtr domain) {
     const bool limits_downtime = order.downtime_ms != 0 && !is_xen;
     if (limits_downtime && virDomainMigrateSetMaxDowntime(domain, order.downtime_ms, 0) < 0) {
-      remarks.push_back("cannot set the maximum downtime: " + take_error().text());
+      stream.remarks.push_back("cannot set the maximum downtime: " + take_error().text());
     }
-    return move_as_both_can(domain, order, is_xen, remarks);
+    while (move_domain(domain, order, stream, is_xen) < 0) {
+      if (is_xen || connection_->is_withdrawn() ||
+          !adapt_stream(stream, order, virGetLastErrorCode(), virGetLastErrorMessage())) {
+        return -1;
+      }
+    }
+    return 0;
   });
-  for (const std::string& remark : remarks)
-    called.detail += called.detail.empty() ? remark : "; " + remark;
+  if (called.outcome == CallOutcome::ok)
+    called.detail = fmt::format("{}", fmt::join(stream.remarks, "; "));
   return called;
 }
 

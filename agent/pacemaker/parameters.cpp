@@ -58,7 +58,7 @@ constexpr std::array table{
               "Allow post-copy migration"},
     Parameter{"migrate_resume_first", "MIGRATE_RESUME_FIRST", yes_no, "true", false, tuning,
               "Resume before recording the new owner"},
-    Parameter{"migrate_tls", "MIGRATE_TLS", yes_no, "false", false, tuning,
+    Parameter{"migrate_tls", "MIGRATE_TLS", text, "auto", false, tuning,
               "Encrypt migration traffic"},
     Parameter{"migrate_stall", "MIGRATE_STALL", whole_number, "30", false, tuning,
               "Timeout for a stalled migration"},
@@ -74,7 +74,11 @@ constexpr std::array table{
               "Action when the guest powers itself off"},
     Parameter{"plugin_probe", "PLUGIN_PROBE", text, "", false, tuning, "Health check command",
               "A health check that every monitor of a running guest executes, without a shell. "
-              "Exit status 0 means healthy; any other status restarts the guest."},
+              "Exit status 0 means healthy; any other status is a failure."},
+    Parameter{"plugin_failures", "PLUGIN_FAILURES", whole_number, "3", false, tuning,
+              "Failed health checks before a restart",
+              "How many times in a row plugin_probe must fail before the guest is restarted. Until "
+              "then it only counts as degraded."},
     Parameter{
         "plugin_timeout", "PLUGIN_TIMEOUT", whole_number, "20", false, tuning,
         "Health check timeout",
@@ -132,6 +136,7 @@ const Key& key_of(const Parameter& p) {
 // What the file calls "migrate -live" may be written with one dash here: words without blanks need
 // no quotes in pcs and crmsh.
 std::string_view allowed_of(const Parameter& p) {
+  if (p.name == "migrate_tls") return "auto, true, false";
   return p.name == "failover" ? "normal, migrate, migrate-live" : key_of(p).allowed;
 }
 
@@ -212,6 +217,7 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
   s.config.failover = settings::default_failover;
   s.config.on_migrate_fail = settings::default_on_migrate_fail;
   s.config.wait_for_events = settings::default_wait_for_events;
+  s.config.plugin_failures = settings::default_plugin_failures;
   for (const Parameter& p : table) {
     const auto given = values.find(std::string(p.name));
     if (given == values.end() || given->second.empty()) {
@@ -233,6 +239,8 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
       taken.errors.back().substitute = "true";
     }
   }
+  // The configuration that a node keeps then has no key that an older release would refuse.
+  if (s.config.plugin_probe.empty()) s.config.plugin_failures = Config{}.plugin_failures;
   const auto admin = values.find("admin");
   if (admin == values.end() || admin->second.empty()) {
     s.config.admin = admin_in_cluster(s.state_folder);

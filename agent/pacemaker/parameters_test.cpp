@@ -54,7 +54,8 @@ TEST(Parameters, DefaultsOfTheMetaDataAreThoseThatCount) {
 
 TEST(Parameters, TakeWhatTheClustersToolsWriteForYesAndNo) {
   for (const char* yes : {"true", "True", "1", "yes", "on"}) {
-    EXPECT_TRUE(take_parameters(with({{"migrate_tls", yes}})).settings.config.migration.tls) << yes;
+    EXPECT_EQ(take_parameters(with({{"migrate_tls", yes}})).settings.config.migration.tls, true)
+        << yes;
   }
   EXPECT_FALSE(take_parameters(with({{"strict_peers", "0"}})).settings.config.strict_peers);
   EXPECT_THAT(lines_of(take_parameters(with({{"utilization", "maybe"}}))),
@@ -64,7 +65,14 @@ TEST(Parameters, TakeWhatTheClustersToolsWriteForYesAndNo) {
 TEST(Parameters, MistypedEncryptionEncrypts) {
   const Taken taken = take_parameters(with({{"migrate_tls", "ture"}}));
   EXPECT_THAT(lines_of(taken), ElementsAre(HasSubstr("migrate_tls: invalid value 'ture'")));
-  EXPECT_TRUE(taken.settings.config.migration.tls);
+  EXPECT_EQ(taken.settings.config.migration.tls, true);
+}
+
+TEST(Parameters, AHealthCheckMustFailThreeTimesUnlessToldOtherwise) {
+  Values values = with({{"plugin_probe", "/bin/true"}});
+  EXPECT_EQ(take_parameters(values).settings.config.plugin_failures, 3U);
+  values["plugin_failures"] = "1";
+  EXPECT_EQ(take_parameters(values).settings.config.plugin_failures, 1U);
 }
 
 TEST(Parameters, FailoverNeedsNoBlank) {

@@ -45,7 +45,7 @@ constexpr std::array migrate_options{
     MigrateOption{"--auto-converge", Meaning::ours_too},
     MigrateOption{"--tunnelled", Meaning::refused, false,
                   "sent the memory through libvirt's own connection; here it uses a separate one "
-                  "(TCP ports 49152 to 49215), encrypted with migrate_tls=true"},
+                  "(TCP ports 49152 to 49215), encrypted once xvm certificates has run"},
     MigrateOption{"--unsafe", Meaning::refused, false,
                   "migrated a guest whose disks are cached by the host; here such a migration is "
                   "refused, and the guest would be restarted instead (cache='none' helps)"},

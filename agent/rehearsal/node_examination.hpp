@@ -4,6 +4,7 @@
 
 #include "agent/hypervisor/node_probe.hpp"
 #include "agent/rehearsal/host_limits.hpp"
+#include "agent/rehearsal/tls_facts.hpp"
 #include "agent/rehearsal/trial.hpp"
 
 #include <optional>
@@ -38,6 +39,7 @@ struct NodeFacts {
   std::vector<UnmetNeed> needs{};  // one for each that was asked
   std::vector<Trial> trials{};
   HostLimits limits{};
+  TlsFacts tls{};  // not by examine_node()
 };
 
 // Whether another node could not ask for it through libvirt, or not as well.
@@ -94,5 +96,5 @@ template <>
 struct xvm::json::Shape<xvm::agent::NodeFacts> {
   using T = agent::NodeFacts;
   static constexpr std::tuple fields{Field{"needs"sv, &T::needs}, Field{"trials"sv, &T::trials},
-                                     Field{"limits"sv, &T::limits}};
+                                     Field{"limits"sv, &T::limits}, LaterField{"tls"sv, &T::tls}};
 };

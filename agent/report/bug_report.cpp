@@ -1,6 +1,7 @@
 #include "agent/report/bug_report.hpp"
 
 #include "agent/config/config_file.hpp"
+#include "agent/control/cluster.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
@@ -50,7 +51,6 @@ std::string raw_part(const std::string& name) {
            read_text_file("/etc/os-release").text + output_of("/usr/sbin/corosync", {"-v"}) +
            output_of("/usr/bin/virsh", {"version", "--daemon"});
   }
-  if (name == "corosync.conf") return read_text_file("/etc/corosync/corosync.conf").text;
   if (name == "status.txt") return output_of(xvm, {"status"});
   if (name == "ha-xvm.log")
     return journal_of({"_SYSTEMD_UNIT=ha-xvm.service", "+", "SYSLOG_IDENTIFIER=ha-xvm"});
@@ -66,6 +66,28 @@ std::string raw_part(const std::string& name) {
         {"-c",
          "cd /var/log/libvirt/qemu && grep -aH '^20' -- *.log | sort -t: -k2 | tail -n 1000"});
   return "this version of ha-xvm has no such part";
+}
+
+struct RedactedNode {
+  Redaction redaction{};
+  std::string corosync{};
+  std::string configuration{};
+};
+
+RedactedNode redact_this_node() {
+  RedactedNode node;
+  node.redaction.allow_name(host_name());
+  for (const char* directory : {"/etc/libvirt/qemu", "/run/libvirt/qemu"}) {
+    const OpenedFolder domains = open_followed_folder(directory);
+    if (!domains.status) continue;
+    for (const std::string& file : domains.folder.list().names) {
+      if (file.ends_with(".xml"))
+        node.redaction.allow_names_of_domain(domains.folder.read(file).text);
+    }
+  }
+  node.corosync = node.redaction.of_corosync(read_text_file("/etc/corosync/corosync.conf").text);
+  node.configuration = node.redaction.of_configuration(raw_configuration());
+  return node;
 }
 
 // `uri` empty: this node.
@@ -99,8 +121,7 @@ ReportFiles collect_report(std::vector<std::string>& missing) {
     }
     asked[node] = in_background(std::bind_front(files_of_node, uri));
   }
-  Redaction redaction;
-  (void)redaction.of_configuration(raw_configuration());
+  const Redaction redaction = redact_this_node().redaction;
   ReportFiles files;
   for (const std::string command : {"check", "history", "rule", "capacity"})
     files[command + ".txt"] = redaction.of_text(output_of(HostPrograms().xvm, {command}));
@@ -138,9 +159,11 @@ std::string pack_report(const ReportFiles& files, const std::string& path) {
 }  // namespace
 
 ServiceReply part_of_report(const std::string& name) {
-  Redaction redaction;
-  const std::string configuration = redaction.of_configuration(raw_configuration());
-  return name == "configuration.xml" ? configuration : redaction.of_text(raw_part(name));
+  // Nothing in it comes from a configuration or a guest.
+  if (name == "versions.txt") return raw_part(name);
+  const RedactedNode node = redact_this_node();
+  if (name == "configuration.xml") return node.configuration;
+  return name == "corosync.conf" ? node.corosync : node.redaction.of_text(raw_part(name));
 }
 
 Checked<std::vector<std::string>, std::string> write_report(const std::string& path) {

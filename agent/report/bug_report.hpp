@@ -8,7 +8,8 @@
 
 namespace xvm::agent {
 
-inline constexpr const char* report_topic = "report";
+// Releases that answer "report" hide only what they know to be secret, and must not be asked.
+inline constexpr const char* report_topic = "harmless-report";
 
 // Of this node, by its file name.
 ServiceReply part_of_report(const std::string& name);

@@ -1,6 +1,11 @@
-// Takes passwords and keys out of a bug report. Pure.
+// Reduces the parts of a bug report to what is known to be harmless: the values of listed settings,
+// the names that those contain, small numbers, and the words that programs print by themselves.
+// Everything else reads "(hidden)". Show it the configurations before the texts.
 #pragma once
 
+#include "agent/report/vocabulary.hpp"
+
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -9,18 +14,29 @@ namespace xvm::agent {
 
 class Redaction {
  public:
-  // Of the parameters of other agents, it keeps only those that are known to be harmless. Secrets
-  // that it finds are also taken out of all later texts. Empty: it is no XML.
-  std::string of_configuration(const std::string& xml);
+  // `vocabulary` returns those of the words that are public.
+  explicit Redaction(std::function<Words(const Words&)> vocabulary = words_of_programs)
+      : vocabulary_(std::move(vocabulary)) {}
 
-  // A line ends where it begins to name a secret.
+  // Empty: it is no XML.
+  std::string of_configuration(const std::string& xml);
+  std::string of_corosync(const std::string& text);
+  void allow_name(std::string_view name);
+  void allow_names_of_domain(const std::string& xml);
+
   std::string of_text(std::string_view text) const;
 
  private:
-  void remember(const std::string& secret);
-  std::string of_line(std::string line) const;
+  std::string allowed(const std::string& value);
+  std::string withheld(const std::string& value);
+  std::string of_command(const std::string& command);
+  std::string without_withheld(std::string text) const;
 
-  std::set<std::string, std::greater<>> secrets_;  // each comes before its own beginnings
+  std::function<Words(const Words&)> vocabulary_;
+  Words names_;  // whole
+  Words name_words_;
+  // A password can be a public word. Each comes before its own beginnings.
+  std::set<std::string, std::greater<>> withheld_;
 };
 
 }  // namespace xvm::agent

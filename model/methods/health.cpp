@@ -112,6 +112,12 @@ ProbeVerdict judge_witnessed(const Setting& setting, Witness witness) {
                                     : finish(Result::degraded, Reason::unknown_within_grace);
 }
 
+// Who asks for another node at once has counted by itself.
+bool is_tolerated(const Setting& setting, const PluginReturned& plugin) {
+  const bool is_urgent = plugin.status == wants_another_node && setting.allow_201;
+  return setting.plugin_failures < setting.plugin_retries && !is_urgent;
+}
+
 ProbeVerdict judge_returned(const Setting& setting, const PluginReturned& plugin) {
   constexpr std::uint8_t complete_failure = 100;
   constexpr std::uint8_t half_failure = 50;
@@ -121,13 +127,14 @@ ProbeVerdict judge_returned(const Setting& setting, const PluginReturned& plugin
   }
   // A plugin that logs in to the guest fails while the guest boots; GDS probes inside START.
   if (setting.booting) return finish(Result::success, Reason::still_booting);
+  const Result result = is_tolerated(setting, plugin) ? Result::degraded : Result::plugin;
   if (plugin.end == PluginEnd::timed_out) {
-    return {ProbeMove::finish, Result::plugin, Reason::plugin_timed_out, half_failure};
+    return {ProbeMove::finish, result, Reason::plugin_timed_out, half_failure};
   }
   std::uint8_t status = plugin.status;
   const bool failover = status == wants_another_node && setting.allow_201;
   if (status > complete_failure && !failover) status = complete_failure;
-  return {ProbeMove::finish, Result::plugin, Reason::plugin_said, status};
+  return {ProbeMove::finish, result, Reason::plugin_said, status};
 }
 
 }  // namespace
@@ -158,6 +165,13 @@ ProbeVerdict judge_witness(const Setting& setting, Witness witness) {
 
 ProbeVerdict judge_plugin(const Setting& setting, const PluginReturned& plugin) {
   return unless_starting(setting, judge_returned(setting, plugin));
+}
+
+PluginNote note_plugin(const Setting& setting, const PluginReturned& plugin) {
+  if (plugin.end == PluginEnd::exited && plugin.status == 0) return {0, true};
+  const bool counts = plugin.end != PluginEnd::not_started && !setting.booting;
+  if (!counts || !is_tolerated(setting, plugin)) return {setting.plugin_failures, false};
+  return {static_cast<std::uint8_t>(setting.plugin_failures + 1), std::nullopt};
 }
 
 }  // namespace xvm

@@ -8,6 +8,8 @@
 #include "model/ports/hypervisor.hpp"
 #include "model/vocabulary/method.hpp"
 
+#include <optional>
+
 namespace xvm {
 
 enum class ProbeMove : std::uint8_t {
@@ -45,7 +47,22 @@ ProbeVerdict judge_claimed(const Setting& setting, Seen here, const ClaimRead& c
 ProbeVerdict judge_witness(const Setting& setting, Witness witness);
 
 // The plugin's exit status, passed through as GDS understands it: 0 healthy, 1..100 severity, 201
-// immediate failover only where allowed, everything else complete failure.
+// immediate failover only where allowed, everything else complete failure. A failure that leaves
+// retries is only degraded.
 ProbeVerdict judge_plugin(const Setting& setting, const PluginReturned& plugin);
+
+// What a run of the plugin leaves on its node, for Setting::plugin_failures and
+// Facts::last_plugin_ok.
+struct PluginNote {
+  std::uint8_t failures = 0;
+  std::optional<bool> is_ok{};  // none: as before, so a tolerated failure bars no migration
+  friend constexpr bool operator==(const PluginNote&, const PluginNote&) = default;
+};
+PluginNote note_plugin(const Setting& setting, const PluginReturned& plugin);
+
+// A guest that boots, or returns to a node, has all its retries again.
+constexpr bool clears_plugin_failures(Method method) {
+  return method == Method::start || method == Method::take_over;
+}
 
 }  // namespace xvm

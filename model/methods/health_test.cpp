@@ -193,6 +193,36 @@ Table plugin_table() {
   )");
 }
 
+TEST(PluginProbe, FailsTheGuestOnlyWhenItsRetriesAreUsedUp) {
+  Setting setting{.self = self, .has_plugin = true, .plugin_retries = 2};
+  bool is_ok = true;
+  const auto run = [&](PluginReturned returned) {
+    const Result result = judge_plugin(setting, returned).result;
+    const PluginNote note = note_plugin(setting, returned);
+    setting.plugin_failures = note.failures;
+    is_ok = note.is_ok.value_or(is_ok);
+    return result;
+  };
+  const PluginReturned failure{PluginEnd::exited, 1};
+  EXPECT_EQ(run(failure), Result::degraded);
+  EXPECT_EQ(run(failure), Result::degraded);
+  EXPECT_EQ(run({PluginEnd::exited, 0}), Result::success);
+  EXPECT_EQ(run({PluginEnd::timed_out, 0}), Result::degraded);
+  EXPECT_EQ(run(failure), Result::degraded);
+  EXPECT_TRUE(is_ok);
+  EXPECT_EQ(run(failure), Result::plugin);
+  EXPECT_FALSE(is_ok);
+  EXPECT_EQ(run(failure), Result::plugin);
+}
+
+TEST(PluginProbe, UsesUpNoRetryWhileTheGuestBootsOrWhenItCannotBeStarted) {
+  EXPECT_EQ(note_plugin({.booting = true, .plugin_retries = 2}, {PluginEnd::exited, 1}).failures,
+            0);
+  EXPECT_EQ(note_plugin({.plugin_retries = 2}, {PluginEnd::not_started, 0}).failures, 0);
+  EXPECT_EQ(judge_plugin({.allow_201 = true, .plugin_retries = 2}, {PluginEnd::exited, 201}).result,
+            Result::plugin);
+}
+
 TEST(PluginProbe, IsPassedThroughAsGdsUnderstandsItForEveryStatus) {
   const Table table = plugin_table();
   Disagreements wrong;

@@ -199,6 +199,7 @@ struct LocalState {
   std::optional<bool> last_plugin_ok{};  // R10: the last plugin probe here; none: never ran
   std::vector<OwedDebt> debts{};
   std::vector<PendingCall> calls{};
+  std::uint8_t plugin_failures = 0;  // in a row
   friend bool operator==(const LocalState&, const LocalState&) = default;
 };
 
@@ -254,5 +255,6 @@ struct xvm::json::Shape<xvm::records::LocalState> {
                                      Field{"unknown_since"sv, &T::unknown_since},
                                      Field{"last_plugin_ok"sv, &T::last_plugin_ok},
                                      Field{"debts"sv, &T::debts},
-                                     Field{"calls"sv, &T::calls}};
+                                     Field{"calls"sv, &T::calls},
+                                     LaterField{"plugin_failures"sv, &T::plugin_failures}};
 };

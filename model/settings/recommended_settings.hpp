@@ -81,6 +81,7 @@ inline constexpr OnMigrateFail default_on_migrate_fail = OnMigrateFail::stay;
 inline constexpr bool default_wait_for_events = true;
 inline constexpr bool default_resume_first = true;
 inline constexpr bool default_post_copy = false;
+inline constexpr std::uint32_t default_plugin_failures = 3;
 
 // How often a monitor that waits for events also looks by itself. An interval below 2 s is only the
 // pause between two waits.

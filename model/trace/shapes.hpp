@@ -60,7 +60,9 @@ struct Shape<Setting> {
       LaterField{"inspects_domain"sv, &Setting::inspects_domain},
       LaterField{"doubts_claim"sv, &Setting::doubts_claim},
       LaterField{"may_refuse"sv, &Setting::may_refuse},
-      LaterField{"destroy_owed"sv, &Setting::destroy_owed}};
+      LaterField{"destroy_owed"sv, &Setting::destroy_owed},
+      LaterField{"plugin_retries"sv, &Setting::plugin_retries},
+      LaterField{"plugin_failures"sv, &Setting::plugin_failures}};
 };
 
 // --- events --------------------------------------------------------------------------------------

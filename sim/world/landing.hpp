@@ -455,10 +455,16 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
 template <class W>
 void land_plugin(const At<W>& at, Call& call) {
   const Plugin state = at.d().plugin;
-  at.place().notes.plugin_failed = state != Plugin::well;
   if (state == Plugin::silent) call.stage = Stage::lost;
   call.outcome = told(state == Plugin::broken ? PluginEnd::not_started : PluginEnd::exited);
   call.faults = exit_status_of(state);
+  const PluginEnd end =
+      state == Plugin::silent ? PluginEnd::timed_out : static_cast<PluginEnd>(call.outcome);
+  const PluginNote note =
+      note_plugin(at.run().machine.context.setting, {end, static_cast<std::uint8_t>(call.faults)});
+  Notes& notes = at.place().notes;
+  notes.plugin_failures = note.failures;
+  if (note.is_ok) notes.plugin_failed = !*note.is_ok;
 }
 
 // Storage that is late on a node also hangs there under a running guest.

@@ -7,8 +7,10 @@
 #pragma once
 
 #include "model/machine/runner.hpp"
+#include "model/methods/health.hpp"
 #include "model/methods/stop_judgement.hpp"
 #include "model/node/permission.hpp"
+#include "model/settings/recommended_settings.hpp"
 #include "model/storage/admin_lease.hpp"
 #include "model/vocabulary/method.hpp"
 #include "sim/world/choice.hpp"
@@ -125,6 +127,8 @@ Setting setting_for(const At<W>& at) {
   s.strict_peers = policy.strict_peers;
   s.on_poweroff = policy.on_poweroff;
   s.has_plugin = policy.has_plugin;
+  if (PacemakerWorld<W> && s.has_plugin) s.plugin_retries = settings::default_plugin_failures - 1;
+  s.plugin_failures = notes.plugin_failures;
   s.allow_201 = policy.allow_201;
   s.resumes_first = policy.resumes_first;
   s.post_copy = policy.post_copy;
@@ -460,6 +464,7 @@ void begin_run(const At<W>& at, Scratch& s) {
   auto& run = at.run();
   run.life = Life::running;
   run.machine = begin_method(setting_for(at));
+  if (clears_plugin_failures(method_for(run.method))) at.place().notes.plugin_failures = 0;
   if (at.probe == 0 && method_for(run.method) != Method::validate) {
     at.place().notes.start_failed = false;
   }

@@ -146,7 +146,8 @@ struct Notes {
   std::uint8_t starts = 0;     // modulo 256: PROBE_GRACE counts from the last one
   bool start_failed = false;   // the last start here, and no stop since (agent/control/method_lock)
   bool has_waited = false;     // see Examined
-  std::array<std::uint8_t, 2> even{};  // always 0: no padding
+  std::uint8_t plugin_failures = 0;    // in a row
+  std::array<std::uint8_t, 1> even{};  // always 0: no padding
   friend constexpr bool operator==(const Notes&, const Notes&) = default;
 };
 static_assert(std::has_unique_object_representations_v<Notes>);

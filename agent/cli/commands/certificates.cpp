@@ -8,6 +8,7 @@
 #include "agent/control/cluster.hpp"
 #include "agent/crm/crm_mon.hpp"
 #include "agent/gds/cluster_commands.hpp"
+#include "agent/status/known_resources.hpp"
 #include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
@@ -31,7 +32,12 @@ struct CertificatesOrder {
   bool serves = false;
 };
 
-std::vector<std::string> nodes_of_the_cluster() {
+struct ClusterNodes {
+  std::vector<std::string> names;  // empty: the cluster does not answer
+  std::string reason;
+};
+
+ClusterNodes nodes_of_the_cluster() {
   constexpr std::uint32_t timeout_ms = 20'000;
   const ClusterCommandSettings open_ha;
   std::vector<std::string> names;
@@ -48,16 +54,17 @@ std::vector<std::string> nodes_of_the_cluster() {
     }
     reason = answer.note;
   }
-  if (names.empty()) {
-    throw std::runtime_error(
-        fmt::format("cannot get the nodes from the cluster ({}); name them with --nodes", reason));
-  }
-  return names;
+  return {names, reason};
 }
 
 // Sorted, so that two runs lock the nodes in the same order.
-std::vector<std::string> nodes_to_set_up(const CertificatesOrder& order) {
-  std::vector<std::string> names = order.nodes.empty() ? nodes_of_the_cluster() : order.nodes;
+std::vector<std::string> nodes_to_set_up(const CertificatesOrder& order,
+                                         const ClusterNodes& cluster) {
+  std::vector<std::string> names = order.nodes.empty() ? cluster.names : order.nodes;
+  if (names.empty()) {
+    throw std::runtime_error(fmt::format(
+        "cannot get the nodes from the cluster ({}); name them with --nodes", cluster.reason));
+  }
   for (const std::string& name : names) {
     if (!is_host_word(name)) throw std::runtime_error("invalid node name " + text::in_quotes(name));
   }
@@ -80,12 +87,13 @@ NodeLink link_to_this_node(const std::string& name) {
                       {std::filesystem::read_symlink("/proc/self/exe"), "certificates", "--serve"});
 }
 
-std::vector<NodeLink> links_to_nodes(const CertificatesOrder& order) {
+std::vector<NodeLink> links_to_nodes(const CertificatesOrder& order,
+                                     const std::vector<std::string>& nodes) {
   const SplitWords ssh = split_words(order.ssh);
   if (!ssh.error.empty()) throw std::runtime_error("--ssh: " + ssh.error);
   std::vector<NodeLink> links;
   std::string self;
-  for (const std::string& name : nodes_to_set_up(order)) {
+  for (const std::string& name : nodes) {
     if (!is_this_host(name)) {
       links.push_back(link_through(name, ssh_service_command(ssh.words, name)));
       continue;
@@ -130,11 +138,17 @@ int run_certificates(const CertificatesOrder& order) {
     }
     return install_bundle(context, link_to_this_node(bundle.node), bundle);
   }
-  if (!order.bundles.empty()) {
-    return write_bundles(context, link_to_this_node(host_name()), nodes_to_set_up(order),
-                         order.bundles);
-  }
-  return set_up_nodes(context, links_to_nodes(order));
+  const ClusterNodes cluster = nodes_of_the_cluster();
+  const std::vector<std::string> nodes = nodes_to_set_up(order, cluster);
+  // A host that has not joined yet may run a cluster of its own, whose one node proves nothing.
+  context.options.has_all_members = order.nodes.empty() || cluster.names.size() > 1;
+  context.cluster_nodes = cluster.names.empty() ? configured_nodes() : cluster.names;
+  if (!context.options.has_all_members && context.cluster_nodes.size() == 1)
+    context.cluster_nodes.clear();
+  std::erase_if(context.cluster_nodes, std::not_fn(is_host_word));
+  if (!order.bundles.empty())
+    return write_bundles(context, link_to_this_node(host_name()), nodes, order.bundles);
+  return set_up_nodes(context, links_to_nodes(order, nodes));
 }
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "agent/cli/commands/examine.hpp"
 
+#include "agent/certificates/tls_examination.hpp"
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/service/host_programs.hpp"
 #include "agent/terminal/terminal.hpp"
@@ -32,7 +33,9 @@ Subcommand add_examine_command(CLI::App& app) {
             const auto question = json::parse<NodeQuestion>(
                 std::string(std::istreambuf_iterator<char>(std::cin), {}));
             if (!question) return complain("cannot parse the question on standard input");
-            print_exactly(json::dump(examine_node(*question, locations->state_folder)));
+            NodeFacts facts = examine_node(*question, locations->state_folder);
+            facts.tls = certificates::examine_own_tls();
+            print_exactly(json::dump(facts));
             return all_is_well;
           }};
 }
