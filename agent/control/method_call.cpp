@@ -106,6 +106,8 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.doubts_claim = true;
   s.may_refuse = o.may_refuse;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
+  s.plugin_retries = static_cast<std::uint8_t>(config.plugin_failures - 1);
+  s.plugin_failures = known.plugin_failures;
   s.allow_201 = config.allow_201;
   // Who waits for the plugin gets no grace before its first 0, nor after it.
   const bool is_awaited = config.wait_for_plugin && known.last_plugin_ok == false;
@@ -185,7 +187,6 @@ Tools tools_for(const Options& o, const Prepared& p, const std::shared_ptr<Log>&
                    .text = in_short(why)});
     });
   };
-  t.run_plugin = plugin_for(p, log, time);
   t.method = o.method;
   t.node_folder = o.state_folder;
   t.say = say;
@@ -447,6 +448,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   Tools tools = tools_for(o, p, log, examiner, time);
   tools.migrate_until = began + std::chrono::milliseconds(TimePlan(times).migration().abort_at_ms);
   tools.is_migrate_to = times.is_migrate_to;
+  tools.run_plugin = plugin_for(p, setting, log, time);
+  if (clears_plugin_failures(o.method)) p.state->remember_plugin({});
   if (o.configured_ms) {
     TimeSettings configured = times;
     configured.budget_ms = *o.configured_ms;
@@ -500,7 +503,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   }
   const bool is_started =
       o.method == Method::start && !o.adopts && result.finish.result == Result::success;
-  if (is_started && p.resource->config.wait_for_plugin) p.state->remember_plugin(false);
+  if (is_started && p.resource->config.wait_for_plugin) p.state->remember_plugin({.is_ok = false});
   const bool is_probed = cluster_of(o)->probes_starts();
   const bool start_failed =
       is_probed && o.method == Method::start && result.finish.result == Result::failed;

@@ -1,6 +1,5 @@
 #include "agent/lifecycle/protect_command.hpp"
 
-#include "agent/certificates/pki_files.hpp"
 #include "agent/control/shared_definition.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/definitions/disk_images.hpp"
@@ -72,8 +71,6 @@ class ProtectCommand {
       return "this node is not online in the cluster";
     InventoryOrder order{
         .self = self_, .paths = {pacemaker::installed_agent}, .names = wishes_.guests};
-    if (config_.uri.starts_with("qemu"))
-      order.migration_certificates = certificates::migration_certificates();
     if (!wishes_.admin.empty()) order.paths.push_back(config_.admin);
     // Also pending nodes: a guest may run there.
     for (const CrmNode& n : facts_.now.status.nodes) {

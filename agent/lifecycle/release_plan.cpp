@@ -9,12 +9,14 @@
 #include "agent/crm/job_mark.hpp"
 #include "agent/crm/release_mark.hpp"
 #include "agent/crm/resource_history.hpp"
+#include "agent/hypervisor/migration_stream.hpp"
 #include "agent/lifecycle/constraint_removal.hpp"
 #include "agent/pacemaker/barred_nodes.hpp"
 #include "agent/pacemaker/guest_nodes.hpp"
 #include "agent/pacemaker/parameters.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -65,7 +67,10 @@ bool matches_rsc_pattern(std::string pattern, const std::string& resource) {
 }
 
 pacemaker::Parameters virtual_domain_parameters(pacemaker::Parameters ours, GuestToRelease& guest) {
-  const bool encrypts = pacemaker::take_parameters(ours).settings.config.migration.tls;
+  // VirtualDomain cannot choose at each migration, so this node's certificates decide now.
+  const auto lacks = [](const std::string& path) { return ::access(path.c_str(), F_OK) != 0; };
+  const bool encrypts = pacemaker::take_parameters(ours).settings.config.migration.tls.value_or(
+      missing_migration_certificate(lacks).empty());
   const auto take = [&ours](const char* name) {
     const auto entry = ours.extract(name);
     return entry ? entry.mapped() : std::string();
@@ -74,7 +79,10 @@ pacemaker::Parameters virtual_domain_parameters(pacemaker::Parameters ours, Gues
   const char* const utilization = pacemaker::is_true(take("utilization")) ? "true" : "false";
   ours.erase("migrate_tls");
   std::string options = encrypts ? "--tls" : "";
-  if (const std::string connections = take("migrate_parallel"); connections > "0") {
+  std::string connections = take("migrate_parallel");
+  // On a single encrypted connection, QEMU can crash.
+  if (encrypts && connections <= "1") connections = "2";
+  if (connections > "0") {
     options += (options.empty() ? "" : " ") + ("--parallel --parallel-connections " + connections);
   }
   pacemaker::Parameters theirs{

@@ -82,7 +82,9 @@ TEST_F(Release, KeepsTheEncryptionThatAMistypedValueHasTurnedOn) {
       "<primitive id='web' template='base'/>";
   cluster.places.erase("app");
   guests[0].config = "/srv/web.xml";
-  EXPECT_EQ(count_in_cib(begin(cluster.xml()).configuration, "//nvpair[@value='--tls']"), 1);
+  EXPECT_EQ(
+      count_in_cib(begin(cluster.xml()).configuration, "//nvpair[starts-with(@value, '--tls')]"),
+      1);
 }
 
 TEST_F(Release, ProtectsDependentsUntilVirtualDomainHasFoundTheGuest) {
