@@ -1,5 +1,6 @@
 #include "agent/lifecycle/forget_command.hpp"
 
+#include "agent/control/newcomer.hpp"
 #include "agent/control/resource_setup.hpp"
 #include "agent/control/stored_guests.hpp"
 #include "agent/crm/cib_edit.hpp"
@@ -102,6 +103,7 @@ std::string remove_secrets(Hypervisor& node, const DefinitionPlaces& p, bool wit
     if (end.outcome == CallOutcome::ok) end = forget_version_secret(node, p.owner());
     if (end.outcome != CallOutcome::ok) return end.detail;
     uuids.push_back(made_uuid("edit of guest " + p.key.uuid));
+    uuids.push_back(uuid_of_sent_settings(p.key.uuid));
     uuids.push_back(cancel_request_uuid(p.key));
   }
   (void)publish_storage_report(node, {}, p.resource);

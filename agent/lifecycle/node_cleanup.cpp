@@ -1,5 +1,6 @@
 #include "agent/lifecycle/node_cleanup.hpp"
 
+#include "agent/control/last_decision.hpp"
 #include "agent/control/watch_list.hpp"
 #include "agent/definitions/disk_images.hpp"
 #include "agent/definitions/firmware_removal.hpp"
@@ -11,6 +12,7 @@
 #include "agent/xen/domain0_hypervisor.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
@@ -108,6 +110,8 @@ std::string clean_up_node(const pacemaker::CleanupOrder& order, const std::strin
   } else {
     p.admin = admin_in_cluster(order.state_directory);
   }
+  // Without its settings, the watcher does not list the guest again.
+  (void)::unlink(fmt::format("{}/{}/{}", p.state_base, p.resource, kept_configuration).c_str());
   if (!order.uuid.empty()) WatchList(p.state_base).remove(order.uuid);
   const bool is_elsewhere =
       p.at(p.self) && !order.uuid.empty() && !order.home_uri.empty() && order.home != self;
