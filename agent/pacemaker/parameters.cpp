@@ -239,8 +239,6 @@ Taken take_parameters(const std::map<std::string, std::string>& values) {
       taken.errors.back().substitute = "true";
     }
   }
-  // The configuration that a node keeps then has no key that an older release would refuse.
-  if (s.config.plugin_probe.empty()) s.config.plugin_failures = Config{}.plugin_failures;
   const auto admin = values.find("admin");
   if (admin == values.end() || admin->second.empty()) {
     s.config.admin = admin_in_cluster(s.state_folder);

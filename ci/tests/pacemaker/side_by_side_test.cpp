@@ -184,6 +184,8 @@ TEST(HangingMonitorScript, UnderOursIsKilledAndSaid) {
                                           {"plugin_timeout", "2"},
                                           {"probe_grace", "0"}}});
   EXPECT_EQ(a.call("A", "start").code, 0);
+  EXPECT_EQ(a.call("A", "monitor").code, 0);
+  EXPECT_EQ(a.call("A", "monitor").code, 0);
   const Ran monitor = a.call("A", "monitor");
   EXPECT_EQ(monitor.code, 1);
   EXPECT_THAT(monitor.out, HasSubstr("the plugin probe timed out"));

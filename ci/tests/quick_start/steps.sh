@@ -82,6 +82,7 @@ remove_tls() {
   for node in "$@"; do
     on "$node" sh -ec "systemctl --quiet disable $daemon-tls.socket
       systemctl stop $daemon-tls.socket
+      sed -i '/^# ha-xvm/d; /^tls_allowed_dn_list/,/^]/d' /etc/libvirt/$daemon.conf
       systemctl reset-failed
       systemctl restart $daemon
       find /etc/pki -mindepth 1 -delete"

@@ -34,7 +34,8 @@ n2_returns() {
 migrates_encrypted() {
   on n1 xvm migrate web --to n2
   is_same_boot web n2
-  [[ $(on n1 crm_resource --resource web --get-parameter migrate_tls) == true ]]
+  on n1 xvm check >"$BASE/said" || true
+  fails grep unencrypted "$BASE/said"
 }
 survives_a_cut_encrypted_migration() {
   on n1 crm_resource --resource web --set-parameter migrate_bandwidth --parameter-value 1

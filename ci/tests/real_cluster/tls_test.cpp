@@ -50,7 +50,7 @@ class Tls : public ::testing::Test {
 };
 
 TEST_F(Tls, EncryptsTheMemoryOfAMigration) {
-  RealCluster c({.configuration = encrypted + "MIGRATE_BANDWIDTH=6\n"});
+  RealCluster c({.configuration = "MIGRATE_BANDWIDTH=6\n"});
   c.online();
   SwitchUnderFault s(c);
   s.begin();
@@ -61,8 +61,8 @@ TEST_F(Tls, EncryptsTheMemoryOfAMigration) {
   EXPECT_EQ(c.boots().size(), 1u);
 }
 
-TEST_F(Tls, IsNotUsedWhereNobodyAsksForIt) {
-  RealCluster c({.configuration = "MIGRATE_BANDWIDTH=6\n"});
+TEST_F(Tls, IsNotUsedWhereItIsSwitchedOff) {
+  RealCluster c({.configuration = "MIGRATE_TLS=no\nMIGRATE_BANDWIDTH=6\n"});
   c.online();
   SwitchUnderFault s(c);
   s.begin();
