@@ -55,7 +55,8 @@ class ProbedGuest : public CommandFolder {
             "<lrm_resource id='web' class='ocf' provider='ha-xvm' type='guest'>{}{}</lrm_resource>"
             "</lrm_resources></lrm></node_state></status></cib>",
             features, has_own_monitor ? "" : monitor, has_own_monitor ? monitor : "",
-            probe("last_failure_0", ""), probe("last_0", restart.c_str())));
+            probe("last_failure_0", ""), probe("last_0", restart.c_str())),
+        0600);
     happen();
   }
   void happen() { shell("./crm_simulate -QS -x cib -O next && mv next cib"); }
@@ -111,7 +112,7 @@ TEST_F(ProbedGuest, GetsItAlsoWithTheMonitorOfATemplate) {
 TEST_F(ProbedGuest, IsProbedAgainIfItsTuningChangesWhileNothingDependsOnTheProbe) {
   find_running();
   set("web --meta -p is-managed -v false");
-  put("said", "");
+  put("said", "", 0600);
   EXPECT_FALSE(advance_probe_records(crm));
   set("web -p heartbeat -v 60");
   happen();

@@ -67,7 +67,7 @@ TEST_F(ParametersOfAStop, AreThoseThatAPersonGives) {
 }
 
 TEST_F(ParametersOfAStop, AreThoseOfPacemakerIfNoneCanBeKept) {
-  put("kept", "a file");
+  put("kept", "a file", 0600);
   call("start", "old");
   EXPECT_EQ(call("stop", "new"), "new");
 }
