@@ -175,7 +175,8 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     }
     const std::string definition = stored();
     storage.note(uuid, *prepared->resource, definition);
-    if (definition != before) watch_firmware(uuid, places.resource, definition);
+    // Only the home of a guest saves its firmware, and this node may have just become that.
+    watch_firmware(uuid, places.resource, definition);
     const auto facts = read_any_definition(definition);
     if (facts && is_changed && !before.empty() && definition != before) {
       HistoryLog::of(state_base_)
