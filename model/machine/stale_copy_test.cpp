@@ -35,7 +35,8 @@ class StaleCopy : public testing::TestWithParam<Method> {
     if (std::holds_alternative<ReadClaim>(action)) return read;
     if (const auto* a = std::get_if<AwaitIdle>(&action)) return JobIdle{a->node, CallOutcome::ok};
     if (const auto* a = std::get_if<Observe>(&action))
-      return Observed{a->node, {.activity = a->node == self ? here : there}};
+      return Observed{a->node,
+                      {.activity = a->node == self ? here : there, .pause = PauseReason::io_error}};
     if (action != destroys) return std::nullopt;
     if (can_be_destroyed) here = Activity::inactive;
     return Acted{Verb::destroy, self, CallOutcome::ok};
@@ -68,6 +69,12 @@ TEST_P(StaleCopy, IsDestroyedAndReported) {
   EXPECT_FALSE(is_kept());
   EXPECT_TRUE(did(Report{Reason::overlap, peer}));
   EXPECT_EQ(result(), GetParam() == Method::probe ? Result::not_running : Result::success);
+}
+
+TEST_P(StaleCopy, IsDestroyedByTheProbeAlsoIfItsDiskHasPausedIt) {
+  here = Activity::paused;
+  // A stop's request to shut down is refused then, which ends in a destroy too.
+  EXPECT_EQ(is_kept(), GetParam() == Method::stop);
 }
 
 TEST_P(StaleCopy, IsNotShutDownIfItSurvives) {

@@ -69,9 +69,10 @@ struct ProbeTable : TableOf<ProbeTable> {
     keep(c, judge_examined(c.setting, found, c.waits_for_disk, e));
   }
 
-  // Pacemaker would otherwise choose between two copies, and may keep the stale one.
+  // Pacemaker would otherwise choose between two copies, and may keep the stale one. The loss of
+  // its disks may have paused that.
   static bool finds_copy(const Context& c, const Observed& e) {
-    return c.setting.is_initial && is_seen_executing(c, e);
+    return c.setting.is_initial && (is_seen_executing(c, e) || is_paused_by_io_error(e.seen));
   }
   static bool finds_no_copy(const Context& c, const Observed& e) { return !finds_copy(c, e); }
   static void defer_verdict(Context& c, Outbox&) { c.next = Next::wait; }

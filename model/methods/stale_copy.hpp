@@ -1,4 +1,4 @@
-// When the copy that executes on this node is stale (R4). A node that was fenced without a reset
+// When the copy on this node is stale (R4). A node that was fenced without a reset
 // returns with its guest, which has booted elsewhere meanwhile. Every write of that copy corrupts
 // the disks, and a graceful shutdown would flush its old caches. So it is destroyed.
 //

@@ -50,7 +50,7 @@ constexpr std::array probe{R::healthy,          R::plugin_said,       R::still_b
                            R::unknown_too_long, R::emulator_alive,    R::emulator_gone,
                            R::shut_off,         R::guest_crashed,     R::absent_here,
                            R::powered_off,      R::claimed_elsewhere, R::plugin_timed_out,
-                           R::plugin_broken,    R::unsettled};
+                           R::plugin_broken,    R::unsettled,         R::swept};
 constexpr std::array reconcile{R::nothing_to_do,     R::method_running,   R::overlap,
                                R::claimed_elsewhere, R::debts_left,       R::unsettled,
                                R::self_unknown,      R::admin_unreadable, R::looked_too_often};

@@ -12,7 +12,7 @@ export XVM_LAB_SLOW_COPIES=yes
 ticket() { on n1 crm_ticket --ticket site --force "$1"; }
 is_held() { on n1 cibadmin --query --scope resources | grep "is-managed"; }
 copies() { on n1 virsh domjobinfo web | grep 'Data processed'; }
-is_off() { fails on n1 virsh domid web && fails on n2 virsh domid web; }
+is_off() { fails grep web <(on n1 virsh list --name && on n2 virsh list --name || echo web); }
 is_home() {
   on n1 crm_standby --node n1 --delete
   on n1 crm_resource --resource web --clear
