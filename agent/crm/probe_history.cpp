@@ -103,6 +103,9 @@ class ProbeRecords {
     for (const std::string& id : due[RecordMove::remove_fail_count])
       change_fail_count(id, node_with_fail_count(id), "--delete");
     for (const std::string& id : due[RecordMove::mark_monitor]) mark_monitor(id);
+    for (const std::string& id : due[RecordMove::probe_or_unmark]) {
+      if (!probe_quietly(id)) due[RecordMove::unmark].insert(id);
+    }
     for (const std::string& id : due[RecordMove::unmark]) {
       unmark_monitor(id);
       remove_reload_pair(find_primitive(cib(), id));
@@ -160,6 +163,7 @@ class ProbeRecords {
       if (history.select_node((std::string(current_probe) + as_failure).c_str()))
         return node::ActionRecord::doubled_probe;
       if (history.select_node(current_probe)) return node::ActionRecord::probe;
+      if (!history.select_node("lrm_rsc_op[@interval=0]")) return node::ActionRecord::lost;
     }
     return node::ActionRecord::other;
   }
@@ -251,16 +255,18 @@ class ProbeRecords {
   }
 
   // Until its probe has ended, a guest counts as stopped, and what depends on it may be moved.
-  bool can_probe_quietly(const std::string& id) const {
+  bool probe_quietly(const std::string& id) const {
     const Schedule next = crm_.schedule(without_history(schedule_.cib, {{id, {}}}));
-    return next.trouble.empty() && next.runnable() == schedule_.runnable();
+    std::map<std::string, std::string> actions = next.runnable();
+    actions.erase(id);
+    return next.trouble.empty() && actions == schedule_.runnable() && crm_.refresh(id).succeeded();
   }
 
   std::set<std::string> probe_changed(const std::set<std::string>& guests) const {
     std::set<std::string> probed;
     if (guests.empty()) return probed;
     for (const std::string& id : changed_among(guests)) {
-      if (can_probe_quietly(id) && crm_.refresh(id).succeeded()) probed.insert(id);
+      if (probe_quietly(id)) probed.insert(id);
     }
     return probed;
   }

@@ -108,6 +108,16 @@ TEST_F(ProbedGuest, GetsItAlsoWithTheMonitorOfATemplate) {
   becomes_a_start();
 }
 
+TEST_F(ProbedGuest, IsProbedAgainIfAnElectionComesBeforeItsReload) {
+  find_running();
+  set("ip --meta -p is-managed -v false");
+  ASSERT_TRUE(advance_probe_records(crm) && advance_probe_records(crm));
+  happen();
+  shell("./cibadmin --delete-all --force --xpath \"//*[@id='web']/lrm_rsc_op[@interval=0]\"");
+  ASSERT_TRUE(advance_probe_records(crm) && advance_probe_records(crm));
+  EXPECT_EQ(get("said"), "--refresh\n");
+}
+
 TEST_F(ProbedGuest, IsProbedAgainIfItsTuningChangesWhileNothingDependsOnTheProbe) {
   find_running();
   set("web --meta -p is-managed -v false");

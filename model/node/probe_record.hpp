@@ -20,9 +20,10 @@
 
 namespace xvm::node {
 
-// That with which Pacemaker compares a running guest's parameters. `other`: a start, a migration,
-// or none.
-enum class ActionRecord : std::uint8_t { other, probe, doubled_probe };
+// That with which Pacemaker compares a running guest's parameters. `other`: a start or a migration,
+// or the guest is off. `lost`: an election between steps 2 and 3 has left only the recurring
+// monitor, and no parameter would restart the guest.
+enum class ActionRecord : std::uint8_t { other, probe, doubled_probe, lost };
 
 inline constexpr int most_monitor_marks = 3;
 
@@ -47,6 +48,7 @@ enum class RecordMove : std::uint8_t {
   mark_monitor,
   reload,  // toggles the parameter's mark, and removes that of the monitor
   unmark,
+  probe_or_unmark,  // the latter if the probe would disturb another resource
   // Nothing is cleared for an unmanaged guest, but a new probe records the new parameters.
   probe_if_changed,
 };
@@ -62,7 +64,8 @@ constexpr RecordMove next_record_move(const RecordView& v) {
   // The marks stay: to remove that of the parameter would restart the guest.
   if (is_doubled) return !v.is_managed && v.is_well ? probe_if_changed : none;
   if (v.record == ActionRecord::probe && may_change) return reload;
-  return v.monitor_marks > 0 || v.has_parameter_mark ? unmark : none;
+  if (v.monitor_marks == 0 && !v.has_parameter_mark) return none;
+  return v.record == ActionRecord::lost && may_change ? probe_or_unmark : unmark;
 }
 
 constexpr RecordMove judge_probe_record(const RecordView& v) {

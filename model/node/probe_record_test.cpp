@@ -12,6 +12,7 @@ namespace {
 void answer_record_move(RecordView& v, RecordMove move, bool clears) {
   using enum RecordMove;
   if (move == erase) v.record = ActionRecord::probe;
+  if (move == probe_or_unmark) v.record = ActionRecord::doubled_probe;
   if (move == set_fail_count || move == remove_fail_count) v.has_fail_count = !v.has_fail_count;
   if (move == mark_monitor) ++v.monitor_marks;
   if (move == mark_monitor && clears && v.has_fail_count) {
@@ -47,7 +48,7 @@ TEST(ProbeRecord, BecomesAStartInFourSteps) {
 }
 
 TEST(ProbeRecord, ComesToRestFromEveryStateAndRestartsNothing) {
-  for (unsigned bits = 0; bits < 128 * 4 * 3; ++bits) {
+  for (unsigned bits = 0; bits < 128 * 4 * 4; ++bits) {
     const auto bit = [bits](unsigned n) { return (bits >> n & 1U) != 0; };
     RecordView v{.record = static_cast<ActionRecord>(bits >> 9U),
                  .can_erase = bit(0),
