@@ -178,7 +178,7 @@ class GuestLoop {
     if (!marks_.has_drain_under_way() &&
         pacemaker::advance_probe_records(programs_.crm.within(10'000))) {
       quiet_ = 0;
-      is_alert_ |= std::ranges::none_of(status_.resources, &CrmResource::is_pending);
+      is_alert_ |= written_ > decltype(written_)::clock::now() - std::chrono::seconds(30);
     }
   }
 

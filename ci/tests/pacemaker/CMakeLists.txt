@@ -64,7 +64,15 @@ xvm_pacemaker_script_test(left_behind 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(slow_leave 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(placement 2400 ci/tests/pacemaker/typical_steps.sh ci/tests/manual.sh
   docs/manual/pacemaker.md)
+xvm_lab_test(pacemaker.placement.debian13 TIMEOUT_S 3000
+  COMMAND ci/tests/pacemaker/placement_test.sh --system debian13
+  INPUTS ${xvm_cluster} ci/debian13 ci/install ci/tests/pacemaker/typical_steps.sh
+    ci/tests/manual.sh docs/manual/pacemaker.md)
 xvm_pacemaker_script_test(rehearsal 1200)
+xvm_pacemaker_script_test(settings 1800 ci/tests/pacemaker/two_node_steps.sh)
+xvm_lab_test(pacemaker.settings.debian13 TIMEOUT_S 2400
+  COMMAND ci/tests/pacemaker/settings_test.sh --system debian13
+  INPUTS ${xvm_cluster} ci/debian13 ci/install ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(sick_hosts 2400 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(storage_wait 900)
 xvm_pacemaker_script_test(take_over 1800)
