@@ -77,7 +77,7 @@ protect_bridged_guest() { # GUEST FOLDER BRIDGE
   define_empty_guest n1 "$1" "$2" "<interface type='bridge'><source bridge='$3'/></interface>"
   on n1 virsh start "$1"
   on n1 xvm protect "$1" --peer-uri 'qemu+tcp://%n/system' || (($? == 3))
-  on n1 xvm set "$1" stop_grace=1
+  on n1 xvm set "$1" stop_grace=0
 }
 guest_moves_with_its_own_storage() {
   mkdir -p "$FOLDER/cluster/own"
