@@ -59,6 +59,8 @@ xvm_pacemaker_script_test(refused_stop 1500)
 xvm_lab_test(pacemaker.refused_stop.debian13 TIMEOUT_S 2400
   COMMAND ci/tests/pacemaker/refused_stop_test.sh --system debian13
   INPUTS ${xvm_cluster} ci/debian13 ci/install)
+xvm_pacemaker_script_test(capacity 1800 ci/tests/pacemaker/two_node_steps.sh)
+xvm_pacemaker_script_test(protect_disks 1200 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(making_room 1200)
 xvm_pacemaker_script_test(typical_room 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(left_behind 2400 ci/tests/pacemaker/typical_steps.sh)
