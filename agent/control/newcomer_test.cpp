@@ -49,8 +49,10 @@ class Newcomer : public RealFolder {
     return o;
   }
   void probe_here() const {
-    const Options o = options_on("n2", "PLUGIN_PROBE=/bin/true own\n");
-    leave_decision(o, prepare_resource(o), {}, CallTime());
+    const Options o = options_on("n2", "PLUGIN_PROBE='/bin/true own'\n");
+    const Prepared prepared = prepare_resource(o);
+    ASSERT_THAT(prepared.errors, testing::IsEmpty());
+    leave_decision(o, prepared, {}, CallTime());
   }
   void claim_for(const std::string& uuid) const {
     std::string note;
@@ -72,7 +74,7 @@ class Newcomer : public RealFolder {
 TEST_F(Newcomer, BringsItsCurrentSettingsButNoPassword) {
   probe_here();
   Prepared source =
-      prepare_resource(options_on("n1", "ON_IO_ERROR=move\nPLUGIN_PROBE=/bin/true -psecret\n"));
+      prepare_resource(options_on("n1", "ON_IO_ERROR=move\nPLUGIN_PROBE='/bin/true -psecret'\n"));
   ASSERT_THAT(source.errors, testing::IsEmpty());
   source.resource->key.uuid = newcomer_uuid;
   ASSERT_EQ(send_settings(source, "n2", own).outcome, CallOutcome::ok);
