@@ -188,8 +188,6 @@ Config settings_to_keep(const Prepared& p) {
   config.rg = p.resource->group;
   config.nodelist = p.resource->nodes;
   config.uri = p.resource->uri;
-  // No reader runs the plugin, and a watcher from before an upgrade would refuse the key.
-  config.plugin_failures = Config{}.plugin_failures;
   return config;
 }
 
