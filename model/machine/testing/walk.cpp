@@ -82,6 +82,7 @@ Setting setting_of(std::uint64_t seed) {
   s.inspects_domain = dice.percent(20);
   s.doubts_claim = dice.percent(80);
   s.may_refuse = s.engine == Engine::pacemaker && dice.coin();
+  s.is_initial = s.engine == Engine::pacemaker && s.method == Method::probe && dice.percent(60);
   return s;
 }
 
@@ -322,6 +323,8 @@ Event Adversary::read_facts() {
   f.members = setting_.nodes;
   if (dice_.percent(20)) f.members = f.members.without(any_node());
   if (dice_.percent(20)) f.online = NodeSet::of(any_node()).without(setting_.self);
+  // Otherwise too few probes meet a stale copy.
+  if (setting_.is_initial && dice_.percent(80)) f.online = setting_.nodes.without(setting_.self);
   if (dice_.percent(20)) f.methods = NodeSet::of(any_node()).without(setting_.self);
   f.status_ok = dice_.percent(80);
   f.last_plugin_ok = dice_.percent(80);
