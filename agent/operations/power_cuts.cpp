@@ -9,15 +9,17 @@
 namespace xvm::agent {
 
 void add_power_cuts(const std::vector<HistoryRecord>& records, std::uint64_t since_ms,
-                    Outcome& outcome) {
+                    Outcome& outcome, bool is_forced) {
   for (const HistoryRecord& r : records) {
     if (r.type != EventType::power_cut || r.at_ms < since_ms) continue;
+    const bool is_named =
+        std::ranges::count(outcome.resources, r.resource, &ResourceOutcome::resource) > 0;
     const bool is_concerned =
-        std::ranges::count(outcome.resources, r.resource, &ResourceOutcome::resource) > 0 ||
-        std::ranges::count(outcome.planned, r.resource, &PlannedAction::resource) > 0;
+        is_named || std::ranges::count(outcome.planned, r.resource, &PlannedAction::resource) > 0;
     if (!is_concerned || std::ranges::count(outcome.power_cut, r.resource) > 0) continue;
     outcome.power_cut.push_back(r.resource);
-    const bool is_wanted = r.reason == requested_power_cut;
+    // A stop that was under way may have been quicker than --force.
+    const bool is_wanted = r.reason == requested_power_cut || (is_forced && is_named);
     outcome.needs_attention |= !is_wanted;
     outcome.warnings.push_back(
         fmt::format("the power of {} was cut on {}: {}{}", r.resource, r.node, r.text,
@@ -25,7 +27,8 @@ void add_power_cuts(const std::vector<HistoryRecord>& records, std::uint64_t sin
   }
 }
 
-void add_power_cuts(const std::string& state_folder, std::uint64_t since_ms, Outcome& outcome) {
+void add_power_cuts(const std::string& state_folder, std::uint64_t since_ms, Outcome& outcome,
+                    bool is_forced) {
   // Asking would only slow down the commands that have stopped nothing.
   const auto keeps_running = [](const PlannedAction& a) {
     return a.action == "migrate" || a.action == "start";
@@ -37,7 +40,7 @@ void add_power_cuts(const std::string& state_folder, std::uint64_t since_ms, Out
     return;
   const HistoryLog log = HistoryLog::of(state_folder);
   (void)gather_history(log, find_peers(state_folder), std::chrono::seconds(2));
-  add_power_cuts(log.read(), since_ms, outcome);
+  add_power_cuts(log.read(), since_ms, outcome, is_forced);
 }
 
 }  // namespace xvm::agent

@@ -11,9 +11,10 @@
 
 namespace xvm::agent {
 
-// `since_ms`: when the command began.
+// `since_ms`: when the command began. `is_forced`: it has --force.
 void add_power_cuts(const std::vector<HistoryRecord>& records, std::uint64_t since_ms,
-                    Outcome& outcome);
-void add_power_cuts(const std::string& state_folder, std::uint64_t since_ms, Outcome& outcome);
+                    Outcome& outcome, bool is_forced = false);
+void add_power_cuts(const std::string& state_folder, std::uint64_t since_ms, Outcome& outcome,
+                    bool is_forced = false);
 
 }  // namespace xvm::agent

@@ -6,7 +6,7 @@ namespace xvm::agent {
 namespace {
 
 Outcome stop_of_db_with(const std::string& cut_guest, std::uint64_t since_ms,
-                        const char* reason = "") {
+                        const char* reason = "", bool is_forced = false) {
   Outcome outcome{.planned = {{"db", "stop"}, {"app", "stop"}}, .resources = {{"db", "stopped"}}};
   const HistoryRecord cut{.type = EventType::power_cut,
                           .at_ms = 2'000,
@@ -14,7 +14,7 @@ Outcome stop_of_db_with(const std::string& cut_guest, std::uint64_t since_ms,
                           .resource = cut_guest,
                           .text = "why",
                           .reason = reason};
-  add_power_cuts(std::vector{cut}, since_ms, outcome);
+  add_power_cuts(std::vector{cut}, since_ms, outcome, is_forced);
   return outcome;
 }
 
@@ -25,7 +25,8 @@ TEST(APowerCut, NeedsAttentionUnlessItWasAskedFor) {
   const Outcome forced = stop_of_db_with("db", 1'000, requested_power_cut);
   EXPECT_FALSE(forced.needs_attention);
   EXPECT_THAT(forced.power_cut, testing::ElementsAre("db"));
-  EXPECT_TRUE(stop_of_db_with("app", 1'000).needs_attention);
+  EXPECT_FALSE(stop_of_db_with("db", 1'000, "", true).needs_attention);
+  EXPECT_TRUE(stop_of_db_with("app", 1'000, "", true).needs_attention);
 }
 
 TEST(APowerCut, OfAnotherGuestOrOfAnEarlierStopIsNoNews) {

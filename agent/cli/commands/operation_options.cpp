@@ -72,7 +72,8 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
 }
 
 int report(const OperationRequest& request, Outcome outcome) {
-  add_power_cuts(request.locations.state_folder, request.began_ms, outcome);
+  add_power_cuts(request.locations.state_folder, request.began_ms, outcome,
+                 request.order.is_forced);
   end_progress();
   if (request.as_json) {
     print_json(outcome);
