@@ -1,7 +1,7 @@
 #!/bin/bash
-# ci/cluster/manual_test.sh [--system debian13]: what the manual tells an administrator of Pacemaker to
-# type, typed into a cluster of three real nodes. Exit codes: 0 good, 1 a check failed,
-# 3 not possible here (with the reason).
+# ci/cluster/manual_test.sh [--system debian13]: what the manual tells an administrator of Pacemaker
+# to type, typed into a cluster of three real nodes. Exit codes: 0 good, 1 a check failed, 3 not
+# possible here (with the reason).
 set -euo pipefail
 
 ROOM=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")

@@ -179,7 +179,9 @@ report_has_no_secret() {
   grep -i 'Result of .* operation for web on n[12]: ok' "$XVM_LAB/report"
   (($(grep -c '(hidden)' "$XVM_LAB/report") * 3 < $(wc -l <"$XVM_LAB/report")))
 }
-story_report() { check 'a report has no secret, and most of its lines are whole' report_has_no_secret; }
+story_report() {
+  check 'a report has no secret, and most of its lines are whole' report_has_no_secret
+}
 
 down_at_the_end ci/lab down
 ci/lab up --nodes 2 --guests '' "${options[@]}" >/dev/null || exit

@@ -15,10 +15,12 @@ is_believed_on() { on n1 crm_resource --locate --resource web | grep -w "$1"; }
 # In the libvirt of that node, from where it would boot.
 has_saved() { # NODE PATTERN
   # shellcheck disable=SC2016 # for the node's shell
-  on "$1" sh -c 'for f in /etc/libvirt/secrets/*.base64; do base64 -d "$f"; done' | grep -a "$2" >/dev/null
+  on "$1" sh -c 'for f in /etc/libvirt/secrets/*.base64; do base64 -d "$f"; done' |
+    grep -a "$2" >/dev/null
 }
 pivot() { # NODE IMAGE
-  on "$1" virsh blockcopy web vda "$XVM_LAB/storage/$2" --format qcow2 --transient-job --wait --pivot
+  on "$1" virsh blockcopy web vda "$XVM_LAB/storage/$2" --format qcow2 \
+    --transient-job --wait --pivot
 }
 
 sets_up() {

@@ -30,7 +30,8 @@ state() { on "$1" sh -c "cat $VARIABLES $TPM | sha256sum"; }
 write_word() { on "$1" sh -c "printf $2 | dd of=$VARIABLES conv=notrunc status=none"; }
 has_word() { on "$1" grep -q "^$2" "$VARIABLES"; }
 has_copy_of() {
-  on "$1" sh -c "for f in /etc/libvirt/secrets/*.base64; do base64 -d \$f | grep -q ^$2 && exit; done"
+  on "$1" sh -c \
+    "for f in /etc/libvirt/secrets/*.base64; do base64 -d \$f | grep -q ^$2 && exit; done"
 }
 is_on() { on "$1" virsh domstate app | grep running; }
 # A new file with an old modification time.

@@ -154,7 +154,8 @@ finds_missing_certificates() {
   local code=0
   on n1 crm_resource --resource web --set-parameter migrate_tls --parameter-value true
   says 3 'web on n2: no live migration: n2 has no /etc/pki/qemu/' || code=1
-  on n2 sh -c 'mkdir -p /etc/pki/qemu && cd /etc/pki/qemu && touch ca-cert.pem server-cert.pem client-cert.pem'
+  on n2 sh -c 'mkdir -p /etc/pki/qemu && cd /etc/pki/qemu &&
+    touch ca-cert.pem server-cert.pem client-cert.pem'
   says 3 '^web .* no$' && fails grep 'n2 has no' "$BASE/said" || code=1
   on n2 rm -r /etc/pki/qemu
   on n1 crm_resource --resource web --delete-parameter migrate_tls

@@ -1,6 +1,6 @@
 #!/bin/bash
-# remote acl: under ACLs, the check names a remote node that may not write the CIB, and its fix works.
-# Exit codes as ci/lab: 3 where no cluster can be made.
+# remote acl: under ACLs, the check names a remote node that may not write the CIB, and its fix
+# works. Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."

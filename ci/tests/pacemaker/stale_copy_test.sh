@@ -29,7 +29,9 @@ fence_by() {
     <fencing-topology><fencing-level id='level' target-pattern='n.' index='1' devices='$1'/>
     </fencing-topology></configuration>"
 }
-is_refused() { says 1 'fencing by cut leaves n1, n2 running' n1 protect web --peer-uri 'qemu+tcp://%n/system'; }
+is_refused() {
+  says 1 'fencing by cut leaves n1, n2 running' n1 protect web --peer-uri 'qemu+tcp://%n/system'
+}
 is_accepted_with_power() {
   fence_by cut,fencing
   protect web

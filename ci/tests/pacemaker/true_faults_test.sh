@@ -1,6 +1,6 @@
 #!/bin/bash
-# true faults: other ports of a bridge hide no dead uplink, and a libvirt that is busy with one domain
-# does not count as hung. Exit codes as ci/lab: 3 where no cluster can be made.
+# true faults: other ports of a bridge hide no dead uplink, and a libvirt that is busy with one
+# domain does not count as hung. Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
