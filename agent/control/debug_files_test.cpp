@@ -55,6 +55,16 @@ TEST_F(DebugFiles, EndWithTheMethodThatIsUnderWay) {
   EXPECT_EQ(get("state/r/trace.ndjson"), trace);
 }
 
+TEST_F(DebugFiles, ThatAreForgottenDoNotFillTheDisk) {
+  put("etc/debug", "DEBUG=r\n");
+  probe();
+  const std::string trace = path_ + "/state/r/trace.ndjson";
+  std::filesystem::resize_file(trace, 65U << 20U);
+  probe();
+  EXPECT_LT(std::filesystem::file_size(trace), 1U << 20U);
+  EXPECT_TRUE(std::filesystem::exists(trace + ".old"));
+}
+
 TEST_F(DebugFiles, ThatAreWrongAreSaidToBeAndKeepNoMethodFromItsWork) {
   put("etc/debug", "DEBUGG=ALL\n");
   const Called end = probe();

@@ -47,6 +47,8 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
+
 namespace xvm::agent {
 
 int exit_code_of(const Finish& finish) { return gds_exit_code(finish.result, finish.plugin); }
@@ -57,6 +59,12 @@ std::string trace_path(const Options& options, const NodeState& state) {
 
 TraceFile::TraceFile(const std::string& path, const Options& options) {
   if (path.empty()) return;
+  // Tracing that is left on must not fill the disk that holds the claims.
+  constexpr std::uintmax_t largest_bytes = 64U << 20U;
+  std::error_code missing;
+  if (const auto bytes = std::filesystem::file_size(path, missing);
+      !missing && bytes > largest_bytes)
+    std::filesystem::rename(path, path + ".old", missing);
   stream_.open(path, std::ios::app);
   if (!stream_) return;
   writer_.emplace([this](std::string_view line) {
