@@ -396,7 +396,7 @@ constexpr std::array bugs{
     bug(F::notice_ignored, "R18", "boots its own version although the cluster knows of a newer one",
         {.scenario = {s10, "disks/a-node-that-missed-a-change-refuses.scn"}}),
     bug(F::version_not_sent, "R18", "keeps a new version of the definition to itself",
-        {.seeds = {.trips = s10, .setup = Setup::pacemaker, .last = 200},
+        {.seeds = {.trips = s10, .setup = Setup::pacemaker, .last = 400},
          .scenario = {s10, "disks/a-pivot-reaches-the-other-nodes.scn"}}),
     bug(F::no_save_before_undefine, "R18", "undefines a guest that changed during its shutdown",
         {.scenario = {s10, "disks/a-pivot-during-the-shutdown-is-saved.scn"},
