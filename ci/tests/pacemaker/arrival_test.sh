@@ -9,6 +9,8 @@ export XVM_LAB_SLOW_COPIES=yes
 # shellcheck source=ci/tests/pacemaker/two_node_steps.sh
 . ci/tests/pacemaker/two_node_steps.sh
 
+TPM="<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"
+
 parameter() { on n1 crm_resource -r web -p "$1" -v "$2" && rests n1; }
 is_copied_from() { on "$1" virsh domjobinfo web | grep 'Data processed'; }
 is_believed_on() { on n1 crm_resource --locate --resource web | grep -w "$1"; }
@@ -26,7 +28,10 @@ pivot() { # NODE IMAGE
 sets_up() {
   ci/node domain web --disk "$(ci/node disk web)" | create web
   ci/node domain old --mode ignore | create old
-  protect web old
+  ci/node domain vault | sed "s|</devices>|$TPM&|" | create vault
+  protect web old vault
+  # Only n1 is told of this.
+  on n1 xvm set vault copy_firmware_state=always
   on n1 crm_resource -r old --meta -p resource-stickiness -v INFINITY
 }
 an_edit_during_a_copy_is_reported() {
@@ -59,9 +64,16 @@ the_service_replaces_a_watcher() {
   on n2 kill -KILL "$watcher"
   within 30 on n2 pgrep --full '^xvm watch'
 }
-a_pivot_before_pacemaker_knows_is_saved() {
+a_tpm_write_before_pacemaker_knows_is_copied() {
   on n1 crm_resource -r old --meta -p target-role -v Stopped
   within 30 on n1 sh -c 'crm_mon -1 | grep "old.*Stopping"'
+  on n1 timeout 300 xvm migrate vault n2 &
+  within 90 runs_on vault n2
+  on n2 sh -c 'printf vermilion | tee -a /var/lib/libvirt/swtpm/*/tpm2/*.permall'
+  within 20 has_saved n1 vermilion
+  on n1 crm_resource --locate --resource vault | grep -w n1
+}
+a_pivot_before_pacemaker_knows_is_saved() {
   on n1 timeout 300 xvm migrate web n2 &
   within 90 runs_on web n2
   pivot n2 unknown.qcow2
@@ -73,10 +85,12 @@ a_pivot_before_pacemaker_knows_is_saved() {
   on n1 virsh domblklist web | grep unknown.qcow2
   lab witness web
 }
-check 'two guests are protected' sets_up
+check 'three guests are protected' sets_up
 check 'an edit during a copy is reported, and can be applied' an_edit_during_a_copy_is_reported
 check 'a change after a manual migration is saved' a_manual_migration_is_followed
 check 'the service replaces a watcher that has died' the_service_replaces_a_watcher
+check 'a TPM is copied from a node that Pacemaker does not know to run its guest' \
+  a_tpm_write_before_pacemaker_knows_is_copied
 check 'a guest fails over with a disk that it got before Pacemaker knew of its migration' \
   a_pivot_before_pacemaker_knows_is_saved
 exit $((FAILURES > 0))
