@@ -64,7 +64,8 @@ std::string raw_part(const std::string& name) {
     return output_of(
         "/bin/sh",
         {"-c",
-         "cd /var/log/libvirt/qemu && grep -aH '^20' -- *.log | sort -t: -k2 | tail -n 1000"});
+         "cd /var/log/libvirt/qemu && grep -aH '^20' -- *.log | sort -t: -k2 | tail -n 1000 | "
+         "sed 's/:/ /'"});
   return "this version of ha-xvm has no such part";
 }
 

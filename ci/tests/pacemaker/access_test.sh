@@ -93,11 +93,9 @@ encrypts_unasked() {
   grep -q 'multifd-channels: 2' "$BASE/stream"
 }
 encrypts_on_a_migration_network() {
-  local node connections=8
-  for node in "${NODES[@]}"; do
-    on "$node" sh -ec 'sed -E "s/\b(n[12])$/\1 \1-migrate/" /etc/hosts >/run/hosts
-      mount --bind /run/hosts /etc/hosts'
-  done
+  local aliases connections=8
+  aliases=$(sed -nE 's/ n[12]$/&-migrate/p' "$XVM_LAB/hosts")
+  echo "$aliases" >>"$XVM_LAB/hosts"
   on n1 xvm set web 'migrate_uri=tcp://%n-migrate' migrate_parallel=8
   migrates encrypted
   [[ $(on n1 virsh version) != *'hypervisor: QEMU '[78].* ]] || connections=2
