@@ -23,6 +23,8 @@ power_cut_is_told() {
   answers 0 'its power was cut on n3' history legacy
   answers 0 '"power_cut": *\[' restart legacy --force --json
   grep 'was cut on n3: --force was given' "$BASE/said"
+  on n3 virsh suspend legacy
+  answers 0 'the power of legacy was cut' restart legacy --force
   on n1 xvm set legacy force_stop=true
   answers 0 'was cut on n3: it has force_stop' stop legacy
   answers 0 'app: running' restart app
@@ -66,17 +68,16 @@ limit_shutdown() { # NODE TARGET SECONDS
     systemctl daemon-reload"
 }
 # An unprotected guest, which needs 5 s to shut down.
-start_by_hand() { # GUEST NODE DIRECTORY
-  ci/node --lab "$LAB" disk "$1"
-  ci/node --lab "$LAB" domain "$1" --mode slow:5 --disk "$3/$1.qcow2" |
-    on "$2" virsh create /dev/stdin
+start_by_hand() { # GUEST NODE OPTION...
+  ci/node --lab "$LAB" domain "$1" --mode slow:5 "${@:3}" | on "$2" virsh create /dev/stdin
   within 120 boot "$1"
 }
 was_shut_down() { tail -n 4 "$FOLDER/nodes/$2/log/$1.console" | grep -a 'power off'; }
 has_left() { place "$1" | grep -vx "$2"; }
 # Its copy takes over two minutes.
 job_is_given_up() {
-  start_by_hand loose n2 /srv/cluster/images
+  ci/node --lab "$LAB" disk loose
+  start_by_hand loose n2 --disk /srv/cluster/images/loose.qcow2
   limit_shutdown n2 reboot.target 150
   on n2 systemctl reboot
   within 60 is_copied replica n2
@@ -111,7 +112,7 @@ guests_get_a_last_call() {
     </primitive>'
   on n1 crm_resource --resource db --meta --set-parameter maintenance --parameter-value true
   within 90 logged 'Initiating start operation slow_start'
-  start_by_hand local n1 "$FOLDER/storage"
+  start_by_hand local n1 # without a disk, so that nothing else asks it
   limit_shutdown n1 reboot.target 100
   on n1 systemctl reboot
   within 100 was_shut_down local n1
