@@ -221,7 +221,8 @@ TEST_F(KeptCapacity, MovesTheOptionsOf120OutOfPacemakersOwnSet) {
   cluster.run(R"(./cibadmin --delete-all --force --xpath '//nvpair[@name="xvm-memory-overcommit"]'
     ./cibadmin -M -c -o crm_config -X '<crm_config><cluster_property_set id="cib-bootstrap-options">
       <nvpair id="a" name="xvm-memory-overcommit" value="1.5"/>
-      <nvpair id="b" name="xvm-memory-reserve" value="7800"/></cluster_property_set></crm_config>')");
+      <nvpair id="b" name="xvm-memory-reserve" value="7800"/>
+      </cluster_property_set></crm_config>')");
   limits = {{"n1", 9'000}, {"n2", 9'000}};
   update();
   pugi::xml_document cib;
@@ -249,7 +250,8 @@ TEST_F(KeptCapacity, LetsAPriorityHoldForWhatTheGuestNeeds) {
   cluster.add_guest("db", "n2");
   cluster.add("", R"(<rsc_order id="o" first="web-rs" then="db"/>)");
   cluster.run(R"(./crm_resource -r db --meta -p priority -v 10
-    ./crm_resource -r toy --meta -p priority -v 5; ./crm_resource -r web-rs --meta -p priority -v 2)");
+    ./crm_resource -r toy --meta -p priority -v 5
+    ./crm_resource -r web-rs --meta -p priority -v 2)");
   update();
   update();
   lose("n1");

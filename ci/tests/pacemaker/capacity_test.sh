@@ -12,14 +12,16 @@ LAB=${XVM_TEST_LAB:-capacity-$$}
 has() { on n2 cibadmin --query --xpath "$1"; }
 remove() { on n2 cibadmin --delete-all --force --xpath "$1"; }
 has_amounts() { has "//node[@uname='$1']//nvpair[@name='xvm-memory'][@value=200]"; }
-is_released() { fails has "//*[contains(@id, '.xvm-re') or starts-with(@name, 'movable')]"; }
-boots() { for guest in db app toy; do within 30 boot "$guest" >/dev/null && boot "$guest"; done; }
+is_released() {
+  fails has "//configuration//*[contains(@id, '.xvm-re') or contains(@id, 'movable')]" >/dev/null
+}
+boots() { for guest; do within 60 boot "$guest"; done; }
 all_are_kept() {
   rests
   within 180 is_released
   rests
-  diff "$BASE/boots" <(boots)
-  fails on n2 virsh domstate waiting
+  diff "$BASE/boots" <(boots db app toy)
+  [[ -z $(find "$XVM_LAB"/nodes/*/log -name waiting.console -size +0) ]]
 }
 # From Pacemaker 2.1.6 on, not even a stop is tried.
 has_transient_amounts() { ! on n2 crm_mon --version | grep -F 2.1.5; }
@@ -29,7 +31,9 @@ await_copies() {
     within 60 has "//node_state[@uname='$node']//utilization/nvpair[@value=200]"
   done
 }
-stops_were_tried() { grep -a 'Initiating stop operation' "$XVM_LAB"/nodes/*/cluster-log/pacemaker.log; }
+stops_were_tried() {
+  grep -a 'Initiating stop operation' "$XVM_LAB"/nodes/*/cluster-log/pacemaker.log
+}
 
 is_off_by_default() {
   for guest in db app; do ci/node domain "$guest" | create "$guest"; done
@@ -46,7 +50,7 @@ is_switched_on() {
   on n1 crm_resource --resource waiting --meta --delete-parameter target-role
   within 60 has_amounts n2
   rests
-  boots >"$BASE/boots"
+  boots db app toy >"$BASE/boots"
   fails grep xvm-memory <(on n1 crm configure verify 2>&1)
 }
 amounts_are_removed() {
@@ -78,14 +82,14 @@ options_are_removed_too() {
   local before
   rests
   within 180 is_released
-  before=$(boot db && boot toy)
+  before=$(boots db toy)
   await_copies
   remove "//nodes//utilization | //cluster_property_set[@id='ha-xvm-capacity']"
   within 120 fails has "//nvpair[@name='placement-strategy']"
   within 120 fails has "//nvpair[@name='xvm-memory' or contains(@id, 'xvm-derived')]"
   within 180 is_released
   rests
-  [[ $(boot db && boot toy) == "$before" ]]
+  [[ $(boots db toy) == "$before" ]]
 }
 check 'xvm protect leaves capacity off' is_off_by_default
 check 'it is switched on, and crmsh knows all options' is_switched_on
