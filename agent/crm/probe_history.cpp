@@ -1,6 +1,7 @@
 #include "agent/crm/probe_history.hpp"
 
 #include "agent/crm/attribute_sets.hpp"
+#include "agent/crm/cib_change.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/marked_attribute.hpp"
@@ -111,8 +112,11 @@ class ProbeRecords {
       remove_reload_pair(find_primitive(cib(), id));
     }
     for (const std::string& id : mark_for_reload(due[RecordMove::reload])) unfinished.erase(id);
-    if (to_raw_xml(configuration_of(document_)) != before)
-      (void)crm_.commit(schedule_.cib, next_epoch(document_));
+    if (to_raw_xml(configuration_of(document_)) != before) {
+      (void)change_cib(crm_, [&] {
+        return NextCib{.configuration = next_epoch(document_), .present = schedule_.cib};
+      });
+    }
     for (const std::string& id : due[RecordMove::probe_if_changed]) unfinished.erase(id);
     unfinished.merge(probe_changed(due[RecordMove::probe_if_changed]));
     return unfinished;

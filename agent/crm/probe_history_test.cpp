@@ -28,7 +28,8 @@ class ProbedGuest : public CommandFolder {
     EXPECT_EQ(end.note, "") << line;
     return end.output;
   }
-  void find_running(const std::string& features = "", bool has_own_monitor = true) {
+  // With the zero, our paths take it for a later Pacemaker, and the tools of 2.1.5 still accept it.
+  void find_running(const std::string& features = "03.16.1", bool has_own_monitor = true) {
     const std::string monitor =
         "<operations><op id='check' name='monitor' interval='1s' timeout='30s'/></operations>";
     const auto probe = [](const char* id, const char* more) {
@@ -42,8 +43,9 @@ class ProbedGuest : public CommandFolder {
         fmt::format("op-force-restart=' domain ' op-restart-digest='{}'", no_parameters);
     put("cib",
         fmt::format(
-            "<cib {} validate-with='pacemaker-3.0' epoch='1' num_updates='0' admin_epoch='0' "
-            "have-quorum='1'><configuration><crm_config><cluster_property_set id='options'>"
+            "<cib crm_feature_set='{}' validate-with='pacemaker-3.0' epoch='1' num_updates='0' "
+            "admin_epoch='0' have-quorum='1'>"
+            "<configuration><crm_config><cluster_property_set id='options'>"
             "<nvpair id='fencing' name='stonith-enabled' value='false'/></cluster_property_set>"
             "</crm_config><nodes><node id='1' uname='n1'/></nodes><resources>"
             "<template id='guests' class='ocf' provider='ha-xvm' type='guest'>{}</template>"
@@ -55,7 +57,8 @@ class ProbedGuest : public CommandFolder {
             "<lrm_resource id='web' class='ocf' provider='ha-xvm' type='guest'>{}{}</lrm_resource>"
             "</lrm_resources></lrm></node_state></status></cib>",
             features, has_own_monitor ? "" : monitor, has_own_monitor ? monitor : "",
-            probe("last_failure_0", ""), probe("last_0", restart.c_str())));
+            probe("last_failure_0", ""), probe("last_0", restart.c_str())),
+        0600);
     happen();
   }
   void happen() { shell("./crm_simulate -QS -x cib -O next && mv next cib"); }
@@ -91,7 +94,7 @@ class ProbedGuest : public CommandFolder {
 };
 
 TEST_F(ProbedGuest, IsReloadedOnceTheSecondRecordIsErased) {
-  find_running("crm_feature_set='3.16.1'");
+  find_running("3.16.1");
   EXPECT_TRUE(advance_probe_records(crm));
   EXPECT_FALSE(advance_probe_records(crm));
   set("web -p heartbeat -v 60");
@@ -104,7 +107,7 @@ TEST_F(ProbedGuest, GetsTheRecordOfAStartWhereNoneCanBeErased) {
 }
 
 TEST_F(ProbedGuest, GetsItAlsoWithTheMonitorOfATemplate) {
-  find_running("", false);
+  find_running("03.16.1", false);
   becomes_a_start();
 }
 
@@ -121,7 +124,7 @@ TEST_F(ProbedGuest, IsProbedAgainIfAnElectionComesBeforeItsReload) {
 TEST_F(ProbedGuest, IsProbedAgainIfItsTuningChangesWhileNothingDependsOnTheProbe) {
   find_running();
   set("web --meta -p is-managed -v false");
-  put("said", "");
+  put("said", "", 0600);
   EXPECT_FALSE(advance_probe_records(crm));
   set("web -p heartbeat -v 60");
   happen();

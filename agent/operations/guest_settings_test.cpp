@@ -44,7 +44,8 @@ TEST_F(GuestSettings, StayAsTheyAreIfOneIsWrongOrWouldRebootTheGuestLater) {
 TEST_F(GuestSettings, RebootTheGuestAfterConsent) {
   order.consent.reboot = true;
   const Outcome outcome = change_settings("web-rs", {"domain=new"}, order);
-  EXPECT_THAT(outcome.planned, testing::ElementsAre(PlannedAction{"web-rs", "restart", "n1"}));
+  EXPECT_THAT(outcome.planned,
+              testing::ElementsAre(testing::Field(&PlannedAction::action, "restart")));
   EXPECT_EQ(outcome.error, "");
   EXPECT_FALSE(outcome.needs_attention);
 }

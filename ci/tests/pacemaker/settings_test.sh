@@ -98,7 +98,6 @@ reboots_for() { # SETTING
   says 0 'web: running' n2 set web "$1" --allow-reboot
   within 60 has_rebooted web
 }
-# n2 has probed the resource before all these changes, and Pacemaker gives its stop those parameters.
 replaces_the_guest() {
   ci/node domain new --disk "$(ci/node disk new)" | on n1 virsh define /dev/stdin
   refresh
@@ -106,6 +105,7 @@ replaces_the_guest() {
   within 60 boot new
   fails console web
 }
+# Pacemaker gives the stop on n2 the parameters of the probe there.
 stops_what_migrated() {
   says 0 'now has' n1 set web force_stop=true
   refresh
