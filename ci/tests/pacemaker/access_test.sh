@@ -101,11 +101,12 @@ encrypts_on_a_migration_network() {
   [[ $(on n1 virsh version) != *'hypervisor: QEMU '[78].* ]] || connections=2
   grep -q "multifd-channels: $connections" "$BASE/stream"
 }
-does_without() { # FILE_OF_QEMU PATTERN
+# The guest goes from n1 to n2, and back.
+does_without() { # FILE_OF_QEMU PATTERN WAY_BACK
   on n2 mv "/etc/pki/qemu/$1" /root/away.pem
   check_says "^note: web: a live migration sends its memory unencrypted: $2"
   migrates clear
-  migrates clear
+  migrates "$3"
   on n2 mv /root/away.pem "/etc/pki/qemu/$1"
 }
 can_be_switched_off() {
@@ -117,8 +118,9 @@ story_encryption() {
   check 'a migration is encrypted without any parameter' encrypts_unasked
   check '... also to a name that the certificate lacks' encrypts_on_a_migration_network
   check 'a node without a certificate gets and sends it in clear' \
-    does_without ca-cert.pem 'n2 has no /etc/pki/qemu/ca-cert.pem'
-  check 'so does one whose key is lost' does_without server-key.pem 'on n2, .* is missing'
+    does_without ca-cert.pem 'n2 has no /etc/pki/qemu/ca-cert.pem' clear
+  check 'one without the key of its server can only send it encrypted' \
+    does_without server-key.pem 'on n2, .* is missing' encrypted
   check 'migrate_tls=false' can_be_switched_off
 }
 
