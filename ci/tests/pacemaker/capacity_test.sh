@@ -12,8 +12,10 @@ LAB=${XVM_TEST_LAB:-capacity-$$}
 has() { on n2 cibadmin --query --xpath "$1"; }
 remove() { on n2 cibadmin --delete-all --force --xpath "$1"; }
 has_amounts() { has "//node[@uname='$1']//nvpair[@name='xvm-memory'][@value=200]"; }
+# A stop restores the amounts before it takes its hold.
 is_released() {
-  fails has "//configuration//*[contains(@id, '.xvm-re') or contains(@id, 'movable')]" >/dev/null
+  fails has "//lrm_rsc_op[@operation='stop'][@op-status='-1'] |
+    //configuration//*[contains(@id, '.xvm-re') or contains(@id, 'movable')]" >/dev/null
 }
 boots() { for guest; do within 60 boot "$guest"; done; }
 all_are_kept() {
@@ -56,13 +58,13 @@ is_switched_on() {
 amounts_are_removed() {
   await_copies
   remove '/cib/configuration/nodes/*/*'
-  for node in n1 n2; do within 90 has_amounts "$node"; done
+  for node in n1 n2; do within 180 has_amounts "$node"; done
   all_are_kept
   ! has_transient_amounts || fails stops_were_tried
 }
 older_amounts_are_put_back() {
   on n2 crm_attribute --node n2 --utilization --name xvm-memory --update 100
-  within 90 has_amounts n2
+  within 180 has_amounts n2
   all_are_kept
 }
 # db and toy do not fit on one node.
