@@ -12,7 +12,7 @@ done
 report=$(cd ../.. && "$1" run --setup protect --seeds 1..5000) || { echo "$report" && exit 1; }
 echo "$report"
 # Among all faults, this one comes only once in 10,000 seeds.
-kills=$(cd ../.. && "$1" run --setup protect --fault agent-kill --seeds 1..600) ||
+kills=$(cd ../.. && "$1" run --setup protect --fault agent-kill --seeds 601..1200) ||
   { echo "$kills" && exit 1; }
 grep -q '^refusals killed between their writes' <<<"$kills" ||
   { echo 'no seed has killed a refusal between its writes' && exit 1; }
