@@ -26,12 +26,9 @@ pivot() { # NODE IMAGE
 }
 
 sets_up() {
-  ci/node domain web --disk "$(ci/node disk web)" | create web
+  ci/node domain web --disk "$(ci/node disk web)" | sed "s|</devices>|$TPM&|" | create web
   ci/node domain old --mode ignore | create old
-  ci/node domain vault | sed "s|</devices>|$TPM&|" | create vault
-  protect web old vault
-  # Only n1 is told of this.
-  on n1 xvm set vault copy_firmware_state=always
+  protect web old
   on n1 crm_resource -r old --meta -p resource-stickiness -v INFINITY
 }
 an_edit_during_a_copy_is_reported() {
@@ -65,17 +62,17 @@ the_service_replaces_a_watcher() {
   within 30 on n2 pgrep --full '^xvm watch'
 }
 a_tpm_write_before_pacemaker_knows_is_copied() {
+  on n1 xvm set web copy_firmware_state=always # only n1 is told of this
   on n1 crm_resource -r old --meta -p target-role -v Stopped
   within 30 on n1 sh -c 'crm_mon -1 | grep "old.*Stopping"'
-  on n1 timeout 300 xvm migrate vault n2 &
-  within 90 runs_on vault n2
-  on n2 sh -c 'printf vermilion | tee -a /var/lib/libvirt/swtpm/*/tpm2/*.permall'
-  within 20 has_saved n1 vermilion
-  on n1 crm_resource --locate --resource vault | grep -w n1
-}
-a_pivot_before_pacemaker_knows_is_saved() {
   on n1 timeout 300 xvm migrate web n2 &
   within 90 runs_on web n2
+  on n2 sh -c 'printf vermilion | tee -a /var/lib/libvirt/swtpm/*/tpm2/*.permall'
+  within 20 has_saved n1 vermilion
+  is_believed_on n1
+  on n2 sh -c 'truncate --size -9 /var/lib/libvirt/swtpm/*/tpm2/*.permall'
+}
+a_pivot_before_pacemaker_knows_is_saved() {
   pivot n2 unknown.qcow2
   sleep 5
   is_believed_on n1
@@ -85,7 +82,7 @@ a_pivot_before_pacemaker_knows_is_saved() {
   on n1 virsh domblklist web | grep unknown.qcow2
   lab witness web
 }
-check 'three guests are protected' sets_up
+check 'two guests are protected' sets_up
 check 'an edit during a copy is reported, and can be applied' an_edit_during_a_copy_is_reported
 check 'a change after a manual migration is saved' a_manual_migration_is_followed
 check 'the service replaces a watcher that has died' the_service_replaces_a_watcher
