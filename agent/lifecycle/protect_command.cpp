@@ -1,6 +1,7 @@
 #include "agent/lifecycle/protect_command.hpp"
 
 #include "agent/control/shared_definition.hpp"
+#include "agent/control/stored_guests.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/definitions/disk_images.hpp"
 #include "agent/definitions/keeper.hpp"
@@ -86,6 +87,15 @@ class ProtectCommand {
                                                      facts_.inventory.at(node).uri, node != self_);
       storage_hangs_ = !found;
       return found ? *found : disks_in(guest.definition);
+    };
+    facts_.stored_disks_of = [this](const ManagedGuest& guest) {
+      const auto stored = bounded(5'000, [guest, uri = config_.uri] {
+        return is_in_cluster(guest.admin)
+                   ? sent_to_node(*make_hypervisor(uri, false), guest.resource)
+                   : exported_in(AdminFolder(guest.admin, guest.resource).path());
+      });
+      if (!stored || stored->empty()) return GuestDisks{};
+      return facts_.disks_of(self_, {.definition = stored->front().definition});
     };
     const std::string& own_trouble = facts_.inventory.at(self_).trouble;
     if (!own_trouble.empty()) return "cannot reach libvirt on this node: " + own_trouble;

@@ -146,6 +146,12 @@ class ProtectPlanner {
       if (resource_id_for(name) == name) reserved_ids_.insert(name);
     }
     for (const auto& [name, uuid] : chosen) plan_listed({uuid, name});
+    if (!wishes_.guests.empty()) return;
+    for (const ManagedGuest& m : facts_.managed) {
+      const bool is_planned =
+          std::ranges::count(plan_.guests, m.resource, &GuestToProtect::resource) > 0;
+      if (m.other_agent.empty() && !is_planned) plan_unlisted(m.resource);
+    }
   }
 
   // libvirt does not know a disabled guest.
@@ -155,6 +161,7 @@ class ProtectPlanner {
     GuestToProtect guest{.key = {"", word}};
     if (managed != facts_.managed.end()) {
       take_as_managed(guest, *managed);
+      if (guest.obstacle.empty()) examine_disks(guest, {});
     } else if (word == "Domain-0") {
       guest.obstacle = "it is the Xen host itself";
     } else {
@@ -262,7 +269,12 @@ class ProtectPlanner {
     const auto own = std::ranges::find_if(instances, [&](const auto& one) {
       return guest.is_new ? one.first == guest.node : is_active(classify(one.second->seen));
     });
-    if (own == instances.end()) return;
+    if (own == instances.end()) {
+      const auto managed =
+          std::ranges::find(facts_.managed, guest.resource, &ManagedGuest::resource);
+      if (managed != facts_.managed.end()) guest.paths = facts_.stored_disks_of(*managed).paths;
+      return;
+    }
     const GuestDisks disks = facts_.disks_of(own->first, *own->second);
     guest.paths = disks.paths;
     if (!guest.is_new) return;

@@ -61,6 +61,10 @@ struct ProtectFacts {
   // Asked only about the chosen guests.
   std::function<GuestDisks(const std::string& node, const ListedGuest&)> disks_of =
       [](const std::string&, const ListedGuest& guest) { return disks_in(guest.definition); };
+  // Of a guest of ours that is off, by its stored definition.
+  std::function<GuestDisks(const ManagedGuest&)> stored_disks_of = [](const ManagedGuest&) {
+    return GuestDisks{};
+  };
 };
 
 ProtectPlan plan_protection(const ProtectWishes& wishes, const ProtectFacts& facts);

@@ -255,6 +255,17 @@ TEST_F(ProtectionOnStorage, GivesAProtectedGuestTheRulesThatItLacks) {
   EXPECT_EQ(next_cib(), "");
 }
 
+TEST_F(ProtectionOnStorage, GivesThemToAStoppedGuestThatLibvirtDoesNotKnow) {
+  add_storage(
+      "<clone id='storage'>{}</clone><primitive id='web' class='ocf' provider='ha-xvm' "
+      "type='guest'><meta_attributes id='w'><nvpair id='r' name='target-role' value='Stopped'/>"
+      "</meta_attributes></primitive>",
+      {"n1", "n2", "n3"});
+  facts.managed = {{.resource = "web", .key = {"uuid-of-web", "web"}}};
+  facts.stored_disks_of = [this](const ManagedGuest&) { return disks_in(on_storage); };
+  EXPECT_EQ(count_rules(next_cib(), "web", "storage"), 2);
+}
+
 TEST_F(ProtectionOnStorage, NeedsConsentWhereNothingBarsASecondWriter) {
   ListedGuest& guest = define("n1", "web");
   const auto asks = [&](const std::string& source, const std::string& more = {}) {
