@@ -59,7 +59,9 @@ lab shell n1 virsh start web
 eventually has_booted db
 home=$(place db) boot=$(boot_of db)
 check 'VirtualDomain is replaced' lab shell n1 xvm take-over --from VirtualDomain
-check '... its guest is found where it runs' pacemaker_says "db.*ha-xvm:guest.*Started $home"
+# From Pacemaker 2.1.7 on, a further probe may be under way.
+check '... its guest is found where it runs' \
+  eventually pacemaker_says "db.*ha-xvm:guest.*Started $home"
 check '... without a stop' is_the_same_boot db "$boot"
 check '... and claimed there' eventually lab shell n1 /opt/SUNWscxvm/bin/xvm status db
 
