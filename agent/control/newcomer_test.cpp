@@ -39,7 +39,7 @@ class Newcomer : public RealFolder {
 
   Options options_on(const std::string& node, const std::string& more) const {
     put("config", fmt::format("DOMAIN=web\nFAILOVER=normal\nADMIN={}\nURI=qemu:///system\n"
-                              "NODELIST=n1 n2\n{}",
+                              "NODELIST='n1 n2'\n{}",
                               admin, more));
     Options o;
     o.resource = o.group = "web";
