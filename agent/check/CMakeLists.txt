@@ -15,6 +15,7 @@ xvm_room(agent_check
     node_attributes.cpp
     node_inquiry.cpp
     node_loss.cpp
+    quorum_votes.cpp
     rehearsal_plan.cpp
     report_text.cpp
     resource_group.cpp
@@ -36,6 +37,7 @@ xvm_test(agent_check_test
     host_findings_test.cpp
     migration_time_test.cpp
     node_loss_test.cpp
+    quorum_votes_test.cpp
     rehearsal_plan_test.cpp
     unnoticed_failures_test.cpp
     report_text_test.cpp

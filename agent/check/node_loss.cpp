@@ -1,6 +1,7 @@
 #include "agent/check/node_loss.hpp"
 
 #include "agent/check/migration_time.hpp"
+#include "agent/check/quorum_votes.hpp"
 #include "agent/config/config_file.hpp"
 #include "agent/control/node_names.hpp"
 #include "agent/crm/attribute_sets.hpp"
@@ -454,12 +455,6 @@ std::string cib_with_standby(const std::string& present, const std::string& node
 
 }  // namespace
 
-std::string ask_quorum(std::uint32_t bound_ms) {
-  return run_command(
-             {.program = "/usr/sbin/corosync-quorumtool", .words = {"-s"}, .timeout_ms = bound_ms})
-      .output;
-}
-
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   auto quorum = std::async(std::launch::async, ask_quorum, bound_ms);
   const CrmClient crm{.bound_ms = bound_ms};
@@ -494,44 +489,6 @@ bool has_fencing(const std::string& cib) {
 void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster) {
   if (answers.trouble.empty()) return LossReview(answers, cluster).run();
   cluster.findings.push_back({Severity::unknown, "", "", answers.trouble});
-}
-
-std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status) {
-  const auto number_after = [&](std::string_view label) {
-    const std::size_t at = quorumtool_status.find(label);
-    return at == std::string::npos
-               ? 0
-               : std::strtol(quorumtool_status.c_str() + at + label.size(), nullptr, 10);
-  };
-  const long total = number_after("\nTotal votes:");
-  const long quorum = number_after("\nQuorum:");
-  // By default it lets the half with the lowest node ID go on, which is listed first.
-  const bool breaks_ties = quorumtool_status.find("AutoTieBreaker") != std::string::npos;
-  std::istringstream lines(quorumtool_status.substr(
-      std::min(quorumtool_status.find("Nodeid"), quorumtool_status.size())));
-  std::string line;
-  std::getline(lines, line);
-  const bool has_device_column = line.find("Qdevice") != std::string::npos;
-  std::vector<std::string> needed;
-  for (bool is_lowest = true; std::getline(lines, line); is_lowest = false) {
-    std::string id, device, name;
-    long votes = 0;
-    std::istringstream words(line);
-    words >> id >> votes;
-    if (has_device_column) words >> device;
-    if (!(words >> name)) continue;  // the quorum device itself
-    const bool wins_tie =
-        breaks_ties && !is_lowest && 2 * (total - votes) == number_after("\nExpected votes:");
-    if (total - votes < quorum && !wins_tie) needed.push_back(name);
-  }
-  return needed;
-}
-
-bool quorum_may_need(const std::string& quorumtool_status, const std::string& node) {
-  return std::ranges::any_of(nodes_that_quorum_needs(quorumtool_status), [&](const auto& name) {
-    return same_node(name, node) || name.find(':') != std::string::npos ||
-           name.find_first_not_of("0123456789.") == std::string::npos;
-  });
 }
 
 }  // namespace xvm::agent

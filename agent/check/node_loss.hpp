@@ -23,19 +23,11 @@ struct PacemakerAnswers {
   std::string sbd_devices{};
 };
 
-// What corosync-quorumtool -s prints.
-std::string ask_quorum(std::uint32_t bound_ms);
-
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms);
 
 // Orders and excludes each guest's nodes, and adds findings. Pure.
 void apply_losses(const PacemakerAnswers& answers, ObservedCluster& cluster);
 
 bool has_fencing(const std::string& cib);
-
-// The nodes whose failure would cost the others their quorum. Pure.
-std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status);
-// Corosync may list a node by its full name, or by an address, which could be any node's.
-bool quorum_may_need(const std::string& quorumtool_status, const std::string& node);
 
 }  // namespace xvm::agent

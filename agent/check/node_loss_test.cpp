@@ -10,26 +10,6 @@ namespace xvm::agent {
 namespace {
 
 using testing::ElementsAre;
-using testing::IsEmpty;
-
-std::string votes(int expected, int total, int quorum, const char* flags, const char* members) {
-  return fmt::format(
-      "Quorum provider:  corosync_votequorum\nExpected votes:   {}\nTotal votes:      {}\nQuorum:  "
-      "         {}\n"
-      "Flags:            {}\n\n    Nodeid      Votes {}",
-      expected, total, quorum, flags, members);
-}
-
-TEST(NodeLoss, QuorumNeedsANodeWhenNoVoteIsToSpare) {
-  const char* two = "Name\n 1 1 n1 (local)\n 2 1 n2\n";
-  EXPECT_THAT(nodes_that_quorum_needs(votes(2, 2, 1, "2Node Quorate", two)), IsEmpty());
-  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 2, 2, "Quorate", two)), ElementsAre("n1", "n2"));
-  EXPECT_THAT(nodes_that_quorum_needs(votes(2, 2, 2, "AutoTieBreaker", two)), ElementsAre("n1"));
-  const char* with_device = "Qdevice Name\n 1 1 A,V,NMW n1\n 2 1 A,V,NMW n2\n 0 1 Qdevice\n";
-  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 3, 2, "Qdevice", with_device)), IsEmpty());
-  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 2, 2, "Qdevice", with_device)),
-              ElementsAre("n1", "n2"));
-}
 
 TEST(NodeLoss, IsSimulatedForARemoteNodeToo) {
   const auto after = cib_after_each_loss(R"(<cib validate-with="pacemaker-3.0" have-quorum="1"

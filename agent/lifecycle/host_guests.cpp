@@ -1,10 +1,11 @@
 #include "agent/lifecycle/host_guests.hpp"
 
+#include "agent/check/quorum_votes.hpp"
+#include "agent/crm/cib_values.hpp"
 #include "agent/history/history_log.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/cluster_operation.hpp"
-#include "agent/operations/guest_access.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -12,22 +13,85 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 
 namespace xvm::agent {
 namespace {
 
-// A standby stops the same resources as Pacemaker's shutdown does.
+bool takes_quorum_along(const CibSnapshot& s, jobs::Node self) {
+  // Each of them has marked itself before it looks, so at least the last one counts them all.
+  std::size_t leaving = 0;
+  for (std::size_t i = 0; i < s.nodes.size(); ++i) {
+    const auto n = static_cast<jobs::Node>(i);
+    const pugi::xml_node state =
+        s.cib().child("status").find_child_by_attribute("uname", s.name_of(n).c_str());
+    if (!s.is_member(n) || state.attribute("remote_node").as_bool()) continue;
+    if (n == self || s.nodes[n].is_stopping || s.configuration.nodes[n].drain.node_stops())
+      ++leaving;
+  }
+  return quorum_ends_without(ask_quorum(5'000), leaving);
+}
+
+// A standby stops the same resources as Pacemaker's shutdown does, or the loss of quorum.
 std::vector<StorageLoss> losses_by_leaving(const std::string& self,
+                                           const node::HostShutdown& shutdown,
                                            const std::string& state_folder) {
   ClusterOperation operation({.timeout_s = 1,
                               .is_dry_run = true,
                               .find_storage_losses = storage_loss_finder(state_folder)});
   if (!operation.read()) return {};
-  const jobs::Node n = operation.snapshot().node_called(self);
+  const CibSnapshot& s = operation.snapshot();
+  const jobs::Node n = s.node_called(self);
   if (n == jobs::no_node) return {};
-  jobs::Configuration standby = operation.snapshot().configuration;
+  const bool is_everywhere = node::stops_storage_everywhere(
+      shutdown, takes_quorum_along(s, n),
+      pacemaker::cluster_option(s.cib().child("configuration"), "no-quorum-policy"));
+  jobs::Configuration standby = s.configuration;
+  for (jobs::NodeSettings& other : standby.nodes) other.is_in_standby |= is_everywhere;
   standby.nodes[n].is_in_standby = true;
-  return operation.storage_losses(standby);
+  std::vector<StorageLoss> losses = operation.storage_losses(standby);
+  std::erase_if(losses, [&](const auto& loss) { return loss.node != self && !is_everywhere; });
+  return losses;
+}
+
+enum class PowerOff : std::uint8_t { clean, cut, unknown };
+
+// Blocks as long as libvirt does.
+PowerOff power_off(const std::string& uri, const std::string& domain,
+                   const node::GuestOnStorage& guest, Deadline grace_end) {
+  const auto there = make_hypervisor(uri, !guest.is_here);
+  const Resolved found = there->resolve(domain);
+  if (found.outcome != CallOutcome::ok)
+    return found.outcome == CallOutcome::refused ? PowerOff::clean : PowerOff::unknown;
+  std::int64_t answered_s = uptime_s();
+  for (int look = 0;; ++look, std::this_thread::sleep_for(std::chrono::seconds(1))) {
+    const Observation seen = there->observe(found.key).seen;
+    if (seen.activity != Activity::unknown) answered_s = uptime_s();
+    const bool has_time = std::chrono::steady_clock::now() < grace_end;
+    switch (judge_before_storage(guest, seen, has_time, uptime_s() - answered_s)) {
+      case node::PowerMove::done: return PowerOff::clean;
+      case node::PowerMove::give_up: return PowerOff::unknown;
+      case node::PowerMove::resume:
+        (void)there->act(Verb::resume, found.key);
+        look = -1;
+        break;
+      case node::PowerMove::ask:
+        // A guest misses a request that comes while it boots.
+        if (look % 10 == 0) (void)there->send_shutdown(found.key);
+        break;
+      case node::PowerMove::cut:
+        if (there->act(Verb::destroy, found.key).outcome == CallOutcome::ok) return PowerOff::cut;
+        return proves_inactive(classify(there->observe(found.key).seen)) ? PowerOff::clean
+                                                                         : PowerOff::unknown;
+    }
+  }
+}
+
+bool send_shutdown_here(const std::string& domain) {
+  const auto here = make_hypervisor(default_uri(), false);
+  const Resolved found = here->resolve(domain);
+  return found.outcome == CallOutcome::ok &&
+         here->send_shutdown(found.key).outcome == CallOutcome::ok;
 }
 
 }  // namespace
@@ -35,24 +99,30 @@ std::vector<StorageLoss> losses_by_leaving(const std::string& self,
 void stop_guests_before_storage(const std::string& state_folder, const Tell& tell) {
   // The node may never have had a protected guest.
   const std::string self = pacemaker::own_name({}, 5'000);
-  const std::vector<StorageLoss> losses = losses_by_leaving(self, state_folder);
-  if (losses.empty()) return;
   const node::HostShutdown shutdown = host_shutdown({}).value_or(node::HostShutdown{});
+  const std::vector<StorageLoss> losses = losses_by_leaving(self, shutdown, state_folder);
   const std::int64_t grace_s = shutdown.grace_s(node::default_grace_s);
   // A destroy of QEMU takes up to 15 s.
   const Deadline end = in_seconds(grace_s + 20);
   std::vector<std::pair<StorageLoss, std::future<PowerOff>>> stops;
   for (const StorageLoss& loss : losses) {
-    if (loss.node != self) continue;
+    const node::GuestOnStorage guest{
+        .is_here = loss.node == self,
+        .is_surely_on_it = loss.is_certain(),
+        .has_resource = !loss.resource.empty() || loss.cause == LossCause::unidentified};
     if (loss.guest.empty()) {
-      tell(fmt::format("libvirt does not tell which guests use {}: its stop may kill them",
+      tell(fmt::format("libvirt on {} does not tell which guests use {}: its stop may kill them",
+                       loss.node, loss.storage));
+    } else if (stops_before_storage(guest, shutdown)) {
+      tell(fmt::format("{}: shutting it down on {}, because {}Pacemaker would stop {} under it",
+                       loss.guest, loss.node, guest.is_here ? "" : "without quorum ",
                        loss.storage));
-    } else if (node::stops_before_storage(loss.is_certain(), shutdown)) {
-      tell(fmt::format("{}: shutting it down, because Pacemaker would stop {} under it", loss.guest,
-                       loss.storage));
-      stops.emplace_back(loss, in_background([name = loss.guest, until = in_seconds(grace_s)] {
-                           return power_off_here(name, until);
-                         }));
+      const std::string uri =
+          guest.is_here ? default_uri() : libvirt_uri_of(loss.node, state_folder);
+      stops.emplace_back(
+          loss, in_background([uri, name = loss.guest, guest, until = in_seconds(grace_s)] {
+            return power_off(uri, name, guest, until);
+          }));
     }
   }
   for (auto& [loss, stop] : stops) {

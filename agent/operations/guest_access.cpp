@@ -5,7 +5,6 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/production_jobs.hpp"
 #include "agent/history/history_log.hpp"
-#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/operations/migration_cancel.hpp"
 #include "agent/operations/migration_outlook.hpp"
 #include "agent/status/known_resources.hpp"
@@ -13,7 +12,6 @@
 #include "agent/xen/domain0_hypervisor.hpp"
 
 #include <algorithm>
-#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -80,34 +78,6 @@ bool could_boot_guest(Options resource, const std::string& from, const std::stri
 GuestAccess libvirt_access() {
   return {observe_guest,     abort_migration,     destroy_guest,
           abort_libvirt_job, send_guest_shutdown, could_boot_guest};
-}
-
-bool send_shutdown_here(const std::string& domain) {
-  const auto here = make_hypervisor(default_uri(), false);
-  const Resolved found = here->resolve(domain);
-  return found.outcome == CallOutcome::ok &&
-         here->send_shutdown(found.key).outcome == CallOutcome::ok;
-}
-
-PowerOff power_off_here(const std::string& domain, Deadline grace_end) {
-  const auto here = make_hypervisor(default_uri(), false);
-  const Resolved found = here->resolve(domain);
-  if (found.outcome != CallOutcome::ok)
-    return found.outcome == CallOutcome::refused ? PowerOff::clean : PowerOff::unknown;
-  for (int look = 0;; ++look, std::this_thread::sleep_for(std::chrono::seconds(1))) {
-    const Seen seen = classify(here->observe(found.key).seen);
-    switch (node::judge_before_storage(seen, std::chrono::steady_clock::now() < grace_end)) {
-      case node::PowerMove::done: return PowerOff::clean;
-      case node::PowerMove::ask:
-        // A guest misses a request that comes while it boots.
-        if (look % 10 == 0) (void)here->send_shutdown(found.key);
-        break;
-      case node::PowerMove::cut:
-        if (here->act(Verb::destroy, found.key).outcome == CallOutcome::ok) return PowerOff::cut;
-        return proves_inactive(classify(here->observe(found.key).seen)) ? PowerOff::clean
-                                                                        : PowerOff::unknown;
-    }
-  }
 }
 
 }  // namespace xvm::agent

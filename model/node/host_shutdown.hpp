@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <string_view>
 
 namespace xvm::node {
 
@@ -41,22 +42,46 @@ struct HostShutdown {
   }
 };
 
-// A guest that Pacemaker would not wait for before it stops the storage. If the host stays up, one
-// that may have its disks elsewhere is left alone.
-constexpr bool stops_before_storage(bool is_surely_on_it, const HostShutdown& shutdown) {
-  return is_surely_on_it || shutdown.host_goes_down;
+// Without quorum, Pacemaker stops the storage on the nodes that are left as well. They cannot
+// prepare for that, so the host that takes the quorum along does it for them.
+constexpr bool stops_storage_everywhere(const HostShutdown& shutdown, bool takes_quorum_along,
+                                        std::string_view no_quorum_policy) {
+  return shutdown.host_goes_down && takes_quorum_along && no_quorum_policy != "ignore" &&
+         no_quorum_policy != "freeze";
+}
+
+// A guest that Pacemaker would not wait for before it stops the storage.
+struct GuestOnStorage {
+  bool is_here = true;
+  bool is_surely_on_it = true;
+  bool has_resource = false;
+};
+
+// One that may have its disks elsewhere is left alone, unless its host goes down anyway.
+constexpr bool stops_before_storage(const GuestOnStorage& guest, const HostShutdown& shutdown) {
+  return guest.is_surely_on_it || (guest.is_here && shutdown.host_goes_down);
 }
 
 // What a guest has with the default timeout of a stop.
 inline constexpr std::int64_t default_grace_s = 420;
 
-enum class PowerMove : std::uint8_t { done, ask, cut };
+enum class PowerMove : std::uint8_t { done, ask, resume, cut, give_up };
 
 // The stop of such a guest. The storage's agent would kill it, or fail and get the node fenced.
-constexpr PowerMove judge_before_storage(Seen seen, bool has_time) {
+// `silent_s`: for how long its hypervisor has not answered.
+constexpr PowerMove judge_before_storage(const GuestOnStorage& guest, const Observation& found,
+                                         bool has_time, std::int64_t silent_s = 0) {
+  const Seen seen = classify(found);
   if (proves_inactive(seen)) return PowerMove::done;
-  const bool may_listen = seen != Seen::paused && seen != Seen::dead;
-  return has_time && may_listen ? PowerMove::ask : PowerMove::cut;
+  // The paused copy of a resource may be a stale one, which must never execute.
+  const bool is_suspended =
+      seen == Seen::paused && found.pause == PauseReason::user && !guest.has_resource;
+  if (has_time && is_suspended) return PowerMove::resume;
+  // Another host may have gone down meanwhile.
+  const bool may_listen =
+      seen != Seen::paused && seen != Seen::dead && (guest.is_here || silent_s < 15);
+  if (has_time && may_listen) return PowerMove::ask;
+  return guest.is_here ? PowerMove::cut : PowerMove::give_up;
 }
 
 }  // namespace xvm::node

@@ -40,17 +40,40 @@ TEST(AHostThatShutsDown, CutsNoPowerForADeadlineThatWasNotEnforced) {
 TEST(AHostThatStaysUp, LeavesTheGuestsAloneThatKeepTheirDisks) {
   const HostShutdown pacemaker_stops{.elapsed_s = 1'700, .left_s = 100};
   EXPECT_FALSE(pacemaker_stops.is_last_call());
-  EXPECT_FALSE(stops_before_storage(false, pacemaker_stops));
-  EXPECT_TRUE(stops_before_storage(true, pacemaker_stops));
-  EXPECT_TRUE(stops_before_storage(false, reboot_after(0)));
+  EXPECT_FALSE(stops_before_storage({.is_surely_on_it = false}, pacemaker_stops));
+  EXPECT_TRUE(stops_before_storage({}, pacemaker_stops));
+  EXPECT_TRUE(stops_before_storage({.is_surely_on_it = false}, reboot_after(0)));
+  EXPECT_FALSE(stops_storage_everywhere(pacemaker_stops, true, "stop"));
+}
+
+TEST(AHostThatTakesTheQuorumAlong, ShutsDownWhatTheOthersWouldKill) {
+  EXPECT_TRUE(stops_storage_everywhere(reboot_after(0), true, ""));
+  EXPECT_FALSE(stops_storage_everywhere(reboot_after(0), true, "freeze"));
+  EXPECT_FALSE(stops_storage_everywhere(reboot_after(0), false, "stop"));
+  EXPECT_TRUE(stops_before_storage({.is_here = false}, reboot_after(0)));
+  EXPECT_FALSE(stops_before_storage({.is_here = false, .is_surely_on_it = false}, reboot_after(0)));
 }
 
 TEST(AGuestOnStorageThatStops, IsAskedForAsLongAsItMayListen) {
-  EXPECT_EQ(judge_before_storage(Seen::executing, true), PowerMove::ask);
-  EXPECT_EQ(judge_before_storage(Seen::unknown, true), PowerMove::ask);
-  EXPECT_EQ(judge_before_storage(Seen::executing, false), PowerMove::cut);
-  EXPECT_EQ(judge_before_storage(Seen::paused, true), PowerMove::cut);
-  EXPECT_EQ(judge_before_storage(Seen::defined, false), PowerMove::done);
+  EXPECT_EQ(judge_before_storage({}, {Activity::running}, true), PowerMove::ask);
+  EXPECT_EQ(judge_before_storage({}, {Activity::unknown}, true, 60), PowerMove::ask);
+  EXPECT_EQ(judge_before_storage({}, {Activity::running}, false), PowerMove::cut);
+  EXPECT_EQ(judge_before_storage({}, {Activity::inactive}, false), PowerMove::done);
+}
+
+TEST(AGuestOnStorageThatStops, IsResumedOnlyIfItCannotBeAStaleCopy) {
+  const Observation suspended{Activity::paused, PauseReason::user};
+  EXPECT_EQ(judge_before_storage({}, suspended, true), PowerMove::resume);
+  EXPECT_EQ(judge_before_storage({.has_resource = true}, suspended, true), PowerMove::cut);
+  EXPECT_EQ(judge_before_storage({}, {Activity::paused, PauseReason::io_error}, true),
+            PowerMove::cut);
+}
+
+TEST(AGuestOnStorageThatStops, IsNeverDestroyedByAnotherNode) {
+  const GuestOnStorage away{.is_here = false};
+  EXPECT_EQ(judge_before_storage(away, {Activity::running}, false), PowerMove::give_up);
+  EXPECT_EQ(judge_before_storage(away, {Activity::unknown}, true, 5), PowerMove::ask);
+  EXPECT_EQ(judge_before_storage(away, {Activity::unknown}, true, 15), PowerMove::give_up);
 }
 
 }  // namespace

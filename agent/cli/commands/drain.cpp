@@ -1,6 +1,6 @@
 #include "agent/cli/commands/drain.hpp"
 
-#include "agent/check/node_loss.hpp"
+#include "agent/check/quorum_votes.hpp"
 #include "agent/check/service_inquiry.hpp"
 #include "agent/cli/commands/operation_options.hpp"
 #include "agent/cli/commands/resource_options.hpp"

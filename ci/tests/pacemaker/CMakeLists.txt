@@ -38,6 +38,7 @@ xvm_lab_test(pacemaker.jobs.debian13 TIMEOUT_S 3000
 xvm_pacemaker_script_test(failover_target 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(storage_rules 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(spared_guests 2400 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(last_hosts 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(disk_fails 900)
 xvm_pacemaker_script_test(drbd 900 fakes/drbd docs/manual/drbd.md)
 foreach(release d19b69ff d7e03576 aeb35f6)

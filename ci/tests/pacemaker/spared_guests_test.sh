@@ -67,17 +67,11 @@ limit_shutdown() { # NODE TARGET SECONDS
     printf '[Unit]\nJobTimeoutSec=$3\n' >/run/systemd/system/$2.d/limit.conf
     systemctl daemon-reload"
 }
-# An unprotected guest, which needs 5 s to shut down.
-start_by_hand() { # GUEST NODE OPTION...
-  ci/node --lab "$LAB" domain "$1" --mode slow:5 "${@:3}" | on "$2" virsh create /dev/stdin
-  within 120 boot "$1"
-}
-was_shut_down() { tail -n 4 "$FOLDER/nodes/$2/log/$1.console" | grep -a 'power off'; }
 has_left() { place "$1" | grep -vx "$2"; }
 # Its copy takes over two minutes.
 job_is_given_up() {
   ci/node --lab "$LAB" disk loose
-  start_by_hand loose n2 --disk /srv/cluster/images/loose.qcow2
+  start_by_hand loose n2 5 --disk /srv/cluster/images/loose.qcow2
   limit_shutdown n2 reboot.target 150
   on n2 systemctl reboot
   within 60 is_copied replica n2
@@ -112,7 +106,7 @@ guests_get_a_last_call() {
     </primitive>'
   on n1 crm_resource --resource db --meta --set-parameter maintenance --parameter-value true
   within 90 logged 'Initiating start operation slow_start'
-  start_by_hand local n1 # without a disk, so that nothing else asks it
+  start_by_hand local n1 5 # without a disk, so that nothing else asks it
   limit_shutdown n1 reboot.target 100
   on n1 systemctl reboot
   within 100 was_shut_down local n1

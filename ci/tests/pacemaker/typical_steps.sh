@@ -74,3 +74,9 @@ prefer() {
   on n1 cibadmin --create --scope constraints \
     --xml-text "<rsc_location id='$1-likes' rsc='$1' node='$2' score='20'/>"
 }
+# An unprotected guest, which needs so many seconds to shut down.
+start_by_hand() { # GUEST NODE SECONDS OPTION...
+  ci/node --lab "$LAB" domain "$1" --mode "slow:$3" "${@:4}" | on "$2" virsh create /dev/stdin
+  within 120 boot "$1"
+}
+was_shut_down() { tail -n 4 "$FOLDER/nodes/$2/log/$1.console" | grep -a 'power off'; }
