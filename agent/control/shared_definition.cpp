@@ -84,6 +84,7 @@ void save_changes(const Prepared& p, const Hypervisors::Make& make, const CallTi
   const auto saved = bounded(time.bound_ms(6'000), [places, occasion] {
     return is_save_due(places, occasion) ? save_definition(places, occasion, places.self) : Saved{};
   });
+  if (saved && !saved->warning.empty()) log.warning(saved->warning);
   // `xvm status` goes on telling who lacks it.
   if (saved && saved->is_change && !saved->trouble.empty()) log.warning(saved->trouble);
 }

@@ -244,6 +244,29 @@ FirmwareLack review_firmware_boot(const DefinitionPlaces& p, const TakenCensus& 
   return BootFiles(p, t, definition).prepare(false);
 }
 
+std::string keep_superseded_firmware(const DefinitionPlaces& p, const TakenCensus& t,
+                                     const std::string& definition, NodeId node) {
+  std::string warning;
+  for (const FirmwareFile& file : copied_files(p, definition)) {
+    const auto [record, bytes] = FirmwareCensus(p, file, answering_nodes(t).with(p.self)).fetch();
+    if (bytes.empty() || record.node == p.name_of(node)) continue;
+    // A second boot by hand must not replace what the first one has superseded.
+    const std::string name =
+        fmt::format("superseded.{}.{}", to_text(file.part), record.version.stamp);
+    const OpenedFolder own = p.own().create();
+    const FileStatus kept = own.status ? own.folder.replace(name, bytes) : own.status;
+    add_clause(
+        warning,
+        fmt::format("it was started by hand on {}, without its {} from {}. {}", p.name_of(node),
+                    file.name(), record.node,
+                    kept ? fmt::format("To get that back, stop it, and copy {}/{} on {} to {} "
+                                       "on the node where it ran last",
+                                       own.folder.path(), name, p.name_of(p.self), file.path)
+                         : "Copy the file on that node now: " + kept.text));
+  }
+  return warning;
+}
+
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& p,
                                                       const TakenCensus& t, NodeId home) {
   std::map<NodeId, FirmwareLack> lacks;

@@ -41,6 +41,11 @@ FirmwareLack restore_firmware(const DefinitionPlaces& places, const TakenCensus&
 FirmwareLack review_firmware_boot(const DefinitionPlaces& places, const TakenCensus& census,
                                   const std::string& definition);
 
+// Before the files of a guest that was booted by hand on `node` become the current ones: keeps
+// what they supersede in this node's state directory. Returns the warning; empty: there is nothing.
+std::string keep_superseded_firmware(const DefinitionPlaces& places, const TakenCensus& census,
+                                     const std::string& definition, NodeId node);
+
 // By node: what it would lack if `home`, which runs the guest, failed now.
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& places,
                                                       const TakenCensus& census, NodeId home);

@@ -256,6 +256,35 @@ TEST_P(Firmware, TellsOfAFileThatAFailoverReplacesAndKeepsIt) {
   EXPECT_EQ(get("n2/.definitions/" + web_uuid + "/replaced.tpm"), "backup");
 }
 
+TEST_P(Firmware, OutlivesTheBlankFilesOfABootByHand) {
+  write_and_save(n1, "key");
+  stop_and_save(n1);
+  on(n2).xml = xml;
+  on(n2).runs = true;
+  write(n2, tpm, "blank");
+  claim = held(claim, n2);
+  const std::string warning = export_definition(from(n2), Method::start, n2).warning;
+  ASSERT_THAT(warning, HasSubstr("started by hand on n2, without its TPM state from n1"));
+  save_firmware(from(n2));
+  const std::size_t name = warning.find("superseded.tpm");
+  EXPECT_EQ(get("n2/.definitions/" + web_uuid + "/" +
+                warning.substr(name, warning.find(' ', name) - name)),
+            "key");
+}
+
+TEST_P(Firmware, IsNotSetAsideAfterAFailoverOrAMigration) {
+  write_and_save(n1, "key");
+  on(n1).runs = false;
+  on(n2).xml = std::exchange(on(n1).xml, "");
+  on(n2).runs = true;
+  claim = held(claim, n2);
+  EXPECT_EQ(watch(n2).warning, "");
+  cut_power(n2);
+  start(n3);
+  for (const auto& file : std::filesystem::recursive_directory_iterator(path_))
+    EXPECT_THAT(file.path().filename().string(), testing::Not(HasSubstr("superseded")));
+}
+
 TEST_P(Firmware, TakesNoLeftoverForRestoredBecauseOfAClock) {
   write_and_save(n1, "key");
   stop_and_save(n1);

@@ -8,6 +8,7 @@
 #include "agent/definitions/quarantine.hpp"
 #include "agent/definitions/unapplied_edits.hpp"
 #include "agent/process/background_call.hpp"
+#include "model/definitions/watching.hpp"
 
 #include <fmt/format.h>
 
@@ -75,6 +76,7 @@ class Keeping {
     StoredVersion stored{r.current, content_of(r)};
     if (r.drops_edit) keep_dropped_edit();
     if (r.restores_snapshots) restore_snapshots(r, stored);
+    std::string warning = keep_firmware_before(r);
     const Delivered d = deliver(p_, t_.census, stored, r.is_change, std::move(lock_));
     if (!d.where.is_in_directory) t_.add_trouble(d.trouble);
     return {.outcome = outcome_of(t_.census, method, d.where),
@@ -85,7 +87,8 @@ class Keeping {
             .drops_edit = r.drops_edit,
             .stays_defined = r.stays_defined,
             .seen = look().seen,
-            .trouble = t_.trouble};
+            .trouble = t_.trouble,
+            .warning = std::move(warning)};
   }
 
   Saved save(Method method) {
@@ -129,6 +132,18 @@ class Keeping {
  private:
   bool has_current(const Ruling& r) const {
     return t_.census.found[index(node_)].mark == r.current.mark;
+  }
+
+  // Saving the blank TPM of a boot by hand would wipe out all copies of the real one.
+  std::string keep_firmware_before(const Ruling& r) const {
+    if (!is_active(look().seen) || r.current.home != node_ || t_.newest.version.home == node_)
+      return {};
+    const std::string name = read_any_definition(look().definition).value_or({}).name;
+    const bool was_booted =
+        node_ == p_.self &&
+        read_active_domain(name, p_.root).value_or(ActiveDomain{}).was_booted_here;
+    if (!definitions::is_booted_away_from_home(t_.newest.version, node_, was_booted)) return {};
+    return keep_superseded_firmware(p_, t_, look().definition, node_);
   }
 
   // Defining it here could undo a snapshot that was taken since, so an administrator decides.

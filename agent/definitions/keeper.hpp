@@ -21,6 +21,7 @@ struct Saved {
   bool stays_defined = false;
   Seen seen = Seen::unknown;
   std::string trouble{};
+  std::string warning{};
 };
 
 // The requests of the tables.

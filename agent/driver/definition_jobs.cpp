@@ -44,8 +44,10 @@ DefinitionPlaces ProductionJobs::places_for(NodeId subject) {
 
 Job ProductionJobs::make(const Export& a) {
   return {fmt::format("export from {}", tools_.resource->node_name(a.node)),
-          [places = places_for(a.node), method = tools_.method, node = a.node]() -> Answer {
+          [places = places_for(a.node), method = tools_.method, node = a.node,
+           say = tools_.say]() -> Answer {
             Saved saved = export_definition(places, method, node);
+            if (!saved.warning.empty()) say(saved.warning);
             return {Exported{node, saved.outcome, saved.not_for_boot}, std::move(saved.trouble)};
           }};
 }

@@ -11,6 +11,7 @@ LAB=${XVM_TEST_LAB:-firmware-$$}
 
 VARIABLES=/var/lib/libvirt/qemu/nvram/app_VARS.fd
 TPM='/var/lib/libvirt/swtpm/*/tpm2/tpm2-00.permall'
+SUPERSEDED='/var/lib/ha-xvm/.definitions/*/superseded'
 
 # Every instruction is hlt.
 for node in n1 n2; do
@@ -84,6 +85,18 @@ asks_about_another_nodes_file() {
   is_on n2 || says 0 . n1 migrate app n2
   has_word n2 ebony
 }
+keeps_what_a_boot_by_hand_supersedes() {
+  says 0 . n1 stop app --force
+  local real
+  real=$(on n2 sh -c "cat $TPM | sha256sum")
+  on n1 sh -c "rm -r $VARIABLES /var/lib/libvirt/swtpm/*"
+  on n1 virsh define /dev/stdin <"$BASE/app.xml"
+  on n1 virsh start app
+  says '[03]' . n1 start app
+  within 90 on n1 sh -c "cat $SUPERSEDED.tpm.* | sha256sum | grep -F '$real'"
+  on n1 sh -c "grep ^ebony $SUPERSEDED.nvram.*"
+  within 120 says 0 . n1 migrate app n2
+}
 # A stand-in for a TPM that swtpm 0.10 has made, on nodes whose swtpm is older.
 names_an_unreadable_profile() {
   if on n1 swtpm socket --tpm2 --print-profiles; then return; fi
@@ -119,6 +132,7 @@ is_forgotten_but_for_one_copy() {
 check 'a change is copied while libvirtd hangs, and while it is down' is_copied_without_libvirtd
 check 'a file that was restored on its last node is used' uses_a_restored_file
 check 'one that was restored on another node needs a decision' asks_about_another_nodes_file
+check 'the state that a boot by hand lacks is kept' keeps_what_a_boot_by_hand_supersedes
 check 'the check names a node that cannot read its TPM' names_an_unreadable_profile
 check 'a release moves both files to the node that keeps the guest' is_released_to_another_node
 check 'xvm forget leaves them on its last node only' is_forgotten_but_for_one_copy
