@@ -82,6 +82,19 @@ a_pivot_before_pacemaker_knows_is_saved() {
   on n1 virsh domblklist web | grep unknown.qcow2
   lab witness web
 }
+a_pivot_while_a_job_waits_is_saved() {
+  bring_back n2
+  parameter migrate_bandwidth 1
+  on n1 virsh blockcopy web vda "$XVM_LAB/storage/awaited.qcow2" --format qcow2 \
+    --transient-job --wait
+  says 1 'waits for' n2 migrate web n2 --timeout 20
+  on n1 virsh blockjob web vda --pivot
+  within 60 is_copied_from n1
+  lab kill n1
+  within 300 runs_on web n2
+  on n2 virsh domblklist web | grep awaited.qcow2
+  lab witness web
+}
 check 'two guests are protected' sets_up
 check 'an edit during a copy is reported, and can be applied' an_edit_during_a_copy_is_reported
 check 'a change after a manual migration is saved' a_manual_migration_is_followed
@@ -90,4 +103,5 @@ check 'a TPM is copied from a node that Pacemaker does not know to run its guest
   a_tpm_write_before_pacemaker_knows_is_copied
 check 'a guest fails over with a disk that it got before Pacemaker knew of its migration' \
   a_pivot_before_pacemaker_knows_is_saved
+check 'and with one that it got while its migration waited' a_pivot_while_a_job_waits_is_saved
 exit $((FAILURES > 0))

@@ -1,21 +1,23 @@
 #!/bin/bash
-# typical_upgrade: 1.1.0 sets up the typical cluster, which is then upgraded one node at a time.
+# typical_upgrade: 1.2.0 sets up the typical cluster, which is then upgraded one node at a time.
 # Exit codes as ci/lab: 3 where no cluster can be made, or the history lacks that release.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 LAB=${XVM_TEST_LAB:-typical-upgrade-$$}
-XVM_PACKAGE=$(ci/tests/pacemaker/released_package.sh d19b69ff)
-export XVM_PACKAGE
+XVM_PACKAGE=$(ci/tests/pacemaker/released_package.sh d793a78c)
+export XVM_PACKAGE XVM_LAB_SLOW_COPIES=yes
 # shellcheck source=ci/tests/pacemaker/typical_steps.sh
 . ci/tests/pacemaker/typical_steps.sh
 unset XVM_PACKAGE
 cp "$(lab package)" "$FOLDER/tmp/new.deb"
 
+program_on() { on "$1" sha256sum /opt/SUNWscxvm/bin/xvm; }
 upgrade() {
-  on "$1" xvm --version | grep -F 1.1.0
+  local old
+  old=$(program_on "$1")
   on "$1" dpkg --force-confold -i "$FOLDER/tmp/new.deb"
-  on "$1" xvm --version | grep -vF 1.1.0
+  [[ $(program_on "$1") != "$old" ]]
 }
 all_are_kept() { for guest in db app web; do within 30 has_same_boot "$guest"; done; }
 says() { # PATTERN WORD...
@@ -57,15 +59,29 @@ new_node_is_drained() {
 # replica keeps db from n2.
 old_node_is_drained() {
   runs_on db n3
-  on n1 xvm drain n3 --allow-reboot || (($? == 3)) # if n3 tells that it has cut the power of legacy
+  on n1 xvm drain n3 --allow-reboot || (($? == 3)) # if the power of legacy is cut
   is_kept_on db n1
   upgrade n3
   on n3 xvm undrain n3 --stay
   is_released
   all_are_kept
 }
-all_nodes_are_new() {
+# The copy of replica takes over two minutes.
+job_outlives_the_upgrade_of_its_source() {
+  boot replica >"$BASE/replica"
+  on n2 xvm migrate replica n3 &
+  within 60 is_copied replica n2
   upgrade n2
+  on n2 virsh migrate-setspeed replica 1000
+  wait "$!"
+  is_kept_on replica n3
+  on n2 xvm migrate replica n2 &
+  within 60 is_copied replica n3
+  on n3 virsh migrate-setspeed replica 1000
+  wait "$!"
+  is_released
+}
+all_nodes_are_new() {
   within 120 on n2 xvm status
   on n2 xvm migrate db n3
   on n1 journalctl --quiet --unit ha-xvm --grep 'db: job migrate'
@@ -76,9 +92,10 @@ all_nodes_are_new() {
   has_address
   for guest in db app web replica legacy; do lab witness "$guest"; done
 }
-check '1.1.0 migrates one guest, and holds another' old_release_holds_a_guest
+check '1.2.0 migrates one guest, and holds another' old_release_holds_a_guest
 check 'the upgraded node shows that hold, and ends it' new_release_ends_the_hold
 check 'its guests are drained to the old nodes' new_node_is_drained
 check 'an old node is drained to the new one' old_node_is_drained
-check 'in the end jobs work, and no event or write is lost' all_nodes_are_new
+check 'a job outlives the upgrade of its source' job_outlives_the_upgrade_of_its_source
+check 'in the end no event or write is lost' all_nodes_are_new
 exit $((FAILURES > 0))
