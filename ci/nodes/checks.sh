@@ -59,3 +59,19 @@ end_of_test() {
   rm -rf --one-file-system "$BASE"
   exit "$code"
 }
+
+# explain_at_the_end NODE: the same for a test with the function 'lab'. An emulated guest's own
+# crash looks like a reboot by the cluster, and the logs go with the lab.
+explain_at_the_end() {
+  HISTORY_NODE=$1
+  down_at_the_end lab down
+  trap 'explain_failures && :; end_of_test' EXIT
+}
+explain_failures() {
+  local code=$?
+  if ((FAILURES > 0)); then
+    lab shell "$HISTORY_NODE" timeout 60 xvm history
+    grep -aE 'Kernel panic|BUG:|Oops' "$(lab folder)"/nodes/*/log/*.console
+  fi
+  return "$code"
+}

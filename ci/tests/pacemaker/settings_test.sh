@@ -5,6 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 LAB=${XVM_TEST_LAB:-settings-$$}
+export XVM_LAB_SLOW_COPIES=yes
 # shellcheck source=ci/tests/pacemaker/two_node_steps.sh
 . ci/tests/pacemaker/two_node_steps.sh
 

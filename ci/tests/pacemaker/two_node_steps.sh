@@ -8,7 +8,7 @@ POLL_S=2
 # shellcheck source=ci/nodes/checks.sh
 . ci/nodes/checks.sh
 
-down_at_the_end lab down
+explain_at_the_end n1
 lab up --nodes 2 --guests '' "$@" || exit
 XVM_LAB=$(lab folder)
 export XVM_LAB

@@ -8,17 +8,7 @@ POLL_S=2
 # shellcheck source=ci/nodes/checks.sh
 . ci/nodes/checks.sh
 
-# An emulated guest's own crash looks like a reboot by the cluster, and the logs go with the lab.
-explain_failures() {
-  local code=$?
-  if ((FAILURES > 0)); then
-    on n3 timeout 60 xvm history
-    grep -aE 'Kernel panic|BUG:|Oops' "$FOLDER"/nodes/*/log/*.console
-  fi
-  return "$code"
-}
-down_at_the_end lab down
-trap 'explain_failures && :; end_of_test' EXIT
+explain_at_the_end n3
 lab up --typical "$@" || exit
 FOLDER=$(lab folder)
 
