@@ -85,16 +85,23 @@ asks_about_another_nodes_file() {
   is_on n2 || says 0 . n1 migrate app n2
   has_word n2 ebony
 }
+# On the node where Pacemaker has called the start.
+has_superseded() {
+  local node
+  for node in n1 n2; do
+    on "$node" sh -c "cat $SUPERSEDED.tpm.* | sha256sum | grep -F '$1' &&
+      grep ^ebony $SUPERSEDED.nvram.*" && return
+  done
+}
 keeps_what_a_boot_by_hand_supersedes() {
   says 0 . n1 stop app --force
   local real
   real=$(on n2 sh -c "cat $TPM | sha256sum")
-  on n1 sh -c "rm -r $VARIABLES /var/lib/libvirt/swtpm/*"
+  on n1 sh -c "rm -rf $VARIABLES /var/lib/libvirt/swtpm/*"
   on n1 virsh define /dev/stdin <"$BASE/app.xml"
   on n1 virsh start app
   says '[03]' . n1 start app
-  within 90 on n1 sh -c "cat $SUPERSEDED.tpm.* | sha256sum | grep -F '$real'"
-  on n1 sh -c "grep ^ebony $SUPERSEDED.nvram.*"
+  within 90 has_superseded "$real"
   within 120 says 0 . n1 migrate app n2
 }
 # A stand-in for a TPM that swtpm 0.10 has made, on nodes whose swtpm is older.
