@@ -16,7 +16,7 @@ on_storage() { # GUEST NODE SECONDS
 one_host_takes_nothing_along() {
   on n1 xvm stop --all || (($? == 3)) # legacy ignores the request
   on_storage asleep n2 5
-  on_storage slow n3 60
+  on_storage slow n3 8
   on n2 virsh suspend asleep
   on n2 systemctl reboot
   within 120 was_shut_down asleep n2
