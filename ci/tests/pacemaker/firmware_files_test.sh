@@ -82,7 +82,8 @@ asks_about_another_nodes_file() {
   has_word n1 ebony
   says 0 "will boot with $VARIABLES" n1 definition app --use-firmware
   says 0 . n1 start app
-  is_on n2 || says 0 . n1 migrate app n2
+  # The refused start counts against n2 until its service clears that.
+  is_on n2 || within 120 says 0 . n1 migrate app n2
   has_word n2 ebony
 }
 # On the node where Pacemaker has called the start.
