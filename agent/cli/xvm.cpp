@@ -35,6 +35,7 @@
 #include "agent/cli/commands/trace.hpp"
 #include "agent/cli/commands/watch.hpp"
 #include "agent/control/program.hpp"
+#include "agent/crm/cib_follower.hpp"
 #include "agent/status/node_versions.hpp"
 #include "agent/terminal/terminal.hpp"
 
@@ -111,6 +112,7 @@ std::optional<int> answer_without_command(const CLI::App& app,
 }
 
 int run(int argc, char** argv) {
+  if (argc == 2 && std::string_view(argv[1]) == follow_cib_command) return follow_cib();
   CLI::App app("High availability for KVM and Xen guests.", "xvm");
   app.require_subcommand(1);
   const std::vector<Subcommand> commands = add_all_commands(app);

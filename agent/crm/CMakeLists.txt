@@ -4,6 +4,7 @@ xvm_room(agent_crm
   SOURCES
     attribute_sets.cpp
     cib_edit.cpp
+    cib_follower.cpp
     cib_values.cpp
     cibadmin.cpp
     client.cpp
@@ -14,6 +15,7 @@ xvm_room(agent_crm
     guest_hold.cpp
     hold_graph.cpp
     job_mark.cpp
+    live_cib.cpp
     lost_node.cpp
     marked_attribute.cpp
     migration_targets.cpp
@@ -30,6 +32,7 @@ xvm_room(agent_crm
   LINKS xvm_agent_process xvm_model pugixml::pugixml fmt::fmt)
 xvm_test(agent_crm_test
   SOURCES
+    cib_follower_test.cpp
     cib_values_contract_test.cpp
     client_test.cpp
     crm_mon_test.cpp
@@ -37,6 +40,8 @@ xvm_test(agent_crm_test
     first_looks_test.cpp
     guest_hold_test.cpp
     job_mark_test.cpp
+    live_cib_contract_test.cpp
+    live_cib_test.cpp
     needed_resources_test.cpp
     probe_history_test.cpp
   LINKS xvm_agent_pacemaker)

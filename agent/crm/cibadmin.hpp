@@ -6,6 +6,7 @@
 #include "agent/process/command_run.hpp"
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -20,15 +21,20 @@ inline constexpr const char* quorate_cib =
     "/cib[(@have-quorum='1' or @have-quorum='true' or configuration/crm_config/*/"
     "nvpair[@name='no-quorum-policy' and @value='ignore']) and status/node_state[@join='member']]";
 
+class LiveCib;
+
 struct Cibadmin {
   std::string program = cibadmin_path;
   std::uint32_t bound_ms = 10'000;
+  std::shared_ptr<LiveCib> live{};  // answers query() and has() while it is connected
 
   // `input`: as in CommandOrder.
   CommandRun run(std::vector<std::string> words, int input = -1) const;
 
   // One section, such as "constraints"; by default the whole CIB with its status.
   CommandRun query(const std::string& scope = {}) const;
+  // Whether that XPath finds anything. False also if that is unknown.
+  bool has(const std::string& xpath) const;
 };
 
 }  // namespace xvm::agent

@@ -1,5 +1,7 @@
 #include "agent/crm/client.hpp"
 
+#include "agent/crm/live_cib.hpp"
+
 #include <fmt/format.h>
 #include <unistd.h>
 #include <pugixml.hpp>
@@ -109,9 +111,8 @@ std::vector<std::string> read_failed_fencings(const std::string& xml) {
   return nodes;
 }
 
-std::filesystem::file_time_type configuration_written() {
-  std::error_code missing;
-  return std::filesystem::last_write_time("/var/lib/pacemaker/cib/cib.xml", missing);
+CrmClient CrmClient::with_live_cib() const {
+  return {directory, bound_ms, live ? live : std::make_shared<LiveCib>()};
 }
 
 bool CrmClient::is_installed() const {
@@ -127,7 +128,7 @@ std::string CrmClient::try_tools() const {
   return {};
 }
 
-Cibadmin CrmClient::cib() const { return {directory + "/cibadmin", bound_ms}; }
+Cibadmin CrmClient::cib() const { return {directory + "/cibadmin", bound_ms, live}; }
 
 CrmMonAnswer CrmClient::ask_status() const {
   return ask_crm_mon(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon");

@@ -35,14 +35,16 @@ std::vector<Fencing> read_fence_history(const std::string& xml);
 // The nodes there that no device has fenced since an attempt failed.
 std::vector<std::string> read_failed_fencings(const std::string& xml);
 
-// Only a hint to ask sooner: a remote node has no such file.
-std::filesystem::file_time_type configuration_written();
-
 struct CrmClient {
   std::string directory = "/usr/sbin";  // of the tools
   std::uint32_t bound_ms = 60'000;
+  std::shared_ptr<LiveCib> live{};
 
-  CrmClient within(std::int64_t ms) const { return {directory, static_cast<std::uint32_t>(ms)}; }
+  CrmClient within(std::int64_t ms) const {
+    return {directory, static_cast<std::uint32_t>(ms), live};
+  }
+  // It and its copies read the CIB by one subscription (live_cib.hpp). Only in the program xvm.
+  CrmClient with_live_cib() const;
   bool is_installed() const;
   // Why one of the tools that the agent needs does not run; empty: all do.
   std::string try_tools() const;

@@ -43,7 +43,7 @@ bool may_need_step(const CrmClient& crm) {
   const std::string path = fmt::format(
       "/cib/{0}/{1}{2} | /cib/{0}/{3} | //nvpair[@name='{4}' or contains(@name, '{5}')]",
       guest_histories, current_probe, as_failure, running_probe, reload_parameter, reload_count);
-  return crm.cib().run({"--query", "--no-children", "--xpath", path}).succeeded();
+  return crm.cib().has(path);
 }
 
 bool is_reload(const ScheduledAction& a) { return a.action.starts_with("reload"); }

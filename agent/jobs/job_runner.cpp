@@ -75,11 +75,13 @@ bool JobRunner::ask_sources() {
   return true;
 }
 
-bool JobRunner::is_at_same_work() {
+void JobRunner::await_news(Deadline latest) {
+  if (working_.empty()) return (void)cib_.await(CibPart::whole, latest);
+  // The scheduler competes with the migrations for the CPU.
   const std::set<std::string> before = working_;
-  if (before.empty()) return false;
-  const auto written = std::exchange(written_, configuration_written());
-  return written == written_ || (ask_sources() && working_ == before);
+  while (cib_.await(CibPart::configuration, latest) == CibWatch::End::change &&
+         CibWatch::Clock::now() < latest && ask_sources() && working_ == before) {
+  }
 }
 
 void JobRunner::note_sources(pugi::xml_node configuration) {
@@ -172,7 +174,7 @@ void JobRunner::call_libvirt(const std::string& resource, Work work, const std::
   Options o;
   o.resource = resource;
   o.state_folder = guest.state_folder;
-  guest.call = in_background([access = access_, o, work, node]() -> std::string {
+  guest.call = in_worker([access = access_, o, work, node]() -> std::string {
     if (work == Work::abort) (void)access.abort_migration(o, in_seconds(30));
     const std::string error = (work == Work::abort ? access.abort_job : access.destroy)(o, node);
     return error.empty() ? error : fmt::format("cannot {}: {}", to_text(work), error);
@@ -191,7 +193,7 @@ void JobRunner::execute(jobs::Resource r, Work work) {
     case Work::shut_down:
       error = lease_of(id).begin(job.migrates() ? s.name_of(job.target) : "");
       if (!error.empty()) break;
-      guests_[id].method = in_background([order = method_of_job(s, r, work)] {
+      guests_[id].method = in_worker([order = method_of_job(s, r, work)] {
         const CommandRun run = run_command(order);
         // It logs its own failures.
         return run.end == CommandEnd::exited ? "" : run.note;
@@ -212,6 +214,18 @@ void JobRunner::execute(jobs::Resource r, Work work) {
     }
   }
   if (!error.empty()) tell_(fmt::format("{}: cannot {}: {}", id, to_text(work), error));
+}
+
+// The loop is woken once the result can be collected.
+std::future<std::string> JobRunner::in_worker(std::function<std::string()> work) const {
+  const auto task = std::make_shared<std::packaged_task<std::string()>>(std::move(work));
+  std::future<std::string> result = task->get_future();
+  (void)in_background([task, wake = cib_.interrupter()] {
+    (*task)();
+    wake();
+    return true;
+  });
+  return result;
 }
 
 // Returns whether a method has ended.
@@ -299,11 +313,13 @@ void JobRunner::lead_abandoned_jobs() {
 void JobRunner::serve() {
   using Clock = std::chrono::steady_clock;
   while ((self_ = pacemaker::own_name({}, 5'000)).empty()) std::this_thread::sleep_for(2s);
+  cib_ = CibWatch(programs_.crm, 3s);
   Clock::time_point next_look;
   Clock::time_point next_presence;
-  Clock::time_point busy_since;
-  for (std::int64_t published_s = 0;;
-       std::this_thread::sleep_for(sources_.empty() ? 100ms : 20ms)) {
+  for (std::int64_t published_s = 0;;) {
+    const CibWatch::End woken =
+        cib_.await(working_.contains(self_) ? CibPart::whole : CibPart::configuration,
+                   std::min(next_look, next_presence));
     const Clock::time_point now = Clock::now();
     if (now >= next_presence) {
       read_nodes();
@@ -312,21 +328,13 @@ void JobRunner::serve() {
       next_presence = now + 3s;
       if (leads_any() && !working_.contains(self_)) next_look = now;
     }
-    const auto before = std::exchange(written_, configuration_written());
-    if (!collect_ended() && written_ == before && now < next_look) continue;
-    if (written_ != before) busy_since = now;
+    // Not at once: a call to libvirt that fails is made again by the next step.
+    if (woken == CibWatch::End::interrupted) next_look = std::min(next_look, now + 100ms);
+    if (!collect_ended() && woken != CibWatch::End::change && now < next_look) continue;
     const bool is_read = read().empty();
     const bool has_changed = is_read && leads_any() && step();
-    // A remote node has no file that tells of changes.
-    const bool polls = !is_read || written_ == std::filesystem::file_time_type::min();
-    // The end of a method is noticed at once, but that of Pacemaker's actions only by asking.
-    const bool runs_method =
-        std::ranges::any_of(guests_, [](const auto& guest) { return guest.second.method.valid(); });
-    std::chrono::milliseconds pause = polls ? 3s : 60s;
-    if (working_.contains(self_)) {
-      const auto moves = std::ranges::count_if(snapshot_->plan, &jobs::Effect::exists);
-      pause = 100ms * (runs_method || now - busy_since > 5s ? 10 : std::min(1 + moves, 10L));
-    }
+    // The model's timers and the leases count in seconds.
+    const std::chrono::milliseconds pause = working_.contains(self_) ? 1s : is_read ? 60s : 3s;
     next_look = Clock::now() + (has_changed ? 0ms : pause);
   }
 }

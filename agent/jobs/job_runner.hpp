@@ -3,6 +3,7 @@
 #pragma once
 
 #include "agent/control/job_lease.hpp"
+#include "agent/crm/live_cib.hpp"
 #include "agent/jobs/cib_snapshot.hpp"
 #include "agent/jobs/storage_loss.hpp"
 #include "agent/service/service_loop.hpp"
@@ -23,8 +24,8 @@ class JobRunner {
 
   // Returns why it could not.
   std::string read();
-  // Cheap: the same nodes have work under way as at the last read().
-  bool is_at_same_work();
+  // For a command: until another read() is worth a run of the scheduler.
+  void await_news(Deadline latest);
   // As it was read last.
   const CibSnapshot& snapshot() const { return *snapshot_; }
   // Adds which nodes have a service, and their health.
@@ -51,6 +52,7 @@ class JobRunner {
   jobs::Host observe();
   void execute(jobs::Resource r, jobs::Work work);
   void call_libvirt(const std::string& resource, jobs::Work work, const std::string& node);
+  std::future<std::string> in_worker(std::function<std::string()> work) const;
   bool collect_ended();
   void tell_once(const std::string& error);
   void tell_changes(const jobs::Configuration& next) const;
@@ -68,7 +70,7 @@ class JobRunner {
   std::set<std::string> sources_;  // nodes with a job, a drain or a health ban
   std::set<std::string> working_;  // ... that is under way
   std::map<std::string, Guest> guests_;
-  std::filesystem::file_time_type written_;
+  CibWatch cib_{programs_.crm, std::chrono::milliseconds(300)};
   std::string last_error_;
 };
 

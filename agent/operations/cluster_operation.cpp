@@ -44,7 +44,7 @@ bool ClusterOperation::read() {
                                         : "waiting for the cluster to form: it has no quorum");
   const Deadline until = std::min(deadline_, in_seconds(300));
   while (pacemaker::is_forming(cib()) && !has_passed(until)) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    pause();
     outcome.error = try_read();
   }
   // One node that never finishes joining must not keep commands from the others.
@@ -190,15 +190,7 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
   }
 }
 
-// A reading asks the scheduler, which competes with the migrations for the CPU.
-void ClusterOperation::pause() {
-  const Deadline latest = std::min(deadline_, in_seconds(2));
-  if (!runner_.is_at_same_work())
-    return std::this_thread::sleep_for(std::chrono::milliseconds(300));
-  do {
-    std::this_thread::sleep_for(std::chrono::milliseconds(50));
-  } while (!has_passed(latest) && runner_.is_at_same_work());
-}
+void ClusterOperation::pause() { runner_.await_news(std::min(deadline_, in_seconds(2))); }
 
 bool ClusterOperation::follow(const ResourceNames& resources,
                               const std::function<bool()>& is_over) {

@@ -3,6 +3,7 @@
 #include "agent/control/watch_list.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/derived_priority.hpp"
+#include "agent/crm/live_cib.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/transient_amounts.hpp"
 #include "agent/definitions/libvirt_files.hpp"
@@ -20,8 +21,8 @@ namespace {
 
 class CapacityKeeper {
  public:
-  CapacityKeeper(std::string state_folder, const Tell& tell)
-      : state_folder_(std::move(state_folder)), tell_(tell) {}
+  CapacityKeeper(std::string state_folder, const CrmClient& crm, const Tell& tell)
+      : state_folder_(std::move(state_folder)), tell_(tell), crm_(crm.within(30'000)) {}
 
   void look() {
     if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
@@ -31,11 +32,11 @@ class CapacityKeeper {
     if (const NodeValue own{self_, report()}; std::ranges::count(now.all, own) == 0)
       (void)memory_attribute(crm_).write(own.value);
     std::ranges::sort(now.all, {}, &NodeValue::node);
-    const auto written = configuration_written();
-    if (now.all == reports_ && written == written_) return;
+    is_due_ |= cib_.has_new_configuration();
+    if (now.all == reports_ && !is_due_) return;
     if (leads(now.all) && !update_utilization(crm_, now.all, tell_)) return;
     reports_ = std::move(now.all);
-    written_ = written;
+    is_due_ = false;
   }
 
  private:
@@ -60,12 +61,13 @@ class CapacityKeeper {
 
   const std::string state_folder_;
   const Tell& tell_;
-  const CrmClient crm_{.bound_ms = 30'000};
+  const CrmClient crm_;
+  CibWatch cib_{crm_};
   std::string self_;
   std::string marks_;
   std::vector<placement::DomainMemory> domains_;
   std::vector<NodeValue> reports_;
-  std::filesystem::file_time_type written_;
+  bool is_due_ = false;
 };
 
 }  // namespace
@@ -114,8 +116,8 @@ bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& repo
          is_quiet(s) && (next != s.configuration || copy_amounts());
 }
 
-void keep_capacity(const std::string& state_folder, const Tell& tell) {
-  CapacityKeeper keeper(state_folder, tell);
+void keep_capacity(const std::string& state_folder, const CrmClient& crm, const Tell& tell) {
+  CapacityKeeper keeper(state_folder, crm, tell);
   for (;;) {
     const auto began = std::chrono::steady_clock::now();
     keeper.look();

@@ -11,6 +11,7 @@ namespace xvm::agent {
 bool update_utilization(const CrmClient& crm, const std::vector<NodeValue>& reports,
                         const Tell& tell);
 
-[[noreturn]] void keep_capacity(const std::string& state_folder, const Tell& tell);
+[[noreturn]] void keep_capacity(const std::string& state_folder, const CrmClient& crm,
+                                const Tell& tell);
 
 }  // namespace xvm::agent

@@ -2,6 +2,7 @@
 
 #include "agent/config/text_file.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/crm/live_cib.hpp"
 #include "agent/history/event_hooks.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/service/cluster_changes.hpp"
@@ -45,8 +46,7 @@ class HistoryKeeper {
       for (auto& [node, link] : links_) link.send_history();
       news_ms_ = now_ms;
     }
-    if (const auto written = configuration_written(); std::exchange(written_, written) != written)
-      is_due_ = true;
+    is_due_ |= cib_.has_new_configuration();
     if (now_ms - looked_ms_ >= pause_ms(now_ms)) look();
     if (self_.empty()) return;
     if (now_ms - touched_ms_ >= sign_of_life_ms) {
@@ -195,6 +195,7 @@ class HistoryKeeper {
 
   const std::string state_folder_;
   const CrmClient crm_;
+  CibWatch cib_{crm_};
   const Tell& tell_;
   const HistoryLog log_;
   std::string self_;
@@ -206,7 +207,6 @@ class HistoryKeeper {
   int failures_ = 0;    // of looks, in a row
   std::uint64_t alive_before_boot_ms_ = 0;
   std::uint64_t size_ = 0;
-  std::filesystem::file_time_type written_;
   std::uint64_t looked_ms_ = 0;
   std::uint64_t linked_ms_ = 0;
   std::uint64_t touched_ms_ = 0;

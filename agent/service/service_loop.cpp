@@ -3,6 +3,7 @@
 #include "agent/control/watch_list.hpp"
 #include "agent/crm/attribute_sets.hpp"
 #include "agent/crm/cib_values.hpp"
+#include "agent/crm/live_cib.hpp"
 #include "agent/crm/probe_history.hpp"
 #include "agent/driver/reason_words.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
@@ -43,10 +44,6 @@ constexpr auto longest_turn = std::chrono::seconds(2);
 
 constexpr bool is_chore(Task task) {
   return task == Task::reconcile || task == Task::write_utilization;
-}
-
-std::filesystem::file_time_type last_news() {
-  return std::max(configuration_written(), pacemaker::RunningParameters{}.last_found());
 }
 
 Options options_of(const KnownGuest& guest, Options options) {
@@ -119,12 +116,23 @@ class GuestLoop {
     }
   }
 
-  bool is_urgent() const { return is_alert_ || last_news() != written_; }
+  bool is_urgent() {
+    note_news();
+    return is_alert_ || has_news_;
+  }
+
+  void note_news() {
+    const auto found = pacemaker::RunningParameters{}.last_found();
+    const bool has_found = std::exchange(found_, found) != found;
+    if (!cib_.has_new_configuration() && !has_found) return;
+    has_news_ = true;
+    news_s_ = uptime_s();
+  }
 
   // A drain writes the configuration every few seconds, and asking for the status is costly.
   bool has_only_jobs() {
     if (is_alert_) return false;
-    written_ = last_news();
+    has_news_ = false;
     quiet_ = 0;
     const std::optional<Marks> marks = read_marks(programs_.crm);
     return marks && marks->has_drain_under_way() && marks->resources().empty() &&
@@ -148,7 +156,8 @@ class GuestLoop {
   }
 
   void ask_and_act() {
-    written_ = last_news();
+    note_news();
+    has_news_ = false;
     ask();
     if (!status_.nodes.empty()) {
       is_alert_ = false;
@@ -178,7 +187,7 @@ class GuestLoop {
     if (!marks_.has_drain_under_way() &&
         pacemaker::advance_probe_records(programs_.crm.within(10'000))) {
       quiet_ = 0;
-      is_alert_ |= written_ > decltype(written_)::clock::now() - std::chrono::seconds(30);
+      is_alert_ |= uptime_s() - news_s_ < 30;
     }
   }
 
@@ -189,15 +198,31 @@ class GuestLoop {
   }
 
   void ask() {
-    // Each further process slows a drain down.
-    const bool is_busy = std::ranges::any_of(status_.resources, &CrmResource::is_pending);
-    const CrmClient& crm = programs_.crm;
-    status_ = (is_busy ? crm.status() : crm.status_with_all_fail_counts()).value_or(CrmStatus{});
-    const std::optional<Marks> marks = status_.nodes.empty() ? std::nullopt : read_marks(crm);
+    read_status();
+    const std::optional<Marks> marks =
+        status_.nodes.empty() ? std::nullopt : read_marks(programs_.crm);
     // Unknown holds are not ended holds: the last marks stay, and nothing is decided.
     if (marks) marks_ = *marks;
     if (!marks) status_ = {};
     asked_s_ = uptime_s();
+  }
+
+  void read_status() {
+    const CrmClient& crm = programs_.crm;
+    CommandRun cib = crm.within(10'000).cib().query();
+    if (!cib.succeeded()) {
+      status_ = {};
+      return;
+    }
+    if (!status_.nodes.empty() && cib.output == status_source_) return;
+    const auto has = [&](const char* text) { return cib.output.find(text) != std::string::npos; };
+    const bool has_fail_count = has("fail-count-");
+    // Each further process slows a drain down.
+    const bool is_busy = std::ranges::any_of(status_.resources, &CrmResource::is_pending);
+    status_ = (has_fail_count && !is_busy ? crm.status_with_all_fail_counts() : crm.status())
+                  .value_or(CrmStatus{});
+    // Failures expire and rules begin to apply without a change of the CIB.
+    status_source_ = has_fail_count || has("<date_expression") ? "" : std::move(cib.output);
   }
 
   static LocalFolder folder_of(const KnownGuest& guest) {
@@ -349,7 +374,11 @@ class GuestLoop {
   bool is_waiting_ = false;  // for the end of a pause
   std::int64_t asked_s_ = 0;
   std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
-  std::filesystem::file_time_type written_;
+  CibWatch cib_{programs_.crm};
+  std::filesystem::file_time_type found_;  // when a probe last found a guest here
+  bool has_news_ = false;                  // of that, or of the configuration
+  std::int64_t news_s_ = 0;
+  std::string status_source_;  // the CIB of which status_ is all that can be said; empty: none
   int chores_ = 0;
   std::size_t after_chore_ = 0;
   std::map<std::string, node::GuestMemory> memories_;

@@ -17,13 +17,11 @@ constexpr std::int64_t idle_looks = node::idle_look_every_s / node::look_every_s
 
 void UnfinishedCommands::look() {
   if (was_take_over_killed(state_folder_)) finish_take_over();
-  const auto written = configuration_written();
-  if (std::exchange(written_, written) == written && --quiet_ > 0) return;
-  const CommandRun read = programs_.crm.within(10'000).cib().query("configuration");
+  pause_ = cib_.has_new_configuration() ? 0 : pause_ - 1;
   pugi::xml_document cib;
-  quiet_ = read.succeeded() && cib.load_string(read.output.c_str()) ? idle_looks : 0;
+  (void)cib.load_string(programs_.crm.within(10'000).cib().query("configuration").output.c_str());
   if (has_orphaned_take_over(cib.child("configuration"))) finish_take_over();
-  if (has_cleanup_order(cib.child("configuration"))) clean_up();
+  if (pause_ <= 0 && has_cleanup_order(cib.child("configuration"))) clean_up();
 }
 
 // For this node, or for one that the cluster no longer has.
@@ -41,7 +39,6 @@ bool UnfinishedCommands::has_cleanup_order(pugi::xml_node configuration) {
 bool UnfinishedCommands::has_orphaned_take_over(pugi::xml_node configuration) {
   const auto left = pacemaker::unfinished_in(configuration);
   if (!left || left->node.empty()) return false;
-  quiet_ = 0;  // the loss of a node changes no configuration
   const CrmStatus status = programs_.crm.within(10'000).status().value_or(CrmStatus{});
   const auto first = std::ranges::find_if(status.nodes, &CrmNode::is_member);
   return !status.is_member(left->node) && first != status.nodes.end() && first->name == self();
@@ -54,7 +51,7 @@ void UnfinishedCommands::clean_up() {
       [&](const std::string& line) { said += (said.empty() ? "" : "\n") + line; });
   if (std::exchange(told_, said) != said && !said.empty()) tell_(said);
   failures_ = code == 0 ? 0 : failures_ + 1;
-  quiet_ = std::min(failures_, idle_looks);
+  pause_ = std::min(failures_, idle_looks);
 }
 
 // It has left the cluster in maintenance mode, where no guest is recovered.

@@ -3,12 +3,12 @@
 // for that.
 #pragma once
 
+#include "agent/crm/live_cib.hpp"
 #include "agent/service/host_programs.hpp"
 
 #include <pugixml.hpp>
 
 #include <cstdint>
-#include <filesystem>
 #include <string>
 
 namespace xvm::agent {
@@ -30,8 +30,8 @@ class UnfinishedCommands {
   std::string state_folder_;
   const HostPrograms& programs_;
   const Tell& tell_;
-  std::filesystem::file_time_type written_;
-  std::int64_t quiet_ = 0;  // looks until Pacemaker is asked again
+  CibWatch cib_{programs_.crm};
+  std::int64_t pause_ = 0;  // looks until a cleanup that failed is tried again
   std::int64_t failures_ = 0;
   std::string self_;
   std::string told_;

@@ -48,15 +48,15 @@ constexpr int sweeps_after_rehearsal = 60;
       });
 }
 
-void start_threads(const std::string& state_folder) {
-  std::thread([state_folder] {
-    JobRunner({}, libvirt_access(), tell_journal, storage_loss_finder(state_folder)).serve();
+void start_threads(const std::string& state_folder, const CrmClient& crm) {
+  std::thread([=] {
+    JobRunner({crm}, libvirt_access(), tell_journal, storage_loss_finder(state_folder)).serve();
   }).detach();
   std::thread(keep_node_published).detach();
-  std::thread([state_folder] { keep_history(state_folder, {}, tell_journal); }).detach();
-  std::thread([state_folder] { monitor_health(state_folder, tell_journal); }).detach();
+  std::thread([=] { keep_history(state_folder, crm, tell_journal); }).detach();
+  std::thread([=] { monitor_health(state_folder, tell_journal); }).detach();
   if (has_libvirt() && is_qemu(default_uri()))
-    std::thread([state_folder] { keep_capacity(state_folder, tell_journal); }).detach();
+    std::thread([=] { keep_capacity(state_folder, crm, tell_journal); }).detach();
   if (has_libvirt()) std::thread(answer_other_nodes, state_folder).detach();
 }
 
@@ -75,8 +75,9 @@ Subcommand add_attend_command(CLI::App& app) {
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{1'000'000}));
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
-            if (*rounds == 0) start_threads(locations->state_folder);
-            run_service(*locations, {}, *rounds, libvirt_access(), tell_journal);
+            const CrmClient crm = CrmClient{}.with_live_cib();
+            if (*rounds == 0) start_threads(locations->state_folder, crm);
+            run_service(*locations, {crm}, *rounds, libvirt_access(), tell_journal);
             return all_is_well;
           }};
 }

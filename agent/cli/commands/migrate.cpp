@@ -48,6 +48,7 @@ int migrate_or_cancel(MigrateRequest& request) {
     complain("specify the destination node, or --cancel (see xvm migrate --help)");
     return wrong_usage;
   }
+  order.crm = order.crm.with_live_cib();
   order.find_storage_losses = storage_loss_finder(order.common.state_folder);
   if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
   if (!request.as_json) order.tell = show_progress;

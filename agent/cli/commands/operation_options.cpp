@@ -54,6 +54,7 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
     if (std::string wrong = complete(o); !wrong.empty()) return wrong;
     name = o.resource;
   }
+  request.order.crm = request.order.crm.with_live_cib();
   request.order.diagnose = [locations](const std::string& resource) {
     return without_numbers(
         fmt::format("{}", fmt::join(situation_of(locations, resource, 3'000).remarks, "; ")));
