@@ -33,8 +33,9 @@ void prepare_shutdown(const LeaveRequest& request) {
     const node::HostShutdown shutdown = host_shutdown({}).value_or(node::HostShutdown{});
     tell_journal(fmt::format("{} s are left for this node's guests, and {} s for migrations",
                              shutdown.left_s, std::max<std::int64_t>(shutdown.copy_s(), 0)));
-    const std::string error =
-        drain_before_shutdown(self, {.timeout_s = shutdown.drain_s(), .tell = tell_journal});
+    const std::string error = drain_before_shutdown(self, {.crm = CrmClient{}.with_live_cib(),
+                                                           .timeout_s = shutdown.drain_s(),
+                                                           .tell = tell_journal});
     if (!error.empty()) tell_journal("Pacemaker moves the remaining guests itself: " + error);
   }
   release_holds(request.locations, {}, request.timeout_s, libvirt_access(), tell_journal);
