@@ -6,16 +6,15 @@
 #include "agent/crm/probe_history.hpp"
 #include "agent/driver/reason_words.hpp"
 #include "agent/pacemaker/guest_attribute.hpp"
-#include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/pacemaker/running_parameters.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
-#include "agent/service/former_claim_sets.hpp"
 #include "agent/service/guest_status.hpp"
 #include "agent/service/joined_nodes.hpp"
 #include "agent/service/task_executor.hpp"
 #include "agent/service/unfinished_commands.hpp"
+#include "agent/store/claim_migration.hpp"
 #include "model/node/leave.hpp"
 
 #include <fmt/format.h>
@@ -279,9 +278,6 @@ class GuestLoop {
 
   void report(const KnownGuest& guest, const TaskResult& end) {
     const Task task = end.run.task;
-    if (task == Task::convert_hold && end.run.end == node::TaskEnd::done) {
-      pacemaker::forget_hold(folder_of(guest));
-    }
     const std::string outcome = end.trouble.empty() ? "Pacemaker may try again" : end.trouble;
     const bool allows_start = task == Task::allow_start || task == Task::retry_start;
     if (allows_start && guest.history.start_failed) {
@@ -424,12 +420,13 @@ std::string try_release(const Options& common, const CrmClient& crm, node::Leave
 void run_service(const Options& common, const HostPrograms& programs, std::int64_t rounds,
                  const GuestAccess& access, const Tell& tell) {
   GuestLoop guests(common, programs, access, tell);
-  FormerClaimSets former(common.state_folder);
+  ClaimMigration claims(common.state_folder,
+                        [&programs] { return programs.crm.within(4'000).await_idle(); });
   UnfinishedCommands unfinished(common.state_folder, programs, tell);
   for (std::int64_t round = 1;; ++round) {
     guests.look();
     unfinished.look();
-    if (const std::string news = former.attend(uptime_s()); !news.empty()) tell(news);
+    if (const std::string news = claims.attend(uptime_s()); !news.empty()) tell(news);
     if (round == rounds) return guests.finish();
     for (std::int64_t left_s = node::look_every_s; left_s > 0;) {
       std::this_thread::sleep_for(std::chrono::seconds(node::alert_look_every_s));
