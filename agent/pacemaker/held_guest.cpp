@@ -8,22 +8,6 @@
 
 namespace xvm::agent::pacemaker {
 
-namespace {
-
-constexpr const char* held_file = "held";  // only earlier versions write it
-
-}  // namespace
-
-bool is_held(const LocalFolder& local) {
-  const OpenedFolder opened = open_folder(local.path());
-  return opened.status && opened.folder.read(held_file).status;
-}
-
-void forget_hold(const LocalFolder& local) {
-  const OpenedFolder opened = open_folder(local.path());
-  if (opened.status) (void)opened.folder.remove(held_file);
-}
-
 bool pacemaker_stops(const std::string& systemctl) {
   for (const char* unit : {"pacemaker.service", "pacemaker_remote.service"}) {
     std::istringstream lines(

@@ -2,7 +2,6 @@
 
 #include "agent/control/last_decision.hpp"
 #include "agent/control/method_lock.hpp"
-#include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 
 #include <algorithm>
@@ -31,7 +30,6 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder, State
     });
     if (start != decisions.end()) guest.start_reason = start->decision.reason;
     guest.history.is_sending = running_method(folder).starts_with(to_text(Method::hand_over));
-    guest.history.has_hold_note = pacemaker::is_held(folder);
     guest.history.has_utilization_note = pacemaker::noted_utilization(folder).has_value();
     guests.push_back(std::move(guest));
   }

@@ -2,7 +2,6 @@
 
 #include "agent/control/last_decision.hpp"
 #include "agent/pacemaker/arrival.hpp"
-#include "agent/pacemaker/held_guest.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/pacemaker/utilization_note.hpp"
 #include "agent/process/testing/command_folder.hpp"
@@ -180,15 +179,6 @@ TEST_F(Service, RetriesAnotherNodeThanPacemakersChoice) {
   cluster.put_in_standby("n1");
   run_service(common, programs, 2, {}, tell);
   EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n3" score="+1000000")"));
-}
-
-TEST_F(Service, MovesTheNoteOfAnEarlierVersionIntoTheConfiguration) {
-  this_node_is("n1");
-  cluster.set_managed("false");
-  put("state/web-rs/held", "1\n", 0600);
-  look();
-  EXPECT_THAT(cluster.configuration(), HasSubstr(".xvm-retry"));
-  EXPECT_FALSE(pacemaker::is_held(folder));
 }
 
 TEST_F(Service, RemovesTheConstraintOfASwitchThatWasKilled) {

@@ -46,7 +46,6 @@ class TaskExecutor {
       case take_hold:
         return reply_to(
             pacemaker::take_hold(crm.within(10'000), {resource, run.hold_cause()}).error);
-      case convert_hold: return change_hold(node::Hold::retry);
       case keep_hold: return change_hold(node::Hold::stay);
       case release_hold:
       case revise_holds:

@@ -115,13 +115,6 @@ TEST_F(Tasks, GetsNoNodeFencedWherePacemakerWasStopped) {
   EXPECT_EQ(cluster.node_of("web-rs"), "n2");
 }
 
-TEST_F(Tasks, TakesOverTheHoldOfAnEarlierVersion) {
-  cluster.set_managed("false");
-  EXPECT_EQ(run(Task::convert_hold).run.end, node::TaskEnd::done);
-  EXPECT_FALSE(stays_held());
-  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
-}
-
 TEST_F(Tasks, RemovesOurConstraintOnlyAfterItsMove) {
   cluster.ask_for_migration();
   EXPECT_NE(run(Task::review_constraint, 0).trouble, "");

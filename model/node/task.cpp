@@ -135,12 +135,6 @@ Request force_release(TaskRun& r) {
   return Request::release_hold;
 }
 
-Request convert_hold(TaskRun& r) {
-  if (!r.status.is_quorate) return end_as(r, TaskEnd::no_quorum);
-  if (r.status.hold != Hold::foreign) return end_as(r, TaskEnd::done);
-  return r.verifies ? end_as(r, TaskEnd::busy) : Request::convert_hold;
-}
-
 Request clear_refusal(TaskRun& r) {
   const bool has_just_written = std::exchange(r.verifies, false);
   const RefusalMove move = refusal_move(r);
@@ -261,7 +255,6 @@ Request after_status(TaskRun& r) {
   if (r.stage == Stage::restart) return continue_restart(r);
   if (r.stage == Stage::aborted) return clear_cancelled(r);
   if (r.task == Task::force_release) return force_release(r);
-  if (r.task == Task::convert_hold) return convert_hold(r);
   if (r.task == Task::clear_refusal) return clear_refusal(r);
   if (!r.status.exists) return end_as(r, TaskEnd::no_resource);
   if (r.task == Task::retry_start) return retry_start(r);
@@ -323,7 +316,6 @@ Request after_success(TaskRun& r, const Reply& reply) {
       return pause_as(r, TaskEnd::not_probed);
     case Request::forget_node:
     case Request::keep_hold: return pause_as(r, TaskEnd::busy);
-    case Request::convert_hold:
     case Request::release_hold:
     case Request::unmark_restart:
     case Request::restore_on_fail:
@@ -343,7 +335,6 @@ Request first_request(TaskRun& r) {
   switch (r.task) {
     case Task::none: break;
     case Task::clear_refusal:
-    case Task::convert_hold:
     case Task::force_release:
     case Task::revise_holds:
     case Task::retry_start:

@@ -18,7 +18,6 @@ enum class Task : std::uint8_t {
   none,
   // Of the service.
   clear_refusal,  // of a stop
-  convert_hold,   // one that an earlier version noted in this node's state directory
   check_hold,
   retry_migration,
   recover,          // a held guest that has failed
@@ -67,7 +66,6 @@ enum class Request : std::uint8_t {
   pin_alternative,
   mark_restart,  // a target-role of ours
   // Only while the configuration and the members are those of the last read_status.
-  convert_hold,
   keep_hold,
   release_hold,
   revise_holds,  // release_hold does that too

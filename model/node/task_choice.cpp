@@ -204,7 +204,6 @@ Task next_task(const GuestView& v, GuestMemory& m, std::int64_t now_s) {
   if (const Task task = task_of_failures(v, m, now_s); task != Task::none) return task;
   if (v.is_pending || v.has_job) return Task::none;
   if (v.is_restarting && v.place == Place::nowhere) return Task::finish_restart;
-  if (v.local.has_hold_note) return Task::convert_hold;
   if (adoption_is_due(v, m, now_s)) return Task::adopt;
   // Its pin stays until it is settled, and that may take a sweep.
   const bool keeps_pin = v.has_dependencies && v.is_failed;

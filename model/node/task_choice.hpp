@@ -23,7 +23,7 @@ struct LocalHistory {
     return !start_failed && (was_taken_away || was_brought_back);
   }
   constexpr bool needs_attention() const {
-    return was_found() || failure_may_pass || is_sending || has_hold_note || has_utilization_note;
+    return was_found() || failure_may_pass || is_sending || has_utilization_note;
   }
 
   bool is_known = false;        // some method has ended here
@@ -39,7 +39,6 @@ struct LocalHistory {
   bool has_arrived = false;
   bool start_failed = false;
   bool failure_may_pass = false;  // something that the start needs was away
-  bool has_hold_note = false;     // of an earlier version, which set is-managed=false
   bool has_utilization_note = false;
 
   friend constexpr bool operator==(const LocalHistory&, const LocalHistory&) = default;

@@ -223,7 +223,6 @@ bool is_permitted(Task task, const GuestView& v) {
     case Task::finish_restart: return false;
     case Task::retry_start: return v.is_banned_here && v.is_managed && v.place == Place::nowhere;
     case Task::retry_migration: return v.hold == Hold::retry && v.is_here && !v.is_pending;
-    case Task::convert_hold: return v.local.has_hold_note && !v.is_pending;
     case Task::check_hold: return is_ours(v.hold) && v.is_here && !v.is_pending;
     case Task::rescue: return is_ours(v.hold) && v.place != Place::member;
     case Task::review_constraint:
@@ -242,8 +241,8 @@ bool is_permitted(Task task, const GuestView& v) {
 }
 
 TEST(EveryTask, HasItsCause) {
-  for (unsigned n = 0; n < 1U << 18; ++n) {
-    const std::bitset<14> is(n >> 4);
+  for (unsigned n = 0; n < 1U << 17; ++n) {
+    const std::bitset<13> is(n >> 4);
     const GuestView v{.place = static_cast<Place>(n % 4),
                       .is_here = is[0],
                       .is_elsewhere = is[1],
@@ -257,9 +256,8 @@ TEST(EveryTask, HasItsCause) {
                                 .was_seen = is[7],
                                 .start_failed = is[9],
                                 .failure_may_pass = is[10],
-                                .has_hold_note = is[11],
-                                .has_utilization_note = is[12]},
-                      .is_calm = is[13]};
+                                .has_utilization_note = is[11]},
+                      .is_calm = is[12]};
     GuestMemory memory;
     for (const std::int64_t now_s : {1, 1'000}) {
       ASSERT_TRUE(is_permitted(next_task(v, memory, now_s), v)) << n;
