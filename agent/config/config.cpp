@@ -10,7 +10,7 @@ namespace {
 
 void put(std::string& out, std::string_view key, std::string_view value) {
   if (value.empty()) return;
-  // Older releases read no value in several pieces, so only what needs them gets them.
+  // A value in several pieces is hard to read, so only what needs them gets them.
   if (value.find('\'') != std::string_view::npos &&
       value.find_first_of("\"$`\\") == std::string_view::npos) {
     out += fmt::format("{}=\"{}\"\n", key, value);

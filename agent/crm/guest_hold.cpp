@@ -19,7 +19,7 @@ bool says_managed(const std::string& value) {
 
 MarkedAttribute is_managed_of(pugi::xml_node primitive) { return {primitive, "is-managed", "Off"}; }
 
-// By another spelling, 1.1.0 takes it for an administrator's, and does not release it.
+// The spelling is stored, and differs from that of a guest's own hold.
 MarkedAttribute dependency_mark_of(pugi::xml_node primitive) {
   return {primitive, "is-managed", "OFF"};
 }

@@ -1,6 +1,6 @@
 // A definition as a plain file with its ExportRecord (format 1). It is written beside every
-// version, because it leads from a resource's name to its guest, people can read it, and nodes
-// that are not upgraded yet know nothing else. What those write is taken for a version. Pure.
+// version, because it leads from a resource's name to its guest, and people can read it. 0.1.0
+// stored nothing else, so what it wrote is taken for a version. Pure.
 #pragma once
 
 #include "agent/definitions/stored_version.hpp"

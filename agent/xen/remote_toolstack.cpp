@@ -35,12 +35,6 @@ bool has_no_program(const CommandRun& run) {
          run.output.empty();
 }
 
-// How released versions of xvm_toolstack reject a call that was added later.
-bool lacks_call(const CommandRun& run, const std::string& call) {
-  return run.end == CommandEnd::exited && run.number == 2 &&
-         run.errors.find(fmt::format("xvm_toolstack: '{}' is no call", call)) != std::string::npos;
-}
-
 // The last line: a login shell may greet before.
 std::string last_line(const std::string& text) {
   const std::size_t end = text.find_last_not_of('\n');
@@ -110,12 +104,6 @@ RemoteToolstack::Reply RemoteToolstack::ask(const Request& request) const {
             {},
             fmt::format("not attempted: cannot run {} on {}; check that ha-xvm is installed there",
                         address_.program, address_.host)};
-  }
-  if (lacks_call(run, request.call)) {
-    return {.outcome = CallOutcome::refused,
-            .detail = fmt::format("ha-xvm on {} is too old for the call '{}': upgrade it",
-                                  address_.host, request.call),
-            .lacks_call = true};
   }
   if (!run.succeeded()) return {CallOutcome::unknown, {}, run.note};
   std::string answer = last_line(run.output);
@@ -232,18 +220,18 @@ Called RemoteToolstack::keep_text(const std::string& uuid, const std::string&,
       {.call = "keep", .key = {uuid, uuid}, .more = std::to_string(text.size()), .text = text});
 }
 
-// A release that cannot keep texts has none. An unreachable node may have one.
+// An unreachable node may have one.
 KeptText RemoteToolstack::kept_text(const std::string& uuid) {
   const Reply reply = ask({.call = "kept", .key = {uuid, uuid}});
   if (reply.outcome == CallOutcome::ok) return read_or(reply.answer, KeptText{}, "kept");
-  return {reply.lacks_call ? CallOutcome::refused : CallOutcome::unknown, {}, reply.detail};
+  return {CallOutcome::unknown, {}, reply.detail};
 }
 
 Called RemoteToolstack::forget_text(const std::string& uuid) {
   if (withdrawn_) return refused(given_up);
   const Reply reply = ask({.call = "forget", .key = {uuid, uuid}});
   if (reply.outcome == CallOutcome::ok) return read_or(reply.answer, Called{}, "forget");
-  return {reply.lacks_call ? CallOutcome::ok : reply.outcome, reply.detail};
+  return {reply.outcome, reply.detail};
 }
 
 MigrationFacts RemoteToolstack::migration_facts(const DomainKey& key) {

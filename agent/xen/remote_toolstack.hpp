@@ -63,7 +63,6 @@ class RemoteToolstack final : public Hypervisor {
     CallOutcome outcome = CallOutcome::unknown;  // ok: `answer` is one
     std::string answer{};                        // one line
     std::string detail{};
-    bool lacks_call = false;  // the peer runs an older release
   };
   Reply ask(const Request& request) const;
   std::uint32_t bound_of(const Request& request) const;

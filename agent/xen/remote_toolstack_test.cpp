@@ -79,14 +79,6 @@ TEST_F(OnAPeer, NoByteOfADefinitionChangesOnTheWay) {
   EXPECT_FALSE(checked.report.has(TargetFault::no_answer)) << checked.detail;
 }
 
-TEST_F(OnAPeer, ADefinitionThatTheFirstReleaseDamagedIsNone) {
-  const auto old =
-      peer_with(R"(echo '{"outcome":"ok","definition":"disk=B\uFFFDro","live":"","detail":""}')");
-  const Dumped dumped = old->dump_definition(web);
-  EXPECT_EQ(dumped.outcome, CallOutcome::unknown);
-  EXPECT_THAT(dumped.detail, HasSubstr("upgrade ha-xvm there"));
-}
-
 TEST_F(OnAPeer, WithoutARouteNothingIsBegunAndNothingIsKnown) {
   xen.mark("n2", "unreachable");
   EXPECT_THAT(peer->act(Verb::create, web).detail, HasSubstr("No route to host"));
@@ -194,15 +186,6 @@ TEST_F(TextOnAPeer, IsNotMissingWhenItCannotBeRead) {
   EXPECT_EQ(xen.peer_of("n2", "n1")->kept_text(web.uuid).outcome, CallOutcome::unknown);
   std::filesystem::create_directories(file);
   EXPECT_EQ(peer->kept_text(web.uuid).outcome, CallOutcome::unknown);
-}
-
-TEST_F(TextOnAPeer, AnOlderReleaseTakesNoneAndHasNone) {
-  peer = peer_with(R"(echo "xvm_toolstack: '$9' is no call" >&2; exit 2)");
-  EXPECT_EQ(keep("text"), CallOutcome::refused);
-  EXPECT_EQ(peer->forget_text(web.uuid).outcome, CallOutcome::ok);
-  const KeptText kept = peer->kept_text(web.uuid);
-  EXPECT_EQ(kept.outcome, CallOutcome::refused);
-  EXPECT_THAT(kept.detail, HasSubstr("upgrade it"));
 }
 
 std::string complaint(const std::string& call, std::vector<std::string> words) {

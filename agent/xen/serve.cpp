@@ -122,9 +122,7 @@ struct Codec<TargetAnswer> {
   }
 };
 
-// The first release puts U+FFFD for what is no UTF-8, and would take our letters for its own. So
-// what is no plain UTF-8 goes in a form that it does not understand, and what comes from it with
-// that mark in it is no definition any more.
+// What is no plain UTF-8 goes as bytes. So does U+FFFD, which 1.2.0 refuses in a plain text.
 template <>
 struct Codec<Dumped> {
   static constexpr std::string_view replaced = "\xef\xbf\xbd";
@@ -154,9 +152,7 @@ struct Codec<Dumped> {
     if (is_object(*part)) return decode_member(*part, "bytes", value, how) || at_key(how, key);
     if (!json::decode(*part, value, how)) return at_key(how, key);
     value = text::utf8_of_bytes(value);  // it was never packed
-    if (value.find(replaced) == std::string::npos) return true;
-    how.expected = "characters of the definition were lost in transit: upgrade ha-xvm there";
-    return false;
+    return true;
   }
 };
 
@@ -323,7 +319,6 @@ const std::map<std::string, Service>& calls() {
 
 Served serve(const ServeOrder& order, int input) {
   const auto found = calls().find(order.call);
-  // Other nodes recognise an older version by these words (remote_toolstack.cpp).
   if (found == calls().end()) return wrong(fmt::format("'{}' is no call", order.call));
   if (order.words.size() < 2 || order.words.size() > 3) return wrong("UUID and NAME are missing");
   for (const std::string& word : order.words) {
