@@ -1,7 +1,7 @@
 #include "agent/check/node_attributes.hpp"
 
 #include "agent/check/certificate_expiry.hpp"
-#include "agent/status/node_versions.hpp"
+#include "agent/store/node_version.hpp"
 
 #include <chrono>
 #include <thread>

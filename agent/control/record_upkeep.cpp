@@ -5,6 +5,7 @@
 #include "agent/process/background_call.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/store/former_guests.hpp"
+#include "agent/store/node_version.hpp"
 #include "model/records/claim_damage.hpp"
 
 #include <fmt/format.h>
@@ -15,6 +16,8 @@ void keep_records(const std::string& admin, const std::string& resource, bool ha
                   const CallTime& time) {
   if (!is_in_cluster(admin)) return;
   (void)bounded(time.bound_ms(3'000), [=] {
+    // Without it a node whose service does not run would pass for one with 0.1.0.
+    (void)publish_own_version();
     const std::string uuid = record_in(admin, "claim", resource).keep(has_the_guest)
                                  ? claimed_guest(admin, resource).uuid
                                  : std::string();

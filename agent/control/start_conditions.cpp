@@ -396,6 +396,15 @@ std::string fault_of_peers(const Options& o, const Prepared& p, const CallTime& 
 
 OtherNodes ask_other_nodes(const Options& o, const Prepared& p, const Hypervisors::Make& make,
                            const CallTime& time) {
+  if (const Resource& r = *p.resource; is_in_cluster(r.config.admin)) {
+    // A node that was offline during the migration may have returned with 0.1.0, and claimed it.
+    const auto unused =
+        bounded(time.bound_ms(5'000), [claims = record_in(r.config.admin, "claim", r.name)] {
+          return claims.check_not_in_use_in_cib();
+        });
+    if (unused && unused->fault == FileFault::denied)
+      return {Reason::peer_not_proven, unused->text};
+  }
   const std::vector<std::string> nodes = cluster_of(o)->other_nodes();
   if (nodes.empty() || !must_ask_every_node(*p.resource, time)) return {};
   return ask_whether_off(*p.resource, nodes, make, time);

@@ -5,7 +5,6 @@ xvm_room(agent_service
     adoption_jobs.cpp
     cluster_changes.cpp
     cluster_peers.cpp
-    former_claim_sets.cpp
     guest_status.cpp
     history_exchange.cpp
     history_keeper.cpp
@@ -25,7 +24,6 @@ xvm_test(agent_service_test PARTS 2
     adoption_jobs_test.cpp
     cluster_changes_test.cpp
     dependency_hold_test.cpp
-    former_claim_sets_test.cpp
     history_exchange_test.cpp
     host_autostart_test.cpp
     joined_nodes_test.cpp

@@ -1,8 +1,8 @@
 #include "agent/status/node_versions.hpp"
 
 #include "agent/control/node_names.hpp"
-#include "agent/jobs/service_presence.hpp"
 #include "agent/process/background_call.hpp"
+#include "agent/store/node_version.hpp"
 
 #include <fmt/format.h>
 
@@ -10,10 +10,8 @@ namespace xvm::agent {
 
 std::string_view own_version() { return XVM_VERSION; }
 
-bool publish_own_version() { return PrivateAttribute(version_attribute).write(XVM_VERSION).ok(); }
-
 NodeVersions ask_node_versions(std::uint32_t bound_ms) {
-  const auto values = bounded(bound_ms, [] { return PrivateAttribute(version_attribute).read(); });
+  const auto values = bounded(bound_ms, [] { return published_versions(); });
   NodeVersions versions;
   for (const NodeValue& one : values.value_or(NodeValues{}).all) versions[one.node] = one.value;
   return versions;

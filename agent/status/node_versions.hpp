@@ -1,6 +1,4 @@
-// Which version of ha-xvm each node has. The service ha-xvm publishes it as a private node
-// attribute: Pacemaker writes those nowhere, so they abort no transition. Releases before 1.0
-// publish none.
+// The nodes' versions (agent/store/node_version.hpp) as the status shows them.
 #pragma once
 
 #include "agent/status/situation.hpp"
@@ -14,9 +12,6 @@
 namespace xvm::agent {
 
 std::string_view own_version();
-
-// False: Pacemaker did not take it. Blocks for some seconds at most.
-bool publish_own_version();
 
 // By node name.
 using NodeVersions = std::map<std::string, std::string>;

@@ -8,14 +8,17 @@ xvm_room(agent_store
     admin_folder.cpp
     atomic_file.cpp
     attrd_connection.cpp
+    claim_migration.cpp
     cluster_record.cpp
     definition_files.cpp
     former_guests.cpp
     local_folder.cpp
     node_record.cpp
+    node_version.cpp
     private_attribute.cpp
     wall_time.cpp
   LINKS xvm_records xvm_agent_crm xvm_agent_process pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
+target_compile_definitions(xvm_agent_store PRIVATE XVM_VERSION="${PROJECT_VERSION}")
 
 add_library(xvm_injected_fault STATIC testing/injected_fault.cpp)
 target_link_libraries(xvm_injected_fault PRIVATE xvm_build)
@@ -25,6 +28,7 @@ xvm_test(agent_store_test OPTIMISED
   SOURCES
     admin_folder_test.cpp
     atomic_file_test.cpp
+    claim_migration_test.cpp
     cluster_record_test.cpp
     definition_files_test.cpp
     local_folder_test.cpp
@@ -38,7 +42,8 @@ add_executable(cibadmin_fake testing/cibadmin_fake.cpp)
 target_link_libraries(cibadmin_fake PRIVATE xvm_build pugixml::pugixml)
 set_target_properties(cibadmin_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
 target_compile_definitions(agent_store_test PRIVATE
-  XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>" XVM_ATTRD_FAKE="$<TARGET_FILE:attrd_fake>")
+  XVM_CIBADMIN_FAKE="$<TARGET_FILE:cibadmin_fake>" XVM_ATTRD_FAKE="$<TARGET_FILE:attrd_fake>"
+  XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 add_executable(attrd_fake testing/attrd_fake.cpp)
 target_link_libraries(attrd_fake PRIVATE xvm_build)
 set_target_properties(attrd_fake PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)

@@ -1,5 +1,6 @@
 #include "agent/store/cluster_record.hpp"
 
+#include "agent/crm/agent_members.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/process/command_run.hpp"
 
@@ -93,12 +94,8 @@ struct Sets {
   pugi::xml_document document;
 };
 
-// The sets that `condition` chooses.
-Sets read_sets(const std::string& program, std::string_view condition) {
+Sets query_result(const CommandRun& run) {
   Sets sets;
-  const CommandRun run = ask(program, {"--query", "--xpath",
-                                       fmt::format("{0}{1}/cluster_property_set[{2}] | {0}{3}",
-                                                   quorate_cib, section, condition, always_there)});
   if (run.end == CommandEnd::exited && run.number == no_such_object) {
     sets.status = {FileFault::stale, without_quorum};
   } else if (!run.succeeded()) {
@@ -107,6 +104,13 @@ Sets read_sets(const std::string& program, std::string_view condition) {
     sets.status = {FileFault::io, "cannot parse the CIB"};
   }
   return sets;
+}
+
+// The sets that `condition` chooses.
+Sets read_sets(const std::string& program, std::string_view condition) {
+  return query_result(ask(program, {"--query", "--xpath",
+                                    fmt::format("{0}{1}/cluster_property_set[{2}] | {0}{3}",
+                                                quorate_cib, section, condition, always_there)}));
 }
 
 NumberedText text_of(const pugi::xml_node& set) {
@@ -219,11 +223,11 @@ std::string ClusterRecord::element(std::uint32_t number, std::string_view text) 
 }
 
 // An empty place for the first one: only what replaces something can have a condition.
-FileStatus ClusterRecord::make_place(std::uint32_t before) const {
+FileStatus ClusterRecord::make_place() const {
   const auto create = [&] {
     return ask(program_, {"--create", "--scope", "crm_config", "--xml-text",
                           fmt::format(R"(<cluster_property_set id="{}">{}</cluster_property_set>)",
-                                      id_, element(before, ""))});
+                                      id_, element(0, ""))});
   };
   const auto was_there = [](const CommandRun& run) {
     return run.end == CommandEnd::exited && run.number == exists_already;
@@ -244,7 +248,7 @@ Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   if (number == 0) return {LinkEnd::failed, {FileFault::wrong_kind, "record numbers start at 1"}};
   RecordCache::forget();
   if (number == 1) {
-    if (FileStatus made = make_place(0); !made) return {LinkEnd::failed, std::move(made)};
+    if (FileStatus made = make_place(); !made) return {LinkEnd::failed, std::move(made)};
   }
   const CommandRun run =
       ask(program_, {"--replace", "--xpath",
@@ -272,13 +276,6 @@ Linking ClusterRecord::link(std::uint32_t number, std::string_view text) const {
   return {LinkEnd::unknown, failed(run)};
 }
 
-Linking ClusterRecord::begin(std::uint32_t number, std::string_view text) const {
-  if (FileStatus gone = remove(); !gone) return {LinkEnd::failed, std::move(gone)};
-  if (number == 0) return {LinkEnd::linked, {}};
-  if (FileStatus made = make_place(number - 1); !made) return {LinkEnd::failed, std::move(made)};
-  return link(number, text);
-}
-
 FileStatus ClusterRecord::remove() const {
   if (!refusal_) return refusal_;
   const CommandRun run = ask(
@@ -289,18 +286,26 @@ FileStatus ClusterRecord::remove() const {
   return read_sets(program_, fmt::format("@id='{}'", id_)).status;
 }
 
-AllOfKind all_of_kind(std::string_view kind, const std::string& program) {
+CibNames all_of_kind(std::string_view kind, const std::string& program) {
   const std::string start = prefix_of(kind);
   Sets sets = read_sets(program, fmt::format(R"(starts-with(@id,"{}"))", start));
-  AllOfKind found{std::move(sets.status), {}};
+  CibNames found{std::move(sets.status), {}};
   for (const pugi::xpath_node& set : sets.document.select_nodes("//cluster_property_set")) {
     const std::string_view id = set.node().attribute("id").value();
     if (!id.starts_with(start)) continue;
-    NumberedText newest = text_of(set.node());
-    if (newest.status.ok() && newest.number > 0) {
-      found.all.push_back({std::string(id.substr(start.size())), std::move(newest.text)});
-    }
+    const NumberedText newest = text_of(set.node());
+    if (newest.status && newest.number > 0) found.names.emplace_back(id.substr(start.size()));
   }
+  return found;
+}
+
+CibNames agent_members(const std::string& program) {
+  Sets nodes = query_result(
+      ask(program, {"--query", "--no-children", "--xpath",
+                    fmt::format("{0}{1} | {0}{2}", quorate_cib, agent_members_path, section)}));
+  CibNames found{std::move(nodes.status)};
+  for (const pugi::xpath_node& name : nodes.document.select_nodes("//@uname"))
+    found.names.emplace_back(name.attribute().value());
   return found;
 }
 

@@ -1,19 +1,18 @@
 // Records in the cluster's own configuration (Pacemaker's CIB): the rare notice of a definition
-// that a node has missed, and the claims of nodes that are not upgraded (node_record.hpp). Each
+// that a node has missed, and the claims of 0.1.0 until they are migrated (node_record.hpp). Each
 // write aborts Pacemaker's transition. A series of numbered texts is one element with the newest:
 //
-//   <cluster_property_set id="ha-xvm-claim.web">
-//     <nvpair id="ha-xvm-claim.web.7" name="ha-xvm-claim.web" value="{...}"/>
+//   <cluster_property_set id="ha-xvm-definition-UUID">
+//     <nvpair id="ha-xvm-definition-UUID.7" name="ha-xvm-definition-UUID" value="{...}"/>
 //
 // The next one takes the place of exactly that one, in a single request that every node carries out
 // in the same order: of two writers one wins, like with link(2). The request and every question
 // name the quorum as a condition, so a part of the cluster without it neither writes nor is
-// believed. What a partition loses all the same is found by looking at the guests, like after any
-// loss of records.
+// believed.
 //
-//   const ClusterRecord claims("claim", "web");
-//   const NumberedText newest = claims.newest();          // number 0: there is none yet
-//   Linking l = claims.link(newest.number + 1, text);     // `text` must hold a nonce
+//   const ClusterRecord notices("definition", uuid);
+//   const NumberedText newest = notices.newest();  // number 0: there is none yet
+//   Linking l = notices.link(newest.number + 1, text);
 //
 // Each call is one or two short commands of Pacemaker. Any thread; blocks up to 10 s for each.
 #pragma once
@@ -53,14 +52,12 @@ class ClusterRecord {
   NumberedText newest() const;
   // `taken` also when the one before it is not the newest.
   Linking link(std::uint32_t number, std::string_view text) const;
-  // Goes on with a series that was kept elsewhere; one that is here makes way for it.
-  Linking begin(std::uint32_t number, std::string_view text) const;
   // Only an administrator who knows that the guest is gone may forget what is known of it.
   FileStatus remove() const;
 
  private:
   std::string element(std::uint32_t number, std::string_view text) const;
-  FileStatus make_place(std::uint32_t before) const;
+  FileStatus make_place() const;
 
   std::string id_;
   std::string program_;
@@ -81,15 +78,15 @@ class RecordCache {
   RecordCache& operator=(const RecordCache&) = delete;
 };
 
-// The newest of every series of this kind, by name.
-struct NamedText {
-  std::string name;
-  std::string text;
-};
-struct AllOfKind {
+struct CibNames {
   FileStatus status;
-  std::vector<NamedText> all;
+  std::vector<std::string> names{};
 };
-AllOfKind all_of_kind(std::string_view kind, const std::string& program = cibadmin_path);
+
+// The series of this kind that have a record.
+CibNames all_of_kind(std::string_view kind, const std::string& program = cibadmin_path);
+
+// The online nodes that can run the resource agent.
+CibNames agent_members(const std::string& program = cibadmin_path);
 
 }  // namespace xvm::agent

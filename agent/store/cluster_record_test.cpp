@@ -64,11 +64,7 @@ TEST_F(Records, MayHaveUmlautsInTheirNamesAndTexts) {
 
 TEST_F(Records, OfOneKindAreFoundTogether) {
   ASSERT_EQ(web().link(1, "mine").end, LinkEnd::linked);
-  std::string found;
-  for (const NamedText& one : all_of_kind("test", program()).all) {
-    if (one.name == name_) found = one.text;
-  }
-  EXPECT_EQ(found, "mine\n");
+  EXPECT_THAT(all_of_kind("test", program()).names, testing::Contains(name_));
   EXPECT_TRUE(all_of_kind("nothing", program()).status);
   EXPECT_TRUE(web().remove());
   EXPECT_EQ(web().newest().number, 0u);

@@ -1,8 +1,10 @@
 #include "agent/store/node_record.hpp"
 
 #include "agent/store/local_folder.hpp"
+#include "agent/store/node_version.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <charconv>
@@ -65,33 +67,68 @@ Linking number_is_taken(const std::string& place, std::uint32_t number) {
           {FileFault::exists, fmt::format("{} already has number {}", place, number)}};
 }
 
+// Those that publish `copy`, and without the flag m.
+std::vector<std::string> nodes_with(const NodeCopy& copy, const NodeValues& values) {
+  const std::string line = print_copy(copy);
+  std::vector<std::string> nodes;
+  for (const NodeValue& one : values.all) {
+    if (one.value == line || without_escapes(one.value) == line) nodes.push_back(one.node);
+  }
+  return nodes;
+}
+
+// The online nodes that can run guests, if none of them has 0.1.0.
+CibNames upgraded_members(const RecordPrograms& programs) {
+  CibNames members = agent_members(programs.configuration);
+  if (!members.status) return members;
+  // This node's service may not run. Its version has to pass through the cluster first.
+  (void)publish_own_version(programs.attributes);
+  for (int tries = 1;; ++tries) {
+    const NodeValues versions = published_versions(programs.attributes);
+    if (!versions.status) return {versions.status};
+    std::vector<std::string> old = members.names;
+    for (const NodeValue& version : versions.all) std::erase(old, version.node);
+    if (old.empty()) return members;
+    if (tries == 3) {
+      return {{FileFault::denied,
+               fmt::format("cannot migrate the claims in the CIB while ha-xvm 0.1.0 runs on {}: "
+                           "upgrade it there, and start the service ha-xvm",
+                           fmt::join(old, ", "))}};
+    }
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+}
+
 }  // namespace
 
 std::string print_copy(const NodeCopy& copy) {
   const std::string sum = content_hash(fmt::format("{}:{}", copy.number, copy.text));
-  return fmt::format("{}:{:.8}:{}:{}", copy.number, sum, copy.is_mirrored ? 'm' : '-', copy.text);
+  return fmt::format("{}:{:.8}:-:{}", copy.number, sum, copy.text);
 }
 
 std::optional<NodeCopy> parse_copy(std::string_view line) {
-  constexpr std::size_t between = std::string_view(":12345678:m:").size();
+  constexpr std::size_t between = std::string_view(":12345678:-:").size();
   NodeCopy copy;
   const auto number = std::from_chars(line.data(), line.data() + line.size(), copy.number);
   const std::size_t text_at = static_cast<std::size_t>(number.ptr - line.data()) + between;
   if (text_at > line.size()) return std::nullopt;
-  copy.is_mirrored = line[text_at - 2] == 'm';
   copy.text = line.substr(text_at);
-  return print_copy(copy) == line ? std::optional(copy) : std::nullopt;
+  std::string expected = print_copy(copy);
+  if (line[text_at - 2] == 'm') expected[expected.size() - copy.text.size() - 2] = 'm';
+  return expected == line ? std::optional(copy) : std::nullopt;
 }
 
 struct NodeRecord::Reading {
   NodeValues values;
   records::ChosenCopy chosen{};
-  std::uint32_t number_in_configuration = 0;
+  bool is_in_cib = false;  // and not migrated yet
+  FileStatus cib{};        // not ok: it may be, and cannot be read there
 };
 
 NodeRecord::NodeRecord(std::string_view kind, const std::string& name,
                        const std::string& state_folder, const RecordPrograms& programs)
-    : attribute_(fmt::format("ha-xvm-{}.{}", kind, name), programs.attributes),
+    : programs_(programs),
+      attribute_(fmt::format("ha-xvm-{}.{}", kind, name), programs.attributes),
       in_configuration_(kind, name, programs.configuration),
       directory_(state_folder + std::string(records_directory)),
       file_(fmt::format("{}.{}", kind, name)),
@@ -99,15 +136,15 @@ NodeRecord::NodeRecord(std::string_view kind, const std::string& name,
 
 std::string NodeRecord::place() const { return "node attribute " + attribute_.name(); }
 
-std::optional<NodeCopy> NodeRecord::read_file() const {
+std::string NodeRecord::read_file() const {
   const OpenedFolder opened = open_folder(directory_);
-  return opened.status ? parse_copy(opened.folder.read(file_).text) : std::nullopt;
+  return opened.status ? opened.folder.read(file_).text : std::string();
 }
 
 // A failure costs only the recall after a cold start, which then asks every member.
 void NodeRecord::write_file(const NodeCopy& copy) const {
   const OpenedFolder opened = open_folder(directory_);
-  if (!opened.status || read_file().value_or(NodeCopy{}).is_same(copy)) return;
+  if (!opened.status || read_file() == print_copy(copy)) return;
   if (copy.number == 0 || !opened.folder.replace(file_, print_copy(copy))) {
     (void)opened.folder.remove(file_);
   }
@@ -117,14 +154,36 @@ NodeRecord::Reading NodeRecord::read() const {
   Reading r{refusal_ ? attribute_.read() : NodeValues{refusal_}};
   if (!r.values.status) return r;
   const std::optional<NodeCopy> published = records::newest_copy(copies_in(r.values));
-  std::optional<NodeCopy> configured;
-  if (!published || published->is_mirrored) {
-    const NumberedText set = in_configuration_.newest();
-    if (set.status && set.number > 0) configured = {set.number, in_one_line(set.text)};
+  const std::string stored = published ? std::string() : read_file();
+  r.chosen = records::choose_copy(published, parse_copy(stored));
+  // Once the copy was written without the flag m, the CIB counts no more: tools restore old ones.
+  if (stored == print_copy(r.chosen.copy) || !nodes_with(r.chosen.copy, r.values).empty()) return r;
+  const NumberedText set = in_configuration_.newest();
+  r.cib = set.status;
+  r.is_in_cib = set.status && set.number > 0;
+  if (r.is_in_cib && set.number >= r.chosen.copy.number) {
+    r.chosen = {{set.number, in_one_line(set.text)}, false};
+  } else if (!set.status && r.chosen.copy.number > 0) {
+    r.chosen.is_recalled = true;
   }
-  r.number_in_configuration = configured.value_or(NodeCopy{}).number;
-  r.chosen = records::choose_copy(published, published ? std::nullopt : read_file(), configured);
   return r;
+}
+
+// Publishing the copy is the one step that migrates. Before it, every node reads the CIB; after it,
+// the same record on the nodes.
+FileStatus NodeRecord::migrate(Reading& reading) const {
+  if (!reading.values.status) return reading.values.status;
+  // Without any copy a start has asked every member, so a first claim does not wait for the CIB.
+  if (!reading.is_in_cib) return reading.chosen.copy.number == 0 ? FileStatus{} : reading.cib;
+  const CibNames members = upgraded_members(programs_);
+  if (!members.status) return members.status;
+  const NodeCopy copy = reading.chosen.copy;
+  if (!reading.chosen.is_recalled) {
+    if (Linking kept = publish(copy, reading); kept.end != LinkEnd::linked) return kept.status;
+  }
+  write_file(copy);
+  reading.values = attribute_.read();
+  return reading.values.status;
 }
 
 NumberedText NodeRecord::newest() const {
@@ -172,18 +231,11 @@ Linking NodeRecord::link(std::uint32_t number, std::string_view text,
   RecordCache::forget();
   const NodeLock lock = lock_record(directory_, file_);
   if (lock.status().fault == FileFault::silent) return {LinkEnd::unknown, lock.status()};
-  const Reading before = read();
-  if (!before.values.status) return {LinkEnd::failed, before.values.status};
-  const NodeCopy copy{number, in_one_line(text), before.chosen.copy.is_mirrored};
+  Reading before = read();
+  if (FileStatus migrated = migrate(before); !migrated) return {LinkEnd::failed, migrated};
+  const NodeCopy copy{number, in_one_line(text)};
   if (records::has_rival(copy, {before.chosen.copy})) {
     return number_is_taken(place(), before.chosen.copy.number);
-  }
-  if (copy.is_mirrored) {
-    // Any other failure leaves the older nodes to their own observation.
-    Linking mirrored = before.number_in_configuration + 1 >= number
-                           ? in_configuration_.link(number, text)
-                           : in_configuration_.begin(number, text);
-    if (mirrored.end == LinkEnd::taken) return mirrored;
   }
   Linking linking = publish(copy, before);
   if (linking.end != LinkEnd::linked) return linking;
@@ -197,32 +249,37 @@ FileStatus NodeRecord::keep(bool has_the_guest) const {
   if (!has_the_guest && attribute_.read().all.empty()) return {};
   const NodeLock lock = lock_record(directory_, file_);
   if (lock.status().fault == FileFault::silent) return lock.status();
-  const Reading r = read();
+  Reading r = read();
+  if (FileStatus migrated = migrate(r); !migrated) return migrated;
   const NodeCopy& copy = r.chosen.copy;
-  if (!r.values.status || (r.chosen.is_recalled && !has_the_guest)) return r.values.status;
+  if (r.chosen.is_recalled && !has_the_guest) return {};
   // One of two rivals is about to give way.
   if (records::has_rival(copy, copies_in(r.values))) return {};
   write_file(copy);
   return copy.number == 0 ? FileStatus{} : attribute_.write(print_copy(copy));
 }
 
-FileStatus NodeRecord::leave_configuration(const std::string& deputy) const {
-  if (!refusal_) return refusal_;
+FileStatus NodeRecord::move_out_of_cib() const {
+  // Also of a series that is migrated: a node with 0.1.0 may have come online since.
+  CibNames members = upgraded_members(programs_);
+  if (!members.status) return members.status;
   const NodeLock lock = lock_record(directory_, file_);
   if (lock.status().fault == FileFault::silent) return lock.status();
   Reading r = read();
-  if (!r.values.status) return r.values.status;
-  NodeCopy& copy = r.chosen.copy;
-  if (copy.is_mirrored) {
-    // Still as mirrored: until the set is gone, a newer number may appear there.
-    if (Linking kept = publish(copy, r); kept.end != LinkEnd::linked) return kept.status;
+  if (FileStatus migrated = migrate(r); !migrated) return migrated;
+  if (!r.cib) return r.cib;
+  // A second node publishes it, so that it outlasts the first.
+  const NodeCopy& copy = r.chosen.copy;
+  const std::vector<std::string> keepers = nodes_with(copy, r.values);
+  if (keepers.size() == 1 && !records::has_rival(copy, copies_in(r.values))) {
+    std::erase(members.names, keepers.front());
+    if (!members.names.empty()) (void)attribute_.write(print_copy(copy), members.names.front());
   }
-  if (FileStatus removed = in_configuration_.remove(); !removed || !copy.is_mirrored)
-    return removed;
-  copy.is_mirrored = false;
-  write_file(copy);
-  if (!deputy.empty()) (void)attribute_.write(print_copy(copy), deputy);
-  return attribute_.write(print_copy(copy));
+  return in_configuration_.remove();
+}
+
+FileStatus NodeRecord::check_not_in_use_in_cib() const {
+  return in_configuration_.newest().number == 0 ? FileStatus{} : upgraded_members(programs_).status;
 }
 
 FileStatus NodeRecord::remove() const {
@@ -231,7 +288,7 @@ FileStatus NodeRecord::remove() const {
   const NodeLock lock = lock_record(directory_, file_);
   const Reading r = read();
   if (!r.values.status) return r.values.status;
-  if (r.number_in_configuration > 0) {
+  if (r.is_in_cib) {
     if (FileStatus removed = in_configuration_.remove(); !removed) return removed;
   }
   const NodeCopy none{0, random_nonce()};
@@ -245,9 +302,8 @@ FileStatus NodeRecord::remove() const {
 }
 
 std::vector<NamedText> NodeRecord::known_here(std::string_view kind,
-                                              const std::string& state_folder,
-                                              const RecordPrograms& programs) {
-  std::vector<NamedText> all = all_of_kind(kind, programs.configuration).all;
+                                              const std::string& state_folder) {
+  std::vector<NamedText> all;
   const OpenedFolder opened = open_folder(state_folder + std::string(records_directory));
   if (!opened.status) return all;
   const std::string start = fmt::format("{}.", kind);

@@ -6,8 +6,9 @@
 //   const NodeRecord claims("claim", "web", "/var/lib/ha-xvm");
 //   claims.link(claims.newest().number + 1, text, "n2");      // `text` must hold a nonce
 //
-// While the configuration has the series too, nodes that are not upgraded use that, so it is
-// written there as well. Any thread; blocks up to 10 s for each of a few commands.
+// 0.1.0 kept these series in the CIB. Such a series is read there until its first write migrates
+// it, which is refused while a node with 0.1.0 is online (docs/developers/ownership.md).
+// Any thread; blocks up to 10 s for each of a few commands.
 #pragma once
 
 #include "agent/crm/cibadmin.hpp"
@@ -17,13 +18,18 @@
 
 namespace xvm::agent {
 
-// NUMBER:CHECKSUM:m:TEXT for a mirrored copy, else with - for m.
+// NUMBER:CHECKSUM:-:TEXT. Releases 1.0 to 1.2 wrote m for - while the CIB had the series too.
 std::string print_copy(const records::NodeCopy& copy);
 std::optional<records::NodeCopy> parse_copy(std::string_view line);
 
 struct RecordPrograms {
   std::string attributes = attrd_updater;
   std::string configuration = cibadmin_path;
+};
+
+struct NamedText {
+  std::string name;
+  std::string text;
 };
 
 class NodeRecord {
@@ -42,22 +48,26 @@ class NodeRecord {
   // This node takes a copy of the newest, as after it has joined. What it only recalls is
   // published if it has the guest: no other node can know better.
   FileStatus keep(bool has_the_guest) const;
-  // Once all nodes are upgraded.
-  FileStatus leave_configuration(const std::string& deputy) const;
   // For a guest that is gone. Until the next cold start no node recalls the series.
   FileStatus remove() const;
 
-  // What this node has on its disk, and the configuration.
-  static std::vector<NamedText> known_here(std::string_view kind, const std::string& state_folder,
-                                           const RecordPrograms& programs = {});
+  // Migrates the series if that is still to do, and removes its property set.
+  FileStatus move_out_of_cib() const;
+  // Not ok: the CIB has the series, and a node with 0.1.0 may be using it.
+  FileStatus check_not_in_use_in_cib() const;
+
+  // What this node has on its disk.
+  static std::vector<NamedText> known_here(std::string_view kind, const std::string& state_folder);
 
  private:
   struct Reading;
   Reading read() const;
   Linking publish(const records::NodeCopy& copy, const Reading& before) const;
-  std::optional<records::NodeCopy> read_file() const;
+  FileStatus migrate(Reading& reading) const;
+  std::string read_file() const;
   void write_file(const records::NodeCopy& copy) const;
 
+  RecordPrograms programs_;
   PrivateAttribute attribute_;
   ClusterRecord in_configuration_;
   std::string directory_;

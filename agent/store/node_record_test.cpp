@@ -33,7 +33,7 @@ class NodeRecords : public RealFolder {
   NodeRecord on(const std::string& node) const {
     return {"test", name_, path_ + "/" + node, programs(node)};
   }
-  ClusterRecord of_old_node() const { return {"test", name_, programs("n1").configuration}; }
+  ClusterRecord in_cib() const { return {"test", name_, programs("n1").configuration}; }
 
   std::string name_ = "web-" + random_nonce();
 };
@@ -45,7 +45,7 @@ TEST_F(NodeRecords, AreReadAsTheyWereLinkedAndLeaveTheConfigurationAlone) {
   EXPECT_EQ(on("n1").link(1, "{\n  \"a\": \"<&'ü value=\\\"\"\n}\n").end, LinkEnd::linked);
   EXPECT_EQ(on("n2").newest().text, "{\"a\": \"<&'\\u00fc value=\\\"\"}\n");
   EXPECT_FALSE(on("n2").newest().is_recalled);
-  EXPECT_EQ(of_old_node().newest().number, 0U);
+  EXPECT_EQ(in_cib().newest().number, 0U);
 }
 
 TEST_F(NodeRecords, GiveANumberOnce) {
@@ -63,28 +63,6 @@ TEST_F(NodeRecords, AreNotRecalledOnceRemoved) {
   EXPECT_EQ(on("n2").newest().number, 0U);
   EXPECT_EQ(on("n2").link(1, "b").end, LinkEnd::linked);
   EXPECT_EQ(on("n1").newest().text, "b\n");
-}
-
-TEST_F(NodeRecords, AreSharedWithOldNodesUntilTheyLeaveTheConfiguration) {
-  ASSERT_EQ(of_old_node().link(1, "old").end, LinkEnd::linked);
-  EXPECT_EQ(on("n1").newest().text, "old\n");
-  EXPECT_EQ(on("n1").link(2, "new").end, LinkEnd::linked);
-  EXPECT_EQ(of_old_node().newest().text, "new\n");
-  ASSERT_EQ(of_old_node().link(3, "old again").end, LinkEnd::linked);
-  EXPECT_EQ(on("n1").link(3, "late").end, LinkEnd::taken);
-  EXPECT_EQ(on("n2").leave_configuration("").text, "");
-  EXPECT_EQ(on("n1").newest().text, "old again\n");
-  EXPECT_EQ(on("n1").link(4, "alone").end, LinkEnd::linked);
-  EXPECT_EQ(of_old_node().newest().number, 0U);
-}
-
-TEST_F(NodeRecords, IgnoreARestoredConfiguration) {
-  ASSERT_EQ(on("n1").link(1, "today").end, LinkEnd::linked);
-  ASSERT_EQ(of_old_node().begin(9, "last year").end, LinkEnd::linked);
-  EXPECT_EQ(on("n2").newest().text, "today\n");
-  EXPECT_EQ(on("n2").leave_configuration("").text, "");
-  EXPECT_EQ(of_old_node().newest().number, 0U);
-  EXPECT_EQ(on("n2").newest().text, "today\n");
 }
 
 class RecordsOfLostNodes : public NodeRecords {

@@ -12,14 +12,13 @@ namespace xvm::records {
 struct NodeCopy {
   std::uint32_t number = 0;  // 0: the series was removed
   std::string text{};
-  bool is_mirrored = false;  // nodes that are not upgraded read and write the series in the CIB
 
   bool is_same(const NodeCopy& other) const { return number == other.number && text == other.text; }
 };
 
-// Every node chooses the same one. Of equal copies one that is not mirrored is the later one.
+// Every node chooses the same one.
 inline std::optional<NodeCopy> newest_copy(const std::vector<NodeCopy>& published) {
-  const auto rank = [](const NodeCopy& c) { return std::tuple(c.number, c.text, !c.is_mirrored); };
+  const auto rank = [](const NodeCopy& c) { return std::tie(c.number, c.text); };
   std::optional<NodeCopy> newest;
   for (const NodeCopy& copy : published) {
     if (!newest || rank(copy) > rank(*newest)) newest = copy;
@@ -44,14 +43,8 @@ struct ChosenCopy {
 // A node's disk counts only while nobody publishes: it may have a high number from a series that
 // went on without that node.
 inline ChosenCopy choose_copy(const std::optional<NodeCopy>& published,
-                              const std::optional<NodeCopy>& on_disk,
-                              const std::optional<NodeCopy>& in_configuration) {
-  ChosenCopy chosen{published.value_or(on_disk.value_or(NodeCopy{})), !published && on_disk};
-  if (in_configuration && in_configuration->number >= chosen.copy.number) {
-    chosen = {*in_configuration, false};
-  }
-  chosen.copy.is_mirrored = in_configuration.has_value();
-  return chosen;
+                              const std::optional<NodeCopy>& on_disk) {
+  return {published.value_or(on_disk.value_or(NodeCopy{})), !published && on_disk};
 }
 
 }  // namespace xvm::records

@@ -34,10 +34,9 @@ TEST(NodeCopies, LetAtMostOneOfThreeWritersOfANumberGoOn) {
 TEST(NodeCopies, OnDiskCountOnlyWhileNobodyPublishes) {
   const NodeCopy published{2, "published"};
   const NodeCopy on_disk{9, "on disk"};
-  EXPECT_EQ(choose_copy(published, on_disk, {}).copy.text, "published");
-  EXPECT_FALSE(choose_copy(published, on_disk, {}).is_recalled);
-  EXPECT_TRUE(choose_copy({}, on_disk, {}).is_recalled);
-  EXPECT_EQ(choose_copy({}, on_disk, NodeCopy{3, "restored"}).copy.text, "on disk");
+  EXPECT_EQ(choose_copy(published, on_disk).copy.text, "published");
+  EXPECT_FALSE(choose_copy(published, on_disk).is_recalled);
+  EXPECT_TRUE(choose_copy({}, on_disk).is_recalled);
 }
 
 }  // namespace

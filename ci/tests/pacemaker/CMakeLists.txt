@@ -40,11 +40,8 @@ xvm_pacemaker_script_test(storage_rules 1800 ci/tests/pacemaker/typical_steps.sh
 xvm_pacemaker_script_test(spared_guests 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(disk_fails 900)
 xvm_pacemaker_script_test(drbd 900 fakes/drbd docs/manual/drbd.md)
-foreach(release d19b69ff d7e03576 aeb35f6)
-  xvm_lab_test(pacemaker.upgrade_from_${release} TIMEOUT_S 3600
-    COMMAND ci/tests/pacemaker/rolling_upgrade_test.sh ${release}
-    INPUTS ${xvm_cluster} ci/tests/pacemaker/released_package.sh)
-endforeach()
+xvm_pacemaker_script_test(claim_migration 3600 ci/tests/pacemaker/two_node_steps.sh
+  ci/tests/pacemaker/released_package.sh)
 xvm_pacemaker_script_test(typical_upgrade 3600 ci/tests/pacemaker/typical_steps.sh
   ci/tests/pacemaker/released_package.sh)
 xvm_pacemaker_script_test(everyday 4200 ci/tests/pacemaker/typical_steps.sh docs/manual/hosts.md
