@@ -61,8 +61,8 @@ struct ResourceConfig {
   friend constexpr bool operator==(const ResourceConfig&, const ResourceConfig&) = default;
 };
 
-// Where it is kept who has which guest. The configuration counts with quorum alone.
-enum class Claims : std::uint8_t { folder, configuration, nodes };
+// Where it is kept who has which guest.
+enum class Claims : std::uint8_t { folder, nodes };
 
 struct ClusterConfig {
   std::uint16_t token_ms = 1000;

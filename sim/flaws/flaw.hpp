@@ -27,7 +27,6 @@ enum class Flaw : std::uint8_t {
   boots_unclaimed,
   old_claim_believed,
   resumes_before_claim,
-  claims_without_quorum,
   lost_write_believed,
   stale_read_believed,
   // start

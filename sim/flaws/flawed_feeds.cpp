@@ -35,16 +35,8 @@ struct Hearing {
     return e;
   }
   Event operator()(const ClaimRead& e) const {
-    if (e.outcome == StoreOutcome::ok) {
-      const bool is_lost = e.newest.epoch < c.claim.epoch;
-      return is_lost && planted(Flaw::lost_write_believed) ? ClaimRead{e.outcome, c.claim} : e;
-    }
-    if (!planted(Flaw::claims_without_quorum)) return e;
-    return ClaimRead{StoreOutcome::ok, c.claim.epoch == 0 ? c.setting.last_seen : c.claim};
-  }
-  Event operator()(const ClaimLinked& e) const {
-    const bool writes = e.outcome == LinkOutcome::failed && planted(Flaw::claims_without_quorum);
-    return writes ? ClaimLinked{LinkOutcome::won, e.claim} : e;
+    const bool is_lost = e.outcome == StoreOutcome::ok && e.newest.epoch < c.claim.epoch;
+    return is_lost && planted(Flaw::lost_write_believed) ? ClaimRead{e.outcome, c.claim} : e;
   }
   Event operator()(const FactsRead& e) const {
     if (table != Table::reconcile || !planted(Flaw::settles_under_a_method)) return e;

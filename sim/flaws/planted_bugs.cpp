@@ -72,7 +72,7 @@ Catch catch_by_scenario(const std::string& file, std::string_view trips) {
 Catch catch_by_search(const Bounds& bounds, std::string_view trips) {
   Exploration e{.formation = alike({.nodes = bounds.nodes, .domains = 1}), .cold = bounds.is_cold};
   e.formation.engine = bounds.engine;
-  if (bounds.no_folder) e.formation.pacemaker.cluster.claims = pacemaker::Claims::configuration;
+  if (bounds.on_nodes) e.formation.pacemaker.cluster.claims = pacemaker::Claims::nodes;
   e.formation.domains[0].policy.resumes_first = true;
   e.formation.domains[0].policy.post_copy = bounds.post_copy;
   allow(e, bounds.faults);
@@ -84,7 +84,7 @@ Catch catch_by_search(const Bounds& bounds, std::string_view trips) {
                               to_text(bounds.engine), bounds.is_cold ? " --cold" : "",
                               bounds.faults.empty() ? "" : " --faults ", bounds.faults);
   if (bounds.most < 9) result.repeat += fmt::format(" --any-faults {}", bounds.most);
-  if (bounds.no_folder) result.repeat += " --no-folder";
+  if (bounds.on_nodes) result.repeat += " --on-nodes";
   if (bounds.post_copy) result.repeat += " --post-copy";
   result.events = found.tally.transitions;
   result.states = found.tally.states;
@@ -199,9 +199,6 @@ constexpr std::array bugs{
     bug(F::resumes_before_claim, "R7", "resumes either copy ahead of its claim, whoever made it",
         {.scenario = {"expect web runs nowhere", "migration/admin-full-at-the-commit.scn"},
          .walks = {"R4: act without"}}),
-    bug(F::claims_without_quorum, "R3, R4",
-        "reads and writes its own copy of the cluster's records without quorum",
-        {.scenario = {"S7-act-of-old-epoch", "rules/a-part-without-quorum-claims-nothing.scn"}}),
     bug(F::lost_write_believed, "R4", "goes by a claim that it wrote and that the cluster has lost",
         {.seeds = {.trips = "S7-act-of-old-epoch",
                    .setup = Setup::pacemaker,
@@ -210,7 +207,7 @@ constexpr std::array bugs{
          .search = {"S7-act-of-old-epoch",
                     {.faults = "guest-crash,claim-rolled-back",
                      .engine = Engine::pacemaker,
-                     .no_folder = true}}}),
+                     .on_nodes = true}}}),
     bug(F::stale_read_believed, "R3", "believes a claim that is older than one that it has read",
         {.scenario = {"expect start of web on n1 ended failed peer-not-proven",
                       "rules/an-older-claim-makes-a-start-ask-everybody.scn"}}),

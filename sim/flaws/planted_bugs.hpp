@@ -49,7 +49,7 @@ struct Bounds {
   unsigned nodes = 2;
   bool is_cold = false;       // begins when the nodes have just joined
   std::size_t megabytes = 8;  // about 100,000 states; then it is incomplete
-  bool no_folder = false;
+  bool on_nodes = false;
   bool post_copy = false;
   friend constexpr bool operator==(const Bounds&, const Bounds&) = default;
 };

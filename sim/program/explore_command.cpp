@@ -63,7 +63,6 @@ struct ExploreWords {
   unsigned any_faults = 0;
   bool apart = false;
   bool voter = false;
-  bool no_folder = false;
   bool on_nodes = false;
   bool claim_first = false;
   bool admin_wait = false;
@@ -123,7 +122,6 @@ Formation formation_of(const ExploreWords& words) {
     f.domains[1].group.affinities[0] = {rgm::Affinity::strong_negative, rgm::GroupId{0}};
   }
   if (words.voter) let_last_node_vote(f);
-  if (words.no_folder) f.pacemaker.cluster.claims = pacemaker::Claims::configuration;
   if (words.on_nodes) f.pacemaker.cluster.claims = pacemaker::Claims::nodes;
   for (DomainForm& d : f.domains) {
     d.policy.resumes_first = !words.claim_first;
@@ -159,11 +157,9 @@ std::string repeat_words(const ExploreWords& words) {
       words.faults.empty() ? "" : " --faults ", fmt::join(words.faults, ","),
       words.any_faults == 0 ? std::string() : fmt::format(" --any-faults {}", words.any_faults),
       words.apart ? " --apart" : "", words.voter ? " --voter" : "", words.cold ? " --cold" : "",
-      words.on_nodes    ? " --on-nodes"
-      : words.no_folder ? " --no-folder"
-                        : "",
-      words.claim_first ? " --claim-first" : "", words.post_copy ? " --post-copy" : "",
-      words.admin_wait ? " --admin-wait" : "", words.repairs_between ? " --repairs-between" : "",
+      words.on_nodes ? " --on-nodes" : "", words.claim_first ? " --claim-first" : "",
+      words.post_copy ? " --post-copy" : "", words.admin_wait ? " --admin-wait" : "",
+      words.repairs_between ? " --repairs-between" : "",
       words.quick_copies ? " --quick-copies" : "", words.quick_tools ? " --quick-tools" : "");
 }
 
@@ -334,9 +330,7 @@ void add_explore(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(1, 9));
   command->add_flag("--apart", words->apart, "two domains never run on the same node");
   command->add_flag("--voter", words->voter, "the last node only votes: it runs no guest");
-  command->add_flag("--no-folder", words->no_folder,
-                    "Pacemaker keeps the claims: they split with the cluster, and can roll back");
-  command->add_flag("--on-nodes", words->on_nodes,
+  command->add_flag("--on-nodes,--no-folder", words->on_nodes,
                     "claims are node attributes: they need no quorum, and go with their nodes");
   command->add_flag("--admin-wait", words->admin_wait, "GDS: a start waits for a silent ADMIN");
   command->add_flag("--claim-first", words->claim_first, "as with MIGRATE_RESUME_FIRST=no");
@@ -369,9 +363,8 @@ void add_explore(CLI::App& app, int& exit_code) {
   command->add_option("--save", words->save, "folder for the way to a violation [failures]");
   command->add_option("--follow", words->follow, "go a saved way again, with the same bounds");
   command->callback([words, &exit_code] {
-    if ((words->no_folder || words->on_nodes) && words->engine == "gds") {
-      fmt::print(stderr, "xvm-sim: {} needs --engine pacemaker\n",
-                 words->no_folder ? "--no-folder" : "--on-nodes");
+    if (words->on_nodes && words->engine == "gds") {
+      fmt::print(stderr, "xvm-sim: --on-nodes needs --engine pacemaker\n");
       exit_code = 2;
     } else if (words->each_pair) {
       exit_code = search_pairs(*words);

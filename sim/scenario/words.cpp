@@ -345,7 +345,7 @@ constexpr std::array options{
     OptionRow{node_memory, "node-memory", Place::cluster, count, "", "Pacemaker: how much memory every node has to give"},
     OptionRow{batch_limit, "batch-limit", Place::cluster, count, "", "Pacemaker: how many actions go on at once; default 1, as in the recordings, whose machine was busy; 0: any number"},
     OptionRow{token, "token", Place::cluster, duration, "", "Corosync: how long a silent node is waited for"},
-    OptionRow{records, "records", Place::cluster, choice, "folder|cluster|nodes", "Pacemaker: where claims are kept; `nodes`: in node attributes; `cluster`: in its configuration, with quorum alone"},
+    OptionRow{records, "records", Place::cluster, choice, "folder|nodes", "Pacemaker: where claims are kept; `nodes`: in node attributes"},
     OptionRow{setup, "setup", Place::cluster, choice, "none|protect", "Pacemaker: `protect` makes all that `xvm protect` sets up the default of the other options"},
     OptionRow{service, "service", Place::cluster, choice, "no|yes", "Pacemaker: the service ha-xvm runs on every node, and S11 to S14, L2 and L3 are judged"},
     OptionRow{wait_for_events, "wait-for-events", Place::cluster, choice, "no|yes", "Pacemaker: the monitor sees a change at once"},

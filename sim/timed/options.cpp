@@ -140,7 +140,7 @@ std::string pacemaker_text(const PacemakerForm& f) {
       "records={}{}",
       f.stickiness, f.cluster.token_ms, f.cluster.migration_limit,
       to_text(f.cluster.no_quorum_policy),
-      std::array{"folder", "cluster", "nodes"}[static_cast<std::size_t>(f.cluster.claims)],
+      std::array{"folder", "nodes"}[static_cast<std::size_t>(f.cluster.claims)],
       f.has_service
           ? fmt::format(" service=yes migration-threshold={} failure-timeout={} "
                         "multiple-active={} wait-for-events={}{}",
@@ -295,11 +295,7 @@ RunOptions under_pacemaker(RunOptions o) {
     mean_of(o, Fault::isolate) = mean_of(o, Fault::fencing_fails) = 200;
   }
   if (keeps_claims && has_many && dice.percent(30)) rollbacks_s = mean_between_faults_s(dice);
-  // The configuration has claims only until every node is upgraded.
-  if (keeps_claims) {
-    form.cluster.claims =
-        dice.percent(75) ? pacemaker::Claims::nodes : pacemaker::Claims::configuration;
-  }
+  if (keeps_claims) form.cluster.claims = pacemaker::Claims::nodes;
   return o;
 }
 

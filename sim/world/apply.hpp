@@ -236,7 +236,7 @@ bool stays_in_run(const W& w, const Choice& c, const Deeds& deeds) {
 template <class W>
 void replan_after_notice(W& w, bool has_changed, Scratch& s) {
   if constexpr (PacemakerWorld<W>) {
-    if (has_changed && has_claims_on_nodes(w)) tell(w, pacemaker::Reconfigured{}, s);
+    if (has_changed && keeps_claims(w)) tell(w, pacemaker::Reconfigured{}, s);
   }
 }
 

@@ -89,9 +89,9 @@ void settle_partition(W& w, const Parts& parts, Scratch& s) {
   if (!leaving.empty()) tell(w, pacemaker::Parted{leaving}, s);
 }
 
-// Where the cluster keeps the claims, a node that is cut off goes on with its own copy of them, and
-// takes it for good until it hears that it has no quorum. What it writes is lost when it is back.
-// Where it outlives all the others, what they wrote is lost.
+// Where the cluster keeps the claims, a node that is cut off goes on with its own copy of them.
+// What it writes is lost when it is back. Where it outlives all the others, what they wrote is
+// lost.
 template <PacemakerWorld W>
 void split_records(W& w, NodeSet active, const Parts& parts, Scratch& s) {
   const bool second_has_them =
@@ -141,8 +141,9 @@ void settle_membership(W& w, Scratch& s) {
   for (const NodeId n : parts.lost) tell(w, pacemaker::NodeLost{n}, s);
   w.parted = w.parted & active.without(parts.lost);
   settle_partition(w, parts, s);
-  if (keeps_claims(w)) split_records(w, active, parts, s);
-  if (has_claims_on_nodes(w)) lose_claims_of_the_absent(w, active, s);
+  if (!keeps_claims(w)) return;
+  split_records(w, active, parts, s);
+  lose_claims_of_the_absent(w, active, s);
 }
 
 // --- fencing -------------------------------------------------------------------------------------

@@ -154,7 +154,7 @@ void land_at_store(const At<W>& at, Call& call, Deeds& deeds) {
     LinkOutcome end = LinkOutcome::failed;
     // Copies on nodes may have gaps (agent/store/node_record.hpp).
     Claim& newest = is_apart ? own_copy : d.newest;
-    if (whole && has_claims_on_nodes(at.w) && newest.epoch + 1 < call.claim.epoch) {
+    if (whole && keeps_claims(at.w) && newest.epoch + 1 < call.claim.epoch) {
       // An epoch from before the loss of all claims outranks the first new one, and loses it.
       if (!is_apart && newest.epoch == 1 && newest.unsettled()) d.claims_lost = d.excused = true;
       newest = {};

@@ -112,12 +112,6 @@ bool keeps_claims(const W& w) {
   return false;
 }
 
-template <class W>
-bool has_claims_on_nodes(const W& w) {
-  if constexpr (PacemakerWorld<W>) return w.pacemaker.cluster.claims == pacemaker::Claims::nodes;
-  return false;
-}
-
 // Until all is quiet, no claim need explain a copy that waits; until the next stop, none a
 // definition that is left. Nothing that executes is excused by it (S1, S1b).
 template <class D>
@@ -131,17 +125,10 @@ bool reads_own_copy(const W& w, NodeId n) {
   return (w.stale_admin | w.split_off).contains(n);
 }
 
-// What can be asked of ADMIN from a node. The cluster's configuration may stand for it: who has no
-// quorum can neither read nor write that.
+// What can be asked of ADMIN from a node.
 enum class Service : std::uint8_t { whole, reads, errors, none };
 template <class W>
 Service admin_service(const W& w, NodeId n) {
-  if constexpr (PacemakerWorld<W>) {
-    const bool has_quorum =
-        std::any_of(w.pacemaker.parts.begin(), w.pacemaker.parts.end(),
-                    [n](const auto& part) { return part.quorate && part.members.contains(n); });
-    if (keeps_claims(w) && !has_claims_on_nodes(w) && !has_quorum) return Service::errors;
-  }
   if (w.admin == Admin::silent || w.no_admin.contains(n)) return Service::none;
   if (w.admin == Admin::gone) return Service::errors;
   return w.admin == Admin::served ? Service::whole : Service::reads;
