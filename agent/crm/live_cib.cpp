@@ -7,7 +7,7 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
+#include <cerrno>
 #include <sstream>
 #include <utility>
 
@@ -23,17 +23,50 @@ constexpr auto longest_burst = std::chrono::milliseconds(200);
 constexpr int rest_factor = 2;
 constexpr auto longest_rest = std::chrono::seconds(1);
 
-// Null: it is cut short, or no CIB.
-std::shared_ptr<const CibCopy> receive_cib(std::FILE* stream, std::size_t bytes) {
-  if (bytes > most_cib_bytes) return nullptr;
-  auto copy = std::make_shared<CibCopy>();
-  copy->text.resize(bytes);
-  const bool is_whole = std::fread(copy->text.data(), 1, bytes, stream) == bytes &&
-                        copy->document.load_buffer(copy->text.data(), bytes,
+// No FILE: a thread that waits in one holds its lock, and with that the end of the program.
+class FollowerOutput {
+ public:
+  explicit FollowerOutput(int socket) : socket_(socket) {}
+
+  // Empty: it has ended.
+  std::string take_line() {
+    while (unread_.find('\n') == std::string::npos) {
+      if (!receive_more()) return {};
+    }
+    return take(unread_.find('\n') + 1);
+  }
+
+  // Null: it is cut short, or no CIB.
+  std::shared_ptr<const CibCopy> take_cib(std::size_t bytes) {
+    while (unread_.size() < bytes) {
+      if (!receive_more()) return nullptr;
+    }
+    auto copy = std::make_shared<CibCopy>();
+    copy->text = take(bytes);
+    const bool is_cib = copy->document.load_buffer(copy->text.data(), bytes,
                                                    pugi::parse_default | pugi::parse_comments) &&
                         copy->document.child("cib").child("configuration");
-  return is_whole ? copy : nullptr;
-}
+    return is_cib ? copy : nullptr;
+  }
+
+ private:
+  bool receive_more() {
+    std::array<char, std::size_t{16} * 1024> buffer;
+    const ssize_t count = ::read(socket_, buffer.data(), buffer.size());
+    if (count < 0 && errno == EINTR) return true;
+    if (count > 0) unread_.append(buffer.data(), static_cast<std::size_t>(count));
+    return count > 0 && unread_.size() < most_cib_bytes;
+  }
+
+  std::string take(std::size_t bytes) {
+    std::string taken = unread_.substr(0, bytes);
+    unread_.erase(0, bytes);
+    return taken;
+  }
+
+  int socket_;
+  std::string unread_;
+};
 
 }  // namespace
 
@@ -119,18 +152,15 @@ bool LiveCib::run_follower(Connection& connection) {
 }
 
 bool LiveCib::receive(Connection& connection) {
-  const std::unique_ptr<std::FILE, void (*)(std::FILE*)> stream(
-      ::fdopen(::fcntl(connection.ours.get(), F_DUPFD_CLOEXEC, 0), "r"),
-      [](std::FILE* file) { (void)std::fclose(file); });
+  FollowerOutput output(connection.ours.get());
   std::shared_ptr<const CibCopy> copy;
-  std::array<char, 64> line{};
-  while (stream && std::fgets(line.data(), line.size(), stream.get()) != nullptr) {
+  for (;;) {
     std::string word;
     std::size_t number = 0;
-    std::istringstream(line.data()) >> word >> number;
+    std::istringstream(output.take_line()) >> word >> number;
     if (word == "unsupported") return false;
     if (word == "cib") {
-      copy = receive_cib(stream.get(), number);
+      copy = output.take_cib(number);
       if (!copy) break;
       continue;
     }

@@ -3,6 +3,9 @@
 
 #include "agent/process/testing/command_folder.hpp"
 
+#include <cstdio>
+#include <future>
+
 namespace xvm::agent {
 namespace {
 
@@ -89,6 +92,15 @@ TEST_F(FollowedCib, WakesEachReaderOnceForABurstOfItsPart) {
   EXPECT_LT(taken.ms(), 30'000);
   EXPECT_EQ(whole.await(CibPart::whole, in(100ms)), End::deadline);
   EXPECT_EQ(configuration.await(CibPart::configuration, in(100ms)), End::deadline);
+}
+
+TEST_F(FollowedCib, DoesNotHoldUpTheEndOfTheProgram) {
+  std::future<int> flushed;
+  const CrmClient crm = followed_by("asked; copy 1; asked");
+  ASSERT_TRUE(crm.cib().query().succeeded());
+  std::this_thread::sleep_for(100ms);
+  flushed = std::async(std::launch::async, [] { return std::fflush(nullptr); });
+  EXPECT_EQ(flushed.wait_for(20s), std::future_status::ready);
 }
 
 TEST_F(FollowedCib, IsPolledWithoutASubscription) {
