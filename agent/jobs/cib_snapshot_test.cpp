@@ -206,11 +206,9 @@ TEST_F(JobsInCib, ShutAGuestDownBesideOneThatIsOrderedOnlyAfterItsStart) {
   EXPECT_EQ(look(), Work::shut_down);
 }
 
-TEST_F(JobsInCib, LeaveAMigrationToPacemakerIfANodeIsOlderOrHasNoService) {
-  for (const jobs::Service service : {jobs::Service::older, jobs::Service::absent}) {
-    read().nodes[1].service = service;
-    EXPECT_EQ(submit_migration(*snapshot, next, 0, 1), Submission::by_pacemaker);
-  }
+TEST_F(JobsInCib, LeaveAMigrationToPacemakerIfANodeHasNoService) {
+  read().nodes[1].service = jobs::Service::absent;
+  EXPECT_EQ(submit_migration(*snapshot, next, 0, 1), Submission::by_pacemaker);
   EXPECT_EQ(submit_migration(read(), next, 0, 1), Submission::queued);
 }
 

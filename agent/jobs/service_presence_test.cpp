@@ -13,10 +13,7 @@ using PresenceOfService = RealFolder;
 TEST_F(PresenceOfService, EndsWhenANodeWithWorkFallsSilent) {
   const FileCluster cluster(path_);
   cluster.command("attrd_updater", R"(say() { echo "name=\"$1\" host=\"$2\" value=\"$3\""; }
-case "$*" in
-  *ha-xvm-jobs*) say ha-xvm-jobs n1 `cat a`; say ha-xvm-jobs n2 `cat b`; say ha-xvm-jobs n3 off ;;
-  *) for n in n1 n2 n3 n4; do say ha-xvm-version $n 1.1.0; done ;;
-esac)");
+say ha-xvm-jobs n1 `cat a`; say ha-xvm-jobs n2 `cat b`; say ha-xvm-jobs n3 off)");
   ServicePresence presence(cluster.programs().crm);
   const auto n1_at = [&](int now_s, int beat, int beat_of_n2) {
     cluster.run(fmt::format("echo {} >a; echo {} >b", beat, beat_of_n2));
@@ -32,8 +29,7 @@ esac)");
   EXPECT_EQ(n1_at(400, 2, 4), Service::absent);
   EXPECT_EQ(presence.of("n2"), Service::running);
   EXPECT_EQ(presence.of("n3"), Service::absent);
-  EXPECT_EQ(presence.of("n4"), Service::older);
-  EXPECT_EQ(presence.of("n5"), Service::absent);
+  EXPECT_EQ(presence.of("n4"), Service::absent);
 }
 
 }  // namespace

@@ -128,7 +128,6 @@ struct ResourceState {
 enum class Service : std::uint8_t {
   running,
   absent,  // or it has not been heard for long
-  older,   // it knows no jobs, and would interfere with them
 };
 
 // What Pacemaker does with the resource that reserves a node.

@@ -9,11 +9,7 @@
 namespace xvm::jobs {
 namespace {
 
-bool works_on(const Snapshot& s, Node n) {
-  return s.is_quorate && s.has_service(n) && std::ranges::none_of(s.nodes, [](const NodeState& x) {
-           return x.is_member && x.service == Service::older;
-         });
-}
+bool works_on(const Snapshot& s, Node n) { return s.is_quorate && s.has_service(n); }
 
 // A later command overrules an earlier one, but cannot take back a destroy.
 void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job job) {
