@@ -24,6 +24,7 @@ xvm_room(model
     jobs/controller.cpp
     jobs/drain.cpp
     jobs/job_judgement.cpp
+    jobs/lease.cpp
     jobs/placement.cpp
     jobs/health_bans.cpp
     jobs/reconnection.cpp

@@ -2,6 +2,7 @@
 
 #include "agent/control/method_lock.hpp"
 #include "agent/control/node_names.hpp"
+#include "agent/hypervisor/emulator.hpp"
 #include "model/records/record_text.hpp"
 #include "model/records/resource_records.hpp"
 
@@ -16,32 +17,71 @@
 #include <thread>
 
 namespace xvm::agent {
+namespace {
+
+std::string first_word_of(const std::string& path) {
+  std::string word;
+  std::ifstream(path) >> word;
+  return word;
+}
+
+// The clock may have been set back.
+std::int64_t age_s_of(const struct stat& file) {
+  return std::abs(std::time(nullptr) - file.st_mtime);
+}
+
+// A host in a container keeps the kernel's boot id, but gets a new init. Empty: unknown.
+std::string this_boot() {
+  const std::optional<Emulator> init = identify(1);
+  return init ? init->boot_id + "/" + std::to_string(init->start_ticks) : "";
+}
+
+}  // namespace
 
 std::string JobLease::path() const { return folder_.path() + "/job"; }
 
-std::string JobLease::target() const {
-  std::string name;
-  std::ifstream(path()) >> name;
-  return name;
-}
+std::string JobLease::target() const { return first_word_of(path()); }
 
 std::string JobLease::begin(const std::string& target) const {
   note_waiting(false);
+  (void)::unlink((path() + ".target").c_str());
+  // A short migration then costs the monitor no connection to the target.
+  note_target(jobs::TargetReport::running);
   const OpenedFolder opened = open_folder(folder_.path());
-  return (opened.status ? opened.folder.replace("job", target + "\n") : opened.status).text;
+  if (!opened.status) return opened.status.text;
+  const FileStatus boot = opened.folder.replace("job.boot", this_boot() + "\n");
+  return (boot ? opened.folder.replace("job", target + "\n") : boot).text;
 }
 
-void JobLease::renew() const { (void)::utimensat(AT_FDCWD, path().c_str(), nullptr, 0); }
+void JobLease::renew() const {
+  if (!record().is_void()) (void)::utimensat(AT_FDCWD, path().c_str(), nullptr, 0);
+}
 
-void JobLease::end() const { (void)::unlink(path().c_str()); }
+void JobLease::end() const {
+  (void)::unlink(path().c_str());
+  (void)::unlink((path() + ".boot").c_str());
+}
 
-jobs::Lease JobLease::kind() const {
+jobs::LeaseRecord JobLease::record() const {
+  jobs::LeaseRecord record{.report_age_s = jobs::target_report_s};
   struct stat file {};
-  if (::stat(path().c_str(), &file) != 0) return jobs::Lease::none;
-  // The clock may have been set back.
-  if (std::abs(std::time(nullptr) - file.st_mtime) > jobs::lease_s && !is_working())
-    return jobs::Lease::none;
-  return file.st_size > 1 ? jobs::Lease::migration : jobs::Lease::shutdown;
+  if (const std::string note = path() + ".target"; ::stat(note.c_str(), &file) == 0) {
+    record.target =
+        from_text<jobs::TargetReport>(first_word_of(note)).value_or(jobs::TargetReport::unknown);
+    record.report_age_s = age_s_of(file);
+  }
+  if (::stat(path().c_str(), &file) != 0) return record;
+  record.kind = file.st_size > 1 ? jobs::Lease::migration : jobs::Lease::shutdown;
+  record.age_s = age_s_of(file);
+  record.is_working = is_working();
+  const std::string then = first_word_of(path() + ".boot");
+  const std::string now = this_boot();
+  record.is_of_this_boot = then.empty() || now.empty() ? !record.has_expired() : then == now;
+  return record;
+}
+
+void JobLease::note_target(jobs::TargetReport report) const {
+  std::ofstream(path() + ".target") << to_text(report) << "\n";
 }
 
 bool JobLease::is_working() const { return running_method(folder_).starts_with(job_signature); }

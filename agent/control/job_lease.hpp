@@ -1,5 +1,6 @@
 // The lease of a job (model/jobs/lease.hpp): the file `job` in the resource's directory on the
-// source. Its modification time is that of its last renewal. Any thread.
+// source, and the files `job.*` beside it. Its modification time is that of its last renewal. Any
+// thread.
 #pragma once
 
 #include "agent/store/local_folder.hpp"
@@ -19,9 +20,14 @@ class JobLease {
   void renew() const;  // unless it has been ended
   void end() const;
 
-  jobs::Lease kind() const;  // none also when it has expired
+  jobs::LeaseRecord record() const;
+  jobs::Lease kind() const { return record().in_force(); }
+  std::string target() const;
   bool is_working() const;
   jobs::Copy copy(const std::string& self) const;
+
+  // It outlasts the lease, so that the controller learns why that has ended.
+  void note_target(jobs::TargetReport report) const;
 
   // The method tells that it waits for a backup or block job, and the service that it may cancel
   // that. Both end with the wait.
@@ -35,7 +41,6 @@ class JobLease {
 
  private:
   std::string path() const;
-  std::string target() const;
 
   LocalFolder folder_;
 };

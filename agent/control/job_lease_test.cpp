@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <fstream>
 
 namespace xvm::agent {
 namespace {
@@ -36,6 +37,33 @@ TEST_F(LeaseOfJob, IsNotRenewedOnceAnActionHasEndedIt) {
   lease.await_and_end("", 600'000);
   lease.renew();
   EXPECT_EQ(lease.kind(), jobs::Lease::none);
+}
+
+TEST_F(LeaseOfJob, EndsWithItsBoot) {
+  ASSERT_EQ(lease.begin("n2"), "");
+  std::ofstream(folder.path() + "/job.boot") << "4f3c/1\n";
+  lease.renew();
+  EXPECT_TRUE(lease.record().is_void());
+}
+
+TEST_F(LeaseOfJob, WithoutABootCountsUntilItExpires) {
+  std::ofstream(folder.path() + "/job") << "n2\n";
+  EXPECT_EQ(lease.kind(), jobs::Lease::migration);
+  std::filesystem::last_write_time(
+      folder.path() + "/job",
+      std::filesystem::file_time_type::clock::now() - std::chrono::minutes(1));
+  lease.renew();
+  EXPECT_TRUE(lease.record().is_void());
+}
+
+TEST_F(LeaseOfJob, EndsWhenTheTargetReportsTheGuestDown) {
+  ASSERT_EQ(lease.begin("n2"), "");
+  lease.note_target(jobs::TargetReport::down);
+  EXPECT_EQ(lease.kind(), jobs::Lease::none);
+  lease.end();
+  EXPECT_EQ(lease.record().target, jobs::TargetReport::down);
+  ASSERT_EQ(lease.begin("n2"), "");
+  EXPECT_EQ(lease.kind(), jobs::Lease::migration);
 }
 
 }  // namespace

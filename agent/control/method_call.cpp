@@ -374,21 +374,39 @@ bool await_admin(const Prepared& p, Clock::time_point until) {
   return answer_by(answer, until).has_value();
 }
 
+Seen observe_target(const Prepared& p, const std::string& name, const CallTime& time) {
+  const NodeId target = node_called(name, p.resource->nodes);
+  const auto there =
+      target == NodeId::none ? nullptr : Hypervisors(*p.resource, maker_for(p)).at(target);
+  if (!there) return Seen::unknown;
+  return bounded(time.bound_ms(jobs::target_report_s * 1'000),
+                 [there, key = p.resource->key] { return classify(there->observe(key).seen); })
+      .value_or(Seen::unknown);
+}
+
 // What a job has done is not news: its own method keeps the records.
-bool follows_job(const Options& o, const Prepared& p, CallResult& result) {
+bool follows_job(const Options& o, const Prepared& p, const CallTime& time, CallResult& result) {
   const NodeId self = p.resource->self;
+  const JobLease lease(p.state->folder());
   if (o.method == Method::hand_over) {
-    return result.finish.result == Result::success &&
-           jobs::copy_of(result.claim, self) == jobs::Copy::at_target;
+    const bool has_arrived = result.finish.result == Result::success;
+    if (o.is_job && has_arrived) lease.note_target(jobs::TargetReport::running);
+    return has_arrived && jobs::copy_of(result.claim, self) == jobs::Copy::at_target;
   }
   if (o.method != Method::probe) return false;
   const Finish found = result.finish;
-  jobs::MonitorView view{.lease = JobLease(p.state->folder()).kind(),
-                         .here = classify(result.here),
-                         .is_probe = o.first_look};
-  if (view.lease != jobs::Lease::none) view.copy = jobs::copy_of(p.state->last_seen(), self);
-  if (o.ask_job && (view.lease != jobs::Lease::none || found.result != Result::not_running))
-    o.ask_job(view);
+  jobs::MonitorView view{
+      .lease = lease.record(), .here = classify(result.here), .is_probe = o.first_look};
+  if (!view.lease.is_void()) view.copy = jobs::copy_of(p.state->last_seen(), self);
+  if (o.ask_job && jobs::needs_job(view, found)) o.ask_job(view);
+  if (jobs::needs_target_report(view)) {
+    const std::string target = lease.target();
+    view.lease.target = jobs::target_report(observe_target(p, target, time));
+    lease.note_target(view.lease.target);
+    if (view.lease.target == jobs::TargetReport::down)
+      result.because =
+          fmt::format("it was migrating to {}, and is no longer running there or here", target);
+  }
   result.finish = jobs::report_of(view, found);
   if (result.finish.result == found.result) return false;
   result.here = {};
@@ -524,7 +542,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   result.here = recorder.seen_here();
   result.claim = setting.last_seen;
   note_power_cut(o, p, recorder.power_cut(), *log, result);
-  if (follows_job(o, p, result) && !recorder.move()) {
+  if (follows_job(o, p, time, result) && !recorder.move()) {
     log->flush();
     return result;
   }

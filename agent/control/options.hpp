@@ -57,7 +57,7 @@ struct Options {
   bool may_refuse = false;   // stop: see Setting
   bool has_no_name = false;  // validate: the resource is not made yet, `resource` is no name
   bool is_job = false;       // the service calls, ahead of Pacemaker
-  // Of a probe: fills in what the CIB says of the guest's job.
+  // Of a probe: fills in what the CIB says of the guest's job, if it answers.
   std::function<void(jobs::MonitorView&)> ask_job{};
 };
 

@@ -44,7 +44,8 @@ JobMark read_job_mark(const std::string& text) {
            .is_cancelled = has("cancelled"),
            .is_forced = has("forced"),
            .is_waiting = has("waiting"),
-           .aborts_backup = has("abort-backup")},
+           .aborts_backup = has("abort-backup"),
+           .is_overdue = has("overdue")},
           name(2),
           name(3)};
 }
@@ -56,10 +57,11 @@ JobMark job_of(pugi::xml_node primitive) {
 void set_job(pugi::xml_node primitive, const JobMark& mark) {
   const jobs::Job& job = mark.job;
   const auto word = [](const std::string& node) { return node.empty() ? no_job_node : node; };
-  const std::string text = fmt::format(
-      "{} {} {} {}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
-      word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "",
-      job.is_waiting ? " waiting" : "", job.aborts_backup ? " abort-backup" : "");
+  const std::string text =
+      fmt::format("{} {} {} {}{}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
+                  word(mark.target), job.is_cancelled ? " cancelled" : "",
+                  job.is_forced ? " forced" : "", job.is_waiting ? " waiting" : "",
+                  job.aborts_backup ? " abort-backup" : "", job.is_overdue ? " overdue" : "");
   set_meta(primitive, job_attribute, job.exists() ? text : "");
 }
 

@@ -12,7 +12,8 @@ TEST(JobMark, IsWrittenAsItWasRead) {
   for (const char* text :
        {"migrate migrating n1 n2 cancelled", "evacuate queued n1 -", "evacuate failed n1 -",
         "evacuate deferred n1 -", "move-back moving n1.example.org forced", "migrate probing n1 n2",
-        "stop shutting-down n1 - forced", "restart stopping - -"}) {
+        "stop shutting-down n1 - forced", "restart stopping - -",
+        "restart stopping n1 - overdue"}) {
     pugi::xml_document document;
     const pugi::xml_node primitive =
         with_attributes(document.append_child("primitive"), {{"id", "web"}});

@@ -161,6 +161,7 @@ jobs::Host JobRunner::observe() {
     // In this order: the claim of a method that has ended is final.
     host.jobs[r] = {lease.kind(), guest.method.valid() || is_aborting || lease.is_working(),
                     lease.copy(self_), guest.memory};
+    host.jobs[r].target = lease.record().target;
     host.jobs[r].awaits_backup = host.jobs[r].is_working && lease.is_waiting();
   }
   return host;
@@ -302,12 +303,15 @@ void JobRunner::serve() {
   Clock::time_point next_look;
   Clock::time_point next_presence;
   Clock::time_point busy_since;
+  // Without its heartbeat, other nodes take over the jobs of a service that cannot decide.
+  bool is_stuck = false;
   for (std::int64_t published_s = 0;;
        std::this_thread::sleep_for(sources_.empty() ? 100ms : 20ms)) {
     const Clock::time_point now = Clock::now();
     if (now >= next_presence) {
       read_nodes();
-      const bool is_due = !working_.empty() && uptime_s() - published_s >= publish_every_s;
+      const bool is_due =
+          !is_stuck && !working_.empty() && uptime_s() - published_s >= publish_every_s;
       if (is_due || !presence_.is_published(self_)) presence_.publish(published_s = uptime_s());
       next_presence = now + 3s;
       if (leads_any() && !working_.contains(self_)) next_look = now;
@@ -317,6 +321,7 @@ void JobRunner::serve() {
     if (written_ != before) busy_since = now;
     const bool is_read = read().empty();
     const bool has_changed = is_read && leads_any() && step();
+    is_stuck = !is_read || (leads_any() && !snapshot_->error().empty());
     // A remote node has no file that tells of changes.
     const bool polls = !is_read || written_ == std::filesystem::file_time_type::min();
     // The end of a method is noticed at once, but that of Pacemaker's actions only by asking.

@@ -144,11 +144,14 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
   o.is_job = call.by_job;
-  if (method == Method::probe && o.first_look && call.by_cluster) {
+  if (method == Method::probe && call.by_cluster) {
     o.ask_job = [resource = call.resource, self = call.node, time](jobs::MonitorView& view) {
-      const JobMark mark = ask_job(resource, time.bound_ms(4'000)).value_or(JobMark{});
-      view.job = mark.job.state;
-      view.is_target = mark.target == self;
+      // A probe that guesses wrong has Pacemaker find the guest twice, or not at all.
+      const std::int64_t timeout_ms = view.is_probe ? time.left_ms() / 2 : time.bound_ms(4'000);
+      const std::optional<JobMark> mark = ask_job(resource, timeout_ms);
+      if (!mark) return;
+      view.is_target = mark->target == self;
+      view.job = view.is_target || mark->source == self ? mark->job.state : jobs::JobState::done;
     };
   }
   o.may_refuse = method == Method::stop && call.by_cluster &&

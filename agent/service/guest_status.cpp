@@ -19,7 +19,8 @@ namespace {
 bool others_wait(const CrmResource& guest, const CrmStatus& status, const Marks& marks) {
   return std::ranges::any_of(status.nodes, [](const CrmNode& n) { return n.unclean == true; }) ||
          std::ranges::any_of(status.resources, [&](const CrmResource& other) {
-           return (&other != &guest && status.awaits_recovery(other)) ||
+           return (&other != &guest &&
+                   (status.awaits_recovery(other) || marks.job_of(other.id).is_overdue)) ||
                   (marks.without_ticket.contains(other.id) && other.managed &&
                    !other.nodes.empty());
          });

@@ -6,6 +6,7 @@
 #include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
 
+#include <algorithm>
 #include <cstdlib>
 
 namespace xvm::jobs {
@@ -36,12 +37,30 @@ bool needs_lease(const Job& job, const LocalJob& local) {
   return job.may_have_arrived() || (job.shuts_down() && job.state != JobState::queued);
 }
 
+// Pacemaker sees no failure, although the guest is off for its restart or nobody can observe it.
+bool awaits_recovery(const Snapshot& s, Resource r, const LocalJob& local) {
+  const ResourceSettings& guest = s.configuration.resources[r];
+  const ResourceState& state = s.resources[r];
+  if (local.is_working || state.is_pending || state.is_migrating) return false;
+  if (guest.job.may_have_arrived())
+    return local.lease == Lease::migration && local.target == TargetReport::unknown;
+  const bool is_stopped = guest.job.state == JobState::stopping && state.nodes == 0;
+  return guest.job.goal == Goal::restart && guest.role != TargetRole::stopped &&
+         (local.lease == Lease::shutdown || is_stopped);
+}
+
+bool runs_migration(const Snapshot& s) {
+  return std::ranges::any_of(
+      s.resources, [](const ResourceState& r) { return r.sent_to != no_node && r.is_managed; });
+}
+
 // Anything else can wait for the end of Pacemaker's migrations.
-bool is_urgent(const JobEvent& event, const Job& job, node::Hold hold) {
+bool is_urgent(const JobEvent& event, const Job& job, node::Hold hold, bool is_late) {
+  if (is_late && job.state == JobState::shutting_down) return true;
   // A planned migration may wait for that hold, whose tasks wait for the job.
   if (is_ours(hold) && job.excludes_tasks()) return true;
-  return std::holds_alternative<Diverged>(event) || job.is_forced ||
-         job.state == JobState::probing ||
+  return std::holds_alternative<Diverged>(event) || std::holds_alternative<Died>(event) ||
+         job.is_forced || job.state == JobState::probing ||
          (std::holds_alternative<Abandoned>(event) && job.shuts_down());
 }
 
@@ -71,14 +90,18 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
   JobStep step{s, next, host, r, next.resources[r], local};
   const std::optional<JobEvent> event = judge_job(step);
   if (event && !take_event(step, *event)) std::abort();
+  const bool is_late =
+      has_waited_long(awaits_recovery(s, r, local), local.memory.down_s, host.now_s);
   if (!s.is_quorate) {
     return {step.work == Work::abort || step.work == Work::destroy ? step.work : Work::none,
             local.is_working || !s.resources[r].is_pending, step.objection};
   }
-  if (event && (may_change || is_urgent(*event, job, s.resources[r].hold))) {
+  if (event && (may_change || is_urgent(*event, job, s.resources[r].hold, is_late))) {
     next.resources[r] = step.settings;
     if (step.reserves_target) next.nodes[step.settings.job.target].is_reserved = true;
   }
+  if (Job& told = next.resources[r].job; told.exists() && (may_change || is_late))
+    told.is_overdue = is_late && (told.is_overdue || runs_migration(s));
   remember(local, step.work);
   local.is_working |= step.work == Work::migrate;
   return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection,

@@ -22,6 +22,7 @@ struct JobMemory {
   Nodes tried = 0;
   node::Backoff retry{};
   std::int64_t arrived_s = 0;  // 0: not yet
+  std::int64_t down_s = 0;     // since when its guest waits for a recovery; 0: it does not
   bool has_begun = false;      // the job's method
   bool has_aborted = false;
   bool has_aborted_orphan = false;  // a copy whose method has ended
@@ -50,6 +51,7 @@ struct LocalJob {
   JobMemory memory{};
   ReconnectionMemory reconnection{};
   bool awaits_backup = false;  // its method, for a backup or block job
+  TargetReport target = TargetReport::running;
 };
 
 struct Host {

@@ -53,6 +53,8 @@ struct Job {
   // For a backup or block job. That may take hours, in which it takes no other migration's turn.
   bool is_waiting = false;
   bool aborts_backup = false;  // by consent; a drain has its own
+  // The guest is down or unwatched until the job goes on, so Pacemaker's migrations have to yield.
+  bool is_overdue = false;
 
   constexpr bool exists() const { return state != JobState::done; }
   constexpr bool shuts_down() const { return exists() && goal >= Goal::stop; }

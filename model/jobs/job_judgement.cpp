@@ -190,7 +190,14 @@ class Judgement {
     return has_more;
   }
 
+  // Pacemaker's own migration of the guest finds that out by itself.
+  bool has_died() const {
+    return local_.target == TargetReport::down && local_.memory.has_begun && !local_.is_working &&
+           local_.copy == Copy::at_target && !state_.is_migrating;
+  }
+
   Verdict migrating() const {
+    if (has_died()) return Died{};
     const JobMemory& memory = local_.memory;
     // Nobody watches the progress of a copy whose method was killed.
     if (local_.is_working) {
@@ -232,6 +239,7 @@ class Judgement {
   }
 
   Verdict moving() const {
+    if (has_died()) return Died{};
     const bool goes_there = (s_.destination_of(r_) == only(job_.target) || is_joined()) &&
                             (is_on(job_.target) || !is_unreserved());
     if (local_.is_working) return goes_there && !job_.is_cancelled ? waits : Verdict(Unwanted{});

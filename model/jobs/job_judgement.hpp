@@ -23,12 +23,13 @@ struct WorkDone {};
 struct Forced {};
 struct Abandoned {};  // the source or its service is gone, or Pacemaker acts on the guest itself
 struct Diverged {};   // the guest may be on the target, and Pacemaker would not migrate it there
+struct Died {};       // on the target, before Pacemaker has found it there
 struct CaughtUp {};
 struct Obsolete {};
 
 using JobEvent = std::variant<CanMigrate, CanShutDown, CannotMigrate, CannotShutDown, NoTarget,
                               AllTried, RetryDue, NotBegun, Unwanted, Interrupted, Stayed, WorkDone,
-                              Forced, Abandoned, Diverged, CaughtUp, Obsolete>;
+                              Forced, Abandoned, Diverged, Died, CaughtUp, Obsolete>;
 
 struct JobStep {
   const Snapshot& snapshot;

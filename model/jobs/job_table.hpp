@@ -84,6 +84,9 @@ struct JobTable : TableOf<JobTable> {
     // R25: a job does not end while the guest may run where Pacemaker does not look for it.
     Row<Migrating,    Diverged,       Probing,  Run<hold_if_running>>,
     Row<Moving,       Diverged,       Probing,  Run<hold_if_running>>,
+    // R25: the source's monitor fails, and Pacemaker recovers the guest like any other.
+    Row<Migrating,    Died,           Done>,
+    Row<Moving,       Died,           Done>,
     Row<Moving,       Unwanted,       Stay,     Run<abort_copy>>,
     Row<Moving,       CaughtUp,       Done>,
     Row<Probing,      Unwanted,       Stay,     Run<abort_copy>>,

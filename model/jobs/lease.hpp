@@ -1,18 +1,50 @@
 // How the resource agent behaves while a job is ahead of Pacemaker. Before the service runs a job's
-// method, it leaves a lease on its node. It renews that until Pacemaker has caught up.
+// method, it leaves a lease on its node. Under that lease the source's monitor vouches for a guest
+// that it cannot find, but only as long as the job exists and the target does not contradict it.
+// The monitor finds out both by itself, so it depends neither on the service nor on a forecast.
 #pragma once
 
 #include "model/jobs/job.hpp"
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 namespace xvm::jobs {
 
 enum class Lease : std::uint8_t { none, migration, shutdown };
 
-// After its last renewal, unless the job's method still runs.
+// The controller renews a lease with each decision. It expires so long after the last one, unless
+// the job's method still runs.
 inline constexpr std::int64_t lease_s = 45;
+// The monitor asks the target again when its report is so old, and waits as long for the answer.
+inline constexpr std::int64_t target_report_s = 5;
+// A guest may be down or unwatched behind a job for so long before migrations have to yield.
+inline constexpr std::int64_t overdue_s = 15;
+
+// What the target's hypervisor has last said of the guest. A paused guest may be part of a
+// migration, and counts as unknown.
+enum class TargetReport : std::uint8_t { running, unknown, down };
+
+TargetReport target_report(Seen there);
+
+// What the source keeps of a job.
+struct LeaseRecord {
+  Lease kind = Lease::none;
+  bool is_of_this_boot = true;
+  bool is_working = false;  // the job's method
+  std::int64_t age_s = 0;   // since the last renewal
+  TargetReport target = TargetReport::running;
+  std::int64_t report_age_s = 0;
+
+  // Nothing renews such a lease.
+  constexpr bool is_void() const {
+    return kind == Lease::none || !is_of_this_boot || target == TargetReport::down;
+  }
+  constexpr bool has_expired() const { return !is_working && age_s > lease_s; }
+  // For the controller, and for the actions that wait for it.
+  constexpr Lease in_force() const { return is_void() || has_expired() ? Lease::none : kind; }
+};
 
 // What the newest claim that the source knows says of the guest.
 enum class Copy : std::uint8_t { at_source, unsettled, at_target };
@@ -25,26 +57,23 @@ constexpr Copy copy_of(const Claim& claim, NodeId source) {
 }
 
 struct MonitorView {
-  Lease lease = Lease::none;
+  LeaseRecord lease{};
   Copy copy = Copy::at_source;
   Seen here = Seen::unknown;
-  // Only a probe reads the job in the CIB. Those of all nodes agree, since it is not told
-  // meanwhile.
   bool is_probe = false;
-  JobState job = JobState::done;
+  // In the CIB. Nothing: that was not read, or gave no answer.
+  std::optional<JobState> job{};
   bool is_target = false;
 };
 
+// The probes of all nodes agree by the CIB, since a job is not told while they run.
+bool needs_job(const MonitorView& v, const Finish& found);
+// The lease under which the monitor acts. One that has expired counts until its job has ended.
+Lease lease_of_monitor(const MonitorView& v);
+bool needs_target_report(const MonitorView& v);
+
 // What a monitor reports. Until Pacemaker is told, the guest is running on the source alone.
-constexpr Finish report_of(const MonitorView& v, const Finish& found) {
-  if (v.is_probe && v.job == JobState::migrating && v.is_target)
-    return {Result::not_running, Reason::absent_here, found.node};
-  if (v.is_probe && v.job != JobState::migrating && v.job != JobState::shutting_down) return found;
-  const bool has_left = v.copy != Copy::at_source && v.here != Seen::executing;
-  const bool is_leaving = v.lease == Lease::migration && (has_left || is_paused_copy(v.here));
-  if (found.result == Result::success || (!is_leaving && v.lease != Lease::shutdown)) return found;
-  return {Result::success, Reason::method_running, found.node};
-}
+Finish report_of(const MonitorView& v, const Finish& found);
 
 // A start, stop or migration that Pacemaker orders on the source.
 struct ActionView {
@@ -63,6 +92,9 @@ constexpr bool action_waits(const ActionView& v) {
 constexpr std::int64_t longest_wait_ms(const ActionView& v, std::int64_t timeout_ms) {
   return v.joins ? std::max(timeout_ms / 2, timeout_ms - 90'000) : timeout_ms / 2;
 }
+
+// Whether a guest has waited for its recovery for overdue_s. `since_s` is the controller's memory.
+bool has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s);
 
 // Of a job's migration, which ends when it stops making progress.
 inline constexpr std::int64_t migration_timeout_s = 86'400;

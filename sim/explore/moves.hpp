@@ -84,6 +84,7 @@ inline Haste haste_of_controller(const Choice& c) {
     case Kind::service_look:
       return static_cast<Urgency>(c.detail) == Urgency::due ? Haste::in_time : Haste::never;
     case Kind::task_timeout: return is_method ? Haste::never : Haste::in_time;
+    case Kind::lease_expires:
     case Kind::monitor_wakes: return Haste::never;
     case Kind::job_look:
       return static_cast<JobUrgency>(c.detail) == JobUrgency::retries ? Haste::never

@@ -203,6 +203,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::xvm_restart:
     case Kind::job_command:
     case Kind::uplink_down:
+    case Kind::forecast_fails:
     case Kind::autostart:
     case Kind::kill_command:
     case Kind::kill_service:

@@ -165,6 +165,8 @@ enum class DeedWord : std::uint8_t {
   job_leave,
   uplink_down,
   uplink_up,
+  forecast_fails,
+  forecast_works,
   nothing,
 };
 

@@ -196,6 +196,7 @@ void draw_jobs(RunOptions& o, Dice& dice) {
     if (dice.percent(75)) o.mean_s[f] = dice.pick(std::array<std::uint32_t, 3>{60, 200, 600});
   }
   mean_of(o, Fault::pacemaker_stop) = 0;
+  if (Dice(o.seed ^ 0x666f7265u).percent(20)) mean_of(o, Fault::forecast_fails) = 200;
 }
 
 // Parts of the typical cluster. Each guest has its own, with the one before it.

@@ -73,6 +73,7 @@ constexpr bool is_repair(const Choice& c) {
     case Kind::fencing_works:
     case Kind::start_corosync:
     case Kind::uplink_up:
+    case Kind::forecast_works:
     case Kind::admin_fresh: return true;
     default: return false;
   }

@@ -56,12 +56,13 @@ template <PacemakerWorld W>
 std::uint16_t appearance_of(const W& w, unsigned domain, NodeId n) {
   const auto& d = w.domains[domain];
   const auto& place = d.places[index(n)];
+  const bool has_lease =
+      lease_of_monitor(monitor_view(w, domain, n, Seen::unknown)) != jobs::Lease::none;
   const auto bits = [](auto value, unsigned at) { return static_cast<unsigned>(value) << at; };
-  return static_cast<std::uint16_t>(
-      bits(place.cell.activity, 0) | bits(place.cell.pause, 4) | bits(w.hosts[index(n)].daemon, 8) |
-      bits(d.plugin, 10) | bits(place.notes.booting && d.policy.has_plugin, 13) |
-      bits(place.notes.grace_over, 14) |
-      bits(w.controls[domain].nodes[index(n)].job.lease != jobs::Lease::none, 15));
+  return static_cast<std::uint16_t>(bits(place.cell.activity, 0) | bits(place.cell.pause, 4) |
+                                    bits(w.hosts[index(n)].daemon, 8) | bits(d.plugin, 10) |
+                                    bits(place.notes.booting && d.policy.has_plugin, 13) |
+                                    bits(place.notes.grace_over, 14) | bits(has_lease, 15));
 }
 
 template <PacemakerWorld W, class Push>
@@ -70,6 +71,7 @@ void list_monitor(const W& w, unsigned domain, NodeId n, Push& push) {
   if (!cell.monitored || cell.running != pacemaker::Op::none || !in_touch(w, n)) return;
   const unsigned news =
       appearance_of(w, domain, n) ^ w.controls[domain].nodes[index(n)].monitored_as;
+  if (has_news_of_target(w, domain, n)) return push(Kind::monitor_wakes, n, 0u, 0u);
   if (news != 0) push(Kind::monitor_wakes, n, 0u, (news & 0xffu) == 0 ? 1u : 0u);
 }
 
@@ -118,6 +120,9 @@ void list_controller(const W& w, unsigned domain, Push&& push) {
     if (!w.has_service) continue;
     if (watches_storage(w, domain, n)) push(Kind::storage_look, n, 0u, 0u);
     const GuestOnNode& guest = w.controls[domain].nodes[index(n)];
+    if (guest.job.lease != jobs::Lease::none && !guest.job.has_expired &&
+        undecided_nodes(w).contains(n))
+      push(Kind::lease_expires, n, 0u, 0u);
     list_task(w, domain, guest.task, Process::service, push);
     if (guest.task.is_running() || !runs_service(w, n)) continue;
     if (const auto view = guest_view(w, domain, n, known)) {
@@ -145,6 +150,7 @@ bool has_task(const W& w, unsigned domain) {
 template <PacemakerWorld W, class Push>
 void list_units(const W& w, Push&& push) {
   for (const NodeId n : w.no_service) push(Kind::restart_service, n, 0u, 0u);
+  for (const NodeId n : w.no_forecast) push(Kind::forecast_works, n, 0u, 0u);
   for (const NodeId n : NodeSet::first(w.node_count)) {
     if (w.jobs[index(n)].is_uplink_down) push(Kind::uplink_up, n, 0u, 0u);
   }
@@ -367,6 +373,13 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
       s.deeds.touch_all();
       w.jobs[index(c.node)].is_uplink_down = c.kind == Kind::uplink_down;
       return;
+    case Kind::lease_expires:
+      w.controls[c.domain].nodes[index(c.node)].job.has_expired = true;
+      return;
+    case Kind::forecast_fails:
+      w.no_forecast = w.no_forecast.with(c.node);
+      return drop_job_decision(w, c.node);
+    case Kind::forecast_works: w.no_forecast = w.no_forecast.without(c.node); return;
     case Kind::leave_ends:
       s.deeds.touch_all();
       w.jobs[index(c.node)].leaves = false;

@@ -36,7 +36,9 @@ bool others_wait(const W& w, unsigned side, unsigned domain) {
     if (pacemaker::is_unclean(w.pacemaker, n)) return true;
   }
   for (unsigned other = 0; other < w.domain_count; ++other) {
-    if (other == domain || !w.pacemaker.resources[other].managed) continue;
+    if (other == domain) continue;
+    if (w.controls[other].job.is_overdue) return true;
+    if (!w.pacemaker.resources[other].managed) continue;
     const pacemaker::Status status = pacemaker::status_of(w.pacemaker, side, resource_at(other));
     if (!status.failed.empty() && !status.blocked) return true;
   }

@@ -1,9 +1,9 @@
 // What a job's lease means to Pacemaker's actions on a simulated node: the counterpart of
-// agent/control/job_lease.cpp. A lease does not expire here: the service returns sooner.
+// agent/control/job_lease.cpp.
 #pragma once
 
 #include "sim/world/node_health.hpp"
-#include "sim/world/world.hpp"
+#include "sim/world/nodes.hpp"
 
 #include <algorithm>
 
@@ -24,6 +24,12 @@ bool has_jobs(const W& w) {
   return !w.pacemaker.storage.reserved.empty();
 }
 
+// Their job controllers decide nothing, renew no lease, and have no heartbeat.
+template <PacemakerWorld W>
+NodeSet undecided_nodes(const W& w) {
+  return w.no_service | w.no_forecast;
+}
+
 template <PacemakerWorld W>
 bool works_on_job(const W& w, unsigned domain, NodeId n) {
   return is_of_job(w.domains[domain].places[index(n)].runs[0].method);
@@ -40,30 +46,70 @@ jobs::Copy copy_known_to(const W& w, unsigned domain, NodeId n) {
   return jobs::copy_of(w.domains[domain].places[index(n)].notes.last_seen, n);
 }
 
+// A host that loses its power loses its leases here, so none is of an earlier boot.
+template <PacemakerWorld W>
+jobs::LeaseRecord lease_on(const W& w, unsigned domain, NodeId n) {
+  const JobOnNode& local = w.controls[domain].nodes[index(n)].job;
+  return {
+      .kind = local.lease,
+      .is_working = works_on_job(w, domain, n),
+      .age_s = local.has_expired ? jobs::lease_s + 1 : 0,
+      .target = local.report,
+      .report_age_s = local.reported_s == 0 ? jobs::target_report_s : w.now_s - local.reported_s};
+}
+
 template <PacemakerWorld W>
 jobs::ActionView action_view(const W& w, unsigned domain, NodeId n, pacemaker::Op op) {
   const JobOnNode& local = w.controls[domain].nodes[index(n)].job;
-  return {.lease = local.lease,
+  return {.lease = lease_on(w, domain, n).in_force(),
           .is_working = works_on_job(w, domain, n),
           .joins = op == pacemaker::Op::migrate_to &&
                    w.pacemaker.cells[domain][index(n)].target == local.target};
 }
 
+template <PacemakerWorld W>
+jobs::MonitorView monitor_view(const W& w, unsigned domain, NodeId n, Seen here) {
+  const jobs::Job& job = w.controls[domain].job;
+  const bool is_target = NodeId{job.target} == n;
+  return {.lease = lease_on(w, domain, n),
+          .copy = copy_known_to(w, domain, n),
+          .here = here,
+          .job = is_target || NodeId{job.source} == n ? job.state : jobs::JobState::done,
+          .is_target = is_target};
+}
+
+template <PacemakerWorld W>
+jobs::TargetReport ask_target(const W& w, unsigned domain, NodeId n) {
+  return jobs::target_report(
+      seen_from(w, domain, n, w.controls[domain].nodes[index(n)].job.target));
+}
+
+// A monitor under a lease waits for no event. Here it is repeated when it would learn something.
+template <PacemakerWorld W>
+bool has_news_of_target(const W& w, unsigned domain, NodeId n) {
+  const JobOnNode& local = w.controls[domain].nodes[index(n)].job;
+  if (local.lease != jobs::Lease::migration) return false;
+  jobs::MonitorView view = monitor_view(w, domain, n, seen_from(w, domain, n, n));
+  view.lease.report_age_s = jobs::target_report_s;
+  return needs_target_report(view) && ask_target(w, domain, n) != local.report;
+}
+
 template <RgmWorld W>
-Finish reported_by_monitor(const W&, unsigned, NodeId, const Finish& found) {
+Finish reported_by_monitor(W&, unsigned, NodeId, const Finish& found) {
   return found;
 }
 template <PacemakerWorld W>
-Finish reported_by_monitor(const W& w, unsigned domain, NodeId n, const Finish& found) {
-  const JobOnNode& local = w.controls[domain].nodes[index(n)].job;
+Finish reported_by_monitor(W& w, unsigned domain, NodeId n, const Finish& found) {
+  JobOnNode& local = w.controls[domain].nodes[index(n)].job;
   const auto& run = w.domains[domain].places[index(n)].runs[1];
-  return jobs::report_of({.lease = local.lease,
-                          .copy = copy_known_to(w, domain, n),
-                          .here = run.machine.context.survey.at(n),
-                          .is_probe = run.method == pacemaker::Op::probe,
-                          .job = w.controls[domain].job.state,
-                          .is_target = NodeId{w.controls[domain].job.target} == n},
-                         found);
+  jobs::MonitorView view = monitor_view(w, domain, n, run.machine.context.survey.at(n));
+  view.is_probe = run.method == pacemaker::Op::probe;
+  if (!needs_job(view, found)) view.job.reset();
+  if (needs_target_report(view)) {
+    view.lease.target = local.report = ask_target(w, domain, n);
+    local.reported_s = w.now_s;
+  }
+  return jobs::report_of(view, found);
 }
 
 // A decision is committed only on the configuration that it was made for.

@@ -5,6 +5,7 @@
 
 #include "model/jobs/snapshot.hpp"
 #include "sim/world/controller_view.hpp"
+#include "sim/world/job_lease.hpp"
 #include "sim/world/node_health.hpp"
 
 namespace xvm::sim {
@@ -53,7 +54,8 @@ class JobSnapshot : public jobs::Snapshot {
       nodes.push_back(
           {.is_member = pacemaker::is_online(p, n, side_) && !pacemaker::is_unclean(p, n),
            .is_stopping = p.nodes[index(n)].shuts_down,
-           .service = w.no_service.contains(n) ? jobs::Service::absent : jobs::Service::running,
+           .service =
+               undecided_nodes(w).contains(n) ? jobs::Service::absent : jobs::Service::running,
            .is_unclean = pacemaker::is_unclean(p, n)});
     }
     for (unsigned d = 0; d < w.domain_count; ++d) add_guest(d);

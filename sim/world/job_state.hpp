@@ -19,11 +19,16 @@ struct JobOnNode {
   NodeId target = NodeId::none;     // of the lease
   bool settles = false;             // the job's method
   Arrival arrival = Arrival::none;  // see is_ahead_on()
+  bool has_expired = false;         // unless the job's method runs
+  jobs::TargetReport report = jobs::TargetReport::running;
+  std::uint32_t reported_s = 0;  // 0: long ago
 
   constexpr void end_lease() {
     lease = jobs::Lease::none;
     target = NodeId::none;
-    settles = false;
+    settles = has_expired = false;
+    if (report != jobs::TargetReport::down) report = jobs::TargetReport::running;
+    reported_s = 0;
   }
   friend constexpr bool operator==(const JobOnNode&, const JobOnNode&) = default;
 };

@@ -12,8 +12,8 @@ namespace xvm::sim {
 // Of the controller's next look.
 enum class JobUrgency : std::uint8_t {
   due,
-  repeats,     // an abort, a destroy, or the wait for a batch
-  takes_over,  // from a service that was killed
+  repeats,     // an abort, a destroy, or the wait for a batch or a recovery
+  takes_over,  // from a service that was killed, or cannot forecast
   retries,
 };
 
@@ -24,15 +24,16 @@ jobs::Host job_host(const W& w, NodeId n) {
                   .now_s = std::int64_t{w.now_s} + 1};
   for (unsigned d = 0; d < w.domain_count; ++d) {
     const JobOnNode& local = w.controls[d].nodes[index(n)].job;
-    host.jobs.push_back({local.lease, works_on_job(w, d, n), copy_known_to(w, d, n), local.memory,
-                         local.reconnection});
+    host.jobs.push_back({lease_on(w, d, n).in_force(), works_on_job(w, d, n),
+                         copy_known_to(w, d, n), local.memory, local.reconnection, false,
+                         local.report});
   }
   return host;
 }
 
 template <PacemakerWorld W>
 bool runs_job_controller(const W& w, NodeId n) {
-  return in_touch(w, n) && !w.no_service.contains(n) &&
+  return in_touch(w, n) && !undecided_nodes(w).contains(n) &&
          pacemaker::is_online(w.pacemaker, n, w.pacemaker.nodes[index(n)].side);
 }
 
@@ -42,7 +43,7 @@ bool may_lead(const W& w, NodeId n) {
   const NodeSet members = pacemaker::members(w.pacemaker, w.pacemaker.nodes[index(n)].side);
   const auto leads = [&](NodeId source) {
     return source == n || source == NodeId::none || !members.contains(source) ||
-           w.no_service.contains(source) || pacemaker::is_unclean(w.pacemaker, source);
+           undecided_nodes(w).contains(source) || pacemaker::is_unclean(w.pacemaker, source);
   };
   bool has_job = false;
   for (unsigned d = 0; d < w.domain_count; ++d) {
@@ -70,7 +71,7 @@ std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
   if (!may_lead(w, n)) return std::nullopt;
   JobSnapshot<W> snapshot(w, n);
   std::optional<JobUrgency> urgency;
-  if (!w.no_service.empty()) {
+  if (!undecided_nodes(w).empty()) {
     jobs::Host host = job_host(w, n);
     if (decide(snapshot, host).next != snapshot.configuration) urgency = JobUrgency::takes_over;
     for (jobs::NodeState& other : snapshot.nodes) other.service = jobs::Service::running;
@@ -82,7 +83,7 @@ std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
     const JobOnNode& local = w.controls[d].nodes[index(n)].job;
     const jobs::LocalStep& step = decision.steps[d];
     const bool ends_lease = local.lease != jobs::Lease::none && !step.keeps_lease;
-    if (ends_lease || host.jobs[d].memory != local.memory ||
+    if (ends_lease || local.has_expired || host.jobs[d].memory != local.memory ||
         host.jobs[d].reconnection != local.reconnection)
       return JobUrgency::due;
     const bool is_batched = local.memory.arrived_s != 0 &&
@@ -90,7 +91,10 @@ std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
                             w.controls[d].job.state == jobs::JobState::migrating;
     const std::int64_t better_s = local.reconnection.better_since_s;
     const bool leaves_soon = better_s != 0 && host.now_s < better_s + node::better_for_s;
-    if (step.work != jobs::Work::none || is_batched || leaves_soon) urgency = JobUrgency::repeats;
+    const bool is_down =
+        local.memory.down_s != 0 && host.now_s - local.memory.down_s <= jobs::overdue_s;
+    if (step.work != jobs::Work::none || is_batched || leaves_soon || is_down)
+      urgency = JobUrgency::repeats;
     if (!urgency && (local.memory.retry.next_s != 0 || better_s != 0))
       urgency = JobUrgency::retries;
   }
@@ -152,6 +156,8 @@ void launch_job(const At<W>& at, jobs::Work work) {
   end_unordered_method(at);
   if (at.run().life != Life::none) return;  // the lock
   const bool shuts_down = work == jobs::Work::shut_down;
+  local.end_lease();
+  local.report = jobs::TargetReport::running;
   local.lease = shuts_down ? jobs::Lease::shutdown : jobs::Lease::migration;
   local.target = NodeId{control.job.target};
   local.settles = work == jobs::Work::settle;
@@ -202,7 +208,7 @@ bool is_told_before_work(const W& w, const jobs::Snapshot& snapshot, unsigned d,
   const NodeId source{job.source};
   const bool is_told =
       state != job.state && (state == JobState::moving || state == JobState::stopping);
-  if (!is_told || !w.no_service.empty() || !snapshot.rests_on(d, job.source)) return false;
+  if (!is_told || !undecided_nodes(w).empty() || !snapshot.rests_on(d, job.source)) return false;
   if (works_on_job(w, d, source)) return true;
   const bool was_tried = w.controls[d].nodes[job.source].job.memory != jobs::JobMemory{};
   const bool is_claimed = w.domains[d].places[job.source].notes.last_seen.held_by(source);
@@ -228,6 +234,7 @@ void look_at_jobs(W& w, const Choice& c, Scratch& s) {
     if (is_told_before_work(w, snapshot, d, decision.next))
       note_harm(s.deeds, d, {Violation::told_before_work, n});
     JobOnNode& local = w.controls[d].nodes[index(n)].job;
+    local.has_expired = false;
     local.memory = host.jobs[d].memory;
     local.reconnection = host.jobs[d].reconnection;
     if (own.has_decided) local.decided = decision.next.resources[d];

@@ -105,6 +105,7 @@ struct PacemakerEngine {
   bool has_service = false;       // ha-xvm.service, beside Pacemaker on every node
   bool waits_for_events = false;  // every monitor
   NodeSet no_service = {};        // it was killed there, and systemd has not restarted it yet
+  NodeSet no_forecast = {};       // the scheduler gives the job controller there no answer
   NodeSet stopping = {};          // systemd stops Pacemaker there, and has not signalled it yet
   std::array<ControlOf<Nodes>, Domains> controls{};
   std::array<EvacuationOnNode, Nodes> evacuations{};
@@ -365,8 +366,10 @@ enum class Fault : std::uint8_t {
   job_drain,    // or undrain, or systemctl stop pacemaker
   // Only with --setup health, or by name.
   uplink_down,
+  // Only beside jobs, or by name.
+  forecast_fails,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::uplink_down) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::forecast_fails) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);

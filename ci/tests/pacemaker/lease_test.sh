@@ -1,0 +1,149 @@
+#!/bin/bash
+# While a job is ahead of Pacemaker, the source's monitor says only what it knows. Exit codes as
+# ci/lab: 3 where no cluster can be made.
+# shellcheck disable=SC2317 # called by check
+set -euo pipefail
+cd "$(dirname "$0")/../../.."
+LAB=${XVM_TEST_LAB:-lease-$$}
+export XVM_LAB_SLOW_COPIES=yes
+# shellcheck source=ci/tests/pacemaker/two_node_steps.sh
+. ci/tests/pacemaker/two_node_steps.sh
+
+is_copied() { on n1 virsh domjobinfo "$1" | grep 'Data processed'; }
+has_rebooted() { # GUEST FORMER_BOOT
+  local now
+  now=$(boot "$1") && [[ $now != "$2" ]]
+}
+log_of() { cat "$XVM_LAB/nodes/$1/cluster-log/pacemaker.log"; }
+probes_on() { log_of "$1" | grep -a "Result of probe operation for web on $1"; }
+has_more_probes() { (($(probes_on "$1" | wc -l) > $2)); }
+# An executable that takes the place of one of Pacemaker's tools on a node; its input is the script.
+replace_tool() { # NODE TOOL
+  on "$1" sh -c "cp /usr/sbin/$2 /run/real-$2 && { echo '#!/bin/sh' && cat; } >/run/fake-$2 &&
+    chmod +x /run/fake-$2 && mount --bind /run/fake-$2 /usr/sbin/$2"
+}
+restore_tool() { on "$1" umount --lazy "/usr/sbin/$2"; }
+begin_job() {
+  on n1 xvm migrate web n2 --no-wait
+  within 60 is_copied web
+}
+finish_copy() { on n1 virsh migrate-setspeed "$1" 1000; }
+# Pacemaker cannot be told of a job until this has ended.
+begin_endless_migration() {
+  on n1 crm_resource -r db --move --node n2
+  within 60 is_copied db
+}
+has_no_job() { fails on n1 crm_resource -r web --meta -g xvm-job; }
+is_settled() { fails grep -E 'FAILED|unmanaged|Migrating' <(on n1 crm_mon -1) && has_no_job; }
+# Both guests run on n1 afterwards.
+start_over() {
+  on n1 crm_resource -r db --clear
+  is_copied db && finish_copy db
+  within 180 is_settled
+  rests
+  for guest in web db; do
+    runs_on "$guest" n1 && continue
+    on n1 xvm migrate "$guest" n1 --no-wait
+    within 60 on n2 sh -c "virsh domjobinfo $guest | grep 'Data processed'"
+    on n2 virsh migrate-setspeed "$guest" 1000
+    within 60 runs_on "$guest" n1
+  done
+  within 60 is_settled
+  rests
+}
+
+sets_up() {
+  local guest
+  for guest in web db; do ci/node domain "$guest" | create "$guest"; done
+  protect web db
+  for guest in web db; do on n1 xvm set "$guest" migrate_bandwidth=1; done
+  on n1 xvm set db migrate_downtime=1 migrate_auto_converge=false
+  rests
+}
+a_crash_after_the_arrival_is_recovered() {
+  local web db
+  web=$(boot web) db=$(boot db)
+  begin_job
+  begin_endless_migration
+  finish_copy web
+  within 60 runs_on web n2
+  on n2 virsh destroy web
+  within 90 has_rebooted web "$web"
+  [[ $(boot db) == "$db" ]]
+  log_of n1 | grep -a 'no longer running there'
+  start_over
+}
+a_migration_yields_to_a_restart() {
+  local web db
+  web=$(boot web) db=$(boot db)
+  # A stopped emulator cannot shut down before the migration has begun.
+  on n1 pkill -STOP --pidfile /run/libvirt/qemu/web.pid
+  on n1 xvm restart web --no-wait
+  within 30 on n1 test -e /var/lib/ha-xvm/web/job
+  begin_endless_migration
+  on n1 pkill -CONT --pidfile /run/libvirt/qemu/web.pid
+  within 120 has_rebooted web "$web"
+  [[ $(boot db) == "$db" ]]
+  on n1 journalctl -u ha-xvm --since -2min | grep 'db: cancelling its migration'
+  start_over
+}
+a_probe_waits_for_a_slow_cib() {
+  local probes web
+  probes=$(probes_on n2 | wc -l) web=$(boot web)
+  begin_job
+  replace_tool n2 cibadmin <<<'sleep 6; exec /run/real-cibadmin "$@"'
+  on n1 crm_resource -r web --refresh --force
+  within 60 has_more_probes n2 "$probes"
+  restore_tool n2 cibadmin
+  probes_on n2 | tail -n 1 | grep 'not running'
+  finish_copy web
+  within 60 runs_on web n2
+  start_over
+  [[ $(boot web) == "$web" ]]
+}
+failing_forecasts_cost_no_reboot() {
+  local web
+  web=$(boot web)
+  begin_job
+  begin_endless_migration
+  on n1 crm_resource --cleanup -r web
+  replace_tool n1 crm_simulate <<<'exit 1'
+  on n1 crm_attribute --node n1 --name colour --update red --lifetime reboot
+  finish_copy web
+  within 60 runs_on web n2
+  sleep 55
+  fails grep 'web.*FAILED' <(on n1 crm_mon -1)
+  finish_copy db
+  on n1 virsh migrate-setmaxdowntime db 5000
+  within 120 on n2 sh -c 'crm_resource --locate -r web | grep -w n2'
+  restore_tool n1 crm_simulate
+  start_over
+  [[ $(boot web) == "$web" ]]
+}
+a_returning_source_reports_no_guest() {
+  local probes web
+  on n1 crm_attribute --name no-quorum-policy --update freeze
+  web=$(boot web)
+  begin_job
+  lab kill n1
+  within 240 has_rebooted web "$web"
+  rests n2
+  probes=$(probes_on n1 | wc -l) web=$(boot web)
+  ci/node cut n1 n2
+  ci/node power-on n1
+  within 180 has_more_probes n1 "$probes"
+  probes_on n1 | tail -n 1 | grep 'not running'
+  ci/node heal
+  within 180 on n2 sh -c 'crm_mon -1 | grep -F "Online: [ n1 n2 ]"'
+  rests n2
+  [[ $(boot web) == "$web" ]]
+}
+check 'two guests are protected' sets_up
+check 'a guest that dies after its arrival is recovered during a long migration' \
+  a_crash_after_the_arrival_is_recovered
+check 'a long migration yields to a restart' a_migration_yields_to_a_restart
+check "a probe on a job's target waits for a slow CIB" a_probe_waits_for_a_slow_cib
+check 'a guest keeps running while its source cannot forecast' failing_forecasts_cost_no_reboot
+check 'a source that has rebooted does not report its former guest' \
+  a_returning_source_reports_no_guest
+exit $((FAILURES > 0))
