@@ -6,6 +6,7 @@
 set(behind_flaws
   model/definitions/ruling.cpp=rule,recipients
   model/jobs/job_judgement.cpp=judge_job
+  model/jobs/lease.cpp=target_report,has_waited_long
   model/machine/runner.cpp=silence_of
   model/methods/reconcile_judgement.cpp=judge_reconcile
   model/methods/settling.cpp=enforce,settle

@@ -104,6 +104,8 @@ enum class Flaw : std::uint8_t {
   told_before_work,
   drain_of_one_target,
   arrival_not_watched,
+  lease_hides_crash,
+  lease_hides_restart,
 };
 
 class FlawSet {

@@ -107,6 +107,16 @@ Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
 namespace xvm::jobs {
 
 std::optional<JobEvent> sound_judge_job(JobStep& step);
+TargetReport sound_target_report(Seen there);
+bool sound_has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s);
+
+TargetReport target_report(Seen there) {
+  return sound_target_report(planted(sim::Flaw::lease_hides_crash) ? Seen::executing : there);
+}
+
+bool has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s) {
+  return sound_has_waited_long(waits && !planted(sim::Flaw::lease_hides_restart), since_s, now_s);
+}
 
 std::optional<JobEvent> judge_job(JobStep& step) {
   using sim::Flaw;

@@ -47,6 +47,7 @@ void Totals::add(const RunResult& r) {
   killed_refusals += r.killed_refusals;
   add_to(boots, r.boots);
   add_to(reboots, r.reboots);
+  add_to(hidden_outages, r.hidden_outages);
   add_to(ended, r.ended);
   add_to(failed, r.failed);
   add_to(struck, r.struck);
@@ -68,6 +69,7 @@ std::string text_of(const Totals& t) {
   text += counts_text<Fault>("faults", t.struck);
   text += counts_text<BootFinding>("boots, current or with their excuse (S10)", t.boots);
   text += counts_text<RebootCause>("guests stopped while healthy, by cause (S11)", t.reboots);
+  text += counts_text<OutageExcuse>("outages that a monitor hid, by cause (L5)", t.hidden_outages);
   text += counts_text<NoRecovery>("executed nowhere when left alone, because", t.left_alone);
   text += counts_text<NoRecovery>("executes nowhere in the end, because", t.unrecovered);
   if (t.killed_refusals != 0) {

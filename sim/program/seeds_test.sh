@@ -21,6 +21,7 @@ awk '
   { judge = "" }
   /\(S10\):/ { judge = "boot" }
   /\(S11\):/ { judge = "reboot" }
+  /\(L5\):/ { judge = "hidden" }
   /^executed nowhere/ { judge = "down" }
   /^executes nowhere/ { judge = "stays-down" }
   judge {

@@ -59,6 +59,7 @@ struct Totals {
   std::array<std::uint64_t, enum_count<BootFinding>> boots{};
   std::array<std::uint64_t, enum_count<RebootCause>> reboots{};
   RecoveryWaits recovery_waits{};
+  std::array<std::uint64_t, enum_count<OutageExcuse>> hidden_outages{};
   std::uint64_t killed_refusals = 0;
   std::uint64_t migrations = 0;
   std::array<std::uint64_t, enum_count<Method>> ended{};

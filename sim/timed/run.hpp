@@ -7,6 +7,7 @@
 //   r.ok();  r.hash;                             // of every event and its moment
 #pragma once
 
+#include "sim/timed/hidden_outages.hpp"
 #include "sim/timed/options.hpp"
 #include "sim/timed/recovery_waits.hpp"
 #include "sim/world/apply.hpp"
@@ -159,6 +160,7 @@ struct RunResult {
   std::array<std::uint32_t, enum_count<BootFinding>> boots{};    // by the agent (S10)
   std::array<std::uint32_t, enum_count<RebootCause>> reboots{};  // of healthy guests (S11)
   RecoveryWaits recovery_waits{};
+  OutageExcuses hidden_outages{};
   std::uint32_t killed_refusals = 0;  // between their writes
   std::uint32_t migrations = 0;
   std::uint32_t migrated = 0;  // a migration that came to its commit
@@ -274,6 +276,7 @@ class Course {
   Judge<W> judge_;
   RestJudge<W> rest_;
   RecoveryClock<W> waits_{};
+  HiddenOutages<W> outages_{};
   RunResult result_{};
   std::int64_t now_us_ = 0;
   std::int64_t repaired_us_ = 0;  // the last time

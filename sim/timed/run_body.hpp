@@ -310,6 +310,8 @@ void Course<W>::carry_out(const Choice& choice) {
   }
   Verdict v = judge_.check(world_, scratch_.deeds);
   if (!v && timing != Timing::kept) v = {{}, choice.domain, false, timing};
+  const auto hidden = outages_.note(world_, scratch_.deeds, now_us_, result_.hidden_outages);
+  if (!v && hidden) v = {{}, *hidden, false, Timing::hidden_outage};
   if (v) result_.verdict = v;
   if (watch_ != nullptr) watch_->after(now_us_, choice, world_, scratch_.deeds, v);
 }

@@ -58,8 +58,8 @@ bool waits_as_stray(const D& d) {
          counts([](const auto& place) { return place.stray && fakes::active(place.cell); }) > 0;
 }
 
-// S6, which only a clock can judge (sim/timed/options.hpp).
-enum class Timing : std::uint8_t { kept, overran, destroyed_early };
+// S6 and L5, which only a clock can judge (sim/timed/options.hpp, hidden_outages.hpp).
+enum class Timing : std::uint8_t { kept, overran, destroyed_early, hidden_outage };
 
 struct Verdict {
   Broken broken{};
@@ -227,7 +227,8 @@ class Judge {
 namespace xvm {
 template <>
 struct EnumText<sim::Timing> {
-  static constexpr std::array text{"kept"sv, "S6-overran"sv, "S6-destroyed-early"sv};
+  static constexpr std::array text{"kept"sv, "S6-overran"sv, "S6-destroyed-early"sv,
+                                   "L5-hidden-outage"sv};
 };
 }  // namespace xvm
 
