@@ -163,6 +163,7 @@ jobs::Host JobRunner::observe() {
     // In this order: the claim of a method that has ended is final.
     host.jobs[r] = {lease.kind(), guest.method.valid() || is_aborting || lease.is_working(),
                     lease.copy(self_), guest.memory};
+    host.jobs[r].target = lease.record().target;
     host.jobs[r].awaits_backup = host.jobs[r].is_working && lease.is_waiting();
   }
   return host;
@@ -316,6 +317,8 @@ void JobRunner::serve() {
   cib_ = CibWatch(programs_.crm, 3s);
   Clock::time_point next_look;
   Clock::time_point next_presence;
+  // Without its heartbeat, other nodes take over the jobs of a service that cannot decide.
+  bool is_stuck = false;
   for (std::int64_t published_s = 0;;) {
     const CibWatch::End woken =
         cib_.await(working_.contains(self_) ? CibPart::whole : CibPart::configuration,
@@ -323,7 +326,8 @@ void JobRunner::serve() {
     const Clock::time_point now = Clock::now();
     if (now >= next_presence) {
       read_nodes();
-      const bool is_due = !working_.empty() && uptime_s() - published_s >= publish_every_s;
+      const bool is_due =
+          !is_stuck && !working_.empty() && uptime_s() - published_s >= publish_every_s;
       if (is_due || !presence_.is_published(self_)) presence_.publish(published_s = uptime_s());
       next_presence = now + 3s;
       if (leads_any() && !working_.contains(self_)) next_look = now;
@@ -333,6 +337,7 @@ void JobRunner::serve() {
     if (!collect_ended() && woken != CibWatch::End::change && now < next_look) continue;
     const bool is_read = read().empty();
     const bool has_changed = is_read && leads_any() && step();
+    is_stuck = !is_read || (leads_any() && !snapshot_->error().empty());
     // The model's timers and the leases count in seconds.
     const std::chrono::milliseconds pause = working_.contains(self_) ? 1s : is_read ? 60s : 3s;
     next_look = Clock::now() + (has_changed ? 0ms : pause);
