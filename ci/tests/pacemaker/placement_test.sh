@@ -164,7 +164,11 @@ set_members() {
   on n1 corosync-cfgtool -R
   on n1 crm_resource --resource fencing --set-parameter pcmk_host_list --parameter-value "$2"
 }
-is_removed() { on n1 crm_node --remove n3 --force && sleep 3 && ! on n1 crm_node --list | grep n3; }
+# crm_node hangs up without waiting for the controller, which on a busy machine then drops the
+# request and goes on listing the node as lost.
+is_removed() {
+  on n1 crm_node --remove n3 --force && sleep 3 && ! on n1 cibadmin --query --scope nodes | grep n3
+}
 node_is_removed() {
   types 'pacemaker.md#Remove a node'
   on n3 systemctl stop pacemaker corosync ha-xvm
