@@ -86,6 +86,8 @@ class HistoryKeeper {
       if (record.type == EventType::disabled &&
           read_marks(crm_).value_or(Marks{}).restarts.contains(record.resource))
         continue;
+      // Until its probes, Pacemaker may list what ran here before the boot.
+      if (record.type == EventType::running && alive_before_boot_ms_ != 0) continue;
       record.at_ms = looked_ms_;
       note(std::move(record));
     }
