@@ -13,7 +13,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 constexpr const char* beside_old_node =
-    "cannot migrate the claims in the CIB while ha-xvm 0.1.0 runs on n3: upgrade it there, and "
+    "n3 has ha-xvm 0.1.0, so claims cannot be migrated from the CIB: upgrade it there, and "
     "start the service ha-xvm";
 
 // Three nodes with the property sets that 0.1.0 wrote for web. n3 has not published a version.

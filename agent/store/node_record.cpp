@@ -90,8 +90,9 @@ CibNames upgraded_members(const RecordPrograms& programs) {
     for (const NodeValue& version : versions.all) std::erase(old, version.node);
     if (old.empty()) return members;
     if (tries == 3) {
+      // Pacemaker's status cuts out the middle of a long reason.
       return {{FileFault::denied,
-               fmt::format("cannot migrate the claims in the CIB while ha-xvm 0.1.0 runs on {}: "
+               fmt::format("{} has ha-xvm 0.1.0, so claims cannot be migrated from the CIB: "
                            "upgrade it there, and start the service ha-xvm",
                            fmt::join(old, ", "))}};
     }

@@ -12,7 +12,7 @@ LAB=${XVM_TEST_LAB:-claim-migration-$$}
 cp "$OLD" "$XVM_LAB/tmp/old.deb"
 cp "$(lab package)" "$XVM_LAB/tmp/new.deb"
 
-REFUSAL='cannot migrate the claims in the CIB while ha-xvm 0.1.0 runs on n2: upgrade it there'
+REFUSAL='n2 has ha-xvm 0.1.0, so claims cannot be migrated from the CIB: upgrade it there'
 install() { on "$1" dpkg --force-confold -i "$XVM_LAB/tmp/$2.deb"; } # NODE old|new
 in_cib() { on n1 cibadmin --query --scope crm_config | grep -oP 'id="ha-xvm-claim\.web\.\K\d+'; }
 on_nodes() {
@@ -65,7 +65,7 @@ starts_only_on_the_old_node() {
   on n1 crm_resource --resource web --ban --node n2
   set_role Started
   rests
-  on n1 crm_mon -1 | grep -F 'ha-xvm 0.1.0 runs on n2'
+  on n1 crm_mon -1 | grep 'n2 has ha-xvm 0.1.0.*upgrade it there'
   fails console web
   on n1 crm_resource --resource web --clear
   within 180 runs_on web n2
