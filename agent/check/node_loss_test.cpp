@@ -1,5 +1,6 @@
 #include "agent/check/node_loss.hpp"
 
+#include "agent/check/testing/quorumtool_status.hpp"
 #include "agent/crm/client.hpp"
 #include "agent/crm/lost_node.hpp"
 

@@ -1,6 +1,7 @@
 #include "agent/check/quorum_votes.hpp"
 
-#include <fmt/format.h>
+#include "agent/check/testing/quorumtool_status.hpp"
+
 #include <gmock/gmock.h>
 
 namespace xvm::agent {
@@ -8,14 +9,6 @@ namespace {
 
 using testing::ElementsAre;
 using testing::IsEmpty;
-
-std::string votes(int expected, int total, int quorum, const char* flags, const char* members) {
-  return fmt::format(
-      "Quorum provider:  corosync_votequorum\nExpected votes:   {}\nTotal votes:      {}\nQuorum:  "
-      "         {}\n"
-      "Flags:            {}\n\n    Nodeid      Votes {}",
-      expected, total, quorum, flags, members);
-}
 
 TEST(Quorum, NeedsANodeWhenNoVoteIsToSpare) {
   const char* two = "Name\n 1 1 n1 (local)\n 2 1 n2\n";
