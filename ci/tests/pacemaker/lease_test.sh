@@ -24,7 +24,7 @@ replace_tool() { # NODE TOOL
 }
 restore_tool() { on "$1" umount --lazy "/usr/sbin/$2"; }
 begin_job() {
-  on n1 xvm migrate web n2 --no-wait
+  on n1 timeout 300 xvm migrate web n2 &
   within 60 is_copied web
 }
 finish_copy() { on n1 virsh migrate-setspeed "$1" 1000; }
@@ -38,12 +38,12 @@ is_settled() { fails grep -E 'FAILED|unmanaged|Migrating' <(on n1 crm_mon -1) &&
 # Both guests run on n1 afterwards.
 start_over() {
   on n1 crm_resource -r db --clear
-  is_copied db && finish_copy db
+  if is_copied db; then finish_copy db; fi
   within 180 is_settled
   rests
   for guest in web db; do
     runs_on "$guest" n1 && continue
-    on n1 xvm migrate "$guest" n1 --no-wait
+    on n1 timeout 300 xvm migrate "$guest" n1 &
     within 60 on n2 sh -c "virsh domjobinfo $guest | grep 'Data processed'"
     on n2 virsh migrate-setspeed "$guest" 1000
     within 60 runs_on "$guest" n1
@@ -53,11 +53,15 @@ start_over() {
 }
 
 sets_up() {
-  local guest
-  for guest in web db; do ci/node domain "$guest" | create "$guest"; done
+  local guest initrd=$XVM_LAB/storage/db.initrd
+  ci/node domain web | tee "$BASE/web.xml" | create web
+  # With this file in its memory, db takes minutes to copy.
+  head -c 160M /dev/zero | tr '\0' x >"$BASE/filling"
+  cp "$(grep -oP '<initrd>\K[^<]+' "$BASE/web.xml")" "$initrd"
+  cpio --quiet --create --format newc --directory "$BASE" <<<filling | gzip -1 >>"$initrd"
+  ci/node domain db --memory-mib 416 | sed "s|<initrd>[^<]*|<initrd>$initrd|" | create db
   protect web db
-  for guest in web db; do on n1 xvm set "$guest" migrate_bandwidth=1; done
-  on n1 xvm set db migrate_downtime=1 migrate_auto_converge=false
+  for guest in web db; do on n1 xvm set "$guest" migrate_bandwidth=1 migrate_downtime=15000; done
   rests
 }
 a_crash_after_the_arrival_is_recovered() {
@@ -106,7 +110,6 @@ failing_forecasts_cost_no_reboot() {
   web=$(boot web)
   begin_job
   begin_endless_migration
-  on n1 crm_resource --cleanup -r web
   replace_tool n1 crm_simulate <<<'exit 1'
   on n1 crm_attribute --node n1 --name colour --update red --lifetime reboot
   finish_copy web
@@ -114,7 +117,6 @@ failing_forecasts_cost_no_reboot() {
   sleep 55
   fails grep 'web.*FAILED' <(on n1 crm_mon -1)
   finish_copy db
-  on n1 virsh migrate-setmaxdowntime db 5000
   within 120 on n2 sh -c 'crm_resource --locate -r web | grep -w n2'
   restore_tool n1 crm_simulate
   start_over
@@ -137,13 +139,14 @@ a_returning_source_reports_no_guest() {
   within 180 on n2 sh -c 'crm_mon -1 | grep -F "Online: [ n1 n2 ]"'
   rests n2
   [[ $(boot web) == "$web" ]]
+  start_over
 }
 check 'two guests are protected' sets_up
 check 'a guest that dies after its arrival is recovered during a long migration' \
   a_crash_after_the_arrival_is_recovered
+check 'a source that has rebooted does not report its former guest' \
+  a_returning_source_reports_no_guest
 check 'a long migration yields to a restart' a_migration_yields_to_a_restart
 check "a probe on a job's target waits for a slow CIB" a_probe_waits_for_a_slow_cib
 check 'a guest keeps running while its source cannot forecast' failing_forecasts_cost_no_reboot
-check 'a source that has rebooted does not report its former guest' \
-  a_returning_source_reports_no_guest
 exit $((FAILURES > 0))
