@@ -42,8 +42,11 @@ class HiddenOutages {
           const bool has_monitored = deeds.ended && deeds.domain == d &&
                                      deeds.end.setting.self == n &&
                                      deeds.end.setting.method == Method::probe;
-          if (has_monitored) outage.is_hidden = outage.since_us != 0 && succeeds(deeds.end);
-          if (outage.is_hidden && (has_monitored || always_monitors(w, d)) &&
+          if (has_monitored) {
+            outage.is_hidden = outage.since_us != 0 && succeeds(deeds.end);
+            outage.stays_hidden = is_repeated_alike(w, d, n);
+          }
+          if (outage.is_hidden && (has_monitored || outage.stays_hidden) &&
               !outage.judge(now_us, excused))
             return d;
           follow(w, d, n, now_us);
@@ -60,6 +63,7 @@ class HiddenOutages {
   struct Outage {
     std::int64_t since_us = 0;  // 0: there is none
     bool is_hidden = false;     // the monitor has succeeded since
+    bool stays_hidden = false;  // until that says otherwise
     OutageExcuse excuse = OutageExcuse::none;
     bool is_excused = false;  // that excuse still holds
     std::int64_t excused_us = 0;
@@ -76,10 +80,12 @@ class HiddenOutages {
   static bool succeeds(const MethodEnded& end) {
     return end.result == Result::success || end.result == Result::degraded;
   }
-  // Such a monitor is taken to succeed until it says otherwise.
-  static bool always_monitors(const W& w, unsigned d) {
+  // The simulator leaves out the looks of a waiting monitor, and they count as successes. After a
+  // question that got no answer, the next look may well see more.
+  static bool is_repeated_alike(const W& w, unsigned d, NodeId n) {
     const std::int64_t interval_s = w.pacemaker.resources[d].config.monitor_interval_s;
-    return w.waits_for_events && !settings::is_polling_interval(interval_s * 1'000);
+    return w.waits_for_events && !settings::is_polling_interval(interval_s * 1'000) &&
+           w.domains[d].places[index(n)].runs[1].silent.empty();
   }
   static bool lives_on(const W& w, unsigned d, NodeId n) {
     const Seen seen = classify(fakes::observe(w.domains[d].places[index(n)].cell));
