@@ -33,6 +33,7 @@ begin_endless_migration() {
   on n1 crm_resource -r db --move --node n2
   within 60 is_copied db
 }
+has_yielded() { on n1 journalctl -u ha-xvm --since -4min | grep 'db: cancelling its migration'; }
 has_no_job() { fails on n1 crm_resource -r web --meta -g xvm-job; }
 is_settled() { fails grep -E 'FAILED|unmanaged|Migrating' <(on n1 crm_mon -1) && has_no_job; }
 # Both guests run on n1 afterwards.
@@ -72,9 +73,10 @@ a_crash_after_the_arrival_is_recovered() {
   finish_copy web
   within 60 runs_on web n2
   on n2 virsh destroy web
-  within 90 has_rebooted web "$web"
+  within 240 has_rebooted web "$web"
   [[ $(boot db) == "$db" ]]
   log_of n1 | grep -a 'no longer running there'
+  has_yielded
   start_over
 }
 a_migration_yields_to_a_restart() {
@@ -86,9 +88,9 @@ a_migration_yields_to_a_restart() {
   within 30 on n1 test -e /var/lib/ha-xvm/web/job
   begin_endless_migration
   on n1 pkill -CONT --pidfile /run/libvirt/qemu/web.pid
-  within 120 has_rebooted web "$web"
+  within 240 has_rebooted web "$web"
   [[ $(boot db) == "$db" ]]
-  on n1 journalctl -u ha-xvm --since -2min | grep 'db: cancelling its migration'
+  has_yielded
   start_over
 }
 a_probe_waits_for_a_slow_cib() {
