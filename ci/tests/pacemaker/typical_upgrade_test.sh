@@ -86,7 +86,7 @@ all_nodes_are_new() {
   on n2 xvm migrate db n3
   on n1 journalctl --quiet --unit ha-xvm --grep 'db: job migrate'
   fails grep . <(events | comm -13 - "$BASE/events")
-  fails has_mark xvm-memory
+  has_mark xvm-memory # 1.2.0 has switched capacity on
   is_released
   all_are_kept
   has_address
