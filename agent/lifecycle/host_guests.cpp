@@ -6,6 +6,7 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/cluster_operation.hpp"
+#include "agent/operations/guest_access.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -13,7 +14,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -52,46 +52,6 @@ std::vector<StorageLoss> losses_by_leaving(const std::string& self,
   std::vector<StorageLoss> losses = operation.storage_losses(standby);
   std::erase_if(losses, [&](const auto& loss) { return loss.node != self && !is_everywhere; });
   return losses;
-}
-
-enum class PowerOff : std::uint8_t { clean, cut, unknown };
-
-// Blocks as long as libvirt does.
-PowerOff power_off(const std::string& uri, const std::string& domain,
-                   const node::GuestOnStorage& guest, Deadline grace_end) {
-  const auto there = make_hypervisor(uri, !guest.is_here);
-  const Resolved found = there->resolve(domain);
-  if (found.outcome != CallOutcome::ok)
-    return found.outcome == CallOutcome::refused ? PowerOff::clean : PowerOff::unknown;
-  std::int64_t answered_s = uptime_s();
-  for (int look = 0;; ++look, std::this_thread::sleep_for(std::chrono::seconds(1))) {
-    const Observation seen = there->observe(found.key).seen;
-    if (seen.activity != Activity::unknown) answered_s = uptime_s();
-    const bool has_time = std::chrono::steady_clock::now() < grace_end;
-    switch (judge_before_storage(guest, seen, has_time, uptime_s() - answered_s)) {
-      case node::PowerMove::done: return PowerOff::clean;
-      case node::PowerMove::give_up: return PowerOff::unknown;
-      case node::PowerMove::resume:
-        (void)there->act(Verb::resume, found.key);
-        look = -1;
-        break;
-      case node::PowerMove::ask:
-        // A guest misses a request that comes while it boots.
-        if (look % 10 == 0) (void)there->send_shutdown(found.key);
-        break;
-      case node::PowerMove::cut:
-        if (there->act(Verb::destroy, found.key).outcome == CallOutcome::ok) return PowerOff::cut;
-        return proves_inactive(classify(there->observe(found.key).seen)) ? PowerOff::clean
-                                                                         : PowerOff::unknown;
-    }
-  }
-}
-
-bool send_shutdown_here(const std::string& domain) {
-  const auto here = make_hypervisor(default_uri(), false);
-  const Resolved found = here->resolve(domain);
-  return found.outcome == CallOutcome::ok &&
-         here->send_shutdown(found.key).outcome == CallOutcome::ok;
 }
 
 }  // namespace

@@ -7,4 +7,12 @@ namespace xvm::agent {
 
 GuestAccess libvirt_access();
 
+enum class PowerOff : std::uint8_t { clean, cut, unknown };
+
+// Of a domain by its name: it need not be a resource. Both block as long as libvirt does.
+bool send_shutdown_here(const std::string& domain);
+// Carries out node::judge_before_storage() on the hypervisor at `uri`.
+PowerOff power_off(const std::string& uri, const std::string& domain,
+                   const node::GuestOnStorage& guest, Deadline grace_end);
+
 }  // namespace xvm::agent
