@@ -9,7 +9,7 @@ export XVM_LAB_SLOW_COPIES=yes
 # shellcheck source=ci/tests/pacemaker/two_node_steps.sh
 . ci/tests/pacemaker/two_node_steps.sh
 
-is_copied() { on n1 virsh domjobinfo "$1" | grep 'Data processed'; }
+is_copied() { on "${2:-n1}" virsh domjobinfo "$1" | grep 'Data processed'; }
 has_rebooted() { # GUEST FORMER_BOOT
   local now
   now=$(boot "$1") && [[ $now != "$2" ]]
@@ -27,29 +27,35 @@ begin_job() {
   on n1 timeout 300 xvm migrate web n2 &
   within 60 is_copied web
 }
-finish_copy() { on n1 virsh migrate-setspeed "$1" 1000; }
+finish_copy() { on "${2:-n1}" virsh migrate-setspeed "$1" 1000; }
 # Pacemaker cannot be told of a job until this has ended.
 begin_endless_migration() {
   on n1 crm_resource -r db --move --node n2
   within 60 is_copied db
 }
 has_yielded() { on n1 journalctl -u ha-xvm --since -4min | grep 'db: cancelling its migration'; }
-has_no_job() { fails on n1 crm_resource -r web --meta -g xvm-job; }
+has_no_job() { fails grep 'name="xvm-job"' <(on n1 cibadmin --query --scope resources); }
 is_settled() { fails grep -E 'FAILED|unmanaged|Migrating' <(on n1 crm_mon -1) && has_no_job; }
+# hurried COMMAND...: any copy that is under way gets all bandwidth first.
+hurried() {
+  local name guest
+  for name in n1 n2; do
+    for guest in web db; do
+      if is_copied "$guest" "$name" 2>/dev/null; then finish_copy "$guest" "$name"; fi
+    done
+  done
+  "$@"
+}
 # Both guests run on n1 afterwards.
 start_over() {
+  local guest
+  within 240 hurried is_settled
   on n1 crm_resource -r db --clear
-  if is_copied db; then finish_copy db; fi
-  within 180 is_settled
-  rests
   for guest in web db; do
-    runs_on "$guest" n1 && continue
     on n1 timeout 300 xvm migrate "$guest" n1 &
-    within 60 on n2 sh -c "virsh domjobinfo $guest | grep 'Data processed'"
-    on n2 virsh migrate-setspeed "$guest" 1000
-    within 60 runs_on "$guest" n1
+    within 120 hurried runs_on "$guest" n1
+    within 60 is_settled
   done
-  within 60 is_settled
   rests
 }
 
