@@ -441,7 +441,7 @@ constexpr std::array bugs{
     bug(F::arrival_not_watched, "R25",
         "lets Pacemaker unmount the storage under a guest that it does not know of",
         {.scenario = {"S13-dependency-stopped", "jobs/a-standby-waits-for-an-unknown-guest.scn"}}),
-    bug(F::lease_hides_crash, "R25", "vouches for a guest that has arrived, without asking its node",
+    bug(F::lease_hides_crash, "R25", "vouches for an arrived guest without asking its node",
         {.scenario = {"L5-hidden-outage", "jobs/a-crash-after-the-arrival-is-recovered.scn"}}),
     bug(F::lease_hides_restart, "R25", "keeps a restarting guest off while another one migrates",
         {.scenario = {"L5-hidden-outage", "jobs/a-migration-gives-way-to-a-restart.scn"}}),

@@ -276,7 +276,7 @@ constexpr std::array deeds{
     DeedRow{job_leave, "job leave NODE", "`systemctl stop pacemaker`, which drains the node first", pacemaker, is(Kind::job_command, JobCommand::leave), nothing, simulated},
     DeedRow{uplink_down, "uplink of NODE goes down", "its guests are cut off; the cluster's own network is intact", pacemaker, is(Kind::uplink_down), uplink_up, simulated},
     DeedRow{uplink_up, "uplink of NODE comes up", "... and no longer", pacemaker, is(Kind::uplink_up), nothing, simulated},
-    DeedRow{forecast_fails, "forecasts on NODE fail", "the job controller there gets no answer from the scheduler, and decides nothing", pacemaker, is(Kind::forecast_fails), forecast_works, simulated},
+    DeedRow{forecast_fails, "forecasts on NODE fail", "its job controller gets no answer from the scheduler, and decides nothing", pacemaker, is(Kind::forecast_fails), forecast_works, simulated},
     DeedRow{forecast_works, "forecasts on NODE work", "... and does again", pacemaker, is(Kind::forecast_works), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
