@@ -92,6 +92,15 @@ TEST_F(StopAfterACutMigration, GivesUpACopyThatBeganWhileItTookTheGuestBack) {
   EXPECT_TRUE(did(LinkClaim{held_after_migration(back, self, peer, false)}));
 }
 
+TEST_F(StopAfterACutMigration, StopsSettlingIfThatCopyOutlastsItsTime) {
+  tell({Observed{self, running}, Observed{peer, absent}, ClaimLinked{LinkOutcome::won, back},
+        JobIdle{self, CallOutcome::refused}, Expired{Timer::settle_limit}});
+  done_.clear();
+  tell({JobIdle{self, CallOutcome::refused}});
+  EXPECT_FALSE(did(AbortJob{self}));
+  EXPECT_TRUE(did(ReadClaim{}));
+}
+
 // R4: the sweep of a node settles a migration in the moment in which its own method does.
 TEST(HandOver, SucceedsWhenAJanitorWasFasterToSettleIt) {
   const Facts facts{.readable = true, .members = NodeSet::first(2)};

@@ -106,6 +106,8 @@ constexpr std::array list{
                 "the second witness always answers for the emulator of its own node: health_test"},
     Unreachable{"settling.Holding: JobAborted -> stays",
                 "the answer to an abort would have to outlast two looks at both sides"},
+    Unreachable{"settling.Calming: JobIdle [is busy and out of time] -> Done",
+                "a late request, and a copy that outlasts every abort: late_migration_test"},
     Unreachable{"start.Settling: Returned [is unpaid elsewhere] -> Done",
                 "ADMIN read-only, and a claim with something owed elsewhere: unpaid_claim_test"},
     Unreachable{"no: settling.Swapping: ClaimLinked [link is won] -> Enforcing", resumed},
