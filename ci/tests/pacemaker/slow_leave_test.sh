@@ -11,6 +11,9 @@ LAB=${XVM_TEST_LAB:-slow-leave-$$}
 
 probes_wait() {
   remember
+  # If db is only held with app, both holds end at once, and Pacemaker is told to stop before the
+  # slow start has ended. Its own deadline must then leave time for the copies too.
+  on n1 crm_attribute --name shutdown-escalation --update 30min
   migrations refused n2 n3
   standby n1 on
   within 180 was_rebooted web
@@ -32,7 +35,7 @@ probes_wait() {
 has_left() { place "$1" | grep -x 'n[23]'; }
 node_stops() {
   on n1 systemctl stop pacemaker
-  on n1 journalctl --unit pacemaker --grep 'db: Pacemaker manages it again'
+  fails on n1 journalctl --unit pacemaker --grep 'may still be held'
   within 60 has_left db
   within 20 has_same_boot db
   within 180 has_left app

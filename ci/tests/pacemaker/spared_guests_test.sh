@@ -27,8 +27,11 @@ power_cut_is_told() {
   answers 0 'the power of legacy was cut' restart legacy --force
   on n1 xvm set legacy force_stop=true
   answers 0 'was cut on n3: it has force_stop' stop legacy
+  remember
   answers 0 'app: running' restart app
   fails grep 'was cut' "$BASE/said"
+  # Until then its console shows the last boot.
+  within 120 was_rebooted app
 }
 
 begin_backup() { # GUEST NODE
