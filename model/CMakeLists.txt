@@ -21,16 +21,22 @@ xvm_room(model
   SOURCES
     definitions/ruling.cpp
     jobs/change.cpp
+    jobs/cleanup.cpp
     jobs/controller.cpp
     jobs/drain.cpp
+    jobs/hold_edit.cpp
+    jobs/hold_review.cpp
     jobs/job_judgement.cpp
     jobs/lease.cpp
+    jobs/leave.cpp
+    jobs/look.cpp
     jobs/placement.cpp
     jobs/health_bans.cpp
     jobs/reconnection.cpp
     jobs/reservation.cpp
     jobs/snapshot.cpp
     jobs/submission.cpp
+    jobs/supervision.cpp
     jobs/upkeep.cpp
     placement/capacity.cpp
     placement/fallback.cpp
@@ -52,9 +58,8 @@ xvm_room(model
     node/dependency_hold.cpp
     node/evacuation.cpp
     node/left_behind.cpp
+    node/local_history.cpp
     node/permission.cpp
-    node/task.cpp
-    node/task_choice.cpp
     $<TARGET_OBJECTS:xvm_tables>
   LINKS xvm_msm)
 
@@ -91,7 +96,15 @@ xvm_test(model_placement_test
     placement/rule_test.cpp
   LINKS xvm_model)
 
-xvm_test(model_jobs_test SOURCES jobs/job_table_test.cpp jobs/lease_test.cpp LINKS xvm_model)
+xvm_test(model_jobs_test
+  SOURCES
+    jobs/cleanup_test.cpp
+    jobs/hold_review_test.cpp
+    jobs/job_table_test.cpp
+    jobs/lease_test.cpp
+    jobs/leave_test.cpp
+    jobs/supervision_test.cpp
+  LINKS xvm_model)
 
 include(machine/tests.cmake)
 include(invariants/invariants.cmake)

@@ -16,7 +16,7 @@
 #include "agent/control/resource_setup.hpp"
 #include "agent/driver/method_recorder.hpp"
 #include "model/machine/context.hpp"
-#include "model/node/task_choice.hpp"
+#include "model/node/local_history.hpp"
 #include "model/records/resource_records.hpp"
 
 #include <cstdint>

@@ -253,11 +253,6 @@ CommandRun CrmClient::clear_transient_standby(const std::string& node) const {
       {"--node", node, "--lifetime", "reboot", "--name", "standby", "--delete", "--quiet"});
 }
 
-CommandRun CrmClient::clear_constraints(const std::string& resource,
-                                        const std::string& node) const {
-  return run_crm_tool(*this, "crm_resource", {"--clear", "--resource", resource, "--node", node});
-}
-
 std::vector<Fencing> CrmClient::fence_history() const {
   return read_fence_history(ask_fence_history(*this));
 }

@@ -79,8 +79,6 @@ struct CrmClient {
   CommandRun clear_fail_count(const std::string& resource, const std::string& node) const;
   // That of crm_standby --lifetime reboot.
   CommandRun clear_transient_standby(const std::string& node) const;
-  // Those of crm_resource --move and --ban.
-  CommandRun clear_constraints(const std::string& resource, const std::string& node) const;
 
   std::vector<Fencing> fence_history() const;
   std::vector<std::string> failed_fencings() const;

@@ -65,10 +65,4 @@ std::string add_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold ki
   return is_managed_of(primitive).add_mark(cibadmin, mark_of(kind));
 }
 
-std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, Hold to) {
-  MarkedAttribute managed = is_managed_of(primitive);
-  if (hold_of(primitive) == Hold::foreign) managed.forget_value();
-  return managed.change_mark(cibadmin, mark_of(to));
-}
-
 }  // namespace xvm::agent::pacemaker

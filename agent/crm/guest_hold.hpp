@@ -26,11 +26,7 @@ bool has_refused(pugi::xml_node primitive);
 // In the document. An administrator's is-managed=false is left as it is.
 void set_hold_in_place(pugi::xml_node primitive, node::Hold to);
 
-// These change one guest alone, and return why they failed.
+// Of one guest alone. Returns why it failed.
 std::string add_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, node::Hold kind);
-
-// Makes the primitive's is-managed a hold of that kind, or releases it (Hold::none). Without
-// effect if the configuration or the members have changed since `primitive` was read.
-std::string change_hold(const Cibadmin& cibadmin, pugi::xml_node primitive, node::Hold to);
 
 }  // namespace xvm::agent::pacemaker

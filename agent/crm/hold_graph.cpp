@@ -40,6 +40,12 @@ void lift_hold_in_place(pugi::xml_node primitive) {
   }
 }
 
+std::string check_members(const CrmClient& crm, pugi::xml_node cib) {
+  const CommandRun same =
+      crm.cib().run({"--query", "--no-children", "--xpath", while_members_unchanged(cib)});
+  return same.succeeded() ? "" : "the cluster has changed meanwhile, or does not answer";
+}
+
 HoldGraph::HoldGraph(pugi::xml_node cib, const Schedule& schedule, const std::string& leaving)
     : read_(to_raw_xml(cib)),
       status_(schedule.status),
@@ -128,7 +134,7 @@ node::Planned HoldGraph::planned_by(const ScheduledAction& a) const {
 std::string HoldGraph::forecast_release(const CrmClient& crm) {
   for (const pugi::xml_node one : dependencies_.primitives)
     set_hold_in_place(one, node::Hold::none);
-  forget_instances_left_behind();
+  forget_instances_left_behind(next_cib());
   // The hold of a guest that was left behind ends when it is off.
   pugi::xml_document document;
   const pugi::xml_node released = document.append_copy(next_cib());
@@ -220,12 +226,6 @@ std::string HoldGraph::explain(const node::HoldObstacle& obstacle) const {
   return {};
 }
 
-bool HoldGraph::are_outdated() const {
-  std::vector<node::ClusterResource> revised = resources_;
-  node::revise_holds({revised, dependencies_.all, standby_members()});
-  return !std::ranges::equal(revised, holds_read_, {}, &node::ClusterResource::hold);
-}
-
 std::map<std::string, std::string> HoldGraph::explain_reboots() {
   std::map<std::string, std::string> reasons;
   for (std::size_t i = 0; i < resources_.size(); ++i) {
@@ -241,20 +241,17 @@ void HoldGraph::write_holds() {
   }
 }
 
-void HoldGraph::forget_instances_left_behind() {
+void HoldGraph::forget_instances_left_behind(pugi::xml_node cib) const {
   for (std::size_t i = 0; i < resources_.size(); ++i) {
     if (holds_read_[i] == node::Hold::dependency && resources_[i].is_forgettable)
-      record_stops_on_left_nodes(next_cib(), status_, id_at(i));
+      record_stops_on_left_nodes(cib, status_, id_at(i));
   }
 }
 
 std::string HoldGraph::write(const CrmClient& crm) {
   write_holds();
   if (to_raw_xml(next_cib()) == read_) return {};
-  // A patch can only be conditional on the configuration.
-  const CommandRun same =
-      crm.cib().run({"--query", "--no-children", "--xpath", while_members_unchanged(next_cib())});
-  if (!same.succeeded()) return "the cluster has changed meanwhile, or does not answer";
+  if (std::string error = check_members(crm, next_cib()); !error.empty()) return error;
   return change_cib(
       crm, [this] { return NextCib{.configuration = next_epoch(next_), .present = read_}; });
 }

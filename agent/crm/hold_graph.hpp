@@ -20,6 +20,10 @@ namespace xvm::agent::pacemaker {
 // For a forecast: as if that guest's hold had ended, and those of everything connected with it.
 void lift_hold_in_place(pugi::xml_node primitive);
 
+// Just before holds are committed, since a patch can only be conditional on the configuration.
+// Returns why the members may not be those of that CIB any more.
+std::string check_members(const CrmClient& crm, pugi::xml_node cib);
+
 class HoldGraph {
  public:
   // `schedule` is that of `cib`. `leaving`: a node where Pacemaker is about to be stopped.
@@ -36,9 +40,8 @@ class HoldGraph {
   std::string forecast_release(const CrmClient& crm);
   std::string forecast_hold(const CrmClient& crm);
 
-  // After forecast_release(). Whether revise_holds() would change any, and which guests it would
-  // release to be shut down, with the reason.
-  bool are_outdated() const;
+  // After forecast_release(). The guests that revise_holds() would release to be shut down, with
+  // the reason.
   std::map<std::string, std::string> explain_reboots();
   // Where a guest may start once those that were left behind are off.
   const std::vector<std::string>& targets_of(std::size_t guest) const { return targets_.at(guest); }
@@ -47,6 +50,8 @@ class HoldGraph {
   void find_displaced(const Schedule& next);
   // With a new hold: no other guest gets the memory of those that are held.
   void reserve_room(const std::string& guest, const std::string& home);
+  // In a copy of the CIB, before the holds change: a node that has left would be fenced for them.
+  void forget_instances_left_behind(pugi::xml_node cib) const;
   // A copy of the CIB, for further changes that are committed with the holds.
   pugi::xml_node next_cib() const { return next_.child("cib"); }
   // In one change, unless the configuration or the members have changed. Returns why it failed.
@@ -59,7 +64,6 @@ class HoldGraph {
   node::Planned planned_by(const ScheduledAction& action) const;
   void read_status(const Schedule& schedule, const std::string& leaving);
   void write_holds();
-  void forget_instances_left_behind();
 
   std::string read_;
   pugi::xml_document next_;

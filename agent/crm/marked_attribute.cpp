@@ -71,7 +71,6 @@ std::string MarkedAttribute::id_with(const std::string& mark) const {
 
 std::string MarkedAttribute::xml_with(const std::string& mark) const {
   constexpr const char* form = R"(<nvpair id="{}" name="{}" value="{}"/>)";
-  if (mark.empty()) return fmt::format(form, id_, name_, value_);
   return fmt::format(form, id_with(mark), name_, our_value_);
 }
 
@@ -84,12 +83,6 @@ std::string MarkedAttribute::add_mark(const Cibadmin& cibadmin, const std::strin
       fmt::format(R"(<primitive id="{}"><meta_attributes id="{}">{}</meta_attributes></primitive>)",
                   primitive_.attribute("id").value(), usual_meta_set(primitive_), xml_with(mark));
   return cibadmin.run({"--modify", "--scope", "resources", "--xml-text", addition}).note;
-}
-
-std::string MarkedAttribute::change_mark(const Cibadmin& cibadmin, const std::string& mark) const {
-  const std::string path = while_members_unchanged(primitive_) + path_of_pair(pair_);
-  if (mark.empty() && value_.empty()) return cibadmin.run({"--delete", "--xpath", path}).note;
-  return cibadmin.run({"--replace", "--xpath", path, "--xml-text", xml_with(mark)}).note;
 }
 
 void MarkedAttribute::mark_in_place(const std::string& mark) {

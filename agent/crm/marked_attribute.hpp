@@ -31,14 +31,10 @@ class MarkedAttribute {
 
   const std::string& mark() const { return mark_; }    // empty: it is not ours
   const std::string& value() const { return value_; }  // without our mark; empty: there is none
-  void forget_value() { value_.clear(); }
 
   // Without effect if the attribute has changed since the primitive was read.
   std::string add_mark(const Cibadmin& cibadmin, const std::string& mark) const;
-  // An empty mark gives the attribute back. Without effect if the configuration or the members have
-  // changed since.
-  std::string change_mark(const Cibadmin& cibadmin, const std::string& mark) const;
-  // The same in the document.
+  // These two change the document.
   void mark_in_place(const std::string& mark);
   void unmark_in_place();
 

@@ -37,26 +37,6 @@ pugi::xml_node ban_of(pugi::xml_node cib, const std::string& resource, const std
   return location_called(cib, fmt::format("cli-ban-{}-on-{}", resource, node));
 }
 
-std::string path_of_location(pugi::xml_node location) {
-  return fmt::format("/constraints/rsc_location[@id='{}']", location.attribute("id").value());
-}
-
-// While the configuration is the same, and no action for the guest has begun. Each node judges this
-// by its own copy, so it must not name num_updates, in which they can differ.
-std::string path_while_unchanged(pugi::xml_node location) {
-  const pugi::xml_node cib = location.root().child("cib");
-  const std::string actions =
-      fmt::format("status/node_state/lrm/*/lrm_resource[@id='{}']/lrm_rsc_op",
-                  location.attribute("rsc").value());
-  std::string is_new;
-  for (const pugi::xpath_node& action : cib.select_nodes(actions.c_str())) {
-    is_new +=
-        fmt::format("[@transition-key!='{}']", action.node().attribute("transition-key").value());
-  }
-  return fmt::format("/cib[@epoch='{}' and not({}{})]/configuration{}",
-                     cib.attribute("epoch").value(), actions, is_new, path_of_location(location));
-}
-
 }  // namespace
 
 pugi::xml_node move_constraint_of(pugi::xml_node cib, const std::string& resource) {
@@ -80,16 +60,6 @@ void add_move_constraint_in_place(pugi::xml_node cib, const std::string& resourc
   append_constraint(constraints, resource, target, our_score);
 }
 
-std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
-                                const std::string& resource, const std::string& target) {
-  const CommandRun run =
-      cibadmin.run({move_constraint_of(cib, resource) ? "--replace" : "--create", "--scope",
-                    "constraints", "--xml-text", constraint_xml(resource, target, our_score)});
-  const pugi::xml_node ban = ban_of(cib, resource, target);
-  if (!run.succeeded() || !ban) return run.note;
-  return cibadmin.run({"--delete", "--xpath", "/cib/configuration" + path_of_location(ban)}).note;
-}
-
 std::string add_pin(const Cibadmin& cibadmin, const std::string& resource,
                     const std::string& node) {
   return cibadmin
@@ -103,15 +73,8 @@ void add_pin_in_place(pugi::xml_node cib, const std::string& resource, const std
   append_constraint(cib.child("configuration").child("constraints"), resource, node, pin_score);
 }
 
-std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location) {
-  return cibadmin.run({"--delete", "--xpath", path_while_unchanged(location)}).note;
-}
-
-std::string keep_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location) {
-  const std::string xml = constraint_xml(location.attribute("rsc").value(),
-                                         location.attribute("node").value(), "INFINITY");
-  return cibadmin.run({"--replace", "--xpath", path_while_unchanged(location), "--xml-text", xml})
-      .note;
+void keep_move_constraint_in_place(pugi::xml_node location) {
+  location.attribute("score").set_value("INFINITY");
 }
 
 }  // namespace xvm::agent

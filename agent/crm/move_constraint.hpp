@@ -1,13 +1,13 @@
 // The location constraint of `xvm migrate`, as it stands in Pacemaker's configuration. It is that
 // of crm_resource --move, so crm_resource --clear removes it. Its score is spelled +INFINITY, which
-// another --move replaces; that of a pin is spelled +1000000. When it is set and removed:
-// model/node/constraint.hpp. The writers return why they failed.
+// another --move replaces; that of a pin is spelled +1000000. When it is removed:
+// model/jobs/cleanup.hpp. The writer returns why it failed.
 //
 //   <rsc_location id="cli-prefer-web" rsc="web" role="Started" node="n2" score="+INFINITY"/>
 #pragma once
 
 #include "agent/crm/cibadmin.hpp"
-#include "model/node/task.hpp"
+#include "model/node/constraint.hpp"
 
 #include <pugixml.hpp>
 
@@ -20,19 +20,15 @@ pugi::xml_node move_constraint_of(pugi::xml_node cib, const std::string& resourc
 
 node::Constraint owner_of_constraint(pugi::xml_node location);
 
-// Both replace an earlier move, and lift a ban from the target, as crm_resource --move does.
+// It replaces an earlier move, and lifts a ban from the target, as crm_resource --move does.
 void add_move_constraint_in_place(pugi::xml_node cib, const std::string& resource,
                                   const std::string& target);
-std::string add_move_constraint(const Cibadmin& cibadmin, pugi::xml_node cib,
-                                const std::string& resource, const std::string& target);
 
 // A pin replaces no constraint.
 std::string add_pin(const Cibadmin& cibadmin, const std::string& resource, const std::string& node);
 void add_pin_in_place(pugi::xml_node cib, const std::string& resource, const std::string& node);
 
-// Without effect if the configuration has changed since `location` was read.
-std::string remove_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location);
 // It becomes an administrator's.
-std::string keep_move_constraint(const Cibadmin& cibadmin, pugi::xml_node location);
+void keep_move_constraint_in_place(pugi::xml_node location);
 
 }  // namespace xvm::agent

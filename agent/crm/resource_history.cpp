@@ -73,30 +73,19 @@ std::string node_of_history(pugi::xml_node history) {
   return history.parent().parent().parent().attribute("uname").value();
 }
 
-node::GuestFacts facts_of(const CrmResource& guest, const CrmStatus& status, pugi::xml_node cib,
-                          const std::string& first) {
+node::GuestFacts facts_of(const CrmResource& guest, const CrmStatus& status, pugi::xml_node cib) {
   const pugi::xml_node constraints = cib.child("configuration").child("constraints");
-  node::GuestFacts g{.is_managed = guest.managed,
-                     .is_blocked = guest.blocked,
-                     .is_failed = guest.failed,
-                     .is_disabled = guest.disabled};
-  jobs::Node others = 0;
+  node::GuestFacts g;
+  jobs::Node count = 0;
   for (const CrmNode& n : status.nodes) {
-    if (n.name != first && !guest.is_on(n.name)) continue;
-    const jobs::Nodes bit = jobs::only(n.name == first ? 0 : ++others);
+    if (!guest.is_on(n.name)) continue;
+    const jobs::Nodes bit = jobs::only(count++);
     const std::string ban = fmt::format("cli-ban-{}-on-{}", guest.id, n.name);
-    const auto blocks = [&](const CrmResource& r) {
-      return r.blocked && r.id != guest.id && r.is_on(n.name);
-    };
-    if (guest.is_on(n.name)) g.active |= bit;
+    g.active |= bit;
     if (n.is_member()) g.members |= bit;
     if (n.unclean == true) g.unclean |= bit;
-    if (n.online == true && !n.is_member()) g.pending |= bit;
     if (n.standby) g.in_standby |= bit;
-    if (n.maintenance) g.in_maintenance |= bit;
-    if (n.shutdown) g.stopping |= bit;
     if (constraints.find_child_by_attribute("id", ban.c_str())) g.banned |= bit;
-    if (std::ranges::any_of(status.resources, blocks)) g.with_other_blocked |= bit;
   }
   return g;
 }

@@ -20,11 +20,11 @@ std::string path_of_histories(const std::string& resource);
 std::string path_of_history_on_left_node(const std::string& resource, const std::string& node);
 std::string node_of_history(pugi::xml_node history);
 
-// Without what we keep in the configuration. Bit 0 is `first`. Without a `cib`, no node is banned.
+// Without a `cib`, no node is banned.
 node::GuestFacts facts_of(const CrmResource& guest, const CrmStatus& status,
-                          pugi::xml_node cib = {}, const std::string& first = {});
+                          pugi::xml_node cib = {});
 
-// See node::ResourceStatus.
+// An action for it runs, or a probe is due.
 bool is_busy(pugi::xml_node cib, const Schedule& schedule, const std::string& resource);
 
 // Or one that has never ended.

@@ -8,12 +8,4 @@ MarkedAttribute target_role_of(pugi::xml_node primitive) {
 
 bool is_restarting(pugi::xml_node primitive) { return !target_role_of(primitive).mark().empty(); }
 
-std::string mark_restart(const Cibadmin& cibadmin, pugi::xml_node primitive) {
-  return target_role_of(primitive).add_mark(cibadmin, "restart");
-}
-
-std::string unmark_restart(const Cibadmin& cibadmin, pugi::xml_node primitive) {
-  return target_role_of(primitive).change_mark(cibadmin, "");
-}
-
 }  // namespace xvm::agent::pacemaker

@@ -1,5 +1,5 @@
 // How `xvm restart` stops a guest: by a target-role that the service recognises, and takes back if
-// the command is killed. The writers return why they failed.
+// the command is killed.
 //
 //   <nvpair id="web-target-role.xvm-restart" name="target-role" value="STOPPED"/>
 #pragma once
@@ -11,7 +11,5 @@ namespace xvm::agent::pacemaker {
 MarkedAttribute target_role_of(pugi::xml_node primitive);
 
 bool is_restarting(pugi::xml_node primitive);
-std::string mark_restart(const Cibadmin& cibadmin, pugi::xml_node primitive);
-std::string unmark_restart(const Cibadmin& cibadmin, pugi::xml_node primitive);
 
 }  // namespace xvm::agent::pacemaker

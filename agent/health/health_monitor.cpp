@@ -8,7 +8,7 @@
 #include "agent/history/history_log.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/process/background_call.hpp"
-#include "agent/service/task_executor.hpp"
+#include "agent/process/deadline.hpp"
 #include "agent/storage/storage_report.hpp"
 #include "agent/store/wall_time.hpp"
 

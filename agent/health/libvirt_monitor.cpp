@@ -2,7 +2,7 @@
 
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/process/background_call.hpp"
-#include "agent/service/task_executor.hpp"
+#include "agent/process/deadline.hpp"
 #include "model/node/health.hpp"
 
 #include <algorithm>

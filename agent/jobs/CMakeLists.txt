@@ -1,13 +1,22 @@
-# Migrations and shutdowns outside Pacemaker's transitions. model/jobs decides.
+# The controller of a node on a real cluster. model/jobs decides.
 xvm_room(agent_jobs
   SOURCES
     cib_snapshot.cpp
+    guest_calls.cpp
+    guest_supervisor.cpp
     job_constraints.cpp
     job_method.cpp
-    job_runner.cpp
+    node_controller.cpp
     reservation_resource.cpp
+    service_loop.cpp
     service_presence.cpp
     storage_loss.cpp
   LINKS xvm_agent_health)
-xvm_test(agent_job_runner_test SOURCES cib_snapshot_test.cpp service_presence_test.cpp
+xvm_test(agent_controller_test PARTS 3
+  SOURCES
+    cib_snapshot_test.cpp
+    dependency_hold_test.cpp
+    node_controller_test.cpp
+    service_loop_test.cpp
+    service_presence_test.cpp
   LINKS xvm_agent_jobs)

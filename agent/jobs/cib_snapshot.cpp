@@ -4,10 +4,12 @@
 #include "agent/crm/cib_values.hpp"
 #include "agent/crm/dependencies.hpp"
 #include "agent/crm/guest_hold.hpp"
-#include "agent/crm/hold_graph.hpp"
 #include "agent/crm/job_mark.hpp"
+#include "agent/crm/migration_targets.hpp"
 #include "agent/crm/move_constraint.hpp"
 #include "agent/crm/placement_edits.hpp"
+#include "agent/crm/probe_history.hpp"
+#include "agent/crm/refusal_mark.hpp"
 #include "agent/crm/resource_history.hpp"
 #include "agent/crm/restart_mark.hpp"
 #include "agent/crm/rules.hpp"
@@ -17,6 +19,7 @@
 #include "agent/jobs/reservation_resource.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "model/node/left_behind.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -42,7 +45,7 @@ bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node pri
 
 }  // namespace
 
-CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
+CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::string& self)
     : crm_(std::move(crm)), schedule_(crm_.schedule(text, ScheduleDetail::probes)) {
   error_ = pacemaker::load_cib(document_, text) ? schedule_.trouble
                                                 : "cannot parse the output of cibadmin";
@@ -52,7 +55,8 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
   primitives_ = std::move(found.primitives);
   dependencies = std::move(found.all);
   guests_ = configured_guests(all);
-  read_nodes();
+  state_folders_ = state_folders_of(guests_);
+  read_nodes(self);
   for (const pugi::xml_node one : primitives_) read_resource(one);
   for (const auto& [id, name] : pacemaker::health_bans_in(all)) {
     if (const auto r = find(id))
@@ -67,6 +71,12 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
   read_status();
   plan = plan_of(schedule_);
   forecast = [this](const jobs::Configuration& next) { return plan_of(schedule_of(next)); };
+  try_forecast = [this](const jobs::Configuration& next) { return try_plan(next); };
+  hold_graph = [this](jobs::Node leaving) { return read_holds(leaving); };
+  migration_targets = [this](jobs::Resource r) { return targets_once_released(r); };
+  has_dependency_holds = std::ranges::any_of(resources, [](const jobs::ResourceState& r) {
+    return r.hold == node::Hold::dependency || r.has_dependencies;
+  });
   // Without a DC, the status may be from before a node was lost.
   is_quorate = pacemaker::may_act(cib()) && std::ranges::any_of(nodes, &jobs::NodeState::is_member);
   has_shutdown_lock = pacemaker::is_true(pacemaker::cluster_option(all, "shutdown-lock"));
@@ -76,11 +86,14 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text)
   if (limit > 0) migration_limit = static_cast<unsigned>(std::min(limit, 64L));
 }
 
-void CibSnapshot::read_nodes() {
+void CibSnapshot::read_nodes(const std::string& self) {
   std::map<std::string, jobs::Drain> drains = pacemaker::drains_in(cib().child("configuration"));
   std::vector<CrmNode> all = schedule_.status.nodes;
   std::stable_partition(all.begin(), all.end(),
                         [](const CrmNode& n) { return n.can_be_hypervisor; });
+  const auto own = std::ranges::find(all, self, &CrmNode::name);
+  if (own != all.end() && own - all.begin() >= jobs::most_nodes)
+    std::swap(*own, all[jobs::most_nodes - 1]);
   for (const CrmNode& n : all) {
     if (nodes.size() == jobs::most_nodes) return;
     node_names_.push_back(n.name);
@@ -90,7 +103,8 @@ void CibSnapshot::read_nodes() {
     nodes.push_back(
         {n.is_member(), n.shutdown, n.maintenance, jobs::Service::absent,
          n.is_member() ? planned_reservation(schedule_, n.name) : jobs::Reservation::none,
-         n.standby && !is_in_standby, n.unclean.value_or(false)});
+         n.standby && !is_in_standby, n.unclean.value_or(false),
+         n.online == true && !n.is_member()});
   }
 }
 
@@ -119,7 +133,10 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
   jobs::ResourceState& state = resources.emplace_back(
       jobs::ResourceState{.kind = is_cloned ? ResourceKind::clone : ResourceKind::primitive,
                           .hold = pacemaker::hold_of(primitive),
-                          .takes_jobs = false});
+                          .takes_jobs = false,
+                          .has_refused = pacemaker::has_refused(primitive)});
+  state.has_dependencies =
+      is_ours(state.hold) && node::has_dependencies(dependencies, resources.size() - 1);
   if (is_cloned || !guests_.contains(id)) return;
   const pacemaker::CibValues values(cib().child("configuration"), primitive);
   const Config config = pacemaker::take_parameters(guests_[id].values).settings.config;
@@ -151,12 +168,28 @@ void CibSnapshot::read_status() {
     state.is_stopping |= seen.role == "Stopping";
     TargetRole& role = configuration.resources[*r].role;
     if (seen.disabled && role == TargetRole::started) role = TargetRole::stopped;
+    const node::GuestFacts facts = pacemaker::facts_of(seen, schedule_.status, cib());
+    state.place = std::min(state.place, facts.place());
+    state.is_drained |= facts.is_drained();
+    state.is_blocked |= seen.blocked;
+    state.awaits_recovery |= schedule_.status.awaits_recovery(seen);
+    const ScheduledAction* action = schedule_.action_on(seen.id);
+    state.has_action |=
+        action != nullptr && !action->is_blocked && !(action->migrates() && schedule_.is_futile);
+    // Each of these searches the whole status.
+    state.has_traces |=
+        state.hold != node::Hold::none && pacemaker::has_traces(cib(), schedule_.status, seen);
+    state.has_unfinished_stop |=
+        state.has_refused && pacemaker::has_unfinished_stop(cib(), seen.id);
+  }
+  for (const std::string& id : resources_without_ticket(cib())) {
+    if (const auto r = find(id)) resources[*r].lacks_ticket = true;
   }
   for (const std::string& id : pacemaker::migrating_resources(cib(), schedule_.status)) {
     if (const auto r = find(id)) resources[*r].is_migrating = true;
   }
   for (const std::string& id : schedule_.probed) {
-    if (const auto r = find(id)) resources[*r].is_unprobed = true;
+    if (const auto r = find(id)) resources[*r].is_unprobed = resources[*r].is_busy = true;
   }
   for (const auto& [id, operation, target] : pacemaker::pending_actions(cib(), schedule_.status)) {
     const jobs::Node reserved =
@@ -165,6 +198,7 @@ void CibSnapshot::read_status() {
       nodes[reserved].reservation = jobs::Reservation::stopping;
     const auto r = find(id);
     if (!r) continue;
+    resources[*r].is_busy = true;
     if (operation == "monitor") resources[*r].is_unprobed = true;
     if (operation == "migrate_to") resources[*r].sent_to = node_called(target);
     if (operation == "stop") resources[*r].is_stopping = resources[*r].is_pending = true;
@@ -184,16 +218,65 @@ jobs::Plan CibSnapshot::plan_of(const Schedule& schedule) const {
   return mark_stalled(std::move(effects));
 }
 
-const Schedule& CibSnapshot::schedule_of(const jobs::Configuration& next) const {
-  if (next == configuration) return schedule_;
+const Schedule* CibSnapshot::known_forecast(const jobs::Configuration& next) const {
+  if (next == configuration) return &schedule_;
   for (const auto& [asked, answer] : forecasts_) {
-    if (asked == next) return answer;
+    if (asked == next) return &answer;
   }
+  return nullptr;
+}
+
+Schedule CibSnapshot::ask_scheduler(const jobs::Configuration& next) const {
   pugi::xml_document copy;
   write(copy.append_copy(cib()), next);
-  Schedule answer = error_.empty() ? crm_.schedule(pacemaker::to_raw_xml(copy)) : Schedule{};
+  Schedule answer = crm_.schedule(pacemaker::to_raw_xml(copy));
+  if (answer.trouble.empty()) on_answer();
+  return answer;
+}
+
+const Schedule& CibSnapshot::schedule_of(const jobs::Configuration& next) const {
+  if (const Schedule* known = known_forecast(next)) return *known;
+  Schedule answer = error_.empty() ? ask_scheduler(next) : Schedule{};
   if (error_.empty()) error_ = answer.trouble;
   return forecasts_.emplace_back(next, std::move(answer)).second;
+}
+
+std::optional<jobs::Plan> CibSnapshot::try_plan(const jobs::Configuration& next) const {
+  if (const Schedule* known = known_forecast(next)) return plan_of(*known);
+  Schedule answer = ask_scheduler(next);
+  if (!answer.trouble.empty()) return std::nullopt;
+  return plan_of(forecasts_.emplace_back(next, std::move(answer)).second);
+}
+
+// Its positions are those of the snapshot: both go by read_dependencies().
+std::optional<jobs::HoldGraph> CibSnapshot::read_holds(jobs::Node leaving) const {
+  if (!holds_) {
+    auto holds = std::make_unique<pacemaker::HoldGraph>(cib(), schedule_, name_of(leaving));
+    if (!holds->forecast_release(crm_).empty()) return std::nullopt;
+    if (nodes_left_behind(holds->graph()) != 0 && !holds->forecast_hold(crm_).empty())
+      return std::nullopt;
+    holds_ = std::move(holds);
+    on_answer();
+  }
+  const node::DependencyGraph graph = holds_->graph();
+  return jobs::HoldGraph{
+      {graph.resources.begin(), graph.resources.end()}, dependencies, graph.standby_members};
+}
+
+std::map<std::string, std::string> CibSnapshot::explain_reboots() const {
+  return holds_ ? holds_->explain_reboots() : std::map<std::string, std::string>{};
+}
+
+jobs::Nodes CibSnapshot::targets_once_released(jobs::Resource r) const {
+  pugi::xml_document document;
+  const pugi::xml_node copy = document.append_copy(cib());
+  pacemaker::lift_hold_in_place(pacemaker::find_primitive(copy, id_of(r)));
+  const Schedule released = crm_.schedule(pacemaker::to_raw_xml(copy), ScheduleDetail::scores);
+  jobs::Nodes targets = 0;
+  for (const std::string& name : pacemaker::migration_targets(crm_, copy, released, id_of(r)))
+    targets |= jobs::only(node_called(name));
+  on_answer();
+  return targets;
 }
 
 std::optional<jobs::Resource> CibSnapshot::find(const std::string& instance) const {
@@ -261,8 +344,11 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
       pacemaker::erase_failures(copy, id, name_of(next.released_on));
     pacemaker::lift_hold_in_place(element);
   }
-  if (const pugi::xml_node old = move_constraint_of(copy, id); next.constraint != before.constraint)
+  if (const pugi::xml_node old = move_constraint_of(copy, id);
+      next.constraint != before.constraint) {
+    if (next.constraint == node::Constraint::foreign) return keep_move_constraint_in_place(old);
     old.parent().remove_child(old);
+  }
   if (next.has_new_move(before)) add_move_constraint_in_place(copy, id, name_of(next.preferred));
   if (next.constraint == node::Constraint::temporary)
     add_pin_in_place(copy, id, name_of(next.preferred));
@@ -270,6 +356,9 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
 
 void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) const {
   for (jobs::Resource r = 0; r < resources.size(); ++r) write_resource(copy, r, next.resources[r]);
+  if (holds_ && !next.holds.empty()) holds_->forget_instances_left_behind(copy);
+  for (const auto& [r, hold] : next.holds)
+    pacemaker::set_hold_in_place(pacemaker::find_primitive(copy, id_of(r)), hold);
   for (std::size_t n = 0; n < nodes.size(); ++n) {
     const std::string& name = node_names_[n];
     const jobs::NodeSettings& before = configuration.nodes[n];
@@ -285,6 +374,12 @@ void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) co
 
 NextCib CibSnapshot::change_to(const jobs::Configuration& next) const {
   if (next == configuration) return {};
+  if (!next.holds.empty()) {
+    // A parameter may have been changed since the refresh, to cure the migration.
+    pacemaker::prepare_end_of_hold(crm_.within(10'000));
+    if (std::string error = pacemaker::check_members(crm_.within(10'000), cib()); !error.empty())
+      return {.waits_for = std::move(error)};
+  }
   pugi::xml_document copy;
   copy.reset(document_);
   write(copy.child("cib"), next);

@@ -4,15 +4,17 @@
 
 #include "agent/crm/cib_change.hpp"
 #include "agent/crm/client.hpp"
+#include "agent/crm/hold_graph.hpp"
 #include "agent/health/cluster_health.hpp"
 #include "agent/jobs/service_presence.hpp"
-#include "agent/pacemaker/configured_guests.hpp"
+#include "agent/service/known_guests.hpp"
 #include "model/jobs/snapshot.hpp"
 
 #include <pugixml.hpp>
 
 #include <list>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,8 +24,9 @@ namespace xvm::agent {
 class CibSnapshot : public jobs::Snapshot {
  public:
   CibSnapshot() = default;
-  // `text`: the whole CIB. Asks the scheduler.
-  CibSnapshot(CrmClient crm, const std::string& text);
+  // `text`: the whole CIB. Asks the scheduler. `self` is among the nodes even if there are too
+  // many.
+  CibSnapshot(CrmClient crm, const std::string& text, const std::string& self = {});
   CibSnapshot(const CibSnapshot&) = delete;
   CibSnapshot& operator=(const CibSnapshot&) = delete;
 
@@ -39,6 +42,7 @@ class CibSnapshot : public jobs::Snapshot {
   jobs::Node node_called(const std::string& name) const;
   std::string name_of(jobs::Node n) const;  // empty: there is none
   const ConfiguredGuests& guests() const { return guests_; }
+  const StateFolders& state_folders() const { return state_folders_; }
 
   void set_services(const ServicePresence& presence);
   void set_health(ClusterHealth health);
@@ -47,11 +51,25 @@ class CibSnapshot : public jobs::Snapshot {
 
   // The forecast, in Pacemaker's own words.
   const Schedule& schedule_of(const jobs::Configuration& next) const;
+  // Just before the commit: a change of holds asks the cluster once more.
   NextCib change_to(const jobs::Configuration& next) const;
+
+  // After hold_graph(): where a guest that was left behind may start, and the guests that a
+  // revision releases to be shut down, with the reason.
+  std::vector<std::string> boot_targets(jobs::Resource r) const { return holds_->targets_of(r); }
+  std::map<std::string, std::string> explain_reboots() const;
+
+  // Called whenever the scheduler has answered. On a crowded host, many answers take minutes.
+  std::function<void()> on_answer = [] {};
 
  private:
   void write(pugi::xml_node copy, const jobs::Configuration& next) const;
-  void read_nodes();
+  Schedule ask_scheduler(const jobs::Configuration& next) const;
+  const Schedule* known_forecast(const jobs::Configuration& next) const;
+  std::optional<jobs::Plan> try_plan(const jobs::Configuration& next) const;
+  std::optional<jobs::HoldGraph> read_holds(jobs::Node leaving) const;
+  jobs::Nodes targets_once_released(jobs::Resource r) const;
+  void read_nodes(const std::string& self);
   void read_resource(pugi::xml_node primitive);
   void read_status();
   jobs::Plan plan_of(const Schedule& schedule) const;
@@ -63,11 +81,13 @@ class CibSnapshot : public jobs::Snapshot {
   pugi::xml_document document_;
   Schedule schedule_;
   ConfiguredGuests guests_;
+  StateFolders state_folders_;
   ClusterHealth health_;
   std::vector<pugi::xml_node> primitives_;
   std::map<std::string, jobs::Resource> positions_;
   std::vector<std::string> node_names_;
   mutable std::list<std::pair<jobs::Configuration, Schedule>> forecasts_;
+  mutable std::unique_ptr<pacemaker::HoldGraph> holds_;  // null: not asked for yet
 };
 
 }  // namespace xvm::agent

@@ -10,7 +10,7 @@
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/service/cluster_peers.hpp"
-#include "agent/service/guest_status.hpp"
+#include "agent/service/marks.hpp"
 #include "agent/storage/guest_storage.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 

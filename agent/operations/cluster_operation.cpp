@@ -1,9 +1,7 @@
 #include "agent/operations/cluster_operation.hpp"
 
 #include "agent/crm/cib_values.hpp"
-#include "agent/operations/guest_access.hpp"
 #include "agent/operations/plan_text.hpp"
-#include "agent/service/guest_status.hpp"
 
 #include <fmt/format.h>
 
@@ -12,8 +10,6 @@
 
 namespace xvm::agent {
 namespace {
-
-bool has_passed(Deadline deadline) { return std::chrono::steady_clock::now() >= deadline; }
 
 std::string state_word(const CrmResource& resource) {
   if (resource.nodes.empty()) return "stopped";
@@ -29,11 +25,11 @@ std::string state_word(const CrmResource& resource) {
 ClusterOperation::ClusterOperation(OperationOrder order)
     : order_(std::move(order)),
       deadline_(in_seconds(order_.timeout_s)),
-      runner_({order_.crm}, libvirt_access(), order_.tell, order_.find_storage_losses) {}
+      controller_({{order_.crm}, order_.access, order_.tell}, order_.find_storage_losses) {}
 
 std::string ClusterOperation::try_read() {
-  std::string error = runner_.read();
-  if (error.empty() && !order_.is_dry_run) runner_.lead_abandoned_jobs();
+  std::string error = controller_.read();
+  if (error.empty() && !order_.is_dry_run) has_committed_ = controller_.look();
   return error;
 }
 
@@ -56,10 +52,10 @@ bool ClusterOperation::read() {
 // Returns why it is refused.
 std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames& guests,
                                         const std::string& node, const Review& review) {
-  const CibSnapshot& s = runner_.snapshot_with_services();
+  const CibSnapshot& s = controller_.snapshot_with_services();
   for (const std::string& guest : guests) {
     const auto r = s.find(guest);
-    if (!r) return refusal_of(node::TaskEnd::no_resource, guest, node);
+    if (!r) return refusal_of(jobs::Refusal::no_resource, guest, node);
     change.guests.push_back(*r);
   }
   change.node = s.node_called(node);
@@ -190,7 +186,10 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
   }
 }
 
-void ClusterOperation::pause() { runner_.await_news(std::min(deadline_, in_seconds(2))); }
+void ClusterOperation::pause() {
+  if (!std::exchange(has_committed_, false))
+    controller_.await_news(std::min(deadline_, in_seconds(2)));
+}
 
 bool ClusterOperation::follow(const ResourceNames& resources,
                               const std::function<bool()>& is_over) {
@@ -209,37 +208,36 @@ bool ClusterOperation::follow(const ResourceNames& resources,
   }
 }
 
-void ClusterOperation::settle(const ResourceNames& resources) {
-  const auto is_idle = [&] { return !is_busy_with(resources); };
-  if (!follow(resources, is_idle)) return;
-  bool has_acted = false;
-  for (const std::string& resource : resources) {
-    const node::ResourceStatus s = status_of(resource);
-    // A restart keeps its pin, and without a service only this command can finish the restart.
-    if (is_ours(s.constraint) && !s.is_restarting)
-      (void)run(begin_task(node::Task::review_constraint), resource);
-    if (is_set_by_us(s.hold)) (void)run(begin_task(node::Task::check_hold), resource);
-    has_acted = has_acted || is_ours(s.constraint) || is_set_by_us(s.hold);
-  }
-  if (has_acted) (void)follow(resources, is_idle);
+bool ClusterOperation::pursue(const ResourceNames& resources, jobs::Wish wish) {
+  for (const std::string& resource : resources) supervised(resource).memory.wish = wish;
+  const auto is_open = [this](const std::string& resource) {
+    const auto r = snapshot().find(resource);
+    if (!r || snapshot().resources[*r].kind == jobs::ResourceKind::foreign_guest)
+      return is_busy_with({resource});
+    return supervised(resource).memory.wish != jobs::Wish::none;
+  };
+  // What has come to rest may be set in motion again by the others.
+  const bool is_over = follow(resources, [&] {
+    if (has_committed_ || std::ranges::any_of(resources, is_open)) return false;
+    if (wish > jobs::Wish::retry || !is_busy_with(resources)) return true;
+    for (const std::string& resource : resources) supervised(resource).memory.wish = wish;
+    return false;
+  });
+  for (const std::string& resource : resources) supervised(resource).memory.wish = jobs::Wish::none;
+  return is_over;
 }
 
-// Begun anew now and then, as by the service: a task refreshes only once, and a monitor that
-// Pacemaker had already sent can fail after that.
-TaskResult ClusterOperation::run(node::TaskRun task, const std::string& resource,
-                                 const std::string& node) {
-  for (;;) {
-    const Deadline until = std::min(deadline_, in_seconds(15));
-    TaskResult result =
-        run_task(task, {.resource = resource, .crm = order_.crm, .deadline = until, .node = node});
-    const bool is_over =
-        result.run.end == node::TaskEnd::done || result.run.stage == node::Stage::beginning;
-    if (is_over || !has_passed(until) || has_passed(deadline_)) return result;
-  }
-}
-
-node::ResourceStatus ClusterOperation::status_of(const std::string& resource) const {
-  return resource_status(cib(), snapshot().schedule(), resource, "");
+GuestStatus ClusterOperation::status_of(const std::string& resource) const {
+  const auto r = snapshot().find(resource);
+  if (!r) return {};
+  const jobs::ResourceState& state = snapshot().resources[*r];
+  const jobs::ResourceSettings& settings = snapshot().configuration.resources[*r];
+  return {.exists = true,
+          .hold = state.hold,
+          .constraint = settings.constraint,
+          .is_managed = state.is_managed,
+          .is_disabled = settings.role != jobs::TargetRole::started,
+          .is_restarting = settings.role == jobs::TargetRole::restarting};
 }
 
 jobs::Job ClusterOperation::job_of(const std::string& resource) const {
@@ -259,8 +257,10 @@ jobs::Drain ClusterOperation::drain_of(const std::string& node) const {
 
 bool ClusterOperation::is_busy_with(const ResourceNames& resources) const {
   return std::ranges::any_of(resources, [&](const std::string& resource) {
-    const node::ResourceStatus s = status_of(resource);
-    return has_job_under_way(resource) || (s.is_under_way && (s.is_managed || s.is_busy));
+    if (const auto r = snapshot().find(resource)) return is_busy(snapshot(), *r);
+    const CrmResource* deleted = cluster().resource(resource);
+    return deleted != nullptr && (deleted->is_pending() || !deleted->nodes.empty()) &&
+           deleted->managed;
   });
 }
 

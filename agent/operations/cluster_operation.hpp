@@ -6,10 +6,11 @@
 //   if (operation.apply({.command = jobs::Command::stop}, guests)) operation.settle(guests);
 #pragma once
 
-#include "agent/jobs/job_runner.hpp"
+#include "agent/jobs/node_controller.hpp"
+#include "agent/operations/guest_access.hpp"
 #include "agent/operations/outcome.hpp"
+#include "agent/process/deadline.hpp"
 #include "agent/service/host_programs.hpp"
-#include "agent/service/task_executor.hpp"
 #include "model/jobs/change.hpp"
 
 #include <pugixml.hpp>
@@ -39,6 +40,16 @@ struct OperationOrder {
     return std::string();
   };
   FindStorageLosses find_storage_losses{};
+  GuestAccess access = libvirt_access();
+};
+
+struct GuestStatus {
+  bool exists = false;
+  node::Hold hold = node::Hold::none;
+  node::Constraint constraint = node::Constraint::none;
+  bool is_managed = true;    // and not blocked
+  bool is_disabled = false;  // also by our mark
+  bool is_restarting = false;
 };
 
 class ClusterOperation {
@@ -71,19 +82,23 @@ class ClusterOperation {
 
   // Until `is_over`. False: the time is up.
   bool follow(const ResourceNames& resources, const std::function<bool()>& is_over);
-  // Until Pacemaker has nothing more to do for them. Then ends their pins and holds where that is
-  // due.
-  void settle(const ResourceNames& resources);
-  TaskResult run(node::TaskRun task, const std::string& resource, const std::string& node = {});
+  // Until the controller has fulfilled that wish for each of them. False: the time is up.
+  bool pursue(const ResourceNames& resources, jobs::Wish wish);
+  // Until Pacemaker has nothing more to do for them, and their pins and holds have ended where that
+  // is due.
+  void settle(const ResourceNames& resources) { (void)pursue(resources, jobs::Wish::settle); }
+  GuestSupervisor::Guest& supervised(const std::string& resource) {
+    return controller_.guest(resource);
+  }
 
   // As they were read last.
-  const CibSnapshot& snapshot() const { return runner_.snapshot(); }
+  const CibSnapshot& snapshot() const { return controller_.snapshot(); }
   pugi::xml_node cib() const { return snapshot().cib(); }
   const CrmStatus& cluster() const { return snapshot().schedule().status; }
   jobs::Job job_of(const std::string& resource) const;
   bool has_job_under_way(const std::string& resource) const;
   jobs::Drain drain_of(const std::string& node) const;
-  node::ResourceStatus status_of(const std::string& resource) const;
+  GuestStatus status_of(const std::string& resource) const;
   bool is_busy_with(const ResourceNames& resources) const;
   std::string node_of(const std::string& resource) const;  // empty: it runs nowhere
   ResourceNames guests() const;
@@ -105,7 +120,8 @@ class ClusterOperation {
 
   OperationOrder order_;
   Deadline deadline_;
-  JobRunner runner_;
+  NodeController controller_;
+  bool has_committed_ = false;  // the controller, since the last reading
   Editor editor_;
   jobs::PlannedChange plan_;
   ResourceNames planned_guests_;

@@ -88,7 +88,7 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
       if (command == Command::drain) {
-        EXPECT_EQ(operation.run(begin_task(node::Task::release_hold), "web-rs").trouble, "");
+        EXPECT_TRUE(operation.pursue({"web-rs"}, jobs::Wish::let_move));
       }
       EXPECT_EQ(section_of(operation.snapshot().schedule_of(operation.plan().goal).cib,
                            "//configuration"),

@@ -1,7 +1,7 @@
 // What the service and the commands ask of a resource's hypervisors, outside any method.
 #pragma once
 
-#include "agent/service/service_loop.hpp"
+#include "agent/service/hypervisor_access.hpp"
 
 namespace xvm::agent {
 

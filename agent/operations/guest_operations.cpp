@@ -18,13 +18,12 @@ namespace xvm::agent {
 namespace {
 
 using jobs::Command;
-using node::Task;
 
 std::string unmanaged_problem(const std::string& resource) {
   return fmt::format("it is unmanaged, blocked or in maintenance; see xvm status {}", resource);
 }
 
-bool is_left_alone(const node::ResourceStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
+bool is_left_alone(const GuestStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
 
 // Without a service on the guest's node, only this command would destroy it.
 bool follows_anyway(const ClusterOperation& operation, const OperationOrder& order) {
@@ -32,14 +31,17 @@ bool follows_anyway(const ClusterOperation& operation, const OperationOrder& ord
          operation.submission() == jobs::Submission::queued && operation.outcome.error.empty();
 }
 
-void clear_failures(ClusterOperation& operation, const CrmStatus& now,
-                    const std::string& resource) {
+void clear_failures(const CibSnapshot& s, const CrmStatus& now, const std::string& resource,
+                    const CrmClient& crm) {
+  const auto r = s.find(resource);
   for (const CrmHistory& h : now.history) {
-    if (h.resource != resource || !h.is_banned) continue;
-    const bool is_off = operation.node_of(resource).empty();
-    (void)operation.run(begin_task(is_off ? Task::retry_start : Task::allow_start), resource,
-                        h.node);
-    if (is_off) return;
+    if (!r || h.resource != resource || !h.is_banned) continue;
+    if (s.resources[*r].nodes != 0) {
+      (void)crm.within(20'000).clear_fail_count(resource, h.node);
+      continue;
+    }
+    if (may_retry_start(s, *r)) (void)crm.refresh(resource);
+    return;
   }
 }
 
@@ -57,7 +59,9 @@ void probe_again(ClusterOperation& operation, const std::string& resource, const
     // No hold replaces an administrator's is-managed=false.
     if (operation.status_of(resource).hold == node::Hold::foreign)
       (void)operation.apply({.command = Command::begin_maintenance, .is_forced = true}, {resource});
-    if (operation.run(begin_task(Task::refresh), resource).run.end == node::TaskEnd::done) return;
+    if (operation.pursue({resource}, jobs::Wish::probe) &&
+        operation.supervised(resource).trouble.empty())
+      return;
   }
   (void)crm.refresh(resource);
 }
@@ -107,7 +111,11 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
     // The scheduler's status has no fail counts.
     const CrmStatus now =
         order.crm.within(20'000).status_with_all_fail_counts().value_or(CrmStatus{});
-    for (const std::string& resource : guests) clear_failures(operation, now, resource);
+    const bool has_bans = std::ranges::any_of(now.history, &CrmHistory::is_banned);
+    if (has_bans && operation.read()) {
+      for (const std::string& resource : guests)
+        clear_failures(operation.snapshot(), now, resource, order.crm);
+    }
   }
   if (waits) operation.settle(guests);
   if (operation.outcome.error.empty() && operation.snapshot().has_capacity) {
@@ -157,35 +165,10 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
       {.command = Command::restart, .consent = order.consent, .is_forced = order.is_forced},
       {resource}, target,
       [&] { return target.empty() ? refusal_of_growth(operation, resource, order) : ""; });
-  const bool has_job = operation.submission() == jobs::Submission::queued;
-  if (has_job && (waits || follows_anyway(operation, order))) {
+  if (waits || follows_anyway(operation, order)) {
     operation.settle({resource});
     report_running(operation, resource);
   }
-  if (has_job || order.is_dry_run || !operation.outcome.error.empty()) return operation.outcome;
-  // Without time, the task ends after its first writes, and the service does the rest.
-  const auto run = [&](std::int64_t timeout_s) {
-    return run_task(begin_task(Task::restart, {.has_target = !target.empty()}),
-                    {.resource = resource,
-                     .crm = order.crm,
-                     .deadline = in_seconds(timeout_s),
-                     .node = target});
-  };
-  TaskResult end = run(0);
-  if (end.run.stage == node::Stage::beginning && end.run.end == node::TaskEnd::busy) {
-    if (operation.follow({resource}, [&] { return !operation.is_busy_with({resource}); }))
-      end = run(0);
-  }
-  if (end.run.stage == node::Stage::beginning)
-    return {.error = end.trouble.empty() ? refusal_of(end.run.end, resource, target) : end.trouble};
-  operation.outcome.has_changed = true;
-  if (order.does_not_wait) return operation.outcome;
-  operation.settle({resource});
-  if (operation.outcome.error.empty()) {
-    operation.outcome.error = operation.run(begin_task(Task::finish_restart), resource).trouble;
-  }
-  if (operation.outcome.error.empty()) operation.settle({resource});
-  report_running(operation, resource);
   return operation.outcome;
 }
 

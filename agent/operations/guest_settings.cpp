@@ -259,7 +259,7 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
   const auto review = [&] {
     const CibSnapshot& s = operation.snapshot();
     const auto guest = s.find(resource);
-    if (!guest) return refusal_of(node::TaskEnd::no_resource, resource, "");
+    if (!guest) return refusal_of(jobs::Refusal::no_resource, resource, "");
     std::string objection = objection_to(*edits, s, *guest);
     const std::string setting = needs_reboot_for(*edits, s, *guest);
     if (!objection.empty() || setting.empty()) return objection;

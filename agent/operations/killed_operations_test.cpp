@@ -1,9 +1,9 @@
 // Each operation is killed after each call of a tool of Pacemaker, one run for each.
 #include "agent/control/last_decision.hpp"
+#include "agent/jobs/service_loop.hpp"
 #include "agent/operations/guest_operations.hpp"
 #include "agent/operations/node_operations.hpp"
 #include "agent/operations/testing/operated_cluster.hpp"
-#include "agent/service/service_loop.hpp"
 #include "model/records/record_text.hpp"
 
 #include <gmock/gmock.h>
@@ -75,8 +75,7 @@ class KilledOperation : public OperatedCluster {
   void serve() const {
     HostPrograms programs = cluster.programs();
     programs.xvm = "/bin/true";
-    run_service(common_, programs, 1, {.observe = [](auto&&...) { return Seen::unknown; }},
-                [](const std::string&) {});
+    run_rounds({.programs = programs, .access = libvirt_access(), .locations = common_}, 1);
   }
 
   Options common_;

@@ -6,10 +6,11 @@
 #include "agent/driver/production_jobs.hpp"
 #include "agent/gds/cluster_commands.hpp"
 #include "agent/hypervisor/job_wait.hpp"
+#include "agent/operations/cluster_operation.hpp"
 #include "agent/operations/switch_over.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
-#include "agent/service/task_executor.hpp"
+#include "agent/process/deadline.hpp"
 #include "agent/status/known_resources.hpp"
 #include "agent/store/admin_folder.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
@@ -19,6 +20,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <future>
 #include <thread>
 
 namespace xvm::agent {
@@ -131,33 +133,43 @@ SwitchEnd called_off(const MoveUnderWay& move, const Claim& moving, const std::s
 SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& move,
                                 const Claim& moving) {
   const std::string& name = move.name();
-  std::string not_aborted;
-  std::string late;
-  const auto abort = [&](node::Request) {
+  OperationOrder cancellation{.crm = order.crm, .timeout_s = order.timeout_s};
+  // On a worker. It gives up at the command's deadline, so its answer is waited for.
+  const auto abort_error = std::make_shared<std::promise<std::string>>();
+  std::future<std::string> not_aborted = abort_error->get_future();
+  cancellation.access.abort_migration = [&, abort_error](const Options&, Deadline) {
     if (order.tell) order.tell("cancelling the migration of " + name);
-    not_aborted = move.abort(moving);
-    if (not_aborted.empty()) late = move.too_late(moving);
-    return node::Reply{.ok = not_aborted.empty(), .moves = !late.empty()};
+    const std::string error = move.abort(moving);
+    const jobs::CallEnd end{.ok = error.empty(),
+                            .has_arrived = error.empty() && !move.too_late(moving).empty()};
+    abort_error->set_value(error);
+    return end;
   };
-  const TaskResult end =
-      run_task(begin_task(node::Task::cancel_migration), {.resource = name,
-                                                          .crm = order.crm,
-                                                          .deadline = move.deadline(),
-                                                          .node = move.node(moving.other),
-                                                          .perform = abort});
+  ClusterOperation operation(cancellation);
+  if (!operation.read()) return {.error = "cannot cancel: " + operation.outcome.error};
+  operation.supervised(name).memory.cancelled_target =
+      operation.snapshot().node_called(move.node(moving.other));
+  const bool is_over = operation.pursue({name}, jobs::Wish::cancel);
+  const GuestSupervisor::Guest& guest = operation.supervised(name);
   const std::string later = "; the service ha-xvm will make " + name + " managed again";
-  if (!not_aborted.empty()) return {.error = not_aborted + later};
-  if (end.run.stage == node::Stage::beginning) return {.error = "cannot cancel: " + end.trouble};
-  if (!end.trouble.empty()) return {.error = end.trouble + later};
-  if (!late.empty()) return {.error = late};
-  if (end.run.end == node::TaskEnd::too_late) {
-    return {.error = "too late: Pacemaker is moving " + name + " again; repeat this command"};
+  const bool has_aborted =
+      guest.memory.review.stage == jobs::ReviewStage::aborting ||
+      not_aborted.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  if (!has_aborted)
+    return {.error = "cannot cancel: " + (is_over ? guest.trouble : operation.outcome.error)};
+  if (const std::string error = not_aborted.get(); !error.empty()) return {.error = error + later};
+  if (!is_over) return {.error = operation.outcome.error + later};
+  if (guest.memory.is_too_late) {
+    const std::string late = move.too_late(moving);
+    return {.error = late.empty()
+                         ? "too late: Pacemaker is moving " + name + " again; repeat this command"
+                         : late};
   }
   const std::string remark = fmt::format(
       "Pacemaker would migrate it again, so {0} stays unmanaged until that changes, its node "
       "stops, or you run xvm drain or xvm migrate\n",
       name);
-  return called_off(move, moving, end.run.leaves_hold() ? remark : "");
+  return called_off(move, moving, is_ours(operation.status_of(name).hold) ? remark : "");
 }
 
 // The stop fails, since the guest is not off. That failure is cleared, and the group brought online
@@ -205,15 +217,15 @@ SwitchEnd call_off_by_rgm(const SwitchOrder& order, const MoveUnderWay& move, co
 
 }  // namespace
 
-node::Reply abort_migration(Options resource, Deadline deadline) {
+jobs::CallEnd abort_migration(Options resource, Deadline deadline) {
   if (!complete(resource).empty()) return {.ok = false};
   const Prepared p = prepare_resource(resource);
   if (!p.errors.empty()) return {.ok = false};
   const MoveUnderWay move(p, deadline);
   const std::optional<Claim> claim = move.newest_claim();
   if (!claim) return {.ok = false};
-  if (!claim->is_moving()) return {.moves = !claim->held_by(p.resource->self)};
-  return {.ok = move.abort(*claim).empty(), .moves = !move.too_late(*claim).empty()};
+  if (!claim->is_moving()) return {.has_arrived = !claim->held_by(p.resource->self)};
+  return {.ok = move.abort(*claim).empty(), .has_arrived = !move.too_late(*claim).empty()};
 }
 
 SwitchEnd call_off(const SwitchOrder& order) {

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "agent/operations/switch_over.hpp"
-#include "agent/service/task_executor.hpp"
+#include "agent/process/deadline.hpp"
 
 namespace xvm::agent {
 
@@ -16,7 +16,7 @@ namespace xvm::agent {
 // standby); the stop of the Resource Group Manager finds a hint that the guest is to stay.
 SwitchEnd call_off(const SwitchOrder& order);
 
-// The request of that name (model/node/task.hpp), for a migration from this node.
-node::Reply abort_migration(Options resource, Deadline deadline);
+// The call of that name (model/jobs/local_guest.hpp), for a migration from this node.
+jobs::CallEnd abort_migration(Options resource, Deadline deadline);
 
 }  // namespace xvm::agent

@@ -6,7 +6,6 @@
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/placement/free_room.hpp"
 #include "model/jobs/drain.hpp"
-#include "model/node/task_choice.hpp"
 
 #include <fmt/format.h>
 
@@ -61,24 +60,11 @@ ResourceNames unless_slow(const ClusterOperation& operation) {
   return guests;
 }
 
-// As the service does, which may be absent or in a long pause.
-void retry_held_guests(ClusterOperation& operation, const std::string& node,
-                       const ResourceNames& guests) {
-  std::map<std::string, std::uint8_t> attempts;
-  std::set<std::string> repeated;
-  for (bool has_tried = true; std::exchange(has_tried, false) && operation.outcome.error.empty();) {
-    for (const std::string& resource : resources_on(operation.cluster(), node)) {
-      if (operation.status_of(resource).hold != node::Hold::retry ||
-          !node::has_untried_node(operation.cluster().member_count(), attempts[resource]))
-        continue;
-      has_tried = true;
-      const node::TaskRun retry =
-          begin_task(node::Task::retry_migration, {.attempt = ++attempts[resource]});
-      if (operation.run(retry, resource).run.has_lost_pin() && repeated.insert(resource).second)
-        --attempts[resource];
-    }
-    if (has_tried) operation.settle(guests);
-  }
+ResourceNames held_among(const ClusterOperation& operation, ResourceNames resources) {
+  std::erase_if(resources, [&](const std::string& resource) {
+    return !is_ours(operation.status_of(resource).hold);
+  });
+  return resources;
 }
 
 bool has_failed_to_leave(const ClusterOperation& operation, const std::string& resource) {
@@ -167,7 +153,7 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain, const Le
   }
   for (const std::string& resource : left) {
     const bool is_guest = std::ranges::count(guests, resource) > 0;
-    const node::ResourceStatus s = operation.status_of(resource);
+    const GuestStatus s = operation.status_of(resource);
     const bool is_last = operation.drain_of(node).exists() && s.is_managed;
     if (is_last && !is_guest) continue;
     const char* why = has_failed_to_leave(operation, resource)
@@ -299,10 +285,12 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   if (!waits) warn_of_unprotected(operation, drain);
   if (order.is_dry_run) return operation.outcome;
   // A drain that is repeated tries again at once.
+  ResourceNames leaving;
   for (const LeavingGuest& guest : plan.guests) {
-    if (guest.how != Leaving::stays && is_ours(operation.status_of(guest.resource).hold))
-      (void)operation.run(begin_task(node::Task::release_hold), guest.resource);
+    if (guest.how != Leaving::stays) leaving.push_back(guest.resource);
   }
+  if (const ResourceNames held = held_among(operation, leaving); !held.empty())
+    (void)operation.pursue(held, jobs::Wish::let_move);
   if (!waits) return operation.outcome;
   const auto is_idle = [&] {
     return !operation.drain_of(node).is_under_way() &&
@@ -311,7 +299,11 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   };
   if (operation.follow(guests, is_idle)) operation.settle(guests);
   if (operation.drain_of(node).exists() || !resources_on(operation.cluster(), node).empty()) {
-    retry_held_guests(operation, node, guests);
+    // The service may be absent, or in a long pause.
+    const ResourceNames held = held_among(operation, resources_on(operation.cluster(), node));
+    if (operation.outcome.error.empty() && !held.empty() &&
+        operation.pursue(held, jobs::Wish::retry))
+      operation.settle(guests);
     const bool has_rebooted =
         operation.outcome.error.empty() && reboot_refused_guests(operation, drain, order);
     if (operation.outcome.error.empty() && operation.follow(guests, is_idle))

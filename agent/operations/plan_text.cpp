@@ -30,7 +30,7 @@ std::string missing_consent(const CibSnapshot& s, const jobs::PlannedChange& pla
 
 std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
                         const jobs::PlannedChange& plan) {
-  if (plan.refusal == node::TaskEnd::no_quorum) return refusal_of(plan.refusal, "", "");
+  if (plan.refusal == jobs::Refusal::no_quorum) return refusal_of(plan.refusal, "", "");
   const std::string guest = s.id_of(plan.refused_for);
   if (plan.unhealthy_node != jobs::no_node) {
     if (plan.unhealthy_node == s.node_of(plan.refused_for)) {
@@ -48,9 +48,9 @@ std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
         "nothing was changed. See xvm status {1}",
         s.id_of(*plan.stopped_under), guest);
   }
-  if (plan.refusal == node::TaskEnd::unmanaged && !s.resources[plan.refused_for].is_left_alone())
+  if (plan.refusal == jobs::Refusal::unmanaged && !s.resources[plan.refused_for].is_left_alone())
     return guest + " is held with another guest; migrate that one first (xvm status)";
-  if (plan.refusal == node::TaskEnd::target_closed && s.is_draining(change.node))
+  if (plan.refusal == jobs::Refusal::target_closed && s.is_draining(change.node))
     return fmt::format("{0} is being drained; xvm undrain {0} ends that", s.name_of(change.node));
   return refusal_of(plan.refusal, guest, s.name_of(change.node));
 }
@@ -59,7 +59,7 @@ std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
 // does a migration always wait for the shutdown that makes room for it.
 std::string full_target(const CibSnapshot& s, const jobs::Change& change,
                         const jobs::PlannedChange& plan) {
-  if (!s.has_capacity || plan.refusal != node::TaskEnd::done ||
+  if (!s.has_capacity || plan.refusal != jobs::Refusal::none ||
       plan.submission == jobs::Submission::later)
     return {};
   std::map<std::string, std::string> targets;
@@ -135,7 +135,7 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
 std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
                        const jobs::PlannedChange& plan) {
   if (std::string full = full_target(s, change, plan); !full.empty()) return full;
-  if (change.command == jobs::Command::migrate && plan.refusal == node::TaskEnd::done &&
+  if (change.command == jobs::Command::migrate && plan.refusal == jobs::Refusal::none &&
       plan.submission != jobs::Submission::later &&
       s.destination_of(change.guests.front(), s.forecast(plan.goal)) != jobs::only(change.node)) {
     const std::string rule = FreeRoom(s.cib().child("configuration"))
@@ -146,7 +146,7 @@ std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
   }
   if (!plan.is_refused()) return risk_of_making_room(s, change, plan);
   const bool migrates = change.command == jobs::Command::migrate;
-  if (plan.refusal != node::TaskEnd::done)
+  if (plan.refusal != jobs::Refusal::none)
     return (migrates ? "cannot migrate: " : "") + obstacle_of(s, change, plan);
   if (change.command == jobs::Command::restart) {
     return fmt::format(
@@ -163,17 +163,17 @@ std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
                      missing_consent(s, plan));
 }
 
-std::string refusal_of(node::TaskEnd end, const std::string& resource, const std::string& target) {
+std::string refusal_of(jobs::Refusal end, const std::string& resource, const std::string& target) {
   switch (end) {
-    case node::TaskEnd::no_quorum: return "the cluster has no quorum";
-    case node::TaskEnd::no_resource: return "Pacemaker has no resource " + resource;
-    case node::TaskEnd::disabled:
+    case jobs::Refusal::no_quorum: return "the cluster has no quorum";
+    case jobs::Refusal::no_resource: return "Pacemaker has no resource " + resource;
+    case jobs::Refusal::disabled:
       return fmt::format("{0} is stopped; to start it: xvm start {0}", resource);
-    case node::TaskEnd::unmanaged:
+    case jobs::Refusal::unmanaged:
       return fmt::format("{0} is unmanaged, blocked or in maintenance; see xvm status {0}",
                          resource);
-    case node::TaskEnd::target_offline: return target + " is offline";
-    case node::TaskEnd::target_closed:
+    case jobs::Refusal::target_offline: return target + " is offline";
+    case jobs::Refusal::target_closed:
       return fmt::format(
           "{0} is in standby or maintenance, or shutting down; xvm undrain {0} ends a standby",
           target);

@@ -15,7 +15,7 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
 std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
                        const jobs::PlannedChange& plan);
 // The same for a task.
-std::string refusal_of(node::TaskEnd end, const std::string& resource, const std::string& target);
+std::string refusal_of(jobs::Refusal end, const std::string& resource, const std::string& target);
 
 // Empty, or: "there is no node 'n4'; did you mean n3?"
 std::string unless_known(std::string_view kind, const std::string& name,

@@ -32,7 +32,7 @@ class RuleEditor {
     for (const std::string& name : order.names) {
       const auto r = s_.find(name);
       if (order.is_mandatory && r && !s_.resources[*r].is_managed && s_.resources[*r].nodes != 0)
-        return refusal_of(node::TaskEnd::unmanaged, name, "");
+        return refusal_of(jobs::Refusal::unmanaged, name, "");
     }
     Edits edits;
     for (Rule& rule : rules_of(order)) {

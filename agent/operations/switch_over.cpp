@@ -12,7 +12,6 @@
 #include "agent/operations/plan_text.hpp"
 #include "agent/process/background_call.hpp"
 #include "agent/process/command_run.hpp"
-#include "agent/service/task_executor.hpp"
 #include "agent/status/situation_text.hpp"
 #include "agent/status/survey.hpp"
 #include "agent/store/admin_folder.hpp"
@@ -261,24 +260,6 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                                was_rebooted ? "was rebooted and " : "", where, order.target, why)};
 }
 
-// The task has ended before it set its constraint.
-SwitchEnd end_of_task(const SwitchOrder& order, const TaskResult& result) {
-  const std::string& name = order.common.resource;
-  const auto refused = [](const std::string& why) {
-    return SwitchEnd{.error = "cannot migrate: " + why};
-  };
-  switch (result.run.end) {
-    case node::TaskEnd::already_there:
-      return {.exit_code = 0, .output = fmt::format("{} is already on {}\n", name, order.target)};
-    case node::TaskEnd::busy:
-      return refused(
-          fmt::format("Pacemaker is still busy with {} after {} s", name, order.timeout_s));
-    default:
-      return refused(result.trouble.empty() ? refusal_of(result.run.end, name, order.target)
-                                            : result.trouble);
-  }
-}
-
 SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool has_constraint) {
   if (!has_constraint || !end.error.empty()) return end;
   end.output += fmt::format(
@@ -288,8 +269,8 @@ SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool 
   return end;
 }
 
-SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p,
-                     bool is_reboot_planned) {
+SwitchEnd follow_migration(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p,
+                           bool is_reboot_planned) {
   const std::string& resource = order.common.resource;
   const std::string began = wall_time_text();
   operation.settle({resource});
@@ -298,7 +279,7 @@ SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, cons
   if (operation.node_of(resource) != order.target && !operation.status_of(resource).is_managed &&
       !is_set_by_us(operation.status_of(resource).hold))
     return {.error =
-                "the migration was aborted: " + refusal_of(node::TaskEnd::unmanaged, resource, "")};
+                "the migration was aborted: " + refusal_of(jobs::Refusal::unmanaged, resource, "")};
   if (!s.is_open(s.node_called(order.target)) && operation.node_of(resource) != order.target) {
     return {.error =
                 fmt::format("{0} is not on {1}, which went offline, into standby or was drained "
@@ -308,24 +289,6 @@ SwitchEnd follow_job(ClusterOperation& operation, const SwitchOrder& order, cons
   return with_constraint_note(
       judge_move(order, p, began, is_reboot_planned), resource,
       operation.status_of(resource).constraint == node::Constraint::foreign);
-}
-
-SwitchEnd migrate_in_transition(const SwitchOrder& order, const Prepared& p, Deadline deadline,
-                                bool is_reboot_planned) {
-  const std::string& resource = order.common.resource;
-  const TaskResult result = run_task(begin_task(node::Task::migrate),
-                                     {.resource = resource,
-                                      .crm = order.crm,
-                                      .deadline = deadline,
-                                      .node = order.target,
-                                      .show_progress = [&] { tell_progress_of(order); }});
-  if (result.run.stage == node::Stage::beginning) return end_of_task(order, result);
-  if (!result.trouble.empty()) {
-    return {.error = fmt::format("{0} has not arrived after {1} s: {2}; xvm status {0}", resource,
-                                 order.timeout_s, result.trouble)};
-  }
-  return with_constraint_note(judge_move(order, p, result.constrained_at, is_reboot_planned),
-                              resource, result.run.leaves_constraint());
 }
 
 SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
@@ -340,15 +303,17 @@ SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure)
 }
 
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
-  const Deadline deadline = in_seconds(order.timeout_s);
   ClusterOperation operation(operation_for(order));
   if (!submit_move(operation, order, p)) return {.error = operation.outcome.error};
   const bool reboots = std::ranges::any_of(operation.outcome.planned, [&](const PlannedAction& a) {
     return a.resource == order.common.resource && a.action == "move";
   });
-  SwitchEnd end = operation.submission() == jobs::Submission::queued
-                      ? follow_job(operation, order, p, reboots)
-                      : migrate_in_transition(order, p, deadline, reboots);
+  if (operation.submission() != jobs::Submission::queued &&
+      operation.node_of(order.common.resource) == order.target) {
+    return {.exit_code = 0,
+            .output = fmt::format("{} is already on {}\n", order.common.resource, order.target)};
+  }
+  SwitchEnd end = follow_migration(operation, order, p, reboots);
   if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (end.error.empty()) end.planned = operation.outcome.planned;
   return end;

@@ -11,6 +11,7 @@
 #include <exception>
 #include <functional>
 #include <future>
+#include <memory>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -29,6 +30,19 @@ std::future<Answer> run_detached(std::function<Answer()> call) {
 template <class Call>
 auto in_background(Call call) -> std::future<decltype(call())> {
   return run_detached<decltype(call())>(std::move(call));
+}
+
+// `wake` is called on that thread once the answer can be collected.
+template <class Call>
+auto in_worker(Call call, std::function<void()> wake) -> std::future<decltype(call())> {
+  const auto task = std::make_shared<std::packaged_task<decltype(call())()>>(std::move(call));
+  auto answer = task->get_future();
+  (void)in_background([task, wake = std::move(wake)] {
+    (*task)();
+    wake();
+    return true;
+  });
+  return answer;
 }
 
 // Nothing: no answer by then, or the call threw.

@@ -7,7 +7,7 @@
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/service/cluster_changes.hpp"
 #include "agent/service/cluster_peers.hpp"
-#include "agent/service/guest_status.hpp"
+#include "agent/service/marks.hpp"
 #include "agent/service/peer_link.hpp"
 #include "agent/store/atomic_file.hpp"
 #include "agent/store/wall_time.hpp"

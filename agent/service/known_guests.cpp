@@ -9,6 +9,15 @@
 
 namespace xvm::agent {
 
+StateFolders state_folders_of(const ConfiguredGuests& guests) {
+  StateFolders folders;
+  for (const auto& [resource, guest] : guests) {
+    const auto own = guest.values.find("state_folder");
+    if (own != guest.values.end() && own->second.starts_with('/')) folders[resource] = own->second;
+  }
+  return folders;
+}
+
 std::vector<KnownGuest> remembered_guests(const std::string& state_folder, StateFolders own) {
   std::vector<KnownGuest> guests;
   std::error_code error;

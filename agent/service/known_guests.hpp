@@ -3,7 +3,8 @@
 //   for (const KnownGuest& guest : remembered_guests(state_folder, marks.state_folders)) ...
 #pragma once
 
-#include "model/node/task_choice.hpp"
+#include "agent/pacemaker/configured_guests.hpp"
+#include "model/node/local_history.hpp"
 
 #include <map>
 #include <string>
@@ -22,6 +23,8 @@ struct KnownGuest {
 
 // By resource: those that have a state directory of their own.
 using StateFolders = std::map<std::string, std::string>;
+
+StateFolders state_folders_of(const ConfiguredGuests& guests);
 
 std::vector<KnownGuest> remembered_guests(const std::string& state_folder, StateFolders own = {});
 

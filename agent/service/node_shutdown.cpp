@@ -1,6 +1,6 @@
 #include "agent/service/node_shutdown.hpp"
 
-#include "agent/service/guest_status.hpp"
+#include "agent/service/marks.hpp"
 #include "model/node/permission.hpp"
 
 #include <fmt/format.h>

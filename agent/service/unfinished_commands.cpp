@@ -4,14 +4,14 @@
 #include "agent/pacemaker/cleanup_order.hpp"
 #include "agent/pacemaker/take_over_plan.hpp"
 #include "agent/service/take_over_lock.hpp"
-#include "model/node/task_choice.hpp"
+#include "model/jobs/controller.hpp"
 
 #include <algorithm>
 
 namespace xvm::agent {
 namespace {
 
-constexpr std::int64_t idle_looks = node::idle_look_every_s / node::look_every_s;
+constexpr std::int64_t idle_looks = jobs::idle_look_s / jobs::waiting_look_s;
 
 }  // namespace
 

@@ -11,7 +11,7 @@
 #include "agent/driver/job.hpp"
 #include "agent/health/cluster_health.hpp"
 #include "agent/jobs/service_presence.hpp"
-#include "agent/service/guest_status.hpp"
+#include "agent/service/marks.hpp"
 #include "agent/status/known_resources.hpp"
 #include "model/text/json.hpp"
 

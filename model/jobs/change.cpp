@@ -1,6 +1,7 @@
 #include "model/jobs/change.hpp"
 
 #include "model/jobs/controller.hpp"
+#include "model/jobs/hold_edit.hpp"
 #include "model/jobs/placement.hpp"
 #include "model/jobs/reservation.hpp"
 #include "model/jobs/upkeep.hpp"
@@ -11,8 +12,6 @@
 
 namespace xvm::jobs {
 namespace {
-
-using node::TaskEnd;
 
 class ChangePlanner {
  public:
@@ -45,7 +44,7 @@ class ChangePlanner {
         break;
       case Command::undrain: undrain();
     }
-    if (!s_.is_quorate) p_.refusal = TaskEnd::no_quorum;
+    if (!s_.is_quorate) p_.refusal = Refusal::no_quorum;
     if (p_.is_refused()) p_.next = s_.configuration;
     return p_;
   }
@@ -66,8 +65,8 @@ class ChangePlanner {
     return guest.role == TargetRole::stopped || guest.job.goal == Goal::stop;
   }
 
-  void refuse(TaskEnd why, Resource guest) {
-    if (p_.refusal != TaskEnd::done) return;
+  void refuse(Refusal why, Resource guest) {
+    if (p_.refusal != Refusal::none) return;
     p_.refusal = why;
     p_.refused_for = guest;
   }
@@ -75,19 +74,19 @@ class ChangePlanner {
   // The change would take effect when nobody expects it.
   void refuse_unmanaged() {
     for (const Resource r : change_.guests) {
-      if (s_.resources[r].is_left_alone()) refuse(TaskEnd::unmanaged, r);
+      if (s_.resources[r].is_left_alone()) refuse(Refusal::unmanaged, r);
     }
   }
 
   void refuse_closed_target(Resource guest) {
     if (s_.is_open(node_)) return;
-    refuse(s_.is_member(node_) ? TaskEnd::target_closed : TaskEnd::target_offline, guest);
+    refuse(s_.is_member(node_) ? Refusal::target_closed : Refusal::target_offline, guest);
   }
 
   // A guest that is cut off is as good as stopped.
   void refuse_worse_target(Resource guest, Node target) {
     if (!s_.is_worse_for(guest, target) || change_.consent.stop || p_.is_refused()) return;
-    refuse(TaskEnd::target_closed, guest);
+    refuse(Refusal::target_closed, guest);
     p_.unhealthy_node = target;
   }
 
@@ -96,7 +95,7 @@ class ChangePlanner {
     const Node source = s_.node_of(guest);
     if (source == no_node || change_.consent.reboot || p_.is_refused()) return;
     if ((s_.faults_on(guest, source) & as_set(node::NodeFault::state_directory)) == 0) return;
-    refuse(TaskEnd::target_closed, guest);
+    refuse(Refusal::target_closed, guest);
     p_.unhealthy_node = source;
   }
 
@@ -175,8 +174,25 @@ class ChangePlanner {
     p_.goal.resources[r].set_role(TargetRole::stopped);
     p_.submission = submit_shutdown(
         s_, p_.next, {r}, {.goal = Goal::restart, .target = node_, .is_forced = change_.is_forced});
-    if (is_left_to_pacemaker() && is_to_stay_off(r)) refuse(TaskEnd::disabled, r);
+    if (is_left_to_pacemaker() && is_to_stay_off(r)) refuse(Refusal::disabled, r);
     if (s_.has_capacity && !change_.consent.stop && loses_room(r)) p_.without_consent = {{r, true}};
+    if (is_left_to_pacemaker()) restart_by_pacemaker(r);
+  }
+
+  // The controller ends a hold of the guest for its stop, and takes the mark back when it is off.
+  void restart_by_pacemaker(Resource r) {
+    const ResourceState& state = s_.resources[r];
+    ResourceSettings& guest = p_.next.resources[r];
+    if (guest.role == TargetRole::restarting) return;
+    if (node_ != no_node && state.hold == node::Hold::dependency) refuse(Refusal::unmanaged, r);
+    if (state.is_under_way()) {
+      p_.submission = Submission::later;
+      return;
+    }
+    guest.role = TargetRole::restarting;
+    if (node_ != no_node) return guest.move_to(node_);
+    // A stopped guest has no stickiness.
+    if (!state.is_drained && s_.node_of(r) != no_node) guest.pin_to(s_.node_of(r));
   }
 
   // While it is off, a guest that has waited takes its place, and need not give it back.
@@ -199,7 +215,7 @@ class ChangePlanner {
       p_.next.resources[r].job.aborts_backup = change_.consent.abort_backup;
     if (joins || s_.node_of(r) == node_) return;
     refuse_unmanaged();
-    if (guest.hold == node::Hold::dependency) refuse(TaskEnd::unmanaged, r);
+    if (guest.hold == node::Hold::dependency) refuse(Refusal::unmanaged, r);
     refuse_closed_target(r);
     refuse_unwritable_source(r);
     refuse_worse_target(r, node_);
@@ -219,6 +235,24 @@ class ChangePlanner {
       return may_shut_down_for_move(
           {one.guest == r, guest.can_migrate, one.stays_off, plan[r].is_live}, change_.consent);
     });
+    if (is_left_to_pacemaker()) migrate_by_pacemaker(r);
+  }
+
+  // The hold ends in the same change, or the controller would take the constraint for left over.
+  // One on a node that is no member ends only when the controller has seen to that node.
+  void migrate_by_pacemaker(Resource r) {
+    const ResourceState& guest = s_.resources[r];
+    const bool is_held = is_ours(guest.hold);
+    const bool releases = is_held && guest.place == node::Place::member;
+    HoldEdit holds(s_);
+    if (guest.is_under_way() || (is_held && (guest.has_traces || guest.has_refused)) ||
+        (releases && !holds.is_known())) {
+      p_.submission = Submission::later;
+      return;
+    }
+    p_.next.resources[r].job = {};
+    p_.next.resources[r].move_to(node_);
+    if (releases) p_.next.holds = holds.release(r);
   }
 
   void set_maintenance(bool is_on) {
@@ -357,7 +391,7 @@ class ChangePlanner {
       for (Resource r = 0; r < plan.size(); ++r) {
         const bool stops = (plan[r].stops_on & state.nodes) != 0 && s_.resources[r].is_managed;
         if (!needed[r] || s_.resources[r].is_any_guest() || !stops) continue;
-        refuse(TaskEnd::unmanaged, guest);
+        refuse(Refusal::unmanaged, guest);
         p_.stopped_under = r;
       }
     }

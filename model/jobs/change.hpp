@@ -6,7 +6,6 @@
 #pragma once
 
 #include "model/jobs/submission.hpp"
-#include "model/node/task.hpp"
 
 #include <optional>
 #include <vector>
@@ -45,6 +44,16 @@ struct Change {
   bool needs_node() const { return command == Command::migrate || command >= Command::drain; }
 };
 
+enum class Refusal : std::uint8_t {
+  none,
+  no_quorum,
+  no_resource,
+  unmanaged,
+  disabled,
+  target_offline,
+  target_closed,
+};
+
 struct GuestShutdown {
   Resource guest = 0;
   bool stays_off = false;
@@ -58,17 +67,15 @@ struct PlannedChange {
   std::vector<Resource> staying{};  // after an undrain, for a reboot or a fault of that node
 
   // With any of these, `next` changes nothing.
-  node::TaskEnd refusal = node::TaskEnd::done;
+  Refusal refusal = Refusal::none;
   Resource refused_for = 0;
   std::optional<Resource> stopped_under{};  // that guest, which is unmanaged
   Node unhealthy_node = no_node;            // the target or the source, if that is the reason
   std::vector<GuestShutdown> without_consent{};
 
-  bool is_refused() const { return refusal != node::TaskEnd::done || !without_consent.empty(); }
+  bool is_refused() const { return refusal != Refusal::none || !without_consent.empty(); }
 };
 
-// A migration or a restart that is left to Pacemaker has several steps. `next` then changes
-// nothing, and the task of that name (model/node/task.hpp) arrives at the goal.
 PlannedChange plan_change(const Snapshot& s, const Change& change);
 
 // Pacemaker itself would copy that guest or shut it down, and recover nothing meanwhile.

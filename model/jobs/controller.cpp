@@ -1,10 +1,12 @@
 #include "model/jobs/controller.hpp"
 
+#include "model/jobs/cleanup.hpp"
 #include "model/jobs/drain.hpp"
 #include "model/jobs/health_bans.hpp"
 #include "model/jobs/job_judgement.hpp"
 #include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
+#include "model/jobs/supervision.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -57,8 +59,8 @@ bool runs_migration(const Snapshot& s) {
 // Anything else can wait for the end of Pacemaker's migrations.
 bool is_urgent(const JobEvent& event, const Job& job, node::Hold hold, bool is_late) {
   if (is_late && job.state == JobState::shutting_down) return true;
-  // A planned migration may wait for that hold, whose tasks wait for the job.
-  if (is_ours(hold) && job.excludes_tasks()) return true;
+  // A planned migration may wait for that hold, whose review waits for the job.
+  if (is_ours(hold) && job.is_ahead()) return true;
   return std::holds_alternative<Diverged>(event) || std::holds_alternative<Died>(event) ||
          job.is_forced || job.state == JobState::probing ||
          (std::holds_alternative<Abandoned>(event) && job.shuts_down());
@@ -108,33 +110,74 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
           local.awaits_backup && has_consent_to_abort(s.configuration, job)};
 }
 
+// Each second while there is work: that renews the leases, and sees how the methods get on.
+void set_job_timers(const Snapshot& s, const Host& host, Decision& decision) {
+  const auto wake_at = [&](std::int64_t at_s) {
+    decision.wake_at(at_s > host.now_s ? at_s : host.now_s + alert_look_s);
+  };
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    const LocalJob& local = host.jobs[r];
+    const bool is_led = leads(s, host, s.configuration.resources[r].job);
+    if (local.is_working || (is_led && is_under_way(s, r))) wake_at(host.now_s + 1);
+    if (is_led) decision.look_within(alert_look_s);
+    if (is_led && local.memory.retry.next_s != 0) wake_at(local.memory.retry.next_s);
+    if (const ReconnectionMemory& m = local.reconnection; m.better_since_s != 0)
+      wake_at(std::max(m.better_since_s + node::better_for_s, m.next_s));
+  }
+  for (Node n = 0; n < s.nodes.size(); ++n) {
+    if (!s.is_draining(n) || (n != host.self && s.has_service(n))) continue;
+    decision.look_within(alert_look_s);
+    if (s.configuration.nodes[n].drain.is_under_way()) wake_at(host.now_s + 1);
+  }
+}
+
+// Returns the configuration that the jobs ask for.
+Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
+  Configuration next = s.configuration;
+  for (Resource r = 0; r < s.resources.size(); ++r)
+    forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
+  const bool may_change = s.is_quorate && takes_change(s) && !end_reservations(s, next);
+  if (may_change) {
+    note_waiting_jobs(s, host, next);
+    step_drains(s, host, next);
+  }
+  // Queued jobs come last, and take the slots that the others give up.
+  const Configuration before = next;
+  for (const bool queued : {false, true}) {
+    for (Resource r = 0; r < s.resources.size(); ++r) {
+      if ((before.resources[r].job.state == JobState::queued) == queued)
+        decision.steps[r] = step_job(s, host, next, r, may_change);
+    }
+  }
+  queue_reconnections(s, host, next, may_change);
+  if (may_change) update_health_bans(s, host, next);
+  set_job_timers(s, host, decision);
+  return next;
+}
+
 }  // namespace
 
 bool leads(const Snapshot& s, const Host& host, const Job& job) {
-  return job.exists() && (job.source == host.self || !s.has_service(job.source));
+  return host.runs_jobs && job.exists() && (job.source == host.self || !s.has_service(job.source));
 }
 
 Decision decide(const Snapshot& s, Host& host) {
   const std::size_t count = s.resources.size();
-  Decision decision{s.configuration, std::vector<LocalStep>(count)};
+  Decision decision{s.configuration, std::vector<LocalStep>(count), std::vector<GuestStep>(count)};
   host.jobs.resize(count);
-  for (Resource r = 0; r < count; ++r)
-    forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
-  const bool may_change = s.is_quorate && takes_change(s) && !end_reservations(s, decision.next);
-  if (may_change) {
-    note_waiting_jobs(s, host, decision.next);
-    step_drains(s, host, decision.next);
+  host.guests.resize(count);
+  Configuration of_jobs = host.runs_jobs ? step_jobs(s, host, decision) : s.configuration;
+  Look look(s, host, decision);
+  supervise_guests(look, of_jobs);
+  // The jobs' forecasts know nothing of a change of the holds. That may end a guest's downtime, so
+  // it goes first, and the jobs decide again.
+  if (!look.has_edited()) {
+    decision.next = std::move(of_jobs);
+    clean_up(look);
   }
-  // Queued jobs come last, and take the slots that the others give up.
-  const Configuration before = decision.next;
-  for (const bool queued : {false, true}) {
-    for (Resource r = 0; r < count; ++r) {
-      if ((before.resources[r].job.state == JobState::queued) == queued)
-        decision.steps[r] = step_job(s, host, decision.next, r, may_change);
-    }
-  }
-  queue_reconnections(s, host, decision.next, may_change);
-  if (may_change) update_health_bans(s, host, decision.next);
+  // The commit may fail.
+  if (look.has_edited()) decision.wake_at(host.now_s + 1);
+  host.has_committed = false;
   return decision;
 }
 
@@ -142,6 +185,21 @@ bool is_under_way(const Snapshot& s, Resource r) {
   const Job& job = s.configuration.resources[r].job;
   if (job.state == JobState::moving && job.may_linger()) return !s.rests_on(r, job.target);
   return job.exists() && !job.is_left_behind();
+}
+
+bool is_busy(const Snapshot& s, Resource r) {
+  const ResourceState& state = s.resources[r];
+  return is_under_way(s, r) || (state.is_under_way() && (state.is_managed || state.is_busy));
+}
+
+bool has_pending_action(const Snapshot& s) {
+  return std::ranges::any_of(s.resources, &ResourceState::is_pending);
+}
+
+bool may_retry_start(const Snapshot& s, Resource r) {
+  const ResourceState& state = s.resources[r];
+  return s.is_quorate && state.place == node::Place::nowhere && state.is_managed &&
+         !state.is_under_way();
 }
 
 bool is_quiet(const Snapshot& s) {

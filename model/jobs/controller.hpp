@@ -1,15 +1,19 @@
-// The job controller: from one snapshot to the next configuration, and to what this node does for
-// each guest. The service of every node runs it, and so does a command that waits. A job is led by
-// its source, and by anybody while that has no service.
+// The controller of a node: from one snapshot to the next configuration, and to what this node does
+// for each guest. It has the jobs and drains, the holds, the retries, the sweeps and their timers.
+// The service runs it, and so do `xvm leave --holds` and a command that waits. A job is led by its
+// source, and by anybody while that has no service.
 //
 //   const Decision decision = decide(snapshot, host);
 #pragma once
 
 #include "model/jobs/lease.hpp"
+#include "model/jobs/local_guest.hpp"
 #include "model/jobs/snapshot.hpp"
-#include "model/node/task_choice.hpp"
+#include "model/node/leave.hpp"
 
+#include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 namespace xvm::jobs {
@@ -54,12 +58,26 @@ struct LocalJob {
   TargetReport target = TargetReport::running;
 };
 
+// What concerns no single guest.
+struct NodeMemory {
+  std::int64_t revision_s = 0;  // when the holds are revised next, if no review needs that sooner
+  std::int64_t revised_s = 0;   // when that last changed any
+  std::int64_t chores_until_s = 0;
+  int chores = 0;  // that were begun for the time until then
+  friend constexpr bool operator==(const NodeMemory&, const NodeMemory&) = default;
+};
+
 struct Host {
-  Node self = no_node;       // of a service
+  Node self = no_node;       // a command has none
   bool is_stopping = false;  // systemd stops Pacemaker here
   std::int64_t now_s = 1;
   std::vector<LocalJob> jobs{};  // by resource
   bool gives_up_copies = false;  // see node::HostShutdown
+  bool runs_jobs = true;
+  bool has_committed = false;        // the last decision
+  std::vector<LocalGuest> guests{};  // by resource
+  NodeMemory memory{};
+  std::optional<node::LeaveTimeout> leave{};  // of `xvm leave --holds`
 };
 
 enum class Work : std::uint8_t {
@@ -92,10 +110,27 @@ struct LocalStep {
   bool aborts_backup = false;  // for which the method waits
 };
 
+// How soon a change of Pacemaker's status or of a guest's local history has to be seen: while a
+// guest is held here, while something else waits, and otherwise.
+inline constexpr std::int64_t alert_look_s = 2;
+inline constexpr std::int64_t waiting_look_s = 10;
+inline constexpr std::int64_t idle_look_s = 60;
+
 struct Decision {
   // To be committed if the configuration is still that of the snapshot.
   Configuration next{};
-  std::vector<LocalStep> steps{};  // by resource
+  std::vector<LocalStep> steps{};   // by resource
+  std::vector<GuestStep> guests{};  // the same
+  // `xvm leave --holds` waits for that resource, by its position in the HoldGraph.
+  std::optional<std::size_t> delays_leave{};
+
+  // The next look follows a change of the configuration or the end of a call at once, and any other
+  // change within `look_s`. Without any, it is due at `wake_s`; 0: never.
+  std::int64_t look_s = idle_look_s;
+  std::int64_t wake_s = 0;
+
+  void look_within(std::int64_t s) { look_s = std::min(look_s, s); }
+  void wake_at(std::int64_t s) { wake_s = wake_s == 0 ? s : std::min(wake_s, s); }
 };
 
 bool leads(const Snapshot& s, const Host& host, const Job& job);
@@ -105,6 +140,12 @@ Decision decide(const Snapshot& s, Host& host);
 
 // Pacemaker has yet to finish the job, or has not been told.
 bool is_under_way(const Snapshot& s, Resource r);
+// ... or it has an action for the guest, other than one that waits for the guest to be managed.
+bool is_busy(const Snapshot& s, Resource r);
+// An action starts, stops or moves a resource.
+bool has_pending_action(const Snapshot& s);
+// By a refresh, and only while it runs nowhere: that also erases what is known of a migration.
+bool may_retry_start(const Snapshot& s, Resource r);
 // Neither Pacemaker nor a job has anything to do.
 bool is_quiet(const Snapshot& s);
 

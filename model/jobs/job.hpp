@@ -70,8 +70,8 @@ struct Job {
     return state == JobState::migrating || state == JobState::moving || state == JobState::probing;
   }
   constexpr bool may_have_arrived_on(Node n) const { return target == n && may_have_arrived(); }
-  // The service's other tasks go by Pacemaker's status, which may be behind in these states.
-  constexpr bool excludes_tasks() const {
+  // Pacemaker's status may be behind in these states, so nothing else is done for the guest.
+  constexpr bool is_ahead() const {
     return state == JobState::migrating || state == JobState::probing ||
            state == JobState::shutting_down;
   }

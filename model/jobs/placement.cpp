@@ -21,9 +21,7 @@ void tell_move(ResourceSettings& guest) {
   guest.job.state = JobState::moving;
   if (guest.job.goal == Goal::migrate) return guest.move_to(guest.job.target);
   // One that an earlier move has left would bring the guest back after the job.
-  if (!is_ours(guest.constraint)) return;
-  guest.constraint = node::Constraint::none;
-  guest.preferred = no_node;
+  if (is_ours(guest.constraint)) guest.remove_constraint();
 }
 
 void tell_stop(ResourceSettings& resource, const Snapshot& s, Resource r) {

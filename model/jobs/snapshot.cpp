@@ -7,6 +7,10 @@ namespace xvm::jobs {
 
 bool Snapshot::is_member(Node n) const { return n < nodes.size() && nodes[n].is_member; }
 
+std::size_t Snapshot::member_count() const {
+  return static_cast<std::size_t>(std::ranges::count(nodes, true, &NodeState::is_member));
+}
+
 bool Snapshot::has_service(Node n) const {
   return is_member(n) && nodes[n].service == Service::running;
 }

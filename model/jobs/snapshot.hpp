@@ -10,8 +10,10 @@
 #include "model/node/permission.hpp"
 #include "model/placement/edits.hpp"
 
+#include <bit>
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <vector>
 
 namespace xvm::jobs {
@@ -44,6 +46,10 @@ struct ResourceSettings {
   constexpr Nodes effective_health_bans() const {
     return health_bans & ~only(preferred) & ~only(job.target);
   }
+  constexpr void remove_constraint() {
+    constraint = node::Constraint::none;
+    preferred = no_node;
+  }
   // A pin replaces no other constraint.
   constexpr bool pin_to(Node n) {
     if (constraint != node::Constraint::none) return false;
@@ -74,10 +80,19 @@ struct NodeSettings {
   friend constexpr bool operator==(const NodeSettings&, const NodeSettings&) = default;
 };
 
+struct HoldChange {
+  std::size_t position = 0;  // in the HoldGraph
+  node::Hold hold = node::Hold::none;
+  friend constexpr bool operator==(const HoldChange&, const HoldChange&) = default;
+};
+
 struct Configuration {
   std::vector<ResourceSettings> resources{};
   std::vector<NodeSettings> nodes{};
   placement::Edits edits{};  // none in a snapshot
+  // The same. They are committed only while the members are those of the snapshot: Pacemaker fences
+  // a node that has left meanwhile, once its guest is managed.
+  std::vector<HoldChange> holds{};
   friend bool operator==(const Configuration&, const Configuration&) = default;
 };
 
@@ -116,6 +131,25 @@ struct ResourceState {
   long priority = 0;
   bool has_optional_rule = false;  // of xvm rule: it should run with another, or apart
 
+  node::Place place = node::Place::nowhere;
+  bool is_blocked = false;
+  bool is_busy = false;     // an action for it runs, or a probe is due
+  bool has_action = false;  // one is planned that Pacemaker can begin, be it only a reload
+  bool has_traces = false;  // of a failure or a migration, in Pacemaker's history
+  bool is_drained = false;  // its node is in standby, or an administrator banned it there
+  bool awaits_recovery = false;
+  bool lacks_ticket = false;  // another site may start it
+  bool has_refused = false;   // see node::RefusalView
+  bool has_unfinished_stop = false;
+  bool has_dependencies = false;  // it is held, and needs a resource or is needed by one
+
+  constexpr bool is_multiple_active() const {
+    return kind != ResourceKind::clone && std::popcount(nodes) > 1;
+  }
+  // An action runs or is planned, or a migration is half done.
+  constexpr bool is_under_way() const {
+    return is_busy || has_action || (is_multiple_active() && !is_failed);
+  }
   // By an administrator's will, or because it is blocked.
   constexpr bool is_left_alone() const { return !is_managed && !is_set_by_us(hold); }
   constexpr bool is_any_guest() const { return kind <= ResourceKind::foreign_guest; }
@@ -141,6 +175,17 @@ struct NodeState {
   Reservation reservation = Reservation::none;
   bool has_other_standby = false;  // until its reboot, by a rule, or after a failure
   bool is_unclean = false;
+  // Only Corosync runs there. Pacemaker would not fence it, so no hold on it may become overdue.
+  bool is_pending = false;
+};
+
+// With the forecasts that node::revise_holds() needs. A guest's position is that in the snapshot.
+struct HoldGraph {
+  std::vector<node::ClusterResource> resources{};
+  std::vector<node::Dependency> dependencies{};
+  Nodes standby_members = 0;
+
+  node::DependencyGraph view() { return {resources, dependencies, standby_members}; }
 };
 
 struct Snapshot {
@@ -152,15 +197,24 @@ struct Snapshot {
   // What the scheduler would do with that configuration. If it gives no answer, the caller drops
   // whatever was decided.
   std::function<Plan(const Configuration&)> forecast{};
+  // These three ask the scheduler too, but a hold's questions must not stop the jobs. Without an
+  // answer they return nothing, and the decision stands.
+  std::function<std::optional<Plan>(const Configuration&)> try_forecast{};
+  // `leaving`: the node where Pacemaker is about to be stopped.
+  std::function<std::optional<HoldGraph>(Node leaving)> hold_graph{};
+  // Where a pin would make a held guest migrate, without moving another resource.
+  std::function<Nodes(Resource)> migration_targets{};
   // Whether it would stop storage under a guest in a way that no rule shows. Asks the hypervisors.
   std::function<bool(const Configuration&, node::Consent)> kills_guest =
       [](const Configuration&, node::Consent) { return false; };
   bool is_quorate = true;
   bool has_shutdown_lock = false;  // the guests of a node that stops are to wait for its return
   bool has_capacity = false;
+  bool has_dependency_holds = false;  // a resource is held for another, or a held guest has any
   unsigned migration_limit = 2;
 
   bool is_member(Node n) const;
+  std::size_t member_count() const;
   bool has_service(Node n) const;
   // Pacemaker may place resources there, and nobody drains it.
   bool is_open(Node n) const;

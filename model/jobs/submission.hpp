@@ -11,7 +11,7 @@ namespace xvm::jobs {
 enum class Submission : std::uint8_t {
   queued,
   later,         // commit `next`, and ask again: other work on the guest has to end first
-  by_pacemaker,  // in a transition; `next` is unchanged
+  by_pacemaker,  // in a transition; no job is added
 };
 
 // A guest that is configured not to migrate is restarted on the target.

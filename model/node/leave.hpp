@@ -1,10 +1,10 @@
 // What `xvm leave --holds` does before Pacemaker stops on its node. Pacemaker leaves an unmanaged
 // resource active there, and fences the node once that resource is managed again.
 //
-//   task_before_leave({.hold = Hold::retry, .is_here = true}) == Task::release_hold
+//   move_before_leave({.hold = Hold::retry, .is_here = true}) == LeaveMove::release
 #pragma once
 
-#include "model/node/task.hpp"
+#include "model/node/hold.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -24,19 +24,22 @@ struct HeldResource {
   constexpr bool is_active_here() const { return is_here || here == Seen::executing; }
 };
 
-constexpr Task task_before_leave(const HeldResource& r) {
+enum class LeaveMove : std::uint8_t { none, rescue, release, force_release };
+
+constexpr LeaveMove move_before_leave(const HeldResource& r) {
   // That may reboot what depends on it. But left behind, the guest would have no monitor.
   if (r.is_last_try && is_set_by_us(r.hold) && r.here == Seen::executing)
-    return Task::force_release;
-  if (is_ours(r.hold) && r.is_nowhere) return Task::rescue;
-  return is_ours(r.hold) && r.is_active_here() ? Task::release_hold : Task::none;
+    return LeaveMove::force_release;
+  if (is_ours(r.hold) && r.is_nowhere) return LeaveMove::rescue;
+  return is_ours(r.hold) && r.is_active_here() ? LeaveMove::release : LeaveMove::none;
 }
 
 // Whether the command looks again, until its timeout.
 constexpr bool delays_leave(const HeldResource& r) {
   const bool is_dependency = r.hold == Hold::dependency || r.is_held_after_revision;
   const bool may_arrive = is_ours(r.hold) && is_paused_copy(r.here);
-  return (is_dependency && r.is_active_here()) || may_arrive || task_before_leave(r) != Task::none;
+  return (is_dependency && r.is_active_here()) || may_arrive ||
+         move_before_leave(r) != LeaveMove::none;
 }
 
 // The probes that end a hold wait for Pacemaker's transition, which the end of another hold may
@@ -45,21 +48,16 @@ constexpr bool delays_leave(const HeldResource& r) {
 struct LeaveTimeout {
   std::int64_t began_s = 0;
   std::int64_t timeout_s = 0;
+  std::int64_t longest_s = 0;  // see HostShutdown::holds_s()
   std::int64_t waited_s = 0;
 
-  // `longest_s`: see HostShutdown::holds_s().
-  constexpr void note_pending_action(std::int64_t now_s, std::int64_t longest_s) {
+  constexpr void note_pending_action(std::int64_t now_s) {
     waited_s = std::max<std::int64_t>(0, std::min(now_s - began_s, longest_s - timeout_s));
   }
   constexpr std::int64_t left_s(std::int64_t now_s) const {
     return std::max<std::int64_t>(0, began_s + waited_s + timeout_s - now_s);
   }
-  constexpr std::int64_t last_try_s() const { return timeout_s / 4; }
-  constexpr bool is_last_try(std::int64_t now_s) const { return left_s(now_s) <= last_try_s(); }
-  // Until the next look. In the last try no task waits, so that each guest gets its turn.
-  constexpr std::int64_t task_s(std::int64_t now_s) const {
-    return std::clamp<std::int64_t>(left_s(now_s) - last_try_s(), 0, 30);
-  }
+  constexpr bool is_last_try(std::int64_t now_s) const { return left_s(now_s) <= timeout_s / 4; }
   friend constexpr bool operator==(const LeaveTimeout&, const LeaveTimeout&) = default;
 };
 

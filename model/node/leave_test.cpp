@@ -6,9 +6,9 @@ namespace xvm::node {
 namespace {
 
 TEST(ALeavingNode, ReleasesOnlyOurHoldsOfItsOwnGuests) {
-  EXPECT_EQ(task_before_leave({.hold = Hold::stay, .is_here = true}), Task::release_hold);
-  EXPECT_EQ(task_before_leave({.hold = Hold::stay}), Task::none);
-  EXPECT_EQ(task_before_leave({.hold = Hold::foreign, .is_here = true}), Task::none);
+  EXPECT_EQ(move_before_leave({.hold = Hold::stay, .is_here = true}), LeaveMove::release);
+  EXPECT_EQ(move_before_leave({.hold = Hold::stay}), LeaveMove::none);
+  EXPECT_EQ(move_before_leave({.hold = Hold::foreign, .is_here = true}), LeaveMove::none);
 }
 
 TEST(ALeavingNode, WaitsForWhatItMightLeaveBehind) {
@@ -19,11 +19,11 @@ TEST(ALeavingNode, WaitsForWhatItMightLeaveBehind) {
 }
 
 TEST(ALeavingNode, WaitsLongerForAPendingActionButNotForEver) {
-  LeaveTimeout timeout{.began_s = 1'000, .timeout_s = 120};
+  LeaveTimeout timeout{.began_s = 1'000, .timeout_s = 120, .longest_s = 720};
   EXPECT_EQ(timeout.left_s(1'100), 20);
-  timeout.note_pending_action(1'100, 720);
+  timeout.note_pending_action(1'100);
   EXPECT_EQ(timeout.left_s(1'100), 120);
-  timeout.note_pending_action(1'720, 720);
+  timeout.note_pending_action(1'720);
   EXPECT_EQ(timeout.left_s(1'720), 0);
 }
 

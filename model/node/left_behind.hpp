@@ -3,7 +3,7 @@
 // another resource down. Then the service shuts them down. A guest may ignore that request, so
 // nothing is stopped that could run again only if another guest obeys.
 //
-//   if (must_shut_down(graph, guest, ask_libvirt)) ...        // after both forecasts
+//   if (needs_reboot(graph, guest)) ...        // after both forecasts
 #pragma once
 
 #include "model/node/dependency_hold.hpp"
@@ -18,15 +18,9 @@ bool is_left_behind(const ClusterResource& r);
 // Where such guests are. With any, the functions below need a forecast of the present holds.
 std::uint64_t nodes_left_behind(DependencyGraph graph);
 
-// Whether the forecasts call for the reboot of that guest, and allow it.
+// Whether the forecasts call for the reboot of that guest, and allow it. It is shut down only if a
+// node that may take it also has its disks and networks (R16).
 bool needs_reboot(DependencyGraph graph, std::size_t guest);
-
-// has_target() asks libvirt whether a node that may take the guest has its disks and networks
-// (R16).
-template <class HasTarget>
-bool must_shut_down(DependencyGraph graph, std::size_t guest, const HasTarget& has_target) {
-  return needs_reboot(graph, guest) && has_target();
-}
 
 // The last step of revise_holds(). Keeps holding what would get their nodes fenced.
 void revise_holds_left_behind(DependencyGraph graph);

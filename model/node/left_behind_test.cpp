@@ -14,9 +14,9 @@ struct LeftBehind : testing::Test {
   void SetUp() override {
     for (ClusterResource& one : r) one.would_run = true;
   }
-  bool shuts_down(std::size_t guest, bool has_target = true) {
+  bool shuts_down(std::size_t guest) {
     revise_holds({r, dependencies});
-    return must_shut_down({r, dependencies}, guest, [has_target] { return has_target; });
+    return needs_reboot({r, dependencies}, guest);
   }
   void boot_elsewhere(std::size_t guest) {
     r[guest] = {.is_guest = true, .nodes = 2, .place = Place::member, .would_run = true};
@@ -48,12 +48,6 @@ TEST_F(LeftBehind, NoRunningDependentIsStoppedForAFailedOne) {
   EXPECT_TRUE(shuts_down(db));
   r[app].is_unprobed = true;
   EXPECT_FALSE(shuts_down(db));
-}
-
-TEST_F(LeftBehind, IsNotShutDownWithoutANodeThatHasItsDisks) {
-  stop(report);
-  stop(app);
-  EXPECT_FALSE(shuts_down(db, false));
 }
 
 TEST_F(LeftBehind, IsNotShutDownWhileItsAddressWouldWaitForAnotherGuest) {

@@ -78,25 +78,20 @@ inline Haste haste_of_turn(const Choice& c) {
 // The service's pauses are over whenever the search likes, and so is a monitor's wait. Its
 // requests start a tool of Pacemaker each, which takes longer than a method's call.
 inline Haste haste_of_controller(const Choice& c) {
-  const auto request = static_cast<node::Request>(c.detail);
-  const bool is_method = request == node::Request::adopt || request == node::Request::reconcile;
+  const bool aborts = static_cast<jobs::Call>(c.detail) == jobs::Call::abort_migration;
   switch (c.kind) {
-    case Kind::service_look:
-      return static_cast<Urgency>(c.detail) == Urgency::due ? Haste::in_time : Haste::never;
-    case Kind::task_timeout: return is_method ? Haste::never : Haste::in_time;
+    case Kind::call_timeout: return aborts ? Haste::in_time : Haste::never;
     case Kind::lease_expires:
     case Kind::monitor_wakes: return Haste::never;
-    case Kind::job_look:
-      return static_cast<JobUrgency>(c.detail) == JobUrgency::retries ? Haste::never
-                                                                      : Haste::in_time;
     case Kind::leave_ends: return c.detail != 0 ? Haste::at_rest : Haste::in_time;
     default: return Haste::in_time;
   }
 }
 
 inline bool runs_tool(const Choice& c) {
-  return c.kind == Kind::job_commit ||
-         (c.kind == Kind::task_step && !is_wait(static_cast<node::Request>(c.detail)));
+  return c.kind == Kind::service_commit ||
+         (c.kind == Kind::call_step &&
+          static_cast<jobs::Call>(c.detail) != jobs::Call::abort_migration);
 }
 
 template <class W>

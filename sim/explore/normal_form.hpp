@@ -273,47 +273,76 @@ void rank_records(W& w) {
   });
 }
 
-// A task that reads the status next decides nothing by what it read before.
-inline void forget_reading(TaskProcess& task) {
-  if (!is_wait(task.run.request) && task.run.request != node::Request::read_status) return;
-  task.run.status = {};
-  task.run.end = {};
-  task.is_outdated = task.has_old_status = false;
+// Without a clock every pause of the service is over, and it sweeps once after each move. A review
+// runs out of time at a look that no news has caused.
+inline constexpr std::int64_t end_of_review_s = 1'000;
+
+inline void forget_times(jobs::GuestMemory& memory, bool leaves) {
+  const jobs::GuestMemory m = memory;
+  memory = {.review = m.review,
+            .wish = m.wish,
+            .cancelled_target = m.cancelled_target,
+            .observed_in = m.review.is_open() || leaves ? m.observed_in : 0,
+            .is_absent = m.is_absent,
+            .nodes = m.nodes,
+            .left_s = -1'000,
+            .held_s = -1'000,
+            .marked_s = -1'000,
+            .checked_in = m.checked_in,
+            .check_s = m.check_s == 0 || leaves ? 0 : 2,
+            .refusal_s = -1'000,
+            .retry = {.next_s = 1},
+            .has_yielded = m.has_yielded,
+            .yield_s = 1,
+            .start = {.next_s = 1},
+            .sweep_s = m.sweeps == 0 && m.sweep_s < 2 * end_of_review_s ? 0 : 2 * end_of_review_s};
+  if (m.review.is_open()) memory.review.until_s = end_of_review_s;
 }
 
-// Without a clock every pause of the service is over, and it sweeps once after each move.
+// A look is offered only if it would do something.
+template <PacemakerWorld W>
+void forget_news(W& w, NodeId n) {
+  auto& loop = w.loops[index(n)];
+  const auto has_review = [n](const auto& control) {
+    return control.nodes[index(n)].service.memory.review.is_open();
+  };
+  const bool waits = w.stopping.contains(n) || std::ranges::any_of(w.controls, has_review);
+  loop.memory = {};
+  loop.look_s = jobs::idle_look_s;
+  loop.wake_s = waits ? end_of_review_s : 0;
+  loop.has_committed &= waits;
+  w.leaves[index(n)] = {1, release_timeout_s};
+  const bool looks = runs_controller(w, n) && !w.jobs[index(n)].has_decided && has_work(w, n);
+  loop.news = looks ? News::configuration : News::none;
+}
+
 template <RgmWorld W>
 void forget_times(W&) {}
 template <PacemakerWorld W>
 void forget_times(W& w) {
-  w.revision_s = {};
-  w.leaves = {};
   for (unsigned d = 0; d < w.domain_count; ++d) {
-    forget_reading(w.controls[d].command);
-    for (unsigned n = 0; n < w.node_count; ++n) {
-      GuestOnNode& guest = w.controls[d].nodes[n];
+    CommandProcess& command = w.controls[d].command;
+    command.memory = {};
+    if (command.is_running()) forget_times(command.guest.memory, false);
+    for (const NodeId n : NodeSet::first(w.node_count)) {
+      GuestOnNode& guest = w.controls[d].nodes[index(n)];
       guest.monitored_as = 0;
       if (!w.has_service) continue;
-      const node::GuestMemory m = guest.memory;
-      guest.memory = {.retry = {.next_s = 1},
-                      .circumstances = m.check_s == 0 ? 0 : m.circumstances,
-                      .check_s = m.check_s == 0 ? 0 : 2,
-                      .yield_s = m.yield_s == 0 ? 0 : 1,
-                      .has_yielded = m.has_yielded,
-                      .refusal_s = -1'000,
-                      .start = {.next_s = 1},
-                      .nodes = m.nodes,
-                      .sweeps = m.sweeps == 0 ? 0 : 3,
-                      .sweep_s = 2,
-                      .left_s = -1'000,
-                      .held_s = -1'000};
+      jobs::GuestMemory& memory = guest.service.memory;
+      const unsigned side = w.pacemaker.nodes[index(n)].side;
+      if (side == pacemaker::no_side ||
+          memory.nodes != status_of(w.pacemaker, side, resource_at(d)).active.bits())
+        memory.nodes = 0;
+      if (memory.nodes == 0) memory.sweep_s = memory.sweeps = 0;
+      forget_times(memory, w.stopping.contains(n));
       const auto is_under_way = [](const auto& run) { return run.life != Life::none; };
-      guest.was_ill &= std::ranges::any_of(w.domains[d].places[n].runs, is_under_way);
-      forget_reading(guest.task);
-      std::uint16_t& failures = w.pacemaker.cells[d][n].failures;  // the service lets starts repeat
+      guest.was_ill &= std::ranges::any_of(w.domains[d].places[index(n)].runs, is_under_way);
+      // The service lets starts repeat.
+      std::uint16_t& failures = w.pacemaker.cells[d][index(n)].failures;
       failures = std::min<std::uint16_t>(failures, 1);
     }
   }
+  for (const NodeId n : NodeSet::first(w.has_service ? w.node_count : 0)) forget_news(w, n);
 }
 
 // The bytes of a world that no == looks at: found by changing them one by one.

@@ -5,6 +5,7 @@
 # symbols are all there, and refuses two of a kind.
 set(behind_flaws
   model/definitions/ruling.cpp=rule,recipients
+  model/jobs/controller.cpp=decide
   model/jobs/job_judgement.cpp=judge_job
   model/jobs/lease.cpp=target_report,has_waited_long
   model/machine/runner.cpp=silence_of
@@ -15,8 +16,6 @@ set(behind_flaws
   model/node/dependency_hold.cpp=begin_hold,revise_holds,judge_new_hold,may_forget_instance
   model/node/evacuation.cpp=step_evacuation
   model/node/permission.cpp=refusal_in_adoption,may_start_with_host
-  model/node/task.cpp=begin_task,step_task
-  model/node/task_choice.cpp=next_task
   fakes/node/migration.cpp=advance
   sim/definitions/stores.cpp=save_before_undefine,wake_watcher
   sim/world/stop_refusal.cpp=on_fail_of_refusal)

@@ -3,7 +3,6 @@
 #include "model/jobs/job_judgement.hpp"
 #include "model/node/evacuation.hpp"
 #include "model/node/permission.hpp"
-#include "model/node/task_choice.hpp"
 #include "sim/flaws/flaw.hpp"
 
 namespace xvm::node {
@@ -13,9 +12,6 @@ EvacuationStep sound_step_evacuation(EvacuationState& state, const EvacuationVie
                                      std::int64_t now_ms);
 std::optional<Event> sound_refusal_in_adoption(const Action& action);
 bool sound_may_start_with_host(bool is_protected);
-TaskRun sound_begin_task(Task task, TaskSetting setting);
-void sound_step_task(TaskRun& run, const Reply& reply);
-Task sound_next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s);
 void sound_begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause);
 void sound_revise_holds(DependencyGraph graph);
 HoldVerdict sound_judge_new_hold(const HoldRequest& request);
@@ -25,10 +21,6 @@ using sim::Flaw;
 using sim::planted;
 
 namespace {
-
-Hold as_seen(Hold hold) {
-  return planted(Flaw::foreign_hold_released) && hold == Hold::foreign ? Hold::retry : hold;
-}
 
 void release_too_much(DependencyGraph graph) {
   for (ClusterResource& r : graph.resources) {
@@ -74,41 +66,60 @@ bool may_start_with_host(bool is_protected) {
   return sound_may_start_with_host(is_protected && !planted(Flaw::host_autostarts));
 }
 
-TaskRun begin_task(Task task, TaskSetting setting) {
-  TaskRun run = sound_begin_task(task, setting);
-  if (planted(Flaw::cancel_without_hold) && run.request == Request::take_hold) {
-    sound_step_task(run, {});
-  }
-  return run;
-}
-
-void step_task(TaskRun& run, const Reply& reply) {
-  Reply heard = reply;
-  heard.status.hold = as_seen(reply.status.hold);
-  if (planted(Flaw::retry_of_one_target)) heard.alternatives = 0;
-  sound_step_task(run, heard);
-}
-
-Task next_task(const GuestView& view, GuestMemory& memory, std::int64_t now_s) {
-  GuestView v = view;
-  v.hold = as_seen(v.hold);
-  if (planted(Flaw::hold_never_reviewed) && v.place == Place::member) v.hold = Hold::none;
-  if (planted(Flaw::only_the_holder_rescues) && !v.is_here) v.hold = Hold::none;
-  if (planted(Flaw::refusal_never_cleared)) v.has_refused = false;
-  if (planted(Flaw::constraint_left_behind)) v.has_constraint = false;
-  if (planted(Flaw::start_never_retried)) v.is_banned_here = false;
-  if (planted(Flaw::restart_left_stopped)) v.is_restarting = false;
-  if (planted(Flaw::migration_never_yields)) v.others_wait = false;
-  return sound_next_task(v, memory, now_s);
-}
-
 }  // namespace xvm::node
 
 namespace xvm::jobs {
 
+Decision sound_decide(const Snapshot& s, Host& host);
 std::optional<JobEvent> sound_judge_job(JobStep& step);
 TargetReport sound_target_report(Seen there);
 bool sound_has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s);
+
+namespace {
+
+using sim::Flaw;
+
+void mislead_service(ResourceState& state, LocalGuest& local, Node self) {
+  const bool is_overlooked =
+      (planted(Flaw::hold_never_reviewed) && state.place == node::Place::member) ||
+      (planted(Flaw::only_the_holder_rescues) && !has(state.nodes, self));
+  if (is_overlooked) state.hold = node::Hold::none;
+  if (planted(Flaw::refusal_never_cleared)) state.has_refused = false;
+  if (planted(Flaw::start_never_retried)) local.is_banned_here = false;
+  if (planted(Flaw::migration_never_yields)) local.history.is_sending = false;
+}
+
+void skip_hold(LocalGuest& local, std::int64_t now_s) {
+  if (local.memory.wish != Wish::cancel || local.memory.review.is_open()) return;
+  local.memory.review = {
+      .stage = ReviewStage::holding, .purpose = node::HoldPurpose::cancel, .until_s = now_s};
+  local.ended = {.call = Call::hold};
+}
+
+}  // namespace
+
+Decision decide(const Snapshot& s, Host& host) {
+  const bool is_service = host.self != no_node && !host.leave;
+  Snapshot seen = s;
+  host.guests.resize(s.resources.size());
+  if (planted(Flaw::retry_of_one_target)) seen.migration_targets = [](Resource) { return Nodes{}; };
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    ResourceState& state = seen.resources[r];
+    if (planted(Flaw::foreign_hold_released) && state.hold == node::Hold::foreign)
+      state.hold = node::Hold::retry;
+    if (planted(Flaw::cancel_without_hold)) skip_hold(host.guests[r], host.now_s);
+    if (is_service) mislead_service(state, host.guests[r], host.self);
+  }
+  Decision decision = sound_decide(seen, host);
+  for (Resource r = 0; r < s.resources.size() && is_service; ++r) {
+    const ResourceSettings& before = s.configuration.resources[r];
+    const bool stays =
+        (planted(Flaw::constraint_left_behind) && is_ours(before.constraint)) ||
+        (planted(Flaw::restart_left_stopped) && before.role == TargetRole::restarting);
+    if (stays && !before.job.exists()) decision.next.resources[r] = before;
+  }
+  return decision;
+}
 
 TargetReport target_report(Seen there) {
   return sound_target_report(planted(sim::Flaw::lease_hides_crash) ? Seen::executing : there);
@@ -119,7 +130,6 @@ bool has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s) {
 }
 
 std::optional<JobEvent> judge_job(JobStep& step) {
-  using sim::Flaw;
   if (planted(Flaw::drain_of_one_target) && step.local.memory.tried != 0)
     step.local.memory.tried = ~Nodes{0};
   const std::optional<JobEvent> event = sound_judge_job(step);

@@ -28,10 +28,11 @@ std::string line_of(const Happened& h, Engine engine) {
   if (c.kind == Kind::change || c.kind == Kind::announced_change) {
     return text + std::string(to_text(static_cast<Alteration>(c.detail)));
   }
-  if (c.kind == Kind::task_step || c.kind == Kind::task_timeout) {
+  if (c.kind == Kind::call_step || c.kind == Kind::call_timeout) {
     return text + fmt::format("{}: {}", to_text(static_cast<Process>(c.slot)),
-                              to_text(static_cast<node::Request>(c.detail)));
+                              to_text(static_cast<jobs::Call>(c.detail)));
   }
+  if (c.kind == Kind::service_look) return text + std::string(to_text(static_cast<News>(c.detail)));
   if (c.kind == Kind::expire) return text + std::string(to_text(static_cast<Timer>(c.detail)));
   if (c.kind == Kind::turn) return text + std::string(to_text(static_cast<fakes::Turn>(c.detail)));
   if (c.kind == Kind::rgm_timer || c.kind == Kind::stack_timer) {

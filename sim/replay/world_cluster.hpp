@@ -148,7 +148,7 @@ class WorldCluster final : public Cluster, private RunWatch<W> {
     return group_at_node(world(), domain, n);
   }
   bool group_moves(unsigned domain) const override {
-    return !is_idle(world(), domain) || has_task(world(), domain);
+    return !is_idle(world(), domain) || is_attended(world(), domain);
   }
   bool is_unclean(NodeId n) const override { return is_unclean_node(world(), n); }
   bool membership_changes() const override {

@@ -20,45 +20,19 @@ std::int64_t length_us(const W& w, const typename W::ArmedTimer& armed) {
   return armed.length_us();
 }
 
-// Looks that could find nothing to do are left out.
+// As agent/jobs/service_loop.cpp. A look that would see the same as the last one is left out.
 template <PacemakerWorld W>
-std::int64_t look_after_us(const W& w, const Choice& c, Latency& latency) {
-  const GuestOnNode& guest = w.controls[c.domain].nodes[index(c.node)];
-  switch (static_cast<Urgency>(c.detail)) {
-    case Urgency::waiting: return node::look_every_s * second;
-    case Urgency::due: {
-      const auto& control = w.controls[c.domain];
-      if (is_ours(control.hold) || control.is_restarting || control.has_refused) {
-        return latency.between(100 * ms, node::alert_look_every_s * second);
-      }
-      const bool is_alert = guest.history.needs_attention() || is_ours(control.constraint);
-      return latency.between(second,
-                             (is_alert ? node::look_every_s : node::idle_look_every_s) * second);
-    }
-    case Urgency::idle: break;
-  }
-  const std::int64_t until_sweep_s = guest.memory.sweep_s - uptime_s(w);
-  return (until_sweep_s > 0 ? until_sweep_s : 3'600) * second;
-}
-
-inline std::int64_t job_look_after_us(JobUrgency urgency, Latency& latency) {
-  switch (urgency) {
-    case JobUrgency::due: return latency.between(50 * ms, 600 * ms);
-    case JobUrgency::repeats: return 500 * ms;
-    // Sooner than in production, or the killed service would always be back first.
-    case JobUrgency::takes_over: return latency.between(second, 20 * second);
-    case JobUrgency::retries: break;
-  }
-  return 30 * second;
-}
-
-inline std::int64_t request_us(node::Request request, Latency& latency) {
-  switch (request) {
-    case node::Request::pause:
-    case node::Request::abort_migration: return 500 * ms;
-    case node::Request::await_idle: return 2 * second;
-    default: return latency.between(20 * ms, 400 * ms);
-  }
+std::int64_t look_due_us(const W& w, NodeId n, Latency& latency, std::int64_t now_us) {
+  const auto& loop = w.loops[index(n)];
+  const std::int64_t timer_us = std::max(now_us + 50 * ms, (loop.wake_s - 1) * second);
+  if (loop.news == News::none) return timer_us + latency.between(0, 400 * ms);
+  std::int64_t most_us = loop.look_s * second;
+  if (loop.news >= News::attention) most_us = std::min(most_us, jobs::waiting_look_s * second);
+  if (may_lead(w, n)) most_us = std::min(most_us, jobs::alert_look_s * second);
+  const bool is_at_work = loop.wake_s != 0 && loop.wake_s <= uptime_s(w) + 1;
+  if (is_at_work || (loop.news == News::configuration && is_concerned(w, n))) most_us = 600 * ms;
+  const std::int64_t news_us = now_us + latency.between(50 * ms, most_us);
+  return loop.wake_s == 0 ? news_us : std::min(news_us, timer_us + 600 * ms);
 }
 
 template <RgmWorld W>
@@ -68,17 +42,23 @@ std::int64_t controller_due_us(const W&, const Choice&, Latency&, std::int64_t) 
 template <PacemakerWorld W>
 std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, std::int64_t now_us) {
   switch (c.kind) {
-    case Kind::service_look: return now_us + look_after_us(w, c, latency);
-    case Kind::task_step: return now_us + request_us(static_cast<node::Request>(c.detail), latency);
-    case Kind::task_timeout: return std::max(now_us, process_of(w, c).deadline_s * second);
+    case Kind::service_look: return look_due_us(w, c.node, latency, now_us);
+    case Kind::call_step:
+      if (static_cast<jobs::Call>(c.detail) == jobs::Call::abort_migration)
+        return now_us + 500 * ms;
+      return now_us + latency.between(20 * ms, 400 * ms);
+    case Kind::call_timeout: return now_us + timeout_s(static_cast<jobs::Call>(c.detail)) * second;
+    case Kind::command_look: return now_us + latency.between(50 * ms, 2 * second);
+    case Kind::command_timeout:
+      return std::max(now_us, w.controls[c.domain].command.deadline_s * second);
+    // Sooner than in production, or the killed service would always be back first.
+    case Kind::heartbeat_missed: return now_us + latency.between(second, 20 * second);
     case Kind::monitor_wakes: {
       const std::int64_t interval_ms =
           std::int64_t{w.pacemaker.resources[c.domain].config.monitor_interval_s} * 1'000;
       const std::int64_t most_ms = c.detail != 0 ? settings::look_every_ms(interval_ms) : 1'000;
       return now_us + latency.between(ms, most_ms * ms);
     }
-    case Kind::job_look:
-      return now_us + job_look_after_us(static_cast<JobUrgency>(c.detail), latency);
     case Kind::lease_expires: return now_us + jobs::lease_s * second;
     case Kind::leave_ends:
       return now_us + (c.detail != 0 ? node::HostShutdown{}.drain_s() * second : 500 * ms);

@@ -4,7 +4,7 @@
 //   clock.note(world, now_us, waits);        // after each event that Pacemaker may have heard of
 #pragma once
 
-#include "sim/world/controller_view.hpp"
+#include "sim/world/cluster_pacemaker.hpp"
 
 namespace xvm::sim {
 

@@ -196,7 +196,7 @@ void Course<W>::begin_clock(const Choice& c) {
 template <class W>
 bool Course<W>::is_busy(std::uint8_t domain) const {
   const auto& d = world_.domains[domain];
-  if (has_journey(d) || has_task(world_, domain)) return true;
+  if (has_journey(d) || is_attended(world_, domain)) return true;
   for (unsigned n = 0; n < world_.node_count; ++n) {
     if (d.places[n].runs[0].life == Life::running) return true;
   }

@@ -37,14 +37,16 @@ bool is_progress(Kind kind) {
     case Kind::join:
     case Kind::evacuated:
     case Kind::service_look:
-    case Kind::task_step:
-    case Kind::task_timeout:
+    case Kind::call_step:
+    case Kind::call_timeout:
     case Kind::monitor_wakes:
     case Kind::restart_service:
     case Kind::signal_pacemaker:
     case Kind::storage_look:
-    case Kind::job_look:
-    case Kind::job_commit:
+    case Kind::command_look:
+    case Kind::command_timeout:
+    case Kind::heartbeat_missed:
+    case Kind::service_commit:
     case Kind::leave_ends:
     case Kind::admin_answers:
     case Kind::admin_timeout:

@@ -1,6 +1,5 @@
 #include "sim/trace/retrace.hpp"
 
-#include "model/trace/task_trace.hpp"
 #include "model/trace/trace.hpp"
 
 #include <fmt/format.h>
@@ -168,13 +167,6 @@ class Retracing {
     ++result_.steps;
     if (found->second.ended()) ++result_.finished;
   }
-  void see(const Entry& entry, const trace::Fact& fact) {
-    if (fact.name != trace::task_fact) return pass(entry);
-    const Checked<std::size_t> steps = retrace_task(fact);
-    if (!steps)
-      result_.refusal = Refusal{line_, 0, "a task for " + entry.resource, steps.error().text};
-    result_.task_steps += steps.value_or(0);
-  }
   template <class Told>
   void see(const Entry& entry, const Told&) {
     pass(entry);
@@ -232,7 +224,6 @@ std::string lines_of(const std::vector<Remark>& remarks, const std::string& file
 
 std::string total(const Retraced& r) {
   std::string text = fmt::format("{} calls, {} steps", r.calls, r.steps);
-  if (r.task_steps != 0) text += fmt::format(", {} steps of the service", r.task_steps);
   const std::uint64_t open = r.calls - r.finished;
   if (open != 0 && !r.refusal) text += fmt::format(", {} calls did not come to their end", open);
   return text;

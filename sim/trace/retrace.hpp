@@ -171,7 +171,6 @@ struct Retraced {
   std::uint64_t calls = 0;
   std::uint64_t finished = 0;  // of these; the others were killed or still ran
   std::uint64_t steps = 0;
-  std::uint64_t task_steps = 0;  // of the node controller
 
   // Every line was read and every step is the model's.
   bool ok() const { return !refusal && lines_unread == 0 && calls != 0; }

@@ -148,6 +148,8 @@ struct PacemakerActions {
     } else {
       launch_action(there, a.op);
     }
+    if (w.has_service && a.op == pacemaker::Op::migrate_to)
+      note_news(w, a.node, News::attention, s.deeds);
     w.began_s[there.domain][index(a.node)] = w.now_s;
   }
   void operator()(const pacemaker::Kill& a) const {
@@ -209,16 +211,18 @@ inline bool changes_status(const pacemaker::Event& event) {
   return expired == nullptr || expired->timer.name != pacemaker::TimerName::monitor_due;
 }
 
-// For the conditions of writes.
+// What the services hear of it, and which of their decisions it outdates.
 template <PacemakerWorld W>
-void outdate_readings(W& w, bool is_more_than_status) {
-  const auto outdate = [is_more_than_status](TaskProcess& task) {
-    task.has_old_status = task.is_running();
-    task.is_outdated |= task.is_running() && is_more_than_status;
-  };
-  for (unsigned d = 0; d < w.domain_count; ++d) {
-    outdate(w.controls[d].command);
-    for (GuestOnNode& guest : w.controls[d].nodes) outdate(guest.task);
+void notify_services(W& w, const pacemaker::Event& event, bool has_other_members, Deeds& deeds) {
+  if (!w.has_service || !(has_other_members || changes_status(event))) return;
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    const bool is_outdated =
+        changes_configuration(event) ||
+        (has_other_members && std::ranges::count(w.loops[index(n)].changes_hold, true) != 0);
+    note_news(w, n, is_outdated ? News::configuration : News::status, deeds);
+    if (!is_outdated || !w.jobs[index(n)].has_decided) continue;
+    drop_decision(w, n);
+    deeds.touch(0);
   }
 }
 
@@ -229,13 +233,7 @@ void tell(W& w, const pacemaker::Event& event, Scratch& s) {
   if (changes_status(event)) w.transition_loop.since_s = 0;
   s.pacemaker.clear();
   pacemaker::step(w.pacemaker, event, s.pacemaker);
-  const bool has_other_members = members != w.pacemaker.parts[0].members;
-  if (w.has_service && (has_other_members || changes_status(event))) {
-    outdate_readings(w, has_other_members || changes_configuration(event));
-  }
-  if (w.has_service && changes_configuration(event)) {
-    for (const NodeId n : NodeSet::first(w.node_count)) drop_job_decision(w, n);
-  }
+  notify_services(w, event, members != w.pacemaker.parts[0].members, s.deeds);
   for (const pacemaker::Action& action : s.pacemaker) {
     std::visit(PacemakerActions<W>{w, s}, action);
   }
@@ -312,15 +310,13 @@ void command(W& w, std::uint8_t domain, pacemaker::Verb verb, NodeId node, Scrat
 }
 
 template <PacemakerWorld W>
-void commit_holds(W& w, HoldGraph<W> holds, Scratch& s) {
+void write_holds(W& w, HoldGraph<W>& holds) {
   holds.write_holds(w.pacemaker);
   for (unsigned d = 0; d < w.domain_count; ++d) {
     const node::Hold hold = holds.guest(d).hold;
     w.controls[d].hold = is_set_by_us(hold) ? hold : node::Hold::none;
     w.controls[d].was_released_by_hand &= hold == node::Hold::foreign;
   }
-  s.deeds.touch_all();
-  tell(w, pacemaker::Reconfigured{}, s);
 }
 
 // False: it would do more harm than a reboot.
@@ -357,7 +353,9 @@ bool take_hold(W& w, const NewHold& hold, Scratch& s) {
     control.constraint =
         judged.pin == NodeId::none ? node::Constraint::none : node::Constraint::temporary;
   }
-  commit_holds(w, holds, s);
+  write_holds(w, holds);
+  s.deeds.touch_all();
+  tell(w, pacemaker::Reconfigured{}, s);
   return true;
 }
 
@@ -422,12 +420,13 @@ void tell_end(const At<W>& at, Scratch& s) {
   auto& run = at.run();
   const bool has_failed = run.killed || run.exit_code != 0;
   if (is_of_job(run.method)) {
+    note_news(at.w, at.node, News::configuration, s.deeds);
     run = {};
     return;
   }
   if (is_of_service(run.method)) {
-    TaskProcess& task = at.w.controls[at.domain].nodes[index(at.node)].task;
-    task.has_succeeded = task.has_launched && !has_failed;
+    GuestInProcess& guest = at.w.controls[at.domain].nodes[index(at.node)].service;
+    guest.has_succeeded = guest.has_launched && !has_failed;
     run = {};
     return;
   }

@@ -3,37 +3,62 @@
 #pragma once
 
 #include "model/invariants/healthy_guest.hpp"
+#include "model/jobs/change.hpp"
 #include "model/node/evacuation.hpp"
-#include "model/node/task_choice.hpp"
 #include "sim/world/job_state.hpp"
 
 #include <array>
 
 namespace xvm::sim {
 
-// A process that runs a task.
-struct TaskProcess {
-  node::TaskRun run{};
-  NodeId host = NodeId::none;
-  NodeId source = NodeId::none;  // of the migration that it cancels
-  NodeId target = NodeId::none;  // of that one, or of the one that it asks for
-  bool is_outdated = false;      // the configuration or the members, since its last reading
-  bool has_old_status = false;
-  bool has_launched = false;   // the method that its request stands for
-  bool has_succeeded = false;  // ... and that has ended well
-  bool met_silence = false;    // of an offline node's hypervisor
-  bool evacuates = false;      // the watcher has called it
-  std::uint32_t deadline_s = 0;
+// What a process that runs the controller has of one guest.
+struct GuestInProcess {
+  jobs::GuestMemory memory{};
+  jobs::GuestStep asked{};  // the call that runs
+  jobs::CallEnd ended{};
+  NodeId source = NodeId::none;  // of the migration that it interrupts
+  bool has_launched = false;     // the method that its call stands for
+  bool has_succeeded = false;    // ... and that has ended well
+  bool met_silence = false;      // of an offline node's hypervisor, at the last observation
 
-  constexpr bool is_running() const { return run.request != node::Request::none; }
-  friend constexpr bool operator==(const TaskProcess&, const TaskProcess&) = default;
+  constexpr bool is_calling() const { return asked.call != jobs::Call::none; }
+  constexpr bool is_at_work() const { return is_calling() || memory.review.is_open(); }
+  friend constexpr bool operator==(const GuestInProcess&, const GuestInProcess&) = default;
 };
 
-template <class W>
-TaskProcess process_for(const W& w, const node::TaskRun& run, NodeId host, std::int64_t timeout_s) {
-  if (run.request == node::Request::none) return {};
-  return {.run = run, .host = host, .deadline_s = static_cast<std::uint32_t>(w.now_s + timeout_s)};
-}
+// `xvm migrate`, its --cancel or `xvm restart`, where they cannot use a job.
+struct CommandProcess {
+  GuestInProcess guest{};
+  jobs::NodeMemory memory{};
+  jobs::Command command = jobs::Command::start;
+  NodeId host = NodeId::none;
+  NodeId target = NodeId::none;
+  bool has_committed = false;
+  bool evacuates = false;  // the watcher has called it
+  std::uint32_t deadline_s = 0;
+
+  constexpr bool is_running() const { return host != NodeId::none; }
+  friend constexpr bool operator==(const CommandProcess&, const CommandProcess&) = default;
+};
+
+// What a service has not looked at yet. The most urgent comes last.
+enum class News : std::uint8_t { none, status, attention, configuration };
+
+// The loop around the controller of a node (sim/world/controller_loop.hpp).
+template <unsigned Domains>
+struct LoopOnNode {
+  jobs::NodeMemory memory{};
+  std::int64_t look_s = jobs::idle_look_s;
+  std::int64_t wake_s = 0;
+  News news = News::configuration;
+  bool has_committed = false;
+  bool delays_leave = false;
+  // Of the decision that is not committed yet, by positions in the HoldGraph.
+  std::array<bool, 2 * Domains + 1> changes_hold{};
+  std::array<node::Hold, 2 * Domains + 1> holds{};
+  std::array<bool, Domains> was_enabled{};
+  friend constexpr bool operator==(const LoopOnNode&, const LoopOnNode&) = default;
+};
 
 // One that runs or waits.
 struct StopOfGuest {
@@ -45,8 +70,7 @@ struct StopOfGuest {
 
 struct GuestOnNode {
   node::LocalHistory history{};
-  node::GuestMemory memory{};
-  TaskProcess task{};
+  GuestInProcess service{};
   std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
   std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
   std::uint16_t evacuation_tries = 0;
@@ -76,7 +100,7 @@ struct TransitionLoop {
 template <unsigned Nodes>
 struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
-  TaskProcess command{};  // xvm migrate, its --cancel, or xvm restart
+  CommandProcess command{};
   jobs::Job job{};
   node::Hold hold = node::Hold::none;                    // of ours; Pacemaker only knows is-managed
   node::Constraint constraint = node::Constraint::none;  // of ours

@@ -50,10 +50,11 @@ void begin_evacuation_migration(W& w, const node::EvacuationStep& step, NodeId n
   if (control.command.is_running()) return;
   auto target = w.domains[step.guest].node_list.without(n).begin();
   for (unsigned i = 0; i < step.target; ++i) ++target;
-  control.command =
-      process_for(w, begin_task(node::Task::migrate), n, node::longest_evacuation_ms / 1'000);
-  control.command.target = *target;
-  control.command.evacuates = true;
+  control.command = {.command = jobs::Command::migrate,
+                     .host = n,
+                     .target = *target,
+                     .evacuates = true,
+                     .deadline_s = w.now_s + std::uint32_t{node::longest_evacuation_ms / 1'000}};
 }
 
 template <PacemakerWorld W>
@@ -61,7 +62,7 @@ void look_at_storage(W& w, NodeId n, Deeds& deeds) {
   std::array<node::EvacuationGuest, W::domain_capacity> guests{};
   node::EvacuationView view{.guests = guests};
   for (std::uint8_t domain = 0; domain < w.domain_count; ++domain) {
-    const TaskProcess& command = w.controls[domain].command;
+    const CommandProcess& command = w.controls[domain].command;
     guests[domain] = evacuation_guest(At<W>{w, domain, n, 0});
     view.is_migrating |= command.evacuates && command.host == n;
   }

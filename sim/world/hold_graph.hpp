@@ -133,13 +133,6 @@ class HoldGraph {
     });
   }
 
-  bool has_changed() const {
-    for (std::size_t i = 0; i <= 2 * count_; ++i) {
-      if (resources_[i].hold != hold_in_world(i)) return true;
-    }
-    return false;
-  }
-
   void write_holds(State& p) {
     for (unsigned d = 0; d < count_; ++d) {
       p.resources[d].managed = guest(d).hold == node::Hold::none;
@@ -241,37 +234,6 @@ auto without_hold(const W& w, unsigned side, unsigned domain) {
   }
   p.resources[domain].managed = true;
   return p;
-}
-
-// As the service on `host` reads them.
-template <PacemakerWorld W>
-HoldGraph<W> present_holds(const W& w, NodeId host) {
-  HoldGraph<W> holds(w, w.pacemaker.nodes[index(host)].side);
-  holds.read_status(w.pacemaker, w.stopping & NodeSet::of(host));
-  holds.forecast_release(w.pacemaker);
-  if (node::nodes_left_behind(holds.graph()) != 0) holds.forecast_hold(w.pacemaker);
-  return holds;
-}
-
-template <PacemakerWorld W>
-bool must_shut_down(const W& w, NodeId host, unsigned domain) {
-  return node::must_shut_down(present_holds(w, host).graph(), domain, [&] {
-    for (const NodeId n : w.domains[domain].node_list) {
-      if (is_member(w, n) && !w.pacemaker.nodes[index(n)].standby &&
-          has_what_it_needs(w, domain, n))
-        return true;
-    }
-    return false;
-  });
-}
-
-// As it would revise them, after the release of that guest.
-template <PacemakerWorld W>
-HoldGraph<W> revised_holds(const W& w, NodeId host, std::optional<unsigned> released = {}) {
-  HoldGraph<W> holds = present_holds(w, host);
-  if (released) node::end_hold(holds.graph(), *released);
-  node::revise_holds(holds.graph());
-  return holds;
 }
 
 // Where a pin would make it migrate, without moving another guest.

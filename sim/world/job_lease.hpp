@@ -24,7 +24,7 @@ bool has_jobs(const W& w) {
   return !w.pacemaker.storage.reserved.empty();
 }
 
-// Their job controllers decide nothing, renew no lease, and have no heartbeat.
+// Their controllers decide nothing, renew no lease, and have no heartbeat.
 template <PacemakerWorld W>
 NodeSet undecided_nodes(const W& w) {
   return w.no_service | w.no_forecast;
@@ -112,11 +112,24 @@ Finish reported_by_monitor(W& w, unsigned domain, NodeId n, const Finish& found)
   return jobs::report_of(view, found);
 }
 
+template <PacemakerWorld W>
+void note_news(W& w, NodeId n, News news, Deeds& deeds) {
+  News& known = w.loops[index(n)].news;
+  if (news <= known) return;
+  known = news;
+  deeds.touch(0);
+}
+
 // A decision is committed only on the configuration that it was made for.
 template <PacemakerWorld W>
-void drop_job_decision(W& w, NodeId n) {
+void drop_decision(W& w, NodeId n) {
   if (!std::exchange(w.jobs[index(n)].has_decided, false)) return;
   w.jobs[index(n)].decided = {};
+  auto& loop = w.loops[index(n)];
+  loop.changes_hold = {};
+  loop.holds = {};
+  loop.was_enabled = {};
+  loop.news = News::configuration;
   for (auto& control : w.controls) control.nodes[index(n)].job.decided = {};
 }
 

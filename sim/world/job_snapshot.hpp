@@ -1,12 +1,12 @@
 // The simulated Pacemaker as model/jobs/snapshot.hpp sees it: the counterpart of
 // agent/jobs/cib_snapshot.cpp. The guests come first, then the storage. Unlike the rest of the
-// world it allocates, and is therefore taken only while there are jobs.
+// world it allocates.
 #pragma once
 
 #include "model/jobs/snapshot.hpp"
-#include "sim/world/controller_view.hpp"
 #include "sim/world/job_lease.hpp"
 #include "sim/world/node_health.hpp"
+#include "sim/world/stop_refusal.hpp"
 
 namespace xvm::sim {
 
@@ -42,7 +42,9 @@ void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& nex
 template <PacemakerWorld W>
 class JobSnapshot : public jobs::Snapshot {
  public:
-  JobSnapshot(const W& w, NodeId host) : w_(w), side_(w.pacemaker.nodes[index(host)].side) {
+  // `absent`: the nodes that `host` takes for having no service.
+  JobSnapshot(const W& w, NodeId host, NodeSet absent)
+      : w_(w), side_(w.pacemaker.nodes[index(host)].side) {
     const auto& p = w.pacemaker;
     nodes.reserve(w.node_count);
     configuration.nodes.reserve(w.node_count);
@@ -54,8 +56,7 @@ class JobSnapshot : public jobs::Snapshot {
       nodes.push_back(
           {.is_member = pacemaker::is_online(p, n, side_) && !pacemaker::is_unclean(p, n),
            .is_stopping = p.nodes[index(n)].shuts_down,
-           .service =
-               undecided_nodes(w).contains(n) ? jobs::Service::absent : jobs::Service::running,
+           .service = absent.contains(n) ? jobs::Service::absent : jobs::Service::running,
            .is_unclean = pacemaker::is_unclean(p, n)});
     }
     for (unsigned d = 0; d < w.domain_count; ++d) add_guest(d);
@@ -81,6 +82,8 @@ class JobSnapshot : public jobs::Snapshot {
     if (p.cluster.migration_limit != 0) migration_limit = p.cluster.migration_limit;
     auto planned = p;
     plan = plan_in(planned);
+    for (unsigned d = 0; d < w.domain_count; ++d) read_plan(d, planned.plans[side_][d]);
+    has_dependency_holds = sim::has_dependency_holds(w);
     for (const NodeId n : pacemaker::members(p, side_))
       nodes[index(n)].reservation = reservation_of(n, p.storage, planned.storage);
     forecast = [this](const jobs::Configuration& next) {
@@ -89,6 +92,12 @@ class JobSnapshot : public jobs::Snapshot {
       for (unsigned d = 0; d < w_.domain_count; ++d)
         release(changed, d, NodeId{next.resources[d].released_on});
       return plan_in(changed);
+    };
+    try_forecast = [this](const jobs::Configuration& next) { return forecast(next); };
+    hold_graph = [this](jobs::Node leaving) { return read_holds(NodeId{leaving}); };
+    migration_targets = [this](jobs::Resource r) {
+      const auto d = static_cast<unsigned>(r);
+      return sim::migration_targets(without_hold(w_, side_, d), side_, d).bits();
     };
   }
   JobSnapshot(const JobSnapshot&) = delete;
@@ -121,6 +130,17 @@ class JobSnapshot : public jobs::Snapshot {
          .can_migrate = r.config.allow_migrate && policy.failover != FailoverType::normal,
          .stays_on_failure = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
          .priority = r.config.priority});
+    jobs::ResourceState& state = resources.back();
+    node::GuestFacts facts = node_facts(w_, side_, status.active);
+    facts.banned = r.bans.bits();
+    state.place = facts.place();
+    state.is_drained = facts.is_drained();
+    state.is_blocked = status.blocked;
+    state.has_traces = has_traces(p, side_, d);
+    state.awaits_recovery = state.is_managed && state.is_failed;
+    state.has_refused = w_.controls[d].has_refused;
+    state.has_unfinished_stop = has_unfinished_stop(w_, d);
+    state.has_dependencies = is_ours(state.hold) && has_dependencies(w_, d);
     for (const NodeId n : pacemaker::members(p, side_)) {
       if (const node::FaultSet faults = faults_of(w_, n); faults != 0) {
         resources.back().faults.resize(w_.node_count);
@@ -130,6 +150,24 @@ class JobSnapshot : public jobs::Snapshot {
       if (cell.running == pacemaker::Op::migrate_to)
         resources.back().sent_to = static_cast<jobs::Node>(cell.target);
     }
+  }
+
+  void read_plan(unsigned d, const pacemaker::Plan& one) {
+    const bool is_futile =
+        one.live && one.migrate_to == pacemaker::Progress::none && !w_.pacemaker.parts[side_].busy;
+    resources[d].is_busy = !one.probes.empty() || sim::has_pending_action(w_.pacemaker, side_, d);
+    resources[d].has_action = has_action(one) && !is_futile;
+  }
+
+  jobs::HoldGraph read_holds(NodeId leaving) const {
+    sim::HoldGraph<W> holds(w_, side_);
+    holds.read_status(w_.pacemaker, leaving == NodeId::none ? NodeSet{} : NodeSet::of(leaving));
+    holds.forecast_release(w_.pacemaker);
+    if (node::nodes_left_behind(holds.graph()) != 0) holds.forecast_hold(w_.pacemaker);
+    const node::DependencyGraph graph = holds.graph();
+    return {{graph.resources.begin(), graph.resources.end()},
+            {graph.dependencies.begin(), graph.dependencies.end()},
+            graph.standby_members};
   }
 
   static jobs::Reservation reservation_of(NodeId n, const pacemaker::Storage& now,
@@ -144,12 +182,16 @@ class JobSnapshot : public jobs::Snapshot {
 
   void release(decltype(W::pacemaker)& p, unsigned d, NodeId home) const {
     if (home == NodeId::none) return;
-    erase_failures(p, d, NodeSet::of(home));
+    if (resources[d].is_failed || node_of(d) == jobs::no_node)
+      erase_failures(p, d, NodeSet::of(home));
     if (!is_set_by_us(hold_of(w_, d))) return;
     const auto released = without_hold(w_, side_, d);
     p.storage.managed |= released.storage.managed;
-    for (unsigned other = 0; other < w_.domain_count; ++other)
+    p.storage.started = released.storage.started;
+    for (unsigned other = 0; other < w_.domain_count; ++other) {
       p.resources[other].managed |= released.resources[other].managed;
+      p.resources[other].address_managed |= released.resources[other].address_managed;
+    }
   }
 
   jobs::Plan plan_in(decltype(W::pacemaker)& p) const {

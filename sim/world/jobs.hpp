@@ -1,5 +1,4 @@
-// The job controller of every simulated node, and the commands that submit jobs: the counterpart of
-// agent/jobs/job_runner.cpp. A decision and its commit are two events.
+// The work of the jobs on every simulated node, its judge, and what a decision writes.
 #pragma once
 
 #include "model/jobs/change.hpp"
@@ -9,35 +8,7 @@
 
 namespace xvm::sim {
 
-// Of the controller's next look.
-enum class JobUrgency : std::uint8_t {
-  due,
-  repeats,     // an abort, a destroy, or the wait for a batch or a recovery
-  takes_over,  // from a service that was killed, or cannot forecast
-  retries,
-};
-
-template <PacemakerWorld W>
-jobs::Host job_host(const W& w, NodeId n) {
-  jobs::Host host{.self = static_cast<jobs::Node>(n),
-                  .is_stopping = w.jobs[index(n)].leaves || pacemaker_stops(w, n),
-                  .now_s = std::int64_t{w.now_s} + 1};
-  for (unsigned d = 0; d < w.domain_count; ++d) {
-    const JobOnNode& local = w.controls[d].nodes[index(n)].job;
-    host.jobs.push_back({lease_on(w, d, n).in_force(), works_on_job(w, d, n),
-                         copy_known_to(w, d, n), local.memory, local.reconnection, false,
-                         local.report});
-  }
-  return host;
-}
-
-template <PacemakerWorld W>
-bool runs_job_controller(const W& w, NodeId n) {
-  return in_touch(w, n) && !undecided_nodes(w).contains(n) &&
-         pacemaker::is_online(w.pacemaker, n, w.pacemaker.nodes[index(n)].side);
-}
-
-// As in production, a node that leads nothing does not ask the scheduler.
+// As in production, a node that leads nothing takes its time to look.
 template <PacemakerWorld W>
 bool may_lead(const W& w, NodeId n) {
   const NodeSet members = pacemaker::members(w.pacemaker, w.pacemaker.nodes[index(n)].side);
@@ -65,42 +36,6 @@ bool may_lead(const W& w, NodeId n) {
   return faults_of(w, n) != 0;
 }
 
-// Nothing: a look would change nothing.
-template <PacemakerWorld W>
-std::optional<JobUrgency> job_urgency(const W& w, NodeId n) {
-  if (!may_lead(w, n)) return std::nullopt;
-  JobSnapshot<W> snapshot(w, n);
-  std::optional<JobUrgency> urgency;
-  if (!undecided_nodes(w).empty()) {
-    jobs::Host host = job_host(w, n);
-    if (decide(snapshot, host).next != snapshot.configuration) urgency = JobUrgency::takes_over;
-    for (jobs::NodeState& other : snapshot.nodes) other.service = jobs::Service::running;
-  }
-  jobs::Host host = job_host(w, n);
-  const jobs::Decision decision = decide(snapshot, host);
-  if (decision.next != snapshot.configuration) return JobUrgency::due;
-  for (unsigned d = 0; d < w.domain_count; ++d) {
-    const JobOnNode& local = w.controls[d].nodes[index(n)].job;
-    const jobs::LocalStep& step = decision.steps[d];
-    const bool ends_lease = local.lease != jobs::Lease::none && !step.keeps_lease;
-    if (ends_lease || local.has_expired || host.jobs[d].memory != local.memory ||
-        host.jobs[d].reconnection != local.reconnection)
-      return JobUrgency::due;
-    const bool is_batched = local.memory.arrived_s != 0 &&
-                            host.now_s - local.memory.arrived_s <= jobs::batch_s &&
-                            w.controls[d].job.state == jobs::JobState::migrating;
-    const std::int64_t better_s = local.reconnection.better_since_s;
-    const bool leaves_soon = better_s != 0 && host.now_s < better_s + node::better_for_s;
-    const bool is_down =
-        local.memory.down_s != 0 && host.now_s - local.memory.down_s <= jobs::overdue_s;
-    if (step.work != jobs::Work::none || is_batched || leaves_soon || is_down)
-      urgency = JobUrgency::repeats;
-    if (!urgency && (local.memory.retry.next_s != 0 || better_s != 0))
-      urgency = JobUrgency::retries;
-  }
-  return urgency;
-}
-
 template <PacemakerWorld W>
 bool leave_waits(const W& w, NodeId n) {
   const unsigned side = w.pacemaker.nodes[index(n)].side;
@@ -111,26 +46,17 @@ bool leave_waits(const W& w, NodeId n) {
                          side != pacemaker::no_side && may_act(w, side));
 }
 
-// Calls push(kind, node, slot, detail).
-template <PacemakerWorld W, class Push>
-void list_jobs(const W& w, Push& push) {
-  if (!has_jobs(w)) return;
-  for (const NodeId n : NodeSet::first(w.node_count)) {
-    const auto& local = w.jobs[index(n)];
-    if (local.leaves && awake(w, n)) push(Kind::leave_ends, n, 0U, leave_waits(w, n) ? 1U : 0U);
-    if (!runs_job_controller(w, n)) continue;
-    if (local.has_decided) {
-      push(Kind::job_commit, n, 0U, 0U);
-    } else if (const auto urgency = job_urgency(w, n)) {
-      push(Kind::job_look, n, 0U, static_cast<unsigned>(*urgency));
-    }
-  }
-}
-
 template <PacemakerWorld W>
-void commit_jobs(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration& next,
-                 Scratch& s) {
+void commit(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration& next, NodeId host,
+            Scratch& s) {
   if (next == snapshot.configuration) return;
+  HoldGraph<W> holds(w, w.pacemaker.nodes[index(host)].side);
+  for (const auto& [position, hold] : next.holds) {
+    node::Hold& present = holds.graph().resources[position].hold;
+    if (std::exchange(present, hold) == node::Hold::foreign)
+      note_harm(s.deeds, static_cast<unsigned>(position), {Violation::setting_overridden, host});
+  }
+  if (!next.holds.empty()) write_holds(w, holds);
   configure(w.pacemaker, snapshot, next);
   for (unsigned n = 0; n < w.node_count; ++n) w.jobs[n].drain = next.nodes[n].drain;
   for (unsigned d = 0; d < w.domain_count; ++d) {
@@ -140,10 +66,6 @@ void commit_jobs(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration
     control.is_restarting = settings.role == jobs::TargetRole::restarting;
     control.constraint =
         is_ours(settings.constraint) ? settings.constraint : node::Constraint::none;
-    // The real controller looks again after each change.
-    for (GuestOnNode& guest : control.nodes) {
-      if (!control.job.exists()) guest.job.memory = {};
-    }
   }
   s.deeds.touch_all();
   tell(w, pacemaker::Reconfigured{}, s);
@@ -218,45 +140,6 @@ bool is_told_before_work(const W& w, const jobs::Snapshot& snapshot, unsigned d,
   return could_begin && !was_tried && is_claimed && is_healthy_on(w.domains[d], source);
 }
 
-template <PacemakerWorld W>
-void look_at_jobs(W& w, const Choice& c, Scratch& s) {
-  const NodeId n = c.node;
-  JobSnapshot<W> snapshot(w, n);
-  if (static_cast<JobUrgency>(c.detail) != JobUrgency::takes_over) {
-    for (jobs::NodeState& other : snapshot.nodes) other.service = jobs::Service::running;
-  }
-  jobs::Host host = job_host(w, n);
-  const jobs::Decision decision = decide(snapshot, host);
-  auto& own = w.jobs[index(n)];
-  own.has_decided = decision.next != snapshot.configuration;
-  if (own.has_decided) std::ranges::copy(decision.next.nodes, own.decided.begin());
-  for (unsigned d = 0; d < w.domain_count; ++d) {
-    if (is_told_before_work(w, snapshot, d, decision.next))
-      note_harm(s.deeds, d, {Violation::told_before_work, n});
-    JobOnNode& local = w.controls[d].nodes[index(n)].job;
-    local.has_expired = false;
-    local.memory = host.jobs[d].memory;
-    local.reconnection = host.jobs[d].reconnection;
-    if (own.has_decided) local.decided = decision.next.resources[d];
-  }
-  s.deeds.touch_all();
-  for (std::uint8_t d = 0; d < w.domain_count; ++d) {
-    do_job_work(At<W>{w, d, n, 0}, decision.steps[d].work, s);
-    if (!decision.steps[d].keeps_lease) w.controls[d].nodes[index(n)].job.end_lease();
-  }
-}
-
-template <PacemakerWorld W>
-void commit_job_decision(W& w, NodeId n, Scratch& s) {
-  const JobSnapshot<W> snapshot(w, n);
-  jobs::Configuration next = snapshot.configuration;
-  std::copy_n(w.jobs[index(n)].decided.begin(), w.node_count, next.nodes.begin());
-  for (unsigned d = 0; d < w.domain_count; ++d)
-    next.resources[d] = w.controls[d].nodes[index(n)].job.decided;
-  drop_job_decision(w, n);
-  commit_jobs(w, snapshot, next, s);
-}
-
 inline jobs::Change change_of(const Choice& c) {
   using enum jobs::Command;
   const auto n = static_cast<jobs::Node>(c.node);
@@ -275,11 +158,12 @@ inline jobs::Change change_of(const Choice& c) {
   return {undrain, {}, n};
 }
 
-// What has to wait, or needs a task, the other commands of a seed cover.
+// What has to wait, the other commands of a seed cover.
 template <PacemakerWorld W>
 void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
   jobs::Change change = change_of(c);
-  JobSnapshot<W> snapshot(w, change.command == jobs::Command::leave ? c.node : console);
+  JobSnapshot<W> snapshot(w, change.command == jobs::Command::leave ? c.node : console,
+                          undecided_nodes(w));
   const jobs::Node n = change.node;
   if (change.command == jobs::Command::leave) w.jobs[n].leaves = true;
   if (change.command == jobs::Command::undrain)
@@ -291,17 +175,7 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
         target_of_reboot(snapshot, r, n, change.consent, [](jobs::Node) { return true; });
     if (target != jobs::no_node) change = {jobs::Command::restart, {r}, target};
   }
-  commit_jobs(w, snapshot, plan_change(snapshot, change).next, s);
-}
-
-// The method of a job outlives the service.
-template <PacemakerWorld W>
-void end_job_controller(W& w, NodeId n) {
-  drop_job_decision(w, n);
-  for (auto& control : w.controls) {
-    control.nodes[index(n)].job.memory = {};
-    control.nodes[index(n)].job.reconnection = {};
-  }
+  commit(w, snapshot, plan_change(snapshot, change).next, console, s);
 }
 
 // After every choice.

@@ -88,9 +88,9 @@ enum class Kind : std::uint8_t {
   // The storage of a domain, on a node.
   hindrance,  // detail: the Reason that keeps it from booting there; none: no longer
   // The node controller and the commands of xvm, about a domain (sim/world/controller.hpp).
-  service_look,   // detail: Urgency
-  task_step,      // slot: Process; detail: its node::Request
-  task_timeout,   // the same
+  service_look,   // at all guests, listed with the first; detail: News
+  call_step,      // slot: Process; detail: its jobs::Call
+  call_timeout,   // the same
   monitor_wakes,  // detail: 1 if no event tells of the change
   xvm_migrate,    // fault: to node
   xvm_cancel,     // fault
@@ -107,9 +107,9 @@ enum class Kind : std::uint8_t {
   // new ones come last.
   admin_answers,
   admin_timeout,
-  // Jobs (sim/world/jobs.hpp). What concerns all guests is listed with the first.
-  job_look,  // detail: JobUrgency
-  job_commit,
+  // More of the controller.
+  command_look,
+  service_commit,
   leave_ends,   // detail: 1 at its timeout
   job_command,  // fault: detail: JobCommand
   // The network of all guests on a node (model/node/health.hpp).
@@ -119,10 +119,12 @@ enum class Kind : std::uint8_t {
   lease_expires,
   forecast_fails,  // fault
   forecast_works,
+  heartbeat_missed,
+  command_timeout,
 };
 
 constexpr bool is_of_controller(Kind kind) {
-  return (kind >= Kind::service_look && kind <= Kind::storage_look) || kind >= Kind::job_look;
+  return (kind >= Kind::service_look && kind <= Kind::storage_look) || kind >= Kind::command_look;
 }
 
 constexpr bool is_of_definitions(Kind kind) {

@@ -4,7 +4,8 @@
 //   if (lapse_of(world, 0) != Lapse::none) ...        // at rest
 #pragma once
 
-#include "sim/world/controller_view.hpp"
+#include "sim/world/cluster_pacemaker.hpp"
+#include "sim/world/hold_forecast.hpp"
 #include "sim/world/recovery.hpp"
 
 namespace xvm::sim {
@@ -130,7 +131,9 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   // People have left it no node, and it waits for one.
   const bool has_no_node =
       is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
-  const auto has_retried = [](const GuestOnNode& guest) { return guest.memory.attempts >= 3; };
+  const auto has_retried = [](const GuestOnNode& guest) {
+    return guest.service.memory.attempts >= 3;
+  };
   // A hold under the service's watch is a lesser harm than another guest's reboot at each retry.
   const bool may_wait =
       has_no_node || (std::ranges::any_of(w.controls[domain].nodes, has_retried) &&

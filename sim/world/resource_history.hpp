@@ -5,6 +5,7 @@
 #pragma once
 
 #include "fakes/pacemaker/step.hpp"
+#include "model/node/constraint.hpp"
 #include "model/node/guest_facts.hpp"
 #include "sim/world/world.hpp"
 
@@ -28,7 +29,6 @@ node::GuestFacts node_facts(const W& w, unsigned side, NodeSet active) {
     const jobs::Nodes bit = NodeSet::of(n).bits();
     if (pacemaker::is_unclean(p, n)) g.unclean |= bit;
     if (p.nodes[index(n)].standby) g.in_standby |= bit;
-    if (p.nodes[index(n)].shuts_down) g.stopping |= bit;
   }
   return g;
 }
@@ -57,6 +57,16 @@ node::Constraint constraint_of(const W& w, unsigned domain) {
   if (w.pacemaker.resources[domain].preferred == NodeId::none) return node::Constraint::none;
   const node::Constraint own = w.controls[domain].constraint;
   return is_ours(own) ? own : node::Constraint::foreign;
+}
+
+// "Starting", "Stopping" or "Migrating".
+template <PacemakerWorld W>
+bool is_pending(const W& w, unsigned side, unsigned domain) {
+  for (const NodeId n : w.pacemaker.parts[side].members) {
+    const pacemaker::Op op = w.pacemaker.cells[domain][index(n)].running;
+    if (op != pacemaker::Op::none && !is_probe(op)) return true;
+  }
+  return false;
 }
 
 template <class State, class Which>

@@ -105,12 +105,13 @@ struct PacemakerEngine {
   bool has_service = false;       // ha-xvm.service, beside Pacemaker on every node
   bool waits_for_events = false;  // every monitor
   NodeSet no_service = {};        // it was killed there, and systemd has not restarted it yet
-  NodeSet no_forecast = {};       // the scheduler gives the job controller there no answer
+  NodeSet no_forecast = {};       // the scheduler gives the controller there no answer
+  NodeSet unheard = {};           // of those two: the other services miss their heartbeat
   NodeSet stopping = {};          // systemd stops Pacemaker there, and has not signalled it yet
   std::array<ControlOf<Nodes>, Domains> controls{};
   std::array<EvacuationOnNode, Nodes> evacuations{};
   std::array<JobsOnNode<Nodes>, Nodes> jobs{};
-  std::array<std::int64_t, Nodes> revision_s{};  // see node::revision_is_due()
+  std::array<LoopOnNode<Domains>, Nodes> loops{};
   std::array<node::LeaveTimeout, Nodes> leaves{};
   TransitionLoop transition_loop{};
 

@@ -6,7 +6,7 @@
 #include "agent/definitions/firmware_inquiry.hpp"
 #include "agent/health/health_monitor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
-#include "agent/jobs/job_runner.hpp"
+#include "agent/jobs/service_loop.hpp"
 #include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/guest_access.hpp"
 #include "agent/placement/capacity_keeper.hpp"
@@ -15,7 +15,6 @@
 #include "agent/report/bug_report.hpp"
 #include "agent/service/history_exchange.hpp"
 #include "agent/service/history_keeper.hpp"
-#include "agent/service/service_loop.hpp"
 #include "agent/terminal/terminal.hpp"
 #include "agent/xen/domain0_hypervisor.hpp"
 #include "model/text/json_parse.hpp"
@@ -49,9 +48,6 @@ constexpr int sweeps_after_rehearsal = 60;
 }
 
 void start_threads(const std::string& state_folder, const CrmClient& crm) {
-  std::thread([=] {
-    JobRunner({crm}, libvirt_access(), tell_journal, storage_loss_finder(state_folder)).serve();
-  }).detach();
   std::thread(keep_node_published).detach();
   std::thread([=] { keep_history(state_folder, crm, tell_journal); }).detach();
   std::thread([=] { monitor_health(state_folder, tell_journal); }).detach();
@@ -76,8 +72,12 @@ Subcommand add_attend_command(CLI::App& app) {
   add_location_options(*command, *locations);
   return {command, [locations, rounds] {
             const CrmClient crm = CrmClient{}.with_live_cib();
-            if (*rounds == 0) start_threads(locations->state_folder, crm);
-            run_service(*locations, {crm}, *rounds, libvirt_access(), tell_journal);
+            const ControllerSetup setup{{crm}, libvirt_access(), tell_journal, *locations};
+            if (*rounds == 0) {
+              start_threads(locations->state_folder, crm);
+              run_service(setup, storage_loss_finder(locations->state_folder));
+            }
+            run_rounds(setup, *rounds);
             return all_is_well;
           }};
 }

@@ -2,12 +2,12 @@
 
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/history/history_log.hpp"
+#include "agent/jobs/service_loop.hpp"
 #include "agent/lifecycle/host_guests.hpp"
 #include "agent/operations/guest_access.hpp"
 #include "agent/operations/node_operations.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/node_shutdown.hpp"
-#include "agent/service/service_loop.hpp"
 #include "agent/terminal/terminal.hpp"
 
 #include <fmt/format.h>
@@ -38,7 +38,8 @@ void prepare_shutdown(const LeaveRequest& request) {
                                                            .tell = tell_journal});
     if (!error.empty()) tell_journal("Pacemaker moves the remaining guests itself: " + error);
   }
-  release_holds(request.locations, {}, request.timeout_s, libvirt_access(), tell_journal);
+  release_holds({{CrmClient{}.with_live_cib()}, libvirt_access(), tell_journal, request.locations},
+                request.timeout_s);
   if (is_stopping) stop_guests_before_storage(state_folder, tell_journal);
 }
 

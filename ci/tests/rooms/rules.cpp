@@ -298,22 +298,22 @@ Complaints check_layers(const SourceFile& file) {
 Complaints check_executors(const SourceFile& file) {
   static const std::regex call(
       R"((\.|->)(act\((?!Verb::undefine)|create\(key|migrate\(|send_shutdown\())"
-      R"(|\b((take|add|change)_hold|(un)?mark_restart)\()");
+      R"(|\b(take|add)_hold\()");
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
-  return find_in_agent(file,
-                       {"agent/driver/", "agent/service/task_executor.cpp",
-                        "agent/jobs/job_runner.cpp", "agent/operations/guest_access.cpp",
-                        "agent/pacemaker/arrival.cpp", "agent/pacemaker/stop_refusal.cpp",
-                        // Its domains are no guests.
-                        "agent/rehearsal/stand_in_trial.cpp",
-                        // What they call.
-                        "agent/hypervisor/", "agent/xen/", "agent/crm/guest_hold.",
-                        "agent/pacemaker/new_hold.", "agent/crm/restart_mark."},
-                       code_of(file.text), call, " must be an action of the model");
+  return find_in_agent(
+      file,
+      {"agent/driver/", "agent/jobs/guest_calls.cpp", "agent/jobs/node_controller.cpp",
+       "agent/operations/guest_access.cpp", "agent/pacemaker/arrival.cpp",
+       "agent/pacemaker/stop_refusal.cpp",
+       // Its domains are no guests.
+       "agent/rehearsal/stand_in_trial.cpp",
+       // What they call.
+       "agent/hypervisor/", "agent/xen/", "agent/crm/guest_hold.", "agent/pacemaker/new_hold."},
+      code_of(file.text), call, " must be an action of the model");
 }
 
 Complaints check_command_line(const SourceFile& file) {
-  static const std::regex work(R"(pugi|<libvirt/|sleep_for|begin_task)");
+  static const std::regex work(R"(pugi|<libvirt/|sleep_for)");
   if (!file.path.starts_with("agent/cli/")) return {};
   return find_in_agent(file, {}, file.text, work, " is more than parsing and printing");
 }

@@ -326,14 +326,12 @@ class Torture:
                               text=True)
         lines = done.stdout.splitlines()
         steps = sum(int(n) for n in re.findall(r"every step: \d+ calls, (\d+) steps", done.stdout))
-        tasks = sum(int(n) for n in re.findall(r"(\d+) steps of the service", done.stdout))
-        self.note(f"the model makes {steps} steps of the agent and {tasks} of the service"
-                  f" in {len(traces)} traces")
+        self.note(f"the model makes {steps} steps of the agent in {len(traces)} traces")
         if done.returncode != 0:
             wrong = [line for line in lines if "every step" not in line] or [done.stderr.strip()]
             self.witness.say("model: " + wrong[0])
-        elif steps == 0 or (tasks == 0 and self.wanted.engine == "pacemaker"):
-            self.witness.say("model: the agent or the service has recorded no step")
+        elif steps == 0:
+            self.witness.say("model: the agent has recorded no step")
 
     def conclude(self, storm: int) -> None:
         histories = self.witness.histories.values()

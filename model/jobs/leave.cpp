@@ -1,0 +1,61 @@
+#include "model/jobs/leave.hpp"
+
+#include "model/jobs/hold_review.hpp"
+
+namespace xvm::jobs {
+
+void prepare_leave(GuestLook& g) {
+  using node::HoldPurpose;
+  using node::LeaveMove;
+  const bool is_last_try = g.look.host.leave && g.look.host.leave->is_last_try(g.now_s);
+  const Review& review = g.memory.review;
+  if (is_last_try && review.stage == ReviewStage::hold && g.local.ended.call == Call::none)
+    g.memory.review = {};
+  if (!is_set_by_us(g.state.hold) || g.memory.observed_in != g.circumstances())
+    g.memory.is_absent = false;
+  if (review.is_open() || !is_set_by_us(g.state.hold) || g.memory.is_absent) return;
+  node::HeldResource guest{.hold = g.state.hold,
+                           .is_here = g.is_here(),
+                           .is_nowhere = g.state.place == node::Place::nowhere,
+                           .is_last_try = is_last_try};
+  const bool has_observed = g.has_observed(Call::observe_here);
+  if (has_observed) guest.here = g.local.ended.seen;
+  g.local.ended = {};
+  if (!has_observed && !g.look.is_due(g.memory.check_s)) return;
+  const bool is_clear = move_before_leave(guest) != LeaveMove::none && !is_last_try;
+  if (!has_observed && !is_clear && g.local.history.is_known) return g.call(Call::observe_here);
+  g.memory.check_s = g.now_s + 1;
+  g.look.decision.wake_at(g.memory.check_s);
+  // In the last try no review waits, so that libvirt is asked again.
+  const std::int64_t timeout_s = is_last_try ? 0 : review_timeout_s;
+  switch (move_before_leave(guest)) {
+    case LeaveMove::none:
+      g.memory.observed_in = g.circumstances();
+      g.memory.is_absent = !delays_leave(guest);
+      return;
+    case LeaveMove::rescue:
+      return begin_review(g, ReviewStage::hold, HoldPurpose::rescue, timeout_s);
+    case LeaveMove::release:
+      return begin_review(g, ReviewStage::hold, HoldPurpose::let_move, timeout_s);
+    case LeaveMove::force_release:
+      return begin_review(g, ReviewStage::forcing, HoldPurpose::let_move, 1);
+  }
+}
+
+void judge_leave(Look& look) {
+  std::optional<std::size_t>& delay = look.decision.delays_leave;
+  for (Resource r = 0; r < look.s.resources.size() && !delay; ++r) {
+    const ResourceState& state = look.s.resources[r];
+    const GuestMemory& memory = look.host.guests[r].memory;
+    const bool may_be_here =
+        is_set_by_us(state.hold) && !memory.is_absent && state.kind != ResourceKind::foreign_guest;
+    if (may_be_here || memory.review.is_open() || !look.holds.is_known()) delay = r;
+  }
+  if (!delay) delay = look.holds.dependency_left_behind();
+  if (!delay || !look.host.leave) return;
+  node::LeaveTimeout& timeout = *look.host.leave;
+  if (has_pending_action(look.s)) timeout.note_pending_action(look.host.now_s);
+  look.decision.wake_at(look.host.now_s + 1);
+}
+
+}  // namespace xvm::jobs

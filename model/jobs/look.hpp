@@ -1,0 +1,52 @@
+// One run of decide(), as its rules for holds, retries, sweeps and leftovers share it.
+#pragma once
+
+#include "model/jobs/controller.hpp"
+#include "model/jobs/hold_edit.hpp"
+
+namespace xvm::jobs {
+
+struct Look {
+  Look(const Snapshot& snapshot, Host& of, Decision& result)
+      : s(snapshot), host(of), decision(result), holds(snapshot, of.leave ? of.self : no_node) {}
+
+  // Otherwise the next look is due then.
+  bool is_due(std::int64_t at_s);
+  // Each edit rests on forecasts of the snapshot, so a decision has only one.
+  bool has_edited() const { return decision.next != s.configuration; }
+  // This is a service, on a member where Pacemaker is not stopping or about to.
+  bool supervises() const;
+
+  const Snapshot& s;
+  Host& host;
+  Decision& decision;
+  HoldEdit holds;
+};
+
+// One guest's part of a look.
+struct GuestLook {
+  GuestLook(Look& whole, Resource guest);
+
+  bool is_here() const { return has(state.nodes, look.host.self); }
+  bool is_elsewhere() const { return (state.nodes & ~only(look.host.self)) != 0; }
+  bool is_disabled() const { return settings.role != TargetRole::started; }
+  // A drain may leave a job behind for days.
+  bool has_job() const { return settings.job.exists() && !settings.job.is_left_behind(); }
+  // Differs with whatever may change the verdict on a hold. Never 0.
+  std::uint64_t circumstances() const;
+  // Of the last call, if that was this observation and is still of use.
+  bool has_observed(Call how) const;
+  void call(Call what);
+
+  Look& look;
+  const Snapshot& s;
+  Resource r;
+  std::int64_t now_s;
+  const ResourceState& state;
+  const ResourceSettings& settings;
+  LocalGuest& local;
+  GuestMemory& memory;
+  GuestStep& step;
+};
+
+}  // namespace xvm::jobs

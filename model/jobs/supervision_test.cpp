@@ -1,0 +1,160 @@
+#include "model/jobs/testing/supervised_guest.hpp"
+
+namespace xvm::jobs {
+namespace {
+
+using node::Hold;
+using node::Place;
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+using Supervision = SupervisedGuest;
+
+TEST_F(Supervision, AnIdleNodeAsksForNoLook) {
+  const Decision d = look();
+  EXPECT_EQ(d.wake_s, 0);
+  EXPECT_EQ(d.look_s, idle_look_s);
+}
+
+TEST_F(Supervision, AFoundGuestIsAdoptedEverLaterAndThenSwept) {
+  local().history.note(Method::probe, Result::success, Reason::healthy);
+  EXPECT_THAT(times_of(Call::adopt, 29), ElementsAre(0));
+  EXPECT_THAT(times_of(Call::reconcile, 10), ElementsAre(0));
+  EXPECT_THAT(times_of(Call::adopt, 200), ElementsAre(49, 169));
+}
+
+TEST_F(Supervision, TheClaimOfAPausedGuestIsReadAgain) {
+  local().history.note(Method::start, Result::success, Reason::started);
+  EXPECT_THAT(times_of(Call::reconcile, 100), IsEmpty());
+  local().history.note(Method::probe, Result::degraded, Reason::healthy_paused);
+  EXPECT_THAT(times_of(Call::reconcile, 0), ElementsAre(0));
+}
+
+TEST_F(Supervision, AGuestThatWasNeverHereIsSweptOnceAnHourUnlessThatFails) {
+  guest().nodes = 2;
+  EXPECT_THAT(times_of(Call::reconcile, 7'199), ElementsAre(0, 3'600));
+  answer.ok = false;
+  EXPECT_THAT(times_of(Call::reconcile, 100), ElementsAre(0, 60));
+}
+
+TEST_F(Supervision, AGuestThatWasHereIsSweptThreeTimesAfterEachMove) {
+  local().history.was_here = true;
+  for (int move = 0; move < 2; ++move) {
+    guest().nodes = 1;
+    EXPECT_THAT(times_of(Call::reconcile, 10), IsEmpty());
+    guest().nodes = 2;
+    EXPECT_THAT(times_of(Call::reconcile, 100), ElementsAre(10, 20, 30));
+  }
+}
+
+TEST_F(Supervision, SweepsWaitForADrain) {
+  guest().nodes = 2;
+  s.configuration.nodes[2].drain.stage = DrainStage::migrating;
+  EXPECT_THAT(times_of(Call::reconcile, 100), IsEmpty());
+}
+
+TEST_F(Supervision, ANodeWherePacemakerStopsDoesNothing) {
+  guest().nodes = 2;
+  s.nodes[0].is_stopping = true;
+  EXPECT_THAT(times_of(Call::reconcile, 100), IsEmpty());
+}
+
+TEST_F(Supervision, AHeldGuestTriesEachOtherNodeAtOnceAndThenEverLater) {
+  hold();
+  forecast = migrates_away;
+  std::vector<std::int64_t> pauses_min;
+  std::int64_t last_s = 0;
+  for (const std::int64_t at_s : releases_in(3'000))
+    pauses_min.push_back((at_s - std::exchange(last_s, at_s)) / 60);
+  EXPECT_THAT(pauses_min, ElementsAre(0, 0, 1, 2, 4, 8, 15, 15));
+}
+
+TEST_F(Supervision, AHoldIsCheckedAtOnceWhenANodeIsLost) {
+  hold(Hold::stay);
+  forecast = migrates_away;
+  EXPECT_THAT(releases_in(10), IsEmpty());
+  forecast = {};
+  EXPECT_THAT(releases_in(10), IsEmpty());
+  s.nodes[1].is_member = false;
+  EXPECT_THAT(releases_in(0), ElementsAre(0));
+}
+
+TEST_F(Supervision, AHeldGuestThatHasFailedIsRecoveredAtOnce) {
+  hold(Hold::stay);
+  guest().is_failed = guest().has_traces = true;
+  EXPECT_THAT(releases_in(100), IsEmpty()) << "only its migration has";
+  local().memory.review = {};
+  local().history.note(Method::probe, Result::unhealthy, Reason::guest_crashed);
+  EXPECT_THAT(releases_in(0), ElementsAre(0));
+}
+
+TEST_F(Supervision, AHoldIsTheBusinessOfOtherNodesOnlyWithoutItsNode) {
+  hold(Hold::stay);
+  guest().nodes = 2;
+  EXPECT_THAT(releases_in(1'000), IsEmpty());
+  s.nodes[1] = {.is_member = false, .is_unclean = true};
+  guest().place = Place::lost;
+  EXPECT_THAT(releases_in(0), ElementsAre(0));
+}
+
+TEST_F(Supervision, AHoldIsEndedByAnotherNodeWherePacemakerCannotStop) {
+  hold(Hold::stay);
+  guest().nodes = 2;
+  forecast = {.stops_on = 2, .starts_on = 1};
+  s.nodes[1].is_stopping = true;
+  EXPECT_THAT(releases_in(30), IsEmpty());
+  s.resources.push_back({.nodes = 2, .is_managed = false, .is_blocked = true});
+  s.configuration.resources.emplace_back();
+  s.plan.emplace_back();
+  EXPECT_THAT(releases_in(30), ElementsAre(0, 20));
+}
+
+TEST_F(Supervision, AHeldGuestThatStaysActiveOnTwoNodesIsSweptAndAdopted) {
+  hold(Hold::stay);
+  guest().nodes = 3;
+  guest().is_failed = guest().has_traces = true;
+  EXPECT_THAT(times_of(Call::reconcile, 60), testing::SizeIs(1));
+  EXPECT_THAT(times_of(Call::adopt, 100), testing::Not(IsEmpty()));
+}
+
+TEST_F(Supervision, AMigrationGivesWayOnceToARecovery) {
+  local().history.is_sending = true;
+  EXPECT_THAT(times_of(Call::hold, 100), IsEmpty());
+  s.nodes[2] = {.is_member = false, .is_unclean = true};
+  EXPECT_THAT(times_of(Call::abort_migration, 100), ElementsAre(20));
+}
+
+TEST_F(Supervision, ARefusalIsClearedByAnotherNodeIfItLasts) {
+  guest().nodes = 2;
+  guest().has_refused = true;
+  EXPECT_THAT(times_of(Call::refresh, 30), ElementsAre(20));
+}
+
+TEST_F(Supervision, AStartIsAllowedEverLaterIfItsFailureMayPass) {
+  guest().nodes = 2;
+  local().is_banned_here = true;
+  local().history.note(Method::start, Result::failed, Reason::no_definition);
+  EXPECT_THAT(times_of(Call::clear_fail_count, 300), IsEmpty());
+  local().history.note(Method::start, Result::failed, Reason::admin_unreadable);
+  EXPECT_THAT(times_of(Call::clear_fail_count, 300), ElementsAre(10, 30, 70, 130, 190, 250));
+}
+
+TEST_F(Supervision, AGuestThatNoNodeTakesAnyMoreIsTriedEverLater) {
+  guest() = {};
+  local().has_failed_here = local().is_banned_here = true;
+  EXPECT_THAT(times_of(Call::refresh, 400), ElementsAre(10, 30, 70, 150, 310));
+  settings().role = TargetRole::stopped;
+  EXPECT_THAT(times_of(Call::refresh, 2'000), IsEmpty());
+}
+
+TEST_F(Supervision, AMigrationByHandDoesNotCountAgainstTheNode) {
+  guest().nodes = 2;
+  local().has_failed_here = true;
+  local().history.note(Method::probe, Result::unhealthy, Reason::guest_crashed);
+  EXPECT_THAT(times_of(Call::clear_fail_count, 100), IsEmpty());
+  local().history.note(Method::probe, Result::not_running, Reason::migrated_away);
+  EXPECT_THAT(times_of(Call::clear_fail_count, 20), ElementsAre(10));
+}
+
+}  // namespace
+}  // namespace xvm::jobs
