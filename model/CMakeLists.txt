@@ -33,6 +33,7 @@ xvm_room(model
     jobs/placement.cpp
     jobs/health_bans.cpp
     jobs/reconnection.cpp
+    jobs/request.cpp
     jobs/reservation.cpp
     jobs/snapshot.cpp
     jobs/submission.cpp
@@ -103,6 +104,7 @@ xvm_test(model_jobs_test
     jobs/job_table_test.cpp
     jobs/lease_test.cpp
     jobs/leave_test.cpp
+    jobs/request_test.cpp
     jobs/supervision_test.cpp
   LINKS xvm_model)
 

@@ -1,6 +1,7 @@
 #include "agent/cli/command_history.hpp"
 
 #include "agent/history/history_log.hpp"
+#include "agent/history/request.hpp"
 #include "agent/pacemaker/own_name.hpp"
 #include "agent/service/cluster_peers.hpp"
 #include "agent/service/host_programs.hpp"
@@ -18,6 +19,10 @@
 namespace xvm::agent {
 namespace {
 
+constexpr std::array changing{"protect", "release", "start",  "stop",     "restart",
+                              "migrate", "switch",  "drain",  "undrain",  "take-over",
+                              "edit",    "change",  "forget", "shutdown", "maintenance"};
+
 // The user who has logged in, also after su or sudo.
 std::string user_name() {
   if (const char* name = std::getenv("SUDO_USER")) return name;
@@ -32,7 +37,7 @@ std::string user_name() {
 // Without such a word, these commands only show.
 bool configures(const std::vector<std::string>& words) {
   return std::any_of(words.begin() + 1, words.end(), [&](const std::string& word) {
-    if (word.starts_with('-')) return false;
+    if (word.starts_with('-') || *(&word - 1) == "--reason") return false;
     if (words.front() == "set") return word.find('=') != std::string::npos;
     return words.front() == "capacity" ||
            (words.front() == "rule" && std::ranges::count(words, "list") == 0);
@@ -41,14 +46,20 @@ bool configures(const std::vector<std::string>& words) {
 
 }  // namespace
 
+bool can_change(const std::string& name) {
+  return std::ranges::count(changing, name) != 0 || name == "set" || name == "rule" ||
+         name == "capacity";
+}
+
 std::vector<std::string> noted_words(std::vector<std::string> words) {
-  constexpr std::array changing{"protect", "release", "start",  "stop",     "restart",
-                                "migrate", "switch",  "drain",  "undrain",  "take-over",
-                                "edit",    "change",  "forget", "shutdown", "maintenance"};
   if (words.empty() || (std::ranges::count(changing, words.front()) == 0 && !configures(words)))
     return {};
   // What it runs may hold passwords.
-  if (words.front() == "change") words.resize(std::min<std::size_t>(words.size(), 2));
+  if (words.front() == "change") {
+    const auto end = std::ranges::find(words, "--");
+    words.resize(end == words.end() ? std::min<std::size_t>(words.size(), 2)
+                                    : static_cast<std::size_t>(end - words.begin()));
+  }
   for (std::string& word : words) {
     if (word.starts_with("plugin_probe=") || word.starts_with("plugin-probe="))
       word = "plugin_probe=...";
@@ -59,7 +70,8 @@ std::vector<std::string> noted_words(std::vector<std::string> words) {
   return words;
 }
 
-int run_with_history(const std::vector<std::string>& words, const std::function<int()>& command) {
+int run_with_history(const std::vector<std::string>& words, const std::string& reason,
+                     const std::function<int()>& command) {
   const HistoryLog log = HistoryLog::of(default_state_folder);
   HistoryRecord typed{
       .type = EventType::command, .at_ms = unix_time_ms(), .words = noted_words(words)};
@@ -69,6 +81,7 @@ int run_with_history(const std::vector<std::string>& words, const std::function<
   if (typed.node.empty()) typed.node = pacemaker::own_name({}, 2'000);
   typed.actor = user_name();
   log.append(typed);
+  own_request() = {.user = typed.actor, .node = typed.node, .at_ms = typed.at_ms, .reason = reason};
   const int code = command();
   // xvm protect ends with a check, whose findings are no failure of its own.
   const bool went_well =

@@ -16,6 +16,7 @@
 #include "agent/cli/commands/forget.hpp"
 #include "agent/cli/commands/help.hpp"
 #include "agent/cli/commands/history.hpp"
+#include "agent/cli/commands/jobs.hpp"
 #include "agent/cli/commands/leave.hpp"
 #include "agent/cli/commands/lifecycle.hpp"
 #include "agent/cli/commands/maintenance.hpp"
@@ -59,13 +60,27 @@ std::vector<Subcommand> add_all_commands(CLI::App& app) {
         add_records_command,      add_adopt_command,    add_reconcile_command, add_shutdown_command,
         add_forget_command,       add_attend_command,   add_leave_command,     add_watch_command,
         add_prepare_boot_command, add_history_command,  add_examine_command,   add_rule_command,
-        add_set_command,          add_capacity_command, add_report_command}) {
+        add_set_command,          add_capacity_command, add_report_command,    add_jobs_command}) {
     all.push_back(add(app));
   }
   for (const auto add : {add_check_command, add_lifecycle_commands, add_certificates_command}) {
     for (Subcommand& command : add(app)) all.push_back(std::move(command));
   }
   return all;
+}
+
+void add_reason_options(const std::vector<Subcommand>& commands, std::string& reason) {
+  // It is stored in the CIB with each of the command's jobs.
+  static constexpr std::size_t longest = 200;
+  const auto check = [](const std::string& text) {
+    return text.size() > longest ? fmt::format("at most {} bytes", longest) : std::string();
+  };
+  for (const Subcommand& command : commands) {
+    if (!can_change(command.words->get_name())) continue;
+    command.words->add_option("--reason", reason, "Why, for xvm history and xvm jobs")
+        ->type_name("WORDS")
+        ->check(check);
+  }
 }
 
 int complain_of_command(const CLI::App& app, const std::string& word,
@@ -116,6 +131,8 @@ int run(int argc, char** argv) {
   CLI::App app("High availability for KVM and Xen guests.", "xvm");
   app.require_subcommand(1);
   const std::vector<Subcommand> commands = add_all_commands(app);
+  std::string reason;
+  add_reason_options(commands, reason);
   std::vector<std::string> words(argv + 1, argv + argc);
   if (words.size() == 2 && words.front() == "help") words = {words.back(), "--help"};
   if (const auto code = answer_without_command(app, words)) return *code;
@@ -133,7 +150,8 @@ int run(int argc, char** argv) {
     return wrong_usage;
   }
   return run_with_history(
-      words, std::ranges::find(commands, app.get_subcommands().front(), &Subcommand::words)->run);
+      words, reason,
+      std::ranges::find(commands, app.get_subcommands().front(), &Subcommand::words)->run);
 }
 
 }  // namespace

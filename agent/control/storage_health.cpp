@@ -14,13 +14,13 @@
 namespace xvm::agent {
 namespace {
 
-// The node may be fenced next, which is worse than the shutdown of a guest that has to make way.
 bool migrate_by_cluster(const std::string& state_base, const std::string& resource,
-                        const std::string& node) {
+                        const std::string& node, bool may_displace) {
+  std::vector<std::string> words{"switch", resource, "--to", node, "--state-folder", state_base};
+  if (may_displace) words.emplace_back("--allow-stop");
   std::error_code unknown;
   return run_command({.program = std::filesystem::read_symlink("/proc/self/exe", unknown),
-                      .words = {"switch", resource, "--to", node, "--allow-stop", "--state-folder",
-                                state_base},
+                      .words = words,
                       .timeout_ms = node::longest_evacuation_ms})
       .succeeded();
 }

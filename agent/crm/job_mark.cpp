@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <iterator>
 #include <sstream>
 #include <vector>
@@ -15,12 +16,23 @@ namespace xvm::agent::pacemaker {
 namespace {
 
 constexpr const char* job_attribute = "xvm-job";
+constexpr const char* request_attribute = "xvm-request";
 constexpr const char* no_job_node = "-";
 
 std::vector<std::string> words_of_mark(const std::string& text) {
   std::istringstream stream(text);
   return {std::istream_iterator<std::string>(stream), {}};
 }
+
+jobs::RequestId id_in(const std::vector<std::string>& words) {
+  jobs::RequestId id = 0;
+  for (const std::string& word : words) {
+    if (word.starts_with("id=")) std::from_chars(word.data() + 3, word.data() + word.size(), id);
+  }
+  return id;
+}
+
+std::string id_word(jobs::RequestId id) { return id == 0 ? "" : fmt::format(" id={}", id); }
 
 }  // namespace
 
@@ -45,24 +57,29 @@ JobMark read_job_mark(const std::string& text) {
            .is_forced = has("forced"),
            .is_waiting = has("waiting"),
            .aborts_backup = has("abort-backup"),
-           .is_overdue = has("overdue")},
+           .is_overdue = has("overdue"),
+           .keeps_ban = has("keep-ban"),
+           .id = id_in(words)},
           name(2),
           name(3)};
 }
 
 JobMark job_of(pugi::xml_node primitive) {
-  return read_job_mark(own_meta(primitive, job_attribute));
+  JobMark mark = read_job_mark(own_meta(primitive, job_attribute));
+  if (mark.job.exists()) mark.request = own_meta(primitive, request_attribute);
+  return mark;
 }
 
 void set_job(pugi::xml_node primitive, const JobMark& mark) {
   const jobs::Job& job = mark.job;
   const auto word = [](const std::string& node) { return node.empty() ? no_job_node : node; };
-  const std::string text =
-      fmt::format("{} {} {} {}{}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
-                  word(mark.target), job.is_cancelled ? " cancelled" : "",
-                  job.is_forced ? " forced" : "", job.is_waiting ? " waiting" : "",
-                  job.aborts_backup ? " abort-backup" : "", job.is_overdue ? " overdue" : "");
+  const std::string text = fmt::format(
+      "{} {} {} {}{}{}{}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
+      word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "",
+      job.is_waiting ? " waiting" : "", job.aborts_backup ? " abort-backup" : "",
+      job.is_overdue ? " overdue" : "", job.keeps_ban ? " keep-ban" : "", id_word(job.id));
   set_meta(primitive, job_attribute, job.exists() ? text : "");
+  set_meta(primitive, request_attribute, job.exists() ? mark.request : "");
 }
 
 std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms) {
@@ -93,17 +110,30 @@ std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration) {
                 jobs::Drain{*stage,
                             has("for-shutdown"),
                             {has("allow-reboot"), has("allow-stop"), has("abort-backup")},
-                            has("awaited")});
+                            has("awaited"),
+                            id_in(words)});
   }
   return all;
 }
 
-std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain) {
+std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain,
+                      const std::string& request) {
   const std::string text = fmt::format(
-      "{}{}{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
+      "{}{}{}{}{}{}{}", to_text(drain.stage), drain.is_for_shutdown ? " for-shutdown" : "",
       drain.consent.reboot ? " allow-reboot" : "", drain.consent.stop ? " allow-stop" : "",
-      drain.consent.abort_backup ? " abort-backup" : "", drain.is_awaited ? " awaited" : "");
+      drain.consent.abort_backup ? " abort-backup" : "", drain.is_awaited ? " awaited" : "",
+      id_word(drain.id));
+  (void)set_node_attribute(cib, node, request_attribute, drain.exists() ? request : "");
   return set_node_attribute(cib, node, "xvm-drain", drain.exists() ? text : "");
+}
+
+std::string request_of_drain(pugi::xml_node configuration, const std::string& node) {
+  const pugi::xml_node found =
+      configuration.child("nodes").find_child_by_attribute("node", "uname", node.c_str());
+  return found.select_node("instance_attributes/nvpair[@name='xvm-request']")
+      .node()
+      .attribute("value")
+      .value();
 }
 
 constexpr const char* path_of_health_bans = "constraints/*[starts-with(@id, 'xvm-job-unhealthy-')]";

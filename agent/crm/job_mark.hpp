@@ -1,8 +1,9 @@
 // Jobs and drains (model/jobs/job.hpp) as the CIB stores them: a meta attribute of the resource,
 // and an attribute of the node. What cannot be parsed counts as absent.
 //
-//   <nvpair name="xvm-job" value="migrate migrating n1 n2 cancelled"/>
-//   <nvpair name="xvm-drain" value="blocked allow-reboot"/>
+//   <nvpair name="xvm-job" value="migrate migrating n1 n2 cancelled id=412"/>
+//   <nvpair name="xvm-drain" value="blocked allow-reboot id=398"/>
+//   <nvpair name="xvm-request" value="..."/>        beside either, if a command has submitted it
 #pragma once
 
 #include "model/jobs/job.hpp"
@@ -21,6 +22,7 @@ struct JobMark {
   jobs::Job job{};
   std::string source{};
   std::string target{};
+  std::string request{};  // as agent/history/request.hpp writes it
 };
 
 JobMark read_job_mark(const std::string& text);
@@ -34,7 +36,9 @@ std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration);
 // By node.
 std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration);
 // Returns why not: the cluster has no such node.
-std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain);
+std::string set_drain(pugi::xml_node cib, const std::string& node, const jobs::Drain& drain,
+                      const std::string& request = {});
+std::string request_of_drain(pugi::xml_node configuration, const std::string& node);
 
 // The constraints of model/jobs/health_bans.hpp: their nodes, by resource.
 std::multimap<std::string, std::string> health_bans_in(pugi::xml_node configuration);

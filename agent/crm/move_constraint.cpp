@@ -53,10 +53,10 @@ node::Constraint owner_of_constraint(pugi::xml_node location) {
 }
 
 void add_move_constraint_in_place(pugi::xml_node cib, const std::string& resource,
-                                  const std::string& target) {
+                                  const std::string& target, bool lifts_ban) {
   pugi::xml_node constraints = cib.child("configuration").child("constraints");
   constraints.remove_child(move_constraint_of(cib, resource));
-  constraints.remove_child(ban_of(cib, resource, target));
+  if (lifts_ban) constraints.remove_child(ban_of(cib, resource, target));
   append_constraint(constraints, resource, target, our_score);
 }
 

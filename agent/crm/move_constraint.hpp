@@ -20,9 +20,9 @@ pugi::xml_node move_constraint_of(pugi::xml_node cib, const std::string& resourc
 
 node::Constraint owner_of_constraint(pugi::xml_node location);
 
-// It replaces an earlier move, and lifts a ban from the target, as crm_resource --move does.
+// It replaces an earlier move.
 void add_move_constraint_in_place(pugi::xml_node cib, const std::string& resource,
-                                  const std::string& target);
+                                  const std::string& target, bool lifts_ban);
 
 // A pin replaces no constraint.
 std::string add_pin(const Cibadmin& cibadmin, const std::string& resource, const std::string& node);

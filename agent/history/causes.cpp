@@ -25,7 +25,7 @@ constexpr std::array switch_pairs{SwitchPair{EventType::disabled, EventType::sta
 bool has_word(const HistoryRecord& command, const std::string& word) {
   // The value of --after is another guest.
   const auto is_it = [&](const std::string& before, const std::string& one) {
-    return one == word && before != "--after";
+    return one == word && before != "--after" && before != "--reason";
   };
   return !word.empty() && std::ranges::adjacent_find(command.words, is_it) != command.words.end();
 }
@@ -50,6 +50,12 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   if (verb == "shutdown" && command.words.size() == 1)
     return is_stop && command.node == action.node;
   return is_stop && is_named && (verb == "stop" || verb == "restart" || verb == "shutdown");
+}
+
+bool is_effect_of(const std::string& verb, const HistoryRecord& action) {
+  if (action.type == EventType::started) return verb == "start";
+  if (action.type == EventType::stopped) return verb != "undrain";
+  return verb != "stop" && verb != "restart";
 }
 
 // Nothing else tells that the job of a command that did not wait, or was killed, has ended.
@@ -94,10 +100,15 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
       begun[{r.node, r.at_ms}] = commands_.size();
       commands_.push_back({&r, r.at_ms + longest_command_ms});
     }
-    const bool went_well = r.type == EventType::command_succeeded;
     const auto ended = begun.find({r.node, r.since_ms});
-    if ((!went_well && r.type != EventType::command_failed) || ended == begun.end()) continue;
+    if (ended == begun.end()) continue;
     Command& command = commands_[ended->second];
+    if (r.type == EventType::requested) {
+      if (!command.requested) command.requested.emplace();
+      command.requested->insert(r.words.begin(), r.words.end());
+    }
+    const bool went_well = r.type == EventType::command_succeeded;
+    if (!went_well && r.type != EventType::command_failed) continue;
     const bool goes_on = went_well && (has_word(*command.record, "--no-wait") ||
                                        command.record->words.front() == "protect");
     // A guest's shutdown waits for those after it, and the resource is disabled only afterwards.
@@ -116,7 +127,11 @@ const HistoryRecord* Causes::command_for(const HistoryRecord& action) {
     const bool is_open_undrain = command->record->words.front() == "undrain" &&
                                  command->until_ms == typed_at(*command) + longest_command_ms;
     if (is_open_undrain && drained_from_[action.resource] != action.subject) continue;
-    if (command->until_ms >= action.since_ms && asks_for(*command->record, action) &&
+    const bool is_requested = command->requested
+                                  ? command->requested->contains(action.resource) &&
+                                        is_effect_of(command->record->words.front(), action)
+                                  : asks_for(*command->record, action);
+    if (command->until_ms >= action.since_ms && is_requested &&
         command->explained.emplace(action.resource, action.type).second) {
       return command->record;
     }

@@ -1,10 +1,11 @@
-// Why a guest was stopped, started or migrated: a command that was typed for it, or the state of
+// Why a guest was stopped, started or migrated: a command that has requested it, or the state of
 // its node and resource at that time. Pure.
 #pragma once
 
 #include "agent/history/history_record.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -35,6 +36,8 @@ class Causes {
   struct Command {
     const HistoryRecord* record = nullptr;
     std::uint64_t until_ms = 0;  // when it can no longer begin an action
+    // Nothing: it goes by its words, like all commands of version 1.2.0.
+    std::optional<std::set<std::string>> requested{};
     std::set<std::pair<std::string, EventType>> explained{};
   };
 

@@ -54,6 +54,7 @@ enum class EventType : std::uint8_t {
   command,
   command_succeeded,  // this and the next end a command, and are no events
   command_failed,     // text: how, if it has not simply failed
+  requested,          // by a command; no event. words: the resources
 };
 
 // The `reason` of a power cut that a command or a setting has asked for.

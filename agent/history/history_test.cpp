@@ -161,6 +161,21 @@ TEST_F(Story, DoesNotCountAStopOnRequestAsDowntime) {
   EXPECT_EQ(a.ppm, 1'000'000);
 }
 
+TEST_F(Story, BlamesOnlyTheCommandThatHasRequestedTheGuest) {
+  const auto request = [this](std::uint64_t typed_s, std::vector<std::string> resources) {
+    HistoryRecord& r = of_node(requested, typed_s + 1, "n2");
+    r.since_ms = typed_s * 1'000;
+    r.words = std::move(resources);
+  };
+  type({"restart", "100", "--reason", "patched"}, 100, command_succeeded, 200);
+  request(100, {"web"});
+  type({"drain", "n1"}, 110, command_failed, 190);
+  request(110, {});
+  web(stopped, 150, "n1");
+  EXPECT_THAT(told(),
+              ElementsAre("stopped on n1: root typed xvm restart 100 --reason patched on n2"));
+}
+
 TEST_F(Story, BlamesNoStopCommandAfterWhichTheGuestWasStarted) {
   type({"stop", "www", "--no-wait"}, 100, command_succeeded, 101);
   fence("n2", 110);

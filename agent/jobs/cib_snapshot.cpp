@@ -13,6 +13,7 @@
 #include "agent/crm/resource_history.hpp"
 #include "agent/crm/restart_mark.hpp"
 #include "agent/crm/rules.hpp"
+#include "agent/history/request.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/jobs/job_constraints.hpp"
@@ -43,6 +44,15 @@ bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node pri
   return std::ranges::none_of(all, [](const auto& one) { return one.second == "lrm://"; });
 }
 
+// A job or drain keeps its request. A new one gets that of this process.
+std::string request_text(jobs::RequestId id, jobs::RequestId before, const std::string& stored) {
+  if (id == before) return stored;
+  std::optional<Request> request = own_request();
+  if (id == 0 || !request) return {};
+  request->id = id;
+  return json::dump(*request);
+}
+
 }  // namespace
 
 CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::string& self)
@@ -52,6 +62,8 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::stri
   if (!error_.empty()) return;
   const pugi::xml_node all = cib().child("configuration");
   Dependencies found = read_dependencies(all);
+  version =
+      (cib().attribute("admin_epoch").as_ullong() << 32U) + cib().attribute("epoch").as_ullong();
   primitives_ = std::move(found.primitives);
   dependencies = std::move(found.all);
   guests_ = configured_guests(all);
@@ -61,6 +73,11 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::stri
   for (const auto& [id, name] : pacemaker::health_bans_in(all)) {
     if (const auto r = find(id))
       configuration.resources[*r].health_bans |= jobs::only(node_called(name));
+  }
+  for (const pugi::xpath_node& ban :
+       all.select_nodes("constraints/*[starts-with(@id, 'cli-ban-')]")) {
+    if (const auto r = find(ban.node().attribute("rsc").value()))
+      resources[*r].banned_from |= jobs::only(node_called(ban.node().attribute("node").value()));
   }
   for (const placement::Rule& rule : pacemaker::read_rules(all)) {
     if (rule.is_mandatory || !rule.is_own_colocation()) continue;
@@ -322,7 +339,9 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
   if (next == before) return;
   const std::string id = id_of(r);
   const pugi::xml_node element = pacemaker::find_primitive(copy, id);
-  pacemaker::set_job(element, {next.job, name_of(next.job.source), name_of(next.job.target)});
+  pacemaker::set_job(
+      element, {next.job, name_of(next.job.source), name_of(next.job.target),
+                request_text(next.job.id, before.job.id, pacemaker::job_of(element).request)});
   const auto set = [&](const char* name, const std::string& value) {
     pacemaker::set_meta(element, name, value);
   };
@@ -349,7 +368,8 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
     if (next.constraint == node::Constraint::foreign) return keep_move_constraint_in_place(old);
     old.parent().remove_child(old);
   }
-  if (next.has_new_move(before)) add_move_constraint_in_place(copy, id, name_of(next.preferred));
+  if (next.has_new_move(before))
+    add_move_constraint_in_place(copy, id, name_of(next.preferred), next.lifts_ban());
   if (next.constraint == node::Constraint::temporary)
     add_pin_in_place(copy, id, name_of(next.preferred));
 }
@@ -363,7 +383,10 @@ void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) co
     const std::string& name = node_names_[n];
     const jobs::NodeSettings& before = configuration.nodes[n];
     if (next.nodes[n].drain != before.drain)
-      (void)pacemaker::set_drain(copy, name, next.nodes[n].drain);
+      (void)pacemaker::set_drain(
+          copy, name, next.nodes[n].drain,
+          request_text(next.nodes[n].drain.id, before.drain.id,
+                       pacemaker::request_of_drain(cib().child("configuration"), name)));
     if (next.nodes[n].is_in_standby != before.is_in_standby)
       (void)pacemaker::set_standby(copy, name, next.nodes[n].is_in_standby);
     write_reservation(copy, *this, next, static_cast<jobs::Node>(n));

@@ -203,6 +203,10 @@ jobs::Host NodeController::observe() {
                   .memory = memory_,
                   .leave = leave_};
   supervisor_.observe(s, failures_, host);
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r)
+    host.ended.jobs.push_back(ended_jobs_[s.id_of(r)]);
+  for (jobs::Node n = 0; n < s.nodes.size(); ++n)
+    host.ended.drains.push_back(ended_drains_[s.name_of(n)]);
   if (host.runs_jobs) observe_jobs(host);
   return host;
 }
@@ -318,6 +322,12 @@ void NodeController::tell_changes(const jobs::Configuration& next) const {
     const jobs::Job& before = s.configuration.resources[r].job;
     const jobs::Job& now = next.resources[r].job;
     if (now.state == before.state) continue;
+    if (before.id != 0 && before.id <= ended_jobs_.at(s.id_of(r)) && !now.exists()) {
+      setup_.tell(
+          fmt::format("{}: removing job {}, which had ended before the configuration was restored",
+                      s.id_of(r), before.id));
+      continue;
+    }
     setup_.tell(fmt::format("{}: job {}: {}{}", s.id_of(r),
                             to_text((now.exists() ? now : before).goal), to_text(now.state),
                             now.may_have_arrived() ? ", target " + s.name_of(now.target) : ""));
@@ -385,6 +395,10 @@ bool NodeController::look() {
   }
   memory_ = host.memory;
   leave_ = host.leave;
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r)
+    ended_jobs_[s.id_of(r)] = host.ended.jobs[r];
+  for (jobs::Node n = 0; n < s.nodes.size(); ++n)
+    ended_drains_[s.name_of(n)] = host.ended.drains[n];
   supervisor_.execute(s, host, decision);
   if (host.runs_jobs) execute_jobs(host, decision);
   has_reviewed_ = std::ranges::any_of(decision.guests, [](const jobs::GuestStep& step) {

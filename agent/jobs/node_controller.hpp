@@ -109,6 +109,8 @@ class NodeController {
   bool has_marks_ = false;         // of a hold, a refusal or a restart
   std::map<std::string, JobOfGuest> jobs_;
   std::map<std::string, jobs::ReconnectionMemory> reconnections_;
+  std::map<std::string, jobs::RequestId> ended_jobs_;    // by resource
+  std::map<std::string, jobs::RequestId> ended_drains_;  // by node
   jobs::NodeMemory memory_;
   std::optional<node::LeaveTimeout> leave_;
   std::string delay_;

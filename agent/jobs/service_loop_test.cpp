@@ -17,9 +17,9 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-class Service : public CommandFolder {
+class ServiceLoop : public CommandFolder {
  protected:
-  Service() {
+  ServiceLoop() {
     common.state_folder = at("state");
     EXPECT_TRUE(folder.create());
     put("state/web-rs/configuration", "DOMAIN=web\n", 0600);
@@ -42,13 +42,13 @@ class Service : public CommandFolder {
   Tell tell = [](const std::string&) {};
 };
 
-TEST_F(Service, SweepsWhereAnotherNodeRunsTheGuest) {
+TEST_F(ServiceLoop, SweepsWhereAnotherNodeRunsTheGuest) {
   this_node_is("n2");
   look();
   EXPECT_EQ(get("calls"), "reconcile web-rs\n");
 }
 
-TEST_F(Service, LeavesAGuestAloneThatWasGivenBackToAnotherAgent) {
+TEST_F(ServiceLoop, LeavesAGuestAloneThatWasGivenBackToAnotherAgent) {
   this_node_is("n2");
   cluster.run(R"(sed -i 's/provider="ha-xvm"/provider="heartbeat"/; )"
               R"(s/type="guest"/type="VirtualDomain"/' cib)");
@@ -56,7 +56,7 @@ TEST_F(Service, LeavesAGuestAloneThatWasGivenBackToAnotherAgent) {
   EXPECT_EQ(get("calls"), "");
 }
 
-TEST_F(Service, EndsAHoldBesideAReconcileThatHangs) {
+TEST_F(ServiceLoop, EndsAHoldBesideAReconcileThatHangs) {
   this_node_is("n1");
   cluster.add(R"(<primitive id="a" class="ocf" provider="ha-xvm" type="guest"/>)",
               R"(<rsc_location id="a-home" rsc="a" node="n2" score="9"/>)");
@@ -72,7 +72,7 @@ TEST_F(Service, EndsAHoldBesideAReconcileThatHangs) {
   EXPECT_EQ(get("calls"), "reconcile a\n");
 }
 
-TEST_F(Service, FinishesATakeOverOnlyIfItWasKilled) {
+TEST_F(ServiceLoop, FinishesATakeOverOnlyIfItWasKilled) {
   {
     const NodeLock running = lock_take_over(at("state"));
     EXPECT_FALSE(was_take_over_killed(at("state")));
@@ -83,7 +83,7 @@ TEST_F(Service, FinishesATakeOverOnlyIfItWasKilled) {
   EXPECT_EQ(get("calls"), "take-over --from\n");
 }
 
-TEST_F(Service, FinishesTheTakeOverOfANodeThatDied) {
+TEST_F(ServiceLoop, FinishesTheTakeOverOfANodeThatDied) {
   cluster.command("crm_node", "echo n2");
   cluster.run(
       "./crm_attribute --set-name xvm-take-over --name xvm-take-over --update "
@@ -95,7 +95,7 @@ TEST_F(Service, FinishesTheTakeOverOfANodeThatDied) {
   EXPECT_EQ(get("calls"), "take-over --from\n");
 }
 
-TEST_F(Service, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
+TEST_F(ServiceLoop, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
   const std::string calm = programs.crm.circumstances();
   EXPECT_FALSE(pacemaker::may_plan_anew(calm, calm));
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
@@ -104,7 +104,7 @@ TEST_F(Service, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
   EXPECT_TRUE(pacemaker::may_plan_anew("", ""));
 }
 
-TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
+TEST_F(ServiceLoop, ReleasesTheHoldOfANodeThatDied) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   look();
@@ -115,7 +115,7 @@ TEST_F(Service, ReleasesTheHoldOfANodeThatDied) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-TEST_F(Service, KeepsTheHoldOfAGuestThatOnlyARefreshFinds) {
+TEST_F(ServiceLoop, KeepsTheHoldOfAGuestThatOnlyARefreshFinds) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.run(R"(./cibadmin --delete --xpath '//node_state[@id="1"]')");
@@ -123,7 +123,7 @@ TEST_F(Service, KeepsTheHoldOfAGuestThatOnlyARefreshFinds) {
   EXPECT_THAT(cluster.configuration(), HasSubstr("is-managed"));
 }
 
-TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
+TEST_F(ServiceLoop, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
   this_node_is("n1");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.put_in_standby("n1");
@@ -131,7 +131,7 @@ TEST_F(Service, ReleasesTheHoldsOfItsNodeBeforePacemakerStops) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-TEST_F(Service, ReleasesAGuestThatOnlyLibvirtShowsOnItsStoppingNode) {
+TEST_F(ServiceLoop, ReleasesAGuestThatOnlyLibvirtShowsOnItsStoppingNode) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   release_holds(setup(), 180);
@@ -141,7 +141,7 @@ TEST_F(Service, ReleasesAGuestThatOnlyLibvirtShowsOnItsStoppingNode) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-TEST_F(Service, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode) {
+TEST_F(ServiceLoop, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.add_guest("db", "n2");
@@ -150,7 +150,7 @@ TEST_F(Service, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-TEST_F(Service, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
+TEST_F(ServiceLoop, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
   this_node_is("n1");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");
   cluster.command("cibadmin", "exit 124");
@@ -164,7 +164,7 @@ TEST_F(Service, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
-TEST_F(Service, RetriesAnotherNodeThanPacemakersChoice) {
+TEST_F(ServiceLoop, RetriesAnotherNodeThanPacemakersChoice) {
   this_node_is("n1");
   cluster.add_third_node();
   cluster.prefer("n2", "20");
@@ -174,7 +174,7 @@ TEST_F(Service, RetriesAnotherNodeThanPacemakersChoice) {
   EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n3" score="+1000000")"));
 }
 
-TEST_F(Service, RemovesTheConstraintOfASwitchThatWasKilled) {
+TEST_F(ServiceLoop, RemovesTheConstraintOfASwitchThatWasKilled) {
   this_node_is("n1");
   cluster.ask_for_migration();
   look();
@@ -185,7 +185,7 @@ TEST_F(Service, RemovesTheConstraintOfASwitchThatWasKilled) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
-TEST_F(Service, WritesTheUtilizationThatAStartNotedOnceTheClusterIsIdle) {
+TEST_F(ServiceLoop, WritesTheUtilizationThatAStartNotedOnceTheClusterIsIdle) {
   this_node_is("n1");
   EXPECT_EQ(pacemaker::note_utilization(folder, {2, 512}), "");
   cluster.command("crm_resource", "exit 124");

@@ -1,6 +1,7 @@
 #include "agent/operations/cluster_operation.hpp"
 
 #include "agent/crm/cib_values.hpp"
+#include "agent/history/request.hpp"
 #include "agent/operations/plan_text.hpp"
 
 #include <fmt/format.h>
@@ -25,7 +26,9 @@ std::string state_word(const CrmResource& resource) {
 ClusterOperation::ClusterOperation(OperationOrder order)
     : order_(std::move(order)),
       deadline_(in_seconds(order_.timeout_s)),
-      controller_({{order_.crm}, order_.access, order_.tell}, order_.find_storage_losses) {}
+      controller_({{order_.crm}, order_.access, order_.tell}, order_.find_storage_losses) {
+  note_requested({});
+}
 
 std::string ClusterOperation::try_read() {
   std::string error = controller_.read();
@@ -74,6 +77,9 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
   planned_guests_.clear();
   for (const jobs::Resource r : plan_.guests) planned_guests_.push_back(s.id_of(r));
   outcome.planned = planned_actions(s, change, plan_);
+  requested_.clear();
+  for (const jobs::Resource r : requested_guests(s, change, plan_))
+    requested_.push_back(s.id_of(r));
   if (!s.error().empty()) return "Pacemaker does not tell what it would do: " + s.error();
   std::string objection = review ? review() : "";
   if (objection.empty()) objection = refusal_of(s, change, plan_);
@@ -120,6 +126,7 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
     return false;
   }
   outcome.has_changed |= writes;
+  if (!order_.is_dry_run) note_requested(requested_);
   if (order_.is_dry_run) outcome.summary = "Dry run: nothing was changed.";
   return !order_.is_dry_run && !order_.does_not_wait;
 }

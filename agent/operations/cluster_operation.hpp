@@ -125,6 +125,7 @@ class ClusterOperation {
   Editor editor_;
   jobs::PlannedChange plan_;
   ResourceNames planned_guests_;
+  ResourceNames requested_;
   Deadline next_progress_;
   std::map<std::string, std::string> told_;
 };

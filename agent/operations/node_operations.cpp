@@ -280,7 +280,11 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   };
   const bool waits = operation.apply({.command = jobs::Command::drain, .consent = drain.consent},
                                      {}, node, review);
-  const ResourceNames guests = unless_shutting_down(operation);
+  ResourceNames guests = unless_shutting_down(operation);
+  // One that was being restarted here boots on another node.
+  for (const LeavingGuest& guest : plan.guests) {
+    if (operation.job_of(guest.resource).shuts_down()) guests.push_back(guest.resource);
+  }
   if (!operation.outcome.error.empty()) return operation.outcome;
   if (!waits) warn_of_unprotected(operation, drain);
   if (order.is_dry_run) return operation.outcome;

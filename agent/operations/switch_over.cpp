@@ -332,12 +332,15 @@ OperationOrder operation_for(const SwitchOrder& order) {
           .find_storage_losses = order.find_storage_losses};
 }
 
-Outcome plan_migration(const SwitchOrder& order) {
+Outcome submit_migration(const SwitchOrder& order, bool is_dry_run) {
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};
   if (std::string why = refusal_of_target(order, p); !why.empty()) return {.error = std::move(why)};
-  ClusterOperation operation(
-      {.crm = order.crm, .is_dry_run = true, .find_storage_losses = order.find_storage_losses});
+  ClusterOperation operation({.crm = order.crm,
+                              .timeout_s = order.timeout_s,
+                              .is_dry_run = is_dry_run,
+                              .does_not_wait = true,
+                              .find_storage_losses = order.find_storage_losses});
   (void)submit_move(operation, order, p);
   return operation.outcome;
 }

@@ -45,8 +45,8 @@ struct Prepared;
 bool is_by_pacemaker(const SwitchOrder& order);
 OperationOrder operation_for(const SwitchOrder& order);
 
-// Changes nothing.
-Outcome plan_migration(const SwitchOrder& order);
+// Under Pacemaker, and without waiting for it. A dry run changes nothing.
+Outcome submit_migration(const SwitchOrder& order, bool is_dry_run);
 
 // Whether a start has booted the guest on any node since that wall time.
 bool has_booted_since(const Prepared& prepared, const std::string& time);

@@ -3,6 +3,7 @@ xvm_room(agent_status
   SOURCES
     cluster_sight.cpp
     guest_places.cpp
+    job_list.cpp
     known_resources.cpp
     metrics.cpp
     node_versions.cpp
@@ -20,6 +21,7 @@ xvm_test(agent_status_test
   SOURCES
     cluster_sight_test.cpp
     known_resources_test.cpp
+    job_list_test.cpp
     metrics_test.cpp
     node_versions_test.cpp
     remarks_test.cpp

@@ -3,6 +3,7 @@
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/status/node_versions.hpp"
 #include "agent/status/remarks.hpp"
+#include "agent/status/text_table.hpp"
 #include "agent/store/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/trace/trace.hpp"
@@ -85,24 +86,6 @@ std::string export_text(const Situation& s, std::string_view now) {
     return s.exported.trouble.empty() ? "none" : "none: " + s.exported.trouble;
   }
   return fmt::format("by {}, {}", s.exported.writer, age_of(s.exported.written, now));
-}
-
-using Row = std::array<std::string, 4>;
-
-std::string table(const std::vector<Row>& rows) {
-  std::array<std::size_t, 4> widths{};
-  for (const Row& row : rows) {
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], row[i].size());
-  }
-  std::string text;
-  for (const Row& row : rows) {
-    std::string line = " ";
-    for (std::size_t i = 0; i < row.size(); ++i) {
-      if (widths[i] > 0) line += fmt::format(" {:<{}} ", row[i], widths[i]);
-    }
-    text += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
-  }
-  return text;
 }
 
 bool is_worth_explaining(const Decision& d) {
@@ -231,11 +214,11 @@ std::string to_text(const Situation& s, std::string_view now) {
     for (const std::string& error : s.errors) text += "  ! " + text::one_line(error) + "\n";
     return text;
   }
-  std::vector<Row> rows;
+  TextRows rows;
   for (const NodeSituation& n : s.nodes) {
     rows.push_back({n.node, guest_text(n), cluster_text(n), last_text(n, now)});
   }
-  std::string text = headline_of(s) + table(rows);
+  std::string text = headline_of(s) + aligned(rows, "  ");
   text += fmt::format("  claim: {}; export: {}\n", claim_text(s, now), export_text(s, now));
   if (std::ranges::any_of(s.nodes, [](const NodeSituation& n) { return !n.version.empty(); })) {
     text += fmt::format("  versions: {}\n", text::one_line(versions_text(s.nodes)));

@@ -24,7 +24,7 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
                     .wants_move = guest.wants_move,
                     .migrates_live = guest.migrates_live && !tried.has_left,
                     .other_nodes = guest.other_nodes.size(),
-                    .tried_nodes = tried.nodes});
+                    .tries = tried.tries});
     for (std::size_t n = 0; faults && n < guest.other_nodes.size(); ++n)
       seen.back().faults.at(n) = (*faults)(guest.other_nodes[n], guest.resource);
   }
@@ -35,10 +35,11 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
   if (step.move == node::EvacuationMove::migrate) {
     const StoreUser& guest = guests[step.guest];
     leaving_ = guest.resource;
-    attempts_[leaving_].nodes |= std::uint64_t{1} << step.target;
+    attempts_[leaving_].tries |= step.as_try();
     const std::string& target = guest.other_nodes[step.target];
-    migration_ = in_background(
-        [migrate = migrate_, resource = leaving_, target] { return migrate(resource, target); });
+    migration_ = in_background([migrate = migrate_, resource = leaving_, target, step] {
+      return migrate(resource, target, step.may_displace);
+    });
   }
   if (!step.delays_recovery()) return report;
   for (StorageTrouble& trouble : report.troubles) {

@@ -18,7 +18,8 @@ namespace xvm::agent {
 class Evacuation {
  public:
   // Blocks, on a thread of its own. False: the guest is still here.
-  using Migrate = std::function<bool(const std::string& resource, const std::string& node)>;
+  using Migrate =
+      std::function<bool(const std::string& resource, const std::string& node, bool may_displace)>;
 
   using Faults =
       std::function<node::FaultSet(const std::string& node, const std::string& resource)>;
@@ -34,7 +35,7 @@ class Evacuation {
 
  private:
   struct Attempts {
-    std::uint64_t nodes = 0;
+    std::uint32_t tries = 0;
     bool has_left = false;  // it is watched here a moment longer
   };
 

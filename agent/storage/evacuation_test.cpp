@@ -37,17 +37,18 @@ class EvacuatedNode : public testing::Test {
       {.resource = "web", .other_nodes = {"sick", "n2", "n3", "n4"}, .migrates_live = true},
       {.resource = "pinned", .other_nodes = {"n2", "n3"}}};
   std::shared_ptr<AskedMigrations> migrations_ = std::make_shared<AskedMigrations>();
-  Evacuation evacuation_{[m = migrations_](const std::string& resource, const std::string& node) {
-                           m->last.wait(true);
-                           const std::scoped_lock lock(m->mutex);
-                           m->asked.push_back(resource + " to " + node);
-                           return node == "n3";
-                         },
-                         [] {
-                           return [](const std::string& name, const std::string&) {
-                             return name == "sick" ? as_set(node::NodeFault::uplink) : 0;
-                           };
-                         }};
+  Evacuation evacuation_{
+      [m = migrations_](const std::string& resource, const std::string& node, bool may_displace) {
+        m->last.wait(true);
+        const std::scoped_lock lock(m->mutex);
+        m->asked.push_back(resource + (may_displace ? " by force to " : " to ") + node);
+        return node == "n3";
+      },
+      [] {
+        return [](const std::string& name, const std::string&) {
+          return name == "sick" ? as_set(node::NodeFault::uplink) : 0;
+        };
+      }};
 };
 
 TEST_F(EvacuatedNode, MigratesHealthyGuestsToTheFirstHealthyNodeThatTakesThem) {

@@ -48,6 +48,7 @@ enum class Violation : std::uint8_t {
   booted_by_adoption,     // S12
   dependency_stopped,     // S13
   fenced_for_hold,        // S14
+  request_repeated,       // S15
   transition_loop,        // L3
   told_before_work,       // L4
 };
@@ -76,6 +77,7 @@ struct EnumText<Violation> {
                                    "S12-booted-by-adoption"sv,
                                    "S13-dependency-stopped"sv,
                                    "S14-fenced-for-hold"sv,
+                                   "S15-request-repeated"sv,
                                    "L3-transition-loop"sv,
                                    "L4-told-before-work"sv};
 };

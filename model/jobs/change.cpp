@@ -46,6 +46,7 @@ class ChangePlanner {
     }
     if (!s_.is_quorate) p_.refusal = Refusal::no_quorum;
     if (p_.is_refused()) p_.next = s_.configuration;
+    number_requests(s_, p_.next);
     return p_;
   }
 
@@ -331,6 +332,7 @@ class ChangePlanner {
     p_.goal.nodes[node_].is_in_standby = true;
     for (const Resource r : our_guests()) {
       if (is_ours(s_.resources[r].hold)) forecast_release(r, only(node_));
+      forecast_end_of_restart(r);
     }
     const Plan plan = avoid_worse_targets(s_.forecast(p_.goal));
     refuse_stop_under_unmanaged(plan);
@@ -341,10 +343,23 @@ class ChangePlanner {
         p_.without_consent.push_back({r});
     }
     std::erase_if(p_.without_consent, [this](const GuestShutdown& one) {
-      return is_to_stay_off(one.guest) || may_drain(true, one.stays_off, change_.consent);
+      return is_to_stay_off(one.guest) || (is_restarting(one.guest) && !one.stays_off) ||
+             may_drain(true, one.stays_off, change_.consent);
     });
     p_.submission = submit_drain(s_, p_.next, node_, {.consent = change_.consent});
     if (is_left_to_pacemaker()) p_.next.nodes[node_].is_in_standby = true;
+  }
+
+  bool is_restarting(Resource r) const {
+    const Job& job = s_.configuration.resources[r].job;
+    return job.exists() && job.goal == Goal::restart && job.source == node_ && !is_to_stay_off(r);
+  }
+
+  // Its job confines it to the node only until it is off. Then it boots on another one.
+  void forecast_end_of_restart(Resource r) {
+    if (!is_restarting(r)) return;
+    p_.goal.resources[r].job = {};
+    p_.goal.resources[r].set_role(TargetRole::started);
   }
 
   // Pacemaker knows nothing of a node's health. Returns the plan with the targets that the jobs
@@ -454,6 +469,22 @@ class ChangePlanner {
 
 PlannedChange plan_change(const Snapshot& s, const Change& change) {
   return ChangePlanner(s, change).plan();
+}
+
+std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
+                                       const PlannedChange& plan) {
+  const Plan effects = s.forecast(plan.goal);
+  const bool overrules = change.command == Command::stop || change.command == Command::restart;
+  std::vector<Resource> guests;
+  for (Resource r = 0; r < effects.size(); ++r) {
+    const bool is_named = std::ranges::count(plan.guests, r) != 0;
+    const bool goes_down = s.configuration.resources[r].job.shuts_down();
+    const bool is_moved = effects[r].exists() && effects[r] != s.plan[r];
+    if (s.resources[r].kind == ResourceKind::guest &&
+        (is_named || (is_moved && (overrules || !goes_down))))
+      guests.push_back(r);
+  }
+  return guests;
 }
 
 bool is_in_transition(const Snapshot& s, const PlannedChange& plan, const Plan& effects,

@@ -78,6 +78,10 @@ struct PlannedChange {
 
 PlannedChange plan_change(const Snapshot& s, const Change& change);
 
+// Those that the command names, or starts, stops or moves with them. Not those that go down anyway.
+std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
+                                       const PlannedChange& plan);
+
 // Pacemaker itself would copy that guest or shut it down, and recover nothing meanwhile.
 bool is_in_transition(const Snapshot& s, const PlannedChange& plan, const Plan& effects,
                       Resource guest);

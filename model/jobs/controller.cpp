@@ -84,7 +84,7 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
                    bool may_change) {
   LocalJob& local = host.jobs[r];
   const Job job = next.resources[r].job;
-  if (!leads(s, host, job)) {
+  if (!leads(s, host, job) || host.ended.has_job(s, r)) {
     // Somebody has removed the job of a method that still runs.
     const bool copies = local.is_working && local.lease == Lease::migration;
     return {copies ? Work::abort : Work::none, local.is_working};
@@ -131,12 +131,24 @@ void set_job_timers(const Snapshot& s, const Host& host, Decision& decision) {
   }
 }
 
+// Returns whether there were any. Whoever knows does it: the leader may have started since.
+bool remove_ended_requests(const Snapshot& s, const Host& host, Configuration& next) {
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    if (host.ended.has_job(s, r)) next.resources[r].job = {};
+  }
+  for (Node n = 0; n < s.nodes.size(); ++n) {
+    if (host.ended.has_drain(s, n)) next.nodes[n].drain = {};
+  }
+  return next != s.configuration;
+}
+
 // Returns the configuration that the jobs ask for.
 Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
   Configuration next = s.configuration;
   for (Resource r = 0; r < s.resources.size(); ++r)
     forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
-  const bool may_change = s.is_quorate && takes_change(s) && !end_reservations(s, next);
+  const bool may_change = s.is_quorate && takes_change(s) &&
+                          !remove_ended_requests(s, host, next) && !end_reservations(s, next);
   if (may_change) {
     note_waiting_jobs(s, host, next);
     step_drains(s, host, next);
@@ -152,6 +164,7 @@ Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
   queue_reconnections(s, host, next, may_change);
   if (may_change) update_health_bans(s, host, next);
   set_job_timers(s, host, decision);
+  number_requests(s, next);
   return next;
 }
 
@@ -166,6 +179,7 @@ Decision decide(const Snapshot& s, Host& host) {
   Decision decision{s.configuration, std::vector<LocalStep>(count), std::vector<GuestStep>(count)};
   host.jobs.resize(count);
   host.guests.resize(count);
+  host.ended.note(s);
   Configuration of_jobs = host.runs_jobs ? step_jobs(s, host, decision) : s.configuration;
   Look look(s, host, decision);
   supervise_guests(look, of_jobs);

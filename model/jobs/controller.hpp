@@ -8,7 +8,7 @@
 
 #include "model/jobs/lease.hpp"
 #include "model/jobs/local_guest.hpp"
-#include "model/jobs/snapshot.hpp"
+#include "model/jobs/request.hpp"
 #include "model/node/leave.hpp"
 
 #include <algorithm>
@@ -78,6 +78,7 @@ struct Host {
   std::vector<LocalGuest> guests{};  // by resource
   NodeMemory memory{};
   std::optional<node::LeaveTimeout> leave{};  // of `xvm leave --holds`
+  EndedRequests ended{};
 };
 
 enum class Work : std::uint8_t {

@@ -21,6 +21,9 @@ inline constexpr Node no_node = 255;
 constexpr Nodes only(Node n) { return n < most_nodes ? Nodes{1} << n : 0; }
 constexpr bool has(Nodes nodes, Node n) { return (nodes & only(n)) != 0; }
 
+// See request.hpp. 0: none, as for the jobs of version 1.2.0.
+using RequestId = std::uint64_t;
+
 enum class Goal : std::uint8_t {
   migrate,    // to the node that an administrator has named
   evacuate,   // to any node, for a drain
@@ -55,6 +58,8 @@ struct Job {
   bool aborts_backup = false;  // by consent; a drain has its own
   // The guest is down or unwatched until the job goes on, so Pacemaker's migrations have to yield.
   bool is_overdue = false;
+  bool keeps_ban = false;  // from its target: there was none when it was submitted
+  RequestId id = 0;
 
   constexpr bool exists() const { return state != JobState::done; }
   constexpr bool shuts_down() const { return exists() && goal >= Goal::stop; }
@@ -102,6 +107,7 @@ struct Drain {
   bool is_for_shutdown = false;  // of Pacemaker on the node; otherwise a standby follows
   node::Consent consent{};
   bool is_awaited = false;  // by a shutdown, although an administrator has begun it
+  RequestId id = 0;
 
   constexpr bool node_stops() const { return is_for_shutdown || is_awaited; }
   constexpr bool exists() const { return stage != DrainStage::none; }

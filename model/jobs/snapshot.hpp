@@ -65,7 +65,8 @@ struct ResourceSettings {
     role = to;
     is_disabled_itself = to == TargetRole::stopped;
   }
-  // That lifts a ban from its target, as crm_resource --move does.
+  // As crm_resource --move, a new move lifts a ban from its target, unless that ban is newer.
+  constexpr bool lifts_ban() const { return !job.keeps_ban; }
   constexpr bool has_new_move(const ResourceSettings& before) const {
     return constraint == node::Constraint::ours &&
            (before.constraint != constraint || before.preferred != preferred);
@@ -137,6 +138,7 @@ struct ResourceState {
   bool has_action = false;  // one is planned that Pacemaker can begin, be it only a reload
   bool has_traces = false;  // of a failure or a migration, in Pacemaker's history
   bool is_drained = false;  // its node is in standby, or an administrator banned it there
+  Nodes banned_from = 0;    // by an administrator
   bool awaits_recovery = false;
   bool lacks_ticket = false;  // another site may start it
   bool has_refused = false;   // see node::RefusalView
@@ -189,6 +191,7 @@ struct HoldGraph {
 };
 
 struct Snapshot {
+  RequestId version = 0;  // it rises with each change of the configuration; 0: not known
   Configuration configuration{};
   std::vector<ResourceState> resources{};
   std::vector<NodeState> nodes{};

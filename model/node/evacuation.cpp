@@ -7,10 +7,11 @@ namespace xvm::node {
 namespace {
 
 // A sick node comes last, but is still better than one that is about to be fenced.
-std::optional<std::size_t> next_target(const EvacuationGuest& guest) {
+std::optional<std::size_t> next_target(const EvacuationGuest& guest, bool may_displace) {
   std::optional<std::size_t> best;
   for (std::size_t n = 0; n < guest.other_nodes; ++n) {
-    if ((guest.tried_nodes >> n & 1U) != 0) continue;
+    if ((guest.tries & EvacuationStep{.target = n, .may_displace = may_displace}.as_try()) != 0)
+      continue;
     if (!best || is_healthier(guest.faults[n], guest.faults[*best])) best = n;
   }
   return best;
@@ -35,10 +36,13 @@ EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& vie
   };
   if (!view.read_hangs || now_ms >= state.end_ms) return give_up();
   if (view.is_migrating) return {EvacuationMove::wait};
-  for (std::size_t i = 0; i < view.guests.size(); ++i) {
-    const EvacuationGuest& guest = view.guests[i];
-    if (guest.has_trouble || !guest.migrates_live) continue;
-    if (const auto target = next_target(guest)) return {EvacuationMove::migrate, i, *target};
+  for (const bool may_displace : {false, true}) {
+    for (std::size_t i = 0; i < view.guests.size(); ++i) {
+      const EvacuationGuest& guest = view.guests[i];
+      if (guest.has_trouble || !guest.migrates_live) continue;
+      if (const auto target = next_target(guest, may_displace))
+        return {EvacuationMove::migrate, i, *target, may_displace};
+    }
   }
   return give_up();
 }

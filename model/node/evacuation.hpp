@@ -26,9 +26,8 @@ struct EvacuationGuest {
   bool wants_move = false;   // ON_IO_ERROR=move
   bool migrates_live = false;
   std::size_t other_nodes = 0;
-  // These two are by a node's position among the other nodes.
-  std::uint64_t tried_nodes = 0;  // one bit each, since the last EvacuationMove::none
-  std::array<FaultSet, max_nodes> faults{};
+  std::uint32_t tries = 0;  // see EvacuationStep::as_try(); since the last EvacuationMove::none
+  std::array<FaultSet, max_nodes> faults{};  // by a node's position among the other nodes
 };
 
 struct EvacuationView {
@@ -53,7 +52,11 @@ struct EvacuationStep {
   EvacuationMove move = EvacuationMove::none;
   std::size_t guest = 0;
   std::size_t target = 0;
+  // Another guest may be shut down to make way, and the target may be sick. This node's fencing
+  // would be worse, but every node is tried without that first.
+  bool may_displace = false;
 
+  constexpr std::uint32_t as_try() const { return 1U << (target + (may_displace ? max_nodes : 0)); }
   constexpr bool delays_recovery() const {
     return move == EvacuationMove::migrate || move == EvacuationMove::wait;
   }

@@ -22,17 +22,22 @@ class AnEvacuation : public testing::Test {
   EvacuationState state_;
 };
 
-TEST_F(AnEvacuation, TriesEachNodeForEachHealthyGuestThatMigratesLive) {
-  guests_[2].tried_nodes = 1;
+TEST_F(AnEvacuation, TriesEachNodeForEachHealthyGuestBeforeItDisplacesAnother) {
+  guests_[2].tries = 1;
   EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2, 1}));
-  guests_[2].tried_nodes = 3;
+  guests_[2].tries = 3;
+  for (const std::size_t target : {0U, 1U}) {
+    const EvacuationStep step = step_at(1);
+    EXPECT_EQ(step, (EvacuationStep{EvacuationMove::migrate, 2, target, true}));
+    guests_[2].tries |= step.as_try();
+  }
   EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
 }
 
 TEST_F(AnEvacuation, TriesASickNodeLast) {
   guests_[2].faults[0] = as_set(NodeFault::uplink);
   EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2, 1}));
-  guests_[2].tried_nodes = 2;
+  guests_[2].tries = 2;
   EXPECT_EQ(step_at(1), (EvacuationStep{EvacuationMove::migrate, 2, 0}));
 }
 

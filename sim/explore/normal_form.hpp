@@ -320,6 +320,7 @@ template <RgmWorld W>
 void forget_times(W&) {}
 template <PacemakerWorld W>
 void forget_times(W& w) {
+  w.version = 0;
   for (unsigned d = 0; d < w.domain_count; ++d) {
     CommandProcess& command = w.controls[d].command;
     command.memory = {};

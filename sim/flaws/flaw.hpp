@@ -105,6 +105,7 @@ enum class Flaw : std::uint8_t {
   arrival_not_watched,
   lease_hides_crash,
   lease_hides_restart,
+  restored_job_repeated,
 };
 
 class FlawSet {

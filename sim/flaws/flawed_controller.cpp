@@ -102,6 +102,7 @@ Decision decide(const Snapshot& s, Host& host) {
   const bool is_service = host.self != no_node && !host.leave;
   Snapshot seen = s;
   host.guests.resize(s.resources.size());
+  if (planted(Flaw::restored_job_repeated)) host.ended = {};
   if (planted(Flaw::retry_of_one_target)) seen.migration_targets = [](Resource) { return Nodes{}; };
   for (Resource r = 0; r < s.resources.size(); ++r) {
     ResourceState& state = seen.resources[r];

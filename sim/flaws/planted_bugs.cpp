@@ -445,6 +445,8 @@ constexpr std::array bugs{
         {.scenario = {"L5-hidden-outage", "jobs/a-crash-after-the-arrival-is-recovered.scn"}}),
     bug(F::lease_hides_restart, "R25", "keeps a restarting guest off while another one migrates",
         {.scenario = {"L5-hidden-outage", "jobs/a-migration-gives-way-to-a-restart.scn"}}),
+    bug(F::restored_job_repeated, "R29", "takes a job in a restored configuration for a new one",
+        {.scenario = {"S15-request-repeated", "jobs/a-restored-job-is-not-repeated.scn"}}),
     bug(F::copy_left_paused, "R7", "never resumes the copy that a migration has paused",
         {.scenario = {"expect web is protected",
                       "service/a-migrated-guest-is-not-left-paused.scn"}}),

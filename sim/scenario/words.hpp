@@ -159,6 +159,7 @@ enum class DeedWord : std::uint8_t {
   job_force_stop,
   job_start,
   job_restart,
+  job_restore,
   job_drain,
   job_drain_with_consent,
   job_undrain,

@@ -215,6 +215,7 @@ inline bool changes_status(const pacemaker::Event& event) {
 template <PacemakerWorld W>
 void notify_services(W& w, const pacemaker::Event& event, bool has_other_members, Deeds& deeds) {
   if (!w.has_service || !(has_other_members || changes_status(event))) return;
+  if (w.version != 0 && changes_configuration(event)) ++w.version;
   for (const NodeId n : NodeSet::first(w.node_count)) {
     const bool is_outdated =
         changes_configuration(event) ||

@@ -169,6 +169,7 @@ bool controller_allows(const W& w, const Choice& c) {
   const jobs::Job& job = w.controls[c.domain].job;
   if (c.kind == Kind::job_command) {
     const auto what = static_cast<JobCommand>(c.detail);
+    if (what == JobCommand::restore) return may_restore_job(w, c.domain);
     return !command.is_running() && (what != JobCommand::cancel || job.migrates());
   }
   // These are what the commands do if they cannot use a job.
@@ -224,7 +225,10 @@ void end_service(W& w, NodeId n) {
   for (auto& control : w.controls) {
     control.nodes[index(n)].job.memory = {};
     control.nodes[index(n)].job.reconnection = {};
+    control.nodes[index(n)].job.ended = 0;
+    control.is_restored = false;
   }
+  w.jobs[index(n)].ended_drains = {};
 }
 
 // `xvm leave --holds` comes first. Here it takes the place of the service's supervision.
@@ -294,8 +298,10 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::heartbeat_missed: return note_presence(w, w.unheard.with(c.node), s.deeds);
     case Kind::stop_pacemaker: return stop_pacemaker(w, c.node, s.deeds);
     case Kind::job_command:
-      if (controller_allows(w, c)) submit_job(w, c, console_of(w), s);
-      return;
+      if (!controller_allows(w, c)) return;
+      if (static_cast<JobCommand>(c.detail) == JobCommand::restore)
+        return restore_job(w, c.domain, s);
+      return submit_job(w, c, console_of(w), s);
     case Kind::uplink_down:
     case Kind::uplink_up:
       s.deeds.touch_all();

@@ -59,6 +59,9 @@ jobs::Host host_of(const W& w, NodeId n) {
                   .has_committed = loop.has_committed,
                   .memory = loop.memory};
   if (w.stopping.contains(n)) host.leave = w.leaves[index(n)];
+  const auto& ended_drains = w.jobs[index(n)].ended_drains;
+  host.ended.drains.assign(ended_drains.begin(), ended_drains.begin() + w.node_count);
+  host.ended.jobs.reserve(w.domain_count + 1U);
   host.jobs.reserve(w.domain_count + 1U);
   host.guests.reserve(w.domain_count + 1U);
   for (unsigned d = 0; d < w.domain_count; ++d) {
@@ -66,6 +69,7 @@ jobs::Host host_of(const W& w, NodeId n) {
     host.jobs.push_back({lease_on(w, d, n).in_force(), works_on_job(w, d, n),
                          copy_known_to(w, d, n), guest.job.memory, guest.job.reconnection, false,
                          guest.job.report});
+    host.ended.jobs.push_back(guest.job.ended);
     const pacemaker::Cell& cell = w.pacemaker.cells[d][index(n)];
     jobs::LocalGuest& local = host.guests.emplace_back(local_guest(guest.service));
     local.history = guest.history;
@@ -129,6 +133,7 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
                        .news = News::none,
                        .delays_leave = delays_leave(host, decision)};
   if (host.leave) w.leaves[index(n)] = *host.leave;
+  if (host.runs_jobs) std::ranges::copy(host.ended.drains, w.jobs[index(n)].ended_drains.begin());
   s.deeds.cluster |= host.leave.has_value();
   if (decision.next != snapshot.configuration) keep_decision(w, n, decision.next);
   for (std::uint8_t d = 0; d < w.domain_count; ++d) {
@@ -140,6 +145,9 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
     if (!host.runs_jobs) continue;
     if (is_told_before_work(w, snapshot, d, decision.next))
       note_harm(s.deeds, d, {Violation::told_before_work, n});
+    if (w.controls[d].is_restored && decision.steps[d].work != jobs::Work::none)
+      note_harm(s.deeds, d, {Violation::request_repeated, n});
+    guest.job.ended = host.ended.jobs[d];
     guest.job.has_expired = false;
     guest.job.memory = host.jobs[d].memory;
     guest.job.reconnection = host.jobs[d].reconnection;
@@ -152,6 +160,28 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
     do_job_work(At<W>{w, d, n, 0}, step.work, s);
     if (!step.keeps_lease) local.end_lease();
   }
+}
+
+// A configuration is restored when the services have had their time to see the present one.
+template <PacemakerWorld W>
+bool may_restore_job(const W& w, unsigned domain) {
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    if (!runs_controller(w, n) || undecided_nodes(w).contains(n) ||
+        w.loops[index(n)].news != News::none || !w.pacemaker.parts[0].quorate ||
+        w.pacemaker.nodes[index(n)].side != 0)
+      return false;
+  }
+  return w.controls[domain].saved_job.id != 0 && !w.controls[domain].job.exists();
+}
+
+// Only the job comes back, without its constraint: Pacemaker itself would act on anything else.
+template <PacemakerWorld W>
+void restore_job(W& w, unsigned domain, Scratch& s) {
+  auto& control = w.controls[domain];
+  control.job = control.saved_job;
+  control.is_restored = true;
+  s.deeds.touch_all();
+  tell(w, pacemaker::Reconfigured{}, s);
 }
 
 // S11: if that gets a node fenced, its hypervisor must have been silent.
@@ -189,13 +219,14 @@ void commit_decision(W& w, NodeId n, Scratch& s) {
   commit(w, snapshot, next, n, s);
 }
 
-// Returns whether it goes on. Its administrator consents to anything.
+// Returns whether it goes on.
 template <PacemakerWorld W>
 bool submit_command(W& w, unsigned domain, JobSnapshot<W>& snapshot, Scratch& s) {
   CommandProcess& command = w.controls[domain].command;
-  for (jobs::ResourceState& state : snapshot.resources) state.takes_jobs = false;
+  for (jobs::ResourceState& state : snapshot.resources) state.takes_jobs &= command.evacuates;
   const jobs::PlannedChange plan = plan_change(
-      snapshot, {command.command, {domain}, static_cast<jobs::Node>(command.target), {true, true}});
+      snapshot,
+      {command.command, {domain}, static_cast<jobs::Node>(command.target), command.consent});
   if (plan.submission != jobs::Submission::later) command.guest.memory.wish = jobs::Wish::settle;
   commit(w, snapshot, plan.next, command.host, s);
   return !plan.is_refused();

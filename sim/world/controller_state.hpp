@@ -34,7 +34,8 @@ struct CommandProcess {
   NodeId host = NodeId::none;
   NodeId target = NodeId::none;
   bool has_committed = false;
-  bool evacuates = false;  // the watcher has called it
+  bool evacuates = false;  // the watcher has called it, and it may use a job
+  node::Consent consent{true, true};
   std::uint32_t deadline_s = 0;
 
   constexpr bool is_running() const { return host != NodeId::none; }
@@ -73,7 +74,7 @@ struct GuestOnNode {
   GuestInProcess service{};
   std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
   std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
-  std::uint16_t evacuation_tries = 0;
+  std::uint32_t evacuation_tries = 0;
   bool autostarts = false;
   bool was_ill = false;           // at some moment since the last action began
   bool has_failed = false;        // see HealthyStop
@@ -102,6 +103,8 @@ struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
   CommandProcess command{};
   jobs::Job job{};
+  jobs::Job saved_job{};     // the last one, as a configuration that was saved then has it
+  bool is_restored = false;  // `job` is that, and no service has forgotten anything since
   node::Hold hold = node::Hold::none;                    // of ours; Pacemaker only knows is-managed
   node::Constraint constraint = node::Constraint::none;  // of ours
   bool is_restarting = false;                            // its target-role is ours

@@ -36,7 +36,7 @@ node::EvacuationGuest evacuation_guest(const At<W>& at) {
       .has_trouble = at.place().hindrance != Reason::none,
       .wants_move = d.policy.on_io_error == OnIoError::move,
       .migrates_live = d.policy.failover == FailoverType::migrate_live,
-      .tried_nodes = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
+      .tries = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
   for (const NodeId n : d.node_list.without(at.node))
     guest.faults[guest.other_nodes++] = faults_of(at.w, n);
   return guest;
@@ -46,7 +46,7 @@ node::EvacuationGuest evacuation_guest(const At<W>& at) {
 template <PacemakerWorld W>
 void begin_evacuation_migration(W& w, const node::EvacuationStep& step, NodeId n) {
   auto& control = w.controls[step.guest];
-  control.nodes[index(n)].evacuation_tries |= static_cast<std::uint16_t>(1U << step.target);
+  control.nodes[index(n)].evacuation_tries |= step.as_try();
   if (control.command.is_running()) return;
   auto target = w.domains[step.guest].node_list.without(n).begin();
   for (unsigned i = 0; i < step.target; ++i) ++target;
@@ -54,6 +54,7 @@ void begin_evacuation_migration(W& w, const node::EvacuationStep& step, NodeId n
                      .host = n,
                      .target = *target,
                      .evacuates = true,
+                     .consent = {.stop = step.may_displace},
                      .deadline_s = w.now_s + std::uint32_t{node::longest_evacuation_ms / 1'000}};
 }
 

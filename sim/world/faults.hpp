@@ -333,8 +333,8 @@ struct FaultLister {
       case Fault::forecast_fails: return on_services(Kind::forecast_fails);
       case Fault::job_migrate: return on_jobs({JobCommand::migrate, JobCommand::cancel});
       case Fault::job_stop:
-        return on_jobs(
-            {JobCommand::stop, JobCommand::force_stop, JobCommand::start, JobCommand::restart});
+        return on_jobs({JobCommand::stop, JobCommand::force_stop, JobCommand::start,
+                        JobCommand::restart, JobCommand::restore});
       case Fault::job_drain:
         return on_jobs({JobCommand::drain, JobCommand::drain_with_consent, JobCommand::undrain,
                         JobCommand::leave});

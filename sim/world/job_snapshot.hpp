@@ -23,7 +23,8 @@ void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& nex
     pacemaker::Resource& r = p.resources[d];
     r.enabled = settings.role == jobs::TargetRole::started;
     r.preferred = NodeId{settings.preferred};
-    if (settings.has_new_move(s.configuration.resources[d])) r.bans = r.bans.without(r.preferred);
+    if (settings.has_new_move(s.configuration.resources[d]) && settings.lifts_ban())
+      r.bans = r.bans.without(r.preferred);
     r.job_target = job.points_to_target() ? NodeId{job.target} : NodeId::none;
     r.job_bans = r.health_bans = {};
     for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
@@ -46,6 +47,7 @@ class JobSnapshot : public jobs::Snapshot {
   JobSnapshot(const W& w, NodeId host, NodeSet absent)
       : w_(w), side_(w.pacemaker.nodes[index(host)].side) {
     const auto& p = w.pacemaker;
+    version = w.version;
     nodes.reserve(w.node_count);
     configuration.nodes.reserve(w.node_count);
     resources.reserve(w.domain_count + 1U);
@@ -132,7 +134,7 @@ class JobSnapshot : public jobs::Snapshot {
          .priority = r.config.priority});
     jobs::ResourceState& state = resources.back();
     node::GuestFacts facts = node_facts(w_, side_, status.active);
-    facts.banned = r.bans.bits();
+    state.banned_from = facts.banned = r.bans.bits();
     state.place = facts.place();
     state.is_drained = facts.is_drained();
     state.is_blocked = status.blocked;

@@ -14,6 +14,7 @@ enum class Arrival : std::uint8_t { none, by_job, by_pacemaker };
 struct JobOnNode {
   jobs::JobMemory memory{};
   jobs::ReconnectionMemory reconnection{};
+  jobs::RequestId ended = 0;         // see jobs::EndedRequests
   jobs::ResourceSettings decided{};  // and not committed yet
   jobs::Lease lease = jobs::Lease::none;
   NodeId target = NodeId::none;     // of the lease
@@ -37,6 +38,7 @@ template <unsigned Nodes>
 struct JobsOnNode {
   jobs::Drain drain{};
   std::array<jobs::NodeSettings, Nodes> decided{};
+  std::array<jobs::RequestId, Nodes> ended_drains{};
   bool has_decided = false;
   bool is_uplink_down = false;
   bool leaves = false;  // `xvm leave` waits for the drain

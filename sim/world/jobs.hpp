@@ -62,7 +62,14 @@ void commit(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration& nex
   for (unsigned d = 0; d < w.domain_count; ++d) {
     const jobs::ResourceSettings& settings = next.resources[d];
     auto& control = w.controls[d];
+    // S15
+    if (control.is_restored && settings.job.id == control.job.id &&
+        settings.job.state != control.job.state)
+      note_harm(s.deeds, d, {Violation::request_repeated, host});
+    control.is_restored &= settings.job.id == control.job.id;
     control.job = settings.job;
+    if (control.job.state == jobs::JobState::queued && control.job.id != 0)
+      control.saved_job = control.job;
     control.is_restarting = settings.role == jobs::TargetRole::restarting;
     control.constraint =
         is_ours(settings.constraint) ? settings.constraint : node::Constraint::none;
@@ -153,6 +160,7 @@ inline jobs::Change change_of(const Choice& c) {
     case JobCommand::leave: return {leave, {}, n};
     case JobCommand::drain: return {drain, {}, n};
     case JobCommand::drain_with_consent: return {drain, {}, n, {true, true}};
+    case JobCommand::restore:
     case JobCommand::undrain: break;
   }
   return {undrain, {}, n};

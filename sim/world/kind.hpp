@@ -139,6 +139,7 @@ enum class JobCommand : std::uint8_t {
   force_stop,
   start,
   restart,
+  restore,  // of a configuration that was saved while the last job was queued
   drain,
   drain_with_consent,
   undrain,

@@ -96,7 +96,8 @@ struct PacemakerEngine {
   pacemaker::StateOf<Nodes, Domains> pacemaker{};
   // When the action of a resource on a node was launched, in seconds of any clock.
   std::array<std::array<std::uint32_t, Nodes>, Domains> began_s{};
-  std::uint32_t now_s = 0;  // whoever has a clock sets it (sim/timed)
+  jobs::RequestId version = 1;  // of the configuration; 0 in a search, where it would never repeat
+  std::uint32_t now_s = 0;      // whoever has a clock sets it (sim/timed)
   std::array<ArmedPacemakerTimer, stack_timer_capacity> stack_timers{};  // the first of them
   NodeSet fencing = {};      // the fence agent is called to reset these
   NodeSet no_corosync = {};  // it was killed there, and nobody started it again

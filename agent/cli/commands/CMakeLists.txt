@@ -16,6 +16,7 @@ xvm_room(agent_cli_commands
     forget.cpp
     help.cpp
     history.cpp
+    jobs.cpp
     leave.cpp
     lifecycle.cpp
     maintenance.cpp

@@ -15,7 +15,7 @@ struct HelpLine {
 };
 
 constexpr std::array help_lines{
-    HelpLine{"Inspect", "status", "Show where the guests run and what needs attention"},
+    HelpLine{"Inspect", "status, jobs", "Show where guests run, problems, and work under way"},
     HelpLine{"", "check", "Predict whether every guest survives a node failure"},
     HelpLine{"", "explain, history", "Tell what happened, why, and what to do"},
     HelpLine{"Guests", "protect, release", "Make libvirt guests highly available, or end that"},

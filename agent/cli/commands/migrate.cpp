@@ -19,6 +19,7 @@ struct MigrateRequest {
   bool cancels = false;
   bool as_json = false;
   bool is_dry_run = false;
+  bool does_not_wait = false;
 };
 
 Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, const SwitchEnd& end) {
@@ -50,7 +51,10 @@ int migrate_or_cancel(MigrateRequest& request) {
   }
   order.crm = order.crm.with_live_cib();
   order.find_storage_losses = storage_loss_finder(order.common.state_folder);
-  if (request.is_dry_run) return report({.as_json = request.as_json}, plan_migration(order));
+  if (request.does_not_wait && !is_by_pacemaker(order))
+    return complain("--no-wait needs Pacemaker");
+  if (request.is_dry_run || request.does_not_wait)
+    return report({.as_json = request.as_json}, submit_migration(order, request.is_dry_run));
   if (!request.as_json) order.tell = show_progress;
   order.warn = [](const std::string& failure) {
     end_progress();
@@ -97,6 +101,9 @@ Subcommand add_migrate_command(CLI::App& app) {
   add_abort_backup_option(*command, order.aborts_backup);
   command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
       ->excludes("--cancel");
+  command->add_flag("--no-wait", request->does_not_wait, "Return once the cluster has the order")
+      ->excludes("--cancel")
+      ->excludes("--dry-run");
   add_json_option(*command, request->as_json);
   add_timeout_option(*command, order.timeout_s, "Time to wait for the cluster");
   command->add_option("-G,--group", order.common.group, "Its resource group in Open HA Cluster")
