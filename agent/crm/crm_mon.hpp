@@ -19,7 +19,7 @@ inline constexpr const char* crm_mon_path = "/usr/sbin/crm_mon";
 inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
 
 // The resource that reserves a node (model/jobs/reservation.hpp) has its name after this. Only the
-// job controller sees it among the resources.
+// controller sees it among the resources.
 inline constexpr std::string_view reservation_prefix = "xvm-job-target-";
 constexpr bool is_reservation(std::string_view id) { return id.starts_with(reservation_prefix); }
 

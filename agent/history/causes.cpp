@@ -103,16 +103,17 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
     const auto ended = begun.find({r.node, r.since_ms});
     if (ended == begun.end()) continue;
     Command& command = commands_[ended->second];
-    if (r.type == EventType::requested) {
+    // These two start and stop their guests without a plan.
+    const std::string& verb = command.record->words.front();
+    if (r.type == EventType::requested && verb != "protect" && verb != "shutdown") {
       if (!command.requested) command.requested.emplace();
       command.requested->insert(r.words.begin(), r.words.end());
     }
     const bool went_well = r.type == EventType::command_succeeded;
     if (!went_well && r.type != EventType::command_failed) continue;
-    const bool goes_on = went_well && (has_word(*command.record, "--no-wait") ||
-                                       command.record->words.front() == "protect");
+    const bool goes_on = went_well && (has_word(*command.record, "--no-wait") || verb == "protect");
     // A guest's shutdown waits for those after it, and the resource is disabled only afterwards.
-    if (goes_on && command.record->words.front() == "stop") continue;
+    if (goes_on && verb == "stop") continue;
     command.until_ms = r.at_ms + (goes_on ? effect_of_no_wait_ms : 0);
   }
 }

@@ -1,4 +1,4 @@
-// The job controller on Pacemaker's own scheduler.
+// The jobs on Pacemaker's own scheduler.
 #include "agent/jobs/cib_snapshot.hpp"
 
 #include "agent/service/testing/file_cluster.hpp"

@@ -54,13 +54,13 @@ std::string NodeController::read() {
   // First, so that the snapshot shows what those calls have done.
   (void)collect_ended();
   const CommandRun answer = setup_.programs.crm.within(20'000).cib().query();
-  is_stuck_ = !answer.succeeded();
-  if (is_stuck_) return "Pacemaker does not answer on this node: " + answer.note;
+  is_stuck_ |= !answer.succeeded();
+  if (!answer.succeeded()) return "Pacemaker does not answer on this node: " + answer.note;
   if (is_current(answer.output)) return {};
   auto next =
       std::make_unique<CibSnapshot>(setup_.programs.crm.within(30'000), answer.output, setup_.self);
-  is_stuck_ = !next->error().empty();
-  if (is_stuck_) return next->error();
+  is_stuck_ |= !next->error().empty();
+  if (!next->error().empty()) return next->error();
   snapshot_ = std::move(next);
   read_s_ = uptime_s();
   snapshot_->on_answer = [this] { show_life(); };

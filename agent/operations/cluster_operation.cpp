@@ -219,7 +219,8 @@ bool ClusterOperation::pursue(const ResourceNames& resources, jobs::Wish wish) {
   for (const std::string& resource : resources) supervised(resource).memory.wish = wish;
   const auto is_open = [this](const std::string& resource) {
     const auto r = snapshot().find(resource);
-    if (!r || snapshot().resources[*r].kind == jobs::ResourceKind::foreign_guest)
+    if (!r || order_.is_dry_run ||
+        snapshot().resources[*r].kind == jobs::ResourceKind::foreign_guest)
       return is_busy_with({resource});
     return supervised(resource).memory.wish != jobs::Wish::none;
   };

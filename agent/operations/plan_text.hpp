@@ -14,7 +14,7 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
 // Empty: it is not refused.
 std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,
                        const jobs::PlannedChange& plan);
-// The same for a task.
+// The same without a plan.
 std::string refusal_of(jobs::Refusal end, const std::string& resource, const std::string& target);
 
 // Empty, or: "there is no node 'n4'; did you mean n3?"

@@ -190,6 +190,8 @@ class ChangePlanner {
       p_.submission = Submission::later;
       return;
     }
+    // The restart was only to bring it there.
+    if (node_ != no_node && s_.node_of(r) == node_) return;
     guest.role = TargetRole::restarting;
     if (node_ != no_node) return guest.move_to(node_);
     // A stopped guest has no stickiness.
@@ -473,6 +475,7 @@ PlannedChange plan_change(const Snapshot& s, const Change& change) {
 
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan) {
+  if (change.command == Command::cancel_migration) return {};
   const Plan effects = s.forecast(plan.goal);
   const bool overrules = change.command == Command::stop || change.command == Command::restart;
   std::vector<Resource> guests;

@@ -13,6 +13,11 @@ void note_ended(RequestId& ended, std::optional<RequestId> present, RequestId ve
   if (present && *present != 0 && *present <= version) ended = std::max(ended, *present - 1);
 }
 
+// An id beyond the next version is from another cluster, or from before a rebuild.
+bool has_ended(RequestId id, RequestId ended, RequestId version) {
+  return id != 0 && (id <= ended || (version != 0 && id > version + 1));
+}
+
 }  // namespace
 
 void EndedRequests::note(const Snapshot& s) {
@@ -33,12 +38,11 @@ void EndedRequests::note(const Snapshot& s) {
 bool EndedRequests::has_job(const Snapshot& s, Resource r) const {
   const Job& job = s.configuration.resources[r].job;
   const bool is_told = job.state == JobState::moving || job.state == JobState::stopping;
-  return job.id != 0 && job.id <= jobs[r] && !is_told;
+  return has_ended(job.id, jobs[r], s.version) && !is_told;
 }
 
 bool EndedRequests::has_drain(const Snapshot& s, Node n) const {
-  const Drain& drain = s.configuration.nodes[n].drain;
-  return drain.id != 0 && drain.id <= drains[n];
+  return has_ended(s.configuration.nodes[n].drain.id, drains[n], s.version);
 }
 
 void number_requests(const Snapshot& s, Configuration& next) {

@@ -59,6 +59,11 @@ TEST_F(Request, IsNotTakenForEndedAfterAMinorityOrARebuild) {
   }
 }
 
+TEST_F(Request, OfAnotherClusterIsRemoved) {
+  settings().job = {.goal = Goal::restart, .state = JobState::queued, .source = 0, .id = 400};
+  EXPECT_FALSE(look().next.resources[0].job.exists());
+}
+
 TEST_F(Request, LiftsOnlyABanThatIsOlder) {
   forecast = migrates_away;
   for (const Nodes banned : {Nodes{0}, Nodes{2}}) {

@@ -127,7 +127,7 @@ struct HoldView {
   bool is_overdue = false;     // that node has been silent for longer than a host's shutdown takes
   bool has_lasted = false;     // long enough for a reconcile to settle a migration
   bool is_multiple_active = false;
-  bool has_refreshed = false;  // this task
+  bool has_refreshed = false;  // this review
   StaleHistory stale = StaleHistory::none;
   bool must_shut_down = false;  // see left_behind.hpp
   bool lacks_ticket = false;    // another site may start it

@@ -274,10 +274,11 @@ void rank_records(W& w) {
 }
 
 // Without a clock every pause of the service is over, and it sweeps once after each move. A review
-// runs out of time at a look that no news has caused.
+// runs out of time at a look that no news has caused, or after a call that it might repeat.
 inline constexpr std::int64_t end_of_review_s = 1'000;
 
-inline void forget_times(jobs::GuestMemory& memory, bool leaves) {
+inline void forget_times(GuestInProcess& guest, bool leaves) {
+  jobs::GuestMemory& memory = guest.memory;
   const jobs::GuestMemory m = memory;
   memory = {.review = m.review,
             .wish = m.wish,
@@ -295,8 +296,11 @@ inline void forget_times(jobs::GuestMemory& memory, bool leaves) {
             .has_yielded = m.has_yielded,
             .yield_s = 1,
             .start = {.next_s = 1},
-            .sweep_s = m.sweeps == 0 && m.sweep_s < 2 * end_of_review_s ? 0 : 2 * end_of_review_s};
-  if (m.review.is_open()) memory.review.until_s = end_of_review_s;
+            .sweep_s = m.sweep_s == 0 ? 0 : 2 * end_of_review_s};
+  const jobs::CallEnd& ended = guest.ended;
+  const bool may_repeat =
+      ended.call != jobs::Call::none && !(ended.call == jobs::Call::refresh && ended.ok);
+  if (m.review.is_open()) memory.review.until_s = may_repeat ? 1 : end_of_review_s;
 }
 
 // A look is offered only if it would do something.
@@ -324,7 +328,7 @@ void forget_times(W& w) {
   for (unsigned d = 0; d < w.domain_count; ++d) {
     CommandProcess& command = w.controls[d].command;
     command.memory = {};
-    if (command.is_running()) forget_times(command.guest.memory, false);
+    if (command.is_running()) forget_times(command.guest, false);
     for (const NodeId n : NodeSet::first(w.node_count)) {
       GuestOnNode& guest = w.controls[d].nodes[index(n)];
       guest.monitored_as = 0;
@@ -334,8 +338,8 @@ void forget_times(W& w) {
       if (side == pacemaker::no_side ||
           memory.nodes != status_of(w.pacemaker, side, resource_at(d)).active.bits())
         memory.nodes = 0;
-      if (memory.nodes == 0) memory.sweep_s = memory.sweeps = 0;
-      forget_times(memory, w.stopping.contains(n));
+      if (memory.nodes == 0) memory.sweep_s = 0;
+      forget_times(guest.service, w.stopping.contains(n));
       const auto is_under_way = [](const auto& run) { return run.life != Life::none; };
       guest.was_ill &= std::ranges::any_of(w.domains[d].places[index(n)].runs, is_under_way);
       // The service lets starts repeat.

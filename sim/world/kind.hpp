@@ -115,7 +115,7 @@ enum class Kind : std::uint8_t {
   // The network of all guests on a node (model/node/health.hpp).
   uplink_down,  // fault
   uplink_up,
-  // The lease of a job (sim/world/job_lease.hpp), and the scheduler as a job controller asks it.
+  // The lease of a job (sim/world/job_lease.hpp), and the scheduler as a controller asks it.
   lease_expires,
   forecast_fails,  // fault
   forecast_works,

@@ -63,7 +63,7 @@ Complaints check_layers(const SourceFile& file);
 // guest.
 Complaints check_executors(const SourceFile& file);
 
-// agent/cli handles no XML, calls no libvirt, waits for nothing and runs no task.
+// agent/cli handles no XML, calls no libvirt and waits for nothing.
 Complaints check_command_line(const SourceFile& file);
 
 // No source file passes 800 lines.
