@@ -20,6 +20,7 @@
 #include "agent/jobs/reservation_resource.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/pacemaker/parameters.hpp"
+#include "agent/store/ascii_json.hpp"
 #include "model/node/left_behind.hpp"
 
 #include <algorithm>
@@ -50,7 +51,7 @@ std::string request_text(jobs::RequestId id, jobs::RequestId before, const std::
   std::optional<Request> request = own_request();
   if (id == 0 || !request) return {};
   request->id = id;
-  return json::dump(*request);
+  return in_ascii(json::dump(*request));
 }
 
 }  // namespace

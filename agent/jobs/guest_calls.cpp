@@ -50,8 +50,8 @@ std::string forget_left_node(const GuestCallOrder& o) {
     if (place_of(node, o.status) != node::Place::left) continue;
     const std::string path = pacemaker::path_of_history_on_left_node(o.guest.resource, node);
     const std::string history = pacemaker::to_raw_xml(cib.select_node(path.c_str()).node());
-    const Cibadmin cibadmin = o.programs.crm.within(10'000).cib();
-    return cibadmin.run({"--replace", "--xpath", path, "--xml-text", history}).note;
+    const CrmClient crm = o.programs.crm.within(10'000);
+    return crm.cib().run({"--replace", "--xpath", path, "--xml-text", history}).note;
   }
   return {};
 }

@@ -1,8 +1,10 @@
 #include "agent/jobs/node_controller.hpp"
 
+#include "agent/history/request.hpp"
 #include "agent/jobs/testing/controlled_cluster.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "model/jobs/change.hpp"
+#include "model/text/json_parse.hpp"
 
 #include <gmock/gmock.h>
 
@@ -125,6 +127,17 @@ TEST_F(Controller, LeavesItsConstraintToTheAdministratorIfTheGuestWouldGoBack) {
   cluster.run("./crm_resource --wait");
   EXPECT_TRUE(fulfils(Wish::settle));
   EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n2" score="INFINITY")"));
+}
+
+TEST_F(Controller, StoresARequestThatPacemakerGivesBackWhole) {
+  own_request() = {.user = "root", .node = "n2", .at_ms = 1, .reason = "größer \"日本語\" <&>"};
+  const CibSnapshot s(crm, get("cib"));
+  const jobs::PlannedChange plan =
+      plan_change(s, {.command = jobs::Command::stop, .guests = {0}, .is_forced = true});
+  EXPECT_EQ(change_cib(crm, [&] { return s.change_to(plan.next); }), "");
+  const std::string reason = std::exchange(own_request(), {}).value_or(Request{}).reason;
+  const auto stored = json::parse<Request>(marks().job_marks["web-rs"].request);
+  EXPECT_EQ(stored.value_or(Request{}).reason, reason);
 }
 
 TEST_F(Controller, MigratesInSpiteOfAnEarlierMoveAndBan) {

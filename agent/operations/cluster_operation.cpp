@@ -92,7 +92,17 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
 
 std::vector<StorageLoss> ClusterOperation::storage_losses(const jobs::Configuration& goal) const {
   if (!order_.find_storage_losses) return {};
-  return order_.find_storage_losses(snapshot().schedule(), snapshot().schedule_of(goal));
+  const CibSnapshot& s = snapshot();
+  std::vector<StorageLoss> losses = order_.find_storage_losses(s.schedule(), s.schedule_of(goal));
+  // The forecast of one guest's release lifts the holds of all storage. Another held guest keeps
+  // it.
+  std::erase_if(losses, [&](const StorageLoss& loss) {
+    const auto guest = s.find(loss.resource);
+    const auto storage = s.find(loss.storage);
+    return loss.cause == LossCause::lacks_rules && guest && storage &&
+           is_set_by_us(s.resources[*guest].hold) && s.needed_by(*guest)[*storage];
+  });
+  return losses;
 }
 
 bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& guests,
@@ -225,7 +235,8 @@ bool ClusterOperation::pursue(const ResourceNames& resources, jobs::Wish wish) {
     return supervised(resource).memory.wish != jobs::Wish::none;
   };
   // What has come to rest may be set in motion again by the others.
-  const bool is_over = follow(resources, [&] {
+  // The hold during a probe is no news.
+  const bool is_over = follow(wish == jobs::Wish::probe ? ResourceNames{} : resources, [&] {
     if (has_committed_ || std::ranges::any_of(resources, is_open)) return false;
     if (wish > jobs::Wish::retry || !is_busy_with(resources)) return true;
     for (const std::string& resource : resources) supervised(resource).memory.wish = wish;

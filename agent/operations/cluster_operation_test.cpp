@@ -109,7 +109,6 @@ TEST_F(ChangePlan, ForecastsTheConstraintsOfAMigrationInATransition) {
     ASSERT_TRUE(operation.apply({.command = Command::migrate}, {"web-rs"}, target));
     EXPECT_THAT(operation.outcome.planned,
                 testing::ElementsAre(PlannedAction{"web-rs", "migrate", target, true}));
-    ASSERT_EQ(add_move_constraint(crm.cib(), operation.cib(), "web-rs", target), "");
     EXPECT_EQ(
         section_of(operation.snapshot().schedule_of(operation.plan().goal).cib, "//constraints"),
         section_of(cluster.run("cat cib"), "//constraints"))

@@ -79,8 +79,7 @@ TEST_F(CallOff, HasPacemakerLeaveTheGuestAloneUntilItHasLookedAgain) {
   const SwitchEnd end = call_off_while_it_settles(n1, n2);
   EXPECT_EQ(end.error, "");
   EXPECT_EQ(end.output, "web-rs stays on n1: the migration to n2 was cancelled\n");
-  EXPECT_EQ(cluster->said(),
-            "--clear --resource web-rs --node n2\n--refresh --resource web-rs --force\n");
+  EXPECT_EQ(cluster->said(), "--refresh --resource web-rs --force\n");
   EXPECT_EQ(cluster->configuration(), before);
 }
 

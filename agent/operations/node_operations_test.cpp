@@ -111,11 +111,12 @@ TEST_F(NodeOperation, FindsTheNodeThatTakesAGuestThoughPacemakersChoiceShifts) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
-TEST_F(NodeOperation, TriesANodeAgainWhosePinAServiceHasRemoved) {
+// A service removes the pin of a guest that is still held.
+TEST_F(NodeOperation, PinsAHeldGuestOnlyInTheChangeThatReleasesIt) {
   refuse_migrations_but_to("n2");
   cluster.run("mv cibadmin alone");
   cluster.command("cibadmin", R"(./alone "$@" || exit
-if grep -q 'cli-prefer.*node="n2"' cib && mkdir once 2>/dev/null; then
+if grep -q 'cli-prefer.*node="n2"' cib && grep -q xvm-retry cib; then
   sed -i /cli-prefer/d cib
 fi)");
   EXPECT_THAT(to_text(drain_node(drain_of_n1(Leaving::moves), order)),

@@ -340,6 +340,10 @@ Outcome submit_migration(const SwitchOrder& order, bool is_dry_run) {
                               .timeout_s = order.timeout_s,
                               .is_dry_run = is_dry_run,
                               .does_not_wait = true,
+                              .tell =
+                                  [&order](const std::string& line) {
+                                    if (order.warn) order.warn(line);
+                                  },
                               .find_storage_losses = order.find_storage_losses});
   (void)submit_move(operation, order, p);
   return operation.outcome;

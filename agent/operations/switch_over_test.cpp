@@ -75,21 +75,30 @@ TEST_F(SwitchOverTest, GivesUpAClusterCommandThatHangs) {
   EXPECT_FALSE(hint_is_there());
 }
 
+// Pacemaker carries out its plan after each change.
+constexpr const char* acting_cibadmin = R"(CIB_file=cib /usr/sbin/cibadmin "$@" || exit
+[ "$1" = --query ] || { touch changed; ./happen -S; })";
+
 class SwitchByPacemaker : public SwitchOverTest {
  protected:
   SwitchByPacemaker() {
     order.common.cluster_commands = path_ + "/none";
     order.crm.directory = path_ + "/bin";
+    order.timeout_s = 120;
+    cluster.command("cibadmin", acting_cibadmin);
   }
   bool has_constraint() const {
     return cluster.configuration().find("cli-prefer") != std::string::npos;
   }
   void fail_after_the_move(const std::string& tool, const std::string& argument = "") const {
-    cluster.command(tool, fmt::format(R"(case $* in *{}*)
-  [ -s said ] && ! grep -q cli-prefer cib && exit 1
+    cluster.command(
+        tool, fmt::format(R"(case $* in *{}*)
+  [ -e changed ] && ! grep -q cli-prefer cib && exit 1
 esac
-CIB_file=cib exec /usr/sbin/{} "$@")",
-                                      argument, tool));
+{})",
+                          argument,
+                          tool == "cibadmin" ? acting_cibadmin
+                                             : "CIB_file=cib exec /usr/sbin/" + tool + " \"$@\""));
   }
   // As the source's method leaves it in ADMIN, a moment after the move began.
   void left_by_move(Result result, Reason reason, const std::string& because,
@@ -155,11 +164,10 @@ TEST_F(SwitchByPacemaker, SaysThatTheMoveWasCalledOff) {
             "journalctl -u ha-xvm on its node says why");
 }
 
-// As Pacemaker 2.1.5 does once the guest is unmanaged: --wait returns while the copy runs.
-TEST_F(SwitchByPacemaker, KeepsItsConstraintPastAWaitThatEndsEarlyAndPastTheTimeout) {
-  cluster.command("crm_resource", "exit 0");
+TEST_F(SwitchByPacemaker, KeepsItsConstraintPastTheTimeout) {
+  cluster.command("cibadmin", R"(CIB_file=cib exec /usr/sbin/cibadmin "$@")");
   order.timeout_s = 1;
-  EXPECT_THAT(switch_over(order).error, HasSubstr("web-rs has not arrived after 1 s"));
+  EXPECT_THAT(switch_over(order).error, HasSubstr("still busy after 1 s, and goes on"));
   EXPECT_TRUE(has_constraint());
 }
 

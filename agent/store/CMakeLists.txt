@@ -9,6 +9,7 @@ xvm_room(agent_store
     atomic_file.cpp
     attrd_connection.cpp
     claim_migration.cpp
+    ascii_json.cpp
     cluster_record.cpp
     definition_files.cpp
     former_guests.cpp

@@ -3,6 +3,7 @@
 #include "agent/crm/agent_members.hpp"
 #include "agent/crm/cibadmin.hpp"
 #include "agent/process/command_run.hpp"
+#include "agent/store/ascii_json.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>
@@ -43,25 +44,7 @@ bool is_id(std::string_view name) {
          });
 }
 
-// Pacemaker 2.1.5 escapes nothing in an attribute behind its first character beyond ASCII, and then
-// cannot read its own message. So records use JSON's escapes, and paths have no double quotes
-// behind a name.
-std::string in_ascii(const std::string& json) {
-  std::string text;
-  for (const wchar_t wide : pugi::as_wide(json)) {
-    const auto c = static_cast<std::uint32_t>(std::char_traits<wchar_t>::to_int_type(wide));
-    if (c < 0x7f) {
-      text += static_cast<char>(c);
-    } else if (c < 0x10000) {
-      text += fmt::format("\\u{:04x}", c);
-    } else {
-      text +=
-          fmt::format("\\u{:04x}\\u{:04x}", 0xd800 + ((c - 0x10000) >> 10), 0xdc00 + (c & 0x3ff));
-    }
-  }
-  return text;
-}
-
+// For the reason in ascii_json.hpp, paths have no double quotes behind a name.
 CommandRun ask(const std::string& program, std::vector<std::string> words) {
   return run_command({.program = program,
                       .words = std::move(words),

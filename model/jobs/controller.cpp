@@ -137,7 +137,11 @@ bool remove_ended_requests(const Snapshot& s, const Host& host, Configuration& n
     if (host.ended.has_job(s, r)) next.resources[r].job = {};
   }
   for (Node n = 0; n < s.nodes.size(); ++n) {
-    if (host.ended.has_drain(s, n)) next.nodes[n].drain = {};
+    if (!host.ended.has_drain(s, n)) continue;
+    next.nodes[n].drain = {};
+    for (ResourceSettings& guest : next.resources) {
+      if (guest.drained_from == n) guest.drained_from = no_node;
+    }
   }
   return next != s.configuration;
 }

@@ -70,10 +70,13 @@ TEST_F(HoldReview, ShutsDownAGuestLeftBehindOnlyIfAnotherNodeHasItsDisks) {
   leave_it_behind();
   s.has_dependency_holds = true;
   s.hold_graph = [](Node) {
-    return HoldGraph{
-        {{.hold = Hold::stay, .is_guest = true, .nodes = 2, .place = Place::left, .would_run = true},
-         {.is_guest = true, .would_run = true, .runs_if_held = false}},
-        {{.dependent = 1, .needed = 0}}};
+    return HoldGraph{{{.hold = Hold::stay,
+                       .is_guest = true,
+                       .nodes = 2,
+                       .place = Place::left,
+                       .would_run = true},
+                      {.is_guest = true, .would_run = true, .runs_if_held = false}},
+                     {{.dependent = 1, .needed = 0}}};
   };
   answer.seen = Seen::executing;
   EXPECT_THAT(times_of(Call::send_shutdown, 30), IsEmpty());

@@ -28,9 +28,7 @@ TEST_F(Request, ThatHasEndedIsRemovedWhenItsConfigurationIsRestored) {
     (void)look();
     commit(saved);
     const Decision d = look();
-    EXPECT_FALSE(d.next.resources[0].job.exists());
-    EXPECT_FALSE(d.next.nodes[0].drain.exists());
-    EXPECT_EQ(d.next.resources[0].role, TargetRole::started);
+    EXPECT_EQ(d.next, idle);
   }
 }
 

@@ -2,6 +2,7 @@
 // agent/control/job_lease.cpp.
 #pragma once
 
+#include "sim/world/choice.hpp"
 #include "sim/world/node_health.hpp"
 #include "sim/world/nodes.hpp"
 

@@ -53,6 +53,8 @@ int migrate_or_cancel(MigrateRequest& request) {
   order.find_storage_losses = storage_loss_finder(order.common.state_folder);
   if (request.does_not_wait && !is_by_pacemaker(order))
     return complain("--no-wait needs Pacemaker");
+  if (!request.as_json)
+    order.warn = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
   if (request.is_dry_run || request.does_not_wait)
     return report({.as_json = request.as_json}, submit_migration(order, request.is_dry_run));
   if (!request.as_json) order.tell = show_progress;
