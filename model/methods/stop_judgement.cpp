@@ -142,7 +142,7 @@ bool claim_marks_stale_copy(const StopView& v) {
   // Only where libvirt answers: the next start will ask it for proof. The other node need not be a
   // member: one that has left in order keeps its copy.
   return v.setting.engine == Engine::pacemaker && v.setting.destroy_owed &&
-         v.here == Seen::absent && v.claim.other != NodeId::none;
+         proves_inactive(v.here) && v.claim.other != NodeId::none;
 }
 
 bool refuses_unseen(const StopView& v, Witness witness) {
