@@ -20,10 +20,12 @@ xvm_compile(xvm_tables)
 xvm_room(model
   SOURCES
     definitions/ruling.cpp
+    jobs/capacity.cpp
     jobs/change.cpp
     jobs/cleanup.cpp
     jobs/controller.cpp
     jobs/drain.cpp
+    jobs/evacuation.cpp
     jobs/hold_edit.cpp
     jobs/hold_review.cpp
     jobs/job_judgement.cpp
@@ -38,7 +40,6 @@ xvm_room(model
     jobs/snapshot.cpp
     jobs/submission.cpp
     jobs/supervision.cpp
-    jobs/upkeep.cpp
     placement/capacity.cpp
     placement/fallback.cpp
     placement/overfill.cpp
@@ -99,7 +100,9 @@ xvm_test(model_placement_test
 
 xvm_test(model_jobs_test
   SOURCES
+    jobs/capacity_test.cpp
     jobs/cleanup_test.cpp
+    jobs/evacuation_test.cpp
     jobs/hold_review_test.cpp
     jobs/job_table_test.cpp
     jobs/lease_test.cpp

@@ -42,8 +42,8 @@ DefinitionPlaces places_of_watched(const Prepared& p) {
 
 class Watcher : public std::enable_shared_from_this<Watcher> {
  public:
-  Watcher(std::string state_base, Evacuation::ReadHealth read_health)
-      : storage(state_base, std::move(read_health)), state_base_(std::move(state_base)) {}
+  explicit Watcher(std::string state_base)
+      : storage(state_base), state_base_(std::move(state_base)) {}
 
   // One change rewrites several files. A save that waits for a dead node does not delay the next.
   void look_soon(const std::string& uuid) {
@@ -200,9 +200,9 @@ bool is_replaced(const std::string& program) {
 
 }  // namespace
 
-bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth read_health) {
+bool watch_definitions(const std::string& state_base) {
   const WatchList list(state_base);
-  const auto watcher = std::make_shared<Watcher>(state_base, std::move(read_health));
+  const auto watcher = std::make_shared<Watcher>(state_base);
   std::error_code unknown;
   const std::string program = std::filesystem::read_symlink("/proc/self/exe", unknown);
   LibvirtFiles files(list.path());

@@ -2,14 +2,12 @@
 // rewritten one of its files. One process for all guests of a node.
 #pragma once
 
-#include "agent/storage/evacuation.hpp"
-
 #include <string>
 
 namespace xvm::agent {
 
 // Returns when no guest is listed or awaited, or at once if another watcher runs. False: it cannot
 // watch, and the log says why. Leaves threads behind: end the process by _exit.
-bool watch_definitions(const std::string& state_base, Evacuation::ReadHealth read_health);
+bool watch_definitions(const std::string& state_base);
 
 }  // namespace xvm::agent

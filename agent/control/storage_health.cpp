@@ -39,9 +39,9 @@ void log_changes(const StorageReport& before, const StorageReport& now, Log& log
 
 }  // namespace
 
-StorageWatcher::StorageWatcher(std::string state_base, Evacuation::ReadHealth read_health)
+StorageWatcher::StorageWatcher(std::string state_base)
     : state_base_(std::move(state_base)),
-      evacuation_(std::bind_front(migrate_by_cluster, state_base_), std::move(read_health)) {}
+      evacuation_(state_base_, std::bind_front(migrate_by_cluster, state_base_)) {}
 
 void StorageWatcher::note(const std::string& uuid, const Resource& r,
                           const std::string& definition) {

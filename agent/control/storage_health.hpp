@@ -1,6 +1,6 @@
 // The storage of the guests that run here: the watcher reads it, and a probe goes by its report.
 //
-//   StorageWatcher storage(state_base, read_health);  storage.note(uuid, resource, definition);
+//   StorageWatcher storage(state_base);  storage.note(uuid, resource, definition);
 //   for (const StorageTrouble& trouble : storage_troubles(prepared)) ...
 #pragma once
 
@@ -18,7 +18,7 @@ namespace xvm::agent {
 
 class StorageWatcher {
  public:
-  StorageWatcher(std::string state_base, Evacuation::ReadHealth read_health);
+  explicit StorageWatcher(std::string state_base);
 
   // Any thread; may ask the hypervisor.
   void note(const std::string& uuid, const Resource& resource, const std::string& definition);

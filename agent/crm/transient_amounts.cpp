@@ -8,17 +8,21 @@
 
 namespace xvm::agent::pacemaker {
 
-bool update_transient_amounts(const CrmClient& crm, pugi::xml_node cib,
-                              const std::set<std::string>& nodes) {
+std::optional<std::map<std::string, placement::Amounts>> read_transient_amounts(
+    pugi::xml_node cib, const std::set<std::string>& nodes) {
   constexpr const char* feature_set_of_2_1_6 = "3.17.4";
-  if (::strverscmp(cib.attribute("crm_feature_set").value(), feature_set_of_2_1_6) < 0) return true;
+  if (::strverscmp(cib.attribute("crm_feature_set").value(), feature_set_of_2_1_6) < 0)
+    return std::nullopt;
   std::map<std::string, placement::Amounts> present;
   for (const pugi::xml_node state : cib.child("status").children("node_state")) {
     const std::string node = state.attribute("uname").value();
     if (nodes.contains(node))
       present[node] = utilization_at(cib, state.child("transient_attributes"));
   }
-  const placement::Edits edits = copy_amounts(read_capacity(cib.child("configuration")), present);
+  return present;
+}
+
+bool write_transient_amounts(const CrmClient& crm, const placement::Edits& edits) {
   const std::string program = crm.directory / std::filesystem::path(attrd_updater).filename();
   return std::ranges::all_of(edits.attributes, [&](const placement::Attribute& a) {
     return run_attrd_updater(program,

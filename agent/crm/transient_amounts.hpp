@@ -4,6 +4,7 @@
 #pragma once
 
 #include "agent/crm/client.hpp"
+#include "model/placement/capacity.hpp"
 
 #include <pugixml.hpp>
 
@@ -11,8 +12,10 @@
 
 namespace xvm::agent::pacemaker {
 
-// For those nodes, which must be members. False: it is to be repeated.
-bool update_transient_amounts(const CrmClient& crm, pugi::xml_node cib,
-                              const std::set<std::string>& nodes);
+// By node. Nothing: this version does not read them.
+std::optional<std::map<std::string, placement::Amounts>> read_transient_amounts(
+    pugi::xml_node cib, const std::set<std::string>& nodes);
+// Of members.
+bool write_transient_amounts(const CrmClient& crm, const placement::Edits& edits);
 
 }  // namespace xvm::agent::pacemaker

@@ -1,6 +1,7 @@
 # The controller of a node on a real cluster. model/jobs decides.
 xvm_room(agent_jobs
   SOURCES
+    capacity_view.cpp
     cib_snapshot.cpp
     guest_calls.cpp
     guest_supervisor.cpp

@@ -1,6 +1,8 @@
 #include "agent/jobs/node_controller.hpp"
 
 #include "agent/crm/job_mark.hpp"
+#include "agent/crm/transient_amounts.hpp"
+#include "agent/jobs/capacity_view.hpp"
 #include "agent/jobs/job_method.hpp"
 #include "agent/jobs/reservation_resource.hpp"
 #include "agent/pacemaker/new_hold.hpp"
@@ -176,10 +178,27 @@ void NodeController::show_life() {
   }
 }
 
-void NodeController::keep_presence() {
+bool NodeController::exchange_reports() {
   read_nodes();
   if (!presence_.is_published(setup_.self)) presence_.publish(published_s_ = uptime_s());
   show_life();
+  NodeValues memory = memory_attribute(setup_.programs.crm).read();
+  const bool is_new = memory.status && memory.all != memory_reports_;
+  if (is_new) memory_reports_ = std::move(memory.all);
+  return (is_new && snapshot_->has_capacity) || leads_any() || !read_storage().troubles.empty();
+}
+
+std::set<std::string> NodeController::state_folders() const {
+  std::set<std::string> folders{setup_.locations.state_folder};
+  for (const auto& [resource, folder] : snapshot_->state_folders()) folders.insert(folder);
+  return folders;
+}
+
+StorageReport NodeController::read_storage() const {
+  StorageReport all;
+  for (const std::string& folder : state_folders())
+    std::ranges::move(read_storage_report(folder).troubles, std::back_inserter(all.troubles));
+  return all;
 }
 
 const CibSnapshot& NodeController::snapshot_with_services() {
@@ -187,6 +206,7 @@ const CibSnapshot& NodeController::snapshot_with_services() {
   if (setup_.runs_jobs && (!is_service() || (jobs_.empty() && !sources_.empty()))) read_nodes();
   snapshot_->set_services(presence_);
   snapshot_->set_health(health_);
+  if (is_service()) set_memory_reports(*snapshot_, memory_reports_);
   return *snapshot_;
 }
 
@@ -208,6 +228,11 @@ jobs::Host NodeController::observe() {
   for (jobs::Node n = 0; n < s.nodes.size(); ++n)
     host.ended.drains.push_back(ended_drains_[s.name_of(n)]);
   if (host.runs_jobs) observe_jobs(host);
+  for (const StorageTrouble& trouble :
+       is_service() ? read_storage().troubles : std::vector<StorageTrouble>()) {
+    host.must_evacuate |= trouble.awaits_evacuation;
+    if (const auto r = s.find(trouble.resource)) host.guests[*r].has_storage_trouble = true;
+  }
   return host;
 }
 
@@ -366,6 +391,24 @@ void NodeController::execute_jobs(const jobs::Host& host, const jobs::Decision& 
   renewed_s_ = uptime_s();
 }
 
+void NodeController::execute_for_node(const jobs::Decision& decision) {
+  for (const std::string& folder : state_folders())
+    evacuation_locks_[folder].tell(folder, decision.has_evacuated);
+  if (decision.capacity == jobs::CapacityNews::harmful)
+    tell_once("the capacity is not updated, because Pacemaker would reboot or stop a guest for it");
+  if (decision.capacity == jobs::CapacityNews::half_removed) {
+    tell_once(
+        "switching capacity off, because the cluster property xvm-memory-overcommit was removed; "
+        "xvm capacity on undoes that");
+  }
+  if (copying_amounts_.valid()) (void)answer_by(copying_amounts_, {});
+  if (decision.copied_amounts.attributes.empty() || copying_amounts_.valid()) return;
+  copying_amounts_ =
+      in_background([crm = setup_.programs.crm.within(30'000), edits = decision.copied_amounts] {
+        return pacemaker::write_transient_amounts(crm, edits);
+      });
+}
+
 bool NodeController::commit(const jobs::Configuration& next) {
   const CibSnapshot& s = *snapshot_;
   if (next == s.configuration) return false;
@@ -401,6 +444,7 @@ bool NodeController::look() {
     ended_drains_[s.name_of(n)] = host.ended.drains[n];
   supervisor_.execute(s, host, decision);
   if (host.runs_jobs) execute_jobs(host, decision);
+  if (is_service()) execute_for_node(decision);
   has_reviewed_ = std::ranges::any_of(decision.guests, [](const jobs::GuestStep& step) {
     return step.end != jobs::ReviewEnd::none && !is_trouble(step.end);
   });

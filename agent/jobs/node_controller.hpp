@@ -9,6 +9,8 @@
 #include "agent/crm/live_cib.hpp"
 #include "agent/jobs/guest_supervisor.hpp"
 #include "agent/jobs/storage_loss.hpp"
+#include "agent/storage/evacuation_lock.hpp"
+#include "agent/storage/storage_report.hpp"
 
 #include <future>
 #include <map>
@@ -57,8 +59,9 @@ class NodeController {
   CibWatch::End await_change(Deadline latest);
   // Returns whether a method or a call has ended.
   bool collect_ended();
-  // Reads the other services' heartbeats, and publishes this one's.
-  void keep_presence();
+  // Reads what the services report, and publishes this one's heartbeat. Returns whether that
+  // calls for a look.
+  bool exchange_reports();
   // It has a job, a drain or a fault to see to.
   bool leads_any() const;
   // ... or a guest is held, by the present configuration. That is much cheaper than read().
@@ -82,8 +85,11 @@ class NodeController {
   void read_nodes();
   void note_sources(pugi::xml_node configuration);
   void show_life();
+  std::set<std::string> state_folders() const;
+  StorageReport read_storage() const;
   jobs::Host observe();
   void observe_jobs(jobs::Host& host);
+  void execute_for_node(const jobs::Decision& decision);
   void execute_jobs(const jobs::Host& host, const jobs::Decision& decision);
   void execute(jobs::Resource r, jobs::Work work);
   void call_libvirt(const std::string& resource, jobs::Work work, const std::string& node);
@@ -101,6 +107,9 @@ class NodeController {
   std::int64_t renewed_s_ = 0;
   bool is_stuck_ = false;  // it cannot read or decide
   ClusterHealth health_;
+  std::vector<NodeValue> memory_reports_;
+  std::future<bool> copying_amounts_;
+  std::map<std::string, EvacuationLock> evacuation_locks_;  // by state directory
   std::unique_ptr<CibSnapshot> snapshot_ = std::make_unique<CibSnapshot>();
   std::int64_t read_s_ = 0;
   CrmStatus failures_;             // with the fail counts, if there may be any

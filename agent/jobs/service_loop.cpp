@@ -45,9 +45,8 @@ void run_service(ControllerSetup setup, FindStorageLosses find_losses) {
     // Not at once: a call to libvirt that fails is made again by the next look.
     if (woken == CibWatch::End::interrupted) look_by(Clock::now() + 100ms);
     if (has_passed(next_tick)) {
-      controller.keep_presence();
-      if (upkeep.tick(controller.snapshot().schedule().status) || controller.leads_any())
-        look_by(Clock::now());
+      const bool has_news = controller.exchange_reports();
+      if (upkeep.tick(controller.snapshot().schedule().status) || has_news) look_by(Clock::now());
       next_tick = in_seconds(3);
     }
     if (!controller.collect_ended() && !has_passed(next_look)) continue;

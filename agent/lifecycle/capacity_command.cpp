@@ -3,6 +3,7 @@
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
+#include "agent/jobs/capacity_view.hpp"
 #include "agent/lifecycle/definition_command.hpp"
 #include "agent/placement/free_room.hpp"
 #include "agent/placement/node_memory.hpp"

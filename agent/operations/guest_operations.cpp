@@ -3,10 +3,10 @@
 #include "agent/crm/marked_attribute.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/release_mark.hpp"
+#include "agent/jobs/capacity_view.hpp"
 #include "agent/operations/plan_text.hpp"
 #include "agent/pacemaker/other_agents.hpp"
 #include "agent/placement/free_room.hpp"
-#include "agent/placement/node_memory.hpp"
 #include "model/placement/overfill.hpp"
 #include "model/text/foreign_text.hpp"
 

@@ -1,12 +1,12 @@
 # The nodes' memory, and why a guest is where it is. model/placement says what follows.
 xvm_room(agent_placement
   SOURCES
-    capacity_keeper.cpp
     free_room.cpp
     guest_memory.cpp
+    memory_reporter.cpp
     node_memory.cpp
     placement_text.cpp
     priority_edits.cpp
   LINKS xvm_agent_jobs xvm_agent_rehearsal)
-xvm_test(agent_placement_test SOURCES capacity_keeper_test.cpp node_memory_test.cpp
+xvm_test(agent_placement_test SOURCES capacity_test.cpp node_memory_test.cpp
   LINKS xvm_agent_placement)

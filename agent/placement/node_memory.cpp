@@ -3,8 +3,6 @@
 #include "agent/config/config_file.hpp"
 #include "agent/control/watch_list.hpp"
 #include "agent/crm/cib_edit.hpp"
-#include "agent/crm/cib_values.hpp"
-#include "agent/crm/rules.hpp"
 #include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/placement/guest_memory.hpp"
 #include "agent/rehearsal/host_limits.hpp"
@@ -14,26 +12,6 @@
 
 namespace xvm::agent {
 namespace {
-
-// What decides who makes way for whom.
-void add_choices(const CibSnapshot& s, placement::MemoryFacts& facts) {
-  const pugi::xml_node configuration = s.cib().child("configuration");
-  facts.rules = pacemaker::read_rules(configuration);
-  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
-    if (s.resources[r].kind != jobs::ResourceKind::guest) continue;
-    facts.priorities[s.id_of(r)] = s.resources[r].priority;
-    if (!s.resources[r].is_managed) facts.unmanaged_guests.insert(s.id_of(r));
-    const pacemaker::CibValues values(configuration, s.primitive(r));
-    if (pacemaker::parse_score(values.meta("resource-stickiness")) > placement::partner_score)
-      facts.sticky_guests.insert(s.id_of(r));
-  }
-  // In an opt-in cluster, a preference would also be a permission.
-  const std::string symmetry = pacemaker::cluster_option(configuration, "symmetric-cluster");
-  if (!symmetry.empty() && !pacemaker::is_true(symmetry)) return;
-  for (const auto& [name, report] : facts.reports) {
-    if (s.is_open(s.node_called(name))) facts.open_nodes.insert(name);
-  }
-}
 
 std::int64_t kib_in_meminfo(const std::string& root, std::string_view name) {
   std::ifstream lines(root + "/proc/meminfo");
@@ -105,24 +83,6 @@ std::vector<placement::DomainMemory> read_domain_memory(const std::string& state
   }
   std::ranges::stable_sort(all, {}, &placement::DomainMemory::uuid);
   return all;
-}
-
-placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<NodeValue>& reports) {
-  placement::MemoryFacts facts{.reports = read_memory_reports(reports),
-                               .places = s.schedule().status.places()};
-  // A guest that has just arrived is on no watch list yet.
-  std::map<std::string, std::string> by_domain;
-  for (const auto& [resource, guest] : s.guests()) {
-    if (guest.values.contains("domain")) by_domain[guest.values.at("domain")] = resource;
-  }
-  for (auto& [name, node] : facts.reports) {
-    for (placement::DomainMemory& domain : node.domains) {
-      if (!s.guests().contains(domain.resource)) domain.resource = by_domain[domain.uuid];
-      if (domain.resource.empty()) domain.resource = by_domain[domain.name];
-    }
-  }
-  add_choices(s, facts);
-  return facts;
 }
 
 }  // namespace xvm::agent

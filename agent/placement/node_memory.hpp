@@ -1,7 +1,6 @@
 // A node's memory and its QEMU domains, as the kernel and libvirt's files tell.
 #pragma once
 
-#include "agent/jobs/cib_snapshot.hpp"
 #include "agent/pacemaker/memory_report.hpp"
 
 namespace xvm::agent {
@@ -14,7 +13,5 @@ std::vector<placement::DomainMemory> read_domain_memory(const std::string& state
 
 // Of domain XML; nothing of any other text.
 placement::Amounts memory_need_of(const std::string& definition, const std::string& root = {});
-
-placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<NodeValue>& reports);
 
 }  // namespace xvm::agent

@@ -4,7 +4,7 @@
 #include "agent/crm/derived_priority.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/rules.hpp"
-#include "agent/placement/node_memory.hpp"
+#include "agent/jobs/capacity_view.hpp"
 
 #include <fmt/format.h>
 

@@ -6,6 +6,7 @@ xvm_room(agent_storage
     disk_writers.cpp
     drbd.cpp
     evacuation.cpp
+    evacuation_lock.cpp
     guest_storage.cpp
     image_access.cpp
     storage_advice.cpp

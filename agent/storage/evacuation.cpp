@@ -1,6 +1,7 @@
 #include "agent/storage/evacuation.hpp"
 
 #include "agent/process/background_call.hpp"
+#include "agent/storage/evacuation_lock.hpp"
 
 #include <utility>
 
@@ -12,9 +13,6 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
     const auto has_left = answer_by(migration_, std::chrono::steady_clock::now());
     attempts_[leaving_].has_left = has_left.value_or(false);
   }
-  std::optional<Faults> faults;
-  if (read_hangs && !migration_.valid() && !report.troubles.empty())
-    faults = answer_within(std::chrono::seconds(1), read_health_);
   std::vector<node::EvacuationGuest> seen;
   for (const StoreUser& guest : guests) {
     const std::vector<StorageTrouble> troubles = report.of(guest.resource);
@@ -25,12 +23,10 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
                     .migrates_live = guest.migrates_live && !tried.has_left,
                     .other_nodes = guest.other_nodes.size(),
                     .tries = tried.tries});
-    for (std::size_t n = 0; faults && n < guest.other_nodes.size(); ++n)
-      seen.back().faults.at(n) = (*faults)(guest.other_nodes[n], guest.resource);
   }
-  const node::EvacuationStep step = step_evacuation(
-      state_, {.guests = seen, .read_hangs = read_hangs, .is_migrating = migration_.valid()},
-      now_ms);
+  node::EvacuationView view{seen, read_hangs, migration_.valid()};
+  if (read_hangs) view.service = ask_evacuating_service(state_base_);
+  const node::EvacuationStep step = step_evacuation(state_, view, now_ms);
   if (step.move == node::EvacuationMove::none) attempts_.clear();
   if (step.move == node::EvacuationMove::migrate) {
     const StoreUser& guest = guests[step.guest];
@@ -43,7 +39,8 @@ StorageReport Evacuation::delay(StorageReport report, const std::vector<StoreUse
   }
   if (!step.delays_recovery()) return report;
   for (StorageTrouble& trouble : report.troubles) {
-    if (std::exchange(trouble.is_local, false)) trouble.text += "; healthy guests migrate first";
+    trouble.awaits_evacuation = std::exchange(trouble.is_local, false);
+    if (trouble.awaits_evacuation) trouble.text += "; healthy guests migrate first";
   }
   return report;
 }

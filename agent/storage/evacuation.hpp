@@ -1,5 +1,5 @@
-// Observes for model/node/evacuation.hpp, and begins its migrations. One thread, which is
-// blocked for a second at most.
+// Observes for model/node/evacuation.hpp, and begins its migrations where no service does. One
+// thread.
 //
 //   report = evacuation.delay(watch.look(guests, now), guests, watch.has_hanging_read(), now);
 #pragma once
@@ -21,13 +21,8 @@ class Evacuation {
   using Migrate =
       std::function<bool(const std::string& resource, const std::string& node, bool may_displace)>;
 
-  using Faults =
-      std::function<node::FaultSet(const std::string& node, const std::string& resource)>;
-  // Blocks, on a thread of its own.
-  using ReadHealth = std::function<Faults()>;
-
-  Evacuation(Migrate migrate, ReadHealth read_health)
-      : migrate_(std::move(migrate)), read_health_(std::move(read_health)) {}
+  Evacuation(std::string state_base, Migrate migrate)
+      : state_base_(std::move(state_base)), migrate_(std::move(migrate)) {}
 
   // While guests are leaving, the report calls no outage local, so no monitor acts on it.
   StorageReport delay(StorageReport report, const std::vector<StoreUser>& guests, bool read_hangs,
@@ -39,8 +34,8 @@ class Evacuation {
     bool has_left = false;  // it is watched here a moment longer
   };
 
+  std::string state_base_;
   Migrate migrate_;
-  ReadHealth read_health_;
   node::EvacuationState state_;
   std::map<std::string, Attempts> attempts_;  // by resource
   std::string leaving_;

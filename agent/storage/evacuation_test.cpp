@@ -1,5 +1,8 @@
 #include "agent/storage/evacuation.hpp"
 
+#include "agent/storage/evacuation_lock.hpp"
+#include "agent/store/testing/real_folder.hpp"
+
 #include <gmock/gmock.h>
 
 #include <mutex>
@@ -14,7 +17,7 @@ struct AskedMigrations {
   std::vector<std::string> asked;
 };
 
-class EvacuatedNode : public testing::Test {
+class EvacuatedNode : public RealFolder {
  protected:
   ~EvacuatedNode() override { let_migrations_last(false); }
 
@@ -34,26 +37,40 @@ class EvacuatedNode : public testing::Test {
 
   std::vector<StoreUser> guests_{
       {.resource = "db", .other_nodes = {"n2", "n3"}, .wants_move = true, .migrates_live = true},
-      {.resource = "web", .other_nodes = {"sick", "n2", "n3", "n4"}, .migrates_live = true},
+      {.resource = "web", .other_nodes = {"n2", "n3", "n4"}, .migrates_live = true},
       {.resource = "pinned", .other_nodes = {"n2", "n3"}}};
   std::shared_ptr<AskedMigrations> migrations_ = std::make_shared<AskedMigrations>();
   Evacuation evacuation_{
+      path_,
       [m = migrations_](const std::string& resource, const std::string& node, bool may_displace) {
         m->last.wait(true);
         const std::scoped_lock lock(m->mutex);
         m->asked.push_back(resource + (may_displace ? " by force to " : " to ") + node);
         return node == "n3";
-      },
-      [] {
-        return [](const std::string& name, const std::string&) {
-          return name == "sick" ? as_set(node::NodeFault::uplink) : 0;
-        };
       }};
 };
 
-TEST_F(EvacuatedNode, MigratesHealthyGuestsToTheFirstHealthyNodeThatTakesThem) {
+TEST_F(EvacuatedNode, MigratesHealthyGuestsToTheFirstNodeThatTakesThem) {
   EXPECT_FALSE(is_db_given_up(true, 0));
   EXPECT_THAT(asked_until_db_is_given_up(), testing::ElementsAre("web to n2", "web to n3"));
+}
+
+TEST_F(EvacuatedNode, LeavesItsGuestsToAServiceAndWaitsUntilThatHasFinished) {
+  EvacuationLock service;
+  service.tell(path_, false);
+  EXPECT_FALSE(is_db_given_up(true, 0));
+  EXPECT_FALSE(is_db_given_up(true, 1'000));
+  service.tell(path_, true);
+  EXPECT_THAT(asked_until_db_is_given_up(), testing::IsEmpty());
+}
+
+TEST_F(EvacuatedNode, TakesOverFromAServiceThatHasDied) {
+  {
+    EvacuationLock service;
+    service.tell(path_, false);
+    EXPECT_FALSE(is_db_given_up(true, 0));
+  }
+  EXPECT_THAT(asked_until_db_is_given_up(), testing::SizeIs(2));
 }
 
 TEST_F(EvacuatedNode, DoesNotWaitForAMigrationForEver) {

@@ -19,6 +19,7 @@ struct StorageTrouble {
   std::string text{};
   bool is_local = false;                   // another node has been reading it for a while
   std::vector<std::string> unfit_nodes{};  // as targets, for their side of a mirror
+  bool awaits_evacuation = false;          // it will be local when the healthy guests have left
   friend bool operator==(const StorageTrouble&, const StorageTrouble&) = default;
 };
 
@@ -43,10 +44,13 @@ StorageReport ask_storage_report(Hypervisor& there, const std::string& resource 
 template <>
 struct xvm::json::Shape<xvm::agent::StorageTrouble> {
   using T = agent::StorageTrouble;
-  static constexpr std::tuple fields{
-      Field{"resource"sv, &T::resource}, Field{"reason"sv, &T::reason},
-      Field{"path"sv, &T::path},         Field{"text"sv, &T::text},
-      Field{"local"sv, &T::is_local},    Field{"unfit_nodes"sv, &T::unfit_nodes}};
+  static constexpr std::tuple fields{Field{"resource"sv, &T::resource},
+                                     Field{"reason"sv, &T::reason},
+                                     Field{"path"sv, &T::path},
+                                     Field{"text"sv, &T::text},
+                                     Field{"local"sv, &T::is_local},
+                                     Field{"unfit_nodes"sv, &T::unfit_nodes},
+                                     LaterField{"awaits_evacuation"sv, &T::awaits_evacuation}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::StorageReport> {

@@ -1,10 +1,10 @@
 #include "model/jobs/change.hpp"
 
+#include "model/jobs/capacity.hpp"
 #include "model/jobs/controller.hpp"
 #include "model/jobs/hold_edit.hpp"
 #include "model/jobs/placement.hpp"
 #include "model/jobs/reservation.hpp"
-#include "model/jobs/upkeep.hpp"
 
 #include <algorithm>
 #include <bit>
@@ -385,7 +385,7 @@ class ChangePlanner {
     return plan;
   }
 
-  // A job also tries a node that only a "should" rule speaks against (upkeep.hpp).
+  // A job also tries a node that only a "should" rule speaks against (capacity.hpp).
   bool find_room(Resource guest) {
     if (!s_.resources[guest].has_optional_rule || !s_.resources[guest].can_migrate) return false;
     for (const Node target : targets_for_drain(s_, guest)) {

@@ -1,7 +1,9 @@
 #include "model/jobs/controller.hpp"
 
+#include "model/jobs/capacity.hpp"
 #include "model/jobs/cleanup.hpp"
 #include "model/jobs/drain.hpp"
+#include "model/jobs/evacuation.hpp"
 #include "model/jobs/health_bans.hpp"
 #include "model/jobs/job_judgement.hpp"
 #include "model/jobs/reconnection.hpp"
@@ -193,6 +195,8 @@ Decision decide(const Snapshot& s, Host& host) {
     decision.next = std::move(of_jobs);
     clean_up(look);
   }
+  evacuate(look);
+  keep_capacity(look);
   // The commit may fail.
   if (look.has_edited()) decision.wake_at(host.now_s + 1);
   host.has_committed = false;

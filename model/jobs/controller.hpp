@@ -1,7 +1,7 @@
 // The controller of a node: from one snapshot to the next configuration, and to what this node does
-// for each guest. It has the jobs and drains, the holds, the retries, the sweeps and their timers.
-// The service runs it, and so do `xvm leave --holds` and a command that waits. A job is led by its
-// source, and by anybody while that has no service.
+// for each guest. It has the jobs and drains, the holds, the retries, the sweeps, the evacuation,
+// the capacity and their timers. The service runs it, and so do `xvm leave --holds` and a command
+// that waits. A job is led by its source, and by anybody while that has no service.
 //
 //   const Decision decision = decide(snapshot, host);
 #pragma once
@@ -63,7 +63,10 @@ struct NodeMemory {
   std::int64_t revision_s = 0;  // when the holds are revised next, if no review needs that sooner
   std::int64_t revised_s = 0;   // when that last changed any
   std::int64_t chores_until_s = 0;
-  int chores = 0;  // that were begun for the time until then
+  int chores = 0;                  // that were begun for the time until then
+  std::int64_t capacity_s = 0;     // when it may be updated next
+  RequestId capacity_version = 0;  // with the next one: for what it was last found current
+  std::uint64_t capacity_reports = 0;
   friend constexpr bool operator==(const NodeMemory&, const NodeMemory&) = default;
 };
 
@@ -79,6 +82,7 @@ struct Host {
   NodeMemory memory{};
   std::optional<node::LeaveTimeout> leave{};  // of `xvm leave --holds`
   EndedRequests ended{};
+  bool must_evacuate = false;  // see node::step_evacuation()
 };
 
 enum class Work : std::uint8_t {
@@ -117,6 +121,12 @@ inline constexpr std::int64_t alert_look_s = 2;
 inline constexpr std::int64_t waiting_look_s = 10;
 inline constexpr std::int64_t idle_look_s = 60;
 
+enum class CapacityNews : std::uint8_t {
+  none,
+  harmful,       // Pacemaker would reboot or stop a guest for the update
+  half_removed,  // so it is switched off
+};
+
 struct Decision {
   // To be committed if the configuration is still that of the snapshot.
   Configuration next{};
@@ -124,6 +134,9 @@ struct Decision {
   std::vector<GuestStep> guests{};  // the same
   // `xvm leave --holds` waits for that resource, by its position in the HoldGraph.
   std::optional<std::size_t> delays_leave{};
+  bool has_evacuated = false;         // no healthy guest is left that has a node to try
+  placement::Edits copied_amounts{};  // to be written into the status
+  CapacityNews capacity = CapacityNews::none;
 
   // The next look follows a change of the configuration or the end of a call at once, and any other
   // change within `look_s`. Without any, it is due at `wake_s`; 0: never.

@@ -92,6 +92,13 @@ struct Review {
   friend constexpr bool operator==(const Review&, const Review&) = default;
 };
 
+// The nodes to which a guest could not be evacuated (evacuation.hpp).
+struct EvacuationTries {
+  Nodes plain = 0;
+  Nodes displacing = 0;  // with the consent to stop another guest
+  friend constexpr bool operator==(const EvacuationTries&, const EvacuationTries&) = default;
+};
+
 // Losing it costs time, never a guest. A time of 0 means "not set".
 struct GuestMemory {
   Review review{};
@@ -125,6 +132,9 @@ struct GuestMemory {
   std::int64_t sweep_s = 0;
   std::int64_t utilization_s = 0;
 
+  EvacuationTries tries{};
+  EvacuationTries tries_if_committed{};  // the last decision
+
   friend constexpr bool operator==(const GuestMemory&, const GuestMemory&) = default;
 };
 
@@ -135,6 +145,7 @@ struct LocalGuest {
   node::LocalHistory history{};
   bool has_failed_here = false;  // it has a fail count
   bool is_banned_here = false;   // ... that has reached the threshold
+  bool has_storage_trouble = false;
 };
 
 struct GuestStep {

@@ -8,7 +8,8 @@
 #include "model/node/dependency_hold.hpp"
 #include "model/node/health.hpp"
 #include "model/node/permission.hpp"
-#include "model/placement/edits.hpp"
+#include "model/placement/capacity.hpp"
+#include "model/placement/priority.hpp"
 
 #include <bit>
 #include <cstddef>
@@ -179,6 +180,17 @@ struct NodeState {
   bool is_unclean = false;
   // Only Corosync runs there. Pacemaker would not fence it, so no hold on it may become overdue.
   bool is_pending = false;
+  bool reports_memory = false;
+};
+
+// What the capacity is kept by (R28).
+struct CapacityView {
+  placement::Capacity present{};
+  placement::MemoryFacts facts{};
+  placement::Ranks ranks{};
+  std::vector<placement::Attribute> misplaced_options{};  // the edits that move them
+  // In the status, by member. Nothing: this Pacemaker does not read them there.
+  std::optional<std::map<std::string, placement::Amounts>> copies{};
 };
 
 // With the forecasts that node::revise_holds() needs. A guest's position is that in the snapshot.
@@ -210,6 +222,9 @@ struct Snapshot {
   // Whether it would stop storage under a guest in a way that no rule shows. Asks the hypervisors.
   std::function<bool(const Configuration&, node::Consent)> kills_guest =
       [](const Configuration&, node::Consent) { return false; };
+  // It is costly. Not set: this process does not keep the capacity.
+  std::function<CapacityView()> capacity{};
+  std::uint64_t memory_reports = 0;  // differs when any node's does
   bool is_quorate = true;
   bool has_shutdown_lock = false;  // the guests of a node that stops are to wait for its return
   bool has_capacity = false;

@@ -1,23 +1,8 @@
 #include "model/node/evacuation.hpp"
 
 #include <algorithm>
-#include <optional>
 
 namespace xvm::node {
-namespace {
-
-// A sick node comes last, but is still better than one that is about to be fenced.
-std::optional<std::size_t> next_target(const EvacuationGuest& guest, bool may_displace) {
-  std::optional<std::size_t> best;
-  for (std::size_t n = 0; n < guest.other_nodes; ++n) {
-    if ((guest.tries & EvacuationStep{.target = n, .may_displace = may_displace}.as_try()) != 0)
-      continue;
-    if (!best || is_healthier(guest.faults[n], guest.faults[*best])) best = n;
-  }
-  return best;
-}
-
-}  // namespace
 
 EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& view,
                                std::int64_t now_ms) {
@@ -28,20 +13,27 @@ EvacuationStep step_evacuation(EvacuationState& state, const EvacuationView& vie
     state = {};
     return {};
   }
-  if (state.end_ms == 0) state.end_ms = now_ms + longest_evacuation_ms;
+  const auto can_leave = [](const EvacuationGuest& g) { return !g.has_trouble && g.migrates_live; };
+  if (state.end_ms == 0) {
+    const bool has_any = std::ranges::any_of(view.guests, can_leave);
+    state.end_ms = now_ms + (has_any ? longest_evacuation_ms : 0);
+  }
   // A monitor may have acted on it, so it is not taken back.
   const auto give_up = [&] {
     state.end_ms = std::min(state.end_ms, now_ms);
     return EvacuationStep{EvacuationMove::give_up};
   };
   if (!view.read_hangs || now_ms >= state.end_ms) return give_up();
-  if (view.is_migrating) return {EvacuationMove::wait};
+  if (view.is_migrating || view.service == EvacuatingService::at_work)
+    return {EvacuationMove::wait};
+  if (view.service == EvacuatingService::finished) return give_up();
   for (const bool may_displace : {false, true}) {
     for (std::size_t i = 0; i < view.guests.size(); ++i) {
       const EvacuationGuest& guest = view.guests[i];
-      if (guest.has_trouble || !guest.migrates_live) continue;
-      if (const auto target = next_target(guest, may_displace))
-        return {EvacuationMove::migrate, i, *target, may_displace};
+      for (std::size_t target = 0; can_leave(guest) && target < guest.other_nodes; ++target) {
+        const EvacuationStep step{EvacuationMove::migrate, i, target, may_displace};
+        if ((guest.tries & step.as_try()) == 0) return step;
+      }
     }
   }
   return give_up();

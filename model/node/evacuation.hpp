@@ -1,16 +1,15 @@
 // What follows from NodeFault::storage before a node gives up a guest for it (R20). That stop is
 // likely to fail, Pacemaker begins no migration while it runs, and fences as soon as it has failed.
-// So the healthy guests leave first, one at a time, but they do not keep the other guest down for
-// ever. It needs no jobs, and therefore also serves Xen and Open HA Cluster.
+// So the healthy guests leave first, but they do not keep the other guest down for ever. The
+// controller moves them (model/jobs/evacuation.hpp). Without a service, as under Open HA Cluster,
+// the watcher asks the cluster manager for one migration at a time.
 //
 //   const EvacuationStep step = step_evacuation(state, {.guests = guests}, now_ms);
 #pragma once
 
-#include "model/node/health.hpp"
 #include "model/storage/remedy.hpp"
 #include "model/vocabulary/claim.hpp"
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <span>
@@ -27,13 +26,15 @@ struct EvacuationGuest {
   bool migrates_live = false;
   std::size_t other_nodes = 0;
   std::uint32_t tries = 0;  // see EvacuationStep::as_try(); since the last EvacuationMove::none
-  std::array<FaultSet, max_nodes> faults{};  // by a node's position among the other nodes
 };
+
+enum class EvacuatingService : std::uint8_t { absent, at_work, finished };
 
 struct EvacuationView {
   std::span<const EvacuationGuest> guests{};
   bool read_hangs = true;     // storage that returns errors holds no process
   bool is_migrating = false;  // the last EvacuationMove::migrate has not ended
+  EvacuatingService service = EvacuatingService::absent;
 };
 
 struct EvacuationState {

@@ -34,11 +34,19 @@ TEST_F(AnEvacuation, TriesEachNodeForEachHealthyGuestBeforeItDisplacesAnother) {
   EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
 }
 
-TEST_F(AnEvacuation, TriesASickNodeLast) {
-  guests_[2].faults[0] = as_set(NodeFault::uplink);
-  EXPECT_EQ(step_at(0), (EvacuationStep{EvacuationMove::migrate, 2, 1}));
-  guests_[2].tries = 2;
-  EXPECT_EQ(step_at(1), (EvacuationStep{EvacuationMove::migrate, 2, 0}));
+TEST_F(AnEvacuation, IsLeftToTheServiceUntilThatHasFinished) {
+  view_.service = EvacuatingService::at_work;
+  EXPECT_EQ(step_at(1).move, EvacuationMove::wait);
+  guests_[2].migrates_live = false;
+  EXPECT_EQ(step_at(2).move, EvacuationMove::wait) << "Pacemaker has yet to hear that it has left";
+  view_.service = EvacuatingService::finished;
+  EXPECT_EQ(step_at(3).move, EvacuationMove::give_up);
+}
+
+TEST_F(AnEvacuation, WaitsForNoServiceIfNoGuestCanLeave) {
+  view_.service = EvacuatingService::at_work;
+  guests_[2].migrates_live = false;
+  EXPECT_EQ(step_at(1).move, EvacuationMove::give_up);
 }
 
 TEST_F(AnEvacuation, ThatHasGivenUpDoesNotBeginAgainForAGuestThatArrives) {

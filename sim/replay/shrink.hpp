@@ -204,6 +204,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::job_command:
     case Kind::uplink_down:
     case Kind::forecast_fails:
+    case Kind::memory_taken:
     case Kind::autostart:
     case Kind::kill_command:
     case Kind::kill_service:

@@ -279,6 +279,8 @@ constexpr std::array deeds{
     DeedRow{uplink_up, "uplink of NODE comes up", "... and no longer", pacemaker, is(Kind::uplink_up), nothing, simulated},
     DeedRow{forecast_fails, "forecasts on NODE fail", "its controller gets no answer from the scheduler, and decides nothing", pacemaker, is(Kind::forecast_fails), forecast_works, simulated},
     DeedRow{forecast_works, "forecasts on NODE work", "... and does again", pacemaker, is(Kind::forecast_works), nothing, simulated},
+    DeedRow{memory_taken, "memory of NODE is taken", "an unprotected guest leaves 1 of node-memory", pacemaker, is(Kind::memory_taken), memory_freed, simulated},
+    DeedRow{memory_freed, "memory of NODE is freed", "... and ends", pacemaker, is(Kind::memory_freed), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on

@@ -168,6 +168,8 @@ enum class DeedWord : std::uint8_t {
   uplink_up,
   forecast_fails,
   forecast_works,
+  memory_taken,
+  memory_freed,
   nothing,
 };
 

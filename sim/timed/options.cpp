@@ -322,6 +322,7 @@ RunOptions with_setup(RunOptions o, Setup setup) {
     if (setup == Setup::typical) make_typical(o.formation);
     if (setup >= Setup::jobs) draw_jobs(o, dice);
     if (setup == Setup::placement) draw_placement(o.formation, dice);
+    if (setup == Setup::placement && dice.coin()) mean_of(o, Fault::memory_taken) = 200;
     if (setup == Setup::health) mean_of(o, Fault::uplink_down) = dice.percent(50) ? 60 : 300;
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }

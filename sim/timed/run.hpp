@@ -264,7 +264,13 @@ class Course {
   bool waits_for_another_start();
   void judge_recovery(unsigned domain, bool last);
   void judge_rest(bool last);
-  void judge_protection();
+  struct OpenLapse {
+    Lapse lapse = Lapse::none;
+    std::int64_t since_us = 0;
+    std::int64_t overdue_us = 0;  // 0: it is not
+  };
+  void note_lapse(std::uint8_t domain, OpenLapse& open);
+  void judge_calm();
 
   RunOptions options_;
   Latency latency_;

@@ -243,28 +243,50 @@ void Course<W>::judge_rest(bool last) {
   if (result_.unfit == Unfit::none) result_.verdict = rest_.check(world_);
 }
 
-// L2. Whoever is protected earlier need not be waited for.
+// L2, of a guest that is looked at again and again. Each repair starts its time anew.
 template <class W>
-void Course<W>::judge_protection() {
-  constexpr std::int64_t step_s = 60;
-  const std::int64_t storm_end_us = std::int64_t{options_.storm_s} * second;
-  // That is a fault which does not end: the retries of one guest keep the cluster busy.
-  const bool has_slow_network = options_.slow_copies > 1;
-  const std::int64_t limit_s = protected_within_s * (has_slow_network ? 2 : 1);
-  for (unsigned d = 0; d < world_.domain_count && result_.ok(); ++d) {
-    const auto has_time = [&] {
-      return now_us_ < std::max(repaired_us_, storm_end_us) + limit_s * second;
-    };
-    const auto lapse = [&] {
-      const Lapse found = lapse_of(world_, d, has_slow_network);
-      return lost_claims_[d].excuses(found) ? Lapse::none : found;
-    };
-    while (lapse() != Lapse::none && has_time() && pass(step_s)) {
+void Course<W>::note_lapse(std::uint8_t d, OpenLapse& open) {
+  if constexpr (PacemakerWorld<W>) {
+    // That is a fault which does not end: the retries of one guest keep the cluster busy.
+    const bool has_slow_network = options_.slow_copies > 1;
+    Lapse lapse = lapse_of(world_, d, has_slow_network);
+    if (lost_claims_[d].excuses(lapse)) lapse = Lapse::none;
+    if (open.since_us < repaired_us_ || open.overdue_us == 0) {
+      const bool is_same = (lapse == Lapse::down) == (open.lapse == Lapse::down);
+      const bool goes_on = is_same && open.lapse != Lapse::none && open.since_us >= repaired_us_;
+      open = {lapse, goes_on ? open.since_us : now_us_};
+      const std::int64_t limit_s = longest_lapse_s(world_, d, lapse) * (has_slow_network ? 2 : 1);
+      if (lapse != Lapse::none && now_us_ - open.since_us > limit_s * second)
+        open.overdue_us = now_us_;
     }
-    result_.lapse = result_.verdict ? Lapse::none : lapse();
-    if (result_.lapse == Lapse::none) continue;
+  }
+}
+
+// The cluster is left alone, for longer than Pingpong_interval so that every node is eligible
+// again. Only then is it known which repair was the last.
+template <class W>
+void Course<W>::judge_calm() {
+  constexpr std::int64_t step_s = 30;
+  const std::int64_t calm_s = options_.calm_s;
+  std::vector<OpenLapse> lapses(world_.domain_count);
+  const auto is_open = [](const OpenLapse& one) {
+    return one.lapse != Lapse::none && one.overdue_us == 0;
+  };
+  for (std::int64_t spent_s = 0; spent_s < 2 * calm_s; spent_s += step_s) {
+    if (spent_s >= calm_s / 2 && std::ranges::none_of(lapses, is_open)) {
+      settle(0, step_s);
+      if (is_at_rest()) break;
+    }
+    if (!pass(step_s)) return;
+    for (std::uint8_t d = 0; d < world_.domain_count; ++d) note_lapse(d, lapses[d]);
+  }
+  judge_rest(false);
+  for (std::uint8_t d = 0; d < world_.domain_count && result_.ok(); ++d) {
+    if (lapses[d].overdue_us == 0 || lapses[d].since_us < repaired_us_) continue;
     result_.unfit = Unfit::unwatched;
-    result_.unfit_domain = static_cast<std::uint8_t>(d);
+    result_.unfit_domain = d;
+    result_.lapse = lapses[d].lapse;
+    result_.simulated_us = lapses[d].overdue_us;
   }
 }
 
@@ -273,11 +295,8 @@ RunResult Course<W>::go() {
   while (advance(std::int64_t{options_.storm_s} * second)) {
   }
   end_storm();
-  // Longer than Pingpong_interval, so that every node is eligible again.
+  if (!result_.verdict) judge_calm();
   const std::int64_t calm_s = options_.calm_s;
-  if (!result_.verdict) settle(calm_s / 2, 2 * calm_s);
-  judge_rest(false);
-  judge_protection();
   // Commands that come while a group is busy are refused: twice.
   for (int i = 0; i < 2 && result_.ok(); ++i) {
     repair();
@@ -291,7 +310,7 @@ RunResult Course<W>::go() {
     if (!result_.verdict) settle(calm_s / 4, calm_s);
   }
   judge_rest(true);
-  result_.simulated_us = now_us_;
+  if (result_.unfit != Unfit::unwatched) result_.simulated_us = now_us_;
   result_.overtaken_acts = judge_.overtaken_acts();
   result_.excused_overlaps = judge_.excused_overlaps();
   return result_;

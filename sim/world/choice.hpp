@@ -74,6 +74,7 @@ constexpr bool is_repair(const Choice& c) {
     case Kind::start_corosync:
     case Kind::uplink_up:
     case Kind::forecast_works:
+    case Kind::memory_freed:
     case Kind::admin_fresh: return true;
     default: return false;
   }

@@ -311,6 +311,7 @@ void form_groups(W& w, const Formation& f) {
   w.pacemaker.cluster = cluster_config(f);
   w.has_service = f.pacemaker.has_service;
   w.waits_for_events = f.pacemaker.waits_for_events;
+  w.node_memory = f.pacemaker.node_memory;
   for (unsigned i = 0; i < w.node_count; ++i) w.pacemaker.nodes[i].memory = f.pacemaker.node_memory;
   for (unsigned i = 0; i < w.domain_count; ++i) {
     w.pacemaker.resources[i].config = resource_config(f, i);

@@ -135,6 +135,7 @@ void list_units(const W& w, Push&& push) {
   for (const NodeId n : w.no_forecast) push(Kind::forecast_works, n, 0u, 0u);
   for (const NodeId n : NodeSet::first(w.node_count)) {
     if (w.jobs[index(n)].is_uplink_down) push(Kind::uplink_up, n, 0u, 0u);
+    if (w.jobs[index(n)].lacks_memory) push(Kind::memory_freed, n, 0U, 0U);
   }
   for (const NodeId n : w.stopping) {
     if (awake(w, n) && !(w.loops[index(n)].delays_leave && runs_controller(w, n)))
@@ -229,6 +230,7 @@ void end_service(W& w, NodeId n) {
     control.is_restored = false;
   }
   w.jobs[index(n)].ended_drains = {};
+  w.evacuations[index(n)].has_service_finished = false;
 }
 
 // `xvm leave --holds` comes first. Here it takes the place of the service's supervision.
@@ -309,6 +311,10 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
       for (const NodeId n : NodeSet::first(w.node_count))
         note_news(w, n, News::configuration, s.deeds);
       return;
+    case Kind::memory_taken:
+    case Kind::memory_freed:
+      w.jobs[index(c.node)].lacks_memory = c.kind == Kind::memory_taken;
+      return note_presence(w, w.unheard, s.deeds);
     case Kind::lease_expires:
       w.controls[c.domain].nodes[index(c.node)].job.has_expired = true;
       return;
@@ -346,6 +352,10 @@ void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
   if (c.kind != Kind::begin && c.kind != Kind::land && c.kind != Kind::lose) return;
   const auto& run = w.domains[c.domain].places[index(c.node)].runs[c.probe];
   GuestOnNode& guest = w.controls[c.domain].nodes[index(c.node)];
+  // The guest has changed under this monitor, and may change back. The next one begins with a look.
+  if (w.waits_for_events && c.kind == Kind::land && is_probe(run.method) &&
+      ((appearance_of(w, c.domain, c.node) ^ guest.monitored_as) & 0xffU) != 0)
+    guest.monitored_as |= 0xffU;
   // A stop is judged by its first request, also if that is lost: it cannot be refused afterwards.
   if (c.kind == Kind::lose && !(w.has_service && run.method == pacemaker::Op::stop)) return;
   if (is_of_service(run.method)) {

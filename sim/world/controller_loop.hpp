@@ -59,6 +59,7 @@ jobs::Host host_of(const W& w, NodeId n) {
                   .has_committed = loop.has_committed,
                   .memory = loop.memory};
   if (w.stopping.contains(n)) host.leave = w.leaves[index(n)];
+  host.must_evacuate = node::EvacuationStep{w.evacuations[index(n)].move}.delays_recovery();
   const auto& ended_drains = w.jobs[index(n)].ended_drains;
   host.ended.drains.assign(ended_drains.begin(), ended_drains.begin() + w.node_count);
   host.ended.jobs.reserve(w.domain_count + 1U);
@@ -74,6 +75,7 @@ jobs::Host host_of(const W& w, NodeId n) {
     jobs::LocalGuest& local = host.guests.emplace_back(local_guest(guest.service));
     local.history = guest.history;
     local.history.is_sending = cell.running == pacemaker::Op::migrate_to;
+    local.has_storage_trouble = w.domains[d].places[index(n)].hindrance != Reason::none;
     local.has_failed_here = cell.start_failed || cell.fail_count != 0;
     local.is_banned_here = is_banned_by_failures(cell, w.pacemaker.resources[d].config);
   }
@@ -104,6 +106,7 @@ bool has_work(const W& w, NodeId n) {
       return true;
   }
   return decision.next != snapshot.configuration ||
+         decision.has_evacuated != w.evacuations[index(n)].has_service_finished ||
          delays_leave(host, decision) != w.loops[index(n)].delays_leave;
 }
 
@@ -116,6 +119,8 @@ void keep_decision(W& w, NodeId n, const jobs::Configuration& next) {
     w.controls[d].nodes[index(n)].job.decided = next.resources[d];
     loop.was_enabled[d] = w.pacemaker.resources[d].enabled;
   }
+  for (const placement::Attribute& edit : next.edits.attributes)
+    w.jobs[index(n)].decided_amounts[std::stoul(edit.owner)] = amount_of(edit);
   for (const auto& [position, hold] : next.holds) {
     loop.changes_hold[position] = true;
     loop.holds[position] = hold;
@@ -134,6 +139,7 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
                        .delays_leave = delays_leave(host, decision)};
   if (host.leave) w.leaves[index(n)] = *host.leave;
   if (host.runs_jobs) std::ranges::copy(host.ended.drains, w.jobs[index(n)].ended_drains.begin());
+  w.evacuations[index(n)].has_service_finished = decision.has_evacuated;
   s.deeds.cluster |= host.leave.has_value();
   if (decision.next != snapshot.configuration) keep_decision(w, n, decision.next);
   for (std::uint8_t d = 0; d < w.domain_count; ++d) {
@@ -211,6 +217,10 @@ void commit_decision(W& w, NodeId n, Scratch& s) {
   for (std::size_t i = 0; i < loop.holds.size(); ++i) {
     if (loop.changes_hold[i]) next.holds.push_back({i, loop.holds[i]});
   }
+  for (unsigned i = 0; i < w.node_count; ++i) {
+    if (const unsigned amount = w.jobs[index(n)].decided_amounts[i]; amount != 0)
+      next.edits.attributes.push_back(edit_of_amount(i, amount));
+  }
   drop_decision(w, n);
   loop.has_committed = is_current;
   if (!is_current) return;
@@ -223,7 +233,7 @@ void commit_decision(W& w, NodeId n, Scratch& s) {
 template <PacemakerWorld W>
 bool submit_command(W& w, unsigned domain, JobSnapshot<W>& snapshot, Scratch& s) {
   CommandProcess& command = w.controls[domain].command;
-  for (jobs::ResourceState& state : snapshot.resources) state.takes_jobs &= command.evacuates;
+  for (jobs::ResourceState& state : snapshot.resources) state.takes_jobs = false;
   const jobs::PlannedChange plan = plan_change(
       snapshot,
       {command.command, {domain}, static_cast<jobs::Node>(command.target), command.consent});

@@ -34,7 +34,7 @@ struct CommandProcess {
   NodeId host = NodeId::none;
   NodeId target = NodeId::none;
   bool has_committed = false;
-  bool evacuates = false;  // the watcher has called it, and it may use a job
+  bool evacuates = false;  // the watcher has called it
   node::Consent consent{true, true};
   std::uint32_t deadline_s = 0;
 
@@ -88,6 +88,7 @@ struct GuestOnNode {
 struct EvacuationOnNode {
   node::EvacuationState state{};
   node::EvacuationMove move = node::EvacuationMove::none;  // the last one
+  bool has_service_finished = false;
   friend constexpr bool operator==(const EvacuationOnNode&, const EvacuationOnNode&) = default;
 };
 

@@ -4,6 +4,7 @@
 //   if (watches_storage(world, 0, NodeId{1})) look_at_storage(world, NodeId{1}, deeds);
 #pragma once
 
+#include "sim/world/job_lease.hpp"
 #include "sim/world/landing.hpp"
 #include "sim/world/node_health.hpp"
 
@@ -31,15 +32,12 @@ template <PacemakerWorld W>
 node::EvacuationGuest evacuation_guest(const At<W>& at) {
   const auto& d = at.d();
   if (!fakes::active(at.place().cell)) return {};
-  node::EvacuationGuest guest{
-      .reach = reach_of_storage(at),
-      .has_trouble = at.place().hindrance != Reason::none,
-      .wants_move = d.policy.on_io_error == OnIoError::move,
-      .migrates_live = d.policy.failover == FailoverType::migrate_live,
-      .tries = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
-  for (const NodeId n : d.node_list.without(at.node))
-    guest.faults[guest.other_nodes++] = faults_of(at.w, n);
-  return guest;
+  return {.reach = reach_of_storage(at),
+          .has_trouble = at.place().hindrance != Reason::none,
+          .wants_move = d.policy.on_io_error == OnIoError::move,
+          .migrates_live = d.policy.failover == FailoverType::migrate_live,
+          .other_nodes = static_cast<std::size_t>(d.node_list.without(at.node).size()),
+          .tries = at.w.controls[at.domain].nodes[index(at.node)].evacuation_tries};
 }
 
 // While an administrator's command runs for that guest, this try fails.
@@ -68,9 +66,14 @@ void look_at_storage(W& w, NodeId n, Deeds& deeds) {
     view.is_migrating |= command.evacuates && command.host == n;
   }
   EvacuationOnNode& evacuation = w.evacuations[index(n)];
+  if (!w.no_service.contains(n) && !pacemaker_stops(w, n)) {
+    view.service = evacuation.has_service_finished ? node::EvacuatingService::finished
+                                                   : node::EvacuatingService::at_work;
+  }
   const node::EvacuationStep step =
       step_evacuation(evacuation.state, view, std::int64_t{w.now_s} * 1'000);
-  evacuation.move = step.move;
+  if (std::exchange(evacuation.move, step.move) != step.move)
+    note_news(w, n, News::attention, deeds);
   if (step.move == node::EvacuationMove::none) forget_evacuation(w, n);
   if (step.move != node::EvacuationMove::migrate) return;
   begin_evacuation_migration(w, step, n);

@@ -330,6 +330,7 @@ struct FaultLister {
       case Fault::xvm_restart: return on_commands(Kind::xvm_restart);
       case Fault::hand_autostart: return on_commands(Kind::autostart);
       case Fault::uplink_down: return on_services(Kind::uplink_down);
+      case Fault::memory_taken: return on_services(Kind::memory_taken);
       case Fault::forecast_fails: return on_services(Kind::forecast_fails);
       case Fault::job_migrate: return on_jobs({JobCommand::migrate, JobCommand::cancel});
       case Fault::job_stop:

@@ -126,6 +126,7 @@ template <PacemakerWorld W>
 void drop_decision(W& w, NodeId n) {
   if (!std::exchange(w.jobs[index(n)].has_decided, false)) return;
   w.jobs[index(n)].decided = {};
+  w.jobs[index(n)].decided_amounts = {};
   auto& loop = w.loops[index(n)];
   loop.changes_hold = {};
   loop.holds = {};

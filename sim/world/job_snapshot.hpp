@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/jobs/snapshot.hpp"
+#include "sim/world/capacity_view.hpp"
 #include "sim/world/job_lease.hpp"
 #include "sim/world/node_health.hpp"
 #include "sim/world/stop_refusal.hpp"
@@ -12,6 +13,8 @@ namespace xvm::sim {
 
 template <class State>
 void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& next) {
+  for (const placement::Attribute& edit : next.edits.attributes)
+    p.nodes[std::stoul(edit.owner)].memory = amount_of(edit);
   p.storage.reserved = {};
   for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
     p.nodes[index(n)].standby = next.nodes[index(n)].is_in_standby;
@@ -80,6 +83,7 @@ class JobSnapshot : public jobs::Snapshot {
           resources[d].has_optional_rule = resources[index(rule.with)].has_optional_rule = true;
       }
     }
+    if (has_capacity && w.node_memory != 0) set_memory_reports(w, *this);
     is_quorate = may_act(w, side_);
     if (p.cluster.migration_limit != 0) migration_limit = p.cluster.migration_limit;
     auto planned = p;

@@ -39,9 +39,11 @@ struct JobsOnNode {
   jobs::Drain drain{};
   std::array<jobs::NodeSettings, Nodes> decided{};
   std::array<jobs::RequestId, Nodes> ended_drains{};
+  std::array<std::uint16_t, Nodes> decided_amounts{};  // of memory; 0: as it is
   bool has_decided = false;
   bool is_uplink_down = false;
-  bool leaves = false;  // `xvm leave` waits for the drain
+  bool lacks_memory = false;  // a guest that is not protected has taken it
+  bool leaves = false;        // `xvm leave` waits for the drain
   friend constexpr bool operator==(const JobsOnNode&, const JobsOnNode&) = default;
 };
 

@@ -121,6 +121,9 @@ enum class Kind : std::uint8_t {
   forecast_works,
   heartbeat_missed,
   command_timeout,
+  // The memory that a node has for the protected guests (sim/world/capacity_view.hpp).
+  memory_taken,  // fault
+  memory_freed,
 };
 
 constexpr bool is_of_controller(Kind kind) {

@@ -1,5 +1,6 @@
-// L2: no guest is left unwatched. Once faults have ended, every enabled guest runs, is monitored
-// and is managed within `protected_within_s`, unless a person has seen to it that it is not.
+// L2: no guest is left down or unwatched. Once faults have ended, every enabled guest runs, is
+// monitored and is managed within `longest_lapse_s()`, unless a person has seen to it that it is
+// not.
 //
 //   if (lapse_of(world, 0) != Lapse::none) ...        // at rest
 #pragma once
@@ -9,9 +10,6 @@
 #include "sim/world/recovery.hpp"
 
 namespace xvm::sim {
-
-// The longest wait is that for the failure-timeout, then for the next try of a held guest.
-inline constexpr std::int64_t protected_within_s = 3'600 + 900;
 
 enum class Lapse : std::uint8_t {
   none,
@@ -23,7 +21,19 @@ enum class Lapse : std::uint8_t {
   refused,
   paused,  // by a migration of ours
   job,     // it does not end
+  down,    // and nothing keeps it from running
 };
+
+// A failure is noticed, the guest is stopped, and it is started. The other lapses also wait for the
+// longest pause between two retries.
+template <PacemakerWorld W>
+std::int64_t longest_lapse_s(const W& w, unsigned domain, Lapse lapse) {
+  constexpr std::int64_t longest_pause_s = 900;
+  const pacemaker::ResourceConfig& c = w.pacemaker.resources[domain].config;
+  const std::int64_t recovery_s =
+      c.monitor_interval_s + c.monitor_timeout_s + c.stop_timeout_s + c.start_timeout_s;
+  return recovery_s + (lapse == Lapse::down ? 0 : longest_pause_s);
+}
 
 // Not by a person, by a migration that a person began, or by its disk.
 template <PacemakerWorld W>
@@ -108,6 +118,7 @@ Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
   if (!w.has_service || hold == node::Hold::foreign) return Lapse::none;
   const Recovery r = recovery_of(w, domain);
   if (r.why == NoRecovery::not_fenced) return Lapse::none;
+  if (r.executing == 0 && r.why == NoRecovery::none) return Lapse::down;
   if (w.controls[domain].has_refused) return Lapse::refused;
   // Pacemaker waits for a person: after on-fail=block, or when it has given up fencing.
   const bool is_blocked = pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked;

@@ -367,8 +367,17 @@ NoRecovery why_offline(const W& w, unsigned domain) {
   if (resource.config.memory != 0 && p.plans[0][domain].chosen == NodeId::none) {
     auto roomy = p;
     roomy.resources[domain].config.memory = 0;
-    if (pacemaker::plan_for(roomy, 0, resource_at(domain)).chosen != NodeId::none)
-      return NoRecovery::no_room;
+    // By the memory that the nodes have, whatever the controller has told Pacemaker.
+    auto real = p;
+    for (unsigned n = 0; n < w.node_count; ++n) {
+      if (!w.jobs[n].lacks_memory)
+        real.nodes[n].memory = std::max(p.nodes[n].memory, w.node_memory);
+    }
+    const auto has_node = [domain](const auto& cluster) {
+      return pacemaker::plan_for(cluster, 0, resource_at(domain)).chosen != NodeId::none;
+    };
+    if (has_node(real)) return NoRecovery::none;
+    if (has_node(roomy)) return NoRecovery::no_room;
   }
   // Pacemaker also goes by what failed of those that must be with it, or apart from it.
   const bool is_placed = p.plans[0][domain].chosen != NodeId::none || !is_colocated(w, domain);

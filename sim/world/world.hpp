@@ -103,6 +103,7 @@ struct PacemakerEngine {
   NodeSet no_corosync = {};  // it was killed there, and nobody started it again
   NodeSet parted = {};       // told to be apart from the others
   std::uint8_t stack_timer_count = 0;
+  std::uint16_t node_memory = 0;  // that every node has for the guests
   bool has_service = false;       // ha-xvm.service, beside Pacemaker on every node
   bool waits_for_events = false;  // every monitor
   NodeSet no_service = {};        // it was killed there, and systemd has not restarted it yet
@@ -370,8 +371,10 @@ enum class Fault : std::uint8_t {
   uplink_down,
   // Only beside jobs, or by name.
   forecast_fails,
+  // Only with --setup placement, or by name.
+  memory_taken,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::forecast_fails) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::memory_taken) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);

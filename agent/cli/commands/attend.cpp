@@ -9,7 +9,7 @@
 #include "agent/jobs/service_loop.hpp"
 #include "agent/lifecycle/guests_on_storage.hpp"
 #include "agent/operations/guest_access.hpp"
-#include "agent/placement/capacity_keeper.hpp"
+#include "agent/placement/memory_reporter.hpp"
 #include "agent/rehearsal/node_examination.hpp"
 #include "agent/rehearsal/stand_in_trial.hpp"
 #include "agent/report/bug_report.hpp"
@@ -52,7 +52,10 @@ void start_threads(const std::string& state_folder, const CrmClient& crm) {
   std::thread([=] { keep_history(state_folder, crm, tell_journal); }).detach();
   std::thread([=] { monitor_health(state_folder, tell_journal); }).detach();
   if (has_libvirt() && is_qemu(default_uri()))
-    std::thread([=] { keep_capacity(state_folder, crm, tell_journal); }).detach();
+    std::thread([=] {
+      for (MemoryReporter r(state_folder);; std::this_thread::sleep_for(std::chrono::seconds(5)))
+        r.publish();
+    }).detach();
   if (has_libvirt()) std::thread(answer_other_nodes, state_folder).detach();
 }
 

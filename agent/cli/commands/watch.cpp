@@ -2,7 +2,6 @@
 
 #include "agent/cli/commands/resource_options.hpp"
 #include "agent/control/definition_watcher.hpp"
-#include "agent/health/cluster_health.hpp"
 #include "agent/terminal/terminal.hpp"
 
 namespace xvm::agent {
@@ -14,13 +13,7 @@ Subcommand add_watch_command(CLI::App& app) {
                   "Save the definitions of this node's guests as they change. The agent starts it.",
                   "xvm watch --state-dir /var/lib/ha-xvm");
   add_state_directory_option(*command, *directory);
-  const auto read_health = [] {
-    return std::bind_front(&ClusterHealth::fault_set,
-                           ClusterHealth(health_attribute({}).read().all));
-  };
-  return {command, [=] {
-            return watch_definitions(*directory, read_health) ? all_is_well : refused_or_failed;
-          }};
+  return {command, [=] { return watch_definitions(*directory) ? all_is_well : refused_or_failed; }};
 }
 
 }  // namespace xvm::agent

@@ -1,9 +1,9 @@
 // Capacity on Pacemaker's own scheduler.
-#include "agent/placement/capacity_keeper.hpp"
-
+#include "model/jobs/capacity.hpp"
 #include "agent/crm/cib_edit.hpp"
 #include "agent/crm/placement_edits.hpp"
 #include "agent/crm/transient_amounts.hpp"
+#include "agent/jobs/capacity_view.hpp"
 #include "agent/pacemaker/capacity_repair.hpp"
 #include "agent/pacemaker/new_hold.hpp"
 #include "agent/placement/free_room.hpp"
@@ -37,9 +37,22 @@ class KeptCapacity : public RealFolder {
       }
       reports.push_back({node, to_attribute(memory)});
     }
-    EXPECT_TRUE(update_utilization(cluster.programs().crm, reports,
-                                   [](const std::string& line) { ADD_FAILURE() << line; }));
+    EXPECT_EQ(keep(reports), jobs::CapacityNews::none);
     cluster.run("./happen -S");
+  }
+  // As the node that keeps the capacity.
+  jobs::CapacityNews keep(const std::vector<NodeValue>& reports) const {
+    const CrmClient crm = cluster.programs().crm;
+    CibSnapshot s(crm, crm.cib().query().output);
+    set_memory_reports(s, reports);
+    const auto member = std::ranges::find_if(s.nodes, &jobs::NodeState::is_member);
+    member->service = jobs::Service::running;
+    jobs::Host host{.self = static_cast<jobs::Node>(member - s.nodes.begin())};
+    jobs::Decision decision{s.configuration};
+    jobs::Look look(s, host, decision);
+    keep_capacity(look);
+    EXPECT_EQ(change_cib(crm, [&] { return s.change_to(decision.next); }), "");
+    return decision.capacity;
   }
   std::string priority_of(const std::string& id) const {
     return cluster.run("./crm_resource -Q -r " + id + " --meta -g priority 2>/dev/null || :");
@@ -89,12 +102,9 @@ TEST_F(KeptCapacity, StartsTheGuestsAgainAfterAToolHasRemovedPartOfIt) {
 
   remove(R"(//nodes//utilization | //nvpair[@name="xvm-memory-overcommit"])");
   EXPECT_EQ(cluster.node_of("toy"), "");
-  std::string told;
-  EXPECT_TRUE(update_utilization(cluster.programs().crm, {},
-                                 [&](const std::string& line) { told += line; }));
+  EXPECT_EQ(keep({}), jobs::CapacityNews::half_removed);
   cluster.run("./happen -S");
   EXPECT_NE(cluster.node_of("toy"), "");
-  EXPECT_THAT(told, testing::HasSubstr("xvm capacity on"));
   EXPECT_THAT(cluster.configuration(), testing::Not(testing::HasSubstr("xvm-")));
 }
 
@@ -209,8 +219,12 @@ TEST_F(KeptCapacity, HasTransientCopiesFromPacemaker216On) {
   ASSERT_TRUE(document.load_string(cluster.run("./cibadmin --query").c_str()));
   const auto said_for = [&](const char* feature_set) {
     pacemaker::set_attribute(document.child("cib"), "crm_feature_set", feature_set);
-    EXPECT_TRUE(
-        pacemaker::update_transient_amounts(cluster.programs().crm, document.child("cib"), {"n2"}));
+    const pugi::xml_node root = document.child("cib");
+    if (const auto copies = pacemaker::read_transient_amounts(root, {"n2"})) {
+      const placement::Capacity present = pacemaker::read_capacity(root.child("configuration"));
+      EXPECT_TRUE(pacemaker::write_transient_amounts(cluster.programs().crm,
+                                                     copy_amounts(present, *copies)));
+    }
     return cluster.said();
   };
   EXPECT_EQ(said_for("3.9.0"), "");

@@ -1,13 +1,12 @@
-// R28: what the service may commit by itself to keep the capacity current.
+// R28: what the controller commits by itself to keep the capacity current. One node does it for
+// all: the first that has a service and reports its memory.
 #pragma once
 
-#include "model/jobs/snapshot.hpp"
+#include "model/jobs/look.hpp"
 
 namespace xvm::jobs {
 
-// They shut no guest down, unless that lets a waiting one of a higher priority start.
-// Otherwise it gives the present configuration.
-Configuration with_harmless(const Snapshot& s, const placement::Edits& edits);
+void keep_capacity(Look& look);
 
 // To Pacemaker, a "should" rule forbids a node as long as another one is online, even if that one
 // is full. A pin lets such a guest start all the same, and its stickiness keeps it there.
