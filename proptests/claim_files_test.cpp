@@ -3,8 +3,8 @@
 // whatever comes of it, each epoch has one claim for ever, and nobody acts on an older one (R4).
 #include "proptests/testing/property.hpp"
 
-#include "agent/store/admin_folder.hpp"
-#include "agent/store/testing/injected_fault.hpp"
+#include "agent/guest/store/admin_folder.hpp"
+#include "agent/system/files/testing/injected_fault.hpp"
 
 #include <cerrno>
 #include <filesystem>

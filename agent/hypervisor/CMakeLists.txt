@@ -32,7 +32,7 @@ xvm_room(agent_hypervisor
     migration_stream.cpp
     watched_migration.cpp
     xl_config.cpp
-  LINKS xvm_model xvm_agent_store PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
+  LINKS xvm_model xvm_agent_files PkgConfig::LIBVIRT pugixml::pugixml fmt::fmt Threads::Threads)
 
 xvm_test_library(mock_hypervisor SOURCES testing/mock_hypervisor.cpp LINKS xvm_agent_hypervisor)
 
@@ -87,3 +87,5 @@ xvm_lab_test(agent.hypervisor.real_node TIMEOUT_S 1800
           $<TARGET_FILE:agent_hypervisor_contract_test>
           $<TARGET_FILE:agent_hypervisor_real_node_test>
   INPUTS tests/agent_hypervisor_contract_test tests/agent_hypervisor_real_node_test)
+
+add_subdirectory(xen)

@@ -2,7 +2,7 @@
 // what is proven with the fake means nothing.
 #include "agent/hypervisor/testing/contract.hpp"
 #include "agent/hypervisor/libvirt_observe.hpp"
-#include "agent/xen/testing/contract.hpp"
+#include "agent/hypervisor/xen/testing/contract.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 namespace xvm::agent {

@@ -1,6 +1,6 @@
 #include "agent/hypervisor/emulator.hpp"
 
-#include "agent/store/atomic_file.hpp"
+#include "agent/system/files/atomic_file.hpp"
 #include "model/records/resource_records.hpp"
 
 #include <dirent.h>

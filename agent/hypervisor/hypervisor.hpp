@@ -242,7 +242,7 @@ class Hypervisor {
   }
   virtual PolicyAnswer inspect_policy(const DomainKey& key) = 0;
 
-  // What shows from outside that a guest lives (agent/control/heartbeat).
+  // What shows from outside that a guest lives (agent/guest/control/heartbeat).
   virtual GuestAgent ask_guest_agent(const DomainKey&) { return GuestAgent::absent; }
   // Requests to disks and packets sent since the guest was started; nothing if nobody can say.
   virtual std::optional<std::uint64_t> count_deeds(const DomainKey&) { return std::nullopt; }
@@ -281,7 +281,7 @@ class Hypervisor {
   virtual Called check_definition(const std::string&) { return {CallOutcome::ok, {}}; }
 };
 
-// Which hypervisor a URI speaks of, libvirt's or the toolstack's (agent/xen).
+// Which hypervisor a URI speaks of, libvirt's or the toolstack's (agent/hypervisor/xen).
 //
 //   is_xen("xen:///system") && is_xen("xl+ssh://n2/") && is_qemu("qemu:///system")
 

@@ -1,6 +1,6 @@
 #include "agent/hypervisor/job_wait.hpp"
 
-#include "agent/store/definition_files.hpp"
+#include "agent/system/files/content_hash.hpp"
 #include "model/methods/migration_judgement.hpp"
 
 #include <fmt/format.h>

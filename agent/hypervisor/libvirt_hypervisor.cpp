@@ -3,7 +3,6 @@
 #include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/guest_agent_error.hpp"
 #include "agent/hypervisor/hypervisor.hpp"
-#include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
 #include <libvirt/libvirt-qemu.h>

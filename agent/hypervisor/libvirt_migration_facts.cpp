@@ -1,8 +1,8 @@
 // What LibvirtHypervisor finds in the way of a migration, and how it cancels a job that is.
 // Implements part of libvirt_hypervisor.hpp.
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/host_ties.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "agent/store/definition_files.hpp"
 
 #include <pugixml.hpp>
 

@@ -7,7 +7,7 @@
 //   if (!slot.may_go) return refuse(slot.remark);
 #pragma once
 
-#include "agent/store/local_folder.hpp"
+#include "agent/system/files/node_lock.hpp"
 
 #include <cstdint>
 #include <string>

@@ -2,10 +2,10 @@
 
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
+#include "agent/hypervisor/definition_facts.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/node_probe.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
-#include "agent/store/definition_files.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

@@ -17,7 +17,7 @@
 namespace xvm::agent {
 
 // What kind of host this is, without asking libvirt: is it Domain-0, and which hypervisor is meant
-// when nobody names one. What validate looks for on a node is agent/inspection's.
+// when nobody names one. What validate looks for on a node is agent/guest/inspection's.
 //
 //   const std::string uri = configured.empty() ? default_uri() : configured;
 

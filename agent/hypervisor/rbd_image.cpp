@@ -1,7 +1,7 @@
 #include "agent/hypervisor/rbd_image.hpp"
 
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/store/definition_files.hpp"
+#include "agent/system/files/content_hash.hpp"
 
 #include <fmt/format.h>
 #include <pugixml.hpp>

@@ -2,7 +2,7 @@
 
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "agent/store/atomic_file.hpp"
+#include "agent/system/files/atomic_file.hpp"
 
 #include <fmt/format.h>
 
@@ -85,7 +85,7 @@ Problem failed_call(std::string text) { return {.text = std::move(text)}; }
 
 class CallServer {
  public:
-  explicit CallServer(const CallHandler& handler) : handler_(handler) {}
+  explicit CallServer(CallHandler handler) : handler_(std::move(handler)) {}
 
   // Until the connection breaks.
   void serve(const std::string& uri) {
@@ -161,7 +161,7 @@ class CallServer {
     return true;
   }
 
-  const CallHandler& handler_;
+  const CallHandler handler_;
   std::mutex mutex_;
   std::condition_variable bell_;
   bool has_rung_ = false;
@@ -209,11 +209,13 @@ ServiceReply LibvirtHypervisor::ask_service(const std::string& topic, const std:
   return call_service(opened.lease.get(), topic, text, {timeout / 2, timeout});
 }
 
-void serve_calls(const std::string& own_uri, const CallHandler& handler) {
+Duty serve_calls(const std::string& own_uri, CallHandler handler) {
   silence_libvirt();
   start_event_loop();
-  CallServer server(handler);
-  for (;; std::this_thread::sleep_for(1s)) server.serve(own_uri);
+  return Duty([own_uri, server = std::make_shared<CallServer>(std::move(handler))] {
+    server->serve(own_uri);
+    return 1s;
+  });
 }
 
 }  // namespace xvm::agent

@@ -3,9 +3,10 @@
 // secrets, which libvirt keeps in memory and announces by an event.
 //
 //   const ServiceReply reply = call_service(connection, "history", text, {.answer = 5s});
-//   serve_calls("qemu:///system", [](const std::string& topic, const std::string& text) { ... });
+//   const Duty serving = serve_calls("qemu:///system", answer);
 #pragma once
 
+#include "agent/system/process/duty.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <libvirt/libvirt.h>
@@ -30,6 +31,7 @@ ServiceReply call_service(virConnectPtr node, const std::string& topic, const st
 using CallHandler = std::function<ServiceReply(const std::string& topic, const std::string& text)>;
 
 // Each request gets a thread. Survives restarts of libvirt, and removes what callers left behind.
-[[noreturn]] void serve_calls(const std::string& own_uri, const CallHandler& handler);
+// For the life of the process.
+Duty serve_calls(const std::string& own_uri, CallHandler handler);
 
 }  // namespace xvm::agent

@@ -1,6 +1,6 @@
 #include "agent/hypervisor/tcp_endpoints.hpp"
 
-#include "agent/store/atomic_file.hpp"
+#include "agent/system/files/atomic_file.hpp"
 
 #include <netdb.h>
 #include <poll.h>

@@ -11,7 +11,7 @@
 
 #include "agent/hypervisor/hypervisor.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/store/atomic_file.hpp"
+#include "agent/system/files/atomic_file.hpp"
 
 #include <libvirt/libvirt.h>
 #include <libvirt/virterror.h>

@@ -7,7 +7,7 @@
 #pragma once
 
 #include "agent/hypervisor/hypervisor.hpp"
-#include "agent/process/descriptor.hpp"
+#include "agent/system/process/descriptor.hpp"
 
 #include <atomic>
 #include <cstdint>

@@ -1,66 +1,50 @@
-# Pacemaker's side: the resource agent ocf:ha-xvm:guest, and what its cluster needs.
+# The client of Pacemaker: its configuration, status and scheduler, and what we keep in its CIB.
 find_package(pugixml REQUIRED)
-xvm_room(agent_pacemaker
+xvm_room(agent_crm
   SOURCES
-    agent_call.cpp
-    arrival.cpp
-    barred_nodes.cpp
-    capacity_repair.cpp
-    cib_archive.cpp
-    cib_review.cpp
-    cleanup_order.cpp
-    configured_guests.cpp
-    corosync_review.cpp
-    departure.cpp
-    fencing_review.cpp
-    pacemaker.cpp
-    cluster_plan.cpp
-    guest_attribute.cpp
-    held_guest.cpp
-    guest_nodes.cpp
-    guest_program.cpp
-    memory_report.cpp
-    meta_data.cpp
-    new_hold.cpp
-    other_agents.cpp
-    own_name.cpp
-    parameters.cpp
-    placement_trial.cpp
-    remote_access.cpp
-    running_parameters.cpp
-    stop_refusal.cpp
-    take_over_plan.cpp
-    utilization_note.cpp
-    virtual_domain.cpp
-  LINKS xvm_agent_control xvm_agent_process pugixml::pugixml)
-target_compile_definitions(xvm_agent_pacemaker PRIVATE XVM_VERSION="${PROJECT_VERSION}")
-
-# The file's name is the agent's type.
-xvm_program(ocf_guest SOURCES guest.cpp LINKS xvm_agent_pacemaker)
-set_target_properties(ocf_guest PROPERTIES OUTPUT_NAME guest)
-
-xvm_test(agent_pacemaker_test PARTS 2
+    attribute_sets.cpp
+    attrd_connection.cpp
+    cib_edit.cpp
+    cib_follower.cpp
+    cib_values.cpp
+    cibadmin.cpp
+    client.cpp
+    crm_mon.cpp
+    dependencies.cpp
+    derived_priority.cpp
+    first_looks.cpp
+    guest_hold.cpp
+    hold_graph.cpp
+    job_mark.cpp
+    live_cib.cpp
+    lost_node.cpp
+    marked_attribute.cpp
+    migration_targets.cpp
+    move_constraint.cpp
+    needed_resources.cpp
+    placement_edits.cpp
+    private_attribute.cpp
+    probe_history.cpp
+    refusal_mark.cpp
+    resource_history.cpp
+    restart_mark.cpp
+    rules.cpp
+    schedule.cpp
+    transient_amounts.cpp
+  LINKS xvm_agent_files xvm_model pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
+xvm_test(agent_crm_test
   SOURCES
-    agent_call_test.cpp
-    barred_nodes_test.cpp
-    cib_archive_test.cpp
-    cib_review_test.cpp
-    pacemaker_test.cpp
-    cluster_plan_test.cpp
-    coming_from_virtualdomain_test.cpp
-    corosync_review_test.cpp
-    fencing_review_test.cpp
-    guest_attribute_test.cpp
-    guest_nodes_test.cpp
-    manual_test.cpp
-    other_agents_test.cpp
-    parameters_test.cpp
-    placement_trial_test.cpp
-    remote_access_test.cpp
-    running_parameters_test.cpp
-    stop_refusal_test.cpp
-    take_over_plan_test.cpp
-    template_test.cpp
-    virtual_domain_test.cpp
-  LINKS xvm_agent_pacemaker pugixml::pugixml)
-target_compile_definitions(agent_pacemaker_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+    cib_follower_test.cpp
+    cib_values_contract_test.cpp
+    client_test.cpp
+    crm_mon_test.cpp
+    dependencies_test.cpp
+    first_looks_test.cpp
+    guest_hold_test.cpp
+    job_mark_test.cpp
+    live_cib_contract_test.cpp
+    live_cib_test.cpp
+    needed_resources_test.cpp
+    private_attribute_test.cpp
+    probe_history_test.cpp
+  LINKS xvm_agent_ocf)

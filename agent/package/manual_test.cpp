@@ -1,6 +1,6 @@
 // Manual pages cannot fall behind the code: xvm_config(5) has an entry for every configuration key,
 // with what it may be and its default.
-#include "agent/config/config.hpp"
+#include "agent/system/config/config.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

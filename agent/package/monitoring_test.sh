@@ -7,7 +7,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
 names() { grep -ohE 'xvm_[a-z_]+' "$@" | sed -E 's/_(sum|count)$//' | sort -u; }
-names ../../status/metrics.cpp ../../check/report_text.cpp >"$folder/written"
+names ../../command/status/metrics.cpp ../../command/check/report_text.cpp >"$folder/written"
 for example in ha-xvm.rules.yml ha-xvm.html grafana-dashboard.json; do
   names "$example" >"$folder/asked"
   [ -s "$folder/asked" ]

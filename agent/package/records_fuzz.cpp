@@ -1,10 +1,10 @@
 // libFuzzer target: any stored record is read to an end, and what is accepted can be written and
 // is read back the same. The seeds are the records of released versions in records/.
-#include "agent/control/last_decision.hpp"
-#include "agent/control/method_budget.hpp"
-#include "agent/definitions/plain_export.hpp"
-#include "agent/definitions/stored_version.hpp"
-#include "agent/store/definition_files.hpp"
+#include "agent/guest/control/last_decision.hpp"
+#include "agent/guest/control/method_budget.hpp"
+#include "agent/guest/definitions/plain_export.hpp"
+#include "agent/guest/definitions/stored_version.hpp"
+#include "agent/guest/store/definition_files.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/records/resource_records.hpp"
 

@@ -1,9 +1,9 @@
 // Upgrades: what the first version wrote stays readable for ever, and while today's format is that
 // one, it is written byte for byte the same, so that nodes of different versions share a resource.
 // The files in records/format-1 are never changed; a new format gets a folder of its own.
-#include "agent/control/last_decision.hpp"
-#include "agent/control/method_budget.hpp"
-#include "agent/gds/resource_status.hpp"
+#include "agent/cluster/gds/resource_status.hpp"
+#include "agent/guest/control/last_decision.hpp"
+#include "agent/guest/control/method_budget.hpp"
 #include "model/records/claim_record.hpp"
 #include "model/records/resource_records.hpp"
 

@@ -1,6 +1,6 @@
 #include "agent/service/cluster_changes.hpp"
 
-#include "agent/control/node_names.hpp"
+#include "agent/guest/control/node_names.hpp"
 
 #include <algorithm>
 

@@ -2,8 +2,8 @@
 // concerns itself and its guests. Pure.
 #pragma once
 
-#include "agent/crm/crm_mon.hpp"
-#include "agent/history/history_record.hpp"
+#include "agent/guest/history/history_record.hpp"
+#include "agent/pacemaker/crm_mon.hpp"
 
 #include <optional>
 #include <string>

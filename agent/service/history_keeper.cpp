@@ -1,16 +1,16 @@
 #include "agent/service/history_keeper.hpp"
 
-#include "agent/config/text_file.hpp"
-#include "agent/control/node_names.hpp"
-#include "agent/crm/live_cib.hpp"
-#include "agent/history/event_hooks.hpp"
+#include "agent/cluster/node/cluster_peers.hpp"
+#include "agent/cluster/node/marks.hpp"
+#include "agent/guest/control/node_names.hpp"
+#include "agent/guest/history/event_hooks.hpp"
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/pacemaker/live_cib.hpp"
 #include "agent/service/cluster_changes.hpp"
-#include "agent/service/cluster_peers.hpp"
-#include "agent/service/marks.hpp"
 #include "agent/service/peer_link.hpp"
-#include "agent/store/atomic_file.hpp"
-#include "agent/store/wall_time.hpp"
+#include "agent/system/config/text_file.hpp"
+#include "agent/system/files/atomic_file.hpp"
+#include "agent/system/files/wall_time.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -18,7 +18,6 @@
 
 #include <algorithm>
 #include <future>
-#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -34,10 +33,10 @@ constexpr std::uint64_t hook_delay_ms = 5'000;
 
 class HistoryKeeper {
  public:
-  HistoryKeeper(std::string state_folder, const CrmClient& crm, const Tell& tell)
+  HistoryKeeper(std::string state_folder, const CrmClient& crm, Tell tell)
       : state_folder_(std::move(state_folder)),
         crm_(crm.within(10'000)),
-        tell_(tell),
+        tell_(std::move(tell)),
         log_(HistoryLog::of(state_folder_)) {}
 
   void tick() {
@@ -198,7 +197,7 @@ class HistoryKeeper {
   const std::string state_folder_;
   const CrmClient crm_;
   CibWatch cib_{crm_};
-  const Tell& tell_;
+  const Tell tell_;
   const HistoryLog log_;
   std::string self_;
   std::map<std::string, PeerLink> links_;
@@ -219,11 +218,16 @@ class HistoryKeeper {
 
 }  // namespace
 
-void keep_history(const std::string& state_folder, const CrmClient& crm, const Tell& tell) {
-  (void)make_folder(state_folder);
-  (void)make_folder(HistoryLog::of(state_folder).directory());
-  HistoryKeeper keeper(state_folder, crm, tell);
-  for (;; std::this_thread::sleep_for(std::chrono::seconds(1))) keeper.tick();
+Duty keep_history(const std::string& state_folder, const CrmClient& crm, const Tell& tell) {
+  return Duty([=, keeper = std::shared_ptr<HistoryKeeper>()]() mutable {
+    if (!keeper) {
+      (void)make_folder(state_folder);
+      (void)make_folder(HistoryLog::of(state_folder).directory());
+      keeper = std::make_shared<HistoryKeeper>(state_folder, crm, tell);
+    }
+    keeper->tick();
+    return std::chrono::seconds(1);
+  });
 }
 
 }  // namespace xvm::agent

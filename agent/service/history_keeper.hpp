@@ -3,13 +3,13 @@
 // Pacemaker only when something has happened, and decides nothing about guests.
 #pragma once
 
-#include "agent/service/host_programs.hpp"
+#include "agent/cluster/node/host_programs.hpp"
+#include "agent/system/process/duty.hpp"
 
 #include <string>
 
 namespace xvm::agent {
 
-[[noreturn]] void keep_history(const std::string& state_folder, const CrmClient& crm,
-                               const Tell& tell);
+Duty keep_history(const std::string& state_folder, const CrmClient& crm, const Tell& tell);
 
 }  // namespace xvm::agent

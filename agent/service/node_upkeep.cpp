@@ -1,10 +1,10 @@
 #include "agent/service/node_upkeep.hpp"
 
-#include "agent/control/watch_list.hpp"
-#include "agent/crm/probe_history.hpp"
-#include "agent/pacemaker/running_parameters.hpp"
-#include "agent/service/joined_nodes.hpp"
-#include "agent/service/marks.hpp"
+#include "agent/cluster/node/joined_nodes.hpp"
+#include "agent/cluster/node/marks.hpp"
+#include "agent/cluster/ocf/running_parameters.hpp"
+#include "agent/guest/control/watch_list.hpp"
+#include "agent/pacemaker/probe_history.hpp"
 #include "model/jobs/controller.hpp"
 
 #include <algorithm>

@@ -3,11 +3,11 @@
 // have left unfinished. Whatever can block runs on a worker.
 #pragma once
 
-#include "agent/control/options.hpp"
-#include "agent/process/deadline.hpp"
-#include "agent/service/known_guests.hpp"
+#include "agent/cluster/node/known_guests.hpp"
+#include "agent/guest/control/options.hpp"
+#include "agent/guest/store/claim_migration.hpp"
 #include "agent/service/unfinished_commands.hpp"
-#include "agent/store/claim_migration.hpp"
+#include "agent/system/process/deadline.hpp"
 
 #include <filesystem>
 #include <future>

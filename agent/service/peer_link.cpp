@@ -1,14 +1,13 @@
 #include "agent/service/peer_link.hpp"
 
+#include "agent/cluster/node/history_exchange.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
-#include "agent/service/history_exchange.hpp"
-#include "agent/store/wall_time.hpp"
+#include "agent/system/files/wall_time.hpp"
 
 #include <algorithm>
-#include <condition_variable>
+#include <atomic>
 #include <future>
 #include <mutex>
-#include <thread>
 
 namespace xvm::agent {
 
@@ -31,68 +30,59 @@ std::uint64_t SignsOfLife::death_before(std::uint64_t fenced_ms) const {
   return alive_ms == 0 || alive_ms > until_ms ? 0 : std::min(alive_ms + ping_ms / 2, until_ms);
 }
 
-struct PeerLink::Shared {
-  std::mutex mutex;
-  std::condition_variable bell;
-  bool has_news = true;
-  bool is_over = false;
-  SignsOfLife signs;
-};
+struct PeerLink::Connection {
+  Connection(std::string peer, HistoryLog own) : uri(std::move(peer)), log(std::move(own)) {}
 
-PeerLink::PeerLink(std::string uri, HistoryLog log)
-    : uri_(std::move(uri)), shared_(std::make_shared<Shared>()) {
-  std::thread(run, shared_, uri_, std::move(log)).detach();
-}
-
-PeerLink::~PeerLink() {
-  const std::scoped_lock lock(shared_->mutex);
-  shared_->is_over = true;
-}
-
-void PeerLink::send_history() {
-  const std::scoped_lock lock(shared_->mutex);
-  shared_->has_news = true;
-  shared_->bell.notify_one();
-}
-
-SignsOfLife PeerLink::signs() const {
-  const std::scoped_lock lock(shared_->mutex);
-  return shared_->signs;
-}
-
-void PeerLink::run(const std::shared_ptr<Shared>& shared, const std::string& uri,
-                   const HistoryLog& log) {
-  using namespace std::chrono_literals;
-  constexpr std::chrono::milliseconds ping(SignsOfLife::ping_ms);
-  std::shared_ptr<ConnectionLease> there;
-  std::future<bool> exchange;  // beside the pings: a node without a service takes long to tell
-  for (auto pause = 0ms;;) {
-    std::unique_lock lock(shared->mutex);
-    shared->bell.wait_for(lock, pause,
-                          [&] { return shared->has_news && there && !exchange.valid(); });
-    if (shared->is_over) return;
-    const bool has_news = !exchange.valid() && std::exchange(shared->has_news, false);
-    lock.unlock();
+  Duty::Pause ping() {
+    using namespace std::chrono_literals;
+    constexpr Duty::Pause usual(SignsOfLife::ping_ms);
     const bool is_new = there == nullptr;
     if (is_new)
       there = std::make_shared<ConnectionLease>(LibvirtConnection({uri, {5, 3}}).open().lease);
     unsigned long version = 0;
-    if (!*there || virConnectGetLibVersion(there->get(), &version) != 0) {
+    is_up = *there && virConnectGetLibVersion(there->get(), &version) == 0;
+    if (!is_up) {
       there.reset();
-      pause = std::clamp(2 * pause, ping, std::chrono::milliseconds(20s));
-      continue;
+      return retry = std::clamp(2 * retry, usual, Duty::Pause(20s));
     }
-    lock.lock();
-    shared->signs.note(unix_time_ms());
-    lock.unlock();
-    if (!exchange.valid() && (has_news || is_new)) {
+    retry = usual;
+    {
+      const std::scoped_lock lock(mutex);
+      signs.note(unix_time_ms());
+    }
+    if (!exchange.valid() && (has_news.exchange(false) || is_new)) {
       exchange = std::async(std::launch::async,
-                            [&log, there] { return exchange_history(log, there->get()); });
+                            [this, lease = there] { return exchange_history(log, lease->get()); });
     }
     // After a failure the other node's service asks when it starts.
     if (exchange.valid() && exchange.wait_for(500ms) == std::future_status::ready) exchange = {};
-    pause = exchange.valid() ? 500ms : ping;
+    return exchange.valid() ? 500ms : has_news ? 0ms : usual;
   }
+
+  const std::string uri;
+  const HistoryLog log;
+  std::atomic<bool> has_news = true;
+  std::atomic<bool> is_up = false;
+  std::mutex mutex;  // for `signs`
+  SignsOfLife signs;
+  std::shared_ptr<ConnectionLease> there;
+  Duty::Pause retry{0};
+  std::future<bool> exchange;  // beside the pings: a node without a service takes long to tell
+};
+
+PeerLink::PeerLink(std::string uri, HistoryLog log)
+    : uri_(std::move(uri)),
+      connection_(std::make_shared<Connection>(uri_, std::move(log))),
+      pinging_([connection = connection_] { return connection->ping(); }) {}
+
+void PeerLink::send_history() {
+  connection_->has_news = true;
+  if (connection_->is_up) pinging_.wake();
+}
+
+SignsOfLife PeerLink::signs() const {
+  const std::scoped_lock lock(connection_->mutex);
+  return connection_->signs;
 }
 
 }  // namespace xvm::agent

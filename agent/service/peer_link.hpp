@@ -2,7 +2,8 @@
 // seconds: Pacemaker tells when it fenced a node, but not when the node had died.
 #pragma once
 
-#include "agent/history/history_log.hpp"
+#include "agent/guest/history/history_log.hpp"
+#include "agent/system/process/duty.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -25,25 +26,21 @@ struct SignsOfLife {
   std::uint64_t death_before(std::uint64_t fenced_ms) const;
 };
 
-// Its thread ends after this object. Any thread.
+// Any thread.
 class PeerLink {
  public:
   PeerLink(std::string uri, HistoryLog log);
-  PeerLink(const PeerLink&) = delete;
-  PeerLink& operator=(const PeerLink&) = delete;
-  ~PeerLink();
 
   const std::string& uri() const { return uri_; }
   void send_history();
   SignsOfLife signs() const;
 
  private:
-  struct Shared;
-  static void run(const std::shared_ptr<Shared>& shared, const std::string& uri,
-                  const HistoryLog& log);
+  struct Connection;
 
   std::string uri_;
-  std::shared_ptr<Shared> shared_;
+  std::shared_ptr<Connection> connection_;
+  Duty pinging_;
 };
 
 }  // namespace xvm::agent

@@ -1,9 +1,9 @@
 #include "agent/service/unfinished_commands.hpp"
 
-#include "agent/crm/cib_values.hpp"
-#include "agent/pacemaker/cleanup_order.hpp"
-#include "agent/pacemaker/take_over_plan.hpp"
-#include "agent/service/take_over_lock.hpp"
+#include "agent/cluster/node/take_over_lock.hpp"
+#include "agent/cluster/ocf/cleanup_order.hpp"
+#include "agent/cluster/ocf/take_over_plan.hpp"
+#include "agent/pacemaker/cib_values.hpp"
 #include "model/jobs/controller.hpp"
 
 #include <algorithm>

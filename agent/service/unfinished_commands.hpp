@@ -3,8 +3,8 @@
 // for that.
 #pragma once
 
-#include "agent/crm/live_cib.hpp"
-#include "agent/service/host_programs.hpp"
+#include "agent/cluster/node/host_programs.hpp"
+#include "agent/pacemaker/live_cib.hpp"
 
 #include <pugixml.hpp>
 

@@ -15,7 +15,7 @@ mkdir -m 700 "$folder/admin" "$folder/admin/vm1" "$folder/state"
 "$node" domain web >"$folder/web.xml"
 # VirtualDomain writes the utilization of a resource: Pacemaker's own tools take the file for the
 # cluster's configuration.
-cp "$here/../../agent/pacemaker/recorded/four_nodes.xml" "$folder/cib.xml"
+cp "$here/../../agent/cluster/ocf/recorded/four_nodes.xml" "$folder/cib.xml"
 variables=(
   OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=vm1 OCF_RESOURCE_PROVIDER=heartbeat
   OCF_RESOURCE_TYPE=VirtualDomain HA_RSCTMP="$folder/state" HA_LOGD=no CIB_file="$folder/cib.xml"

@@ -1,7 +1,7 @@
 // What the page reads of xvm's JSON. Enumerations are strings, since later versions add words.
 // Optional keys are missing in earlier versions.
 
-// xvm status: agent/status/situation.hpp
+// xvm status: agent/cluster/survey/situation.hpp
 interface NodeSituation {
   node: string;
   guest: { activity: string };
@@ -43,7 +43,7 @@ interface Situation {
   lacks_quorum?: boolean;
 }
 
-// xvm capacity: agent/lifecycle/capacity_command.hpp
+// xvm capacity: agent/command/lifecycle/capacity_command.hpp
 interface NodeCapacity {
   node: string;
   online: boolean;
@@ -58,7 +58,7 @@ interface CapacityReport {
   nodes: NodeCapacity[];
 }
 
-// xvm rule: agent/cli/commands/rule.cpp
+// xvm rule: agent/command/cli/commands/rule.cpp
 interface Rule {
   id: string;
   resources: string[];
@@ -66,7 +66,7 @@ interface Rule {
   text: string;
 }
 
-// xvm set: agent/operations/guest_settings.hpp
+// xvm set: agent/command/operations/guest_settings.hpp
 interface GuestSetting {
   name: string;
   value: string;
@@ -74,7 +74,7 @@ interface GuestSetting {
   meaning: string;
 }
 
-// xvm check: agent/check/check_report.hpp
+// xvm check: agent/command/check/check_report.hpp
 interface CheckFinding {
   severity: string;
   resource: string;
@@ -105,7 +105,7 @@ interface CheckReport {
   not_rehearsed?: string[];
 }
 
-// xvm plan: agent/operations/leave_plan.hpp
+// xvm plan: agent/command/operations/leave_plan.hpp
 interface LeavingGuest {
   resource: string;
   how: string;
@@ -121,7 +121,7 @@ interface LeavePlan {
   guests: LeavingGuest[];
 }
 
-// The commands that change something: agent/operations/outcome.hpp
+// The commands that change something: agent/command/operations/outcome.hpp
 interface Outcome {
   planned: { resource: string; action: string; node: string; in_transition?: boolean }[];
   resources: { resource: string; state: string; node: string; problem: string }[];

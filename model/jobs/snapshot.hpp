@@ -1,6 +1,6 @@
-// One version of the CIB as plain data. Production (agent/jobs/cib_snapshot.hpp) and the simulator
-// (sim/world/job_snapshot.hpp) only fill it in. A change is a new Configuration: the same value is
-// forecast and committed.
+// One version of the CIB as plain data. Production (agent/cluster/controller/cib_snapshot.hpp) and
+// the simulator (sim/world/job_snapshot.hpp) only fill it in. A change is a new Configuration: the
+// same value is forecast and committed.
 #pragma once
 
 #include "model/jobs/job.hpp"

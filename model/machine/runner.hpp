@@ -1,7 +1,7 @@
 // Between the machine and whoever carries out what it asks for: which timers run, which nodes are
 // watched, whose answers still count, how long a call may take and what its silence means. A run is
-// a plain value, and whoever owns one is its host: production (agent/driver) with threads and a
-// clock, the simulated cluster (sim/world) with virtual time, the search (sim/explore) with every
+// a plain value, and whoever owns one is its host: production (agent/guest/driver) with threads and
+// a clock, the simulated cluster (sim/world) with virtual time, the search (sim/explore) with every
 // order of what may happen. So what was searched is what runs.
 //
 //   Run run{begin_method(setting)};

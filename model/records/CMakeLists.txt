@@ -1,4 +1,4 @@
-# What the records mean (docs/developers/ownership.md); their files are agent/store's business.
+# What the records mean (docs/developers/ownership.md); agent/guest/store has their files.
 xvm_room(records
   SOURCES claim_record.cpp resource_records.cpp record_text.cpp
   LINKS xvm_json xvm_text fmt::fmt nlohmann_json::nlohmann_json)

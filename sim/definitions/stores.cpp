@@ -228,7 +228,8 @@ bool save_before_undefine(const Scene& s, NodeId n) {
 
 void save_before_migration(const Scene& s, NodeId source, NodeId target) {
   if (!is_active(seen_on(s, source))) return;
-  // As agent/definitions/keeper.cpp: the method has just exported it. An overlay has metadata.
+  // As agent/guest/definitions/keeper.cpp: the method has just exported it. An overlay has
+  // metadata.
   const Xml xml = s.dump(source);
   const bool has_changed = source == s.self && s.on(source).own.version.xml != xml;
   if (has_changed || s.history.backing[xml.image] != 0) {

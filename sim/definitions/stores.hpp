@@ -1,5 +1,5 @@
 // The agent's stores of versions in a simulated world: each request takes a census, asks
-// model/definitions and does as it is told, as agent/definitions does on real nodes.
+// model/definitions and does as it is told, as agent/guest/definitions does on real nodes.
 #pragma once
 
 #include "sim/definitions/scene.hpp"

@@ -20,7 +20,7 @@ std::int64_t length_us(const W& w, const typename W::ArmedTimer& armed) {
   return armed.length_us();
 }
 
-// As agent/jobs/service_loop.cpp. A look that would see the same as the last one is left out.
+// As agent/service/service_loop.cpp. A look that would see the same as the last one is left out.
 template <PacemakerWorld W>
 std::int64_t look_due_us(const W& w, NodeId n, Latency& latency, std::int64_t now_us) {
   const auto& loop = w.loops[index(n)];

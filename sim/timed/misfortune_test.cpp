@@ -107,12 +107,12 @@ TEST_F(Records, StaleNodeLosesTheLinkOfAnEpochThatIsTaken) {
   EXPECT_EQ(link_claim(domain(), released(old, n1)), LinkOutcome::lost);
 }
 
-// agent/store/claim_files_test: LeaveNoGaps.
+// agent/guest/store/claim_files_test: LeaveNoGaps.
 TEST_F(Records, LinkThatWouldLeaveAGapFails) {
   EXPECT_EQ(link_claim(domain(), held(held(claim(), n2), n2)), LinkOutcome::failed);
 }
 
-// agent/store/admin_folder_test: AreUnreadableWhenTheNewestIsTornAndNotTakenFromTheOneBefore.
+// agent/guest/store/admin_folder_test: AreUnreadableWhenTheNewestIsTornAndNotTakenFromTheOneBefore.
 TEST_F(Records, TornClaimIsUnreadableForEverybodyUntilItIsRestored) {
   on_domain(Kind::claim_torn, NodeId::none);
   EXPECT_EQ(read(n1).outcome, StoreOutcome::unreadable);

@@ -132,7 +132,7 @@ class MethodTimes {
 //   clock.deadline_us(Timer::graceful, now_us)
 class MethodClock {
  public:
-  // Bounds of calls are whole from such a budget on; a probe has few calls (agent/control).
+  // Bounds of calls are whole from such a budget on; a probe has few calls (agent/guest/control).
   static constexpr std::int64_t usual_whole_from_ms = 100'000;
   static constexpr std::int64_t probe_whole_from_ms = 30'000;
 

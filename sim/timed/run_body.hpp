@@ -40,7 +40,7 @@ TimeSettings time_of(const W& w, std::uint8_t domain, pacemaker::Op op) {
       case pacemaker::Op::migrate_to: return c.migrate_to_timeout_s;
       case pacemaker::Op::migrate_from: return c.migrate_from_timeout_s;
       case pacemaker::Op::reconcile:
-      case pacemaker::Op::adopt: return 300;  // agent/operations/manual_actions.cpp
+      case pacemaker::Op::adopt: return 300;  // agent/command/operations/manual_actions.cpp
       default: return c.monitor_timeout_s;
     }
   }();

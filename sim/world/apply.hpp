@@ -67,8 +67,8 @@ struct Applier {
     if (call().asked == Asked::silence) withdraw_tag(at(), s);
     if (call().asked == Asked::refusal) refuse_stop(at(), call(), s);
   }
-  // After a copy the agent takes what it was told during it (agent/driver/facts_ahead). The search
-  // has no clock, so there that may be of any age.
+  // After a copy the agent takes what it was told during it (agent/guest/driver/facts_ahead). The
+  // search has no clock, so there that may be of any age.
   Facts known_facts() const {
     Facts facts = facts_for(w, c.domain, c.node);
     const Context& method = at().run().machine.context;

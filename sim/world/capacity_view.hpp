@@ -1,6 +1,6 @@
 // The capacity of the simulated cluster as the controller keeps it: the counterpart of
-// agent/jobs/capacity_view.cpp. Nodes and guests are named by their positions. There is one pool,
-// and no fallback or derived priority.
+// agent/cluster/controller/capacity_view.cpp. Nodes and guests are named by their positions. There
+// is one pool, and no fallback or derived priority.
 #pragma once
 
 #include "model/jobs/snapshot.hpp"

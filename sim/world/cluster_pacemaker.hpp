@@ -104,7 +104,7 @@ void note_left_behind(W& w, NodeId n, Deeds& deeds) {
   }
 }
 
-// A method that Pacemaker has not ordered gives way to any other (agent/control/method_lock).
+// A method that Pacemaker has not ordered gives way to any other (agent/guest/control/method_lock).
 template <PacemakerWorld W>
 void end_unordered_method(const At<W>& at) {
   if (!is_of_service(at.run().method) && !is_of_job(at.run().method)) return;

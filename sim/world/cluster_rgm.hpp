@@ -1,6 +1,6 @@
 // The Resource Group Manager inside the world: it is told events, and what it asks for is done:
 // methods are launched and killed, timers armed, nodes rebooted. It also says what the agent's own
-// questions get for an answer (agent/gds/gds_facts).
+// questions get for an answer (agent/cluster/gds/gds_facts).
 //
 //   tell(world, rgm::Command{...}, scratch);
 #pragma once
@@ -175,8 +175,8 @@ void tell_end(const At<W>& at, Scratch& s) {
 }
 
 // The lock is held by another one: the method fails without a look, or it was killed waiting. A
-// stop ends the start command that outlived its START (agent/control/method_lock): SUNW.gds would
-// hide that the STOP failed, and the next node would start beside this one.
+// stop ends the start command that outlived its START (agent/guest/control/method_lock): SUNW.gds
+// would hide that the STOP failed, and the next node would start beside this one.
 template <RgmWorld W>
 void refuse_lock(const At<W>& at, Scratch& s) {
   auto& queue = at.place().queue;

@@ -1,5 +1,6 @@
 // The loops around jobs::decide() of a simulated service and of a waiting command: the counterpart
-// of agent/jobs/node_controller.cpp. A service's decision and its commit are two events.
+// of agent/cluster/controller/node_controller.cpp. A service's decision and its commit are two
+// events.
 #pragma once
 
 #include "sim/world/jobs.hpp"

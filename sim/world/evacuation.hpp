@@ -1,5 +1,6 @@
 // The watcher's evacuation of a simulated node (model/node/evacuation.hpp): the counterpart of
-// agent/storage/evacuation.cpp. It looks while a guest with on_io_error=move has hanging storage.
+// agent/guest/storage/evacuation.cpp. It looks while a guest with on_io_error=move has hanging
+// storage.
 //
 //   if (watches_storage(world, 0, NodeId{1})) look_at_storage(world, NodeId{1}, deeds);
 #pragma once

@@ -1,5 +1,6 @@
 // Carries out the calls of model/jobs/local_guest.hpp in the simulated cluster: the counterpart of
-// agent/jobs/guest_calls.cpp. Each call is one event; whatever else happens comes between.
+// agent/cluster/controller/guest_calls.cpp. Each call is one event; whatever else happens comes
+// between.
 #pragma once
 
 #include "sim/world/by_hand.hpp"

@@ -1,5 +1,5 @@
 // The resources of the simulated Pacemaker as model/node/dependency_hold.hpp sees them: the
-// counterpart of agent/crm/hold_graph.cpp and migration_targets.cpp. The guests come first,
+// counterpart of agent/pacemaker/hold_graph.cpp and migration_targets.cpp. The guests come first,
 // then an address for each, then the storage.
 //
 //   HoldGraph<W> holds(world, side);

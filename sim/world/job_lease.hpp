@@ -1,5 +1,5 @@
 // What a job's lease means to Pacemaker's actions on a simulated node: the counterpart of
-// agent/control/job_lease.cpp.
+// agent/guest/control/job_lease.cpp.
 #pragma once
 
 #include "sim/world/choice.hpp"

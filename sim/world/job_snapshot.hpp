@@ -1,6 +1,6 @@
 // The simulated Pacemaker as model/jobs/snapshot.hpp sees it: the counterpart of
-// agent/jobs/cib_snapshot.cpp. The guests come first, then the storage. Unlike the rest of the
-// world it allocates.
+// agent/cluster/controller/cib_snapshot.cpp. The guests come first, then the storage. Unlike the
+// rest of the world it allocates.
 #pragma once
 
 #include "model/jobs/snapshot.hpp"

@@ -14,8 +14,8 @@
 namespace xvm::sim {
 
 // The claim files on the administrative file system, and what a node reads of them: a node whose
-// cache is stale reads old ones, a torn one is unreadable for everybody (agent/store: never taken
-// for the one before), an emptied folder holds none.
+// cache is stale reads old ones, a torn one is unreadable for everybody (agent/guest/store: never
+// taken for the one before), an emptied folder holds none.
 //
 //   const ClaimRead read = read_claim(world, 0, NodeId{1});
 //   const LinkOutcome end = link_claim(world.domains[0], next);
@@ -30,7 +30,7 @@ ClaimRead read_claim(const W& w, std::uint8_t domain, NodeId n) {
   return {StoreOutcome::ok, d.newest};
 }
 
-// link(2) as agent/store/admin_folder.cpp: it goes by the names, which nobody can tear.
+// link(2) as agent/guest/store/admin_folder.cpp: it goes by the names, which nobody can tear.
 constexpr LinkOutcome link_after(Claim& newest, const Claim& next) {
   if (next.epoch <= newest.epoch) return LinkOutcome::lost;
   if (next.epoch != newest.epoch + 1) return LinkOutcome::failed;  // epochs leave no gaps
@@ -152,7 +152,7 @@ void land_at_store(const At<W>& at, Call& call, Deeds& deeds) {
     const bool is_apart = at.w.split_off.contains(at.node);
     Claim& own_copy = at.place().cached;
     LinkOutcome end = LinkOutcome::failed;
-    // Copies on nodes may have gaps (agent/store/node_record.hpp).
+    // Copies on nodes may have gaps (agent/guest/store/node_record.hpp).
     Claim& newest = is_apart ? own_copy : d.newest;
     if (whole && keeps_claims(at.w) && newest.epoch + 1 < call.claim.epoch) {
       // An epoch from before the loss of all claims outranks the first new one, and loses it.
@@ -451,7 +451,8 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
   }
 }
 
-// agent/process runs it, agent/control keeps whether it failed. A silent one is given up in time.
+// agent/system/process runs it, agent/guest/control keeps whether it failed. A silent one is given
+// up in time.
 template <class W>
 void land_plugin(const At<W>& at, Call& call) {
   const Plugin state = at.d().plugin;

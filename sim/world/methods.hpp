@@ -87,8 +87,9 @@ NodeId hand_over_target(const At<W>& at) {
   return at.w.pacemaker.cells[at.domain][index(at.node)].target;
 }
 
-// A start that holds the lock of its node, or left it as a failure (agent/control/method_lock).
-// Pacemaker goes by the exit code of a start, and asks its monitor for what is there.
+// A start that holds the lock of its node, or left it as a failure
+// (agent/guest/control/method_lock). Pacemaker goes by the exit code of a start, and asks its
+// monitor for what is there.
 template <class W>
 bool start_is_not_over(const At<W>& at) {
   const auto& run = at.place().runs[0];
@@ -330,7 +331,8 @@ bool waits_for_admin(const At<W>& at) {
          storage::waits_for_admin(W::engine, method_for(at.run().method));
 }
 
-// As agent/control/method_call.cpp. The world has no clock: only a call that is given up is slow.
+// As agent/guest/control/method_call.cpp. The world has no clock: only a call that is given up is
+// slow.
 template <class W>
 void finish_machine(const At<W>& at, const Finish& f, Deeds& deeds) {
   auto& run = at.run();
@@ -506,7 +508,7 @@ void run_out_of_time(const At<W>& at, Scratch& s) {
   finish_run(at, {Result::failed, Reason::unsettled, at.node}, s.deeds);
 }
 
-// The driver gives up on a call at its bound (agent/driver/production_jobs: gave_up).
+// The driver gives up on a call at its bound (agent/guest/driver/production_jobs: gave_up).
 template <class W>
 void give_up(const At<W>& at, Call& slot, Scratch& s) {
   auto& run = at.run();

@@ -1,5 +1,5 @@
 // Whether a guest with dependencies may be held in the simulated Pacemaker: the counterpart of
-// agent/pacemaker/new_hold.cpp.
+// agent/cluster/ocf/new_hold.cpp.
 //
 //   if (is_hold(judge_hold(world, side, hold).verdict)) ...
 #pragma once

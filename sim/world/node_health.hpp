@@ -1,4 +1,4 @@
-// What the service of a simulated node reports of its health: the counterpart of agent/health.
+// What the service of a simulated node reports of its health: the counterpart of agent/service.
 #pragma once
 
 #include "model/node/health.hpp"

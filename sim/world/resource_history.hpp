@@ -1,5 +1,5 @@
 // What the simulated Pacemaker records of a guest: the counterpart of
-// agent/crm/resource_history.cpp.
+// agent/pacemaker/resource_history.cpp.
 //
 //   if (is_ours(hold_of(world, 0)) && has_traces(world.pacemaker, side, 0)) ...
 #pragma once

@@ -1,5 +1,5 @@
 // The refusal of a stop in the simulated Pacemaker: the counterpart of
-// agent/pacemaker/stop_refusal.cpp.
+// agent/resource/ocf/stop_refusal.cpp.
 //
 //   refuse_stop(at, call, scratch);        // call.asked == Asked::refusal
 #pragma once

@@ -135,7 +135,7 @@ constexpr bool is_of_job(pacemaker::Op op) {
 
 constexpr NodeId node_at(std::size_t i) { return static_cast<NodeId>(i); }
 
-// What a node remembers of a resource on its own disk between two methods (agent/driver).
+// What a node remembers of a resource on its own disk between two methods (agent/guest/driver).
 struct Notes {
   Claim last_seen = {};
   NodeSet undefine_owed = {};
@@ -148,8 +148,9 @@ struct Notes {
   bool grace_over = false;     // ... and UNKNOWN_GRACE passed since
   bool plugin_failed = false;  // the last time it was asked (R10)
   std::uint8_t starts = 0;     // modulo 256: PROBE_GRACE counts from the last one
-  bool start_failed = false;   // the last start here, and no stop since (agent/control/method_lock)
-  bool has_waited = false;     // see Examined
+  bool start_failed =
+      false;  // the last start here, and no stop since (agent/guest/control/method_lock)
+  bool has_waited = false;             // see Examined
   std::uint8_t plugin_failures = 0;    // in a row
   std::array<std::uint8_t, 1> even{};  // always 0: no padding
   friend constexpr bool operator==(const Notes&, const Notes&) = default;
@@ -211,7 +212,7 @@ struct ByHand {
 
 // A START of SUNW.gds that is killed leaves its start command running, out of PMF. A method that is
 // launched then waits a few seconds for the lock that the command holds; a stop ends the command
-// after that (agent/control/method_lock).
+// after that (agent/guest/control/method_lock).
 template <class E>
 struct QueueOf {
   typename E::EngineMethod method = E::EngineMethod::none;

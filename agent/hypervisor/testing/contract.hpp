@@ -9,8 +9,8 @@
 //     crash, be_locked_out, lose_the_daemon, lose_the_host                        (misfortunes)
 #pragma once
 
+#include "agent/guest/store/definition_files.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
-#include "agent/store/definition_files.hpp"
 #include "fakes/node/node.hpp"
 
 #include <gtest/gtest.h>

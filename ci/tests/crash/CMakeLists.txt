@@ -1,6 +1,6 @@
 # Kills the agent at every action of every method on a real node, then calls the method again.
 add_library(xvm_agent_crash STATIC killing.cpp)
-target_link_libraries(xvm_agent_crash PUBLIC xvm_build xvm_agent_gds)
+target_link_libraries(xvm_agent_crash PUBLIC xvm_build xvm_agent_gds_program)
 
 add_executable(control_xvm_killed control_xvm_killed.cpp)
 target_link_libraries(control_xvm_killed PRIVATE xvm_agent_crash)

@@ -2,8 +2,8 @@
 //   control_xvm_killed before|during ACTION DELAY_MS -R web-rs -G web-rg ... start
 // Dies by SIGKILL at that action, a number or the word that its call begins with; ends like
 // control_xvm when the method makes fewer.
-#include "agent/control/program.hpp"
-#include "agent/gds/control_program.hpp"
+#include "agent/guest/control/program.hpp"
+#include "agent/resource/gds/control_program.hpp"
 #include "ci/tests/crash/killing.hpp"
 
 #include <cstdio>

@@ -1,8 +1,8 @@
 #include "ci/tests/crash/guest_under_test.hpp"
 
-#include "agent/store/admin_folder.hpp"
-#include "agent/store/atomic_file.hpp"
-#include "agent/store/definition_files.hpp"
+#include "agent/guest/store/admin_folder.hpp"
+#include "agent/guest/store/definition_files.hpp"
+#include "agent/system/files/atomic_file.hpp"
 
 #include <sys/wait.h>
 

@@ -6,7 +6,7 @@
 //   Driver(setting, jobs, ...).run();   // SIGKILL once the fourth call is 3 ms old
 #pragma once
 
-#include "agent/driver/job.hpp"
+#include "agent/guest/driver/job.hpp"
 
 #include <cstdint>
 #include <string>

@@ -2,7 +2,7 @@
 # and the performer.
 find_package(pugixml REQUIRED)
 xvm_room(lab_stage SOURCES staged_jobs.cpp
-  LINKS xvm_agent_gds xvm_sim_scenario xvm_sim_world)
+  LINKS xvm_agent_gds_program xvm_sim_scenario xvm_sim_world)
 xvm_room(lab_replay
   SOURCES
     fitness.cpp lab_cluster.cpp lab_deeds.cpp lab_looks.cpp lab_node.cpp
@@ -13,7 +13,7 @@ xvm_room(lab_replay
 set_source_files_properties(lab_deeds.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 xvm_program(control_xvm_staged SOURCES control_xvm_staged.cpp LINKS xvm_lab_stage)
-xvm_program(guest_staged SOURCES guest_staged.cpp LINKS xvm_lab_stage xvm_agent_pacemaker)
+xvm_program(guest_staged SOURCES guest_staged.cpp LINKS xvm_lab_stage xvm_agent_ocf_program)
 xvm_program(lab_replay SOURCES lab_replay.cpp LINKS xvm_lab_replay xvm_command_line)
 set_target_properties(control_xvm_staged guest_staged lab_replay PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)

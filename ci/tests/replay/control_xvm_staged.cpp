@@ -2,9 +2,9 @@
 // and how it ends, and waits where the scenario speaks of the moment. Takes control_xvm's arguments
 // after its own:
 //   control_xvm_staged FOLDER DOMAIN -R web-rs -G web-rg ... start
-#include "agent/control/method_call.hpp"
-#include "agent/control/program.hpp"
-#include "agent/gds/resource_group_manager.hpp"
+#include "agent/cluster/gds/resource_group_manager.hpp"
+#include "agent/guest/control/method_call.hpp"
+#include "agent/guest/control/program.hpp"
 #include "ci/tests/replay/staged_jobs.hpp"
 
 #include <cstdio>

@@ -1,11 +1,11 @@
 // guest_staged: ocf:ha-xvm:guest for performances on real nodes, as control_xvm_staged is
 // control_xvm. Pacemaker calls it as it would call the agent. The journal is in the folder `stage`
 // beside that of the guests' definitions.
-#include "agent/control/cluster.hpp"
-#include "agent/control/method_call.hpp"
-#include "agent/control/program.hpp"
-#include "agent/pacemaker/agent_call.hpp"
-#include "agent/pacemaker/guest_program.hpp"
+#include "agent/cluster/ocf/agent_call.hpp"
+#include "agent/guest/control/cluster.hpp"
+#include "agent/guest/control/method_call.hpp"
+#include "agent/guest/control/program.hpp"
+#include "agent/resource/ocf/guest_program.hpp"
 #include "ci/tests/replay/staged_jobs.hpp"
 
 #include <filesystem>

@@ -1,5 +1,5 @@
 #include "ci/tests/replay/lab_cluster.hpp"
-#include "agent/driver/driver.hpp"
+#include "agent/guest/driver/driver.hpp"
 
 #include <algorithm>
 #include <chrono>

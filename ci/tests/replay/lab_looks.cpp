@@ -1,7 +1,7 @@
 // What is true of the real cluster now, in the values of the simulator.
 #include "ci/tests/replay/lab_cluster.hpp"
 
-#include "agent/store/admin_folder.hpp"
+#include "agent/guest/store/admin_folder.hpp"
 #include "model/invariants/invariants.hpp"
 
 #include <fmt/format.h>

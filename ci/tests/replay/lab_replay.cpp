@@ -6,7 +6,7 @@
 //
 // `ci/lab do` has it do one deed to the cluster that runs there:
 //   lab_replay --lab FOLDER --ci FOLDER --programs FOLDER --do freeze n2
-#include "agent/config/config_file.hpp"
+#include "agent/system/config/config_file.hpp"
 #include "ci/tests/replay/lab_cluster.hpp"
 #include "ci/tests/replay/performance.hpp"
 #include "model/text/command_line.hpp"

@@ -1,5 +1,5 @@
 // The Resource Group Manager (fakes/gds in real time) over real nodes, for performances.
-#include "agent/config/config_file.hpp"
+#include "agent/system/config/config_file.hpp"
 #include "ci/tests/replay/lab_cluster.hpp"
 #include "sim/replay/player.hpp"
 #include "sim/replay/world_cluster.hpp"

@@ -8,8 +8,8 @@
 //                                         "lose" the method never gets its answer
 #pragma once
 
-#include "agent/control/method_call.hpp"
-#include "agent/driver/job.hpp"
+#include "agent/guest/control/method_call.hpp"
+#include "agent/guest/driver/job.hpp"
 #include "sim/scenario/words.hpp"
 #include "sim/world/call.hpp"
 

@@ -1,6 +1,6 @@
 // What the real control_xvm writes with --debug is retraced: the tables that ran in production are
 // those that are simulated.
-#include "agent/control/testing/called_program.hpp"
+#include "agent/guest/control/testing/called_program.hpp"
 #include "sim/trace/retrace.hpp"
 
 namespace xvm {

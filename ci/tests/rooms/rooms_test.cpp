@@ -40,13 +40,13 @@ TEST(Includes, FollowTheDirectionOfTheRooms) {
 }
 
 TEST(Includes, KeepTheClusterManagersApartAndAboveControl) {
-  for (const Case& c : {Case{"agent/control/a.cpp", "agent/gds/b.hpp", false},
-                        Case{"agent/control/a_test.cpp", "agent/pacemaker/b.hpp", false},
-                        Case{"agent/gds/a.hpp", "agent/pacemaker/b.hpp", false},
-                        Case{"agent/pacemaker/a.cpp", "agent/gds/b.hpp", false},
-                        Case{"agent/gds/a.cpp", "agent/gds/b.hpp", true},
-                        Case{"agent/pacemaker/a.cpp", "agent/control/b.hpp", true},
-                        Case{"agent/cli/a.cpp", "agent/gds/b.hpp", true}}) {
+  for (const Case& c : {Case{"agent/guest/control/a.cpp", "agent/cluster/gds/b.hpp", false},
+                        Case{"agent/guest/control/a_test.cpp", "agent/cluster/ocf/b.hpp", false},
+                        Case{"agent/cluster/gds/a.hpp", "agent/cluster/ocf/b.hpp", false},
+                        Case{"agent/cluster/ocf/a.cpp", "agent/cluster/gds/b.hpp", false},
+                        Case{"agent/cluster/gds/a.cpp", "agent/cluster/gds/b.hpp", true},
+                        Case{"agent/cluster/ocf/a.cpp", "agent/guest/control/b.hpp", true},
+                        Case{"agent/command/cli/a.cpp", "agent/cluster/gds/b.hpp", true}}) {
     const auto source = file(c.path, "#include \"" + std::string(c.included) + "\"\n");
     EXPECT_THAT(check_includes(source), SizeIs(c.allowed ? 0 : 1)) << c.path << " " << c.included;
   }
@@ -81,36 +81,47 @@ TEST(PacemakerTools, AreRunByItsClientAlone) {
   for (const char* code :
        {R"(run("/usr/sbin/crm_resource");)", R"(run(directory + "/cibadmin");)",
         R"(run_tool("crm_simulate");)", "run_command({.program = crm_mon_path});"}) {
-    EXPECT_THAT(check_pacemaker_tools(file("agent/cli/a.cpp", code)), SizeIs(1)) << code;
-    EXPECT_THAT(check_pacemaker_tools(file("agent/crm/a.cpp", code)), IsEmpty()) << code;
+    EXPECT_THAT(check_pacemaker_tools(file("agent/command/cli/a.cpp", code)), SizeIs(1)) << code;
+    EXPECT_THAT(check_pacemaker_tools(file("agent/pacemaker/a.cpp", code)), IsEmpty()) << code;
   }
   for (const char* code : {R"(advise("crm_resource --cleanup");)", R"(child("crm_config");)"}) {
-    EXPECT_THAT(check_pacemaker_tools(file("agent/cli/a.cpp", code)), IsEmpty()) << code;
+    EXPECT_THAT(check_pacemaker_tools(file("agent/command/cli/a.cpp", code)), IsEmpty()) << code;
   }
 }
 
 TEST(Executors, AloneActOnAGuest) {
   for (const char* code : {"h->act(Verb::resume, key);", "own.migrate(key, order);",
                            "h->send_shutdown(key);", "pacemaker::take_hold(cib, name);"}) {
-    EXPECT_THAT(check_executors(file("agent/cli/a.cpp", code)), SizeIs(1)) << code;
-    EXPECT_THAT(check_executors(file("agent/driver/a.cpp", code)), IsEmpty()) << code;
+    EXPECT_THAT(check_executors(file("agent/command/cli/a.cpp", code)), SizeIs(1)) << code;
+    EXPECT_THAT(check_executors(file("agent/guest/driver/a.cpp", code)), IsEmpty()) << code;
   }
 }
 
 TEST(Cib, IsReadAndCommittedInOnePlace) {
-  EXPECT_THAT(check_cib_access(file("agent/check/a.cpp", "\"status/node_state\"")), SizeIs(1));
-  EXPECT_THAT(check_cib_access(file("agent/crm/a.cpp", "\"status/node_state\"")), IsEmpty());
-  EXPECT_THAT(check_cib_access(file("agent/crm/a.cpp", "crm.commit(a, b);")), SizeIs(1));
+  EXPECT_THAT(check_cib_access(file("agent/command/check/a.cpp", "\"status/node_state\"")),
+              SizeIs(1));
+  EXPECT_THAT(check_cib_access(file("agent/pacemaker/a.cpp", "\"status/node_state\"")), IsEmpty());
+  EXPECT_THAT(check_cib_access(file("agent/pacemaker/a.cpp", "crm.commit(a, b);")), SizeIs(1));
 }
 
 TEST(Layers, IncludeOnlyDownwards) {
-  EXPECT_THAT(check_layers(file("agent/crm/a.cpp", "#include \"agent/jobs/b.hpp\"")), SizeIs(1));
-  EXPECT_THAT(check_layers(file("agent/jobs/a.cpp", "#include \"agent/crm/b.hpp\"")), IsEmpty());
+  EXPECT_THAT(
+      check_layers(file("agent/pacemaker/a.cpp", "#include \"agent/cluster/controller/b.hpp\"")),
+      SizeIs(1));
+  EXPECT_THAT(
+      check_layers(file("agent/cluster/controller/a.cpp", "#include \"agent/pacemaker/b.hpp\"")),
+      IsEmpty());
+  EXPECT_THAT(check_layers(file("agent/command/cli/a.cpp", "#include \"agent/service/b.hpp\"")),
+              SizeIs(1));
+  EXPECT_THAT(check_layers(file("agent/hypervisor/a.cpp", "#include \"agent/pacemaker/b.hpp\"")),
+              SizeIs(1));
 }
 
 TEST(CommandLine, OnlyParsesAndPrints) {
-  EXPECT_THAT(check_command_line(file("agent/cli/a.cpp", "pugi::xml_node cib;")), SizeIs(1));
-  EXPECT_THAT(check_command_line(file("agent/status/a.cpp", "pugi::xml_node cib;")), IsEmpty());
+  EXPECT_THAT(check_command_line(file("agent/command/cli/a.cpp", "pugi::xml_node cib;")),
+              SizeIs(1));
+  EXPECT_THAT(check_command_line(file("agent/command/status/a.cpp", "pugi::xml_node cib;")),
+              IsEmpty());
 }
 
 TEST(Length, EndsAt800Lines) {

@@ -168,16 +168,17 @@ std::optional<Rooms> allowed_for(const SourceFile& file) {
   return rooms;
 }
 
-// Each cluster manager implements the interface of agent/control, and knows nothing of the other.
+// Each cluster manager implements the interface of agent/guest/control, and knows nothing of the
+// other.
 bool crosses_cluster_managers(const SourceFile& file, const std::string& target) {
-  static constexpr std::array managers{"agent/gds/", "agent/pacemaker/"};
+  static constexpr std::array managers{"agent/cluster/gds/", "agent/cluster/ocf/"};
   const auto is_in = [](const std::string& path) {
     return [&path](const char* directory) { return path.starts_with(directory); };
   };
   const auto* const own = std::ranges::find_if(managers, is_in(file.path));
   const auto* const included = std::ranges::find_if(managers, is_in(target));
   return included != managers.end() && included != own &&
-         (own != managers.end() || file.path.starts_with("agent/control/"));
+         (own != managers.end() || file.path.starts_with("agent/guest/control/"));
 }
 
 std::string first_part(const std::string& path) { return path.substr(0, path.find('/')); }
@@ -263,34 +264,59 @@ Complaints check_pacemaker_tools(const SourceFile& file) {
       R"(|\.program = \w*(crm_|cibadmin|attrd)\w*)");
   const auto has = [&](const char* part) { return file.text.find(part) != std::string::npos; };
   if (!has("crm") && !has("admin") && !has("attrd")) return {};  // expressions are slow
-  return find_in_agent(file, {"agent/crm/"}, file.text, tool, " is run by agent/crm alone");
+  return find_in_agent(file, {"agent/pacemaker/"}, file.text, tool,
+                       " is run by agent/pacemaker alone");
 }
 
 Complaints check_cib_access(const SourceFile& file) {
   static const std::regex access(R"(lrm_rsc_op|["/:]node_state[^.]|\bCibadmin\b)");
   static const std::regex commit(R"((\.|->)commit\()");
   Complaints found =
-      find_in_agent(file, {"agent/crm/"}, file.text, access, " belongs in agent/crm");
+      find_in_agent(file, {"agent/pacemaker/"}, file.text, access, " belongs in agent/pacemaker");
   if (!found.empty() || file.text.find("commit(") == std::string::npos) return found;
-  return find_in_agent(file, {"agent/crm/cib_change.hpp"}, file.text, commit, ": use change_cib()");
+  return find_in_agent(file, {"agent/pacemaker/cib_change.hpp"}, file.text, commit,
+                       ": use change_cib()");
 }
 
-Complaints check_layers(const SourceFile& file) {
-  static const std::vector<std::string> layers = parts_of(
-      "process ssh_probe config crm store history hypervisor xen inspection definitions storage "
-      "driver control gds pacemaker rehearsal service health jobs placement status terminal "
-      "certificates check operations lifecycle report cli package",
-      ' ');
-  const auto layer_of = [](const std::string& path) {
-    return std::ranges::find(layers, parts_of(path, '/').at(1));
+namespace {
+
+// Where a path stands in that list of directories of agent/; its size: in none.
+std::size_t place_among(const std::vector<std::string>& directories, const std::string& path) {
+  const auto has_it = [&](const std::string& one) {
+    return path.starts_with("agent/" + one + "/");
   };
+  return static_cast<std::size_t>(std::ranges::find_if(directories, has_it) - directories.begin());
+}
+
+bool may_include(const std::string& path, const std::string& header) {
+  static const std::vector<std::string> layers = parts_of(
+      "system/process system/files system/config system/terminal pacemaker hypervisor "
+      "guest/store guest/history guest/inspection guest/definitions guest/storage "
+      "guest/driver guest/control cluster/gds cluster/ocf cluster/rehearsal cluster/node "
+      "cluster/controller cluster/placement cluster/survey cluster/access cluster/storage "
+      "cluster/report resource service command/host command/status command/certificates "
+      "command/check command/operations command/lifecycle command/cli",
+      ' ');
+  static const std::vector<std::vector<std::string>> siblings{{"pacemaker", "hypervisor"},
+                                                              {"resource", "service", "command"}};
+  for (const std::vector<std::string>& row : siblings) {
+    const std::size_t own = place_among(row, path);
+    const std::size_t included = place_among(row, header);
+    if (own < row.size() && included < row.size() && own != included) return false;
+  }
+  return place_among(layers, header) <= place_among(layers, path);
+}
+
+}  // namespace
+
+Complaints check_layers(const SourceFile& file) {
   Complaints found;
   if (room_of(file) != "agent" || !is_cpp(file) || is_test(file)) return found;
   std::size_t number = 0;
   for (const std::string& line : lines_of(file.text)) {
     ++number;
-    if (line.starts_with("#include \"agent/") && layer_of(line) > layer_of(file.path))
-      found.push_back(complaint(file, number, "includes a higher layer; see check_layers()"));
+    if (line.starts_with("#include \"agent/") && !may_include(file.path, parts_of(line, '"').at(1)))
+      found.push_back(complaint(file, number, "includes what is not below it; see may_include()"));
   }
   return found;
 }
@@ -302,19 +328,19 @@ Complaints check_executors(const SourceFile& file) {
   if (room_of(file) != "agent" || !is_cpp(file)) return {};
   return find_in_agent(
       file,
-      {"agent/driver/", "agent/jobs/guest_calls.cpp", "agent/jobs/node_controller.cpp",
-       "agent/operations/guest_access.cpp", "agent/pacemaker/arrival.cpp",
-       "agent/pacemaker/stop_refusal.cpp",
+      {"agent/guest/driver/", "agent/cluster/controller/guest_calls.cpp",
+       "agent/cluster/controller/node_controller.cpp", "agent/cluster/access/guest_access.cpp",
+       "agent/resource/ocf/arrival.cpp", "agent/resource/ocf/stop_refusal.cpp",
        // Its domains are no guests.
-       "agent/rehearsal/stand_in_trial.cpp",
+       "agent/cluster/rehearsal/stand_in_trial.cpp",
        // What they call.
-       "agent/hypervisor/", "agent/xen/", "agent/crm/guest_hold.", "agent/pacemaker/new_hold."},
+       "agent/hypervisor/", "agent/pacemaker/guest_hold.", "agent/cluster/ocf/new_hold."},
       code_of(file.text), call, " must be an action of the model");
 }
 
 Complaints check_command_line(const SourceFile& file) {
   static const std::regex work(R"(pugi|<libvirt/|sleep_for)");
-  if (!file.path.starts_with("agent/cli/")) return {};
+  if (!file.path.starts_with("agent/command/cli/")) return {};
   return find_in_agent(file, {}, file.text, work, " is more than parsing and printing");
 }
 

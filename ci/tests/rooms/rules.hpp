@@ -44,26 +44,29 @@ std::string complaint(const SourceFile& file, std::size_t line, const std::strin
 
 // Which room may include which (docs/architecture.md). Tests and contract suites of agent/ may
 // also include fakes/. Every quoted include is written from the root of the checkout.
-// agent/control includes neither agent/gds nor agent/pacemaker, nor do these include each other.
+// agent/guest/control includes neither agent/cluster/gds nor agent/cluster/ocf, nor do these
+// include each other.
 Complaints check_includes(const SourceFile& file);
 
 // model/, but for its tests, touches no clock, file, environment, thread or random number.
 Complaints check_purity(const SourceFile& file);
 
-// In agent/, only agent/crm names a tool of Pacemaker as a program to run.
+// In agent/, only agent/pacemaker names a tool of Pacemaker as a program to run.
 Complaints check_pacemaker_tools(const SourceFile& file);
 
-// In agent/, only agent/crm reads the CIB's status, and only change_cib() commits a configuration.
+// In agent/, only agent/pacemaker reads the CIB's status, and only change_cib() commits a
+// configuration.
 Complaints check_cib_access(const SourceFile& file);
 
-// A directory of agent/ includes only those below it, so there is no cycle.
+// A directory of agent/ includes only those below it, so there is no cycle. No program includes
+// another, and agent/pacemaker and agent/hypervisor know nothing of each other.
 Complaints check_layers(const SourceFile& file);
 
 // In agent/, only the executors of the model's actions start, stop, migrate, resume or hold a
 // guest.
 Complaints check_executors(const SourceFile& file);
 
-// agent/cli handles no XML, calls no libvirt and waits for nothing.
+// agent/command/cli handles no XML, calls no libvirt and waits for nothing.
 Complaints check_command_line(const SourceFile& file);
 
 // No source file passes 800 lines.

@@ -1,13 +1,13 @@
 // xvm-parameters writes what people read about the settings of a guest from the two tables that
-// check them (agent/config/config.cpp, agent/pacemaker/parameters.cpp), or tells which file is
-// stale: the manual, two manual pages, and the configuration file to copy from. It also writes the
-// manual's table of reasons.
+// check them (agent/system/config/config.cpp, agent/cluster/ocf/parameters.cpp), or tells which
+// file is stale: the manual, two manual pages, and the configuration file to copy from. It also
+// writes the manual's table of reasons.
 //
 //   xvm-parameters --write FOLDER   0: written                     2: wrong use or cannot write
 //   xvm-parameters --check FOLDER   0: current   1: a stale file   2: wrong use
-#include "agent/config/config.hpp"
-#include "agent/driver/reason_words.hpp"
-#include "agent/pacemaker/parameters.hpp"
+#include "agent/cluster/ocf/parameters.hpp"
+#include "agent/guest/driver/reason_words.hpp"
+#include "agent/system/config/config.hpp"
 #include "model/vocabulary/enum_text.hpp"
 
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-// The data of the page: what sim/view/diagrams.cpp or agent/history/history_page.cpp wrote, with
+// The data of the page: what sim/view/diagrams.cpp or agent/guest/history/history_page.cpp wrote, with
 // names for what it wrote as lists.
 const data = JSON.parse(document.getElementById('timeline-data').textContent);
 const entries = JSON.parse(document.getElementById('entries-data').textContent);

@@ -1,0 +1,11 @@
+# What the programs share about the cluster and all its guests.
+add_subdirectory(gds)
+add_subdirectory(ocf)
+add_subdirectory(rehearsal)
+add_subdirectory(node)
+add_subdirectory(controller)
+add_subdirectory(placement)
+add_subdirectory(survey)
+add_subdirectory(access)
+add_subdirectory(storage)
+add_subdirectory(report)

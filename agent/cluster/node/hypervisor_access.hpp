@@ -1,0 +1,26 @@
+// What the controller asks of a resource's hypervisors, outside any method. Each call blocks.
+#pragma once
+
+#include "agent/guest/control/options.hpp"
+#include "agent/system/process/deadline.hpp"
+#include "model/jobs/local_guest.hpp"
+
+#include <functional>
+#include <string>
+
+namespace xvm::agent {
+
+struct GuestAccess {
+  std::function<Seen(const Options& resource, const std::string& node)> observe{};
+  std::function<jobs::CallEnd(const Options& resource, Deadline deadline)> abort_migration{};
+  // Returns why it failed.
+  std::function<std::string(const Options& resource, const std::string& node)> destroy{};
+  // Needs no claim, but misses a migration that has not reached libvirt yet.
+  std::function<std::string(const Options& resource, const std::string& node)> abort_job{};
+  std::function<std::string(const Options& resource, const std::string& node)> send_shutdown{};
+  // Whether libvirt on `to` has the disks and networks of the guest on `from`.
+  std::function<bool(const Options& resource, const std::string& from, const std::string& to)>
+      could_boot{};
+};
+
+}  // namespace xvm::agent

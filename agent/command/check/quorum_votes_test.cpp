@@ -1,0 +1,38 @@
+#include "agent/command/check/quorum_votes.hpp"
+
+#include "agent/command/check/testing/quorumtool_status.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::ElementsAre;
+using testing::IsEmpty;
+
+TEST(Quorum, NeedsANodeWhenNoVoteIsToSpare) {
+  const char* two = "Name\n 1 1 n1 (local)\n 2 1 n2\n";
+  EXPECT_THAT(nodes_that_quorum_needs(votes(2, 2, 1, "2Node Quorate", two)), IsEmpty());
+  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 2, 2, "Quorate", two)), ElementsAre("n1", "n2"));
+  EXPECT_THAT(nodes_that_quorum_needs(votes(2, 2, 2, "AutoTieBreaker", two)), ElementsAre("n1"));
+  const char* with_device = "Qdevice Name\n 1 1 A,V,NMW n1\n 2 1 A,V,NMW n2\n 0 1 Qdevice\n";
+  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 3, 2, "Qdevice", with_device)), IsEmpty());
+  EXPECT_THAT(nodes_that_quorum_needs(votes(3, 2, 2, "Qdevice", with_device)),
+              ElementsAre("n1", "n2"));
+}
+
+TEST(Quorum, EndsOnlyWhereThatIsCertain) {
+  const char* two = "Name\n 1 1 n1\n 2 1 n2\n";
+  const char* three = "Name\n 1 1 n1\n 2 1 n2\n 3 1 n3\n";
+  EXPECT_FALSE(quorum_ends_without(votes(3, 3, 2, "Quorate", three), 1));
+  EXPECT_TRUE(quorum_ends_without(votes(3, 3, 2, "Quorate", three), 2));
+  EXPECT_TRUE(quorum_ends_without(votes(3, 2, 2, "Quorate", two), 1));
+  EXPECT_FALSE(quorum_ends_without(votes(2, 2, 1, "2Node Quorate", two), 1));
+  EXPECT_FALSE(quorum_ends_without(votes(2, 2, 2, "AutoTieBreaker", two), 1));
+  EXPECT_FALSE(quorum_ends_without(votes(3, 3, 2, "LastManStanding", three), 2));
+  EXPECT_FALSE(quorum_ends_without(votes(4, 4, 3, "Quorate", "Name\n 1 3 n1\n 2 1 n2\n"), 1));
+  EXPECT_FALSE(quorum_ends_without("", 3));
+}
+
+}  // namespace
+}  // namespace xvm::agent

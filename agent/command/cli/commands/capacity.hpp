@@ -1,0 +1,10 @@
+// `xvm capacity`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_capacity_command(CLI::App& app);
+
+}  // namespace xvm::agent

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+#include <vector>
+
+namespace xvm::agent {
+
+std::vector<Subcommand> add_certificates_command(CLI::App& app);
+
+}  // namespace xvm::agent

@@ -1,0 +1,10 @@
+// `xvm forget`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_forget_command(CLI::App& app);
+
+}  // namespace xvm::agent

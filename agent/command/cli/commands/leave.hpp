@@ -1,0 +1,10 @@
+// `xvm leave`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_leave_command(CLI::App& app);
+
+}  // namespace xvm::agent

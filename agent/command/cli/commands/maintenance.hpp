@@ -1,0 +1,10 @@
+// `xvm maintenance`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_maintenance_command(CLI::App& app);
+
+}  // namespace xvm::agent

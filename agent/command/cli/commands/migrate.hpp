@@ -1,0 +1,10 @@
+// `xvm migrate`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_migrate_command(CLI::App& app);
+
+}  // namespace xvm::agent

@@ -1,0 +1,24 @@
+#include "agent/command/cli/commands/reconcile.hpp"
+
+#include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/operations/manual_actions.hpp"
+#include "agent/system/terminal/terminal.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_reconcile_command(CLI::App& app) {
+  auto resource = std::make_shared<Options>();
+  CLI::App* command =
+      add_command(app, "reconcile",
+                  "Finish an interrupted migration and remove stale definitions on this node.\n"
+                  "Never starts or stops a guest.",
+                  "xvm reconcile web");
+  add_resource_option(*command, *resource);
+  add_location_options(*command, *resource);
+  return {command, [resource] {
+            if (!find_resource_or_complain(*resource)) return refused_or_failed;
+            return report(reconcile(*resource));
+          }};
+}
+
+}  // namespace xvm::agent

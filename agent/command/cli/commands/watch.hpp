@@ -1,0 +1,10 @@
+// `xvm watch`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_watch_command(CLI::App& app);
+
+}  // namespace xvm::agent

@@ -1,0 +1,250 @@
+#include "agent/command/operations/guest_operations.hpp"
+
+#include "agent/cluster/controller/capacity_view.hpp"
+#include "agent/cluster/ocf/other_agents.hpp"
+#include "agent/cluster/placement/free_room.hpp"
+#include "agent/command/operations/plan_text.hpp"
+#include "agent/pacemaker/marked_attribute.hpp"
+#include "agent/pacemaker/placement_edits.hpp"
+#include "agent/pacemaker/release_mark.hpp"
+#include "model/placement/overfill.hpp"
+#include "model/text/foreign_text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace xvm::agent {
+namespace {
+
+using jobs::Command;
+
+std::string unmanaged_problem(const std::string& resource) {
+  return fmt::format("it is unmanaged, blocked or in maintenance; see xvm status {}", resource);
+}
+
+bool is_left_alone(const GuestStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
+
+// Without a service on the guest's node, only this command would destroy it.
+bool follows_anyway(const ClusterOperation& operation, const OperationOrder& order) {
+  return order.is_forced && !order.is_dry_run &&
+         operation.submission() == jobs::Submission::queued && operation.outcome.error.empty();
+}
+
+void clear_failures(const CibSnapshot& s, const CrmStatus& now, const std::string& resource,
+                    const CrmClient& crm) {
+  const auto r = s.find(resource);
+  for (const CrmHistory& h : now.history) {
+    if (!r || h.resource != resource || !h.is_banned) continue;
+    if (s.resources[*r].nodes != 0) {
+      (void)crm.within(20'000).clear_fail_count(resource, h.node);
+      continue;
+    }
+    if (may_retry_start(s, *r)) (void)crm.refresh(resource);
+    return;
+  }
+}
+
+void report_running(ClusterOperation& operation, const std::string& resource) {
+  const CrmResource* seen = operation.cluster().resource(resource);
+  if (seen != nullptr && !seen->nodes.empty() && !seen->failed) return operation.report(resource);
+  if (operation.status_of(resource).is_disabled && !operation.status_of(resource).is_restarting)
+    return operation.report(resource, "its resource is disabled; see xvm history");
+  operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
+}
+
+void probe_again(ClusterOperation& operation, const std::string& resource, const CrmClient& crm) {
+  const auto guest = operation.snapshot().find(resource);
+  if (guest && operation.snapshot().has_followers(*guest)) {
+    // No hold replaces an administrator's is-managed=false.
+    if (operation.status_of(resource).hold == node::Hold::foreign)
+      (void)operation.apply({.command = Command::begin_maintenance, .is_forced = true}, {resource});
+    if (operation.pursue({resource}, jobs::Wish::probe) &&
+        operation.supervised(resource).trouble.empty())
+      return;
+  }
+  (void)crm.refresh(resource);
+}
+
+std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
+                              const OperationOrder& order) {
+  const CibSnapshot& s = operation.snapshot();
+  if (!s.has_capacity || order.consent.stop) return {};
+  const std::string node = operation.node_of(resource);
+  const std::int64_t missing =
+      overfill_by_restart(resource, node, pacemaker::read_capacity(s.cib().child("configuration")),
+                          memory_facts(s, memory_attribute(order.crm).read().all));
+  if (missing == 0) return {};
+  return fmt::format(
+      "with its new memory, {} would overfill {} by {} MiB; nothing was changed. Migrate it or "
+      "another guest first, or add --allow-stop",
+      resource, node, missing);
+}
+
+// Whoever stops all guests is about to cut the power. Returns those that Pacemaker stops too.
+ResourceNames warn_of_other_agents(ClusterOperation& operation) {
+  Outcome& outcome = operation.outcome;
+  ResourceNames stopping;
+  for (const CrmResource& other : operation.cluster().resources) {
+    if (!pacemaker::runs_guests(other.agent) || other.nodes.empty()) continue;
+    const auto planned = std::ranges::find(outcome.planned, other.id, &PlannedAction::resource);
+    if (planned != outcome.planned.end() && planned->action == "stop") {
+      stopping.push_back(other.id);
+      continue;
+    }
+    outcome.needs_attention = true;
+    outcome.warnings.push_back(fmt::format(
+        "{} keeps running on {}, because another agent manages it; to stop it: crm_resource "
+        "--resource {} --meta --set-parameter target-role --parameter-value Stopped",
+        other.id, other.nodes.front(), text::shell_word(other.id)));
+  }
+  return stopping;
+}
+
+}  // namespace
+
+Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  const bool waits = operation.apply({.command = Command::start, .consent = order.consent}, named);
+  const ResourceNames guests = operation.planned_guests();
+  if (operation.outcome.error.empty() && !order.is_dry_run) {
+    // The scheduler's status has no fail counts.
+    const CrmStatus now =
+        order.crm.within(20'000).status_with_all_fail_counts().value_or(CrmStatus{});
+    const bool has_bans = std::ranges::any_of(now.history, &CrmHistory::is_banned);
+    if (has_bans && operation.read()) {
+      for (const std::string& resource : guests)
+        clear_failures(operation.snapshot(), now, resource, order.crm);
+    }
+  }
+  if (waits) operation.settle(guests);
+  if (operation.outcome.error.empty() && operation.snapshot().has_capacity) {
+    const CibSnapshot& s = operation.snapshot();
+    const Schedule& after = waits ? s.schedule() : s.schedule_of(operation.plan().goal);
+    operation.outcome.warnings = warnings_of_node_loss(order.crm, after);
+    for (const std::string& guest : FreeRoom(s.cib().child("configuration")).waiting(after)) {
+      if (!waits) operation.outcome.warnings.push_back(guest + " has to wait for room");
+    }
+  }
+  if (!waits) return operation.outcome;
+  for (const std::string& resource : guests) report_running(operation, resource);
+  if (guests.empty())
+    operation.outcome.summary = "No guest was stopped by xvm stop --all; name those to start.";
+  return operation.outcome;
+}
+
+Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  const bool waits =
+      operation.apply({.command = Command::stop, .is_forced = order.is_forced}, named) ||
+      follows_anyway(operation, order);
+  ResourceNames guests = operation.planned_guests();
+  if (named.empty() && operation.outcome.error.empty())
+    std::ranges::copy(warn_of_other_agents(operation), std::back_inserter(guests));
+  if (!waits) return operation.outcome;
+  operation.settle(guests);
+  for (const std::string& resource : guests) {
+    if (operation.node_of(resource).empty()) {
+      operation.report(resource);
+    } else if (is_left_alone(operation.status_of(resource))) {
+      operation.report(resource, unmanaged_problem(resource));
+    } else if (std::ranges::count(operation.planned_guests(), resource) > 0 &&
+               !operation.status_of(resource).is_disabled && !operation.job_of(resource).exists()) {
+      operation.report(resource, "its resource is enabled again; see xvm history");
+    } else {
+      operation.report_trouble(resource, "Pacemaker has not stopped it");
+    }
+  }
+  return operation.outcome;
+}
+
+Outcome restart_guest(const std::string& resource, const std::string& target,
+                      const OperationOrder& order) {
+  ClusterOperation operation(order);
+  const bool waits = operation.apply(
+      {.command = Command::restart, .consent = order.consent, .is_forced = order.is_forced},
+      {resource}, target,
+      [&] { return target.empty() ? refusal_of_growth(operation, resource, order) : ""; });
+  if (waits || follows_anyway(operation, order)) {
+    operation.settle({resource});
+    report_running(operation, resource);
+  }
+  return operation.outcome;
+}
+
+std::optional<Outcome> cancel_job(const std::string& resource, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  const bool is_cancelled = operation.apply({.command = Command::cancel_migration}, {resource});
+  if (operation.submission() != jobs::Submission::queued) return std::nullopt;
+  if (!is_cancelled) return operation.outcome;
+  const std::string source = operation.snapshot().name_of(operation.job_of(resource).source);
+  if (operation.drain_of(source).node_stops()) {
+    operation.outcome.summary = fmt::format(
+        "The migration is cancelled, but Pacemaker is stopping on {}: {} will be shut down there",
+        source, resource);
+    return operation.outcome;
+  }
+  const std::string target = operation.snapshot().name_of(operation.job_of(resource).target);
+  operation.settle({resource});
+  const std::string node = operation.node_of(resource);
+  if (operation.outcome.error.empty() && !node.empty() && node != source)
+    return Outcome{.error = fmt::format("too late: {} has arrived on {}", resource, node)};
+  operation.outcome.summary = fmt::format("{} stays on {}: the migration{} was cancelled", resource,
+                                          source, target.empty() ? "" : " to " + target);
+  return operation.outcome;
+}
+
+Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrder& order) {
+  ClusterOperation operation(order);
+  if (!operation.read()) return operation.outcome;
+  if (!named.empty() && !operation.status_of(named).exists)
+    return {.error = "Pacemaker has no resource " + named};
+  const ResourceNames guests = named.empty() ? operation.guests() : ResourceNames{named};
+  for (const std::string& resource : guests) {
+    // The release would go on, and Pacemaker would start the guest after each of its refreshes.
+    const pugi::xml_node primitive =
+        pacemaker::find_primitive(operation.snapshot().cib(), resource);
+    if (!is_on && (mark_in(primitive, release_mark) || mark_in(primitive, dependent_mark))) {
+      return {.error = resource +
+                       " is unmanaged until an xvm release has finished; xvm release --resume "
+                       "tells what that waits for"};
+    }
+  }
+  if (!order.is_dry_run) {
+    for (const std::string& resource : guests) {
+      // Nobody has monitored it, so it may have been stopped or moved.
+      const bool was_left_alone = is_left_alone(operation.status_of(resource));
+      if (!is_on && was_left_alone) probe_again(operation, resource, order.crm);
+      if (operation.has_job_under_way(resource))
+        order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
+    }
+    // The hold during a probe is no news.
+    if (!operation.follow(is_on ? guests : ResourceNames{},
+                          [&] { return !operation.is_busy_with(guests); }))
+      return operation.outcome;
+  }
+  const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;
+  operation.set_editor([&](const CibSnapshot& s) {
+    placement::MemoryFacts facts = memory_facts(s, {});
+    for (const std::string& guest : guests) facts.unmanaged_guests.erase(guest);
+    if (is_on) facts.unmanaged_guests.insert(guests.begin(), guests.end());
+    return reserve_unmanaged(pacemaker::read_capacity(s.cib().child("configuration")), facts);
+  });
+  if (!operation.apply({.command = command, .consent = order.consent}, guests))
+    return operation.outcome;
+  operation.settle(guests);
+  for (const std::string& resource : guests) {
+    const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));
+    operation.report(
+        resource,
+        is_still_on ? "its group, its node or the cluster is in maintenance or unmanaged" : "");
+  }
+  if (is_on) {
+    operation.outcome.summary =
+        fmt::format("Nothing monitors or restarts {} until: xvm maintenance {} off",
+                    named.empty() ? "them" : named, named.empty() ? "--all" : named);
+  }
+  return operation.outcome;
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,79 @@
+#include "agent/command/operations/guest_operations.hpp"
+
+#include "agent/command/operations/testing/operated_cluster.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+using testing::HasSubstr;
+using testing::Not;
+
+using GuestOperation = OperatedCluster;
+
+TEST_F(GuestOperation, StartsAllGuestsWhereTheyWereStopped) {
+  cluster.prefer("n2", "50");
+  EXPECT_EQ(to_text(stop_guests({}, order)), "web-rs: stopped\n");
+  EXPECT_EQ(to_text(start_guests({}, order)), "web-rs: running on n1\n");
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-stopped-on")));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
+}
+
+TEST_F(GuestOperation, LeavesOffWhatWasOffBeforeAllWereStopped) {
+  order.does_not_wait = true;
+  EXPECT_TRUE(stop_guests({"web-rs"}, order).has_changed);
+  EXPECT_FALSE(stop_guests({}, order).has_changed);
+  EXPECT_FALSE(start_guests({}, order).has_changed);
+}
+
+TEST_F(GuestOperation, NamesTheGuestsOfOtherAgentsThatOutliveAStopOfAll) {
+  add_virtual_domain();
+  for (const bool is_dry_run : {true, false}) {
+    order.is_dry_run = is_dry_run;
+    const Outcome outcome = stop_guests({}, order);
+    EXPECT_THAT(to_text(outcome), HasSubstr("warning: vd keeps running on n1"));
+    EXPECT_TRUE(outcome.needs_attention);
+  }
+  EXPECT_FALSE(stop_guests({"web-rs"}, order).needs_attention);
+}
+
+TEST_F(GuestOperation, AwaitsTheGuestOfAnotherAgentThatStopsWithOurs) {
+  add_virtual_domain();
+  cluster.run(R"(./cibadmin -C -o constraints -X '<rsc_order id="o" first="web-rs" then="vd"/>')");
+  const Outcome outcome = stop_guests({}, order);
+  EXPECT_THAT(to_text(outcome), HasSubstr("vd: stopped"));
+  EXPECT_FALSE(outcome.needs_attention);
+}
+
+TEST_F(GuestOperation, ChangesNothingInADryRunOrForAnUnmanagedGuest) {
+  order.is_dry_run = true;
+  EXPECT_THAT(to_text(stop_guests({"web-rs"}, order)), HasSubstr("would stop web-rs"));
+  order.is_dry_run = false;
+  cluster.set_managed("false");
+  EXPECT_THAT(stop_guests({"web-rs"}, order).error, HasSubstr("unmanaged"));
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("target-role")));
+}
+
+TEST_F(GuestOperation, LeavesNothingOfARestartOrOfMaintenance) {
+  const std::string before = cluster.configuration();
+  EXPECT_EQ(to_text(restart_guest("web-rs", "", order)), "web-rs: running on n1\n");
+  order.does_not_wait = true;
+  EXPECT_TRUE(set_maintenance("web-rs", true, order).has_changed);
+  EXPECT_THAT(restart_guest("web-rs", "", order).error, HasSubstr("in maintenance"));
+  EXPECT_TRUE(set_maintenance("web-rs", false, order).has_changed);
+  EXPECT_EQ(cluster.configuration(), before);
+}
+
+TEST_F(GuestOperation, DoesNotEndTheMaintenanceOfAnUnfinishedRelease) {
+  cluster.add(
+      "<primitive id='web-rs'><meta_attributes id='ha-xvm-release.web-rs'>"
+      "<nvpair id='on' name='maintenance' value='true'/></meta_attributes></primitive>",
+      "");
+  const std::string before = cluster.configuration();
+  EXPECT_THAT(set_maintenance("web-rs", false, order).error, HasSubstr("xvm release --resume"));
+  EXPECT_EQ(cluster.configuration(), before);
+}
+
+}  // namespace
+}  // namespace xvm::agent

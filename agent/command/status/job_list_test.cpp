@@ -1,0 +1,30 @@
+#include "agent/command/status/job_list.hpp"
+
+#include <gmock/gmock.h>
+
+namespace xvm::agent {
+namespace {
+
+TEST(JobList, CreditsEachJobToItsOwnRequestOrToItsDrain) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<configuration><nodes><node uname="n1"><instance_attributes>
+    <nvpair name="xvm-drain" value="migrating id=7"/>
+    <nvpair name="xvm-request"
+      value='{"id":7,"user":"root","node":"n2","at_ms":1000,"reason":"new\u001bkernel"}'/>
+    </instance_attributes></node></nodes><resources>
+    <primitive id="web"><meta_attributes>
+      <nvpair name="xvm-job" value="evacuate migrating n1 n3 id=8"/></meta_attributes></primitive>
+    <primitive id="db"><meta_attributes><nvpair name="xvm-job" value="stop queued n2 -"/>
+      <nvpair name="xvm-request" value='{"id":3,"user":"old","node":"n2","at_ms":1,"reason":""}'/>
+    </meta_attributes></primitive></resources></configuration>)"));
+  const JobList list = list_jobs(cib.child("configuration"));
+  std::vector<std::string> credits;
+  for (const ListedJob& job : list.jobs) credits.push_back(job.goal + " by " + job.user);
+  EXPECT_THAT(credits, testing::ElementsAre("stop by ", "drain by root", "evacuate by root"));
+  EXPECT_THAT(to_text(list),
+              testing::ContainsRegex("8 +web +evacuate +migrating +n1 +n3 .*kernel"));
+  EXPECT_THAT(to_text(list), testing::Not(testing::HasSubstr("\x1b")));
+}
+
+}  // namespace
+}  // namespace xvm::agent

@@ -1,0 +1,113 @@
+#include "agent/guest/definitions/firmware_inquiry.hpp"
+
+#include "agent/guest/definitions/firmware_store.hpp"
+#include "agent/guest/definitions/tpm_format.hpp"
+#include "agent/system/files/wall_time.hpp"
+#include "agent/system/process/background_call.hpp"
+#include "model/text/json_parse.hpp"
+
+template <>
+struct xvm::json::Shape<xvm::agent::FirmwareFile> {
+  using T = agent::FirmwareFile;
+  static constexpr std::tuple fields{Field{"part"sv, &T::part}, Field{"path"sv, &T::path}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::FirmwareRequest> {
+  using T = agent::FirmwareRequest;
+  static constexpr std::tuple fields{Field{"uuid"sv, &T::uuid}, Field{"files"sv, &T::files},
+                                     Field{"install"sv, &T::install},
+                                     Field{"asks_format"sv, &T::asks_format}};
+};
+template <>
+struct xvm::json::Shape<xvm::agent::FirmwareReply> {
+  using T = agent::FirmwareReply;
+  static constexpr bool is_part = true;
+  static constexpr std::tuple fields{Field{"files"sv, &T::files}, Field{"now_ms"sv, &T::now_ms},
+                                     Field{"tpm_format"sv, &T::tpm_format},
+                                     Field{"readable_format"sv, &T::readable_format},
+                                     Field{"leftovers"sv, &T::leftovers}};
+};
+
+namespace xvm::agent {
+namespace {
+
+// Returns why it failed.
+std::string install_own_copy(const DefinitionPlaces& p, const FirmwareFile& file,
+                             std::uint64_t content) {
+  const FirmwareStore store(p, file.part);
+  const FirmwareRecord record = store.record_on(p.self).value_or(FirmwareRecord{});
+  const std::string bytes = store.content_on(p.self, record);
+  if (bytes.empty() || record.version.content != content) return "it has no intact copy";
+  if (!proves_inactive(classify(p.at(p.self)->observe(p.key).seen)))
+    return "the guest may be active there";
+  return write_firmware_file(file.below(p.root), bytes).text;
+}
+
+Checked<FirmwareReply> obey_firmware_request(const DefinitionPlaces& p,
+                                             const FirmwareRequest& request) {
+  if (request.install != 0 && !request.files.empty()) {
+    std::string error = install_own_copy(p, request.files.front(), request.install);
+    if (!error.empty()) return Problem{.text = std::move(error)};
+  }
+  FirmwareReply reply{.readable_format = request.asks_format ? readable_tpm_format() : 0};
+  for (const FirmwareFile& file : request.files) {
+    FirmwareContent found = read_firmware_file(file.below(p.root));
+    if (!found.error.empty()) return Problem{.text = std::move(found.error)};
+    reply.files.push_back(found.version);
+    if (found.mark != 0 && FirmwareStore(p, file.part).is_leftover(found.mark))
+      reply.leftovers.push_back(file.part);
+    if (file.is_tpm()) reply.tpm_format = tpm_format_of(found.bytes);
+  }
+  reply.now_ms = unix_time_ms();
+  return reply;
+}
+
+Checked<FirmwareReply> send_firmware_request(const DefinitionPlaces& p, NodeId node,
+                                             const FirmwareRequest& request,
+                                             std::chrono::milliseconds timeout) {
+  if (node == p.self) return obey_firmware_request(p, request);
+  if (!p.at(node)) return Problem{.text = "no PEER_URI"};
+  const std::uint64_t sent_ms = unix_time_ms();
+  const Checked<std::string> text = p.at(node)->ask_service(
+      firmware_topic, json::dump(request), static_cast<std::uint32_t>(timeout.count()));
+  if (!text) return text.error();
+  auto reply = json::parse<FirmwareReply>(*text);
+  if (!reply || reply->files.size() != request.files.size())
+    return Problem{.text = "cannot read the answer of the service ha-xvm; upgrade this node"};
+  const std::uint64_t ours = std::min(std::max(reply->now_ms, sent_ms), unix_time_ms());
+  reply->lead_ms = static_cast<std::int64_t>(reply->now_ms - ours);
+  return std::move(*reply);
+}
+
+}  // namespace
+
+FirmwareReplies ask_about_firmware(const DefinitionPlaces& p, NodeSet nodes,
+                                   const FirmwareRequest& request,
+                                   std::chrono::milliseconds timeout) {
+  const auto until = std::chrono::steady_clock::now() + timeout;
+  std::map<NodeId, std::future<Checked<FirmwareReply>>> asked;
+  for (const NodeId n : nodes)
+    asked[n] = in_background([=] { return send_firmware_request(p, n, request, timeout); });
+  FirmwareReplies replies;
+  for (auto& [n, question] : asked)
+    replies.emplace(n, answer_by(question, until).value_or(Problem{.text = "no response"}));
+  return replies;
+}
+
+Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, const std::string& text,
+                                           const std::string& root) {
+  const auto request = json::parse<FirmwareRequest>(text);
+  if (!request)
+    return Problem{.text = "the service ha-xvm there cannot read the request; upgrade it"};
+  const DefinitionPlaces places{.key = {request->uuid, request->uuid},
+                                .resource = {},
+                                .names = *records::NodeNames::of({"localhost"}),
+                                .self = NodeId{0},
+                                .hypervisors = {std::move(own)},
+                                .root = root};
+  const Checked<FirmwareReply> reply = obey_firmware_request(places, *request);
+  if (!reply) return reply.error();
+  return json::dump(*reply);
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,26 @@
+#include "agent/guest/history/request.hpp"
+
+#include "agent/guest/history/history_log.hpp"
+#include "agent/guest/store/local_folder.hpp"
+
+#include <utility>
+
+namespace xvm::agent {
+
+std::optional<Request>& own_request() {
+  static std::optional<Request> request;
+  return request;
+}
+
+void note_requested(const std::vector<std::string>& resources) {
+  static bool is_noted = false;
+  const std::optional<Request>& request = own_request();
+  if (!request || (std::exchange(is_noted, true) && resources.empty())) return;
+  HistoryLog::of(default_state_folder)
+      .append({.type = EventType::requested,
+               .node = request->node,
+               .since_ms = request->at_ms,
+               .words = resources});
+}
+
+}  // namespace xvm::agent

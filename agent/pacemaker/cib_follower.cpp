@@ -1,0 +1,225 @@
+#include "agent/pacemaker/cib_follower.hpp"
+
+#include <dlfcn.h>
+#include <fmt/format.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+#include <pugixml.hpp>
+
+#include <algorithm>
+#include <array>
+#include <csignal>
+#include <cstdio>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace xvm::agent {
+namespace {
+
+// libcib's calls are members of a table. These are positions in crm/cib/cib_types.h, which hold for
+// as long as the soname does.
+struct CibLayout {
+  const char* soname;
+  std::size_t table;  // among the pointers of cib_t
+  std::size_t signon, add_notify_callback, set_connection_dnotify, query;
+};
+constexpr std::array cib_layouts{
+    CibLayout{"libcib.so.27", 4, 0, 5, 7, 11},  // Pacemaker 2
+    CibLayout{"libcib.so.54", 3, 0, 3, 5, 8},   // Pacemaker 3
+};
+
+// The beginning of cib_t.
+struct CibObject {
+  int state, type, variant, call_id, call_timeout;
+  void* pointers[5];
+};
+
+constexpr int cib_native = 1;
+constexpr int cib_command = 0;
+constexpr int cib_no_children = 1 << 5;
+constexpr int cib_sync_call = 1 << 12;
+
+// Of libcib, and of the libcrmcommon, libxml2 and GLib that it uses.
+struct CibLibrary {
+  CibObject* cib = nullptr;
+  int (*signon)(CibObject*, const char* name, int type) = nullptr;
+  int (*add_notify_callback)(CibObject*, const char* event, void (*)(const char*, void*)) = nullptr;
+  int (*set_connection_dnotify)(CibObject*, void (*)(void*)) = nullptr;
+  int (*query)(CibObject*, const char* section, void** output, int options) = nullptr;
+  void (*free_xml)(void* node) = nullptr;
+  void* (*new_buffer)() = nullptr;
+  int (*print)(void* buffer, void* document, void* node, int level, int format) = nullptr;
+  const char* (*text_of)(void* buffer) = nullptr;
+  void (*free_buffer)(void* buffer) = nullptr;
+  unsigned (*watch_descriptor)(int fd, int events, int (*)(int, int, void*), void*) = nullptr;
+  int (*dispatch)(void* context, int may_block) = nullptr;
+
+  bool load(const CibLayout& layout) {
+    void* const library = ::dlopen(layout.soname, RTLD_LAZY);
+    const auto take = []<class Function>(Function& function, void* address) {
+      function = reinterpret_cast<Function>(address);
+      return function != nullptr;
+    };
+    const auto find = [&](auto& function, const char* name) {
+      return take(function, ::dlsym(library, name));
+    };
+    CibObject* (*cib_new)() = nullptr;
+    if (library == nullptr || !find(cib_new, "cib_new")) return false;
+    cib = cib_new();
+    if (cib == nullptr || cib->variant != cib_native) return false;
+    void* const* const table = static_cast<void* const*>(cib->pointers[layout.table]);
+    return take(signon, table[layout.signon]) && take(query, table[layout.query]) &&
+           take(add_notify_callback, table[layout.add_notify_callback]) &&
+           take(set_connection_dnotify, table[layout.set_connection_dnotify]) &&
+           find(free_xml, "free_xml") && find(new_buffer, "xmlBufferCreate") &&
+           find(print, "xmlNodeDump") && find(text_of, "xmlBufferContent") &&
+           find(free_buffer, "xmlBufferFree") && find(watch_descriptor, "g_unix_fd_add") &&
+           find(dispatch, "g_main_context_iteration");
+  }
+
+  std::string to_text(void* node) const {
+    void* const buffer = new_buffer();
+    const bool is_printed = buffer != nullptr && print(buffer, nullptr, node, 0, 1) > 0;
+    std::string text = is_printed ? text_of(buffer) : "";
+    free_buffer(buffer);
+    return text;
+  }
+
+  // Empty: no answer.
+  std::string read(int options) const {
+    void* answer = nullptr;
+    const int code = query(cib, nullptr, &answer, options | cib_sync_call);
+    std::string text = code == 0 && answer != nullptr ? to_text(answer) : "";
+    free_xml(answer);
+    return text;
+  }
+};
+
+struct CibVersion {
+  std::string configuration{};
+  std::string updates{};
+  friend bool operator==(const CibVersion&, const CibVersion&) = default;
+};
+
+std::optional<CibVersion> version_of_cib(const std::string& text) {
+  pugi::xml_document document;
+  if (!document.load_string(text.c_str()) || !document.child("cib")) return std::nullopt;
+  const auto value = [&](const char* name) {
+    return document.child("cib").attribute(name).value();
+  };
+  return CibVersion{fmt::format("{}.{}", value("admin_epoch"), value("epoch")),
+                    value("num_updates")};
+}
+
+// Diffs are not applied: each makes the copy unknown, and the next request reads it anew. Neither
+// they nor the version suffice alone. A write can inhibit its notification, and pacemaker-based
+// holds notifications back from a slow client; a join can replace the CIB under the same version.
+class CibFollower {
+ public:
+  // libcib passes no argument to its callbacks.
+  static CibFollower& instance() {
+    static CibFollower follower;
+    return follower;
+  }
+
+  int run() {
+    if (std::ranges::none_of(cib_layouts, [&](const CibLayout& l) { return library_.load(l); })) {
+      send("unsupported\n");
+      return 1;
+    }
+    const auto on_diff = [](const char*, void* message) { instance().note_diff(message); };
+    const auto on_loss = [](void*) { instance().has_ended_ = true; };
+    const auto on_input = [](int, int, void*) {
+      instance().take_requests();
+      return 1;
+    };
+    if (library_.signon(library_.cib, "ha-xvm", cib_command) != 0 ||
+        library_.set_connection_dnotify(library_.cib, on_loss) != 0 ||
+        library_.add_notify_callback(library_.cib, "cib_diff_notify", on_diff) != 0)
+      return 1;
+    library_.watch_descriptor(STDIN_FILENO, POLLIN | POLLHUP | POLLERR, on_input, nullptr);
+    send("subscribed\n");
+    while (!has_ended_) {
+      if (requests_ == 0) {
+        library_.dispatch(nullptr, 1);
+        continue;
+      }
+      const std::size_t count = std::exchange(requests_, 0);
+      if (!is_copy_current() && !send_copy()) return 1;
+      send(fmt::format("current {}\n", count));
+    }
+    return 0;
+  }
+
+ private:
+  void send(std::string_view text) {
+    has_ended_ |=
+        std::fwrite(text.data(), 1, text.size(), stdout) != text.size() || std::fflush(stdout) != 0;
+  }
+
+  void take_requests() {
+    std::array<char, 64> bytes{};
+    const ssize_t count = ::read(STDIN_FILENO, bytes.data(), bytes.size());
+    has_ended_ |= count <= 0;
+    if (count > 0) requests_ += static_cast<std::size_t>(count);
+  }
+
+  void note_diff(void* message) { announce(!changes_only_status(library_.to_text(message))); }
+
+  void announce(bool is_configuration) {
+    is_outdated_ = true;
+    has_announced_configuration_ |= is_configuration;
+    send(is_configuration ? "configuration\n" : "status\n");
+  }
+
+  bool is_copy_current() {
+    if (is_outdated_) return false;
+    const auto now = version_of_cib(library_.read(cib_no_children));
+    // The notifications that were sent before that answer.
+    while (!is_outdated_ && !has_ended_ && library_.dispatch(nullptr, 0) != 0) {
+    }
+    if (now && now != version_ && !is_outdated_) announce(false);
+    return now && !is_outdated_ && !has_ended_;
+  }
+
+  bool send_copy() {
+    const std::string text = library_.read(0);
+    const auto now = version_of_cib(text);
+    if (!now) return false;
+    if (version_ && now->configuration != version_->configuration && !has_announced_configuration_)
+      announce(true);
+    version_ = now;
+    is_outdated_ = has_announced_configuration_ = false;
+    send(fmt::format("cib {}\n{}", text.size(), text));
+    return true;
+  }
+
+  CibLibrary library_;
+  std::optional<CibVersion> version_;  // of the copy that was sent last
+  bool is_outdated_ = true;
+  bool has_announced_configuration_ = false;  // since then
+  std::size_t requests_ = 0;
+  bool has_ended_ = false;
+};
+
+}  // namespace
+
+int follow_cib() {
+  // While pacemaker-based hangs, the end of the input is not seen.
+  (void)::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  return CibFollower::instance().run();
+}
+
+bool changes_only_status(std::string_view notification) {
+  pugi::xml_document document;
+  (void)document.load_buffer(notification.data(), notification.size());
+  const pugi::xml_node diff = document.document_element().child("cib_update_result").child("diff");
+  return diff.child("change") &&
+         !diff.select_node(
+             "change[not(starts-with(@path, '/cib/status'))][@path!='/cib' or "
+             "@operation!='modify' or change-list/change-attr[@name!='num_updates']]");
+}
+
+}  // namespace xvm::agent

@@ -1,0 +1,317 @@
+#include "agent/pacemaker/client.hpp"
+
+#include "agent/pacemaker/live_cib.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+#include <pugixml.hpp>
+
+#include <algorithm>
+#include <ctime>
+#include <future>
+#include <map>
+#include <sstream>
+#include <utility>
+
+namespace xvm::agent {
+namespace {
+
+constexpr std::size_t most_answer_bytes = std::size_t{64} * 1024 * 1024;
+
+CommandRun run_crm_tool(const CrmClient& crm, const char* name, std::vector<std::string> words,
+                        int input = -1) {
+  return run_command({.program = crm.directory + "/" + name,
+                      .words = std::move(words),
+                      .timeout_ms = crm.bound_ms,
+                      .environment = own_environment(),
+                      .kept_bytes = most_answer_bytes,
+                      .input = input});
+}
+
+CommandRun run_on_attribute(const CrmClient& crm, const std::string& resource, AttributeKind kind,
+                            std::vector<std::string> words) {
+  if (kind == AttributeKind::utilization) words.insert(words.begin(), "--utilization");
+  words.insert(words.begin(), {"--resource", resource});
+  return run_crm_tool(crm, "crm_resource", std::move(words));
+}
+
+// No refresh reaches a source that has left. With its half of the migration alone, Pacemaker 2.1.5
+// would restart the guest. If this fails, the guest refuses that stop.
+void forget_finished_migrations(const CrmClient& crm, const std::string& resource) {
+  const std::string path = fmt::format(
+      "/cib/status/node_state[not(@join='member')]//lrm_resource[@id='{}']/"
+      "lrm_rsc_op[starts-with(@operation, 'migrate_')]"
+      "[@call-id < ../*[@operation='stop'][@op-status='0'][@rc-code='0']/@call-id]",
+      resource);
+  (void)crm.cib().run({"--delete-all", "--force", "--xpath", path});
+}
+
+std::string ask_fence_history(const CrmClient& crm) {
+  return run_command({.program = crm.directory + "/stonith_admin",
+                      .words = {"--history", "*", "--verbose", "--output-as=xml"},
+                      .timeout_ms = crm.bound_ms,
+                      .environment = {"LC_ALL=C", "TZ=UTC"},
+                      .kept_bytes = most_answer_bytes})
+      .output;
+}
+
+// Another process opens it by that name; nothing of it lies on a disk.
+std::string path_in_proc(const Descriptor& file) {
+  return fmt::format("/proc/{}/fd/{}", ::getpid(), file.get());
+}
+
+// Each node applies a patch to its own copy, if the <source> version is that copy's. But after a
+// join the nodes can differ in num_updates, and some would apply it while others refuse. With only
+// a <target>, it applies wherever the epoch is still below that. Pacemaker counts the epoch itself.
+std::string conditional_on_epoch(const std::string& patch) {
+  pugi::xml_document document;
+  (void)document.load_string(patch.c_str(), pugi::parse_default | pugi::parse_comments);
+  pugi::xml_node diff = document.child("diff");
+  diff.child("version").remove_child("source");
+  diff.remove_child(diff.find_child_by_attribute("change", "path", "/cib"));
+  std::ostringstream text;
+  diff.print(text, "", pugi::format_raw);
+  return text.str();
+}
+
+}  // namespace
+
+std::vector<Fencing> read_fence_history(const std::string& xml) {
+  pugi::xml_document answer;
+  (void)answer.load_string(xml.c_str());
+  std::vector<Fencing> all;
+  for (const pugi::xpath_node& found : answer.select_nodes("//fence_event[@status='success']")) {
+    const pugi::xml_node event = found.node();
+    std::tm time{};
+    const bool unfences = std::string_view(event.attribute("action").value()) == "on";
+    if (unfences || ::strptime(event.attribute("completed").value(), "%F %T", &time) == nullptr)
+      continue;
+    const std::string by = event.attribute("delegate").value();
+    all.push_back({event.attribute("target").value(), by == "a human" ? "" : by, ::timegm(&time)});
+  }
+  return all;
+}
+
+std::vector<std::string> read_failed_fencings(const std::string& xml) {
+  pugi::xml_document answer;
+  (void)answer.load_string(xml.c_str());
+  std::map<std::string, std::pair<std::string, bool>> newest;  // when, and whether it succeeded
+  for (const pugi::xpath_node& found :
+       answer.select_nodes("//fence_event[@action!='on'][@status='failed' or @status='success']"
+                           "[not(@delegate='a human')]")) {
+    const pugi::xml_node event = found.node();
+    auto& known = newest[event.attribute("target").value()];
+    known = std::max(known, {event.attribute("completed").value(),
+                             std::string_view(event.attribute("status").value()) == "success"});
+  }
+  std::vector<std::string> nodes;
+  for (const auto& [node, attempt] : newest) {
+    if (!attempt.second) nodes.push_back(node);
+  }
+  return nodes;
+}
+
+CrmClient CrmClient::with_live_cib() const {
+  return {directory, bound_ms, live ? live : std::make_shared<LiveCib>()};
+}
+
+bool CrmClient::is_installed() const {
+  return ::access((directory + "/crm_resource").c_str(), X_OK) == 0;
+}
+
+std::string CrmClient::try_tools() const {
+  for (const char* tool : {"attrd_updater", "cibadmin", "crm_attribute", "crm_mon", "crm_node",
+                           "crm_resource", "crm_simulate"}) {
+    const CommandRun run = run_crm_tool(*this, tool, {"--version"});
+    if (!run.succeeded()) return run.note;
+  }
+  return {};
+}
+
+Cibadmin CrmClient::cib() const { return {directory + "/cibadmin", bound_ms, live}; }
+
+CrmMonAnswer CrmClient::ask_status() const {
+  return ask_crm_mon(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon");
+}
+
+std::optional<CrmStatus> CrmClient::status() const { return ask_status().status; }
+
+std::optional<CrmStatus> CrmClient::status_with_all_fail_counts() const {
+  return ask_with_all_fail_counts(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon")
+      .status;
+}
+
+std::string CrmClient::circumstances() const {
+  const CommandRun read = cib().run(
+      {"--query", "--no-children", "--xpath",
+       "/cib | /cib/status/node_state | /cib/status/node_state/transient_attributes//nvpair | "
+       "/cib/configuration/resources//nvpair[@name='is-managed'] | "
+       "/cib/status/node_state/lrm/*/lrm_resource/lrm_rsc_op[contains(@id, '_last_failure_')]"});
+  pugi::xml_document found;
+  if (!read.succeeded() || !found.load_string(read.output.c_str())) return {};
+  std::string all;
+  for (const pugi::xml_node element : found.document_element().children()) {
+    for (const char* name : {"admin_epoch", "epoch", "have-quorum", "dc-uuid", "id", "in_ccm",
+                             "crmd", "join", "value", "call-id"}) {
+      all += element.attribute(name).value();
+      all += '\n';
+    }
+  }
+  return all;
+}
+
+CommandRun CrmClient::ask_node_name() const { return run_crm_tool(*this, "crm_node", {"--name"}); }
+
+Schedule CrmClient::read(ScheduleDetail detail) const {
+  const CommandRun run = within(std::min(bound_ms, 10'000U)).cib().query();
+  if (!run.succeeded()) return {.trouble = "Pacemaker does not answer: " + run.note};
+  return schedule(run.output, detail);
+}
+
+Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) const {
+  const Descriptor input = text_as_input(cib);
+  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
+  std::vector<std::string> words{"--xml-pipe", "--output-as=xml"};
+  words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");
+  if (detail == ScheduleDetail::scores) words.emplace_back("--show-scores");
+  const CommandRun run = run_crm_tool(*this, "crm_simulate", std::move(words), input.get());
+  Schedule schedule = read_schedule(run.output, detail);
+  // It also fails after it has printed a transition that cannot complete. Pacemaker then plans the
+  // same again and again, until somebody who can still read the cluster changes it.
+  const bool is_invalid_transition = run.end == CommandEnd::exited && run.number == 1 &&
+                                     detail == ScheduleDetail::probes && !schedule.actions.empty();
+  if (!run.succeeded() && !is_invalid_transition) return {.trouble = "crm_simulate: " + run.note};
+  schedule.cib = cib;
+  return schedule;
+}
+
+std::string CrmClient::commit(const std::string& present, const std::string& next) const {
+  constexpr int they_differ = 1;
+  const Descriptor before = text_as_input(present);
+  const Descriptor after = text_as_input(next);
+  if (!before.valid() || !after.valid()) return "out of memory for a copy of the configuration";
+  const CommandRun compared = run_crm_tool(
+      *this, "crm_diff", {"--original", path_in_proc(before), "--new", path_in_proc(after)});
+  if (compared.end != CommandEnd::exited || compared.number != they_differ) {
+    return "crm_diff: " + (compared.note.empty() ? "found no difference" : compared.note);
+  }
+  const Descriptor patch = text_as_input(conditional_on_epoch(compared.output));
+  if (!patch.valid()) return "out of memory for the change";
+  const CommandRun run = cib().run({"--patch", "--xml-pipe"}, patch.get());
+  return run.succeeded() ? std::string() : "Pacemaker rejected the change: " + run.note;
+}
+
+bool CrmClient::await_idle() const {
+  constexpr std::uint32_t to_exit_ms = 5'000;
+  const std::string timeout = fmt::format("--timeout={}s", std::max(bound_ms / 1'000, 1U));
+  return run_crm_tool(within(bound_ms + to_exit_ms), "crm_resource", {"--wait", timeout})
+      .succeeded();
+}
+
+CommandRun CrmClient::refresh(const std::string& resource) const {
+  const std::vector<std::string> words{"--refresh", "--resource", resource, "--force"};
+  const std::vector<CrmNode> nodes = status().value_or(CrmStatus{}).nodes;
+  if (!std::ranges::all_of(nodes, &CrmNode::is_member)) forget_finished_migrations(*this, resource);
+  if (std::ranges::none_of(nodes, [](const CrmNode& n) { return n.pending == true; }) ||
+      std::ranges::none_of(nodes, &CrmNode::is_member))
+    return run_crm_tool(*this, "crm_resource", words);
+  // The tool would wait for the reply of a node where only Corosync runs.
+  std::vector<std::future<CommandRun>> runs;
+  for (const CrmNode& node : nodes) {
+    if (!node.is_member()) continue;
+    std::vector<std::string> there = words;
+    there.insert(there.end(), {"--node", node.name});
+    runs.push_back(std::async(std::launch::async, run_crm_tool, *this, "crm_resource", there, -1));
+  }
+  CommandRun last;
+  for (auto& run : runs) {
+    last = run.get();
+    if (!last.succeeded()) break;
+  }
+  return last;
+}
+
+CommandRun CrmClient::refresh_on(const std::string& resource, const std::string& node) const {
+  return run_crm_tool(*this, "crm_resource", {"--refresh", "--resource", resource, "--node", node});
+}
+
+CommandRun CrmClient::clean_up(const std::string& resource, const std::string& node) const {
+  return run_crm_tool(*this, "crm_resource", {"--cleanup", "--resource", resource, "--node", node});
+}
+
+CommandRun CrmClient::clear_fail_count(const std::string& resource, const std::string& node) const {
+  std::string name;
+  for (const char c : resource) name += c == '.' ? std::string("[.]") : std::string(1, c);
+  return run_crm_tool(*this, "crm_attribute",
+                      {"--node", node, "--lifetime", "reboot", "--pattern",
+                       fmt::format("^(fail-count|last-failure)-{}#", name), "--delete", "--quiet"});
+}
+
+CommandRun CrmClient::clear_transient_standby(const std::string& node) const {
+  return run_crm_tool(
+      *this, "crm_attribute",
+      {"--node", node, "--lifetime", "reboot", "--name", "standby", "--delete", "--quiet"});
+}
+
+std::vector<Fencing> CrmClient::fence_history() const {
+  return read_fence_history(ask_fence_history(*this));
+}
+
+std::vector<std::string> CrmClient::failed_fencings() const {
+  return read_failed_fencings(ask_fence_history(*this));
+}
+
+std::vector<std::string> CrmClient::fence_devices(const std::string& node) const {
+  pugi::xml_document answer;
+  (void)answer.load_string(
+      run_crm_tool(*this, "stonith_admin", {"--list", node, "--output-as=xml"}).output.c_str());
+  std::vector<std::string> devices;
+  for (const pugi::xpath_node& item : answer.select_nodes("//item"))
+    devices.emplace_back(item.node().text().get());
+  return devices;
+}
+
+CommandRun CrmClient::monitor_fence_device(const std::string& device) const {
+  return run_crm_tool(*this, "stonith_admin", {"--query", device});
+}
+
+std::string CrmClient::validate(const std::string& resource) const {
+  constexpr int unimplemented = 3;
+  const CommandRun run = run_crm_tool(*this, "crm_resource",
+                                      {"--validate=10", "--resource", resource, "--output-as=xml"});
+  if (run.succeeded() || (run.end == CommandEnd::exited && run.number == unimplemented)) return {};
+  pugi::xml_document answer;
+  (void)answer.load_string(run.output.c_str());
+  // An agent's first error is often more exact than its exit reason.
+  for (const char* query : {"substring-before(substring-after(//output, 'ERROR: '), '\n')",
+                            "string(//agent-status/@reason)", "string(//errors/error)"}) {
+    if (std::string said = pugi::xpath_query(query).evaluate_string(answer); !said.empty())
+      return said;
+  }
+  return run.note;
+}
+
+std::optional<std::string> CrmClient::get(const std::string& resource, AttributeKind kind,
+                                          const std::string& name) const {
+  const CommandRun run = run_on_attribute(*this, resource, kind, {"--get-parameter", name});
+  if (!run.succeeded()) return std::nullopt;
+  return run.output.substr(0, run.output.find('\n'));
+}
+
+CommandRun CrmClient::set(const std::string& resource, AttributeKind kind, const std::string& name,
+                          const std::string& value) const {
+  if (value.empty()) return run_on_attribute(*this, resource, kind, {"--delete-parameter", name});
+  return run_on_attribute(*this, resource, kind,
+                          {"--set-parameter", name, "--parameter-value", value});
+}
+
+CommandRun run_attrd_updater(const std::string& program, std::vector<std::string> words,
+                             std::uint32_t bound_ms, std::vector<std::string> environment) {
+  return run_command({.program = program,
+                      .words = std::move(words),
+                      .timeout_ms = bound_ms,
+                      .environment = std::move(environment),
+                      .kept_bytes = most_answer_bytes});
+}
+
+}  // namespace xvm::agent
