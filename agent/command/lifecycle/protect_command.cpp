@@ -29,8 +29,10 @@ namespace {
 
 class ProtectCommand {
  public:
-  ProtectCommand(ProtectWishes wishes, bool is_dry_run)
-      : wishes_(std::move(wishes)), is_dry_run_(is_dry_run) {}
+  ProtectCommand(ProtectWishes wishes, ProtectMode mode)
+      : wishes_(std::move(wishes)),
+        is_dry_run_(mode.is_dry_run),
+        does_not_wait_(mode.does_not_wait) {}
 
   int run() {
     std::string why = look();
@@ -345,7 +347,9 @@ class ProtectCommand {
     const std::string setting = fmt::format("priority={}", *wishes_.priority);
     for (const GuestToProtect& guest : plan_.guests) {
       if (guest.is_new || !guest.obstacle.empty()) continue;
-      if (!change_settings(guest.resource, {setting}, {.timeout_s = 60}).error.empty())
+      if (!change_settings(guest.resource, {setting},
+                           {.timeout_s = 60, .does_not_wait = does_not_wait_})
+               .error.empty())
         complain(fmt::format("its rules do not follow the new priority yet: xvm set {} {}",
                              guest.resource, setting));
     }
@@ -377,6 +381,11 @@ class ProtectCommand {
       if (guest.is_new && guest.seen == Seen::executing) running[guest.resource] = {guest.node};
     }
     if (check.size() == 2) return all_is_well;
+    if (does_not_wait_) {
+      spread_priority();
+      print("Not checked yet: once Pacemaker has probed the new resources, run xvm check.\n");
+      return all_is_well;
+    }
     for (int i = 0; i < 12 && !cluster_.is_told_to_end() && !cluster_.rest();) ++i;
     const pacemaker::Places unclaimed = cluster_.await_claims(running);
     if (cluster_.is_told_to_end()) return complain("interrupted; run xvm check");
@@ -394,6 +403,7 @@ class ProtectCommand {
 
   ProtectWishes wishes_;
   bool is_dry_run_;
+  bool does_not_wait_;
   LivePacemaker cluster_{LivePacemaker::Places{}};
   std::string self_;
   Config config_;
@@ -405,8 +415,8 @@ class ProtectCommand {
 
 }  // namespace
 
-int protect_guests(ProtectWishes wishes, bool is_dry_run) {
-  return ProtectCommand(std::move(wishes), is_dry_run).run();
+int protect_guests(ProtectWishes wishes, ProtectMode mode) {
+  return ProtectCommand(std::move(wishes), mode).run();
 }
 
 }  // namespace xvm::agent

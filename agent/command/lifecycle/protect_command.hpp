@@ -7,7 +7,12 @@
 
 namespace xvm::agent {
 
+struct ProtectMode {
+  bool is_dry_run = false;
+  bool does_not_wait = false;  // for the probes and the check; the services do the rest
+};
+
 // Returns the exit code: 1 if a guest was refused, otherwise that of `xvm check`.
-int protect_guests(ProtectWishes wishes, bool is_dry_run);
+int protect_guests(ProtectWishes wishes, ProtectMode mode);
 
 }  // namespace xvm::agent

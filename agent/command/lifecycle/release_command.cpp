@@ -99,9 +99,11 @@ class Departure {
     return bounded(release_call_ms, hand_over).value_or("timed out while saving its definition");
   }
 
+  bool has_firmware_files() const { return !firmware_files(definition_).empty(); }
+
   // The guest's node may have sent a change to one that had already cleaned up.
   void forget_late_copies() const {
-    if (firmware_files(definition_).empty()) return;
+    if (!has_firmware_files()) return;
     (void)bounded(release_call_ms, [p = p_, nodes = answering_nodes(t_)] {
       for (const NodeId n : nodes) (void)forget_firmware(*p.at(n), p);
       return true;
@@ -114,7 +116,7 @@ class Departure {
  private:
   // VirtualDomain may start the guest on any node, so all of them keep their files.
   std::string spread_firmware_files() {
-    if (firmware_files(definition_).empty()) return {};
+    if (!has_firmware_files()) return {};
     firmware_notes = {
         "VirtualDomain does not copy TPM state or UEFI variables: after a failover, the guest has "
         "older or blank ones"};
@@ -248,7 +250,10 @@ class ReleaseCommand {
       if (!why.empty()) return complain(why);
     }
     report();
-    const int code = wishes_.is_dry_run ? all_is_well : finish();
+    // Only this command removes the late copies of firmware files.
+    const bool waits =
+        !wishes_.does_not_wait || std::ranges::any_of(departures_, &Departure::has_firmware_files);
+    const int code = wishes_.is_dry_run || !waits ? all_is_well : finish();
     for (const auto& one : departures_) {
       if (!wishes_.is_dry_run && code == all_is_well) one->forget_late_copies();
     }

@@ -15,6 +15,7 @@ struct ReleaseWishes {
   std::string config_directory{};
   std::string node{};  // that gets the definition of a guest that is off
   bool is_dry_run = false;
+  bool does_not_wait = false;
 };
 
 // Returns the exit code: 1 if a guest was refused, 3 if the release is not finished yet.

@@ -325,6 +325,21 @@ is_finished_by_the_services() {
   boot_of db "$(where db)"
 }
 
+release_and_protect_without_waiting() {
+  xvm n1 release spare --no-wait
+  within 150 is_not_releasing
+  is_gone spare
+  xvm n1 protect spare --no-wait
+  said 'Not checked yet'
+  settled
+  is_protected spare
+  xvm n1 release spare
+}
+needs_no_waiting() {
+  xvm n1 protect spare
+  untouched release_and_protect_without_waiting
+}
+
 has_joined() { on n1 crm_mon -1 | grep -F 'Online: [ n1 n2 n3 ]'; }
 is_forgotten_by_all() {
   xvm n1 protect spare
@@ -359,7 +374,7 @@ cleans_up_after_its_return() {
 
 STEPS=(sets_up refuses protects protects_odd_guests edits order_costs_nothing releases
   releases_a_disabled_guest uses_a_shared_directory goes_to_virtual_domain_and_back survives_kills
-  is_finished_by_the_services is_forgotten_by_all survives_a_power_loss
+  is_finished_by_the_services needs_no_waiting is_forgotten_by_all survives_a_power_loss
   cleans_up_after_its_return)
 (($# == 0)) || STEPS=("$@")
 for step in "${STEPS[@]}"; do

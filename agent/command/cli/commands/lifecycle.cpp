@@ -19,7 +19,7 @@ Subcommand add_protect(CLI::App& app) {
   struct ProtectWords {
     ProtectWishes wishes;
     bool all = false;
-    bool is_dry_run = false;
+    ProtectMode mode;
   };
   const auto given = std::make_shared<ProtectWords>();
   ProtectWishes& wishes = given->wishes;
@@ -49,7 +49,11 @@ Subcommand add_protect(CLI::App& app) {
                   "Accept a cluster without fencing (for tests only)");
   words->add_flag("--allow-unlocked-disks", wishes.allows_unlocked_disks,
                   "Accept a SAN or network disk that no lock keeps from a second writer");
-  words->add_flag("--dry-run", given->is_dry_run, dry_run_help);
+  words->add_flag("--dry-run", given->mode.is_dry_run, dry_run_help);
+  words
+      ->add_flag("--no-wait", given->mode.does_not_wait,
+                 "Return once the cluster has the resources, without a check")
+      ->excludes("--dry-run");
   words->footer(
       "Examples:\n  xvm protect --all\n  xvm protect web --priority 10 --after db\n"
       "  xvm protect web --peer-uri qemu+ssh://root@%n/system");
@@ -60,7 +64,7 @@ Subcommand add_protect(CLI::App& app) {
             if (is_open_ha_cluster()) {
               return complain("protect needs Pacemaker; under Open HA Cluster use xvm_register");
             }
-            return protect_guests(given->wishes, given->is_dry_run);
+            return protect_guests(given->wishes, given->mode);
           }};
 }
 
@@ -113,11 +117,16 @@ Subcommand add_release(CLI::App& app) {
       ->type_name("NODE")
       ->excludes(to);
   CLI::Option* dry_run = words->add_flag("--dry-run", wishes.is_dry_run, dry_run_help);
+  CLI::Option* no_wait = words
+                             ->add_flag("--no-wait", wishes.does_not_wait,
+                                        "Let the services finish, unless a guest has a TPM or UEFI")
+                             ->excludes(dry_run);
   words
       ->add_flag("--resume", given->resumes,
                  "Finish earlier releases on this node, as the ha-xvm service does")
       ->excludes(guests)
       ->excludes(all)
+      ->excludes(no_wait)
       ->excludes(dry_run);
   words->footer("Examples:\n  xvm release web\n  xvm release web db --to VirtualDomain");
   return {words, [given] {
