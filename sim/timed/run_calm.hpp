@@ -268,7 +268,7 @@ template <class W>
 void Course<W>::judge_calm() {
   constexpr std::int64_t step_s = 30;
   const std::int64_t calm_s = options_.calm_s;
-  std::vector<OpenLapse> lapses(world_.domain_count);
+  std::array<OpenLapse, W::domain_capacity> lapses{};
   const auto is_open = [](const OpenLapse& one) {
     return one.lapse != Lapse::none && one.overdue_us == 0;
   };
