@@ -166,12 +166,15 @@ class CibFollower {
     if (count > 0) requests_ += static_cast<std::size_t>(count);
   }
 
-  void note_diff(void* message) { announce(!changes_only_status(library_.to_text(message))); }
+  void note_diff(void* message) {
+    const std::string text = library_.to_text(message);
+    announce(!changes_only_status(text), actions_.note(text));
+  }
 
-  void announce(bool is_configuration) {
+  void announce(bool is_configuration, bool is_idle = false) {
     is_outdated_ = true;
     has_announced_configuration_ |= is_configuration;
-    send(is_configuration ? "configuration\n" : "status\n");
+    send(is_configuration ? "configuration\n" : is_idle ? "idle\n" : "status\n");
   }
 
   bool is_copy_current() {
@@ -197,6 +200,7 @@ class CibFollower {
   }
 
   CibLibrary library_;
+  PendingActions actions_;
   std::optional<CibVersion> version_;  // of the copy that was sent last
   bool is_outdated_ = true;
   bool has_announced_configuration_ = false;  // since then
@@ -220,6 +224,27 @@ bool changes_only_status(std::string_view notification) {
          !diff.select_node(
              "change[not(starts-with(@path, '/cib/status'))][@path!='/cib' or "
              "@operation!='modify' or change-list/change-attr[@name!='num_updates']]");
+}
+
+bool PendingActions::note(std::string_view notification) {
+  pugi::xml_document document;
+  (void)document.load_buffer(notification.data(), notification.size());
+  bool has_ended = false;
+  for (const pugi::xpath_node& found : document.select_nodes("//lrm_rsc_op")) {
+    // ACTION:TRANSITION:EXPECTED_CODE:UUID. A transition begins when the last one's actions are
+    // over.
+    const std::string key = found.node().attribute("transition-key").value();
+    const std::size_t begin = key.find(':') + 1;
+    const std::string transition = key.substr(begin, key.find(':', begin) - begin);
+    if (found.node().attribute("op-status").as_int() == -1) {
+      if (std::exchange(transition_, transition) != transition) keys_.clear();
+      keys_.insert(key);
+    } else if (keys_.erase(key) > 0) {
+      has_ended =
+          !std::string_view(found.node().attribute("operation").value()).starts_with("migrate_");
+    }
+  }
+  return has_ended && keys_.empty();
 }
 
 }  // namespace xvm::agent

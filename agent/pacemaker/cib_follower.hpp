@@ -6,6 +6,7 @@
 //
 //   subscribed       from now on, changes are announced
 //   status           only the status has changed
+//   idle             ... and Pacemaker's last action has ended
 //   configuration    anything may have changed
 //   cib BYTES        followed by the whole CIB
 //   current COUNT    answers so many requests: the last CIB was still current after they came
@@ -14,6 +15,8 @@
 // It exits at the first error, so no state outlasts a connection.
 #pragma once
 
+#include <set>
+#include <string>
 #include <string_view>
 
 namespace xvm::agent {
@@ -25,5 +28,17 @@ int follow_cib();
 
 // Of pacemaker-based's notification of a diff. False also if it is not understood.
 bool changes_only_status(std::string_view notification);
+
+// Follows Pacemaker's actions through such notifications. It only tells when to look: a missed one
+// costs time.
+class PendingActions {
+ public:
+  // Returns whether it has ended the last one, and that was not the first half of a migration.
+  bool note(std::string_view notification);
+
+ private:
+  std::string transition_;
+  std::set<std::string> keys_;
+};
 
 }  // namespace xvm::agent

@@ -33,5 +33,27 @@ TEST(CibNotification, MayChangeAnythingIfItIsNotUnderstood) {
   EXPECT_FALSE(changes_only_status(notification_of("<diff-added/>")));
 }
 
+std::string result_of(const std::string& operation, const std::string& key, int status) {
+  return notification_of("<change><lrm_rsc_op operation='" + operation + "' transition-key='" +
+                         key + "' op-status='" + std::to_string(status) + "'/></change>");
+}
+
+TEST(CibNotification, TellsWhenTheLastActionHasEnded) {
+  PendingActions actions;
+  EXPECT_FALSE(actions.note(result_of("migrate_to", "1:7:0:a", -1)));
+  EXPECT_FALSE(actions.note(result_of("migrate_to", "1:7:0:a", 0)));
+  EXPECT_FALSE(actions.note(result_of("stop", "2:7:0:a", -1)));
+  EXPECT_FALSE(actions.note(result_of("start", "3:7:0:a", -1)));
+  EXPECT_FALSE(actions.note(result_of("stop", "2:7:0:a", 0)));
+  EXPECT_TRUE(actions.note(result_of("start", "3:7:0:a", 0)));
+}
+
+TEST(CibNotification, ForgetsAnActionOfAnEarlierTransition) {
+  PendingActions actions;
+  EXPECT_FALSE(actions.note(result_of("stop", "2:7:0:a", -1)));
+  EXPECT_FALSE(actions.note(result_of("start", "1:8:0:a", -1)));
+  EXPECT_TRUE(actions.note(result_of("start", "1:8:0:a", 0)));
+}
+
 }  // namespace
 }  // namespace xvm::agent

@@ -19,7 +19,8 @@ constexpr std::size_t most_cib_bytes = std::size_t{64} * 1024 * 1024;
 // A burst of diffs is over after such a gap, or counts as over after the longest time.
 constexpr auto burst_gap = std::chrono::milliseconds(20);
 constexpr auto longest_burst = std::chrono::milliseconds(200);
-// After a look, the status can wait for a multiple of the time that the look took.
+// After a look, the status can wait for a multiple of the time that the look took, unless
+// Pacemaker has ended its last action.
 constexpr int rest_factor = 2;
 constexpr auto longest_rest = std::chrono::seconds(1);
 
@@ -75,6 +76,7 @@ struct CibInbox {
   std::condition_variable changed;
   bool has_configuration = true;
   bool has_status = false;
+  bool has_idled = false;
   bool is_interrupted = false;
   bool is_subscribed = false;
   CibWatch::Clock::time_point first_diff, last_diff;  // of those not seen yet
@@ -169,9 +171,10 @@ bool LiveCib::receive(Connection& connection) {
       connection.copy = copy;
       connection.answered += number;
       changed_.notify_all();
-    } else if (word == "subscribed" || word == "configuration" || word == "status") {
+    } else if (word == "subscribed" || word == "configuration" || word == "status" ||
+               word == "idle") {
       is_subscribed_ = true;
-      announce(word != "status");
+      announce(word != "status" && word != "idle", word == "idle");
     } else {
       break;
     }
@@ -187,7 +190,7 @@ void LiveCib::add_inbox(const std::shared_ptr<CibInbox>& inbox) {
 }
 
 // Under the mutex.
-void LiveCib::announce(bool is_configuration) {
+void LiveCib::announce(bool is_configuration, bool is_idle) {
   for (const std::weak_ptr<CibInbox>& one : inboxes_) {
     const std::shared_ptr<CibInbox> inbox = one.lock();
     if (!inbox) continue;
@@ -195,6 +198,7 @@ void LiveCib::announce(bool is_configuration) {
     inbox->last_diff = CibWatch::Clock::now();
     if (!inbox->has_configuration && !inbox->has_status) inbox->first_diff = inbox->last_diff;
     (is_configuration ? inbox->has_configuration : inbox->has_status) = true;
+    inbox->has_idled |= is_idle;
     inbox->is_subscribed = is_subscribed_;
     inbox->changed.notify_all();
   }
@@ -217,14 +221,14 @@ CibWatch::End CibWatch::await(CibPart part, Clock::time_point deadline) {
         std::min(in.last_diff + burst_gap, in.first_diff + longest_burst);
     Clock::time_point until = in.is_subscribed ? deadline : std::min(deadline, next_poll_);
     if (in.has_configuration) until = std::min(until, calm);
-    if (has_status()) until = std::min(until, std::max(calm, rested));
+    if (has_status()) until = std::min(until, in.has_idled ? calm : std::max(calm, rested));
     if (now >= until) break;
     in.changed.wait_until(lock, until);
   }
   const bool has_changed =
       in.has_configuration || has_status() || (!in.is_subscribed && now >= next_poll_);
   const bool is_interrupted = std::exchange(in.is_interrupted, false);
-  in.has_configuration = in.has_status = false;
+  in.has_configuration = in.has_status = in.has_idled = false;
   returned_ = now;
   if (!has_changed) return is_interrupted ? End::interrupted : End::deadline;
   next_poll_ = now + poll_interval_;

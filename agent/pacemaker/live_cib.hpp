@@ -53,7 +53,7 @@ class LiveCib {
   bool run_follower(Connection& connection);
   bool receive(Connection& connection);
   void add_inbox(const std::shared_ptr<CibInbox>& inbox);
-  void announce(bool is_configuration);
+  void announce(bool is_configuration, bool is_idle = false);
 
   const std::string xvm_;
   std::mutex mutex_;

@@ -2,6 +2,8 @@
 
 #include "agent/guest/control/node_names.hpp"
 
+#include <pugixml.hpp>
+
 #include <algorithm>
 
 namespace xvm::agent {
@@ -46,6 +48,20 @@ bool is_being_drained(const CrmStatus& status) {
     const auto is_there = [&](const CrmResource& resource) { return resource.is_on(node.name); };
     return (node.standby || node.shutdown) && std::ranges::any_of(status.resources, is_there);
   });
+}
+
+std::string noticeable_settings(const std::string& cib) {
+  pugi::xml_document document;
+  (void)document.load_string(cib.c_str());
+  std::string all;
+  for (const pugi::xpath_node& found :
+       document.child("cib")
+           .child("configuration")
+           .select_nodes("../@have-quorum | ../@dc-uuid | nodes/node/@uname | "
+                         ".//rule//@*[ancestor::meta_attributes or ancestor::nodes] | "
+                         ".//nvpair[@name='standby' or @name='target-role' or @id-ref]/@*"))
+    all.append(found.attribute().value()).push_back('\n');
+  return all;
 }
 
 }  // namespace xvm::agent

@@ -21,4 +21,8 @@ bool is_new_fencing(const HistoryRecord& fencing, const std::vector<HistoryRecor
 // A node is in standby or shutting down, and still has resources.
 bool is_being_drained(const CrmStatus& status);
 
+// What changes_between() can notice of a CIB without its status: the quorum, the nodes, and what
+// sets a standby or disables a resource. Most writes, such as those of jobs, leave it the same.
+std::string noticeable_settings(const std::string& cib);
+
 }  // namespace xvm::agent

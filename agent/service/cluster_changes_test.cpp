@@ -57,5 +57,19 @@ TEST(ClusterChanges, ShowNoStandbyOfAPendingNode) {
               testing::ElementsAre(EventType::standby));
 }
 
+TEST(ClusterChanges, AreLookedForOnlyAfterWritesThatCanCauseThem) {
+  const auto settings = [](const std::string& root, const std::string& name) {
+    return noticeable_settings(
+        "<cib " + root +
+        "><configuration><nodes><node "
+        "uname='n1'/></nodes><resources><primitive><meta_attributes><nvpair name='" +
+        name + "' value='1'/></meta_attributes></primitive></resources></configuration></cib>");
+  };
+  const std::string before = settings("epoch='1' have-quorum='1'", "priority");
+  EXPECT_EQ(settings("epoch='2' have-quorum='1'", "xvm-job"), before);
+  EXPECT_NE(settings("epoch='2' have-quorum='1'", "target-role"), before);
+  EXPECT_NE(settings("epoch='1' have-quorum='0'", "priority"), before);
+}
+
 }  // namespace
 }  // namespace xvm::agent

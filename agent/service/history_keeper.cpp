@@ -45,7 +45,10 @@ class HistoryKeeper {
       for (auto& [node, link] : links_) link.send_history();
       news_ms_ = now_ms;
     }
-    is_due_ |= cib_.has_new_configuration();
+    if (cib_.has_new_configuration()) {
+      const std::string settings = noticeable_settings(crm_.cib().query().output);
+      is_due_ |= std::exchange(settings_, settings) != settings || settings.empty();
+    }
     if (now_ms - looked_ms_ >= pause_ms(now_ms)) look();
     if (self_.empty()) return;
     if (now_ms - touched_ms_ >= sign_of_life_ms) {
@@ -200,6 +203,7 @@ class HistoryKeeper {
   const Tell tell_;
   const HistoryLog log_;
   std::string self_;
+  std::string settings_;
   std::map<std::string, PeerLink> links_;
   std::optional<CrmStatus> status_;
   std::vector<Fencing> fencings_;

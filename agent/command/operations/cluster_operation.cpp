@@ -196,7 +196,10 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
     const bool is_at_rest = now.state == "running" || now.state == "stopped";
     const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;
     if (std::exchange(known->second, line) != line) order_.tell(line.substr(0, line.size() - 1));
-    const bool is_told = job_of(resource).state == jobs::JobState::moving && resources.size() > 1;
+    if (job_of(resource).state == jobs::JobState::migrating) copied_by_jobs_.insert(resource);
+    // Pacemaker then has nothing left to copy.
+    const bool is_told =
+        job_of(resource).state == jobs::JobState::moving && copied_by_jobs_.contains(resource);
     if (now.state != "migrating" || is_told || !has_passed(next_progress_)) continue;
     order_.show_copy(resource);
     next_progress_ = in_seconds(resources.size() > 1 ? 5 : 1);

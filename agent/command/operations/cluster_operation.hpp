@@ -17,6 +17,7 @@
 
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -128,6 +129,7 @@ class ClusterOperation {
   ResourceNames requested_;
   Deadline next_progress_;
   std::map<std::string, std::string> told_;
+  std::set<std::string> copied_by_jobs_;
 };
 
 }  // namespace xvm::agent

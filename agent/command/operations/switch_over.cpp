@@ -118,14 +118,6 @@ CommandRun run_and_tell(const CommandOrder& command, const SwitchOrder& order) {
   return end.get();
 }
 
-// Where the cluster says that the resource is; nothing: it does not tell.
-std::optional<std::vector<std::string>> places(const SwitchOrder& order) {
-  const auto status = order.crm.status();
-  if (!status) return std::nullopt;
-  const CrmResource* guest = status->resource(order.common.resource);
-  return guest != nullptr ? guest->nodes : std::vector<std::string>{};
-}
-
 // Of all nodes. Without a shared folder each is asked for its own, side by side: one that has died
 // during the move must not cost the answers of the others.
 std::vector<KeptDecision> all_decisions(const Prepared& p) {
@@ -202,20 +194,12 @@ bool moves_by_reboot(const SwitchOrder& order) {
 // The cluster did what it could; whether the guest is there, and whether it came alive, is another
 // question.
 SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::string& began,
-                     bool is_reboot_planned) {
-  auto now = places(order);
-  if (!now && is_claimed_by(p, order.target)) now = {order.target};
+                     bool is_reboot_planned, const std::vector<std::string>& now) {
   const auto [why, was_cancelled, was_rebooted, arrivals] = failure_since(p, began);
   const std::string& name = order.common.resource;
-  if (!now) {
-    return {.error = fmt::format(
-                "cannot tell whether {0} has arrived on {1}: Pacemaker does not answer{2}; "
-                "xvm status {0}",
-                name, order.target, why.empty() ? why : " (" + why + ")")};
-  }
   // Pacemaker may still look where the guest is.
   if (was_cancelled && !is_claimed_by(p, order.target)) return stays(order);
-  const bool is_there = now->size() == 1 && now->front() == order.target;
+  const bool is_there = now.size() == 1 && now.front() == order.target;
   if (is_there && !was_rebooted) return {.exit_code = 0};
   if (is_there && why.empty() && moves_by_reboot(order)) {
     return {.exit_code = 0,
@@ -231,12 +215,12 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
             .output = fmt::format("{} is on {}, but it was rebooted instead of migrated: {}\n",
                                   name, order.target, why.empty() ? otherwise : why)};
   }
-  if (why.empty() && now->empty()) {
+  if (why.empty() && now.empty()) {
     return {.error = fmt::format(
                 "{0} is not running: it is disabled or cannot start; xvm status {0}", name)};
   }
   const std::string where =
-      now->empty() ? "runs on no node" : fmt::format("is on {}", fmt::join(*now, " and "));
+      now.empty() ? "runs on no node" : fmt::format("is on {}", fmt::join(now, " and "));
   if (why.empty() && arrivals.contains(order.target)) {
     return {.error =
                 fmt::format("{0} arrived on {1}, but was moved again and {2}; see xvm history {0}",
@@ -250,10 +234,10 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
                 "--live-check --show-scores",
                 name, where, order.target)};
   }
-  if (now->size() == 1 && !was_rebooted) {
+  if (now.size() == 1 && !was_rebooted) {
     return {.error = fmt::format(
                 "{0} keeps running on {1}: its migration to {2} failed: {3}; see xvm explain {0}",
-                name, now->front(), order.target, why),
+                name, now.front(), order.target, why),
             .has_stayed = true};
   }
   return {.error = fmt::format("{0} {1}{2}, not on {3}: {4}; see xvm explain {0}", name,
@@ -286,9 +270,11 @@ SwitchEnd follow_migration(ClusterOperation& operation, const SwitchOrder& order
                             "meanwhile; see xvm status {0}",
                             resource, order.target)};
   }
+  const CrmResource* guest = operation.cluster().resource(resource);
   return with_constraint_note(
-      judge_move(order, p, began, is_reboot_planned), resource,
-      operation.status_of(resource).constraint == node::Constraint::foreign);
+      judge_move(order, p, began, is_reboot_planned,
+                 guest != nullptr ? guest->nodes : std::vector<std::string>()),
+      resource, operation.status_of(resource).constraint == node::Constraint::foreign);
 }
 
 SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {

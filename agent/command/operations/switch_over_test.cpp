@@ -186,8 +186,9 @@ TEST_F(SwitchByPacemaker, ReportsARebootAlthoughTheConfigurationCannotBeRead) {
 }
 
 TEST_F(SwitchByPacemaker, ClaimsNoArrivalThatNobodyConfirms) {
-  fail_after_the_move("crm_mon");
-  EXPECT_THAT(switch_over(order).error, HasSubstr("cannot tell whether web-rs has arrived on n2"));
+  fail_after_the_move("crm_simulate");
+  order.timeout_s = 2;
+  EXPECT_THAT(switch_over(order).error, HasSubstr("crm_simulate"));
 }
 
 TEST_F(SwitchByPacemaker, MovesNothingThatIsThereAlready) {

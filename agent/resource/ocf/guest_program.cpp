@@ -242,6 +242,10 @@ void tell_utilization(const Options& o, const std::vector<std::string>& nodes,
 void tell_trouble(const AgentCall& call, const Settings& s, Method method, const CallResult& result,
                   const CallTime& time) {
   if (!call.by_cluster || method == Method::validate) return;
+  // A job's copy is no trouble, and each change of the attribute aborts Pacemaker's transition.
+  if (method == Method::probe && result.claim.unsettled() &&
+      JobLease({s.state_folder, call.resource}).kind() == jobs::Lease::migration)
+    return;
   const auto trouble = guest_trouble(result, method);
   const std::int64_t bound_ms = time.bound_ms(2'000);
   if (!trouble || bound_ms <= 0) return;
