@@ -102,6 +102,7 @@ xvm_test(model_jobs_test
   SOURCES
     jobs/capacity_test.cpp
     jobs/cleanup_test.cpp
+    jobs/controller_test.cpp
     jobs/evacuation_test.cpp
     jobs/hold_review_test.cpp
     jobs/job_table_test.cpp

@@ -18,7 +18,10 @@ namespace {
 
 // By the committed state: a decision may be lost.
 void forget_ended_attempts(JobMemory& memory, const Job& job) {
-  if (job.state == JobState::queued) memory = {.tried = memory.tried, .retry = memory.retry};
+  // A command may have begun the next one before this node has seen the end of the last.
+  if (job.goal == Goal::migrate && job.id != memory.id) memory = {};
+  if (job.state == JobState::queued)
+    memory = {.id = memory.id, .tried = memory.tried, .retry = memory.retry};
   if (job.state == JobState::failed) memory = {.retry = memory.retry};
   if (!job.exists()) memory = {};
 }
@@ -107,6 +110,7 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
   if (Job& told = next.resources[r].job; told.exists() && (may_change || is_late))
     told.is_overdue = is_late && (told.is_overdue || runs_migration(s));
   remember(local, step.work);
+  if (job.goal == Goal::migrate && local.memory != JobMemory{}) local.memory.id = job.id;
   local.is_working |= step.work == Work::migrate;
   return {step.work, local.is_working || needs_lease(step.settings.job, local), step.objection,
           local.awaits_backup && has_consent_to_abort(s.configuration, job)};
@@ -122,6 +126,9 @@ void set_job_timers(const Snapshot& s, const Host& host, Decision& decision) {
     const bool is_led = leads(s, host, s.configuration.resources[r].job);
     if (local.is_working || (is_led && is_under_way(s, r))) wake_at(host.now_s + 1);
     if (is_led) decision.look_within(alert_look_s);
+    // The destroy follows the method, whose lease explains it to the monitor.
+    if (decision.steps[r].work == Work::shut_down && s.configuration.resources[r].job.is_forced)
+      decision.wake_at(host.now_s);
     if (is_led && local.memory.retry.next_s != 0) wake_at(local.memory.retry.next_s);
     if (const ReconnectionMemory& m = local.reconnection; m.better_since_s != 0)
       wake_at(std::max(m.better_since_s + node::better_for_s, m.next_s));

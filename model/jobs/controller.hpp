@@ -18,11 +18,12 @@
 
 namespace xvm::jobs {
 
-// How long a drained guest that has arrived may wait for others, before Pacemaker is told.
+// How long a guest of a batch that has arrived may wait for others, before Pacemaker is told.
 inline constexpr std::int64_t batch_s = 5;
 
 // Losing it costs another attempt, never a guest.
 struct JobMemory {
+  RequestId id = 0;  // of the job, once there is anything to remember
   Nodes tried = 0;
   node::Backoff retry{};
   std::int64_t arrived_s = 0;  // 0: not yet

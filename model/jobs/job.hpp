@@ -66,7 +66,9 @@ struct Job {
   constexpr bool migrates() const { return exists() && goal < Goal::stop; }
   // After the migration, its constraints may have to keep the guest from the source.
   constexpr bool may_linger() const { return goal == Goal::evacuate || goal == Goal::reconnect; }
-  // By a drain, possibly for days.
+  // Many are submitted at once. They take their turns on the source, and are told together.
+  constexpr bool is_batched() const { return goal == Goal::evacuate || goal == Goal::move_back; }
+  // A drain has not moved it, which may last for days.
   constexpr bool is_left_behind() const {
     return state == JobState::failed || state == JobState::deferred;
   }

@@ -5,6 +5,7 @@
 #include "model/jobs/reservation.hpp"
 
 #include <algorithm>
+#include <bit>
 
 namespace xvm::jobs {
 namespace {
@@ -66,25 +67,42 @@ class Judgement {
 
   // --- before a migration ------------------------------------------------------------------------
 
-  // A drain chooses targets in advance. Its copies then follow each other while Pacemaker is busy
+  // A batch gets its targets in advance. Its copies then follow each other while Pacemaker is busy
   // with the earlier ones, and the configuration must not change.
   bool has_slot(Node n) const {
     constexpr unsigned advance = 8;
     unsigned load = 0;
+    Nodes sharing = 0;
     for (const ResourceSettings& other : step_.next.resources) {
       const Job& job = other.job;
       if (job.state != JobState::migrating || (job.source != n && job.target != n)) continue;
       if (job.is_waiting) continue;
-      load += job_.goal == Goal::evacuate && job.source == job_.source ? 1 : advance;
+      if (job.source != job_.source && shares_target(job)) {
+        sharing |= only(job.source);
+      } else {
+        load += job_.is_batched() && job.source == job_.source ? 1 : advance;
+      }
     }
+    load += advance * static_cast<unsigned>(std::popcount(sharing));
     return load < advance * s_.migration_limit && !loses_reservation(s_, n);
+  }
+
+  // The guests of one request return from several nodes. Those divide the target's slots.
+  bool shares_target(const Job& other) const {
+    return job_.goal == Goal::move_back && other.goal == job_.goal && other.id == job_.id &&
+           other.target == job_.target && other.state <= JobState::migrating;
   }
 
   bool may_begin_copy() const {
     const auto copies = [](const LocalJob& other) {
       return other.is_working && other.lease != Lease::shutdown && !other.awaits_backup;
     };
-    return std::ranges::count_if(step_.host.jobs, copies) < s_.migration_limit &&
+    Nodes sources = only(job_.source);
+    for (const ResourceSettings& other : s_.configuration.resources) {
+      if (shares_target(other.job) && !other.job.is_waiting) sources |= only(other.job.source);
+    }
+    const unsigned share = s_.migration_limit / static_cast<unsigned>(std::popcount(sources));
+    return std::ranges::count_if(step_.host.jobs, copies) < std::max(share, 1U) &&
            s_.nodes[job_.target].reservation != Reservation::starting;
   }
 
@@ -175,7 +193,7 @@ class Judgement {
 
   // Each telling costs all nodes a change of the CIB and a transition.
   bool awaits_batch() const {
-    if (job_.goal != Goal::evacuate) return false;
+    if (!job_.is_batched()) return false;
     const Host& host = step_.host;
     if (local_.memory.arrived_s == 0) local_.memory.arrived_s = host.now_s;
     bool has_more = false;

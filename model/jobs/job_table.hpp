@@ -32,7 +32,7 @@ struct JobTable : TableOf<JobTable> {
   JobStep* step = nullptr;
 
   static void reserve_target(JobStep& j) {
-    j.reserves_target = !clones_needed_on(j.snapshot, j.resource, j.settings.job.target).empty();
+    j.reserves_target = needs_reservation(j.snapshot, j.resource, j.settings.job.target);
   }
   static void migrate(JobStep& j) { j.work = Work::migrate; }
   static void abort_copy(JobStep& j) { j.work = Work::abort; }

@@ -112,12 +112,12 @@ Fit fit_among_neighbours(const Snapshot& s, const Configuration& next, Resource 
   const Job& own = next.resources[guest].job;
   Configuration all = next;
   bool has_neighbours = false;
-  for (Resource r = 0; r < all.resources.size() && own.goal == Goal::evacuate; ++r) {
+  for (Resource r = 0; r < all.resources.size() && own.is_batched(); ++r) {
     Job& job = all.resources[r].job;
     if (r == guest || job.goal != own.goal || job.source != own.source || !moves_alone(s, r))
       continue;
     if (job.state == JobState::queued && own.state == JobState::queued) {
-      job.target = targets_for_drain(s, r).front();
+      if (job.goal == Goal::evacuate) job.target = targets_for_drain(s, r).front();
     } else if (job.state != JobState::migrating) {
       continue;
     }

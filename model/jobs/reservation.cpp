@@ -30,6 +30,10 @@ std::vector<Resource> clones_needed_on(const Snapshot& s, Resource guest, Node n
   return clones;
 }
 
+bool needs_reservation(const Snapshot& s, Resource guest, Node n) {
+  return !clones_needed_on(s, guest, n).empty();
+}
+
 bool loses_reservation(const Snapshot& s, Node n) {
   return s.is_member(n) && s.configuration.nodes[n].is_reserved &&
          s.nodes[n].reservation != Reservation::starting &&

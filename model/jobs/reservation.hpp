@@ -9,6 +9,7 @@ namespace xvm::jobs {
 
 // Any other resource that the guest needs stops only after an action on the source.
 std::vector<Resource> clones_needed_on(const Snapshot& s, Resource guest, Node n);
+bool needs_reservation(const Snapshot& s, Resource guest, Node n);
 
 // The node is reserved, but Pacemaker stops that resource or cannot start it.
 bool loses_reservation(const Snapshot& s, Node n);

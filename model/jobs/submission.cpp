@@ -2,6 +2,7 @@
 
 #include "model/jobs/controller.hpp"
 #include "model/jobs/placement.hpp"
+#include "model/jobs/reservation.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -10,6 +11,12 @@ namespace xvm::jobs {
 namespace {
 
 bool works_on(const Snapshot& s, Node n) { return s.is_quorate && s.has_service(n); }
+
+// The source would begin it at once, by the same forecast. That saves a write and two forecasts.
+bool needs_no_turn(const Snapshot& s, const Configuration& next, Node target) {
+  return next == s.configuration && is_quiet(s) && takes_change(s) &&
+         !next.nodes[target].is_reserved;
+}
 
 // A later command overrules an earlier one, but cannot take back a destroy.
 void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job job) {
@@ -51,6 +58,10 @@ Submission submit_migration(const Snapshot& s, Configuration& next, Resource gue
   }
   const Fit fit = s.has_migration() ? Fit::later : fit_of(s, queued, guest);
   if (fit != Fit::yes) return fit == Fit::later ? Submission::later : Submission::by_pacemaker;
+  if (needs_no_turn(s, next, target)) {
+    queued.resources[guest].job.state = JobState::migrating;
+    queued.nodes[target].is_reserved = needs_reservation(s, guest, target);
+  }
   next = queued;
   return Submission::queued;
 }

@@ -294,12 +294,18 @@ class Supervisor : GuestLook {
     return true;
   }
 
-  // Chores wait while a guest is started, stopped or moved. They would slow a drain down, too.
+  // Chores wait while a guest is started, stopped or moved. They would slow a drain or a return
+  // down, too.
   bool takes_chore(std::int64_t at_s) {
     if (!look.is_due(at_s)) return false;
     const auto is_drained = [](const NodeSettings& n) { return n.drain.is_under_way(); };
-    if (has_pending_action(s) ||
-        (!is_held() && std::ranges::any_of(s.configuration.nodes, is_drained))) {
+    const auto returns = [](const ResourceSettings& guest) {
+      return guest.job.goal == Goal::move_back && guest.job.state == JobState::migrating &&
+             !guest.job.is_waiting;
+    };
+    const bool has_batch = std::ranges::any_of(s.configuration.nodes, is_drained) ||
+                           std::ranges::any_of(s.configuration.resources, returns);
+    if (has_pending_action(s) || (!is_held() && has_batch)) {
       look.decision.look_within(waiting_look_s);
       return false;
     }

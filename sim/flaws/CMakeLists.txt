@@ -8,6 +8,7 @@ set(behind_flaws
   model/jobs/controller.cpp=decide
   model/jobs/job_judgement.cpp=judge_job
   model/jobs/lease.cpp=target_report,has_waited_long
+  model/jobs/reservation.cpp=needs_reservation
   model/machine/runner.cpp=silence_of
   model/methods/reconcile_judgement.cpp=judge_reconcile
   model/methods/settling.cpp=enforce,settle

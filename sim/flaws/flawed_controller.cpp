@@ -73,6 +73,7 @@ namespace xvm::jobs {
 Decision sound_decide(const Snapshot& s, Host& host);
 std::optional<JobEvent> sound_judge_job(JobStep& step);
 TargetReport sound_target_report(Seen there);
+bool sound_needs_reservation(const Snapshot& s, Resource guest, Node n);
 bool sound_has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s);
 
 namespace {
@@ -130,6 +131,10 @@ bool has_waited_long(bool waits, std::int64_t& since_s, std::int64_t now_s) {
   return sound_has_waited_long(waits && !planted(sim::Flaw::lease_hides_restart), since_s, now_s);
 }
 
+bool needs_reservation(const Snapshot& s, Resource guest, Node n) {
+  return !planted(Flaw::arrival_not_watched) && sound_needs_reservation(s, guest, n);
+}
+
 std::optional<JobEvent> judge_job(JobStep& step) {
   if (planted(Flaw::drain_of_one_target) && step.local.memory.tried != 0)
     step.local.memory.tried = ~Nodes{0};
@@ -138,11 +143,6 @@ std::optional<JobEvent> judge_job(JobStep& step) {
   if (planted(Flaw::told_before_work) && std::holds_alternative<NotBegun>(*event) &&
       step.settings.job.state != JobState::probing) {
     return WorkDone{};
-  }
-  if (planted(Flaw::arrival_not_watched) && std::holds_alternative<CanMigrate>(*event)) {
-    // Past the row that reserves the target.
-    step.settings.job.state = JobState::migrating;
-    return Unwanted{};
   }
   return event;
 }
