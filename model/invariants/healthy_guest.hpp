@@ -18,8 +18,14 @@ enum class RebootCause : std::uint8_t {
   requested,
   configured,  // it may not migrate, may be rebooted if that fails, or constraints leave it no node
   failed_stop,  // its node is fenced: a stop there was killed, or could not prove its guest off
-  hold_unsafe,  // R24
-  unexplained,  // a violation
+  // R24. Each follows from faults and from what people did, not from the agent's judgement.
+  unseen_copy,        // a probe has found it on a second node, whose libvirt is silent
+  refusal_lost,       // every attempt to refuse the stop was lost
+  dependency_leaves,  // it is tied to another resource, and Pacemaker stops on a node
+  sent_away,          // ... or a person has sent a guest away from its node
+  other_guest_down,   // ... or another guest is down, which is the worse harm
+  capacity,           // Pacemaker places guests by their memory
+  unexplained,        // a violation
 };
 
 // Pacemaker stops a guest that executes on this node alone, and is well.

@@ -348,8 +348,10 @@ NoRecovery why_offline(const W& w, unsigned domain) {
     const pacemaker::Node& node = p.nodes[index(n)];
     if (!pacemaker::is_online(p, n) || node.standby || node.shuts_down) continue;
     member = true;
-    // A ban for a node's health must give way.
-    if ((resource.bans | resource.job_bans).contains(n)) continue;
+    // Of the agent's bans, only those count that a person has asked for.
+    const bool is_requested =
+        w.jobs[index(n)].drain.exists() || w.controls[domain].job.goal == jobs::Goal::stop;
+    if (resource.bans.contains(n) || (resource.job_bans.contains(n) && is_requested)) continue;
     free = true;
     if (!colocations_allow(w, domain, n)) continue;
     allowed = true;

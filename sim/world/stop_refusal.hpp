@@ -27,6 +27,35 @@ NodeSet found_running(const At<W>& at) {
 // What a refusal sets. A function of its own, so that a bug can be planted in front of it.
 pacemaker::OnFail on_fail_of_refusal();
 
+// Why a hold might be worse than the reboot, whatever the agent has judged.
+template <PacemakerWorld W>
+RebootCause cause_against_hold(const W& w, unsigned side, unsigned domain) {
+  const auto& p = w.pacemaker;
+  bool node_stops = false;
+  bool is_sent_away = false;
+  for (const NodeId n : NodeSet::first(w.node_count)) {
+    node_stops |= pacemaker_stops(w, n);
+    is_sent_away |= p.nodes[index(n)].standby;
+  }
+  bool is_tied = has_dependencies(w, domain) || p.resources[domain].config.colocation_count != 0;
+  bool is_other_down = false;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const pacemaker::Resource& r = p.resources[d];
+    is_sent_away |= !r.bans.empty() || (r.preferred != NodeId::none &&
+                                        w.controls[d].constraint != node::Constraint::temporary);
+    for (unsigned k = 0; k < r.config.colocation_count; ++k)
+      is_tied |= pacemaker::index(r.config.colocations[k].with) == domain;
+    bool is_well = false;
+    for (const NodeId n : pacemaker::members(p, side)) is_well |= is_well_on(w.domains[d], n);
+    is_other_down |= d != domain && r.enabled && !is_well;
+  }
+  if (is_tied && node_stops) return RebootCause::dependency_leaves;
+  if (is_tied && is_sent_away) return RebootCause::sent_away;
+  if (is_tied && is_other_down) return RebootCause::other_guest_down;
+  return p.cluster.placement != pacemaker::PlacementStrategy::by_count ? RebootCause::capacity
+                                                                       : RebootCause::unexplained;
+}
+
 // The forecast and the first write.
 template <PacemakerWorld W>
 bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
@@ -46,12 +75,13 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
        .is_held_with_other =
            node::follows_held_guest(holds.graph().dependencies, at.domain,
                                     [&](std::size_t r) { return holds.guest(r).hold; })});
-  // Beside a copy that a probe has found and nobody can observe, the guest may be running twice.
-  const RebootCause known = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
-  if (!refuses && (unproven.empty() || known != RebootCause::unexplained)) return false;
   if (refuses && take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s))
     return true;
-  at.w.controls[at.domain].nodes[index(at.node)].stop.cause = RebootCause::hold_unsafe;
+  RebootCause& cause = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
+  // Beside a copy that a probe has found and nobody can observe, the guest may be running twice.
+  if (cause == RebootCause::unexplained && !unproven.empty()) cause = RebootCause::unseen_copy;
+  if (cause == RebootCause::unexplained && refuses)
+    cause = cause_against_hold(at.w, side, at.domain);
   return false;
 }
 
@@ -84,7 +114,7 @@ template <PacemakerWorld W>
 void note_lost_refusal(const At<W>& at) {
   RebootCause& cause = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
   const bool is_last = at.run().machine.context.refusals + 1 == most_refusals;
-  if (is_last && cause == RebootCause::unexplained) cause = RebootCause::hold_unsafe;
+  if (is_last && cause == RebootCause::unexplained) cause = RebootCause::refusal_lost;
 }
 
 template <PacemakerWorld W>
