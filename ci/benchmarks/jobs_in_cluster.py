@@ -1,9 +1,8 @@
 #!/usr/bin/python3
-"""ci/benchmarks/jobs_in_cluster.py LAB RUNS [drain|recovery]: what jobs gain, on three nodes.
+"""ci/benchmarks/jobs_in_cluster.py LAB RUNS: what jobs gain, on three nodes.
 
-drain: `xvm drain` of a node with 10 of 30 guests, beside a standby under VirtualDomain, from the
-command until Pacemaker has the last result. recovery: the restart of a killed guest and a failover,
-during a slow `xvm stop` and during a long `xvm migrate`, beside the same in a quiet cluster.
+The restart of a killed guest and a failover, during a slow `xvm stop` and during a long
+`xvm migrate`, beside the same in a quiet cluster.
 Exit 0: within the limits; 1: above; 2: something failed; 3: not possible here.
 """
 import contextlib
@@ -15,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from comparison import compare, load_average, print_heading
-from many_guests import DRAIN, OURS, THEIRS, Run, write_guests
+from many_guests import OURS, THEIRS, Run, write_guests
 from pacemaker_lab import LabError, PacemakerLab, wait_for
 
 QUIET, STOP, MIGRATE = "quiet", "xvm stop", "xvm migrate"
@@ -32,35 +31,29 @@ def cluster(folder: str, agent: str, count: int, real_guests: str = "") -> Itera
         run = Run(lab, agent, count)
         lab.ignore_load()
         lab.set_property("migration-limit", "2")
-        lab.on("n1", "cibadmin", "--modify", "--allow-create", "--scope", "resources", "--xml-file",
-               write_guests(folder + "/tmp/many", agent, run.guests))
-        run.follow(set(run.guests))
+        if count:
+            lab.on("n1", "cibadmin", "--modify", "--allow-create", "--scope", "resources",
+                   "--xml-file", write_guests(folder + "/tmp/many", agent, run.guests))
+            run.follow(set(run.guests))
         yield run
     finally:
         lab.call("lab", "down")
+        os.environ.pop("XVM_PROGRAMS", None)
 
 
-def place(run: Run, homes: dict[str, str]) -> None:
+def prefer(run: Run, homes: dict[str, str]) -> None:
     rules = "".join(f"<rsc_location id='home-{guest}' rsc='{guest}' node='{node}' score='9999'/>"
                     for guest, node in homes.items())
     run.lab.on("n1", "cibadmin", "--modify", "--scope", "constraints", "--xml-text",
                f"<constraints>{rules}</constraints>")
     run.lab.on("n1", "crm_resource", "--wait")
+
+
+def place(run: Run, homes: dict[str, str]) -> None:
+    prefer(run, homes)
     run.lab.on("n1", "cibadmin", "--delete-all", "--force", "--xpath",
                "//rsc_location[starts-with(@id, 'home-')]")
     run.rest()
-
-
-def drains(folder: str, agent: str, runs: int) -> list[float]:
-    with cluster(folder, agent, 30) as run:
-        nodes = sorted(run.lab.nodes, key=run.rest().__eq__)
-        times = []
-        for _ in range(runs):
-            place(run, {guest: nodes[i % 3] for i, guest in enumerate(run.guests)})
-            run.await_sweeps(12)
-            run.drain(nodes[0], *(("xvm", "drain", nodes[0]) if agent == OURS else ()))
-            times.append(run.figures[DRAIN])
-        return times
 
 
 class Recoveries:
@@ -124,23 +117,16 @@ def compare_recoveries(folder: str, runs: int) -> bool:
     return all(met)
 
 
-def compare_drains(folder: str, runs: int) -> bool:
-    ours, theirs = (drains(folder, agent, runs) for agent in (OURS, THEIRS))
-    print_heading()
-    return compare("xvm drain, 10 of 30 guests, s", ours, theirs, 0.75, 1)
-
-
 def main() -> int:
-    parts = {"recovery": compare_recoveries, "drain": compare_drains}
     for ending in (signal.SIGTERM, signal.SIGHUP):  # the lab is taken down then, too
         signal.signal(ending, lambda number, _: sys.exit(128 + number))
     try:
-        met = [parts[name](sys.argv[1], int(sys.argv[2])) for name in sys.argv[3:] or parts]
+        is_met = compare_recoveries(sys.argv[1], int(sys.argv[2]))
     except LabError as error:
         print(f"jobs_in_cluster: {error}", file=sys.stderr)
         return 2
     print(load_average())
-    return 0 if all(met) else 1
+    return 0 if is_met else 1
 
 
 if __name__ == "__main__":

@@ -68,11 +68,11 @@ def primitive(agent: str, name: str, file: str) -> str:
             f"interval='{interval}' timeout='30s'/></operations></primitive>")
 
 
-def write_guests(folder: str, agent: str, names: list[str]) -> str:
+def write_guests(folder: str, agent: str, names: list[str], first_number: int = 0) -> str:
     """Returns the file with their resources."""
     os.makedirs(folder)
     os.chmod(folder, 0o755)
-    for number, name in enumerate(names):
+    for number, name in enumerate(names, first_number):
         with open(f"{folder}/{name}.raw", "wb") as disk:
             disk.write(HALTING_SECTOR)
             disk.truncate(1 << 20)
@@ -196,9 +196,9 @@ class Run:
         self.news()
         return guests
 
-    def drain(self, name: str, *command: str) -> None:
+    def drain(self, name: str) -> None:
         guests, began_s = self.guests_of(name), time.time()
-        self.lab.on(name, *(command or ("crm_standby", "--node", name, "--update", "on")))
+        self.lab.on(name, "crm_standby", "--node", name, "--update", "on")
         self.note(DRAIN, began_s, self.follow(guests), "drain")
         self.figures["  guests drained"] = len(guests)
         rebooted = sorted(guest for node in self.lab.nodes.values()
