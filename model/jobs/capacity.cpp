@@ -38,7 +38,7 @@ Configuration with_harmless(const Snapshot& s, const placement::Edits& edits) {
 // Two nodes may disagree for a moment. Then only one commit succeeds.
 Node keeper_of_capacity(const Snapshot& s) {
   for (const bool must_report : {true, false}) {
-    for (Node n = 0; n < s.nodes.size(); ++n) {
+    for (Node n = 0; n < s.node_count(); ++n) {
       const NodeState& one = s.nodes[n];
       if (s.has_service(n) && !one.is_stopping && (one.reports_memory || !must_report)) return n;
     }

@@ -133,7 +133,7 @@ void set_job_timers(const Snapshot& s, const Host& host, Decision& decision) {
     if (const ReconnectionMemory& m = local.reconnection; m.better_since_s != 0)
       wake_at(std::max(m.better_since_s + node::better_for_s, m.next_s));
   }
-  for (Node n = 0; n < s.nodes.size(); ++n) {
+  for (Node n = 0; n < s.node_count(); ++n) {
     if (!s.is_draining(n) || (n != host.self && s.has_service(n))) continue;
     decision.look_within(alert_look_s);
     if (s.configuration.nodes[n].drain.is_under_way()) wake_at(host.now_s + 1);
@@ -145,7 +145,7 @@ bool remove_ended_requests(const Snapshot& s, const Host& host, Configuration& n
   for (Resource r = 0; r < s.resources.size(); ++r) {
     if (host.ended.has_job(s, r)) next.resources[r].job = {};
   }
-  for (Node n = 0; n < s.nodes.size(); ++n) {
+  for (Node n = 0; n < s.node_count(); ++n) {
     if (!host.ended.has_drain(s, n)) continue;
     next.nodes[n].drain = {};
     for (ResourceSettings& guest : next.resources) {

@@ -231,6 +231,7 @@ struct Snapshot {
   bool has_dependency_holds = false;  // a resource is held for another, or a held guest has any
   unsigned migration_limit = 2;
 
+  Node node_count() const { return static_cast<Node>(nodes.size()); }
   bool is_member(Node n) const;
   std::size_t member_count() const;
   bool has_service(Node n) const;

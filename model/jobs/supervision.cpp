@@ -57,7 +57,7 @@ class Supervisor : GuestLook {
   bool is_held() const { return is_ours(state.hold); }
   template <class Is>
   bool has_node(const Is& is) const {
-    for (Node n = 0; n < s.nodes.size(); ++n) {
+    for (Node n = 0; n < s.node_count(); ++n) {
       if (has(state.nodes, n) && is(n, s.nodes[n])) return true;
     }
     return false;

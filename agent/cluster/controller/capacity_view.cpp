@@ -69,7 +69,7 @@ placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<Node
 
 void set_memory_reports(CibSnapshot& s, std::vector<NodeValue> reports) {
   std::size_t digest = 1;
-  for (jobs::Node n = 0; n < s.nodes.size(); ++n) {
+  for (jobs::Node n = 0; n < s.node_count(); ++n) {
     const auto report = std::ranges::find(reports, s.name_of(n), &NodeValue::node);
     s.nodes[n].reports_memory = report != reports.end();
     boost::hash_combine(digest, report == reports.end() ? std::string() : report->value);

@@ -234,7 +234,7 @@ jobs::Host NodeController::observe() {
   supervisor_.observe(s, failures_, host);
   for (jobs::Resource r = 0; r < s.resources.size(); ++r)
     host.ended.jobs.push_back(ended_jobs_[s.id_of(r)]);
-  for (jobs::Node n = 0; n < s.nodes.size(); ++n)
+  for (jobs::Node n = 0; n < s.node_count(); ++n)
     host.ended.drains.push_back(ended_drains_[s.name_of(n)]);
   if (host.runs_jobs) observe_jobs(host);
   for (const StorageTrouble& trouble :
@@ -449,7 +449,7 @@ bool NodeController::look() {
   leave_ = host.leave;
   for (jobs::Resource r = 0; r < s.resources.size(); ++r)
     ended_jobs_[s.id_of(r)] = host.ended.jobs[r];
-  for (jobs::Node n = 0; n < s.nodes.size(); ++n)
+  for (jobs::Node n = 0; n < s.node_count(); ++n)
     ended_drains_[s.name_of(n)] = host.ended.drains[n];
   supervisor_.execute(s, host, decision);
   if (host.runs_jobs) execute_jobs(host, decision);

@@ -6,7 +6,7 @@
 
 namespace xvm::agent {
 
-void release_holds(ControllerSetup setup, std::int64_t timeout_s) {
+void release_holds(const ControllerSetup& setup, std::int64_t timeout_s) {
   const CrmClient& crm = setup.programs.crm;
   const std::optional<Marks> marks = read_marks(crm);
   if (marks && marks->holds.empty() && marks->dependencies.empty()) return;
