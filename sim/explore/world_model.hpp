@@ -107,7 +107,7 @@ Failure failure_at_rest(W& w, unsigned domain) {
   if (r.executing > 1 || (r.executing == 0 && r.why == NoRecovery::none)) {
     return {.domain = domain, .executing = r.executing};
   }
-  const Lapse lapse = lapse_of(w, domain);
+  const Lapse lapse = lapse_of(w, domain).lapse;
   return {.domain = domain, .lapse = lapse == Lapse::given_up ? Lapse::none : lapse};
 }
 

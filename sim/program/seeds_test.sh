@@ -22,6 +22,8 @@ awk '
   /\(S10\):/ { judge = "boot" }
   /\(S11\):/ { judge = "reboot" }
   /\(L5\):/ { judge = "hidden" }
+  /\(L2\):/ { judge = "lapse" }
+  /\(S13, L3\):/ { judge = "hold" }
   /^executed nowhere/ { judge = "down" }
   /^executes nowhere/ { judge = "stays-down" }
   judge {

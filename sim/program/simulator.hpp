@@ -60,6 +60,8 @@ struct Totals {
   std::array<std::uint64_t, enum_count<RebootCause>> reboots{};
   RecoveryWaits recovery_waits{};
   std::array<std::uint64_t, enum_count<OutageExcuse>> hidden_outages{};
+  std::array<std::uint64_t, enum_count<LapseExcuse>> lapses{};
+  std::array<std::uint64_t, enum_count<HoldExcuse>> hold_harms{};
   std::uint64_t killed_refusals = 0;
   std::uint64_t migrations = 0;
   std::array<std::uint64_t, enum_count<Method>> ended{};

@@ -168,7 +168,7 @@ class WorldCluster final : public Cluster, private RunWatch<W> {
     return false;
   }
   Lapse lapse(unsigned domain) const override {
-    return lapse_of(*std::make_unique<W>(world()), domain);
+    return lapse_of(*std::make_unique<W>(world()), domain).lapse;
   }
   Xml live_xml(unsigned domain, NodeId n) const override {
     return world().domains[domain].definitions.nodes[index(n)].live;

@@ -161,7 +161,9 @@ struct RunResult {
   std::array<std::uint32_t, enum_count<RebootCause>> reboots{};  // of healthy guests (S11)
   RecoveryWaits recovery_waits{};
   OutageExcuses hidden_outages{};
-  std::uint32_t killed_refusals = 0;  // between their writes
+  std::array<std::uint32_t, enum_count<LapseExcuse>> lapses{};     // when left alone (L2)
+  std::array<std::uint32_t, enum_count<HoldExcuse>> hold_harms{};  // S13 and L3
+  std::uint32_t killed_refusals = 0;                               // between their writes
   std::uint32_t migrations = 0;
   std::uint32_t migrated = 0;  // a migration that came to its commit
   // Domains that executed nowhere for a reason: left alone, and after administrators had helped.
@@ -268,6 +270,7 @@ class Course {
     Lapse lapse = Lapse::none;
     std::int64_t since_us = 0;
     std::int64_t overdue_us = 0;  // 0: it is not
+    LapseExcuse excuse = LapseExcuse::none;
   };
   void note_lapse(std::uint8_t domain, OpenLapse& open);
   void judge_calm();

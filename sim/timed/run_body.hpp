@@ -255,6 +255,8 @@ void Course<W>::note_end() {
   for (std::size_t i = 0; i < result_.boots.size(); ++i) result_.boots[i] += deeds.booted.boots[i];
   for (std::size_t i = 0; i < result_.reboots.size(); ++i)
     result_.reboots[i] += deeds.harm.reboots[i];
+  if (deeds.harm.excuse != HoldExcuse::none)
+    ++result_.hold_harms[static_cast<std::size_t>(deeds.harm.excuse)];
   waits_.note(world_, now_us_, result_.recovery_waits);
   if (deeds.harm.refusal_was_killed) ++result_.killed_refusals;
   if (deeds.migrates) ++result_.migrations;

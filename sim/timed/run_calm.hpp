@@ -249,8 +249,7 @@ void Course<W>::note_lapse(std::uint8_t d, OpenLapse& open) {
   if constexpr (PacemakerWorld<W>) {
     // That is a fault which does not end: the retries of one guest keep the cluster busy.
     const bool has_slow_network = options_.slow_copies > 1;
-    Lapse lapse = lapse_of(world_, d, has_slow_network);
-    if (lost_claims_[d].excuses(lapse)) lapse = Lapse::none;
+    const auto [lapse, excuse] = lost_claims_[d].revise(lapse_of(world_, d, has_slow_network));
     if (open.since_us < repaired_us_ || open.overdue_us == 0) {
       const bool is_same = (lapse == Lapse::down) == (open.lapse == Lapse::down);
       const bool goes_on = is_same && open.lapse != Lapse::none && open.since_us >= repaired_us_;
@@ -259,6 +258,7 @@ void Course<W>::note_lapse(std::uint8_t d, OpenLapse& open) {
       if (lapse != Lapse::none && now_us_ - open.since_us > limit_s * second)
         open.overdue_us = now_us_;
     }
+    open.excuse = excuse;
   }
 }
 
@@ -282,6 +282,8 @@ void Course<W>::judge_calm() {
   }
   judge_rest(false);
   for (std::uint8_t d = 0; d < world_.domain_count && result_.ok(); ++d) {
+    if (lapses[d].excuse != LapseExcuse::none)
+      ++result_.lapses[static_cast<std::size_t>(lapses[d].excuse)];
     if (lapses[d].overdue_us == 0 || lapses[d].since_us < repaired_us_) continue;
     result_.unfit = Unfit::unwatched;
     result_.unfit_domain = d;

@@ -129,10 +129,31 @@ class StepWatch {
   virtual void stepped(const SteppedRun& step) = 0;
 };
 
+// Why no hold could prevent that a running guest lost what it needs (S13), or that Pacemaker looped
+// (L3). Each is what a fault or a person has done.
+enum class HoldExcuse : std::uint8_t {
+  none,
+  // Pacemaker waits for no such guest, with any agent.
+  unmanaged,
+  blocked,        // by on-fail=block
+  moved_by_hand,  // or started so
+  failed_stop,    // on a node that leaves, which no hold may prevent
+  new_dc,         // it does not know of a stop under way (docs/developers/limits.md)
+  no_quorum,
+  // Of the guest that is needed.
+  lost_storage,
+  stop_was_sent,  // before the hold
+  managed_by_hand,
+  disabled,  // by a person, just when its migration had failed
+  failed,
+  second_copy,  // that a person has started, or that libvirt cannot end
+};
+
 // S11 to S14, and L3.
 struct GuestHarm {
   std::array<std::uint8_t, enum_count<RebootCause>> reboots{};  // of healthy guests
   Broken broken{};
+  HoldExcuse excuse = HoldExcuse::none;
   std::uint8_t domain = 0;
   bool refusal_was_killed = false;  // between its writes
 };

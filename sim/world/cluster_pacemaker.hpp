@@ -97,9 +97,11 @@ void note_left_behind(W& w, NodeId n, Deeds& deeds) {
     auto& place = d.places[index(n)];
     place.stray |= is_paused_copy(classify(fakes::observe(place.cell)));
     const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
-    // Without quorum nobody can tell Pacemaker (docs/developers/limits.md).
-    if (!is_known && had_quorum && is_in_our_care(w, domain, n) && is_ahead_on(w, domain, n))
-      note_harm(deeds, domain, {Violation::dependency_stopped, n});
+    if (!is_known && is_healthy_on(d, n) && is_ahead_on(w, domain, n)) {
+      // Without quorum nobody can tell Pacemaker (docs/developers/limits.md).
+      note_harm_unless(had_quorum ? excuse_for_leaving(w, domain, n) : HoldExcuse::no_quorum, deeds,
+                       domain, {Violation::dependency_stopped, n});
+    }
     if (fakes::executing(place.cell) && !is_known) place.by_hand.started = d.excused = true;
   }
 }

@@ -2,7 +2,7 @@
 // monitored and is managed within `longest_lapse_s()`, unless a person has seen to it that it is
 // not.
 //
-//   if (lapse_of(world, 0) != Lapse::none) ...        // at rest
+//   if (lapse_of(world, 0).lapse != Lapse::none) ...        // at rest
 #pragma once
 
 #include "sim/world/cluster_pacemaker.hpp"
@@ -22,6 +22,29 @@ enum class Lapse : std::uint8_t {
   paused,  // by a migration of ours
   job,     // it does not end
   down,    // and nothing keeps it from running
+};
+
+// What a fault or a person has done. The agent's state may narrow one, but is never enough.
+enum class LapseExcuse : std::uint8_t {
+  none,
+  unmanaged,
+  not_fenced,
+  blocked,           // by on-fail=block
+  postponed,         // see has_postponed_action()
+  stays_on_drained,  // a guest cannot leave without consent, and the drain waits for that
+  no_node,
+  slow_network,
+  reboots_other,  // each retry would
+  told_to_rest,   // paused by a person, or off with on_poweroff=stay
+  no_hypervisor,
+  sent_away,   // by a person, while it is ordered after a guest that cannot start
+  claim_lost,  // see LostMigrationClaim
+};
+
+// The first lapse that has no excuse. Without one, the first excuse that was needed.
+struct LapseFinding {
+  Lapse lapse = Lapse::none;
+  LapseExcuse excuse = LapseExcuse::none;
 };
 
 // A failure is noticed, the guest is stopped, and it is started. The other lapses also wait for the
@@ -71,7 +94,10 @@ class LostMigrationClaim {
                std::ranges::count_if(d.places, is_active) > 1 ||
                std::ranges::any_of(d.places, runs_method);
   }
-  bool excuses(Lapse lapse) const { return is_lost_ && lapse == Lapse::paused; }
+  LapseFinding revise(const LapseFinding& found) const {
+    if (!is_lost_ || found.lapse != Lapse::paused) return found;
+    return {.excuse = LapseExcuse::claim_lost};
+  }
 
  private:
   std::uint32_t unsettled_ = 0;  // the epoch of such a claim
@@ -107,82 +133,150 @@ bool has_postponed_action(const W& w, unsigned domain) {
   return !w.pacemaker.parts[0].busy && has_action(plan) && !is_stalled;
 }
 
-// `has_slow_network`: migrations may time out however often they are tried.
-template <RgmWorld W>
-Lapse lapse_of(W&, unsigned, bool /*has_slow_network*/ = false) {
-  return Lapse::none;
-}
 template <PacemakerWorld W>
-Lapse lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
-  const node::Hold hold = hold_of(w, domain);
-  if (!w.has_service || hold == node::Hold::foreign) return Lapse::none;
-  const Recovery r = recovery_of(w, domain);
-  if (r.why == NoRecovery::not_fenced) return Lapse::none;
-  if (r.executing == 0 && r.why == NoRecovery::none) return Lapse::down;
-  if (w.controls[domain].has_refused) return Lapse::refused;
-  // Pacemaker waits for a person: after on-fail=block, or when it has given up fencing.
-  const bool is_blocked = pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).blocked;
-  bool is_unfenced = false;
-  for (const NodeId n : NodeSet::first(w.node_count)) is_unfenced |= waits_for_fencing_at(w, n);
-  if (hold == node::Hold::none && (is_blocked || is_unfenced)) return Lapse::none;
-  if (hold == node::Hold::dependency && is_blocked) return Lapse::none;
-  const jobs::Job& job = w.controls[domain].job;
-  const bool is_of_blocked_drain = job.goal == jobs::Goal::evacuate &&
-                                   w.jobs[job.source].drain.stage == jobs::DrainStage::blocked;
+class LapseJudge {
+ public:
+  LapseJudge(W& w, unsigned domain, bool has_slow_network)
+      : w_(w),
+        domain_(domain),
+        has_slow_network_(has_slow_network),
+        hold_(hold_of(w, domain)),
+        recovery_(recovery_of(w, domain)) {}
+
+  LapseFinding judge() const {
+    using enum Lapse;
+    LapseExcuse first = LapseExcuse::none;
+    for (const Lapse lapse :
+         {down, refused, job, restarting, paused, held, constrained, given_up, unmonitored}) {
+      if (!has(lapse)) continue;
+      const LapseExcuse excuse = excuse_of(lapse);
+      if (excuse == LapseExcuse::none) return {.lapse = lapse};
+      if (first == LapseExcuse::none) first = excuse;
+    }
+    return {.excuse = first};
+  }
+
+ private:
+  bool is_down() const { return recovery_.executing == 0; }
+  const auto& control() const { return w_.controls[domain_]; }
+  pacemaker::Status status() const {
+    return pacemaker::status_of(w_.pacemaker, 0, resource_at(domain_));
+  }
+  bool has_orphaned_hold() const { return has_dependency_holds(w_) && !has_holder(w_); }
+
+  bool has(Lapse lapse) const {
+    // Not a guest that was started behind Pacemaker's back.
+    const auto lacks_monitor = [](const pacemaker::Cell& cell) {
+      return cell.role == pacemaker::Role::started && !cell.monitored;
+    };
+    const bool is_wanted = is_enabled(w_, domain_);
+    switch (lapse) {
+      case Lapse::none: return false;
+      case Lapse::down: return is_down() && recovery_.why == NoRecovery::none;
+      case Lapse::refused: return control().has_refused;
+      case Lapse::job: return control().job.exists();
+      case Lapse::restarting: return control().is_restarting;
+      case Lapse::paused: return is_wanted && is_down() && is_paused_by_us(w_, domain_);
+      case Lapse::held:
+        return is_wanted && (has_orphaned_hold() || hold_ == node::Hold::retry ||
+                             (is_set_by_us(hold_) && is_down()));
+      case Lapse::constrained: return is_wanted && is_ours(control().constraint);
+      case Lapse::given_up:
+        return is_wanted && is_down() && recovery_.why == NoRecovery::starts_failed_about;
+      case Lapse::unmonitored:
+        return is_wanted && !is_down() &&
+               std::ranges::any_of(w_.pacemaker.cells[domain_], lacks_monitor);
+    }
+    return false;
+  }
+
+  LapseExcuse excuse_of(Lapse lapse) const {
+    using enum LapseExcuse;
+    if (hold_ == node::Hold::foreign) return unmanaged;
+    if (recovery_.why == NoRecovery::not_fenced) return not_fenced;
+    if (lapse == Lapse::down || lapse == Lapse::refused) return none;
+    // Pacemaker waits for a person.
+    if (status().blocked && !is_ours(hold_)) return blocked;
+    if (is_unfenced() && (hold_ == node::Hold::none || lapse == Lapse::job)) return not_fenced;
+    if (waits_for_other_migration()) return postponed;
+    if (lapse == Lapse::restarting || lapse == Lapse::paused) return none;
+    if (lapse == Lapse::job) return waits_for_consent() ? stays_on_drained : none;
+    if (lapse == Lapse::held && has_orphaned_hold()) return none;
+    if (is_down() && is_set_by_us(hold_)) return excuse_of_held_and_down();
+    if (lapse == Lapse::held) return excuse_of_retry();
+    // The pin of a guest that has left a node stays until that drain ends.
+    if (lapse == Lapse::constrained && waits_for_consent()) return stays_on_drained;
+    if (lapse == Lapse::constrained) return has_postponed_action(w_, domain_) ? postponed : none;
+    if (lapse == Lapse::given_up) return has_no_hypervisor(w_, domain_) ? no_hypervisor : none;
+    // Pacemaker neither migrates such a guest nor begins a monitor where it is.
+    const bool is_ordered = w_.pacemaker.resources[domain_].config.order_count != 0;
+    return is_ordered && plan_for(w_.pacemaker, 0, resource_at(domain_)).live ? sent_away : none;
+  }
+
+  bool is_unfenced() const {
+    for (const NodeId n : NodeSet::first(w_.node_count)) {
+      if (waits_for_fencing_at(w_, n)) return true;
+    }
+    return false;
+  }
+
   // The job of a guest that has arrived is not removed while any migration is planned.
-  const bool has_arrived = job.state == jobs::JobState::moving && r.executing == 1;
-  for (unsigned d = 0; d < w.domain_count && has_arrived; ++d) {
-    if (d != domain && has_postponed_action(w, d)) return Lapse::none;
+  bool waits_for_other_migration() const {
+    if (control().job.state != jobs::JobState::moving || recovery_.executing != 1) return false;
+    for (unsigned d = 0; d < w_.domain_count; ++d) {
+      if (d != domain_ && has_postponed_action(w_, d)) return true;
+    }
+    return false;
   }
-  if (job.exists() && !is_of_blocked_drain && !is_unfenced) return Lapse::job;
-  if (w.controls[domain].is_restarting) return Lapse::restarting;
-  if (!is_enabled(w, domain)) return Lapse::none;
-  if (r.executing == 0 && is_paused_by_us(w, domain)) return Lapse::paused;
-  if (has_dependency_holds(w) && !has_holder(w)) return Lapse::held;
-  // People have left it no node, and it waits for one.
-  const bool has_no_node =
-      is_drained(w, 0, domain) && plan_if_managed(w, 0, domain).chosen == NodeId::none;
-  const auto has_retried = [](const GuestOnNode& guest) {
-    return guest.service.memory.attempts >= 3;
-  };
-  // A hold under the service's watch is a lesser harm than another guest's reboot at each retry.
-  const bool may_wait =
-      has_no_node || (std::ranges::any_of(w.controls[domain].nodes, has_retried) &&
-                      (has_slow_network || release_shuts_down_other(w, 0, domain)));
-  // A held guest that a person has paused, or that may stay off, is as it was told to be.
-  const bool stays_off = w.domains[domain].policy.on_poweroff == OnPoweroff::stay &&
-                         pacemaker::status_of(w.pacemaker, 0, resource_at(domain)).failed.empty();
-  bool is_paused = false;
-  for (const NodeId n : w.domains[domain].node_list) {
-    is_paused = is_paused || why_not_here(w, domain, n) == NoRecovery::paused;
+
+  bool waits_for_consent() const {
+    const jobs::Job& job = control().job;
+    if (!job.exists() || job.goal != jobs::Goal::evacuate ||
+        w_.jobs[job.source].drain.stage != jobs::DrainStage::blocked)
+      return false;
+    for (unsigned d = 0; d < w_.domain_count; ++d) {
+      if (fakes::active(w_.domains[d].places[job.source].cell)) return true;
+    }
+    return false;
   }
-  if (r.executing == 0 && (stays_off || is_paused) && is_set_by_us(hold)) return Lapse::none;
-  const bool has_nowhere_to_start =
-      hold == node::Hold::dependency && plan_if_managed(w, 0, domain).chosen == NodeId::none;
-  if (r.executing == 0 && has_nowhere_to_start) return Lapse::none;
-  if (is_set_by_us(hold) && (r.executing == 0 || (hold == node::Hold::retry && !may_wait))) {
-    return Lapse::held;
+
+  LapseExcuse excuse_of_held_and_down() const {
+    const auto& d = w_.domains[domain_];
+    bool rests = d.policy.on_poweroff == OnPoweroff::stay && status().failed.empty();
+    for (const NodeId n : d.node_list) rests |= why_not_here(w_, domain_, n) == NoRecovery::paused;
+    if (rests) return LapseExcuse::told_to_rest;
+    const bool has_no_node =
+        hold_ == node::Hold::dependency && plan_if_managed(w_, 0, domain_).chosen == NodeId::none;
+    return has_no_node ? LapseExcuse::no_node : LapseExcuse::none;
   }
-  // The pin of a guest that has left a node stays until that drain ends.
-  if (is_ours(w.controls[domain].constraint) && !(job.exists() && is_of_blocked_drain) &&
-      !has_postponed_action(w, domain))
-    return Lapse::constrained;
-  if (r.executing == 0) {
-    const bool is_given_up =
-        r.why == NoRecovery::starts_failed_about && !has_no_hypervisor(w, domain);
-    return is_given_up ? Lapse::given_up : Lapse::none;
+
+  LapseExcuse excuse_of_retry() const {
+    using enum LapseExcuse;
+    if (is_drained(w_, 0, domain_) && plan_if_managed(w_, 0, domain_).chosen == NodeId::none)
+      return no_node;
+    const auto has_retried = [](const GuestOnNode& guest) {
+      return guest.service.memory.attempts >= 3;
+    };
+    if (std::ranges::none_of(control().nodes, has_retried)) return none;
+    if (has_slow_network_) return slow_network;
+    // A hold under the service's watch is a lesser harm than another guest's reboot.
+    return release_shuts_down_other(w_, 0, domain_) ? reboots_other : none;
   }
-  // A person has sent it away, and it is ordered after a guest that cannot start. Pacemaker neither
-  // migrates it nor begins a monitor where it is.
-  const bool is_ordered = w.pacemaker.resources[domain].config.order_count != 0;
-  if (is_ordered && pacemaker::plan_for(w.pacemaker, 0, resource_at(domain)).live)
-    return Lapse::none;
-  // Not a guest that was started behind Pacemaker's back.
-  for (const pacemaker::Cell& cell : w.pacemaker.cells[domain]) {
-    const bool is_started = cell.role == pacemaker::Role::started;
-    if (is_started && !cell.monitored) return Lapse::unmonitored;
+
+  W& w_;
+  unsigned domain_;
+  bool has_slow_network_;
+  node::Hold hold_;
+  Recovery recovery_;
+};
+
+// `has_slow_network`: migrations may time out however often they are tried.
+template <class W>
+LapseFinding lapse_of(W& w, unsigned domain, bool has_slow_network = false) {
+  if constexpr (PacemakerWorld<W>) {
+    if (w.has_service) return LapseJudge<W>(w, domain, has_slow_network).judge();
   }
-  return Lapse::none;
+  return {};
 }
 
 }  // namespace xvm::sim
