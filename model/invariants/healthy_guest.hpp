@@ -24,6 +24,7 @@ enum class RebootCause : std::uint8_t {
   dependency_leaves,  // it is tied to another resource, and Pacemaker stops on a node
   sent_away,          // ... or a person has sent a guest away from its node
   other_guest_down,   // ... or another guest is down, which is the worse harm
+  rule_broken,        // it must run with a guest that has left, or apart from one that has come
   capacity,           // Pacemaker places guests by their memory
   unexplained,        // a violation
 };

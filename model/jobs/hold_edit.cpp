@@ -8,7 +8,12 @@
 namespace xvm::jobs {
 
 HoldGraph* HoldEdit::graph() {
-  if (s_.has_dependency_holds && !std::exchange(has_asked_, true)) graph_ = s_.hold_graph(leaving_);
+  if (s_.has_dependency_holds && !std::exchange(has_asked_, true)) {
+    graph_ = s_.hold_graph(leaving_);
+    // Pacemaker's history shows nothing of a job's failure until the refresh that the job asks for.
+    for (Resource r = 0; graph_ && r < s_.resources.size(); ++r)
+      graph_->resources[r].is_settled &= !s_.configuration.resources[r].job.is_ahead();
+  }
   return graph_ ? &*graph_ : nullptr;
 }
 

@@ -23,6 +23,8 @@ constexpr std::int64_t longest_wait_for_migration_s = 20;
 constexpr std::int64_t sweep_every_s = 3'600;
 // In each waiting_look_s, so that many guests do not make a burst of processes.
 constexpr int most_chores = 4;
+// A sweep of a guest that never ran here is not urgent, and each node has one for every new guest.
+constexpr int chores_per_routine_sweep = 2;
 
 void note_since(bool is_so, std::int64_t& since_s, std::int64_t now_s) {
   if (!is_so) since_s = 0;
@@ -80,6 +82,8 @@ class Supervisor : GuestLook {
     note_since(is_held(), memory.held_s, now_s);
     note_since(is_ours(settings.constraint), memory.marked_s, now_s);
     if (!is_held()) memory.checked_in = 0;
+    // A new DC may have sent a second migrate_to, which begins as the first one ends.
+    if (is_held()) memory.has_yielded = false;
     if (!is_set_by_us(state.hold) || (!is_held() && !look.host.leave))
       memory.check_s = memory.rescue_s = memory.retry.next_s = 0;
     // A held guest has no cluster to restart it.
@@ -179,7 +183,9 @@ class Supervisor : GuestLook {
         return call(Call::write_utilization);
       }
     }
-    if (needs_sweep() && takes_chore(memory.sweep_s)) sweep();
+    const bool is_routine = !local.history.was_here && !is_here() && !is_held();
+    if (needs_sweep() && takes_chore(memory.sweep_s, is_routine ? chores_per_routine_sweep : 1))
+      sweep();
   }
 
   // Its own node goes first, but the service there may have been stopped.
@@ -216,7 +222,7 @@ class Supervisor : GuestLook {
   bool must_yield() {
     const bool delays_others = local.history.is_sending && others_wait();
     if (!delays_others) memory.has_yielded = false;
-    if (!delays_others || !state.is_managed || memory.has_yielded) {
+    if (!delays_others || !(state.is_managed || is_held()) || memory.has_yielded) {
       memory.yield_s = 0;
       return false;
     }
@@ -296,7 +302,7 @@ class Supervisor : GuestLook {
 
   // Chores wait while a guest is started, stopped or moved. They would slow a drain or a return
   // down, too.
-  bool takes_chore(std::int64_t at_s) {
+  bool takes_chore(std::int64_t at_s, int count = 1) {
     if (!look.is_due(at_s)) return false;
     const auto is_drained = [](const NodeSettings& n) { return n.drain.is_under_way(); };
     const auto returns = [](const ResourceSettings& guest) {
@@ -315,7 +321,7 @@ class Supervisor : GuestLook {
       node.chores = 0;
       node.chores_until_s = now_s + waiting_look_s;
     }
-    ++node.chores;
+    node.chores += count;
     return true;
   }
 

@@ -47,6 +47,19 @@ TEST_F(Supervision, AGuestThatWasHereIsSweptThreeTimesAfterEachMove) {
   }
 }
 
+TEST_F(Supervision, GuestsThatWereNeverHereAreSweptAtHalfThePace) {
+  guest().nodes = 2;
+  s.resources.resize(6, guest());
+  s.configuration.resources.resize(6);
+  s.plan.resize(6);
+  for (const bool was_here : {false, true}) {
+    host = {.self = 0};
+    host.guests.assign(6, {.history = {.is_known = true, .was_here = was_here}});
+    EXPECT_EQ(std::ranges::count(look().guests, Call::reconcile, &GuestStep::call),
+              was_here ? 4 : 2);
+  }
+}
+
 TEST_F(Supervision, SweepsWaitForADrain) {
   guest().nodes = 2;
   s.configuration.nodes[2].drain.stage = DrainStage::migrating;
@@ -122,6 +135,15 @@ TEST_F(Supervision, AMigrationGivesWayOnceToARecovery) {
   EXPECT_THAT(times_of(Call::hold, 100), IsEmpty());
   s.nodes[2] = {.is_member = false, .is_unclean = true};
   EXPECT_THAT(times_of(Call::abort_migration, 100), ElementsAre(20));
+}
+
+TEST_F(Supervision, AMigrationThatBeginsUnderTheHoldGivesWayToo) {
+  local().history.is_sending = true;
+  s.nodes[2] = {.is_member = false, .is_unclean = true};
+  EXPECT_THAT(times_of(Call::abort_migration, 30), ElementsAre(20));
+  hold();
+  guest().is_busy = guest().is_pending = true;
+  EXPECT_THAT(times_of(Call::abort_migration, 120), testing::Not(IsEmpty()));
 }
 
 TEST_F(Supervision, ARefusalIsClearedByAnotherNodeIfItLasts) {

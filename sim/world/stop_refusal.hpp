@@ -7,6 +7,8 @@
 #include "model/methods/stop_judgement.hpp"
 #include "sim/world/cluster_pacemaker.hpp"
 
+#include <span>
+
 namespace xvm::sim {
 
 // After a failure or a migration, Pacemaker only expects the worst of the other nodes.
@@ -27,9 +29,35 @@ NodeSet found_running(const At<W>& at) {
 // What a refusal sets. A function of its own, so that a bug can be planted in front of it.
 pacemaker::OnFail on_fail_of_refusal();
 
+// Pacemaker would stop the other guest to keep their rule, if this one were held. That guest counts
+// on each node to which Pacemaker has begun to migrate it.
+template <PacemakerWorld W>
+bool breaks_rule(const W& w, unsigned domain, NodeId home) {
+  const auto nodes_of = [&w](unsigned d) {
+    NodeSet nodes;
+    for (const NodeId n : NodeSet::first(w.node_count)) {
+      if (fakes::active(w.domains[d].places[index(n)].cell)) nodes = nodes.with(n);
+      const NodeId target = w.pacemaker.cells[d][index(n)].migrate_to.peer;
+      if (target != NodeId::none) nodes = nodes.with(target);
+    }
+    return nodes;
+  };
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    const pacemaker::ResourceConfig& config = w.pacemaker.resources[d].config;
+    for (const auto& rule : std::span(config.colocations).first(config.colocation_count)) {
+      const auto with = static_cast<unsigned>(pacemaker::index(rule.with));
+      if (d != domain && with != domain) continue;
+      const NodeSet others = nodes_of(d == domain ? with : d);
+      if (rule.score <= -pacemaker::infinity && others.contains(home)) return true;
+      if (rule.score >= pacemaker::infinity && !others.without(home).empty()) return true;
+    }
+  }
+  return false;
+}
+
 // Why a hold might be worse than the reboot, whatever the agent has judged.
 template <PacemakerWorld W>
-RebootCause cause_against_hold(const W& w, unsigned side, unsigned domain) {
+RebootCause cause_against_hold(const W& w, unsigned side, unsigned domain, NodeId home) {
   const auto& p = w.pacemaker;
   bool node_stops = false;
   bool is_sent_away = false;
@@ -52,6 +80,7 @@ RebootCause cause_against_hold(const W& w, unsigned side, unsigned domain) {
   if (is_tied && node_stops) return RebootCause::dependency_leaves;
   if (is_tied && is_sent_away) return RebootCause::sent_away;
   if (is_tied && is_other_down) return RebootCause::other_guest_down;
+  if (breaks_rule(w, domain, home)) return RebootCause::rule_broken;
   return p.cluster.placement != pacemaker::PlacementStrategy::by_count ? RebootCause::capacity
                                                                        : RebootCause::unexplained;
 }
@@ -81,7 +110,7 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
   // Beside a copy that a probe has found and nobody can observe, the guest may be running twice.
   if (cause == RebootCause::unexplained && !unproven.empty()) cause = RebootCause::unseen_copy;
   if (cause == RebootCause::unexplained && refuses)
-    cause = cause_against_hold(at.w, side, at.domain);
+    cause = cause_against_hold(at.w, side, at.domain, at.node);
   return false;
 }
 
