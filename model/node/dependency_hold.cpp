@@ -169,8 +169,15 @@ HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest)
     return r.relation != Relation::none && r.node_stops && r.hold == Hold::none &&
            !r.stays_unmanaged;
   });
-  if (left_behind == graph.resources.end()) return find_obstacle(graph, guest);
-  return {HoldCost::blocks_leave, static_cast<std::size_t>(left_behind - graph.resources.begin())};
+  if (left_behind != graph.resources.end())
+    return {HoldCost::blocks_leave,
+            static_cast<std::size_t>(left_behind - graph.resources.begin())};
+  // Another instance of a clone can start a few seconds later, when this hold gives way to it.
+  for (ClusterResource& r : graph.resources) {
+    if (!r.is_guest && r.planned == Planned::other && r.nodes != 0 && r.stops_on == 0)
+      r.planned = Planned::nothing;
+  }
+  return find_obstacle(graph, guest);
 }
 
 HoldVerdict judge_new_hold(const HoldRequest& r) {

@@ -131,7 +131,7 @@ struct HoldObstacle {
 // Of a settled guest.
 HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest);
 
-// After forecast_holds(). Until the guest is settled, a hold extends further.
+// After forecast_holds(). Until the guest is settled, a hold extends further. Changes `planned`.
 HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest);
 
 enum class HoldCause : std::uint8_t {

@@ -67,6 +67,14 @@ TEST_F(HeldWithDependencies, HoldsForAnOptionalOrderOnlyWhatFollowsAMigration) {
   EXPECT_THAT(held_after_revision(), ElementsAre(fs, app));
 }
 
+TEST_F(HeldWithDependencies, BeginsAlthoughItsStorageIsToStartOnAnotherNodeAndThenGivesWay) {
+  r[fs] = {.nodes = 3, .place = Place::member, .planned = Planned::other};
+  EXPECT_TRUE(gives_way({r, dependencies}, db));
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, db).cost, HoldCost::none);
+  r[fs] = {.nodes = 3, .place = Place::member, .planned = Planned::other, .stops_on = 1};
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, db).cost, HoldCost::blocks);
+}
+
 TEST_F(HeldWithDependencies, HoldsAStoppedAddressOnlyWhileItCouldNotStart) {
   r[ip].nodes = 0;
   r[db].is_settled = false;

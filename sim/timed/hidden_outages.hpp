@@ -17,7 +17,7 @@ enum class OutageExcuse : std::uint8_t {
   none,
   stays_off,       // on_poweroff=stay
   libvirt_silent,  // on the monitor's node
-  target_silent,   // to that node
+  target_silent,   // to that node: the target of a job, or of a migration that is not settled
   call_lost,       // by a method there
   // These keep Pacemaker from hearing of a restart, or a lease from ending before it expires.
   admin_away,
@@ -115,6 +115,10 @@ class HiddenOutages {
       return stays_off;
     if (!reaches_libvirt(w, d, n, n)) return libvirt_silent;
     if (target != NodeId::none && !reaches_libvirt(w, d, n, target)) return target_silent;
+    // The guest may execute there, and could not be started before that is known.
+    const Claim& claim = w.domains[d].newest;
+    if (claim.unsettled() && claim.owner == n && !reaches_libvirt(w, d, n, claim.other))
+      return target_silent;
     for (const auto& run : place.runs) {
       if (std::ranges::count(run.calls, Stage::lost, &Call::stage) != 0) return call_lost;
     }
