@@ -72,14 +72,15 @@ arrives() {
   find_guest
 }
 migrates() {
-  begin_switch "${1:-300}"
+  begin_switch "${1:-300}" "${@:2}"
   arrives
   runs_on
 }
 waits_for() { within "$PATIENCE_S" says "waits for $1" cat "$BASE/switch"; }
 cancels_and_migrates() {
   plan_says "! it waits for $1"
-  migrates 90
+  # Under Open HA Cluster the stop's timeout ends the wait.
+  if [[ $ENGINE == gds ]]; then migrates 90; else migrates 90 --abort-backup; fi
   says "cancelled $1" on "$THERE" journalctl --identifier ha-xvm
 }
 

@@ -97,6 +97,7 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::stri
   });
   // Without a DC, the status may be from before a node was lost.
   is_quorate = pacemaker::may_act(cib()) && std::ranges::any_of(nodes, &jobs::NodeState::is_member);
+  schedule_.status.is_quorate = is_quorate;  // crm_simulate does not print it
   has_shutdown_lock = pacemaker::is_true(pacemaker::cluster_option(all, "shutdown-lock"));
   has_capacity = !pacemaker::cluster_option(all, placement::overcommit_option).empty();
   const long limit =

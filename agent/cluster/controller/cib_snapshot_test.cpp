@@ -55,6 +55,11 @@ class JobsInCib : public RealFolder {
   jobs::Host host{.self = 0};
 };
 
+// The service forgets a removed node only by a status with quorum.
+TEST_F(JobsInCib, HaveAStatusThatTellsTheQuorum) {
+  EXPECT_EQ(read().schedule().status.is_quorate, true);
+}
+
 TEST_F(JobsInCib, LiftTheBanOfANodeThatIsHealthyAgain) {
   read();
   next.resources[0].health_bans = jobs::only(1);
