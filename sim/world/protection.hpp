@@ -29,6 +29,7 @@ enum class LapseExcuse : std::uint8_t {
   none,
   unmanaged,
   not_fenced,
+  behind_stop,       // of another guest: Pacemaker plans nothing new until that has ended
   blocked,           // by on-fail=block
   postponed,         // see has_postponed_action()
   stays_on_drained,  // a guest cannot leave without consent, and the drain waits for that
@@ -194,7 +195,8 @@ class LapseJudge {
     using enum LapseExcuse;
     if (hold_ == node::Hold::foreign) return unmanaged;
     if (recovery_.why == NoRecovery::not_fenced) return not_fenced;
-    if (lapse == Lapse::down || lapse == Lapse::refused) return none;
+    if (lapse == Lapse::down) return waits_for_other_stop() ? behind_stop : none;
+    if (lapse == Lapse::refused) return none;
     // Pacemaker waits for a person.
     if (status().blocked && !is_ours(hold_)) return blocked;
     if (is_unfenced() && (hold_ == node::Hold::none || lapse == Lapse::job)) return not_fenced;
@@ -216,6 +218,13 @@ class LapseJudge {
   bool is_unfenced() const {
     for (const NodeId n : NodeSet::first(w_.node_count)) {
       if (waits_for_fencing_at(w_, n)) return true;
+    }
+    return false;
+  }
+
+  bool waits_for_other_stop() const {
+    for (unsigned d = 0; d < w_.domain_count; ++d) {
+      if (d != domain_ && std::ranges::any_of(w_.pacemaker.cells[d], has_stop)) return true;
     }
     return false;
   }
