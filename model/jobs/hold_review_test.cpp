@@ -170,5 +170,24 @@ TEST_F(HoldReview, OfACancellationRemovesTheConstraintOnlyIfTheGuestHasStayed) {
   }
 }
 
+TEST_F(HoldReview, OfAProbeDoesNotCountAsACheckOfItsHold) {
+  hold();
+  guest().nodes = 0;
+  guest().place = Place::nowhere;
+  wish_for(Wish::probe);
+  EXPECT_THAT(times_of(Call::refresh, 5), ElementsAre(0));
+  wish_for(Wish::settle);
+  EXPECT_FALSE(releases_in(5).empty());
+}
+
+TEST_F(HoldReview, IsRepeatedAfterEachChangeOfACommand) {
+  hold();
+  for (const bool moves : {true, false}) {
+    forecast = moves ? migrates_away : Effect{};
+    wish_for(Wish::settle);
+    EXPECT_EQ(releases_in(5).empty(), moves);
+  }
+}
+
 }  // namespace
 }  // namespace xvm::jobs

@@ -145,8 +145,10 @@ class Supervisor : GuestLook {
       return begin_review(*this, ReviewStage::hold, HoldPurpose::check);
     if (memory.wish == Wish::retry && state.hold == Hold::retry && has_untried_node())
       return retry_migration();
-    if (state.hold != Hold::dependency || !s.is_quorate || look.holds.revision().empty())
-      memory.wish = Wish::none;
+    if (state.hold == Hold::dependency && s.is_quorate && !look.holds.revision().empty()) return;
+    memory.wish = Wish::none;
+    // The command's next change may free the guest in a way that its circumstances do not show.
+    memory.checked_in = 0;
   }
 
   // A review that has run out of time is begun anew: a monitor that Pacemaker had already sent can
@@ -155,8 +157,8 @@ class Supervisor : GuestLook {
     if (is_trouble(step.end) && stage >= ReviewStage::constraint) return;
     if (step.end == ReviewEnd::too_late) memory.is_too_late = true;
     if (memory.wish > Wish::retry) memory.wish = Wish::none;
-    if (review.purpose == HoldPurpose::check && step.end == ReviewEnd::done)
-      memory.checked_in = circumstances();
+    const bool has_checked = review.purpose == HoldPurpose::check && stage >= ReviewStage::hold;
+    if (has_checked && step.end == ReviewEnd::done) memory.checked_in = circumstances();
   }
 
   // --- for the service ---------------------------------------------------------------------------

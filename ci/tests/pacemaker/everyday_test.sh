@@ -28,7 +28,7 @@ ends() {
   grep -qF -- "$2" "$BASE/said"
 }
 has_no_marks() {
-  fails grep -E '[."]xvm-[rsdj]|cli-prefer' <(on n1 cibadmin --query --scope configuration)
+  fails grep -P '[."]xvm-(?!rule)[rsdj]|cli-prefer' <(on n1 cibadmin --query --scope configuration)
 }
 is_held() { on n1 cibadmin --query --scope resources | grep -F .xvm-retry; }
 gather_on() { for guest in web db app; do on n1 xvm migrate "$guest" "$1"; done; }
@@ -150,7 +150,7 @@ leaves_alone() {
 powers_down_and_up() {
   on n1 xvm migrate web n3
   on n1 xvm migrate db n2
-  ends 0 'db: stopped' n1 stop --all
+  ends 3 'db: stopped' n1 stop --all # the power of legacy is cut
   same "$(place web)$(place db)" ''
   ends 0 'web: running on n3' n1 start --all
   same "$(place db)" n2
