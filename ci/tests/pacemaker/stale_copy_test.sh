@@ -55,7 +55,11 @@ returns_with_its_copy() {
   executes n1
   id=$(on n2 virsh domid web)
   ci/node heal
-  on n1 systemctl restart corosync pacemaker
+  # A Pacemaker that comes up alone cannot know of the other copy (docs/developers/limits.md).
+  on n1 systemctl stop pacemaker
+  on n1 systemctl restart corosync
+  within 120 on n1 sh -c 'corosync-quorumtool -s | grep -E "^Nodes: +2$"'
+  on n1 systemctl start pacemaker
   within 120 on n2 sh -c 'crm_mon -1 | grep -F "Online: [ n1 n2 ]"'
   rests n2
   on n1 journalctl --no-pager --identifier ha-xvm --lines 20
