@@ -10,47 +10,40 @@
 namespace xvm::agent {
 namespace {
 
-struct Votes {
-  struct Member {
-    std::string name{};
-    long votes = 0;
-  };
-
-  long expected = 0;
-  long total = 0;
-  long quorum = 0;
-  bool breaks_ties = false;
-  bool shrinks = false;  // last_man_standing lowers the quorum after each departure
-  std::vector<Member> members{};
-
-  bool is_tie_without(long votes) const { return breaks_ties && 2 * (total - votes) == expected; }
+struct NamedVotes {
+  node::Votes votes{};
+  std::vector<std::string> names{};  // of its members
 };
 
-Votes read_votes(const std::string& status) {
+NamedVotes read_votes(const std::string& status) {
   const auto number_after = [&](std::string_view label) {
     const std::size_t at = status.find(label);
     return at == std::string::npos ? 0
                                    : std::strtol(status.c_str() + at + label.size(), nullptr, 10);
   };
-  Votes all{.expected = number_after("\nExpected votes:"),
-            .total = number_after("\nTotal votes:"),
-            .quorum = number_after("\nQuorum:"),
-            .breaks_ties = status.find("AutoTieBreaker") != std::string::npos,
-            .shrinks = status.find("LastManStanding") != std::string::npos};
+  node::Votes all{.expected = number_after("\nExpected votes:"),
+                  .total = number_after("\nTotal votes:"),
+                  .quorum = number_after("\nQuorum:"),
+                  .breaks_ties = status.find("AutoTieBreaker") != std::string::npos,
+                  .shrinks = status.find("LastManStanding") != std::string::npos};
   std::istringstream lines(status.substr(std::min(status.find("Nodeid"), status.size())));
   std::string line;
   std::getline(lines, line);
   const bool has_device_column = line.find("Qdevice") != std::string::npos;
+  std::vector<std::string> names;
   while (std::getline(lines, line)) {
     std::string ignored;
-    Votes::Member member;
+    std::string name;
+    long votes = 0;
     std::istringstream words(line);
-    words >> ignored >> member.votes;
+    words >> ignored >> votes;
     if (has_device_column) words >> ignored;
     // The quorum device itself has a column less.
-    if (words >> member.name) all.members.push_back(std::move(member));
+    if (!(words >> name)) continue;
+    all.members.push_back(votes);
+    names.push_back(std::move(name));
   }
-  return all;
+  return {std::move(all), std::move(names)};
 }
 
 }  // namespace
@@ -62,12 +55,10 @@ std::string ask_quorum(std::uint32_t bound_ms) {
 }
 
 std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_status) {
-  const Votes all = read_votes(quorumtool_status);
+  const NamedVotes all = read_votes(quorumtool_status);
   std::vector<std::string> needed;
-  for (const Votes::Member& member : all.members) {
-    // By default the half with the lowest node ID goes on, which is listed first.
-    const bool wins_tie = &member != &all.members.front() && all.is_tie_without(member.votes);
-    if (all.total - member.votes < all.quorum && !wins_tie) needed.push_back(member.name);
+  for (std::size_t i = 0; i < all.names.size(); ++i) {
+    if (quorum_needs(all.votes, i)) needed.push_back(all.names[i]);
   }
   return needed;
 }
@@ -79,14 +70,8 @@ bool quorum_may_need(const std::string& quorumtool_status, const std::string& no
   });
 }
 
-bool quorum_ends_without(const std::string& quorumtool_status, std::size_t members) {
-  Votes all = read_votes(quorumtool_status);
-  if (all.shrinks) members = std::min<std::size_t>(members, 1);
-  std::ranges::sort(all.members, {}, &Votes::Member::votes);
-  long fewest = 0;
-  for (std::size_t i = 0; i < std::min(members, all.members.size()); ++i)
-    fewest += all.members[i].votes;
-  return fewest > 0 && all.total - fewest < all.quorum && !all.is_tie_without(fewest);
+node::Votes votes_in(const std::string& quorumtool_status) {
+  return read_votes(quorumtool_status).votes;
 }
 
 }  // namespace xvm::agent

@@ -1,7 +1,8 @@
-// Corosync's votes, and which departures the quorum survives.
+// Reads Corosync's votes for model/node/quorum.hpp.
 #pragma once
 
-#include <cstddef>
+#include "model/node/quorum.hpp"
+
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -16,7 +17,7 @@ std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_s
 // Corosync may list a node by its full name, or by an address, which could be any node's.
 bool quorum_may_need(const std::string& quorumtool_status, const std::string& node);
 
-// Whether the quorum is certain to end when so many members have left, whichever they are. Pure.
-bool quorum_ends_without(const std::string& quorumtool_status, std::size_t members);
+// Pure.
+node::Votes votes_in(const std::string& quorumtool_status);
 
 }  // namespace xvm::agent

@@ -21,6 +21,10 @@ TEST(Quorum, NeedsANodeWhenNoVoteIsToSpare) {
               ElementsAre("n1", "n2"));
 }
 
+bool quorum_ends_without(const std::string& status, std::size_t members) {
+  return node::quorum_ends_without(votes_in(status), members);
+}
+
 TEST(Quorum, EndsOnlyWhereThatIsCertain) {
   const char* two = "Name\n 1 1 n1\n 2 1 n2\n";
   const char* three = "Name\n 1 1 n1\n 2 1 n2\n 3 1 n3\n";

@@ -18,18 +18,19 @@
 namespace xvm::agent {
 namespace {
 
-bool takes_quorum_along(const CibSnapshot& s, jobs::Node self) {
-  // Each of them has marked itself before it looks, so at least the last one counts them all.
-  std::size_t leaving = 0;
+std::vector<node::Voter> voters_in(const CibSnapshot& s, jobs::Node self) {
+  std::vector<node::Voter> members;
   for (std::size_t i = 0; i < s.nodes.size(); ++i) {
     const auto n = static_cast<jobs::Node>(i);
+    if (!s.is_member(n)) continue;
     const pugi::xml_node state =
         s.cib().child("status").find_child_by_attribute("uname", s.name_of(n).c_str());
-    if (!s.is_member(n) || state.attribute("remote_node").as_bool()) continue;
-    if (n == self || s.nodes[n].is_stopping || s.configuration.nodes[n].drain.node_stops())
-      ++leaving;
+    members.push_back(
+        {.is_self = n == self,
+         .is_remote = state.attribute("remote_node").as_bool(),
+         .stops_pacemaker = s.nodes[n].is_stopping || s.configuration.nodes[n].drain.node_stops()});
   }
-  return quorum_ends_without(ask_quorum(5'000), leaving);
+  return members;
 }
 
 // A standby stops the same resources as Pacemaker's shutdown does, or the loss of quorum.
@@ -44,7 +45,7 @@ std::vector<StorageLoss> losses_by_leaving(const std::string& self,
   const jobs::Node n = s.node_called(self);
   if (n == jobs::no_node) return {};
   const bool is_everywhere = node::stops_storage_everywhere(
-      shutdown, takes_quorum_along(s, n),
+      shutdown, takes_quorum_along(votes_in(ask_quorum(5'000)), voters_in(s, n)),
       pacemaker::cluster_option(s.cib().child("configuration"), "no-quorum-policy"));
   jobs::Configuration standby = s.configuration;
   for (jobs::NodeSettings& other : standby.nodes) other.is_in_standby |= is_everywhere;
