@@ -1,8 +1,8 @@
 // Which copy of a guest's TPM state, or of its UEFI variables, is the current one (R26). libvirt
 // keeps each in a file of the node, and makes a blank one where that is missing: at a boot, and for
 // an incoming migration that may then fail. So a file is not trusted for being there or for being
-// recent, but for being the one from which the newest version was read. Once the guest is known to
-// be off, only people change these files, and what they have put there is never passed over.
+// recent, but for being the one from which the newest version was read. Where the guest is not,
+// only people change these files, and what they have put there is never passed over in silence.
 #pragma once
 
 #include "model/vocabulary/claim.hpp"
@@ -87,12 +87,18 @@ constexpr FirmwareVersion judge_firmware_save(const FirmwareView& v, std::uint64
   return next;
 }
 
-// The version by which an administrator makes this node's file the guest's; stamp 0: none. A
-// leftover is only taken for want of anything better.
+// The version by which an administrator makes that content the guest's.
+constexpr FirmwareVersion chosen_version(const FirmwareView& v, std::uint64_t content,
+                                         std::uint64_t now_ms) {
+  return {std::max(now_ms, v.newest.stamp + 1), content, 0, now_ms};
+}
+
+// The same for this node's file; stamp 0: none. A leftover is only taken for want of anything
+// better.
 constexpr FirmwareVersion judge_firmware_choice(const FirmwareView& v, std::uint64_t now_ms) {
   if (v.file().content == 0 || v.file().content == v.newest.content) return {};
   if (!has_unsaved_file(v, v.node) && v.can_fetch) return {};
-  return {std::max(now_ms, v.newest.stamp + 1), v.file().content, 0, now_ms};
+  return chosen_version(v, v.file().content, now_ms);
 }
 
 // Whether a boot here would use the file of the guest's last run, or what people put in its place.
@@ -129,6 +135,31 @@ constexpr FirmwareBoot judge_firmware_boot(const FirmwareView& v) {
   if (v.newest.content == 0 || v.file().content == v.newest.content || has_current_content(v))
     return FirmwareBoot::as_it_is;
   return v.can_fetch || (v.can_fetch_older && !is_tpm) ? FirmwareBoot::restore : lacks;
+}
+
+// What a node has noted of the guest's use of its file.
+enum class FileUse : std::uint8_t {
+  none,     // the guest has never been there
+  unnoted,  // no note either, but the file is older than the program that writes them
+  in_use,   // the guest has come, or was about to, and nobody has seen it leave
+  left,     // the file is as the guest has left it
+  changed,  // since then
+};
+
+// Whether people have put that file on a node where the guest is not, whose own state is `guests`.
+// A refusal would keep a running guest from migrating, and a failed one down, for a file that the
+// guest has run past anyway. So the file is kept and reported instead, before it is overwritten.
+constexpr bool is_foreign_file(const FirmwareVersion& file, FileUse use,
+                               const FirmwareVersion& guests) {
+  const bool is_shared = file.origin != 0 && file.origin == guests.origin;
+  return file.content != 0 && file.content != guests.content && !is_shared &&
+         (use == FileUse::none || use == FileUse::changed);
+}
+
+// Whether a method that has found the guest off here notes the file as one that it has left.
+constexpr bool is_left_by_guest(const FirmwareView& v, FileUse use) {
+  return !is_changed_while_off(v, v.node) &&
+         (v.node == v.home || !is_foreign_file(v.file(), use, v.newest));
 }
 
 // After a release: whether a node's own file may go, given that of the node which keeps the guest.

@@ -3,6 +3,7 @@
 #include "agent/guest/definitions/backing_chain.hpp"
 #include "agent/guest/definitions/boot_veto.hpp"
 #include "agent/guest/definitions/domain_file.hpp"
+#include "agent/guest/definitions/firmware_census.hpp"
 #include "agent/guest/definitions/firmware_keeper.hpp"
 #include "agent/guest/definitions/keeper.hpp"
 #include "agent/guest/definitions/unapplied_edits.hpp"
@@ -70,6 +71,7 @@ class DefinitionCommand {
   DefinitionEnd run() {
     if (order_.shows_edit || order_.uses_edit || order_.discards_edit) return handle_edit();
     if (!order_.file.empty()) return use_file();
+    if (order_.discards_firmware) return discard_firmware();
     if (current_.empty()) {
       return refuse(t_.trouble.empty() ? "no definition is stored" : t_.trouble);
     }
@@ -101,6 +103,13 @@ class DefinitionCommand {
     return {true, fmt::format("{}: it will boot with {}. If the cluster has given up on it, start "
                               "it (xvm start, clrg online)",
                               p_.resource, *chosen)};
+  }
+
+  DefinitionEnd discard_firmware() const {
+    const Checked<std::string> paths = discard_superseded(p_, answering_nodes(t_));
+    if (!paths) return refuse(paths.error().text);
+    return {true,
+            fmt::format("{}: it keeps its present state; you can delete {}", p_.resource, *paths)};
   }
 
   DefinitionEnd use_file() {

@@ -15,6 +15,7 @@ struct DefinitionOrder {
   bool uses_stored = false;
   bool accepts_tpm_loss = false;
   bool uses_firmware = false;
+  bool discards_firmware = false;
   bool shows_edit = false;
   bool uses_edit = false;
   bool discards_edit = false;

@@ -26,6 +26,7 @@ xvm_room(agent_definitions
     review.cpp
     storage_inspection.cpp
     stored_version.cpp
+    superseded_firmware.cpp
     tpm_format.cpp
     unapplied_edits.cpp
     version_directory.cpp

@@ -19,6 +19,10 @@ class HandingOver {
       : p_(p), t_(t), keeper_(keeper), home_(t.newest.version.home), writes_(writes) {}
 
   FirmwareHandOver run(const std::vector<FirmwareFile>& files) {
+    // Those files would go with the cluster's records.
+    const NodeSet asked = files.empty() ? NodeSet() : answering_nodes(t_);
+    if (const auto undecided = review_superseded(p_, asked); !undecided.empty())
+      return {.refusal = undecided.front(), .has_copies = true};
     const bool runs = is_active(t_.looks[index(keeper_)].seen);
     replies_ = ask_about_firmware(p_, (runs ? NodeSet() : answering_nodes(t_)).with(keeper_),
                                   {p_.key.uuid, files, 0, !runs}, p_.patience.needed);

@@ -1,10 +1,13 @@
 #include "agent/guest/definitions/firmware_inquiry.hpp"
 
+#include "agent/guest/definitions/census.hpp"
 #include "agent/guest/definitions/firmware_store.hpp"
 #include "agent/guest/definitions/tpm_format.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/text/json_parse.hpp"
+
+#include <filesystem>
 
 template <>
 struct xvm::json::Shape<xvm::agent::FirmwareFile> {
@@ -14,18 +17,22 @@ struct xvm::json::Shape<xvm::agent::FirmwareFile> {
 template <>
 struct xvm::json::Shape<xvm::agent::FirmwareRequest> {
   using T = agent::FirmwareRequest;
-  static constexpr std::tuple fields{Field{"uuid"sv, &T::uuid}, Field{"files"sv, &T::files},
+  static constexpr std::tuple fields{Field{"uuid"sv, &T::uuid},
+                                     Field{"files"sv, &T::files},
                                      Field{"install"sv, &T::install},
-                                     Field{"asks_format"sv, &T::asks_format}};
+                                     Field{"asks_format"sv, &T::asks_format},
+                                     Field{"current"sv, &T::current},
+                                     Field{"state_base"sv, &T::state_base},
+                                     Field{"expects_guest"sv, &T::expects_guest}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::FirmwareReply> {
   using T = agent::FirmwareReply;
   static constexpr bool is_part = true;
-  static constexpr std::tuple fields{Field{"files"sv, &T::files}, Field{"now_ms"sv, &T::now_ms},
-                                     Field{"tpm_format"sv, &T::tpm_format},
-                                     Field{"readable_format"sv, &T::readable_format},
-                                     Field{"leftovers"sv, &T::leftovers}};
+  static constexpr std::tuple fields{
+      Field{"files"sv, &T::files},           Field{"now_ms"sv, &T::now_ms},
+      Field{"tpm_format"sv, &T::tpm_format}, Field{"readable_format"sv, &T::readable_format},
+      Field{"leftovers"sv, &T::leftovers},   Field{"superseded"sv, &T::superseded}};
 };
 
 namespace xvm::agent {
@@ -53,9 +60,18 @@ Checked<FirmwareReply> obey_firmware_request(const DefinitionPlaces& p,
   for (const FirmwareFile& file : request.files) {
     FirmwareContent found = read_firmware_file(file.below(p.root));
     if (!found.error.empty()) return Problem{.text = std::move(found.error)};
+    const FirmwareStore store(p, file.part);
+    const definitions::FileUse use = store.use_of(found);
+    if (found.mark != 0 && use == definitions::FileUse::left) reply.leftovers.push_back(file.part);
+    if (const std::size_t i = reply.files.size(); i < request.current.size()) {
+      if (is_foreign_file(found.version, use, request.current[i])) {
+        Checked<SupersededFile> kept = keep_superseded(p, file.part, found.bytes, false);
+        if (!kept) return kept.error();
+        reply.superseded.push_back(std::move(*kept));
+      }
+      request.expects_guest ? store.note_in_use() : store.note_left(found);
+    }
     reply.files.push_back(found.version);
-    if (found.mark != 0 && FirmwareStore(p, file.part).is_leftover(found.mark))
-      reply.leftovers.push_back(file.part);
     if (file.is_tpm()) reply.tpm_format = tpm_format_of(found.bytes);
   }
   reply.now_ms = unix_time_ms();
@@ -94,6 +110,17 @@ FirmwareReplies ask_about_firmware(const DefinitionPlaces& p, NodeSet nodes,
   return replies;
 }
 
+std::string keep_foreign_files(const DefinitionPlaces& p, NodeSet nodes, FirmwareRequest request) {
+  request.state_base = std::filesystem::absolute(p.state_base).string().substr(p.root.size());
+  std::string warning;
+  for (const auto& [n, reply] : ask_about_firmware(p, nodes, request, p.patience.peers)) {
+    if (!reply) continue;
+    for (const SupersededFile& file : reply->superseded)
+      add_clause(warning, describe_superseded(p, n, file));
+  }
+  return warning;
+}
+
 Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, const std::string& text,
                                            const std::string& root) {
   const auto request = json::parse<FirmwareRequest>(text);
@@ -103,6 +130,7 @@ Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, cons
                                 .resource = {},
                                 .names = *records::NodeNames::of({"localhost"}),
                                 .self = NodeId{0},
+                                .state_base = root + request->state_base,
                                 .hypervisors = {std::move(own)},
                                 .root = root};
   const Checked<FirmwareReply> reply = obey_firmware_request(places, *request);

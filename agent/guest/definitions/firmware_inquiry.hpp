@@ -1,9 +1,11 @@
-// What only a node itself can do with a guest's firmware files: describe them, and put its own copy
-// in their place. Other nodes ask its service. Neither a request nor a reply holds any content.
+// What only a node itself can do with a guest's firmware files: describe them, keep those that
+// people have put there, and put its own copy in their place. Other nodes ask its service. Neither
+// a request nor a reply holds any content.
 #pragma once
 
 #include "agent/guest/definitions/firmware_file.hpp"
 #include "agent/guest/definitions/places.hpp"
+#include "agent/guest/definitions/superseded_firmware.hpp"
 
 #include <map>
 #include <string>
@@ -18,6 +20,10 @@ struct FirmwareRequest {
   std::vector<FirmwareFile> files{};
   std::uint64_t install = 0;  // this content becomes the first file, if the guest is off
   bool asks_format = false;
+  // For each file, the state with which the guest runs, or is about to. A foreign file is kept.
+  std::vector<definitions::FirmwareVersion> current{};
+  std::string state_base{};    // where it is kept
+  bool expects_guest = false;  // libvirt may create or write the files from now on
 };
 
 struct FirmwareReply {
@@ -25,7 +31,8 @@ struct FirmwareReply {
   std::uint64_t now_ms = 0;                           // by the clock of their stamps
   std::uint32_t tpm_format = 0;                       // see tpm_format.hpp
   std::uint32_t readable_format = 0;
-  std::vector<definitions::FirmwarePart> leftovers{};  // see FirmwareStore::is_leftover()
+  std::vector<definitions::FirmwarePart> leftovers{};  // see FirmwareStore::use_of()
+  std::vector<SupersededFile> superseded{};            // by this request
   std::int64_t lead_ms = 0;                            // of that clock over ours; not sent
 };
 
@@ -35,6 +42,10 @@ using FirmwareReplies = std::map<NodeId, Checked<FirmwareReply>>;
 FirmwareReplies ask_about_firmware(const DefinitionPlaces& places, NodeSet nodes,
                                    const FirmwareRequest& request,
                                    std::chrono::milliseconds timeout);
+
+// Has `nodes` keep their foreign files (is_foreign_file()). Returns the warning about those.
+std::string keep_foreign_files(const DefinitionPlaces& places, NodeSet nodes,
+                               FirmwareRequest request);
 
 // The service's side. Blocks as long as libvirt and the files do.
 Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, const std::string& text,

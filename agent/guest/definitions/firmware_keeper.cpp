@@ -45,7 +45,9 @@ std::string save_file(const DefinitionPlaces& p, const FirmwareCensus& census, F
   const bool is_first = view.newest.stamp == 0 && (here.bytes.empty() || !view.executes);
   if (is_first && !census.has_answered(p.self)) return "libvirt does not answer";
   view.files[index(p.self)] = here.version;
-  if (has_left && !is_changed_while_off(view, p.self)) census.store().keep_leftover(here.mark);
+  if (view.executes) census.store().note_in_use();
+  if (has_left && is_left_by_guest(view, census.store().use_of(here)))
+    census.store().note_left(here);
   const FirmwareVersion next = judge_firmware_save(view, now_ms);
   if (next.stamp == 0) return census.has_answered(p.self) ? "" : "libvirt does not answer";
   return census.deliver({next, next == view.newest ? census.newest().node : p.name_of(p.self)},
@@ -72,11 +74,12 @@ class BootFiles {
   FirmwareLack prepare(bool writes) const {
     FirmwareLack lack;
     for (const Part& part : parts) add_lack(part, lack);
+    if (lack.refusal.empty()) pass_over_foreign_files(writes, lack);
     for (const Part& part : parts) {
       if (!lack.refusal.empty() || !part.here.error.empty() ||
           judge_firmware_boot(part.view) != FirmwareBoot::restore || part.here.bytes == part.bytes)
         continue;
-      lack.needs_copy = !writes;
+      lack.needs_change = !writes;
       if (writes) replace(part, lack);
     }
     return lack;
@@ -121,7 +124,27 @@ class BootFiles {
       add_clause(failure, describe_lack(part));
   }
 
-  // What was here may have the last second of a run, or was put here while the guest ran.
+  // The nodes that were asked, and this one, may have files from the time when the guest ran.
+  void pass_over_foreign_files(bool writes, FirmwareLack& lack) const {
+    FirmwareRequest request = request_;
+    NodeSet nodes;
+    for (const Part& part : parts) {
+      const FirmwareView& v = part.view;
+      const bool is_replaced = judge_firmware_boot(v) == FirmwareBoot::restore;
+      request.current.push_back(is_replaced ? part.fetched.version : part.here.version);
+      for (const NodeId n : p_.nodes.with(p_.self)) {
+        using enum definitions::FileUse;
+        if (n != v.home && is_foreign_file(v.file_on(n), v.leftovers.contains(n) ? left : none,
+                                           request.current.back()))
+          nodes = nodes.with(n);
+      }
+    }
+    if (nodes.empty()) return;
+    lack.needs_change = !writes;
+    if (writes) add_clause(lack.warning, keep_foreign_files(p_, nodes, std::move(request)));
+  }
+
+  // What was here may have the last second of a run.
   void replace(const Part& part, FirmwareLack& lack) const {
     const FirmwareFile& file = part.census.file();
     const std::string name = fmt::format("replaced.{}", to_text(file.part));
@@ -250,21 +273,23 @@ std::string keep_superseded_firmware(const DefinitionPlaces& p, const TakenCensu
   for (const FirmwareFile& file : copied_files(p, definition)) {
     const auto [record, bytes] = FirmwareCensus(p, file, answering_nodes(t).with(p.self)).fetch();
     if (bytes.empty() || record.node == p.name_of(node)) continue;
-    // A second boot by hand must not replace what the first one has superseded.
-    const std::string name =
-        fmt::format("superseded.{}.{}", to_text(file.part), record.version.stamp);
-    const OpenedFolder own = p.own().create();
-    const FileStatus kept = own.status ? own.folder.replace(name, bytes) : own.status;
-    add_clause(
-        warning,
-        fmt::format("it was started by hand on {}, without its {} from {}. {}", p.name_of(node),
-                    file.name(), record.node,
-                    kept ? fmt::format("To get that back, stop it, and copy {}/{} on {} to {} "
-                                       "on the node where it ran last",
-                                       own.folder.path(), name, p.name_of(p.self), file.path)
-                         : "Copy the file on that node now: " + kept.text));
+    // It has booted with that very state if the file is shared, or people have copied it.
+    if (node == p.self && read_firmware_file(file.below(p.root)).bytes == bytes) continue;
+    const Checked<SupersededFile> kept = keep_superseded(p, file.part, bytes, true);
+    add_clause(warning,
+               kept ? describe_superseded(p, p.self, *kept)
+                    : fmt::format("it was started by hand without its {}. Copy {} on {} now: {}",
+                                  file.name(), file.path, record.node, kept.error().text));
   }
   return warning;
+}
+
+std::string prepare_firmware_on(const DefinitionPlaces& p, NodeId target, bool expects_guest) {
+  FirmwareRequest request{.uuid = p.key.uuid, .expects_guest = expects_guest};
+  request.files = copied_files(p, p.own().read().stored.content.definition);
+  for (const FirmwareFile& file : request.files)
+    request.current.push_back(read_firmware_file(file.below(p.root)).version);
+  return request.files.empty() ? "" : keep_foreign_files(p, NodeSet::of(target), request);
 }
 
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& p,
@@ -333,14 +358,29 @@ Checked<std::string> accept_tpm_loss(const DefinitionPlaces& p, const TakenCensu
 Checked<std::string> use_own_firmware(const DefinitionPlaces& p, const TakenCensus& t,
                                       const std::string& definition) {
   const BootFiles files(p, t, definition);
+  std::vector<SupersededFile> kept = list_superseded(p, NodeSet::of(p.self))[p.self];
   std::string paths;
   for (const BootFiles::Part& part : files.parts) {
     if (!part.here.error.empty()) return Problem{.text = part.here.error};
-    const FirmwareVersion next = judge_firmware_choice(part.view, unix_time_ms());
+    FirmwareFile file = part.census.file();
+    const FirmwareView& view = part.view;
+    FirmwareContent chosen = part.here;
+    const auto superseded = std::ranges::find(kept, file.part, &SupersededFile::part);
+    const bool takes_kept = superseded != kept.end() && !has_unsaved_file(view, p.self);
+    if (takes_kept) {
+      file.path = superseded->path;
+      chosen = read_firmware_file(file);
+      if (chosen.bytes.empty()) return Problem{.text = "cannot read " + file.path};
+      kept.erase(superseded);
+    }
+    const FirmwareVersion next = takes_kept
+                                     ? chosen_version(view, chosen.version.content, unix_time_ms())
+                                     : judge_firmware_choice(view, unix_time_ms());
     if (next.stamp == 0) continue;
-    if (std::string error = store_decision(p, part.census, next, part.here.bytes); !error.empty())
+    if (std::string error = store_decision(p, part.census, next, chosen.bytes); !error.empty())
       return Problem{.text = std::move(error)};
-    paths += (paths.empty() ? "" : " and ") + part.census.file().path;
+    if (takes_kept) (void)relist_superseded(*p.at(p.self), p.key.uuid, kept);
+    paths += (paths.empty() ? "" : " and ") + file.path;
   }
   if (!paths.empty()) return paths;
   return Problem{.text =
@@ -354,7 +394,7 @@ Called forget_firmware(Hypervisor& node, const DefinitionPlaces& p) {
     if (Called end = FirmwareStore(p, part).forget_on(node); end.outcome != CallOutcome::ok)
       return end;
   }
-  return {CallOutcome::ok, {}};
+  return relist_superseded(node, p.key.uuid, {});
 }
 
 }  // namespace xvm::agent

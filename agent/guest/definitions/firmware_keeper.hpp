@@ -30,7 +30,7 @@ std::string save_firmware(const DefinitionPlaces& places);
 struct FirmwareLack {
   std::string refusal{};  // why the guest must not boot
   std::string warning{};
-  bool needs_copy = false;  // restore_firmware() would put one in place
+  bool needs_change = false;  // restore_firmware() would copy or keep a file
   friend bool operator==(const FirmwareLack&, const FirmwareLack&) = default;
 };
 
@@ -42,9 +42,13 @@ FirmwareLack review_firmware_boot(const DefinitionPlaces& places, const TakenCen
                                   const std::string& definition);
 
 // Before the files of a guest that was booted by hand on `node` become the current ones: keeps
-// what they supersede in this node's state directory. Returns the warning; empty: there is nothing.
+// what they supersede (superseded_firmware.hpp). Returns the warning; empty: there is nothing.
 std::string keep_superseded_firmware(const DefinitionPlaces& places, const TakenCensus& census,
                                      const std::string& definition, NodeId node);
+
+// On the source of a migration: has the target keep the files that people have put there. Again
+// without `expects_guest` if it fails, which may leave blank ones. Returns the warning.
+std::string prepare_firmware_on(const DefinitionPlaces& places, NodeId target, bool expects_guest);
 
 // By node: what it would lack if `home`, which runs the guest, failed now.
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& places,
@@ -59,7 +63,8 @@ std::map<NodeId, FirmwareLack> review_tpm_format(const DefinitionPlaces& places,
 Checked<std::string> accept_tpm_loss(const DefinitionPlaces& places, const TakenCensus& census,
                                      const std::string& definition);
 
-// The same for the files that were put on this node. Says which.
+// The same for the files that were put on this node, or else the superseded ones that it keeps.
+// Says which.
 Checked<std::string> use_own_firmware(const DefinitionPlaces& places, const TakenCensus& census,
                                       const std::string& definition);
 

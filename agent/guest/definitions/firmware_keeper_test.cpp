@@ -5,6 +5,7 @@
 #include "agent/guest/definitions/firmware_inquiry.hpp"
 #include "agent/guest/definitions/firmware_removal.hpp"
 #include "agent/guest/definitions/firmware_store.hpp"
+#include "agent/guest/definitions/review.hpp"
 #include "agent/guest/definitions/testing/three_nodes.hpp"
 #include "agent/guest/store/definition_files.hpp"
 #include "agent/system/files/wall_time.hpp"
@@ -19,7 +20,9 @@
 namespace xvm::agent {
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::IsEmpty;
 
 class Firmware : public ThreeNodes {
  protected:
@@ -70,6 +73,24 @@ class Firmware : public ThreeNodes {
       return reply.replace(at, reply.find_first_not_of("0123456789", at) - at,
                            std::to_string(value));
     };
+  }
+  // With the source's warning. QEMU carries both files.
+  std::string migrate(NodeId source, NodeId target) {
+    std::string warning = prepare_firmware_on(from(source), target, true);
+    for (const std::size_t part : {tpm, nvram})
+      write(target, part, read_firmware_file(file_on(source, part)).bytes);
+    on(target).xml = std::exchange(on(source).xml, "");
+    std::swap(on(source).runs, on(target).runs);
+    claim = held(claim, target);
+    watch(target);
+    save_firmware(from(target));
+    save_firmware(from(source));
+    return warning;
+  }
+  std::vector<std::string> warnings_on(NodeId n) const {
+    std::vector<std::string> all = review_definitions(from(n)).remarks;
+    std::erase_if(all, [](const auto& one) { return one.find("-firmware") == std::string::npos; });
+    return all;
   }
   FirmwareHandOver hand_over(NodeId self, NodeId keeper, bool writes = true) const {
     return hand_over_firmware(from(self), census(self), xml, keeper, writes);
@@ -246,30 +267,89 @@ TEST_P(Firmware, BootsOnceARestoredFileIsDeleted) {
   EXPECT_EQ(state_on(n2), "key key");
 }
 
-TEST_P(Firmware, TellsOfAFileThatAFailoverReplacesAndKeepsIt) {
+TEST_P(Firmware, KeepsAndReportsARestoredFileThatAFailoverReplaces) {
   write_and_save(n1, "key");
   restore(n2, tpm, "backup");
   on(n2).xml = xml;
   cut_power(n1);
-  EXPECT_THAT(start(n2).warning, HasSubstr("replaced.tpm"));
+  EXPECT_THAT(start(n2).warning, HasSubstr("superseded.tpm"));
   EXPECT_EQ(state_on(n2), "key key");
-  EXPECT_EQ(get("n2/.definitions/" + web_uuid + "/replaced.tpm"), "backup");
+  EXPECT_THAT(warnings_on(n3), ElementsAre(HasSubstr("TPM state that somebody put on n2")));
 }
 
-TEST_P(Firmware, OutlivesTheBlankFilesOfABootByHand) {
+TEST_P(Firmware, KeepsAndReportsARestoredFileThatAMigrationOverwrites) {
+  write_and_save(n1, "key");
+  restore(n2, tpm, "backup");
+  // A probe must not take it for a leftover.
+  save_firmware(from(n2));
+  EXPECT_THAT(migrate(n1, n2), HasSubstr("run on n2: xvm definition web --use-firmware"));
+  EXPECT_EQ(state_on(n2), "key key");
+  EXPECT_THAT(warnings_on(n3), ElementsAre(HasSubstr("TPM state that somebody put on n2")));
+  stop_and_save(n2);
+  EXPECT_THAT(hand_over(n1, n1).refusal, HasSubstr("--discard-firmware"));
+  ASSERT_TRUE(use_own_firmware(from(n2), census(n2), xml));
+  start(n3);
+  EXPECT_EQ(state_on(n3), "backup key");
+  EXPECT_THAT(warnings_on(n1), IsEmpty());
+}
+
+TEST_P(Firmware, ReportsARestoredFileThatARestartElsewherePassesOver) {
+  write_and_save(n1, "key");
+  restore(n2, tpm, "backup");
+  std::this_thread::sleep_for(std::chrono::milliseconds(30));
+  stop_and_save(n1);
+  EXPECT_THAT(start(n1).warning, HasSubstr("that somebody put on n2"));
+  EXPECT_THAT(*discard_superseded(from(n3), NodeSet::first(3)), HasSubstr("on n2"));
+  stop_and_save(n1);
+  EXPECT_EQ(start(n1).warning, "");
+  EXPECT_THAT(warnings_on(n1), IsEmpty());
+}
+
+TEST_P(Firmware, TakesNothingThatTheGuestOrLibvirtHasLeftForRestored) {
+  write_and_save(n1, "first");
+  EXPECT_EQ(migrate(n1, n2), "");
+  write_and_save(n2, "second");
+  EXPECT_EQ(migrate(n2, n1), "");
+  write_and_save(n1, "third");
+  // A migration whose source dies leaves blank variables.
+  EXPECT_EQ(prepare_firmware_on(from(n1), n3, true), "");
+  write(n3, nvram, "blank");
+  write(n1, tpm, "unsaved");
+  cut_power(n1);
+  start(n3);
+  write_and_save(n3, "fourth");
+  on(n1).is_down = false;
+  save_firmware(from(n1));
+  EXPECT_EQ(migrate(n3, n1), "");
+  EXPECT_THAT(warnings_on(n1), IsEmpty());
+}
+
+TEST_P(Firmware, NoticesAFileThatWasRestoredAfterAFailedMigration) {
+  write_and_save(n1, "key");
+  EXPECT_EQ(prepare_firmware_on(from(n1), n2, true), "");
+  write(n2, nvram, "blank");
+  EXPECT_EQ(prepare_firmware_on(from(n1), n2, false), "");
+  restore(n2, nvram, "backup");
+  EXPECT_THAT(migrate(n1, n2), HasSubstr("UEFI variables that somebody put on n2"));
+}
+
+TEST_P(Firmware, OutlivesTheBlankFilesOfBootsByHand) {
   write_and_save(n1, "key");
   stop_and_save(n1);
-  on(n2).xml = xml;
-  on(n2).runs = true;
-  write(n2, tpm, "blank");
-  claim = held(claim, n2);
-  const std::string warning = export_definition(from(n2), Method::start, n2).warning;
-  ASSERT_THAT(warning, HasSubstr("started by hand on n2, without its TPM state from n1"));
-  save_firmware(from(n2));
-  const std::size_t name = warning.find("superseded.tpm");
-  EXPECT_EQ(get("n2/.definitions/" + web_uuid + "/" +
-                warning.substr(name, warning.find(' ', name) - name)),
-            "key");
+  for (const NodeId n : {n2, n1, n2}) {
+    on(n).xml = xml;
+    on(n).runs = true;
+    write(n, tpm, "blank" + random_nonce());
+    claim = held(claim, n);
+    EXPECT_THAT(export_definition(from(n), Method::start, n).warning,
+                HasSubstr("started by hand without its TPM state"));
+    save_firmware(from(n));
+    EXPECT_THAT(warnings_on(n3), testing::Contains(HasSubstr("run on n2: xvm definition web")));
+    stop_and_save(n);
+  }
+  ASSERT_TRUE(use_own_firmware(from(n2), census(n2), xml));
+  start(n2);
+  EXPECT_EQ(state_on(n2), "key key");
 }
 
 TEST_P(Firmware, IsNotSetAsideAfterAFailoverOrAMigration) {

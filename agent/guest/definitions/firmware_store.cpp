@@ -6,9 +6,11 @@
 #include "model/records/record_text.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <map>
 #include <set>
+#include <utility>
 
 template <>
 struct xvm::json::Shape<xvm::agent::FirmwareRecord> {
@@ -27,6 +29,7 @@ namespace {
 
 constexpr std::size_t chunk_bytes = 65'536;  // what libvirt's protocol carries
 constexpr std::uint64_t leftover_chunk = 2;  // no digest is even
+constexpr const char* in_use_note = "in use";
 
 // The identities of files are odd, so an even origin holds `off_since`. A new key would make the
 // record unreadable for nodes that are not upgraded yet.
@@ -115,15 +118,23 @@ Called FirmwareStore::forget_on(Hypervisor& node) const {
   return node.forget_text(uuid_of());
 }
 
-bool FirmwareStore::is_leftover(std::uint64_t mark) const {
-  return p_.at(p_.self) &&
-         p_.at(p_.self)->kept_text(uuid_of(leftover_chunk)).text == std::to_string(mark);
+definitions::FileUse FirmwareStore::use_of(const FirmwareContent& file) const {
+  using enum definitions::FileUse;
+  const KeptText kept =
+      p_.at(p_.self) ? p_.at(p_.self)->kept_text(uuid_of(leftover_chunk)) : KeptText{};
+  if (kept.outcome == CallOutcome::unknown || kept.text == in_use_note) return in_use;
+  if (!kept.text.empty()) return kept.text == std::to_string(file.mark) ? left : changed;
+  struct stat program {};
+  (void)::stat("/proc/self/exe", &program);
+  return std::cmp_less(file.version.stamp / 1'000, program.st_ctime) ? unnoted : none;
 }
 
-void FirmwareStore::keep_leftover(std::uint64_t mark) const {
-  if (is_leftover(mark)) return;
-  (void)p_.at(p_.self)->keep_text(uuid_of(leftover_chunk), name_ + ", the file left here",
-                                  std::to_string(mark));
+void FirmwareStore::note_in_use() const { note(in_use_note); }
+
+void FirmwareStore::note(const std::string& use) const {
+  const std::shared_ptr<Hypervisor>& own = p_.at(p_.self);
+  if (!own || own->kept_text(uuid_of(leftover_chunk)).text == use) return;
+  (void)own->keep_text(uuid_of(leftover_chunk), name_ + ", the file left here", use);
 }
 
 FirmwareRecord FirmwareStore::notice() const {

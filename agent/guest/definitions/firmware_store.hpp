@@ -41,16 +41,18 @@ class FirmwareStore {
   std::string keep_on(NodeId node, FirmwareRecord record, std::string_view content) const;
   Called forget_on(Hypervisor& node) const;
 
-  // The mark of the file that the guest has left on this node. A relabelling or a backup program
-  // changes the time of such a file, and must not pass for a restore.
-  bool is_leftover(std::uint64_t mark) const;
-  void keep_leftover(std::uint64_t mark) const;
+  // This node notes the mark of the file that the guest has left here. A relabelling or a backup
+  // program changes the time of such a file, and must not pass for a restore.
+  definitions::FileUse use_of(const FirmwareContent& file) const;
+  void note_left(const FirmwareContent& file) const { note(std::to_string(file.mark)); }
+  void note_in_use() const;
 
   FirmwareRecord notice() const;
   void keep_notice(FirmwareRecord record) const;
 
  private:
   bool may_have_content(NodeId node) const { return node == p_.self || p_.may_send_secrets; }
+  void note(const std::string& use) const;
   std::string uuid_of(std::uint64_t chunk = 0) const;
 
   DefinitionPlaces p_;

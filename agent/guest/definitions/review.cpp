@@ -2,6 +2,7 @@
 
 #include "agent/guest/definitions/boot_veto.hpp"
 #include "agent/guest/definitions/domain_file.hpp"
+#include "agent/guest/definitions/firmware_census.hpp"
 #include "agent/guest/definitions/firmware_keeper.hpp"
 #include "agent/guest/definitions/unapplied_edits.hpp"
 #include "agent/hypervisor/pending_changes.hpp"
@@ -106,6 +107,10 @@ DefinitionReview review_definitions(const DefinitionPlaces& p) {
   for (const UnappliedEdit& edit :
        open_edits(p, t, answer_by(edits, until).value_or(std::vector<UnappliedEdit>()))) {
     review.remarks.push_back(advice_on_edit(p, edit.node));
+  }
+  if (p.copies_firmware && !firmware_files(review.definition).empty()) {
+    for (std::string& warning : review_superseded(p, answering_nodes(t)))
+      review.remarks.push_back(std::move(warning));
   }
   if (is_file_edited(p, t)) {
     review.remarks.push_back(advice_on_edited_file(p.file, p.resource));

@@ -1,5 +1,6 @@
 // The requests that move a domain: is the target fit, the copy itself, who else could boot it.
 // Implements part of production_jobs.hpp.
+#include "agent/guest/definitions/firmware_keeper.hpp"
 #include "agent/guest/definitions/keeper.hpp"
 #include "agent/guest/driver/migration_order.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
@@ -8,6 +9,7 @@
 #include "agent/hypervisor/job_wait.hpp"
 #include "agent/hypervisor/migration_slots.hpp"
 #include "agent/hypervisor/watched_migration.hpp"
+#include "agent/system/process/background_call.hpp"
 #include "model/node/post_copy.hpp"
 
 #include <fmt/format.h>
@@ -132,8 +134,14 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t, const C
     }
     if (!slot.remark.empty()) t.say(slot.remark);
     end = clear_definitions(clear);
-    if (end.outcome == CallOutcome::ok) end = watch_copy(h, t, order, outpaced);
-    if (end.outcome == CallOutcome::ok) return end;
+    if (end.outcome == CallOutcome::ok) {
+      if (const auto kept = prepare_firmware_on(clear.places, clear.target, true); !kept.empty())
+        t.say(kept);
+      end = watch_copy(h, t, order, outpaced);
+      if (end.outcome == CallOutcome::ok) return end;
+      (void)in_background(
+          [p = clear.places, n = clear.target] { return prepare_firmware_on(p, n, false); });
+    }
     // Neither a job nor a snapshot can begin during a copy: a backup script was quicker.
     const MigrationFacts now = h->migration_facts(key);
     const bool was_forestalled = !now.jobs.empty() || now.has_snapshots;

@@ -11,7 +11,6 @@ LAB=${XVM_TEST_LAB:-firmware-$$}
 
 VARIABLES=/var/lib/libvirt/qemu/nvram/app_VARS.fd
 TPM='/var/lib/libvirt/swtpm/*/tpm2/tpm2-00.permall'
-SUPERSEDED='/var/lib/ha-xvm/.definitions/*/superseded'
 
 # Every instruction is hlt.
 for node in n1 n2; do
@@ -86,24 +85,36 @@ asks_about_another_nodes_file() {
   is_on n2 || within 120 says 0 . n1 migrate app n2
   has_word n2 ebony
 }
-# On the node where Pacemaker has called the start.
-has_superseded() {
-  local node
-  for node in n1 n2; do
-    on "$node" sh -c "cat $SUPERSEDED.tpm.* | sha256sum | grep -F '$1' &&
-      grep ^ebony $SUPERSEDED.nvram.*" && return
-  done
-}
+# Where Pacemaker has called the start.
+keeping_node() { { on n1 xvm status app || true; } | tr -s '\n ' ' ' | grep -oP 'run on \Kn\d' | uniq; }
 keeps_what_a_boot_by_hand_supersedes() {
   says 0 . n1 stop app --force
-  local real
-  real=$(on n2 sh -c "cat $TPM | sha256sum")
   on n1 sh -c "rm -rf $VARIABLES /var/lib/libvirt/swtpm/*"
   on n1 virsh define /dev/stdin <"$BASE/app.xml"
   on n1 virsh start app
   says '[03]' . n1 start app
-  within 90 has_superseded "$real"
-  within 120 says 0 . n1 migrate app n2
+  within 90 says 3 'started by hand without its TPM state' n2 status app
+  says 0 . n1 stop app --force
+  says 0 'will boot with .*superseded.tpm.*superseded.nvram' "$(keeping_node)" definition app \
+    --use-firmware
+  says 0 . n1 start app
+  is_on n2 || within 120 says 0 . n1 migrate app n2
+  has_word n2 ebony
+  within 60 says 0 . n1 status app
+}
+keeps_what_a_migration_overwrites() {
+  restore_word n1 flint
+  on n1 crm_resource --resource app --refresh --node n1
+  rests
+  says 0 . n1 migrate app n1
+  has_word n1 ebony
+  says 3 'UEFI variables that somebody put on n1' n2 status app
+  on n1 sh -c 'grep ^flint /var/lib/ha-xvm/.definitions/*/superseded.nvram.*'
+  says 1 'discard-firmware' n2 release app
+  says 0 'you can delete' n2 definition app --discard-firmware
+  write_word n1 grape
+  says 0 . n1 migrate app n2
+  says 0 . n1 status app
 }
 # A stand-in for a TPM that swtpm 0.10 has made, on nodes whose swtpm is older.
 names_an_unreadable_profile() {
@@ -140,7 +151,9 @@ is_forgotten_but_for_one_copy() {
 check 'a change is copied while libvirtd hangs, and while it is down' is_copied_without_libvirtd
 check 'a file that was restored on its last node is used' uses_a_restored_file
 check 'one that was restored on another node needs a decision' asks_about_another_nodes_file
-check 'the state that a boot by hand lacks is kept' keeps_what_a_boot_by_hand_supersedes
+check 'the state that a boot by hand lacks is reported, and can be put back' \
+  keeps_what_a_boot_by_hand_supersedes
+check 'so is a restored file that a migration overwrites' keeps_what_a_migration_overwrites
 check 'the check names a node that cannot read its TPM' names_an_unreadable_profile
 check 'a release moves both files to the node that keeps the guest' is_released_to_another_node
 check 'xvm forget leaves them on its last node only' is_forgotten_but_for_one_copy

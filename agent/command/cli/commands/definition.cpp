@@ -52,7 +52,9 @@ Subcommand add_definition_command(CLI::App& app) {
        command->add_flag("--accept-tpm-loss", order->accepts_tpm_loss,
                          "After a refused start: boot with an old or blank TPM"),
        command->add_flag("--use-firmware", order->uses_firmware,
-                         "Use the TPM state and UEFI variables restored on this node"),
+                         "Use the TPM or UEFI file restored or kept on this node"),
+       command->add_flag("--discard-firmware", order->discards_firmware,
+                         "Stop reporting such a kept file"),
        command->add_flag("--show-edit", order->shows_edit, "Print the edit that was not applied"),
        command->add_flag("--use-edit", order->uses_edit, "Apply that edit"),
        command->add_flag("--discard-edit", order->discards_edit, "Stop reporting that edit")});
