@@ -74,6 +74,20 @@ std::string conditional_on_epoch(const std::string& patch) {
   return text.str();
 }
 
+// To compile the schema takes crm_simulate as long as all the rest, and pacemaker-based validates
+// whatever is committed. A CIB of an older generation still needs its schema, to be upgraded.
+std::string without_validation(std::string cib) {
+  const std::string_view root = std::string_view(cib).substr(0, cib.find("<configuration"));
+  const auto has = [&](std::string_view text) { return root.find(text) != std::string::npos; };
+  const std::string_view schema = has(R"(crm_feature_set="3.1)") ? R"(validate-with="pacemaker-3.)"
+                                  : has(R"(crm_feature_set="3.20.)")
+                                      ? R"(validate-with="pacemaker-4.)"
+                                      : "";
+  if (schema.empty() || !has(schema)) return cib;
+  const std::size_t value = root.find(schema) + schema.find('"') + 1;
+  return cib.replace(value, cib.find('"', value) - value, "none");
+}
+
 }  // namespace
 
 std::vector<Fencing> read_fence_history(const std::string& xml) {
@@ -169,7 +183,7 @@ Schedule CrmClient::read(ScheduleDetail detail) const {
 }
 
 Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) const {
-  const Descriptor input = text_as_input(cib);
+  const Descriptor input = text_as_input(without_validation(cib));
   if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
   std::vector<std::string> words{"--xml-pipe", "--output-as=xml"};
   words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");

@@ -19,10 +19,8 @@ constexpr std::size_t most_cib_bytes = std::size_t{64} * 1024 * 1024;
 // A burst of diffs is over after such a gap, or counts as over after the longest time.
 constexpr auto burst_gap = std::chrono::milliseconds(20);
 constexpr auto longest_burst = std::chrono::milliseconds(200);
-// After a look, the status can wait for a multiple of the time that the look took, unless
-// Pacemaker has ended its last action.
-constexpr int rest_factor = 2;
-constexpr auto longest_rest = std::chrono::seconds(1);
+// After a look, the status can wait so long, unless Pacemaker has ended its last action.
+constexpr auto rest = std::chrono::seconds(1);
 
 // No FILE: a thread that waits in one holds its lock, and with that the end of the program.
 class FollowerOutput {
@@ -212,8 +210,7 @@ CibWatch::CibWatch(const CrmClient& crm, std::chrono::milliseconds poll_interval
 CibWatch::End CibWatch::await(CibPart part, Clock::time_point deadline) {
   CibInbox& in = *inbox_;
   Clock::time_point now = Clock::now();
-  const Clock::time_point rested =
-      now + std::min<Clock::duration>(rest_factor * (now - returned_), longest_rest);
+  const Clock::time_point rested = returned_ + rest;
   const auto has_status = [&] { return in.has_status && part == CibPart::whole; };
   std::unique_lock lock(in.mutex);
   for (; !in.is_interrupted; now = Clock::now()) {

@@ -43,13 +43,6 @@ bool is_new_fencing(const HistoryRecord& fencing, const std::vector<HistoryRecor
   });
 }
 
-bool is_being_drained(const CrmStatus& status) {
-  return std::ranges::any_of(status.nodes, [&](const CrmNode& node) {
-    const auto is_there = [&](const CrmResource& resource) { return resource.is_on(node.name); };
-    return (node.standby || node.shutdown) && std::ranges::any_of(status.resources, is_there);
-  });
-}
-
 std::string noticeable_settings(const std::string& cib) {
   pugi::xml_document document;
   (void)document.load_string(cib.c_str());
@@ -58,6 +51,8 @@ std::string noticeable_settings(const std::string& cib) {
        document.child("cib")
            .child("configuration")
            .select_nodes("../@have-quorum | ../@dc-uuid | nodes/node/@uname | "
+                         "../status/node_state/@*[name()!='crm-debug-origin'] | "
+                         "../status/*/transient_attributes//nvpair[@name='standby']/@value | "
                          ".//rule//@*[ancestor::meta_attributes or ancestor::nodes] | "
                          ".//nvpair[@name='standby' or @name='target-role' or @id-ref]/@*"))
     all.append(found.attribute().value()).push_back('\n');

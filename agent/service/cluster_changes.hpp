@@ -18,11 +18,9 @@ std::vector<HistoryRecord> changes_between(const std::optional<CrmStatus>& befor
 // It is not recorded yet, or only by nodes that lost contact with the fenced one earlier.
 bool is_new_fencing(const HistoryRecord& fencing, const std::vector<HistoryRecord>& known);
 
-// A node is in standby or shutting down, and still has resources.
-bool is_being_drained(const CrmStatus& status);
-
-// What changes_between() can notice of a CIB without its status: the quorum, the nodes, and what
-// sets a standby or disables a resource. Most writes, such as those of jobs, leave it the same.
+// What of a CIB can make for such a record, or tell of a fencing: the quorum, the nodes and their
+// states, and what sets a standby or disables a resource. Most writes, such as those of jobs and
+// actions, leave it the same.
 std::string noticeable_settings(const std::string& cib);
 
 }  // namespace xvm::agent

@@ -39,14 +39,6 @@ TEST(ClusterChanges, AreNotedByTheNodeThatTheyConcern) {
   EXPECT_THAT(types_of(changes_between(before, now, "n2")), ElementsAre(quorum_lost));
 }
 
-TEST(ClusterChanges, ADrainLastsUntilTheNodeIsEmpty) {
-  CrmStatus status{.nodes = {{.name = "n1", .standby = true}, {.name = "n2"}},
-                   .resources = {{.id = "web", .nodes = {"n1"}}}};
-  EXPECT_TRUE(is_being_drained(status));
-  status.resources[0].nodes = {"n2"};
-  EXPECT_FALSE(is_being_drained(status));
-}
-
 // crm_mon reports every pending node as being in standby.
 TEST(ClusterChanges, ShowNoStandbyOfAPendingNode) {
   const CrmStatus member{.nodes = {{.name = "n1", .pending = false, .standby = true}}};
@@ -69,6 +61,13 @@ TEST(ClusterChanges, AreLookedForOnlyAfterWritesThatCanCauseThem) {
   EXPECT_EQ(settings("epoch='2' have-quorum='1'", "xvm-job"), before);
   EXPECT_NE(settings("epoch='2' have-quorum='1'", "target-role"), before);
   EXPECT_NE(settings("epoch='1' have-quorum='0'", "priority"), before);
+  const auto of_node = [](const std::string& state) {
+    return noticeable_settings("<cib><configuration/><status><node_state " + state +
+                               "</node_state></status></cib>");
+  };
+  const std::string member = of_node("expected='member' crm-debug-origin='a'>");
+  EXPECT_EQ(of_node("expected='member' crm-debug-origin='b'><lrm id='1'/>"), member);
+  EXPECT_NE(of_node("expected='down' crm-debug-origin='a'>"), member);
 }
 
 }  // namespace

@@ -23,7 +23,7 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::uint64_t shortest_pause_ms = 2'000;  // between two looks
-constexpr std::uint64_t drain_pause_ms = 30'000;
+constexpr std::uint64_t after_news_ms = 30'000;
 constexpr std::uint64_t rare_ms = 60'000;
 constexpr std::uint64_t sign_of_life_ms = 5'000;
 // Corosync has dropped a dead node by then.
@@ -41,11 +41,13 @@ class HistoryKeeper {
 
   void tick() {
     const std::uint64_t now_ms = unix_time_ms();
-    if (const std::uint64_t size = log_.own_size(); std::exchange(size_, size) != size) {
+    const std::uint64_t size = log_.own_size();
+    const bool has_news = std::exchange(size_, size) != size;
+    if (has_news) {
       for (auto& [node, link] : links_) link.send_history();
       news_ms_ = now_ms;
     }
-    if (cib_.has_new_configuration()) {
+    if (cib_.has_new_configuration() || has_news) {
       const std::string settings = noticeable_settings(crm_.cib().query().output);
       is_due_ |= std::exchange(settings_, settings) != settings || settings.empty();
     }
@@ -62,9 +64,8 @@ class HistoryKeeper {
   std::uint64_t pause_ms(std::uint64_t now_ms) const {
     if (is_due_) return failures_ < 30 ? shortest_pause_ms : rare_ms;
     std::uint64_t pause = std::numeric_limits<std::uint64_t>::max();
-    // The cause of a drain's migrations is known, and each look slows them down.
-    if (news_ms_ > looked_ms_)
-      pause = status_ && is_being_drained(*status_) ? drain_pause_ms : shortest_pause_ms;
+    // The CIB has shown no cause for them, and each look slows migrations down.
+    if (news_ms_ > looked_ms_) pause = after_news_ms;
     for (const auto& [node, link] : links_) {
       const std::uint64_t silence_ms = link.signs().silence_ms(now_ms);
       if (silence_ms > 0)

@@ -3,6 +3,9 @@
 //   counts_as_member({.is_proven_dead = true}) == false
 #pragma once
 
+#include "model/vocabulary/claim.hpp"
+#include "model/vocabulary/method.hpp"
+
 namespace xvm::node {
 
 // Another node, as Pacemaker's status shows it.
@@ -18,6 +21,15 @@ struct PeerStatus {
 constexpr bool counts_as_member(const PeerStatus& p) {
   const bool is_proven_off = p.is_unasked && p.is_online && !p.has_guest;
   return !p.is_proven_dead && p.can_run_guest && !is_proven_off;
+}
+
+// Whether an action of Pacemaker only confirms a migration that has ended, by that claim. It then
+// begins without the cluster's status, which costs more than all its other work. That is safe in
+// any case: a method without it counts every node as a member.
+constexpr bool confirms_migration(Method method, const Claim& claim, NodeId self) {
+  if (claim.unsettled()) return false;
+  if (method == Method::take_over) return claim.held_by(self) && claim.other != NodeId::none;
+  return (method == Method::hand_over || method == Method::stop) && claim.migrated_away_from(self);
 }
 
 // Of the answer by which a migration's copy is resumed. A target that is fenced later loses the

@@ -4,8 +4,13 @@
 #include "agent/cluster/ocf/own_name.hpp"
 #include "agent/guest/control/cluster.hpp"
 #include "agent/guest/control/node_names.hpp"
+#include "agent/guest/driver/node_state.hpp"
+#include "agent/guest/store/admin_folder.hpp"
+#include "agent/guest/store/node_version.hpp"
 #include "agent/pacemaker/job_mark.hpp"
 #include "agent/system/files/atomic_file.hpp"
+#include "agent/system/process/background_call.hpp"
+#include "model/node/membership.hpp"
 #include "model/records/record_text.hpp"
 
 #include <fmt/format.h>
@@ -77,6 +82,29 @@ Names by_importance(const NodeWishes& wishes, const CrmStatus& status, const Nam
   return order;
 }
 
+// Without the status, a method would wait for a node that is gone. A node's attributes go with it.
+bool does_without_status(const AgentCall& call, const Settings& s, Method method,
+                         const Names& known, const CallTime& time) {
+  const Names& all = s.config.nodelist.empty() ? known : s.config.nodelist;
+  const auto names = records::NodeNames::of(all);
+  const auto is_listed = [&](const std::string& name) { return name.empty() || holds(all, name); };
+  if (!call.by_cluster || !names || !holds(all, call.node) || !is_listed(call.migrate_source) ||
+      !is_listed(call.migrate_target))
+    return false;
+  const auto confirms = [=, self = node_called(call.node, all)] {
+    Claim claim = NodeState({s.state_folder, call.resource}, call.resource, *names).last_seen();
+    if (method == Method::take_over) {
+      const NewestClaimFile newest = AdminFolder(s.config.admin, call.resource).read_newest_claim();
+      claim = records::parse_claim(newest.text, newest.epoch, *names).value_or({}).claim;
+    }
+    if (!node::confirms_migration(method, claim, self)) return false;
+    Names members;
+    for (const NodeValue& one : published_versions().all) members.push_back(one.node);
+    return std::ranges::all_of(all, [&](const std::string& name) { return holds(members, name); });
+  };
+  return bounded(time.bound_ms(1'000), confirms).value_or(false);
+}
+
 }  // namespace
 
 Names nodes_for(const CrmStatus& status, const std::string& resource,
@@ -125,7 +153,9 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
     constraints = std::async(std::launch::async, ask_constraints,
                              static_cast<std::uint32_t>(time.bound_ms(4'000)));
   }
-  if (method != Method::probe || is_very_first_look) {
+  if (method != Method::probe && does_without_status(call, s, method, known, time)) {
+    answer = CrmMonAnswer{.note = "it was not asked"};
+  } else if (method != Method::probe || is_very_first_look) {
     // Without an answer such a start fails, and Pacemaker bans the node.
     const std::int64_t patience_ms = method == Method::start && knows_nobody ? 30'000 : 8'000;
     answer = ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(patience_ms)));

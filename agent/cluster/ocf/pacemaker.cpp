@@ -7,6 +7,7 @@
 #include "model/node/membership.hpp"
 
 #include <algorithm>
+#include <atomic>
 
 namespace xvm::agent::pacemaker {
 
@@ -28,6 +29,15 @@ bool Pacemaker::was_deleted_since(const std::string& name, std::int64_t unix_s,
 
 std::string Pacemaker::domain_of(const std::string& resource, const Options&) const {
   return CrmClient{}.within(4'000).get(resource, AttributeKind::parameter, "domain").value_or("");
+}
+
+std::function<CrmMonAnswer()> ask_after(std::optional<CrmMonAnswer> first,
+                                        std::function<CrmMonAnswer()> ask) {
+  if (!first) return ask;
+  return [first = std::move(*first), ask = std::move(ask),
+          is_used = std::make_shared<std::atomic<bool>>(false)] {
+    return is_used->exchange(true) ? ask() : first;
+  };
 }
 
 Facts facts_of(const CrmStatus& status, const FactsSubject& subject) {

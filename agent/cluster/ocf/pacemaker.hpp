@@ -44,6 +44,10 @@ struct FactsSources {
   std::function<bool()> has_job = {};
 };
 
+// For FactsSources::ask: `first`, which was asked for a moment ago, and then crm_mon's answers.
+std::function<CrmMonAnswer()> ask_after(std::optional<CrmMonAnswer> first,
+                                        std::function<CrmMonAnswer()> ask);
+
 class PacemakerFacts final : public ClusterFacts {
  public:
   PacemakerFacts(FactsSubject subject, FactsSources sources)

@@ -3,6 +3,7 @@
 #include "agent/cluster/gds/cluster_commands.hpp"
 #include "agent/cluster/gds/gds_facts.hpp"
 #include "agent/cluster/node/adoption_jobs.hpp"
+#include "agent/cluster/node/joined_nodes.hpp"
 #include "agent/cluster/ocf/pacemaker.hpp"
 #include "agent/cluster/survey/situation.hpp"
 #include "agent/cluster/survey/survey.hpp"
@@ -51,14 +52,16 @@ std::string who_is_in_the_way(const Options& o) {
 
 // Under Pacemaker its crm_mon says who is a member. Where nobody does, every node counts as one.
 void ask_pacemaker(Options& o, std::int64_t budget_ms) {
+  if (cluster_commands_present(o.cluster_commands)) return;
+  const auto ask = [] { return ask_crm_mon(5'000); };
+  // A stop is the same without it; the others go on as outside of a cluster.
+  const auto first = o.method == Method::stop ? std::nullopt : std::optional(ask());
+  if (first && !first->status) return;
+  if (first) o.joined = JoinedNodes(*first->status).of(o);
   Config config = settings_of(o);
   add_joined(config.nodelist, o.joined);
   if (config.nodelist.size() > max_nodes) config.nodelist.resize(max_nodes);
-  const NodeId self = node_called(o.node, config.nodelist);
-  if (cluster_commands_present(o.cluster_commands) || self == NodeId::none) return;
-  const auto ask = [] { return ask_crm_mon(5'000); };
-  // A stop is the same without it; the others go on as outside of a cluster.
-  if (o.method != Method::stop && !ask().status) return;
+  if (node_called(o.node, config.nodelist) == NodeId::none) return;
   o.settings = config;
   o.budget_ms = budget_ms;
   const auto has_job = [resource = o.resource, method = o.method] {
@@ -67,7 +70,7 @@ void ask_pacemaker(Options& o, std::int64_t budget_ms) {
     return !mark || mark->job.may_have_arrived();
   };
   o.cluster = std::make_shared<pacemaker::Pacemaker>(
-      pacemaker::FactsSources{.ask = ask, .has_job = has_job});
+      pacemaker::FactsSources{.ask = pacemaker::ask_after(first, ask), .has_job = has_job});
 }
 
 // A method in words for people, who see nothing of its log.

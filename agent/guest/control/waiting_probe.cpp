@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <thread>
 
 namespace xvm::agent {
 
@@ -62,9 +63,10 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// No event tells of the end of a job's lease.
+bool is_under_lease(const CallResult& r) { return r.finish.reason == Reason::method_running; }
+
 bool is_well(const CallResult& r) {
-  return r.errors.empty() && r.resource && r.finish.reason != Reason::method_running &&
+  return r.errors.empty() && r.resource &&
          (r.finish.result == Result::success || r.finish.result == Result::degraded);
 }
 
@@ -78,6 +80,11 @@ Ears ears_for(const Resource& resource, bool executes) {
   return [listener](Clock::time_point until) { return listener->hear(until); };
 }
 
+bool hear_nothing(Clock::time_point until) {
+  std::this_thread::sleep_until(until);
+  return false;
+}
+
 class Waiting {
  public:
   Waiting(const Options& options, const MonitorCall& call, const Probe& probe, CallResult last)
@@ -88,7 +95,9 @@ class Waiting {
         plan_(plan_wait(call, last_.resource->config)) {}
 
   CallResult run(const MakeEars& make_ears) {
-    const Ears ears = make_ears(*last_.resource, last_.finish.result == Result::success);
+    const bool listens = !is_under_lease(last_);
+    const Ears ears =
+        listens ? make_ears(*last_.resource, last_.finish.result == Result::success) : hear_nothing;
     ::malloc_trim(0);  // hundreds may wait on one node
     for (std::int64_t next_ms = next_look_ms(); next_ms > gone_ms(); next_ms = next_look_ms()) {
       const bool heard = ears(at_ms(std::min(next_ms, plan_.end_ms)));
@@ -97,7 +106,7 @@ class Waiting {
       const bool same =
           is_well(now) && says_the_same(now.finish, last_.finish.result, last_.finish.reason);
       last_ = std::move(now);
-      if (!same) break;
+      if (!same || (!listens && !is_under_lease(last_))) break;
     }
     return std::move(last_);
   }
@@ -113,7 +122,9 @@ class Waiting {
   // When to look by itself; not after now: the wait is over.
   std::int64_t next_look_ms() const {
     const std::int64_t now_ms = gone_ms();
-    const std::int64_t next_ms = now_ms + plan_.look_every_ms;
+    // No event tells of the end of a job's lease, or of the guest's death on the target.
+    const bool hurries = is_under_lease(last_) && !plan_.polls;
+    const std::int64_t next_ms = now_ms + (hurries ? 1'000 : plan_.look_every_ms);
     if (now_ms >= plan_.end_ms) return now_ms;
     if (leaves_room(next_ms)) return next_ms;
     // The plugin could not end in time. The next monitor runs it, sooner if it comes sooner.

@@ -145,6 +145,16 @@ TEST_F(WaitingProbe, AnswersAtOnceWhenItIsTheFirst) {
   EXPECT_TRUE(take_turn(folder)) << "the next one is not the first";
 }
 
+TEST_F(WaitingProbe, LooksEachSecondUnderALeaseUntilTheGuestIsDown) {
+  constexpr Finish vouched{Result::success, Reason::method_running, NodeId::none};
+  options.budget_ms = call.budget_ms = 30'000;
+  call.turn.interval_ms = 1'000;
+  monitored_before();
+  answers = {vouched, off};
+  EXPECT_EQ(monitor(), off);
+  EXPECT_THAT(heard_from, SizeIs(0));
+}
+
 TEST_F(WaitingProbe, ListensUntilShortlyBeforeItsTimeout) {
   monitored_before();
   EXPECT_EQ(monitor(), well);

@@ -36,7 +36,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <atomic>
 #include <cstdio>
 #include <future>
 
@@ -93,15 +92,12 @@ bool is_in_service(const Settings& s, const std::string& resource, const CallTim
   return stored.value_or(false);
 }
 
-// The first question is answered by what was asked for the names, a moment ago.
 FactsSources sources_for(const AgentCall& call, const GuestNodes& nodes, const Settings& s,
                          const CallTime& time) {
-  const auto first = std::make_shared<std::atomic<bool>>(true);
   FactsSources sources;
-  sources.ask = [=, answer = nodes.answer] {
-    if (answer && first->exchange(false)) return *answer;
+  sources.ask = ask_after(nodes.answer, [time] {
     return ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(8'000)));
-  };
+  });
   sources.refuse_stop = [=, self = nodes.self](std::vector<std::string> silent) {
     return refuse_stop(CrmClient{}.within(time.bound_ms(8'000)),
                        {.call = call, .node = self, .silent = std::move(silent)});

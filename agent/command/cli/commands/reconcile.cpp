@@ -1,5 +1,6 @@
 #include "agent/command/cli/commands/reconcile.hpp"
 
+#include "agent/cluster/survey/known_resources.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
 #include "agent/command/operations/manual_actions.hpp"
 #include "agent/system/terminal/terminal.hpp"
@@ -16,7 +17,8 @@ Subcommand add_reconcile_command(CLI::App& app) {
   add_resource_option(*command, *resource);
   add_location_options(*command, *resource);
   return {command, [resource] {
-            if (!find_resource_or_complain(*resource)) return refused_or_failed;
+            if (const std::string wrong = complete(*resource); !wrong.empty())
+              return complain(wrong);
             return report(reconcile(*resource));
           }};
 }
