@@ -29,7 +29,8 @@ std::string obstacle_to_copy(const DefinitionPlaces& p) {
   if (!p.copies_firmware) return "copy_firmware_state is never";
   if (p.is_unconnected) return "peer_uri is none";
   if (p.may_send_secrets) return {};
-  return "peer_uri is not encrypted: use TLS (xvm certificates), or set copy_firmware_state=always";
+  return "peer_uri is not encrypted: change it to TLS (see xvm certificates), or set "
+         "copy_firmware_state=always";
 }
 
 FirmwareCensus::FirmwareCensus(const DefinitionPlaces& p, FirmwareFile file, NodeSet nodes)

@@ -19,10 +19,6 @@ class HandingOver {
       : p_(p), t_(t), keeper_(keeper), home_(t.newest.version.home), writes_(writes) {}
 
   FirmwareHandOver run(const std::vector<FirmwareFile>& files) {
-    // Those files would go with the cluster's records.
-    const NodeSet asked = files.empty() ? NodeSet() : answering_nodes(t_);
-    if (const auto undecided = review_superseded(p_, asked); !undecided.empty())
-      return {.refusal = undecided.front(), .has_copies = true};
     const bool runs = is_active(t_.looks[index(keeper_)].seen);
     replies_ = ask_about_firmware(p_, (runs ? NodeSet() : answering_nodes(t_)).with(keeper_),
                                   {p_.key.uuid, files, 0, !runs}, p_.patience.needed);
@@ -37,6 +33,20 @@ class HandingOver {
       }
     }
     return std::move(end_);
+  }
+
+  // After run(): the other nodes' files are about to be replaced or removed.
+  void keep_foreign(const std::vector<FirmwareFile>& files) const {
+    const NodeId own = is_active(t_.looks[index(keeper_)].seen) ? keeper_ : home_;
+    FirmwareRequest request{p_.key.uuid, files};
+    for (std::size_t i = 0; i < files.size(); ++i) {
+      const bool has_file =
+          replies_.contains(own) && replies_.at(own) && replies_.at(own)->files[i].content != 0;
+      request.current.push_back(
+          has_file ? replies_.at(own)->files[i]
+                   : FirmwareCensus(p_, files[i], answering_nodes(t_)).newest().version);
+    }
+    (void)keep_foreign_files(p_, answering_nodes(t_).without(own), std::move(request));
   }
 
  private:
@@ -173,7 +183,15 @@ class HandingOver {
 FirmwareHandOver hand_over_firmware(const DefinitionPlaces& p, const TakenCensus& t,
                                     const std::string& definition, NodeId keeper, bool writes) {
   const std::vector<FirmwareFile> files = firmware_files(definition);
-  return files.empty() ? FirmwareHandOver{} : HandingOver(p, t, keeper, writes).run(files);
+  if (files.empty()) return {};
+  HandingOver trial(p, t, keeper, false);
+  FirmwareHandOver end = trial.run(files);
+  if (!end.refusal.empty()) return end;
+  if (writes && p.copies_firmware) trial.keep_foreign(files);
+  // Those files would go with the cluster's records.
+  if (const auto undecided = review_superseded(p, answering_nodes(t)); !undecided.empty())
+    return {.refusal = undecided.front(), .has_copies = true};
+  return writes ? HandingOver(p, t, keeper, true).run(files) : end;
 }
 
 }  // namespace xvm::agent

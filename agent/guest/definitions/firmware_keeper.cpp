@@ -239,7 +239,11 @@ std::string FirmwareSaver::save(DefinitionPlaces p, bool follows_method) {
   const bool has_left = follows_method && proves_inactive(seen);
   std::string errors;
   for (const FirmwareFile& file : copied_files(p, stored.content.definition)) {
-    if (!executes && change_mark_of(file.below(p.root).path).empty()) continue;
+    if (!executes && change_mark_of(file.below(p.root).path).empty()) {
+      // libvirt removes the TPM's state from the source of a migration.
+      if (has_left) FirmwareStore(p, file.part).note_left({});
+      continue;
+    }
     const FirmwareCensus census(p, file, p.nodes.with(p.self));
     FirmwareView view = census.view(p.self, stored.version.home);
     view.executes = executes;
@@ -274,7 +278,9 @@ std::string keep_superseded_firmware(const DefinitionPlaces& p, const TakenCensu
     const auto [record, bytes] = FirmwareCensus(p, file, answering_nodes(t).with(p.self)).fetch();
     if (bytes.empty() || record.node == p.name_of(node)) continue;
     // It has booted with that very state if the file is shared, or people have copied it.
-    if (node == p.self && read_firmware_file(file.below(p.root)).bytes == bytes) continue;
+    const Checked<FirmwareReply> there =
+        ask_about_firmware(p, NodeSet::of(node), {p.key.uuid, {file}}, p.patience.peers).at(node);
+    if (there && there->files.front().content == record.version.content) continue;
     const Checked<SupersededFile> kept = keep_superseded(p, file.part, bytes, true);
     add_clause(warning,
                kept ? describe_superseded(p, p.self, *kept)
@@ -383,6 +389,8 @@ Checked<std::string> use_own_firmware(const DefinitionPlaces& p, const TakenCens
     paths += (paths.empty() ? "" : " and ") + file.path;
   }
   if (!paths.empty()) return paths;
+  if (const auto elsewhere = review_superseded(p, answering_nodes(t)); !elsewhere.empty())
+    return Problem{.text = "nothing was changed on this node: " + elsewhere.front()};
   return Problem{.text =
                      "no TPM state or UEFI variables were put on this node since the guest was "
                      "stopped; nothing was changed"};

@@ -84,6 +84,7 @@ class Firmware : public ThreeNodes {
     claim = held(claim, target);
     watch(target);
     save_firmware(from(target));
+    std::filesystem::remove(file_on(source, tpm).path);
     save_firmware(from(source));
     return warning;
   }
@@ -293,6 +294,33 @@ TEST_P(Firmware, KeepsAndReportsARestoredFileThatAMigrationOverwrites) {
   EXPECT_THAT(warnings_on(n1), IsEmpty());
 }
 
+TEST_P(Firmware, NoticesATpmThatWasRestoredWhereLibvirtHadRemovedIt) {
+  write_and_save(n1, "key");
+  migrate(n1, n2);
+  restore(n1, tpm, "backup");
+  EXPECT_THAT(migrate(n2, n1), HasSubstr("TPM state that somebody put on n1"));
+}
+
+TEST_P(Firmware, IsNotReleasedOverARestoredFile) {
+  write_and_save(n1, "key");
+  restore(n2, nvram, "backup");
+  EXPECT_THAT(hand_over(n1, n1).refusal, HasSubstr("UEFI variables that somebody put on n2"));
+  ASSERT_TRUE(discard_superseded(from(n1), NodeSet::first(3)));
+  EXPECT_EQ(hand_over(n1, n1).refusal, "");
+}
+
+TEST_P(Firmware, ReportsOnlyWhatABootByHandHasLacked) {
+  write_and_save(n1, "key");
+  stop_and_save(n1);
+  on(n2).xml = xml;
+  on(n2).runs = true;
+  write(n2, tpm, "blank");
+  write(n2, nvram, padding + "key");
+  claim = held(claim, n2);
+  export_definition(from(n3), Method::start, n2);
+  EXPECT_THAT(warnings_on(n1), ElementsAre(HasSubstr("without its TPM state")));
+}
+
 TEST_P(Firmware, ReportsARestoredFileThatARestartElsewherePassesOver) {
   write_and_save(n1, "key");
   restore(n2, tpm, "backup");
@@ -389,7 +417,10 @@ TEST_P(Firmware, TakesNoLeftoverForRestoredBecauseOfItsPermissions) {
 
 TEST_P(Firmware, IsHandedToTheNodeThatKeepsTheGuestAndRemovedFromTheOthers) {
   write_and_save(n1, "key");
-  write(n3, tpm, "leftover");
+  migrate(n1, n3);
+  write_and_save(n3, "leftover");
+  migrate(n3, n1);
+  write_and_save(n1, "key");
   stop_and_save(n1);
   EXPECT_THAT(hand_over(n3, n2, false).notes, testing::Contains(HasSubstr("would be copied")));
   EXPECT_EQ(state_on(n2), " ");

@@ -84,7 +84,8 @@ std::string describe_superseded(const DefinitionPlaces& p, NodeId node,
   const std::string_view what = FirmwareFile{file.part}.name();
   return fmt::format(
       "{0}. The file is kept as {1} on {2}. To use it, stop the guest and run on {2}: xvm "
-      "definition {3} --use-firmware; otherwise use --discard-firmware",
+      "definition {3} --use-firmware; otherwise, on any node: xvm definition {3} "
+      "--discard-firmware",
       file.is_guests_own
           ? fmt::format("it was started by hand without its {}", what)
           : fmt::format("it has run without the {} that somebody put on {}", what, p.name_of(node)),

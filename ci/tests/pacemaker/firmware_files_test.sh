@@ -10,7 +10,9 @@ LAB=${XVM_TEST_LAB:-firmware-$$}
 . ci/tests/pacemaker/two_node_steps.sh
 
 VARIABLES=/var/lib/libvirt/qemu/nvram/app_VARS.fd
-TPM='/var/lib/libvirt/swtpm/*/tpm2/tpm2-00.permall'
+UUID=5d0c1e7a-63b2-4c57-9f10-0a8e4b7d2c91
+TPM_DIRECTORY=/var/lib/libvirt/swtpm/$UUID/tpm2
+TPM=$TPM_DIRECTORY/tpm2-00.permall
 
 # Every instruction is hlt.
 for node in n1 n2; do
@@ -18,7 +20,7 @@ for node in n1 n2; do
   on "$node" sh -c 'head -c 131072 /dev/zero >/usr/share/blank.fd'
 done
 cat >"$BASE/app.xml" <<XML
-<domain type='qemu'><name>app</name><uuid>5d0c1e7a-63b2-4c57-9f10-0a8e4b7d2c91</uuid>
+<domain type='qemu'><name>app</name><uuid>$UUID</uuid>
   <memory unit='MiB'>32</memory><features><acpi/></features>
   <os><type machine='q35'>hvm</type><loader readonly='yes' type='pflash'>/usr/share/idle.fd</loader>
     <nvram template='/usr/share/blank.fd'>$VARIABLES</nvram></os>
@@ -104,11 +106,15 @@ keeps_what_a_boot_by_hand_supersedes() {
 }
 keeps_what_a_migration_overwrites() {
   restore_word n1 flint
+  # libvirt has removed this one with the migration.
+  on n1 sh -c "mkdir -p $TPM_DIRECTORY && echo backup >$TPM_DIRECTORY/tpm2-00.permall &&
+    chown -R tss: $TPM_DIRECTORY"
   on n1 crm_resource --resource app --refresh --node n1
   rests
   says 0 . n1 migrate app n1
   has_word n1 ebony
   says 3 'UEFI variables that somebody put on n1' n2 status app
+  says 3 'TPM state that somebody put on n1' n2 status app
   on n1 sh -c 'grep ^flint /var/lib/ha-xvm/.definitions/*/superseded.nvram.*'
   says 1 'discard-firmware' n2 release app
   says 0 'you can delete' n2 definition app --discard-firmware
