@@ -11,6 +11,7 @@
 #include <array>
 #include <csignal>
 #include <cstdio>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -36,6 +37,13 @@ struct CibObject {
   void* pointers[5];
 };
 
+// The beginning of libxml2's xmlNode.
+struct XmlNode {
+  void* application_data;
+  int type;
+  const char* name;
+};
+
 constexpr int cib_native = 1;
 constexpr int cib_command = 0;
 constexpr int cib_no_children = 1 << 5;
@@ -49,6 +57,9 @@ struct CibLibrary {
   int (*set_connection_dnotify)(CibObject*, void (*)(void*)) = nullptr;
   int (*query)(CibObject*, const char* section, void** output, int options) = nullptr;
   void (*free_xml)(void* node) = nullptr;
+  int (*apply_patchset)(void* cib, void* patchset, bool checks_version) = nullptr;
+  XmlNode* (*first_child)(void* node) = nullptr;
+  XmlNode* (*next_sibling)(void* node) = nullptr;
   void* (*new_buffer)() = nullptr;
   int (*print)(void* buffer, void* document, void* node, int level, int format) = nullptr;
   const char* (*text_of)(void* buffer) = nullptr;
@@ -67,19 +78,24 @@ struct CibLibrary {
     };
     CibObject* (*cib_new)() = nullptr;
     if (library == nullptr || !find(cib_new, "cib_new")) return false;
+    // Pacemaker 2 cannot patch a document that was made before this.
+    if (void (*xml_init)() = nullptr; find(xml_init, "crm_xml_init")) xml_init();
     cib = cib_new();
     if (cib == nullptr || cib->variant != cib_native) return false;
     void* const* const table = static_cast<void* const*>(cib->pointers[layout.table]);
     return take(signon, table[layout.signon]) && take(query, table[layout.query]) &&
            take(add_notify_callback, table[layout.add_notify_callback]) &&
            take(set_connection_dnotify, table[layout.set_connection_dnotify]) &&
-           find(free_xml, "free_xml") && find(new_buffer, "xmlBufferCreate") &&
+           find(free_xml, "free_xml") && find(apply_patchset, "xml_apply_patchset") &&
+           find(first_child, "xmlFirstElementChild") &&
+           find(next_sibling, "xmlNextElementSibling") && find(new_buffer, "xmlBufferCreate") &&
            find(print, "xmlNodeDump") && find(text_of, "xmlBufferContent") &&
            find(free_buffer, "xmlBufferFree") && find(watch_descriptor, "g_unix_fd_add") &&
            find(dispatch, "g_main_context_iteration");
   }
 
   std::string to_text(void* node) const {
+    if (node == nullptr) return {};
     void* const buffer = new_buffer();
     const bool is_printed = buffer != nullptr && print(buffer, nullptr, node, 0, 1) > 0;
     std::string text = is_printed ? text_of(buffer) : "";
@@ -87,19 +103,30 @@ struct CibLibrary {
     return text;
   }
 
-  // Empty: no answer.
-  std::string read(int options) const {
+  using Xml = std::unique_ptr<void, void (*)(void*)>;
+
+  // Null: no answer.
+  Xml read(int options) const {
     void* answer = nullptr;
     const int code = query(cib, nullptr, &answer, options | cib_sync_call);
-    std::string text = code == 0 && answer != nullptr ? to_text(answer) : "";
-    free_xml(answer);
-    return text;
+    Xml xml(answer, free_xml);
+    if (code != 0) xml.reset();
+    return xml;
+  }
+
+  // False: `copy` is of another version, or is spoilt.
+  bool apply(void* notification, void* copy) const {
+    XmlNode* result = first_child(notification);
+    while (result != nullptr && std::string_view(result->name) != "cib_update_result")
+      result = next_sibling(result);
+    XmlNode* const diff = result == nullptr ? nullptr : first_child(result);
+    return diff != nullptr && apply_patchset(copy, diff, true) == 0;
   }
 };
 
 struct CibVersion {
   std::string configuration{};
-  std::string updates{};
+  std::uint64_t updates = 0;
   friend bool operator==(const CibVersion&, const CibVersion&) = default;
 };
 
@@ -110,12 +137,13 @@ std::optional<CibVersion> version_of_cib(const std::string& text) {
     return document.child("cib").attribute(name).value();
   };
   return CibVersion{fmt::format("{}.{}", value("admin_epoch"), value("epoch")),
-                    value("num_updates")};
+                    document.child("cib").attribute("num_updates").as_ullong()};
 }
 
-// Diffs are not applied: each makes the copy unknown, and the next request reads it anew. Neither
-// they nor the version suffice alone. A write can inhibit its notification, and pacemaker-based
-// holds notifications back from a slow client; a join can replace the CIB under the same version.
+// Most diffs are applied to the copy, because pacemaker-based compresses each answer above 128 KiB.
+// Any other makes the copy unknown, and the next request reads it anew. Neither the diffs nor the
+// version suffice alone. A write can inhibit its notification, and pacemaker-based holds
+// notifications back from a slow client; a join can replace the CIB under the same version.
 class CibFollower {
  public:
   // libcib passes no argument to its callbacks.
@@ -147,7 +175,7 @@ class CibFollower {
         continue;
       }
       const std::size_t count = std::exchange(requests_, 0);
-      if (!is_copy_current() && !send_copy()) return 1;
+      if ((!is_copy_current() && !read_anew()) || (!is_sent_ && !send_copy())) return 1;
       send(fmt::format("current {}\n", count));
     }
     return 0;
@@ -168,41 +196,62 @@ class CibFollower {
 
   void note_diff(void* message) {
     const std::string text = library_.to_text(message);
+    if (copy_ && !(is_safe_to_apply(text) && library_.apply(message, copy_.get()))) copy_.reset();
     announce(!changes_only_status(text), actions_.note(text));
   }
 
   void announce(bool is_configuration, bool is_idle = false) {
-    is_outdated_ = true;
+    is_sent_ = false;
     has_announced_configuration_ |= is_configuration;
     send(is_configuration ? "configuration\n" : is_idle ? "idle\n" : "status\n");
   }
 
-  bool is_copy_current() {
-    if (is_outdated_) return false;
-    const auto now = version_of_cib(library_.read(cib_no_children));
-    // The notifications that were sent before that answer.
-    while (!is_outdated_ && !has_ended_ && library_.dispatch(nullptr, 0) != 0) {
+  void take_notifications() {
+    while (!has_ended_ && library_.dispatch(nullptr, 0) != 0) {
     }
-    if (now && now != version_ && !is_outdated_) announce(false);
-    return now && !is_outdated_ && !has_ended_;
+  }
+
+  bool is_copy_current() {
+    if (!copy_) return false;
+    const auto now = version_of_cib(library_.to_text(library_.read(cib_no_children).get()));
+    // Those that were sent before that answer.
+    take_notifications();
+    if (!now || !copy_ || has_ended_) return false;
+    const std::optional<CibVersion> own =
+        is_sent_ ? version_ : version_of_cib(library_.to_text(copy_.get()));
+    // A diff that was applied since may be newer than the answer.
+    const bool is_ahead =
+        !is_sent_ && own && own->configuration == now->configuration && own->updates > now->updates;
+    if (own == now || is_ahead) return true;
+    if (is_sent_) announce(false);
+    return false;
+  }
+
+  bool read_anew() {
+    take_notifications();
+    copy_ = library_.read(0);
+    is_sent_ = false;
+    return copy_ != nullptr;
   }
 
   bool send_copy() {
-    const std::string text = library_.read(0);
+    const std::string text = library_.to_text(copy_.get());
     const auto now = version_of_cib(text);
     if (!now) return false;
     if (version_ && now->configuration != version_->configuration && !has_announced_configuration_)
       announce(true);
     version_ = now;
-    is_outdated_ = has_announced_configuration_ = false;
+    is_sent_ = true;
+    has_announced_configuration_ = false;
     send(fmt::format("cib {}\n{}", text.size(), text));
     return true;
   }
 
   CibLibrary library_;
   PendingActions actions_;
-  std::optional<CibVersion> version_;  // of the copy that was sent last
-  bool is_outdated_ = true;
+  CibLibrary::Xml copy_{nullptr, nullptr};  // null: unknown
+  bool is_sent_ = false;
+  std::optional<CibVersion> version_;         // of the copy that was sent last
   bool has_announced_configuration_ = false;  // since then
   std::size_t requests_ = 0;
   bool has_ended_ = false;
@@ -224,6 +273,19 @@ bool changes_only_status(std::string_view notification) {
          !diff.select_node(
              "change[not(starts-with(@path, '/cib/status'))][@path!='/cib' or "
              "@operation!='modify' or change-list/change-attr[@name!='num_updates']]");
+}
+
+bool is_safe_to_apply(std::string_view notification) {
+  pugi::xml_document document;
+  (void)document.load_buffer(notification.data(), notification.size());
+  const pugi::xml_node diff = document.document_element().child("cib_update_result").child("diff");
+  if (diff.attribute("digest")) return true;
+  return diff.select_node(
+             "change[starts-with(@path, '/cib/status/') and contains(@path, '/lrm[')]") &&
+         !diff.select_node(
+             "change[not(starts-with(@path, '/cib/status/') and contains(@path, '/lrm['))]"
+             "[@operation!='modify' or change-list/change-attr"
+             "[@name!='num_updates' and @name!='crm-debug-origin']]");
 }
 
 bool PendingActions::note(std::string_view notification) {

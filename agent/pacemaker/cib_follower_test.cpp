@@ -28,6 +28,17 @@ TEST(CibNotification, IsOfTheStatusOnlyIfEveryChangeIs) {
     EXPECT_FALSE(changes_only_status(notification_of(status + other))) << other;
 }
 
+TEST(CibNotification, WithoutADigestIsAppliedOnlyIfItRecordsActions) {
+  const std::string action =
+      change_of_root("num_updates") +
+      "<change operation='create' path='/cib/status/node_state[@id=1]/lrm[@id=1]/lrm_resources'/>";
+  EXPECT_TRUE(is_safe_to_apply(notification_of(action)));
+  for (const std::string& other :
+       {change_of_root("epoch"), change_of_root("join"),
+        std::string("<change operation='delete' path='/cib/status/node_state[@id=1]'/>")})
+    EXPECT_FALSE(is_safe_to_apply(notification_of(action + other))) << other;
+}
+
 TEST(CibNotification, MayChangeAnythingIfItIsNotUnderstood) {
   EXPECT_FALSE(changes_only_status(""));
   EXPECT_FALSE(changes_only_status(notification_of("<diff-added/>")));

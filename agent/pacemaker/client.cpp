@@ -106,6 +106,21 @@ std::vector<Fencing> read_fence_history(const std::string& xml) {
   return all;
 }
 
+std::optional<CrmStatus> read_full_membership(const std::string& xml) {
+  pugi::xml_document answer;
+  (void)answer.load_string(xml.c_str());
+  const pugi::xpath_node_set states = answer.select_nodes("//node_state");
+  // From Pacemaker 2.1.7 on, the last two are times.
+  const pugi::xpath_node_set members = answer.select_nodes(
+      "//node_state[@join='member' and @expected='member' and (@in_ccm='true' or @in_ccm>0) and "
+      "(@crmd='online' or @crmd>0)]");
+  if (states.empty() || members.size() != states.size()) return std::nullopt;
+  CrmStatus status;
+  for (const pugi::xpath_node& one : members)
+    status.nodes.push_back({one.node().attribute("uname").value(), true, false, false});
+  return status;
+}
+
 std::vector<std::string> read_failed_fencings(const std::string& xml) {
   pugi::xml_document answer;
   (void)answer.load_string(xml.c_str());
@@ -146,6 +161,14 @@ Cibadmin CrmClient::cib() const { return {directory + "/cibadmin", bound_ms, liv
 
 CrmMonAnswer CrmClient::ask_status() const {
   return ask_crm_mon(std::min(bound_ms, crm_mon_bound_ms), directory + "/crm_mon");
+}
+
+CrmMonAnswer CrmClient::ask_members() const {
+  const CommandRun read =
+      cib().run({"--query", "--no-children", "--xpath", "/cib/status/node_state"});
+  std::optional<CrmStatus> all =
+      read.succeeded() ? read_full_membership(read.output) : std::nullopt;
+  return all ? CrmMonAnswer{.status = std::move(all)} : ask_status();
 }
 
 std::optional<CrmStatus> CrmClient::status() const { return ask_status().status; }

@@ -35,6 +35,9 @@ std::vector<Fencing> read_fence_history(const std::string& xml);
 // The nodes there that no device has fenced since an attempt failed.
 std::vector<std::string> read_failed_fencings(const std::string& xml);
 
+// Of the CIB's node_state elements. Nothing, unless each node has joined and is not leaving.
+std::optional<CrmStatus> read_full_membership(const std::string& xml);
+
 struct CrmClient {
   std::string directory = "/usr/sbin";  // of the tools
   std::uint32_t bound_ms = 60'000;
@@ -51,6 +54,8 @@ struct CrmClient {
 
   Cibadmin cib() const;
   CrmMonAnswer ask_status() const;
+  // The status may then have only the nodes, which is much cheaper while all are members.
+  CrmMonAnswer ask_members() const;
   std::optional<CrmStatus> status() const;  // none: no cluster answers
   std::optional<CrmStatus> status_with_all_fail_counts() const;
   // Differs after what makes Pacemaker plan anew: a change of the configuration, the members or a

@@ -20,6 +20,26 @@ TEST(FailedFencings, CountUntilADeviceHasSucceeded) {
   EXPECT_THAT(read_failed_fencings("<r>" + events + "</r>"), testing::ElementsAre("n2"));
 }
 
+TEST(FullMembership, IsLeftToCrmMonUnlessEachNodeIsAPlainMember) {
+  const auto with = [](const std::string& second) {
+    return read_full_membership(
+        "<a><node_state uname='n1' join='member' expected='member' in_ccm='true' crmd='online'/>"
+        "<node_state uname='n2' " +
+        second + "/></a>");
+  };
+  EXPECT_EQ(with("join='member' expected='member' in_ccm='17' crmd='18'")
+                .value_or(CrmStatus{})
+                .member_count(),
+            2U);
+  for (const char* other : {"join='member' expected='down' in_ccm='true' crmd='online'",
+                            "join='member' expected='member' in_ccm='false' crmd='online'",
+                            "join='member' expected='member' in_ccm='17' crmd='0'",
+                            "join='pending' expected='member' in_ccm='17' crmd='18'",
+                            "remote_node='true' in_ccm='true'"})
+    EXPECT_FALSE(with(other)) << other;
+  EXPECT_FALSE(read_full_membership(""));
+}
+
 TEST(CrmTools, AreNamedWhenTheyDoNotRun) {
   EXPECT_THAT(CrmClient{"/nonexistent"}.try_tools(), testing::HasSubstr("attrd_updater"));
 }

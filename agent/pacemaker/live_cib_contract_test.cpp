@@ -75,6 +75,19 @@ TEST_F(RealCib, ReadsWhatCibadminReads) {
   shell("crm_attribute --name live-test --delete");
 }
 
+TEST_F(RealCib, KeepsUpWithActions) {
+  shell(
+      "cibadmin --create --scope resources --xml-text \"<primitive id='live-dummy' class='ocf' "
+      "provider='pacemaker' type='Dummy'/>\"; crm_resource --wait");
+  for (const char* role : {"Stopped", "Started", "Stopped"}) {
+    shell(fmt::format("crm_resource -r live-dummy --meta -p target-role -v {}", role));
+    ASSERT_TRUE(live.cib().query().succeeded());
+    shell("crm_resource --wait");
+    EXPECT_EQ(normalized(live.cib().query().output), normalized(tools.cib().query().output));
+  }
+  shell("crm_resource -r live-dummy -t primitive --delete; crm_resource --wait");
+}
+
 TEST_F(RealCib, IsNotReadAgainWhileNothingChanges) {
   shell("crm_resource --wait");
   while (await(CibPart::whole, 8s) != CibWatch::End::deadline) {

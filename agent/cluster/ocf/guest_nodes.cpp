@@ -83,14 +83,10 @@ Names by_importance(const NodeWishes& wishes, const CrmStatus& status, const Nam
 }
 
 // Without the status, a method would wait for a node that is gone. A node's attributes go with it.
-bool does_without_status(const AgentCall& call, const Settings& s, Method method,
-                         const Names& known, const CallTime& time) {
-  const Names& all = s.config.nodelist.empty() ? known : s.config.nodelist;
+bool does_without_status(const AgentCall& call, const Settings& s, Method method, const Names& all,
+                         const CallTime& time) {
   const auto names = records::NodeNames::of(all);
-  const auto is_listed = [&](const std::string& name) { return name.empty() || holds(all, name); };
-  if (!call.by_cluster || !names || !holds(all, call.node) || !is_listed(call.migrate_source) ||
-      !is_listed(call.migrate_target))
-    return false;
+  if (!call.by_cluster || !names) return false;
   const auto confirms = [=, self = node_called(call.node, all)] {
     Claim claim = NodeState({s.state_folder, call.resource}, call.resource, *names).last_seen();
     if (method == Method::take_over) {
@@ -153,9 +149,15 @@ GuestNodes find_nodes(const AgentCall& call, const Settings& s, Method method,
     constraints = std::async(std::launch::async, ask_constraints,
                              static_cast<std::uint32_t>(time.bound_ms(4'000)));
   }
-  if (method != Method::probe && does_without_status(call, s, method, known, time)) {
+  const Names& listed = s.config.nodelist.empty() ? known : s.config.nodelist;
+  const auto is_listed = [&](const std::string& n) { return n.empty() || holds(listed, n); };
+  const bool knows_ends =
+      holds(listed, call.node) && is_listed(call.migrate_source) && is_listed(call.migrate_target);
+  // A migration asks for the members by itself, and needs no other nodes than its two.
+  const bool needs_nodes = method != Method::probe && !(method == Method::hand_over && knows_ends);
+  if (method != Method::probe && knows_ends && does_without_status(call, s, method, listed, time)) {
     answer = CrmMonAnswer{.note = "it was not asked"};
-  } else if (method != Method::probe || is_very_first_look) {
+  } else if (needs_nodes || is_very_first_look) {
     // Without an answer such a start fails, and Pacemaker bans the node.
     const std::int64_t patience_ms = method == Method::start && knows_nobody ? 30'000 : 8'000;
     answer = ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(patience_ms)));

@@ -95,8 +95,9 @@ bool is_in_service(const Settings& s, const std::string& resource, const CallTim
 FactsSources sources_for(const AgentCall& call, const GuestNodes& nodes, const Settings& s,
                          const CallTime& time) {
   FactsSources sources;
-  sources.ask = ask_after(nodes.answer, [time] {
-    return ask_crm_mon(static_cast<std::uint32_t>(time.bound_ms(8'000)));
+  sources.ask = ask_after(nodes.answer, [time, migrates = call.action == "migrate_to"] {
+    const CrmClient crm = CrmClient{}.within(time.bound_ms(8'000));
+    return migrates ? crm.ask_members() : crm.ask_status();
   });
   sources.refuse_stop = [=, self = nodes.self](std::vector<std::string> silent) {
     return refuse_stop(CrmClient{}.within(time.bound_ms(8'000)),

@@ -4,6 +4,7 @@
 #include "agent/cluster/node/joined_nodes.hpp"
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/command/operations/manual_actions.hpp"
+#include "agent/pacemaker/client.hpp"
 #include "agent/pacemaker/crm_mon.hpp"
 
 #include <fmt/format.h>
@@ -75,7 +76,10 @@ bool find_resource_or_complain(Options& o) {
     return false;
   }
   if (!cluster_commands_present(o.cluster_commands)) {
-    o.joined = JoinedNodes(ask_crm_mon(5'000).status.value_or(CrmStatus{})).of(o);
+    const CrmClient crm = CrmClient{}.within(5'000);
+    o.joined = JoinedNodes(crm.ask_members().status.value_or(CrmStatus{})).of(o);
+    // Only the whole status tells whether they can run the guest.
+    if (!o.joined.empty()) o.joined = JoinedNodes(crm.status().value_or(CrmStatus{})).of(o);
   }
   return true;
 }
