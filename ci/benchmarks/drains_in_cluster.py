@@ -63,16 +63,18 @@ def by_xvm_and_virsh(run: Run, runs: int) -> tuple[Times, Times]:
         run.lab.on(source, "virsh", "-q", f"define {folder}/{name}.xml; start {name}")
     ours: Times = defaultdict(list)
     virsh: Times = defaultdict(list)
+    run.await_sweeps(12)
     for _ in range(runs):
-        run.await_sweeps(12)
         virsh[DRAIN].append(time_virsh(run, source, target, bare))
         virsh[UNDRAIN].append(time_virsh(run, target, source, bare))
         virsh[MIGRATE].append(time_virsh(run, source, target, bare[:1]))
         time_virsh(run, target, source, bare[:1])
+    # Sweeps follow our migrations for minutes. They count against us, and virsh has had none.
+    for _ in range(runs):
         ours[MIGRATE].append(time_command(run, source, "xvm", "migrate", guest, target))
         run.lab.on(source, "xvm", "migrate", guest, source)
+    for _ in range(runs):
         ours[DRAIN].append(time_command(run, source, "xvm", "drain", source))
-        run.await_sweeps(12)
         ours[UNDRAIN].append(time_command(run, source, "xvm", "undrain", source))
     return ours, virsh
 
