@@ -82,6 +82,7 @@ int run_with_history(const std::vector<std::string>& words, const std::string& r
   typed.actor = user_name();
   log.append(typed);
   own_request() = {.user = typed.actor, .node = typed.node, .at_ms = typed.at_ms, .reason = reason};
+  note_requested({});
   const int code = command();
   // xvm protect ends with a check, whose findings are no failure of its own.
   const bool went_well =

@@ -12,6 +12,7 @@
 #include "agent/guest/control/stored_guests.hpp"
 #include "agent/guest/definitions/disk_images.hpp"
 #include "agent/guest/definitions/keeper.hpp"
+#include "agent/guest/history/request.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
@@ -278,6 +279,7 @@ class ProtectCommand {
       guest.obstacle = disable_autostart(guest);
       without_autostart.push_back(guest);
     }
+    note_requested(added_resources());
     std::string why = write_resources(true);
     if (!without_autostart.empty()) restore_autostart(without_autostart);
     return why;
@@ -324,11 +326,16 @@ class ProtectCommand {
     return has_refused;
   }
 
-  void tell_capacity() {
+  ResourceNames added_resources() const {
     ResourceNames added;
     for (const GuestToProtect& guest : plan_.guests) {
       if (guest.is_added()) added.push_back(guest.resource);
     }
+    return added;
+  }
+
+  void tell_capacity() {
+    const ResourceNames added = added_resources();
     const Outcome outcome = update_needs(added, {.timeout_s = 60});
     print(to_text(outcome));
     if (!outcome.error.empty()) print("warning: the capacity is not set: " + outcome.error + "\n");

@@ -26,9 +26,7 @@ std::string state_word(const CrmResource& resource) {
 ClusterOperation::ClusterOperation(OperationOrder order)
     : order_(std::move(order)),
       deadline_(in_seconds(order_.timeout_s)),
-      controller_({{order_.crm}, order_.access, order_.tell}, order_.find_storage_losses) {
-  note_requested({});
-}
+      controller_({{order_.crm}, order_.access, order_.tell}, order_.find_storage_losses) {}
 
 std::string ClusterOperation::try_read() {
   std::string error = controller_.read();
@@ -136,7 +134,13 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
     return false;
   }
   outcome.has_changed |= writes;
-  if (!order_.is_dry_run) note_requested(requested_);
+  // What Pacemaker is about to do anyway is somebody else's.
+  std::erase_if(outcome.planned, [this](const PlannedAction& a) {
+    const ScheduledAction* anyway = snapshot().schedule().action_on(a.resource);
+    return anyway != nullptr && anyway->action == a.action && anyway->to == a.node &&
+           std::ranges::count(planned_guests_, a.resource) == 0;
+  });
+  if (!order_.is_dry_run && !requested_.empty()) note_requested(requested_);
   if (order_.is_dry_run) outcome.summary = "Dry run: nothing was changed.";
   return !order_.is_dry_run && !order_.does_not_wait;
 }
@@ -195,7 +199,12 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
     const std::string line = to_text({.resources = {now}});
     const bool is_at_rest = now.state == "running" || now.state == "stopped";
     const auto known = told_.try_emplace(resource, is_at_rest ? line : "").first;
-    if (std::exchange(known->second, line) != line) order_.tell(line.substr(0, line.size() - 1));
+    // The command's answer has the last state. Only with other guests or a start to come is it
+    // news.
+    const bool is_last =
+        is_at_rest && resources.size() == 1 && job_of(resource).goal != jobs::Goal::restart;
+    if (std::exchange(known->second, line) != line && !is_last)
+      order_.tell(line.substr(0, line.size() - 1));
     if (job_of(resource).state == jobs::JobState::migrating) copied_by_jobs_.insert(resource);
     // Pacemaker then has nothing left to copy.
     const bool is_told =

@@ -10,6 +10,7 @@
 #include "agent/guest/control/last_decision.hpp"
 #include "agent/guest/control/resource_setup.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
+#include "agent/guest/history/request.hpp"
 #include "agent/guest/store/admin_folder.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
@@ -349,6 +350,7 @@ SwitchEnd switch_over(const SwitchOrder& order) {
     return {.error = "cannot migrate: cannot record the destination: " + why};
   }
   const std::string began = wall_time_text();
+  note_requested({order.common.resource});
   const CommandRun run =
       run_and_tell({.program = order.common.cluster_commands + "/clrg",
                     .words = {"switch", "-n", order.target, order.common.group},

@@ -34,6 +34,7 @@ bool has_target(const HistoryRecord& command, const std::string& node) {
   return has_word(command, node) || has_word(command, "--to=" + node);
 }
 
+// The records of 1.2.0 do not tell which guests a command has changed.
 bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   const std::string& verb = command.words.front();
   const bool is_named = has_word(command, action.resource) || has_word(command, action.guest) ||
@@ -53,9 +54,9 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
 }
 
 bool is_effect_of(const std::string& verb, const HistoryRecord& action) {
-  if (action.type == EventType::started) return verb == "start";
-  if (action.type == EventType::stopped) return verb != "undrain";
-  return verb != "stop" && verb != "restart";
+  if (action.type == EventType::started) return verb == "start" || verb == "protect";
+  if (action.type == EventType::stopped) return verb != "undrain" && verb != "protect";
+  return verb != "stop" && verb != "restart" && verb != "shutdown" && verb != "protect";
 }
 
 // Nothing else tells that the job of a command that did not wait, or was killed, has ended.
@@ -103,9 +104,8 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
     const auto ended = begun.find({r.node, r.since_ms});
     if (ended == begun.end()) continue;
     Command& command = commands_[ended->second];
-    // These two start and stop their guests without a plan.
     const std::string& verb = command.record->words.front();
-    if (r.type == EventType::requested && verb != "protect" && verb != "shutdown") {
+    if (r.type == EventType::requested) {
       if (!command.requested) command.requested.emplace();
       command.requested->insert(r.words.begin(), r.words.end());
     }

@@ -13,9 +13,8 @@ std::optional<Request>& own_request() {
 }
 
 void note_requested(const std::vector<std::string>& resources) {
-  static bool is_noted = false;
   const std::optional<Request>& request = own_request();
-  if (!request || (std::exchange(is_noted, true) && resources.empty())) return;
+  if (!request) return;
   HistoryLog::of(default_state_folder)
       .append({.type = EventType::requested,
                .node = request->node,

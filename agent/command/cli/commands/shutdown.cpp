@@ -4,6 +4,7 @@
 #include "agent/command/cli/commands/resource_options.hpp"
 #include "agent/command/host/node_shutdown.hpp"
 #include "agent/command/operations/manual_actions.hpp"
+#include "agent/guest/history/request.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
 namespace xvm::agent {
@@ -23,10 +24,12 @@ int shut_guests_down(const ShutdownRequest& request) {
     Options o = request.locations;
     o.resource = request.resources.front();
     if (const std::string wrong = complete(o); !wrong.empty()) return complain(wrong);
+    note_requested({o.resource});
     return report(shut_down_here(o, request.timeout_s * 1000, programs));
   }
   std::vector<std::string> names = request.resources;
   if (names.empty()) names = known_resources(request.locations.state_folder);
+  note_requested(names);
   const GuestsOff off =
       shut_down(names, request.locations, programs, request.timeout_s, tell_journal);
   if (off == GuestsOff::not_proven) return refused_or_failed;
