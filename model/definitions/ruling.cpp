@@ -428,7 +428,12 @@ Standing standing_of(const Ruling& r, const Census& c) {
     return is_adopted && may_lose ? Standing::edit : Standing::current;
   }
   const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
-  return r.current.supersedes_text(mark) && !is_made_since ? Standing::leftover : Standing::edit;
+  // This node adopted it for a boot that came to nothing, and the guest has run past it elsewhere.
+  const Version& own = c.kept[index(c.node)].version;
+  const bool has_never_run =
+      own.home == c.node && own.mark == mark && own.number.amendment >= Number::new_definition;
+  const bool is_leftover = r.current.supersedes_text(mark) && !is_made_since && !has_never_run;
+  return is_leftover ? Standing::leftover : Standing::edit;
 }
 
 }  // namespace
