@@ -59,6 +59,14 @@ TEST_F(RefusedStop, IsConsideredAgainIfAnotherNodeResumesTheCopy) {
   EXPECT_EQ(after({paused, Exported{self, ExportOutcome::intact}, here, ours, here}), asks);
 }
 
+// The claim of that migration was rolled back.
+TEST_F(RefusedStop, IsConsideredAgainIfAnAbortResumesTheSource) {
+  read.newest.owner = peer;
+  const Observed sent{self, {.activity = Activity::paused, .pause = PauseReason::migration}};
+  EXPECT_EQ(after({sent}), shuts_down);
+  EXPECT_EQ(after({sent, Exported{self, ExportOutcome::intact}, here, read, here}), asks);
+}
+
 TEST_F(RefusedStop, AsksASilentClusterTwice) {
   const StopRefused silence{CallOutcome::unknown};
   EXPECT_EQ(after({here, silence, read, here}), asks);

@@ -72,8 +72,10 @@ struct StopTable : TableOf<StopTable> {
     const StopVerdict verdict = judge_stop(view);
     // At the target only a new error tells ON_IO_ERROR that the pause is not an administrator's.
     const bool stays_paused = view.suspended || (view.waits_for_disk && !c.setting.retries_io);
-    const bool may_be_resumed = verdict.move == StopMove::bring_down && view.may_refuse;
-    c.suspended = stays_paused && (verdict.move == StopMove::migrate || may_be_resumed);
+    // libvirt resumes a guest that is in transit, and a person one that is paused for any reason.
+    const bool may_be_resumed =
+        verdict.move == StopMove::bring_down && view.may_refuse && is_paused_copy(view.here);
+    c.suspended = (stays_paused && verdict.move == StopMove::migrate) || may_be_resumed;
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
     c.subject = verdict.node;
