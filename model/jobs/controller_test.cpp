@@ -63,6 +63,16 @@ TEST_F(JobsOfNode, DoNotInheritTheAttemptOfOneWhoseEndWasNotSeen) {
   EXPECT_EQ(copies_begun(), 1);
 }
 
+// A fencing of the source erases its failed migrate_to, and nothing else tells of the target.
+TEST_F(JobsOfNode, LastUntilPacemakerHasTheGuestOnlyOnTheTarget) {
+  settings().job = {.state = JobState::moving, .source = 0, .target = 1, .id = 7};
+  guest().nodes = only(0) | only(1);
+  guest().is_failed = guest().is_migrating = true;
+  EXPECT_TRUE(look().next.resources.front().job.exists());
+  guest() = {.nodes = only(1), .place = node::Place::member};
+  EXPECT_FALSE(look().next.resources.front().job.exists());
+}
+
 TEST_F(JobsOfNode, ThatReturnAllGetTheirTurnInOneChange) {
   add_returns(0, 5);
   EXPECT_EQ(migrating_after_look_of(0), 5);

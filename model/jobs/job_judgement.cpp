@@ -268,7 +268,11 @@ class Judgement {
       const bool is_kept = (job_.goal == Goal::evacuate && s_.is_draining(job_.source)) ||
                            would_be_cut_off_again(s_, r_);
       const bool stays = goes_there && state_.is_managed && s_.is_open(job_.target);
-      if (state_.is_pending || s_.plan[r_].is_live || (is_kept && stays)) return waits;
+      // After a failed migrate_to only the source's history tells of the target, and a fencing
+      // erases that.
+      const bool may_be_forgotten = is_on(job_.source) && !state_.is_left_alone();
+      if (state_.is_pending || s_.plan[r_].is_live || may_be_forgotten || (is_kept && stays))
+        return waits;
       return CaughtUp{};
     }
     const bool is_restarted = is_on(job_.source) && s_.is_member(job_.source) && !is_joined();
