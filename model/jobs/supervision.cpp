@@ -17,6 +17,8 @@ constexpr std::int64_t check_every_s = 60;
 constexpr std::int64_t revise_every_s = 5;
 constexpr std::int64_t next_node_s = 5;
 constexpr std::int64_t first_retry_s = 60;
+// Longer than another guest's hold keeps this one in its place between two of its attempts.
+constexpr std::int64_t shortest_rest_s = 30;
 constexpr std::int64_t first_adoption_s = 30;
 constexpr std::int64_t longest_supervision_pause_s = 900;
 constexpr std::int64_t longest_wait_for_migration_s = 20;
@@ -81,6 +83,10 @@ class Supervisor : GuestLook {
     note_since(has_node(has_left), memory.left_s, now_s);
     note_since(is_held(), memory.held_s, now_s);
     note_since(is_ours(settings.constraint), memory.marked_s, now_s);
+    // The attempts belong to one move, whichever node has ended its last hold, and for what reason.
+    const bool has_rested = memory.rested_s != 0 && now_s - memory.rested_s >= shortest_rest_s;
+    if (has_rested || (is_elsewhere() && !is_here())) forget_attempts();
+    note_since(s.rests_on(r, look.host.self), memory.rested_s, now_s);
     if (!is_held()) memory.checked_in = 0;
     // A new DC may have sent a second migrate_to, which begins as the first one ends.
     if (is_held()) memory.has_yielded = false;
@@ -109,8 +115,8 @@ class Supervisor : GuestLook {
       memory.check_s = now_s + 2 * waiting_look_s;
       memory.checked_in = 0;
     }
-    // A revision releases it only for another attempt.
-    if (step.end == ReviewEnd::released && !review.has_revised) forget_attempts();
+    // It may have stayed only for another guest's hold. Then Pacemaker tries again as that ends.
+    if (step.end == ReviewEnd::released && !review.has_revised) count_attempt();
   }
 
   void forget_attempts() {
@@ -120,8 +126,11 @@ class Supervisor : GuestLook {
   bool has_untried_node() const {
     return s.member_count() > 2 && memory.attempts + 1U < s.member_count();
   }
-  void retry_migration() {
+  void count_attempt() {
     memory.attempts = static_cast<std::uint8_t>(memory.attempts == 255 ? 128 : memory.attempts + 1);
+  }
+  void retry_migration() {
+    count_attempt();
     begin_review(*this, ReviewStage::hold, HoldPurpose::retry);
   }
 
@@ -235,7 +244,6 @@ class Supervisor : GuestLook {
 
   // While the guest is on a member, only that node acts. Returns whether it does.
   bool review_hold() {
-    if (is_elsewhere() && !is_here()) forget_attempts();
     if (!is_held() || !is_here() || state.is_pending) return false;
     const bool has_changed = memory.checked_in != 0 && memory.checked_in != circumstances();
     if (state.is_failed && local.history.is_ill && !is_elsewhere()) {

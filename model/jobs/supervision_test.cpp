@@ -82,6 +82,33 @@ TEST_F(Supervision, AHeldGuestTriesEachOtherNodeAtOnceAndThenEverLater) {
   EXPECT_THAT(pauses_min, ElementsAre(0, 0, 1, 2, 4, 8, 15, 15));
 }
 
+TEST_F(Supervision, ANewMoveHasNewAttemptsWhoeverHasEndedTheLastHold) {
+  hold();
+  forecast = migrates_away;
+  releases_in(3'000);
+  guest() = {.nodes = 1, .place = Place::member};
+  releases_in(60);
+  hold();
+  EXPECT_THAT(releases_in(30), testing::SizeIs(2));
+}
+
+TEST_F(Supervision, AttemptsOutlastAMomentInWhichTheGuestMayStay) {
+  hold();
+  forecast = migrates_away;
+  releases_in(3'000);
+  const int attempts = local().memory.attempts;
+  forecast = {};
+  s.nodes[2].is_member = false;
+  EXPECT_THAT(releases_in(1), testing::Not(IsEmpty()));
+  guest() = {.nodes = 1, .place = Place::member};
+  s.nodes[2].is_member = true;
+  releases_in(5);
+  EXPECT_GT(local().memory.attempts, attempts);
+  hold();
+  forecast = migrates_away;
+  EXPECT_THAT(releases_in(600), IsEmpty());
+}
+
 TEST_F(Supervision, AHoldIsCheckedAtOnceWhenANodeIsLost) {
   hold(Hold::stay);
   forecast = migrates_away;
