@@ -72,10 +72,22 @@ bool add_needed(DependencyGraph graph, const ClusterResource& guest) {
   return has_added;
 }
 
+// An unmanaged guest scores INFINITY on its node, which colocations pass on to other guests.
+bool is_displaced(const ClusterResource& r) {
+  return r.is_guest && r.stops_if_held && r.planned <= Planned::migrate;
+}
+
+// To hold it costs nothing: it stays where Pacemaker would have it.
+bool may_stand_by(DependencyGraph graph, std::size_t resource) {
+  const ClusterResource& r = graph.resources[resource];
+  const bool is_in_place = r.planned == Planned::nothing || r.is_migrating;
+  return r.is_guest && r.place == Place::member && is_in_place && !r.is_failed && !r.is_disabled &&
+         !r.node_stops && !r.node_will_stop && !r.target_stops &&
+         !has_dependencies(graph.dependencies, resource);
+}
+
 HoldCost cost_of_holding(const ClusterResource& r) {
-  // An unmanaged guest scores INFINITY on its node, which colocations pass on to other guests.
-  const bool is_displaced = r.is_guest && r.stops_if_held && r.planned <= Planned::migrate;
-  if (r.relation == Relation::none) return is_displaced ? HoldCost::keeps_down : HoldCost::none;
+  if (r.relation == Relation::none) return is_displaced(r) ? HoldCost::keeps_down : HoldCost::none;
   if (is_ours(r.hold) || r.stays_unmanaged) return HoldCost::none;
   if (r.stops_if_held) return HoldCost::is_ignored;
   if (r.node_stops || r.node_will_stop) return HoldCost::blocks_leave;
@@ -114,6 +126,15 @@ void extend_hold(DependencyGraph graph, std::size_t guest) {
   }
 }
 
+// What unmanaged_guest_on() keeps held.
+void hold_storage(DependencyGraph graph, std::size_t guest) {
+  find_relations(graph, guest);
+  for (ClusterResource& r : graph.resources) {
+    if (r.relation == Relation::needed && !r.is_guest && r.hold == Hold::none)
+      r.hold = Hold::dependency;
+  }
+}
+
 void extend_holds(DependencyGraph graph) {
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
     if (is_ours(graph.resources[i].hold)) extend_hold(graph, i);
@@ -128,6 +149,19 @@ void find_relations(DependencyGraph graph, std::size_t guest) {
   g.relation = Relation::dependent;
   while (add_dependents(graph, g) || add_needed(graph, g)) {
   }
+}
+
+bool is_bystander(DependencyGraph graph, std::size_t resource, bool places_by_memory) {
+  const ClusterResource& r = graph.resources[resource];
+  return !places_by_memory && r.hold == Hold::none && is_displaced(r) &&
+         may_stand_by(graph, resource);
+}
+
+void hold_bystander(DependencyGraph graph, std::size_t resource) {
+  ClusterResource& r = graph.resources[resource];
+  // Pacemaker does not finish the migration of a held guest: it needs a refresh of its own.
+  if (r.hold == Hold::none) r.hold = r.is_migrating ? Hold::retry : Hold::dependency;
+  r.stops_if_held = false;
 }
 
 HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest) {
@@ -200,7 +234,10 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
       return HoldVerdict::hold_and_pin;
     }
   }
-  return r.cause == HoldCause::interruption ? HoldVerdict::hold : no_hold;
+  // A hold that blocks gives way as soon as the guest is settled, and its migration is then tried.
+  const bool is_untried = r.cause == HoldCause::refused_stop && !r.has_failed_migration &&
+                          r.cost == HoldCost::blocks && r.planned == Planned::migrate;
+  return r.cause == HoldCause::interruption || is_untried ? HoldVerdict::hold : no_hold;
 }
 
 void forecast_holds(DependencyGraph graph, std::size_t guest) {
@@ -214,6 +251,7 @@ void forecast_holds(DependencyGraph graph, std::size_t guest) {
 
 void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause) {
   ClusterResource& g = graph.resources[guest];
+  if (g.hold == Hold::foreign) return hold_storage(graph, guest);
   if (!is_ours(g.hold)) g.hold = hold_for(cause);
   g.is_settled = false;
   extend_hold(graph, guest);
@@ -221,7 +259,8 @@ void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause) {
 
 void end_hold(DependencyGraph graph, std::size_t guest) {
   ClusterResource& g = graph.resources[guest];
-  if (is_ours(g.hold)) g.hold = Hold::none;
+  const bool stands_by = g.hold == Hold::dependency && may_stand_by(graph, guest);
+  if (is_ours(g.hold) || stands_by) g.hold = Hold::none;
   for (std::size_t i = 0; i < graph.resources.size() && g.hold == Hold::dependency; ++i) {
     ClusterResource& other = graph.resources[i];
     // Pacemaker would fence a node that has left.
@@ -279,9 +318,13 @@ void revise_holds(DependencyGraph graph) {
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
     if (gives_way(graph, i)) graph.resources[i].hold = Hold::none;
   }
-  for (ClusterResource& r : graph.resources) {
+  const bool has_holder =
+      std::ranges::any_of(graph.resources, [](const auto& r) { return is_ours(r.hold); });
+  for (std::size_t i = 0; i < graph.resources.size(); ++i) {
+    ClusterResource& r = graph.resources[i];
     r.was_held = is_set_by_us(r.hold);
     if (r.hold != Hold::dependency || unmanaged_guest_on(graph, r)) continue;
+    if (has_holder && !r.is_migrating && may_stand_by(graph, i)) continue;
     // Only judge_left() releases such a guest without a fencing.
     r.hold = r.is_guest && r.place == Place::left ? Hold::retry : Hold::none;
   }

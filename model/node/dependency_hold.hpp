@@ -128,6 +128,15 @@ struct HoldObstacle {
   std::size_t resource = 0;
 };
 
+// An unmanaged guest scores INFINITY on its node, and a chain of anti-colocations passes that on to
+// a guest that has no tie to it. If that one would be shut down, it is held too.
+//
+// After the forecasts for a new hold: whether this is such a guest. Where Pacemaker places guests
+// by their memory, it may be making room for another one instead.
+bool is_bystander(DependencyGraph graph, std::size_t resource, bool places_by_memory);
+// Until the last hold has ended, or Pacemaker has work for it.
+void hold_bystander(DependencyGraph graph, std::size_t resource);
+
 // Of a settled guest.
 HoldObstacle find_obstacle(DependencyGraph graph, std::size_t guest);
 
@@ -159,6 +168,15 @@ struct HoldRequest {
   bool has_failed_migration = true;  // in Pacemaker's history
 };
 
+// An administrator's is-managed=false keeps the guest running too. But after a refused stop the
+// guest is blocked, and Pacemaker then stops storage without waiting for any guest.
+constexpr bool needs_new_hold(Hold before, HoldCause cause) {
+  return before != Hold::foreign || cause == HoldCause::refused_stop;
+}
+
+// Only a guest that Pacemaker could stop has a reboot to weigh against its hold.
+constexpr bool needs_judgement(Hold before) { return !is_ours(before) && before != Hold::foreign; }
+
 enum class HoldVerdict : std::uint8_t {
   none,  // Pacemaker shuts the guest down
   // The same, after a probe on the target. Otherwise Pacemaker takes the guest for running there
@@ -176,7 +194,8 @@ HoldVerdict judge_new_hold(const HoldRequest& request);
 void forecast_holds(DependencyGraph graph, std::size_t guest);
 
 // Holds that guest and what is related to it, and releases nothing. A pin that the guest had must
-// go in the same change: it would count as one that is still to be tried.
+// go in the same change: it would count as one that is still to be tried. Of a guest that an
+// administrator has unmanaged, it holds only the storage.
 void begin_hold(DependencyGraph graph, std::size_t guest, HoldCause cause);
 
 // Ends that guest's own hold. If it is only held with other guests, ends their holds.

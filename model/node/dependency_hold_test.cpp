@@ -166,6 +166,56 @@ TEST_F(HeldWithDependencies, KeepsStorageUnderAGuestInMaintenanceUntilTheStandby
   EXPECT_THAT(held_after_revision(), IsEmpty());
 }
 
+TEST_F(HeldWithDependencies, HoldsOnlyTheStorageOfAnUnmanagedGuestWhoseStopIsRefused) {
+  r[db].hold = Hold::foreign;
+  begin_hold({r, dependencies}, db, HoldCause::refused_stop);
+  EXPECT_EQ(r[db].hold, Hold::foreign);
+  EXPECT_EQ(r[fs].hold, Hold::dependency);
+  EXPECT_EQ(r[ip].hold, Hold::none);
+}
+
+// The second guest has no tie to the held one, and would be shut down by that hold.
+struct Bystander : testing::Test {
+  std::array<ClusterResource, 2> r{
+      {{.hold = Hold::retry, .is_guest = true, .nodes = 1, .place = Place::member},
+       {.is_guest = true, .nodes = 2, .place = Place::member, .stops_if_held = true}}};
+  const DependencyGraph graph{r, {}};
+};
+
+TEST_F(Bystander, IsHeldUntilTheLastHoldEnds) {
+  ASSERT_TRUE(is_bystander(graph, 1, false));
+  hold_bystander(graph, 1);
+  EXPECT_EQ(find_obstacle(graph, 0).cost, HoldCost::none);
+  revise_holds(graph);
+  EXPECT_EQ(r[1].hold, Hold::dependency);
+  end_hold(graph, 0);
+  revise_holds(graph);
+  EXPECT_EQ(r[1].hold, Hold::none);
+}
+
+TEST_F(Bystander, IsReleasedWhenPacemakerHasWorkForIt) {
+  const ClusterResource idle = r[1];
+  for (const auto flag : {&ClusterResource::is_failed, &ClusterResource::is_disabled,
+                          &ClusterResource::node_will_stop}) {
+    r[1] = idle;
+    hold_bystander(graph, 1);
+    r[1].*flag = true;
+    revise_holds(graph);
+    EXPECT_EQ(r[1].hold, Hold::none);
+  }
+}
+
+TEST_F(Bystander, GetsAHoldOfItsOwnInTheMiddleOfAMigration) {
+  r[1].planned = Planned::migrate;
+  EXPECT_FALSE(is_bystander(graph, 1, false));
+  r[1].is_migrating = true;
+  ASSERT_TRUE(is_bystander(graph, 1, false));
+  hold_bystander(graph, 1);
+  EXPECT_EQ(r[1].hold, Hold::retry);
+}
+
+TEST_F(Bystander, IsNoneWhereItMayBeMakingRoom) { EXPECT_FALSE(is_bystander(graph, 1, true)); }
+
 TEST(NewHold, WithoutItsAddressIsTakenOnlyIfARebootIsWorse) {
   using enum HoldVerdict;
   constexpr HoldCost cost = HoldCost::keeps_down;
@@ -183,6 +233,15 @@ TEST(NewHold, WithoutItsAddressIsTakenOnlyIfARebootIsWorse) {
   EXPECT_EQ(judge_new_hold({.cause = HoldCause::cancellation, .cost = cost}), hold);
   EXPECT_EQ(judge_new_hold({.cost = cost, .constraint = Constraint::ours, .is_drained = false}),
             hold);
+}
+
+TEST(NewHold, ThatBlocksIsTakenOnceForAGuestThatHasNotTriedToMigrate) {
+  HoldRequest request{.cause = HoldCause::refused_stop, .cost = HoldCost::blocks};
+  EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
+  request.has_failed_migration = false;
+  EXPECT_EQ(judge_new_hold(request), HoldVerdict::hold);
+  request.planned = Planned::other;
+  EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
 }
 
 TEST(NewHold, IsNeverTakenWhereStorageWouldBeStoppedOrLeftBehind) {

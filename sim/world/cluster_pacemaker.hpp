@@ -338,8 +338,8 @@ bool take_hold(W& w, const NewHold& hold, Scratch& s) {
     send_command(w, hold.domain, pacemaker::Verb::unmanage, NodeId::none, s);
     return true;
   }
-  if (before == node::Hold::foreign || side == pacemaker::no_side) return true;
-  const JudgedHold judged = is_ours(before) ? JudgedHold{} : judge_hold(w, side, hold);
+  if (!node::needs_new_hold(before, hold.cause) || side == pacemaker::no_side) return true;
+  const JudgedHold judged = needs_judgement(before) ? judge_hold(w, side, hold) : JudgedHold{};
   if (judged.verdict == node::HoldVerdict::probe_target &&
       pacemaker::is_online(w.pacemaker, hold.failed_target, side)) {
     tell(w,
@@ -351,6 +351,9 @@ bool take_hold(W& w, const NewHold& hold, Scratch& s) {
   HoldGraph<W> holds(w, side);
   holds.read_status(w.pacemaker);
   node::begin_hold(holds.graph(), hold.domain, hold.cause);
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if ((judged.bystanders >> d & 1U) != 0) node::hold_bystander(holds.graph(), d);
+  }
   if (control.constraint == node::Constraint::temporary || judged.pin != NodeId::none) {
     w.pacemaker.resources[hold.domain].preferred = judged.pin;
     control.constraint =

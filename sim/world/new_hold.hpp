@@ -20,6 +20,7 @@ struct NewHold {
 struct JudgedHold {
   node::HoldVerdict verdict = node::HoldVerdict::hold;
   NodeId pin = NodeId::none;
+  std::uint64_t bystanders = 0;  // a bit for each guest
 };
 
 template <PacemakerWorld W>
@@ -33,6 +34,13 @@ JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
   node::forecast_holds(holds.graph(), hold.domain);
   holds.forecast_release(p);
   holds.forecast_hold(p);
+  const bool places_by_memory = p.cluster.placement != pacemaker::PlacementStrategy::by_count;
+  std::uint64_t bystanders = 0;
+  for (unsigned d = 0; d < w.domain_count; ++d) {
+    if (!node::is_bystander(holds.graph(), d, places_by_memory)) continue;
+    node::hold_bystander(holds.graph(), d);
+    bystanders |= std::uint64_t{1} << d;
+  }
   node::HoldRequest request{
       .cause = hold.cause,
       .reason = hold.reason,
@@ -49,7 +57,8 @@ JudgedHold judge_hold(const W& w, unsigned side, const NewHold& hold) {
   if (hold.failed_target != NodeId::none) targets = targets.without(hold.failed_target);
   request.has_untried_target = !targets.empty() && has_dependencies(w, hold.domain);
   const node::HoldVerdict verdict = node::judge_new_hold(request);
-  return {verdict, verdict == node::HoldVerdict::hold_and_pin ? *targets.begin() : NodeId::none};
+  const bool pins = verdict == node::HoldVerdict::hold_and_pin;
+  return {verdict, pins ? *targets.begin() : NodeId::none, bystanders};
 }
 
 }  // namespace xvm::sim

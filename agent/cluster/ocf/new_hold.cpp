@@ -15,6 +15,7 @@
 
 #include <chrono>
 #include <thread>
+#include <vector>
 
 namespace xvm::agent::pacemaker {
 namespace {
@@ -32,19 +33,20 @@ class HoldAttempts {
     const pugi::xml_node primitive = find_primitive(cib, hold_.resource);
     if (!primitive) return {"Pacemaker has no resource " + hold_.resource};
     const node::Hold before = hold_of(primitive);
-    if (before == node::Hold::foreign) return {};
+    if (!needs_new_hold(before, hold_.cause)) return {};
     const pugi::xml_node configuration = configuration_of(document);
     has_dependencies_ = read_dependencies(configuration).involve(hold_.resource);
     const bool is_alone = !has_dependencies_ &&
                           !configuration.child("constraints").child("rsc_colocation") &&
                           !can_be_overfilled(read_capacity(configuration));
     if (is_alone && before != node::Hold::dependency) {
-      return {is_ours(before) ? "" : add_hold(crm_.cib(), primitive, hold_for(hold_.cause))};
+      if (before != node::Hold::none) return {};
+      return {add_hold(crm_.cib(), primitive, hold_for(hold_.cause))};
     }
     const Schedule present = crm_.schedule(read.output);
     if (!present.trouble.empty()) return {present.trouble};
     // Once: a repeat must be quicker than the other changes of a drain.
-    if (!is_judged_ && !is_ours(before)) {
+    if (!is_judged_ && needs_judgement(before)) {
       if (HoldResult result = judge(cib, home_in(present.status)); !result.error.empty())
         return result;
       is_judged_ = true;
@@ -73,6 +75,7 @@ class HoldAttempts {
     std::string error = holds.forecast_release(crm_);
     if (error.empty()) error = holds.forecast_hold(crm_);
     if (!error.empty()) return {error};
+    hold_bystanders(holds, can_be_overfilled(read_capacity(cib.child("configuration"))));
     const node::HoldObstacle obstacle = find_obstacle_to_new_hold(holds.graph(), guest);
     const node::Constraint constraint =
         owner_of_constraint(move_constraint_of(cib, hold_.resource));
@@ -99,6 +102,15 @@ class HoldAttempts {
     return {.error = holds.explain(obstacle), .is_unsafe = true};
   }
 
+  void hold_bystanders(HoldGraph& holds, bool places_by_memory) {
+    bystanders_.clear();
+    for (std::size_t i = 0; i < holds.graph().resources.size(); ++i) {
+      if (!node::is_bystander(holds.graph(), i, places_by_memory)) continue;
+      node::hold_bystander(holds.graph(), i);
+      bystanders_.push_back(holds.id_at(i));
+    }
+  }
+
   std::string untried_target(pugi::xml_node cib) const {
     lift_hold_in_place(find_primitive(cib, hold_.resource));
     const Schedule next = crm_.schedule(to_raw_xml(cib), ScheduleDetail::scores);
@@ -110,6 +122,9 @@ class HoldAttempts {
   std::string write(pugi::xml_node cib, const Schedule& present) const {
     HoldGraph holds(cib, present);
     node::begin_hold(holds.graph(), holds.position_of(hold_.resource), hold_.cause);
+    for (const std::string& id : bystanders_) {
+      if (find_primitive(cib, id)) node::hold_bystander(holds.graph(), holds.position_of(id));
+    }
     const pugi::xml_node tried = move_constraint_of(holds.next_cib(), hold_.resource);
     if (owner_of_constraint(tried) == node::Constraint::temporary)
       tried.parent().remove_child(tried);
@@ -123,6 +138,7 @@ class HoldAttempts {
   bool has_dependencies_ = false;
   bool is_judged_ = false;
   std::string pin_;
+  std::vector<std::string> bystanders_;
 };
 
 }  // namespace
