@@ -197,6 +197,33 @@ TEST_F(DependencyHold, SendsNoGuestWhereAnotherWouldHaveToMakeWay) {
   EXPECT_THAT(planned(), ElementsAre("migrate web-rs n2"));
 }
 
+TEST_F(DependencyHold, ExtendsToAGuestThatAChainOfAntiColocationsWouldReboot) {
+  cluster.add_third_node();
+  cluster.add_guest("db-rs", "n3");
+  cluster.run("./crm_resource -r db-rs --meta -p allow-migrate -v false");
+  cluster.add(primitive("app"),
+              "<rsc_location id='db-at' rsc='db-rs' node='n3' score='5000'/>"
+              "<rsc_colocation id='one' rsc='app' with-rsc='db-rs' score='-INFINITY'/>"
+              "<rsc_colocation id='two' rsc='web-rs' with-rsc='app' score='-INFINITY'/>");
+  cluster.prefer("n3", "500");
+  ASSERT_THAT(planned(), ElementsAre("migrate web-rs n3"));
+  EXPECT_EQ(pacemaker::take_hold(crm, {"web-rs", node::HoldCause::failed_migration, "n1"}).error,
+            "");
+  revise();
+  EXPECT_THAT(planned(), IsEmpty());
+  run(HoldPurpose::retry);
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr(".xvm-")));
+}
+
+TEST_F(DependencyHold, BeginsForTheStorageOfAnUnmanagedGuestWhoseStopIsRefused) {
+  add_storage();
+  cluster.set_managed("false");
+  EXPECT_EQ(fail_to_drain().error, "");
+  EXPECT_THAT(marks().dependencies, IsEmpty());
+  EXPECT_EQ(pacemaker::take_hold(crm, {"web-rs", node::HoldCause::refused_stop, "n1"}).error, "");
+  EXPECT_THAT(marks().dependencies, ElementsAre("fs"));
+}
+
 // web-rs is left behind on n1, and app, which is ordered after it, is down.
 class GuestLeftBehind : public DependencyHold {
  protected:
