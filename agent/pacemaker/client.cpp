@@ -11,6 +11,7 @@
 #include <future>
 #include <map>
 #include <sstream>
+#include <thread>
 #include <utility>
 
 namespace xvm::agent {
@@ -44,6 +45,44 @@ void forget_finished_migrations(const CrmClient& crm, const std::string& resourc
       "[@call-id < ../*[@operation='stop'][@op-status='0'][@rc-code='0']/@call-id]",
       resource);
   (void)crm.cib().run({"--delete-all", "--force", "--xpath", path});
+}
+
+CommandRun order_refresh(const CrmClient& crm, const std::string& resource) {
+  const std::vector<std::string> words{"--refresh", "--resource", resource, "--force"};
+  const std::vector<CrmNode> nodes = crm.status().value_or(CrmStatus{}).nodes;
+  if (!std::ranges::all_of(nodes, &CrmNode::is_member)) forget_finished_migrations(crm, resource);
+  if (std::ranges::none_of(nodes, [](const CrmNode& n) { return n.pending == true; }) ||
+      std::ranges::none_of(nodes, &CrmNode::is_member))
+    return run_crm_tool(crm, "crm_resource", words);
+  // The tool would wait for the reply of a node where only Corosync runs.
+  std::vector<std::future<CommandRun>> runs;
+  for (const CrmNode& node : nodes) {
+    if (!node.is_member()) continue;
+    std::vector<std::string> there = words;
+    there.insert(there.end(), {"--node", node.name});
+    runs.push_back(std::async(std::launch::async, run_crm_tool, crm, "crm_resource", there, -1));
+  }
+  CommandRun last;
+  for (auto& run : runs) {
+    last = run.get();
+    if (!last.succeeded()) break;
+  }
+  return last;
+}
+
+// An XPath that finds what the members now record of that resource's last actions. Empty: nothing.
+std::string path_of_present_records(const CrmClient& crm, const std::string& resource) {
+  const std::string all = fmt::format(
+      "/cib/status/node_state[@join='member']/lrm/*/lrm_resource[@id='{}']/"
+      "lrm_rsc_op[@interval=0][@op-status!=-1]",
+      resource);
+  pugi::xml_document cib;
+  (void)cib.load_string(crm.cib().query().output.c_str());
+  std::vector<std::string> keys;
+  for (const pugi::xpath_node& found : cib.select_nodes(all.c_str()))
+    keys.push_back(
+        fmt::format("@transition-key='{}'", found.node().attribute("transition-key").value()));
+  return keys.empty() ? "" : fmt::format("{}[{}]", all, fmt::join(keys, " or "));
 }
 
 std::string ask_fence_history(const CrmClient& crm) {
@@ -246,26 +285,16 @@ bool CrmClient::await_idle() const {
 }
 
 CommandRun CrmClient::refresh(const std::string& resource) const {
-  const std::vector<std::string> words{"--refresh", "--resource", resource, "--force"};
-  const std::vector<CrmNode> nodes = status().value_or(CrmStatus{}).nodes;
-  if (!std::ranges::all_of(nodes, &CrmNode::is_member)) forget_finished_migrations(*this, resource);
-  if (std::ranges::none_of(nodes, [](const CrmNode& n) { return n.pending == true; }) ||
-      std::ranges::none_of(nodes, &CrmNode::is_member))
-    return run_crm_tool(*this, "crm_resource", words);
-  // The tool would wait for the reply of a node where only Corosync runs.
-  std::vector<std::future<CommandRun>> runs;
-  for (const CrmNode& node : nodes) {
-    if (!node.is_member()) continue;
-    std::vector<std::string> there = words;
-    there.insert(there.end(), {"--node", node.name});
-    runs.push_back(std::async(std::launch::async, run_crm_tool, *this, "crm_resource", there, -1));
-  }
-  CommandRun last;
-  for (auto& run : runs) {
-    last = run.get();
-    if (!last.succeeded()) break;
-  }
-  return last;
+  using namespace std::chrono;
+  const std::string old_records = live ? path_of_present_records(*this, resource) : "";
+  CommandRun run = order_refresh(*this, resource);
+  // Each node answers before its records are gone. Whoever looked now could see one node's new
+  // probe beside another's old history, and take the guest for found.
+  const auto until = steady_clock::now() + milliseconds(std::min(bound_ms, 10'000U));
+  while (run.succeeded() && !old_records.empty() && cib().has(old_records) &&
+         steady_clock::now() < until)
+    std::this_thread::sleep_for(50ms);
+  return run;
 }
 
 CommandRun CrmClient::refresh_on(const std::string& resource, const std::string& node) const {

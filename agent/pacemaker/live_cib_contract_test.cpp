@@ -85,7 +85,16 @@ TEST_F(RealCib, KeepsUpWithActions) {
     shell("crm_resource --wait");
     EXPECT_EQ(normalized(live.cib().query().output), normalized(tools.cib().query().output));
   }
-  shell("crm_resource -r live-dummy -t primitive --delete; crm_resource --wait");
+  const auto stops = [&] {
+    pugi::xml_document cib;
+    (void)cib.load_string(live.cib().query().output.c_str());
+    return cib.select_nodes("//lrm_resource[@id='live-dummy']/*[@operation='stop']").size();
+  };
+  EXPECT_EQ(stops(), 1U);
+  EXPECT_EQ((CrmClient{tools.directory, 60'000, live.live}.refresh("live-dummy").note), "");
+  EXPECT_EQ(stops(), 0U) << "a refresh ends when the old history is gone";
+  shell(
+      "crm_resource --wait; crm_resource -r live-dummy -t primitive --delete; crm_resource --wait");
 }
 
 TEST_F(RealCib, IsNotReadAgainWhileNothingChanges) {
