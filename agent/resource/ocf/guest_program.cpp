@@ -29,6 +29,7 @@
 #include "agent/resource/ocf/arrival.hpp"
 #include "agent/resource/ocf/departure.hpp"
 #include "agent/resource/ocf/stop_refusal.hpp"
+#include "agent/system/files/content_hash.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -282,7 +283,10 @@ std::string who_is_unknown(const GuestNodes& nodes) {
 CallResult repeat_monitor(const AgentCall& call, const Options& options, const Probe& probe) {
   const auto caller = identify(::getppid());
   MonitorCall monitor = this_call(*options.budget_ms);
-  monitor.turn.caller = caller ? caller->to_text() : std::string();
+  // After a change of its parameters it is ordered anew, and a whole transition waits for it.
+  std::string parameters;
+  for (const auto& [name, value] : call.values) parameters += fmt::format("{}={}\n", name, value);
+  monitor.turn.caller = (caller ? caller->to_text() : "") + " " + content_hash(parameters);
   monitor.turn.interval_ms = static_cast<std::uint64_t>(call.interval_ms);
   return probe_and_wait(options, monitor, probe);
 }
