@@ -75,7 +75,7 @@ std::string name_of(NodeId node, const std::vector<std::string>& nodes) {
 }
 
 // A start, a monitor or a take-over that Pacemaker takes for good.
-std::string seen_trouble(const CallResult& r) {
+std::string seen_trouble(const CallResult& r, Method method) {
   const Seen seen = classify(r.here);
   if (seen == Seen::paused) return paused(r.here.pause);
   if (seen == Seen::incomplete) return paused(PauseReason::migration);
@@ -84,7 +84,8 @@ std::string seen_trouble(const CallResult& r) {
     return report_status(r.finish, r.because).message;
   }
   if (r.finish.result == Result::degraded) return report_status(r.finish).message;
-  if (seen == Seen::executing && r.claim.unsettled()) {
+  // That claim is from before the method, and a start or migrate_from has settled it since.
+  if (method == Method::probe && seen == Seen::executing && r.claim.unsettled()) {
     return fmt::format("a migration between {} and {} is unresolved",
                        name_of(r.claim.owner, r.nodes), name_of(r.claim.other, r.nodes));
   }
@@ -106,9 +107,9 @@ std::optional<std::string> guest_trouble(const CallResult& r, Method method) {
   switch (r.finish.result) {
     case Result::not_running: return "";
     case Result::success:
-    case Result::degraded: return leaves ? std::string() : seen_trouble(r);
+    case Result::degraded: return leaves ? std::string() : seen_trouble(r, method);
     case Result::plugin:
-      return r.finish.plugin == 0 ? std::optional(seen_trouble(r)) : std::nullopt;
+      return r.finish.plugin == 0 ? std::optional(seen_trouble(r, method)) : std::nullopt;
     case Result::failed:
     case Result::unhealthy: break;
   }

@@ -77,6 +77,7 @@ TEST(GuestTrouble, TellsOfAMigrationThatIsNotSettled) {
   CallResult r = ended(Result::success, Reason::healthy, {.activity = Activity::running});
   r.claim = {.epoch = 3, .state = ClaimState::moving, .owner = n1, .other = n2};
   EXPECT_EQ(guest_trouble(r, Method::probe), "a migration between n1 and n2 is unresolved");
+  EXPECT_EQ(guest_trouble(r, Method::take_over), "");
 }
 
 TEST(GuestTrouble, LeavesFailuresToPacemaker) {
