@@ -245,6 +245,9 @@ class Supervisor : GuestLook {
   // While the guest is on a member, only that node acts. Returns whether it does.
   bool review_hold() {
     if (!is_held() || !is_here() || state.is_pending) return false;
+    // Whoever ends a maintenance holds the guest first, and is about to have it probed. A release
+    // in between would stop what is ordered after it.
+    if (settings.is_in_maintenance && !look.is_due(memory.held_s + check_every_s)) return false;
     const bool has_changed = memory.checked_in != 0 && memory.checked_in != circumstances();
     if (state.is_failed && local.history.is_ill && !is_elsewhere()) {
       begin_review(*this, ReviewStage::hold, HoldPurpose::recover, 0);

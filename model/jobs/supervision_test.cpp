@@ -23,6 +23,14 @@ TEST_F(Supervision, AFoundGuestIsAdoptedEverLaterAndThenSwept) {
   EXPECT_THAT(times_of(Call::adopt, 200), ElementsAre(49, 169));
 }
 
+TEST_F(Supervision, TheHoldForTheProbeAtTheEndOfAMaintenanceIsLeftToItsCommand) {
+  hold();
+  settings().is_in_maintenance = true;
+  answer.seen = Seen::executing;
+  EXPECT_THAT(times_when(releases, 59), IsEmpty());
+  EXPECT_THAT(times_when(releases, 5), testing::Not(IsEmpty()));
+}
+
 TEST_F(Supervision, TheClaimOfAPausedGuestIsReadAgain) {
   local().history.note(Method::start, Result::success, Reason::started);
   EXPECT_THAT(times_of(Call::reconcile, 100), IsEmpty());
