@@ -291,11 +291,15 @@ std::string keep_superseded_firmware(const DefinitionPlaces& p, const TakenCensu
 }
 
 std::string prepare_firmware_on(const DefinitionPlaces& p, NodeId target, bool expects_guest) {
-  FirmwareRequest request{.uuid = p.key.uuid, .expects_guest = expects_guest};
-  request.files = copied_files(p, p.own().read().stored.content.definition);
-  for (const FirmwareFile& file : request.files)
-    request.current.push_back(read_firmware_file(file.below(p.root)).version);
-  return request.files.empty() ? "" : keep_foreign_files(p, NodeSet::of(target), request);
+  // A guest may be leaving because its storage hangs.
+  const auto prepare = [=] {
+    FirmwareRequest request{.uuid = p.key.uuid, .expects_guest = expects_guest};
+    request.files = copied_files(p, p.own().read().stored.content.definition);
+    for (const FirmwareFile& file : request.files)
+      request.current.push_back(read_firmware_file(file.below(p.root)).version);
+    return request.files.empty() ? "" : keep_foreign_files(p, NodeSet::of(target), request);
+  };
+  return answer_within(p.patience.needed, prepare).value_or("");
 }
 
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& p,
