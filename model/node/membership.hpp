@@ -24,12 +24,14 @@ constexpr bool counts_as_member(const PeerStatus& p) {
 }
 
 // Whether an action of Pacemaker only confirms a migration that has ended, by that claim. It then
-// begins without the cluster's status, which costs more than all its other work. That is safe in
-// any case: a method without it counts every node as a member.
-constexpr bool confirms_migration(Method method, const Claim& claim, NodeId self) {
+// begins without the cluster's status, which costs more than all its other work. A copy on the
+// source may be a stale one, which only the status tells, so there must be no emulator there.
+constexpr bool confirms_migration(Method method, const Claim& claim, NodeId self,
+                                  bool has_no_emulator) {
   if (claim.unsettled()) return false;
   if (method == Method::take_over) return claim.held_by(self) && claim.other != NodeId::none;
-  return (method == Method::hand_over || method == Method::stop) && claim.migrated_away_from(self);
+  return (method == Method::hand_over || method == Method::stop) && has_no_emulator &&
+         claim.migrated_away_from(self);
 }
 
 // Of the answer by which a migration's copy is resumed. A target that is fenced later loses the

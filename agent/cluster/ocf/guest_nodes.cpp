@@ -7,6 +7,8 @@
 #include "agent/guest/driver/node_state.hpp"
 #include "agent/guest/store/admin_folder.hpp"
 #include "agent/guest/store/node_version.hpp"
+#include "agent/hypervisor/emulator.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/job_mark.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/process/background_call.hpp"
@@ -88,12 +90,16 @@ bool does_without_status(const AgentCall& call, const Settings& s, Method method
   const auto names = records::NodeNames::of(all);
   if (!call.by_cluster || !names) return false;
   const auto confirms = [=, self = node_called(call.node, all)] {
-    Claim claim = NodeState({s.state_folder, call.resource}, call.resource, *names).last_seen();
+    const NodeState state({s.state_folder, call.resource}, call.resource, *names);
+    Claim claim = state.last_seen();
     if (method == Method::take_over) {
       const NewestClaimFile newest = AdminFolder(s.config.admin, call.resource).read_newest_claim();
       claim = records::parse_claim(newest.text, newest.epoch, *names).value_or({}).claim;
     }
-    if (!node::confirms_migration(method, claim, self)) return false;
+    const std::string pids = qemu_pid_folder(s.config.uri.empty() ? default_uri() : s.config.uri);
+    const bool is_gone =
+        method != Method::take_over && !pids.empty() && proves_no_emulator(state.read().uuid, pids);
+    if (!node::confirms_migration(method, claim, self, is_gone)) return false;
     Names members;
     for (const NodeValue& one : published_versions().all) members.push_back(one.node);
     return std::ranges::all_of(all, [&](const std::string& name) { return holds(members, name); });
