@@ -85,7 +85,9 @@ class Supervisor : GuestLook {
     note_since(is_ours(settings.constraint), memory.marked_s, now_s);
     // The attempts belong to one move, whichever node has ended its last hold, and for what reason.
     const bool has_rested = memory.rested_s != 0 && now_s - memory.rested_s >= shortest_rest_s;
-    if (has_rested || (is_elsewhere() && !is_here())) forget_attempts();
+    // A command has no node, and counts its attempts wherever the guest is.
+    const bool has_moved = look.host.self != no_node && is_elsewhere() && !is_here();
+    if (has_rested || has_moved) forget_attempts();
     note_since(s.rests_on(r, look.host.self), memory.rested_s, now_s);
     if (!is_held()) memory.checked_in = 0;
     // A new DC may have sent a second migrate_to, which begins as the first one ends.
