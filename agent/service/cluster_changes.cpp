@@ -1,6 +1,7 @@
 #include "agent/service/cluster_changes.hpp"
 
 #include "agent/guest/control/node_names.hpp"
+#include "agent/pacemaker/node_states.hpp"
 
 #include <pugixml.hpp>
 
@@ -51,10 +52,10 @@ std::string noticeable_settings(const std::string& cib) {
        document.child("cib")
            .child("configuration")
            .select_nodes("../@have-quorum | ../@dc-uuid | nodes/node/@uname | "
-                         "../status/node_state/@*[name()!='crm-debug-origin'] | "
-                         "../status/*/transient_attributes//nvpair[@name='standby']/@value | "
                          ".//rule//@*[ancestor::meta_attributes or ancestor::nodes] | "
                          ".//nvpair[@name='standby' or @name='target-role' or @id-ref]/@*"))
+    all.append(found.attribute().value()).push_back('\n');
+  for (const pugi::xpath_node& found : document.child("cib").select_nodes(node_states_path))
     all.append(found.attribute().value()).push_back('\n');
   return all;
 }

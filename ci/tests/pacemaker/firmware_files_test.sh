@@ -88,7 +88,9 @@ asks_about_another_nodes_file() {
   has_word n2 ebony
 }
 # Where Pacemaker has called the start.
-keeping_node() { { on n1 xvm status app || true; } | tr -s '\n ' ' ' | grep -oP 'run on \Kn\d' | uniq; }
+keeping_node() {
+  { on n1 xvm status app || true; } | tr -s '\n ' ' ' | grep -oP 'run on \Kn\d' | uniq
+}
 keeps_what_a_boot_by_hand_supersedes() {
   says 0 . n1 stop app --force
   on n1 sh -c "rm -rf $VARIABLES /var/lib/libvirt/swtpm/*"
