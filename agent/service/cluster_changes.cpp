@@ -1,7 +1,7 @@
 #include "agent/service/cluster_changes.hpp"
 
 #include "agent/guest/control/node_names.hpp"
-#include "agent/pacemaker/node_states.hpp"
+#include "agent/pacemaker/membership_attributes.hpp"
 
 #include <pugixml.hpp>
 
@@ -55,7 +55,8 @@ std::string noticeable_settings(const std::string& cib) {
                          ".//rule//@*[ancestor::meta_attributes or ancestor::nodes] | "
                          ".//nvpair[@name='standby' or @name='target-role' or @id-ref]/@*"))
     all.append(found.attribute().value()).push_back('\n');
-  for (const pugi::xpath_node& found : document.child("cib").select_nodes(node_states_path))
+  for (const pugi::xpath_node& found :
+       document.child("cib").select_nodes(membership_attributes_path))
     all.append(found.attribute().value()).push_back('\n');
   return all;
 }

@@ -4,7 +4,7 @@
 
 namespace xvm::agent {
 
-inline constexpr const char* node_states_path =
+inline constexpr const char* membership_attributes_path =
     "status/node_state/@*[name()!='crm-debug-origin'] | "
     "status/node_state/transient_attributes//nvpair[@name='standby']/@value";
 
