@@ -26,6 +26,7 @@ constexpr std::string_view call_prefix = "/ha-xvm/";
 constexpr std::size_t part_bytes = 60'000;  // libvirt carries 65,536
 constexpr std::size_t most_parts = 256;
 constexpr auto abandoned_after = 60s;
+constexpr const char* no_service = "the service ha-xvm does not run there";
 
 std::string secret_name(const std::string& id, const char* role) {
   return fmt::format("{}{}/{}", call_prefix, id, role);
@@ -196,9 +197,12 @@ ServiceReply call_service(virConnectPtr node, const std::string& topic, const st
     if (answer) return failed_call("the service ha-xvm did not answer in time");
     virSecretUndefine(request.get());
     return failed_call(
-        "the service ha-xvm does not run there, or is of an older version; it starts with "
-        "Pacemaker");
+        fmt::format("{}, or is of an older version; it starts with Pacemaker", no_service));
   }
+}
+
+bool is_unserved(const Problem& failure) {
+  return failure.text.starts_with(no_service) || failure.text == unknown_topic;
 }
 
 ServiceReply LibvirtHypervisor::ask_service(const std::string& topic, const std::string& text,

@@ -28,6 +28,12 @@ struct CallTimeouts {
 ServiceReply call_service(virConnectPtr node, const std::string& topic, const std::string& text,
                           const CallTimeouts& timeouts = {});
 
+// The answer of a service that does not know the topic.
+inline constexpr const char* unknown_topic = "the service ha-xvm there is of an older version";
+
+// The request has failed because that node has no service for it.
+bool is_unserved(const Problem& failure);
+
 using CallHandler = std::function<ServiceReply(const std::string& topic, const std::string& text)>;
 
 // Each request gets a thread. Survives restarts of libvirt, and removes what callers left behind.

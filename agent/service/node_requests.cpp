@@ -57,8 +57,7 @@ Duty answer_other_nodes(const std::string& state_folder) {
     if (topic == report_topic) return part_of_report(text);
     if (topic == firmware_topic)
       return answer_about_firmware(make_hypervisor(default_uri(), false), text);
-    if (topic != check_topic)
-      return Problem{.text = "the service ha-xvm there is of an older version"};
+    if (topic != check_topic) return Problem{.text = unknown_topic};
     const auto question = json::parse<NodeQuestion>(text);
     if (!question)
       return Problem{.text = "the service ha-xvm there cannot read the request; upgrade it"};

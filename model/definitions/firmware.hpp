@@ -141,7 +141,7 @@ constexpr FirmwareBoot judge_firmware_boot(const FirmwareView& v) {
 enum class FileUse : std::uint8_t {
   none,     // the guest has never been there
   unnoted,  // no note either, but the file is older than the program that writes them
-  in_use,   // the guest has come, or was about to, and nobody has seen it leave
+  in_use,   // the guest has come, and nobody has seen it leave
   left,     // the file is as the guest has left it
   changed,  // since then
 };
@@ -154,6 +154,22 @@ constexpr bool is_foreign_file(const FirmwareVersion& file, FileUse use,
   const bool is_shared = file.origin != 0 && file.origin == guests.origin;
   return file.content != 0 && file.content != guests.content && !is_shared &&
          (use == FileUse::none || use == FileUse::changed);
+}
+
+// How a file was written, as far as its file system tells.
+struct FileTraces {
+  std::uint64_t content = 0;
+  std::uint64_t inode = 0;    // differs after a replacement; 0: unknown
+  bool is_backdated = false;  // as archivers leave it
+};
+
+// The same on the guest's node, for two readings during one run. swtpm replaces its file at each
+// write, and QEMU never does.
+constexpr bool is_put_under_guest(const FileTraces& before, const FileTraces& now,
+                                  bool guest_replaces_it) {
+  if (before.content == 0 || now.content == 0 || now.content == before.content) return false;
+  const bool knows_inodes = before.inode != 0 && now.inode != 0;
+  return now.is_backdated || (knows_inodes && (now.inode == before.inode) == guest_replaces_it);
 }
 
 // Whether a method that has found the guest off here notes the file as one that it has left.

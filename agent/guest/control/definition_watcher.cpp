@@ -210,12 +210,15 @@ bool watch_definitions(const std::string& state_base) {
     watcher->log.error("cannot watch libvirt's files: increase fs.inotify.max_user_instances");
     return false;
   }
+  ForeignFileWatcher foreign(state_base,
+                             [watcher](const std::string& text) { watcher->log.warning(text); });
   // A method adds its guest and then tries the lock, so the list is read again without it.
   const auto has_work = [&] { return !list.uuids().empty() || awaits_guests(state_base); };
   while (has_work()) {
     const NodeLock lock = list.take_lock(200);
     if (!lock.held()) return true;
     for (FileNews news{.has_gaps = true}; has_work(); news = files.await(1s)) {
+      foreign.examine_soon(news.firmware);
       const std::vector<std::string> uuids = list.uuids();
       watcher->storage.look(uuids, watcher->log);
       watcher->firmware.keep_only(uuids);

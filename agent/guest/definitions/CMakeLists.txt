@@ -18,6 +18,7 @@ xvm_room(agent_definitions
     firmware_keeper.cpp
     firmware_removal.cpp
     firmware_store.cpp
+    foreign_firmware.cpp
     keeper.cpp
     libvirt_files.cpp
     plain_export.cpp

@@ -34,7 +34,7 @@ std::string obstacle_to_copy(const DefinitionPlaces& p) {
 }
 
 FirmwareCensus::FirmwareCensus(const DefinitionPlaces& p, FirmwareFile file, NodeSet nodes)
-    : p_(p), file_(std::move(file)), store_(p, file_.part) {
+    : p_(p), file_(std::move(file)), store_(p, file_) {
   const auto began = std::chrono::steady_clock::now();
   auto notice = in_background([store = store_] { return store.notice(); });
   std::map<NodeId, std::future<std::optional<FirmwareRecord>>> asked;

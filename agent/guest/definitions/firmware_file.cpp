@@ -48,7 +48,8 @@ FirmwareFile variables_of(pugi::xml_node domain) {
   if (const pugi::xml_node varstore = domain.child("os").child("varstore")) {
     const std::string usual = fmt::format("/var/lib/libvirt/qemu/varstore/{}.json", name);
     return {definitions::FirmwarePart::varstore,
-            varstore.attribute("path").as_string(usual.c_str())};
+            varstore.attribute("path").as_string(usual.c_str()),
+            varstore.attribute("template").value()};
   }
   const pugi::xml_node nvram = domain.child("os").child("nvram");
   std::string path = nvram.child("source").attribute("file").as_string(nvram.child_value());
@@ -57,7 +58,7 @@ FirmwareFile variables_of(pugi::xml_node domain) {
                          "[not(loader/@stateless='yes')]")) {
     path = fmt::format("/var/lib/libvirt/qemu/nvram/{}_VARS.fd", name);
   }
-  return {definitions::FirmwarePart::nvram, std::move(path)};
+  return {definitions::FirmwarePart::nvram, std::move(path), nvram.attribute("template").value()};
 }
 
 }  // namespace
@@ -97,29 +98,61 @@ std::vector<FirmwareFile> firmware_files(const std::string& definition) {
 // QEMU writes the variables in place, so a reading counts when the next one agrees.
 FirmwareContent read_firmware_file(const FirmwareFile& file) {
   constexpr int most_readings = 20;
+  constexpr int backdated_s = 2;
   const std::filesystem::path path = without_links(file.path);
   const OpenedFolder opened = open_folder(path.parent_path());
-  std::string before;
+  std::pair<std::string, std::uint64_t> before;
   for (int i = 0; i < most_readings; ++i) {
     FileContent now = opened.status ? opened.folder.read(path.filename(), largest_firmware_file)
                                     : FileContent{opened.status, {}};
     if (!now.status && now.status.fault != FileFault::missing) return {.error = now.status.text};
     struct stat found {};
     if (now.text.empty() || ::stat(path.c_str(), &found) != 0) return {};
-    if (std::exchange(before, now.text) != now.text) continue;
-    // swtpm replaces its file at each write.
-    const bool is_replaced = path.extension() == ".permall";
+    const std::uint64_t inode = identity_of(path);
+    if (std::exchange(before, {now.text, inode}) != std::pair(now.text, inode)) continue;
     const auto changed_ms = found.st_ctim.tv_sec * 1'000 + found.st_ctim.tv_nsec / 1'000'000;
     const std::uint64_t content = digest_of(now.text);
     const std::uint64_t mark = digest_of(fmt::format(
         "{} {}.{} {}", found.st_ino, found.st_mtim.tv_sec, found.st_mtim.tv_nsec, content));
+    // NFS tells no time of birth, and swtpm's files take turns with two inode numbers.
+    const bool is_inode_telling = !file.is_replaced_by_guest() || !may_be_shared(file);
     return {{static_cast<std::uint64_t>(changed_ms), content,
-             identity_of(is_replaced ? path.parent_path() : path)},
+             file.is_replaced_by_guest() ? identity_of(path.parent_path()) : inode},
             std::move(now.text),
             {},
-            mark};
+            mark,
+            {content, is_inode_telling ? inode : 0,
+             found.st_mtim.tv_sec + backdated_s < found.st_ctim.tv_sec}};
   }
   return {.error = file.path + " keeps changing"};
+}
+
+// libvirt may choose among the templates of the distribution only at the start.
+bool is_blank(const FirmwareFile& file, const std::string& bytes, const std::string& root) {
+  const auto has_bytes = [&](const std::filesystem::path& path) {
+    std::error_code missing;
+    return std::filesystem::file_size(path, missing) == bytes.size() &&
+           read_firmware_file({file.part, path}).bytes == bytes;
+  };
+  if (file.is_tpm()) return false;
+  if (!file.blank.empty() && has_bytes(root + file.blank)) return true;
+  for (const char* directory : {"OVMF", "AAVMF", "edk2", "qemu"}) {
+    std::error_code missing;
+    for (std::filesystem::recursive_directory_iterator
+             at(fmt::format("{}/usr/share/{}", root, directory), missing),
+         end;
+         !missing && at != end; at.increment(missing)) {
+      if (has_bytes(at->path())) return true;
+    }
+  }
+  return false;
+}
+
+bool is_in_libvirts_place(const FirmwareFile& file, const std::string& uuid) {
+  const std::filesystem::path directory =
+      std::filesystem::path(file.path).lexically_normal().parent_path();
+  if (file.is_tpm()) return directory.parent_path() == tpm_directory_of(uuid);
+  return directory == fmt::format("/var/lib/libvirt/qemu/{}", to_text(file.part));
 }
 
 bool may_be_shared(const FirmwareFile& file) {
@@ -135,7 +168,7 @@ bool may_be_shared(const FirmwareFile& file) {
 FileStatus write_firmware_file(const FirmwareFile& file, std::string_view bytes) {
   const std::filesystem::path path = without_links(file.path);
   // Any other directory may be storage that is not mounted yet.
-  if (file.path.find("/var/lib/libvirt/") != std::string::npos || path.extension() == ".permall")
+  if (file.path.find("/var/lib/libvirt/") != std::string::npos || file.is_replaced_by_guest())
     make_searchable(path.parent_path());
   const OpenedFolder opened = open_folder(path.parent_path());
   if (!opened.status) return opened.status;

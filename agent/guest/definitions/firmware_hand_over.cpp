@@ -35,8 +35,8 @@ class HandingOver {
     return std::move(end_);
   }
 
-  // After run(): the other nodes' files are about to be replaced or removed.
-  void keep_foreign(const std::vector<FirmwareFile>& files) const {
+  // After run(): the other nodes' files are about to be replaced or removed. Returns the refusal.
+  std::string keep_foreign(const std::vector<FirmwareFile>& files) const {
     const NodeId own = is_active(t_.looks[index(keeper_)].seen) ? keeper_ : home_;
     FirmwareRequest request{p_.key.uuid, files};
     for (std::size_t i = 0; i < files.size(); ++i) {
@@ -46,7 +46,9 @@ class HandingOver {
           has_file ? replies_.at(own)->files[i]
                    : FirmwareCensus(p_, files[i], answering_nodes(t_)).newest().version);
     }
-    (void)keep_foreign_files(p_, answering_nodes(t_).without(own), std::move(request));
+    return keep_foreign_files(p_, answering_nodes(t_).without(own), std::move(request),
+                              p_.patience.needed)
+        .refusal;
   }
 
  private:
@@ -187,7 +189,9 @@ FirmwareHandOver hand_over_firmware(const DefinitionPlaces& p, const TakenCensus
   HandingOver trial(p, t, keeper, false);
   FirmwareHandOver end = trial.run(files);
   if (!end.refusal.empty()) return end;
-  if (writes && p.copies_firmware) trial.keep_foreign(files);
+  if (std::string refusal = writes && p.copies_firmware ? trial.keep_foreign(files) : "";
+      !refusal.empty())
+    return {.refusal = std::move(refusal), .has_copies = true};
   // Those files would go with the cluster's records.
   if (const auto undecided = review_superseded(p, answering_nodes(t)); !undecided.empty())
     return {.refusal = undecided.front(), .has_copies = true};

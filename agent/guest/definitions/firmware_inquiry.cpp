@@ -2,28 +2,24 @@
 
 #include "agent/guest/definitions/census.hpp"
 #include "agent/guest/definitions/firmware_store.hpp"
+#include "agent/guest/definitions/foreign_firmware.hpp"
 #include "agent/guest/definitions/tpm_format.hpp"
+#include "agent/hypervisor/service_call.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/text/json_parse.hpp"
 
+#include <fmt/format.h>
+
 #include <filesystem>
 
 template <>
-struct xvm::json::Shape<xvm::agent::FirmwareFile> {
-  using T = agent::FirmwareFile;
-  static constexpr std::tuple fields{Field{"part"sv, &T::part}, Field{"path"sv, &T::path}};
-};
-template <>
 struct xvm::json::Shape<xvm::agent::FirmwareRequest> {
   using T = agent::FirmwareRequest;
-  static constexpr std::tuple fields{Field{"uuid"sv, &T::uuid},
-                                     Field{"files"sv, &T::files},
-                                     Field{"install"sv, &T::install},
-                                     Field{"asks_format"sv, &T::asks_format},
-                                     Field{"current"sv, &T::current},
-                                     Field{"state_base"sv, &T::state_base},
-                                     Field{"expects_guest"sv, &T::expects_guest}};
+  static constexpr std::tuple fields{
+      Field{"uuid"sv, &T::uuid},       Field{"files"sv, &T::files},
+      Field{"install"sv, &T::install}, Field{"asks_format"sv, &T::asks_format},
+      Field{"current"sv, &T::current}, Field{"state_base"sv, &T::state_base}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::FirmwareReply> {
@@ -41,7 +37,7 @@ namespace {
 // Returns why it failed.
 std::string install_own_copy(const DefinitionPlaces& p, const FirmwareFile& file,
                              std::uint64_t content) {
-  const FirmwareStore store(p, file.part);
+  const FirmwareStore store(p, file);
   const FirmwareRecord record = store.record_on(p.self).value_or(FirmwareRecord{});
   const std::string bytes = store.content_on(p.self, record);
   if (bytes.empty() || record.version.content != content) return "it has no intact copy";
@@ -60,16 +56,12 @@ Checked<FirmwareReply> obey_firmware_request(const DefinitionPlaces& p,
   for (const FirmwareFile& file : request.files) {
     FirmwareContent found = read_firmware_file(file.below(p.root));
     if (!found.error.empty()) return Problem{.text = std::move(found.error)};
-    const FirmwareStore store(p, file.part);
-    const definitions::FileUse use = store.use_of(found);
-    if (found.mark != 0 && use == definitions::FileUse::left) reply.leftovers.push_back(file.part);
+    if (found.mark != 0 && FirmwareStore(p, file).use_of(found) == definitions::FileUse::left)
+      reply.leftovers.push_back(file.part);
     if (const std::size_t i = reply.files.size(); i < request.current.size()) {
-      if (is_foreign_file(found.version, use, request.current[i])) {
-        Checked<SupersededFile> kept = keep_superseded(p, file.part, found.bytes, false);
-        if (!kept) return kept.error();
-        reply.superseded.push_back(std::move(*kept));
-      }
-      request.expects_guest ? store.note_in_use() : store.note_left(found);
+      const auto kept = keep_foreign_file(p, file, found, request.current[i]);
+      if (!kept) return kept.error();
+      if (*kept) reply.superseded.push_back(**kept);
     }
     reply.files.push_back(found.version);
     if (file.is_tpm()) reply.tpm_format = tpm_format_of(found.bytes);
@@ -110,15 +102,28 @@ FirmwareReplies ask_about_firmware(const DefinitionPlaces& p, NodeSet nodes,
   return replies;
 }
 
-std::string keep_foreign_files(const DefinitionPlaces& p, NodeSet nodes, FirmwareRequest request) {
+ForeignFiles keep_foreign_files(const DefinitionPlaces& p, NodeSet nodes, FirmwareRequest request,
+                                std::chrono::milliseconds timeout) {
   request.state_base = std::filesystem::absolute(p.state_base).string().substr(p.root.size());
-  std::string warning;
-  for (const auto& [n, reply] : ask_about_firmware(p, nodes, request, p.patience.peers)) {
-    if (!reply) continue;
-    for (const SupersededFile& file : reply->superseded)
-      add_clause(warning, describe_superseded(p, n, file));
+  ForeignFiles end;
+  for (const auto& [n, reply] : ask_about_firmware(p, nodes, request, timeout)) {
+    if (reply) {
+      for (const SupersededFile& file : reply->superseded)
+        add_clause(end.warning, describe_superseded(p, n, file));
+      continue;
+    }
+    // Such a node has only its watcher.
+    if (!p.at(n) || is_unserved(reply.error())) continue;
+    for (const FirmwareFile& file : request.files) {
+      const auto reads = [there = p.at(n), path = file.path] { return there->can_read(path); };
+      if (!answer_within(p.patience.peers, reads).value_or(true)) continue;
+      add_clause(end.refusal,
+                 fmt::format("{0} on {1} may have been restored from a backup, and {1} cannot keep "
+                             "a copy: {2}. Correct that, or move the file away",
+                             file.path, p.name_of(n), reply.error().text));
+    }
   }
-  return warning;
+  return end;
 }
 
 Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, const std::string& text,
@@ -126,14 +131,8 @@ Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, cons
   const auto request = json::parse<FirmwareRequest>(text);
   if (!request)
     return Problem{.text = "the service ha-xvm there cannot read the request; upgrade it"};
-  const DefinitionPlaces places{.key = {request->uuid, request->uuid},
-                                .resource = {},
-                                .names = *records::NodeNames::of({"localhost"}),
-                                .self = NodeId{0},
-                                .state_base = root + request->state_base,
-                                .hypervisors = {std::move(own)},
-                                .root = root};
-  const Checked<FirmwareReply> reply = obey_firmware_request(places, *request);
+  const Checked<FirmwareReply> reply = obey_firmware_request(
+      own_places(std::move(own), request->uuid, root + request->state_base, root), *request);
   if (!reply) return reply.error();
   return json::dump(*reply);
 }

@@ -22,8 +22,7 @@ struct FirmwareRequest {
   bool asks_format = false;
   // For each file, the state with which the guest runs, or is about to. A foreign file is kept.
   std::vector<definitions::FirmwareVersion> current{};
-  std::string state_base{};    // where it is kept
-  bool expects_guest = false;  // libvirt may create or write the files from now on
+  std::string state_base{};  // where it is kept
 };
 
 struct FirmwareReply {
@@ -43,9 +42,14 @@ FirmwareReplies ask_about_firmware(const DefinitionPlaces& places, NodeSet nodes
                                    const FirmwareRequest& request,
                                    std::chrono::milliseconds timeout);
 
-// Has `nodes` keep their foreign files (is_foreign_file()). Returns the warning about those.
-std::string keep_foreign_files(const DefinitionPlaces& places, NodeSet nodes,
-                               FirmwareRequest request);
+struct ForeignFiles {
+  std::string warning{};  // about those that were kept
+  std::string refusal{};  // about those that must not be overwritten yet
+};
+
+// Has `nodes` keep their foreign files (foreign_firmware.hpp).
+ForeignFiles keep_foreign_files(const DefinitionPlaces& places, NodeSet nodes,
+                                FirmwareRequest request, std::chrono::milliseconds timeout);
 
 // The service's side. Blocks as long as libvirt and the files do.
 Checked<std::string> answer_about_firmware(std::shared_ptr<Hypervisor> own, const std::string& text,

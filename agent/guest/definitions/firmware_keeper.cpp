@@ -1,6 +1,5 @@
 #include "agent/guest/definitions/firmware_keeper.hpp"
 
-#include "agent/guest/definitions/firmware_census.hpp"
 #include "agent/guest/definitions/libvirt_files.hpp"
 #include "agent/guest/definitions/tpm_format.hpp"
 #include "agent/hypervisor/emulator.hpp"
@@ -36,24 +35,6 @@ bool executes_unattended(const DefinitionPlaces& p, const std::string& definitio
   return false;
 }
 
-std::string save_file(const DefinitionPlaces& p, const FirmwareCensus& census, FirmwareView view,
-                      bool has_left) {
-  const std::uint64_t now_ms = unix_time_ms();
-  const FirmwareContent here = read_firmware_file(census.file().below(p.root));
-  if (!here.error.empty()) return here.error;
-  // Without what this node has saved before, any file would pass for the first.
-  const bool is_first = view.newest.stamp == 0 && (here.bytes.empty() || !view.executes);
-  if (is_first && !census.has_answered(p.self)) return "libvirt does not answer";
-  view.files[index(p.self)] = here.version;
-  if (view.executes) census.store().note_in_use();
-  if (has_left && is_left_by_guest(view, census.store().use_of(here)))
-    census.store().note_left(here);
-  const FirmwareVersion next = judge_firmware_save(view, now_ms);
-  if (next.stamp == 0) return census.has_answered(p.self) ? "" : "libvirt does not answer";
-  return census.deliver({next, next == view.newest ? census.newest().node : p.name_of(p.self)},
-                        here.bytes);
-}
-
 // The firmware files of a guest that is off, for a boot on this node.
 class BootFiles {
  public:
@@ -82,6 +63,7 @@ class BootFiles {
       lack.needs_change = !writes;
       if (writes) replace(part, lack);
     }
+    if (writes && lack.refusal.empty() && !parts.empty()) unlist_used_files();
     return lack;
   }
 
@@ -141,7 +123,23 @@ class BootFiles {
     }
     if (nodes.empty()) return;
     lack.needs_change = !writes;
-    if (writes) add_clause(lack.warning, keep_foreign_files(p_, nodes, std::move(request)));
+    // The other nodes' files stay as they are, and replace() keeps this one's in any case.
+    if (writes)
+      add_clause(lack.warning,
+                 keep_foreign_files(p_, nodes, std::move(request), p_.patience.peers).warning);
+  }
+
+  // Nobody has to decide about a kept file with which the guest boots after all.
+  void unlist_used_files() const {
+    std::vector<SupersededFile> kept = list_superseded(p_, NodeSet::of(p_.self))[p_.self];
+    const auto is_used = [&](const SupersededFile& file) {
+      return std::ranges::any_of(parts, [&](const Part& part) {
+        return judge_firmware_boot(part.view) == FirmwareBoot::as_it_is &&
+               file.path.ends_with(superseded_name(part.view.part, part.here.bytes));
+      });
+    };
+    if (std::erase_if(kept, is_used) > 0)
+      (void)relist_superseded(*p_.at(p_.self), p_.key.uuid, kept);
   }
 
   // What was here may have the last second of a run.
@@ -151,6 +149,7 @@ class BootFiles {
     const OpenedFolder own = p_.own().create();
     const bool is_kept =
         !part.here.bytes.empty() && own.status && own.folder.replace(name, part.here.bytes);
+    part.census.store().note_in_use();
     if (const FileStatus written = write_firmware_file(file.below(p_.root), part.bytes); !written)
       return add_clause(file.is_tpm() ? lack.refusal : lack.warning, written.text);
     if (part.here.bytes.empty()) return;
@@ -222,12 +221,43 @@ Seen FirmwareSaver::observe(const DefinitionPlaces& p) {
   return classify(answer_by(question_, until).value_or(Looked{}).seen);
 }
 
+std::string FirmwareSaver::save_file(const DefinitionPlaces& p, const FirmwareCensus& census,
+                                     FirmwareView view, bool has_left) {
+  const std::uint64_t now_ms = unix_time_ms();
+  const FirmwareFile& file = census.file();
+  const FirmwareContent here = read_firmware_file(file.below(p.root));
+  if (!here.error.empty()) return here.error;
+  // Without what this node has saved before, any file would pass for the first.
+  const bool is_first = view.newest.stamp == 0 && (here.bytes.empty() || !view.executes);
+  if (is_first && !census.has_answered(p.self)) return "libvirt does not answer";
+  view.files[index(p.self)] = here.version;
+  if (view.executes) census.store().note_in_use();
+  if (has_left && is_left_by_guest(view, census.store().use_of(here)))
+    census.store().note_left(here);
+  // The guest's next write or migration would overwrite a file that people have put here.
+  definitions::FileTraces& before = read_under_guest_[file.part];
+  std::string errors;
+  if (view.executes && view.newest.off_since == 0 &&
+      is_put_under_guest(before, here.traces, file.is_replaced_by_guest())) {
+    if (const auto kept = keep_superseded(p, file.part, here.bytes, false); !kept)
+      errors = kept.error().text;
+  }
+  if (errors.empty() && !here.bytes.empty())
+    before = view.executes ? here.traces : definitions::FileTraces{};
+  const FirmwareVersion next = judge_firmware_save(view, now_ms);
+  if (next.stamp == 0) return census.has_answered(p.self) ? errors : "libvirt does not answer";
+  const std::string& reader = next == view.newest ? census.newest().node : p.name_of(p.self);
+  add_clause(errors, census.deliver({next, reader}, here.bytes));
+  return errors;
+}
+
 std::string FirmwareSaver::save(DefinitionPlaces p, bool follows_method) {
   if (!p.copies_firmware) return {};
   StoredVersion stored = p.own().read().stored;
   if (stored.version.exists() && copied_files(p, stored.content.definition).empty()) return {};
   const Seen seen = observe(p);
   // A migration may be writing the files, and more questions would prolong its downtime.
+  if (seen == Seen::incomplete || proves_inactive(seen)) read_under_guest_.clear();
   if (seen == Seen::incomplete) return {};
   if (seen == Seen::unknown) p.hypervisors[index(p.self)] = nullptr;
   // `xvm protect` may have been typed on another node.
@@ -241,7 +271,7 @@ std::string FirmwareSaver::save(DefinitionPlaces p, bool follows_method) {
   for (const FirmwareFile& file : copied_files(p, stored.content.definition)) {
     if (!executes && change_mark_of(file.below(p.root).path).empty()) {
       // libvirt removes the TPM's state from the source of a migration.
-      if (has_left) FirmwareStore(p, file.part).note_left({});
+      if (has_left) FirmwareStore(p, file).note_left({});
       continue;
     }
     const FirmwareCensus census(p, file, p.nodes.with(p.self));
@@ -290,16 +320,18 @@ std::string keep_superseded_firmware(const DefinitionPlaces& p, const TakenCensu
   return warning;
 }
 
-std::string prepare_firmware_on(const DefinitionPlaces& p, NodeId target, bool expects_guest) {
-  // A guest may be leaving because its storage hangs.
-  const auto prepare = [=] {
-    FirmwareRequest request{.uuid = p.key.uuid, .expects_guest = expects_guest};
-    request.files = copied_files(p, p.own().read().stored.content.definition);
-    for (const FirmwareFile& file : request.files)
-      request.current.push_back(read_firmware_file(file.below(p.root)).version);
-    return request.files.empty() ? "" : keep_foreign_files(p, NodeSet::of(target), request);
-  };
-  return answer_within(p.patience.needed, prepare).value_or("");
+ForeignFiles prepare_firmware_on(const DefinitionPlaces& p, NodeId source, NodeId target) {
+  FirmwareRequest request{.uuid = p.key.uuid};
+  request.files = copied_files(p, p.own().read().stored.content.definition);
+  for (const FirmwareFile& file : request.files) {
+    // A guest may be leaving because its storage hangs. Its last saved state does as well.
+    const auto read = [own = file.below(p.root)] { return read_firmware_file(own).version; };
+    const auto current = source == p.self ? answer_within(p.patience.peers, read) : std::nullopt;
+    request.current.push_back(
+        current ? *current : FirmwareCensus(p, file, NodeSet::of(source)).newest().version);
+  }
+  if (request.files.empty()) return {};
+  return keep_foreign_files(p, NodeSet::of(target), std::move(request), p.patience.needed);
 }
 
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& p,
@@ -375,7 +407,7 @@ Checked<std::string> use_own_firmware(const DefinitionPlaces& p, const TakenCens
     FirmwareFile file = part.census.file();
     const FirmwareView& view = part.view;
     FirmwareContent chosen = part.here;
-    const auto superseded = std::ranges::find(kept, file.part, &SupersededFile::part);
+    const auto superseded = choose_superseded(kept, file.part);
     const bool takes_kept = superseded != kept.end() && !has_unsaved_file(view, p.self);
     if (takes_kept) {
       file.path = superseded->path;
@@ -403,7 +435,7 @@ Checked<std::string> use_own_firmware(const DefinitionPlaces& p, const TakenCens
 Called forget_firmware(Hypervisor& node, const DefinitionPlaces& p) {
   using enum definitions::FirmwarePart;
   for (const auto part : {tpm, nvram, varstore}) {
-    if (Called end = FirmwareStore(p, part).forget_on(node); end.outcome != CallOutcome::ok)
+    if (Called end = FirmwareStore(p, {part}).forget_on(node); end.outcome != CallOutcome::ok)
       return end;
   }
   return relist_superseded(node, p.key.uuid, {});

@@ -3,7 +3,7 @@
 // longer than the places' timeouts.
 #pragma once
 
-#include "agent/guest/definitions/census.hpp"
+#include "agent/guest/definitions/firmware_census.hpp"
 
 #include <future>
 #include <map>
@@ -20,8 +20,11 @@ class FirmwareSaver {
 
  private:
   Seen observe(const DefinitionPlaces& places);
+  std::string save_file(const DefinitionPlaces& places, const FirmwareCensus& census,
+                        definitions::FirmwareView view, bool has_left);
 
   std::future<Looked> question_;
+  std::map<definitions::FirmwarePart, definitions::FileTraces> read_under_guest_;
 };
 
 // Once, at the end of a method.
@@ -46,9 +49,8 @@ FirmwareLack review_firmware_boot(const DefinitionPlaces& places, const TakenCen
 std::string keep_superseded_firmware(const DefinitionPlaces& places, const TakenCensus& census,
                                      const std::string& definition, NodeId node);
 
-// On the source of a migration: has the target keep the files that people have put there. Again
-// without `expects_guest` if it fails, which may leave blank ones. Returns the warning.
-std::string prepare_firmware_on(const DefinitionPlaces& places, NodeId target, bool expects_guest);
+// Before a migration: has the target keep the files that people have put there.
+ForeignFiles prepare_firmware_on(const DefinitionPlaces& places, NodeId source, NodeId target);
 
 // By node: what it would lack if `home`, which runs the guest, failed now.
 std::map<NodeId, FirmwareLack> review_firmware_copies(const DefinitionPlaces& places,

@@ -5,6 +5,7 @@
 #include "agent/guest/definitions/firmware_inquiry.hpp"
 #include "agent/guest/definitions/firmware_removal.hpp"
 #include "agent/guest/definitions/firmware_store.hpp"
+#include "agent/guest/definitions/foreign_firmware.hpp"
 #include "agent/guest/definitions/review.hpp"
 #include "agent/guest/definitions/testing/three_nodes.hpp"
 #include "agent/guest/store/definition_files.hpp"
@@ -35,7 +36,12 @@ class Firmware : public ThreeNodes {
       on(n).service = [own = std::weak_ptr(from(n).at(n)), root = from(n).root](const auto& text) {
         return answer_about_firmware(own.lock(), text, root);
       };
+      on(n).root = from(n).root;
     }
+  }
+  ChangedFile hear_of(NodeId n, std::size_t part) const {
+    const DefinitionPlaces p = from(n);
+    return examine_changed_file(p.at(n), firmware_files(xml).at(part).path, p.state_base, p.root);
   }
   FirmwareFile file_on(NodeId n, std::size_t part) const {
     return firmware_files(xml).at(part).below(from(n).root);
@@ -45,6 +51,12 @@ class Firmware : public ThreeNodes {
     const std::filesystem::path path = file_on(n, part).path;
     std::filesystem::create_directories(path.parent_path());
     std::ofstream(path) << bytes;
+  }
+  void leave_blank_variables(NodeId n) const {
+    const std::string templates = from(n).root + "/usr/share/edk2/ovmf";
+    std::filesystem::create_directories(templates);
+    std::ofstream(templates + "/OVMF_VARS.fd") << "blank";
+    write(n, nvram, "blank");
   }
   void write_and_save(NodeId n, const std::string& word) const {
     write(n, tpm, word);
@@ -76,7 +88,7 @@ class Firmware : public ThreeNodes {
   }
   // With the source's warning. QEMU carries both files.
   std::string migrate(NodeId source, NodeId target) {
-    std::string warning = prepare_firmware_on(from(source), target, true);
+    std::string warning = prepare_firmware_on(from(source), source, target).warning;
     for (const std::size_t part : {tpm, nvram})
       write(target, part, read_firmware_file(file_on(source, part)).bytes);
     on(target).xml = std::exchange(on(source).xml, "");
@@ -161,7 +173,7 @@ TEST_P(Firmware, IsFetchedFromAnotherNodeIfACopyIsDamaged) {
 TEST_P(Firmware, LeavesNoChunksBehind) {
   const std::size_t before = on(n2).texts.size();
   for (const char* word : {"one", "two"}) write_and_save(n1, word);
-  EXPECT_EQ(on(n2).texts.size(), before + 5);
+  EXPECT_EQ(on(n2).texts.size(), before + 9);
   forget_firmware(on(n2), from(n2));
   EXPECT_EQ(on(n2).texts.size(), before);
 }
@@ -340,8 +352,7 @@ TEST_P(Firmware, TakesNothingThatTheGuestOrLibvirtHasLeftForRestored) {
   EXPECT_EQ(migrate(n2, n1), "");
   write_and_save(n1, "third");
   // A migration whose source dies leaves blank variables.
-  EXPECT_EQ(prepare_firmware_on(from(n1), n3, true), "");
-  write(n3, nvram, "blank");
+  leave_blank_variables(n3);
   write(n1, tpm, "unsaved");
   cut_power(n1);
   start(n3);
@@ -354,11 +365,80 @@ TEST_P(Firmware, TakesNothingThatTheGuestOrLibvirtHasLeftForRestored) {
 
 TEST_P(Firmware, NoticesAFileThatWasRestoredAfterAFailedMigration) {
   write_and_save(n1, "key");
-  EXPECT_EQ(prepare_firmware_on(from(n1), n2, true), "");
-  write(n2, nvram, "blank");
-  EXPECT_EQ(prepare_firmware_on(from(n1), n2, false), "");
+  leave_blank_variables(n2);
+  EXPECT_EQ(hear_of(n2, nvram).warning, "");
+  EXPECT_EQ(prepare_firmware_on(from(n1), n1, n2).warning, "");
   restore(n2, nvram, "backup");
   EXPECT_THAT(migrate(n1, n2), HasSubstr("UEFI variables that somebody put on n2"));
+}
+
+TEST_P(Firmware, IsKeptByTheWatcherOfANodeThatNobodyAsks) {
+  write_and_save(n1, "key");
+  on(n2).service = nullptr;
+  for (const char* word : {"wrong backup", "backup"}) {
+    restore(n2, tpm, word);
+    EXPECT_THAT(hear_of(n2, tpm).warning, HasSubstr("superseded.tpm"));
+  }
+  EXPECT_EQ(hear_of(n2, tpm).warning, "");
+  EXPECT_EQ(prepare_firmware_on(from(n1), n1, n2).refusal, "");
+  migrate(n1, n2);
+  write(n2, tpm, "unsaved");
+  EXPECT_EQ(hear_of(n2, tpm).warning, "");
+  EXPECT_EQ(hear_of(n1, nvram).warning, "");
+  stop_and_save(n2);
+  ASSERT_TRUE(use_own_firmware(from(n2), census(n2), xml));
+  start(n2);
+  EXPECT_EQ(state_on(n2), "backup key");
+}
+
+TEST_P(Firmware, IsLeftToTheNextBootWhileTheGuestIsOff) {
+  write_and_save(n1, "key");
+  stop_and_save(n1);
+  restore(n2, tpm, "backup");
+  EXPECT_TRUE(hear_of(n2, tpm).is_pending);
+  EXPECT_THAT(warnings_on(n1), testing::Not(testing::Contains(HasSubstr("is kept as"))));
+  // A boot by hand asks nobody.
+  on(n1).xml = xml;
+  on(n1).runs = true;
+  save_firmware(from(n1));
+  EXPECT_THAT(hear_of(n2, tpm).warning, HasSubstr("superseded.tpm"));
+}
+
+TEST_P(Firmware, IsNotOverwrittenOnANodeThatCannotKeepIt) {
+  write_and_save(n1, "key");
+  on(n2).service = [](const std::string&) { return Problem{.text = "No space left on device"}; };
+  EXPECT_EQ(prepare_firmware_on(from(n1), n1, n2).refusal, "");  // it has no file
+  restore(n2, nvram, "backup");
+  EXPECT_THAT(prepare_firmware_on(from(n1), n1, n2).refusal, HasSubstr("web.fd on n2"));
+  EXPECT_THAT(hand_over(n1, n1).refusal, HasSubstr("No space left"));
+}
+
+TEST_P(Firmware, IsKeptBeforeTheGuestIsFetchedToItsNode) {
+  write_and_save(n1, "key");
+  restore(n2, tpm, "backup");
+  export_definition(from(n2), Method::start, n1);
+  EXPECT_THAT(prepare_firmware_on(from(n2), n1, n2).warning, HasSubstr("superseded.tpm"));
+}
+
+TEST_P(Firmware, IsKeptIfItWasRestoredUnderTheRunningGuest) {
+  FirmwareSaver saver;
+  write_and_save(n1, "key");
+  for (const char* word : {"one", "two"}) {
+    write(n1, nvram, word);
+    ASSERT_TRUE(write_firmware_file(file_on(n1, tpm), word));
+    saver.save(from(n1));
+  }
+  EXPECT_THAT(warnings_on(n2), IsEmpty());
+  write(n1, tpm, "backup");
+  restore(n1, nvram, "backup");
+  saver.save(from(n1));
+  EXPECT_THAT(warnings_on(n2), ElementsAre(HasSubstr("TPM state that somebody put on n1"),
+                                           HasSubstr("UEFI variables that somebody put on n1")));
+  // swtpm writes at its end, and QEMU does not.
+  ASSERT_TRUE(write_firmware_file(file_on(n1, tpm), "two"));
+  stop_and_save(n1);
+  start(n1);
+  EXPECT_THAT(warnings_on(n2), ElementsAre(HasSubstr("TPM state")));
 }
 
 TEST_P(Firmware, OutlivesTheBlankFilesOfBootsByHand) {

@@ -57,13 +57,6 @@ std::string remove_if_spare(const DefinitionPlaces& p, NodeId keeper, const Firm
 
 }  // namespace
 
-bool is_in_libvirts_place(const FirmwareFile& file, const std::string& uuid) {
-  const std::filesystem::path directory =
-      std::filesystem::path(file.path).lexically_normal().parent_path();
-  if (file.is_tpm()) return directory.parent_path() == tpm_directory_of(uuid);
-  return directory == fmt::format("/var/lib/libvirt/qemu/{}", to_text(file.part));
-}
-
 std::string remove_spare_firmware(const DefinitionPlaces& p, NodeId keeper,
                                   const std::vector<FirmwareFile>& files) {
   for (const FirmwareFile& file : files) {

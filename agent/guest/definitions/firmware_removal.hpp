@@ -10,9 +10,6 @@
 
 namespace xvm::agent {
 
-// It is where libvirt puts such a file of that guest. Any other is the administrator's. Pure.
-bool is_in_libvirts_place(const FirmwareFile& file, const std::string& uuid);
-
 // `files` were found current on `keeper`. What may be shared, the last copy, or in use by a domain
 // of this node stays. Returns what is still to be done; empty: nothing.
 std::string remove_spare_firmware(const DefinitionPlaces& places, NodeId keeper,

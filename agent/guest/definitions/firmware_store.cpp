@@ -23,13 +23,26 @@ struct xvm::records::RecordKind<xvm::agent::FirmwareRecord> {
   static constexpr Schema schema{"firmware-state", 1, {}};
   static std::string fault_of(const agent::FirmwareRecord&) { return {}; }
 };
+template <>
+struct xvm::json::Shape<xvm::agent::GuestsFile> {
+  using T = agent::GuestsFile;
+  static constexpr std::tuple fields{Field{"uuid"sv, &T::uuid}, Field{"file"sv, &T::file}};
+};
+template <>
+struct xvm::records::RecordKind<xvm::agent::GuestsFile> {
+  static constexpr Schema schema{"firmware-path", 1, {}};
+  static std::string fault_of(const agent::GuestsFile& one) { return uuid_fault("uuid", one.uuid); }
+};
 
 namespace xvm::agent {
 namespace {
 
 constexpr std::size_t chunk_bytes = 65'536;  // what libvirt's protocol carries
 constexpr std::uint64_t leftover_chunk = 2;  // no digest is even
+constexpr std::uint64_t path_chunk = 4;
 constexpr const char* in_use_note = "in use";
+
+std::string uuid_of_path(const std::string& path) { return made_uuid("firmware file " + path); }
 
 // The identities of files are odd, so an even origin holds `off_since`. A new key would make the
 // record unreadable for nodes that are not upgraded yet.
@@ -47,8 +60,37 @@ std::string line_of(FirmwareRecord record) {
 
 }  // namespace
 
-FirmwareStore::FirmwareStore(DefinitionPlaces places, definitions::FirmwarePart part)
-    : p_(std::move(places)), name_(fmt::format("ha-xvm-{}.{}", to_text(part), p_.key.uuid)) {}
+Checked<GuestsFile> find_guest_of_file(Hypervisor& node, const std::string& path) {
+  const KeptText kept = node.kept_text(uuid_of_path(path));
+  if (kept.outcome == CallOutcome::unknown) return Problem{.text = kept.detail};
+  return records::parse_record<GuestsFile>(kept.text).value_or({});
+}
+
+FirmwareStore::FirmwareStore(DefinitionPlaces places, FirmwareFile file)
+    : p_(std::move(places)),
+      file_(std::move(file)),
+      name_(fmt::format("ha-xvm-{}.{}", to_text(file_.part), p_.key.uuid)) {}
+
+// One secret is found by the path. The other names that path, so that both can be removed.
+Called FirmwareStore::list_path_on(Hypervisor& node) const {
+  const auto text = records::print_record(GuestsFile{p_.key.uuid, file_});
+  if (!text || !is_in_libvirts_place(file_, p_.key.uuid) ||
+      node.kept_text(uuid_of_path(file_.path)).text == *text)
+    return {CallOutcome::ok, {}};
+  Called end = unlist_path_on(node);
+  if (end.outcome == CallOutcome::ok)
+    end = node.keep_text(uuid_of(path_chunk), name_ + ", its path", file_.path);
+  if (end.outcome != CallOutcome::ok) return end;
+  return node.keep_text(uuid_of_path(file_.path), name_ + ", the guest of a path", *text);
+}
+
+Called FirmwareStore::unlist_path_on(Hypervisor& node) const {
+  const KeptText path = node.kept_text(uuid_of(path_chunk));
+  if (path.outcome == CallOutcome::refused) return {CallOutcome::ok, {}};
+  if (path.outcome == CallOutcome::unknown) return {path.outcome, path.detail};
+  const Called end = node.forget_text(uuid_of_path(path.text));
+  return end.outcome == CallOutcome::ok ? node.forget_text(uuid_of(path_chunk)) : end;
+}
 
 std::string FirmwareStore::uuid_of(std::uint64_t chunk) const {
   return made_uuid(fmt::format("{} {}", name_, chunk));
@@ -94,17 +136,19 @@ std::string FirmwareStore::keep_on(NodeId node, FirmwareRecord record,
     const Called end = there.keep_text(uuid_of(chunk), name_ + ", a chunk", bytes);
     if (end.outcome != CallOutcome::ok) return end.detail;
   }
-  if (record == *before) return {};
-  const Called end = there.keep_text(uuid_of(), name_, line_of(record));
+  Called end{CallOutcome::ok, {}};
+  if (record != *before) end = there.keep_text(uuid_of(), name_, line_of(record));
   if (end.outcome != CallOutcome::ok) return end.detail;
   for (const std::uint64_t chunk : before->chunks) {
     if (kept.insert(chunk).second) (void)there.forget_text(uuid_of(chunk));
   }
-  return {};
+  end = list_path_on(there);
+  return end.outcome == CallOutcome::ok ? "" : end.detail;
 }
 
 // The record goes last: it names the chunks.
 Called FirmwareStore::forget_on(Hypervisor& node) const {
+  if (Called end = unlist_path_on(node); end.outcome != CallOutcome::ok) return end;
   if (Called end = node.forget_text(uuid_of(leftover_chunk)); end.outcome != CallOutcome::ok)
     return end;
   const KeptText kept = node.kept_text(uuid_of());

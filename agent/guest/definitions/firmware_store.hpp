@@ -1,7 +1,8 @@
 // Where the versions of one firmware file are kept. A node's libvirt has a record, and the content
 // in chunks, all as secrets; a change sends only the chunks that differ. A record without chunks
 // tells that a version exists, and is no secret. As a notice it is also in ADMIN or in a private
-// node attribute, for the nodes that have missed it. Blocks as long as these do.
+// node attribute, for the nodes that have missed it. Each node is also told whose file has that
+// path. Blocks as long as these places do.
 #pragma once
 
 #include "agent/guest/definitions/firmware_file.hpp"
@@ -29,9 +30,17 @@ struct FirmwareRecord {
   friend bool operator==(const FirmwareRecord&, const FirmwareRecord&) = default;
 };
 
+struct GuestsFile {
+  std::string uuid{};
+  FirmwareFile file{};
+};
+
+// Of a path in libvirt's own directories. No UUID: it is no protected guest's.
+Checked<GuestsFile> find_guest_of_file(Hypervisor& node, const std::string& path);
+
 class FirmwareStore {
  public:
-  FirmwareStore(DefinitionPlaces places, definitions::FirmwarePart part);
+  FirmwareStore(DefinitionPlaces places, FirmwareFile file);
 
   // Nothing: the node does not answer.
   std::optional<FirmwareRecord> record_on(NodeId node) const;
@@ -53,9 +62,12 @@ class FirmwareStore {
  private:
   bool may_have_content(NodeId node) const { return node == p_.self || p_.may_send_secrets; }
   void note(const std::string& use) const;
+  Called list_path_on(Hypervisor& node) const;
+  Called unlist_path_on(Hypervisor& node) const;
   std::string uuid_of(std::uint64_t chunk = 0) const;
 
   DefinitionPlaces p_;
+  FirmwareFile file_;
   std::string name_;
 };
 

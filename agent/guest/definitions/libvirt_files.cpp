@@ -22,6 +22,8 @@ constexpr std::array running_domains{"/run/libvirt/qemu", "/run/libvirt/libxl"};
 constexpr std::array defined_domains{"/etc/libvirt/qemu", "/etc/libvirt/libxl"};
 constexpr std::array metadata_of_domains{"/var/lib/libvirt/qemu/snapshot",
                                          "/var/lib/libvirt/qemu/checkpoint"};
+constexpr std::array firmware_of_domains{"/var/lib/libvirt/swtpm", "/var/lib/libvirt/qemu/nvram",
+                                         "/var/lib/libvirt/qemu/varstore"};
 
 // libvirt rewrites the status when that pause ends. If it words the status differently, the news
 // only comes sooner.
@@ -126,6 +128,25 @@ bool LibvirtFiles::add(Holds holds, const std::string& path) {
   return true;
 }
 
+// A restore may bring whole directories, and fill them before they are heard.
+void LibvirtFiles::add_firmware(const std::string& path, FileNews& news) {
+  const int number = ::inotify_add_watch(queue_.get(), path.c_str(),
+                                         IN_CREATE | IN_CLOSE_WRITE | IN_MOVED_TO | IN_ONLYDIR);
+  if (number < 0) return;
+  Directory& directory = directories_[number];
+  if (std::exchange(directory, {Holds::firmware, path}).path == path) return;
+  std::error_code unreadable;
+  for (std::filesystem::directory_iterator at(path, unreadable), end; !unreadable && at != end;
+       at.increment(unreadable)) {
+    std::error_code gone;
+    if (at->is_directory(gone) && !at->is_symlink(gone)) {
+      add_firmware(at->path(), news);
+    } else {
+      news.firmware.insert(at->path().string().substr(root_.size()));
+    }
+  }
+}
+
 // libvirt makes its directories when it starts.
 bool LibvirtFiles::add_missing() {
   bool has_added = add(Holds::entries, own_directory_);
@@ -138,7 +159,8 @@ bool LibvirtFiles::add_missing() {
   return has_added;
 }
 
-void LibvirtFiles::take(const Directory& directory, const std::string& name, FileNews& news) {
+void LibvirtFiles::take(const Directory& directory, const std::string& name, std::uint32_t mask,
+                        FileNews& news) {
   constexpr std::string_view suffix = ".xml";
   switch (directory.holds) {
     case Holds::entries: news.entries.insert(name); break;
@@ -153,13 +175,22 @@ void LibvirtFiles::take(const Directory& directory, const std::string& name, Fil
     case Holds::metadata:
       news.domains.insert(std::filesystem::path(directory.path).filename());
       break;
+    case Holds::firmware:
+      if ((mask & IN_ISDIR) != 0) {
+        add_firmware(directory.path + "/" + name, news);
+      } else if ((mask & IN_CREATE) == 0) {
+        news.firmware.insert(directory.path.substr(root_.size()) + "/" + name);
+      }
+      break;
   }
 }
 
 FileNews LibvirtFiles::await(std::chrono::milliseconds patience) {
   FileNews news{.has_gaps = add_missing()};
+  for (const char* path : firmware_of_domains) add_firmware(root_ + path, news);
   pollfd wanted{queue_.get(), POLLIN, 0};
-  (void)::poll(&wanted, 1, news.has_gaps ? 0 : static_cast<int>(patience.count()));
+  (void)::poll(&wanted, 1,
+               news.has_gaps || !news.firmware.empty() ? 0 : static_cast<int>(patience.count()));
   std::array<char, 16'384> bytes{};
   const ssize_t size = ::read(queue_.get(), bytes.data(), bytes.size());
   for (std::size_t at = 0; static_cast<ssize_t>(at) < size;) {
@@ -168,7 +199,11 @@ FileNews LibvirtFiles::await(std::chrono::milliseconds patience) {
     at += sizeof event;
     const auto directory = directories_.find(event.wd);
     news.has_gaps = news.has_gaps || (event.mask & IN_Q_OVERFLOW) != 0;
-    if (directory != directories_.end() && event.len > 0) take(directory->second, &bytes[at], news);
+    if (directory != directories_.end() && event.len > 0)
+      take(directory->second, &bytes[at], event.mask, news);
+    if ((event.mask & IN_Q_OVERFLOW) != 0)
+      std::erase_if(directories_,
+                    [](const auto& one) { return one.second.holds == Holds::firmware; });
     if ((event.mask & IN_IGNORED) != 0) directories_.erase(event.wd);
     at += event.len;
   }

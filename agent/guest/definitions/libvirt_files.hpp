@@ -18,9 +18,10 @@
 namespace xvm::agent {
 
 struct FileNews {
-  std::set<std::string> domains{};  // by name
-  std::set<std::string> entries{};  // files of the caller's own directory
-  bool has_gaps = false;            // anything may have changed unheard
+  std::set<std::string> domains{};   // by name
+  std::set<std::string> entries{};   // files of the caller's own directory
+  std::set<std::string> firmware{};  // paths of TPM state and UEFI variables, written by anybody
+  bool has_gaps = false;             // anything may have changed unheard
 };
 
 class LibvirtFiles {
@@ -35,7 +36,7 @@ class LibvirtFiles {
   FileNews await(std::chrono::milliseconds patience);
 
  private:
-  enum class Holds : std::uint8_t { entries, domains, directories, metadata };
+  enum class Holds : std::uint8_t { entries, domains, directories, metadata, firmware };
   struct Directory {
     Holds holds = Holds::domains;
     std::string path{};
@@ -43,7 +44,9 @@ class LibvirtFiles {
 
   bool add(Holds holds, const std::string& path);
   bool add_missing();
-  void take(const Directory& directory, const std::string& name, FileNews& news);
+  void add_firmware(const std::string& path, FileNews& news);
+  void take(const Directory& directory, const std::string& name, std::uint32_t mask,
+            FileNews& news);
 
   std::string own_directory_;
   std::string root_;

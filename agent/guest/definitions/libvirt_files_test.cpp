@@ -34,6 +34,19 @@ TEST_F(Files, NameTheDomainThatChanged) {
   EXPECT_THAT(last.entries, testing::ElementsAre("entry"));
 }
 
+TEST_F(Files, NameFirmwareThatWasWrittenOrCameWithItsDirectory) {
+  const std::string tpm = "/var/lib/libvirt/swtpm/u/tpm2/tpm2-00.permall";
+  std::filesystem::create_directories(path_ + "/var/lib/libvirt/swtpm");
+  EXPECT_THAT(news().firmware, testing::IsEmpty());
+  std::filesystem::create_directories(path_ + "/backup/tpm2");
+  put("backup/tpm2/tpm2-00.permall", "old");
+  std::filesystem::rename(path_ + "/backup", path_ + "/var/lib/libvirt/swtpm/u");
+  EXPECT_THAT(news().firmware, testing::ElementsAre(tpm));
+  EXPECT_THAT(news().firmware, testing::IsEmpty());
+  put(tpm.substr(1), "older");
+  EXPECT_THAT(news().firmware, testing::ElementsAre(tpm));
+}
+
 TEST_F(Files, AreSilentUntilASwitchOverHasEnded) {
   std::filesystem::create_directories(path_ + "/run/libvirt/qemu");
   news();

@@ -38,13 +38,28 @@ Checked<std::vector<SupersededFile>> listed_on(Hypervisor& node, const std::stri
 
 }  // namespace
 
+std::string superseded_name(definitions::FirmwarePart part, const std::string& bytes) {
+  return fmt::format("superseded.{}.{:016x}", to_text(part), digest_of(bytes));
+}
+
+std::vector<SupersededFile>::const_iterator choose_superseded(
+    const std::vector<SupersededFile>& files, definitions::FirmwarePart part) {
+  auto chosen = files.end();
+  for (auto one = files.begin(); one != files.end(); ++one) {
+    if (one->part == part && (chosen == files.end() || !chosen->is_guests_own)) chosen = one;
+  }
+  return chosen;
+}
+
 Checked<SupersededFile> keep_superseded(const DefinitionPlaces& p, definitions::FirmwarePart part,
                                         const std::string& bytes, bool is_guests_own) {
-  const std::string name = fmt::format("superseded.{}.{:016x}", to_text(part), digest_of(bytes));
+  const std::string name = superseded_name(part, bytes);
   const OpenedFolder own = p.own().create();
   if (const FileStatus kept = own.status ? own.folder.replace(name, bytes) : own.status; !kept)
     return Problem{.text = kept.text};
   const SupersededFile file{part, own.folder.path() + "/" + name, is_guests_own};
+  if (!p.at(p.self))
+    return Problem{.text = "cannot list " + file.path + ": libvirt does not answer"};
   const auto listed = listed_on(*p.at(p.self), p.key.uuid);
   std::vector<SupersededFile> files = listed.value_or({});
   if (std::ranges::count(files, file) == 0) files.push_back(file);

@@ -1,5 +1,5 @@
 // TPM state and UEFI variables that a guest has run past without having used them: a file that was
-// restored on a node while the guest ran on another, and the state that a boot by hand has lacked.
+// restored while the guest ran, and the state that a boot by hand has lacked.
 // The guest's disks have moved on with what it ran with, so that stays current. The other state is
 // kept in a node's state directory, and listed in its libvirt until an administrator decides.
 // Blocks as long as those do.
@@ -32,6 +32,14 @@ struct xvm::json::Shape<xvm::agent::SupersededFile> {
 };
 
 namespace xvm::agent {
+
+// Of the file in which those bytes are kept.
+std::string superseded_name(definitions::FirmwarePart part, const std::string& bytes);
+
+// The one that an administrator means: the state that the first boot by hand has lacked, or else
+// the file that was restored last.
+std::vector<SupersededFile>::const_iterator choose_superseded(
+    const std::vector<SupersededFile>& files, definitions::FirmwarePart part);
 
 // On this node. No file replaces another.
 Checked<SupersededFile> keep_superseded(const DefinitionPlaces& places,

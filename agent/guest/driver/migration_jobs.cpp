@@ -135,12 +135,11 @@ Called copy_domain(const std::shared_ptr<Hypervisor>& h, const Tools& t, const C
     if (!slot.remark.empty()) t.say(slot.remark);
     end = clear_definitions(clear);
     if (end.outcome == CallOutcome::ok) {
-      if (const auto kept = prepare_firmware_on(clear.places, clear.target, true); !kept.empty())
-        t.say(kept);
+      const ForeignFiles foreign = prepare_firmware_on(clear.places, clear.source, clear.target);
+      if (!foreign.warning.empty()) t.say(foreign.warning);
+      if (!foreign.refusal.empty()) return {CallOutcome::refused, foreign.refusal};
       end = watch_copy(h, t, order, outpaced);
       if (end.outcome == CallOutcome::ok) return end;
-      (void)in_background(
-          [p = clear.places, n = clear.target] { return prepare_firmware_on(p, n, false); });
     }
     // Neither a job nor a snapshot can begin during a copy: a backup script was quicker.
     const MigrationFacts now = h->migration_facts(key);

@@ -30,6 +30,8 @@ XML
 
 state() { on "$1" sh -c "cat $VARIABLES $TPM | sha256sum"; }
 write_word() { on "$1" sh -c "printf $2 | dd of=$VARIABLES conv=notrunc status=none"; }
+# As swtpm does, with the output of a command.
+write_tpm() { on "$1" sh -c "$2 >$TPM.tmp && chown tss: $TPM.tmp && mv $TPM.tmp $TPM"; }
 has_word() { on "$1" grep -q "^$2" "$VARIABLES"; }
 has_copy_of() {
   on "$1" sh -c \
@@ -124,13 +126,43 @@ keeps_what_a_migration_overwrites() {
   says 0 . n1 migrate app n2
   says 0 . n1 status app
 }
+has_kept() { on "$1" sh -c "grep ^$2 /var/lib/ha-xvm/.definitions/*/superseded.*"; }
+migrate_by_hand() {
+  on "$1" virsh migrate app "qemu+tcp://$2/system" --live --p2p --persistent --undefinesource
+}
+keeps_what_a_migration_by_hand_overwrites() {
+  says 0 . n1 maintenance app on
+  # A migration that fails on its target leaves blank variables there.
+  on n1 sh -c "rm $VARIABLES && mv /usr/share/idle.fd /tmp"
+  fails migrate_by_hand n2 n1
+  on n1 mv /tmp/idle.fd /usr/share
+  restore_word n1 hazel
+  on n1 sh -c "mkdir -p $TPM_DIRECTORY && echo indigo >$TPM && chown -R tss: $TPM_DIRECTORY"
+  migrate_by_hand n2 n1
+  has_word n1 grape
+  has_kept n1 hazel
+  has_kept n1 indigo
+  migrate_by_hand n1 n2
+  says '[03]' . n1 maintenance app off
+  says 3 'UEFI variables that somebody put on n1' n2 status app
+  [[ $(tr -s '\n ' ' ' <"$BASE/said" | grep -o 'is kept as' | wc -l) == 2 ]]
+  says 0 'you can delete' n2 definition app --discard-firmware
+}
+keeps_what_is_put_under_the_guest() {
+  on n2 sh -c "cp $TPM /tmp/tpm && echo jade >$TPM"
+  within 20 has_kept n2 jade
+  says 3 'TPM state that somebody put on n2' n1 status app
+  write_tpm n2 'cat /tmp/tpm'
+  says 0 'you can delete' n2 definition app --discard-firmware
+  within 60 says 0 . n1 status app
+}
 # A stand-in for a TPM that swtpm 0.10 has made, on nodes whose swtpm is older.
 names_an_unreadable_profile() {
   if on n1 swtpm socket --tpm2 --print-profiles; then return; fi
-  on n2 sh -c "cp $TPM /tmp/tpm &&
-    printf '\\253\\066\\107\\043{\"StateFormatLevel\":7}' | tee $TPM >/dev/null"
+  on n2 cp "$TPM" /tmp/tpm
+  write_tpm n2 "printf '\\253\\066\\107\\043{\"StateFormatLevel\":7}'"
   says '[13]' 'cannot read the profile of its TPM' n1 check app
-  on n2 sh -c "tee $TPM </tmp/tpm >/dev/null"
+  write_tpm n2 'cat /tmp/tpm'
 }
 is_released_to_another_node() {
   write_word n2 fawn
@@ -162,6 +194,8 @@ check 'one that was restored on another node needs a decision' asks_about_anothe
 check 'the state that a boot by hand lacks is reported, and can be put back' \
   keeps_what_a_boot_by_hand_supersedes
 check 'so is a restored file that a migration overwrites' keeps_what_a_migration_overwrites
+check 'also one by virsh' keeps_what_a_migration_by_hand_overwrites
+check 'and one that the running guest would overwrite' keeps_what_is_put_under_the_guest
 check 'the check names a node that cannot read its TPM' names_an_unreadable_profile
 check 'a release moves both files to the node that keeps the guest' is_released_to_another_node
 check 'xvm forget leaves them on its last node only' is_forgotten_but_for_one_copy

@@ -91,6 +91,9 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
     texts.erase(uuid);
     return {CallOutcome::ok, {}};
   }
+  bool can_read(const std::string& path) override {
+    return !is_down && !root.empty() && std::filesystem::exists(root + path);
+  }
 
   Checked<std::string> ask_service(const std::string&, const std::string& text,
                                    std::uint32_t) override {
@@ -103,6 +106,7 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
   bool runs = false;
   bool has_job = false;
   bool throws_at_snapshots = false;
+  std::string root;
   std::string xml;
   std::string live;
   std::string backup;

@@ -1,0 +1,59 @@
+#include "agent/guest/definitions/foreign_firmware.hpp"
+
+#include "agent/guest/definitions/firmware_store.hpp"
+
+#include <fmt/format.h>
+
+namespace xvm::agent {
+
+DefinitionPlaces own_places(std::shared_ptr<Hypervisor> own, const std::string& uuid,
+                            const std::string& state_base, const std::string& root) {
+  return {.key = {uuid, uuid},
+          .resource = {},
+          .names = *records::NodeNames::of({"localhost"}),
+          .self = NodeId{0},
+          .state_base = state_base,
+          .hypervisors = {std::move(own)},
+          .root = root};
+}
+
+Checked<std::optional<SupersededFile>> keep_foreign_file(
+    const DefinitionPlaces& p, const FirmwareFile& file, const FirmwareContent& found,
+    const definitions::FirmwareVersion& guests) {
+  const FirmwareStore store(p, file);
+  if (!is_foreign_file(found.version, store.use_of(found), guests) ||
+      is_blank(file, found.bytes, p.root))
+    return std::optional<SupersededFile>();
+  Checked<SupersededFile> kept = keep_superseded(p, file.part, found.bytes, false);
+  if (!kept) return kept.error();
+  // Or it would be reported again after the administrator has decided.
+  store.note_left(found);
+  return std::optional(std::move(*kept));
+}
+
+ChangedFile examine_changed_file(const std::shared_ptr<Hypervisor>& own, const std::string& path,
+                                 const std::string& state_base, const std::string& root) {
+  const Checked<GuestsFile> listed = find_guest_of_file(*own, path);
+  if (!listed || listed->uuid.empty()) return {.is_pending = !listed};
+  const DefinitionPlaces p = own_places(own, listed->uuid, state_base, root);
+  const FirmwareFile& file = listed->file;
+  if (may_be_shared(file.below(root))) return {};
+  // What is read before the guest is seen off is nothing that an arrival has written.
+  const FirmwareContent found = read_firmware_file(file.below(root));
+  const std::optional<FirmwareRecord> record = FirmwareStore(p, file).record_on(p.self);
+  const Seen seen = classify(own->observe(p.key).seen);
+  if (is_active(seen)) return {};
+  if (!found.error.empty() || !record || seen == Seen::unknown) return {.is_pending = true};
+  // The next boot uses the file or refuses, unless it is one by hand.
+  if (record->version.off_since != 0)
+    return {.is_pending = is_foreign_file(found.version, FirmwareStore(p, file).use_of(found),
+                                          record->version)};
+  const auto kept = keep_foreign_file(p, file, found, record->version);
+  if (!kept) return {true, fmt::format("cannot keep a copy of {}: {}", path, kept.error().text)};
+  if (!*kept) return {};
+  return {false, fmt::format("{} has changed while its guest is not on this node. It is kept as "
+                             "{}; see xvm status",
+                             path, (*kept)->path)};
+}
+
+}  // namespace xvm::agent
