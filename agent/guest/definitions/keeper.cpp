@@ -334,6 +334,8 @@ Saved save_definition(const DefinitionPlaces& p, Occasion occasion, NodeId node)
 void keep_edit_of_leaving_guest(const DefinitionPlaces& p) {
   const StoredVersion own = p.own().read().stored;
   if (!own.version.is_at_home() || own.version.home != p.self) return;
+  // A guest that is coming back is transient, and libvirt would show its live XML.
+  if (!p.at(p.self)->observe(p.key).seen.defined) return;
   const Dumped dump = p.at(p.self)->dump_definition(p.key);
   if (dump.outcome != CallOutcome::ok || dump.definition == own.content.definition) return;
   (void)quarantine(p, p.self, dump.definition);

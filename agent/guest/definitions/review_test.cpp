@@ -68,6 +68,15 @@ TEST_P(Review, TellsOfAnEditThatAMigrationLeftBehind) {
   }
 }
 
+TEST_P(Review, TakesNoReturningGuestForAnEdit) {
+  start_first(n1);
+  on(n1).xml = xml_with(image("base"), "<resource><partition>/machine</partition></resource>");
+  on(n1).is_transient = true;
+  keep_edit_of_leaving_guest(from(n1));
+  on(n1).xml = base;
+  EXPECT_THAT(said(n2), testing::Not(testing::HasSubstr("has not been applied")));
+}
+
 TEST_P(Review, SaysNothingOfAnEditDuringAMigrationThatFailed) {
   start_first(n1);
   on(n1).xml = xml_with(image("base"), "<title>edited</title>");

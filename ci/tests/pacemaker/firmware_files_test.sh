@@ -135,11 +135,11 @@ keeps_what_a_migration_by_hand_overwrites() {
   # A migration that fails on its target leaves blank variables there.
   on n1 sh -c "rm $VARIABLES && mv /usr/share/idle.fd /tmp"
   fails migrate_by_hand n2 n1
-  on n1 mv /tmp/idle.fd /usr/share
+  on n1 sh -c "mv /tmp/idle.fd /usr/share && cmp $VARIABLES /usr/share/blank.fd"
   restore_word n1 hazel
   on n1 sh -c "mkdir -p $TPM_DIRECTORY && echo indigo >$TPM && chown -R tss: $TPM_DIRECTORY"
   migrate_by_hand n2 n1
-  has_word n1 grape
+  has_word n1 ebony
   has_kept n1 hazel
   has_kept n1 indigo
   migrate_by_hand n1 n2

@@ -44,7 +44,8 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
  public:
   Looked observe(const DomainKey&) override {
     if (is_down) return {{}, "no route to host"};
-    return {{.activity = runs ? Activity::running : Activity::inactive, .defined = !xml.empty()},
+    return {{.activity = runs ? Activity::running : Activity::inactive,
+             .defined = !xml.empty() && !is_transient},
             {}};
   }
   Dumped dump_definition(const DomainKey&) override {
@@ -104,6 +105,7 @@ class MemoryNode final : public testing::NiceMock<MockHypervisor> {
   std::function<Checked<std::string>(const std::string&)> service;
   bool is_down = false;
   bool runs = false;
+  bool is_transient = false;
   bool has_job = false;
   bool throws_at_snapshots = false;
   std::string root;
