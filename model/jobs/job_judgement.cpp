@@ -226,8 +226,12 @@ class Judgement {
     if (is_joined()) return Abandoned{};
     if (memory.has_stayed) return Stayed{};
     if (may_copy_unwatched()) return Unwanted{};
-    if (local_.copy == Copy::unsettled)
-      return memory.has_settled ? Verdict(Diverged{}) : Interrupted{};
+    if (local_.copy == Copy::unsettled) {
+      if (!memory.has_settled) return Interrupted{};
+      // A node remembers a claim that the cluster has lost, until a migration writes a new one.
+      const bool may_try = !memory.has_begun && objection() == Objection::none && rests();
+      return may_try && may_begin_copy() ? Verdict(NotBegun{}) : Diverged{};
+    }
     if (local_.copy == Copy::at_target) {
       const Verdict verdict = arrived(WorkDone{});
       return verdict && std::holds_alternative<WorkDone>(*verdict) && awaits_batch() ? waits

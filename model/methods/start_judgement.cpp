@@ -65,6 +65,14 @@ Verdict retire_leftovers(const StartView& v, NodeSet others) {
   return std::nullopt;
 }
 
+// The last claim that this node has read names it as the far end of a migration. The source may
+// have run on past that copy, and whoever resumed it would write old data to the disks.
+bool was_sent_here(const Setting& setting) {
+  const Claim& known = setting.last_seen;
+  return known.other == setting.self ||
+         (known.state == ClaimState::condemned && known.owner == setting.self);
+}
+
 // A paused, incomplete or dead copy on this very node.
 Verdict deal_with_own_copy(const StartView& v, Seen here) {
   const NodeId self = v.setting.self;
@@ -78,7 +86,8 @@ Verdict deal_with_own_copy(const StartView& v, Seen here) {
       const Verdict leftover = retire_leftovers(v, v.setting.nodes.without(self));
       return leftover ? leftover : StartVerdict{StartMove::done, Reason::paused_tolerated, self};
     }
-    if (v.claim.state == ClaimState::none) return StartVerdict{StartMove::take, Reason::none, self};
+    if (v.claim.state == ClaimState::none && !was_sent_here(v.setting))
+      return StartVerdict{StartMove::take, Reason::none, self};
   }
   return StartVerdict{StartMove::condemn, Reason::none, self};
 }

@@ -301,6 +301,25 @@ TEST(JudgeStart, RemovesOnlyACrashedCopyFromANodeThatHasLeftPacemaker) {
   EXPECT_EQ(move_beside(Activity::crashed, Engine::gds), StartMove::refuse);
 }
 
+TEST(JudgeStart, AdoptsNoPausedCopyThatAMigrationHasSentHere) {
+  const auto move_after = [](const Claim& lost) {
+    Setting setting{.self = self, .nodes = NodeSet::of(self).with(peer)};
+    setting.last_seen = lost;
+    Survey survey;
+    survey.ask(setting.nodes);
+    survey.note(self, {.activity = Activity::paused, .pause = PauseReason::user});
+    survey.note(peer, {.activity = Activity::inactive, .defined = true});
+    const Facts facts{.readable = true, .members = setting.nodes};
+    return judge_start({setting, facts, Claim{}, survey, true, {}}).move;
+  };
+  EXPECT_EQ(move_after(moving({}, peer, self)), StartMove::condemn);
+  EXPECT_EQ(move_after(held_after_migration({}, peer, self, false)), StartMove::condemn);
+  EXPECT_EQ(move_after(condemned({}, self)), StartMove::condemn);
+  EXPECT_EQ(move_after(held_after_migration({}, self, peer, false)), StartMove::take);
+  EXPECT_EQ(move_after(moving({}, self, peer)), StartMove::take);
+  EXPECT_EQ(move_after({}), StartMove::take);
+}
+
 }  // namespace
 
 }  // namespace xvm::oracle
