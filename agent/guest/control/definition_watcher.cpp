@@ -40,10 +40,14 @@ DefinitionPlaces places_of_watched(const Prepared& p) {
   return places;
 }
 
+LogSettings log_settings() { return {.tag = "ha-xvm", .to_stderr = ::isatty(STDERR_FILENO) != 0}; }
+
 class Watcher : public std::enable_shared_from_this<Watcher> {
  public:
   explicit Watcher(std::string state_base)
-      : storage(state_base), state_base_(std::move(state_base)) {}
+      : storage(state_base),
+        foreign(state_base, [](const std::string& text) { Log(log_settings()).warning(text); }),
+        state_base_(std::move(state_base)) {}
 
   // One change rewrites several files. A save that waits for a dead node does not delay the next.
   void look_soon(const std::string& uuid) {
@@ -85,9 +89,10 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     for (const std::string& uuid : due) look_soon(uuid);
   }
 
-  Log log{{.tag = "ha-xvm", .to_stderr = ::isatty(STDERR_FILENO) != 0}};
+  Log log{log_settings()};
   StorageWatcher storage;
   FirmwareWatcher firmware;
+  ForeignFileWatcher foreign;
 
  private:
   struct Guest {
@@ -155,6 +160,8 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     // A save may wait for the very storage that hangs.
     const std::string before = stored();
     storage.note(uuid, *prepared->resource, before);
+    for (const FirmwareFile& file : domain ? std::vector<FirmwareFile>() : firmware_files(before))
+      foreign.examine_soon({file.path});
     watch_firmware(uuid, places.resource, before);
     if (domain && domain->seen == Seen::incomplete) keep_edit_of_leaving_guest(places);
     bool is_changed = false;
@@ -210,15 +217,13 @@ bool watch_definitions(const std::string& state_base) {
     watcher->log.error("cannot watch libvirt's files: increase fs.inotify.max_user_instances");
     return false;
   }
-  ForeignFileWatcher foreign(state_base,
-                             [watcher](const std::string& text) { watcher->log.warning(text); });
   // A method adds its guest and then tries the lock, so the list is read again without it.
   const auto has_work = [&] { return !list.uuids().empty() || awaits_guests(state_base); };
   while (has_work()) {
     const NodeLock lock = list.take_lock(200);
     if (!lock.held()) return true;
     for (FileNews news{.has_gaps = true}; has_work(); news = files.await(1s)) {
-      foreign.examine_soon(news.firmware);
+      watcher->foreign.examine_soon(news.firmware);
       const std::vector<std::string> uuids = list.uuids();
       watcher->storage.look(uuids, watcher->log);
       watcher->firmware.keep_only(uuids);

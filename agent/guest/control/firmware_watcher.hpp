@@ -46,7 +46,7 @@ class ForeignFileWatcher {
  public:
   ForeignFileWatcher(std::string state_base, std::function<void(const std::string&)> warn);
 
-  // These have been written.
+  // These have been written, or their guest has left.
   void examine_soon(const std::set<std::string>& paths);
 
  private:

@@ -391,6 +391,23 @@ TEST_P(Firmware, IsKeptByTheWatcherOfANodeThatNobodyAsks) {
   EXPECT_EQ(state_on(n2), "backup key");
 }
 
+TEST_P(Firmware, IsKeptWhereTheGuestHasLeftWithoutAMethod) {
+  write_and_save(n1, "key");
+  const auto visit = [this](NodeId n) {
+    for (const FirmwareFile& file : firmware_files(xml)) FirmwareStore(from(n), file).note_in_use();
+    write(n, nvram, "visit");
+  };
+  visit(n2);
+  for (const std::size_t part : {tpm, nvram}) EXPECT_EQ(hear_of(n2, part).warning, "");
+  for (const std::size_t part : {tpm, nvram}) {
+    restore(n2, part, "backup");
+    EXPECT_THAT(hear_of(n2, part).warning, HasSubstr("superseded."));
+  }
+  visit(n3);  // which has no watcher
+  restore(n3, tpm, "backup");
+  EXPECT_THAT(migrate(n1, n3), HasSubstr("TPM state that somebody put on n3"));
+}
+
 TEST_P(Firmware, IsLeftToTheNextBootWhileTheGuestIsOff) {
   write_and_save(n1, "key");
   stop_and_save(n1);

@@ -21,7 +21,10 @@ Checked<std::optional<SupersededFile>> keep_foreign_file(
     const DefinitionPlaces& p, const FirmwareFile& file, const FirmwareContent& found,
     const definitions::FirmwareVersion& guests) {
   const FirmwareStore store(p, file);
-  if (!is_foreign_file(found.version, store.use_of(found), guests) ||
+  using enum definitions::FileUse;
+  // Where nobody has noted the guest's departure, a needless warning is the lesser harm.
+  const definitions::FileUse use = store.use_of(found);
+  if (!is_foreign_file(found.version, use == in_use ? changed : use, guests) ||
       is_blank(file, found.bytes, p.root))
     return std::optional<SupersededFile>();
   Checked<SupersededFile> kept = keep_superseded(p, file.part, found.bytes, false);
@@ -40,14 +43,20 @@ ChangedFile examine_changed_file(const std::shared_ptr<Hypervisor>& own, const s
   if (may_be_shared(file.below(root))) return {};
   // What is read before the guest is seen off is nothing that an arrival has written.
   const FirmwareContent found = read_firmware_file(file.below(root));
-  const std::optional<FirmwareRecord> record = FirmwareStore(p, file).record_on(p.self);
+  const FirmwareStore store(p, file);
+  const std::optional<FirmwareRecord> record = store.record_on(p.self);
   const Seen seen = classify(own->observe(p.key).seen);
   if (is_active(seen)) return {};
   if (!found.error.empty() || !record || seen == Seen::unknown) return {.is_pending = true};
+  const definitions::FileUse use = store.use_of(found);
+  // The guest has just left, and no method follows a migration that the cluster does not know of.
+  if (use == definitions::FileUse::in_use) {
+    store.note_left(read_firmware_file(file.below(root)));
+    return {};
+  }
   // The next boot uses the file or refuses, unless it is one by hand.
   if (record->version.off_since != 0)
-    return {.is_pending = is_foreign_file(found.version, FirmwareStore(p, file).use_of(found),
-                                          record->version)};
+    return {.is_pending = is_foreign_file(found.version, use, record->version)};
   const auto kept = keep_foreign_file(p, file, found, record->version);
   if (!kept) return {true, fmt::format("cannot keep a copy of {}: {}", path, kept.error().text)};
   if (!*kept) return {};

@@ -28,7 +28,7 @@ struct ChangedFile {
   std::string warning{};
 };
 
-// For any path in libvirt's directories that has been written.
+// For any path in libvirt's directories that has been written, or whose guest has left.
 ChangedFile examine_changed_file(const std::shared_ptr<Hypervisor>& own, const std::string& path,
                                  const std::string& state_base, const std::string& root = {});
 

@@ -148,6 +148,19 @@ keeps_what_a_migration_by_hand_overwrites() {
   [[ $(tr -s '\n ' ' ' <"$BASE/said" | grep -o 'is kept as' | wc -l) == 2 ]]
   says 0 'you can delete' n2 definition app --discard-firmware
 }
+keeps_what_is_put_where_the_guest_has_been_by_hand() {
+  says 0 . n1 maintenance app on
+  migrate_by_hand n2 n1
+  write_word n1 khaki
+  within 20 has_copy_of n2 khaki
+  migrate_by_hand n1 n2
+  sleep 1
+  on n1 sh -c "mkdir -p $TPM_DIRECTORY && echo lilac >$TPM && chown -R tss: $TPM_DIRECTORY"
+  within 20 has_kept n1 lilac
+  fails has_kept n1 khaki
+  says '[03]' . n1 maintenance app off
+  says 0 'you can delete' n2 definition app --discard-firmware
+}
 keeps_what_is_put_under_the_guest() {
   on n2 sh -c "cp $TPM /tmp/tpm && echo jade >$TPM"
   within 20 has_kept n2 jade
@@ -195,6 +208,8 @@ check 'the state that a boot by hand lacks is reported, and can be put back' \
   keeps_what_a_boot_by_hand_supersedes
 check 'so is a restored file that a migration overwrites' keeps_what_a_migration_overwrites
 check 'also one by virsh' keeps_what_a_migration_by_hand_overwrites
+check 'and a file on a node that the guest has visited' \
+  keeps_what_is_put_where_the_guest_has_been_by_hand
 check 'and one that the running guest would overwrite' keeps_what_is_put_under_the_guest
 check 'the check names a node that cannot read its TPM' names_an_unreadable_profile
 check 'a release moves both files to the node that keeps the guest' is_released_to_another_node
