@@ -55,10 +55,11 @@ clear_away() {
   standby n1 off
 }
 
-# Until n1 loses power, neither the watcher nor a monitor sees what changes there.
+# Until n1 loses power, neither the watcher nor a monitor sees what changes there. Either unit
+# may have started the watcher.
 open_window() {
   on n1 touch /run/window
-  on n1 systemctl kill --signal STOP pacemaker.service
+  on n1 systemctl kill --signal STOP pacemaker.service ha-xvm.service
 }
 
 # n2 stays a member and can ask n1, but nothing can be sent to its libvirt.
