@@ -82,7 +82,11 @@ MigrationVerdict judge_migration(const MigrationFacts& facts, FailoverType failo
 DrainStep judge_drain(const MigrationFacts& facts, DrainTime time, JobFate fate) {
   if (verdict_on_ties(facts.ties).passage == Passage::impossible) return DrainStep::refuse;
   if (facts.seen.activity == Activity::pmsuspended) return DrainStep::refuse;
-  if (facts.jobs.empty()) return DrainStep::copy;
+  return judge_jobs(!facts.jobs.empty(), time, fate);
+}
+
+DrainStep judge_jobs(bool has_jobs, DrainTime time, JobFate fate) {
+  if (!has_jobs) return DrainStep::copy;
   if (time.left_ms <= 0) return DrainStep::refuse;
   if (fate == JobFate::cancelled) return DrainStep::cancel_jobs;
   if (time.left_ms > time.copy_ms) return DrainStep::wait;

@@ -56,6 +56,8 @@ struct DrainTime {
 };
 
 DrainStep judge_drain(const MigrationFacts& facts, DrainTime time, JobFate fate = JobFate::spared);
+// The same for a guest that nothing else keeps from migrating.
+DrainStep judge_jobs(bool has_jobs, DrainTime time, JobFate fate);
 
 // What the copy keeps of `whole_ms`: a third, 30 s, or three passes over the memory, whichever is
 // most. A bandwidth of 0 (not limited) counts as gigabit Ethernet.

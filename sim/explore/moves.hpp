@@ -81,6 +81,7 @@ inline Haste haste_of_controller(const Choice& c) {
   const bool aborts = static_cast<jobs::Call>(c.detail) == jobs::Call::abort_migration;
   switch (c.kind) {
     case Kind::call_timeout: return aborts ? Haste::in_time : Haste::never;
+    case Kind::copies_end:
     case Kind::lease_expires:
     case Kind::monitor_wakes: return Haste::never;
     case Kind::leave_ends: return c.detail != 0 ? Haste::at_rest : Haste::in_time;

@@ -6,7 +6,7 @@ cd "$(dirname "$0")"
 # Each of these has shown a fault that no short scenario reaches.
 for seed in 12016742 12036766 12100610 12117522 12140974 12146808 12156642 12157629 12185350 \
   15045642 15140357 16011662 16087409 16106480 16158661 16190625 16197314 17054040 \
-  17064048 17111786 17153972 17171469; do
+  17064048 17111786 17153972 17171469 76077405; do
   (cd ../.. && "$1" run --seed "$seed")
 done
 report=$(cd ../.. && "$1" run --setup protect --seeds 1..5000) || { echo "$report" && exit 1; }

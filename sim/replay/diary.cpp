@@ -40,7 +40,7 @@ std::string answer_words(const Call& call) {
       return usual ? "" : std::string(to_text(end));
     }
     case Asked::migrate:
-      if (call.stage == Stage::working) return "";
+      if (call.stage == Stage::working || call.stage == Stage::waiting) return "";
       return std::string(to_text(static_cast<CallOutcome>(call.outcome)));
     default: return "";
   }

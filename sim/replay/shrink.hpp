@@ -180,6 +180,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::obstacle:
     case Kind::hindrance:
     case Kind::outpaces:
+    case Kind::backup_begins:
     case Kind::change:
     case Kind::announced_change:
     case Kind::kill_watcher:

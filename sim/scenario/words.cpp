@@ -281,6 +281,8 @@ constexpr std::array deeds{
     DeedRow{forecast_works, "forecasts on NODE work", "... and does again", pacemaker, is(Kind::forecast_works), nothing, simulated},
     DeedRow{memory_taken, "memory of NODE is taken", "an unprotected guest leaves 1 of node-memory", pacemaker, is(Kind::memory_taken), memory_freed, simulated},
     DeedRow{memory_freed, "memory of NODE is freed", "... and ends", pacemaker, is(Kind::memory_freed), nothing, simulated},
+    DeedRow{backup_begins, "backup of DOMAIN begins", "a migration has to wait for it, or cancel it", both, is(Kind::backup_begins), backup_ends, simulated},
+    DeedRow{backup_ends, "backup of DOMAIN ends", "... by itself", both, is(Kind::backup_ends), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on

@@ -170,6 +170,8 @@ enum class DeedWord : std::uint8_t {
   forecast_works,
   memory_taken,
   memory_freed,
+  backup_begins,
+  backup_ends,
   nothing,
 };
 

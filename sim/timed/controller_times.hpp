@@ -60,6 +60,7 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
       return now_us + latency.between(ms, most_ms * ms);
     }
     case Kind::lease_expires: return now_us + jobs::lease_s * second;
+    case Kind::copies_end: return now_us + node::HostShutdown{}.copy_s() * second;
     case Kind::leave_ends:
       return now_us + (c.detail != 0 ? node::HostShutdown{}.drain_s() * second : 500 * ms);
     case Kind::storage_look: return now_us + latency.between(second, 4 * second);

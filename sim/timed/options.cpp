@@ -197,6 +197,7 @@ void draw_jobs(RunOptions& o, Dice& dice) {
   }
   mean_of(o, Fault::pacemaker_stop) = 0;
   if (Dice(o.seed ^ 0x666f7265u).percent(20)) mean_of(o, Fault::forecast_fails) = 200;
+  if (Dice(o.seed ^ 0x6261636bU).percent(25)) mean_of(o, Fault::backup) = 300;
 }
 
 // Parts of the typical cluster. Each guest has its own, with the one before it.
@@ -403,6 +404,7 @@ std::int64_t Latency::of_repair(Kind kind) {
     case Kind::thaw_host: return between(second, 60 * second);
     case Kind::heal: return between(second, 60 * second) * o_.slow_repairs;
     case Kind::plugin: return between(60 * second, 600 * second);
+    case Kind::backup_ends: return between(10 * second, 1'200 * second);
     case Kind::data_back: return between(second, 400 * second);
     default: return between(second, 120 * second) * o_.slow_repairs;
   }

@@ -125,6 +125,11 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::time_over: return clock_of(c).end_us();
     case Kind::admin_answers: return now_us_ + latency_.of_call(Asked::read_claim, 0, false);
     case Kind::admin_timeout: return std::max(now_us_, clock_of(c).admin_timeout_us(W::engine));
+    case Kind::backup_look: {
+      const std::int64_t left_ms = clock_of(c).until_abort_ms(now_us_);
+      const std::int64_t wait_ms = c.detail != 0 ? left_ms - copy_reserve_ms(left_ms, 0, 0) : 0;
+      return now_us_ + std::max<std::int64_t>(wait_ms, 500) * ms;
+    }
     case Kind::audit: return now_us_ + latency_.between(20 * ms, second);
     case Kind::life: return now_us_ + latency_.of_guest(static_cast<fakes::Ask>(c.detail));
     case Kind::grace_over: return now_us_ + 120 * second;

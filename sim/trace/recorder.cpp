@@ -48,6 +48,8 @@ bool is_progress(Kind kind) {
     case Kind::heartbeat_missed:
     case Kind::service_commit:
     case Kind::leave_ends:
+    case Kind::copies_end:
+    case Kind::backup_look:
     case Kind::admin_answers:
     case Kind::admin_timeout:
     case Kind::stack_timer: return true;

@@ -174,6 +174,9 @@ struct Applier {
         return;
       case Kind::outpaces: d().outpaces = true; return;
       case Kind::keeps_pace: d().outpaces = false; return;
+      case Kind::backup_begins:
+      case Kind::backup_ends: d().has_backup = c.kind == Kind::backup_begins; return;
+      case Kind::backup_look: return look_at_backup(at(), call(), c.detail != 0);
       case Kind::register_again: return register_again(w, c.domain, c.node);
       case Kind::command:
         return command(w, c.domain, static_cast<typename W::EngineVerb>(c.detail), c.node, s,

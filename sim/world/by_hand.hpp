@@ -235,7 +235,7 @@ template <class W>
 bool needs_mending(const W& w, unsigned domain) {
   const auto& d = w.domains[domain];
   if (must_be_registered(d) || d.torn || d.plugin != Plugin::well) return true;
-  if (d.obstacle != fakes::Obstacle::none || d.outpaces) return true;
+  if (d.obstacle != fakes::Obstacle::none || d.outpaces || d.has_backup) return true;
   if (chooser_of(w, domain) != NodeId::none) return true;
   for (unsigned i = 0; i < w.node_count; ++i) {
     if (d.places[i].cell.name_taken || d.places[i].hindrance != Reason::none) return true;

@@ -40,6 +40,7 @@ enum class Stage : std::uint8_t {
   working,  // a migration is under way
   landed,   // carried out; the answer is on its way back
   lost,     // nobody will answer: the caller gives up at its bound
+  waiting,  // a migration, for a backup of its guest
 };
 
 struct Call {

@@ -45,7 +45,8 @@ static_assert(sizeof(Choice) == 8 && std::has_unique_object_representations_v<Ch
 
 // Among the choices of a domain: `a` is a step of the same run of a method as the step `b`.
 constexpr bool is_of_same_run(const Choice& a, const Choice& b) {
-  return a.node == b.node && a.probe == b.probe && a.kind <= Kind::tell_end;
+  return a.node == b.node && a.probe == b.probe &&
+         (a.kind <= Kind::tell_end || a.kind == Kind::backup_look);
 }
 
 // What an administrator does, or time, to put something right that is broken.
@@ -60,6 +61,7 @@ constexpr bool is_repair(const Choice& c) {
     case Kind::register_again:
     case Kind::name_freed:
     case Kind::keeps_pace:
+    case Kind::backup_ends:
     case Kind::change_confirmed:
     case Kind::start_watcher:
     case Kind::definition_chosen:

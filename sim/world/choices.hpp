@@ -60,6 +60,8 @@ struct Lister {
                          w.hosts[index(call.node)].answers();
       push(waits ? Kind::impatient : Kind::land, at.node, at.probe, slot, call.detail, more);
     }
+    if (call.stage == Stage::waiting)
+      push(Kind::backup_look, at.node, at.probe, slot, judge_backup(at, false) == DrainStep::wait);
     if (can_deliver(at, call)) push(Kind::deliver, at.node, at.probe, slot, call.detail, more);
     push(Kind::give_up, at.node, at.probe, slot, call.detail, more);
   }
@@ -137,6 +139,7 @@ struct Lister {
     }
     if (d().obstacle != fakes::Obstacle::none) push(Kind::obstacle, NodeId::none);
     if (d().outpaces) push(Kind::keeps_pace, NodeId::none);
+    if (d().has_backup) push(Kind::backup_ends, NodeId::none);
     if (d().plugin != Plugin::well) push(Kind::plugin, NodeId::none);
     if (!d().torn) return;
     push(Kind::claim_mended, NodeId::none, 0, 0, static_cast<unsigned>(Mending::restore));

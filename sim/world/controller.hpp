@@ -87,6 +87,7 @@ void list_loops(const W& w, Push& push) {
     const auto& local = w.jobs[index(n)];
     const auto& loop = w.loops[index(n)];
     if (local.leaves && awake(w, n)) push(Kind::leave_ends, n, 0U, leave_waits(w, n) ? 1U : 0U);
+    if (local.leaves && !local.gives_up_copies && awake(w, n)) push(Kind::copies_end, n, 0U, 0U);
     if (undecided_nodes(w).without(w.unheard).contains(n) && has_jobs(w))
       push(Kind::heartbeat_missed, n, 0U, 0U);
     if (!runs_controller(w, n)) continue;
@@ -243,6 +244,17 @@ void stop_pacemaker(W& w, NodeId n, Deeds& deeds) {
   deeds.touch_all();
 }
 
+// Each method sees to that for its own copy.
+template <PacemakerWorld W>
+void end_copies(W& w, NodeId n, Deeds& deeds) {
+  w.jobs[index(n)].gives_up_copies = true;
+  deeds.touch_all();
+  for (auto& d : w.domains_in_use()) {
+    if (std::ranges::count(d.places[index(n)].runs[0].calls, Stage::working, &Call::stage) > 0)
+      ask_node(w, d, n, fakes::Ask::abort_job);
+  }
+}
+
 template <PacemakerWorld W>
 void signal_pacemaker(W& w, NodeId n, Scratch& s) {
   end_supervision(w, n);
@@ -324,6 +336,7 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::forecast_works:
       w.no_forecast = w.no_forecast.without(c.node);
       return note_presence(w, w.unheard, s.deeds);
+    case Kind::copies_end: return end_copies(w, c.node, s.deeds);
     case Kind::leave_ends:
       w.jobs[index(c.node)].leaves = false;
       return stop_pacemaker(w, c.node, s.deeds);
@@ -378,7 +391,7 @@ template <PacemakerWorld W>
 void lose_controller(W& w, NodeId n) {
   end_service(w, n);
   w.stopping = w.stopping.without(n);
-  w.jobs[index(n)].leaves = false;
+  w.jobs[index(n)].leaves = w.jobs[index(n)].gives_up_copies = false;
   for (auto& control : w.controls) {
     control.nodes[index(n)].job = {};
     if (control.command.host == n) control.command = {};

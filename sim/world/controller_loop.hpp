@@ -3,6 +3,7 @@
 // events.
 #pragma once
 
+#include "sim/world/backup_wait.hpp"
 #include "sim/world/jobs.hpp"
 
 namespace xvm::sim {
@@ -59,6 +60,7 @@ jobs::Host host_of(const W& w, NodeId n) {
                   .runs_jobs = !undecided_nodes(w).contains(n),
                   .has_committed = loop.has_committed,
                   .memory = loop.memory};
+  host.gives_up_copies = gives_up_copies(w, n);
   if (w.stopping.contains(n)) host.leave = w.leaves[index(n)];
   host.must_evacuate = node::EvacuationStep{w.evacuations[index(n)].move}.delays_recovery();
   const auto& ended_drains = w.jobs[index(n)].ended_drains;
@@ -69,7 +71,8 @@ jobs::Host host_of(const W& w, NodeId n) {
   for (unsigned d = 0; d < w.domain_count; ++d) {
     const GuestOnNode& guest = w.controls[d].nodes[index(n)];
     host.jobs.push_back({lease_on(w, d, n).in_force(), works_on_job(w, d, n),
-                         copy_known_to(w, d, n), guest.job.memory, guest.job.reconnection, false,
+                         copy_known_to(w, d, n), guest.job.memory, guest.job.reconnection,
+                         works_on_job(w, d, n) && awaits_backup(w.domains[d], n),
                          guest.job.report});
     host.ended.jobs.push_back(guest.job.ended);
     const pacemaker::Cell& cell = w.pacemaker.cells[d][index(n)];
@@ -164,6 +167,7 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
     JobOnNode& local = w.controls[d].nodes[index(n)].job;
     if (step.work != jobs::Work::none || (!step.keeps_lease && local.lease != jobs::Lease::none))
       s.deeds.touch_all();
+    if (step.aborts_backup && !std::exchange(local.may_abort_backup, true)) s.deeds.touch(d);
     do_job_work(At<W>{w, d, n, 0}, step.work, s);
     if (!step.keeps_lease) local.end_lease();
   }

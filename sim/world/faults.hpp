@@ -200,6 +200,12 @@ struct FaultLister {
       if (!w.domains[d].outpaces) push(Kind::outpaces, d, NodeId::none);
     }
   }
+  void on_backups() const {
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      if (!w.domains[d].has_backup && !has_journey(w.domains[d]))
+        push(Kind::backup_begins, d, NodeId::none);
+    }
+  }
   void on_storage() const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       for (const NodeId n : w.domains[d].node_list) {
@@ -313,6 +319,7 @@ struct FaultLister {
       case Fault::name_taken: return on_names();
       case Fault::obstacle: return on_migrations();
       case Fault::guest_outpaces: return on_paces();
+      case Fault::backup: return on_backups();
       case Fault::claim_rolled_back: return on_records();
       case Fault::edit:
         return on_definitions(Kind::change, {Alteration::edit, Alteration::restore});

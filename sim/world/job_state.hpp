@@ -21,13 +21,14 @@ struct JobOnNode {
   bool settles = false;             // the job's method
   Arrival arrival = Arrival::none;  // see is_ahead_on()
   bool has_expired = false;         // unless the job's method runs
+  bool may_abort_backup = false;
   jobs::TargetReport report = jobs::TargetReport::running;
   std::uint32_t reported_s = 0;  // 0: long ago
 
   constexpr void end_lease() {
     lease = jobs::Lease::none;
     target = NodeId::none;
-    settles = has_expired = false;
+    settles = has_expired = may_abort_backup = false;
     if (report != jobs::TargetReport::down) report = jobs::TargetReport::running;
     reported_s = 0;
   }
@@ -42,8 +43,9 @@ struct JobsOnNode {
   std::array<std::uint16_t, Nodes> decided_amounts{};  // of memory; 0: as it is
   bool has_decided = false;
   bool is_uplink_down = false;
-  bool lacks_memory = false;  // a guest that is not protected has taken it
-  bool leaves = false;        // `xvm leave` waits for the drain
+  bool lacks_memory = false;     // a guest that is not protected has taken it
+  bool leaves = false;           // `xvm leave` waits for the drain
+  bool gives_up_copies = false;  // half of the time for that has passed
   friend constexpr bool operator==(const JobsOnNode&, const JobsOnNode&) = default;
 };
 

@@ -159,7 +159,7 @@ inline jobs::Change change_of(const Choice& c) {
     case JobCommand::start: return {start, {c.domain}};
     case JobCommand::leave: return {leave, {}, n};
     case JobCommand::drain: return {drain, {}, n};
-    case JobCommand::drain_with_consent: return {drain, {}, n, {true, true}};
+    case JobCommand::drain_with_consent: return {drain, {}, n, {true, true, true}};
     case JobCommand::restore:
     case JobCommand::undrain: break;
   }

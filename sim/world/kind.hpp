@@ -124,10 +124,16 @@ enum class Kind : std::uint8_t {
   // The memory that a node has for the protected guests (sim/world/capacity_view.hpp).
   memory_taken,  // fault
   memory_freed,
+  // A backup of a domain, and the deadline of a node that stops (sim/world/backup_wait.hpp).
+  copies_end,
+  backup_begins,  // fault
+  backup_ends,
+  backup_look,  // slot: the migration that waits; detail: 1 when only the copy's time is left
 };
 
 constexpr bool is_of_controller(Kind kind) {
-  return (kind >= Kind::service_look && kind <= Kind::storage_look) || kind >= Kind::command_look;
+  return (kind >= Kind::service_look && kind <= Kind::storage_look) ||
+         (kind >= Kind::command_look && kind <= Kind::copies_end);
 }
 
 constexpr bool is_of_definitions(Kind kind) {

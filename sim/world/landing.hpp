@@ -5,6 +5,7 @@
 #pragma once
 
 #include "model/ports/cluster.hpp"
+#include "sim/world/backup_wait.hpp"
 #include "sim/world/definitions.hpp"
 #include "sim/world/methods.hpp"
 #include "sim/world/nodes.hpp"
@@ -440,8 +441,11 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
     case Asked::quarantine: land_export(at, call); break;
     case Asked::define: land_define(at, call, deeds); break;
     case Asked::migrate:
-      call.stage = begin_journey(d, call, true) ? Stage::working : Stage::landed;
       call.outcome = told(CallOutcome::refused);
+      if (gives_up_copies(at.w, at.node)) break;
+      call.stage = d.has_backup                   ? Stage::waiting
+                   : begin_journey(d, call, true) ? Stage::working
+                                                  : Stage::landed;
       // Its node stood still since, and somebody settled.
       if (call.stage == Stage::working && at.run().at_reading != d.newest) {
         d.places[index(call.other)].stray = true;

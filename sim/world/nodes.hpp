@@ -263,6 +263,9 @@ fakes::Reply ask_node(const W& w, D& d, NodeId n, fakes::Ask ask) {
   const bool ends_it = ask == fakes::Ask::destroy || ask == fakes::Ask::kill_emulator ||
                        ask == fakes::Ask::guest_obeys;
   if (ends_it && hangs_in_kernel(d, n)) return {node_state(w, d, n), CallOutcome::refused, {}};
+  for (Call& call : d.places[index(n)].runs[0].calls) {
+    if (ask == fakes::Ask::abort_job && call.stage == Stage::waiting) call.stage = Stage::landed;
+  }
   const fakes::Request request{ask, image_taken(d, n),
                                static_cast<std::uint16_t>(d.incarnation + 1)};
   if (travels(d, n) && !fakes::only_looks(ask)) {

@@ -292,6 +292,7 @@ struct DomainOf {
   Plugin plugin = Plugin::well;
   fakes::Obstacle obstacle = fakes::Obstacle::none;  // that its migrations meet
   bool outpaces = false;  // its memory changes faster than the network carries it
+  bool has_backup = false;
   fakes::Behaviour nature = fakes::Behaviour::graceful;  // of a guest that has just booted
   bool had_definition = true;
   bool contested = false;         // the cluster manager took a node for free that was not
@@ -374,8 +375,10 @@ enum class Fault : std::uint8_t {
   forecast_fails,
   // Only with --setup placement, or by name.
   memory_taken,
+  // Only beside jobs, or by name.
+  backup,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::memory_taken) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::backup) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
