@@ -340,6 +340,7 @@ way_random_source() {
   EDIT='s|/srv/local/.*rng<|/dev/urandom<|' breaks "$GUEST.rng"
 }
 way_swtpm() {
+  PARAMETERS=(migrate_tls=false) # these nodes have no certificates
   start_guest "<tpm model='tpm-tis'><backend type='emulator' version='2.0'/></tpm>"
   afterwards n2 'mv /usr/bin/swtpm.away /usr/bin/swtpm'
   n2 'mv /usr/bin/swtpm /usr/bin/swtpm.away'
