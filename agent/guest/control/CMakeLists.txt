@@ -6,6 +6,7 @@ xvm_room(agent_control
     examiner.cpp
     find_domain.cpp
     firmware_watcher.cpp
+    foreign_file_watcher.cpp
     guest_care.cpp
     heartbeat.cpp
     inspection_jobs.cpp

@@ -1,6 +1,7 @@
 #include "agent/guest/control/definition_watcher.hpp"
 
 #include "agent/guest/control/firmware_watcher.hpp"
+#include "agent/guest/control/foreign_file_watcher.hpp"
 #include "agent/guest/control/last_decision.hpp"
 #include "agent/guest/control/newcomer.hpp"
 #include "agent/guest/control/shared_definition.hpp"

@@ -1,17 +1,14 @@
 // Saves the TPM state and UEFI variables of the guests that run here whenever their files have
-// changed. Such a guest has a thread, since its files may be on storage that hangs. Also keeps the
-// files that people put here for guests that run elsewhere. Any thread.
+// changed. Such a guest has a thread, since its files may be on storage that hangs. Any thread.
 #pragma once
 
 #include "agent/guest/definitions/places.hpp"
 
-#include <condition_variable>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -39,23 +36,6 @@ class FirmwareWatcher {
 
   std::mutex mutex_;
   std::map<std::string, std::shared_ptr<Watched>> guests_;
-};
-
-// Has one thread for the life of the process, which libvirt may block.
-class ForeignFileWatcher {
- public:
-  ForeignFileWatcher(std::string state_base, std::function<void(const std::string&)> warn);
-
-  // These have been written, or their guest has left.
-  void examine_soon(const std::set<std::string>& paths);
-
- private:
-  struct Queue {
-    std::mutex mutex;
-    std::condition_variable bell;
-    std::set<std::string> paths;
-  };
-  std::shared_ptr<Queue> queue_ = std::make_shared<Queue>();
 };
 
 }  // namespace xvm::agent

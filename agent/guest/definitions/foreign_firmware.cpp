@@ -54,6 +54,8 @@ ChangedFile examine_changed_file(const std::shared_ptr<Hypervisor>& own, const s
     store.note_left(read_firmware_file(file.below(root)));
     return {};
   }
+  // That was not the guest's last write.
+  if (read_firmware_file(file.below(root)).mark != found.mark) return {.is_pending = true};
   // The next boot uses the file or refuses, unless it is one by hand.
   if (record->version.off_since != 0)
     return {.is_pending = is_foreign_file(found.version, use, record->version)};
