@@ -155,7 +155,9 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
     if (!host.runs_jobs) continue;
     if (is_told_before_work(w, snapshot, d, decision.next))
       note_harm(s.deeds, d, {Violation::told_before_work, n});
-    if (w.controls[d].is_restored && decision.steps[d].work != jobs::Work::none)
+    // The abort of a method that has outlived its job carries out nothing.
+    const jobs::Work work = decision.steps[d].work;
+    if (w.controls[d].is_restored && work != jobs::Work::none && work != jobs::Work::abort)
       note_harm(s.deeds, d, {Violation::request_repeated, n});
     guest.job.ended = host.ended.jobs[d];
     guest.job.has_expired = false;
