@@ -326,6 +326,14 @@ bool proven_gone_here(const At<W>& at) {
 }
 
 template <class W>
+Witness witness_of(const At<W>& at, NodeId n) {
+  if (n != at.node) return Witness::unknown;
+  const Witness found = fakes::witness(node_state(at.w, at.d(), n));
+  const bool may_boot = is_probe(at.run().method) && at.place().notes.call_begun;
+  return found == Witness::gone && may_boot ? Witness::unknown : found;
+}
+
+template <class W>
 void land_await(const At<W>& at, Call& call, bool busy) {
   const bool own = call.node == at.node;
   const bool answers = at.w.hosts[index(call.node)].answers();
@@ -430,10 +438,7 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
   }
   switch (call.asked) {
     case Asked::observe: call.seen = ask_node(at.w, d, call.node, fakes::Ask::observe).seen; break;
-    case Asked::witness:
-      call.outcome = told(call.node == at.node ? fakes::witness(node_state(at.w, d, at.node))
-                                               : Witness::unknown);
-      break;
+    case Asked::witness: call.outcome = told(witness_of(at, call.node)); break;
     case Asked::act: land_act(at, call, deeds); break;
     case Asked::await_idle: land_await(at, call, is_busy(d, at.node, call.node)); break;
     case Asked::check_target: land_check(at, call); break;

@@ -544,6 +544,7 @@ void lose_processes(W& w, NodeId n) {
       run = {};
     }
     d.places[index(n)].notes.booting = d.places[index(n)].notes.start_failed = false;
+    d.places[index(n)].notes.call_begun = false;
     d.places[index(n)].queue = {};
     d.places[index(n)].unswept = true;
     for (Late& late : d.late) {

@@ -46,10 +46,16 @@ Witness ask_witness(const Tools& t, const Shared& h) {
   return none ? Witness::gone : Witness::unknown;
 }
 
-// A silent hypervisor whose guest is proven gone has no job left, and a call of ours that waits at
-// its door was written down (R14).
+// R14: a boot or resume of ours may still wait at the hypervisor's door.
+bool has_open_call(const Tools& t) {
+  return std::ranges::any_of(t.state->read().calls, [boot = stamp_now().boot](const auto& call) {
+    return call.begun.boot == boot;
+  });
+}
+
+// A silent hypervisor whose guest is proven gone has no job left.
 bool is_idle_without_hypervisor(const Tools& t, const Shared& h) {
-  return ask_witness(t, h) == Witness::gone && t.state->read().calls.empty();
+  return ask_witness(t, h) == Witness::gone && !has_open_call(t);
 }
 
 // Ends the guest of a silent daemon.
@@ -237,7 +243,11 @@ Job ProductionJobs::make(const AskWitness& a) {
       [h = own ? hypervisors_.at(a.node) : nullptr, t = tools_, node = a.node, own]() -> Answer {
         if (!own)
           return {Witnessed{node, Witness::unknown}, "cannot check the emulator of another node"};
-        return {Witnessed{node, ask_witness(t, h)}};
+        const Witness found = ask_witness(t, h);
+        // A stop goes on to wait for such a call. A monitor would report the guest as stopped.
+        if (found == Witness::gone && t.method == Method::probe && has_open_call(t))
+          return {Witnessed{node, Witness::unknown}, "libvirt may still carry out a start"};
+        return {Witnessed{node, found}};
       }};
 }
 

@@ -333,6 +333,19 @@ TEST_F(JobsTest, AnUnfinishedCallOfAnEarlierLifeNeedsThreeQuietLooks) {
   EXPECT_THAT(state->read().calls, IsEmpty());
 }
 
+TEST_F(JobsTest, AMonitorTakesNoGuestForGoneWhoseBootMayStillCome) {
+  Tools of_monitor = tools();
+  of_monitor.method = Method::probe;
+  ProductionJobs monitor(of_monitor);
+  const auto witnessed = [&] { return monitor.job_for(AskWitness{n1}).call().event; };
+  record_an_emulator_that_is_gone();
+  EXPECT_EQ(witnessed(), Event(Witnessed{n1, Witness::gone}));
+  state->begin_call("create", "n1");
+  EXPECT_EQ(witnessed(), Event(Witnessed{n1, Witness::unknown}));
+  record_an_emulator_that_is_alive();
+  EXPECT_EQ(witnessed(), Event(Witnessed{n1, Witness::alive}));
+}
+
 TEST_F(JobsTest, APictureThatChangesBeginsTheQuietLooksAnew) {
   state->begin_call("create", "n1");
   ON_CALL(*here, job_idle).WillByDefault(Return(done));
