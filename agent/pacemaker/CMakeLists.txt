@@ -36,6 +36,7 @@ xvm_test(agent_crm_test
   SOURCES
     cib_follower_test.cpp
     cib_values_contract_test.cpp
+    cib_values_test.cpp
     client_test.cpp
     crm_mon_test.cpp
     dependencies_test.cpp

@@ -89,8 +89,12 @@ bool is_forming(pugi::xml_node cib) {
   const auto count = [&](const char* path) { return cib.select_nodes(path).size(); };
   const bool misses_node = count("status/node_state[@expected]") <
                            count("configuration/nodes/node[not(@type='remote')]");
+  // While two partitions merge, a node's join state is missing.
+  const bool awaits_join =
+      count("status/node_state[@crmd='online' or @crmd>0][not(@join='member' or @join='banned')]") >
+      0;
   return count("status/node_state[@join='member']") == 0 || (misses_node && !may_act(cib)) ||
-         count("status/node_state[@crmd='online' or @crmd>0][@join='pending']") > 0;
+         awaits_join;
 }
 
 pugi::xml_node CibValues::resource_template() const {
