@@ -96,6 +96,8 @@ for pair in "${wrong[@]}"; do
     failures=$((failures + 1))
   fi
   give "$name" "${right[$name]:-}"
+  # A cleanup that meets the start which this change causes stalls Pacemaker's transition.
+  settled
   pacemaker crm_resource --resource web --cleanup >/dev/null 2>&1
   settled
   check "$pair, put right"
