@@ -30,8 +30,9 @@ class FileCluster {
 <node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/>
 <node_state id="2" uname="n2" in_ccm="true" crmd="online" join="member" expected="member"/>
 </status></cib>)";
+    // These tools rewrite the file in place, and a controller's workers run beside its readings.
     for (const char* name : {"cibadmin", "crm_mon", "crm_attribute"}) {
-      command(name, fmt::format("CIB_file=cib exec /usr/sbin/{} \"$@\"", name));
+      command(name, fmt::format("CIB_file=cib exec flock -F . /usr/sbin/{} \"$@\"", name));
     }
     command("crm_simulate", "exec /usr/sbin/crm_simulate \"$@\"");
     command("crm_diff", "exec /usr/sbin/crm_diff \"$@\"");
@@ -40,7 +41,7 @@ class FileCluster {
 case $1 in
   --wait) [ -e busy ] || ./happen -S ;;
   --refresh) ./cibadmin --replace --scope status --xml-file well ;;
-  *) CIB_file=cib exec /usr/sbin/crm_resource "$@" ;;
+  *) CIB_file=cib exec flock -F . /usr/sbin/crm_resource "$@" ;;
 esac)");
     run("./happen -S && ./cibadmin --query --scope status >well");
   }
