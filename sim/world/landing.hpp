@@ -4,6 +4,7 @@
 //   if (can_land(at, call)) land(at, call, scratch.deeds);
 #pragma once
 
+#include "model/methods/open_call.hpp"
 #include "model/ports/cluster.hpp"
 #include "sim/world/backup_wait.hpp"
 #include "sim/world/definitions.hpp"
@@ -329,8 +330,7 @@ template <class W>
 Witness witness_of(const At<W>& at, NodeId n) {
   if (n != at.node) return Witness::unknown;
   const Witness found = fakes::witness(node_state(at.w, at.d(), n));
-  const bool may_boot = is_probe(at.run().method) && at.place().notes.call_begun;
-  return found == Witness::gone && may_boot ? Witness::unknown : found;
+  return witness_for(method_for(at.run().method), found, at.place().notes.call_begun);
 }
 
 template <class W>

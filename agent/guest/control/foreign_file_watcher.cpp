@@ -3,6 +3,7 @@
 #include "agent/guest/definitions/foreign_firmware.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 
+#include <chrono>
 #include <map>
 #include <thread>
 #include <utility>
@@ -14,9 +15,11 @@ ForeignFileWatcher::ForeignFileWatcher(std::string state_base,
   std::thread([queue = queue_, base = std::move(state_base), warn = std::move(warn)] {
     constexpr std::chrono::seconds retry(15);
     std::map<std::string, std::string> pending;  // with what the log has said of each
-    for (;;) {
+    for (auto retry_at = std::chrono::steady_clock::now() + retry;;) {
       std::unique_lock lock(queue->mutex);
-      if (!queue->bell.wait_for(lock, retry, [&] { return !queue->paths.empty(); })) {
+      queue->bell.wait_until(lock, retry_at, [&] { return !queue->paths.empty(); });
+      if (const auto now = std::chrono::steady_clock::now(); now >= retry_at) {
+        retry_at = now + retry;
         for (const auto& [path, told] : pending) queue->paths.insert(path);
       }
       const std::set<std::string> paths = std::exchange(queue->paths, {});

@@ -3,6 +3,7 @@
 #include "agent/guest/definitions/keeper.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/storage/drbd.hpp"
+#include "model/methods/open_call.hpp"
 
 #include <fmt/format.h>
 
@@ -243,11 +244,7 @@ Job ProductionJobs::make(const AskWitness& a) {
       [h = own ? hypervisors_.at(a.node) : nullptr, t = tools_, node = a.node, own]() -> Answer {
         if (!own)
           return {Witnessed{node, Witness::unknown}, "cannot check the emulator of another node"};
-        const Witness found = ask_witness(t, h);
-        // A stop goes on to wait for such a call. A monitor would report the guest as stopped.
-        if (found == Witness::gone && t.method == Method::probe && has_open_call(t))
-          return {Witnessed{node, Witness::unknown}, "libvirt may still carry out a start"};
-        return {Witnessed{node, found}};
+        return {Witnessed{node, witness_for(t.method, ask_witness(t, h), has_open_call(t))}};
       }};
 }
 
