@@ -1,6 +1,7 @@
 #include "agent/guest/control/foreign_file_watcher.hpp"
 
 #include "agent/guest/definitions/foreign_firmware.hpp"
+#include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 
 #include <chrono>
