@@ -106,6 +106,8 @@ struct Sharing {
   std::mutex mutex;
   int scopes = 0;
   std::map<std::string, std::shared_ptr<SharedConnection>> by_uri;
+  int reusing_scopes = 0;
+  std::map<std::pair<std::string, int>, std::shared_ptr<ConnectionPool>> pools;  // and keepalive
 };
 
 // Never destroyed: threads are left behind.
@@ -115,6 +117,31 @@ Sharing& sharing() {
 }
 
 }  // namespace
+
+struct ConnectionPool {
+  ConnectionPool() = default;
+  ConnectionPool(const ConnectionPool&) = delete;
+  ConnectionPool& operator=(const ConnectionPool&) = delete;
+  ~ConnectionPool() { close_idle(); }
+
+  void close_idle() {
+    const std::scoped_lock lock(mutex);
+    if (!idle.empty()) close_elsewhere(std::exchange(idle, {}));
+  }
+
+  std::mutex mutex;
+  std::vector<ConnectionHandle> idle;
+};
+
+ReusedConnections::ReusedConnections() {
+  const std::scoped_lock lock(sharing().mutex);
+  ++sharing().reusing_scopes;
+}
+
+ReusedConnections::~ReusedConnections() {
+  const std::scoped_lock lock(sharing().mutex);
+  if (--sharing().reusing_scopes == 0) sharing().pools.clear();
+}
 
 struct SharedConnection {
   std::mutex mutex;  // held while it is opened
@@ -142,10 +169,19 @@ std::shared_ptr<SharedConnection> shared_connection_to(const std::string& uri) {
   return one;
 }
 
+std::shared_ptr<ConnectionPool> pool_for(const LibvirtAddress& address) {
+  auto own = std::make_shared<ConnectionPool>();
+  const std::scoped_lock lock(sharing().mutex);
+  if (sharing().reusing_scopes == 0) return own;
+  return sharing()
+      .pools.try_emplace({address.uri, address.keep_alive.interval_s}, own)
+      .first->second;
+}
+
 }  // namespace
 
-ConnectionLease::Pool::~Pool() {
-  if (!idle.empty()) close_elsewhere(std::move(idle));
+void ConnectionLease::forget() {
+  if (const auto pool = std::exchange(pool_, nullptr)) pool->close_idle();
 }
 
 ConnectionLease& ConnectionLease::operator=(ConnectionLease&& other) noexcept {
@@ -168,7 +204,9 @@ ConnectionLease::~ConnectionLease() {
 }
 
 LibvirtConnection::LibvirtConnection(LibvirtAddress address)
-    : address_(std::move(address)), shared_(shared_connection_to(address_.uri)) {}
+    : address_(std::move(address)),
+      shared_(shared_connection_to(address_.uri)),
+      pool_(pool_for(address_)) {}
 
 // libvirt is asked outside of the lock: it may block.
 ConnectionHandle LibvirtConnection::take_idle() {

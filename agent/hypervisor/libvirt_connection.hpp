@@ -91,6 +91,8 @@ struct LibvirtAddress {
   bool is_local() const { return uri.find(":///") != std::string::npos; }
 };
 
+struct ConnectionPool;
+
 // The use of one connection until the lease ends; then the next call may have it.
 class ConnectionLease {
  public:
@@ -101,24 +103,16 @@ class ConnectionLease {
 
   virConnectPtr get() const { return lent_ ? lent_->get() : handle_.get(); }
   explicit operator bool() const { return get() != nullptr; }
-  // It broke: nobody gets it any more.
-  void forget() { pool_.reset(); }
+  // It broke: nobody gets it any more, nor the idle ones that have waited beside it.
+  void forget();
 
  private:
   friend class LibvirtConnection;
-  struct Pool {
-    Pool() = default;
-    Pool(const Pool&) = delete;
-    Pool& operator=(const Pool&) = delete;
-    ~Pool();
-    std::mutex mutex;
-    std::vector<ConnectionHandle> idle;
-  };
-  ConnectionLease(ConnectionHandle handle, std::shared_ptr<Pool> pool)
+  ConnectionLease(ConnectionHandle handle, std::shared_ptr<ConnectionPool> pool)
       : handle_(std::move(handle)), pool_(std::move(pool)) {}
 
   ConnectionHandle handle_;
-  std::shared_ptr<Pool> pool_;                   // null: close the connection when the lease ends
+  std::shared_ptr<ConnectionPool> pool_;         // null: close the connection when the lease ends
   std::shared_ptr<const ConnectionLease> lent_;  // instead: one that others use as well
 };
 
@@ -133,6 +127,17 @@ class SharedConnections {
   ~SharedConnections();
 };
 struct SharedConnection;
+
+// For a process that lives for one action. Every LibvirtConnection that is made while one of these
+// lives leaves its idle connections to the next one of the same address. To open one costs more
+// than most calls, and a TLS handshake with another node.
+class ReusedConnections {
+ public:
+  ReusedConnections();
+  ReusedConnections(const ReusedConnections&) = delete;
+  ReusedConnections& operator=(const ReusedConnections&) = delete;
+  ~ReusedConnections();
+};
 
 // Calls that run at the same time have a connection each. Measured: on a shared one a lookup during
 // a migration waited until the migration was over, and so would have its abort.
@@ -159,7 +164,7 @@ class LibvirtConnection {
   const LibvirtAddress address_;
   const std::shared_ptr<SharedConnection> shared_;  // null: it has its own
   std::atomic<bool> withdrawn_ = false;
-  std::shared_ptr<ConnectionLease::Pool> pool_ = std::make_shared<ConnectionLease::Pool>();
+  const std::shared_ptr<ConnectionPool> pool_;
 };
 
 // Libvirt's errors as LibvirtError::text() writes them ("libvirt 67/31: unsupported configuration:

@@ -71,5 +71,19 @@ TEST(SharedConnection, ServesCallsAtTheSameTimeUntilItsEnd) {
   EXPECT_NE(link.open().lease.get(), first.lease.get());
 }
 
+TEST(ReusedConnection, PassesToTheNextUserUnlessOneHasBroken) {
+  const LibvirtAddress address{"test:///default"};
+  const ReusedConnections for_this_action;
+  {
+    const auto first = LibvirtConnection(address).open();
+    const auto second = LibvirtConnection(address).open();
+    EXPECT_TRUE(first.fresh && second.fresh) << "calls at the same time have one each";
+  }
+  auto reused = LibvirtConnection(address).open();
+  EXPECT_FALSE(reused.fresh);
+  reused.lease.forget();
+  EXPECT_TRUE(LibvirtConnection(address).open().fresh);
+}
+
 }  // namespace
 }  // namespace xvm::agent
