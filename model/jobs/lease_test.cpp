@@ -22,6 +22,21 @@ TEST(MonitorDuringJob, ToleratesAGuestThatHasLeftOnlyUnderALeaseOfThisBoot) {
   EXPECT_EQ(reported(view), Result::not_running);
 }
 
+TEST(MonitorDuringJob, LooksAgainWhenTheLeaseOrItsMethodEndsOrAReportIsDue) {
+  constexpr LeaseRecord then{.kind = Lease::migration, .is_working = true};
+  EXPECT_FALSE(monitor_looks_again(then, then));
+  EXPECT_TRUE(monitor_looks_again(then, {}));
+  EXPECT_TRUE(monitor_looks_again(then, {.kind = Lease::migration}));
+  LeaseRecord now = then;
+  now.report_age_s = target_report_s;
+  EXPECT_TRUE(monitor_looks_again(then, now));
+  constexpr LeaseRecord stopped{.kind = Lease::shutdown, .report_age_s = target_report_s};
+  EXPECT_FALSE(monitor_looks_again(stopped, stopped));
+  now = stopped;
+  now.age_s = lease_s + 1;
+  EXPECT_TRUE(monitor_looks_again(stopped, now));
+}
+
 TEST(MonitorDuringJob, ReportsAGuestThatFailsOnTheSource) {
   EXPECT_EQ(reported({{Lease::migration}, Copy::at_source, Seen::dead}, Result::unhealthy),
             Result::unhealthy);

@@ -137,7 +137,8 @@ Setting setting_for(const Options& o, const Prepared& p) {
   return s;
 }
 
-TimeSettings times_for(const Options& o, const MethodBudget& budget, const Setting& s) {
+TimeSettings times_for(const Options& o, const Prepared& p, const MethodBudget& budget,
+                       const Setting& s) {
   // Pacemaker's stop has no half of its time set aside for a migration: the fencing that it would
   // wait for may be queued behind it.
   const bool ends = s.method == (s.engine == Engine::gds ? Method::stop : Method::hand_over);
@@ -145,7 +146,11 @@ TimeSettings times_for(const Options& o, const MethodBudget& budget, const Setti
                      .migrates = ends && s.failover != FailoverType::normal,
                      .is_migrate_to = s.method == Method::hand_over};
   if (o.graceful_ms) times.graceful_ms = *o.graceful_ms;
-  if (const auto shutdown = s.method == Method::stop ? read_host_shutdown() : std::nullopt)
+  // The stop that follows a migration has no guest to give time to.
+  const bool has_left = s.last_seen.migrated_away_from(s.self) && !p.booted_ms &&
+                        !qemu_pid_folder(p.resource->uri).empty();
+  if (const auto shutdown =
+          s.method == Method::stop && !has_left ? read_host_shutdown() : std::nullopt)
     times.graceful_ms = std::min(times.graceful_ms, 1'000 * shutdown->grace_s(budget.ms / 1'000));
   return times;
 }
@@ -509,7 +514,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       {p.resource->node_name(p.resource->self), p.resource->key.name, p.resource->name},
       trace.writer());
   Setting setting = setting_for(o, p);
-  TimeSettings times = times_for(o, budget, setting);
+  TimeSettings times = times_for(o, p, budget, setting);
   if (o.method == Method::stop && has_lost_storage(p)) {
     times.graceful_ms = 0;
     times.budget_ms = std::min(times.budget_ms, storage::longest_hopeless_stop_ms);

@@ -1,5 +1,6 @@
 #include "agent/guest/control/waiting_probe.hpp"
 
+#include "agent/guest/control/job_lease.hpp"
 #include "agent/guest/driver/driver.hpp"
 #include "agent/guest/driver/job.hpp"
 #include "agent/guest/driver/node_state.hpp"
@@ -15,6 +16,7 @@
 
 #include <algorithm>
 #include <thread>
+#include <utility>
 
 namespace xvm::agent {
 
@@ -80,9 +82,16 @@ Ears ears_for(const Resource& resource, bool executes) {
   return [listener](Clock::time_point until) { return listener->hear(until); };
 }
 
-bool hear_nothing(Clock::time_point until) {
-  std::this_thread::sleep_until(until);
-  return false;
+Ears ears_for_lease(const Options& o) {
+  const JobLease lease({o.state_folder, o.resource});
+  return [lease, then = lease.record()](Clock::time_point until) mutable {
+    while (Clock::now() < until) {
+      std::this_thread::sleep_until(std::min(until, Clock::now() + std::chrono::seconds(1)));
+      const jobs::LeaseRecord now = lease.record();
+      if (jobs::monitor_looks_again(std::exchange(then, now), now)) return true;
+    }
+    return false;
+  };
 }
 
 class Waiting {
@@ -95,9 +104,9 @@ class Waiting {
         plan_(plan_wait(call, last_.resource->config)) {}
 
   CallResult run(const MakeEars& make_ears) {
-    const bool listens = !is_under_lease(last_);
-    const Ears ears =
-        listens ? make_ears(*last_.resource, last_.finish.result == Result::success) : hear_nothing;
+    Ears ears = is_under_lease(last_)
+                    ? ears_for_lease(options_)
+                    : make_ears(*last_.resource, last_.finish.result == Result::success);
     ::malloc_trim(0);  // hundreds may wait on one node
     for (std::int64_t next_ms = next_look_ms(); next_ms > gone_ms(); next_ms = next_look_ms()) {
       const bool heard = ears(at_ms(std::min(next_ms, plan_.end_ms)));
@@ -105,8 +114,10 @@ class Waiting {
       CallResult now = look_again();
       const bool same =
           is_well(now) && says_the_same(now.finish, last_.finish.result, last_.finish.reason);
+      const bool was_under_lease = is_under_lease(last_);
       last_ = std::move(now);
-      if (!same || (!listens && !is_under_lease(last_))) break;
+      if (!same || (was_under_lease && !is_under_lease(last_))) break;
+      if (!was_under_lease && is_under_lease(last_)) ears = ears_for_lease(options_);
     }
     return std::move(last_);
   }
@@ -122,9 +133,7 @@ class Waiting {
   // When to look by itself; not after now: the wait is over.
   std::int64_t next_look_ms() const {
     const std::int64_t now_ms = gone_ms();
-    // No event tells of the end of a job's lease, or of the guest's death on the target.
-    const bool hurries = is_under_lease(last_) && !plan_.polls;
-    const std::int64_t next_ms = now_ms + (hurries ? 1'000 : plan_.look_every_ms);
+    const std::int64_t next_ms = now_ms + plan_.look_every_ms;
     if (now_ms >= plan_.end_ms) return now_ms;
     if (leaves_room(next_ms)) return next_ms;
     // The plugin could not end in time. The next monitor runs it, sooner if it comes sooner.

@@ -6,6 +6,7 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include "agent/guest/control/job_lease.hpp"
 
 #include <algorithm>
 #include <vector>
@@ -145,7 +146,7 @@ TEST_F(WaitingProbe, AnswersAtOnceWhenItIsTheFirst) {
   EXPECT_TRUE(take_turn(folder)) << "the next one is not the first";
 }
 
-TEST_F(WaitingProbe, LooksEachSecondUnderALeaseUntilTheGuestIsDown) {
+TEST_F(WaitingProbe, LooksAgainWithinASecondOfTheEndOfALease) {
   constexpr Finish vouched{Result::success, Reason::method_running, NodeId::none};
   options.budget_ms = call.budget_ms = 30'000;
   call.turn.interval_ms = 1'000;
@@ -153,6 +154,18 @@ TEST_F(WaitingProbe, LooksEachSecondUnderALeaseUntilTheGuestIsDown) {
   answers = {vouched, off};
   EXPECT_EQ(monitor(), off);
   EXPECT_THAT(heard_from, SizeIs(0));
+}
+
+TEST_F(WaitingProbe, AsksNoHypervisorWhileItsLeaseStands) {
+  constexpr Finish vouched{Result::success, Reason::method_running, NodeId::none};
+  options.budget_ms = call.budget_ms = 4'500;
+  call.turn.interval_ms = 1'000;
+  monitored_before();
+  ASSERT_EQ(JobLease(folder).begin("n2"), "");
+  events = 3;
+  answers = {well, vouched, off};
+  EXPECT_EQ(monitor(), vouched);
+  EXPECT_THAT(asked, SizeIs(2));
 }
 
 TEST_F(WaitingProbe, ListensUntilShortlyBeforeItsTimeout) {
