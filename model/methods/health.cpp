@@ -60,7 +60,9 @@ ProbeVerdict unless_starting(const Setting& setting, const ProbeVerdict& v) {
   const bool is_zero = finishes && (v.result == Result::success || v.result == Result::degraded);
   const bool may_be_zero =
       is_zero || v.move == ProbeMove::run_plugin || v.move == ProbeMove::ask_claim;
-  if (!setting.starting || !may_be_zero) return v;
+  // Pacemaker monitors only what has started, so a start beside its monitor is an adoption.
+  const bool is_monitored = setting.engine == Engine::pacemaker && !setting.is_initial;
+  if (!setting.starting || !may_be_zero || is_monitored) return v;
   return finish(Result::failed, Reason::method_running);
 }
 

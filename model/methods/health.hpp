@@ -34,7 +34,8 @@ struct ProbeVerdict {
 // followed by a second one.
 enum class ProbeLook : std::uint8_t { first, second };
 
-// All three: neither success nor degraded where Setting::starting says that a start is not over.
+// All three: neither success nor degraded where Setting::starting says that a start is not over,
+// except for Pacemaker's recurring monitor.
 ProbeVerdict judge_health(const Setting& setting, const Observation& here,
                           ProbeLook look = ProbeLook::first);
 

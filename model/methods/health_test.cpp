@@ -100,6 +100,14 @@ TEST(Health, FollowsItsTableForEveryObservationAndSetting) {
   });
 }
 
+TEST(Health, OfAGuestThatIsBeingAdoptedFailsNoMonitorOfPacemakers) {
+  Setting setting{.engine = Engine::pacemaker, .self = self, .starting = true};
+  const Observation running{.activity = Activity::running, .defined = true};
+  EXPECT_EQ(judge_health(setting, running).result, Result::success);
+  setting.is_initial = true;
+  EXPECT_EQ(judge_health(setting, running).reason, Reason::method_running);
+}
+
 TEST(Health, OfAPausedGuestThatIsNotKnownToBeOursGoesByTheNewestClaim) {
   for (const Claim& claim : every_claim()) {
     const bool half_moved = claim.unsettled() && claim.involves(self);

@@ -54,10 +54,11 @@ std::string who_is_in_the_way(const Options& o) {
 void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   if (cluster_commands_present(o.cluster_commands)) return;
   const auto ask = [] { return ask_crm_mon(5'000); };
-  // A stop is the same without it; the others go on as outside of a cluster.
+  // A stop is the same without it.
   const auto first = o.method == Method::stop ? std::nullopt : std::optional(ask());
-  if (first && !first->status) return;
-  if (first) o.joined = JoinedNodes(*first->status).of(o);
+  // A Pacemaker that is only slow still monitors the guest, and may be running a job for it.
+  if (first && first->no_cluster) return;
+  if (first && first->status) o.joined = JoinedNodes(*first->status).of(o);
   Config config = settings_of(o);
   add_joined(config.nodelist, o.joined);
   if (config.nodelist.size() > max_nodes) config.nodelist.resize(max_nodes);

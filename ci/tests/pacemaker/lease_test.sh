@@ -113,6 +113,14 @@ a_probe_waits_for_a_slow_cib() {
   start_over
   [[ $(boot web) == "$web" ]]
 }
+# Outside a cluster, an adoption would hold the lock of a start.
+an_adoption_knows_of_a_slow_pacemaker() {
+  replace_tool n1 crm_mon <<<'sleep 6; exec /run/real-crm_mon "$@"'
+  on n1 xvm adopt web
+  restore_tool n1 crm_mon
+  fails grep 'no cluster found' <(on n1 journalctl --since -2min)
+  is_settled
+}
 failing_forecasts_cost_no_reboot() {
   local web
   web=$(boot web)
@@ -150,6 +158,7 @@ a_returning_source_reports_no_guest() {
   start_over
 }
 check 'two guests are protected' sets_up
+check 'an adoption takes a slow Pacemaker for one that runs' an_adoption_knows_of_a_slow_pacemaker
 check 'a guest that dies after its arrival is recovered during a long migration' \
   a_crash_after_the_arrival_is_recovered
 check 'a source that has rebooted does not report its former guest' \
