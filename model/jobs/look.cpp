@@ -39,6 +39,7 @@ bool GuestLook::has_observed(Call how) const {
 
 void GuestLook::call(Call what) {
   step.call = what;
+  ++look.calls;
   if (what == Call::observe || what == Call::observe_here) memory.observed_in = circumstances();
 }
 

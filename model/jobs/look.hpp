@@ -8,7 +8,12 @@ namespace xvm::jobs {
 
 struct Look {
   Look(const Snapshot& snapshot, Host& of, Decision& result)
-      : s(snapshot), host(of), decision(result), holds(snapshot, of.leave ? of.self : no_node) {}
+      : s(snapshot),
+        host(of),
+        decision(result),
+        holds(snapshot, of.leave ? of.self : no_node),
+        calls(static_cast<std::size_t>(
+            std::ranges::count(of.guests, true, &LocalGuest::is_calling))) {}
 
   // Otherwise the next look is due then.
   bool is_due(std::int64_t at_s);
@@ -21,6 +26,7 @@ struct Look {
   Host& host;
   Decision& decision;
   HoldEdit holds;
+  std::size_t calls;  // that run, or that this look begins
 };
 
 // One guest's part of a look.

@@ -25,6 +25,9 @@ constexpr std::int64_t longest_wait_for_migration_s = 20;
 constexpr std::int64_t sweep_every_s = 3'600;
 // In each waiting_look_s, so that many guests do not make a burst of processes.
 constexpr int most_chores = 4;
+// An adoption or a sweep waits while a node has so many calls. Each reads the whole CIB, and dozens
+// at once keep pacemaker-based from answering anybody.
+constexpr std::size_t most_calls = 4;
 // A sweep of a guest that never ran here is not urgent, and each node has one for every new guest.
 constexpr int chores_per_routine_sweep = 2;
 
@@ -188,6 +191,8 @@ class Supervisor : GuestLook {
     if (must_yield()) return begin_review(*this, ReviewStage::holding, HoldPurpose::check);
     if (review_hold() || allow_start()) return;
     if (state.is_pending || has_job()) return look.decision.look_within(waiting_look_s);
+    // The end of a call brings the next look.
+    if (look.calls >= most_calls) return;
     if (adoption_is_due()) return call(Call::adopt);
     if (local.history.has_utilization_note) {
       if (!is_here()) return call(Call::forget_utilization);

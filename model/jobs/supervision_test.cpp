@@ -23,6 +23,24 @@ TEST_F(Supervision, AFoundGuestIsAdoptedEverLaterAndThenSwept) {
   EXPECT_THAT(times_of(Call::adopt, 200), ElementsAre(49, 169));
 }
 
+TEST_F(Supervision, ManyFoundGuestsAreAdoptedAFewAtATime) {
+  local().history.note(Method::probe, Result::success, Reason::healthy);
+  s.resources.resize(30, ResourceState(guest()));
+  s.configuration.resources.resize(30);
+  s.plan.resize(30);
+  host.guests.resize(30, LocalGuest(local()));
+  const auto adoptions_begun = [this] {
+    const Decision d = decide(s, host);
+    for (Resource r = 0; r < d.guests.size(); ++r)
+      host.guests[r].is_calling |= d.guests[r].call != Call::none;
+    return std::ranges::count(d.guests, Call::adopt, &GuestStep::call);
+  };
+  EXPECT_EQ(adoptions_begun(), 4);
+  EXPECT_EQ(adoptions_begun(), 0);
+  local().is_calling = false;
+  EXPECT_EQ(adoptions_begun(), 1);
+}
+
 TEST_F(Supervision, TheHoldForTheProbeAtTheEndOfAMaintenanceIsLeftToItsCommand) {
   hold();
   settings().is_in_maintenance = true;
