@@ -1,39 +1,48 @@
 #!/usr/bin/python3
-"""ci/benchmarks/idle_cluster.py LAB: the CPU time of three nodes with 30 idle guests, beside
-VirtualDomain. Each mean covers whole cycles of that agent's periodic checks: ours has one of an
-hour. Exit 0: within the limit; 1: above; 2: something failed; 3: not possible here.
+"""ci/benchmarks/idle_cluster.py LAB MINUTES: the CPU time of three nodes with 30 idle guests in
+each minute after their start, beside VirtualDomain. Our periodic checks have a cycle of an hour,
+and begin at once, so a shorter run overstates our mean.
+Exit 0: within the limits; 1: above; 2: something failed; 3: not possible here.
 """
 import signal
 import sys
 import time
+from statistics import mean
 
 from cluster_cpu import Meter
 from comparison import compare, load_average, print_heading
 from jobs_in_cluster import cluster
-from many_guests import IDLE, LIMITS, OURS, SETTLED_AFTER_S, THEIRS
+from many_guests import OURS, THEIRS
 from pacemaker_lab import LabError
 
+THEIR_MINUTES = 3  # it has no cycle longer than its monitor's
 
-def mean_cpu(folder: str, agent: str, seconds: int) -> float:
+
+def cpu_by_minute(folder: str, agent: str, minutes: int) -> list[float]:
+    percents = []
     with cluster(folder, agent, 30) as run:
-        run.await_sweeps(SETTLED_AFTER_S)
-        meter = Meter(run.lab.nodes.values())
-        time.sleep(seconds)
-        return meter.total()
+        for _ in range(minutes):
+            meter = Meter(run.lab.nodes.values())
+            time.sleep(60)
+            percents.append(meter.total())
+    print(f"{agent}, % of a CPU by minute:", *(f"{one:.1f}" for one in percents), flush=True)
+    return percents
 
 
 def main() -> int:
     for ending in (signal.SIGTERM, signal.SIGHUP):  # the lab is taken down then, too
         signal.signal(ending, lambda number, _: sys.exit(128 + number))
     try:
-        ours, theirs = mean_cpu(sys.argv[1], OURS, 3600), mean_cpu(sys.argv[1], THEIRS, 300)
+        ours = cpu_by_minute(sys.argv[1], OURS, int(sys.argv[2]))
+        theirs = [mean(cpu_by_minute(sys.argv[1], THEIRS, THEIR_MINUTES))]
     except LabError as error:
         print(f"idle_cluster: {error}", file=sys.stderr)
         return 2
     print_heading()
-    is_met = compare(IDLE, [ours], [theirs], LIMITS[IDLE], 1)
+    met = [compare("mean, % of a CPU", [mean(ours)], theirs, 0.25, 1),
+           compare("worst minute, % of a CPU", [max(ours)], theirs, 1.0, 1)]
     print(load_average())
-    return 0 if is_met else 1
+    return 0 if all(met) else 1
 
 
 if __name__ == "__main__":
