@@ -24,8 +24,12 @@ std::uint32_t connections_for(const MigrationOrder& order, bool is_encrypted,
                               const StreamFacts& facts) {
   if (order.post_copy != PostCopy::no) return 0;
   std::uint32_t count = order.parallel;
-  // One core encrypts each. For a small guest, more handshakes gain nothing.
-  if (is_encrypted && count == 0 && facts.memory_mib >= 2'048) count = 8;
+  // In clear one connection has no known crash, so more are used only where they have none either.
+  // They would also change the kind of compression.
+  const bool may_add = is_encrypted || (facts.qemu_version >= qemu_with_safe_connections &&
+                                        !order.compress && !order.migrate_uri.starts_with("rdma:"));
+  // One core sends each. For a small guest, more handshakes gain nothing.
+  if (may_add && count == 0 && facts.memory_mib >= 2'048) count = 8;
   if (is_encrypted) count = std::max(count, 2U);
   return facts.qemu_version < qemu_with_safe_connections ? std::min(count, 2U) : count;
 }

@@ -33,12 +33,22 @@ TEST(MigrationStream, HasANumberOfConnectionsThatQemuSurvives) {
                          Row{true, 1, 10'000'000, 4'096, 2}, Row{true, 16, 9'000'000, 512, 16},
                          Row{true, 0, 7'002'000, 4'096, 2}, Row{true, 8, 8'002'000, 4'096, 2},
                          Row{true, 8, 0, 4'096, 2}, Row{false, 8, 7'002'000, 4'096, 2},
-                         Row{false, 0, 10'000'000, 4'096, 0}}) {
+                         Row{false, 0, 10'000'000, 4'096, 8}, Row{false, 0, 10'000'000, 1'024, 0},
+                         Row{false, 0, 8'002'000, 4'096, 0}}) {
     EXPECT_EQ(
         choose_stream(order_with_tls(row.tls, row.wanted), {row.qemu, row.memory_mib}).parallel,
         row.used)
         << row.tls << " " << row.wanted << " " << row.qemu << " " << row.memory_mib;
   }
+}
+
+TEST(MigrationStream, InClearKeepsOneConnectionForCompressionAndRdma) {
+  MigrationOrder order = order_with_tls(false);
+  order.compress = true;
+  EXPECT_EQ(choose_stream(order, {10'000'000, 4'096}).parallel, 0U);
+  order.compress = false;
+  order.migrate_uri = "rdma://n2";
+  EXPECT_EQ(choose_stream(order, {10'000'000, 4'096}).parallel, 0U);
 }
 
 TEST(MigrationStream, OfALargePostCopyIsNotEncryptedByAQemuThatWouldCrash) {

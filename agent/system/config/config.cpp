@@ -366,9 +366,11 @@ constexpr std::array keys{
         .take = [](std::string_view v,
                    Config& c) { return check_number(v, 0, 16, c.migration.parallel); },
         .default_value = "0",
-        .meaning = "The number of parallel connections per migration. Automatic means one in "
-                   "clear, and with TLS 2, or 8 from 2 GiB of memory on. TLS uses at least 2 and "
-                   "QEMU before 9.0 at most 2, because other numbers can crash it. QEMU only."},
+        .meaning =
+            "The number of parallel connections per migration. Automatic means 8 from "
+            "2 GiB of memory on, and otherwise one. In clear it is also one with compression "
+            "and before QEMU 9.0. TLS uses at least 2 and QEMU before 9.0 at most 2, because "
+            "other numbers can crash it. QEMU only."},
     Key{.name = "MIGRATE_COMPRESS",
         .allowed = "yes, no",
         .take = [](std::string_view v, Config& c) { return take_yes_no(v, c.migration.compress); },
