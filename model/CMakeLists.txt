@@ -34,6 +34,7 @@ xvm_room(model
     jobs/look.cpp
     jobs/placement.cpp
     jobs/health_bans.cpp
+    jobs/reboot.cpp
     jobs/reconnection.cpp
     jobs/request.cpp
     jobs/reservation.cpp
@@ -108,6 +109,7 @@ xvm_test(model_jobs_test
     jobs/job_table_test.cpp
     jobs/lease_test.cpp
     jobs/leave_test.cpp
+    jobs/reboot_test.cpp
     jobs/request_test.cpp
     jobs/supervision_test.cpp
   LINKS xvm_model)

@@ -30,6 +30,7 @@ xvm_room(agent_crm
     restart_mark.cpp
     rules.cpp
     schedule.cpp
+    schedule_cache.cpp
     transient_amounts.cpp
   LINKS xvm_agent_files xvm_model pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
 xvm_test(agent_crm_test
@@ -48,4 +49,5 @@ xvm_test(agent_crm_test
     needed_resources_test.cpp
     private_attribute_test.cpp
     probe_history_test.cpp
+    schedule_cache_test.cpp
   LINKS xvm_agent_ocf)

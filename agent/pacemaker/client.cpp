@@ -1,6 +1,7 @@
 #include "agent/pacemaker/client.hpp"
 
 #include "agent/pacemaker/live_cib.hpp"
+#include "agent/pacemaker/schedule_cache.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -127,6 +128,22 @@ std::string without_validation(std::string cib) {
   return cib.replace(value, cib.find('"', value) - value, "none");
 }
 
+Schedule run_scheduler(const CrmClient& crm, const std::string& cib, ScheduleDetail detail) {
+  const Descriptor input = text_as_input(without_validation(cib));
+  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
+  std::vector<std::string> words{"--xml-pipe", "--output-as=xml"};
+  words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");
+  if (detail == ScheduleDetail::scores) words.emplace_back("--show-scores");
+  const CommandRun run = run_crm_tool(crm, "crm_simulate", std::move(words), input.get());
+  Schedule schedule = read_schedule(run.output, detail);
+  // It also fails after it has printed a transition that cannot complete. Pacemaker then plans the
+  // same again and again, until somebody who can still read the cluster changes it.
+  const bool is_invalid_transition = run.end == CommandEnd::exited && run.number == 1 &&
+                                     detail == ScheduleDetail::probes && !schedule.actions.empty();
+  if (!run.succeeded() && !is_invalid_transition) return {.trouble = "crm_simulate: " + run.note};
+  return schedule;
+}
+
 }  // namespace
 
 std::vector<Fencing> read_fence_history(const std::string& xml) {
@@ -180,7 +197,8 @@ std::vector<std::string> read_failed_fencings(const std::string& xml) {
 }
 
 CrmClient CrmClient::with_live_cib() const {
-  return {directory, bound_ms, live ? live : std::make_shared<LiveCib>()};
+  if (live) return *this;
+  return {directory, bound_ms, std::make_shared<LiveCib>(), std::make_shared<ScheduleCache>()};
 }
 
 bool CrmClient::is_installed() const {
@@ -245,19 +263,9 @@ Schedule CrmClient::read(ScheduleDetail detail) const {
 }
 
 Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) const {
-  const Descriptor input = text_as_input(without_validation(cib));
-  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
-  std::vector<std::string> words{"--xml-pipe", "--output-as=xml"};
-  words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");
-  if (detail == ScheduleDetail::scores) words.emplace_back("--show-scores");
-  const CommandRun run = run_crm_tool(*this, "crm_simulate", std::move(words), input.get());
-  Schedule schedule = read_schedule(run.output, detail);
-  // It also fails after it has printed a transition that cannot complete. Pacemaker then plans the
-  // same again and again, until somebody who can still read the cluster changes it.
-  const bool is_invalid_transition = run.end == CommandEnd::exited && run.number == 1 &&
-                                     detail == ScheduleDetail::probes && !schedule.actions.empty();
-  if (!run.succeeded() && !is_invalid_transition) return {.trouble = "crm_simulate: " + run.note};
-  schedule.cib = cib;
+  const auto run = [&] { return run_scheduler(*this, cib, detail); };
+  Schedule schedule = schedules ? schedules->answer(cib, detail, run) : run();
+  if (schedule.trouble.empty()) schedule.cib = cib;
   return schedule;
 }
 

@@ -38,15 +38,19 @@ std::vector<std::string> read_failed_fencings(const std::string& xml);
 // Of the CIB's node_state elements. Nothing, unless each node has joined and is not leaving.
 std::optional<CrmStatus> read_full_membership(const std::string& xml);
 
+class ScheduleCache;
+
 struct CrmClient {
   std::string directory = "/usr/sbin";  // of the tools
   std::uint32_t bound_ms = 60'000;
   std::shared_ptr<LiveCib> live{};
+  std::shared_ptr<ScheduleCache> schedules{};
 
   CrmClient within(std::int64_t ms) const {
-    return {directory, static_cast<std::uint32_t>(ms), live};
+    return {directory, static_cast<std::uint32_t>(ms), live, schedules};
   }
-  // It and its copies read the CIB by one subscription (live_cib.hpp). Only in the program xvm.
+  // It and its copies read the CIB by one subscription (live_cib.hpp), and share the scheduler's
+  // answers (schedule_cache.hpp). Only in the program xvm.
   CrmClient with_live_cib() const;
   bool is_installed() const;
   // Why one of the tools that the agent needs does not run; empty: all do.

@@ -59,6 +59,7 @@ JobMark read_job_mark(const std::string& text) {
            .aborts_backup = has("abort-backup"),
            .is_overdue = has("overdue"),
            .keeps_ban = has("keep-ban"),
+           .may_reboot = has("allow-reboot"),
            .id = id_in(words)},
           name(2),
           name(3)};
@@ -74,12 +75,20 @@ void set_job(pugi::xml_node primitive, const JobMark& mark) {
   const jobs::Job& job = mark.job;
   const auto word = [](const std::string& node) { return node.empty() ? no_job_node : node; };
   const std::string text = fmt::format(
-      "{} {} {} {}{}{}{}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
+      "{} {} {} {}{}{}{}{}{}{}{}{}", to_text(job.goal), to_text(job.state), word(mark.source),
       word(mark.target), job.is_cancelled ? " cancelled" : "", job.is_forced ? " forced" : "",
       job.is_waiting ? " waiting" : "", job.aborts_backup ? " abort-backup" : "",
-      job.is_overdue ? " overdue" : "", job.keeps_ban ? " keep-ban" : "", id_word(job.id));
+      job.is_overdue ? " overdue" : "", job.keeps_ban ? " keep-ban" : "",
+      job.may_reboot ? " allow-reboot" : "", id_word(job.id));
   set_meta(primitive, job_attribute, job.exists() ? text : "");
   set_meta(primitive, request_attribute, job.exists() ? mark.request : "");
+}
+
+void erase_job_marks(pugi::xml_node configuration) {
+  const std::string path =
+      fmt::format("resources//nvpair[@name='{}' or @name='{}']", job_attribute, request_attribute);
+  for (const pugi::xpath_node& mark : configuration.select_nodes(path.c_str()))
+    mark.parent().remove_child(mark.node());
 }
 
 std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms) {

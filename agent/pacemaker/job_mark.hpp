@@ -28,6 +28,7 @@ struct JobMark {
 JobMark read_job_mark(const std::string& text);
 JobMark job_of(pugi::xml_node primitive);
 void set_job(pugi::xml_node primitive, const JobMark& mark);
+void erase_job_marks(pugi::xml_node configuration);
 // Pacemaker passes no meta attribute of ours to the agent. Nothing: it does not answer.
 std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms);
 // By resource.

@@ -207,10 +207,11 @@ CibWatch::CibWatch(const CrmClient& crm, std::chrono::milliseconds poll_interval
   if (crm.live) crm.live->add_inbox(inbox_);
 }
 
-CibWatch::End CibWatch::await(CibPart part, Clock::time_point deadline) {
+CibWatch::End CibWatch::await(CibPart part, Clock::time_point deadline,
+                              Clock::time_point rest_until) {
   CibInbox& in = *inbox_;
   Clock::time_point now = Clock::now();
-  const Clock::time_point rested = returned_ + rest;
+  const Clock::time_point rested = std::max(returned_ + rest, rest_until);
   const auto has_status = [&] { return in.has_status && part == CibPart::whole; };
   std::unique_lock lock(in.mutex);
   for (; !in.is_interrupted; now = Clock::now()) {

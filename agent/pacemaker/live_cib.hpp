@@ -79,8 +79,8 @@ class CibWatch {
                     std::chrono::milliseconds poll_interval = std::chrono::seconds(10));
 
   // Returns once for a burst of changes, after which the caller is to read. A stream of changes to
-  // the status keeps the caller busy for only a part of the time.
-  End await(CibPart part, Clock::time_point deadline);
+  // the status keeps the caller busy for only a part of the time, and not before `rest_until`.
+  End await(CibPart part, Clock::time_point deadline, Clock::time_point rest_until = {});
   // Since the last call. Does not wait.
   bool has_new_configuration();
   // Ends the present or the next await(). For any thread, also after the watch is gone.

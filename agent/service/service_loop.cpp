@@ -37,7 +37,8 @@ void run_service(ControllerSetup setup, FindStorageLosses find_losses) {
     if (woken == CibWatch::End::interrupted) look_by(Clock::now() + 100ms);
     if (has_passed(next_tick)) {
       const bool has_news = controller.exchange_reports();
-      if (upkeep.tick(controller.snapshot().schedule().status) || has_news) look_by(Clock::now());
+      if (upkeep.tick(controller.snapshot().schedule().status) || has_news)
+        look_by(controller.rested());
       next_tick = in_seconds(3);
     }
     if (!controller.collect_ended() && !has_passed(next_look)) continue;

@@ -214,8 +214,10 @@ class ChangePlanner {
     const bool joins =
         submitted.is_waiting && submitted.target == node_ && change_.consent.abort_backup;
     p_.submission = joins ? Submission::queued : submit_migration(s_, p_.next, r, node_);
-    if (p_.submission == Submission::queued)
-      p_.next.resources[r].job.aborts_backup = change_.consent.abort_backup;
+    if (Job& job = p_.next.resources[r].job; p_.submission == Submission::queued) {
+      job.aborts_backup = change_.consent.abort_backup;
+      job.may_reboot = change_.consent.reboot && job.migrates();
+    }
     if (joins || s_.node_of(r) == node_) return;
     refuse_unmanaged();
     if (guest.hold == node::Hold::dependency) refuse(Refusal::unmanaged, r);

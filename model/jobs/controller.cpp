@@ -6,6 +6,7 @@
 #include "model/jobs/evacuation.hpp"
 #include "model/jobs/health_bans.hpp"
 #include "model/jobs/job_judgement.hpp"
+#include "model/jobs/reboot.hpp"
 #include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
 #include "model/jobs/supervision.hpp"
@@ -22,7 +23,8 @@ void forget_ended_attempts(JobMemory& memory, const Job& job) {
   if (job.goal == Goal::migrate && job.id != memory.id) memory = {};
   if (job.state == JobState::queued)
     memory = {.id = memory.id, .tried = memory.tried, .retry = memory.retry};
-  if (job.state == JobState::failed) memory = {.retry = memory.retry};
+  if (job.state == JobState::failed)
+    memory = {.retry = memory.retry, .has_no_reboot = memory.has_no_reboot};
   if (!job.exists()) memory = {};
 }
 
@@ -161,7 +163,8 @@ Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
   for (Resource r = 0; r < s.resources.size(); ++r)
     forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
   const bool may_change = s.is_quorate && takes_change(s) &&
-                          !remove_ended_requests(s, host, next) && !end_reservations(s, next);
+                          !remove_ended_requests(s, host, next) && !end_reservations(s, next) &&
+                          !queue_reboot(s, host, next);
   if (may_change) {
     note_waiting_jobs(s, host, next);
     step_drains(s, host, next);

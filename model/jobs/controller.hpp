@@ -34,6 +34,7 @@ struct JobMemory {
   bool has_settled = false;
   bool has_stayed = false;
   bool has_refreshed = false;
+  bool has_no_reboot = false;  // see reboot.hpp
   friend constexpr bool operator==(const JobMemory&, const JobMemory&) = default;
 };
 

@@ -198,35 +198,4 @@ void step_drains(const Snapshot& s, const Host& host, Configuration& next) {
   }
 }
 
-bool has_failed_to_leave(const Snapshot& s, Resource guest) {
-  return is_ours(s.resources[guest].hold) ||
-         s.configuration.resources[guest].job.state == JobState::failed;
-}
-
-std::vector<Resource> refused_guests(const Snapshot& s) {
-  std::vector<Resource> guests;
-  for (Resource r = 0; r < s.resources.size(); ++r) {
-    if (has_failed_to_leave(s, r)) guests.push_back(r);
-  }
-  std::ranges::stable_sort(guests, {},
-                           [&](Resource r) { return std::ranges::count(s.needed_by(r), true); });
-  return guests;
-}
-
-Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Consent consent,
-                      const std::function<bool(Node)>& can_boot) {
-  if (!consent.reboot || s.is_open(drained) || !has(s.resources[guest].nodes, drained) ||
-      !has_failed_to_leave(s, guest) || s.configuration.resources[guest].job.is_cancelled) {
-    return no_node;
-  }
-  for (const Node target : targets_for_drain(s, guest)) {
-    if (s.is_worse_for(guest, target) && !consent.stop) break;
-    Configuration moved = after_drains(s.configuration);
-    moved.resources[guest].released_on = drained;
-    moved.resources[guest].pin_to(target);
-    if (s.forecast(moved)[guest].starts_on == only(target) && can_boot(target)) return target;
-  }
-  return no_node;
-}
-
 }  // namespace xvm::jobs

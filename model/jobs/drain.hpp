@@ -14,12 +14,4 @@ constexpr bool delays_shutdown(const Drain& drain, bool expects_guest, bool is_q
   return expects_guest || (is_quorate && drain.is_under_way());
 }
 
-bool has_failed_to_leave(const Snapshot& s, Resource guest);
-// All of those, each after the guests that it needs: their reboot may take it along.
-std::vector<Resource> refused_guests(const Snapshot& s);
-
-// Where `xvm drain` reboots a guest that no node has accepted. no_node: it keeps running.
-Node target_of_reboot(const Snapshot& s, Resource guest, Node drained, node::Consent consent,
-                      const std::function<bool(Node)>& can_boot);
-
 }  // namespace xvm::jobs

@@ -58,7 +58,8 @@ struct Job {
   bool aborts_backup = false;  // by consent; a drain has its own
   // The guest is down or unwatched until the job goes on, so Pacemaker's migrations have to yield.
   bool is_overdue = false;
-  bool keeps_ban = false;  // from its target: there was none when it was submitted
+  bool keeps_ban = false;   // from its target: there was none when it was submitted
+  bool may_reboot = false;  // on its target, if the migration fails; a drain has its own consent
   RequestId id = 0;
 
   constexpr bool exists() const { return state != JobState::done; }

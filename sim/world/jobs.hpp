@@ -3,6 +3,7 @@
 
 #include "model/jobs/change.hpp"
 #include "model/jobs/drain.hpp"
+#include "model/jobs/reboot.hpp"
 #include "sim/world/by_hand.hpp"
 #include "sim/world/job_snapshot.hpp"
 
@@ -176,11 +177,10 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
   if (change.command == jobs::Command::leave) w.jobs[n].leaves = true;
   if (change.command == jobs::Command::undrain)
     snapshot.configuration.resources[c.domain].drained_from = n;
-  // A repeated drain stands for the command that has waited for its first round.
+  // A repeated drain stands for the command that has waited for Pacemaker's own migrations.
   for (const jobs::Resource r : refused_guests(snapshot)) {
-    if (change.command != jobs::Command::drain) break;
-    const jobs::Node target =
-        target_of_reboot(snapshot, r, n, change.consent, [](jobs::Node) { return true; });
+    if (change.command != jobs::Command::drain || !is_ours(snapshot.resources[r].hold)) continue;
+    const jobs::Node target = target_of_reboot(snapshot, r, n, change.consent);
     if (target != jobs::no_node) change = {jobs::Command::restart, {r}, target};
   }
   commit(w, snapshot, plan_change(snapshot, change).next, console, s);

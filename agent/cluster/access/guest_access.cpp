@@ -75,11 +75,17 @@ bool could_boot_guest(Options resource, const std::string& from, const std::stri
   return p.errors.empty() && could_boot_on(p, from, to);
 }
 
+std::string obstacle_for_guest(Options resource, const std::string& node) {
+  if (std::string error = complete(resource); !error.empty()) return error;
+  const Prepared p = prepare_for_reading(resource);
+  return p.errors.empty() ? obstacle_on_target(p, node) : p.errors.front();
+}
+
 }  // namespace
 
 GuestAccess libvirt_access() {
-  return {observe_guest,     abort_migration,     destroy_guest,
-          abort_libvirt_job, send_guest_shutdown, could_boot_guest};
+  return {observe_guest,       abort_migration,  destroy_guest,     abort_libvirt_job,
+          send_guest_shutdown, could_boot_guest, obstacle_for_guest};
 }
 
 PowerOff power_off(const std::string& uri, const std::string& domain,

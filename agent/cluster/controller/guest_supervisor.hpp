@@ -49,8 +49,9 @@ class GuestSupervisor {
   // A call runs, a review is open, or a command has a wish.
   bool is_at_work() const;
 
- private:
   Options options_of(const CibSnapshot& s, const std::string& resource) const;
+
+ private:
   void begin_call(const CibSnapshot& s, jobs::Resource r, const jobs::GuestStep& step);
   void tell_result(const std::string& resource, Guest& guest, const GuestCallResult& result);
   void tell_end(const std::string& resource, jobs::ReviewEnd end, bool leaves);

@@ -8,6 +8,7 @@
 #include "agent/cluster/ocf/own_name.hpp"
 #include "agent/cluster/ocf/parameters.hpp"
 #include "agent/pacemaker/job_mark.hpp"
+#include "agent/pacemaker/schedule_cache.hpp"
 #include "agent/pacemaker/transient_amounts.hpp"
 #include "agent/system/process/background_call.hpp"
 
@@ -22,6 +23,10 @@ using jobs::Work;
 using namespace std::chrono_literals;
 
 namespace {
+
+// Of the time that a reading has taken. Every timer of the controller can be that late.
+constexpr int rest_per_reading = 8;
+constexpr auto longest_rest = 3s;
 
 std::string_view reason_of(jobs::Objection objection) {
   switch (objection) {
@@ -53,12 +58,9 @@ NodeController::NodeController(ControllerSetup setup, FindStorageLosses find_los
       cib_(setup_.programs.crm, is_service() ? 3s : 300ms),
       presence_(setup_.programs.crm) {}
 
-// Failures expire and rules begin to apply without a change of the CIB.
 bool NodeController::is_current(const std::string& cib) const {
   if (cib.empty() || !snapshot_->error().empty() || snapshot_->text() != cib) return false;
-  return uptime_s() - read_s_ < jobs::waiting_look_s ||
-         (cib.find("fail-count-") == std::string::npos &&
-          cib.find("<date_expression") == std::string::npos);
+  return uptime_s() - read_s_ < jobs::waiting_look_s || !depends_on_time(cib);
 }
 
 std::string NodeController::read() {
@@ -68,11 +70,14 @@ std::string NodeController::read() {
   is_stuck_ |= !answer.succeeded();
   if (!answer.succeeded()) return "Pacemaker does not answer on this node: " + answer.note;
   if (is_current(answer.output)) return {};
+  const auto began = CibWatch::Clock::now();
   auto next =
       std::make_unique<CibSnapshot>(setup_.programs.crm.within(30'000), answer.output, setup_.self);
   is_stuck_ |= !next->error().empty();
   if (!next->error().empty()) return next->error();
   snapshot_ = std::move(next);
+  const auto now = CibWatch::Clock::now();
+  rested_ = std::min(now + rest_per_reading * (now - began), now + longest_rest);
   read_s_ = uptime_s();
   snapshot_->on_answer = [this] { show_life(); };
   show_life();
@@ -85,6 +90,14 @@ std::string NodeController::read() {
       return !objection.empty();
     };
   }
+  snapshot_->can_boot = [this](jobs::Resource r, jobs::Node n) {
+    const std::string id = snapshot_->id_of(r);
+    const std::string obstacle =
+        setup_.access.obstacle(supervisor_.options_of(*snapshot_, id), snapshot_->name_of(n));
+    if (!obstacle.empty())
+      tell_once(fmt::format("{}: it cannot boot on {}: {}", id, snapshot_->name_of(n), obstacle));
+    return obstacle.empty();
+  };
   note_sources(snapshot_->cib().child("configuration"));
   return {};
 }
@@ -120,12 +133,13 @@ bool NodeController::is_concerned() {
 
 CibWatch::End NodeController::await_change(Deadline latest) {
   const bool follows_status = !is_service() || working_.contains(setup_.self);
-  return cib_.await(follows_status ? CibPart::whole : CibPart::configuration, latest);
+  return cib_.await(follows_status ? CibPart::whole : CibPart::configuration, latest, rested_);
 }
 
 void NodeController::await_news(Deadline latest) {
+  latest = std::max(latest, rested_);
   if (!has_passed(next_look_)) latest = std::min(latest, next_look_);
-  if (working_.empty()) return (void)cib_.await(CibPart::whole, latest);
+  if (working_.empty()) return (void)cib_.await(CibPart::whole, latest, rested_);
   // The scheduler competes with the migrations for the CPU.
   const std::set<std::string> before = working_;
   while (cib_.await(CibPart::configuration, latest) == CibWatch::End::change &&
@@ -465,6 +479,7 @@ bool NodeController::look() {
   }
   next_look_ = in_seconds(decision.look_s);
   if (decision.wake_s != 0) next_look_ = std::min(next_look_, at_uptime(decision.wake_s));
+  if (decision.wake_s != host.now_s) next_look_ = std::max(next_look_, rested_);
   has_committed_ = commit(decision.next);
   return has_committed_;
 }

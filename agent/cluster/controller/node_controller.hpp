@@ -40,6 +40,9 @@ class NodeController {
   bool look();
   // By the last look, if nothing changes.
   Deadline next_look() const { return next_look_; }
+  // When a look that nothing has called for may run the scheduler again. In a large cluster it
+  // would otherwise run all the time while Pacemaker works.
+  Deadline rested() const { return rested_; }
   // A call or a review has not ended, or the last look has ended one.
   bool is_at_work() const { return supervisor_.is_at_work() || has_reviewed_; }
 
@@ -129,6 +132,7 @@ class NodeController {
   bool has_committed_ = false;
   bool has_reviewed_ = false;
   Deadline next_look_{};
+  Deadline rested_{};
   std::string last_error_;
 };
 

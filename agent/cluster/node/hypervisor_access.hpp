@@ -21,6 +21,9 @@ struct GuestAccess {
   // Whether libvirt on `to` has the disks and networks of the guest on `from`.
   std::function<bool(const Options& resource, const std::string& from, const std::string& to)>
       could_boot{};
+  // What that node is known to lack for the guest; empty: nothing.
+  std::function<std::string(const Options& resource, const std::string& node)> obstacle =
+      [](const Options&, const std::string&) { return std::string(); };
 };
 
 }  // namespace xvm::agent

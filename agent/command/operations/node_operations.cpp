@@ -6,6 +6,7 @@
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/resource_history.hpp"
 #include "model/jobs/drain.hpp"
+#include "model/jobs/reboot.hpp"
 
 #include <fmt/format.h>
 
@@ -72,29 +73,24 @@ bool has_failed_to_leave(const ClusterOperation& operation, const std::string& r
   return r && jobs::has_failed_to_leave(operation.snapshot(), *r);
 }
 
-// False: there was none to reboot.
-bool reboot_refused_guests(ClusterOperation& operation, const DrainOrder& drain,
-                           const OperationOrder& order) {
+// Those that Pacemaker has failed to migrate. They have no job that could carry the consent.
+void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
+                        const OperationOrder& order) {
   ResourceNames refused;
   for (const jobs::Resource r : refused_guests(operation.snapshot()))
     refused.push_back(operation.snapshot().id_of(r));
-  bool has_tried = false;
-  for (const std::string& resource : refused) {
+  for (const std::string& resource : held_among(operation, refused)) {
     // The last reboot took minutes, in which somebody may have cancelled the drain.
     if (!operation.read()) break;
     const CibSnapshot& s = operation.snapshot();
     const auto r = s.find(resource);
-    const auto can_boot = [&](jobs::Node n) { return drain.can_boot(resource, s.name_of(n)); };
     const std::string home =
-        r ? s.name_of(target_of_reboot(s, *r, s.node_called(drain.node), drain.consent, can_boot))
-          : "";
+        r ? s.name_of(target_of_reboot(s, *r, s.node_called(drain.node), drain.consent)) : "";
     if (home.empty()) continue;
     order.tell(fmt::format("{}: cannot migrate; rebooting it on {}", resource, home));
     const std::string error = restart_guest(resource, home, order).error;
     operation.outcome.warnings.push_back(error.empty() ? resource + " was rebooted" : error);
-    has_tried = true;
   }
-  return has_tried;
 }
 
 // After a start by another agent it was. Ours may have found the guest running.
@@ -113,6 +109,21 @@ void warn_if_rebooted(ClusterOperation& operation, const DrainOrder& drain,
   if (std::ranges::count(operation.outcome.warnings, warning) == 0 &&
       was_rebooted(operation, drain, resource))
     operation.outcome.warnings.push_back(warning);
+}
+
+// They restart with a guest that is rebooted, also on nodes that the plan leaves alone.
+void warn_of_rebooted_dependents(ClusterOperation& operation, const DrainOrder& drain,
+                                 const ResourceNames& leaving) {
+  const CibSnapshot& s = operation.snapshot();
+  for (const std::string& guest : operation.guests()) {
+    const auto own = s.find(guest);
+    const std::vector<bool> needed = own ? s.needed_by(*own) : std::vector<bool>();
+    const auto is_needed = [&](const std::string& other) {
+      const auto r = s.find(other);
+      return own && r && needed[*r];
+    };
+    if (std::ranges::any_of(leaving, is_needed)) warn_if_rebooted(operation, drain, guest);
+  }
 }
 
 void warn_of_unprotected(ClusterOperation& operation, const DrainOrder& drain) {
@@ -308,15 +319,11 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     if (operation.outcome.error.empty() && !held.empty() &&
         operation.pursue(held, jobs::Wish::retry))
       operation.settle(guests);
-    const bool has_rebooted =
-        operation.outcome.error.empty() && reboot_refused_guests(operation, drain, order);
+    if (operation.outcome.error.empty()) reboot_held_guests(operation, drain, order);
     if (operation.outcome.error.empty() && operation.follow(guests, is_idle))
       operation.settle(guests);
-    // The guests that are ordered after it restart too, also on nodes that the plan leaves alone.
-    if (has_rebooted) {
-      for (const std::string& guest : guests) warn_if_rebooted(operation, drain, guest);
-    }
   }
+  if (drain.consent.reboot) warn_of_rebooted_dependents(operation, drain, leaving);
   warn_of_unprotected(operation, drain);
   warn_of_storage_loss(operation, drain);
   report_drain(operation, drain, plan, guests);

@@ -17,8 +17,6 @@ struct DrainOrder {
   bool costs_quorum = false;  // a reboot of the node
   std::function<bool()> can_describe = [] { return true; };
   DescribeDrain describe = [](const Schedule&) { return LeavePlan{}; };
-  std::function<bool(const std::string& resource, const std::string& node)> can_boot =
-      [](const std::string&, const std::string&) { return false; };
   // The guests on the node that are no resource.
   std::function<std::vector<std::string>(const Schedule& now)> unprotected = [](const Schedule&) {
     return std::vector<std::string>{};

@@ -301,6 +301,7 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
             .output = fmt::format("{} is already on {}\n", order.common.resource, order.target)};
   }
   SwitchEnd end = follow_migration(operation, order, p, reboots);
+  // A job reboots its guest by itself, but a migration of Pacemaker's has none.
   if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (end.error.empty()) end.planned = operation.outcome.planned;
   return end;

@@ -268,7 +268,9 @@ node::LocalHistory history_of(std::vector<KeptDecision> decisions) {
   node::LocalHistory history;
   for (const KeptDecision& kept : decisions) {
     const Decision& d = kept.decision;
-    if (d.node == node) history.note(d.method, d.result, d.reason);
+    if (d.node != node) continue;
+    history.note(d.method, d.result, d.reason);
+    if (d.method == Method::hand_over) history.was_cancelled = was_cancelled(d);
   }
   return history;
 }

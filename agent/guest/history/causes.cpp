@@ -64,6 +64,8 @@ bool ends_job_of(const HistoryRecord& command, const HistoryRecord& event) {
   if (!has_word(command, event.resource) && !has_word(command, event.guest)) return false;
   const std::string& verb = command.words.front();
   if (event.type == EventType::started) return verb == "stop" || verb == "migrate";
+  if (event.type == EventType::migration_failed && has_word(command, "--allow-reboot"))
+    return false;
   return verb == "migrate" && (event.subject.empty() || has_target(command, event.subject)) &&
          (event.type == EventType::migrated || event.type == EventType::migration_failed ||
           event.type == EventType::migration_cancelled);

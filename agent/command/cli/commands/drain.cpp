@@ -83,10 +83,6 @@ Outcome drain(DrainRequest& request) {
     if (!request.operation.as_json) print_drain_plan(request, plan);
     return plan;
   };
-  order.can_boot = [&](const std::string& resource, const std::string& node) {
-    const auto p = prepared(resource);
-    return p && p->errors.empty() && obstacle_on_target(*p, node).empty();
-  };
   order.unprotected = [&](const Schedule& now) {
     return unprotected_guests_on(request.node, now, request.operation.locations.state_folder);
   };
