@@ -59,6 +59,7 @@ xvm_room(model
     machine/step.cpp
     node/dependency_hold.cpp
     node/evacuation.cpp
+    node/heartbeat.cpp
     node/left_behind.cpp
     node/local_history.cpp
     node/permission.cpp

@@ -84,22 +84,22 @@ constexpr std::string_view never_began =
     "the transfer never started: check that no firewall blocks the migration ports (49152 to 49215 "
     "by default), and raise the timeout if the target needs longer to prepare the guest";
 
-std::string reason_to_abort(StallDetector& detector, const MigrationProgress& progress,
-                            const WatchSettings& settings, std::int64_t prepared_ms,
-                            std::int64_t now_ms) {
-  std::int64_t abort_ms = prepared_ms + settings.limit_ms;
-  if (settings.timeout_ms != 0) abort_ms = std::min(abort_ms, settings.timeout_ms);
-  if (settings.limit_ms != 0 && now_ms >= abort_ms) {
-    return fmt::format("aborted after {} ms: {}", abort_ms, agent::text_of(progress));
+std::string reason_to_abort(CopyVerdict verdict, const CopyWatch& watch,
+                            const MigrationProgress& progress) {
+  switch (verdict) {
+    case CopyVerdict::go_on: break;
+    case CopyVerdict::timed_out:
+      return fmt::format("aborted after {} ms: {}", watch.abort_ms(), agent::text_of(progress));
+    case CopyVerdict::stalled:
+      return fmt::format("aborted: no progress for {} ms: {}", watch.limits.stall.stall_ms,
+                         agent::text_of(progress));
+    case CopyVerdict::not_converging:
+      return "aborted: no progress, because the guest dirties memory as fast as it is sent: " +
+             agent::text_of(progress);
+    case CopyVerdict::outpaced:
+      return "is not converging, switching to post-copy: " + agent::text_of(progress);
   }
-  const Pace pace = detector.feed(progress, now_ms);
-  if (pace == Pace::moving) return {};
-  if (pace == Pace::not_converging) {
-    return "aborted: no progress, because the guest dirties memory as fast as it is sent: " +
-           agent::text_of(progress);
-  }
-  return fmt::format("aborted: no progress for {} ms: {}", settings.stall.stall_ms,
-                     agent::text_of(progress));
+  return {};
 }
 
 void allow_downtime(const WatchedMigration& migration, std::uint32_t pause_ms) {
@@ -113,26 +113,22 @@ void allow_downtime(const WatchedMigration& migration, std::uint32_t pause_ms) {
 void keep_looking(Shared& shared, const WatchedMigration& migration,
                   const WatchSettings& settings) {
   const auto began = Clock::now();
-  StallDetector detector(settings.stall);
-  OutpaceDetector outpace(settings.limit_ms);
+  CopyWatch watch({.stall = settings.stall,
+                   .limit_ms = settings.limit_ms,
+                   .timeout_ms = settings.timeout_ms,
+                   .has_post_copy = static_cast<bool>(migration.outpaced)});
   std::int64_t said_at_ms = 0;
   std::int64_t asked_at_ms = 0;
-  std::int64_t prepared_ms = 0;
-  bool began_copy = false;
   bool has_switched = false;
   std::uint32_t allowed_ms = 0;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
     const MigrationProgress progress = migration.look();
     if (!shared.wait(milliseconds(0))) return;  // a late answer may be of the next copy
-    began_copy = began_copy || progress.total_bytes != 0;
     const std::int64_t now_ms =
         std::chrono::duration_cast<milliseconds>(Clock::now() - began).count();
-    if (progress.known && !began_copy) prepared_ms = now_ms;
-    std::string why = reason_to_abort(detector, progress, settings, prepared_ms, now_ms);
-    if (migration.outpaced && outpace.feed(progress, now_ms)) {
-      why = "is not converging, switching to post-copy: " + agent::text_of(progress);
-      migration.outpaced();
-    }
+    const CopyVerdict verdict = judge_copy(watch, progress, now_ms);
+    std::string why = reason_to_abort(verdict, watch, progress);
+    if (verdict == CopyVerdict::outpaced) migration.outpaced();
     if (migration.objection && why.empty() && now_ms - asked_at_ms >= settings.ask_every_ms) {
       asked_at_ms = now_ms;
       if (const std::string objection = migration.objection(); !objection.empty())
@@ -144,7 +140,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
       if (!has_switched) why = "aborted: cannot switch to post-copy: " + switched.detail;
     }
     if (!why.empty() && !has_switched) {
-      if (!began_copy) why += fmt::format("; {}", never_began);
+      if (!watch.has_begun) why += fmt::format("; {}", never_began);
       if (!shared.note_abort(why)) return;
       migration.say("migration " + why);
       migration.abort();

@@ -42,6 +42,22 @@ bool OutpaceDetector::feed(const MigrationProgress& progress, std::int64_t now_m
   return flows && progress.iteration >= 3 && (stalls || now_ms >= limit_ms_ / 3);
 }
 
+std::int64_t CopyWatch::abort_ms() const {
+  const std::int64_t end_ms = prepared_ms + limits.limit_ms;
+  return limits.timeout_ms == 0 ? end_ms : std::min(end_ms, limits.timeout_ms);
+}
+
+CopyVerdict judge_copy(CopyWatch& watch, const MigrationProgress& progress, std::int64_t now_ms) {
+  watch.has_begun = watch.has_begun || progress.total_bytes != 0;
+  if (progress.known && !watch.has_begun) watch.prepared_ms = now_ms;
+  if (watch.limits.has_post_copy && watch.outpace.feed(progress, now_ms))
+    return CopyVerdict::outpaced;
+  if (watch.limits.limit_ms != 0 && now_ms >= watch.abort_ms()) return CopyVerdict::timed_out;
+  const Pace pace = watch.stall.feed(progress, now_ms);
+  if (pace == Pace::moving) return CopyVerdict::go_on;
+  return pace == Pace::stalled ? CopyVerdict::stalled : CopyVerdict::not_converging;
+}
+
 MigrationTime migration_time(const MigrationNeeds& needs) {
   const std::int64_t passes_allowed = needs.slows_down ? 25 : 10;
   const std::int64_t least_ms = needs.slows_down ? 45'000 : 20'000;

@@ -1,8 +1,8 @@
 // When a running migration is given up: by the bytes that it sends, and by whether it converges.
 // Times are milliseconds since it began.
 //
-//   StallDetector detector({.stall_ms = 30'000});
-//   if (detector.feed(progress, now_ms) != Pace::moving) abort_job();
+//   CopyWatch watch({.stall = {.stall_ms = 30'000}});
+//   if (judge_copy(watch, progress, now_ms) != CopyVerdict::go_on) abort_job();
 #pragma once
 
 #include <cstdint>
@@ -75,6 +75,32 @@ class OutpaceDetector {
   std::int64_t limit_ms_;
   std::uint64_t sent_bytes_ = 0;
 };
+
+struct CopyLimits {
+  StallSettings stall{};
+  std::int64_t limit_ms = 0;    // of the transfer; 0: somebody else bounds it
+  std::int64_t timeout_ms = 0;  // the same, with the target's preparation before it
+  bool has_post_copy = false;   // for a guest that outpaces this copy
+};
+
+// What one look at a copy leaves for the next.
+struct CopyWatch {
+  explicit CopyWatch(const CopyLimits& given)
+      : limits(given), stall(given.stall), outpace(given.limit_ms) {}
+
+  std::int64_t abort_ms() const;
+
+  CopyLimits limits;
+  StallDetector stall;
+  OutpaceDetector outpace;
+  std::int64_t prepared_ms = 0;  // the target has taken so long
+  bool has_begun = false;        // to transfer memory
+};
+
+// The copy is aborted for all but the first. A post-copy follows one that is outpaced.
+enum class CopyVerdict : std::uint8_t { go_on, timed_out, stalled, not_converging, outpaced };
+
+CopyVerdict judge_copy(CopyWatch& watch, const MigrationProgress& progress, std::int64_t now_ms);
 
 // Can this guest be moved in the time that is left, and when is it to be given up? From its memory,
 // the bandwidth that the administrator allows, and the budget (R11).

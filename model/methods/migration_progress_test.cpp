@@ -158,5 +158,16 @@ TEST(MigrationTime, DoesNotFitWhenTheTimeIsOverAlready) {
   EXPECT_EQ(migration_time({.memory_mib = 96, .until_abort_ms = -5}), (MigrationTime{false, 0, 0}));
 }
 
+TEST(CopyWatch, CountsThePreparationOfTheTargetOnlyAgainstTheTimeout) {
+  const auto verdict_at = [](std::int64_t now_ms, std::int64_t timeout_ms) {
+    CopyWatch watch({.limit_ms = 20'000, .timeout_ms = timeout_ms});
+    EXPECT_EQ(judge_copy(watch, {.known = true}, 50'000), CopyVerdict::go_on);
+    return judge_copy(watch, {.known = true, .total_bytes = 1}, now_ms);
+  };
+  EXPECT_EQ(verdict_at(69'999, 0), CopyVerdict::go_on);
+  EXPECT_EQ(verdict_at(70'000, 0), CopyVerdict::timed_out);
+  EXPECT_EQ(verdict_at(60'000, 60'000), CopyVerdict::timed_out);
+}
+
 }  // namespace
 }  // namespace xvm

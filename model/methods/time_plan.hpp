@@ -42,6 +42,13 @@ struct MigrationPhases {
 // and negative ones, count as B and 0: the phases are never negative and never end after B.
 ShutdownPhases shutdown_phases(std::int64_t budget_ms, std::int64_t begun_ms);
 
+// When to ask whether a graceful phase that begins now is in vain. The method waits for the answer,
+// so a phase that is hardly longer than `after_ms` just runs out.
+constexpr std::optional<std::int64_t> early_question_ms(std::int64_t now_ms, std::int64_t end_ms,
+                                                        std::int64_t after_ms) {
+  return now_ms + 3 * after_ms < end_ms ? std::optional(now_ms + after_ms) : std::nullopt;
+}
+
 // A stop keeps half of B for the shutdown: 45 % and 50 %. No shutdown follows in migrate_to, which
 // keeps only this reserve, to settle the migration and hold the guest.
 inline constexpr std::int64_t migrate_to_reserve_ms = 60'000;

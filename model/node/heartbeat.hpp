@@ -32,21 +32,13 @@ struct HeartbeatNote {
   friend bool operator==(const HeartbeatNote&, const HeartbeatNote&) = default;
 };
 
-inline HeartbeatNote note_heartbeat(HeartbeatNote note,
-                                    const std::optional<records::Stamp>& started,
-                                    const Heartbeat& beat, const records::Stamp& now) {
-  if (note.started != started) note = {.started = started};
-  const bool is_silent = beat.reply == AgentReply::silent && beat.deeds == note.deeds;
-  note.has_answered = note.has_answered || beat.reply == AgentReply::answers;
-  note.deeds = beat.deeds;
-  if (!is_silent) {
-    note.silent_since.reset();
-    note.silent_looks = 0;
-    return note;
-  }
-  if (!note.silent_since || note.silent_since->boot != now.boot) note.silent_since = now;
-  ++note.silent_looks;
-  return note;
+HeartbeatNote note_heartbeat(HeartbeatNote note, const std::optional<records::Stamp>& started,
+                             const Heartbeat& beat, const records::Stamp& now);
+
+// The disk is not written to for every answer, so the stored count of deeds may be an old one.
+inline bool needs_saving(HeartbeatNote note, const HeartbeatNote& stored, AgentReply reply) {
+  if (reply != AgentReply::silent) note.deeds = stored.deeds;
+  return note != stored;
 }
 
 // Several looks must have found it so: the first after a long pause proves nothing.

@@ -83,5 +83,13 @@ TEST(StartedGuest, IsReadyOnlyWhenItsPluginSaysSo) {
   }
 }
 
+TEST(HeartbeatNote, IsNotSavedForTheDeedsOfAGuestThatAnswers) {
+  const HeartbeatNote stored{.has_answered = true, .deeds = 1};
+  const HeartbeatNote later{.has_answered = true, .deeds = 2};
+  EXPECT_FALSE(needs_saving(later, stored, AgentReply::answers));
+  EXPECT_TRUE(needs_saving(later, stored, AgentReply::silent));
+  EXPECT_TRUE(needs_saving(later, {}, AgentReply::answers));
+}
+
 }  // namespace
 }  // namespace xvm::node

@@ -44,10 +44,7 @@ std::string judge_heartbeat(const Prepared& p, const Hypervisors::Make& make,
   const records::Stamp now = stamp_now();
   const HeartbeatNote before = read_note(own.folder);
   const HeartbeatNote note = note_heartbeat(before, p.state->read().started, beat, now);
-  // The disk is not written to for every answer.
-  HeartbeatNote but_for_deeds = note;
-  but_for_deeds.deeds = before.deeds;
-  if (beat.reply == node::AgentReply::silent ? note != before : but_for_deeds != before) {
+  if (needs_saving(note, before, beat.reply)) {
     const auto text = records::print_record(note);
     if (text) own.folder.replace(pulse_file, *text);
   }

@@ -88,13 +88,13 @@ void Driver::end_graceful_phase_if(std::int64_t after_ms, std::function<bool()> 
 }
 
 void Driver::arm(Timer timer) {
+  const std::int64_t end_ms = plan_.deadline_ms(timer, now_ms());
   Clock::time_point& end = timers_[static_cast<std::size_t>(timer)];
-  end = at_ms(plan_.deadline_ms(timer, now_ms()));
+  end = at_ms(end_ms);
   if (timer != Timer::graceful) return;
   graceful_end_.reset();
-  if (is_in_vain_ && Clock::now() + 3 * in_vain_after_ < end) {
-    graceful_end_ = std::exchange(end, Clock::now() + in_vain_after_);
-  }
+  const auto question_ms = early_question_ms(now_ms(), end_ms, in_vain_after_.count());
+  if (is_in_vain_ && question_ms) graceful_end_ = std::exchange(end, at_ms(*question_ms));
 }
 
 // Without time or a thread there is no call: the machine hears at once that nothing is known. What

@@ -56,8 +56,7 @@ class Driver {
   Driver(const Setting& setting, JobMaker& jobs, const TimeSettings& times, Recorder& recorder,
          Clock::time_point began = Clock::now());
 
-  // Asks once, that long after the graceful phase has begun. The loop waits for the answer, so a
-  // phase that is hardly longer just runs out.
+  // Asks once, that long after the graceful phase has begun: see early_question_ms().
   void end_graceful_phase_if(std::int64_t after_ms, std::function<bool()> is_in_vain);
 
   // Always returns before the end of the budget, whatever hangs: every wait is bounded, and nothing
